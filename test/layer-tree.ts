@@ -7,7 +7,7 @@ import { libc } from '../src/linux/syscall/libc.ts';
 /** The capability cap_net_raw=ep, as setcap(8) writes it. */
 const CAP_NET_RAW_XATTR = '0100000200200000000000000000000000000000';
 
-/** The mode and device number for mknod(2). The device is /dev/null. */
+/** The mode and device number for mknod(2). 'device' has the number of /dev/null. */
 const SPECIAL_FILES = {
   pipe: [0o010600, 0],
   whiteout: [0o020000, 0],
@@ -31,8 +31,8 @@ export type RandomFileTree = readonly RandomFile[];
 const isRoot = process.getuid?.() === 0;
 
 /**
- * Generates image files with arbitrary modes and owners, and names that are hard to quote. For an ordinary user, all
- * files belong to that user and are readable.
+ * Generates the files of a container image layer, with arbitrary modes and owners, and names that are hard to quote. If
+ * the tests do not run as root, all files belong to the current user and are readable.
  */
 export function arbitraryFileTree(
   types: readonly RandomFile['type'][],

@@ -1,12 +1,13 @@
 /**
- * Some real-time tests accept "inconclusive" when the host was too slow, because requiring a pass would assert wall time.
- * A bug that made every run late would go unnoticed, so these runs are counted: at least one of them must pass.
+ * Some real-time tests accept "inconclusive" when the host was too slow, because requiring a pass would make them
+ * depend on the speed of the machine. A bug that made every run late would then go unnoticed, so these runs are
+ * counted: at least one of them must pass.
  */
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Names the tally file for mocha's worker processes. */
+/** The environment variable that passes the path of the tally file to mocha's worker processes. */
 const TALLY_FILE_VARIABLE = 'CHAOS_TESTS_TALLY';
 
 type TallyOutcome = 'pass' | 'slow';

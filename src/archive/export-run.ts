@@ -39,7 +39,8 @@ export interface ExportableRun {
 }
 
 /**
- * Reads a run, and verifies that a replay can repeat it. An archive of any other run would be misleading.
+ * Reads a run, and verifies that a replay can repeat it. An archive of a run that cannot be repeated would be
+ * misleading.
  * @throws ChaosError 'usage' with the reason
  */
 async function readExportableRun(directory: string): Promise<ExportableRun> {
@@ -72,7 +73,10 @@ export interface ExportedRun {
   readonly sha256: string;
 }
 
-/** Captured frames can take gigabytes, and a replay produces them again. */
+/**
+ * The files of a run that go into the archive. The packet capture is left out, because it can take gigabytes and a
+ * replay produces it again.
+ */
 const RUN_FILES = ['run.json', 'engine.json', ...RUN_REPORT_FILES, ...RECORD_FILES].filter(
   (name) => name !== FRAMES_FILE,
 );
@@ -128,8 +132,9 @@ export async function exportRun(
 }
 
 /**
- * The archived chaos only accepts kernels that match its recipe, so the kernel is labeled with that recipe even if an
- * older one built it.
+ * Lists the kernel's files. The archived chaos only accepts a kernel with its own recipe (the digest of its
+ * configuration and patches). The kernel is therefore labeled with the current recipe, even if it was built with an
+ * older one.
  */
 function kernelSources({ info, path }: RecordedKernel, run: RunFile): readonly ArchiveSource[] {
   const recipe = kernelRecipeDigest(chooseKernelConfig(run.plan.topology));
@@ -139,7 +144,10 @@ function kernelSources({ info, path }: RecordedKernel, run: RunFile): readonly A
   ];
 }
 
-/** Node images are described in run.json. The runner looks up the engine's two images by name. */
+/**
+ * Lists the image layers, and manifests for the engine's two images, which the runner looks up by name. The images of
+ * lab nodes need no manifests, because run.json describes them.
+ */
 function layerSources({ base, node, directories }: RecordedLayers): readonly ArchiveSource[] {
   const toManifestSource = (name: string, layer: string): ArchiveSource => {
     const manifest: ImageManifest = {
@@ -160,7 +168,10 @@ function layerSources({ base, node, directories }: RecordedLayers): readonly Arc
   ];
 }
 
-/** Code outside the engine can affect a run too, for example through the kernel's command line. Only a replay shows whether it does. */
+/**
+ * Replays the new archive to verify that it gives the same run. This is needed if another build made the run: even code
+ * outside the engine can affect a run, for example through the kernel's command line.
+ */
 async function verifyByReplay(file: string, caller: Caller): Promise<void> {
   const { signal } = caller.interrupts;
   caller.log(

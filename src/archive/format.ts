@@ -3,13 +3,13 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { ARCHIVE_CACHE } from '../linux/paths/archive-cache.ts';
 
 /**
- * An archive is replayed by the copy of chaos inside it. Other releases depend only on this file and on that copy's
- * command `replay RUN --out DIR [--quiet] [--verbose]`. A change to either needs a new version number
- * (docs/guides/reproducing.md).
+ * The format version of exported runs. An archive is replayed by the copy of chaos inside it. Other releases depend
+ * only on the definitions in this file, and on that copy's command `replay RUN --out DIR [--quiet] [--verbose]`. A
+ * change to either needs a new version number (docs/guides/reproducing.md).
  */
 export const ARCHIVE_SCHEMA = 'chaos.archive/1';
 
-/** Paths below the top-level directory. */
+/** Paths inside the archive, relative to its top-level directory. */
 export const ARCHIVE_PATHS: Readonly<
   Record<'run' | 'program' | 'main' | 'kernel' | 'images' | 'layers' | 'checksums', string>
 > = {
@@ -34,11 +34,11 @@ export interface ArchiveManifest {
   readonly platform: string;
   /** `digest` is the SHA-256 of events.ndjson. */
   readonly run: { readonly id: string; readonly digest: string };
-  /** The same as in run.json. */
+  /** The `build` field of run.json, which identifies the software that made the run. */
   readonly build: Readonly<Record<string, string>>;
   /** The image layer that contains bin/node. */
   readonly nodeLayer: string;
-  /** The number and total size of the members between the manifest and the checksums. */
+  /** The number of tar entries between the manifest and the checksum file. `bytes` is their total size. */
   readonly members: number;
   readonly bytes: number;
 }
@@ -57,7 +57,10 @@ export function currentPlatform(): string {
   return `${process.platform}-${process.arch}`;
 }
 
-/** @throws ChaosError 'invalid' for another version of the format, Error for a damaged manifest */
+/**
+ * Parses and validates the manifest of an archive.
+ * @throws ChaosError 'invalid' for another version of the format, Error for a damaged manifest
+ */
 export function parseManifest(text: string, file: string): ArchiveManifest {
   const value: unknown = JSON.parse(text);
   const schema = z.object({ schema: z.string().max(100) }).safeParse(value).data?.schema;
@@ -94,8 +97,8 @@ export function formatChecksumLine(sha256: string, name: string): string {
 }
 
 /**
- * Returns the mode bits that a member may have. Files are never setuid or setgid. On a directory, setgid and the sticky
- * bit give no privileges, and a lab may bind such a directory.
+ * Returns the mode bits that an archive entry may have. Files are never setuid or setgid. Directories may have the
+ * setgid and sticky bits, which give no privileges and may occur in a lab's bind mounts.
  */
 export function allowedModeBits(type: string): number {
   return type === 'directory' ? 0o3777 : 0o777;

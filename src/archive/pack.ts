@@ -29,7 +29,7 @@ interface TarEntry {
 
 const READ_BYTES = 2 ** 20;
 const GZIP_BLOCK_BYTES = 4 * 2 ** 20;
-/** The size of Node's thread pool. */
+/** The number of blocks that are compressed at the same time. It equals the default size of Node's thread pool. */
 const PARALLEL_BLOCKS = 4;
 
 /**
@@ -140,7 +140,9 @@ async function* writeTar(entries: readonly TarEntry[]): AsyncGenerator<Buffer, v
   yield* drain(tar);
 }
 
-/** Returns the SHA-256 of a regular file. */
+/**
+ * Adds an entry and yields the resulting tar bytes. Returns the SHA-256 of the content if the entry is a regular file.
+ */
 async function* addEntry(
   tar: Pack,
   { header, content }: TarEntry,

@@ -19,8 +19,8 @@ import { detectArchiveEncoding } from '../runner/archive-signature.ts';
 import { OWNER_ONLY_MODE } from '../runner/run-directory.ts';
 
 /**
- * An archive that gets its name only when it is complete. Until then it is FILE.partial, which disposal removes. After `kill -9`
- * the next export to the same file reuses it.
+ * Writes an archive to FILE.partial, and renames it to FILE on `commit`. Disposing without a commit removes the partial
+ * file. If the process is killed, the next export to the same file overwrites it.
  */
 export class PartialFile implements Disposable {
   readonly path: string;

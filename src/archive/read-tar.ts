@@ -3,7 +3,7 @@ import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { extract, type Headers } from 'tar-stream';
 
-/** Receives the content of one member. An exception aborts the read. */
+/** Receives the content of one tar entry. An exception aborts the read. */
 export interface MemberSink {
   write(chunk: Buffer): void;
   end(): void;
@@ -11,7 +11,10 @@ export interface MemberSink {
 
 const CHUNK_BYTES = 256 * 1024;
 
-/** Limits the data between two members, because tar-stream buffers an extended header of any size. */
+/**
+ * The maximum number of bytes between two entries. Without a limit, the tar-stream library would buffer an extended
+ * header of any size.
+ */
 const MAX_HEADER_BYTES = 4 * CHUNK_BYTES;
 
 /** Streams the members of a tar file to `onMember`. No callback is called after the promise settles. */
@@ -25,7 +28,7 @@ export async function readTar(
   let position = 0;
   let maxPosition = MAX_HEADER_BYTES;
   let isDone = false;
-  /** Settles the operation that is being awaited. */
+  /** Resolves or rejects the promise of the current `awaitStep` call. */
   let settleCurrentStep: (error?: Error | null) => void = () => undefined;
   let failure: Error | undefined;
   const fail = (error: unknown): void => {

@@ -44,7 +44,8 @@ export interface RecordedKernel {
 }
 
 /**
- * Finds the run's kernel in any cache, regardless of its recipe, and verifies its content.
+ * Finds the run's kernel in any cache, even if it was built with other patches or options than the current ones, and
+ * verifies its content.
  * @throws ChaosError 'cannot-run-here'
  */
 export function findRecordedKernel({ build, versions }: RunFile): RecordedKernel {
@@ -67,7 +68,7 @@ function fileDigest(path: string): string {
 export interface RecordedLayers {
   /** The layer that was the root file system of the engine. */
   readonly base: string;
-  /** The layer with the engine's Node. */
+  /** The layer with the Node.js binary that ran the engine. */
   readonly node: string;
   /** The directory of each layer, by digest. */
   readonly directories: ReadonlyMap<string, string>;
@@ -107,8 +108,8 @@ export async function findRecordedLayers(
 }
 
 /**
- * Finds the engine's two layers. run.json names only the layers of nodes, so this searches for the pair that gives the
- * recorded digest of all layers.
+ * Finds the engine's two layers. run.json lists only the layers of lab nodes, plus one combined digest of all layers.
+ * This tries each pair of available layers until the combined digest matches.
  */
 function findEngineLayers(
   recordedDigest: string,

@@ -6,7 +6,7 @@ import { findEventsFile } from '../runner/read-log-file.ts';
 import type { UnpackedArchive } from './unpacked-archive.ts';
 
 export type ArchiveReplayResult =
-  /** An empty list means that the run is identical. */
+  /** The differences between the replay and the original run. An empty list means that they are identical. */
   | { readonly differences: readonly string[] }
   /** The archive's copy of chaos did not finish the replay, and has printed the reason. */
   | { readonly exitCode: number };
@@ -26,7 +26,8 @@ export async function replayArchive(
   if (exitCode > 1) return { exitCode };
   if (findEventsFile(out) !== undefined) {
     const differences = await describeReplayDifferences(archive.runDirectory, out);
-    // Node also exits with 1 when it crashes, and `out` may hold an earlier replay.
+    // Exit code 1 without differences is not a result: Node also exits with 1 when it crashes, and `out` may hold an
+    // earlier replay.
     if (differences.length > 0 || exitCode === 0) return { differences };
   }
   throw new ChaosError(

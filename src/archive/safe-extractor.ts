@@ -16,8 +16,9 @@ import { ARCHIVE_ROOT } from '../runner/archive-signature.ts';
 import { allowedModeBits, ARCHIVE_PATHS } from './format.ts';
 
 /**
- * Creates the members of an untrusted archive in a directory that only this user can enter. A member goes only into a directory that
- * an earlier member created, and never replaces anything. So nothing is written elsewhere or through a symbolic link.
+ * Extracts an untrusted archive into a directory that only this user can enter. Each entry must be inside a directory
+ * that an earlier entry created, and never replaces an existing file. So nothing is written outside that directory or
+ * through a symbolic link.
  */
 export class SafeExtractor implements Disposable {
   readonly #parent: string;
@@ -65,7 +66,10 @@ export class SafeExtractor implements Disposable {
     if (header !== undefined) this.#setAttributes(header);
   }
 
-  /** Directories get their attributes last, innermost first: some are read-only, and each new file changes their time. */
+  /**
+   * Sets the mode and time of all directories, innermost first. This is done last, because some directories are
+   * read-only and each new file changes their modification time.
+   */
   finish(): void {
     for (const header of [...this.#directories.values()].reverse()) this.#setAttributes(header);
   }
@@ -106,7 +110,10 @@ export class SafeExtractor implements Disposable {
   }
 }
 
-/** Overlayfs marks a deleted file with the character device 0:0, which cannot be opened. Any user may create it. */
+/**
+ * Returns whether the entry is an overlayfs whiteout, the marker for a deleted file. It is the character device 0:0,
+ * which any user may create and which cannot be opened.
+ */
 function isLayerWhiteout({ name, type, devmajor, devminor }: Headers): boolean {
   const isInLayer = name.startsWith(`${ARCHIVE_ROOT}/${ARCHIVE_PATHS.layers}/`);
   return isInLayer && type === 'character-device' && devmajor === 0 && devminor === 0;

@@ -23,7 +23,10 @@ import { SafeExtractor } from './safe-extractor.ts';
 
 const OTHER_FILE_SYSTEM_HINT = 'set XDG_STATE_HOME to a directory on another file system';
 
-/** @throws ChaosError 'invalid' unless the file starts like an exported run */
+/**
+ * Returns the encoding of an exported run.
+ * @throws ChaosError 'invalid' unless the file starts like an exported run
+ */
 export function requireArchive(file: string): 'gzip' | 'tar' {
   let encoding;
   try {
@@ -88,7 +91,10 @@ function toUnpackError(cause: unknown, file: string, parent: string): ChaosError
   });
 }
 
-/** Checks the sequence of members: the manifest, as many members and bytes as it announces, and matching checksums. */
+/**
+ * Checks that an archive has a manifest first, then the number of entries and bytes that the manifest declares, and
+ * matching checksums last.
+ */
 class ArchiveVerifier {
   readonly #file: string;
   readonly #parent: string;

@@ -13,7 +13,10 @@ import { unpackArchive } from './unpack.ts';
 /** Variables that configure the installed Node or chaos. They could select a kernel or a module that the archive does not have. */
 const EXCLUDED_ENV_VARIABLES = /^(?:NODE_OPTIONS$|NODE_PATH$|CHAOS_(?!DEBUG$))/;
 
-/** An exported run in a private temporary directory, which is removed on disposal. No other command looks there. */
+/**
+ * An exported run, unpacked into a private temporary directory that is removed on disposal. Other chaos commands do not
+ * use its kernel or images.
+ */
 export class UnpackedArchive implements Disposable {
   readonly #scratch: ScratchDirectory;
   readonly #root: string;
@@ -96,8 +99,8 @@ export class UnpackedArchive implements Disposable {
   }
 
   /**
-   * The archived Node needs glibc and libstdc++ in their usual locations. The choice of Node for this command does not
-   * affect the run's checksum.
+   * Returns the archived Node binary if it starts, or else the current one. The archived one needs glibc and libstdc++
+   * in their usual locations. This choice does not affect the run's checksum.
    */
   #selectNodeBinary(): string {
     const { status } = spawnSync(this.#archivedNode, ['--version'], { stdio: 'ignore', env: {} });

@@ -2,7 +2,7 @@ import { partitionPoint } from '../collections/partition-point.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 
-/** The steps that were active in one wire direction at one time, grouped by their measured effect. */
+/** The IDs of the steps that were active in one direction of a link at one time, grouped by their effect on frames. */
 export interface ActiveWireFaults {
   readonly dropping: readonly string[];
   readonly delaying: readonly string[];
@@ -28,7 +28,10 @@ interface DirectionTimeline {
   readonly faults: readonly ActiveWireFaults[];
 }
 
-/** Reconstructs from the events which steps affected each wire direction, when, and how. */
+/**
+ * Reconstructs from a run's events which steps affected each direction of a link, when, and how. The effects come from
+ * `dose` events, which record the measured effect of each fault.
+ */
 export class WireFaultTimeline {
   readonly #timelines = new Map<string, DirectionTimeline>();
 
@@ -77,7 +80,8 @@ function buildTimeline(
     ]),
   );
   boundaries.sort((a, b) => a.atNs - b.atNs);
-  // Applying a boundary takes time, so a step can start again before it is known to have ended.
+  // Count the activations of each step. Turning a fault off takes time, so a step's next active period can begin before
+  // the recorded end of the previous one.
   const activeCounts = new Map<string, number>();
   const stepsWith = (selected: readonly string[]): readonly string[] =>
     [...activeCounts.keys()].filter((step) => {

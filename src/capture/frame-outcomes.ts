@@ -12,7 +12,10 @@ class FrameComments {
   /** Two values per frame: the ID of its text, and its delay in microseconds. */
   readonly #chunks: (Uint32Array | undefined)[] = [];
 
-  /** @param delayNs appended to the text, unless it is 0 */
+  /**
+   * Stores the comment of a frame.
+   * @param delayNs appended to the text, unless it is 0
+   */
   set(index: number, text: string, delayNs = 0): void {
     const textId = this.#textIds.get(text) ?? this.#texts.push(text) - 1;
     this.#textIds.set(text, textId);
@@ -31,7 +34,7 @@ class FrameComments {
   }
 }
 
-/** A frame captured at one end of a wire. */
+/** A frame that was captured as it entered a link (before any fault) or as it left the link. */
 export interface WireFrameObservation {
   readonly tNs: number;
   readonly link: string;
@@ -40,21 +43,27 @@ export interface WireFrameObservation {
   readonly bytes: Uint8Array;
 }
 
-/** If no delay has been observed, a frame that has not left after this time is lost. */
+/** The minimum time after which a frame that has not left its link counts as lost. */
 const MIN_LOSS_TIMEOUT_NS = 0.1e9;
-/** About two ticks of the warp clock. A shorter delay is not caused by a fault. */
+/** About two ticks of the warp clock (virtual time). A shorter delay is not caused by a fault. */
 const MIN_FAULT_DELAY_NS = 50e3;
 /** The allowance on top of the MTU for the Ethernet header and two tags. */
 const MAX_FRAME_OVERHEAD_BYTES = 22;
-/** Frames in flight use memory, so long overdue frames are periodically declared lost. */
+/** Frames in flight use memory. At regular intervals, the frames that are long overdue are therefore declared lost. */
 const EXPIRY_SWEEP = { everyFrames: 1e6, overdueNs: 10e9 } as const;
-/** A duplicate follows its original closely, so it is enough to remember at least this many originals. */
+/**
+ * The cache of frames that may be duplicated has two generations of this size. That is enough, because a duplicate
+ * closely follows its original.
+ */
 const ORIGINALS_PER_GENERATION = 10_000;
 
 /** Tracks the frames in one direction of a wire. */
 class DirectionTracker {
   readonly inFlight: InFlightFrames = new InFlightFrames();
-  /** The moving average delay of unique frames, keyed by the steps that delay them. */
+  /**
+   * The moving average of the delay, keyed by the steps that cause it. A frame is measured only if no identical frame
+   * is in flight.
+   */
   readonly #typicalDelayNs = new Map<string, number>();
   #maxDelayNs = 0;
   /** Frames that have left and may still be duplicated, keyed by content. */
@@ -93,8 +102,8 @@ class DirectionTracker {
 }
 
 /**
- * Determines the outcome of each frame from the captures at both ends of its wire. It needs two passes: first add all
- * frames, then query their comments by index.
+ * Determines whether each frame was dropped, delayed, duplicated, corrupted or injected, by comparing the captures at
+ * both ends of its link. It needs two passes: first add all frames, then query their comments by index.
  * A lost frame is annotated where it entered, and any other frame where it left. Frames that no fault affected have no
  * comment.
  */
@@ -103,7 +112,10 @@ export class FrameOutcomes {
   readonly #getMtu: (link: string) => number;
   readonly #trackers = new Map<string, DirectionTracker>();
   readonly #comments = new FrameComments();
-  /** The capture gaps, in which frames may have left unseen, sorted by time. */
+  /**
+   * The periods in which the capture dropped frames, sorted by time. A frame may have left its link unnoticed during
+   * such a period.
+   */
   readonly #gaps: { readonly fromNs: number; readonly toNs: number }[] = [];
   #count = 0;
   #lastNs = -Infinity;
@@ -173,7 +185,7 @@ export class FrameOutcomes {
     }
   }
 
-  /** Declares the frames lost that should have left by `byNs`. */
+  /** Marks frames as lost if they should have left their link by `byNs`. */
   #expireLost(byNs: number): void {
     for (const tracker of this.#trackers.values()) {
       for (const { index, tNs, faults } of tracker.inFlight.takeBefore(
@@ -191,7 +203,7 @@ export class FrameOutcomes {
   }
 
   /**
-   * Call this after the last frame.
+   * Marks the remaining overdue frames as lost. Call this after the last frame.
    * @param endNs the end of the capture, by default the time of its last frame
    */
   end(endNs: number = this.#lastNs): void {
@@ -200,7 +212,10 @@ export class FrameOutcomes {
     this.#trackers.clear();
   }
 
-  /** @param index the frame's position in the order added, from 0 */
+  /**
+   * Returns the comment of a frame, such as 'dropped by cut'.
+   * @param index the frame's position in the order added, from 0
+   */
   getComment(index: number): string | undefined {
     return this.#comments.get(index);
   }

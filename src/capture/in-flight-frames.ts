@@ -1,6 +1,7 @@
 import { partitionPoint } from '../collections/partition-point.ts';
 import type { ActiveWireFaults } from './fault-timeline.ts';
 
+/** A frame that was captured as it entered a link, with the faults that were active at that time. */
 export interface EnteredFrame {
   /** The index among all captured frames. */
   readonly index: number;
@@ -14,10 +15,10 @@ interface CorruptibleFrame extends EnteredFrame {
   readonly bytes: Uint8Array;
 }
 
-/** Twice the default size of a link's queue. */
+/** The maximum number of frames to compare with a corrupted frame. It is twice the default size of a link's queue. */
 const MAX_CORRUPTION_CANDIDATES = 2000;
 
-/** The frames that have entered one direction of a wire but have not left. They are still in transit, or lost. */
+/** The frames that have entered one direction of a link but have not left it. They are still in transit, or lost. */
 export class InFlightFrames {
   /** Keyed by content hash, oldest first. */
   readonly #framesByHash = new Map<number, EnteredFrame[]>();

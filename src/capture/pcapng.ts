@@ -1,6 +1,6 @@
 /**
- * Encodes little-endian pcapng blocks (draft-ietf-opsawg-pcapng) for Wireshark. Times are nanoseconds since ready. The
- * interfaces have a time offset, so Wireshark shows these times even for frames before ready.
+ * Encodes little-endian pcapng blocks (draft-ietf-opsawg-pcapng) for Wireshark. Times are nanoseconds since the lab
+ * became ready, so frames from the lab's setup have negative times.
  */
 
 const BLOCK = { SECTION: 0x0a0d0d0a, INTERFACE: 1, NAMES: 4, FRAME: 6 } as const;
@@ -9,7 +9,10 @@ const INTERFACE_OPTION = { TIME_RESOLUTION: 9, TIME_OFFSET: 14 } as const;
 const FRAME_FLAGS_OPTION = 2;
 const LINKTYPE_ETHERNET = 1;
 const NANOSECOND_RESOLUTION = 9;
-/** Timestamps cannot be negative, but lab setup happens before ready. */
+/**
+ * pcapng timestamps cannot be negative. This offset is added to each timestamp, and each interface tells Wireshark to
+ * subtract it again.
+ */
 const TIMESTAMP_OFFSET_S = 1_000_000;
 
 type BlockOption = readonly [code: number, value: Uint8Array];
@@ -104,7 +107,7 @@ export function encodeNameResolutionBlock(names: ReadonlyMap<string, string>): B
 export interface PcapFrameInfo {
   readonly interface: number;
   readonly tNs: number;
-  /** As seen by the node that has the interface. */
+  /** The direction from the point of view of the node that has the interface. */
   readonly direction: 'received' | 'sent';
   readonly comment?: string | undefined;
 }

@@ -31,8 +31,9 @@ interface LimitResult {
 }
 
 /**
- * Evaluates `always: EXPR` (with an optional budget) and `never: EXPR`. An unknown value could have been true or false,
- * so the check passes only if it passes in the worst case, and fails only if it fails in the best case.
+ * Evaluates `always: EXPR` and `never: EXPR`. An `always` check may have a budget, which limits the total length,
+ * longest length or number of its violations. An unknown value could have been true or false, so the check passes only
+ * if it passes in the worst case, and fails only if it fails in the best case.
  */
 export function evaluateAlways(check: AlwaysCheck, context: CheckContext): CheckFinding {
   const window = resolveWindow(check.during, context.times);
@@ -54,7 +55,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
     ...span,
     endNs,
   }).map((interval) => {
-    // A value sampled before the window counts as unknown until the first sample inside the window.
+    // A violating value that was sampled before the window counts as unknown until the first sample inside the window.
     const isStale =
       interval.fromNs === span.fromNs &&
       interval.value === valueBeforeWindow &&
@@ -158,7 +159,8 @@ function evaluateBudget(budget: PlannedBudget, stats: ViolationStats): readonly 
     results.push(evaluateLimit(usage, longestNs(worstCase), stats));
   }
   if (budget.totalNs !== undefined) {
-    // The timing errors of the episodes are independent, so they add in quadrature.
+    // An episode is one continuous violation. The timing errors of the episodes are independent, so their total grows
+    // with the square root of their number.
     const resolution = resolutionNs * Math.sqrt(Math.max(1, violations.length));
     const usage: BudgetUsage = {
       of: 'total',
@@ -183,15 +185,18 @@ function evaluateBudget(budget: PlannedBudget, stats: ViolationStats): readonly 
 }
 
 /**
- * Returns the maximum number of episodes that fit into the unknown time. An episode takes two changes, and a signal
- * shows at most one change per resolution.
+ * Returns the maximum number of episodes that fit into the unknown time. An episode takes two value changes, and a
+ * signal changes at most once per sampling interval.
  */
 function maxHiddenEpisodes({ unknown, unknownNs, resolutionNs }: ViolationStats): number {
   if (unknownNs <= resolutionNs) return 0;
   return unknown.reduce((sum, span) => sum + Math.ceil(totalNs([span]) / (2 * resolutionNs)), 0);
 }
 
-/** @param worst The observed value if all unknown time counts as violated. */
+/**
+ * Evaluates one limit of a budget.
+ * @param worstCaseValue The observed value if all unknown time counts as violated.
+ */
 function evaluateLimit(
   usage: BudgetUsage,
   worstCaseValue: number,

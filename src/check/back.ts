@@ -23,7 +23,10 @@ import { formatTooCloseNote, formatNs } from './format.ts';
 
 type BackCheck = Extract<PlannedCheck, { form: 'back' }>;
 
-/** The observations from the check's boundary to the first fault start or end after the deadline. */
+/**
+ * The observed period of a recovery check. It begins at the check's boundary. It ends when a fault first starts or ends
+ * after the deadline, or when the run ends.
+ */
 interface RecoveryObservation {
   readonly boundaryNs: number;
   readonly toNs: number;
@@ -36,9 +39,9 @@ interface RecoveryObservation {
 }
 
 /**
- * Evaluates `back: EXPR`. The condition must be true at most `within` after a boundary, and must stay true until the
- * next fault starts or ends. Its value at the boundary itself is ignored: the recovery time is the end of the last
- * outage.
+ * Evaluates a recovery check, `back: EXPR`. The condition must be true at most `within` after a boundary (such as the
+ * start or end of a step), and must stay true until the next fault starts or ends. Its value at the boundary itself is
+ * ignored: the recovery time is the end of the last outage.
  */
 export function evaluateBack(check: BackCheck, context: CheckContext): CheckFinding {
   const boundary = resolveBoundary(check.of, context.times);

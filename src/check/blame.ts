@@ -25,7 +25,7 @@ export function findBlamedSignals(
   const violatingValue = check.form === 'never';
   const blamed = new Set<string>();
   for (const { fromNs, toNs } of check.violations.slice(0, MAX_VIOLATIONS)) {
-    // Conditions on the final state are evaluated at the end of the span.
+    // The built-in `settled` check looks at the final state, so use the end of its span.
     const atNs = check.form === 'settled' ? toNs : fromNs;
     for (const expression of expressions) {
       for (const path of findDecisiveSignals(expression, violatingValue, (name) =>
@@ -38,7 +38,10 @@ export function findBlamedSignals(
   return blamed.size === 0 ? check.signals : [...blamed];
 }
 
-/** Returns the signals that are needed to determine that the expression has this value. */
+/**
+ * Returns the signals without which the expression would no longer evaluate to `value`. Each signal is tested by
+ * replacing it with an unknown value.
+ */
 function findDecisiveSignals(
   expression: Expression,
   value: boolean,

@@ -13,18 +13,20 @@ import type { RunTimes } from './run-times.ts';
 import { formatList, formatNs } from './format.ts';
 import { getResolutionNs, type TimeSpan } from './value-intervals.ts';
 
-/** The input of all checks and measures. */
+/** The recorded data of a run, from which all checks and measures (metrics) are computed. */
 export interface CheckContext {
   readonly histories: SignalHistories;
   readonly times: RunTimes;
   readonly probes: ProbeLog;
-  /** The lag in ns of each signal that summarizes a preceding period. */
+  /**
+   * For each signal that summarizes a trailing window, the length of that window in ns. The signal lags by this much.
+   */
   readonly lags: ReadonlyMap<string, number>;
   /** Built on first use, because most runs do not need it. */
   readonly routing: () => RoutingLog;
 }
 
-/** A check's findings before `known:` is applied. */
+/** A check's findings, before an expected failure (`known:` in the scenario) is taken into account. */
 export type CheckFinding = Pick<
   CheckResult,
   'outcome' | 'observed' | 'margin' | 'notes' | 'window' | 'violations' | 'unknownNs' | 'budget'
@@ -45,8 +47,8 @@ export function inconclusiveFinding(reason: string, window: TimeSpan | null = nu
 }
 
 /**
- * Returns how long an expression may still show its old value after a boundary: one sampling interval, or the window of
- * a probe's `ok` signal.
+ * Returns how long an expression may still show its old value after a change, such as the start of a fault. This is one
+ * sampling interval, or the window of a probe's `ok` signal if that is longer.
  */
 export function getStalenessNs(
   expression: PlannedCheck['expression'],

@@ -1,11 +1,11 @@
 import type { PlannedCheck } from '../plan/plan.ts';
 
-/** A check's condition as the subject of a sentence such as "`text` was `met` for 3 s". */
+/** The parts for describing a check's condition in a sentence such as "ping.ok was false for 3 s". */
 export interface ConditionSubject {
   readonly text: string;
-  /** The value of `text` when the condition is met. */
+  /** The word to show when the condition is met. */
   readonly valueWhenMet: 'true' | 'false';
-  /** The value of `text` when the condition is not met. */
+  /** The word to show when the condition is not met. */
   readonly valueWhenUnmet: 'true' | 'false';
 }
 

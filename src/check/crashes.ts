@@ -16,8 +16,9 @@ const MAX_LISTED_EXITS = 5;
 type CrashPlan = Pick<Plan, 'steps' | 'allowedExits'>;
 
 /**
- * Evaluates the built-in check `no crashes`. It fails if a program ends abnormally and the scenario neither stopped it
- * nor allows its exit. Returns no check if there is nothing to report and the scenario has no `may-exit`.
+ * Evaluates the built-in check `no crashes`. It fails if a program ends abnormally, unless a step stopped it or the
+ * scenario allows the exit with `may-exit`. Returns an empty list if there is nothing to report and the scenario has no
+ * `may-exit`.
  */
 export function evaluateCrashes(
   plan: CrashPlan,
@@ -76,7 +77,10 @@ function hasStatus({ code, signal }: ProgramExit): boolean {
   return code !== null || signal !== null;
 }
 
-/** Setup scripts restart daemons, but not with SIGKILL. That signal comes from the OOM killer. */
+/**
+ * Returns whether an exit during setup looks intentional. Setup scripts restart daemons, but not with SIGKILL, which
+ * comes from the OOM killer.
+ */
 function isStoppedBySetup(exit: ProgramExit): boolean {
   const signal = findStopSignal(exit);
   return !hasStatus(exit) || (signal !== undefined && signal !== 'SIGKILL');

@@ -6,7 +6,10 @@ import type { SignalHistories } from './signal-history.ts';
 export interface DisplayUnit {
   readonly factor: number;
   readonly unit: string;
-  /** Whether the value is a sampled duration rather than the length of a period. Such a value includes CPU time. */
+  /**
+   * Whether the value is a measured duration, such as a round-trip time. In a real system it would include CPU time,
+   * which the warp clock leaves out.
+   */
   readonly isLatency: boolean;
 }
 

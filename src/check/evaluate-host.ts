@@ -7,7 +7,10 @@ import { formatOutOfMemory } from './unlogged-end.ts';
 import { formatCount, formatNs, formatList } from './format.ts';
 import { faultKinds } from '../fault/registry.ts';
 
-/** How long a storm, or a flood of control frames too dense to log, still counts as the cause of a delay. */
+/**
+ * How long after its end a storm can still be blamed for a delay. The same applies to a flood of control frames that
+ * was too dense to log.
+ */
 const STORM_LOOKBACK_NS = 2e9;
 
 /** Describes the storm in the lab that kept the machine busy at a given time. Returns undefined if none is known. */
@@ -35,7 +38,10 @@ function findLabStorm(run: RunFile, events: readonly RunEvent[], atNs: number): 
   return floodedLink === undefined ? undefined : `a storm of control packets on ${floodedLink}`;
 }
 
-/** With the real clock, a delay of this size in chaos itself causes outages and missed advertisements. */
+/**
+ * In real time, a longer delay in chaos itself can cause outages and missed protocol advertisements, so it always
+ * invalidates the run.
+ */
 const MAX_HARMLESS_DELAY_MS = 1000;
 
 interface HostEvaluationInput {
@@ -49,7 +55,7 @@ interface HostEvaluationInput {
 
 /**
  * Evaluates whether the host was fast enough. A delay matters if it could have changed a check's outcome, or caused an
- * outage by itself.
+ * outage by itself. The outcome 'spoiled' means that the run is invalid.
  */
 export function evaluateHost(input: HostEvaluationInput): HostAxis {
   const { run, events, host: hostEvents, checks, isUnknown } = input;
@@ -97,7 +103,10 @@ export function evaluateHost(input: HostEvaluationInput): HostAxis {
   return { outcome, problems, stalledMs, lateMaxMs, lateCount, byLab: isCausedByLab };
 }
 
-/** Lab time stalls when something in the lab never sleeps. The host is not the cause. */
+/**
+ * Describes a stall of lab time. It happens when a process in the lab never sleeps or frames loop forever, so the host
+ * is not the cause.
+ */
 function formatStall(
   { plan }: RunFile,
   { wallMs, culprit, busiest = [] }: Extract<HostEvent, { type: 'stall' }>,
@@ -122,7 +131,7 @@ function findLatenessProblem(
   delays: readonly ScheduleDelay[],
   checks: readonly CheckResult[],
 ): ScheduleDelay | undefined {
-  // Among delays of similar size, the first one is the likely cause.
+  // Report the earliest listed delay that is at least half as long as the worst one, because it is the likely cause.
   const [worst] = [...delays].sort((a, b) => b.ms - a.ms);
   if (worst === undefined) return undefined;
   const cause = delays.find(({ ms }) => ms >= worst.ms / 2) ?? worst;
@@ -134,7 +143,10 @@ function findLatenessProblem(
   return { ...worst, text: `${worst.text}, which exceeds the margin of "${affectedCheck.name}"` };
 }
 
-/** For a check that allows no violation, the distance is the total length of its violations. */
+/**
+ * Returns how much time would have to change to flip a check's outcome. For a check that allows no violation, this is
+ * the total length of its violations.
+ */
 function distanceFromLimitNs({ margin, budget: [usage], violations }: CheckResult): number {
   if (margin !== null) return margin.unit === 'ns' ? Math.abs(margin.value) : Infinity;
   const hasViolations = violations.length > 0 && usage?.unit === 'ns' && usage.allowed === 0;
@@ -142,9 +154,9 @@ function distanceFromLimitNs({ margin, budget: [usage], violations }: CheckResul
 }
 
 /**
- * Evaluates whether the machine was restored to its earlier state. The nodes of an existing lab count as part of the
- * machine. The nodes of any other lab are gone, so their problems belong to the run's result (see `evaluateRestarts`
- * and `verifyFaults`).
+ * Evaluates whether the machine was restored to its earlier state. If chaos attached to an existing lab, its nodes
+ * count as part of the machine. A lab that chaos started is removed after the run, so `evaluateRestarts` and
+ * `verifyFaults` report problems in its nodes instead.
  */
 export function evaluateCleanup(
   run: RunFile,

@@ -31,9 +31,9 @@ import { formatNs } from './format.ts';
 const REPORT_PERIOD_NS = 1e9;
 
 /**
- * Returns the periods for which probes had not reported yet when a run ended early. A loss shows only after the probe's
- * timeout, so the last value of a signal is not valid for these periods. A run that ends normally waits for these
- * results.
+ * Returns the periods for which probes had not reported yet when a run ended early. A lost packet is detected only
+ * after the probe's timeout, so a signal's last value is not valid for these periods. A run that ends normally waits
+ * for all results.
  */
 function findPendingResultGaps(
   probes: readonly PlannedProbe[],
@@ -114,7 +114,7 @@ export function evaluateRun(
   };
 }
 
-/** The first line of the engine's message is already part of the reason. */
+/** Returns the engine's message without its first line, which is already part of the result's reason. */
 function getDetailLines({ message }: RunTimes): readonly string[] {
   return (message ?? '').split('\n').slice(1);
 }

@@ -23,19 +23,21 @@ import { formatTooCloseNote, formatNs } from './format.ts';
 type EventuallyCheck = Extract<PlannedCheck, { form: 'eventually' }>;
 
 /**
- * A true value that carried over from before the boundary and ended too soon to count. It is no evidence about the time
- * after the boundary.
+ * A condition that was already true before the check's window and became false too soon to count. Such a value may be
+ * left over from the earlier state, so it proves nothing.
  */
 interface StaleValue {
   readonly lastedNs: number;
-  /** Why the value may have been valid anyway, or undefined if it certainly was not. */
+  /**
+   * Why the value may have been valid anyway, which makes the check inconclusive. Undefined if it certainly was stale.
+   */
   readonly inconclusiveReason: string | undefined;
 }
 
 /**
- * Evaluates `eventually: EXPR`. The condition must become true at most `within` after a boundary, and stay true for
- * `hold`. A value that was already true before the boundary counts only if it stays true for that whole time. A period
- * without data can make a failure inconclusive, but cannot cause a pass.
+ * Evaluates `eventually: EXPR`. The condition must become true at most `within` after a boundary (such as the start or
+ * end of a step), and stay true for `hold`. A value that was already true before the boundary counts only if it stays
+ * true for both `within` and `hold`. A period without data can make a failure inconclusive, but cannot cause a pass.
  */
 export function evaluateEventually(check: EventuallyCheck, context: CheckContext): CheckFinding {
   const boundary = resolveBoundary(check.of, context.times);

@@ -21,7 +21,7 @@ export type ProgramExit = ProgramExited & { readonly t: number };
 /** A step that may have stopped a program. */
 export interface ExitCause {
   readonly step: string;
-  /** False if only the timing points to this step. */
+  /** True if the step's command or fault is known to stop programs. False if only the timing points to this step. */
   readonly isKnownToStopPrograms: boolean;
 }
 

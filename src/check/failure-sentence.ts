@@ -1,7 +1,7 @@
 import type { BudgetUsage, CheckResult } from './result.ts';
 import { capitalizeMessage, formatCount, formatList, formatNs } from './format.ts';
 
-/** One limit of a check. Results count time in ns, and reports in ms. */
+/** One limit of a check. Times are in ns if the limit comes from a run result, and in ms if it comes from a report. */
 interface CheckLimit extends Pick<BudgetUsage, 'of' | 'observed' | 'allowed'> {
   readonly unit: 'ns' | 'ms' | 'episodes';
 }

@@ -4,8 +4,8 @@ import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { formatNs } from './format.ts';
 
 /**
- * Reports disturbances other than the faults themselves: a failed action, or a guard that tripped. A guard that a check
- * reads is data, not a disturbance.
+ * Reports events that disturbed the planned timeline: an action that failed, or a guard (a condition that aborts a
+ * step) that triggered. A guard is ignored if a check reads its signal, because the scenario then expects it.
  */
 export function findInterferences(run: RunFile, events: readonly RunEvent[]): readonly string[] {
   const checkedSignals = new Set(

@@ -33,13 +33,16 @@ interface LatencySamples {
   /** The number of packets for each delay in ns. */
   readonly counts: Map<number, number>;
   lostCount: number;
-  /** The length of the slots that a window boundary cuts, or 0 if it cuts none. */
+  /**
+   * At high rates, the log groups packets into time slots. A slot that crosses a window boundary is excluded. This is
+   * the length of such a slot, or 0 if there is none.
+   */
   excludedSlotNs: number;
 }
 
 /**
  * Computes `min`, `p50`, `p99` or `max` of a probe's latency over the individual packets or requests sent in a window.
- * Returns undefined for other measures, and where the log or the expression does not allow it.
+ * Returns undefined for other measures, and if only per-second values can be used (see `explainPerSecondFallback`).
  */
 export function measureLatency(
   planned: PlannedMeasure,
@@ -130,7 +133,10 @@ export function getAnsweredRatio(
   return ratios.length === 0 ? undefined : Math.min(...ratios);
 }
 
-/** Labels a `min`, `p50`, `p99` or `max` that is computed from the per-second latency signals. */
+/**
+ * Returns a note for a `min`, `p50`, `p99` or `max` that is computed from per-second latency values instead of
+ * individual packets.
+ */
 export function getPerSecondNotes(
   planned: PlannedMeasure,
   context: CheckContext,
@@ -187,7 +193,7 @@ function collectSamples(
   const samples: LatencySamples = { counts: new Map(), lostCount: 0, excludedSlotNs: 0 };
   for (const bucket of buckets) {
     const { since, delays = '', delaySlotNs = 0 } = bucket;
-    // A request can start shortly before the second that it counts in.
+    // A request can start shortly before the start of its one-second bucket, so also read the bucket after the window.
     if (since + NS_PER_S <= fromNs || since - NS_PER_S >= toNs) continue;
     for (const { offsetNs, delayNs, count } of decodeDelays(delays, bucket)) {
       const startNs = since + offsetNs;

@@ -3,7 +3,7 @@ import type { HostEvent } from '../events/events.ts';
 import type { PromisedRecord, RunFile } from '../events/run-file.ts';
 import type { ParsedLog } from './read-log.ts';
 
-/** Facts about the two log files of a run, apart from their content. */
+/** The integrity of a run's two log files: events.ndjson (lab events) and host.ndjson (events on the host). */
 export interface LogState {
   /** The SHA-256 of events.ndjson, or null if only the parsed events are available. */
   readonly digest: string | null;
@@ -20,11 +20,18 @@ export function inferLogState(host: readonly HostEvent[]): LogState {
   return { digest: null, hostFile: host.length === 0 ? 'missing' : 'whole', isGoingOn: false };
 }
 
+/**
+ * Returns whether run.json declares that the logs contain this kind of record. Runs of older versions may not. 'seal'
+ * is the checksum record.
+ */
 export function runDeclaresRecord(run: RunFile, record: PromisedRecord): boolean {
   return run.records?.includes(record) === true;
 }
 
-/** @param text The content of host.ndjson, or undefined if the file is missing. */
+/**
+ * Checks whether host.ndjson is complete and unchanged.
+ * @param text The content of host.ndjson, or undefined if the file is missing.
+ */
 export function getHostFileState(
   run: RunFile,
   text: string | undefined,

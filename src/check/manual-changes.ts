@@ -38,9 +38,9 @@ export function findManualChanges(run: RunFile, host: readonly HostEvent[]): Man
 }
 
 /**
- * Marks checks as inconclusive if a manual command or a pause may have decided them. No check passes after a command,
- * or after a pause between steps, but a failure stays. A pause before the first step affects only the checks whose
- * window it changed.
+ * Marks checks as inconclusive if a manual command or a pause may have changed their outcome. After a command, or a
+ * pause after the first step has started, passed checks become inconclusive and failed checks stay failed. A pause
+ * before the first step affects only the checks whose window it changed.
  */
 export function withManualChanges(
   checks: readonly CheckResult[],
@@ -136,8 +136,9 @@ function isWindowUnaffected({ from, to }: PlannedWindow, pause: EarlyPause): boo
 }
 
 /**
- * A pause delays the steps, but not times that count from ready. So such a time must lie before the pause, and a time
- * that counts from a step must lie after it.
+ * Returns whether a pause leaves a window boundary valid. A pause delays the steps, but not times that are relative to
+ * when the lab became ready. So a time relative to ready must be before the pause, and a time relative to a step must
+ * be after it.
  * @param lengthNs The length of the check's window from this boundary.
  */
 function isBoundaryUnaffected(

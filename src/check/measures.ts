@@ -35,7 +35,10 @@ type MeasuredValue = Pick<
 
 export const WARP_CLOCK_NOTE = 'warp clock: this value excludes CPU and disk time';
 
-/** Evaluates one measure. The result has no pass or fail, but states its resolution, sample count and missing data. */
+/**
+ * Evaluates one measure, a metric that the scenario defines under `measure:`. The result has no pass or fail, but
+ * states its resolution, sample count and missing data.
+ */
 export function evaluateMeasure(
   planned: PlannedMeasure,
   context: CheckContext,
@@ -249,7 +252,9 @@ const STATUS_BY_OUTCOME: Readonly<Partial<Record<ConvergenceOutcome, MeasureStat
   unsettled: 'not-converged',
 };
 
-/** Computes the convergence time after the first or the last boundary of a step. */
+/**
+ * Computes the convergence time after a step's first or last event, such as its fault becoming active or being cleared.
+ */
 function measureConvergence(
   { text: id, window }: PlannedMeasure,
   context: CheckContext,

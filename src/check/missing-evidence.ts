@@ -9,7 +9,10 @@ interface EvidenceInput {
   readonly state: LogState;
 }
 
-/** A question that the logs must answer before a run can pass. */
+/**
+ * A question that the logs must answer before a run can pass. `axis` is the part of the result that depends on the
+ * answer: host speed, cleanup or log integrity.
+ */
 interface EvidenceRequirement {
   readonly axis: 'host' | 'clean' | 'log';
   readonly question: string;
@@ -29,8 +32,8 @@ function findHostFileProblem({ state: { hostFile } }: EvidenceInput): string | u
 }
 
 /**
- * The absence of a problem in the logs means something only if these records were written. Records that only newer
- * versions write are required if run.json lists them.
+ * A log without problems proves nothing unless the records that would show a problem were written. Some records exist
+ * only in newer versions of chaos, and are required only if run.json declares them.
  */
 const REQUIREMENTS: readonly EvidenceRequirement[] = [
   {

@@ -3,7 +3,7 @@ import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { RunTimes } from './run-times.ts';
 
-/** The records that a step has in the log, regardless of its outcome. */
+/** The log records that were found for one step. A step that ran must have these, regardless of its outcome. */
 interface StepRecords {
   readonly boundaries: Set<string>;
   /** This set and the next two hold fault indexes. */

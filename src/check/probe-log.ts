@@ -1,7 +1,7 @@
 import { groupBy } from '../collections/group-by.ts';
 import type { ProbeSecond, RequestFailed, RunEvent } from '../events/events.ts';
 
-/** The events of the probes, by probe name and in log order. */
+/** The one-second result buckets and the request failures of all probes, keyed by probe name and in log order. */
 export interface ProbeLog {
   readonly seconds: ReadonlyMap<string, readonly ProbeSecond[]>;
   readonly failures: ReadonlyMap<string, readonly RequestFailed[]>;

@@ -112,7 +112,7 @@ export class LogReader<T> {
 /** Far above the size of any event. Without this limit, a log without newlines would be buffered completely. */
 const MAX_LINE_LENGTH = 2 ** 26;
 
-/** Some logs have different strings in every line. */
+/** Limits the intern table, because some logs have different strings in every line. */
 const MAX_INTERNED_STRINGS = 100_000;
 
 function parseRecord(raw: string, timeKey: string): Record<string, unknown> | undefined {

@@ -87,7 +87,10 @@ const stepFault = { step: text, fault: number } as const;
 const linkFields = { link: text, direction } as const;
 const timeFields = { from: number, to: number } as const;
 
-/** These shapes must accept the events of every released version, so that stored runs stay readable. */
+/**
+ * The field validators for each type of run event. They must accept the events of every released version, so that
+ * stored runs stay readable.
+ */
 const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
   'run-started': { scenario: text, seed: number },
   phase: { phase: oneOf('set-up', 'ready', 'timeline', 'recovery', 'settled', 'tear-down') },

@@ -7,7 +7,10 @@ import type { CheckContext, CheckFinding } from './check-context.ts';
 import { getSignalOwner, getSignalValueAt } from './signal-history.ts';
 import type { TimeSpan } from './value-intervals.ts';
 
-/** Adds the exit codes and output of failed requests to a finding. Turns a pass that lacks results into inconclusive. */
+/**
+ * Adds the exit codes and output of failed probe requests to a check's finding. Changes a pass to inconclusive if a
+ * relevant request could not be evaluated.
+ */
 export function withRequestFailures(
   check: PlannedCheck,
   finding: CheckFinding,
@@ -22,7 +25,7 @@ export function withRequestFailures(
   }
   const spans = outcome === 'fail' && violations.length > 0 ? violations : [window];
   const failures = findNotableFailures(check.expression, spans, context);
-  // The first note becomes the reason of an inconclusive run.
+  // Put the causes first, because the first note becomes the reason of an inconclusive run.
   const causedInconclusiveOutcome = ({ problem }: RequestFailed): boolean =>
     outcome === 'inconclusive' && isInconclusiveProblem(problem);
   return {
@@ -35,7 +38,7 @@ export function withRequestFailures(
   };
 }
 
-/** Explains why the probes in an expression have no result for part of a window. */
+/** Returns a note for each probe in the expression that had an inconclusive request in the window. */
 export function getInconclusiveRequestNotes(
   expression: Expression,
   window: TimeSpan,
@@ -47,8 +50,8 @@ export function getInconclusiveRequestNotes(
 }
 
 /**
- * Finds a request without a result that a passing check depends on. Checks tolerate an unknown period as short as the
- * signal's resolution, but this request may be the only one that would have failed the check.
+ * Finds an inconclusive request that a passing check depends on. Checks normally tolerate an unknown period as short as
+ * the signal's resolution. However, this one request could have been the one that fails the check.
  */
 function findInconclusiveRequest(
   check: PlannedCheck,
@@ -63,7 +66,8 @@ function findInconclusiveRequest(
     .flatMap((probe) => findFailures(probe, { ...window, fromNs }, context))
     .findLast(({ probe, problem }) => {
       if (!isInconclusiveProblem(problem)) return false;
-      // `problem` stays known, so `never: db.problem == "exit"` would pass although the program never ran.
+      // The `problem` signal has a value even for an inconclusive request. Without this rule,
+      // `never: db.problem == "exit"` would pass although the program never ran.
       const readsProblemSignal =
         check.form !== 'eventually' && signals.includes(`${probe}.problem`);
       return (
@@ -72,7 +76,7 @@ function findInconclusiveRequest(
     });
 }
 
-/** Returns each probe's last request without a result, or else its last failure that has details. */
+/** Returns each probe's last inconclusive request, or else its last failure that has details. */
 function findNotableFailures(
   expression: Expression,
   spans: readonly TimeSpan[],
@@ -89,7 +93,10 @@ function findNotableFailures(
   });
 }
 
-/** Repeated failures are logged once, so the failure that applies at the start of a span may be older than the span. */
+/**
+ * Returns a probe's failures in a span. Repeated failures are logged only once, so this includes the last earlier
+ * failure if the probe was still failing at the start of the span.
+ */
 function findFailures(
   probe: string,
   { fromNs, toNs }: TimeSpan,

@@ -2,7 +2,10 @@ import type { PlannedStep } from '../plan/plan.ts';
 import type { RunEvent, TargetResolvedEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 
-/** Replaces signal-selected targets in the plan with the targets that the run actually chose. */
+/**
+ * Returns the run with the actual fault targets in its plan. Some faults select their target at run time from a signal,
+ * such as the current leader. These faults have `live` set in the plan.
+ */
 export function withResolvedTargets(run: RunFile, events: readonly RunEvent[]): RunFile {
   const targets = new Map<string, TargetResolvedEvent>();
   for (const event of events) {

@@ -4,7 +4,7 @@ import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
 
-/** Returns whether the lab still exists after the run. */
+/** Returns whether the lab still exists after the run, which is the case if chaos attached to an existing lab. */
 export function labOutlivesRun({ driver }: RunFile): boolean {
   return driver === 'attach';
 }

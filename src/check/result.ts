@@ -4,7 +4,11 @@ import type { BetterDirection } from '../scenario/schema-check.ts';
 import type { TimeSpan } from './value-intervals.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 
-/** The evaluated result of a run, from which all reports are built. Times are in ns since ready. */
+/**
+ * The evaluated result of a run, from which all reports are built. It has four independent parts, called axes: the
+ * checks (`verdict`), fault verification (`dose`), host speed (`host`) and cleanup (`clean`). Times are in ns since the
+ * lab became ready.
+ */
 export interface RunResult {
   /** Combines the axes below. In order of precedence: cleanup failed, invalid run, check failed, inconclusive, pass. */
   readonly outcome: Outcome;
@@ -15,7 +19,7 @@ export interface RunResult {
   /** A sentence that names the missing evidence that a pass would need, or '' if nothing is missing. */
   readonly unknown: string;
   readonly verdict: VerdictAxis;
-  /** Whether the faults had their configured effect. */
+  /** Fault verification: whether the faults had their configured effect. */
   readonly dose: VerificationAxis;
   readonly host: HostAxis;
   readonly clean: CleanupAxis;
@@ -29,6 +33,7 @@ export interface RunResult {
 export type Outcome = 'pass' | 'fail' | 'inconclusive' | 'not-clean';
 export type Verdict = 'pass' | 'fail' | 'inconclusive';
 
+/** The combined result of the checks alone. */
 export interface VerdictAxis {
   readonly outcome: Verdict;
   readonly reason: string;
@@ -61,6 +66,10 @@ export interface CheckResult {
   readonly signals: readonly string[];
 }
 
+/**
+ * One limit of a check, compared with the observed value. `of` names the limit: the longest violation, the total
+ * violation time, the number of violations, or a deadline.
+ */
 export interface BudgetUsage {
   readonly of: 'longest' | 'total' | 'episodes' | 'within';
   readonly unit: 'ns' | 'episodes';
@@ -71,6 +80,7 @@ export interface BudgetUsage {
   readonly resolution: number;
 }
 
+/** The distance between the observed value and a limit. It is negative if the limit was exceeded. */
 export interface Margin {
   readonly of: BudgetUsage['of'];
   readonly unit: BudgetUsage['unit'];
@@ -93,6 +103,7 @@ export const MEASURE_STATUSES = [
 ] as const;
 export type MeasureStatus = (typeof MEASURE_STATUSES)[number];
 
+/** The value of one metric that the scenario defines under `measure:`. */
 export interface MeasureResult {
   readonly name: string;
   readonly form: MeasureForm;
@@ -106,7 +117,7 @@ export interface MeasureResult {
   readonly status: MeasureStatus;
   /** For a probe's latency, the fraction of packets or requests that were answered. */
   readonly answered?: number;
-  /** Absent if neither the scenario nor the signals declare it. */
+  /** Whether a higher or a lower value is better. Absent if neither the scenario nor the signals declare it. */
   readonly better?: BetterDirection;
   /** The number of episodes for `time`, `count` and `longest`, and otherwise the number of samples or signal values. */
   readonly n: number;
@@ -120,8 +131,12 @@ export interface MeasureResult {
   readonly notes: readonly string[];
 }
 
+/** The result of fault verification. */
 export interface VerificationAxis {
-  /** 'delivered' means that every fault had its configured effect, as far as it can be measured. */
+  /**
+   * 'delivered' means that every fault had its configured effect, as far as it can be measured. 'not-asked' means that
+   * the run had no faults.
+   */
   readonly outcome: 'delivered' | 'not-delivered' | 'not-asked' | 'unknown';
   /** If the outcome is 'unknown', these describe the missing evidence. */
   readonly problems: readonly string[];
@@ -149,12 +164,13 @@ export interface FaultResult {
   /** For node faults, the reasons why the fault had no effect in any of its active periods. */
   readonly unheeded: readonly string[];
   /**
-   * Whether the fault has a frame filter and there is no evidence that any frame would have matched it. False if
-   * senders stayed below a size filter, because that is the correct reaction to an MTU black hole.
+   * Whether the fault needs matching traffic to count as tested, because it has a packet filter. False if packets came
+   * close to a size filter without exceeding it: senders are expected to use smaller packets after an MTU black hole.
    */
   readonly needsFrames: boolean;
 }
 
+/** One measured quantity of a link fault, such as its loss or delay, in one direction. */
 export interface VerificationResult {
   readonly link: string;
   readonly direction: Direction;
@@ -180,6 +196,7 @@ export interface VerificationResult {
   readonly judged: 'as-asked' | 'off' | 'nothing-met-it' | 'not-counted' | 'not-reached';
 }
 
+/** Whether the host was fast enough for a valid run. */
 export interface HostAxis {
   /** 'spoiled' means that a host problem invalidated the run. */
   readonly outcome: 'valid' | 'spoiled' | 'unknown';

@@ -10,13 +10,13 @@ export interface StepTimes {
   readonly startNs: number;
   /** Null if the run ended before the step did. */
   readonly endNs: number | null;
-  /** The periods in which the step's faults were active. An open period ends with the run. */
+  /** The periods in which the step's faults were active. A period that was never closed ends with the run. */
   readonly active: readonly { readonly fromNs: number; readonly toNs: number }[];
 }
 
 /** The phase and step times of a run, against which windows are resolved. */
 export interface RunTimes {
-  /** Whether the run reached t = 0. */
+  /** Whether the lab became ready, which is t = 0. */
   readonly ready: boolean;
   /** The end of the observation, or the time of the last event if the run ended early. */
   readonly endNs: number;
@@ -85,7 +85,8 @@ interface MutableStepTimes {
 }
 
 /**
- * A step's window covers all the time in which its faults may have acted: from before the first call to after the last.
+ * Reads the step times from the step boundary ('edge') events. A step covers all the time in which its faults may have
+ * acted: from just before the first was applied until just after the last was removed.
  */
 function getActualStepTimes(
   events: readonly RunEvent[],
@@ -134,7 +135,7 @@ function findSkippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, stri
   );
 }
 
-/** Without faults, no trigger fires, so the times of these steps are unknown. */
+/** Returns the skip reason for each step that starts on a condition. With `--no-faults`, these steps never start. */
 function findTriggeredSteps(run: RunFile): ReadonlyMap<string, string> {
   const triggered = run.plan.steps.filter(({ starts }) => starts !== undefined);
   return new Map(triggered.map(({ id }) => [id, 'triggers do not fire with --no-faults'] as const));

@@ -10,8 +10,8 @@ import { formatConditionState } from './format-condition-state.ts';
 import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
 
 /**
- * Evaluates the final conditions as a check named `settled`. An unmet condition fails the check. If the run ended
- * early, the check is inconclusive.
+ * Evaluates the built-in check `settled`: the conditions that must be true at the end of the run. An unmet condition
+ * fails the check. If the run ended early, the check is inconclusive.
  */
 export function evaluateSettled(
   run: RunFile,

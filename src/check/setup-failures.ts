@@ -7,7 +7,10 @@ const REMOVAL_DENIED_ERROR = /not permitted|denied|busy|read-only/i;
 /** The error of ip(8) for an address that the interface already has. */
 const ADDRESS_EXISTS_ERROR = /File exists|already assigned/;
 
-/** `sysctl` is a setting from the lab file that the kernel rejected. Settings from images use the key `sysctls`. */
+/**
+ * The keys of the notices that report a failed setting of the lab file. 'sysctl' is a sysctl that the kernel rejected.
+ * Notices about an image's sysctls have the key 'sysctls', and are not included.
+ */
 const LAB_FILE_NOTICE_KEYS: readonly string[] = ['exec', 'sysctl'];
 
 /**
@@ -16,7 +19,8 @@ const LAB_FILE_NOTICE_KEYS: readonly string[] = ['exec', 'sysctl'];
  */
 export function findSetupFailures(events: readonly RunEvent[]): readonly string[] {
   return events.flatMap((event) => {
-    // A node that chaos could not restore for a later boot also counts.
+    // Notices after the lab became ready are ignored, except 'boot': chaos could not restore a node when it booted
+    // again.
     if (event.type !== 'notice' || (event.t > 0 && event.key !== 'boot')) return [];
     const { node, key = '', message, otherLab } = event;
     if (otherLab === true) {

@@ -5,8 +5,8 @@ import type { SignalValue } from '../scenario/expression/ast.ts';
 import { formatList } from './format.ts';
 
 /**
- * A signal as a step function of lab time: `values[i]` applies from `fromNs[i]` until `fromNs[i + 1]`. Null means
- * unknown. The value is also unknown before the first step.
+ * The values of a signal (a named time series) over lab time: `values[i]` applies from `fromNs[i]` until
+ * `fromNs[i + 1]`. Null means unknown. The value is also unknown before the first entry.
  */
 export interface SignalHistory {
   readonly name: string;
@@ -24,6 +24,7 @@ interface MutableSignalHistory {
   values: SignalValue[];
 }
 
+/** A period in which a source, such as an observer or a probe, delivered no data. */
 export interface SignalGap {
   readonly source: string;
   readonly fromNs: number;
@@ -104,7 +105,7 @@ export function formatUnknownSignals(
   return formatList(texts);
 }
 
-/** Returns the index of the last step at or before `atNs`, or -1 if there is none. */
+/** Returns the index of the last change at or before `atNs`, or -1 if there is none. */
 export function findLastChangeIndex(fromNs: readonly number[], atNs: number): number {
   return partitionPoint(fromNs, (stepNs) => stepNs > atNs) - 1;
 }

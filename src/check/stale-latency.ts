@@ -17,8 +17,9 @@ import { formatList } from './format.ts';
 const INTERVAL_TOLERANCE_FACTOR = 1.01;
 
 /**
- * Turns a pass into inconclusive if it rests on a latency that was not measured in the check's window. A latency signal
- * covers only answered packets and is updated once a second, so it keeps its old value for up to 2 s of a total outage.
+ * Changes a pass to inconclusive if it relies on a latency that was not measured in the check's window. A latency
+ * signal covers only answered packets and is updated once a second, so it keeps its old value for up to 2 s of a total
+ * outage.
  */
 export function rejectStaleLatencyPass(
   check: PlannedCheck,
@@ -48,7 +49,10 @@ export function rejectStaleLatencyPass(
   );
 }
 
-/** Returns whether the check passes on these signals alone. They may leave `slackNs` of the window undecided. */
+/**
+ * Returns whether the check passes with only the signals in `histories`. The condition may be unknown for up to
+ * `slackNs` of the window.
+ */
 function passesWithSignals(
   histories: SignalHistories,
   { form, expression }: PlannedCheck,

@@ -4,7 +4,10 @@ import type { StepBoundaryEvent } from '../events/step-events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { formatNs } from './format.ts';
 
-/** A fraction of the planned duration, plus an allowance for a thread that wakes up late. */
+/**
+ * How much a fault's actual duration may differ from the plan: a fraction of the planned duration, plus an allowance
+ * for a thread that wakes up late.
+ */
 const DURATION_TOLERANCE = { ratio: 0.1, ns: 20e6 };
 
 /** A delay relative to the schedule. */
@@ -15,7 +18,7 @@ export interface ScheduleDelay {
   readonly isCausedByLab?: boolean;
 }
 
-/** Returns the largest delay among the step boundaries that have a fixed time in the plan. */
+/** Returns the largest delay of any step start or end ('edge' events) that has a fixed time in the plan. */
 export function findMostDelayedBoundary(
   run: RunFile,
   events: readonly RunEvent[],
@@ -36,7 +39,10 @@ function getDelayNs({ scheduled, from }: StepBoundaryEvent): number {
   return from - scheduled;
 }
 
-/** The time of a triggered boundary is known only afterward, so it cannot be late. */
+/**
+ * Returns whether a step's start or end has a planned time. One that is triggered by a condition has none, so it cannot
+ * be late.
+ */
 function hasFixedTime(step: PlannedStep | undefined, edge: StepBoundaryEvent['edge']): boolean {
   if (step === undefined || step.starts !== undefined) return false;
   if (edge === 'start' || edge === 'on') return true;

@@ -14,6 +14,7 @@ export interface ValueInterval {
   readonly value: SignalValue;
 }
 
+/** A period of lab time, [fromNs, toNs). */
 export interface TimeSpan {
   readonly fromNs: number;
   readonly toNs: number;
@@ -85,6 +86,7 @@ export function isWithinResolution(marginNs: number, resolutionNs: number): bool
   return Math.abs(marginNs) < resolutionNs * (1 - SAMPLING_JITTER_RATIO);
 }
 
+/** Returns the periods whose value satisfies the predicate. Adjacent periods are merged. */
 export function spansWhere(
   intervals: readonly ValueInterval[],
   predicate: (value: SignalValue) => boolean,

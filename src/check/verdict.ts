@@ -60,6 +60,9 @@ export function evaluateVerdict(
   return { outcome: 'pass', reason: formatPassReason(checks) };
 }
 
+/**
+ * The independent parts of a run's result: the checks (`verdict`), fault verification (`dose`), host speed and cleanup.
+ */
 interface ResultAxes {
   /** The evidence that a pass needs and the logs lack. */
   readonly unknown: MissingRunEvidence;
@@ -70,9 +73,9 @@ interface ResultAxes {
 }
 
 /**
- * Combines the axes into one outcome. A failed cleanup comes first, because it affects later runs. Next is a run
- * invalidated by the host or by fault verification, because chaos itself may have caused its violations. Then come
- * fail, inconclusive and pass.
+ * Combines the parts of a result into one outcome. A failed cleanup has the highest priority, because it affects later
+ * runs. Next is a run that a host problem or a failed fault verification made invalid, because chaos itself may have
+ * caused its violations. Then come fail, inconclusive and pass.
  */
 export function combineOutcomes({
   unknown,

@@ -52,8 +52,8 @@ function getEndConditions({ id, guard, ends }: PlannedStep): readonly StepEndCon
 }
 
 /**
- * Verifies that every fault had its configured effect. A fault that was not injected, or whose measured effect is
- * wrong, makes the run inconclusive.
+ * Verifies that every fault had its configured effect, using the measurements in the `dose` events. A fault that was
+ * not injected, or whose measured effect is wrong, makes the run inconclusive.
  */
 export function verifyFaults(
   run: RunFile,
@@ -126,12 +126,15 @@ function findUndoFailures(run: RunFile, events: readonly RunEvent[]): readonly s
   return failures.map((text) => `could not be undone: ${text}`);
 }
 
-/** Returns whether the fault was measured in all its directions and no frame passed. */
+/** Returns whether the fault has measurements, and all of them show that no frame reached it. */
 function sawNoTraffic({ doses }: FaultResult): boolean {
   return doses.length > 0 && doses.every(({ judged }) => judged === 'nothing-met-it');
 }
 
-/** An intermittent fault counts as ineffective only if it had no effect each time. */
+/**
+ * Returns the reasons why a node fault had no effect (`unheeded` in its events). For an intermittent fault, a reason
+ * counts only if it applied in every active period.
+ */
 function findNoEffectReasons(nodeEvents: readonly NodeFaultEvent[]): readonly string[] {
   const [first, ...others] = nodeEvents.filter(({ edge }) => edge === 'off');
   return (first?.unheeded ?? []).filter((reason) =>

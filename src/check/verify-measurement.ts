@@ -4,7 +4,10 @@ import { effectiveSampleSize } from '../desired-state/measured-effect.ts';
 import { formatLinkDirection } from './format-verification.ts';
 import type { VerificationResult } from './result.ts';
 
-/** Evaluates one `dose` event: whether the fault had its configured effect in one direction of a link. */
+/**
+ * Evaluates one measurement of a fault (a `dose` event): whether the fault had its configured effect in one direction
+ * of a link. `VerificationResult` explains the possible results.
+ */
 export function verifyMeasurement(
   measurement: FaultVerificationEvent,
   activeNs: number,
@@ -58,7 +61,10 @@ const TOLERANCES: Readonly<
 };
 const TIMER_SLACK_NS = { warp: 0.3e6, real: 1e6 };
 
-/** The configured value, plus or minus the tolerance, must overlap the 99.9% confidence interval of the measurement. */
+/**
+ * Verifies a delay, jitter or rate. The configured value, plus or minus the tolerance, must overlap the 99.9%
+ * confidence interval of the measurement.
+ */
 function verifyTimedQuantity(
   measurement: FaultVerificationEvent,
   allMeasurements: readonly FaultVerificationEvent[],
@@ -73,7 +79,8 @@ function verifyTimedQuantity(
     tolerance === undefined
   ) {
     const sameDirection = allMeasurements.filter((other) => isSameDirection(other, measurement));
-    // Rule counters see every frame, but this quantity uses only a sample.
+    // This quantity is measured on a sample of frames, which may be empty. So also check the other measurements, whose
+    // nftables counters see every frame.
     if (frameCount === 0 && sameDirection.every((other) => other.seen === 0))
       return 'nothing-met-it';
     return quantity === 'rate' ? 'not-reached' : 'not-counted';
@@ -96,25 +103,29 @@ function isSameDirection(a: FaultVerificationEvent, b: FaultVerificationEvent): 
 }
 
 /**
- * A ratio may deviate by four standard errors (based on the number of independent packets), plus a tenth of its
- * distance to 0 or 1, plus one packet, plus half a percentage point. The standard error is that of the configured
- * ratio, not of the measured one, so a deterministic fault has none.
+ * Verifies a quantity that is measured by counting frames, such as loss. A ratio may deviate by the sum of:
+ * - four standard errors, based on the number of independent packets
+ * - a tenth of its distance to 0 or 1
+ * - one packet
+ * - half a percentage point
+ * The standard error is that of the configured ratio, so it is zero for a ratio of 0 or 1.
  */
 function verifyCountedQuantity(
   measurement: FaultVerificationEvent,
   activeNs: number,
 ): VerificationResult['judged'] {
   const { asked: configured, measured, seen: frameCount, quantity, dependence } = measurement;
-  // Frames lost with the carrier do not measure the fault, and usually there are none. The events hold the state that
-  // was read back.
+  // A carrier loss cannot be verified by counting frames, because usually none are sent. The log records the link state
+  // that was read back instead.
   if (quantity === 'carrier') return 'not-counted';
-  // Only a few senders are notified, so each of them must react.
+  // 'heeded' is the fraction of notified senders that reacted. Only a few are notified, so all of them must react.
   if (quantity === 'heeded') return measured === 1 ? 'as-asked' : 'off';
   if (configured === null || measured === null)
     return frameCount === 0 ? 'nothing-met-it' : 'not-counted';
   if (frameCount === 0) return 'nothing-met-it';
   const deviation = Math.abs(measured - configured);
-  // The count is exact to one frame. A deviation means that a thread was late or a storm was stopped.
+  // 'sent' is the rate of injected frames, which is exact to one frame. A deviation means that a thread was late or a
+  // storm was stopped.
   if (quantity === 'sent')
     return deviation <= configured / 100 + 1e9 / activeNs ? 'as-asked' : 'off';
   const n = effectiveSampleSize(frameCount, dependence, activeNs);

@@ -2,7 +2,10 @@ import type { PlannedWindow, WindowBoundary } from '../plan/plan.ts';
 import { formatNs } from './format.ts';
 import type { RunTimes } from './run-times.ts';
 
-/** A scenario time resolved to lab time. It may lie after the end of the run, where nothing was observed. */
+/**
+ * The start or end of a check's time window, resolved to lab time. It may lie after the end of the run, where nothing
+ * was observed.
+ */
 export type ResolvedBoundary =
   | { readonly found: true; readonly atNs: number }
   | { readonly found: false; readonly reason: string };
@@ -11,7 +14,10 @@ export type ResolvedWindow =
   | { readonly found: true; readonly fromNs: number; readonly toNs: number }
   | { readonly found: false; readonly reason: string };
 
-/** Resolves a window to lab time, or explains why it does not exist. An empty window does not exist. */
+/**
+ * Resolves a time window of the scenario, such as the duration of a step, to lab time. Returns a reason instead if the
+ * window is empty or did not occur in this run.
+ */
 export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedWindow {
   const from = resolveBoundary(window.from, times);
   if (!from.found) return from;
@@ -28,7 +34,7 @@ export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedW
   return { found: true, fromNs: from.atNs, toNs: to.atNs };
 }
 
-/** A log without an end does not show whether the lab became ready later. */
+/** Explains a run that never reached the ready state. If the log is incomplete, the lab may have become ready later. */
 export function explainNotReady({ hasEnd }: RunTimes): string {
   return hasEnd
     ? 'the lab never became ready'

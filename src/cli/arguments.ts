@@ -18,7 +18,7 @@ export interface OptionSpec {
 
 export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
 
-/** The declaration of a positional argument. Only the last one may have `many`. */
+/** The declaration of a positional argument. Only the last argument of a command may accept several values (`many`). */
 export interface PositionalSpec {
   readonly name: string;
   readonly about: string;
@@ -26,9 +26,9 @@ export interface PositionalSpec {
   readonly many?: boolean;
   readonly choices?: readonly string[];
   readonly default?: string;
-  /** Values that shells offer for completion. Unlike `choices`, they do not restrict the argument. */
+  /** Returns the values that shells offer for completion. Unlike `choices`, they do not restrict the argument. */
   readonly suggestions?: () => readonly string[];
-  /** Shells complete the argument as a file name. */
+  /** If true, shells complete the argument as a file name. */
   readonly file?: boolean;
 }
 
@@ -39,7 +39,7 @@ export interface CommandSyntax<
 > {
   readonly positionals: P;
   readonly options: O;
-  /** The placeholder for the words after `--`, if the command passes them on to another program. */
+  /** The help placeholder for the arguments after `--`. Set only if the command passes them to another program. */
   readonly rest?: string;
 }
 
@@ -57,18 +57,19 @@ type ArgumentValue<S> = S extends { type: 'boolean' }
       ? SingleValue<S>
       : SingleValue<S> | undefined;
 
+/** The types of the parsed option values, derived from the option declarations. */
 export type OptionValues<O> = { readonly [Name in keyof O]: ArgumentValue<O[Name]> };
 
 export type PositionalValues<P extends readonly PositionalSpec[]> = {
   readonly [S in P[number] as S['name']]: ArgumentValue<S>;
 };
 
-/** An option name as users type it: `-d`, `--out`. */
+/** Formats an option name as users type it: `-d`, `--out`. */
 export function formatFlag(name: string): string {
   return name.length === 1 ? `-${name}` : `--${name}`;
 }
 
-/** All spellings of an option, the short one first. */
+/** Returns the short and the long flag of an option, in that order: `-o`, `--out`. */
 export function listFlagSpellings(name: string, { short }: OptionSpec): readonly string[] {
   return (short === undefined ? [name] : [short, name]).map(formatFlag);
 }

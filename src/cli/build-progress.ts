@@ -5,8 +5,8 @@ import { isLiveTerminal, type Io } from './io.ts';
 const BAR_WIDTH = 30;
 
 /**
- * Shows the progress of a kernel build: as a progress bar in a terminal, otherwise as one line per 10%. While it is
- * shown, print other messages through `progress`.
+ * Shows the progress of a kernel build: as a progress bar in a terminal, otherwise as one line per 10%. Until it is
+ * disposed, print all other messages through the returned listener.
  */
 export async function createBuildProgress(io: Io): Promise<BuildListener & Disposable> {
   return isLiveTerminal(io) ? await createProgressBar(io) : createProgressLog(io);

@@ -24,7 +24,10 @@ export interface Command<A = unknown> extends CommandSyntax, LabHostSupport {
   run(args: A, io: Io, host?: LabHost): Promise<number>;
 }
 
-/** Infers the type of the arguments from their declarations. The result hides that type, so that all commands fit one table. */
+/**
+ * Defines a command, and infers the type of its parsed arguments from their declarations. The return type omits the
+ * argument type, so that all commands fit into one table.
+ */
 export function defineCommand<
   const P extends readonly PositionalSpec[],
   const O extends OptionSpecs,
@@ -41,12 +44,14 @@ export function defineCommand<
 /** An entry in the command table. It has enough information to print the help without loading the command. */
 export type CommandEntry = CommandLeaf | CommandGroup;
 
+/** A command without subcommands. Its module is loaded on demand. */
 export interface CommandLeaf {
   readonly name: string;
   readonly about: string;
   load(): Promise<Command>;
 }
 
+/** A command that only groups subcommands, such as `chaos lab`. */
 export interface CommandGroup {
   readonly name: string;
   readonly about: string;

@@ -3,7 +3,7 @@ import type { RunEvent } from '../events/events.ts';
 import { describeBuildDifferences } from '../runner/compare-logs.ts';
 import type { DebugTarget, PausedReplay } from '../runner/debug/debug-run.ts';
 
-/** The engine may complete an event this long after the event's time. */
+/** The engine may record an event up to this long after the time at which it happened. */
 const MAX_EVENT_DELAY_NS = 500e6;
 const MAX_EVENT_LENGTH = 300;
 

@@ -10,7 +10,10 @@ export function formatEmbeddedKernel(kernel: EmbeddedKernel): string {
   return `embedded kernel ${kernel.version} (${features.join(', ')}): ${kernel.path}`;
 }
 
-/** Explains why the kernel is not from the preferred series. Returns '' if the build did not fall back. */
+/**
+ * Explains why the kernel is not from the preferred Linux release series, such as 6.12. Returns '' if the build did not
+ * fall back to another series.
+ */
 export function formatFallbackNotice({ fallbackReasons = [] }: EmbeddedKernel): string {
   if (fallbackReasons.length === 0) return '';
   const lines = [...fallbackReasons, 'To try a series again: chaos kernel build --series X.Y'];

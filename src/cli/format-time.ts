@@ -1,4 +1,6 @@
-/** Formats a lab time: `+1:05.250`, or `-0:12.000` before ready. */
+/**
+ * Formats a lab time relative to the moment when the lab became ready: `+1:05.250`, or `-0:12.000` for an earlier time.
+ */
 export function formatLabTimestamp(ms: number): string {
   const sign = ms < 0 ? '-' : '+';
   const rounded = Math.round(Math.abs(ms));

@@ -4,15 +4,18 @@ import { wrapLines } from './wrap-lines.ts';
 
 /** The output streams and environment of a command. Only entry points take them from the process. */
 export interface Io {
-  /** Writes the requested output, which may be piped. */
+  /** Writes the command's result to standard output, which may be a pipe. */
   readonly out: (text: string) => void;
   /** Writes diagnostics: progress, warnings and errors. */
   readonly err: (text: string) => void;
-  /** Like `out`, for text that is already sanitized and contains our own color codes. Defaults to `out`. */
+  /**
+   * Writes to standard output without replacing control characters. Use it for sanitized text that contains color
+   * codes. If undefined, use `out`.
+   */
   readonly writeRaw?: (text: string) => void;
   readonly outIsTty: boolean;
   readonly errIsTty: boolean;
-  /** The terminal behind `err`, for output that is redrawn. Defaults to the standard error of this process. */
+  /** The terminal stream for progress output that is redrawn. Defaults to the standard error of this process. */
   readonly terminal?: NodeJS.WriteStream;
   readonly env: Environment;
   readonly cwd: string;
@@ -60,8 +63,8 @@ function formatForStream(text: string, { isTTY, columns }: NodeJS.WriteStream): 
 }
 
 /**
- * The GitHub Actions runner executes `::name::` at the start of a line and `##[name]` anywhere. The escapes do not
- * change the meaning of JSON output.
+ * Escapes text that the GitHub Actions runner would execute as a workflow command: `::name::` at the start of a line,
+ * and `##[name]` anywhere. The escapes do not change the meaning of JSON output.
  */
 function escapeWorkflowCommands(text: string): string {
   return text

@@ -4,6 +4,7 @@ import type { LabHostOptions } from '../remote/client/lab-host.ts';
 import { duration, NS_PER_S } from '../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from './arguments.ts';
 
+/** Describes how a command works with a lab host, a remote machine that runs labs and is reached over SSH (`--on`). */
 export interface LabHostSupport {
   /**
    * Set if the command accepts `--on`.
@@ -22,7 +23,8 @@ const CONNECTION_OPTIONS = {
     type: 'string',
     value: 'HOST',
     about: 'use a lab host over SSH: [USER@]HOST[:PORT], or an SSH alias',
-    // ssh would treat other text as an option, or pass it to the shell of a ProxyCommand.
+    // Only safe characters are allowed. ssh could treat other text as an option, or pass it to the shell of a
+    // ProxyCommand.
     schema: z.string().regex(/^(?!-|.*@-)[\p{L}\d_.@:%+/\\[\]-]+$/u, 'expected [USER@]HOST[:PORT]'),
   },
   install: {

@@ -35,7 +35,10 @@ async function main(argv: readonly string[]): Promise<number> {
   return dispatch(first === 'help' ? [...argv.slice(1), '--help'] : argv, io);
 }
 
-/** Node.js opens modules in parallel, and reports a package as "not found" when it runs out of file descriptors. */
+/**
+ * Returns true if at least 64 file descriptors are free. Node.js opens modules in parallel, and reports a package as
+ * "not found" when it runs out of descriptors.
+ */
 function canOpenFiles(): boolean {
   const descriptors: number[] = [];
   try {
@@ -79,7 +82,9 @@ function exitProcess(code: number): void {
 
 let hasCrashed = false;
 
-/** Reports an unexpected error as an internal error: one line, and the location of the details. */
+/**
+ * Reports an unexpected error as an internal error and exits. Prints one line and the path of a file with the details.
+ */
 async function exitWithInternalError(error: unknown): Promise<void> {
   if (hasCrashed) return;
   hasCrashed = true;

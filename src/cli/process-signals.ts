@@ -8,7 +8,8 @@ import type { Io } from './io.ts';
  * separate sessions. SIGHUP (a closed terminal) is treated as SIGTERM.
  */
 export class ProcessSignals extends Interrupts implements Disposable {
-  // These are not registered with `once`. Another listener would see that it is the only one left and exit immediately.
+  // The handlers stay registered after the first signal. With `once`, another signal listener would find that it is the
+  // last one and exit the process immediately.
   readonly #handlers = [
     ['SIGINT', () => this.interrupt('SIGINT')],
     ['SIGTERM', () => this.interrupt('SIGTERM')],
@@ -36,7 +37,7 @@ export class ProcessSignals extends Interrupts implements Disposable {
   }
 }
 
-/** Creates the context that a command passes to the runner. */
+/** Creates the context that a command passes to the runner: the environment, the interrupts and a log function. */
 export function createCaller(io: Io, interrupts: Interrupts): Caller {
   return { environment: io.env, interrupts, log: (line) => io.err(`${line}\n`) };
 }

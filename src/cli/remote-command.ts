@@ -4,7 +4,10 @@ import type { Io } from './io.ts';
 import type { LabUpRequest } from './lab/run-lab-up.ts';
 import { ProcessSignals } from './process-signals.ts';
 
-/** A command to run on the lab host. For `doctor` and `lab up`, the local files have already been read. */
+/**
+ * A command to run on the lab host. For `doctor` and `lab up`, the request already contains the data from the local
+ * files.
+ */
 export type RemoteCommandRequest =
   | { readonly type: 'command'; readonly path: string; readonly args: unknown }
   | ({ readonly type: 'doctor' } & DoctorRequest)

@@ -94,7 +94,10 @@ export async function runDoctor(
   return report.ok ? EXIT.pass : EXIT.cannotRunHere;
 }
 
-/** Checks the programs and images that `--driver containerlab` needs, and each way of running Docker. */
+/**
+ * Checks the programs and images that `--driver containerlab` needs. Also checks each place where Docker can run: the
+ * host's daemon, a private daemon, and a private daemon in the embedded kernel.
+ */
 async function runContainerChecks(plans: readonly Plan[]): Promise<readonly DoctorCheck[]> {
   const installedCheck = (
     name: string,
@@ -127,7 +130,7 @@ async function runContainerChecks(plans: readonly Plan[]): Promise<readonly Doct
   );
   const dockerChecks = Object.entries(DOCKER_LABELS).map(([location, name]) => {
     const { works, detail } = availability[location as DockerLocationName];
-    // Starting a Docker daemon takes too long for a check, so the line states that it was not tried.
+    // Starting a Docker daemon takes too long for a check, so the output says that only the prerequisites were checked.
     const caveat =
       works && location !== 'host' ? ' (prerequisites only: Docker was not started)' : '';
     return {

@@ -27,7 +27,8 @@ export function selectRuns(selector: string): RunSet {
   const selected = batch === undefined ? batches : selectBatches(batches, batch);
   if (selected.length === 0) throw missingBatchError(directory, batch ?? '', batches);
   const invocationTimes = new Set(selected.flatMap((entry) => entry.commandStartTimes));
-  // A plain directory selects the runs that it contains now, without those that later runs replaced.
+  // A directory without `@BATCH` selects only its current runs. It excludes history entries of runs that a later run
+  // replaced.
   const replacedRuns = new Set(
     history.expectedLines.flatMap(({ run, isKept }) =>
       run.isGone === true && isKept !== true ? [run] : [],

@@ -9,13 +9,16 @@ export interface DatabaseKind {
   load(): Promise<DatabaseAdapter>;
 }
 
-/** A numbered record of a client. */
+/** A record that a client wrote, identified by the client's name and the record's sequence number. */
 export interface StoredRecord {
   readonly client: string;
   readonly record: number;
 }
 
-/** One connection to one member, for one request at a time. On failure, methods reject with the original error. */
+/**
+ * One connection to one database member (server), for one request at a time. A register is a key that all clients
+ * share. On failure, methods reject with the original error.
+ */
 export interface DatabaseSession {
   /** Resolves when the database has acknowledged the record. */
   append(record: StoredRecord): Promise<void>;
@@ -23,14 +26,15 @@ export interface DatabaseSession {
   /** Resolves to null if the register has never been written. */
   read(register: string): Promise<string | null>;
   /**
-   * Returns the version number of the value that the last `write` stored or the last `read` returned, or 0 if there was
-   * no value. Only for databases that give each later write of a key a higher number, on all members.
+   * Returns the version number of the value from the last `write` or `read`, or 0 if there was no value. Implement this
+   * only if the version of a key increases with every write, consistently on all members.
    */
   getLastRevision?(): number;
   /** Returns the records in this member's local data, in write order and including duplicates. */
   records(): Promise<readonly StoredRecord[]>;
   /**
-   * Removes the ledger's data, and the tables created for it if nothing else uses them. Succeeds if there is no data.
+   * Removes the probe's records and registers, and drops their tables if nothing else uses them. Succeeds if there is
+   * no data.
    */
   removeData(): Promise<void>;
   close(): void;
@@ -43,6 +47,7 @@ export interface DatabaseErrorInfo {
   readonly problem: string;
 }
 
+/** The client code for one type of database, as used by the `ledger` probe. */
 export interface DatabaseAdapter {
   /**
    * @param socket a connected socket

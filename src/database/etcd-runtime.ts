@@ -4,8 +4,8 @@ import { z } from 'zod';
 import type { DatabaseAdapter, DatabaseSession } from './database.ts';
 
 /**
- * The gRPC codes with which etcd rejects a request without trying it. With other codes, the proposal may still be
- * applied, as with UNAVAILABLE (14), or has been applied: a write that fills the quota is stored but returns
+ * The gRPC codes that mean that etcd did not apply a request. With other codes, the outcome is uncertain. After
+ * UNAVAILABLE (14), the write may still be applied. A write that fills the quota is stored, but returns
  * RESOURCE_EXHAUSTED (8).
  */
 const NOT_APPLIED_CODES: Readonly<Record<number, string>> = {
@@ -46,6 +46,7 @@ const rangeResponseSchema = z.object({
 });
 const errorResponseSchema = z.object({ code: z.int(), message: z.string().default('') });
 
+/** The etcd client of the `ledger` probe. It uses the JSON gateway of the v3 API. */
 export const etcdAdapter: DatabaseAdapter = {
   open: (socket, ledger) => Promise.resolve(new EtcdSession(socket, ledger)),
   classifyError(error) {
@@ -57,7 +58,7 @@ export const etcdAdapter: DatabaseAdapter = {
   },
 };
 
-/** Each record is a key. A record that was written twice has version 2. */
+/** Stores each record under a separate key. The key's etcd version shows how many times the record was written. */
 class EtcdSession implements DatabaseSession {
   readonly #agent: Agent = new Agent({ keepAlive: true, maxSockets: 1 });
   readonly #prefix: string;

@@ -19,10 +19,11 @@ const CREATE_TABLES = [
     (ledger varchar(190), name varchar(190), value text, primary key (ledger, name))`,
 ];
 
+/** The MariaDB and MySQL client of the `ledger` probe. */
 export const mariadbAdapter: DatabaseAdapter = {
   async open(socket: Socket, ledger) {
     const connection = await createConnection({ stream: socket, user: 'root' });
-    // The pending query receives the error too.
+    // Ignore connection errors here, because the pending query is rejected with the same error.
     connection.on('error', () => undefined);
     return new MariadbSession(connection, ledger);
   },

@@ -9,7 +9,7 @@ import type { DatabaseAdapter, StoredRecord, DatabaseSession } from './database.
 const MAYBE_COMMITTED_CODES = ['40003', '57P01', '57P02'];
 const CONNECTION_EXCEPTION = /^08/;
 const UNDEFINED_TABLE = '42P01';
-/** Another client is creating the tables at the same time. */
+/** These errors mean that another client is creating the tables at the same time. */
 const CONCURRENT_CREATE_CODES = ['23505', '42P07', '42710'];
 
 const CREATE_TABLES = `
@@ -26,6 +26,7 @@ const DROP_IF_EMPTY = `
     end if;
   end $$`;
 
+/** The PostgreSQL client of the `ledger` probe. */
 export const postgresAdapter: DatabaseAdapter = {
   async open(socket, ledger) {
     const client = new pg.Client({
@@ -35,7 +36,7 @@ export const postgresAdapter: DatabaseAdapter = {
       database: 'postgres',
       application_name: 'chaos',
     });
-    // The pending query receives the error too.
+    // Ignore connection errors here, because the pending query is rejected with the same error.
     client.on('error', () => undefined);
     await client.connect();
     return new PostgresLedgerSession(client, ledger);
@@ -48,7 +49,7 @@ export const postgresAdapter: DatabaseAdapter = {
   },
 };
 
-/** Replaces `connect` with a stub, because the library calls it even on a connected socket. */
+/** Replaces `socket.connect` with a stub, because the `pg` library calls it even on a connected socket. */
 function stubConnect(socket: Socket): Socket {
   socket.connect = () => {
     process.nextTick(() => socket.emit('connect'));

@@ -7,9 +7,13 @@ import type { DatabaseAdapter, DatabaseSession } from './database.ts';
  */
 const MAYBE_APPLIED_CODES = ['UNBLOCKED'];
 
+/** The Redis client of the `ledger` probe. */
 export const redisAdapter: DatabaseAdapter = {
   async open(socket, ledger) {
-    /** Uses the given socket, because a new connection would not start in the client's node. */
+    /**
+     * Makes the Redis client use the given socket. A socket that the library opened itself would not be in the network
+     * namespace of the client's node.
+     */
     class ExistingSocketConnector extends AbstractConnector {
       constructor() {
         super(0);
@@ -29,7 +33,7 @@ export const redisAdapter: DatabaseAdapter = {
       maxRetriesPerRequest: 0,
       retryStrategy: () => null,
     });
-    // The pending command receives the error too.
+    // Ignore connection errors here, because the pending command is rejected too.
     client.on('error', () => undefined);
     await client.connect();
     return createSession(client, `chaos:${ledger}`);

@@ -44,8 +44,8 @@ const stateCache = new Map<string, DirectionState>();
 const MAX_CACHED_STATES = 4096;
 
 /**
- * Most directions do not change at a step boundary. The cache returns the identical state object for them, at almost no
- * cost.
+ * Like `composeDirection`, but cached. Most directions do not change when a fault starts or ends, and get the identical
+ * state object again.
  */
 function composeCached(effects: readonly DesiredEffect[]): DirectionState {
   const key = JSON.stringify(effects);
@@ -128,7 +128,7 @@ export function matchesAllFrames(rule: { readonly match: ImpairRule['match'] }):
   return frameClassKey(rule.match) === '';
 }
 
-/** The fields that nftables rules implement. */
+/** The impairment fields that nftables rules implement, without a qdisc. */
 const NFTABLES_FIELDS: ReadonlySet<string> = new Set([
   'lossRatio',
   'duplicateRatio',

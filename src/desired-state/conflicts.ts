@@ -10,7 +10,10 @@ export interface FaultConflict {
   readonly faults: readonly [string, string];
 }
 
-/** Impairments that a netem supports only once, with the error for two faults that apply one to the same frames. */
+/**
+ * The impairments that one netem qdisc can hold only once. Each has the error message for two faults that apply it to
+ * the same frames.
+ */
 const EXCLUSIVE_IMPAIRMENTS: readonly {
   readonly isUsedBy: (impairment: Impairment) => boolean;
   readonly message: string;
@@ -44,7 +47,7 @@ export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConfl
     const effectsOnNetem = byNetem.get(`${direction} ${key}`) ?? [];
     effectsOnNetem.push(effect);
     byNetem.set(`${direction} ${key}`, effectsOnNetem);
-    // Loss and duplication are nftables rules, so they need no band.
+    // Loss and duplication are nftables rules, so they do not use one of the limited prio qdisc bands.
     if (key === '' || !hasQdiscImpairment(effect.impairment)) continue;
     const faultByClass = classes.get(direction) ?? new Map<string, string>();
     if (!faultByClass.has(key)) faultByClass.set(key, effect.fault);

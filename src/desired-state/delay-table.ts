@@ -6,7 +6,7 @@ import type { DelayDistribution } from './desired-effect.ts';
  * A table is loaded with every change, because netem would otherwise keep the old one and cannot clear it.
  */
 
-/** NETEM_DIST_SCALE, the table value that equals one jitter. */
+/** NETEM_DIST_SCALE. This table value means a deviation of exactly the configured jitter. */
 export const TABLE_SCALE = 8192;
 const MAX_TABLE_VALUE = 32767;
 const MIN_TABLE_VALUE = -32768;
@@ -50,7 +50,7 @@ function quantile(distribution: DelayDistribution, k: number): number {
   }
 }
 
-/** Clamps to netem's range of ±4 jitters, as iproute2's tables do. */
+/** Clamps a table value to netem's range of ±4 times the jitter, as iproute2's tables do. */
 function clampTableValue(t: number): number {
   return Math.max(MIN_TABLE_VALUE, Math.min(MAX_TABLE_VALUE, Math.round(t)));
 }

@@ -5,14 +5,15 @@ export function oppositeDirection(direction: Direction): Direction {
   return direction === 'a>b' ? 'b>a' : 'a>b';
 }
 
+/** Identifies one direction of one link. */
 export interface WireDirection {
   readonly link: string;
   readonly direction: Direction;
 }
 
 /**
- * A traffic class. A frame must match all given fields, and an empty class matches every frame. wire/rules/selector.ts
- * translates a class to nft rules and cites the RFCs.
+ * A traffic class, which is a filter that selects the frames for a fault. A frame must match all given fields, and an
+ * empty class matches every frame. wire/rules/selector.ts translates a class to nft rules and cites the RFCs.
  */
 export interface FrameClass {
   readonly protocol?: ProtocolClass;
@@ -67,6 +68,7 @@ export function isArp(protocol: ProtocolClass | undefined): boolean {
   return ARP_CLASSES.includes(protocol);
 }
 
+/** A filter on IP addresses, IP protocol and ports. A packet must match all given fields. */
 export interface FlowClass {
   readonly source?: string;
   readonly destination?: string;
@@ -127,7 +129,7 @@ export const REJECT_REPLIES = [
 export type RejectReply = (typeof REJECT_REPLIES)[number];
 
 /**
- * One active fault's contribution to the desired state of one wire direction. It is plain data, and creating it has no
+ * One active fault's contribution to the desired state of one link direction. It is plain data, and creating it has no
  * side effects.
  */
 export type DesiredEffect = WireDirection & {
@@ -135,7 +137,7 @@ export type DesiredEffect = WireDirection & {
   readonly fault: string;
 } & (
     | { readonly kind: 'cut' }
-    /** The direction's entry endpoint loses carrier, so that node sees NO-CARRIER. */
+    /** The interface that sends in this direction loses carrier, so its node sees NO-CARRIER. */
     | { readonly kind: 'carrier' }
     | {
         readonly kind: 'drop';
@@ -153,13 +155,13 @@ export type DesiredEffect = WireDirection & {
       }
     | ({ readonly kind: 'send' } & SentFrames)
     /**
-     * Frames that enter here are also delivered at the exit of `to`. With the reverse join, this acts as a cable
-     * between two ports.
+     * Frames that enter this direction are also delivered to the receiver of direction `to`. Together with the reverse
+     * join, this acts as a cable between two ports.
      */
     | { readonly kind: 'join'; readonly to: WireDirection }
   );
 
-/** Frames that chaos injects at a direction's exit. The direction's rate, queue and delay apply to them. */
+/** Frames that chaos sends to the receiver of a link direction. The direction's rate, queue and delay apply to them. */
 export interface SentFrames {
   /** Sent in rotation. Each starts at the Ethernet header and has no FCS. */
   readonly frames: readonly CraftedFrame[];
@@ -167,8 +169,8 @@ export interface SentFrames {
   /** The offset at which a big-endian u32 frame counter is written, or null for no counter. */
   readonly countAt: number | null;
   /**
-   * The amplification limit. Sending stops if any segment carries more copies than this per frame sent. Null if the
-   * frames are not a storm.
+   * The amplification limit of a broadcast storm. Sending stops if any link direction carries more copies than this per
+   * frame sent. Null if the frames are not a storm.
    */
   readonly mostAmplified: number | null;
 }
@@ -194,7 +196,7 @@ export type ExpectedEffect =
       /** The correlation between consecutive frames, from time-based bursts or from a per-frame Markov chain. */
       readonly dependence?: LossDependence;
     }
-  /** Every dropped frame that allows a reply gets one. */
+  /** Every rejected frame gets a TCP reset or an ICMP error, if the protocol allows a reply. */
   | { readonly quantity: 'refused' }
   | { readonly quantity: 'duplicate'; readonly ratio: number }
   /** The mean one-way delay added to each frame. */

@@ -10,6 +10,7 @@ import type {
   WireDirection,
 } from './desired-effect.ts';
 
+/** One fault's rule that drops, or duplicates, a fraction of the matching frames. */
 export interface DropRule {
   readonly fault: string;
   readonly match: FrameClass;
@@ -51,30 +52,31 @@ export interface SendRule extends SentFrames {
   readonly fault: string;
 }
 
-/** Frames that enter here are also delivered at the exit of `to`. */
+/** Frames that enter this direction are also delivered to the receiver of direction `to`. */
 export interface JoinRule {
   readonly fault: string;
   readonly to: WireDirection;
 }
 
+/** The combined effect of all active faults on one direction of a link. */
 export interface DirectionState {
   readonly link: string;
   readonly direction: Direction;
-  /** The faults that remove the carrier of the entry endpoint. */
+  /** The names of the faults that remove the carrier of the sending interface. */
   readonly carrier: readonly string[];
   readonly cut: readonly string[];
   readonly drops: readonly DropRule[];
   readonly duplicates: readonly DropRule[];
   readonly joins: readonly JoinRule[];
   readonly sends: readonly SendRule[];
-  /** Every fault that contributes to `whole` or to a class, so that its frames can be counted. */
+  /** The netem impairments of each fault, kept separately so that each fault's frames can be counted. */
   readonly impairs: readonly ImpairRule[];
   /** The reduced rate and queue limit of the link itself. A value of 0 keeps the lab's setting. */
   readonly rateBitPerSec: number;
   readonly limitPackets: number;
-  /** The netem for all frames. */
+  /** The settings of the netem qdisc that applies to all frames. */
   readonly whole: NetemSettings;
-  /** The impairments of traffic classes, applied in addition to `whole`. Sorted by key. */
+  /** The impairments of traffic classes, applied in addition to those for all frames. Sorted by key. */
   readonly classes: readonly TrafficClassState[];
 }
 

@@ -17,6 +17,8 @@ export interface MeasuredEffect {
 export const Z_99_9 = 3.2905;
 
 /**
+ * Computes a fault's measured effect from its frame counters: `seen` frames matched the fault, and `hit` frames were
+ * affected.
  * @param activeNs how long the fault was active. For time-based bursts, this limits the sample size regardless of the
  * number of frames.
  */
@@ -31,7 +33,7 @@ export function computeMeasuredEffect(
     const perSecond = activeNs === 0 ? null : seen / (activeNs / 1e9);
     return { asked: ratio, measured: perSecond, interval: null };
   }
-  // The values of timing faults come with the report.
+  // The worker measures delay, jitter and rate itself, and sends the values in its verification report.
   const isTiming =
     expected !== undefined && ['delay', 'jitter', 'rate'].includes(expected.quantity);
   if (seen === 0 || isTiming) return { asked: ratio, measured: null, interval: null };

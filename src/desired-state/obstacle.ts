@@ -1,13 +1,16 @@
 import type { DirectionState } from './direction-state.ts';
 import type { FrameClass, Impairment, WireDirection } from './desired-effect.ts';
 
-/** How the active faults change which frames arrive, in one direction of a link. Partial loss is not included. */
+/**
+ * Describes the traffic that the active faults block completely or copy to other links, in one link direction. Partial
+ * loss is not included.
+ */
 export interface Obstacle extends WireDirection {
-  /** Classes of which every frame is lost. The empty class matches all frames. */
+  /** The traffic classes that are dropped completely. The empty class matches all frames. */
   readonly lost: readonly FrameClass[];
   /** Classes that an impairment may block completely, such as a loss model that never recovers. */
   readonly mayBeLost: readonly FrameClass[];
-  /** The directions at whose exits a copy of each frame is delivered. */
+  /** The link directions whose receivers also get a copy of each frame. */
   readonly copiedTo: readonly WireDirection[];
 }
 

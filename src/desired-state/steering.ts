@@ -3,8 +3,9 @@ import type { TrafficClassState, DirectionState, NetemSettings } from './directi
 import { NEUTRAL_NETEM } from './direction-state.ts';
 
 /**
- * Each impaired traffic class sets one bit in a frame's mark. The bits select a band of the prio qdisc (`ca05:`), and
- * with it a netem. Four bits give 15 combinations. The qdisc has 16 bands, and band 1 is for all other frames.
+ * The maximum number of impaired traffic classes per link direction. Each class sets one bit in a frame's packet mark.
+ * The bits steer the frame into a band of the prio qdisc (`ca05:`), which has its own netem qdisc. Four bits give 15
+ * combinations. The qdisc has 16 bands, and band 1 is for all other frames.
  */
 export const MAX_CLASSES = 4;
 export const BANDS_MAJOR = 0xca05;
@@ -16,15 +17,15 @@ export interface MarkedTrafficClass extends TrafficClassState {
   readonly bit: number;
 }
 
-/** A direction's state together with the mark bits of its classes. */
+/** The desired state of a link direction, together with the packet mark bit of each impaired traffic class. */
 export type LinkDirectionState = DirectionState & {
   readonly steered: readonly MarkedTrafficClass[];
 };
 
 /**
- * Assigns a mark bit to each class of a direction. A class keeps its bit across changes, so that later frames cannot
- * overtake those queued in its band. A class that is no longer impaired stays steered until it has drained or its bit
- * is needed. Its netem is then neutral but preserves order (see netem-options.ts).
+ * Assigns a packet mark bit to each traffic class of a direction. A class keeps its bit across changes, so that later
+ * frames cannot overtake those queued in its band. A class that is no longer impaired keeps its bit until its queue is
+ * empty or the bit is needed. Its netem qdisc then adds no delay but preserves order (see netem-options.ts).
  */
 export function assignClassBits(
   previousClasses: readonly MarkedTrafficClass[],

@@ -37,8 +37,9 @@ export class CarrierLossRestorer {
   }
 
   /**
-   * Records a node's configuration. Call it after anything that may have changed it. Interfaces that a user's command
-   * has shut down are not restored. `isLinkFault` means that a fault shut them down.
+   * Takes a snapshot of a node's configuration. Call it after anything that may have changed the configuration.
+   * Interfaces that are administratively down are normally not restored, because a user's command shut them down. Pass
+   * `isLinkFault` if a fault shut them down instead.
    */
   takeSnapshot(name: string, isLinkFault = false): void {
     const node = this.#lab.node(name);
@@ -103,7 +104,8 @@ export class CarrierLossRestorer {
         this.takeSnapshot(name);
       })
       .catch((error: unknown) => {
-        // A link that has lost carrier again is restored when it returns.
+        // If the link has lost carrier again, this is not a failure. The configuration is restored when carrier
+        // returns.
         if (isPoweredOff(node) || this.#snapshots.get(name)?.deletedConfig.has(index) === true)
           return;
         this.#failures.push(`${name}:${device}: ${errorMessage(error)}`);
@@ -127,7 +129,10 @@ function recordCarrierLoss(snapshot: NodeNetworkSnapshot, index: number): void {
   });
 }
 
-/** While members of a group are lost, its earlier record is kept, because that has their order. */
+/**
+ * Returns the earlier snapshot of a next-hop group while some of its members are missing. The earlier snapshot has the
+ * full member list in the original order.
+ */
 function withLostMembers(
   nextHop: NextHopObject,
   snapshot: NodeNetworkSnapshot | undefined,

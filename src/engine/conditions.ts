@@ -43,15 +43,15 @@ export interface ConditionWaitOptions {
   readonly now: () => number;
   readonly signal: AbortSignal;
   /**
-   * Waits for signal values that are still outstanding. It is called once, when the hold is first complete, and the
-   * conditions must stay true until it resolves.
+   * Waits for signal values that are still outstanding, such as probe results. It is called once, when the conditions
+   * have first been true for `holdNs`. The conditions must stay true until it resolves.
    */
   readonly waitForPendingValues?: () => Promise<void>;
 }
 
 /**
- * Waits until the conditions have been true for `holdNs` without interruption. Returns the lab time at which they
- * became true, or null if `withinNs` elapses first. The hold is complete at the returned time plus `holdNs`.
+ * Waits until the conditions have been true for `holdNs` without interruption. Returns the lab time at which that
+ * period began, or null on timeout.
  */
 export async function waitForConditions(options: ConditionWaitOptions): Promise<number | null> {
   const { conditions, board, holdNs, timeoutNs, now, signal } = options;

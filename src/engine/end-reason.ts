@@ -6,8 +6,8 @@ import type { RunEndReason } from '../events/events.ts';
 import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
 
 /**
- * Converts an error report. In an existing lab, another process may have changed the interfaces, so it is not an
- * internal error.
+ * Converts an error report from the link namespace to an Error. In an existing lab, another process may have changed
+ * the interfaces, so the error counts as a lab failure instead of an internal error.
  */
 export function toLinkNamespaceError(
   { message, isLimit = false }: Extract<LinkNamespaceReport, { type: 'error' }>,

@@ -5,7 +5,10 @@ import type { EngineFile } from '../events/engine-file.ts';
 import { executeRunInEngine } from './engine.ts';
 import { createRunnerChannel } from './runner-channel.ts';
 
-/** Runs `node engine-main.js <run directory>` inside a sandbox. Exits with 0 if events.ndjson is complete. */
+/**
+ * The entry point of the engine process, started inside a sandbox as `node engine-main.js <run directory>`. It exits
+ * with 0 if events.ndjson is complete.
+ */
 async function main(): Promise<number> {
   const runDirectory = process.argv[2];
   if (runDirectory === undefined) throw new ChaosError('usage', 'engine-main: no run directory');

@@ -10,7 +10,7 @@ import { RestartTracker } from '../undo/restart-tracker.ts';
 import type { NodeRef, UndoAction } from '../undo/undo-action.ts';
 import type { AbsentNode, EngineUndo, UndoNode, UndoContext } from '../undo/undo-context.ts';
 
-/** Executes undo actions inside the engine, which holds the nodes of its lab. */
+/** Executes undo actions inside the engine process, which has direct handles to the lab's nodes. */
 export class EngineUndoContext implements UndoContext, EngineUndo {
   /** Set when the lab is up. */
   lab: StartedLab | null = null;
@@ -42,7 +42,10 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
     return this.#restarts.findExited();
   }
 
-  /** A powered-off node has nothing to undo, because it boots with its original configuration. */
+  /**
+   * Returns the node, or reports it as absent if it is powered off. A powered-off node needs no undo, because it boots
+   * with its original configuration.
+   */
   node({ name }: NodeRef): Promise<UndoNode | AbsentNode> {
     const node = this.#node(name);
     if (node.power?.isOn !== false) return Promise.resolve(node);
@@ -84,7 +87,7 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
     return getNodeService(this.#node(name), service).pid;
   }
 
-  /** Excludes the lab file's `cmd`, which may exit at any time. */
+  /** Returns the names of the node's daemons. The lab file's `cmd` is excluded, because it may exit at any time. */
   listDaemons(name: string): readonly string[] {
     const names = this.#node(name).services.map((service) => service.name);
     return names.filter((service) => service !== COMMAND_SERVICE);

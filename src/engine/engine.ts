@@ -37,10 +37,16 @@ import { toLinkNamespaceError, getEndReason } from './end-reason.ts';
 import { createLiveEventFilter } from './live-event-filter.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 
-/** In lab time. With the warp clock, a second takes about 20 ms, and idle wake-ups are a large part of that cost. */
+/**
+ * The intervals are in lab time. With the warp clock, one lab second takes about 20 ms of real time, and timer wake-ups
+ * are a large part of that cost, so the intervals are longer.
+ */
 const FLUSH_INTERVAL_MS = { real: 500, warp: 2000 } as const;
 const HEARTBEAT_INTERVAL_MS = { real: 1000, warp: 2000 } as const;
-/** Recovery cannot end before the probes have results for this much traffic after the last step. */
+/**
+ * The recovery phase does not end until the probes have results for this period after the last step (or for the hold
+ * time, if that is shorter).
+ */
 const RECOVERY_CONFIRMATION_NS = 1_000_000_000;
 
 /** The state that all phases of a run share. */
@@ -112,7 +118,8 @@ function chooseFrameWriter(
   { clock }: EngineFile,
   directory: string,
 ): LinkNamespaceOptions['frames'] {
-  // With the warp clock, even checking for the file would change the run.
+  // With the warp clock, the kernel writes the captured frames. Even checking whether the file exists would change the
+  // timing of the run.
   if (clock === 'warp') return { by: 'kernel' };
   const path = join(directory, FRAMES_FILE);
   return existsSync(path) ? { by: 'worker', path } : undefined;
@@ -299,7 +306,8 @@ async function observeRecovery(run: EngineRun): Promise<void> {
     await run.timeline.sleep(recovery.forNs, abortController.signal);
     return;
   }
-  // A probe reports a lost packet only after its timeout, so a short hold could end on values from before the last step.
+  // A probe reports a lost packet only after its timeout. Without waiting for those results, a short hold time could
+  // pass on signal values from before the last step.
   const signals = recovery.conditions.flatMap(({ expression }) => getSignalPaths(expression));
   const confirmedToNs = startNs + Math.min(recovery.holdNs, RECOVERY_CONFIRMATION_NS);
   const sinceNs = await waitForConditions({

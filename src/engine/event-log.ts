@@ -16,8 +16,9 @@ interface BufferedEvent {
 }
 
 /**
- * Writes events.ndjson. Callers pass lab ns, and the file has ns since ready. Events stay in memory until the ready
- * time is known. Timestamp fields such as `since` and `from` are converted in the same way.
+ * Writes events.ndjson. Callers pass absolute lab times, but the file stores nanoseconds since the lab became ready.
+ * Events are therefore buffered until that time is known. Timestamp fields such as `since` and `from` are converted in
+ * the same way.
  */
 export class EventLog {
   readonly #fd: number;
@@ -29,7 +30,7 @@ export class EventLog {
   #failure: Error | null = null;
 
   constructor(path: string, onWritten: (event: RunEvent) => void) {
-    // Private like run.json, because it contains the output of lab commands.
+    // Only the owner can read the file, because it contains the output of lab commands.
     this.#fd = openSync(path, 'w', 0o600);
     this.#onWritten = onWritten;
   }

@@ -4,8 +4,8 @@ import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
 import type { EventLog } from './event-log.ts';
 
 /**
- * Far above normal protocol rates, and far below a loop, where millions of advertisements would produce 500 MB of
- * events.
+ * The logging rate limit. It is far above normal protocol rates. In a forwarding loop, millions of advertisements would
+ * otherwise produce 500 MB of events.
  */
 const MAX_FRAMES_PER_SECOND = 100;
 
@@ -14,15 +14,19 @@ type FrameCapturePoint = Pick<ControlFrame, 'tNs' | 'link' | 'direction' | 'stag
 
 interface FrameRateWindow {
   second: number;
-  /** Counted per protocol, so that a storm cannot crowd out the hellos that it delays. */
+  /**
+   * The number of frames logged in this second, per protocol. Separate counts keep a storm of one protocol from hiding
+   * the hello packets of another.
+   */
   loggedByProtocol: Map<string, number>;
   omittedCount: number;
   firstOmittedNs: number;
 }
 
 /**
- * Logs control frames as events, with a rate limit per protocol and link end. Frames above the limit are only counted.
- * Observers receive more: all frames except duplicates within a few milliseconds.
+ * Logs control-plane frames, such as VRRP advertisements and BPDUs, as events. The rate is limited per protocol and
+ * capture point, and frames above the limit are only counted. The limit does not apply to observers, which receive
+ * every frame except duplicates within a few milliseconds.
  */
 export class FrameLog {
   readonly #log: EventLog;
@@ -47,7 +51,10 @@ export class FrameLog {
     this.#log.add(tNs, { type: 'frame', protocol, link, direction, stage, summary });
   }
 
-  /** Counts duplicate frames that the capture already dropped, so that observers did not see them either. */
+  /**
+   * Adds the number of duplicate frames that the capture dropped before they reached the engine. Observers did not see
+   * these frames either.
+   */
   addOmitted(report: OmittedFramesReport): void {
     const rateWindow = this.#getWindow(report);
     if (rateWindow.omittedCount === 0) rateWindow.firstOmittedNs = report.sinceNs;

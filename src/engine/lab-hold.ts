@@ -10,21 +10,24 @@ import type { RunEndReason } from '../events/events.ts';
 import { serveLabViaRunner } from './lab-server.ts';
 import type { RunnerChannel } from './runner-channel.ts';
 
-/** The settings of kernel patch 0018. They work only on the warp clock, and not from inside a node. */
+/**
+ * The sysfs directory with the parameters that kernel patch 0018 adds. They work only with the warp clock, and not from
+ * inside a node.
+ */
 const KERNEL_TIME_PARAMETERS = '/sys/module/um_time/parameters';
 
 /**
- * Switches a run on the warp clock to real time, or back. In real time the kernel waits while the lab is idle, and input from
- * the runner wakes it up.
+ * Switches a run from the warp clock to real time, or back. In real time, the kernel sleeps while the lab is idle
+ * instead of skipping ahead, and input from the runner wakes it up.
  */
 function setRealTime(isEnabled: boolean): void {
   writeFileSync(`${KERNEL_TIME_PARAMETERS}/real_time`, isEnabled ? 'Y' : 'N');
 }
 
 /**
- * Tells the kernel when the lab became ready. If the runner has requested a hold, the kernel switches to real time at
- * that offset from this origin, and sends SIGUSR2 to this process.
- * @param monotonicNs a time of `process.hrtime`
+ * Tells the kernel when the lab became ready. If the runner has requested a hold at some time after ready, the kernel
+ * switches to real time at that moment and sends SIGUSR2 to this process.
+ * @param monotonicNs a value of `process.hrtime`
  */
 function setKernelTimeOrigin(monotonicNs: number): void {
   writeFileSync(`${KERNEL_TIME_PARAMETERS}/origin_ns`, String(Math.round(monotonicNs)));
@@ -40,14 +43,14 @@ export interface LabHoldContext {
   readonly end: (reason: unknown) => void;
 }
 
-/** The event log keeps events for 500 ms to put them in order. */
+/** How long to wait before flushing, because the event log buffers events for 500 ms to sort them. */
 const FLUSH_AFTER_MS = 550;
 
 /**
- * Holds the lab in real time and serves shells in it, for `--pause-at`, `--keep-on-failure` and `chaos debug`.
- *
- * On the warp clock a replay must do exactly the same as the original run. Therefore only the kernel knows the hold time
- * of `chaos debug`, and the engine checks for a request to keep the lab only after its last event.
+ * Keeps a lab running in real time so that the user can inspect it and open shells in it. This is called a hold, and it
+ * implements `--pause-at`, `--keep-on-failure` and `chaos debug`.
+ * With the warp clock, a replay must execute exactly the same operations as the original run. Therefore only the kernel
+ * knows the hold time of `chaos debug`, and the engine checks for a request to keep the lab only after its last event.
  */
 export class LabHold {
   readonly #context: LabHoldContext;
@@ -67,7 +70,10 @@ export class LabHold {
     this.#scheduleDebugHold(lab, sinceReadyNs, delayNs, 'request');
   }
 
-  /** Resolves when the run may continue. `chaos lab down` interrupts the run instead. */
+  /**
+   * Holds the lab for `--pause-at`, and resolves when the hold ends. If the user runs `chaos lab down` instead of
+   * resuming, the run is interrupted.
+   */
   async pause(lab: StartedLab): Promise<void> {
     if ((await this.#holdInRealTime(lab, 'pause')) !== 'resume') this.#end();
   }
@@ -78,7 +84,8 @@ export class LabHold {
     if (existsSync(join(this.#context.directory, KEEP_LAB_FILE))) {
       await this.#holdInRealTime(lab, 'end');
     } else if (reason === 'never-ready' && !this.#isScheduled) {
-      // With the boot time as the origin, a request for time 0 is due immediately.
+      // The lab never became ready, so use the boot time as the origin. A hold that was requested for time 0 is then
+      // due immediately.
       const delayNs = this.#context.file.holdAtNs === undefined ? undefined : 0;
       this.#scheduleDebugHold(lab, Number(process.hrtime.bigint()), delayNs, 'end');
       await sleep(5);
@@ -86,7 +93,7 @@ export class LabHold {
     }
   }
 
-  /** Resolves immediately unless `chaos debug` holds the lab. */
+  /** Waits until a hold of `chaos debug` has ended. Resolves immediately if there is none. */
   async released(): Promise<void> {
     await this.#released;
   }
@@ -107,7 +114,7 @@ export class LabHold {
     } else if (delayNs !== undefined) setTimeout(hold, Math.max(0, Math.ceil(delayNs / 1e6)));
   }
 
-  /** The kernel has already switched to real time. */
+  /** Holds the lab for `chaos debug`. With the warp clock, the kernel has already switched to real time. */
   async #holdForDebug(lab: StartedLab, cause: HoldCause): Promise<void> {
     if (cause === 'request') {
       this.#context.freezeTimeline();
@@ -129,12 +136,12 @@ export class LabHold {
 
   async #hold(lab: StartedLab, cause: HoldCause): Promise<'resume' | 'end'> {
     const { file, runner } = this.#context;
-    // The console would echo the runner's lines into the engine's messages.
+    // Disable terminal echo. The console would otherwise copy the runner's input lines into the engine's output.
     if (file.kernel === 'embedded') {
       execFileSync('stty', ['-echo'], { stdio: ['inherit', 'ignore', 'inherit'] });
     }
     if (this.#isInterrupted) return 'end';
-    // The stall watchdog needs a clock that moves, even when the lab is idle.
+    // Keep a timer running, because the stall watchdog needs lab time to advance even when the lab is idle.
     const keepClockMovingTimer = setInterval(() => undefined, 1000);
     return new Promise((resolve) => {
       const release = (outcome: 'resume' | 'end'): void => {

@@ -12,7 +12,10 @@ import type { LinkNamespace, LinkNamespaceOptions } from '../wire/link-namespace
 import type { RunnerChannel } from './runner-channel.ts';
 import { EngineUndoContext } from './engine-undo-context.ts';
 
-/** The journal owner of the lab itself. Its steps are undone last, after everything inside the lab. */
+/**
+ * The owner name in the undo journal for the steps that created the lab. These steps are undone last, after all changes
+ * inside the lab.
+ */
 export const LAB_JOURNAL_OWNER = 'lab';
 
 /** The resources that exist before a lab starts and after it stops: the link namespace and the undo journal. */
@@ -21,7 +24,7 @@ export interface LabResources {
   readonly directory: string;
   readonly linkNamespace: LinkNamespace;
   readonly journal: UndoJournal;
-  /** Executes the journal's actions. `startLabWithDriver` gives it the lab. */
+  /** Executes the undo actions. `startLabWithDriver` sets its `lab` field. */
   readonly undoContext: EngineUndoContext;
 }
 
@@ -33,7 +36,10 @@ export function openLabResources(directory: string, options: LinkNamespaceOption
   return { directory, linkNamespace, journal, undoContext };
 }
 
-/** Maps image layers to the directories that the sandbox passed to this engine. */
+/**
+ * Maps image layers to the directories that the sandbox passed to this engine. `directories` is a colon-separated list
+ * of paths.
+ */
 export function locateImageLayers(
   images: LabImages | null | undefined,
   directories: string | undefined,
@@ -72,7 +78,8 @@ export async function startLabWithDriver(
   return {
     topology: lab.topology,
     node: (name) => lab.node(name),
-    // Close the power switches first. Otherwise the remaining nodes would fence the nodes that stop earlier.
+    // Close the simulated power switches first. Otherwise cluster nodes that are still running would fence (power off)
+    // the nodes that have already stopped.
     stop() {
       powerSwitches.close();
       return lab.stop();
@@ -80,7 +87,10 @@ export async function startLabWithDriver(
   };
 }
 
-/** Returns a function that only records undo actions. The driver makes the changes itself. */
+/**
+ * Returns a function with which a lab driver writes undo actions to the journal. The function changes nothing; the
+ * driver makes the changes itself.
+ */
 export function createLabJournal(
   journal: UndoJournal,
   signal: AbortSignal,

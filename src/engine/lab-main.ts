@@ -16,12 +16,15 @@ import {
 } from './lab-lifecycle.ts';
 import type { RunFile } from '../events/run-file.ts';
 
-/** Daemons that are ready may still be reading their configuration. */
+/**
+ * How long to wait before checking the daemons' logs for warnings. A daemon that is ready may still be reading its
+ * configuration.
+ */
 const SERVICE_LOG_DELAY_MS = 500;
 
 /**
- * Runs `node lab-main.js <directory>` inside a sandbox, for `chaos lab up`. It holds the lab until it is stopped,
- * without faults or probes.
+ * The entry point for `chaos lab up`, started inside a sandbox as `node lab-main.js <directory>`. It starts the lab
+ * without faults or probes, and keeps it running until it is stopped.
  */
 async function main(): Promise<void> {
   const directory = process.argv[2];
@@ -81,7 +84,7 @@ async function main(): Promise<void> {
   }
   try {
     if (file.kernel === 'embedded') {
-      // The console would echo the runner's lines into the engine's messages.
+      // Disable terminal echo. The console would otherwise copy the runner's input lines into the engine's output.
       execFileSync('stty', ['-echo'], { stdio: ['inherit', 'ignore', 'inherit'] });
       serveLabViaRunner(lab, runner, stopAndExit);
     } else await serveLab(lab, join(directory, 'control.sock'), stopAndExit);

@@ -36,8 +36,9 @@ export async function serveLab(
 }
 
 /**
- * Serves the same requests over the standard streams, which the runner relays to a socket. This is used for a lab in
- * the embedded kernel, and for a held run. The returned function closes all connections and ignores later requests.
+ * Serves the same requests as `serveLab` over the engine's standard streams, which the runner relays to a Unix socket.
+ * This is used for a lab in the embedded kernel, and for a paused run. The returned function closes all connections and
+ * ignores later requests.
  */
 export function serveLabViaRunner(
   lab: StartedLab,

@@ -22,7 +22,7 @@ export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean 
       case 'signal':
         return usedSignals.has(event.signal);
       case 'edge':
-        // A trace has thousands of rows.
+        // Do not show trace row changes, because a trace can have thousands of rows.
         return event.edge !== 'row';
       case 'triggered':
       case 'skipped':

@@ -26,13 +26,13 @@ export interface NodeFaultInjectorContext {
 }
 
 /**
- * Injects and heals node faults, and logs their timing and the state read back. Changes to one node run in order, and
- * changes to different nodes run concurrently.
+ * Injects and reverts node faults, and logs their timing and the resulting node state. Changes to one node run in
+ * order, and changes to different nodes run concurrently.
  */
 export class NodeFaultInjector {
   readonly #context: NodeFaultInjectorContext;
   readonly #nodeMutex = new KeyedMutex();
-  /** The effect checks of the active faults, by journal owner. */
+  /** The checks that verify the effect of each active fault, keyed by the fault's owner name in the undo journal. */
   readonly #effectChecks = new Map<string, EffectCheck[]>();
   /** The restart failures that were already logged. */
   readonly #reportedNotRecovered = new Set<string>();
@@ -43,8 +43,8 @@ export class NodeFaultInjector {
   }
 
   /**
-   * Applies the node changes of a step boundary. A failure is logged and fails the fault verification, but does not end
-   * the run. `scheduledNs` is in lab ns.
+   * Injects or reverts the node faults that change at a step boundary. A failure is logged and fails the fault
+   * verification, but does not end the run. `scheduledNs` is an absolute lab time.
    */
   async apply(
     changes: readonly NodeChange[],
@@ -64,7 +64,10 @@ export class NodeFaultInjector {
     );
   }
 
-  /** Loads the runtime parts in advance, because importing modules would delay the timeline. */
+  /**
+   * Imports the code of all planned fault kinds in advance, because importing it later would delay the timeline. If a
+   * fault causes carrier loss, this also starts the `CarrierLossRestorer`.
+   */
   async prepare(steps: readonly PlannedStep[]): Promise<void> {
     const kinds = new Set(steps.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
     for (const kind of kinds) await loadNodeFault(kind);
@@ -77,7 +80,10 @@ export class NodeFaultInjector {
     });
   }
 
-  /** An operator's command may have changed the node's configuration. */
+  /**
+   * Called when the command of an `act` step has ended. The command may have changed the node's configuration, so a new
+   * snapshot is taken.
+   */
   onCommandEnded(node: string): void {
     this.#carrierRestorer?.takeSnapshot(node);
   }

@@ -2,7 +2,7 @@ import type { EngineMessage } from '../events/engine-message.ts';
 import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
 
 const SAMPLE_INTERVAL_MS = 100;
-/** On a machine that is not overloaded, timers are less late than this. */
+/** The shortest delay that counts as a stall. On a machine that is not overloaded, timer delays stay below this. */
 const MIN_STALL_MS = 50;
 
 export interface PaceMonitorContext {
@@ -14,9 +14,9 @@ export interface PaceMonitorContext {
 }
 
 /**
- * Checks whether the machine keeps up with the real clock, from ready to the end of the observation. An engine that is
- * stopped or starved of CPU sends and observes late. The engine's own CPU time does not count as a stall. With the warp
- * clock, nothing can be late.
+ * Detects when the machine cannot keep up with the real clock. If the engine is suspended or starved of CPU, it sends
+ * packets and observes changes late. Time that the engine itself spends computing does not count as a stall. Monitoring
+ * runs from ready to the end of the observation. The warp clock does not need it, because nothing can be late there.
  */
 export class PaceMonitor {
   readonly #context: PaceMonitorContext;
@@ -47,7 +47,7 @@ export class PaceMonitor {
     this.#lateSends.maxNs = Math.max(this.#lateSends.maxNs, report.maxLateNs);
   }
 
-  /** Reports the late sends since the previous report, if there were any. */
+  /** Reports the number of packets that were sent late since the previous report, if there were any. */
   flush(): void {
     if (this.#lateSends.count > 0) this.#sendLateCount();
   }

@@ -2,13 +2,16 @@ import { createInterface } from 'node:readline';
 import type { EngineMessage } from '../events/engine-message.ts';
 import { parseRelayLine, type RelayChunk } from '../events/relay-line.ts';
 
-/** The connection to the runner, which reads the engine's standard output and holds its standard input open. */
+/**
+ * The engine's connection to the runner, the process that started it. The runner reads the engine's standard output and
+ * keeps its standard input open.
+ */
 export interface RunnerChannel {
   send(message: EngineMessage): void;
   /** Called when the line `interrupt` arrives. */
   onInterrupt(listener: () => void): void;
   onResume(listener: () => void): void;
-  /** Called with each chunk of a relayed connection to a held lab. */
+  /** Called with each chunk of data that the runner relays from a client, such as `chaos lab exec`. */
   onRelayChunk(listener: (chunk: RelayChunk) => void): void;
 }
 

@@ -3,7 +3,10 @@ import type { SignalValue } from '../scenario/expression/ast.ts';
 import { formatSignalValue } from '../scenario/format-signal-value.ts';
 import type { EventLog } from './event-log.ts';
 
-/** Holds the current value of every signal. Logs a declaration for each signal, and an event for each change. */
+/**
+ * Holds the current value of every signal. A signal is a named value that an observer or probe measures, such as
+ * `ping.ok`. The board logs a declaration for each signal, and an event for each change.
+ */
 export class SignalBoard {
   readonly #log: EventLog;
   readonly #specs: ReadonlyMap<string, SignalSpec>;
@@ -27,7 +30,10 @@ export class SignalBoard {
     for (const spec of this.#specs.values()) this.#declare(spec, atNs);
   }
 
-  /** Redeclares the signals of an observer that claim a finer resolution. The last declaration counts. */
+  /**
+   * Declares the signals of observer `id` again with a coarser time resolution, if they were declared with a finer one.
+   * Readers of the log use the last declaration.
+   */
   limitResolution(id: string, resolutionNs: number, atNs: number): void {
     for (const spec of this.#specs.values()) {
       if (!spec.path.startsWith(`${id}.`) || spec.resolutionNs >= resolutionNs) continue;
@@ -41,7 +47,8 @@ export class SignalBoard {
       value === null && fromNs < (this.#valueSinceNs.get(path) ?? -Infinity);
     if (this.#values.get(path) === value && !isUnknownSinceEarlier) return;
     if (!this.#specs.has(path)) throw new Error(`signal '${path}' was never declared`);
-    // Changes at the same instant settle together, so listeners never see a state of zero duration.
+    // Changes with the same timestamp are reported to the listeners together, so that they never see an intermediate
+    // state of zero duration.
     if (atNs > this.#lastChangeNs) this.#notifySettled();
     this.#values.set(path, value);
     this.#valueSinceNs.set(path, fromNs);

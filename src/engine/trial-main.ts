@@ -1,6 +1,7 @@
 /**
- * `chaos doctor` starts this program in place of the engine. It mounts the base image as a node's root, runs a program in
- * it and prints one JSON line. Any failure is an uncaught error, which doctor reads from the sandbox's output.
+ * A sandbox self-test, which `chaos doctor` starts in place of the engine. It mounts the base image as a node's root
+ * filesystem, runs a program in it and prints one JSON line. Any failure is an uncaught error, which `chaos doctor`
+ * reads from the sandbox's output.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeSync } from 'node:fs';

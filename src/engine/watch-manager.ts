@@ -27,8 +27,8 @@ export interface WatchManagerContext {
 }
 
 /**
- * Runs all observers and probes. Reports from the link namespace are buffered until they start, because they need the
- * lab's initial state.
+ * Runs all watches, which are the observers and probes of a scenario. Reports from the link namespace are buffered
+ * until the watches have started, because the watches need the lab's initial state.
  */
 export class WatchManager {
   readonly #context: WatchManagerContext;
@@ -72,8 +72,8 @@ export class WatchManager {
   }
 
   /**
-   * Lets observers and probes prepare for the timeline of a lab that was ready at `readyNs`. Returns the time at which
-   * it can start.
+   * Runs the hooks that observers and probes registered with `beforeTimeline`. `readyNs` is when the lab became ready.
+   * Returns the time at which the timeline can start.
    */
   async prepare(readyNs: number): Promise<number> {
     if (this.#beforeTimelineHooks.length === 0) return readyNs;

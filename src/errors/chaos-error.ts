@@ -1,4 +1,6 @@
-/** The category of a {@link ChaosError}. docs/reference/errors.md describes each code, and a test keeps the two in sync. */
+/**
+ * The category of a {@link ChaosError}. docs/reference/errors.md describes each code, and a test keeps the two in sync.
+ */
 export type ErrorCode =
   | 'usage' // The command line is invalid.
   | 'invalid' // A scenario, lab or topology file has one or more problems.
@@ -78,7 +80,10 @@ export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Matches characters that move the cursor, change colors, end a string or reverse the text direction. */
+/**
+ * Matches control characters that are unsafe in a terminal: they can move the cursor, change colors or reverse the text
+ * direction.
+ */
 const CONTROL_CHARACTERS =
   /[\0-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu;
 

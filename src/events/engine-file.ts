@@ -2,9 +2,9 @@ import type { SourcePosition } from '../errors/chaos-error.ts';
 import type { RunFile } from './run-file.ts';
 
 /**
- * The content of engine.json, which is the engine's input. With the warp clock, even its size affects timing, through
- * an extra system call or an earlier garbage collection. So it omits everything that is not part of the run: paths,
- * dates, commits, descriptions, answers and drawings. Those are in run.json.
+ * The content of engine.json, which is the engine's input. With the warp clock, even the file's size affects the run's
+ * timing, for example through an extra system call or an earlier garbage collection. It therefore omits everything that
+ * does not define the run, such as paths, dates, commits, descriptions and the topology drawing. Those are in run.json.
  */
 export type EngineFile = Pick<
   RunFile,
@@ -16,7 +16,10 @@ const EMPTY_POSITION: SourcePosition = { file: '', line: 0, column: 0 };
 /** The number of bytes that one read system call returns. */
 const BLOCK_BYTES = 64 * 1024;
 
-/** Serializes engine.json, padded to whole blocks. */
+/**
+ * Serializes engine.json. The text is padded to a multiple of `BLOCK_BYTES`, so that small changes do not alter the
+ * number of read calls.
+ */
 export function serializeEngineFile(run: RunFile): string {
   const { kernel, clock, driver, noFaults, pauseAt, images, holdAtNs } = run;
   const { answers: _answers, ...plan } = run.plan;
@@ -27,7 +30,8 @@ export function serializeEngineFile(run: RunFile): string {
     plan: { ...plan, file: '', about: '', topology, checks },
     ...{ kernel, clock, driver, noFaults, pauseAt },
     ...(images !== undefined && { images }),
-    // On the warp clock the kernel gets this time instead, because reading it would change the run.
+    // With the warp clock, the hold time is passed to the kernel instead. Reading it in the engine would change the
+    // run's timing.
     ...(clock === 'real' && holdAtNs !== undefined && { holdAtNs }),
   };
   const text = JSON.stringify(file, (_key, value: unknown) =>

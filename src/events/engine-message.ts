@@ -1,17 +1,20 @@
 import type { RunEvent } from './events.ts';
 
-/** If this file is in the run directory, the engine holds the lab after its last event. */
+/** If a file with this name is in the run directory, the engine keeps the lab running after its last event. */
 export const KEEP_LAB_FILE = 'keep-lab';
 
-/** 'pause': `--pause-at`. 'request': `chaos debug`. 'end': after the last event, before the teardown. */
+/**
+ * Why the engine holds a lab (keeps it running for inspection). 'pause': `--pause-at`. 'request': `chaos debug`. 'end':
+ * after the last event, before the teardown.
+ */
 export type HoldCause = 'pause' | 'request' | 'end';
 
 /**
- * A live progress message for the runner, printed on the engine's standard output as one line of JSON. events.ndjson is
- * authoritative, but the hostfs page cache may delay it, unlike a console line.
- *
- * On standard input, the engine accepts `interrupt` (end the run cleanly), `resume` (leave a hold), and `talk` lines
- * for a held lab (see `RelayLine`). End of input means that the runner is gone, and the engine exits immediately.
+ * A live progress message from the engine to the runner, printed on standard output as one line of JSON. events.ndjson
+ * is the authoritative record, but writes to it can be delayed by the embedded kernel's page cache.
+ * On standard input, the engine accepts `interrupt` (end the run cleanly), `resume` (end a hold), and `talk` lines with
+ * client data for a held lab (see `RelayLine`). End of input means that the runner is gone, and the engine exits
+ * immediately.
  */
 export type EngineMessage =
   /** A transition to show in the terminal, never a frame or probe event. `shown` is the formatted value of a signal. */
@@ -33,13 +36,16 @@ export type EngineMessage =
     }
   /** Sent by the runner when the hold of `lab-open` has ended. */
   | { readonly type: 'lab-closed' }
-  /** The sends that were late since the last heartbeat. Real clock only. */
+  /** The number of packets that were sent late since the last heartbeat, and the longest delay. Real clock only. */
   | { readonly type: 'late'; readonly count: number; readonly maxMs: number }
-  /** The engine was stalled for `ms`, until `labMs` since ready. Real clock only. */
+  /** The engine was stalled for `ms` milliseconds. The stall ended `labMs` after ready. Real clock only. */
   | { readonly type: 'stood-still'; readonly labMs: number; readonly ms: number }
   /** Writing events.ndjson failed with this errno. */
   | { readonly type: 'log-failed'; readonly code: string }
-  /** Response data on a relayed connection to a held lab (see `LabReply`). Null closes the connection. */
+  /**
+   * Response data on a relayed connection to a held lab (see `LabReply`). `conversation` is the connection ID. A null
+   * `base64` closes the connection.
+   */
   | { readonly type: 'talk'; readonly conversation: number; readonly base64: string | null }
   /** Acknowledges a `talk` line. */
   | { readonly type: 'heard' }

@@ -62,9 +62,9 @@ export type RunEventBody =
   | FaultActiveEvent
   | FaultVerificationEvent
   | NodeFaultEvent
-  /** Programs that were restarted after a fault, but are not running. */
+  /** Recovery failures: `what` lists the programs that were restarted after a fault, but are not running. */
   | { readonly type: 'not-back'; readonly what: readonly string[] }
-  /** Changes to nodes that could not be undone at the end of the run. */
+  /** Cleanup failures: `what` lists the changes to nodes that could not be undone at the end of the run. */
   | { readonly type: 'not-undone'; readonly what: readonly string[] }
   /** A storm exceeded its amplification limit. It was stopped, and its frames were removed from all links. */
   | StormAborted
@@ -80,7 +80,10 @@ export type RunEventBody =
   | DatabaseRequestEvent
   | DatabaseContentEvent
   | DatabaseClosedEvent
-  /** Records from a source were lost. Signals that depend on it are unknown from `since` until `t`. */
+  /**
+   * A gap in the measurements: `lost` records from `source` were dropped. Signals that depend on that source are
+   * unknown from `since` until `t`.
+   */
   | { readonly type: 'gap'; readonly source: string; readonly lost: number; readonly since: number }
   /**
    * The recovery condition has been true since `since`. If it is not met in time, 'not-recovered' is logged instead.
@@ -97,7 +100,7 @@ export type RunEventBody =
 export type RunEndReason =
   'completed' | 'never-ready' | 'interrupted' | 'lab-failed' | 'stalled' | 'bug';
 
-/** Sent once per signal, before its first value. */
+/** Declares a signal before its first value. `about` is its description. */
 export interface SignalDeclared {
   readonly type: 'signal-declared';
   readonly signal: string;
@@ -139,7 +142,7 @@ export interface NodeFaultEvent {
   /** The interval in which the change was made. */
   readonly from: number;
   readonly to: number;
-  /** The state of the nodes afterwards. */
+  /** A description of the observed state of the nodes afterwards. */
   readonly readBack: string;
   /** The operations that failed, if any. */
   readonly problems: readonly string[];
@@ -147,7 +150,10 @@ export interface NodeFaultEvent {
   readonly unheeded?: readonly string[];
 }
 
-/** The measured effect of a fault on one direction, from the counters at the point of injection. */
+/**
+ * The measured effect of a fault on one link direction, from the counters at the point of injection. In stored events
+ * it is called a dose.
+ */
 export interface FaultVerificationEvent {
   readonly type: 'dose';
   readonly step: string;
@@ -162,15 +168,21 @@ export interface FaultVerificationEvent {
   readonly measured: number | null;
   /** The 99.9 % confidence interval. Absent if no packet reached the fault. */
   readonly interval?: readonly [low: number, high: number];
-  /** The number of packets that reached the fault. `hit` counts those that it affected. */
+  /**
+   * The number of packets that reached the fault. `hit` is the number of packets that the fault affected, for example
+   * by dropping them.
+   */
   readonly seen: number;
   readonly hit: number;
   /**
-   * For a size filter: the packets that were near or above the limit. If `seen` is 0, the senders stayed within the
-   * limit.
+   * For a size filter: the number of packets that were near or above the size limit. If `seen` is 0, the senders stayed
+   * within the limit.
    */
   readonly near?: number;
-  /** The correlation between consecutive frames. It makes a measured ratio vary more than with independent frames. */
+  /**
+   * The correlation between consecutive frames, as in burst loss. It makes a measured ratio vary more than it would
+   * with independent frames.
+   */
   readonly dependence?: VerificationDependence;
 }
 
@@ -190,8 +202,8 @@ export interface OutOfMemory {
 }
 
 /**
- * One line of host.ndjson, which holds wall-clock facts. Only the runner writes it. `wall` is in ms since the Unix
- * epoch.
+ * One line of host.ndjson, which records events on the host in wall-clock time. Only the runner writes it. `wall` is in
+ * ms since the Unix epoch.
  */
 export type HostEvent = { readonly wall: number } & (
   | { readonly type: 'started'; readonly argv: readonly string[]; readonly pid: number }
@@ -205,7 +217,10 @@ export type HostEvent = { readonly wall: number } & (
       /** The links on which frames looped during the stall, busiest first. The lab's first link is 1. */
       readonly busiest?: readonly number[];
     }
-  /** The late sends since the previous such record. The engine always sends a final one, even if nothing was late. */
+  /**
+   * The number of packets that were sent late since the previous such record. The engine always sends a final record,
+   * even if no packet was late.
+   */
   | { readonly type: 'late'; readonly count: number; readonly maxMs: number }
   /** The engine did not run for `ms`, until `t` (lab ns since ready). It was stopped, or the machine was overloaded. */
   | { readonly type: 'stood-still'; readonly t: number; readonly ms: number }
@@ -234,8 +249,9 @@ export type HostEvent = { readonly wall: number } & (
       readonly failures: readonly string[];
     }
   /**
-   * The seal. `events` is the SHA-256 of events.ndjson as reported by the engine, or null if it reported none. `host`
-   * is the SHA-256 of this file up to here. Both are absent if run.json does not list 'seal' in `records`.
+   * The final record, called the seal. `events` is the SHA-256 of events.ndjson as reported by the engine, or null if
+   * it reported none. `host` is the SHA-256 of this file up to this line. Both are absent if run.json does not list
+   * 'seal' in `records`.
    */
   | {
       readonly type: 'ended';

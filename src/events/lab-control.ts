@@ -22,6 +22,7 @@ export type LabReply =
   | { readonly type: 'exit'; readonly code: number | null; readonly signal: string | null }
   | { readonly type: 'error'; readonly message: string };
 
+/** One node in the reply to `chaos lab list`. `level` is the node's isolation level: 'net', 'files' or 'pid'. */
 export interface LabNodeState {
   readonly name: string;
   readonly image: string;

@@ -21,8 +21,8 @@ export type LabEvent =
       readonly key?: string;
       readonly message: string;
       /**
-       * Part of the lab does not work here, but may work elsewhere. The run is then not representative of the intended
-       * lab.
+       * True if part of the lab does not work in this environment, although it may work elsewhere. The run then tests a
+       * different lab than the one intended.
        */
       readonly otherLab?: true;
     };
@@ -37,7 +37,7 @@ export interface NodeInitExit {
 }
 
 /**
- * The isolation of a node. 'net' is a network namespace without processes, 'files' adds private directories, and 'pid'
- * adds an init.
+ * The isolation level of a node. 'net' is only a network namespace, 'files' adds private directories, and 'pid' adds a
+ * PID namespace with an init process.
  */
 export type NodeLevel = 'net' | 'files' | 'pid';

@@ -1,4 +1,7 @@
-/** Events that record the requests of database clients, their outcomes, and the final content of the database. */
+/**
+ * Events of a ledger probe, which writes to a database and checks that no acknowledged write is lost. They record each
+ * client request, its outcome, and the final content of the database. `ledger` is the ID of the probe.
+ */
 
 /**
  * The outcome that a client saw. 'failed' means certainly not applied. 'unknown' means no response, or an ambiguous
@@ -6,7 +9,10 @@
  */
 export type DatabaseRequestOutcome = 'acked' | 'failed' | 'unknown';
 
-/** Appends a numbered record, or writes or reads a register (a key with a single value). */
+/**
+ * A database operation, named by `does`. It appends a numbered record, or writes or reads a register (a key with a
+ * single value).
+ */
 export type DatabaseOperation =
   | { readonly does: 'append'; readonly record: number }
   | ({ readonly does: 'write'; readonly value: string } & RegisterAccess)

@@ -1,6 +1,6 @@
 /**
- * Records when the files under logs/ grew, in lab time. It is a separate file, so that it does not affect the event
- * log.
+ * The name of the file that records when each log under logs/ grew, in lab time. It is separate from events.ndjson, so
+ * that log output does not affect the event log.
  */
 export const LOG_TIMES_FILE = 'log-times.ndjson';
 

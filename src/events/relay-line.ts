@@ -1,12 +1,13 @@
 /**
- * Carries a user's data to a lab that is held in the embedded kernel. No socket reaches that lab, so the data is sent
- * as lines on the engine's standard input, such as `talk 3 eyJ0e...`. A line without data closes the connection.
+ * Carries a client's data to a lab that is held in the embedded kernel. No socket reaches that lab, so the data is sent
+ * as lines on the engine's standard input, in the form `talk <connection ID> <base64 data>`. A line without data closes
+ * the connection.
  */
 export type RelayLine = `talk ${number} ${string}`;
 
 /**
- * In the guest, that input is a terminal whose driver blocks after 4096 bytes. So a line is at most half that long, and
- * the next line is sent only after an acknowledgment.
+ * The maximum payload per line. In the embedded kernel, standard input is a terminal whose driver blocks after 4096
+ * bytes. An encoded line is therefore at most half that long, and the next line is sent only after an acknowledgment.
  */
 const CHUNK_BYTES = 1500;
 

@@ -39,8 +39,8 @@ export interface RoutesChanged {
   readonly observer: string;
   readonly node: string;
   /**
-   * `via` is, for example, '10.0.12.2 eth1, 10.0.13.2 eth2', 'eth1' or 'discard'. Null means that the routes were
-   * removed.
+   * The changed prefixes, grouped by next hop. `via` is the next hop, such as '10.0.12.2 eth1, 10.0.13.2 eth2', 'eth1'
+   * or 'discard'. Null means that the routes were removed.
    */
   readonly routes: readonly {
     readonly via: string | null;
@@ -57,7 +57,10 @@ export interface FlowStarted {
   readonly address: string;
 }
 
-/** Packets of a probe were duplicated or reordered. `from` and `to` are the arrival times of the first and the last. */
+/**
+ * Packets of a probe were duplicated or reordered. `from` and `to` are the arrival times of the first and the last such
+ * packet.
+ */
 export interface FlowDisordered {
   readonly type: 'flow-disordered';
   readonly probe: string;

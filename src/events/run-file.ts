@@ -4,15 +4,20 @@ import type { Plan } from '../plan/plan.ts';
 export type KernelName = 'host' | 'embedded';
 export type ClockName = 'real' | 'warp';
 
+/** The Docker daemon that a run uses. `why` is the reason for the choice. */
 export interface RunDocker {
-  /** Where the daemon runs: in the embedded kernel, as a private daemon of the run, or as the host's daemon. */
+  /**
+   * Where the daemon runs. 'guest' is inside the embedded kernel, 'own' is a private Docker daemon for this run, and
+   * 'host' is the host's Docker daemon.
+   */
   readonly place: 'guest' | 'own' | 'host';
   readonly why: string;
 }
 
 /**
- * Records that were added after the first log format. Listing them makes their absence from a log meaningful. 'pace' is
- * whether the machine kept up with the real clock, and 'seal' is the checksums of both logs.
+ * The record types that were added after the first log format. run.json lists them, so that a reader can tell a missing
+ * record from an old log. 'pace' records whether the machine kept up with the real clock, and 'seal' holds the
+ * checksums of events.ndjson and host.ndjson.
  */
 export const PROMISED_RECORDS = ['pace', 'seal'] as const;
 export type PromisedRecord = (typeof PROMISED_RECORDS)[number];
@@ -23,12 +28,13 @@ export interface RunSources {
   readonly scenario: string;
   /** The lab file. */
   readonly lab: string;
-  /** The files that the lab binds. Absent if they are not readable. */
+  /** The host files that the lab bind-mounts into nodes. Absent if they are not readable. */
   readonly files?: string;
-  /** The names of the executable bound files. Absent in files of older versions. */
+  /** The names of the bind-mounted files that are executable. Absent in files of older versions. */
   readonly executables?: string;
   /**
-   * Covers engine.json and the lab date. With the same files and build, they determine the result on the warp clock.
+   * The checksum of engine.json and the lab date. With the same files and build, these two determine the result on the
+   * warp clock.
    */
   readonly plan: string;
 }
@@ -63,7 +69,7 @@ export interface RunFile {
   readonly command: readonly string[];
   readonly noFaults: boolean;
   readonly pauseAt: string | null;
-  /** `chaos debug`: the timeline stops this long after ready. */
+  /** For `chaos debug`: the time after ready at which the timeline stops. */
   readonly holdAtNs?: number;
   /** The components that must match for two runs to have the same build. */
   readonly build: {
@@ -72,7 +78,10 @@ export interface RunFile {
     readonly root: string;
     readonly engine: string;
   };
-  /** Identifies the sources and npm dependencies of the chaos that made the run. Absent in files of older versions. */
+  /**
+   * Identifies the source code and npm dependencies of the chaos version that made the run. Absent in files of older
+   * versions.
+   */
   readonly buildId?: string;
   /**
    * Checksums of the user's input files. Absent in files of older versions, and if the lab may have been changed by
@@ -80,8 +89,8 @@ export interface RunFile {
    */
   readonly sources?: RunSources;
   /**
-   * Maps the copy of each bound file to its path relative to the lab file. Paths outside the lab's directory are
-   * omitted.
+   * Maps the copy of each bind-mounted file to its original path, relative to the lab file. Paths outside the lab's
+   * directory are omitted.
    */
   readonly boundPaths?: Readonly<Record<string, string>>;
   /** The node images. Absent if the driver provides the images, and in files of older versions. */

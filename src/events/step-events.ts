@@ -15,8 +15,8 @@ export interface ConditionState {
 }
 
 /**
- * A step boundary. `start` and `end` bound the step's window. `on` and `off` activate and clear its faults, and `row`
- * advances a trace.
+ * A step boundary. The edges `start` and `end` are the limits of the step's time window. `on` and `off` activate and
+ * deactivate its faults, and `row` advances a CSV trace.
  */
 export interface StepBoundaryEvent {
   readonly type: 'edge';
@@ -27,7 +27,7 @@ export interface StepBoundaryEvent {
   readonly fault?: number;
   /** The scheduled time. */
   readonly scheduled: number;
-  /** The interval in which the change took effect: the clock before and after the call. */
+  /** The interval in which the change took effect: the lab time just before and just after it was applied. */
   readonly from: number;
   readonly to: number;
 }
@@ -58,7 +58,10 @@ export interface TargetResolvedEvent {
   readonly nodes?: readonly string[];
 }
 
-/** A guard has ended its step, or the timeline. */
+/**
+ * A guard (a safety condition) has tripped. With `then: 'heal'` it ends its step, and with `then: 'stop'` it ends the
+ * whole timeline.
+ */
 export interface GuardTripped {
   readonly type: 'guard';
   readonly guard: string;
@@ -75,7 +78,10 @@ export interface ActionFinishedEvent {
   readonly step: string;
   readonly node: string;
   readonly argv: readonly string[];
-  /** The exit code, or null if the command was killed or could not be started. */
+  /**
+   * The exit code, or null if the command was killed or could not be started. `expected` is the exit code that the
+   * scenario expects.
+   */
   readonly rc: number | null;
   readonly expected: number;
   /** The end of the command's output. */

@@ -3,8 +3,8 @@ import type { Direction } from '../desired-state/desired-effect.ts';
 /** Events that describe the traffic on links. */
 
 /**
- * A storm was stopped. `segment` is where its frames passed most often, and `amplification` is how often per sent
- * frame.
+ * A storm was stopped because its frames were looping. `segment` is the link direction that the frames crossed most
+ * often, and `amplification` is the number of crossings per sent frame.
  */
 export interface StormAborted {
   readonly type: 'storm-aborted';
@@ -40,11 +40,11 @@ export interface FramesOmittedEvent {
   readonly since: number;
 }
 
-/** The statistics of the packets that a probe sent in one second. */
+/** A one-second bucket of probe results. `sent`, `received` and `late` are packet counts. */
 export interface ProbeSecond {
   readonly type: 'probe';
   readonly probe: string;
-  /** The start of the second. */
+  /** The start time of the bucket. */
   readonly since: number;
   readonly sent: number;
   readonly received: number;

@@ -1,4 +1,7 @@
-/** Returns `<step>` for the only fault of a step, and `<step>#<index>` otherwise. */
+/**
+ * Returns the name that identifies a fault in a run: `<step>` for the only fault of a step, and `<step>#<index>`
+ * otherwise.
+ */
 export function formatFaultName(
   step: { readonly id: string; readonly faults: readonly unknown[] },
   index: number,

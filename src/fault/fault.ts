@@ -15,19 +15,23 @@ import type {
   DesiredEffect,
 } from '../desired-state/desired-effect.ts';
 
-/** Resolves the names in a fault's parameters against the scenario's lab. */
+/**
+ * The lab information and helpers that a fault kind uses to resolve its parameters, such as node names and file paths,
+ * at planning time.
+ */
 export interface FaultResolveContext {
   readonly topology: Topology;
   /**
-   * Resolves a node name, group name or selector to nodes, in lab order. Reports an error and returns undefined if no
-   * node matches. `at` is the path of the name within the fault's parameters.
+   * Resolves a node name, group name or selector to node names, in topology order. Reports a validation error and
+   * returns undefined if no node matches. `at` is the YAML path of the name within the fault's parameters; it locates
+   * the error.
    */
   nodes(name: string, at: YamlPath): readonly string[] | undefined;
-  /** A random generator for this fault only. */
+  /** A seeded random number generator that no other fault shares. */
   readonly random: RandomGenerator;
   /**
-   * Reads the file named at `at`, relative to the scenario. Reports an error and returns undefined if it is not
-   * readable.
+   * Reads a file, given by a path relative to the scenario. Reports a validation error and returns undefined if the
+   * file is not readable. `at` is the YAML path of the parameter that names the file.
    */
   read(file: string, at: YamlPath): ReferencedFile | undefined;
 }
@@ -35,7 +39,7 @@ export interface FaultResolveContext {
 /** A file that a scenario refers to. */
 export interface ReferencedFile {
   readonly text: string;
-  /** Reports a problem in the file. Line and column are 1-based. */
+  /** Reports a validation error at a position in the file. Line and column are 1-based. */
   refuse(
     at: { readonly line: number; readonly column: number },
     rejection: Omit<ParamRejection, 'path'>,
@@ -45,76 +49,105 @@ export interface ReferencedFile {
 /** The maximum time for which a fault can be active. */
 export interface FaultDurationLimit {
   readonly ns: number;
-  /** Suggests a fix, given the formatted duration of the step. */
+  /**
+   * Returns advice for the error message about a step that is too long. `duration` is the step's formatted duration.
+   */
   hint(duration: string): string;
 }
 
+/**
+ * A fault's parameters after their names were resolved against the lab. `directions` lists the affected link
+ * directions, if the fault kind selects its own target.
+ */
 export interface ResolvedFaultParams<P> {
   readonly params: P;
   readonly directions?: readonly WireDirection[];
 }
 
 export interface ExpandedFaultInput {
-  /** The parameters in YAML form, with the shorthands expanded. */
+  /** The parameters as a user would write them in YAML, with the shorthands expanded. */
   readonly written: Readonly<Record<string, unknown>>;
 }
 
+/** The members that link faults and node faults share. `P` is the type of the parsed parameters. */
 interface FaultKindBase<P> {
   readonly name: string;
-  /** Describes the effect on the link or the node, for the docs. */
+  /** The description of the fault kind, shown in the documentation. */
   readonly about: string;
   /** Parses the YAML parameters, without the target keys (link, end, toward, direction). */
   readonly schema: z.ZodType<P>;
-  /** Expands shorthands, such as a profile name, before the schema parses the parameters. */
+  /**
+   * Preprocesses the raw YAML parameters before `schema` parses them. It expands shorthands, such as a profile name, or
+   * returns a validation error.
+   */
   unfold?(input: Readonly<Record<string, unknown>>): ExpandedFaultInput | ParamRejectionDetails;
   /** A working YAML example, shown in the docs and by `chaos list faults`. */
   readonly example: string;
-  /** Explains for the docs how the effect is verified, such as 'chaos counts the dropped packets'. */
+  /**
+   * The verification method: a sentence for the documentation about how chaos confirms the effect, such as 'chaos
+   * counts the dropped packets'.
+   */
   readonly knownBy: string;
   /** Returns one line for the timeline, such as 'delay 20ms ±5ms, loss 30% in bursts of 200ms'. */
   describe(params: P): string;
   /**
-   * Rejects invalid parameter combinations that the schema does not catch. A plain string is a message about the
-   * parameters as a whole.
+   * Validates the parameter combinations that the schema does not check. Returns a validation error, or undefined if
+   * the parameters are valid. A plain string is an error message about the parameters as a whole.
    */
   refuse?(params: P): ParamRejectionInput | undefined;
   /**
-   * Resolves parameters that name parts of the lab, or rejects them. The planner calls it. Returns undefined if it has
-   * already reported an error.
+   * Resolves the parameters that refer to nodes, ports or files. The planner calls it. Returns the resolved parameters
+   * or a validation error. Returns undefined if an error was already reported through `lab`.
    */
   inLab?(
     params: P,
     lab: FaultResolveContext,
   ): ResolvedFaultParams<P> | ParamRejectionDetails | undefined;
-  /** The kind resolves its own `directions`, so it takes none of the keys link, end, toward and direction. */
+  /**
+   * True if the fault kind selects its own target: `inLab` returns the affected link directions. Such a kind accepts
+   * none of the target keys link, end, toward and direction.
+   */
   readonly saysWhere?: true;
   /**
-   * Returns the maximum active time. A longer step is rejected, as a safeguard or because the fault's data runs out.
+   * Returns the maximum duration of the fault. A longer step is rejected, either as a safeguard or because the fault's
+   * input data (such as a trace) is too short.
    */
   longest?(params: P): FaultDurationLimit;
-  /** Returns whether the fault affects only one class of frames. If so, a link without such frames does not test it. */
+  /**
+   * Returns whether the fault has a traffic filter, so that it affects only some frames, such as VRRP. Such a fault has
+   * no effect on a link that carries no matching frames.
+   */
   ofClass?(params: P): boolean;
-  /** Interfaces lose carrier while the fault is active, so the kernel deletes their next-hop objects. */
+  /**
+   * True if the fault makes interfaces lose carrier. The kernel then deletes the next-hop objects of those interfaces.
+   */
   readonly takesCarrier?: true;
-  /** Frames may loop or flood the lab, which keeps the machine busy. */
+  /** True if the fault can cause a broadcast storm or a forwarding loop, which needs a lot of CPU time. */
   readonly storms?: true;
 }
 
-/** A link fault. It is a pure value that defines the desired state of each link direction. */
+/**
+ * Defines a type of link fault, such as `black-hole`. The definition has no side effects: it returns the desired state
+ * of each link direction, and the engine applies that state.
+ */
 export interface WireFaultKind<P> extends FaultKindBase<P> {
   readonly acts: 'wire';
-  /** Returns the effects that the counters of each direction should show. */
+  /**
+   * Returns the expected effects, such as a loss ratio. Fault verification compares them with the measurements on each
+   * link direction.
+   */
   asks(params: P): readonly ExpectedEffect[];
-  /** For a fault that sends protocol frames: how to verify that the receivers reacted to them. */
+  /** The reaction check of a fault that sends protocol frames. It verifies that the receivers acted on the frames. */
   readonly heeded?: FrameReactionCheck<P>;
   /**
-   * Returns the desired states, each tagged with the name `fault`. If the fault has `phases`, they apply outside the
-   * phases.
+   * Returns the desired states for one link direction, such as "drop all frames". Each state must be tagged with
+   * `fault`, the name of the fault. If the kind defines `phases`, these states apply whenever no phase is active.
    */
   wants(params: P, direction: WireDirection, fault: string): readonly DesiredEffect[];
   /**
-   * Returns the phases of a fault that changes while it is active, or undefined if it is constant. Phases are sorted by
-   * time, do not overlap, and lie within the span. Each fault and direction has a separate `random`.
+   * Returns the phases of a fault that changes over time, such as loss bursts, or undefined if the fault is constant.
+   * Phases are sorted by time, do not overlap, and lie within `span`, the fault's active period. Each combination of
+   * fault and direction has a separate `random` generator.
    */
   phases?(
     params: P,
@@ -127,71 +160,84 @@ export interface WireFaultKind<P> extends FaultKindBase<P> {
 
 /** Defines how to verify that nodes reacted to a fault's frames, and the messages to show if they did not. */
 export interface FrameReactionCheck<P> {
-  /** The message for receivers that did not react. */
+  /** The message to show if nodes received the frames but did not react. */
   readonly ignored: string;
-  /** The message for frames that never had a receiver. */
+  /** The message to show if no node was found that could receive the frames. */
   readonly unheard?: string;
-  /** Loads the runtime part. Only the engine calls this. */
+  /** Lazily imports the code that performs the check. Only the engine calls this. */
   load(): Promise<StartReactionCheck<P>>;
 }
 
-/** An interval of lab time, in ns since ready. `toNs` is exclusive. */
+/** An interval of lab time, in nanoseconds since the lab became ready. `toNs` is exclusive. */
 export interface FaultSpan {
   readonly fromNs: number;
   readonly toNs: number;
 }
 
+/** A part of a fault's active period with different desired states, such as one loss burst or one row of a trace. */
 export interface FaultPhase extends FaultSpan {
-  /** The desired states during the phase. They replace the fault's regular ones. */
+  /** The desired states during the phase. They replace the states that `WireFaultKind.wants` returns. */
   readonly wants: readonly DesiredEffect[];
-  /** The 1-based row of a trace. If set, the start of the phase is logged as an event. */
+  /** The 1-based row number, if the phase comes from a CSV trace. The start of such a phase is logged as an event. */
   readonly row?: number;
 }
 
-/** A fault that is injected inside a node. */
+/** Defines a type of fault that is injected inside a node, such as `kill`. */
 export interface NodeFaultKind<P> extends FaultKindBase<P> {
   readonly acts: 'node';
-  /** Loads the runtime part. Only the engine calls this. */
+  /** Lazily imports the function that injects the fault. Only the engine calls this. */
   load(): Promise<InjectNodeFault>;
   /** The target type: interfaces (`end:`, `link:`) or nodes (`node:`). */
   readonly on: 'ends' | 'nodes';
-  /** Returns the daemons that every target node must run. In a nested list, any one daemon is enough. */
+  /**
+   * Returns the names of the daemons that every target node must run. A nested list holds alternatives:
+   * `[['bgpd', 'bird']]` requires either bgpd or BIRD.
+   */
   services?(params: P): readonly (string | readonly string[])[];
-  /** Returns the environment variables that a daemon on a target node needs at lab start for this fault to work. */
+  /**
+   * Returns the extra environment variables for the daemon `service` on a target node. They are set when the lab
+   * starts, for example to preload a library that the fault needs.
+   */
   environmentOf?(params: P, service: string): Readonly<Record<string, string>>;
   /** Returns the programs and libraries that the fault requires. */
   needs?(): readonly RequiredFile[];
   /**
-   * Returns the reason why this driver, kernel or clock does not support the fault, or undefined if it is supported.
+   * Checks whether the run's driver, kernel and clock support the fault. Returns the reason if they do not, and
+   * undefined otherwise.
    */
   refuseWhere?(params: P, runTarget: FaultRunTarget): string | undefined;
   /**
-   * The element that leaves the network, with its links, while the fault is active. The plan uses it to describe the
-   * impact.
+   * The element that the fault takes offline, together with its links: a whole node, or one interface ('end'). The plan
+   * uses it to describe the impact on the topology.
    */
   readonly takes?: 'node' | 'end';
-  /** Returns additional desired states for the links of the target nodes. */
+  /**
+   * Returns the desired states for the links of the target nodes, if the fault also affects them. For example,
+   * `node-pause` drops all frames.
+   */
   wants?(params: P, direction: WireDirection, fault: string): readonly DesiredEffect[];
-  /** Returns the effects that the counters should show for the states from `wants`. */
+  /**
+   * Returns the expected effects of the states from `wants`. Fault verification compares them with the link counters.
+   */
   asks?(params: P): readonly ExpectedEffect[];
 }
 
 /** A program or library, and the Debian package that provides it. */
 export interface RequiredFile {
   /**
-   * Set if a node needs the file. The built-in images include it. Otherwise the engine needs it, and the embedded
-   * kernel includes it.
+   * True if the file must exist inside the node; the built-in images include such files. Otherwise the engine needs the
+   * file, and the embedded kernel provides it.
    */
   readonly inNode?: true;
   readonly path: string;
   readonly package: string;
-  /** `chaos doctor` runs the program with these arguments. Default: `--version`. */
+  /** The arguments with which `chaos doctor` tests that the program works. Default: `--version`. */
   readonly trialArguments?: readonly string[];
 }
 
 /** The driver, kernel and clock of a run. */
 export interface FaultRunTarget {
-  /** A key of the driver registry. */
+  /** The name of the lab driver, such as 'attach'. */
   readonly driver: string;
   readonly kernel: 'host' | 'embedded';
   readonly clock: 'real' | 'warp';

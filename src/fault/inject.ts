@@ -9,11 +9,14 @@ export type EffectCheck = () => string | undefined | Promise<string | undefined>
 export interface NodeFaultContext {
   readonly fault: PlannedFault;
   readonly lab: StartedLab;
-  /** Every change to a node must be a step of this scope, which journals it and undoes it later. */
+  /**
+   * The undo scope. Make every change to a node through `undo.step`, which records the change in the undo journal and
+   * reverts it when the fault ends.
+   */
   readonly undo: UndoScope;
   /**
-   * Registers a check that runs just before the fault is undone. Use it for faults that can be injected without any
-   * effect. The check must use the same wording each time.
+   * Registers a check that runs just before the fault is undone. Use it if the injection can succeed without having any
+   * effect. For the same problem, the check must always return the same message.
    */
   readonly verifyEffect: (check: EffectCheck) => void;
   /**
@@ -25,12 +28,12 @@ export interface NodeFaultContext {
   readonly notice?: (node: string, message: string) => void;
   /** Aborted when the run ends. The fault must then stop making changes and stop waiting. */
   readonly signal: AbortSignal;
-  /** Returns lab time in ns, on the clock of the link namespace. */
+  /** Returns the current lab time in nanoseconds, on the same clock as the link events. */
   readonly now: () => number;
 }
 
 /**
- * Injects a node fault. Returns a description of the state read back from the nodes, such as 'r1: ospfd (pid 42) ended
- * by SIGKILL'. Rejects if the fault cannot be injected completely. The completed steps are then undone.
+ * Injects a node fault. Resolves to a description of the observed result, such as 'r1: ospfd (pid 42) ended by
+ * SIGKILL'. Rejects if the fault cannot be injected completely. The completed undo steps are then reverted.
  */
 export type InjectNodeFault = (context: NodeFaultContext) => Promise<string>;

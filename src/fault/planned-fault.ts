@@ -16,15 +16,21 @@ export interface PlannedFault {
   readonly params: unknown;
   /** Empty if `live` selects the target at injection time. */
   readonly target: FaultTarget;
-  /** A target that a signal selects when the fault is injected. */
+  /** A dynamic target, which is selected by the value of a signal when the fault is injected. */
   readonly live?: LiveTarget;
-  /** The random target choices that the planner made. */
+  /** The targets that the planner chose at random, for a target written with `pick`. */
   readonly picked?: readonly PickedTarget[];
-  /** For a fault copied from another run: the seed and the index in its step that determined its bursts in that run. */
+  /**
+   * Set if the fault was copied from another run. Holds that run's seed and the fault's index in its step, so that the
+   * copy generates the same random loss bursts.
+   */
   readonly drawnAs?: { readonly seed: number; readonly index: number };
 }
 
-/** A target such as `end: {now: gw.master}`. */
+/**
+ * A target that depends on a signal's value at injection time. For example, `end: {now: gw.master}` selects the current
+ * VRRP master.
+ */
 export interface LiveTarget {
   /** The target key, such as `end`. */
   readonly key: string;
@@ -41,7 +47,10 @@ export function getPossibleTargets({
   return [target, ...Object.values(live?.choices ?? {})];
 }
 
-/** A target such as `link: {pick: 1, of: [a, b, c]}`. */
+/**
+ * The result of a random target selection such as `link: {pick: 1, of: [a, b, c]}`. `names` lists the chosen
+ * candidates.
+ */
 export interface PickedTarget {
   readonly key: string;
   readonly names: readonly string[];

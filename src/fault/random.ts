@@ -3,8 +3,8 @@ import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus'
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 
 /**
- * Returns an independent random stream for a name, so that adding or removing a fault does not change the others. The
- * same seed and name give the same stream on every machine.
+ * Returns an independent random number generator for each name. Adding or removing one fault therefore does not change
+ * the random numbers of other faults. The same seed and name give the same sequence on every machine.
  */
 export function createRandomStream(seed: number, ...name: readonly string[]): RandomGenerator {
   const digest = createHash('sha256')

@@ -4,24 +4,31 @@ import type { Watch } from '../observe/watch.ts';
 import type { FaultVerificationEvent } from '../events/events.ts';
 import type { WireDirection } from '../desired-state/desired-effect.ts';
 
-/** `seen` counts the receivers of a fault's frames, and `hit` counts the receivers that reacted. */
+/**
+ * The result of a reaction check. `seen` is the number of nodes that received a fault's frames, and `hit` is the number
+ * of nodes that reacted.
+ */
 export type ReactionCounts = Pick<FaultVerificationEvent, 'seen' | 'hit'>;
 
-/** Receives frames and node reports, like an observer. */
+/**
+ * Receives captured frames and kernel state updates from the nodes, to detect how the nodes react to injected frames.
+ */
 export type ReactionListener = Pick<Watch, 'onFrame' | 'onReport'> & {
   /** Called when the lab is ready, before any fault is active. `now` returns lab time in ns. */
   onReady?(lab: StartedLab, now: () => number): void;
 };
 
 /**
- * Returns the instance of a listener class. All faults of a run share it, and it listens from before the lab starts.
+ * Returns the single instance of a listener class. All faults of a run share that instance, which starts listening
+ * before the lab starts.
  */
 export type GetReactionListener = <L extends ReactionListener>(
   listenerClass: new (topology: Topology) => L,
 ) => L;
 
 /**
- * Called at the end of the fault with its active period, in lab ns. Returns null if the reaction cannot be observed.
+ * Measures how the nodes reacted. It is called when the fault ends, with the fault's active period in lab time. Returns
+ * null if the reaction cannot be observed.
  */
 export type MeasureReaction = (activePeriod: {
   readonly fromNs: number;

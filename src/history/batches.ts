@@ -2,15 +2,21 @@ import { groupBy } from '../collections/group-by.ts';
 import type { NotRun } from './history-data.ts';
 import type { RunEntry } from './run-entry.ts';
 
-/** One pass through the scenarios: a single command, or several commands that divided the scenarios among them. */
+/**
+ * A batch: one pass through the scenarios, such as a nightly CI job. It is a single chaos command, or several commands
+ * that each ran a part of the scenarios.
+ */
 export interface RunBatch {
   /** The start time of its first command, in ISO 8601. */
   readonly startedAt: string;
-  /** The `invokedAt` of each of its commands. */
+  /** The start time (`invokedAt`) of each command, which also identifies the command. */
   readonly commandStartTimes: readonly string[];
 }
 
-/** CI systems may start one command per scenario, in sequence or on several machines. */
+/**
+ * The longest pause between commands of the same batch. CI systems may start one command per scenario, in sequence or
+ * on several machines.
+ */
 const MAX_GAP_MS = 3600_000;
 
 type BatchMember = Pick<NotRun, 'scenario' | 'file' | 'variant' | 'seed' | 'invokedAt'>;
@@ -55,7 +61,10 @@ export function groupIntoBatches(
 
 const [REJECTED_PREFIX, REQUESTED_PREFIX] = ['!', '?'];
 
-/** A rejected scenario has no seed, and perhaps no name. It overlaps every run that has the same name or file. */
+/**
+ * Returns the keys that detect whether two commands requested the same run. A scenario that was rejected as invalid has
+ * no seed and perhaps no name, so it matches every run with the same name or file.
+ */
 function getOverlapKeys({ scenario, file, variant, seed }: BatchMember): readonly string[] {
   const prefix = seed === null ? REJECTED_PREFIX : REQUESTED_PREFIX;
   const names = file === undefined ? [scenario] : [scenario, file];

@@ -1,7 +1,7 @@
 import { groupBy } from '../collections/group-by.ts';
 import type { PackedHistory, DashboardRun } from './packed-history.ts';
 
-/** The possible states of a row in one batch, over all its seeds, most severe first. */
+/** The possible states of a dashboard cell, most severe first. A cell takes the most severe state of its runs. */
 export const CELL_STATES_BY_SEVERITY = [
   'not-clean',
   'fail',
@@ -13,6 +13,7 @@ export const CELL_STATES_BY_SEVERITY = [
 ] as const;
 export type DashboardCellState = (typeof CELL_STATES_BY_SEVERITY)[number];
 
+/** One cell of the dashboard grid: all runs of one row (a scenario variant) in one batch (such as a nightly CI job). */
 export interface DashboardCell {
   readonly row: number;
   readonly batch: number;
@@ -84,6 +85,10 @@ export function buildDashboardGrid(
   );
 }
 
+/**
+ * The trend of a row: newly failing ('new'), still failing ('still'), no conclusive result ('unknown'), passing after a
+ * failure ('fixed'), or passing ('good').
+ */
 export type RowStatusKind = 'new' | 'still' | 'unknown' | 'fixed' | 'good';
 
 /** The state of a row in a batch, compared with the earlier batches. */

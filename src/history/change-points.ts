@@ -1,9 +1,12 @@
 import { median } from 'simple-statistics';
 import { createFixedShuffle } from './shuffle.ts';
 
-/** A value that repeats exactly this many times is a level, not noise. */
+/** The minimum number of consecutive values that form a level. A shorter deviation counts as noise. */
 const MIN_LEVEL_LENGTH = 3;
-/** The false positive rate of each test. With ten batches, a single cut cannot reach a p-value below about 0.01. */
+/**
+ * The significance level of the test for a single cut, and of the test for an inner segment (`stretch`). With ten
+ * batches, a single cut cannot reach a p-value below about 0.01.
+ */
 const FALSE_POSITIVE_RATES = { cut: 0.02, stretch: 0.01 } as const;
 const PERMUTATION_COUNT = 299;
 /** Values that are farther from the median than this many median absolute deviations are clamped. */
@@ -32,8 +35,8 @@ export function findChangePoints(values: readonly number[]): readonly number[] {
 }
 
 /**
- * Handles runs with the warp clock, whose values repeat exactly. Each new value is then a new level, provided that it
- * lasts.
+ * Finds the change points in a series without noise, as from deterministic warp-clock runs. Every new value starts a
+ * new level. Returns undefined if a level is shorter than `MIN_LEVEL_LENGTH`.
  */
 function findExactLevels(values: readonly number[]): readonly number[] | undefined {
   const starts = values.flatMap((value, i) => (i > 0 && value !== values[i - 1] ? [i] : []));
@@ -66,12 +69,12 @@ function normalizeRobustly(values: readonly number[]): Float64Array {
 }
 
 interface BestSplit {
-  /** The standardized difference between the level within the cuts and the other values. */
+  /** The test statistic: the standardized squared difference between the values on the two sides of the split. */
   readonly distance: number;
   readonly cuts: readonly number[];
 }
 
-/** Returns the best cuts, or undefined if shuffled values too often give equally good cuts. */
+/** Returns the best cuts if a permutation test finds them significant, and undefined otherwise. */
 function findSignificantCuts(
   centered: Float64Array,
   findBest: (centered: Float64Array) => BestSplit,

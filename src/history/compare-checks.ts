@@ -4,11 +4,17 @@ import { isConclusive, type RunEntry } from './run-entry.ts';
 
 type DecidedCheckOutcome = 'pass' | 'fail' | 'known';
 
-/** Results that are compared like checks although the scenario does not declare them. The names are part of the JSON output. */
+/**
+ * The names of implicit checks. They are compared like the checks that a scenario declares. The names are part of the
+ * JSON output.
+ */
 const CLEANUP_CHECK = 'nothing is left behind on the machine';
 const UNEXPLAINED_FAILURE_CHECK = 'the run fails only by its checks';
 
-/** Computes the failure rate of every check before and after. Significance is tested later. */
+/**
+ * Computes the failure rate of every check in the earlier and in the later runs. `testSignificance` evaluates the
+ * differences afterward.
+ */
 export function compareChecks(
   before: readonly RunEntry[],
   after: readonly RunEntry[],
@@ -41,7 +47,10 @@ export function compareChecks(
   });
 }
 
-/** Returns the checks that a conclusive run decides. A run that ended early decides only the checks that failed. */
+/**
+ * Returns the outcome of each check that has a definite result in a conclusive run. If the run did not go as
+ * configured, its passed checks are omitted.
+ */
 export function getDecidedOutcomes(run: RunEntry): ReadonlyMap<string, DecidedCheckOutcome> {
   const isUnexplained =
     run.outcome === 'fail' && !run.checks.some(({ outcome }) => outcome === 'fail');
@@ -49,7 +58,8 @@ export function getDecidedOutcomes(run: RunEntry): ReadonlyMap<string, DecidedCh
     [UNEXPLAINED_FAILURE_CHECK, isUnexplained ? 'fail' : 'pass'],
     [CLEANUP_CHECK, run.outcome === 'not-clean' ? 'fail' : 'pass'],
   ]);
-  // A run that never converged has no value to average, and it is the worst run of all.
+  // Add an implicit "converges" check for each measure. A measure that never converged has no value, so comparing means
+  // alone would miss the worst result.
   for (const { name, status, better } of run.measures) {
     if (status === 'partial' || status === 'unknown' || better === 'neither') continue;
     outcomes.set(`measure '${name}' converges`, status === 'not-converged' ? 'fail' : 'pass');

@@ -14,18 +14,25 @@ export interface MeanDifference {
 }
 
 const CONFIDENCE = 0.95;
-/** Permutations are drawn in stages. A stage is the last one if `enough` of them are as extreme as the samples. */
+/**
+ * Permutations are drawn in stages, each with a larger total. Sampling stops after a stage if enough permutations were
+ * at least as extreme as the observed difference.
+ */
 const PERMUTATION_STAGES = [
   { draws: 999, enough: 10 },
   { draws: 9_999, enough: 1 },
   { draws: 99_999, enough: 0 },
 ];
-/** Limits the later stages for large samples, whose small p-values come from Chernoff's bound. */
+/**
+ * Limits the total work for large samples. Their small p-values come from the Chernoff bound instead of from more
+ * permutations.
+ */
 const MAX_DRAWN_VALUES = 20_000_000;
 
 /**
- * Runs a permutation test and computes its confidence interval. Each permutation gives the true difference for which it
- * would be exactly as extreme as the samples, and the interval is the middle 95 % of these. No distribution is assumed.
+ * Compares two means with a permutation test, which assumes no distribution. The confidence interval comes from
+ * inverting the test. Each permutation yields a shift: the true difference at which it would be exactly as extreme as
+ * the observed data. The interval is the middle 95 % of the shifts.
  */
 export function compareMeans(from: readonly number[], to: readonly number[]): MeanDifference {
   if (from.length === 0 || to.length === 0) throw new RangeError('no values to compare');

@@ -4,7 +4,10 @@ import { compareMeans } from './compare-means.ts';
 import type { ComparedMeasure, ComparedValue } from './comparison.ts';
 import { isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
 
-/** Collects the values of every measure before and after. Significance is tested later. */
+/**
+ * Collects the values of every measure in the earlier and in the later runs, and computes the difference of the means.
+ * `testSignificance` evaluates the differences afterward.
+ */
 export function compareMeasures(
   before: readonly RunEntry[],
   after: readonly RunEntry[],
@@ -12,7 +15,7 @@ export function compareMeasures(
   const [earlier, later] = [before, after].map((runs) =>
     groupMeasuresByName(runs.filter(isConclusive)),
   );
-  // The newest run comes first, because its scenario defines the measure now.
+  // Put the newest run first, so that its unit and its preferred direction are used.
   const all = groupMeasuresByName([...before, ...after].reverse());
   return [...all].map(([name, measures]) => {
     const [earlierValues = [], laterValues = []] = [earlier, later].map((side) =>
@@ -38,7 +41,10 @@ export function groupMeasuresByName(runs: readonly RunEntry[]): Map<string, Entr
   );
 }
 
-/** Returns the exact value of a measure. Traffic that a fault did not disturb has converged in 0 s. */
+/**
+ * Returns the value of a measure if it is exact, and undefined otherwise. The status 'no-change' means that a fault did
+ * not disturb the traffic, which counts as a convergence time of 0 s.
+ */
 export function getComparableValue({ value, status }: EntryMeasure): ComparedValue | undefined {
   if (status === 'no-change') return 0;
   return status === undefined ? (value ?? undefined) : undefined;
@@ -65,7 +71,7 @@ export function toNumericSamples(samples: MeasureSamples): [number[], number[]] 
   return [before.map(isMostCommon), after.map(isMostCommon)];
 }
 
-/** Returns the tolerance in the unit of the measure. */
+/** Converts a relative tolerance to the unit of the measure, based on the mean of the earlier values. */
 export function toAbsoluteTolerance({ before }: MeasureSamples, tolerance: number): number {
   const numbers = before.filter((value) => typeof value === 'number');
   if (numbers.length < before.length || numbers.length === 0) return 0;

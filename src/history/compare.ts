@@ -11,7 +11,7 @@ import { findUnrepeatableRuns } from './unrepeatable.ts';
 import { diffRunInputs } from './input-changes.ts';
 
 export interface CompareOptions {
-  /** A fraction, such as 0.1. */
+  /** The smallest relative change of a measure that counts, for example 0.1 for 10 %. */
   readonly tolerance: number;
 }
 
@@ -46,7 +46,7 @@ export function compareRuns(
   };
 }
 
-/** Groups runs by `variantKey`. An inconclusive attempt is left out if the same command retried it. */
+/** Groups runs by scenario and variant. An inconclusive attempt is omitted if the same command retried it. */
 export function groupRunsByScenario(runs: RunEntries): ReadonlyMap<string, RunEntries> {
   const attemptKey = (run: RunEntry): string =>
     JSON.stringify([getVariantKey(run), run.seed, run.invokedAt]);
@@ -84,7 +84,8 @@ function compareScenario(
 }
 
 /**
- * Includes the results, because the same events give other results if the scenario's checks or measures have changed.
+ * Returns a key that is equal for identical runs. It includes the results as well as the checksum, because the same
+ * events give different results after the scenario's checks or measures change.
  */
 function getResultKey({ digest, outcome, checks, measures }: RunEntry): string {
   const values = measures.map(({ name, value }) => [name, value]);
@@ -92,7 +93,10 @@ function getResultKey({ digest, outcome, checks, measures }: RunEntry): string {
   return JSON.stringify([digest, outcome, outcomes, values]);
 }
 
-/** Counts identical runs with the warp clock as one sample, and keeps the newest of them. */
+/**
+ * Removes duplicate warp-clock runs and keeps the newest. Such runs are deterministic, so a repetition is not an
+ * independent sample.
+ */
 function deduplicateRuns(runs: RunEntries): RunEntries {
   const getKey = (run: RunEntry): string | RunEntry =>
     run.clock === 'warp' && run.digest !== '' ? getResultKey(run) : run;

@@ -21,7 +21,10 @@ export function formatRename(rename: RenamedCheck): string {
   return `${formatScenarioName(rename)}: ${matched} → "${rename.name}"`;
 }
 
-/** Returns the terminal block that lists the checks matched through `formerly`. It is empty if there are none. */
+/**
+ * Returns terminal lines that list the renamed checks. A scenario declares a check's old names with `formerly`. Returns
+ * no lines if no check was renamed.
+ */
 export function formatRenameLines(renamed: readonly RenamedCheck[]): readonly string[] {
   if (renamed.length === 0) return [];
   return [
@@ -117,6 +120,7 @@ export function formatUnrepeatable(count: number): string {
   return `${formatCount(count, 'run')} differed from an earlier run with the same scenario, seed and build: this is a bug in chaos`;
 }
 
+/** The direction of a change. 'moved' means that it changed, but is neither better nor worse as far as chaos knows. */
 export type ChangeDirection = 'worse' | 'better' | 'moved';
 
 /**
@@ -168,7 +172,7 @@ export interface ClassifiedResults {
   /** Checks that fail more often, but not significantly. */
   readonly possiblyWorseChecks: readonly ComparedCheck[];
   readonly withinToleranceCount: number;
-  /** The number of results that are equal, but in too few runs to prove anything. */
+  /** The number of results that show no change, but have too few runs for a significance test. */
   readonly tooFewRunsCount: number;
   readonly notSignificantCount: number;
   readonly unknown: number;

@@ -12,9 +12,12 @@ export interface RunComparison {
   readonly scenarios: readonly ComparedScenario[];
   readonly onlyBefore: readonly ScenarioName[];
   readonly onlyAfter: readonly ScenarioName[];
-  /** Later runs that could not start, and records that cannot be read. */
+  /** The later runs that could not start, and the history records that cannot be read. */
   readonly absent?: readonly (MissingEvidence & { readonly scenario: string })[];
-  /** Checks that were matched through `formerly`. Absent if there are none. */
+  /**
+   * The checks that were renamed, and were matched by their old names (`formerly` in the scenario). Absent if there are
+   * none.
+   */
   readonly renamed?: readonly RenamedCheck[];
 }
 
@@ -42,19 +45,23 @@ export interface ComparedScenario extends ScenarioName {
   readonly repeated: number;
   /** The differences between the inputs of the last earlier run and the last later run. */
   readonly changed: InputChanges;
-  /** The same differences in detail. Absent if either run directory is gone or unreadable. */
+  /** The changed parameters and files in detail. Absent if either run directory was removed or is unreadable. */
   readonly inputs?: ChangedInputs;
   /**
-   * The directories of warp clock runs that differ despite the same plan, seed and build. This indicates a bug in
-   * chaos.
+   * Pairs of warp-clock run directories whose results differ despite the same plan, seed and build. This indicates a
+   * bug in chaos.
    */
   readonly unrepeatable: readonly { readonly before: string; readonly after: string }[];
   readonly checks: readonly ComparedCheck[];
   readonly measures: readonly ComparedMeasure[];
-  /** The results that a complete comparison would need. */
+  /** The runs, checks and measures that could not be compared. */
   readonly missing: readonly MissingEvidence[];
 }
 
+/**
+ * The name of something that could not be compared, with the reason. `findLastingRegressions` uses the same shape for
+ * regressions.
+ */
 export interface MissingEvidence {
   /** The name of a check or a measure, or 'runs' or 'baseline'. */
   readonly what: string;
@@ -64,7 +71,7 @@ export interface MissingEvidence {
 export interface ComparedRuns {
   readonly runs: readonly Pick<RunEntry, 'id' | 'directory' | 'report' | 'seed' | 'outcome'>[];
   readonly outcomes: Readonly<Partial<Record<RunOutcome, number>>>;
-  /** The number of conclusive runs. */
+  /** The number of conclusive runs. See `isConclusive`. */
   readonly proofs: number;
 }
 

@@ -13,7 +13,7 @@ import {
 import type { HistoryData } from './history-data.ts';
 import type { RunEntry } from './run-entry.ts';
 
-/** The data embedded in index.html. */
+/** The data that the dashboard page (index.html) embeds. */
 export interface DashboardData extends PackedHistory {
   /** The latest results. Runs are indexes into `runs`. */
   readonly latest: {
@@ -59,7 +59,10 @@ function limitRuns(runs: readonly RunEntry[], latest: ReadonlySet<RunEntry>): Ru
   return kept.filter((run) => run.outcome !== 'pass' || excess-- <= 0).slice(-MAX_DASHBOARD_RUNS);
 }
 
-/** Maps each row to one cell that holds its latest results, dated by the newest of them. */
+/**
+ * Returns one dashboard cell for each row (scenario variant), with its latest results. The results may come from
+ * several batches. The cell gets the newest of these batches.
+ */
 export function getLatestCells(
   { latest, texts }: DashboardData,
   runs: readonly DashboardRun[],

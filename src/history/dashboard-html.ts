@@ -20,7 +20,10 @@ export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): stri
   );
 }
 
-/** Some CI systems block scripts in artifacts. The page then lists this many of the newest runs, failures first. */
+/**
+ * The maximum number of runs in the fallback list, which is shown when scripts are disabled. Some CI systems block
+ * scripts in artifacts.
+ */
 const MAX_NOSCRIPT_RUNS = 200;
 
 function renderNoscriptList({ runs }: LiveHistory, latest: LatestResults, title: string): string {

@@ -174,7 +174,10 @@ function formatMeasureLines(
   ];
 }
 
-/** Drops the change column if the table is too wide, because before and after imply it. */
+/**
+ * Renders the measure table. If it is too wide, drops the "change" column, which the reader can derive from the
+ * "before" and "after" columns.
+ */
 function renderTable(rows: readonly (readonly string[])[]): readonly string[] {
   const all = alignColumns(rows, ['left', 'right']);
   const fits = all.every((line) => line.length + 2 <= TERMINAL_WIDTH);
@@ -199,6 +202,10 @@ function formatMeasureCells(mark: string, measure: ComparedMeasure): readonly st
   ];
 }
 
+/**
+ * Labels for results that are not reported as a change. A significant ('moved') result gets a label here only if it is
+ * within the tolerance.
+ */
 export const SIGNIFICANCE_LABELS: Readonly<Record<SignificanceResult, string>> = {
   moved: 'within tolerance',
   steady: 'unchanged',

@@ -16,7 +16,10 @@ const HEADLINES: Readonly<Record<GateResult['outcome'], string>> = {
   unknown: 'UNKNOWN  there is not enough evidence to rule out a regression',
 };
 
-/** Describes the compared runs, so that the reader notices if the result is about old batches. */
+/**
+ * Formats the number and the date of the tested runs and of the baseline runs. The dates let the reader notice that the
+ * result is about old runs.
+ */
 export function formatComparedSets(baseline: RunSet, candidate: RunSet): string {
   const describeRunSet = ({ runs }: RunSet): string => {
     const newest = runs.at(-1)?.startedAt.slice(0, 16).replace('T', ' ');
@@ -37,7 +40,10 @@ export function formatComparedSets(baseline: RunSet, candidate: RunSet): string 
   return `tested    ${describeRunSet(candidate)}\nbaseline  ${describeRunSet(effectiveBaseline)}${note}\n`;
 }
 
-/** Renders the gate for a terminal: the outcome, its reasons, and the failures and renames that it accepted. */
+/**
+ * Renders the result of `chaos gate` for a terminal: the outcome, its reasons, the failures that were accepted, and the
+ * renamed checks.
+ */
 export function renderGateText(rawGate: GateResult): string {
   const gate = sanitizeStrings(rawGate);
   const { outcome, worse, unknown, stillFailing, expectedFailures, renamed } = gate;
@@ -73,7 +79,10 @@ function formatAcceptedFailures({ stillFailing, expectedFailures }: GateResult):
   return parts.length === 0 ? '' : ` (${parts.join('; ')})`;
 }
 
-/** Findings about a whole scenario must not look like findings about a check named "scenario" or "runs". */
+/**
+ * Formats the subject of a finding. A finding about a whole scenario has a different word order, so that it does not
+ * look like a check named "scenario" or "runs".
+ */
 function formatSubject({ scenario, what }: GateFinding): string {
   if (scenario === '') return what;
   if (what === 'scenario') return `scenario ${scenario}`;

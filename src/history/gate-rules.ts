@@ -8,7 +8,7 @@ import { countCheckRuns } from './compare-checks.ts';
 import { isOrdered, toAbsoluteTolerance } from './compare-measures.ts';
 import type { ComparedCheck, ComparedMeasure } from './comparison.ts';
 
-/** The reason why one check or measure does not pass the gate. */
+/** The reason why one check or measure does not pass `chaos gate`, which compares new runs with a baseline. */
 export interface GateObjection {
   /**
    * The kinds are:
@@ -43,7 +43,9 @@ export function findCheckObjection(check: ComparedCheck): GateObjection | undefi
   return judged === 'too-few' && before.held > 0 ? { kind: 'imprecise', why } : undefined;
 }
 
-/** A measure passes only if its confidence interval excludes a regression of this many tolerances. */
+/**
+ * A measure passes only if its confidence interval rules out a regression larger than this multiple of the tolerance.
+ */
 const MARGIN_IN_TOLERANCES = 2;
 
 export function findMeasureObjection(
@@ -51,7 +53,7 @@ export function findMeasureObjection(
   tolerance: number,
 ): GateObjection | undefined {
   const { better, before, after, difference, judged } = measure;
-  // The comparison lists a measure without values as missing evidence.
+  // A measure without values is reported elsewhere, by `findMissingEvidence`.
   if (better === 'neither' || difference === null) return undefined;
   const newValues = new Set(
     after.filter((value) => typeof value === 'string' && !before.includes(value)),

@@ -17,20 +17,24 @@ import type { NotRun } from './history-data.ts';
 import { createCheckRenamer, findRenamedChecks } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
 
-/** The result of `chaos gate`. One regression is enough for 'worse', even if other results are unknown. */
+/**
+ * The result of `chaos gate`, which compares the tested runs (the candidate) with a baseline. One regression is enough
+ * for 'worse', even if other results are unknown.
+ */
 export interface GateResult {
   readonly outcome: 'nothing-worse' | 'worse' | 'unknown';
   readonly worse: readonly GateFinding[];
-  /** The results that lack evidence of being as good as the baseline. */
+  /** The results for which a regression cannot be ruled out. */
   readonly unknown: readonly GateFinding[];
   /** Checks that fail, but not more often than in the baseline. They do not affect the outcome. */
   readonly stillFailing: readonly GateFinding[];
   /** Checks that fail and are marked with `known`. They do not affect the outcome. */
   readonly expectedFailures: readonly GateFinding[];
-  /** Checks that were matched through `formerly`. */
+  /** The checks that were renamed, and were matched by their old names (`formerly` in the scenario). */
   readonly renamed: readonly RenamedCheck[];
 }
 
+/** One item in the gate's result: its subject (`what`) and the reason (`why`). */
 export interface GateFinding {
   /** The scenario name with its variant. */
   readonly scenario: string;
@@ -117,8 +121,9 @@ function selectChecks(
 }
 
 /**
- * Removes the tested runs from the baseline, because a run is no evidence for itself. A scenario may be its own
- * baseline only if all its runs pass.
+ * Removes the tested runs from the baseline, along with the other runs of the same scenario and command. Comparing a
+ * run with itself proves nothing. Exception: if a scenario has no other baseline runs and all its runs pass, they are
+ * kept.
  */
 export function excludeCandidateRuns(baseline: RunSet, candidate: RunSet): RunSet {
   const isTested = createMembershipTest(candidate);
@@ -143,7 +148,8 @@ function getRunKey(run: RunEntry): string {
 }
 
 /**
- * Finds scenarios whose tested batches are also their baseline. That would hide a regression between these batches.
+ * Finds scenarios that have several tested batches, of which the newest is also in the baseline. Comparing these runs
+ * with themselves would hide a regression between the batches.
  */
 function findSelfComparisons(baseline: RunSet, candidate: RunSet): readonly GateFinding[] {
   const isInBaseline = createMembershipTest(baseline);
@@ -180,8 +186,9 @@ function findObjections({ scenarios, tolerance }: RunComparison): readonly Class
 }
 
 /**
- * Also compares the newest batch of each side. Otherwise old failures in the baseline would excuse a failure that was
- * fixed and has come back, and old passes in the candidate would dilute a new regression.
+ * Compares only the newest batch of the baseline with the newest batch of the candidate. This catches two cases that
+ * the full comparison misses. A failure that was fixed and has returned would look like an old failure. A new
+ * regression would be averaged with older passes.
  */
 function findRecentObjections(
   baseline: readonly RunEntry[],
@@ -264,7 +271,10 @@ function findUnmatchedScenarios(
   return findings;
 }
 
-/** A scenario that the baseline lacks passes only if it is new and all of its runs pass. */
+/**
+ * Returns the problems of a scenario that has no runs in the baseline. It passes only if all its runs pass and the
+ * baseline did not try and fail to run it.
+ */
 function findNewScenarioProblems(
   runs: readonly RunEntry[],
   notRunBefore: readonly NotRun[],

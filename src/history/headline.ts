@@ -13,7 +13,7 @@ export interface ScenarioState {
   readonly state: DashboardCellState;
 }
 
-/** Sorted with the most severe first. A scenario is counted once, under its first problem. */
+/** The problem categories, most severe first. A scenario is counted only in the first category that matches. */
 const PROBLEM_CATEGORIES: readonly {
   readonly label: string;
   readonly matches: (state: DashboardCellState) => boolean;

@@ -20,6 +20,9 @@ export interface HistoryData {
   /** Sorted with the oldest first. */
   readonly runs: readonly RunEntry[];
   readonly notRun?: readonly NotRun[];
-  /** The pages that compare the runs of a batch (table-<scenario>.html), relative to the same directory. */
+  /**
+   * The paths of the pages that compare the runs of a batch (table-<scenario>.html), relative to the dashboard's
+   * directory.
+   */
   readonly tables?: readonly string[];
 }

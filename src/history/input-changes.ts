@@ -2,7 +2,10 @@ import type { RunEntry } from './run-entry.ts';
 
 type RunInputVersions = RunEntry['madeOf'];
 
-/** The inputs that every run records. All other keys are versions of the daemons in its nodes. */
+/**
+ * The inputs that every run records. An input is anything that can affect the result. Any other key is the name of a
+ * daemon, with its version as the value.
+ */
 const COMMON_INPUTS = [
   ...['scenario', 'lab', 'files of the lab', 'chaos', 'engine'],
   ...['images', 'kernel build', 'kernel', 'node', 'driver', 'clock'],
@@ -20,13 +23,14 @@ export interface InputChange {
   readonly to: string;
 }
 
+/** The differences between the recorded versions and checksums of two runs. */
 export interface InputChanges {
   readonly changes: readonly InputChange[];
   /** The inputs that one of the runs did not record, so they may or may not have changed. */
   readonly unknown: readonly string[];
 }
 
-/** The differences between two run directories. */
+/** The parameters and files that differ between two run directories. */
 export interface ChangedInputs {
   readonly parameters: readonly InputChange[];
   readonly files: readonly ChangedFile[];
@@ -42,8 +46,8 @@ export interface ChangedFile {
 const FILE_CHECKSUM_INPUTS: readonly string[] = ['scenario', 'lab', 'files of the lab'];
 
 /**
- * Formats the changes. With `inputs`, the names of parameters and files replace the checksums of the scenario and the
- * lab.
+ * Formats each change as a short text. If `inputs` lists changed files, their names replace the general entries for the
+ * scenario and the lab.
  */
 export function formatInputChanges(
   { changes }: InputChanges,
@@ -85,7 +89,10 @@ function createChange(name: string, from = '', to = ''): InputChange {
   return CHECKSUM_INPUTS.includes(name) ? { name, from: '', to: '' } : { name, from, to };
 }
 
-/** These names are keys in history files and in JSON output, so they are only translated for display. */
+/**
+ * Display labels for input names. The names themselves cannot change, because they are keys in history files and JSON
+ * output.
+ */
 const INPUT_LABELS: ReadonlyMap<string, string> = new Map([
   ['scenario', 'scenario file'],
   ['lab', 'lab file'],

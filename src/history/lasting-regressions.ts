@@ -15,10 +15,11 @@ import type { RunEntries } from './run-entry.ts';
 import { isDeterministicChange } from './significance.ts';
 
 /**
- * Compares the newest runs of a scenario with each batch of its baseline. A regression that persists becomes part of
- * the baseline, and after a few batches it no longer differs from the mean. Only unmistakable changes count here,
- * because a significance test for each batch would cause false positives.
- * @param baseline conclusive runs, like `candidate`
+ * Finds regressions that have persisted for several batches. Such a regression becomes part of the baseline and no
+ * longer stands out from its mean. This function therefore compares the newest runs with each baseline batch
+ * separately. Only very clear changes count, because one significance test per batch would cause false positives.
+ * @param baseline the conclusive baseline runs of one scenario
+ * @param candidate the conclusive tested runs of the same scenario
  */
 export function findLastingRegressions(
   baseline: RunEntries,

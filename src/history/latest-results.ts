@@ -8,21 +8,21 @@ export interface LiveHistory extends HistoryData {
   readonly running?: readonly string[];
 }
 
-/** The current state of a history. Each list keeps the order and the objects of the input. */
+/** The latest results in a history. The lists contain the same objects as the input, in the same order. */
 export interface LatestResults {
   readonly runs: readonly RunEntry[];
   readonly notRun: readonly NotRun[];
-  /** A run in progress has no result yet, so it replaces nothing. */
+  /** The runs in progress. They have no result yet, so the earlier results remain the latest. */
   readonly running: readonly RunEntry[];
 }
 
 type RunAttempt = RunEntry | NotRun;
 
 /**
- * Selects the latest result of each scenario and parameter combination:
- * - its runs in the newest batch that requested it;
- * - every older run that did not pass, until the same seed runs again;
- * - "could not run", until a later attempt. This replaces older passes, but never a failure.
+ * Selects the latest results of each scenario variant (a scenario with its parameters). They consist of:
+ * - the runs in the newest batch that requested the variant
+ * - every older run that did not pass, unless the same seed ran again later
+ * - a "could not run" entry, unless there was a later attempt. It hides older passes, but never a failure.
  */
 export function selectLatestResults(history: LiveHistory): LatestResults {
   const running = findRunningEntries(history);
@@ -33,7 +33,8 @@ export function selectLatestResults(history: LiveHistory): LatestResults {
 
   const isInNewestBatch = createNewestBatchTest(runs, unstarted);
   const lastRuns = findLatestByKey(runs, getSeedKey);
-  // A rejected scenario has no seed or parameters, so the rejection applies to all of them.
+  // A scenario that was rejected as invalid has no seed or parameters. The rejection applies to all its variants and
+  // seeds.
   const rejections = [
     ...findLatestByKey(
       notRun.filter(({ seed }) => seed === null),
@@ -128,7 +129,7 @@ function getAttemptTime(attempt: RunAttempt): string {
   return 'startedAt' in attempt ? attempt.startedAt : attempt.invokedAt;
 }
 
-/** Returns true if the attempt shows that the rejected scenario has been accepted since. */
+/** Returns true if the attempt shows that a scenario that was rejected as invalid has been accepted since then. */
 function supersedesRejection(attempt: RunAttempt, rejection: NotRun): boolean {
   if (getAttemptTime(attempt) < rejection.invokedAt) return false;
   // Within one command, another file may have the same scenario name.

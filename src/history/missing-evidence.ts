@@ -8,8 +8,8 @@ import { findAmbiguousRenames } from './renamed-checks.ts';
 import { type RunEntries, isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
 
 /**
- * Lists the runs, checks and measures of one scenario that cannot be compared. Statistics see only the results that exist,
- * and the missing results are often the worst ones.
+ * Lists the runs, checks and measures of one scenario that cannot be compared, with the reasons. The statistics use
+ * only the results that exist, and a missing result often hides a serious failure.
  */
 export function findMissingEvidence(
   before: RunEntries,
@@ -34,7 +34,7 @@ export function findMissingEvidence(
   ];
 }
 
-/** Removes the earlier measures that have the name of a later measure but another expression or window. */
+/** Removes a measure from the earlier runs if the later runs define it with a different expression or window. */
 export function excludeRedefinedMeasures(before: RunEntries, after: RunEntries): RunEntries {
   const current = new Map(
     after.flatMap(({ measures }) => measures.map((item) => [item.name, item.definition])),
@@ -101,7 +101,10 @@ function findMissingChecks(before: RunEntries, after: RunEntries): readonly Miss
 
 const RENAME_HINT = "If you renamed the check, put its old name under 'formerly' in the scenario.";
 
-/** Returns true if a check is gone, no `formerly` names it, and another check has appeared since it last ran. */
+/**
+ * Returns true if a check was probably renamed: it is missing from the later runs, no check lists it under `formerly`,
+ * and a new check has appeared since it last ran.
+ */
 function mayBeRenamed(name: string, before: RunEntries, after: RunEntries): boolean {
   const currentChecks = after.flatMap(({ checks }) => checks);
   if (currentChecks.some((check) => check.name === name || check.formerly?.includes(name) === true))
@@ -113,7 +116,10 @@ function mayBeRenamed(name: string, before: RunEntries, after: RunEntries): bool
   return currentChecks.some((check) => !earlier.has(check.name));
 }
 
-/** Compares the fractions of runs that have a check or measure, because it may exist for some seeds only. */
+/**
+ * Returns an explanation if a smaller fraction of the later runs has a check or measure. Fractions are compared because
+ * it may exist only for some seeds.
+ */
 function explainAbsence(
   before: RunEntries,
   after: RunEntries,
@@ -169,7 +175,10 @@ function explainInexact(before: EntryMeasureList, after: EntryMeasureList): stri
   ].join('; ');
 }
 
-/** Staying on a lossy link is neither faster nor slower than leaving it. */
+/**
+ * Returns an explanation if the fraction of runs in which traffic was not rerouted has changed. Such runs have no
+ * convergence time, so they cannot be compared with the other runs.
+ */
 function explainRerouteChange(
   before: EntryMeasureList,
   after: EntryMeasureList,

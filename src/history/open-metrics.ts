@@ -6,7 +6,9 @@ import { createCheckRenamer } from './renamed-checks.ts';
 import type { RunEntry } from './run-entry.ts';
 import { groupMeasuresByName } from './compare-measures.ts';
 
-/** An OpenMetrics gauge. This is the only type that has the same name in the older Prometheus text format. */
+/**
+ * An OpenMetrics metric family. It is always a gauge, a type that the older Prometheus text format also understands.
+ */
 interface MetricFamily {
   readonly name: string;
   /** The unit, which the format requires as the suffix of the name. An empty string means no unit. */
@@ -138,8 +140,8 @@ function buildCheckSamples(variantRuns: readonly RunEntry[]): readonly MetricSam
 }
 
 /**
- * Counts the runs without a value. The minimum, mean and maximum omit these runs, so they can look better than the
- * network is.
+ * Counts the runs in which a measure has no value. The minimum, mean and maximum omit these runs, so they can look
+ * better than the true results.
  */
 function buildMissingValueSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[] {
   return [...groupMeasuresByName(variantRuns)]

@@ -45,7 +45,7 @@ export function chernoffBound(from: readonly number[], to: readonly number[]): n
   const offsets = [...from, ...to].map((value) => sign * (value - center));
   const scale = max(offsets.map(Math.abs));
   if (scale === 0) return 1;
-  // Every rate gives a valid bound, so a coarse search is enough.
+  // `rate` is the free parameter of the Chernoff bound. Every value gives a valid bound, so a coarse search is enough.
   let smallest = 1;
   for (let rate = 0.01; rate < 500; rate *= 1.2) {
     smallest = Math.min(smallest, mean(offsets.map((x) => Math.exp((rate * x) / scale))));

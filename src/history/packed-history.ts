@@ -4,7 +4,7 @@ import type { HistoryData, NotRun } from './history-data.ts';
 import type { RunEntry, RunOutcome } from './run-entry.ts';
 import { findUnrepeatableRuns } from './unrepeatable.ts';
 
-/** The unit that is compared between batches: a scenario with its parameters, over all its seeds. */
+/** A row of the dashboard: one scenario with one set of parameters, over all its seeds. */
 export interface DashboardRow {
   readonly scenario: string;
   readonly about: string;
@@ -27,11 +27,14 @@ export interface PackedHistory {
   readonly tables: readonly string[];
   /** The number of older runs that the page omits. */
   readonly leftOut: number;
-  /** The indexes of the runs that `chaos replay` created. */
+  /** The indexes of the runs that were created by `chaos replay`. */
   readonly replays: readonly number[];
 }
 
-/** Each element is either a value or an index into a list of `PackedHistory`. An index of -1 means none. */
+/**
+ * A run as a compact tuple. `row`, `batch`, `madeOf` (the versions of the run's inputs) and the `...Text` elements are
+ * indexes into the lists of `PackedHistory`. An index of -1 means none.
+ */
 export type PackedRun = readonly [
   row: number,
   batch: number,
@@ -46,7 +49,7 @@ export type PackedRun = readonly [
   judgementText: number,
   failedChecksText: number,
   madeOf: number,
-  /** The earlier run to which this one should have been identical. */
+  /** The index of an earlier run that had the same inputs but a different checksum, or -1. */
   differsFromRun: number,
   ...values: PackedMeasureValue[],
 ];
@@ -161,7 +164,10 @@ export function packHistory(data: HistoryData): PackedHistory {
   };
 }
 
-/** Drops the entries of runs that took place after all, when an interrupted batch was resumed. */
+/**
+ * Returns the entries for runs that never started. It omits the runs that did start later, when an interrupted batch
+ * was resumed.
+ */
 function getUnresolvedNotRun({ runs, notRun = [] }: HistoryData): readonly NotRun[] {
   if (notRun.length === 0) return [];
   const getKey = ({ scenario, variant, seed, invokedAt }: Omit<NotRun, 'reason'>): string =>
@@ -223,7 +229,10 @@ export interface DashboardRun {
   readonly judgement: string;
   readonly failedChecks: string;
   readonly madeOf: RunEntry['madeOf'];
-  /** The index of the earlier run to which this one should have been identical, or -1. */
+  /**
+   * The index of an earlier run that had the same inputs but a different checksum, or -1. Such a difference is a bug in
+   * chaos.
+   */
   readonly differsFrom: number;
   readonly values: readonly PackedMeasureValue[];
 }

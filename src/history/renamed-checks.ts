@@ -4,18 +4,24 @@ import type { MissingEvidence, RenamedCheck } from './comparison.ts';
 import { getVariantKey } from './latest-results.ts';
 import type { EntryCheck, RunEntry, RunEntries } from './run-entry.ts';
 
-/** All names that `formerly:` connects, directly or through several renames. */
+/**
+ * All names of one check. A scenario lists the old names of a check under `formerly`, and the group includes names from
+ * several successive renames.
+ */
 interface CheckRenameGroup {
   readonly names: ReadonlySet<string>;
   /** The name in the newest run that has the check. */
   readonly currentName: string;
-  /** The names that a single run uses for different checks. Empty if there is no such run. */
+  /**
+   * The names from this group that appear together in one run, as separate checks. Such a rename is ambiguous. Empty if
+   * no run has more than one of the names.
+   */
   readonly ambiguousNames: readonly string[];
 }
 
 /**
- * Returns a function that gives each check of a run the name that it has in the last of `runs`. It does not matter
- * which run declares the rename. Ambiguous names are left unchanged, and `findAmbiguousRenames` reports them.
+ * Returns a function that renames each check of a run to its newest name in `runs`. It does not matter which run
+ * declares the rename. Ambiguous names are left unchanged, and `findAmbiguousRenames` reports them.
  */
 export function createCheckRenamer(runs: RunEntries): (run: RunEntry) => RunEntry {
   const currentNames = new Map(
@@ -40,8 +46,8 @@ export function createCheckRenamer(runs: RunEntries): (run: RunEntry) => RunEntr
 }
 
 /**
- * Lists the checks to which `createCheckRenamer` gives the results of another name, so that a wrong `formerly` is
- * visible.
+ * Lists the checks whose results are merged with results under an old name. The list is printed so that the user can
+ * notice a wrong `formerly`.
  */
 export function findRenamedChecks(runs: RunEntries): readonly RenamedCheck[] {
   return [...groupBy(runs, getVariantKey).values()].flatMap((group) => {

@@ -13,7 +13,7 @@ export interface RunEntry {
   readonly id: string;
   /** The run directory, relative to the directory of all runs. An empty string is that directory itself. */
   readonly directory: string;
-  /** True if only this entry remains, because the directory was removed or now holds a later run. */
+  /** True if the run's files no longer exist, because the directory was removed or now holds a later run. */
   readonly isGone?: boolean;
   /** The file name of the human-readable report, or null if there is none. */
   readonly report: string | null;
@@ -35,24 +35,24 @@ export interface RunEntry {
   readonly reason: string;
   readonly answer?: string;
   /**
-   * True if the run completed, its faults had the configured effect, and the host was fast enough. Otherwise its
-   * measures are unknown.
+   * True if the run went as configured: it completed, its faults had the configured effect, and the host was fast
+   * enough. Otherwise its measures are unknown.
    */
   readonly isAsAsked: boolean;
   readonly checks: readonly EntryCheck[];
   /** A value is null if it is unknown or the run did not go as configured. */
   readonly measures: readonly EntryMeasure[];
   /**
-   * The SHA-256 of events.ndjson, or '' if unknown. With the warp clock, the same seed and `madeOf` must give the same
-   * checksum.
+   * The run checksum: the SHA-256 of events.ndjson, or '' if unknown. With the warp clock, the same seed and inputs
+   * must give the same checksum.
    */
   readonly digest: string;
   readonly clock: Report['run']['clock'];
-  /** The checksum of the engine's whole input, including the seed. Absent if unknown. */
+  /** The checksum of the run's plan, which is made from the scenario, lab, seed and parameters. Absent if unknown. */
   readonly plan?: string;
   /**
-   * The version or checksum of each input that could affect the result. Unknown inputs are absent and never count as
-   * equal.
+   * The input versions: the version or checksum of each input that could affect the result. An unknown input is absent
+   * and never counts as equal.
    */
   readonly madeOf: Readonly<Record<string, string>>;
 }
@@ -75,7 +75,10 @@ export interface EntryMeasure extends Pick<ReportMeasure, 'name' | 'unit' | 'val
   readonly answered?: number;
 }
 
-/** A failure counts even if the run ended early. A pass counts only if the run was complete. */
+/**
+ * Returns true if a run's result can be used in comparisons. A failure counts even if the run ended early. A pass
+ * counts only if the run went as configured.
+ */
 export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
   return outcome === 'fail' || (isAsAsked && (outcome === 'pass' || outcome === 'not-clean'));
 }

@@ -5,8 +5,8 @@ import type { DashboardRun } from './packed-history.ts';
 export type RunGroup = readonly [DashboardRun, ...DashboardRun[]];
 
 /**
- * Groups the seeds of one scenario and batch that have the same result, in the order of `runs`. Runs that fail for
- * different reasons stay apart, so that the summary of one does not hide the other.
+ * Groups the runs of one scenario and batch that have the same result, in the order of `runs`. Runs that failed for
+ * different reasons get separate groups, because the dashboard shows only one summary per group by default.
  */
 export function groupRuns(runs: readonly DashboardRun[]): readonly RunGroup[] {
   const groups = groupBy(runs, (run) =>

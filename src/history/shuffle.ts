@@ -2,7 +2,10 @@ import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus';
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 
-/** Digits of pi. A state with few set bits would make the first numbers barely random. */
+/**
+ * The seed, taken from the hexadecimal digits of pi. A seed with few set bits would make the first numbers poorly
+ * distributed.
+ */
 const SEED_STATE = [0x243f6a88, 0x85a308d3, 0x13198a2e, 0x03707344];
 
 /** Returns a generator with a fixed seed, so that the same data always gives the same p-value. */

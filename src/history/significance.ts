@@ -11,7 +11,10 @@ const FALSE_DISCOVERY_RATE = 0.01;
 
 type TestedItem = ComparedCheck | ComparedMeasure;
 
-/** Decides which checks and measures changed significantly. Those of all scenarios form one family of tests. */
+/**
+ * Decides which checks and measures changed significantly. The Benjamini-Hochberg correction is applied to the tests of
+ * all scenarios together.
+ */
 export function testSignificance(
   scenarios: readonly ComparedScenario[],
   tolerance: number,
@@ -19,7 +22,8 @@ export function testSignificance(
   const varying = scenarios
     .flatMap((scenario): readonly TestedItem[] => [...scenario.checks, ...scenario.measures])
     .filter((item) => item.difference !== null && new Set(toSamples(item).flat()).size > 1);
-  // An item with too few runs to ever be significant would only make the test stricter for the others.
+  // Exclude the items that have too few runs to ever be significant. They would only make the correction stricter for
+  // the other items.
   const tested = varying.filter((item) => getMinPValue(item) <= FALSE_DISCOVERY_RATE);
   const significantIndexes = benjaminiHochberg(
     tested.map(({ difference }) => difference?.chance ?? 1),
@@ -72,7 +76,10 @@ export function testSignificance(
 const MIN_DETERMINISTIC_RUNS = 3;
 const MIN_GAP_IN_RANGES = 4;
 
-/** A measure that hardly varies on either side, and whose two sides lie far apart, needs no significance test. */
+/**
+ * Returns true if each sample hardly varies and the gap between the samples is much larger than their ranges. Such a
+ * change needs no significance test.
+ */
 export function isDeterministicChange(from: number[], to: number[]): boolean {
   if (Math.min(from.length, to.length) < MIN_DETERMINISTIC_RUNS) return false;
   const range = Math.max(max(from) - min(from), max(to) - min(to));
@@ -82,8 +89,8 @@ export function isDeterministicChange(from: number[], to: number[]): boolean {
 /** With fewer runs on each side, the 95 % confidence interval is infinite. */
 const MIN_RUNS_FOR_INTERVAL = 4;
 /**
- * The number of standard errors that the difference must span: for a p-value of 1 % with a power of 80 %, and for a 95
- * % interval.
+ * Constants for the sample size estimate, in standard errors. Detecting a change at p = 1 % with 80 % power needs 3.4.
+ * Bounding it with a 95 % confidence interval needs 2.
  */
 const [STANDARD_ERRORS_TO_DETECT, STANDARD_ERRORS_TO_BOUND] = [3.4, 2];
 

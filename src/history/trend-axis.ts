@@ -1,4 +1,7 @@
-/** The axis spans at least this fraction of the values, so that tiny variations look flat and the labels differ. */
+/**
+ * The minimum span for choosing the tick step, as a fraction of the largest absolute value. Tiny variations then look
+ * flat, and the tick labels are distinct.
+ */
 const MIN_SPAN_FRACTION = 0.05;
 const MAX_TICKS = 4;
 

@@ -36,6 +36,7 @@ export function buildTrend(
   });
 }
 
+/** A step change: the point at which a measure moved to a new lasting level. */
 export interface TrendChange {
   /** The index of the first point at the new level. */
   readonly index: number;

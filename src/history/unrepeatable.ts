@@ -2,8 +2,9 @@ import { groupBy } from '../collections/group-by.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /**
- * Finds warp clock runs whose checksum differs from an earlier run with the same plan, files and build, and maps each
- * to that earlier run. This is always a bug in chaos. Runs with unknown inputs are skipped.
+ * Finds warp-clock runs that should have been identical to an earlier run, but have a different checksum. Runs should
+ * be identical if they have the same plan, files and build, so a difference is always a bug in chaos. Returns a map
+ * from each such run to the earlier run. Runs with unknown inputs are skipped.
  */
 export function findUnrepeatableRuns(runs: readonly RunEntry[]): ReadonlyMap<RunEntry, RunEntry> {
   const comparable = runs.filter(

@@ -26,12 +26,15 @@ const BUSYBOX_APPLETS = [
   ...['time', 'ts', 'udhcpc', 'udhcpd', 'unix2dos', 'unzip', 'vi', 'xxd'],
 ];
 
-/** Files that public images have but Debian lacks or puts elsewhere, by the package that they depend on. */
+/**
+ * Files that public Docker images have, but that Debian lacks or puts elsewhere. The key is the Debian package with
+ * which the files are added.
+ */
 export const ADDED_FILES: Readonly<Record<string, AddedFiles>> = {
   busybox: {
     symlinks: Object.fromEntries(BUSYBOX_APPLETS.map((name) => [`usr/bin/${name}`, 'busybox'])),
   },
-  // frrouting/frr starts through this path, and labs put their own script in front of it.
+  // The frrouting/frr image runs tini from this path, and labs use the same path to start their own scripts.
   tini: { symlinks: { 'usr/sbin/tini': '../bin/tini' } },
   frr: {
     // Debian 13 has only a systemd unit.

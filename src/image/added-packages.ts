@@ -3,7 +3,7 @@ import { shortDigest } from './recipe-digest.ts';
 import { BASE_IMAGE, RECIPES } from './recipes.ts';
 import type { ImageManifest } from './manifest.ts';
 
-/** A built-in image with additional Debian packages in a layer above it. */
+/** A request for an image that consists of a built-in image plus one layer of additional Debian packages. */
 export interface AddedPackagesRequest {
   readonly below: ImageManifest;
   /** Sorted by name. */
@@ -60,7 +60,7 @@ export interface PackageDifference {
   readonly actual: LockedPackage;
 }
 
-/** Packages that are not locked are skipped. */
+/** Returns the packages whose version or checksum differs from the lock. Packages that are not locked are skipped. */
 export function findLockDifferences(
   found: LockedPackages,
   locked: LockedPackages,
@@ -73,7 +73,7 @@ export function findLockDifferences(
   });
 }
 
-/** Returns the entries for which no other version may be used. */
+/** Returns the lock entries that must be installed in exactly the locked version. */
 export function selectMandatoryPackages(locked: LockedPackages): LockedPackages {
   return Object.fromEntries(
     Object.entries(locked).filter(([, entry]) => entry.isReplaceable !== true),

@@ -22,8 +22,8 @@ import {
 } from './layer-files.ts';
 
 /**
- * Where the files of an attribute layer get their contents: from the layer below, or from a copy. The former works only
- * in the initial user namespace.
+ * How the files of an attribute layer get their contents. With `metacopy`, overlayfs reads them from the layer below,
+ * which works only in the initial user namespace. With `copy`, they are copied.
  */
 export type AttributeLayerMode = 'metacopy' | 'copy';
 
@@ -48,8 +48,9 @@ export function detectAttributeLayerMode(directory: string): AttributeLayerMode 
 }
 
 /**
- * Creates a directory to put directly above a plain layer in an overlay. It gives the files their real modes, owners
- * and capabilities. Returns false without creating anything if the layer's files already have them.
+ * Creates an attribute layer: a directory to put directly above an image layer in an overlay. Layers are stored without
+ * their real modes, owners and capabilities, and the attribute layer restores them. Returns false, and creates nothing,
+ * if the layer's files already have their real attributes.
  */
 export function createAttributeLayer(
   layer: string,
@@ -63,7 +64,8 @@ export function createAttributeLayer(
     if (directories.has(name)) return;
     if (name !== '') makeDirectory(parentPath(name));
     mkdirSync(join(target, name), { recursive: name === '' });
-    // This directory hides the layer's. If it is not listed, its mode on disk is correct.
+    // In the overlay, this directory's attributes replace those in the image layer. If the attributes file has no entry
+    // for it, the mode on disk is correct.
     const { mode } = lstatSync(join(layer, name));
     directories.set(name, attributesByPath.get(name) ?? { mode, uid: 0, gid: 0 });
   };
@@ -99,7 +101,8 @@ function makeFile(
       symlinkSync(readlinkSync(from), to);
       break;
     case 'special':
-      // A node has a separate /dev, and a socket from an image has no listener.
+      // Keep FIFOs, but hide devices and sockets. A node has a separate /dev, and a socket from an image has no
+      // listener.
       libc.mknod(to, (attributes.mode & FILE_TYPE_MASK) === FIFO ? FIFO : WHITEOUT, 0);
       break;
     default:

@@ -31,6 +31,7 @@ export const INSTALL_ENVIRONMENT: Readonly<Record<string, string>> = {
   // Fixes the dates that programs write into files, such as the date of a password change.
   SOURCE_DATE_EPOCH: '1700000000',
   HOME: '/root',
-  // Modules that Python imports while compiling others would get bytecode with timestamps instead of hashes.
+  // Otherwise the modules that Python imports while it compiles other modules would get bytecode with timestamps, which
+  // is not reproducible.
   PYTHONDONTWRITEBYTECODE: '1',
 };

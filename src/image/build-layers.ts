@@ -132,7 +132,10 @@ async function buildBase(
 export interface LayerRecipe {
   readonly name: string;
   readonly packages: readonly string[];
-  /** Set for packages that a lab adds. Built-in images install without these directories. */
+  /**
+   * Whether to create /usr/share/man/man* before the installation. Set for packages that a lab adds, because some of
+   * them fail without these directories.
+   */
   readonly needsManDirectories?: true;
 }
 

@@ -27,7 +27,7 @@ import type { ImageManifest } from './manifest.ts';
 
 export interface AddPackagesCommand extends AddedPackagesRequest {
   readonly action: 'packages';
-  /** The layer directories of `below`, lowest first. They may be in another user's store. */
+  /** The layer directories of the image to extend, lowest first. They may be in another user's image store. */
   readonly directories: readonly string[];
   readonly locked: LockedPackages;
 }

@@ -12,12 +12,15 @@ export interface TrialBuildCommand {
   readonly action: 'trial';
 }
 
-/** The highest ID that Debian's base system uses. */
+/** The highest user ID that Debian's base system uses. */
 const MAX_BASE_ID = 65534;
 
 const LOCAL_DISK_HINT = 'put the cache on a local disk: XDG_CACHE_HOME=/DIRECTORY chaos …';
 
-/** Tries each kind of operation in an image build once, without downloads. It runs as root in the sandbox. */
+/**
+ * Checks that images can be built here, by trying each kind of build operation once without downloading anything. It
+ * runs as root in the sandbox.
+ */
 export async function runTrialBuild(workspace: StoreWorkspace): Promise<void> {
   const pathTo = (...names: string[]): string => join(workspace.work, ...names);
   await Promise.all([

@@ -22,7 +22,7 @@ export async function checkDebianArchive(): Promise<ImageFailure | undefined> {
   try {
     // eslint-disable-next-line no-restricted-properties -- apt inherits the same environment.
     const apt = await createApt(directory, process.env);
-    // Without the opt-in to snapshots, both calls give the same lines.
+    // If CHAOS_DEBIAN_SNAPSHOT is not set, both calls return the same lines.
     const sources = RELEASES.flatMap((release) => [
       ...formatReleaseSources(apt.mirror, release),
       ...formatReleaseSources(apt.mirror, release, readLockTimes(release, [])[0]),

@@ -17,7 +17,7 @@ export interface AptInstallRequest {
   /** A copy of the image's dpkg status file. apt creates lock files next to it. */
   readonly statusFile: string;
   readonly builtInLock: LockedPackages;
-  /** Takes precedence over the built-in lock. */
+  /** The lab's locked versions. They take precedence over the built-in lock. */
   readonly labLock?: LockedPackages;
 }
 
@@ -28,8 +28,8 @@ export interface AptSolution {
 }
 
 /**
- * Lets apt resolve the packages, with the locked versions where that is possible. apt is left with the pins that lead to
- * the returned choice.
+ * Lets apt resolve the packages, using the locked versions where possible. Afterwards, apt's preferences file contains
+ * the pins that produce the returned solution.
  * @throws ChaosError 'cannot-run-here' if apt finds no solution, or if a locked version is missing in snapshot mode
  */
 export async function chooseVersions(
@@ -46,8 +46,8 @@ export async function chooseVersions(
       builtInVersions,
     );
   }
-  // A pin also matches the installed version, and then holds the package. After a security update, a new package may need
-  // the updated version of a package in the image. So pins are given up step by step, and only if necessary.
+  // A pin on an installed package prevents its upgrade. But after a security update, a new package may need the updated
+  // version of an installed package. So try fewer and fewer pins, until apt finds a solution that removes no package.
   const installed = readInstalledVersions(installation.statusFile);
   const notInstalled = Object.entries(builtInVersions).filter(([name]) => !installed.has(name));
   const pinSets = [
@@ -113,14 +113,14 @@ async function chooseLockedVersionsOnly(
   );
 }
 
-/** Returns apt's explanation if there is no solution. */
+/** Simulates the installation with the given pins. Returns apt's explanation as a string if there is no solution. */
 async function simulateInstall(
   apt: AptSetup,
   { packages, statusFile }: AptInstallRequest,
   pins: PackageVersions,
 ): Promise<AptSolution | string> {
   writeFileSync(apt.preferencesFile, formatAptPreferences(pins));
-  // Only at this level does apt list the unmet dependencies.
+  // At a quieter level, apt does not list the unmet dependencies.
   const options = ['--quiet=1', '-o', `Dir::State::status=${statusFile}`];
   let output: string;
   try {

@@ -8,7 +8,10 @@ import { convertToPlainLayer } from './make-plain.ts';
 import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
 import { formatImageName, readManifests } from './store.ts';
 
-/** Converts layers that are not plain. The caller must have locked them. */
+/**
+ * Converts layers from earlier versions of chaos to the current "plain" format, which has one owner and no setuid files
+ * (see `ATTRIBUTES_FILE`). The caller must have locked the layers.
+ */
 export interface ConvertLayersCommand {
   readonly action: 'convert';
   readonly layers: readonly string[];
@@ -18,8 +21,8 @@ const AT_CWD = -100;
 const RENAME_EXCHANGE = 2;
 
 /**
- * Returns the digests of the layers that other users could have modified, or could use to gain another user's
- * privileges.
+ * Returns the digests of the layers that are not safely stored: other users could have modified them, or could use them
+ * to gain privileges.
  */
 export function findLegacyLayers(layersDirectory: string): readonly string[] {
   const { uid } = lstatSync(layersDirectory);
@@ -52,8 +55,8 @@ export async function convertLayers(
 }
 
 /**
- * Copies a layer to the work directory and makes it plain, which needs root privileges. Returns undefined if the layer
- * does not match its digest.
+ * Copies a layer to the work directory and converts the copy to the plain format, which needs root privileges. Returns
+ * undefined if the layer does not match its digest.
  */
 export async function createPlainCopy(
   { layers, work, canChown }: StoreWorkspace,

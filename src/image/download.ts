@@ -14,9 +14,9 @@ interface PackageDownloadRequest extends Omit<AptInstallRequest, 'statusFile'> {
 }
 
 /**
- * Downloads packages and the dependencies that the image lacks, and reports each locked version that is replaced. A
- * checksum mismatch for a locked version is an error, raised before any package script runs.
- * @returns Every package that this apt will install or upgrade.
+ * Downloads packages and their missing dependencies. It reports each package whose version differs from the lock. If a
+ * locked version has the wrong checksum, it throws before any package script runs.
+ * @returns Every package that apt will install or upgrade.
  */
 export async function downloadPackages(
   apt: AptSetup,

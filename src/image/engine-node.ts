@@ -15,7 +15,7 @@ export const ENGINE_NODEJS = {
  * kernel, independently of the host's Node.js and its libraries.
  */
 export async function fetchEngineNodejs(workDirectory: string): Promise<string> {
-  // Imported lazily, because every command loads this file for `ENGINE_NODE`.
+  // Imported lazily, because every command loads this file for `ENGINE_NODEJS`.
   const { execa } = await import('execa');
   const { package: name, version, integrity } = ENGINE_NODEJS;
   const downloadDirectory = join(workDirectory, 'engine-download');

@@ -57,7 +57,8 @@ async function buildMissing(
   await importPrebuilt(listMissing, release, options);
   const chooseCommand = (): BuildImagesCommand | undefined => {
     if (isDone()) return undefined;
-    // A base image in another user's store has owners that do not exist in this user's namespace.
+    // Use only a base image from this user's store. The file owners in another user's store do not exist in this user's
+    // namespace.
     const userImages = listUsableImagesIn(userStorePath(options.environment), options.environment);
     const base = userImages.find(matchesCurrentRecipe({ name: BASE_IMAGE, release }));
     return { action: 'build', release, names: listMissing(), ...(base && { base }) };
@@ -105,7 +106,7 @@ function requireBuiltInName(text: string): BuiltInImageName {
   });
 }
 
-/** Finds the image as this version of chaos builds it. */
+/** Finds the stored image whose recipe digest matches this version of chaos. */
 function findCurrentBuild(
   name: BuiltInImageName,
   { environment, kernel }: StoreOptions,

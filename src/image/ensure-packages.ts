@@ -59,7 +59,7 @@ export async function ensureImageWithPackages(
   );
 }
 
-/** Without a lock, there may be several builds with different versions. */
+/** Returns the newest matching image. Without a lock, there may be several builds with different versions. */
 function findLatestBuild(
   request: AddedPackagesRequest,
   locked: LockedPackages,
@@ -92,8 +92,8 @@ function findLatestBuild(
 }
 
 /**
- * Checks that the added layer replaces a version of the built-in lock only if the lab's lock requires it. The lab may
- * lock the package itself, or another package from the same source, which has the same version.
+ * Checks that the added layer differs from the built-in lock only where the lab's lock requires it. The lab may lock
+ * the package itself, or another package that has the same source and therefore the same version.
  */
 function respectsBuiltInLock(
   { added = {} }: ImageManifest,

@@ -46,8 +46,8 @@ export interface ImportImagesCommand {
 }
 
 /**
- * Keeps numeric owners and file capabilities, which layers that are not plain have. Without --force-local, a colon in
- * the archive's name would mean a remote file.
+ * Keeps numeric owners and file capabilities, which layers from earlier versions of chaos have on disk. Without
+ * --force-local, tar would treat an archive name with a colon as a remote file.
  */
 const TAR_OPTIONS = [
   '--force-local',
@@ -56,7 +56,10 @@ const TAR_OPTIONS = [
   '--xattrs-include=security.capability',
 ];
 
-/** All files of a plain layer belong to the store's owner, so they are archived as root's. */
+/**
+ * In the current "plain" layer format, all files on disk belong to the store's owner. They are archived as owned by
+ * root.
+ */
 const ROOT_OWNER_OPTIONS = ['--owner=0', '--group=0'];
 
 /** Writes images to a tar archive, compressed according to its file name. The file appears only when it is complete. */
@@ -70,8 +73,8 @@ export async function writeExportArchive(
   );
   const layers = listLayers(manifests);
   const legacyLayers = layers.filter((digest) => !isPlain(join(workspace.layers, digest)));
-  // An export does not change the store. Without root privileges no plain copies can be made, so the archive keeps the
-  // owners.
+  // An export does not change the store, so old-format layers are converted in temporary copies. That needs root
+  // privileges. Without them, the archive keeps the original owners.
   const copied = workspace.canChown ? legacyLayers : [];
   for (const digest of copied) await copyForArchive(workspace, digest);
   // Keep the suffix, which selects the compression.
@@ -141,7 +144,7 @@ function isPlain(layer: string): boolean {
 }
 
 function readArchiveIndex(path: string): readonly ImageManifest[] {
-  // With a symbolic link, an archive could have any host file read and quoted in a message.
+  // Reject symbolic links. Otherwise an archive could make chaos read any host file and quote it in an error message.
   if (!lstatSync(path).isFile()) throw new Error(`${ARCHIVE_INDEX_FILE} is not a regular file`);
   try {
     return z.array(imageManifestSchema).parse(JSON.parse(readFileSync(path, 'utf8')));

@@ -65,8 +65,8 @@ const REMOVED_FILES = [
 const EMPTY_FILES = ['etc/hostname', 'etc/hosts', 'etc/machine-id', 'etc/resolv.conf'];
 
 /**
- * Turns a directory in which packages were installed since `startedMs` into a reproducible layer. It removes
- * machine-specific files, makes everything world-readable, and uses the packages' timestamps.
+ * Makes a newly built layer reproducible. It removes machine-specific files and makes everything world-readable. Files
+ * modified since `startedMs`, the start of the installation, get the timestamp of the newest packaged file.
  */
 export function normalizeLayer(root: string, startedMs: number): void {
   for (const name of EMPTIED_DIRECTORIES) {

@@ -53,7 +53,8 @@ export async function bootstrapRoot(
   writeFileSync(pathTo('etc/dpkg/dpkg.cfg.d/99mmdebstrap'), `${DPKG_OPTIONS.join('\n')}\n`);
   writeFileSync(pathTo('etc/fstab'), '# UNCONFIGURED FSTAB FOR BASE SYSTEM\n');
   const essential = await listEssentialFiles(apt);
-  // Unpack the files first, because dpkg needs a system to run in. It then unpacks them again.
+  // Extract the essential packages with tar first, because dpkg needs a working system to run in. dpkg then installs
+  // them properly.
   await execa('bash', ['-c', UNPACK_SCRIPT, 'unpack', root, ...essential], { stdin: 'ignore' });
   // Unmounting this bind mount later also removes the mounts below it.
   libc.mount(root, root, null, MOUNT_FLAG.BIND, null);
@@ -114,7 +115,7 @@ export function mountChrootFileSystems(root: string, apt: Pick<AptSetup, 'archiv
   // The dpkg in the chroot reads the packages from here.
   mkdirSync(pathTo(APT_ARCHIVES_PATH), { recursive: true });
   libc.mount(apt.archives, pathTo(APT_ARCHIVES_PATH), null, MOUNT_FLAG.BIND, null);
-  // Keeps packages from starting their services. `finishLayer` removes the file.
+  // Keeps packages from starting their services. `normalizeLayer` removes the file.
   writeFileSync(pathTo('usr', 'sbin', 'policy-rc.d'), '#!/bin/sh\nexit 101\n', { mode: 0o755 });
 }
 

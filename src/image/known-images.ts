@@ -6,7 +6,9 @@ import { getMainPackage, upstreamVersion } from './resolve.ts';
 import { listUsableImages } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
-/** Returns a function that checks whether a foreign image is among `manifests`, in any spelling of its reference. */
+/**
+ * Returns a function that checks whether a third-party image is among `manifests`, in any spelling of its reference.
+ */
 export function createPulledImageCheck(
   manifests: readonly ImageManifest[],
 ): (image: string) => boolean {
@@ -15,7 +17,7 @@ export function createPulledImageCheck(
   return (image) => names.has(normalizeImageReference(image));
 }
 
-/** Finds a stored foreign image by any spelling of its reference. */
+/** Finds a stored third-party image by any spelling of its reference. */
 export function findPulledImage(
   image: string,
   environment: Environment,

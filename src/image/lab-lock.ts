@@ -52,8 +52,8 @@ export function packageLockPathFor(labFile: string): string | undefined {
 }
 
 /**
- * Reads a lab's lock. A run never writes the lock of a bundled lab. Users cannot renew that lock either, so its
- * versions are replaceable, like those of built-in images.
+ * Reads a lab's lock file. For a lab that ships with chaos, the lock is never written and users cannot renew it. So its
+ * versions are marked as replaceable, like those of built-in images.
  * @throws ChaosError 'invalid' if the file has the wrong format
  */
 export function readLabLock(labFile: string): LabLock {
@@ -78,7 +78,10 @@ function mapPackages(
   return mapValues(packages, (each) => mapValues(each, change));
 }
 
-/** Earlier versions of chaos stored no times. For such entries the lock file's modification time is the best guess. */
+/**
+ * Fills in missing `lockedAt` times with the lock file's modification time. Earlier versions of chaos did not store
+ * these times.
+ */
 export function withEstimatedLockTimes(lock: LabLock): LabLock {
   const stats =
     lock.file === undefined ? undefined : statSync(lock.file, { throwIfNoEntry: false });
@@ -144,7 +147,8 @@ function lockKey(release: string): string {
 }
 
 /**
- * Writes atomically, because runs of the same lab may read the file. A run continues in a read-only directory.
+ * Writes the lock file atomically, because other runs of the same lab may read it. By default a failure is only
+ * reported, so that a lab in a read-only directory can still run.
  * @throws ChaosError 'cannot-run-here' if the file cannot be written and `isRequired` is set
  */
 export function writeLabLock(

@@ -3,8 +3,9 @@ import { join, relative } from 'node:path';
 import { getXattr } from '../linux/fs/extended-attributes.ts';
 
 /**
- * Layers are stored as plain files: the store's owner owns them, all users can read them, no other user can change
- * them, and none is setuid or setgid. This file in the layer's root lists the real attributes of the files that differ.
+ * Layers are stored in a "plain" format: all files belong to the store's owner, are readable by all users, are writable
+ * by no other user, and are not setuid or setgid. This file, in the layer's root, lists the real attributes of the
+ * files whose attributes on disk differ.
  */
 export const ATTRIBUTES_FILE = '.chaos-attributes.json';
 
@@ -93,8 +94,8 @@ function attributesOnDisk(path: string, stats: Stats): FileAttributes {
 }
 
 /**
- * Returns the listed attributes by path. Returns undefined for a layer that is not plain, whose attributes are those on
- * disk.
+ * Reads a layer's attributes file. Returns undefined if the layer has none, in which case the attributes on disk are
+ * the real ones.
  */
 export function readAttributes(root: string): ReadonlyMap<string, FileAttributes> | undefined {
   const path = join(root, ATTRIBUTES_FILE);

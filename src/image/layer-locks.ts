@@ -5,7 +5,8 @@ import { trySharedLock, tryLock } from '../linux/fs/file-lock.ts';
 import { readArgv } from '../linux/process/processes.ts';
 
 /**
- * Keeps layers from being removed while a lab uses them, until the result is disposed or the process exits.
+ * Takes a shared lock on each layer, so that it cannot be removed while a lab uses it. The locks are held until the
+ * result is disposed or the process exits.
  * @throws ChaosError 'cannot-run-here' if a layer is being removed
  */
 export function lockLayersForUse(directories: readonly string[]): Disposable {
@@ -93,7 +94,7 @@ function describeLockHolders(directory: string): readonly string[] {
     const program = argv.findIndex((word) => /(?:main\.js|chaos|chaoslab)$/.test(word));
     const words = argv.slice(program + 1);
     const [first = ''] = words;
-    // The process that holds a background lab has the lab's directory as its only argument.
+    // The process that runs a background lab has the lab's directory as its only argument.
     const isLab = words.length === 1 && first.startsWith('/');
     const description = isLab ? `the lab ${basename(first)}` : ['chaos', ...words].join(' ');
     return `${program < 0 ? 'another process' : description} (pid ${pid})`;

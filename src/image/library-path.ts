@@ -20,8 +20,9 @@ interface ElfSegment {
 const LD_CONFIG_PATH = 'etc/ld.so.conf.d/chaos.conf';
 
 /**
- * Makes the programs below `installed` find their libraries in the same way on every CPU. `root` is the writable image
- * in which they run, and also contains them.
+ * Removes the RUNPATH from the ELF files in `newFilesDirectory`, and adds those directories to ld.so.conf instead.
+ * Library lookup then works the same on every CPU (see `removeRunpath`). `root` is the writable root file system that
+ * contains the files.
  */
 export async function moveRunpathsToLdConfig(
   root: string,

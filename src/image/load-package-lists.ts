@@ -9,7 +9,8 @@ import { getFailureOutput } from './explain-failure.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 
-// The first query builds apt's cache. The lists of sources that were read earlier must stay.
+// The package cache is not built here, because the first query builds it. List cleanup is off, so that the lists of
+// earlier sources are kept.
 const UPDATE_ARGS = [
   ...['-o', 'pkgCacheFile::Generate=false', '-o', 'APT::Get::List-Cleanup=false'],
   ...['update', '--error-on=any'],
@@ -22,8 +23,8 @@ interface PackageListsRequest {
 }
 
 /**
- * Sets apt up in a directory and downloads the archive's package lists. If the user has opted in to snapshots, it adds the
- * lists of snapshots until every locked version is listed or all times have been tried.
+ * Sets up apt in a directory and downloads the package lists. If CHAOS_DEBIAN_SNAPSHOT is set, it also downloads lists
+ * from Debian's snapshot archive, until every locked version is found or all timestamps have been tried.
  */
 export async function loadPackageLists(
   directory: string,
@@ -59,7 +60,10 @@ export async function loadPackageLists(
   return apt;
 }
 
-/** A failed source only leaves versions missing, because apt keeps no list whose signature it cannot verify. */
+/**
+ * Updates the package lists, and only reports a failure. That is safe, because apt keeps no list whose signature it
+ * cannot verify.
+ */
 async function tryUpdate(
   apt: AptSetup,
   source: string,

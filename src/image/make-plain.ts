@@ -15,8 +15,9 @@ import {
 const PRIVILEGED_XATTRS = /^(?:security\.capability$|system\.posix_acl_|trusted\.|user\.)/;
 
 /**
- * Makes a layer plain (see `ATTRIBUTES_FILE`). Other users must not have access to the directory, because it may
- * contain setuid programs until this returns.
+ * Converts a layer to the plain format: one owner, world-readable files and no setuid bits. The real attributes are
+ * saved in `ATTRIBUTES_FILE`. Other users must not have access to the directory, because it may contain setuid programs
+ * until this function returns.
  * @param canChown Whether the caller is root, possibly of a user namespace, and takes ownership of all files. Any other
  * caller already owns them.
  */

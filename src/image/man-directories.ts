@@ -14,7 +14,7 @@ export function makeManDirectories(root: string): void {
   for (const section of MAN_SECTIONS) mkdirSync(join(root, section), { recursive: true });
 }
 
-/** Removes the directories that no package used from a layer, so that they do not change its digest. */
+/** Removes the man directories that are still empty from a layer, so that they do not change its digest. */
 export function removeEmptyManDirectories(layer: string): void {
   for (const path of [...MAN_SECTIONS, MAN_DIRECTORY].map((directory) => join(layer, directory))) {
     if (existsSync(path) && readdirSync(path).length === 0) rmdirSync(path);

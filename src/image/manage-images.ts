@@ -61,7 +61,7 @@ export function findStoredImages(
   });
 }
 
-/** Pulls foreign images from their registries, or from a source in containers-transports(5) syntax. */
+/** Pulls third-party images from their registries, or from a source in containers-transports(5) syntax. */
 export async function pullImages(
   references: readonly string[],
   options: StoreOptions,
@@ -161,14 +161,14 @@ export async function removeImages(names: readonly string[], options: StoreOptio
 }
 
 /**
- * Removes the layers that a tag used to point to. It ignores the abort signal, because the new images are already
- * stored.
+ * Removes the layers that no image uses, for example after a tag has moved to a newer image. It ignores the abort
+ * signal, because the new images are already stored.
  */
 function removeOrphanedLayers(options: StoreOptions): Promise<void> {
   return removeManifests([], { ...options, signal: undefined });
 }
 
-/** Also removes the unused layers that no image refers to. */
+/** Removes the images, and also all layers that belong to no image and are not in use. */
 async function removeManifests(
   manifests: readonly ImageManifest[],
   options: StoreOptions,

@@ -1,9 +1,12 @@
 /**
- * Describes the root file system of a node, on both kernels. It is plain JSON that is stored in run.json and
- * engine.json, so it contains no host paths.
+ * Describes an image: the root file system of a node. It is plain JSON that is stored in run.json and engine.json, so
+ * it contains no host paths.
  */
 export interface ImageManifest {
-  /** A built-in name ('frr'), or the reference of a foreign image ('quay.io/frrouting/frr:10.5.1'). */
+  /**
+   * The name of a built-in image ('frr'), or the reference of a foreign (third-party) image
+   * ('quay.io/frrouting/frr:10.5.1').
+   */
   readonly name: string;
   /** The layer digests, lowest first. Each names a directory in a store. */
   readonly layers: readonly string[];
@@ -35,8 +38,8 @@ export interface ImageConfig {
 
 /** The images of a lab's nodes. */
 export interface LabImages {
-  /** The manifests, keyed by the digest of the topmost layer. */
+  /** The image manifests, keyed by the digest of their topmost layer. */
   readonly trees: Readonly<Record<string, ImageManifest>>;
-  /** The key in `trees` for each node. */
+  /** Maps each node name to the key of its manifest in `trees`. */
   readonly ofNode: Readonly<Record<string, string>>;
 }

@@ -13,7 +13,7 @@ export interface OciConfig {
   };
 }
 
-/** Empty values are omitted. */
+/** Converts an OCI image configuration to `ImageConfig`, omitting empty values. */
 export function toImageConfig({ config = {} }: OciConfig): ImageConfig {
   const { Entrypoint, Cmd, Env, User, WorkingDir } = config;
   const env = (Env ?? []).map((line): [string, string] => {

@@ -58,8 +58,8 @@ export function findUnavailablePackages(apt: AptLists, ids: readonly string[]): 
 }
 
 /**
- * Adds the packages that were built from the same source at the same version. They often depend on each other's exact
- * version, as python3.11-venv does on python3.11.
+ * Returns `versions` plus the packages that were built from the same Debian source package at the same version. Such
+ * packages often depend on each other's exact version, as python3.11-venv does on python3.11.
  */
 export function addSameSourcePackages(apt: AptLists, versions: PackageVersions): PackageVersions {
   if (Object.keys(versions).length === 0) return versions;

@@ -21,7 +21,10 @@ export interface LockedPackage {
   readonly sha256: string;
   /** In a lab's lock: a time at which the archive had this version ('20250520T000000Z'). */
   readonly lockedAt?: string;
-  /** Set when the lock of a bundled lab is read, and never stored. Another version may be used if this one is gone. */
+  /**
+   * Whether another version may be used if this one is no longer available. It is set in memory for labs that ship with
+   * chaos, and is never stored.
+   */
   readonly isReplaceable?: true;
 }
 
@@ -30,8 +33,8 @@ const NODE_ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64' };
 export const architecture: string = NODE_ARCHITECTURES[process.arch] ?? process.arch;
 
 /**
- * Returns the lock of a release for this machine's architecture. It is empty if there is none. An image with a separate
- * lock file gets its entries in addition to the shared ones.
+ * Returns the package lock of a Debian release for this machine's architecture, or an empty lock if there is none. If
+ * `image` has a separate lock file, its entries are added to the shared ones.
  */
 export function getPackageLock(release: DebianRelease, image?: string): PackageLock {
   const shared = readLockCached(release);

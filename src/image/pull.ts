@@ -45,7 +45,7 @@ const LAYOUT_TAG = 'image';
 /** The mount points of every container. A minimal image may lack them, so a runtime creates them. */
 const MOUNT_POINTS = ['dev', 'etc', 'proc', 'run', 'sys', 'tmp'];
 
-/** Fetches foreign images and stores each one unmodified, as a single layer. */
+/** Fetches third-party images and stores each one unmodified, as a single layer. */
 export async function fetchForeignImages(
   workspace: StoreWorkspace,
   { images }: PullImagesCommand,
@@ -81,7 +81,8 @@ export async function fetchForeignImages(
     await unpack(pathTo('oci'), pathTo('bundle'));
     const root = join(pathTo('bundle'), 'rootfs');
     for (const name of MOUNT_POINTS) mkdirSync(join(root, name), { recursive: true });
-    // An image made from a chaos layer contains this file. The real attributes of the unpacked files apply instead.
+    // Remove the attributes file, which an image has if it was made from a chaos layer. The attributes of the unpacked
+    // files apply instead.
     rmSync(join(root, ATTRIBUTES_FILE), { recursive: true, force: true });
     const digest = layerDigest(root);
     await storeLayer(workspace, root, digest);

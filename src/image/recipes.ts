@@ -2,7 +2,7 @@ import { images } from '../service/registry.ts';
 import { DEFAULT_RELEASE, RELEASES, type DebianRelease } from '../service/release.ts';
 import type { ImageDefinition } from '../service/service.ts';
 
-/** The image below all others. It is also the root file system of the embedded kernel's guest. */
+/** The base of all other built-in images. It is also the root file system of the embedded kernel. */
 export const BASE_IMAGE = 'base';
 
 /** The image that provides the engine's Node.js in the embedded kernel. Nodes do not use it. */

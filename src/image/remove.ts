@@ -4,7 +4,7 @@ import type { StoreWorkspace } from './store-workspace.ts';
 import { formatImageName, readManifests } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
-/** The caller must have locked the layers, so that no lab uses them. */
+/** Removes manifests and layers from a store. The caller must have locked the layers, so that no lab uses them. */
 export interface RemoveImagesCommand {
   readonly action: 'remove';
   /** The manifest files. */
@@ -13,9 +13,9 @@ export interface RemoveImagesCommand {
 }
 
 interface RemovalPlan {
-  /** The manifest files from all versions of chaos that built the images. */
+  /** The manifest files of the images, including those built by other versions of chaos. */
   readonly manifestFiles: readonly string[];
-  /** The digests of their layers that no other image uses. */
+  /** The digests of the images' layers that no other image uses. */
   readonly layers: readonly string[];
   /** The layers that belong to no image, for example after a tag moved to a newer image. */
   readonly orphanedLayers: readonly string[];

@@ -11,8 +11,8 @@ import { findBuiltInImage } from '../service/registry.ts';
 export type ImageVersionLookup = (name: BuiltInImageName) => string | undefined;
 
 /**
- * Returns a node's built-in image, from the release whose version is closest to the requested one
- * (`frrouting/frr:10.2.1`). Returns undefined for a foreign image.
+ * Selects the built-in image for a node. If the node requests a version (`frrouting/frr:10.2.1`), it selects the Debian
+ * release with the closest version. Returns undefined for a third-party image.
  */
 export function resolveBuiltInImage(
   { foreign, image, mappedImage: name }: Pick<TopologyNode, 'foreign' | 'image' | 'mappedImage'>,
@@ -73,8 +73,8 @@ function versionToNumber(version: string): number {
 }
 
 /**
- * Returns one notice for each image that runs in a different version than requested, or that has no version and is
- * replaced by a built-in image.
+ * Returns one notice for each public image that a built-in image replaces, unless the requested version and the
+ * built-in version match.
  */
 export function getImageVersionNotices(
   topology: Topology,

@@ -27,7 +27,7 @@ export interface StoreOptions {
 /** Both src/image and dist/image are two levels below the package root. A sandbox always runs the compiled program. */
 const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-/** These commands get the build environment instead of the user's. */
+/** These commands run with the restricted environment of `createBuildEnvironment` instead of the user's environment. */
 const INSTALLING_COMMANDS: readonly StoreCommand['action'][] = ['build', 'packages', 'trial'];
 
 export function imageInterruptedError(): ChaosError {
@@ -35,9 +35,9 @@ export function imageInterruptedError(): ChaosError {
 }
 
 /**
- * Runs a command in store-main.ts.
+ * Runs an image store command in a child process (store-main.ts).
  * @param sandboxArgv The command prefix that enters the sandbox.
- * @throws ChaosError with the program's error message
+ * @throws ChaosError with the child's error message
  */
 export async function runStoreCommand(
   sandboxArgv: readonly string[],

@@ -14,7 +14,10 @@ const KILL_CHILD_ARGS = ['--kill-child=KILL', '--'];
 export const BUILD_ELSEWHERE_HINT =
   'run chaos images build and chaos images export FILE on another machine, then chaos images import FILE here';
 
-/** These commands unpack files that belong to several users. The others need only one user, like plain layers. */
+/**
+ * These commands unpack files that belong to several users, so they need a range of user IDs. The other commands work
+ * with a single user.
+ */
 const MULTI_USER_COMMANDS: readonly StoreCommand['action'][] = [
   'build',
   'packages',
@@ -34,8 +37,8 @@ export function findStoreSandboxProblem(): string | undefined {
 }
 
 /**
- * Returns the prefix that runs a store command as root, with all user IDs of an image. It is empty if no sandbox is
- * available and the command does not need one.
+ * Returns the command prefix that runs an image store command in a sandbox, as root and with all user IDs that an image
+ * needs. The prefix is empty if no sandbox is available and the command does not need one.
  * @throws ChaosError 'cannot-run-here' if the command needs an unavailable sandbox
  */
 export function storeSandboxArgv(

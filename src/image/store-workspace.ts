@@ -1,4 +1,7 @@
-/** The directories and privileges of a store command. All paths are absolute. */
+/**
+ * The directories and privileges of a command that changes an image store. A store has one directory for layers and one
+ * for image manifests. All paths are absolute.
+ */
 export interface StoreWorkspace {
   /** A temporary directory in the store. */
   readonly work: string;

@@ -10,8 +10,8 @@ import { readInstalledVersions, findStatusFile } from './dpkg-status.ts';
 import { getPackageLock } from './package-lock.ts';
 
 /**
- * Checks that no locked version was replaced in a built-in image. It is true for all other images. It reads dpkg's
- * status file, so it also works for imported images and for images built by an earlier version of chaos.
+ * Checks that a built-in image has exactly the locked package versions. Returns true for all other images. It reads
+ * dpkg's status file, so it also works for imported images and for images built by an earlier version of chaos.
  */
 function matchesLock({ name, release, layers }: ImageManifest, store: string): boolean {
   const builtIn = parseBuiltInName(`${name}@${release}`);
@@ -50,9 +50,9 @@ export function userStorePath(environment: Environment): string {
 export type ImageKernel = 'host' | 'embedded' | undefined;
 
 /**
- * Returns the stores to search, in order of preference. On the host kernel, an ordinary user is root of a user
- * namespace in which root's files have no owner, so only the user's store works. The embedded kernel sees the owners on
- * disk, so root's store is correct there.
+ * Returns the image stores to search, in order of preference. On the host kernel, an ordinary user runs labs in a user
+ * namespace that does not map the host's root, so only the user's own store works. The embedded kernel sees the file
+ * owners on disk, so root's store is preferred there.
  */
 export function imageStorePaths(environment: Environment, kernel?: ImageKernel): readonly string[] {
   const userStore = userStorePath(environment);
@@ -82,7 +82,10 @@ export function listUsableImages(
   );
 }
 
-/** With the opt-in to snapshots, a built-in image with a replaced version counts as missing. */
+/**
+ * Returns the usable images in one store. If CHAOS_DEBIAN_SNAPSHOT is set, built-in images with versions that differ
+ * from the lock are left out.
+ */
 export function listUsableImagesIn(
   store: string,
   environment: Environment,
@@ -122,7 +125,7 @@ export function readManifests(
     });
 }
 
-/** Another process may remove an image during the scan. */
+/** Returns undefined if the file is gone, because another process may remove an image during the scan. */
 function readTextIfExists(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8');

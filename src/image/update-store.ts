@@ -46,7 +46,7 @@ export async function updateStore(
   const lock = await lockStore(store, options, isDone);
   if (lock === undefined) return;
   try {
-    // These are left by killed processes. A live process would still hold the lock.
+    // These work directories were left by killed processes. A live process would still hold the lock.
     const staleDirectories = readdirSync(store).filter((name) => name.startsWith(WORK_PREFIX));
     if (staleDirectories.length > 0)
       await removeAll(storeSandboxArgv('remove'), store, staleDirectories);
@@ -58,7 +58,10 @@ export async function updateStore(
   }
 }
 
-/** Checks whether this user's store has layers from an earlier version, which the next update makes plain. */
+/**
+ * Checks whether this user's store has layers in the format of an earlier chaos version. The next `updateStore`
+ * converts them.
+ */
 export function hasLegacyLayers({ environment }: Pick<StoreOptions, 'environment'>): boolean {
   const layers = join(userStorePath(environment), 'layers');
   return isWritable(layers) && findLegacyLayers(layers).length > 0;
@@ -74,7 +77,10 @@ function isWritable(directory: string): boolean {
   }
 }
 
-/** Layers in use are converted later. A failure is not fatal, because the old layers still work. */
+/**
+ * Converts layers from earlier chaos versions to the current format, skipping those in use. A failure is not fatal,
+ * because the old layers still work.
+ */
 async function convertLegacyLayers(store: string, options: StoreOptions): Promise<void> {
   const layers = join(store, 'layers');
   const legacyLayers = findLegacyLayers(layers);
@@ -147,7 +153,8 @@ function createWorkspace(
 }
 
 /**
- * Exports images from a store, in a sandbox that sees the files with their owners in the image.
+ * Exports images from a store. For this user's store it runs in a sandbox, so that the archive gets the image's real
+ * file owners.
  * @param workParent The directory in which to create a work directory.
  */
 export async function exportFromStore(
@@ -166,7 +173,10 @@ export async function exportFromStore(
   }
 }
 
-/** Returns undefined if `isDone` becomes true before the lock is free. */
+/**
+ * Waits for the store's exclusive lock and returns its file descriptor. Returns undefined if `isDone` becomes true
+ * first.
+ */
 async function lockStore(
   store: string,
   { progress, signal }: StoreOptions,

@@ -28,7 +28,9 @@ export async function removeOverlayAttributes(
   }
 }
 
-/** Returns the names that this directory has in the lower layers but not in the upper one. */
+/**
+ * Returns the entries that an opaque directory hides: those that exist in the lower layers but not in the upper layer.
+ */
 function listHiddenNames(path: string, name: string, lower: readonly string[]): readonly string[] {
   const lowerDirectories = lower.map((layer) => join(layer, name)).filter(isDirectory);
   const names = new Set(lowerDirectories.flatMap((directory) => readdirSync(directory)));

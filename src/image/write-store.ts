@@ -6,7 +6,10 @@ import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts
 import { manifestFileName, formatImageName } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
-/** Makes a directory plain and moves it into the store as the layer `digest`. */
+/**
+ * Converts a directory to the plain layer format (see `ATTRIBUTES_FILE`) and moves it into the store under the name
+ * `digest`.
+ */
 export async function storeLayer(
   { layers, canChown }: StoreWorkspace,
   root: string,
@@ -18,7 +21,7 @@ export async function storeLayer(
     return;
   }
   convertToPlainLayer(root, canChown);
-  // The files must be on disk before the layer's name is.
+  // Sync before the rename, so that a crash cannot leave a layer with incomplete files.
   await execa('sync', ['--file-system', root]);
   renameSync(root, directory);
 }

@@ -10,7 +10,7 @@ const MEMORY_MB = 128;
 export interface BootResult {
   /** The kernel's last output, if it did not boot. */
   readonly problem: string | undefined;
-  /** The reason why the kernel's process is not confined, or undefined if it is. */
+  /** The reason why the kernel's process could not be isolated from the host, or undefined if it is isolated. */
   readonly unconfined: string | undefined;
 }
 
@@ -20,12 +20,12 @@ interface BootOptions {
   readonly timeoutMs?: number;
 }
 
-/** @throws ChaosError 'cannot-run-here' if `bootCheck` would find no directory for the guest's memory */
+/** @throws ChaosError 'cannot-run-here' if no directory has space for the guest memory of a test boot */
 export function requireBootMemory(): void {
   requireMemoryDirectory(MEMORY_MB);
 }
 
-/** Boots the kernel as far as a shell. */
+/** Tests a User-Mode Linux kernel: boots it until a shell runs, and then kills it. */
 export async function checkKernelBoots(
   kernel: string,
   { parameters = [], timeoutMs = DEFAULT_TIMEOUT_MS }: BootOptions = {},
@@ -75,7 +75,7 @@ export async function checkKernelBoots(
   };
 }
 
-/** Extracts the confinement warnings from the output of a kernel with patch 0014. */
+/** Extracts the warnings that a kernel prints if it cannot isolate its process from the host (kernel patch 0014). */
 export function findConfinementProblem(lines: readonly string[]): string | undefined {
   const found = lines.filter((line) => line.includes(' not confined: '));
   return found.length === 0 ? undefined : found.join('; ');

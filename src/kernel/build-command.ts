@@ -15,7 +15,10 @@ export interface BuildCommandOptions {
   /** The file to which all output is appended. */
   readonly log: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** The lock's file descriptor. The command inherits it, so the lock is held until the last build process exits. */
+  /**
+   * The file descriptor of the build lock. The command inherits it, so the lock is held until the last build process
+   * exits.
+   */
   readonly lockFd: number;
   readonly onLine?: (line: string) => void;
   /** A command prefix that makes all descendants die with this process. See `getDieWithParentPrefix`. */

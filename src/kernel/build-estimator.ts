@@ -17,15 +17,15 @@ const SPEED_WINDOW_MS = 60_000;
 const MIN_FRACTION = 0.01;
 
 /**
- * Estimates the remaining build time. The remaining CPU time follows from the CPU time used so far, which does not
- * depend on other load. It is divided by the CPU rate of the last minute.
+ * Estimates the remaining build time. It extrapolates the remaining CPU time from the CPU time used so far, which does
+ * not depend on machine load. It then divides by the build's CPU usage in the last minute.
  */
 export class BuildTimeEstimator {
   #firstSample: BuildSample | undefined;
   #recentSamples: readonly BuildSample[] = [];
 
   add(sample: BuildSample): void {
-    // The fraction drops when the build restarts with another series or other flags.
+    // The fraction drops when the build restarts with another kernel version or other compiler flags.
     if (sample.fraction < (this.#recentSamples.at(-1)?.fraction ?? 0)) this.#firstSample = sample;
     this.#firstSample ??= sample;
     this.#recentSamples = [...this.#recentSamples, sample].filter(

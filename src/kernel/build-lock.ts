@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 
 /**
- * Takes an exclusive lock on a directory. The lock is held while any process has the returned file open, including a
- * build step that outlives this process. flock(1) locks the inherited open file, so the lock remains after it exits. A
- * killed build leaves no lock, and the next build takes over its work.
+ * Takes an exclusive lock on a directory. Calls `onWait` if another process holds the lock.
+ * flock(1) locks the file descriptor that it inherits, so the lock remains after flock exits. It is held while any
+ * process has that descriptor open, including a build step that outlives this process. A killed build leaves no stale
+ * lock.
  */
 export async function lockDirectory(
   directory: string,

@@ -18,19 +18,20 @@ export interface BuildListener {
 }
 
 /**
- * The progress file next to a cache's lock. It exists during a build, and stays behind if the build is killed. `doing`
- * describes the current step, and `share` is the completed fraction (0 to 1).
+ * The content of progress.json in a kernel cache. The file exists during a build, and remains if the build is killed.
+ * `doing` describes the current step, `share` is the completed fraction (0 to 1), and `leftMs` is the estimated
+ * remaining time.
  */
 export interface BuildProgress {
   readonly schema: typeof SCHEMA;
-  /** The recipe digest of the kernel that is being built. */
+  /** The digest of the configuration and patches of the kernel that is being built. */
   readonly recipe: string;
   readonly pid: number;
   readonly startTicks: string;
   readonly doing: string;
   readonly share?: number;
   readonly leftMs?: number;
-  /** Increases with every write. */
+  /** A heartbeat counter, which increases with every write. */
   readonly beat: number;
 }
 
@@ -104,7 +105,7 @@ export class BuildReporter implements Disposable {
       chmodSync(temporary, 0o644);
       renameSync(temporary, this.#path);
     } catch {
-      // The cause, such as a full disk, also fails the build step, which reports it.
+      // Ignore write errors. A cause such as a full disk also fails the build step, which reports it.
     }
   }
 }

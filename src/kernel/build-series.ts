@@ -12,7 +12,7 @@ import {
 } from './series-failure.ts';
 import type { KernelSeries } from './series.ts';
 
-/** The files of the build of one series. All paths are inside `directory`. */
+/** The files for building one kernel series (a Linux release such as 6.12). All paths are inside `directory`. */
 export interface SeriesWorkspace {
   readonly series: KernelSeries;
   readonly directory: string;
@@ -24,10 +24,10 @@ export interface SeriesWorkspace {
 
 /** Each step throws if it fails. */
 export interface BuildSteps {
-  /** Replaces `tree` with the unpatched source. Returns the version of the source package. */
+  /** Replaces the source tree with the unpatched source. Returns the version of the source package. */
   readonly download: (workspace: SeriesWorkspace) => Promise<string>;
   readonly patch: (workspace: SeriesWorkspace) => Promise<void> | void;
-  /** Continues with the objects in `out`. */
+  /** Compiles the kernel, reusing the object files that are already in the output directory. */
   readonly compile: (workspace: SeriesWorkspace) => Promise<void>;
   readonly boot: (workspace: SeriesWorkspace) => Promise<void>;
 }
@@ -41,7 +41,7 @@ export interface BuiltSeries {
 
 interface SeriesBuild extends BuildListener {
   readonly cache: string;
-  /** The recipe digest. */
+  /** The digest of the kernel configuration and patches. */
   readonly recipe: string;
   readonly candidates: readonly KernelSeries[];
   readonly steps: BuildSteps;
@@ -128,7 +128,10 @@ async function trySeries(
   }
 }
 
-/** Removes the files of a failed series. Records an expensive failure, so that an interrupted fallback does not repeat it. */
+/**
+ * Removes the files of a failed series. Saves a compile or boot failure, so that a build that is interrupted and
+ * restarted does not try this series again.
+ */
 function discardFailedSeries(
   workspace: SeriesWorkspace,
   failure: SeriesFailure,

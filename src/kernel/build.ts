@@ -34,7 +34,10 @@ import { selectedSeries, seriesToBuild, type KernelSeries } from './series.ts';
 import { getDieWithParentPrefix, requireToolchain } from './toolchain.ts';
 
 export interface BuildKernelOptions extends CompileOptions {
-  /** Builds this series only. Defaults to CHAOS_KERNEL_SERIES, or else the first supported series that works. */
+  /**
+   * Builds only this kernel series (a Linux release such as 6.12). Defaults to CHAOS_KERNEL_SERIES, or else the first
+   * supported series that works.
+   */
   readonly series?: KernelSeries;
   /**
    * Always builds a new kernel into this directory, together with its source. Use it to publish a kernel, or to verify
@@ -56,8 +59,8 @@ const REPRODUCIBLE_TAR_OPTIONS = [
 const BOOT_TIMEOUT_MS = 120_000;
 
 /**
- * Builds the embedded kernel, unless it exists. Safe to start twice at once (the second build waits and returns the same kernel)
- * and to kill at any moment (the next build continues).
+ * Builds the embedded (User-Mode Linux) kernel, unless it exists. If two builds start at once, the second one waits and
+ * returns the same kernel. If a build is killed, the next one continues its work.
  */
 export async function buildKernel(options: BuildKernelOptions): Promise<EmbeddedKernel> {
   const series = options.series ?? selectedSeries();

@@ -32,6 +32,10 @@ export interface KernelRequest {
   readonly clock: ClockName | 'auto';
 }
 
+/**
+ * The kernel and clock of a run. The warp clock is virtual time that skips idle periods. Only the embedded (User-Mode
+ * Linux) kernel has it.
+ */
 export interface KernelChoice {
   readonly kernel: KernelName;
   readonly clock: ClockName;
@@ -63,8 +67,8 @@ const WARP_REASON = 'idle time is skipped';
  * Chooses the kernel and clock of a run. The first choice is the embedded kernel with the warp clock, if it is
  * installed and supports the scenario. The second is the host kernel, if it has the required features. The last is the
  * embedded kernel in real time.
- * An explicit request is either honored or rejected, never replaced. A resource limit that one command can raise also
- * causes an error instead of a fallback.
+ * An explicit request is either honored or rejected, never replaced. If a resource limit such as a ulimit is too low,
+ * this throws with the command that raises it, instead of falling back.
  */
 export async function chooseKernel(
   requirements: KernelRequirements,
@@ -105,7 +109,10 @@ function getFixHint({ fix }: MissingHostFeature | ResourceShortage): string {
   return fix;
 }
 
-/** The host kernel is tested lazily, because the test takes as long as planning a run. */
+/**
+ * Detects which kernels this machine offers. The host kernel's features are tested only on first use, because that test
+ * is slow.
+ */
 export async function detectKernelAvailability(
   requirements: KernelRequirements,
 ): Promise<KernelAvailability> {
@@ -183,7 +190,9 @@ export function findMissingHostFeatures(
   return [...common, ...(host.missing ?? []).map(describeMissingFeature)];
 }
 
-/** The fix uses the alias under which the kernel requests the module. */
+/**
+ * Returns the feature's name and a modprobe command. The command uses the module alias that the kernel itself requests.
+ */
 function describeMissingFeature({ type, name }: KernelFeature): MissingHostFeature {
   return type === 'link'
     ? { name: `devices of type ${name}`, fix: `modprobe rtnl-link-${name}` }

@@ -76,8 +76,8 @@ export function collectIdentifiers(headers: readonly string[]): ReadonlySet<stri
 const MESSAGE_PREFIX_MACROS = new Set(['pr_fmt', 'dev_fmt', 'KMSG_COMPONENT']);
 
 /**
- * Returns whether a file defines a macro that a header uses before its last include. A precompiled header would miss
- * that definition.
+ * Returns whether a file defines or undefines, before its last include, a macro that one of the shared headers uses.
+ * Such a file cannot use the precompiled header, which was compiled without that change.
  */
 export function definesHeaderMacro(headers: ReadonlySet<string>, source: string): boolean {
   const includes = [...source.matchAll(/^[ \t]*#[ \t]*include\b/gm)];
@@ -144,7 +144,10 @@ function savedCommandPath(out: string, target: string): string {
   return join(out, target.replace(/[^/]+$/, '.$&.cmd'));
 }
 
-/** The rule creates its object atomically. It ignores failures, because kbuild compiles the missing objects later. */
+/**
+ * Returns a make rule that creates its target atomically. The rule ignores failures, because kbuild compiles the
+ * missing objects later.
+ */
 function formatRule(target: string, prerequisites: string, flags: string, source: string): string {
   const escaped = flags.replaceAll('$', '$$$$');
   return `${target}: |${prerequisites}

@@ -18,10 +18,13 @@ export interface CompileOptions extends BuildListener {
   readonly jobs?: number;
 }
 
-/** The result of `compileKernel`, in its output directory. */
+/** The name of the binary that `compileKernel` writes to its output directory. */
 export const STRIPPED_KERNEL = 'linux.stripped';
 
-/** The ratio of all objects to those that `writeObjectMakefile` compiles. The others depend on generated files. */
+/**
+ * The total number of object files, relative to the number that the makefile from `writeObjectMakefile` compiles. The
+ * other objects depend on generated files. Used to estimate progress.
+ */
 const TOTAL_OBJECTS_FACTOR = 1.05;
 
 /** The kernel is useless without these options, so a renamed option must fail the build. */
@@ -50,7 +53,7 @@ const REPRODUCIBLE_ENV = {
   LOCALVERSION: '',
 };
 
-/** Configures and compiles the patched source in `tree`. Objects that are already in `out` are reused. */
+/** Configures and compiles the patched kernel source. Object files that are already in `out` are reused. */
 export async function compileKernel(
   sourceTree: string,
   out: string,
@@ -107,8 +110,8 @@ async function compileWith(
   await runBuildCommand([...make, `-j${jobs}`, 'prepare'], { ...command, env });
   const lines: string[] = [];
   const dryRun = { ...command, env, onLine: (line: string) => lines.push(line) };
-  // One job: parallel makes share one pipe, where lines above 4 kB can interleave. The dry run always ends with an error,
-  // because the files that it would link do not exist yet.
+  // Use one job, because parallel make processes share one pipe, where lines above 4 kB can interleave. The dry run
+  // always ends with an error, because the files that it would link do not exist yet.
   await tryBuildCommand([...make, '-j1', '--dry-run', 'linux'], dryRun);
   const makefile = join(out, 'chaos', 'objects.mk');
   mkdirSync(dirname(makefile), { recursive: true });

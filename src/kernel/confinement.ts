@@ -1,7 +1,10 @@
 import { GUEST_FD } from './guest-command.ts';
 import type { SandboxOptions } from './sandbox.ts';
 
-/** The host's programs and settings, which form the root of a guest that runs its own Docker. */
+/**
+ * The host directories with programs and settings. A guest with a private Docker daemon uses them as its root
+ * filesystem.
+ */
 const SYSTEM_DIRECTORIES = [
   '/usr',
   '/etc',
@@ -15,8 +18,9 @@ const SYSTEM_DIRECTORIES = [
 ];
 
 /**
- * Returns the host paths that the kernel's process may open once the guest starts, in the format of patch 0014: `r` or
- * `w`, followed by a path. A node that escapes from the guest can access nothing else.
+ * Returns the allowlist of host paths that the embedded kernel's process may open after the guest starts. Each entry is
+ * `r` (read) or `w` (write), followed by a path, as kernel patch 0014 expects. Code that escapes from the guest can
+ * open no other path.
  */
 export function buildConfinementRules({
   docker,
@@ -45,7 +49,7 @@ export function buildConfinementRules({
     ...hostPaths.map((path) => `r${path}`),
     ...readableFds.map((fd) => `r/proc/self/fd/${fd}`),
     `w/proc/self/fd/${runDirectory}`,
-    // For unused consoles.
+    // The kernel connects unused consoles to /dev/null.
     'w/dev/null',
   ].join(' ');
 }

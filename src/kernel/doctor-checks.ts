@@ -58,14 +58,14 @@ function tryProgram(
   return { isMissing: false, reason: `${program} failed (${message === '' ? exit : message})` };
 }
 
-/** The result of one check. */
+/** The result of one check of `chaos doctor`. */
 export interface DoctorCheck {
   readonly name: string;
   readonly ok: boolean;
   /** True if chaos can run without this. `detail` then describes the limitation. */
   readonly optional: boolean;
   readonly detail: string;
-  /** The command that fixes the problem. `fixCommands` combines the fixes of a report. */
+  /** The command that fixes the problem. `collectFixCommands` combines the fixes of a report. */
   readonly fix?: readonly string[];
   /** Set if only runs with this option need it, such as '--driver containerlab'. */
   readonly onlyFor?: string;
@@ -111,7 +111,10 @@ export function checkPrograms(name: string, tests: readonly ProgramTest[]): Doct
   };
 }
 
-/** A run finds util-linux in the user's PATH. Inside its sandbox it uses the system's PATH. */
+/**
+ * Checks util-linux, iproute2 and nftables. A run looks for util-linux in the user's PATH, and for the other two in the
+ * system PATH, because it uses them inside its sandbox.
+ */
 export function checkBasicTools(): DoctorCheck[] {
   const checkPackage = (
     name: string,
@@ -144,8 +147,8 @@ const TEST_SOURCES = {
 };
 
 /**
- * These steps use real input, because only that reveals a missing m4 (for bison and flex), or missing headers or linker
- * (for gcc).
+ * Test commands for the build tools. The compilers get real input, because only that reveals a missing m4 (for bison
+ * and flex), or missing headers or linker (for gcc).
  */
 const BUILD_STEPS: readonly (readonly [debianPackage: string, ...Argv])[] = [
   ['gcc', 'gcc', '-o', 'a', 'a.c'],
@@ -220,7 +223,10 @@ function inScratchDirectory<T>(parent: string, use: (directory: string) => T): T
   }
 }
 
-/** Checks the barrier between this machine and code that escapes from a guest (docs/concepts/security.md). */
+/**
+ * Checks that the embedded kernel's process is isolated from this machine. This limits the damage if code escapes from
+ * a guest (docs/concepts/security.md).
+ */
 export function checkConfinement(
   { warp }: Pick<EmbeddedKernel, 'warp'>,
   { unconfined }: Pick<BootResult, 'unconfined'>,
@@ -282,7 +288,9 @@ export interface FaultProgram {
   readonly trialArguments?: readonly string[];
 }
 
-/** Only scenarios with these faults need the programs. */
+/**
+ * Checks the programs that some fault kinds run. They are optional, because only scenarios with those faults need them.
+ */
 export function checkFaultPrograms(needed: readonly FaultProgram[]): DoctorCheck[] {
   return needed.map(({ fault, path, package: debianPackage, trialArguments = ['--version'] }) =>
     checkPrograms(`fault ${fault}`, [{ argv: [path, ...trialArguments], package: debianPackage }]),

@@ -22,7 +22,7 @@ export interface NodeStartTestOptions {
   readonly memoryMb: number;
 }
 
-/** The result of starting a node. Only 'failed' rules a kernel out. */
+/** The result of starting one lab node as a test. Only 'failed' marks the kernel as unusable. */
 export interface NodeStartResult {
   readonly outcome: 'passed' | 'failed' | 'not-tried';
   readonly detail: string;
@@ -34,7 +34,7 @@ export interface DoctorOptions {
   readonly additionalChecks: readonly DoctorCheck[];
   /** The size of the largest lab. */
   readonly labSize: LabSize;
-  /** Absent if the labs do not use chaos images. */
+  /** Starts one lab node as a test. Absent if the labs do not use chaos images. */
   readonly tryStartNode?: ((options: NodeStartTestOptions) => Promise<NodeStartResult>) | undefined;
 }
 
@@ -76,7 +76,7 @@ export async function checkMachine({
     ok: host.ok || embedded.ok,
     optional: false,
     detail: `the host kernel ${host.ok ? 'can' : 'cannot'} run labs; the embedded kernel ${embedded.ok ? 'can' : 'cannot'} run labs`,
-    // The first check is for the kernel itself.
+    // Suggest a build only if the first embedded check failed, which is the check of the kernel binary.
     ...(!host.ok && embedded.checks[0]?.ok === false && { fix: ['chaos', 'kernel', 'build'] }),
   };
   const all = [...checks, anyKernelCheck];

@@ -27,9 +27,9 @@ const ROUTINE_OUTPUT =
   /^(chaos-engine-ended|Failed to initialize ubd device 0|sysrq: Power Off|reboot: Power down|running|make_umid|Failed to initialize umid|check_one_sigio failed|Can't release memory)/;
 
 /**
- * Starts the engine in the embedded kernel. The kernel is one process in a new session, and dies with this process.
- * Guest processes are its children and die with it. It leaves nothing on disk: its memory is an unlinked file, and it
- * creates no directory.
+ * Starts the engine in the embedded (User-Mode Linux) kernel. The kernel is one host process in a new session, and dies
+ * with this process. Guest processes are its children and die with it. It leaves nothing on disk: its memory is an
+ * unlinked file, and it creates no directory.
  */
 export async function startEmbeddedSandbox(options: SandboxOptions): Promise<Sandbox> {
   const config = options.docker === undefined ? 'lab' : 'full';

@@ -15,22 +15,24 @@ export interface EmbeddedKernel {
   readonly version: string;
   readonly source: 'built' | 'packaged';
   /**
-   * True if the kernel is deterministic and has the warp clock, which needs the chaos patches. A packaged kernel only
-   * supports real time.
+   * True if the kernel is deterministic and has the warp clock (virtual time that skips idle periods). Both need the
+   * chaos patches. Debian's packaged kernel only supports real time.
    */
   readonly warp: boolean;
-  /** True if the kernel has nftables ingress hooks and forwarding, which every wire needs. */
+  /** True if the kernel has nftables ingress hooks and forwarding, which every lab link needs. */
   readonly wires: boolean;
   /**
    * True if guest processes run under seccomp instead of ptrace, which is twice as fast. This needs Linux 6.16 or
    * later.
    */
   readonly seccomp: boolean;
-  /** The reasons why the build did not use a preferred series, one line for each. */
+  /** The reasons why the build fell back from a preferred kernel series (such as 7.3), one line per series. */
   readonly fallbackReasons?: readonly string[];
 }
 
-/** The content of info.json, next to a built kernel. */
+/**
+ * The content of info.json, next to a built kernel. `recipe` is the digest of the kernel's configuration and patches.
+ */
 export interface KernelInfo {
   readonly schema: 'chaos.kernel/1';
   readonly recipe: string;
@@ -85,7 +87,10 @@ export function findKernelByDigest(digest: string): EmbeddedKernel | undefined {
   return all.find((kernel) => kernel?.digest === digest);
 }
 
-/** Returns the kernels of this recipe, best first. If a series is selected, it only returns kernels of that series. */
+/**
+ * Returns the kernels that were built with the current configuration and patches, newest version first. If a series is
+ * selected, it only returns kernels of that series.
+ */
 export function listBuiltKernels(
   config: KernelConfig = 'lab',
   series: KernelSeries | undefined = selectedSeries(),
@@ -148,7 +153,7 @@ function findPackagedKernel(): EmbeddedKernel | undefined {
   };
 }
 
-/** Reads the configuration of the packaged kernel. The kernel of Debian 12 does not support wires. */
+/** Returns whether Debian's packaged kernel has the options that lab links need. The kernel of Debian 12 does not. */
 function packagedKernelSupportsWires(): boolean {
   if (!existsSync(PACKAGED_CONFIG)) return false;
   const config = gunzipSync(readFileSync(PACKAGED_CONFIG)).toString();

@@ -7,7 +7,8 @@ import type { EmbeddedKernel } from './find-kernel.ts';
 import type { GuestDocker } from './sandbox.ts';
 
 /**
- * The file descriptors of the kernel process. 3 is the engine's console, and the others are host directories and files.
+ * The file descriptors that the embedded (User-Mode Linux) kernel process inherits. 3 is the engine's console, and the
+ * others are host directories and files.
  */
 export const GUEST_FD = {
   console: 3,
@@ -20,7 +21,7 @@ export const GUEST_FD = {
   frames: 9,
   programs: 10,
   disk: 11,
-  /** The first layer. Further layers have consecutive numbers. */
+  /** The directory of the first image layer. Further layers have consecutive numbers. */
   layers: 12,
 } as const;
 
@@ -28,9 +29,10 @@ export const GUEST_FD = {
 export const DEFAULT_LAB_DATE = '2023-11-14T22:13:20Z';
 
 /**
- * V8 releases its young generation after every collection if a program allocates less than 1000 bytes per ms (heap.cc).
- * With the warp clock every program does, because a second passes in 30 ms. Faulting the pages back in costs a fifth of
- * the run time, and `--predictable` prevents it.
+ * Node flags for the warp clock, which skips idle time.
+ * `--predictable` stops V8 from shrinking its young generation. V8 does that after every garbage collection if a
+ * program allocates less than 1000 bytes per ms (heap.cc). With the warp clock this is always the case, because one
+ * second of lab time passes in 30 ms. The resulting page faults would cost a fifth of the run time.
  * The other flags disable CPU-specific code generation. Different code uses memory differently, so runs would differ
  * between CPUs.
  */
@@ -68,7 +70,7 @@ export function buildKernelArguments(options: GuestOptions): readonly string[] {
   const startNs = BigInt(Date.parse(options.labDate ?? DEFAULT_LAB_DATE)) * 1_000_000n;
   const timeTravelArguments = [`time-travel-start=${String(startNs)}`, 'time-travel=inf-cpu'];
   const toFdPath = (number: number): string => `/proc/self/fd/${number}/.`;
-  // A guest with its own Docker uses the host's Docker programs.
+  // A guest with a private Docker daemon uses the host's root filesystem, which has the Docker programs.
   const usesHostRoot = layers.length === 0 || docker !== undefined;
   return [
     `mem=${memoryMb}M`,
@@ -77,9 +79,9 @@ export function buildKernelArguments(options: GuestOptions): readonly string[] {
     `rootflags=${usesHostRoot ? '/' : toFdPath(GUEST_FD.layers)}`,
     'ro',
     'quiet',
-    // An unpatched kernel requires a directory. It cannot create files under /dev/null.
+    // An unpatched kernel requires a `uml_dir`. With /dev/null, it cannot create any files there.
     kernel.source === 'built' ? 'uml_dir=none' : 'uml_dir=/dev/null',
-    // Nodes get fallback tunnel devices on demand (patch 0015).
+    // Do not create fallback tunnel devices in every node. Nodes get them on demand (kernel patch 0015).
     'sysctl.net.core.fb_tunnels_only_for_init_net=1',
     'console=tty0',
     'con=null',

@@ -19,7 +19,7 @@ export interface HostFeatures {
   readonly bridge: boolean;
   /** The qdisc that delays, drops and reorders packets. */
   readonly netem: boolean;
-  /** The nftables ingress hook with forwarding to another device, which every wire needs. */
+  /** The nftables ingress hook with forwarding to another device, which every lab link needs. */
   readonly nftNetdev: boolean;
   /** The requested features that the kernel lacks. */
   readonly missing?: readonly KernelFeature[];
@@ -29,7 +29,10 @@ export interface HostFeatures {
 
 const BASIC_FEATURES = ['veth', 'bridge', 'netem', 'nftNetdev'] as const;
 
-/** Device names have two letters and a digit, because ip(8) reads shorter names as abbreviated keywords. */
+/**
+ * Tests each feature, and prints 'NAME yes' or 'NAME no ERROR'. Device names have two letters and a digit, because
+ * ip(8) reads shorter names as abbreviated keywords.
+ */
 const FEATURE_TEST_SCRIPT = `
 attempt() { name=$1; shift; output=$("$@" 2>&1) && echo "$name yes" || echo "$name no $output" | tr '\\n' ' '; echo; }
 ruleset='table netdev t { chain c { type filter hook ingress device "cw0" priority 0; fwd to "cw1"; }; }'

@@ -24,6 +24,7 @@ const ISOLATION_METHODS = [
   { method: 'user', arguments: ['--user', '--map-root-user'] },
 ] as const;
 
+/** A working way to create namespaces on the host kernel. */
 export interface HostIsolation {
   readonly method: (typeof ISOLATION_METHODS)[number]['method'] | 'root in a user namespace';
   /** A command prefix that runs a command in all the new namespaces that a lab needs. */
@@ -31,8 +32,8 @@ export interface HostIsolation {
 }
 
 /**
- * A command prefix for use with the host's Docker. It keeps the host's PID and user namespaces, and creates new network
- * and mount namespaces. It does not fork, so the command can die with its parent.
+ * A command prefix for labs that use the host's Docker daemon. It keeps the host's PID and user namespaces, and creates
+ * new network and mount namespaces. It does not fork, so the command can die with its parent.
  */
 export const HOST_DOCKER_PREFIX: readonly string[] = [
   'unshare',
@@ -46,9 +47,9 @@ export const HOST_DOCKER_PREFIX: readonly string[] = [
 ];
 
 /**
- * Runs a command as root of a user namespace with an identity mapping. A reduced bounding set is complete again in
- * there (user_namespaces(7)). The script writes the map itself, because unshare(1) would call newuidmap, which needs
- * subordinate UIDs that root does not have.
+ * Runs a command as root in a new user namespace that maps each ID to itself. Inside it, the capability bounding set is
+ * complete, even if it is reduced outside (user_namespaces(7)). The script writes the ID maps itself, because
+ * unshare(1) would call newuidmap, which needs subordinate UIDs that root does not have.
  */
 const IDENTITY_USERNS_SCRIPT = `
 unshare --user sleep 10 & holder=$!

@@ -12,7 +12,10 @@ import { distDirectory } from './package-paths.ts';
 import { SandboxProcess } from './sandbox-process.ts';
 import type { Sandbox, SandboxOptions } from './sandbox.ts';
 
-/** The user's umask may be stricter, and then unprivileged daemons could not even read their node's root directory. */
+/**
+ * Prepares the sandbox. It resets the umask, because with a stricter one unprivileged daemons could not read their
+ * node's root directory.
+ */
 const SETUP_SCRIPT = 'umask 022; hostname lab; ip link set dev lo up';
 
 /**
@@ -21,7 +24,10 @@ const SETUP_SCRIPT = 'umask 022; hostname lab; ip link set dev lo up';
  */
 const REAPER_SCRIPT = `${SETUP_SCRIPT}; "$@"; exit $?`;
 
-/** With the host's Docker, the sandbox has no PID 1. The engine itself is the process that dies with its parent. */
+/**
+ * With the host's Docker daemon, the sandbox has no PID namespace and so no PID 1. The engine itself is the process
+ * that dies with its parent.
+ */
 const HOST_DOCKER_SCRIPT = `${SETUP_SCRIPT}; exec "$@"`;
 
 /** Starts the engine in new namespaces on the host kernel. They are removed when the engine or this process exits. */
@@ -32,9 +38,10 @@ export async function startHostSandbox(options: SandboxOptions): Promise<Sandbox
     });
   const { module, runDirectory, args } = options;
   const program = module.startsWith('/') ? module : join(distDirectory(), module);
-  // Without this limit, a burst of events grows the young generation of each thread to 32 MB.
+  // Limit V8's young generation. Otherwise, a burst of events grows it to 32 MB in each thread.
   const engine = [process.execPath, '--max-semi-space-size=4', program, runDirectory, ...args];
-  // Changing the user clears the parent-death signal, so later commands must not change it outside the namespaces.
+  // The kernel clears the parent-death signal when a process changes its user, so the prefix must not change the user
+  // outside the namespaces.
   const [launcher, ...argv] = dieWithParent([...buildSandboxPrefix(options), ...engine]);
   const child = spawn(launcher, argv, {
     stdio: ['pipe', 'pipe', 'pipe'],

@@ -30,8 +30,9 @@ export class SeriesUnavailableError extends ChaosError {
 }
 
 /**
- * Finds the newest source of a series on the mirror. If that fails and the user has opted in to snapshots, it uses the snapshot that
- * the series was tested with. apt's files are kept in `command.cwd`.
+ * Finds the newest source package of a kernel series (such as 6.12) on the Debian mirror. If that fails and the user
+ * has enabled snapshots, it uses the Debian snapshot that the series was tested with. apt's files are kept in
+ * `command.cwd`.
  */
 export async function findKernelSource(
   series: KernelSeries,
@@ -113,7 +114,8 @@ class PrivateApt {
       await runBuildCommand(['apt-get', 'update', '-q'], this.command);
     } catch (error) {
       if (!(error instanceof ChaosError) || error.code === 'interrupted') throw error;
-      // The Release file message also appears for other HTTP errors, such as 403 from a proxy.
+      // Also check for "not found", because apt prints the Release file message for other HTTP errors too, such as 403
+      // from a proxy.
       const { message } = error;
       if (message.includes('does not have a Release file') && NOT_FOUND.test(message))
         throw new SeriesUnavailableError(`the mirror has no suite ${suite}`);

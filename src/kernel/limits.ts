@@ -29,7 +29,7 @@ export const DEFAULT_LAB_SIZE: LabSize = {
 export interface ResourceLimits {
   /**
    * The first four fields are from setrlimit(2). They apply per process, except `processes`, which applies per user.
-   * The `group` fields are cgroup limits.
+   * The next two are cgroup limits.
    */
   readonly addressSpaceMb: number;
   readonly fileMb: number;
@@ -48,12 +48,13 @@ export interface ResourceShortage {
 }
 
 /**
- * The files that the kernel itself opens. It needs two more per guest process: one for the process and one for its log.
+ * The number of files that the embedded kernel opens for itself. It needs two more per guest process: one for the
+ * process and one for its log.
  */
 const KERNEL_OPEN_FILES = 100;
-/** The kernel's code and the files that it maps. */
+/** The address space for the embedded kernel's code and the files that it maps. */
 const KERNEL_ADDRESS_SPACE_MB = 64;
-/** Node reserves address space for its heaps. */
+/** The address space that Node reserves for its heaps. */
 const ENGINE_ADDRESS_SPACE_MB = 1792;
 /** The limit inside the guest: INR_OPEN_MAX in linux/fs.h. */
 const MAX_GUEST_OPEN_FILES = 4096;
@@ -125,7 +126,7 @@ function formatMb(megabytes: number): string {
   return `${String(Math.floor(megabytes))} MB`;
 }
 
-/** Once a shell has lowered a hard limit, only root can raise it again. */
+/** Returns the command that raises a ulimit. It includes a sudo variant, because only root can raise a hard limit. */
 function raiseLimitHint(flag: string, resource: string, to: number | 'unlimited'): string {
   const bytes = resource === 'as' && to !== 'unlimited' ? to * 1024 : to;
   return `ulimit ${flag} ${String(to)} (if that is not permitted: sudo prlimit --pid $$ --${resource}=${String(bytes)})`;
@@ -157,7 +158,10 @@ function parseLimit(text: string, name: string): { readonly soft: number; readon
   return { soft: toNumber(soft), hard: toNumber(hard) };
 }
 
-/** RLIMIT_NPROC counts all threads of the user, and does not apply to root (setrlimit(2)). */
+/**
+ * Returns how many more processes this user may start. RLIMIT_NPROC counts all threads of the user, and does not apply
+ * to root (setrlimit(2)).
+ */
 function countAvailableProcesses(limit: number): number {
   const user = process.getuid?.() ?? 0;
   if (user === 0 || limit === Infinity) return Infinity;

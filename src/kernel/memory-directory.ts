@@ -7,8 +7,9 @@ import type { ResourceShortage } from './limits.ts';
 const MEGABYTE = 2 ** 20;
 
 /**
- * Returns the directory for the guest's memory, an unlinked file that is mapped executable and grows as the guest uses
- * it. A tmpfs is best. If none is large enough (a container's /dev/shm has 64 MB), a disk works too.
+ * Returns the directory for the file that backs the embedded kernel's memory. The file is unlinked, is mapped
+ * executable, and grows as the guest uses memory. A tmpfs is best. If none is large enough (a container's /dev/shm has
+ * 64 MB), a disk works too.
  */
 export function requireMemoryDirectory(memoryMb: number): string {
   const found = findDirectoryWithSpace(memoryMb);

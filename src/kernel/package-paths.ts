@@ -8,13 +8,15 @@ import {
   SHARED_CACHE,
 } from '../linux/paths/cache-directory.ts';
 
-/** Both src/kernel and dist/kernel are two levels below the package root. */
+/** The root directory of the chaos package. Both src/kernel and dist/kernel are two levels below it. */
 export const packageRoot: string = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 /** The directory of this module. The build copies its non-TypeScript files to dist. */
 export const kernelFilesDirectory: string = dirname(fileURLToPath(import.meta.url));
 
-/** A sandbox always runs the compiled program, because Node 20 cannot run TypeScript. */
+/**
+ * Returns the directory of the compiled JavaScript. A sandbox always runs that, because Node 20 cannot run TypeScript.
+ */
 export function distDirectory(): string {
   const dist = join(packageRoot, 'dist');
   if (!existsSync(dist))

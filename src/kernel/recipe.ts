@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { groupBy } from '../collections/group-by.ts';
 import { kernelFilesDirectory } from './package-paths.ts';
 
-/** The configuration and patches of the embedded kernel. See the README.md in this directory. */
+/**
+ * The directory of the recipe: the configuration and patches of the embedded kernel. See the README.md in that
+ * directory.
+ */
 export const recipeDirectory: string = join(kernelFilesDirectory, 'recipe');
 
 /** `lab` has the features that typical labs need. `full` adds those that Docker needs. */
@@ -35,8 +38,10 @@ export function readRecipeHeaders(): string {
 }
 
 /**
- * Returns the paths of the patches for a series, in order. `NNNN-name.patch` is for every series. `NNNN-name.for-SERIES.patch` is a
- * variant, of which each series must have one. `NNNN-name.only-SERIES.patch` is a patch that other series do not need.
+ * Returns the paths of the patches for a kernel series (such as 6.12), in order.
+ * - `NNNN-name.patch` applies to every series.
+ * - `NNNN-name.for-SERIES.patch` is one variant of a patch. Every series must have a variant.
+ * - `NNNN-name.only-SERIES.patch` applies to one series. Other series do not need it.
  */
 export function listRecipePatches(series: string): readonly string[] {
   const names = readdirSync(recipeDirectory).filter((name) => name.endsWith('.patch'));

@@ -4,17 +4,19 @@ import { createServer, type Server } from 'node:net';
 import { descendants, listProcesses } from '../linux/process/processes.ts';
 
 /**
- * The embedded kernel and its guest processes alternate at every system call, and only one of them runs at a time. On
- * one CPU this costs a context switch (20 µs). On two it costs a cross-CPU wake-up (50 µs), which doubles the time of
- * flaky-wan, measured on a VM with 2 cores. So each kernel is pinned to a CPU. It gets an exclusive one if possible,
- * because two kernels on one CPU each take twice as long.
+ * The CPU to which an embedded kernel is pinned.
+ * The kernel and its guest processes alternate at every system call, and only one of them runs at a time. On one CPU,
+ * each switch costs 20 µs. Across two CPUs it costs 50 µs, which doubled the run time of the flaky-wan scenario on a VM
+ * with 2 cores. Each kernel gets an exclusive CPU if possible, because two kernels on one CPU each take twice as long.
  */
 export interface CpuReservation {
   /** Undefined if there is only one CPU. */
   readonly cpu: number | undefined;
   /** The number of runs that were already on this CPU. */
   readonly otherRunCount: number;
-  /** Call this when the kernel has started. If it shares its CPU, it moves as soon as another one is free. */
+  /**
+   * Call this when the kernel has started. If the kernel shares its CPU, it is moved as soon as another CPU is free.
+   */
   readonly onKernelStarted: (pid: number) => void;
   /** Call this when the kernel has exited. */
   readonly release: () => void;
@@ -27,7 +29,7 @@ const MAX_RUNS_PER_CPU = 64;
 
 /**
  * Reserves a CPU that no other run on this machine uses, or else one with the fewest runs.
- * @param purpose the lock namespace; reservations with different purposes ignore each other
+ * @param lockNamespace reservations in different namespaces ignore each other
  */
 export async function reserveCpu(lockNamespace: string = 'chaos runs'): Promise<CpuReservation> {
   const cpus = listCpusByIdleTime();
@@ -110,7 +112,8 @@ async function lockFirstFreeCpu(
 }
 
 /**
- * A socket name has 108 bytes (unix(7)). Older versions of Node pad shorter names with zeros, but newer ones do not.
+ * A socket name has 108 bytes (unix(7)). Names are padded to this length, because only some versions of Node pad
+ * shorter names with zeros.
  */
 const SOCKET_NAME_BYTES = 108;
 

@@ -18,7 +18,7 @@ export function onEachLine(stream: Readable, listener: (line: string) => void): 
   stream.on('end', () => {
     if (partialLine !== '') listener(partialLine);
   });
-  // A reset by a killed process counts as the end of the stream.
+  // Ignore read errors. A connection reset from a killed process just ends the stream.
   stream.on('error', () => undefined);
 }
 
@@ -33,7 +33,10 @@ export interface SandboxStreams {
   readonly ignoredLines?: RegExp;
 }
 
-/** A sandbox that runs as a child process. The two kernels differ only in their streams and in how they exit. */
+/**
+ * A sandbox, the isolated environment of the engine, that runs as a child process. It is used for both the host kernel
+ * and the embedded kernel, which differ only in their streams and in how they exit.
+ */
 export class SandboxProcess implements Sandbox {
   readonly pid: number;
   readonly exited: Promise<SandboxExit>;
@@ -129,7 +132,10 @@ export class SandboxProcess implements Sandbox {
       this.recentOutput = this.recentOutput.slice(-MAX_OUTPUT_CHARACTERS);
   }
 
-  /** An intermediate shell reports a signal as 128 plus its number (POSIX sh, section 2.8.2). */
+  /**
+   * Converts the exit status. A shell between this process and the engine reports a signal as 128 plus its number
+   * (POSIX sh, section 2.8.2).
+   */
   private toExit(childCode: number | null, childSignal: string | null): SandboxExit {
     const code = this.engineExitCode ?? childCode;
     if (code !== null && code > 128 && code < 192)

@@ -5,8 +5,8 @@ import type { ClockName, KernelName } from '../events/run-file.ts';
 export type SandboxLine = 'interrupt' | 'resume' | RelayLine;
 
 /**
- * Describes where an engine runs: in new namespaces on the host kernel, or in the embedded kernel. The sandbox dies
- * with its parent.
+ * Describes the sandbox in which the engine runs a lab: new namespaces on the host kernel, or the embedded (User-Mode
+ * Linux) kernel. The sandbox dies with its parent. The warp clock is virtual time that skips idle periods.
  */
 export interface SandboxOptions {
   readonly kernel: KernelName;
@@ -35,11 +35,15 @@ export interface SandboxOptions {
    * the engine's root, so the host's files are not visible. Without layers, the engine uses the host's root.
    */
   readonly layers?: readonly string[];
-  /** Embedded kernel only. The directory of the Node that runs the engine. Defaults to that of the current Node. */
+  /**
+   * Embedded kernel only. The directory of the Node.js binary that runs the engine. Defaults to the directory of the
+   * current binary.
+   */
   readonly node?: string;
   /**
-   * Host kernel only. Containers run in a private Docker daemon ('own'), or in the machine's ('host'), whose processes
-   * the engine must see. With 'host', the engine's own resources end with it, but the containers do not.
+   * Host kernel only. Selects the Docker daemon for containers: a private one ('own'), or the machine's ('host'). With
+   * 'host', the engine must be able to see the daemon's processes, and the containers are not removed automatically
+   * when the engine exits.
    */
   readonly containers?: 'own' | 'host';
 }
@@ -57,7 +61,10 @@ export interface Stall {
   readonly wallMs: number;
   /** The process that was running, and its location in the code. */
   readonly culprit: string;
-  /** The links on which frames circulated during the stall, busiest first. 1 is the first link of the lab. */
+  /**
+   * The numbers of the links on which frames circulated during the stall, busiest first. 1 is the first link of the
+   * lab.
+   */
   readonly busiest: readonly number[];
 }
 
@@ -67,6 +74,7 @@ export interface SandboxExit {
   readonly stall: Stall | null;
 }
 
+/** The isolated environment in which the engine runs a lab. */
 export interface Sandbox {
   readonly pid: number;
   /** Calls the listener with each line of the engine's standard output that is a JSON object. */

@@ -3,7 +3,7 @@ import { NEWER_KEYS_HINT } from '../linux/debian/debian-keyring.ts';
 
 export type BuildStage = 'download' | 'patch' | 'compile' | 'boot';
 
-/** The reason why a series did not produce a kernel. */
+/** The reason why building one kernel series (a Linux release such as 6.12) failed. */
 export interface SeriesFailure {
   readonly series: string;
   readonly stage: BuildStage;

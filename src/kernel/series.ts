@@ -1,17 +1,17 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 
-/** A Linux release series that the recipe has been tested with. */
+/** A Linux release series, such as 6.12, that the chaos kernel patches and configuration have been tested with. */
 export interface KernelSeries {
   /** Debian's source package is linux-source-NAME. */
   readonly name: string;
   readonly suite: string;
-  /** A time at which the suite had this series, in the format of snapshot.debian.org. */
+  /** A time at which the Debian suite had this series, in the format of snapshot.debian.org. */
   readonly snapshot: string;
 }
 
 /**
  * The series that chaos can build, newest first. The last one is the long-term kernel of a Debian release, which stays
- * available after backports has moved on. recipe/README.md describes how to add a series.
+ * available when Debian backports replaces its kernel. recipe/README.md describes how to add a series.
  */
 export const KERNEL_SERIES: readonly KernelSeries[] = [
   { name: '7.3', suite: 'trixie-backports', snapshot: '20261225T000000Z' },
@@ -44,8 +44,9 @@ export function selectedSeries(): KernelSeries | undefined {
 }
 
 /**
- * Returns the supported series in the order in which a build tries them. The series of an existing kernel comes first,
- * so that building the other configuration does not repeat a failure.
+ * Returns the supported series in the order in which a build tries them. The series of an already built kernel comes
+ * first. So if the 'lab' configuration had to fall back to an older series, building 'full' does not retry the one that
+ * failed.
  */
 export function seriesToBuild(existingVersions: readonly string[]): readonly KernelSeries[] {
   const existing = existingVersions.map(parseSeriesName);

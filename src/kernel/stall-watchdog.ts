@@ -6,15 +6,15 @@ import type { SandboxProcess } from './sandbox-process.ts';
 const SAMPLE_COUNT = 5;
 const SAMPLE_INTERVAL_MS = 100;
 const MAX_STACK_LINES = 12;
-/** The maximum number of wires to report for a forwarding loop. */
+/** The maximum number of links to report for a forwarding loop. */
 const MAX_BUSIEST_LINKS = 6;
 
 /**
- * With the warp clock, a loop without system calls stops lab time and all timers in the guest, so the watchdog runs
- * outside. If the engine is silent for `stallAfterMs` and lab time has not advanced, the watchdog records the running
- * process and kills the sandbox.
+ * Kills a sandbox whose lab time has stopped. With the warp clock, a busy loop without system calls stops lab time and
+ * all timers in the guest, so the watchdog runs outside. If the engine is silent for `stallAfterMs` and lab time has
+ * not advanced, the watchdog records the running process and kills the sandbox.
  * A clock that advances slowly is not a stall. Neither is a sandbox that gets too little CPU time on a busy machine,
- * because a large lab can have much work at one instant.
+ * because a large lab can need a lot of CPU time while lab time stands still.
  */
 export function watchForStall(sandbox: SandboxProcess, stallAfterMs: number): void {
   let messageCount = 0;
@@ -68,8 +68,8 @@ export function watchForStall(sandbox: SandboxProcess, stallAfterMs: number): vo
 const IDLE_CPU_RATIO = 0.01;
 
 /**
- * Returns whether the sandbox has work to do but did not get enough CPU time.
- * @param cpu the CPU time since half of `stallAfterMs` had passed in silence, and whether the sandbox is runnable
+ * Returns whether the sandbox has work to do but did not get enough CPU time. `usedMs` is its CPU time since the
+ * baseline sample, which is taken after `stallAfterMs / 2` of silence.
  */
 export function isStarved(
   { usedMs, isRunnable }: { readonly usedMs: number; readonly isRunnable: boolean },
@@ -81,8 +81,8 @@ export function isStarved(
 }
 
 /**
- * On SIGUSR2, the kernel prints the running process, its location, the clock and the receive counters of all devices to
- * standard error. This works regardless of the locks that it holds (recipe patch 4).
+ * Samples the kernel's status. On SIGUSR2, the kernel prints the running process, its code location, the clock and the
+ * receive counters of all devices to standard error. This works even while it holds locks (kernel patch 0004).
  */
 async function sampleKernelStatus(
   sandbox: SandboxProcess,
@@ -137,8 +137,8 @@ export class KernelStatusSamples {
   }
 
   /**
-   * Lists the processes by frequency, with the kernel stack of the last sample and the wires on which frames
-   * circulated.
+   * Lists the sampled processes, most frequent first, with the kernel stack of the last sample and the links on which
+   * frames circulated.
    */
   diagnose(): Pick<Stall, 'culprit' | 'busiest'> {
     const names = [...this.#processCounts]
@@ -153,7 +153,7 @@ export class KernelStatusSamples {
     };
   }
 
-  /** In the link namespace, the devices of the first link are `w1a` and `w1b`. */
+  /** Finds the links by device name. For example, the devices of the first link are `w1a` and `w1b`. */
   #findBusiestLinks(): Stall['busiest'] {
     const frames = new Map<number, number>();
     for (const [device, { first, last }] of this.#receiveCountersByDevice) {

@@ -6,7 +6,10 @@ import type { ServiceSpec } from '../service/service.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 
-/** A line that never exits would block the lab's startup. A run has 10 minutes of lab time for its setup. */
+/**
+ * The timeout for one `exec` line, in minutes. A line that never exits would block the lab's startup, which may take 10
+ * minutes of lab time in total.
+ */
 const EXEC_TIMEOUT_MIN = 6;
 
 type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec'>;
@@ -30,7 +33,7 @@ export async function runExecLinesWithServices(
     const partialNode = {
       name: node.name,
       topology: { ...node.topology, exec: exec.slice(nextLine, end) },
-      // A node without services gets its init process with the first command.
+      // Use a getter, because a node without services has no init process until its first command runs.
       get initPid() {
         return node.initPid;
       },
@@ -61,7 +64,9 @@ export async function runExecLines(node: ExecNode, context: LabContext): Promise
   }
 }
 
-/** Writes a line's output to logs/<node>/exec.log and passes it on for display, as containerlab prints it. */
+/**
+ * Appends a line's output to logs/<node>/exec.log and passes it to `onExecOutput`. containerlab also shows this output.
+ */
 function logOutput(
   node: ExecNode,
   { argv, stdout, stderr }: CommandResult,
@@ -138,7 +143,7 @@ async function runLine(
     logOutput(node, result, context);
     return undefined;
   }
-  // Timers can fire slightly early.
+  // Allow a margin of 1 s when checking for a timeout, because timers can fire slightly early.
   if (performance.now() < startMs + EXEC_TIMEOUT_MIN * 60_000 - 1000)
     return formatCommandFailure(result);
   return `${line.join(' ')}: did not exit within ${EXEC_TIMEOUT_MIN} min; start long-running commands in the background: sh -c '... &'`;
@@ -169,7 +174,10 @@ export function groupExecLines(
   return groups;
 }
 
-/** Checks for an `ip` command without options, which a batch does not accept, and without words that need quotes. */
+/**
+ * Checks whether a line can run in `ip -batch`: it must be an `ip` command without options and without arguments that
+ * need quotes.
+ */
 function isBatchable(line: readonly string[]): boolean {
   const [program, object, ...words] = line;
   return (

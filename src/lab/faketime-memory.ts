@@ -7,9 +7,9 @@ const FUTEX_SHARED = 128;
 const MEMORY_BYTES = 4096;
 
 /**
- * Creates the semaphore and the shared memory that FAKETIME_SHARED names, for all users of the node. libfaketime would create
- * them for its current user only, and then abort a program that is executed after a change of user. The version in Debian 12 has
- * no option to work without them.
+ * Creates the semaphore and the shared memory segment that FAKETIME_SHARED names, with access for all users of the
+ * node. libfaketime would create them with access for one user only, and would then abort any program that runs as
+ * another user. The libfaketime in Debian 12 cannot work without them.
  */
 export function createFaketimeSharedMemory(
   initPid: number | null,

@@ -17,6 +17,7 @@ export interface LabDriver {
   start(topology: Topology, context: LabContext): Promise<StartedLab>;
 }
 
+/** The services that the engine provides to a driver while it starts and runs a lab. */
 export interface LabContext {
   readonly linkNamespace: LinkNamespace;
   /** The base directory for bind sources and for logs/<node>/<service>.log. */
@@ -30,9 +31,9 @@ export interface LabContext {
    * action runs after the lab stops, or in another process if the engine dies.
    */
   journal?(description: string, undo: UndoAction): Promise<void>;
-  /** For drivers that start nodes from image layers. */
+  /** The root filesystems of the nodes. Only drivers that start nodes from image layers use them. */
   readonly images?: AvailableImages;
-  /** Whether the lab runs on the host kernel, and root in a node is the host's root. */
+  /** Whether root in a node is the host's real root. That is the case on the host kernel without a user namespace. */
   readonly isHostRoot?: boolean;
   /** Returns the additional environment variables that a daemon needs for one of the run's faults. */
   extraEnvironment?(node: string, service: string): Readonly<Record<string, string>>;
@@ -49,21 +50,22 @@ export interface StartedLab {
   stop(): Promise<void>;
 }
 
+/** A node of a running lab. Faults, probes and observers use it to run commands and open sockets. */
 export interface StartedNode {
   readonly name: string;
   readonly topology: TopologyNode;
   readonly level: NodeLevel;
   readonly netnsFd: number;
   /**
-   * The PID of the node's init, as the engine sees it. /proc/<pid>/root is the node's file system. Null below level
-   * `pid`.
+   * The PID of the node's init process, in the engine's PID namespace. /proc/<pid>/root is the node's file system. Null
+   * while the node consists only of a network namespace.
    */
   readonly initPid: number | null;
   /**
    * A descriptor for the root of the tmpfs that stores the node's file writes. Absent if the node has no such tmpfs.
    */
   readonly tmpfsRootFd?: number | null;
-  /** The node's daemons in start order. Empty if the driver leaves them to the node. */
+  /** The node's daemons in start order. Empty if the driver does not manage them. */
   readonly services: readonly NodeService[];
   /** Identifies the Docker container, so that another process can find it. */
   readonly container?: ContainerRef;
@@ -95,8 +97,8 @@ export function isPoweredOff({ power }: Pick<StartedNode, 'power'>): boolean {
 export interface ServiceWarning {
   readonly message: string;
   /**
-   * Whether the cause is this image, version or kernel. The lab then differs from its file, and the run is
-   * inconclusive.
+   * Whether the warning is caused by this image, version or kernel. The running lab then differs from the lab file, so
+   * the run is inconclusive.
    */
   readonly makesRunInconclusive: boolean;
 }
@@ -112,9 +114,12 @@ export interface NodeService {
   readonly logPath?: string;
   /** Starts the service if it is not running. Resolves when it is ready. */
   start(): Promise<void>;
-  /** Returns the configuration warnings so far, and reports an unexpected exit. */
+  /** Returns the configuration warnings logged so far, plus a warning if the daemon exited unexpectedly. */
   getWarnings?(): readonly ServiceWarning[];
-  /** Returns an action that restarts the service, if a process other than the engine can do that. */
+  /**
+   * Returns an undo action with which another process can restart the service. Absent if only the engine can restart
+   * it.
+   */
   getRestartAction?(): UndoAction;
 }
 

@@ -7,7 +7,7 @@ import { createDummy, createVeth, setLinkUp } from '../linux/rtnetlink/link.ts';
 import { addThrowDefaultRoute } from '../linux/rtnetlink/route.ts';
 import type { UnconnectedInterface, ManagementInterface, TopologyNode } from './topology.ts';
 
-/** Higher than the interface indexes that the link namespace assigns to wires. */
+/** Higher than the interface indexes that are assigned to link interfaces. */
 const FIRST_INTERFACE_INDEX = 1_000_000;
 let nextIndex = FIRST_INTERFACE_INDEX;
 
@@ -22,8 +22,8 @@ function getEngineNetnsFd(): number {
 }
 
 /**
- * Creates an interface that is up but has no peer, and returns its index. It is a dummy device or, if the kernel has
- * none, a veth pair whose other end is in the engine's namespace.
+ * Creates an interface that is up but leads nowhere, and returns its index. It is a dummy device. If the kernel has no
+ * dummy driver, it is a veth pair whose peer is in the engine's namespace.
  */
 function createUnconnectedInterface(
   { interface: name, mac, mtu }: UnconnectedInterface,

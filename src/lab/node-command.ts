@@ -9,7 +9,10 @@ import type { LabContext, StartedNode } from './lab.ts';
 /** The name of the service that runs a node's `cmd`. */
 export const COMMAND_SERVICE = 'cmd';
 
-/** A shell script continues after a missing program, but then no longer works as intended. */
+/**
+ * Matches a shell's errors about a missing program. The script continues after such an error, but no longer works as
+ * intended, so the run is inconclusive.
+ */
 const shellWarningPatterns: WarningPatterns = {
   stamp: /^(?=\S+: (?:line )?\d+: )/,
   messages: [
@@ -18,9 +21,9 @@ const shellWarningPatterns: WarningPatterns = {
 };
 
 /**
- * Replaces the image's services with the node's `cmd` or `entrypoint`, if it has one. The program may exist only in the
- * public image that a built-in image replaces. It is then assumed to start the daemons, so the built-in services start
- * as usual.
+ * Replaces the image's services with the node's `cmd` or `entrypoint`, if it has one. The command may be missing from
+ * the built-in image, because the lab was written for a public image. In that case chaos assumes that the command would
+ * have started the daemons, and starts the built-in services instead.
  */
 export function applyNodeCommand(
   node: Pick<StartedNode, 'name' | 'topology' | 'initPid'>,

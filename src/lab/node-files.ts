@@ -26,8 +26,8 @@ export interface NodeFile {
 }
 
 /**
- * Reads all files that a node binds, including directory contents. Call it outside the node, because the engine's paths
- * may be hidden inside.
+ * Reads the sources of all of a node's bind mounts, including directory contents. Call it outside the node, because the
+ * run directory may not be visible inside.
  */
 export function readBoundNodeFiles(node: TopologyNode, runDirectory: string): readonly NodeFile[] {
   return node.binds.flatMap((bind) => readTree(join(runDirectory, bind.source), bind.target));

@@ -35,13 +35,13 @@ const START_FAILURE_CODES = [126, 127];
 /** Configuration warnings are at the start of a daemon's log. */
 const MAX_LOG_BYTES = 2 ** 20;
 
-/** The driver's view of a node while it starts the services of the node's image. */
+/** The parts of a node that are needed to start its services. */
 export interface ServiceNode extends Pick<
   StartedNode,
   'name' | 'topology' | 'initPid' | 'netnsFd' | 'exec'
 > {
   services: readonly NodeService[];
-  /** Starts a daemon that logs to a file. `onEnd` is called once, when its main process exits. */
+  /** Starts a daemon that logs to a file. The callback is called once, when the daemon's main process exits. */
   startDaemon(
     argv: readonly string[],
     options: DaemonOptions,
@@ -88,7 +88,10 @@ export async function startServices(
   await runExecLinesWithServices(node, services, context);
 }
 
-/** Some programs exist only in certain versions of an image. */
+/**
+ * Returns false for an optional service whose program is missing from this version of the image. Logs a notice if the
+ * lab needs the service.
+ */
 function canStart(
   node: ServiceNode,
   { ifPresent, lostWithout, argv: [program = ''] }: ServiceSpec,
@@ -128,7 +131,7 @@ class RunningService implements NodeService {
 
   async start(): Promise<void> {
     if (this.#daemon !== null) return;
-    // A file left by a killed daemon would make the new one look ready at once.
+    // Remove the old readiness file. If a killed daemon left it behind, the new daemon would look ready immediately.
     if (this.spec.readyPath !== null)
       rmSync(this.#toHostPath(this.spec.readyPath), { force: true });
     // Undoing a fault must restart the daemon even after the run has ended.
@@ -159,7 +162,7 @@ class RunningService implements NodeService {
         ? code !== 0 && findStopSignal(exit) === undefined
         : findCrashSignal(exit) !== undefined;
     if (!hasFailed && (name !== COMMAND_SERVICE || code !== 0)) return [];
-    // The lab's commands may have started a replacement.
+    // Do not warn if a command in the lab has started another process with the same name.
     if (processesInNetns(this.#node.netnsFd).some(({ command }) => command === name)) return [];
     const tail = log.split(/\n+/).filter(Boolean).slice(-3).join('; ');
     const reason = signal ?? `exit code ${String(code)}`;
@@ -296,7 +299,10 @@ function notReadyError(
   );
 }
 
-/** A failure is only a notice, because FRR and its start scripts also continue after an unknown line. */
+/**
+ * Runs a command that loads configuration. A failure is logged as a notice and does not stop the lab, because FRR and
+ * its start scripts also continue after an unknown line.
+ */
 async function runConfigureCommand(
   node: ServiceNode,
   argv: readonly string[],
@@ -317,7 +323,7 @@ async function runConfigureCommand(
   });
 }
 
-/** vtysh sends a line to every daemon, and each of them prints the same error. */
+/** Removes repeated lines. vtysh sends each command to every daemon, and all daemons print the same error. */
 function dedupeLines(text: string): string {
   return [...new Set(text.split('\n').filter((line) => line.trim() !== ''))].join('\n');
 }

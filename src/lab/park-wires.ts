@@ -10,20 +10,23 @@ import { NetlinkError, withNetlink } from '../linux/netlink/socket.ts';
 import { Nftables } from '../linux/nftables/nftables.ts';
 import { decodeLink, deleteLink, dumpLinks, moveLink, setLinkUp } from '../linux/rtnetlink/link.ts';
 
-/** Reads the wired interfaces and the loopback of the current network namespace, before the node can change them. */
+/**
+ * Reads the settings of the given interfaces and of the loopback in the current network namespace. Call it before the
+ * node can change them.
+ */
 export function readInitialLinks(interfaceNames: readonly string[]): readonly LinkSettings[] {
   return withNetlink(readLinkSettings).filter(
     ({ name }) => name === 'lo' || interfaceNames.includes(name),
   );
 }
 
-/** Returns the original names of the recorded links that are no longer in the current network namespace. */
+/** Returns the original names of the interfaces that are no longer in the current network namespace. */
 export function findMissingLinks(initialSettings: readonly LinkSettings[]): readonly string[] {
   const present = new Set(withNetlink(readLinkSettings).map(({ index }) => index));
   return initialSettings.filter(({ index }) => !present.has(index)).map(({ name }) => name);
 }
 
-/** Restores the recorded settings of the links in the current network namespace, matching them by name. */
+/** Restores the initial settings of the interfaces in the current network namespace, matching them by name. */
 export function resetLinks(initialSettings: readonly LinkSettings[]): void {
   withNetlink((socket) => {
     const requests = readLinkSettings(socket).flatMap((link) => {
@@ -35,9 +38,9 @@ export function resetLinks(initialSettings: readonly LinkSettings[]): void {
 }
 
 /**
- * Empties the current network namespace for a node without power. Its wired interfaces move to `parking` under their
- * original names, which removes their addresses and routes. Other interfaces, nftables rules and tracked connections
- * are deleted.
+ * Clears the current network namespace when its node is powered off. The link interfaces move to a temporary "parking"
+ * namespace under their original names, which removes their addresses and routes. Other interfaces, nftables rules and
+ * conntrack entries are deleted.
  */
 export function clearNetworkNamespace(
   parkingNetnsFd: number,
@@ -74,9 +77,7 @@ export function clearNetworkNamespace(
   }
 }
 
-/**
- * Moves wired interfaces out of the current network namespace. They stay paired with their peers in the link namespace.
- */
+/** Moves the named interfaces to another network namespace. They stay connected to their veth peers. */
 export function moveInterfaces(toNetnsFd: number, interfaceNames: readonly string[]): void {
   withNetlink((socket) => {
     const links = socket

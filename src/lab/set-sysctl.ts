@@ -5,6 +5,7 @@ import { sysctlBaseline } from '../service/sysctl.ts';
 import type { LabContext } from './lab.ts';
 import type { TopologyNode } from './topology.ts';
 
+/** The information about a node that is needed to report a sysctl that cannot be set. */
 export interface SysctlNode {
   readonly name: string;
   /** The sysctls set by the lab file and not by the image. If one of them fails, the lab differs from its file. */
@@ -19,7 +20,7 @@ export function mergeSysctls(
   return { ...sysctlBaseline, ...image?.sysctls, ...node.sysctls };
 }
 
-/** Finds the sysctls that the lab file sets in addition to those of the image. */
+/** Returns the node's name and the sysctls whose values in the lab file differ from those of the image. */
 export function toSysctlNode(
   { name, sysctls }: Pick<TopologyNode, 'name' | 'sysctls'>,
   image: { readonly sysctls: Readonly<Record<string, string>> } | undefined,
@@ -55,19 +56,23 @@ export function setSysctl(
   try {
     writeFileSync(sysctlPath(key), value);
   } catch (error) {
-    // The checks use the notice key to tell the lab file's sysctls from the defaults.
+    // The notice key is 'sysctl' for a value from the lab file and 'sysctls' for a default. Result evaluation relies on
+    // this difference.
     const { code } = error as NodeJS.ErrnoException;
     const reason = code === 'ENOENT' ? 'the kernel has no such sysctl' : errorMessage(error);
     reportSkipped(reason, configuredKeys.has(key) ? 'sysctl' : 'sysctls');
   }
 }
 
-/** For each list of sysctls, the keys that already have the right value in a new network namespace. */
+/**
+ * Caches which sysctls already have the requested value in a new network namespace. The key is a node's complete sysctl
+ * list as JSON.
+ */
 const unchangedKeysCache = new Map<string, ReadonlySet<string>>();
 
 /**
- * Sets all sysctls of a node in its new network namespace, in order. It skips the values that were already correct in
- * the first node with the same list.
+ * Sets all sysctls of a node in its new network namespace, in order. Values that equal the kernel's default are not
+ * written. That comparison is made once for all nodes with the same sysctls.
  */
 export function setInitialSysctls(
   sysctls: Readonly<Record<string, string>>,
@@ -92,7 +97,10 @@ export function isNetworkSysctl(key: string): boolean {
   return first === 'net' && rest.every((part) => !['', '.', '..'].includes(part));
 }
 
-/** A value with several numbers is written with spaces, but read back with tabs. */
+/**
+ * Checks whether a sysctl has the given value. Whitespace is normalized, because the kernel separates multiple numbers
+ * with tabs.
+ */
 export function hasSysctlValue(key: string, value: string): boolean {
   try {
     return readFileSync(sysctlPath(key), 'utf8').trim().replaceAll(/\s+/g, ' ') === value;

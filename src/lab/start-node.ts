@@ -7,7 +7,10 @@ import { COMMAND_SERVICE, applyNodeCommand } from './node-command.ts';
 import { startServices, type ServiceNode } from './node-services.ts';
 import type { DnsSettings, HealthCheck, WaitFor } from './topology.ts';
 
-/** Tracks the stage that each node has reached, for nodes that wait for others (`stages`). */
+/**
+ * Tracks the startup stage that each node has reached, so that other nodes can wait for it (`stages.*.wait-for` in the
+ * lab file).
+ */
 export class StartupStageTracker {
   readonly #reached = new Set<string>();
   #waiters: readonly { readonly key: string; readonly resolve: () => void }[] = [];
@@ -94,7 +97,10 @@ export async function startNodeServices(
   if (healthcheck !== undefined) await waitUntilHealthy(node, healthcheck, context.signal);
 }
 
-/** @throws ChaosError 'lab-failed' after as many failures as make a Docker container unhealthy */
+/**
+ * Repeats the health check until it succeeds.
+ * @throws ChaosError 'lab-failed' after `retries` failures, not counting those in the start period (as in Docker)
+ */
 async function waitUntilHealthy(
   node: ServiceNode,
   { argv, intervalS, timeoutS, retries, startPeriodS }: HealthCheck,

@@ -31,7 +31,7 @@ export interface AttachedLab {
   /** The absolute path of the Docker socket. */
   readonly socket: string;
   readonly nodes: readonly AttachedNode[];
-  /** The link ends on which faults cannot act, or can only drop and duplicate packets. */
+  /** The link endpoints that support no faults, or only packet loss and duplication. */
   readonly limits: readonly EndpointFaultRestriction[];
 }
 
@@ -43,23 +43,30 @@ export interface AttachedNode {
   readonly programs: readonly string[];
 }
 
+/**
+ * A link endpoint in an existing lab on which some or all faults cannot be injected. `end` is its `node:interface`
+ * name, and `why` is the reason to show to the user.
+ */
 export interface EndpointFaultRestriction {
   readonly end: string;
   /**
-   * The faults that cannot act on outgoing traffic: `all` of them, or those that need a `queue` (delay, rate and so
-   * on).
+   * The faults that are unavailable for outgoing traffic: `all` faults, or only those that need a qdisc (`queue`), such
+   * as delay and rate limits.
    */
   readonly bars: 'all' | 'queue';
   readonly why: string;
 }
 
+/** A setting in the lab file that chaos does not apply, with a message for the user. */
 export interface IgnoredSetting {
   readonly node?: string;
   readonly key: string;
   readonly message: string;
   /** The only driver that ignores the setting. If absent, all drivers do. */
   readonly driver?: string;
-  /** The lab differs from its file in a way that can change the result, so the run is inconclusive. */
+  /**
+   * Set if the running lab differs from the lab file in a way that can change the result. The run is then inconclusive.
+   */
   readonly otherLab?: true;
   readonly position: SourcePosition;
 }
@@ -69,13 +76,13 @@ export interface TopologyNode {
   readonly kind: string;
   /** The image reference, such as 'quay.io/frrouting/frr:10.5.1'. Empty for kinds without an image. */
   readonly image: string;
-  /** The image in the lab file, if `--image` or the scenario replaced it. */
+  /** The original image name in the lab file, if `--image` or the scenario replaced it. */
   readonly writtenImage?: string;
-  /** The built-in image that it maps to, such as 'frr'. Empty for a foreign image. */
+  /** The name of the built-in image that the node runs, such as 'frr'. Empty for a third-party image. */
   readonly mappedImage: string;
   /** The Debian packages added to the built-in image, sorted. */
   readonly packages?: readonly string[];
-  /** Set for a foreign image, which no built-in image replaces. */
+  /** Set for a foreign image: a third-party image that no built-in image replaces. */
   readonly foreign?: ForeignImageSettings;
   readonly binds: readonly TopologyBind[];
   /** The commands to run once the node is up, split into arguments as containerlab does. */
@@ -99,6 +106,7 @@ export interface ManagementInterface {
   readonly mac: string;
 }
 
+/** A node interface that is up but has no peer. */
 export interface UnconnectedInterface {
   readonly interface: string;
   readonly mac: string;
@@ -137,8 +145,8 @@ export interface WaitFor {
    */
   readonly until: 'created' | 'linked' | 'configured' | 'healthy' | 'exited';
   /**
-   * The stage of this node that is delayed, which also delays the nodes that wait for it. Default: the daemons and
-   * `exec` lines.
+   * The state that this node does not enter until the wait is over. Nodes that wait for this node are delayed too. By
+   * default, only the daemons and `exec` lines are delayed.
    */
   readonly before?: 'created' | 'linked';
 }

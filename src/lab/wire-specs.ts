@@ -5,13 +5,18 @@ import type { Topology, TopologyEndpoint, TopologyLink } from './topology.ts';
 export interface WireSpecsOptions {
   /** The network namespaces by node name. */
   readonly netnsFds: ReadonlyMap<string, number>;
-  /** The links already connect two nodes, and do not pass through the link namespace. */
+  /**
+   * Set for an existing lab, whose veth pairs connect the nodes directly and do not pass through the link namespace.
+   */
   readonly isDirect?: true;
-  /** Returns the outer end of a veth pair that the driver has already created. */
+  /** Returns the host side of a veth pair that the driver has already created. */
   readonly getHostEndpoint?: (link: number, side: 'a' | 'b') => HostEnd;
 }
 
-/** Describes a lab's links for the link namespace to create. */
+/**
+ * Converts a lab's links to wire specifications. A wire is the set of veth pairs, qdiscs and rules that implements a
+ * link.
+ */
 export function toWireSpecs(topology: Topology, options: WireSpecsOptions): readonly WireSpec[] {
   return topology.links.map((link, index) => ({
     link: link.id,

@@ -3,17 +3,23 @@ import type { RunEvent } from '../events/events.ts';
 export type LedgerRequestEvent = Extract<RunEvent, { type: 'store-request' }>;
 export type LedgerContentEvent = Extract<RunEvent, { type: 'store-content' }>;
 
-/** The events of one ledger. All times are in nanoseconds on the same clock. */
+/**
+ * The events of one `ledger` probe, which writes numbered records to a database. All times are in nanoseconds on the
+ * same clock.
+ */
 export interface LedgerLog {
   readonly ledger: string;
   readonly requests: readonly LedgerRequestEvent[];
-  /** One event for each member that was to be read at the end. */
+  /**
+   * The records found at the end of the run. There is one event for each database member (server), even if reading it
+   * failed.
+   */
   readonly contents: readonly LedgerContentEvent[];
   /** The time at which the clients stopped. Null if the log ends earlier, in which case requests may be missing. */
   readonly closedNs: number | null;
 }
 
-/** Returns the ledgers of a run, in the order of their first event. */
+/** Groups a run's events by `ledger` probe. The logs are in the order of their first event. */
 export function extractLedgerLogs(events: readonly RunEvent[]): readonly LedgerLog[] {
   const logs = new Map<
     string,

@@ -20,8 +20,8 @@ import { computeRegisterStats, type RegisterStats } from './registers.ts';
 const SIMULTANEOUS_START_NS = 1e9;
 
 /**
- * The responses that a database's clients received, and the outcome of their records. Computed from the event log.
- * Times are in nanoseconds.
+ * The statistics of a `ledger` probe, computed from the event log. `told` counts the records by the response that the
+ * client got, and `classes` by their final outcome. Times are in nanoseconds.
  */
 export interface LedgerStats {
   readonly ledger: string;
@@ -44,14 +44,16 @@ export interface LedgerStats {
 
 export interface LedgerClientStats {
   readonly client: string;
-  /** The number of the client's records for each response. */
+  /**
+   * The number of the client's records that were acknowledged, that failed, and whose outcome is unknown to the client.
+   */
   readonly told: Readonly<Record<DatabaseRequestOutcome, number>>;
   readonly lost: number;
   readonly outage: ClientOutage;
 }
 
 interface LedgerReaderStats extends Pick<LedgerClientStats, 'client' | 'outage'> {
-  /** At least one read was answered, before or after ready. */
+  /** Whether at least one read was answered, including reads before the lab was ready. */
   readonly isAnswered: boolean;
 }
 
@@ -75,6 +77,9 @@ export interface LostRecords {
   readonly splitBrain: SplitBrain | null;
 }
 
+/**
+ * A period in which two database members (servers) both acknowledged writes. `member` acknowledged the lost records.
+ */
 export interface SplitBrain {
   readonly member: string;
   readonly other: string;
@@ -84,7 +89,10 @@ export interface SplitBrain {
   readonly toNs: number;
 }
 
-/** @param window the period in which outages count, from ready to the end of the run */
+/**
+ * Computes the statistics of one `ledger` probe.
+ * @param window the period in which outages count, from when the lab was ready to the end of the run
+ */
 export function computeLedgerStats(
   log: LedgerLog,
   window: { readonly fromNs: number; readonly toNs: number },
@@ -163,7 +171,8 @@ function summarizeLostRecords(
     .sort((a, b) => a.completedNs - b.completedNs);
   const [first, last] = [lost[0], lost.at(-1)];
   if (first === undefined || last === undefined) return null;
-  // Behind a proxy, the acknowledging member is unknown: none of the clients' targets is a member that was read.
+  // If the clients connect through a proxy, their targets are not database members, so it is unknown which member
+  // acknowledged a record.
   const areMembersKnown = contents.some(({ member }) =>
     outcomes.some((outcome) => outcome.member === member),
   );
@@ -178,8 +187,8 @@ function summarizeLostRecords(
 }
 
 /**
- * Finds a member that started to acknowledge while the member of the last lost record was already serving and kept
- * serving.
+ * Detects a split brain: another member sent its first acknowledgment while the member that acknowledged the last lost
+ * record was still serving clients.
  */
 function findSplitBrain(
   outcomes: readonly RecordOutcome[],
@@ -196,7 +205,7 @@ function findSplitBrain(
   const servingSinceNs = servingPeriod?.fromNs ?? Infinity;
   const secondWriter = [...firstAckNs]
     .filter(([member, atNs]) => member !== lastLost.member && atNs < lastLost.completedNs)
-    // In a cluster where all members accept writes, they start together.
+    // Ignore members that started at about the same time, as in a cluster where all members accept writes.
     .filter(([, atNs]) => atNs - servingSinceNs >= SIMULTANEOUS_START_NS)
     .sort((a, b) => a[1] - b[1])[0];
   if (secondWriter === undefined) return null;
@@ -209,8 +218,8 @@ function findSplitBrain(
 }
 
 /**
- * Returns the acknowledged records that are stored after a later record of their client, on the member that has the
- * most of them.
+ * Returns the acknowledged records that are stored out of order, after a later record of the same client. Uses the
+ * member with the most such records.
  */
 export function findReorderedRecords(
   contents: readonly MemberContent[],

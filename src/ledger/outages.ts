@@ -11,7 +11,7 @@ export interface ClientOutage {
   readonly isOngoing: boolean;
 }
 
-/** A writing client always starts with a record, so a client with only reads is read-only. */
+/** Returns whether the requests come from a read-only client. A writing client always starts by appending a record. */
 export function hasOnlyReads(requests: readonly LedgerRequestEvent[]): boolean {
   return requests.every(({ does }) => does === 'read');
 }

@@ -22,12 +22,16 @@ export const RECORD_CLASSES = [
 ] as const;
 export type RecordClass = (typeof RECORD_CLASSES)[number];
 
+/**
+ * One numbered record that a client tried to write: the response that the client got, and whether the database stored
+ * it.
+ */
 export interface RecordOutcome {
   readonly client: string;
   readonly record: number;
-  /** The best response over all attempts. */
+  /** The best response that the client got over all attempts: 'acked', then 'unknown', then 'failed'. */
   readonly told: DatabaseRequestOutcome;
-  /** The member that gave this response. */
+  /** The database member (server) that gave this response. */
   readonly member: string;
   /** The start of the first attempt. */
   readonly invokedNs: number;

@@ -1,4 +1,7 @@
-/** A client's read or write of a register. All times are in nanoseconds on the same clock. */
+/**
+ * A client's read or write of a register, which is a single key that all clients share. All times are in nanoseconds on
+ * the same clock.
+ */
 export interface RegisterOperation {
   readonly client: string;
   readonly register: string;

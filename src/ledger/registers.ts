@@ -3,7 +3,7 @@ import type { RegisterOperation } from './register-operation.ts';
 import { findSmallestProof } from './smallest-proof.ts';
 import { findStaleReads } from './stale-reads.ts';
 
-/** The consistency of a database, as seen through register reads. */
+/** The consistency of a database, measured by reading and writing registers (keys that all clients share). */
 export interface RegisterStats {
   readonly reads: number;
   /** The number of reads that returned a value that was definitely overwritten before the read began. */
@@ -17,7 +17,7 @@ export interface RegisterStats {
   readonly proof: readonly RegisterOperation[];
 }
 
-/** Returns null if no register was read. */
+/** Counts the stale reads and checks linearizability. Returns null if no register was read. */
 export function computeRegisterStats(log: LedgerLog): RegisterStats | null {
   const operations = extractRegisterOperations(log);
   const reads = operations.filter(({ action }) => action.type === 'read');
@@ -26,7 +26,8 @@ export function computeRegisterStats(log: LedgerLog): RegisterStats | null {
   const counts = { reads: reads.length, stale: stale.length };
   // In an incomplete log, the write of a value that was read may be missing.
   if (log.closedNs === null) return { ...counts, linearizable: 'not-decided', proof: [] };
-  // Values and times alone may allow an order that the database's revisions rule out.
+  // `findSmallestProof` uses only values and times. If it finds no violation, the database's revision numbers may still
+  // prove a stale read.
   const [first] = stale;
   const proof = findSmallestProof(operations) ?? (first && [first.newer, first.read]);
   return proof === undefined

@@ -1,6 +1,6 @@
 import type { RecordOutcome } from './record-outcomes.ts';
 
-/** The records that one member acknowledged during one serving period. */
+/** The number and time range of the records that one database member acknowledged during one serving period. */
 export interface AcknowledgedRecords {
   readonly member: string;
   readonly count: number;
@@ -11,6 +11,7 @@ export interface AcknowledgedRecords {
 /** Shorter gaps between acknowledgments are normal, and do not end a serving period. */
 const MIN_GAP_NS = 1e9;
 
+/** A period in which a database member (server) acknowledged writes without interruption. */
 interface ServingPeriod {
   readonly member: string;
   readonly fromNs: number;

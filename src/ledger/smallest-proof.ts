@@ -32,6 +32,7 @@ interface ValueGroupBounds {
   readonly lastStartNs: number;
 }
 
+/** One half of a possible proof: a subset of the operations on one value. */
 interface ProofCandidate extends ValueGroupBounds {
   /** Operations on one value, including its write. */
   readonly operations: readonly RegisterOperation[];
@@ -70,7 +71,7 @@ function findRegisterProof(
       if (!isSmaller(minSize) || !contradicts(a, b)) continue;
       const candidatesB = getCachedCandidates(b.cluster);
       for (const candidateA of getCachedCandidates(a.cluster)) {
-        // The evidence is sorted by size, smallest first.
+        // The candidates are sorted by size, smallest first.
         if (!isSmaller(candidateA.operations.length + candidatesB[0]!.operations.length)) break;
         for (const candidateB of candidatesB) {
           if (!isSmaller(candidateA.operations.length + candidateB.operations.length)) break;
@@ -103,8 +104,8 @@ function groupByValue(operations: readonly RegisterOperation[]): readonly ValueG
 }
 
 /**
- * Returns the candidate evidence of a cluster: its write alone, with one read, or with the first read to complete and
- * the last read to begin.
+ * Returns the subsets of a group that can be part of a smallest proof: its write alone, the write with one read, or the
+ * write with the first read to complete and the last read to begin.
  */
 function listProofCandidates(group: ValueGroup): readonly ProofCandidate[] {
   const { write, reads } = group;
@@ -127,7 +128,7 @@ function listProofCandidates(group: ValueGroup): readonly ProofCandidate[] {
   return [...simple, withReads(first, last)];
 }
 
-/** Returns the bounds of the cluster's write and the given reads. */
+/** Returns the bounds of the group's write and the given reads. */
 function computeBounds(
   { value, write }: ValueGroup,
   reads: readonly RegisterOperation[],

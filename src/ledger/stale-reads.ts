@@ -30,7 +30,7 @@ function findStaleReadsInRegister(operations: readonly RegisterOperation[]): rea
   const past = new CompletedOperations(operations.filter(({ action }) => action.type === 'write'));
   let next = 0;
   return reads.flatMap((read) => {
-    // The loop ends at the read itself at the latest.
+    // No bounds check is needed: `completed` contains `read`, which does not precede itself.
     while (precedes(completed[next]!, read)) past.add(completed[next++]!);
     const newer = past.findNewerByRevision(read) ?? past.findNewerByTime(read);
     return newer === undefined ? [] : [{ read, newer }];
@@ -42,9 +42,9 @@ class CompletedOperations {
   readonly #writes: ReadonlyMap<RegisterValue, RegisterOperation>;
   /** When each value was first known to be stored: its write was acknowledged, or a read returned it. */
   readonly #storedNsByValue = new Map<RegisterValue, number>([[null, -Infinity]]);
-  /** The stored value whose write began last, and the operation that showed it. */
+  /** The stored value whose write began last, with the operation that wrote or returned it. */
   #newestValue: { readonly writeBeganNs: number; readonly shownBy: RegisterOperation } | undefined;
-  /** The operations with a higher revision than all later ones, so revisions descend. */
+  /** A monotonic stack: each entry has a higher revision than all operations that completed after it. */
   readonly #revisionStack: { readonly revision: number; readonly operation: RegisterOperation }[] =
     [];
 

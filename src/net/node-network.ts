@@ -1,8 +1,8 @@
 import type { IpFamily } from './ip-address.ts';
 
 /**
- * Everything besides routes that decides where a node sends a packet. A field named `unsupported` names a construct whose
- * effect on packets is not understood, for example 'an XDP program'.
+ * The network configuration of a node, other than routes, that decides where it sends a packet. In these types,
+ * `unsupported` names a feature whose effect on packets chaos cannot predict, for example 'an XDP program'.
  */
 export interface NodeNetwork {
   readonly devices: readonly NetworkDevice[];
@@ -34,7 +34,7 @@ export type DeviceType =
   | { readonly kind: 'loopback' | 'dummy' | 'other' }
   /** `peer` is the index of the other end if that end is in the same node. */
   | { readonly kind: 'veth'; readonly peer?: number }
-  /** `tag` is the VLAN ID, plus 4096 for 802.1ad. */
+  /** `lower` is the index of the parent device. `tag` is the VLAN ID, plus 4096 for 802.1ad. */
   | { readonly kind: 'vlan'; readonly lower: number; readonly tag: number }
   | { readonly kind: 'macvlan'; readonly lower: number; readonly isBridged: boolean }
   | { readonly kind: 'bridge'; readonly filtersVlans: boolean }
@@ -44,8 +44,9 @@ export type DeviceType =
 export interface Bond {
   readonly kind: 'bond';
   /**
-   * How the bond uses its sending members. With `by-mac`, all frames between two MAC addresses take the same member. With
-   * `spread`, each member gets some flows or some packets. With `copy`, each member gets every frame.
+   * How the bond balances traffic across its active members. With `by-mac`, all frames between two MAC addresses take
+   * the same member. With `spread`, each member gets some flows or some packets. With `copy`, each member gets every
+   * frame.
    */
   readonly sharing: 'by-mac' | 'spread' | 'copy';
 }
@@ -62,6 +63,7 @@ export interface BridgePort {
   readonly hairpin: boolean;
 }
 
+/** A range of VLAN IDs, from `first` to `last`, with the same settings. */
 export interface BridgeVlan {
   readonly first: number;
   readonly last: number;
@@ -87,7 +89,7 @@ export interface RoutingRule {
   readonly prefix: string;
   /** A table number, the table of the packet's VRF, or no lookup at all. */
   readonly action: number | 'vrf' | 'discard';
-  /** A route with this prefix length or less is ignored. -1 ignores none. */
+  /** The rule's suppress_prefixlength: a route with this prefix length or less is ignored. -1 ignores none. */
   readonly suppressLength: number;
   readonly unsupported?: string;
 }
@@ -96,8 +98,11 @@ export interface NodeNetworkSettings {
   readonly all: IpSettings;
   /** The fib_multipath_use_neigh sysctl. */
   readonly avoidsDeadNeighbors: boolean;
-  /** Names a filter that may drop or rewrite packets of a family. A `link` filter may also redirect any frame. */
+  /**
+   * For each address family, the name of a packet filter that may drop or rewrite packets. A `link` filter may also
+   * redirect any frame.
+   */
   readonly filters: Readonly<Partial<Record<IpFamily | 'link', string>>>;
-  /** Names the traffic control that may drop or redirect frames, by interface index. */
+  /** For each interface index, the name of a tc setting that may drop or redirect frames. */
   readonly trafficControl: Readonly<Record<number, string>>;
 }

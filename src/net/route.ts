@@ -3,16 +3,17 @@ import type { NodeNetwork } from './node-network.ts';
 /** Table numbers from linux/rtnetlink.h. RULES is not a kernel table: it lists the prefixes that routing rules select. */
 export const ROUTE_TABLE = { RULES: 0, DEFAULT: 253, MAIN: 254, LOCAL: 255 } as const;
 
-/** A kernel route of a node, as the worker of the link namespace reports it to observers. */
+/** A route in a node's kernel routing table, in the form that observers receive. */
 export interface Route {
   /**
-   * `deny` occurs only in `ROUTE_TABLE.RULES`, for a rule that discards. `other` is any route that is not understood.
+   * `deny` occurs only in `ROUTE_TABLE.RULES`, for a routing rule that discards packets. `other` is any route whose
+   * effect chaos cannot predict.
    */
   readonly action:
     'forward' | 'local' | 'broadcast' | 'anycast' | 'discard' | 'deny' | 'throw' | 'other';
   /** The next hops that the kernel uses. Dead next hops are omitted. */
   readonly hops: readonly NextHop[];
-  /** Names the construct that makes the action `other`. */
+  /** If the action is `other`, the name of the unsupported feature. */
   readonly unsupported?: string;
   /** The prefix also has a route with a higher metric. Set for IPv6 only. */
   readonly hasBackup?: true;
@@ -34,6 +35,6 @@ export interface RoutesReport {
   readonly state: 'read' | 'unreadable';
   /** In the order of the kernel's events. */
   readonly changes: readonly RouteChange[];
-  /** Only present if it has changed. */
+  /** The node's devices, rules and settings. Only present if they have changed. */
   readonly network?: NodeNetwork;
 }

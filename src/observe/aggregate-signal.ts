@@ -2,8 +2,8 @@ import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { SetSignal } from './observations.ts';
 
 /**
- * A signal that combines the responses of several daemons. An unresponsive daemon is detected late, when the others may
- * already have changed the signal, so values can be retracted.
+ * A signal that combines the responses of several daemons. It takes time to detect that one daemon is unresponsive, and
+ * the other daemons may change the signal in the meantime. Published values can therefore be retracted.
  */
 export class AggregateSignal {
   readonly #signalPath: string;
@@ -25,7 +25,8 @@ export class AggregateSignal {
   }
 
   /**
-   * Makes the signal unknown from `sinceNs` on, except while it was false. A single daemon is enough to prove false.
+   * Makes the signal unknown from `sinceNs` on. Periods with the value false are kept, because the response of a single
+   * daemon is enough to prove false.
    */
   retract(atNs: number, sinceNs: number): void {
     const activeIndex = Math.max(

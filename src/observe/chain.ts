@@ -1,6 +1,9 @@
 import type { SignalValue } from '../scenario/expression/ast.ts';
 
-/** One event in the chain of events under a failed check. It states a fact, and never a cause. */
+/**
+ * One entry in the chain of events, which is the list that a report shows under a failed check. An entry states a fact
+ * and never claims a cause.
+ */
 export interface ChainEvent {
   readonly atNs: number;
   /** The end time, for an event that has a duration. */
@@ -9,11 +12,17 @@ export interface ChainEvent {
   readonly text: string;
 }
 
-/** The time of the events that a signal reports only at the end of the run, such as a stale read. */
+/**
+ * The time range in which a problem happened, for a signal that reports the problem only at the end of the run. A stale
+ * read is an example.
+ */
 export interface SignalOrigin {
   readonly fromNs: number;
   readonly toNs: number;
-  /** Later events cannot have contributed. Infinity means that any event up to the end of the run may have. */
+  /**
+   * Events after this time cannot have contributed to the problem. Infinity means that any event up to the end of the
+   * run may have contributed.
+   */
   readonly causesUntilNs: number;
   /** A few events that the chain always shows. */
   readonly events: readonly ChainEvent[];
@@ -28,8 +37,8 @@ export interface SignalChange {
 }
 
 /**
- * The event log around a violation, as seen by the chain rule of one observer or probe. The log finds the events, and
- * the rule describes them.
+ * The events around a failed check. Each observer or probe has a chain function that reads this log. The log finds the
+ * events, and the chain function provides their text.
  */
 export interface ChainLog {
   /**
@@ -41,8 +50,8 @@ export interface ChainLog {
     describe: (change: SignalChange) => string | undefined,
   ): readonly ChainEvent[];
   /**
-   * Returns the series of consecutive control frames that entered a link and were dropped.
-   * @param name maps a frame summary to the plural name of its series, or to undefined if the frame is not relevant to
+   * Returns one event for each series of consecutive control frames that a link dropped.
+   * @param name maps a frame summary to a plural name for such frames, or to undefined if the frame is not relevant to
    * this observer
    */
   losses(protocol: string, name: (summary: string) => string | undefined): readonly ChainEvent[];

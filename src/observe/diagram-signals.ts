@@ -5,15 +5,19 @@ import { instancePath } from './signal-path.ts';
  * values.
  */
 export interface DiagramSignal {
-  /** The signal's path. */
+  /** The signal's path, such as 'gw.masters'. */
   readonly signal: string;
   readonly at: DiagramSignalTarget;
   /** The label and style for each value, keyed by the value as a string. Other values are not drawn. */
   readonly as: Readonly<Record<string, DiagramSignalState>>;
-  /** The name of a role that only one element should have at a time. Two elements with this role indicate a problem. */
+  /**
+   * The name of an exclusive role, such as the master of a VRRP group. Only one element should have it at a time, so
+   * two elements with this role indicate a problem.
+   */
   readonly sole?: string;
 }
 
+/** The element of the diagram on which a signal is drawn. */
 export type DiagramSignalTarget =
   | { readonly type: 'node'; readonly node: string }
   /** A link endpoint. */
@@ -24,6 +28,7 @@ export type DiagramSignalTarget =
   /** A client node, and the node or address that serves it. `to` is absent if there are several servers. */
   | { readonly type: 'flow'; readonly from: string; readonly to?: string };
 
+/** The label (`say`) and style (`look`) for one signal value. */
 export interface DiagramSignalState {
   /** A label of one to three words, such as 'master' or 'blocking'. */
   readonly say: string;
@@ -37,7 +42,11 @@ export interface DiagramSignalState {
 export const DIAGRAM_STYLES = ['lead', 'good', 'wait', 'off', 'bad'] as const;
 export type DiagramSignalStyle = (typeof DIAGRAM_STYLES)[number];
 
-/** Maps the signals `<path>["fw-a"]`, ... to their nodes. */
+/**
+ * Draws each signal `<path>["<node>"]` on its node.
+ * @param as the label and style for each value
+ * @param sole the name of an exclusive role, if only one node should have it
+ */
 export function toNodeDiagramSignals(
   path: string,
   nodes: readonly string[],
@@ -53,8 +62,8 @@ export function toNodeDiagramSignals(
 }
 
 /**
- * Maps the signals `<path>["r-a","r-b"]`, ... to their router pairs. `good` is the target state, and `none` lists the
- * states without any contact.
+ * Draws each signal `<path>["<from>","<to>"]` between its two routers. `good` is the healthy state, and `none` lists
+ * the states in which the routers have no contact. Other states are drawn as in transition.
  */
 export function toNeighborDiagramSignals(
   path: string,

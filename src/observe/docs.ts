@@ -27,7 +27,10 @@ export function generateObserverDocs(topology: Topology): string {
   ].join('\n');
 }
 
-/** Generates a section for each kind, with its example, its parameters, and the signals of the example in this lab. */
+/**
+ * Generates a section for each observer or probe kind. A section has the kind's example, its parameters, and the
+ * signals that the example produces in this lab.
+ */
 export function formatKindSections(
   kinds: Readonly<Record<string, WatchKind<unknown>>>,
   topology: Topology,

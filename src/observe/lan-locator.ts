@@ -4,8 +4,8 @@ import { getLanIndexByLink } from './topology-queries.ts';
 import type { LinkObservation } from './observations.ts';
 
 /**
- * A LAN (a set of links connected by bridges) and the VLAN tags used in it, such as '0', '0/10' or '2/100.10'. VRIDs,
- * router IDs and addresses are unique only within one location.
+ * Identifies a LAN (a set of links connected by bridges) and a VLAN in it. The format is the LAN index followed by the
+ * VLAN tags, such as '0', '0/10' or '2/100.10'. VRIDs, router IDs and addresses are unique only within one location.
  */
 export type LanLocation = string;
 
@@ -26,8 +26,8 @@ interface InterfaceStackEntry {
 const MAX_STACK_DEPTH = 6;
 
 /**
- * Finds the locations of frames and interfaces. It covers the lab file's interfaces and the VLANs, macvlans, bonds and
- * bridges on top of them.
+ * Finds the LAN and VLAN that a frame or an interface belongs to. It covers the lab file's interfaces and the VLANs,
+ * macvlans, bonds and bridges on top of them.
  */
 export class LanLocator {
   readonly #lanByLink: ReadonlyMap<string, number>;

@@ -1,7 +1,8 @@
 import type { ChainEvent, ChainLog } from './chain.ts';
 
 /**
- * Returns an event each time `state["a","b"]` enters or leaves the state `up`. Intermediate states are skipped.
+ * Lists the times at which a router lost or established a session, for the chain of events in a report. It reads the
+ * signals `state["a","b"]` and skips changes between intermediate states.
  * @param relation for example 'BGP session'
  */
 export function neighborChain(

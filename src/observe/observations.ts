@@ -1,8 +1,8 @@
 import type { SignalValue } from '../scenario/expression/ast.ts';
 
 /**
- * The inputs of reducers. The link namespace's reports of type 'link' and 'address' have these shapes. Times are lab
- * time in nanoseconds.
+ * A report of an interface's state, from netlink. Reducers turn such reports into signals. Times are lab time in
+ * nanoseconds.
  */
 export interface LinkObservation {
   readonly tNs: number;
@@ -19,7 +19,7 @@ export interface LinkObservation {
   readonly bridge?: string | null;
   /** The ifindex of the lower interface of a VLAN or macvlan, or 0 if there is none. */
   readonly lower?: number;
-  /** The VLAN tag that its frames get on the lower interface, or null if they get none. */
+  /** The VLAN tag that the interface's frames get on the lower interface, or null if they get none. */
   readonly vlan?: number | null;
 }
 
@@ -27,6 +27,7 @@ export function isLinkUp(link: LinkObservation | undefined): boolean {
   return link !== undefined && !link.gone && link.adminUp && link.carrier;
 }
 
+/** A report that an IP address was added to an interface or removed from it. */
 export interface AddressObservation {
   readonly tNs: number;
   readonly node: string;
@@ -37,8 +38,8 @@ export interface AddressObservation {
 }
 
 /**
- * Receives a reducer's output, like `WatchContext.set`. `sinceNs` is when the value took effect, if it became known
- * only later.
+ * Sets the value of a signal, like `WatchContext.set`. `atNs` is when the value became known. `sinceNs` is when it took
+ * effect, if that was earlier.
  */
 export type SetSignal = (path: string, value: SignalValue, atNs: number, sinceNs?: number) => void;
 

@@ -28,34 +28,36 @@ export function createCountSignal(
   return { path, about, unit, valueType: 'count', resolutionNs };
 }
 
-/** The static definition of an observer or probe kind. */
+/** The static definition of an observer or probe kind. "Watch" is the common term for observers and probes. */
 export interface WatchKind<P> {
   readonly name: string;
   readonly about: string;
   readonly schema: z.ZodType<P>;
   readonly example: string;
-  /** Which values are better, for every signal that the kind can produce. */
+  /**
+   * The preferred values or direction for each signal of the kind. They distinguish a regression from an improvement.
+   */
   readonly better: SignalPreferences;
   /** Returns all signals of an instance with this ID in this lab. */
   signals(id: string, params: P, topology: Topology): readonly SignalSpec[];
   /** Maps signals to elements of the topology diagram. Absent if the kind has nothing to draw. */
   shows?(id: string, params: P, topology: Topology): readonly DiagramSignal[];
-  /** Returns the kind's events for the chain of events under a failed check. */
+  /** Returns this kind's entries for the chain of events, which a report shows under a failed check. */
   chain?(log: ChainLog, params: P): readonly ChainEvent[];
   /**
-   * Locates the origin of the signal `<id>.<name>` if its value is known only at the end. Returns undefined if the
-   * signal's changes give the time.
+   * Returns when the problem behind the signal `<id>.<name>` happened, for a signal whose value is known only at the
+   * end of the run. Returns undefined if the signal's changes already give the time.
    */
   origin?(id: string, name: string, events: readonly RunEvent[]): SignalOrigin | undefined;
   /**
-   * Validates the parameters against the lab, for example that the nodes exist. A plain string applies to the
-   * parameters as a whole.
+   * Validates the parameters against the lab, for example that the nodes exist. Returns the reason for rejecting them,
+   * or undefined if they are valid. A plain string applies to the parameters as a whole.
    */
   refuse?(params: P, topology: Topology): ParamRejectionInput | undefined;
 }
 
 /** A kind that monitors a protocol without sending traffic. */
 export interface ObserverKind<P> extends WatchKind<P> {
-  /** Loads the runtime part. Only the engine calls this. */
+  /** Imports the code that runs the observer. Only the engine calls this. */
   load(): Promise<StartWatch<P>>;
 }

@@ -6,8 +6,8 @@ import { stripVlanTags, LanLocator, type LanLocation } from './lan-locator.ts';
 import type { AddressObservation, LinkObservation } from './observations.ts';
 
 /**
- * Returns the router pairs that get signals. Sessions can be multihop, so any two routers that the scenario lists form
- * a pair. Without a list, only routers that share a network do.
+ * Returns the router pairs that get per-session signals. If the scenario lists the routers, any two of them form a
+ * pair, because sessions can be multihop. Otherwise, only routers that share a network form a pair.
  */
 export function getSessionPairs(
   nodes: readonly string[],
@@ -61,7 +61,7 @@ export class PeerResolver {
   }
 
   onLink(link: LinkObservation): void {
-    // A session can outlive its interface too.
+    // Deleted interfaces are kept, because a session can outlive its interface.
     if (!link.gone) this.#locator.onLink(link);
   }
 
@@ -74,8 +74,8 @@ export class PeerResolver {
   }
 
   /**
-   * Returns the nodes that may be this neighbor of `from`. Networks and VRFs can reuse addresses, so there are several
-   * if nothing distinguishes them. The list is empty if the neighbor is not a lab node.
+   * Returns the lab nodes that may be this neighbor of the node `from`. Networks and VRFs can reuse addresses, so the
+   * result has several nodes if they cannot be told apart. It is empty if the neighbor is not a lab node.
    */
   findCandidates(from: string, neighbor: NeighborRef): readonly string[] {
     const { address, interface: name = '', hostname } = neighbor;
@@ -139,7 +139,9 @@ export class PeerResolver {
   }
 }
 
-/** Applies each test in turn, and skips a test that no candidate passes. */
+/**
+ * Filters the candidates with each test in turn, until one is left. A test that would remove all candidates is skipped.
+ */
 function narrowCandidates(
   candidates: readonly string[],
   tests: readonly ((node: string) => boolean)[],

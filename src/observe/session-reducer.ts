@@ -10,7 +10,7 @@ import type { ReportUnknown } from './unknown-reasons.ts';
 export interface RoutingSession {
   /** A name that is unique within the router and does not depend on the state. */
   readonly name: string;
-  /** The identity that sessions share if a daemon replaces one with another under a new name. */
+  /** Identifies the neighbor. It stays the same if the daemon replaces the session with another under a new name. */
   readonly target?: string;
   /**
    * Sessions with the same target on different interfaces do not replace each other. Empty if the session is not bound
@@ -32,12 +32,13 @@ export interface SessionDrop<Row> {
   readonly isDaemonDown: boolean;
 }
 
+/** The protocol-specific settings of a `SessionReducer`. */
 export interface SessionProtocol<Row extends RoutingSession> {
   readonly nodes: readonly string[];
   readonly pairs: readonly (readonly [string, string])[];
   /** The states in order, from 'none' to the up state. */
   readonly states: readonly Row['state'][];
-  /** The names of the two lab-wide signals. */
+  /** The names of the two lab-wide signals: the number of sessions that are up, and whether all sessions are up. */
   readonly totalSignalNames: { readonly count: string; readonly all: string };
   /**
    * True if the tables list configured sessions. False if they list discovered neighbors, in which case a session that
@@ -51,7 +52,10 @@ export interface SessionProtocol<Row extends RoutingSession> {
   findPeers(node: string, row: Row): readonly string[];
   /** Returns an ID that is the same at both ends, and differs for other sessions between the two routers. */
   getSharedId(node: string, row: Row, peer: string | undefined): string;
-  /** Additional signals for each pair, by name. `last` is null if the last drop is unknown. */
+  /**
+   * Computes additional signals for each pair of routers, by signal name. Each function gets the sessions that are up,
+   * and the last time that one went down (undefined if never, null if unknown).
+   */
   readonly extraPairSignals?: Readonly<
     Record<string, (up: readonly Row[], last: SessionDrop<Row> | null | undefined) => SignalValue>
   >;
@@ -67,9 +71,9 @@ interface RouterSessionState<Row> {
   ambiguousPeers: ReadonlySet<string>;
   /** The last unambiguous peer of each session, by its name. */
   readonly lastPeers: Map<string, string>;
-  /** Sessions that were up and that the daemon may delete, as they were last listed. */
+  /** The last row of each session that has been up and that the daemon may delete from its table. */
   readonly everUpSessions: Map<string, Row>;
-  /** The flaps, by peer. Null means unknown. */
+  /** The number of flaps and the last drop, by peer. Null means unknown. */
   readonly flaps: Map<
     string | undefined,
     { readonly count: number | null; readonly last: SessionDrop<Row> | null }
@@ -78,7 +82,10 @@ interface RouterSessionState<Row> {
 
 const getTarget = ({ target, name }: RoutingSession): string => target ?? name;
 
-/** Compares two sessions that have the same target. */
+/**
+ * Returns whether one of two sessions with the same target can be a replacement of the other, judging by their
+ * interfaces.
+ */
 function canReplace(
   { interface: a = '' }: RoutingSession,
   { interface: b = '' }: RoutingSession,
@@ -96,7 +103,10 @@ function addDrops<Row>(
   flaps.set(peer, { count: count === null ? null : count + drops, last });
 }
 
-/** Turns session tables into the `state` and `flaps` signals of each pair, and into the lab-wide totals. */
+/**
+ * Turns BGP, BFD or IS-IS session tables into the `state` and `flaps` signals of each pair of routers, and into the
+ * lab-wide totals.
+ */
 export class SessionReducer<Row extends RoutingSession> {
   readonly #id: string;
   readonly #protocol: SessionProtocol<Row>;
@@ -137,7 +147,10 @@ export class SessionReducer<Row extends RoutingSession> {
     }
   }
 
-  /** @param sinceNs the time since which the table has had this content, or has been unknown */
+  /**
+   * Handles a router's session table.
+   * @param sinceNs the time since which the table has had this content, or has been unknown
+   */
   onResponse(
     node: string,
     response: DaemonResponse<readonly Row[]>,
@@ -163,13 +176,13 @@ export class SessionReducer<Row extends RoutingSession> {
     this.#tally.publish(tNs, sinceNs);
   }
 
-  /** Records that the router's sessions may change unobserved until its next table. */
+  /** Records the start of a gap: until the router's next table arrives, session changes may be missed. */
   onGap(node: string): void {
     const router = this.#routers.get(node);
     if (router !== undefined) router.hasGap = true;
   }
 
-  /** Records that an unobserved router takes part in the protocol, so the totals are incomplete. */
+  /** Records that an unobserved router runs the protocol, so the totals are unknown. */
   onUnobserved(node: string, tNs: number): void {
     this.#tally.set(node, null);
     this.#tally.publish(tNs, tNs);
@@ -247,7 +260,7 @@ export class SessionReducer<Row extends RoutingSession> {
         router.lastPeers.set(row.name, first);
         return first;
       }
-      // A session that is down has less information about its peer than it had while it was up.
+      // The row of a session that is down identifies its peer less precisely, so reuse the peer that was found earlier.
       const last = router.lastPeers.get(row.name) ?? '';
       if (!this.#isUp(row) && candidates.includes(last)) return last;
       for (const candidate of candidates) ambiguous.add(candidate);
@@ -258,7 +271,10 @@ export class SessionReducer<Row extends RoutingSession> {
     this.#reportUnknown(`peers of ${node}`, reason);
   }
 
-  /** Ends a gap. Only the daemon's counters show how many flaps happened during it. */
+  /**
+   * Ends a period in which changes may have been missed. A flap count stays known only if the daemon's counters cover
+   * that period.
+   */
   #closeGap(
     node: string,
     router: RouterSessionState<Row>,
@@ -301,7 +317,8 @@ export class SessionReducer<Row extends RoutingSession> {
     if (router === undefined) return;
     const up = [...router.rowsByPeer].flatMap(([peer, rows]) => {
       const other = peer === undefined ? undefined : this.#routers.get(peer);
-      // One end keeps a session that the other end has lost, until its timer expires.
+      // Count a session only if the peer also reports it as up. One end can keep a dead session until its timer
+      // expires.
       const peerIds =
         other?.isKnown === true && !other.ambiguousPeers.has(node)
           ? this.#getUpSessionIds(peer!, node, other.rowsByPeer.get(node))
@@ -311,7 +328,7 @@ export class SessionReducer<Row extends RoutingSession> {
         .map((id) => [...[node, peer].sort(), id].join(' '));
     });
     const isComplete = up.length === router.rows.length;
-    // There is no way to know whether the other end also has an ambiguous session.
+    // If a session's peer is ambiguous, it cannot be matched with the other end, so the total is unknown.
     const isCountable =
       router.ambiguousPeers.size === 0 ||
       !router.rowsByPeer.get(undefined)?.some((row) => this.#isUp(row));

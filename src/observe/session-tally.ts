@@ -5,14 +5,17 @@ import type { SetSignal } from './observations.ts';
 export interface RouterContribution {
   /** The sessions that are up, each under a name that both ends share. */
   readonly upSessions: readonly string[];
-  /** Whether the router is missing no sessions, regardless of the routers that are unknown. */
+  /** Whether all of the router's expected sessions are up. Routers in an unknown state do not affect this. */
   readonly isComplete: boolean;
 }
 
-/** Sums the contributions of all routers. The cost of an update does not depend on the number of routers. */
+/**
+ * Computes two lab-wide signals: the number of sessions that are up, and whether all sessions are up. The cost of an
+ * update does not depend on the number of routers.
+ */
 export class SessionTally {
   readonly #contributions = new Map<string, RouterContribution | null>();
-  /** The number of ends that report each session. */
+  /** The number of routers that report each session as up. */
   readonly #reportCountBySession = new Map<string, number>();
   readonly #unknownRouters: Set<string>;
   readonly #incompleteRouters = new Set<string>();
@@ -46,7 +49,7 @@ export class SessionTally {
     this.#allUpSignal.retract(tNs, sinceNs);
   }
 
-  /** Sets both signals. A lab without any session is not complete. */
+  /** Publishes both signals. If the lab has no session at all, "all sessions are up" is false. */
   publish(tNs: number, sinceNs: number): void {
     const count = this.#unknownRouters.size > 0 ? null : this.#reportCountBySession.size;
     const hasAny = count === null ? null : count > 0;

@@ -1,9 +1,10 @@
 /**
- * Which values of a signal are better. `chaos gate` derives the direction of a measure from it.
+ * Which values of a signal are better. `chaos gate` uses it to decide whether a change in a measurement is a
+ * regression.
  * - 'lower', 'higher': for numbers that are never negative, and for booleans, where true is higher than false.
  * - 'one': the correct value is exactly 1, as for the number of masters.
- * - `{ good }`: these states are good and all others are bad. `{ bad }`: these are bad, and the others depend on the
- * scenario.
+ * - `{ good }`: these states are good and all others are bad.
+ * - `{ bad }`: these states are bad, and the others depend on the scenario.
  * - 'depends': it depends on the scenario, as for the router that holds an address.
  */
 export type SignalPreference =

@@ -11,11 +11,13 @@ export interface SignalProducers {
   readonly steps?: readonly GuardedStep[];
 }
 
+/** A timeline step that may have a guard, which is a condition that ends the step early. */
 export interface GuardedStep {
   readonly id: string;
   readonly guard?: { readonly name: string };
 }
 
+/** An observer or probe in a scenario. */
 export interface SignalProducer {
   readonly id: string;
   readonly kind: string;

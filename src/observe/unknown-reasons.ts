@@ -1,8 +1,8 @@
 import type { WatchContext } from './watch.ts';
 
 /**
- * Thrown by a parser for a construct that it does not support. The message names the construct, as a phrase that
- * follows the node's name.
+ * Thrown when a daemon has a state or output format that chaos does not support. The message is a phrase that follows
+ * the node's name, such as "shows no neighbor for uplink".
  */
 export class UnsupportedStateError extends Error {}
 
@@ -24,8 +24,8 @@ export function catchUnsupported<T>(parse: () => T): T | UnsupportedStateError {
 export type ReportUnknown = (key: string, reason: string | undefined) => void;
 
 /**
- * The reasons why signals of one observer are unknown. Each reason becomes a notice, once. Reasons that end before the lab is
- * ready are not reported, because daemons pass through odd states while they start.
+ * Collects the reasons why signals of one observer are unknown, and emits one notice for each reason. Reasons that
+ * disappear before the lab is ready are not reported, because daemons pass through unusual states while they start.
  */
 export class UnknownReasons {
   readonly #context: WatchContext;

@@ -20,11 +20,11 @@ export interface WatchContext {
   /** Journals the undo action for a change to the lab that would outlive the run. Call it before making the change. */
   journal(step: UndoStep): Promise<void>;
   /**
-   * Calls `body` every `periodNs` at absolute lab times, until the run ends. The first call is at `firstNs`, or after
+   * Calls the function every `periodNs`, without drift, until the run ends. The first call is at `firstNs`, or after
    * one period by default.
    */
   every(periodNs: number, callback: () => void | Promise<void>, firstNs?: number): void;
-  /** Calls `body` when the lab is ready. The timeline starts after it has resolved. */
+  /** Calls the function when the lab is ready. The timeline starts after it has resolved. */
   beforeTimeline(callback: () => void | Promise<void>): void;
   /** Subscribes to the start and stop events of nodes and their daemons. */
   onLabEvent(listener: (event: LabEvent) => void): void;
@@ -35,21 +35,27 @@ export interface WatchContext {
   limitResolution(resolutionNs: number): void;
 }
 
-/** A running observer or probe. Every watch receives every report from the link namespace. */
+/**
+ * A running observer or probe. Each one receives all reports from the link namespace, such as interface, address and
+ * route changes.
+ */
 export interface Watch {
   onReport?(report: LinkNamespaceReport): void;
   /** Called for each captured control frame. A frame is decoded once for all watches. */
   onFrame?(frame: ControlFrame): void;
   /** Returns readable sentences that explain why a signal does not have its healthy value, as far as that is known. */
   explain?(path: string): readonly string[];
-  /** Resolves when the watch has all its data for the time before `toNs`. Responses may still be in flight. */
+  /**
+   * Resolves when all data for the time before `toNs` has arrived. It is needed because responses may still be in
+   * flight.
+   */
   waitUntilKnown?(toNs: number): Promise<void>;
   stop(): Promise<void>;
 }
 
 /**
- * Declared as a method to make `params` bivariant, so that every kind fits into the registry. The plan has validated
- * them with the kind's schema.
+ * Starts an observer or probe. The type is declared through a method to make `params` bivariant, so that every kind
+ * fits into the registry. The parameters have already been validated with the kind's schema.
  */
 export type StartWatch<P> = {
   start(params: P, context: WatchContext): Watch | Promise<Watch>;

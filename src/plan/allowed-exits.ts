@@ -2,7 +2,10 @@ import type { PlanContext } from './plan-context.ts';
 import type { AllowedExit } from './plan.ts';
 import type { WindowResolver } from './window-resolver.ts';
 
-/** Resolves the nodes and windows of `may-exit`. */
+/**
+ * Plans the scenario's `may-exit` section, which lists the program exits that do not fail the run. Resolves their nodes
+ * and time windows.
+ */
 export function planAllowedExits(
   { scenario, groups, problems }: PlanContext,
   windows: WindowResolver,

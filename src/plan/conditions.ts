@@ -32,7 +32,10 @@ export function formatConditions(conditions: readonly PlannedCondition[]): strin
   return conditions.map(({ text }) => text).join(', ');
 }
 
-/** Returns how long these conditions may still show their old value after a boundary. */
+/**
+ * Returns how long these conditions may still show their old value after a fault starts or ends. This depends on the
+ * resolution and the lag of their signals.
+ */
 export function getConditionStalenessNs(
   conditions: readonly PlannedCondition[],
   { signals }: Pick<SignalPlanContext, 'signals'>,
@@ -125,7 +128,10 @@ export function parseWait(
   return undefined;
 }
 
-/** Extends `hold`, so that a stale value from before the end of the last fault does not count as recovery. */
+/**
+ * Builds a recovery that waits for conditions. It extends `hold` if necessary, so that a stale value from before the
+ * end of the last fault does not count as recovery.
+ */
 function createUntilRecovery(
   context: SignalPlanContext,
   { conditions, holdNs, atMostNs }: Omit<Extract<PlannedRecovery, { type: 'until' }>, 'type'>,

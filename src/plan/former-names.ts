@@ -16,15 +16,17 @@ const BUILT_IN_NAMES: readonly string[] = Object.values(BUILT_IN_CHECKS).flatMap
 );
 
 /**
- * Adds the names from `formerly:` to the checks, in the form in which earlier runs stored them. A former name must identify
- * exactly one check. Otherwise the results of one check would be used as evidence for another.
+ * Adds the names from `formerly:` to the checks, so that a renamed check can be matched with its results in earlier
+ * runs. A former name must identify exactly one check. Otherwise the results of one check would be attributed to
+ * another.
  */
 export function withFormerNames(
   { scenario, problems }: PlanContext,
   checks: readonly CheckWithOrigin[],
 ): readonly PlannedCheck[] {
   const entries = scenario.data.expect ?? [];
-  // Entries that `only:` leaves out count too, so that the file is valid for every variant or for none.
+  // Entries that `only:` excludes are counted too, so that the validity of the file does not depend on the parameter
+  // values.
   const entryByCurrentName = new Map<string, number>([
     ...entries.flatMap(({ name }, entry) => (name === undefined ? [] : [[name, entry] as const])),
     ...checks.map(({ check, entry }) => [check.name, entry] as const),
@@ -76,7 +78,10 @@ function findNameConflict(
   return usedFormerNames.has(name) ? `${subject} is listed twice` : undefined;
 }
 
-/** The number that distinguishes checks of the same name comes after the step: `always ping.ok[cut] (2)`. */
+/**
+ * Returns the names under which earlier runs may have stored a check for this step. A number that distinguishes checks
+ * of the same name comes after the step: `always ping.ok[cut] (2)`.
+ */
 function getStoredNames(former: string, step: string | null): readonly string[] {
   if (step === null) return [former];
   const numbered = former.replace(/ \(\d+\)$/u, (number) => `[${step}]${number}`);

@@ -123,7 +123,7 @@ const noFiles: ScenarioFileReader = (name) => {
   throw new ChaosError('not-found', `the file ${name} does not exist`);
 };
 
-/** Each guard also publishes a signal. */
+/** Adds the `guard.<name>` signal of each step guard to the signals of observers and probes. */
 function withGuardSignals(
   context: PlanContext,
   sourceSignals: SignalPlanContext['signals'],

@@ -21,7 +21,8 @@ export function inferMeasureDirection(
   if (better !== undefined) return better;
   if (form === 'convergence') return 'lower';
   const sign = getSign(expression, sources);
-  // Few episodes of something good can mean that it never broke, or that it never worked.
+  // A low count of a good condition is ambiguous: the condition may have stayed true all the time, or may never have
+  // been true.
   if (sign === 0 || (form === 'count' && sign > 0)) return undefined;
   return sign > 0 ? 'higher' : 'lower';
 }
@@ -48,7 +49,7 @@ function getSign(expression: Expression, sources: SignalSources): BetterSign {
   }
 }
 
-/** Returns the direction that an observer, a probe or a guard declares for this signal. */
+/** Returns which values of this signal are better, as declared by its observer, probe or guard. */
 export function getSignalDirection(
   path: string,
   { observers, probes }: SignalSources,
@@ -135,7 +136,8 @@ function equalitySign(
     return direction.bad.includes(literal.value) ? -1 : 0;
   }
   if (literal.type !== 'quantity') return 0;
-  // Zero is the end of the range. A signal can leave any other value for the better or for the worse.
+  // Only a comparison with zero has a clear sign, because zero is the end of the range. From any other value, a signal
+  // can become better or worse.
   if (direction === 'one') return Number(literal.value === 1) - Number(literal.value === 0);
   return literal.value === 0 ? -getSign(subject, sources) : 0;
 }

@@ -4,7 +4,10 @@ import type { ProblemCollector } from '../scenario/problem-collector.ts';
 import { rejectUnknownName } from '../scenario/rejection.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 
-/** The node groups that a scenario declares, and the selectors that it uses. */
+/**
+ * Resolves node names, group names and label selectors such as `site=b` to nodes. It remembers the scenario's groups
+ * and the selectors that were used.
+ */
 export class NodeGroups {
   readonly #topology: Topology;
   readonly #declaredGroups = new Map<string, readonly string[]>();

@@ -1,9 +1,9 @@
 import type { Plan, WindowBoundary } from './plan.ts';
 
 /**
- * Returns the end of the last window or deadline of a check or measure, since ready. Boundaries that
- * `resolveBoundaryNs` cannot resolve are ignored. A run that recovers earlier continues until then, so that its checks
- * can be evaluated.
+ * Returns the latest time that a check or measure needs to observe, in ns since the lab became ready. Times that
+ * `resolveBoundaryNs` cannot resolve are ignored. A run that recovers earlier continues until this time, so that its
+ * checks can be evaluated.
  */
 export function getObservationEndNs(
   { measures, checks }: Pick<Plan, 'measures' | 'checks'>,

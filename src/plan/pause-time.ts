@@ -2,7 +2,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import type { PlannedStep } from './plan.ts';
 import { parseTimeReference } from './time-reference.ts';
 
-/** Returns the planned time of `--pause-at` in ns since ready, or undefined if the text is invalid. */
+/** Returns the planned time of `--pause-at` in ns since the lab became ready, or undefined if the text is invalid. */
 export function findPauseTimeNs(steps: readonly PlannedStep[], text: string): number | undefined {
   const time = parseTimeReference(
     text,

@@ -23,7 +23,7 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
   const areTrueAtReady = (conditions: readonly PlannedCondition[]): boolean =>
     conditions.length > 0 && conditions.every(({ expression }) => isTrueAtReady(expression));
   const faultSteps = new Set(steps.filter(({ act }) => act === undefined).map(({ id }) => id));
-  // After an earlier step, a time before the start of a fault tests the recovery from that earlier step.
+  // If an earlier step exists, a time shortly before this fault is a valid test of the recovery from that step.
   const isFaultStart = ({ of, edge, offsetNs }: WindowBoundary): boolean =>
     faultSteps.has(of) &&
     edge === 'start' &&
@@ -32,7 +32,10 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
     followsStep(steps, id, offsetNs)
       ? 'before this fault has any effect, so it is probably true already'
       : "but 'ready' already makes it true at that time";
-  /** If the arming boundary has a fixed time, the plan stores it as an offset from ready. */
+  /**
+   * Returns the fault step at whose start the trigger begins to check its conditions. If that start has a fixed time,
+   * the plan stores only an offset from ready.
+   */
   const findStepThatArmsTrigger = ({ armed }: PlannedTrigger): string | undefined => {
     if (isFaultStart(armed)) return armed.of;
     if (armed.of !== 'ready') return undefined;

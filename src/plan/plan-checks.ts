@@ -16,7 +16,10 @@ import { isIncluded, parseDurationAt, type SignalPlanContext } from './plan-cont
 import type { ExpandedWindow, WindowResolver } from './window-resolver.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 
-/** Matches the signals that show convergence: the path of a flow, or the black holes of the routing tables. */
+/**
+ * Matches the signals that show convergence: `<probe>.way` (the path of a flow) and `<observer>.black-holes` (from the
+ * routing tables).
+ */
 const CONVERGENCE_SIGNAL = /^([^.[]+)\.(?:way|black-holes)$/;
 
 /** Plans `{convergence: flow, of: cut.start}`. Returns undefined after reporting a problem. */

@@ -6,8 +6,8 @@ import type { BetterDirection } from '../scenario/schema-check.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 
 /**
- * A fully resolved scenario, in which the seed has been turned into concrete steps. It is plain JSON and is stored in
- * run.json. Times are in ns.
+ * A fully resolved scenario, in which all random choices have been made from the seed. It is plain JSON and is stored
+ * in run.json. Times are in ns, and "ready" is the moment at which the lab's `ready` conditions were met (t = 0).
  */
 export interface Plan {
   readonly schema: 'chaos.plan/1';
@@ -34,7 +34,10 @@ export interface Plan {
   readonly checks: readonly PlannedCheck[];
   /** Absent if the scenario has no `may-exit`. */
   readonly allowedExits?: readonly AllowedExit[];
-  /** The answers to the question in `about`. Absent in files of older versions. */
+  /**
+   * Sentence templates that answer the question in `about`, which is the scenario's description. Absent in files of
+   * older versions.
+   */
   readonly answers?: readonly PlannedAnswer[];
   readonly needs: {
     readonly netem: boolean;
@@ -42,11 +45,11 @@ export interface Plan {
     readonly memoryBytes?: number;
   };
   readonly wallLimitNs: number | null;
-  /** The maximum lab time after ready. */
+  /** The maximum duration of the run after ready, in lab time. */
   readonly longestNs: number;
   /**
-   * The end of the last window or deadline of a check or measure that is known in advance, since ready. A run that
-   * recovers earlier continues until then, so that its checks can be evaluated.
+   * The latest time that a check or measure needs to observe, counted from ready. Times that are unknown in advance are
+   * ignored. A run that recovers earlier continues until then, so that its checks can be evaluated.
    */
   readonly watchUntilNs?: number;
 }
@@ -79,16 +82,21 @@ export interface PlannedProbeOk {
   readonly windowNs: number;
 }
 
+/** The readiness check. The conditions in `that` must be true for `holdNs`, and `withinNs` is the timeout. */
 export interface PlannedReady {
   readonly withinNs: number;
   readonly holdNs: number;
   readonly that: readonly PlannedCondition[];
 }
 
+/** One step of the timeline, or one repetition of it, with its resolved times and faults. */
 export interface PlannedStep {
   readonly id: string;
   readonly position: SourcePosition;
-  /** The reference point of a step that is timed at run time. If absent, times count from ready. */
+  /**
+   * The trigger or the other step that starts this step, if its start is known only at run time. If absent, times count
+   * from ready.
+   */
   readonly starts?: PlannedStart;
   /** An event that ends the step, at `endNs` at the latest. If absent, the step ends at `endNs`. */
   readonly ends?: PlannedEnd;
@@ -137,7 +145,10 @@ export type PlannedStart =
 export interface PlannedTrigger {
   readonly conditions: readonly PlannedCondition[];
   readonly holdNs: number;
-  /** The minimum hold time of a condition that was already true before `armed`. Absent in files of older versions. */
+  /**
+   * Guards against stale signal values. A condition that was already true before `armed` must stay true at least this
+   * long. Absent in files of older versions.
+   */
   readonly leftoverNs?: number;
   /** The time from which the conditions are checked: a step boundary, or 'ready'. */
   readonly armed: WindowBoundary;
@@ -151,7 +162,8 @@ export type PlannedEnd =
       readonly conditions: readonly PlannedCondition[];
       readonly holdNs: number;
       /**
-       * The minimum hold time of a condition that was already true before the step. Absent in files of older versions.
+       * Guards against stale signal values. A condition that was already true before the step must stay true at least
+       * this long. Absent in files of older versions.
        */
       readonly leftoverNs?: number;
     }
@@ -177,6 +189,7 @@ export interface PlannedWindow {
   readonly to: WindowBoundary;
 }
 
+/** A point in time, given as the start or end (`edge`) of a step or phase, plus an offset. */
 export interface WindowBoundary {
   /** 'run', 'recovery', 'baseline', a step ID, or 'ready' for t = 0. */
   readonly of: string;
@@ -196,6 +209,7 @@ export interface AllowedExit {
 export type MeasureForm =
   'time' | 'count' | 'longest' | 'value' | 'p50' | 'p99' | 'min' | 'max' | 'convergence';
 
+/** A metric that is computed from a signal expression over one time window. */
 export interface PlannedMeasure {
   readonly name: string;
   readonly form: MeasureForm;
@@ -208,6 +222,7 @@ export interface PlannedMeasure {
   readonly position: SourcePosition;
 }
 
+/** The allowed violations of an `always` check: the longest one, their total duration and their number. */
 export interface PlannedBudget {
   readonly longestNs?: number;
   readonly totalNs?: number;
@@ -234,6 +249,10 @@ export interface PlannedAnswer {
   readonly parts: readonly (string | { readonly measure: string })[];
 }
 
+/**
+ * The deadline of a check: the condition must become true within `withinNs` of the time `of`, and stay true for
+ * `holdNs`.
+ */
 interface DeadlineFields {
   readonly of: WindowBoundary;
   readonly withinNs: number;

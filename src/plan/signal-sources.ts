@@ -48,7 +48,10 @@ export function planSignalSources(context: PlanContext): PlannedSignalSources {
   return { observers, probes, signals: new Map(signals.map((signal) => [signal.path, signal])) };
 }
 
-/** Returns the lag of each probe's `ok` signal. It describes the preceding window, so it can be stale for that long. */
+/**
+ * Returns the lag of each probe's `ok` signal. The signal is computed over a trailing window, so it can be stale for
+ * the length of that window.
+ */
 export function getProbeLags(
   probes: readonly Pick<PlannedProbe, 'id' | 'ok'>[],
 ): ReadonlyMap<string, number> {

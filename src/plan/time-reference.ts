@@ -2,7 +2,9 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
 import { parseQuantity } from '../scenario/units.ts';
 
-/** A time on the command line. */
+/**
+ * A point in time that is given on the command line, relative to a step or to the moment at which the lab became ready.
+ */
 export interface TimeReference {
   /** The step from whose start or end the time counts. If undefined, it counts from ready. */
   readonly step: string | undefined;

@@ -13,7 +13,10 @@ export interface ExpandedWindow {
   readonly step: string | null;
 }
 
-/** Resolves the windows and times of measures and checks to step boundaries. */
+/**
+ * Parses the time windows and points in time of measures and checks, such as `cut + 10s`. It expresses them as the
+ * start or end of a step or phase, plus an offset.
+ */
 export class WindowResolver {
   readonly #context: PlanContext;
   readonly #steps: readonly PlannedStep[];

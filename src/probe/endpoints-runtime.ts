@@ -50,6 +50,7 @@ export function resolveTargetAddress(lab: StartedLab, endpoints: ProbeEndpoints)
   );
 }
 
+/** Resolves a probe's endpoints to the destination address, source address and port for its socket. */
 export function resolveSocketPath(
   lab: StartedLab,
   endpoints: ProbeEndpoints,
@@ -95,7 +96,8 @@ function listNodeAddresses(lab: StartedLab, name: string): readonly CidrAddress[
     const linkIndex = linkOrderByInterface.get(index) ?? -1;
     return linkIndex < 0 ? Infinity : linkIndex;
   };
-  // The management interface of containerlab bypasses every fault, and the one that chaos creates is not connected.
+  // Skip eth0 if it is a management interface. In containerlab, its traffic bypasses every fault. In a lab that chaos
+  // starts, it is not connected.
   const eth0 = linkInterfaces.includes('eth0')
     ? undefined
     : links.find((link) => link.name === 'eth0');

@@ -51,6 +51,7 @@ export const endpointsShape = {
     .describe('source address, such as a loopback address (default: selected by the route)'),
 };
 
+/** Checks that a probe's nodes exist and that its addresses are consistent. Returns the first error, if any. */
 export function validateEndpoints(
   endpoints: ProbeEndpoints,
   topology: Topology,
@@ -105,7 +106,10 @@ export function getRequestedFamily({
   return configured === undefined ? family : getIpFamily(configured);
 }
 
-/** Describes how the topology diagram shows the probe's `ok` signal. */
+/**
+ * Returns how the topology diagram draws the probe's `ok` signal: as a flow between the two nodes, with a label (`say`)
+ * and a style (`look`) for each value.
+ */
 export function getFlowDisplay(id: string, { from, to }: ProbeEndpoints): readonly DiagramSignal[] {
   return [
     {

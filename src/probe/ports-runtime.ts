@@ -6,7 +6,7 @@ export interface PortRange {
   readonly count: number;
 }
 
-/** Another probe or a program in the node may already use a port. */
+/** The number of ports to try. Another probe or a program in the node may already use some of them. */
 const MAX_ATTEMPTS = 100;
 
 /** Returns the ports to try, starting at the port that `hash` selects. */

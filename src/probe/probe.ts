@@ -10,7 +10,10 @@ export interface ProbeOkThreshold {
   readonly windowNs: number;
 }
 
-/** Declared as a method type, for the same reason as `StartWatch`. */
+/**
+ * Starts a probe. It is declared as a method type, because TypeScript checks method parameters bivariantly. This lets
+ * one registry hold probes with different parameter types.
+ */
 export type StartProbe<P> = {
   start(params: P, ok: ProbeOkThreshold, context: WatchContext): Watch | Promise<Watch>;
 }['start'];
@@ -26,6 +29,6 @@ export interface ReachSignal {
 export interface ProbeKind<P> extends WatchKind<P> {
   /** Returns the signals that a report draws as a matrix, if any. */
   reaches?(id: string, params: P): readonly ReachSignal[];
-  /** Loads the runtime part. Only the engine calls this. */
+  /** Loads the code that runs the probe. Only the engine process, which runs the lab, calls this. */
   load(): Promise<StartProbe<P>>;
 }

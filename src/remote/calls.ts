@@ -19,7 +19,10 @@ interface RemoteCall<Request, Response, FollowUp = never> {
   readonly followUp: FollowUp;
 }
 
-/** All calls from the client to a lab host. Both sides run the same build, so the protocol has no version. */
+/**
+ * All remote procedure calls from the client to a lab host, the remote machine that `--on` selects. Both sides run the
+ * same build, so the protocol has no version.
+ */
 export interface RemoteCalls {
   readonly facts: RemoteCall<null, LabHostInfo>;
   readonly runningLab: RemoteCall<
@@ -32,7 +35,7 @@ export interface RemoteCalls {
   readonly kernel: RemoteCall<string, string | null>;
   /** Imports the images from an uploaded archive. */
   readonly images: RemoteCall<string, null, ControlCommand>;
-  /** Returns where the run would execute, or throws if it cannot run. */
+  /** Returns the driver, kernel and clock that the run would use, or throws if it cannot run. */
   readonly placement: RemoteCall<RunRequest, RunPlacement>;
   readonly setup: RemoteCall<
     RunRequest,
@@ -48,7 +51,7 @@ export interface RemoteCalls {
   readonly fetch: RemoteCall<string, ArchiveChunk, 'arrived'>;
   /** Starts a detached job after all its runs have arrived, and returns the job ID. */
   readonly detach: RemoteCall<JobSpec, string, JobRunSpec>;
-  /** Returns a job and then its runs. A null ID selects the only job. */
+  /** Returns a detached job, and then each of its runs. If the ID is null, there must be exactly one job. */
   readonly attach: RemoteCall<string | null, JobSpec | JobRunSpec>;
   readonly follow: RemoteCall<
     { readonly id: string; readonly run: number; readonly attempt: number },
@@ -58,12 +61,13 @@ export interface RemoteCalls {
   readonly stop: RemoteCall<string, null>;
   /** Removes a job if it has ended and all its results have been fetched. Returns whether it did. */
   readonly removeJob: RemoteCall<string, boolean>;
-  /** Connects to a running lab. A null name selects the only lab. */
+  /** Connects to a running lab. If the name is null, there must be exactly one lab. */
   readonly connectLab: RemoteCall<string | null, LabReply, LabRequest>;
-  /** Runs a remote command. The CLI defines the request. */
+  /** Runs a CLI command on the lab host. The CLI code defines the type of the request. */
   readonly command: RemoteCall<unknown, RemoteCommandUpdate, ControlCommand>;
 }
 
+/** The capacity of a lab host, and the images and kernels that are installed on it. */
 export interface LabHostInfo {
   readonly machine: MachineCapacity;
   /** The images that this user can use, for each kernel. */
@@ -75,7 +79,10 @@ export interface LabHostInfo {
 /** The directory in which the lab host keeps runs. With null, runs are removed when their connection or job ends. */
 export type RemoteReportsDirectory = string | null;
 
-/** 'start' means that the client has created the run directory. 'resume' continues after `--pause-at`. */
+/**
+ * A command from the client during a call. 'start' means that the client has created the run directory. 'resume'
+ * continues after `--pause-at`.
+ */
 export type ControlCommand = InterruptSignal | 'start' | 'resume';
 
 interface LineUpdate {
@@ -108,7 +115,7 @@ export type RemoteCommandUpdate =
   | { readonly type: 'exit'; readonly code: number }
   | { readonly type: 'error'; readonly error: SerializedError };
 
-/** The runs of one `--detach` command. */
+/** A detached job: the runs of one `chaos run --detach` command. */
 export interface JobSpec {
   readonly id: string;
   readonly reports: RemoteReportsDirectory;
@@ -116,12 +123,12 @@ export interface JobSpec {
   readonly order: readonly number[];
   readonly atOnce: number;
   readonly retries: number;
-  /** Opaque data for the client that attaches. */
+  /** Data that the server stores unchanged, and returns to a client that attaches to the job. */
   readonly note: unknown;
 }
 
 export interface JobRunSpec {
   readonly asked: RunRequest;
-  /** Opaque data for the client that attaches. */
+  /** Data that the server stores unchanged, and returns to a client that attaches to the job. */
   readonly note: unknown;
 }

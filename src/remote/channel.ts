@@ -4,7 +4,10 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { splitStreamLines } from './lines.ts';
 import { deserializeError, serializeError, type SerializedError } from './serialized-error.ts';
 
-/** How much unread data a channel may have before `drained` waits, in JSON characters. */
+/**
+ * The maximum amount of data, in JSON characters, that may be sent but not yet read by the other side. Above this,
+ * `drained` waits.
+ */
 const FLOW_CONTROL_WINDOW = 2 * 2 ** 20;
 
 type ChannelFrame =
@@ -35,7 +38,7 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
     return this.#closeState === undefined;
   }
 
-  /** Does nothing if the channel is closed. The reader learns the reason. */
+  /** Sends a message. Does nothing if the channel is closed: any error is thrown when the channel is read. */
   send(message: Sent): void {
     if (this.isOpen) this.#inFlightSize += this.#writeFrame({ type: 'message', message });
   }
@@ -117,7 +120,7 @@ export class ChannelMultiplexer {
 
   constructor(output: Writable) {
     this.#output = output;
-    // The input ends too, which reveals the failure.
+    // Ignore write errors. If the connection breaks, the input stream ends too, and the failure is handled there.
     output.on('error', () => undefined);
   }
 

@@ -11,9 +11,9 @@ export interface StreamPair {
 
 /**
  * Relays messages between a connection and a worker process, and exchanges heartbeats on the connection. The relay is a
- * separate process on each side, so that a worker that is busy with a long log, or stopped by its terminal, does not
- * look dead.
- * @returns the reason why the connection ended
+ * separate process on each side. Heartbeats therefore continue while the worker is busy with a long log or suspended
+ * with Ctrl-Z.
+ * @returns 'silent' after a heartbeat timeout, otherwise 'closed'
  */
 export function relayWithHeartbeat(
   connection: StreamPair,
@@ -21,7 +21,7 @@ export function relayWithHeartbeat(
   timeoutMs: number,
 ): Promise<'closed' | 'silent'> {
   return new Promise((resolve) => {
-    // Count beats instead of reading a clock, so that no beats are missed while this machine is suspended.
+    // Count timer ticks instead of reading a clock, so that suspending this machine does not cause a timeout.
     let missedHeartbeats = 0;
     const timer = setInterval(() => {
       if (connection.output.writable) connection.output.write(HEARTBEAT_BYTE);
@@ -40,7 +40,7 @@ export function relayWithHeartbeat(
     for (const eventName of ['end', 'close', 'error'])
       connection.input.on(eventName, () => resolve('closed'));
     for (const stream of [connection.output, worker.input, worker.output]) {
-      // A process that has gone is detected by the end of its output.
+      // Ignore stream errors. If a process exits, that is detected by the end of its output.
       stream.on('error', () => undefined);
     }
   });

@@ -15,7 +15,10 @@ export const JOB_FILE = 'job.json';
 /** 'remote' is for transfers to or from a lab host. 'archives' is for exported runs that are being replayed. */
 type ScratchPurpose = 'remote' | 'archives';
 
-/** Avoids /tmp, which may be in memory and may be emptied before a job is fetched. */
+/**
+ * Returns the parent of the scratch directories. It is not in /tmp, which may be a tmpfs and may be emptied before a
+ * job's results are downloaded.
+ */
 function scratchRoot(purpose: ScratchPurpose): string {
   return join(stateDirectory(process.env), purpose);
 }
@@ -69,7 +72,7 @@ export class ScratchDirectory implements Disposable {
   }
 }
 
-/** Removes the scratch directories that no process has locked. */
+/** Removes the scratch directories that no process has locked, except those with a detached job or an undo journal. */
 export function removeUnusedScratchDirectories(purpose: ScratchPurpose = 'remote'): void {
   for (const directory of listScratchDirectories(purpose)) {
     const lock = acquireLockFile(scratchLockPath(directory));
@@ -82,7 +85,10 @@ export function removeUnusedScratchDirectories(purpose: ScratchPurpose = 'remote
   }
 }
 
-/** Returns whether the directory holds a run whose journal is the only record of pending undo actions. */
+/**
+ * Returns whether the directory holds a run with an undo journal. The journal lists changes that still have to be
+ * reverted, so it must not be deleted.
+ */
 export function hasUndoJournal(directory: string): boolean {
   return openUndoRegistry(process.env)
     .list()

@@ -18,7 +18,7 @@ import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
 import type { Channel } from './channel.ts';
 
-/** A file, a directory (without its contents) or a symbolic link. */
+/** One entry of a tar archive: a file, a directory (without its contents) or a symbolic link. */
 export interface ArchiveMember {
   readonly path: string;
   /** The path inside the archive. */

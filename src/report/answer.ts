@@ -11,9 +11,10 @@ type AnswerMeasure = RunResult['measures'][number];
 type MeasuresByPath = ReadonlyMap<string, AnswerMeasure>;
 
 /**
- * Returns the first `answer` sentence whose condition is true and whose values are all known, or undefined if there is
- * none. Only a run that passed or failed has an answer. The search stops at a condition that is unknown, because a
- * later sentence could then be wrong.
+ * Selects the sentence that summarizes a run, from the templates in the scenario's `answer` section. Returns the first
+ * sentence whose condition is true and whose values are all known, or undefined if there is none. Only a run that
+ * passed or failed has an answer. The search stops if a condition cannot be evaluated, because a later sentence could
+ * then be wrong.
  */
 export function selectAnswer(
   { answers = [] }: Pick<Plan, 'answers'>,
@@ -31,8 +32,8 @@ export function selectAnswer(
 }
 
 /**
- * Evaluates the condition at both bounds of the measures, because a measure with unknown periods may be higher than its
- * value. Returns null if the two results differ.
+ * Evaluates the condition twice: with the lower bounds and with the upper bounds of the measures. The bounds differ if
+ * a measure's signal was unknown for some time. Returns null if the two results differ.
  */
 function evaluateAnswerCondition(
   { when }: PlannedAnswer,
@@ -54,7 +55,10 @@ function renderAnswer({ parts }: PlannedAnswer, measures: MeasuresByPath): strin
   return texts.join('').replaceAll(/\s+/gu, ' ').trim();
 }
 
-/** Formats a value for the answer. Counts get no unit, because the sentence names the counted thing. */
+/**
+ * Formats a measure for use in the answer sentence. A count gets no unit, because the sentence already says which items
+ * were counted.
+ */
 function formatAnswerValue(measure: AnswerMeasure): string {
   const { value, unit } = measure;
   const prefix = isLowerBound(measure) ? 'at least ' : '';

@@ -9,11 +9,11 @@ import {
 import type { Report } from './report.ts';
 import { OUTCOME_ICONS, MAX_SUMMARY_BYTES } from './summary-markdown.ts';
 
-/** A requested run and its result. */
+/** One run of a batch, with its report or its error. A batch is all the runs that one command requested. */
 export interface BatchSummaryEntry {
   /** For example `flaky-wan[loss=30%] seed 3`, or the name of a file that is not a valid scenario. */
   readonly label: string;
-  /** The report and its path, if the run took place. */
+  /** The run's report and the path to it. Both are absent if the run could not start. */
   readonly report?: Report | undefined;
   readonly path?: string | undefined;
   /** The error message that was printed if the run did not take place. */
@@ -32,9 +32,9 @@ const OUTCOMES_BY_PRIORITY: readonly (readonly [BatchEntryOutcome, string])[] = 
 ];
 
 /**
- * Renders one summary for all runs of a command. It lists the runs that did not pass, with their reasons and report
- * paths, then the errors of those that could not run, then the rest.
- * @param maxBytes GitHub discards the whole summary if it is larger than 1 MiB
+ * Renders a Markdown summary of a batch, for a CI job. It lists the runs that did not pass, then the error messages of
+ * the runs that could not start, then the runs that passed.
+ * @param maxBytes the size limit. GitHub discards a summary that is larger than 1 MiB.
  */
 export function renderBatchMarkdown(
   entries: readonly BatchSummaryEntry[],

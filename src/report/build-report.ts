@@ -35,7 +35,7 @@ export interface ReportSource {
   readonly result: RunResult;
   /** The SHA-256 of events.ndjson. */
   readonly digest: string;
-  /** The signal histories and the times of the run, computed once and shared. */
+  /** The signal histories and the step times. They are computed once and shared by all parts of the report. */
   readonly context: CheckContext;
   readonly frames: readonly FrameTransit[];
   readonly ledgers: readonly LedgerStats[];
@@ -130,7 +130,10 @@ function toReportRun(run: RunFile, host: readonly HostEvent[], result: RunResult
   };
 }
 
-/** Returns the variant of a run. Only runs of the same variant are compared, and a paused run is a separate variant. */
+/**
+ * Returns the variant of a run: its `--set` values and its `--pause-at` option. Runs are compared only within the same
+ * variant.
+ */
 export function getRunVariant({ command, pauseAt }: RunFile): string[] {
   const parameters = getOptionValues(command, '--set');
   return typeof pauseAt === 'string' ? [...parameters, `--pause-at ${pauseAt}`] : parameters;
@@ -252,7 +255,7 @@ function getManualChangeNotes({ run, hostEvents, result }: ReportSource): string
   return [toSentence(text)];
 }
 
-/** Returns a note about unknown data, unless the result already mentions it. */
+/** Returns a note about periods with unknown signal values, unless the run's `reason` already mentions them. */
 function getUnknownDataNotes({ unknown, reason }: RunResult): string[] {
   if (unknown === '' || reason.includes(unknown)) return [];
   return [toSentence(unknown)];

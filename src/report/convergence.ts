@@ -10,12 +10,15 @@ import type { RunEvent } from '../events/events.ts';
 import { toMs } from './format-values.ts';
 import type { ReportConvergence, ReportFlow, ReportPhase, ReportTables } from './report.ts';
 
-/** A flap causes thousands of events, and few of them leave enough time to converge. */
+/**
+ * The maximum number of convergence events (fault starts and ends) in a report. A flapping link causes thousands,
+ * mostly too close together to measure. The events with the most time until the next event are kept.
+ */
 const MAX_EVENTS = 100;
 
 /**
- * Builds the convergence section. Returns undefined if the run observed neither routes nor the path of a flow, or had
- * no events.
+ * Builds the report's routing convergence section. Returns undefined if the run observed neither forwarding tables nor
+ * the path of a probe flow, or if it had no convergence events.
  */
 export function buildConvergenceReport(
   plan: Plan,
@@ -85,7 +88,10 @@ function toReportTables(
   };
 }
 
-/** Returns each distinct timer value that applied at ready or later, with the nodes that used it. */
+/**
+ * Returns each distinct routing timer value, with the nodes that used it. Values that were replaced before the lab
+ * became ready are ignored.
+ */
 function collectTimers(events: readonly RunEvent[]): ReportConvergence['timers'] {
   const timerEvents = events.filter((event) => event.type === 'routing-timers');
   const activeTimers = [

@@ -2,25 +2,25 @@ import type { LogTime } from '../events/log-times.ts';
 import type { PageLine } from './html/page-data.ts';
 import type { Report } from './report.ts';
 
-/** The limit for all logs together. Chunks near a fault or a violation have priority. */
+/** The maximum size of all daemon logs in the HTML report. Chunks near a fault or a violation have priority. */
 const MAX_TOTAL_LOG_BYTES = 4 * 2 ** 20;
 const MAX_LINE_LENGTH = 400;
-/** The limit per check, for checks that are violated again and again. */
+/** Only this many violations of each check are used to rank the chunks. */
 const MAX_VIOLATIONS_PER_CHECK = 300;
 
-/** The bytes that were appended to a log at one time. */
+/** A byte range that a daemon appended to its log file at one time. */
 export interface DaemonLogChunk {
-  /** For example 'fw-a/keepalived.log'. */
+  /** The path of the log file, for example 'fw-a/keepalived.log'. */
   readonly log: string;
-  /** Milliseconds since ready. */
+  /** The time of the write, in milliseconds since the lab became ready. */
   readonly tMs: number;
   readonly fromByte: number;
   readonly toByte: number;
 }
 
 /**
- * Converts recorded log sizes to the chunks that were appended.
- * @param startedNs the time of the `run-started` event, relative to ready
+ * Converts the log file sizes that were sampled during a run to chunks. Each increase in size is one chunk.
+ * @param startedNs the time of the `run-started` event, relative to the time at which the lab became ready
  */
 export function toLogChunks(
   times: Iterable<LogTime>,
@@ -97,7 +97,7 @@ export function toDaemonPageLines(
   readChunk: (chunk: DaemonLogChunk) => string,
   maskSecrets: (line: string) => string,
 ): readonly PageLine[] {
-  /** For each log, the read offset and the text that has no line feed yet. */
+  /** For each log, the incomplete last line of the previous chunk and the byte offset at which it ends. */
   const partialLines = new Map<
     string,
     { readonly at: number; readonly tMs: number; readonly text: string }

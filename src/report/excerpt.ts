@@ -26,12 +26,13 @@ function formatBoundaryLabel({ edge, row }: StepBoundaryEvent): string {
   return row === undefined ? BOUNDARY_LABELS[edge] : `${BOUNDARY_LABELS[edge]} ${String(row)}`;
 }
 
+/** The time that the excerpt covers before and after the violation. */
 const CONTEXT_NS = 2e9;
 /** Keeps the excerpt readable. The HTML report and events.ndjson have the other lines. */
 const MAX_LINES = 40;
 /** The number of faults that are listed above the excerpt. */
 const MAX_FAULTS = 5;
-/** A signal that changes more often in the excerpt, for example with every packet, is only noise. */
+/** A signal that changes more often than this within the excerpt is omitted as noise, unless the check reads it. */
 const MAX_CHANGES_PER_SIGNAL = 6;
 
 /** Identical frames within this time are merged into one line. */
@@ -39,7 +40,7 @@ const REPEAT_WINDOW_NS = 50e6;
 
 interface ExcerptLine {
   readonly t: number;
-  /** Lines with a higher rank are dropped first when the excerpt is too long. */
+  /** If the excerpt is too long, lines with a higher value are dropped first. */
   readonly dropPriority: 0 | 1 | 2 | 3;
   /** The signal that changed. */
   readonly signal?: string;
@@ -88,8 +89,8 @@ export function buildExcerpt(source: ExcerptSource): string[] {
 }
 
 /**
- * Describes the faults that were active when the violation began, or else the last one that was cleared. Example: 'cut:
- * black-hole to-r2, active since 5 s (3.6 s earlier)'.
+ * Describes the faults that were active when the violation began. If none was active, describes the fault that was
+ * cleared last. Example: 'cut: black-hole to-r2, active since 5 s (3.6 s earlier)'.
  */
 function describePrecedingFaults({
   violation: { fromNs: at },
@@ -125,7 +126,7 @@ export function formatStepSummary({
   faults,
 }: PlannedStep): string {
   const summaries = describeEach.map((text, i) => {
-    // The ends of a link are kept only for a one-way fault, where they give its direction.
+    // Remove the link endpoints in parentheses. Keep them for a one-way fault, where an arrow shows the direction.
     const name = (text.split(': ')[0] ?? '').replaceAll(/ \([^)→]*\)/gu, '');
     const service = getServiceParam(faults[i]?.params);
     // Without the service, "kill r2" would read as if the whole node was killed.
@@ -220,7 +221,10 @@ function buildFrameLines(
   }));
 }
 
-/** Keeps the signals that the check reads, and other states, counts and booleans that change rarely. */
+/**
+ * Returns true if a line belongs in the excerpt. A signal change belongs there if the check reads the signal, or if the
+ * signal is a state, count or boolean that changes rarely.
+ */
 function isRelevant(
   line: ExcerptLine,
   all: readonly ExcerptLine[],

@@ -3,8 +3,9 @@ import { isTimedQuantity } from '../check/verify-measurement.ts';
 import type { ReportDose, ReportFault } from './report.ts';
 
 /**
- * Returns the measurements to show for a fault. An uncounted measurement is omitted if the same direction has a counted
- * one.
+ * Returns the fault verification measurements (`doses`) to show for a fault. A measurement with the result
+ * 'not-counted' is omitted if the same link direction has another result, unless it is of a timed quantity such as
+ * delay.
  */
 export function getRelevantMeasurements({ doses }: ReportFault): readonly ReportDose[] {
   return doses.filter(

@@ -10,7 +10,10 @@ import type {
   ReportTables,
 } from './report.ts';
 
-/** Convergence labels and text that all report formats share. */
+/**
+ * The label of each convergence phase. A phase is named after the milestone that ends it. All report formats use these
+ * labels.
+ */
 
 export const STAGE_LABELS: Readonly<Record<ReportPhase['stage'] | 'packet', string>> = {
   detected: 'detected',
@@ -61,7 +64,10 @@ export function formatFullConvergence(
   }[outcome];
 }
 
-/** Returns the milestones up to the end of convergence, each with the time since the previous milestone. */
+/**
+ * Splits a convergence time into phases. Each phase lasts from the previous milestone to its milestone. Any time that
+ * remains until `endMs` becomes a final 'packet' phase.
+ */
 export function getPhaseDurations(
   phases: readonly ReportPhase[],
   endMs: number,
@@ -83,7 +89,10 @@ export function formatPhases(phases: readonly ReportPhase[], endMs: number | nul
     .join(', ');
 }
 
-/** Returns advice on how to get the times that are missing because an observation was too short. */
+/**
+ * Returns advice for events whose convergence time could not be measured, because the next event or the end of the run
+ * came too early.
+ */
 function suggestRemedies(events: readonly ReportConvergenceEvent[]): readonly string[] {
   const tooShortEvents = events.filter(({ flows, tables }) =>
     [...flows, ...tables].some(({ outcome }) => outcome === 'too-early'),
@@ -103,7 +112,9 @@ function suggestRemedies(events: readonly ReportConvergenceEvent[]): readonly st
   ];
 }
 
-/** Returns the notes under the table: remedies, the timers of each protocol, and the number of omitted events. */
+/**
+ * Returns the notes under the convergence table: advice, the timers of each protocol, and the number of omitted events.
+ */
 export function getConvergenceNotes({
   events,
   timers,

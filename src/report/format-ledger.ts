@@ -7,7 +7,10 @@ import type { Report } from './report.ts';
 /** Shorter pauses between writes are normal for a database and do not count as outages. */
 const MIN_OUTAGE_NS = 1e9;
 
-/** Returns the summary sentences of all ledgers in a run. */
+/**
+ * Returns the summary sentences of all ledgers in a run. A ledger is a probe that writes to a database and later checks
+ * which writes survived.
+ */
 export function getLedgerSentences({ ledgers = [] }: Report): string[] {
   return ledgers.flatMap(({ sentences }) => sentences);
 }
@@ -47,10 +50,13 @@ function describeLoss(stats: LedgerStats): string[] {
   return sentences;
 }
 
-/** With more periods, they are summed up by member. */
+/** If lost writes were accepted in more periods than this, the summary gives one total per database member instead. */
 const MAX_ACCEPTED_PERIODS = 5;
 
-/** Returns, for example, ': db-2 accepted 135 of them (8 s to 35 s), db-1 accepted 302 (45 s to 105 s)'. */
+/**
+ * Says which database members accepted the writes that were later lost. Example: ': db-2 accepted 135 of them (8 s to
+ * 35 s), db-1 accepted 302 (45 s to 105 s)'.
+ */
 function formatAcceptingMembers({ acknowledgedBy, splitBrain }: LostRecords): string {
   const shown =
     acknowledgedBy.length > MAX_ACCEPTED_PERIODS ? sumByMember(acknowledgedBy) : acknowledgedBy;
@@ -97,7 +103,10 @@ function formatSeconds(ns: number): string {
   return `${formatDecimal(ns / 1e9, 1)} s`;
 }
 
-/** Returns the probe's name if it is a plural such as 'orders', and otherwise a phrase such as 'db records'. */
+/**
+ * Returns a plural noun for the records of a ledger: the ledger's name if it is already a plural ('orders'), and
+ * otherwise a phrase such as 'db records'.
+ */
 function getRecordNoun({ ledger }: LedgerStats): string {
   return /^[a-z]+s$/.test(ledger) ? ledger : `${ledger} records`;
 }

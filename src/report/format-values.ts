@@ -12,7 +12,10 @@ export function formatMs(ms: number): string {
   return formatNs(ms * 1e6);
 }
 
-/** Formats a margin, for example '+4.2 s in total' or '-1 episode'. */
+/**
+ * Formats a check's margin, which is the distance between the observed value and its limit. Examples: '+4.2 s in
+ * total', '-1 episode'.
+ */
 export function formatMargin(margin: ReportCheck['margin']): string {
   if (margin === null) return '';
   const sign = margin.value > 0 ? '+' : '';
@@ -44,7 +47,10 @@ export function formatViolationTimes(violations: readonly ReportSpan[], maxShown
   return shown.join(', ') + (omittedCount > 0 ? `, and ${String(omittedCount)} more` : '');
 }
 
-/** Formats a budget, for example 'longest 4.1 s (limit 4 s), total 31 s (limit 20 s), 6 episodes (limit 5)'. */
+/**
+ * Formats a check's budget (the violations that it tolerates) with the observed values. Example: 'longest 4.1 s (limit
+ * 4 s), total 31 s (limit 20 s), 6 episodes (limit 5)'.
+ */
 export function formatBudget(budget: ReportCheck['budget']): string {
   return budget
     .map(
@@ -55,8 +61,8 @@ export function formatBudget(budget: ReportCheck['budget']): string {
 }
 
 /**
- * Formats an observed value with its limit: '35 s (limit 5 s)', '6 episodes (limit 5)'.
- * @param missing shown when the awaited state was not observed, for example 'pending' while the run is in progress
+ * Formats an observed value with its limit: '35 s (limit 5 s)', '6 episodes (limit 5)'. If the expected state was never
+ * reached, the second argument replaces the value, for example 'pending'.
  */
 export function formatValueWithLimit(
   { unit, observed, allowed }: ReportCheck['budget'][number],

@@ -4,7 +4,10 @@ import type { Topology } from '../lab/topology.ts';
 import type { FrameEvent, RunEvent } from '../events/events.ts';
 import type { Plan } from '../plan/plan.ts';
 
-/** A control frame on one link, with the times at which it entered and left. */
+/**
+ * The passage of a control-plane frame, such as a BGP or VRRP packet, over one link. It has the time at which the frame
+ * entered the link (`t`) and the time of delivery. The time of delivery is 'never' for a lost frame.
+ */
 export interface FrameTransit {
   readonly t: number;
   readonly protocol: string;
@@ -15,19 +18,22 @@ export interface FrameTransit {
 }
 
 /**
- * No frame stays on a link for longer. A frame that entered within this time before the end of the run or a capture gap
- * may have been delivered.
+ * The longest time that a frame is assumed to stay on a link. If a frame entered less than this before the end of the
+ * run or before a capture gap, its delivery is unknown.
  */
 const MAX_TRANSIT_NS = 10e9;
-/** The same limit for a link on which no fault delays frames. */
+/** The longest transit time on a link where no fault delays frames. */
 const MAX_UNDELAYED_TRANSIT_NS = 0.1e9;
 
-/** The verified quantities of faults that either drop a frame or pass it on immediately. */
+/**
+ * The quantities in fault verification that involve no delay. Such a fault either drops a frame or forwards it
+ * immediately.
+ */
 export const NON_DELAYING_QUANTITIES: readonly string[] = ['cut', 'carrier', 'loss'];
 
 /**
- * Matches the captures of each frame at both ends of a link. Identical frames cannot be distinguished, so a frame that
- * leaves is matched with the last one that entered.
+ * Pairs each frame captured when it entered a link with its capture when it left the link. Identical frames cannot be
+ * distinguished, so a frame that leaves is paired with the most recent identical frame that entered.
  */
 export function matchFrameTransits(events: readonly RunEvent[]): readonly FrameTransit[] {
   const transits: PendingFrameTransit[] = [];
@@ -84,7 +90,7 @@ class LinkFaultHistory {
   /** The steps that cut a link, by link direction. */
   readonly #cutStepsByDirection = new Map<string, string[]>();
   readonly #delayedDirections = new Set<string>();
-  /** A run that ended early has no verification of the faults that were still active. */
+  /** False if the run ended early. The faults that were still active then were never measured. */
   #isRunComplete = false;
 
   add(event: RunEvent): void {
@@ -122,7 +128,10 @@ class LinkFaultHistory {
   }
 }
 
-/** A period in which deliveries are unknown, on all links or in the link direction `at`. */
+/**
+ * A period in which the capture is incomplete, so deliveries are unknown. It applies to one link direction, or to all
+ * links if no direction is given.
+ */
 interface CaptureGapSpan {
   readonly directionKey?: string;
   readonly fromNs: number;

@@ -7,10 +7,13 @@ interface GanttRow {
   readonly style: 'active' | 'crit' | 'done';
 }
 
-/** Mermaid accepts at most 50,000 characters. The HTML report shows the rest. */
+/**
+ * Size limits for the chart: rows, bars per row, and characters per label. Mermaid accepts at most 50,000 characters in
+ * total.
+ */
 const LIMITS = { rows: 24, bars: 20, characters: 40 } as const;
 
-/** Narrower bars would be invisible. */
+/** The minimum width of a bar, as a fraction of the run's duration. A narrower bar would be invisible. */
 const MIN_BAR_FRACTION = 1 / 400;
 
 /**
@@ -80,8 +83,8 @@ function renderRowLines({ name, spans, style }: GanttRow, durationMs: number): r
 }
 
 /**
- * Mermaid has no quoting here. Characters that would end a name, or start an entity, a comment or markup, are replaced
- * with similar ones.
+ * Mermaid cannot quote a section name. Characters with a special meaning in Mermaid are therefore replaced with
+ * characters that look similar.
  */
 const LOOKALIKE_CHARACTERS: Readonly<Record<string, string>> = {
   ...{ ':': '∶', ';': ',', '#': '♯', '<': '‹', '>': '›', '"': '”', '`': '‘', '{': '(', '}': ')' },

@@ -10,10 +10,12 @@ import { formatChainLines } from './chain/format-chain.ts';
 export type JunitEntry =
   | {
       readonly report: Report;
-      /** Adds the seed to the case names, for runs that differ only in their seeds. */
+      /** If true, the seed is added to the test case names. This distinguishes runs that differ only in their seeds. */
       readonly namesSeed?: boolean;
       readonly location: JunitRunLocation;
-      /** The reason why the run is included although it was not executed this time. */
+      /**
+       * Set if the result comes from an earlier run that was not executed again. The text explains why it is included.
+       */
       readonly kept?: string | undefined;
     }
   | {
@@ -28,12 +30,12 @@ export type JunitEntry =
       readonly details: string;
     };
 
-/** The paths at which the reader of the document finds a run. */
+/** The paths to a run and its report, as they appear in the JUnit document. */
 interface JunitRunLocation {
   readonly directory: string;
   /** The path of report.html, or of its substitute. */
   readonly report: string;
-  /** The same file as a CI artifact, relative to the job's directory. */
+  /** The path of the report as a CI artifact, relative to the job's directory. */
   readonly artifact?: string | undefined;
 }
 
@@ -54,7 +56,7 @@ interface JunitCase {
   readonly body: string;
 }
 
-/** The text that every case of a run repeats, because CI systems show one case at a time. */
+/** Text that is repeated in every test case of a run, because CI systems show one case at a time. */
 interface JunitCaseContext {
   /** The answer to the scenario's question. It is the first line. */
   readonly answerLines: readonly string[];
@@ -168,8 +170,9 @@ function formatClassName(scenario: string, variant: readonly string[]): string {
 }
 
 /**
- * Numbers duplicate case names. CI systems identify a case by its class and name, and GitLab replaces everything except
- * letters and digits with '-'. It would treat `loss < 5%` and `loss > 5%` as the same case and show only one.
+ * Appends a number to duplicate test case names. CI systems identify a case by its class and name. GitLab also replaces
+ * everything except letters and digits with '-', so it would treat `loss < 5%` and `loss > 5%` as the same case and
+ * show only one.
  */
 class UniqueCaseNames {
   readonly #usedKeys = new Set<string>();
@@ -226,7 +229,7 @@ function isProjectPath(file: string): boolean {
 function toRunCase(report: Report, seconds: number, context: JunitCaseContext): JunitCase {
   const { outcome, reason, checks, details } = report.verdict;
   const hasInconclusiveCheck = report.checks.some((check) => check.outcome === 'inconclusive');
-  // A single inconclusive check is reported by its own case.
+  // If the run is inconclusive only because of a check, that check's test case reports the error.
   const isExplainedByCheck =
     checks === 'inconclusive' &&
     hasInconclusiveCheck &&

@@ -6,7 +6,10 @@ import type { RunEvent } from '../events/events.ts';
 import { describeLedger } from './format-ledger.ts';
 import type { ReportLedger } from './report.ts';
 
-/** Tallies each ledger of a run. Outages are counted from ready. */
+/**
+ * Computes the statistics of each ledger probe in a run. A ledger probe writes to a database and later checks which
+ * writes survived. Outages are counted from the time at which the lab became ready.
+ */
 export function computeRunLedgerStats(
   events: readonly RunEvent[],
   { endNs }: RunTimes,

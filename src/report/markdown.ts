@@ -7,7 +7,7 @@ import { escapeMarkup } from './escape-text.ts';
  */
 export interface MarkdownBlock {
   readonly text: string;
-  /** The number of lines that are always kept at the start (`head`) and at the end (`end`). */
+  /** The number of lines at the start that truncation must keep. The next field is the same for the end. */
   readonly head?: number;
   readonly end?: number;
 }
@@ -96,7 +96,7 @@ export function renderCodeBlock(lines: readonly string[], language = 'text'): st
   return [`${fence}${language}`, ...lines, fence].join('\n');
 }
 
-/** Escapes text so that it cannot start a heading, a list or a horizontal rule either. */
+/** Escapes text like `escapeMarkdown`. Also prevents it from starting a heading, a list or a horizontal rule. */
 export function escapeParagraph(text: string): string {
   return escapeMarkdown(text)
     .replace(/^(?=[#+=-])/u, '\\')

@@ -26,7 +26,10 @@ export function findPasswords(text: string): readonly string[] {
   return [...assigned, ...inUrls].filter((word) => word !== '' && !NON_SECRET_WORD.test(word));
 }
 
-/** Returns the nontrivial values of `env` and `env-files`, and the passwords in the scenario and lab files. */
+/**
+ * Returns the strings to mask in a run's logs: the nontrivial values of the nodes' `env` and `env-files`, and the
+ * passwords in the scenario and lab files.
+ */
 export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): readonly string[] {
   const { nodes } = plan.topology;
   const names = new Set(nodes.flatMap(({ name, kind, image }) => [name, kind, image]));
@@ -40,7 +43,10 @@ export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): rea
   return [...values, ...findPasswords(labText), ...findPasswords(scenarioText)];
 }
 
-/** Returns a function that masks these secrets in a line, and any password that it recognizes there. */
+/**
+ * Returns a function that masks the given secrets in a line. The function also masks any password that `findPasswords`
+ * finds in the line.
+ */
 export function createSecretMasker(secrets: Iterable<string>): (line: string) => string {
   // A multi-line secret appears in a log as separate lines.
   const texts = [...new Set([...secrets].flatMap((secret) => secret.split(/\r?\n/u)))]

@@ -2,7 +2,7 @@ import type { ReportMeasure } from './report.ts';
 
 /** The per-step measures as a grid, and the remaining measures. */
 export interface MeasureGrid {
-  /** In order of first appearance. */
+  /** The step IDs that form the columns, in order of first appearance. */
   readonly steps: readonly string[];
   readonly rows: readonly MeasureRow[];
   readonly ungroupedMeasures: readonly ReportMeasure[];

@@ -1,3 +1,4 @@
+/** A function that applies a terminal color or style to text. */
 export type Paint = (style: PaintStyle, text: string) => string;
 export type PaintStyle = 'bold' | 'dim' | 'good' | 'bad' | 'unsure';
 
@@ -19,6 +20,7 @@ export const OUTCOME_STYLES = {
 
 export const OUTCOME_MARKS = { pass: '✓', fail: '✗', inconclusive: '?', known: '~' } as const;
 
+/** Returns the text without ANSI codes. */
 export const unpainted: Paint = (_style, text) => text;
 
 export function createPaint(useColor: boolean): Paint {
@@ -27,8 +29,8 @@ export function createPaint(useColor: boolean): Paint {
 }
 
 /**
- * Makes a text safe to print on one line: a daemon's output or a file name must not control the terminal. Line breaks and tabs
- * are ordinary text, so they become separators. Other control characters become U+FFFD.
+ * Makes a text safe to print on one line, so that a daemon's output or a file name cannot control the terminal. Line
+ * breaks become '; ' and tabs become spaces. Other control characters become U+FFFD.
  */
 export function toPrintableLine(text: string): string {
   const lines = text.split(/\r?\n/u);
@@ -42,7 +44,7 @@ export function toPrintableLine(text: string): string {
   return joined.replaceAll('\t', ' ').replace(/[\u0000-\u001f\u007f-\u009f]/g, '\ufffd');
 }
 
-/** Formats a line of the block that ends a run's output, so that the values are aligned. */
+/** Formats a "label  value" line for the end of a run's output. The label is padded so that the values are aligned. */
 export function formatLabeledLine(label: string, value: string): string {
   return `${label.padEnd('reproduce'.length)}  ${value}`;
 }

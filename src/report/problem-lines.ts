@@ -1,7 +1,10 @@
 import { toPrintableLine, type Paint } from './paint.ts';
 import type { Report } from './report.ts';
 
-/** Lists the problems with faults, the host and the cleanup, except those that the result already mentions. */
+/**
+ * Formats one line for each problem with fault verification, the host or the cleanup. Omits problems that the run's
+ * result sentence already mentions.
+ */
 export function formatProblemLines({ verdict, dose, host, clean }: Report, paint: Paint): string[] {
   const isConclusive = verdict.outcome === 'pass' || verdict.outcome === 'fail';
   const resultText = isConclusive ? '' : verdict.judgement;

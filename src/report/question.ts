@@ -1,4 +1,7 @@
-/** Returns the questions in `about`, without the other sentences. Returns the whole text if it has no question. */
+/**
+ * Returns the sentences that end with a question mark in a scenario's description (`about`). Returns the whole text if
+ * it has no question.
+ */
 export function extractQuestion(about: string): string {
   const text = about.replaceAll(/\s+/gu, ' ').trim();
   const questions = text.split(/(?<=[.?!:])\s+(?=\p{Lu})/u).filter((each) => each.endsWith('?'));

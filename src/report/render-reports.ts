@@ -43,7 +43,10 @@ export interface EvaluatedRun {
   readonly result: RunResult;
 }
 
-/** A run with parsed events. The event log may be too long for a string. */
+/**
+ * A run whose events are already parsed. The event log is not passed as text, because it may exceed the maximum string
+ * length.
+ */
 export interface RunLogs extends Pick<RunText, 'run'> {
   readonly events: readonly RunEvent[];
   /** The SHA-256 of events.ndjson. */
@@ -57,7 +60,7 @@ export interface RunLogs extends Pick<RunText, 'run'> {
   readonly daemonLines?: ReportSource['daemonLines'];
 }
 
-/** Renders all reports of a run. It is pure: the same three files always give the same reports. */
+/** Renders all reports of a run. It is a pure function: the same input always gives the same reports. */
 export function renderReports({ run, events, host, page }: RunText): RenderedReports {
   const evaluated = evaluateLogs({
     run,
@@ -76,6 +79,7 @@ export function renderReports({ run, events, host, page }: RunText): RenderedRep
   };
 }
 
+/** Evaluates a run from its logs and builds its report. */
 export function evaluateLogs(logs: RunLogs): EvaluatedRun {
   const { events, digest, readError, isInProgress = false } = logs;
   const run = withResolvedTargets(logs.run, events);

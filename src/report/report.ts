@@ -4,7 +4,10 @@ import type { Direction } from '../desired-state/desired-effect.ts';
 /** The version of report.json. Increment it for any change that could break a consumer. */
 export const REPORT_SCHEMA = 'chaos.report/1';
 
-/** The content of report.json, from which all other formats are rendered. Lab times are in ms since ready. */
+/**
+ * The content of report.json, from which all other formats are rendered. Lab times are in ms since the lab became
+ * ready.
+ */
 export interface Report {
   schema: typeof REPORT_SCHEMA;
   run: ReportRun;
@@ -26,7 +29,7 @@ export interface Report {
   };
   /** The result of fault verification. */
   dose: { outcome: 'delivered' | 'not-delivered' | 'not-asked' | 'unknown'; problems: string[] };
-  /** The health of the host. 'spoiled' means that it was too slow for the run to be valid. */
+  /** The health of the host. 'spoiled' means that the host was so slow that the run is invalid. */
   host: {
     outcome: 'valid' | 'spoiled' | 'unknown';
     problems: string[];
@@ -73,7 +76,7 @@ export interface ReportRun {
   startedAt: string;
   /** The start time of the command that included this run, in ISO 8601. Absent in older reports. */
   invokedAt?: string | undefined;
-  /** The lab time from ready to the end. */
+  /** The lab time from the moment the lab became ready to the end of the run. */
   durationMs: number;
   /** The wall-clock duration, including setup and cleanup. */
   wallMs: number | null;
@@ -92,6 +95,7 @@ export interface ReportRun {
 
 export type BudgetPart = 'longest' | 'total' | 'episodes' | 'within';
 
+/** One limit of a check (`of`), with the observed and the allowed value. */
 export interface ReportBudgetUse {
   of: BudgetPart;
   unit: 'ms' | 'episodes';
@@ -113,7 +117,7 @@ export interface ReportCheck {
   /** The smallest distance to a limit. Negative if the limit was exceeded. */
   margin: { of: BudgetPart; unit: 'ms' | 'episodes'; value: number } | null;
   notes: string[];
-  /** The reason why a failure is expected, or null if it is not. */
+  /** The reason why this check is expected to fail, or null if it is expected to pass. */
   known: string | null;
   window: ReportSpan | null;
   violations: ReportSpan[];
@@ -179,7 +183,10 @@ export interface ReportFault {
   doses: ReportDose[];
 }
 
-/** The verification of one effect of a fault, in one direction of a link. */
+/**
+ * One fault verification measurement (a "dose"): the configured and the measured value of one effect of a fault, in one
+ * direction of a link.
+ */
 export interface ReportDose {
   link: string;
   direction: Direction;
@@ -194,7 +201,10 @@ export interface ReportDose {
   /** The number of packets that reached the fault (`seen`) and that it affected (`hit`). */
   seen: number;
   hit: number;
-  /** The result of the comparison. verification-labels.ts has the meaning of each value. */
+  /**
+   * The result of comparing the measured value with the configured one: matches ('as-asked'), does not match ('off'),
+   * no traffic ('nothing-met-it'), not measured ('not-counted'), or limit not reached ('not-reached').
+   */
   judged: 'as-asked' | 'off' | 'nothing-met-it' | 'not-counted' | 'not-reached';
 }
 
@@ -234,7 +244,10 @@ export interface ReportLedgerClient {
   outage: ReportSpan & { open: boolean };
 }
 
-/** Convergence results. The times of flows and tables are relative to their event. */
+/**
+ * Routing convergence results. An event is a fault start, a fault end or an action. The times of flows and forwarding
+ * tables are relative to their event.
+ */
 export interface ReportConvergence {
   events: ReportConvergenceEvent[];
   /** The number of omitted events. */
@@ -262,6 +275,7 @@ interface ConvergenceFields {
   resolutionMs: number;
 }
 
+/** The convergence of one probe's traffic after an event. */
 export interface ReportFlow extends ConvergenceFields {
   /** The loss of connectivity, or null if it is unknown. */
   loss: { count: number; totalMs: number; longestMs: number } | null;
@@ -270,6 +284,7 @@ export interface ReportFlow extends ConvergenceFields {
   phases: ReportPhase[];
 }
 
+/** The convergence of the nodes' forwarding tables after an event. */
 export interface ReportTables extends ConvergenceFields {
   unreachableMs: number | null;
   loopsMs: number | null;
@@ -283,6 +298,7 @@ export interface ReportTables extends ConvergenceFields {
   }[];
 }
 
+/** A milestone during convergence, such as failure detection or the update of the forwarding table. */
 export interface ReportPhase {
   stage: 'detected' | 'flooded' | 'computed' | 'in-zebra' | 'in-fib';
   node: string;

@@ -34,7 +34,7 @@ export interface RunTableRow {
   readonly values: readonly ReportMeasure['value'][];
 }
 
-/** The variation of a measure across the runs in which it had a numeric value. */
+/** Summary statistics of one measure, over the runs in which it had a numeric value. */
 export interface RunTableSpread {
   readonly measure: string;
   readonly unit: string;
@@ -159,8 +159,9 @@ function formatOutcomeCounts(rows: readonly RunTableRow[]): string {
 }
 
 /**
- * Compares the variants of a sweep, with one column each. The rows are the outcomes, the program versions that differ,
- * and the median of each measure. Returns no rows if only the seed was varied.
+ * Builds a table that compares the variants (parameter combinations) of a sweep, with one column each. The rows are the
+ * outcomes, the program versions that differ, and the median of each measure. Returns no rows if only the seed was
+ * varied.
  */
 function buildVariantRows({ rows, measures }: RunTable): readonly (readonly string[])[] {
   const groups = groupBy(rows, ({ variant }) => variant.join(', '));
@@ -259,7 +260,10 @@ export function renderRunTableText(rawTable: RunTable, width = 80): string {
   return `${[formatHeadline(table), ...blocks.flatMap((lines) => ['', ...lines])].join('\n')}\n`;
 }
 
-/** Compares the formatted values, so that invisible differences do not count. */
+/**
+ * Returns true if a measure has the same value in all runs. It compares the formatted values, so differences that are
+ * too small to display do not count.
+ */
 function isIdenticalInAllRuns({ rows, measures }: RunTable, index: number): boolean {
   const { unit = '' } = measures[index] ?? {};
   const values = new Set(rows.map((row) => formatCell(row.values[index] ?? null, unit)));

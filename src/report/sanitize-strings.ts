@@ -1,11 +1,16 @@
 import { replaceControlCharacters } from '../errors/chaos-error.ts';
 
-/** Returns the value with all its strings made safe for printing. */
+/**
+ * Returns the value with the control characters in all its strings replaced, at any depth, so that it is safe to print.
+ */
 export function sanitizeStrings<T>(value: T): T {
   return isSanitized(value) ? value : (sanitize(value) as T);
 }
 
-/** This is almost always true, and avoids copying the long arrays of signal values. */
+/**
+ * Returns true if no string needs a change. That is the usual case, and checking first avoids copying long arrays of
+ * signal values.
+ */
 function isSanitized(value: unknown): boolean {
   if (typeof value === 'string') return replaceControlCharacters(value) === value;
   if (typeof value !== 'object' || value === null) return true;
@@ -14,7 +19,7 @@ function isSanitized(value: unknown): boolean {
 }
 
 function sanitize(value: unknown): unknown {
-  // A Windows line break is a line break, not a control character.
+  // Convert CRLF to LF first, so that the CR is not replaced as a control character.
   if (typeof value === 'string') return replaceControlCharacters(value.replaceAll('\r\n', '\n'));
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(sanitize);

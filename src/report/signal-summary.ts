@@ -5,7 +5,7 @@ import { formatSignalValue } from '../scenario/format-signal-value.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { ReportSignal } from './report.ts';
 
-/** Summarizes each signal between ready and the end of the run, in its display unit. */
+/** Summarizes each signal in its display unit, from the time the lab became ready to the end of the run. */
 export function describeSignals(histories: SignalHistories, endNs: number): ReportSignal[] {
   return [...histories.values()].map((history) => {
     const { declared, name } = history;

@@ -119,7 +119,10 @@ function buildSummaryBlocks(report: Report): readonly MarkdownBlock[] {
   ];
 }
 
-/** Checks that need attention come first, so that they survive truncation. */
+/**
+ * Returns the sort key of a check. Checks that need attention come first, so that they remain if the table is
+ * truncated.
+ */
 function getSeverityRank({ outcome }: ReportCheck): number {
   return ['fail', 'inconclusive', 'known', 'pass'].indexOf(outcome);
 }

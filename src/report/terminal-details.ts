@@ -75,8 +75,8 @@ export function renderTerminalDetails(rawReport: Report, options: TerminalOption
 }
 
 /**
- * Renders the message for a failed test: the result, the checks that did not pass, and the report path. It has no
- * colors. A test framework's own output starts on the next line.
+ * Renders the message for a failed test in a test framework: the result, the checks that did not pass, and the report
+ * path. It has no colors and ends with a line break.
  */
 export function renderFailureSummary(rawReport: Report, reportPath: string): string {
   const report = sanitizeStrings(rawReport);

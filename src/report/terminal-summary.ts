@@ -32,8 +32,9 @@ export interface TerminalOptions {
 }
 
 /**
- * Renders the result of a run on one screen: the answer, the checks that did not pass in full, one line for the others,
- * and pointers to more. terminal-details.ts renders the full report.
+ * Renders the result of a run so that it fits on one screen. It shows the headline, the details of each check that did
+ * not pass, a count of the passed checks, and the commands for further investigation. terminal-details.ts renders the
+ * full report.
  */
 export function renderTerminalSummary(rawReport: Report, options: TerminalOptions): string {
   const report = sanitizeStrings(rawReport);
@@ -42,7 +43,7 @@ export function renderTerminalSummary(rawReport: Report, options: TerminalOption
     getOptionValues(report.run.command, option).flatMap((value) => [option, value]),
   );
   const directory = options.reportPath.replace(/\/[^/]*$/u, '');
-  // Real time and pauses do not repeat, so only the original command can be offered for them.
+  // `chaos replay` cannot reproduce a real-time run or a paused run. For those, show the original command.
   const canReplay = report.run.clock === 'warp' && !wasPaused(report.run);
   const reproduceCommand = canReplay
     ? ['chaos', 'replay', directory, ...remoteHostOptions]
@@ -92,7 +93,7 @@ export function renderTerminalHeader(report: Report): string {
 
 function formatHeaderLines(report: Report, paint: Paint): string[] {
   const { outcome, details } = report.verdict;
-  // The ledger results are facts even if the run is inconclusive.
+  // Show the database (ledger) findings even if the run neither passed nor failed, because they are still true.
   const ledgerSentences =
     outcome === 'pass' || outcome === 'fail' ? [] : getLedgerSentences(report);
   const label = paint(OUTCOME_STYLES[outcome], OUTCOME_LABELS[outcome].toUpperCase());
@@ -102,7 +103,10 @@ function formatHeaderLines(report: Report, paint: Paint): string[] {
   ];
 }
 
-/** Returns the answer. Without one, returns a summary that does not repeat the check details below it. */
+/**
+ * Returns the one-line result of a run. For a pass or a failure this is the scenario's `answer`, or else a summary that
+ * does not repeat the check details below it.
+ */
 export function formatRunHeadline(report: Report): string {
   const { outcome, answer, judgement } = report.verdict;
   if (outcome !== 'pass' && outcome !== 'fail') return judgement;
@@ -123,8 +127,8 @@ function formatPassReason({ verdict, checks }: Report): string {
 }
 
 /**
- * Counts the passed checks in one line. Returns nothing if the headline already does, or if a pass proves nothing in
- * this run.
+ * Returns a line with the number of passed checks. Returns no line if the headline already has the number, or if the
+ * run was invalid, so that the passes mean nothing.
  */
 function formatPassedCheckLines(report: Report): string[] {
   const { verdict, checks } = report;
@@ -220,7 +224,10 @@ function formatIndentedChain(chain: ReportCheck['chain']): readonly string[] {
   return formatChainLines(chain).map((line) => `   ${toPrintableLine(line)}`);
 }
 
-/** Omits the warp clock note. It applies to every such run, and the report explains it. */
+/**
+ * Returns the notes without the one about the warp clock. Every warp-clock run has that note, and the HTML report shows
+ * it.
+ */
 function getImportantNotes({ notes }: Report): string[] {
   return notes.filter((note) => !note.startsWith('Warp clock:')).map(toPrintableLine);
 }

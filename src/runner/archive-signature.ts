@@ -6,7 +6,7 @@ import { readOrDefault } from '../linux/fs/read-or-default.ts';
 /** The only top-level directory of an archive that `chaos export` writes. */
 export const ARCHIVE_ROOT = 'chaos-archive';
 
-/** The first member of an archive, in every version of the format. */
+/** The first file in the tar archive, in every version of the format. */
 export const MANIFEST_MEMBER = `${ARCHIVE_ROOT}/manifest.json`;
 
 const SIGNATURE_BYTES = 2048;
@@ -17,8 +17,8 @@ export function isFile(path: string): boolean {
 }
 
 /**
- * Recognizes an exported run by the name of its first member. Browsers sometimes decompress a download, so a plain tar
- * file counts too. Returns undefined for any other file.
+ * Detects whether a file is an exported run, from the name of its first tar entry. A plain tar file is accepted too,
+ * because browsers sometimes decompress a download. Returns undefined for any other file.
  */
 export function detectArchiveEncoding(path: string): 'gzip' | 'tar' | undefined {
   if (!isFile(path)) return undefined;

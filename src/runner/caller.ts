@@ -12,7 +12,10 @@ export interface Caller {
   readonly log: (line: string) => void;
 }
 
-/** For a run on a lab host: the information that only the client has, because it read the files. */
+/**
+ * Extra information for a run on a remote lab host. Only the client has it, because the scenario and lab files are on
+ * the client.
+ */
 export interface ClientContext {
   readonly git: RunFile['git'];
   /** The digests of the client's kernels. The lab host prefers these kernels if it has them. */
@@ -20,15 +23,16 @@ export interface ClientContext {
   /** The packages in the lab's lock file. */
   readonly packages: LabLock['packages'];
   /**
-   * Bound symbolic links that stay links, by their path in the run directory. They are sent separately from the files,
-   * because they may resolve to something on the lab host.
+   * The symbolic links among the files that are mounted into nodes, by their path in the run directory. They are sent
+   * separately from the regular files, because they could resolve to a file on the lab host.
    */
   readonly links: readonly { readonly name: string; readonly target: string }[];
 }
 
 /**
  * Creates the progress listener of a run, once the run is prepared.
- * @param nowMs the clock for messages that are delivered after they happened. Default: `performance.now`.
+ * @param nowMs returns the time of the current message, for messages that are delivered late. Default:
+ * `performance.now`.
  */
 export type ProgressFactory = (run: RunFile, nowMs?: () => number) => Promise<RunProgress>;
 
@@ -37,10 +41,14 @@ export interface RunProgress extends Disposable {
   handleMessage(message: EngineMessage): void;
   /** Prints a message from the runner. */
   print(text: string): void;
-  /** The lab is held until `resume` is called. Returns a function that withdraws the offer. */
+  /**
+   * Called when the lab is paused or kept up for the user. The listener calls `resume` to let the run continue. Returns
+   * a function that the runner calls when the lab is no longer waiting.
+   */
   readonly offerResume: (resume: () => void) => () => void;
 }
 
+/** A progress listener that prints nothing and never waits for the user. */
 export const silentProgress: RunProgress = {
   handleMessage: () => undefined,
   print: () => undefined,

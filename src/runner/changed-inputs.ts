@@ -66,7 +66,8 @@ function formatParameter({ plan }: RunFile, name: string): string {
 }
 
 /**
- * Reads the scenario, the lab and every bound file. A bound file is identified by its node and its path in the node.
+ * Reads the scenario, the lab file and every file that is mounted into a node. The key of a mounted file is its node
+ * and its path in that node.
  */
 function readInputFiles(run: RunFile, directory: string): ReadonlyMap<string, InputFile> {
   const { plan, scenarioText, labText, boundPaths } = run;

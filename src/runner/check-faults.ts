@@ -10,6 +10,7 @@ import { suggestName } from '../scenario/suggest-name.ts';
 import { createBoundFileReader } from './bound/bound-files.ts';
 import { getNodeImageDefinition } from '../service/added-daemons.ts';
 
+/** A fault that acts on nodes, with its step, its parameters and the names of its target nodes. */
 interface NodeFaultInStep {
   readonly step: PlannedStep;
   readonly kind: NodeFaultKind<unknown>;
@@ -28,7 +29,7 @@ function listNodeFaults(plan: Plan): readonly NodeFaultInStep[] {
 }
 
 /**
- * Checks that each daemon that a fault names is started by the image of the target node.
+ * Checks the daemon names in node faults. The image of each target node must start that daemon.
  * @throws ChaosError 'invalid' with all problems and their positions
  */
 export function checkFaultServices(plan: Plan): void {
@@ -57,8 +58,8 @@ export function checkFaultServices(plan: Plan): void {
 }
 
 /**
- * Returns the services that a node's image starts, given its bound files. For an existing lab, returns the running
- * programs.
+ * Returns the names of the services that a node's image starts, which can depend on the mounted configuration files.
+ * For an existing lab, returns the running programs.
  */
 export function listNodeServices(name: string, topology: Topology): readonly string[] {
   const attachedNode = topology.attached?.nodes.find((item) => item.name === name);
@@ -72,7 +73,7 @@ export function listNodeServices(name: string, topology: Topology): readonly str
   const links = topology.links.filter(({ a, b }) => a.node === name || b.node === name);
   const start = image.start(node, links, createBoundFileReader(node));
   const started = start.services.filter((service) => !service.ifPresent).map((item) => item.name);
-  // The built-in services start if the replacement image does not have the command.
+  // If the built-in image does not contain the command, the image's own services start instead, so both are listed.
   return hasCommand ? [COMMAND_SERVICE, ...started] : started;
 }
 

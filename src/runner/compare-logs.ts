@@ -56,7 +56,7 @@ async function* readEventLines(directory: string): AsyncGenerator<string, undefi
 
 function streamText(path: string): AsyncIterable<string> {
   const file = createReadStream(path);
-  // An error in any stream of the pipeline is thrown to the reader of the last one.
+  // The empty callback loses no error, because `pipeline` also passes it to the reader of the last stream.
   const text = isCompressed(path) ? pipeline(file, createGunzip(), () => undefined) : file;
   return text.setEncoding('utf8');
 }

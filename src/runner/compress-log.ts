@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { OWNER_ONLY_MODE, isRunDirectoryLocked } from './run-directory.ts';
 
-/** A smaller log takes less space than its report, and is more convenient as plain text. */
+/** Smaller logs are not compressed. They take less space than the run's report, and plain text is easier to read. */
 const MIN_BYTES_TO_COMPRESS = 256 * 1024;
 
 /**

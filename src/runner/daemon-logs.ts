@@ -53,7 +53,7 @@ export function readStartedNs(directory: string): number | undefined {
   return first !== undefined && 'startedNs' in first ? first.startedNs : undefined;
 }
 
-/** Finds the passwords in the run's copies of the bound files. */
+/** Finds the passwords in the run's copies of the files that were mounted into nodes. */
 function findBoundPasswords(directory: string): readonly string[] {
   const root = join(directory, 'lab');
   if (!exists(root)) return [];
@@ -65,6 +65,7 @@ function findBoundPasswords(directory: string): readonly string[] {
   });
 }
 
+/** Reads byte ranges from the daemon logs of a run. Keeps each file open until it is disposed. */
 class DaemonLogReader implements Disposable {
   readonly #logsDirectory: string;
   readonly #descriptorsByLog = new Map<string, number | undefined>();

@@ -5,7 +5,7 @@ import { didYouMean } from '../scenario/suggest-name.ts';
 
 /** The requested driver, kernel, clock and Docker daemon of a lab. */
 export interface PlacementRequest extends DockerRequest {
-  /** A key of the driver registry. */
+  /** The name of a lab driver, such as 'netns' or 'containerlab'. */
   readonly driver: string;
 }
 

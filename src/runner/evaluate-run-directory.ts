@@ -16,7 +16,10 @@ import { isRunDirectoryLocked, readRunFile } from './run-directory.ts';
 import { findEventsFile, readEventsFile, type EventsFile } from './read-log-file.ts';
 
 export interface EvaluateDirectoryOptions {
-  /** The content of host.ndjson for a run of this process, including lines that did not fit on the disk. */
+  /**
+   * The text to use instead of reading host.ndjson. The process that executed the run passes it, because it includes
+   * lines that did not fit on the disk.
+   */
   readonly host?: string;
   /** True if the caller holds the directory's lock and has finished writing. */
   readonly isFinished?: boolean;
@@ -49,8 +52,8 @@ export function evaluateRunDirectory(
 const NO_EVENTS = { records: [], cut: false, digest: computeLogChecksum('') };
 
 /**
- * Reads the built script and style of the page in a source folder. Returns undefined when running from source, and then
- * no report.html is written.
+ * Reads the bundled script and stylesheet of an HTML page. Returns undefined if chaos runs from source without a build.
+ * In that case, no report.html is written.
  */
 export function readPageAssets(folder = 'report/html'): PageAssets | undefined {
   const assetPath = (name: string): string =>

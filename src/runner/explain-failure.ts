@@ -13,12 +13,14 @@ export interface FailureExplanation extends CauseFinding {
   readonly check: string;
   /** The answer, followed by its caveats. */
   readonly sentences: readonly string[];
-  /** The result of repeating the run unchanged. */
+  /** The result of repeating the run unchanged. `sameBytes` is true if its event log is identical to the stored one. */
   readonly repeat: TrialSample & { readonly sameBytes: boolean };
 }
 
 /**
- * Confirms that a failure repeats, and finds the steps that it depends on.
+ * Reruns a failed run to confirm that the failure repeats. Then reruns it with steps left out, to find the steps that
+ * cause the failure.
+ * @param tries the number of runs that must pass without a step
  * @param onSample called after each run, with the name of its trial
  */
 export async function explainFailure(

@@ -10,7 +10,10 @@ import type { ClientContext } from './caller.ts';
 import { hashRunSources } from './run-sources.ts';
 import { OWNER_ONLY_MODE, prepareRunDirectory, writeRunFile } from './run-directory.ts';
 
-/** Returns true if a run used the same plan and the same bound files. File locations and warnings are ignored. */
+/**
+ * Returns true if a stored run used the same plan, and the same content in the files that are mounted into nodes. File
+ * locations and warnings are ignored.
+ */
 export function matchesPlan(directory: string, run: RunFile, plan: Plan): boolean {
   const { topology, copies } = planCopies(withoutSpecialFiles(plan.topology));
   return (
@@ -33,15 +36,18 @@ export interface PreparedRun {
   readonly run: RunFile;
 }
 
-/** Creates a run directory with everything that the run needs: run.json and a copy of every bound file. */
+/**
+ * Creates a run directory with everything that the run needs: run.json and a copy of every file that is mounted into a
+ * node.
+ */
 export function fillRunDirectory(
   path: string,
   runFields: Omit<RunFile, 'schema'>,
   symlinks: ClientContext['links'] = [],
 ): PreparedRun {
   const directory = prepareRunDirectory(path);
-  // These are private. A bound file may have been protected by its parent directory or its group, and daemons log their
-  // configuration.
+  // Only the owner may read these directories. The original of a copied file may have been protected by its parent
+  // directory or its group, and daemons write their configuration to their logs.
   for (const name of ['lab', 'logs']) {
     mkdirSync(join(directory, name), { mode: OWNER_ONLY_MODE.directory });
   }
@@ -65,7 +71,7 @@ export function fillRunDirectory(
     plan,
     boundPaths,
   };
-  // The user may change the lab manually during a pause.
+  // A run with a pause gets no input checksums, because the user may change the lab manually during the pause.
   const hasReproducibleInputs = runFields.pauseAt === null;
   const run = hasReproducibleInputs
     ? { ...runFile, sources: hashRunSources(runFile, join(directory, 'lab')) }

@@ -24,7 +24,10 @@ const FORMAT_VERSION = 1;
 
 export interface HistoryRunLine {
   readonly run: RunEntry;
-  /** Identifies the state of the report file when it was read. If the stamp changes, the report is read again. */
+  /**
+   * A fingerprint of the report file (name, modification time and size) from when it was read. If it changes, the
+   * report is read again.
+   */
   readonly stamp: string;
   /** True if the run directory was removed to save space, but its values stay in the trends. */
   readonly isKept?: boolean;
@@ -46,7 +49,10 @@ export interface HistoryLines {
 
 export interface UnreadableLine {
   readonly lineNumber: number;
-  /** The `invokedAt` of the next run that is not older than the runs before this line, if there is one. */
+  /**
+   * The `invokedAt` time of the next run in the file, which shows the batch that the unreadable line may belong to.
+   * Runs that are older than an earlier line are skipped. Undefined if no run follows.
+   */
   readonly nextInvokedAt?: string;
 }
 
@@ -60,7 +66,7 @@ type SharedRunFields = Pick<
   readonly checks: readonly string[];
   /** The former names of each check, by index. Absent if no check was renamed. */
   readonly formerly?: readonly (readonly string[])[];
-  /** Older versions wrote no direction and no definition. */
+  /** Entries from older versions lack `better` (whether lower or higher values are better) and `definition`. */
   readonly measures: readonly (readonly [
     name: string,
     unit: string,
@@ -104,7 +110,7 @@ export function readHistoryLines(directory: string): HistoryLines {
   let pendingLineNumbers: number[] = [];
   let newestInvokedAt = '';
   const assignPendingLines = (invokedAt: string): void => {
-    // Lines of older runs are appended again when their directories are removed.
+    // Ignore an older run. Its line was appended again when its directory was removed.
     if (invokedAt < newestInvokedAt) return;
     newestInvokedAt = invokedAt;
     for (const line of pendingLineNumbers)
@@ -214,7 +220,10 @@ function hasRequiredFields({
   return texts.every((text) => typeof text === 'string');
 }
 
-/** @param knownKinds the IDs of the shared records that are already written. A new ID is added to this set. */
+/**
+ * Returns the history lines for a run: its shared record, if that is new, and the run line.
+ * @param writtenRecordIds the IDs of the shared records that are already written. A new ID is added to this set.
+ */
 export function serializeRun(
   { run, ...line }: HistoryRunLine,
   writtenRecordIds: Set<string>,

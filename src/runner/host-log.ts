@@ -18,8 +18,8 @@ type OmitWallTime<E> = E extends unknown ? Omit<E, 'wall'> : never;
 export type NewHostEvent = OmitWallTime<HostEvent>;
 
 /**
- * Enough space for the final records of a run on a full disk. The data is random, because some file systems do not
- * store zeros.
+ * The size of a placeholder file that is deleted when the disk is full, to make room for the last records. It contains
+ * random data, because some file systems allocate no space for zeros.
  */
 const RESERVE_BYTES = 64 * 1024;
 
@@ -58,7 +58,7 @@ export class HostLog {
 
   /**
    * Writes the last record of a run. Its checksums show whether the logs are complete.
-   * @param events the SHA-256 of events.ndjson
+   * @param eventsChecksum the SHA-256 of events.ndjson
    */
   end(eventsChecksum: string | null): void {
     const wallMs = Math.round(performance.now() - this.#startMs);

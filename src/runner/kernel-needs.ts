@@ -59,8 +59,8 @@ export function findLabKernelFeatures(topology: Topology): readonly KernelFeatur
 }
 
 /**
- * Returns the words of every command in a node's exec lines, in their shell arguments, and in the bound scripts that
- * they run.
+ * Returns a node's startup commands, each split into words. Includes the `exec` lines, the commands in their shell
+ * arguments, and the commands in mounted scripts that they run.
  */
 function listNodeCommands(node: TopologyNode): readonly (readonly string[])[] {
   const texts = node.exec.flatMap((argv) => [

@@ -10,8 +10,9 @@ import { readBoundCertificates, type BoundCertificate } from './bound/bound-cert
 const NOTICE_KEY = 'date';
 
 /**
- * Chooses the date of a run, and adds a notice to its plan for each bound certificate that is not valid at that date.
- * @param repeats an earlier run, whose date is used again
+ * Chooses the calendar date at which the lab's clock starts. Adds a notice to the plan for each mounted certificate
+ * file that is not valid at that date.
+ * @param originalRun for a replay, the stored run whose date is used again
  * @throws ChaosError 'cannot-run-here' if the scenario sets a fixed date and the run uses the real clock
  */
 export function resolveLabDate(
@@ -53,8 +54,9 @@ function withNotices(plan: Plan, notices: readonly IgnoredSetting[]): Plan {
 }
 
 /**
- * A certificate that is too new for the default date fails only because of the warp clock, so the run is inconclusive. Any other
- * invalid certificate may be the subject of the test, and only gets a notice.
+ * Returns a notice for each mounted file with a certificate that is invalid at the lab's date. If a certificate is not
+ * yet valid at the default date of the warp clock (virtual time), the notice makes the run inconclusive, because chaos
+ * caused the problem. Any other invalid certificate may be intended by the test.
  * @param labDate undefined for the default date of the warp clock
  */
 function getCertificateNotices({ topology }: Plan, labDate?: string): readonly IgnoredSetting[] {

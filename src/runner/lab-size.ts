@@ -7,8 +7,8 @@ import type { NodeFootprint } from '../service/service.ts';
 const MEGABYTE = 2 ** 20;
 
 /**
- * Guest memory is a multiple of this. Its size is on the kernel command line, which seeds the guest's random numbers,
- * so all labs of a typical size should get the same value.
+ * The memory of the embedded kernel (the guest) is rounded up to a multiple of this. The size is part of the kernel
+ * command line, which seeds the guest's random numbers, so all labs of a typical size should get the same value.
  */
 const GUEST_MEMORY_STEP_MB = 2048;
 
@@ -23,7 +23,10 @@ const BARE_NODE_OPEN_FILES = 1;
 const NODE_OPEN_FILES = 6;
 const DEFAULT_NODE_USAGE: NodeFootprint = { memoryMb: 8, processes: 3 };
 
-/** Estimates the resources of a run. The result depends only on the plan, so the guest is the same on every machine. */
+/**
+ * Estimates the memory, processes and open files that a run needs. The result depends only on the plan, so the embedded
+ * kernel gets the same memory size on every machine.
+ */
 export function estimateLabSize({ topology, needs }: Pick<Plan, 'topology' | 'needs'>): LabSize {
   const nodes = topology.nodes.map(estimateNodeUsage);
   const sum = (select: (node: NodeFootprint) => number): number =>

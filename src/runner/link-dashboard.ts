@@ -21,7 +21,7 @@ export function withDashboardLink(html: string, directory: string): string {
   return html;
 }
 
-/** Adds the link to a report that was written before its dashboard. */
+/** Adds the dashboard link to a report that was written before the dashboard existed. */
 export function addDashboardLink(runDirectory: string): void {
   const file = join(runDirectory, 'report.html');
   try {

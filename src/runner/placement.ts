@@ -14,7 +14,10 @@ export interface RunPlacement extends KernelChoice {
   readonly docker: DockerChoice | null;
 }
 
-/** @throws ChaosError 'cannot-run-here' if nothing on this machine meets the needs of the lab and its faults */
+/**
+ * Chooses the kernel, clock, driver and Docker daemon for a run.
+ * @throws ChaosError 'cannot-run-here' if nothing on this machine meets the needs of the lab and its faults
+ */
 export async function choosePlacement(
   plan: Plan,
   request: PlacementRequest,

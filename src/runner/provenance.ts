@@ -25,7 +25,7 @@ interface ProvenanceInputs extends Pick<RunFile, 'kernel' | 'docker'> {
   /** Undefined if the driver has its own images. */
   readonly images: LabImages | undefined;
   readonly client?: ClientContext | undefined;
-  /** A replay uses the kernel of the stored run if it is still installed. */
+  /** For a replay, the stored run. Its kernel is used if it is still installed. */
   readonly repeats?: RunFile | undefined;
 }
 
@@ -40,7 +40,7 @@ export async function readProvenance(
       ? findKernel(chooseKernelConfig(topology, docker), preferredKernels)
       : undefined,
   ]);
-  // The host's Docker daemon may have images from another chaos version.
+  // The images in the host's Docker daemon are not recorded, because they may come from another chaos version.
   const usesOwnImages = docker && docker.place !== 'host';
   const containersDigest = (usesOwnImages && containerImagesDigest(environment, topology)) ?? '';
   return {
@@ -86,7 +86,10 @@ export function engineDigest(): string {
   return hash.digest('hex').slice(0, 16);
 }
 
-/** Hashes all layers that the engine and the nodes see, and the guest's configuration. */
+/**
+ * Hashes all image layers that the engine and the nodes use, and the configuration of the embedded kernel's guest
+ * system.
+ */
 function imagesDigest(images: LabImages, environment: Environment): string {
   const paths = [
     ...layerDirectories(images, environment),

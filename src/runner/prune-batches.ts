@@ -24,9 +24,9 @@ export interface PruneResult {
 }
 
 /**
- * Removes the runs of all but the newest batches. It keeps the last failure of each scenario, and every latest result
- * that is not a pass, because `--last-failed` and the dashboard need those directories. Removed runs stay in the
- * trends.
+ * Removes all runs except those of the newest `keepCount` batches. Also keeps the last failure of each scenario, and
+ * every latest result that is not a pass, because `--last-failed` and the dashboard need those directories. Removed
+ * runs stay in the history file for the trend charts.
  * @param getTableFiles returns the names of a scenario's table files in a batch directory
  */
 export function pruneBatches(

@@ -14,7 +14,7 @@ import { isRunDirectory } from './bound/bound-entries.ts';
 import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './history-file.ts';
 import { isRunDirectoryLocked, readRunFile } from './run-directory.ts';
 
-/** Reports contain values, not logs. */
+/** This limit is enough for any report, because reports do not contain the logs. */
 const MAX_REPORT_BYTES = 256 * 2 ** 20;
 /** Enough for reports/<batch>/previous/<run>, plus a level for users who group their runs. */
 const MAX_DEPTH = 5;
@@ -39,8 +39,9 @@ export interface FoundHistory {
 }
 
 /**
+ * Scans a directory for runs, and merges them with its history file.
  * @param cachedLines the lines from an earlier call. Unchanged reports are not opened again.
- * @param written the content of the history file, if the caller has already read it
+ * @param storedLines the content of the history file, if the caller has already read it
  */
 export function findHistory(
   directory: string,
@@ -74,8 +75,8 @@ function byStart({ run: a }: HistoryRunLine, { run: b }: HistoryRunLine): number
 }
 
 /**
- * CI jobs that start on an empty machine may keep the history file but not the runs. In that case, a missing run
- * directory does not mean that the user deleted it.
+ * Returns true if the history file is present but its run directories are not. CI jobs that start on an empty machine
+ * may restore only that file. In that case, a missing run directory does not mean that the user deleted it.
  */
 function isHistoryWithoutRuns(directory: string, { runs }: HistoryLines): boolean {
   return [...runs.values()].every(({ run, isKept }) => {
@@ -120,7 +121,10 @@ function runIdentity({ id, startedAt }: RunEntry): string {
   return `${id}\0${startedAt}`;
 }
 
-/** A batch moves the runs that it replaces to previous/, and removes them when it ends. */
+/**
+ * Returns the path that a run had before it was moved to previous/. A batch moves the runs that it replaces there, and
+ * removes them when it ends.
+ */
 function originalDirectory(directory: string): string {
   const parent = dirname(directory);
   return basename(parent) === 'previous' ? join(dirname(parent), basename(directory)) : directory;
@@ -177,7 +181,10 @@ function readReport(path: string, relativePath: string): RunEntry {
   return toRunEntry(withMeasureDirections(report, dirname(path)), relativePath, page);
 }
 
-/** Reports of older versions have a direction only where the scenario states one. The others follow from the plan. */
+/**
+ * Adds each measure's direction (whether lower or higher is better) to a report from an older version. Such a report
+ * has it only where the scenario states it. The other directions are inferred from the plan.
+ */
 function withMeasureDirections(report: Report, directory: string): Report {
   if (report.measures.every(({ status }) => status !== undefined)) return report;
   let plan: Plan;
@@ -198,7 +205,8 @@ function withMeasureDirections(report: Report, directory: string): Report {
 }
 
 /**
- * Part of every stamp. Increase it when entries get new fields, so that the reports of existing runs are read again.
+ * Part of every file fingerprint (`stamp`). Increase it when history entries get new fields, so that the reports of
+ * existing runs are read again.
  */
 const ENTRY_REVISION = 3;
 
@@ -248,7 +256,7 @@ function readEntries(root: string, relativePath: string): readonly Dirent[] {
   }
 }
 
-/** Adds the runs in progress to a history. Their lines have no stamp. */
+/** Adds the directories of the runs in progress to a history. Such a run is recognized by its empty `stamp`. */
 export function toLiveHistory({ data, expectedLines }: FoundHistory): LiveHistory {
   const running = expectedLines.filter(({ run, stamp }) => stamp === '' && run.isGone !== true);
   return { ...data, running: running.map(({ run }) => run.directory) };

@@ -61,7 +61,8 @@ function readCompressed(path: string): EventsFile {
       try {
         if (parseError === undefined) log.add(chunk);
       } catch (error) {
-        // A damaged file yields wrong text before gzip detects the damage.
+        // Delay this error. A damaged file can yield invalid text before gzip detects the damage, which is the real
+        // cause.
         parseError = error as Error;
       }
     }

@@ -10,9 +10,9 @@ import { FRAMES_REPLAY_DIRECTORY, lockRunDirectory, readRunFile } from './run-di
 import { executeRun } from './run.ts';
 
 /**
- * Captures the frames of a run that did not store them, by replaying it. The frames are kept only if the replay has the
- * same events. The rest of the replay is removed, so it appears in no batch or trend.
- * @returns the differences, one per line. If there are none, the frames are in the directory.
+ * Replays a run that stored no packets, in order to capture them. The capture is kept only if the replay produces the
+ * same events. All other files of the replay are removed, so it does not appear in the run history.
+ * @returns the differences, one per line. If there are none, the capture is now in the run directory.
  * @throws ChaosError 'usage' if the run cannot be replayed or is in use, or 'cannot-run-here'
  */
 export async function replayForFrames(

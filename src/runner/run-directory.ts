@@ -28,10 +28,13 @@ import { formatShellCommand } from '../report/format-values.ts';
 import { ActiveRunRegistry } from '../undo/active-runs.ts';
 import { ARCHIVE_ROOT, detectArchiveEncoding, isFile } from './archive-signature.ts';
 
-/** A plan contains its resolved lab and traces, which are many times larger than their files. */
+/**
+ * The size limit for run.json. Its plan contains the resolved lab and trace data, which are many times larger than
+ * their source files.
+ */
 const MAX_RUN_FILE_BYTES = 512 * 2 ** 20;
 
-/** Reserves disk space for the final records of a run. */
+/** A placeholder file that reserves disk space for the final records of a run. */
 export const RESERVE_FILE = '.spare';
 
 /** The temporary directory of a replay that captures frames. */
@@ -44,8 +47,8 @@ export const TRIALS_DIRECTORY = '.why';
 export const UNFINISHED_BATCH_MARKER = 'unfinished-loop';
 
 /**
- * All files of a run except its reports can contain node environments and bound files, so only the owner may read them,
- * regardless of the umask. Reports follow the umask.
+ * The mode for all files of a run except its reports. They can contain secrets from node environments and mounted
+ * files, so only the owner may read them, regardless of the umask. Reports follow the umask.
  */
 export const OWNER_ONLY_MODE = { file: 0o600, directory: 0o700 } as const;
 
@@ -123,7 +126,10 @@ function notWritableError(parent: string, cause: unknown): ChaosError {
   });
 }
 
-/** @throws ChaosError 'usage' | 'cannot-run-here' */
+/**
+ * Creates the directory and its parents.
+ * @throws ChaosError 'usage' | 'cannot-run-here'
+ */
 function makeRunDirectory(path: string): void {
   makeDirectory(dirname(resolve(path)));
   makeDirectory(path, RUN_DIRECTORY_MODE);
@@ -151,8 +157,7 @@ export function listPendingUndoDirectories(environment: Environment): readonly s
 }
 
 /**
- * Creates and locks a run directory. The directory of an earlier run is rejected while its journal is needed to undo
- * changes.
+ * Creates and locks a run directory. Rejects the directory of an earlier run while its undo journal is still needed.
  * @param out the directory. If undefined, a new one named after the ID is created under reports/.
  * @throws ChaosError 'usage'
  */
@@ -228,7 +233,8 @@ export function writeRunFile(runDirectory: string, run: RunFile): void {
   };
   for (const [name, text] of Object.entries(files)) {
     const path = join(runDirectory, name);
-    // The creator of an existing file could read the new content.
+    // Remove an existing file instead of overwriting it. It may belong to another user, who could then read the new
+    // content.
     rmSync(path, { force: true });
     writeFileWithPathInError(path, text, { flag: 'wx', mode: OWNER_ONLY_MODE.file });
   }
@@ -248,7 +254,7 @@ export function removeRun(path: string): void {
   removeIfEmpty(path);
 }
 
-/** Tells the next run in this directory to store every frame. */
+/** Creates an empty capture file. Its presence tells the engine to record every packet. */
 export function requestFrameCapture(runDirectory: string): void {
   writeFileWithPathInError(join(runDirectory, FRAMES_FILE), '', { mode: OWNER_ONLY_MODE.file });
 }

@@ -51,7 +51,7 @@ const optionsSchema = z.strictObject({
   clock: z.enum(['warp', 'real', 'auto']).default('auto'),
   driver: z.string().default('netns'),
   docker: z.enum(['own', 'host', 'auto']).default('auto'),
-  // A test environment may have a different `AbortSignal` class.
+  // Check the shape instead of using `instanceof`, because a test environment may have a different `AbortSignal` class.
   signal: z
     .custom<AbortSignal>(
       (input) => typeof (input as AbortSignal | null)?.aborted === 'boolean',

@@ -14,8 +14,8 @@ import { serializeEngineFile } from '../events/engine-file.ts';
 import type { RunFile, RunSources } from '../events/run-file.ts';
 
 /**
- * Hashes the inputs of a run, so that a change in a value can be traced to a changed input.
- * @param lab the directory with the copies of the bound files
+ * Computes checksums of a run's inputs. When results differ between runs, the checksums show which input changed.
+ * @param labDirectory the directory with the copies of the files that are mounted into nodes
  */
 export function hashRunSources(run: RunFile, labDirectory: string): RunSources {
   const files = createHash('sha256');
@@ -41,7 +41,10 @@ function shortDigest(hash: Hash): string {
   return hash.digest('hex').slice(0, 16);
 }
 
-/** Like Git, this looks only at the owner's execute bit, because the other bits change with the umask of a copy. */
+/**
+ * Adds the names and contents of a directory's files to one hash, and the names of its executables to another. Like
+ * Git, this checks only the owner's execute bit, because the other bits depend on the umask of a copy.
+ */
 function addDirectoryToHashes(
   hashes: { readonly files: Hash; readonly executables: Hash },
   labDirectory: string,

@@ -34,15 +34,15 @@ export interface RunRequest extends Pick<
   readonly place: PlacementRequest;
   /** The command that repeats the run, without the kernel, clock and driver options. */
   readonly command: readonly string[];
-  /** The information from the client. Set only for a run on a lab host. */
+  /** The information from the client machine. Set only for a run on a remote lab host. */
   readonly home?: ClientContext | undefined;
-  /** An earlier run. Its images are used if they are still installed. */
+  /** For a replay, the stored run that is repeated. Its images are used if they are still installed. */
   readonly repeats?: RunFile;
   /** True for a run of `chaos why`. A lab host does not keep such runs. */
   readonly isTrial?: boolean;
-  /** Whether to store every frame. */
+  /** Whether to capture every packet (`--frames`). */
   readonly keepsFrames?: boolean;
-  /** Whether to hold the lab if the run fails or never becomes ready. */
+  /** Whether to keep the lab running if the run fails or never becomes ready (`--keep-on-failure`). */
   readonly keepsLab?: boolean;
   /** The start time of the command that requested the run, in ISO 8601. Default: the start of the run. */
   readonly invokedAt?: string;
@@ -70,9 +70,12 @@ export interface Runner {
     out: string | undefined,
     createProgress: ProgressFactory,
   ): Promise<FinishedRun>;
-  /** If absent, results of earlier runs are never reused. */
+  /**
+   * Returns the setup that a run would use, without starting it. If this method is absent, results of earlier runs are
+   * never reused.
+   */
   resolveSetup?(request: RunRequest, caller: Caller): Promise<RunSetup>;
-  /** Aborts with the reason when the runner becomes unreachable. */
+  /** A signal that aborts when the connection to the lab host is lost. Its reason is the connection error. */
   readonly connectionLost?: AbortSignal;
   /** True if the runs continue after the connection is lost. */
   readonly isDetached?: boolean;

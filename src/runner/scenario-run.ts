@@ -27,7 +27,10 @@ export interface ScenarioRun extends Pick<Report, 'verdict' | 'checks' | 'measur
   readonly reportPath: string;
 }
 
-/** @param cwd the base of the paths in the summary */
+/**
+ * Converts a finished run to the result of the public `run` function.
+ * @param cwd the base of the paths in the summary
+ */
 export function toScenarioRun(
   { report, result, directory }: Pick<FinishedRun, 'report' | 'result' | 'directory'>,
   cwd: string,
@@ -73,7 +76,10 @@ function unknownNameError(
   return new ChaosError('not-found', `the scenario has no ${noun} '${name}'; ${hint}`, { hint });
 }
 
-/** Throws for an unknown value, because null would compare as less than a limit. */
+/**
+ * Returns the value of a measure as a number. Throws if it is unknown, because `null < limit` would be true in the
+ * caller's assertion.
+ */
 function toNumericValue({ name, value, notes }: ReportMeasure, isPartlyUnknown: boolean): number {
   if (value === null || isPartlyUnknown) {
     throw new ChaosError(

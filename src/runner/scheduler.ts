@@ -71,7 +71,10 @@ export class Scheduler {
     }
   }
 
-  /** Counts the full memory of the active runs, because they may not have used all of it yet. */
+  /**
+   * Returns true if another run can start. The estimated memory of the active runs is counted in full, because they may
+   * not have allocated it yet.
+   */
   #hasCapacityFor(request: SlotRequest): boolean {
     const running = [...this.#running];
     if (running.length === 0) return true;

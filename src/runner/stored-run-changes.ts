@@ -10,7 +10,10 @@ import type { RunFile } from '../events/run-file.ts';
 import { findEventsFile, isCompressed } from './read-log-file.ts';
 import { hashRunSources } from './run-sources.ts';
 
-/** Describes the first part of a run directory that differs from its recorded checksum. */
+/**
+ * Checks whether a stored run was modified after it ended. Describes the first part that differs from its recorded
+ * checksum, or returns undefined.
+ */
 export async function findStoredRunChange(
   directory: string,
   run: RunFile,

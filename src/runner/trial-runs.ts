@@ -15,12 +15,12 @@ import {
 } from './run-directory.ts';
 import type { FinishedRun, Runner } from './run.ts';
 
-/** A trial left something on the machine, which would affect later trials. */
+/** Thrown if a trial run left changes on the host, which would affect later trials. */
 export class TrialCleanupError extends Error {}
 
 /**
- * The runs of `chaos why`. They are numbered and stored inside the original run directory, where no history or gate
- * finds them.
+ * Executes the trial runs of `chaos why`. They are numbered and stored inside the original run directory, so the run
+ * history and `chaos gate` do not see them.
  */
 export class TrialRuns implements Disposable {
   readonly directory: string;
@@ -71,8 +71,8 @@ export class TrialRuns implements Disposable {
   }
 
   /**
-   * The faults of a pinned plan keep their own seed, so `draw` only changes the randomness of the kernel and the
-   * daemons.
+   * Reruns the scenario without the faults of the named steps. `seedOffset` changes only the randomness of the kernel
+   * and the daemons, because the remaining faults keep their original seed.
    */
   runWithout(stepNames: readonly string[], seedOffset: number): Promise<FinishedRun> {
     const { pinnedPlan } = this.#failure;

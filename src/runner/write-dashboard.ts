@@ -44,7 +44,8 @@ export function writeDashboard(
 }
 
 /**
- * Marks runs that are about to be removed, so that their values stay in the trends without a link.
+ * Marks runs in the history file before their directories are removed. Their values stay in the dashboard's trend
+ * charts, without a link to a report.
  * @param runs the directories, in the form that `readHistory(directory)` returns
  */
 export function retainInHistory(directory: string, runs: readonly string[]): void {
@@ -99,7 +100,9 @@ function isAlreadyStored(line: HistoryRunLine, storedLine: HistoryRunLine | unde
   return storedLine.isKept === line.isKept && storedLine.run.isGone === line.run.isGone;
 }
 
-/** With `--out .`, index.html may belong to the user's website. */
+/**
+ * Throws if the file exists and chaos did not create it. With `--out .`, index.html may belong to the user's website.
+ */
 function checkCreatedByChaos(path: string): void {
   const fileStart = readOrDefault(undefined, () => readFileStart(path, 2048).toString());
   if (fileStart === undefined || fileStart === '' || fileStart.includes('content="chaos"')) return;

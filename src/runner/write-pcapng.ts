@@ -44,8 +44,8 @@ export interface CapturedRun {
 }
 
 /**
- * Writes a run's frames as pcapng. It reads them twice, because a frame's outcome is only known later and the frames
- * may not fit in memory.
+ * Writes a run's captured frames as pcapng. Reads the capture twice: the first pass finds out whether each frame was
+ * delivered, and the second pass writes the frames. They may not all fit in memory.
  * @param path the output file, or `-` for standard output
  */
 export function writePcapng(
@@ -108,7 +108,8 @@ export function writePcapng(
       const [effect] = (comment ?? '').split(':');
       if (effect !== undefined && effect !== '')
         affected.set(effect, (affected.get(effect) ?? 0) + 1);
-      // A frame from a to b is sent by a and received by b.
+      // Each frame is recorded when it enters the link and again if it leaves it. A frame from a to b enters at a and
+      // leaves at b.
       const isAtB = (record.direction === 'a>b') === record.isLeaving;
       const direction = record.isLeaving ? 'received' : 'sent';
       file.add(
@@ -131,8 +132,8 @@ function isLinkSelected({ links }: PcapRequest, id: string): boolean {
 }
 
 /**
- * Returns the time of ready on the engine's clock, which frame timestamps use. The `run-started` event connects the two
- * time bases.
+ * Returns the moment when the lab became ready, on the engine's clock. Frame timestamps use that clock, but event times
+ * count from ready. The `run-started` event is known on both scales.
  */
 function findOriginNs(directory: string, events: readonly RunEvent[]): number {
   const started = events.find(({ type }) => type === 'run-started');

@@ -2,6 +2,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { isMap } from './is-map.ts';
 import { readYaml, type YamlDocument } from './yaml.ts';
 
+/** A YAML format of another tool, which users may pass to chaos by mistake. */
 interface ForeignFormat {
   /** The top-level key that marks the format. */
   readonly key: string;
@@ -14,7 +15,8 @@ const FORMATS: readonly ForeignFormat[] = [
   {
     key: 'services',
     matches: isMap,
-    // It cannot be converted: Compose has networks, but no point-to-point links for faults to act on.
+    // A Compose file cannot be converted automatically. It has networks, but no point-to-point links for faults to act
+    // on.
     name: 'a Docker Compose file',
     hint: 'write each service as a node under topology.nodes, and connect the nodes under topology.links. For an example: chaos init',
   },
@@ -74,7 +76,10 @@ function firstDocument(text: string): string {
   return length < 0 ? text : text.slice(0, start + length);
 }
 
-/** A lab file can be a template that is not YAML yet. Its reader reports any syntax errors. */
+/**
+ * Returns undefined if the text is not valid YAML. It may be a lab file template, whose syntax errors are reported when
+ * it is read as a lab.
+ */
 function readIfYaml(text: string, file: string): YamlDocument | undefined {
   try {
     // Compose defines two custom YAML tags. Replacing them with spaces keeps all positions.

@@ -1,8 +1,8 @@
 import { suggestName } from './suggest-name.ts';
 
 /**
- * Keys of other tools (Chaos Mesh, Toxiproxy, Pumba, netem) and common synonyms, with the keys that mean the same here.
- * The first one that is valid at the given place is suggested.
+ * Maps keys of other tools (Chaos Mesh, Toxiproxy, Pumba, netem) and common synonyms to the equivalent scenario keys.
+ * The first equivalent that is valid at the position in the file is suggested.
  */
 const SYNONYMS: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
@@ -72,7 +72,7 @@ function toKebabCase(key: string): string {
   return key.replaceAll(/(?<=[a-z])(?=[A-Z])|_/gu, '-').toLowerCase();
 }
 
-/** Returns the key in `known` that corresponds to `key` of another tool. */
+/** Returns the scenario key in `validKeys` that corresponds to `key` of another tool. */
 export function findSynonym(key: string, validKeys: readonly string[]): string | undefined {
   return SYNONYMS.get(toKebabCase(key))?.find((name) => validKeys.includes(name));
 }

@@ -30,8 +30,8 @@ export function toYamlTypeName(expected: string): string {
 }
 
 /**
- * Describes the values that the branches of a union accept. Returns undefined unless each branch only rejected the type
- * or the address format.
+ * Describes the values that a union accepts, such as 'a string or a list'. Returns undefined if any branch failed for a
+ * reason other than a wrong type or a wrong address format.
  */
 export function describeAlternatives(
   branches: readonly (readonly z.core.$ZodIssue[])[],

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** The value of `date` for the moment at which the run starts. */
+/** The value of the scenario key `date` that starts the lab's clock at the current time. */
 export const LAB_DATE_NOW = 'now';
 
 const DATE_PATTERN = /^(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d)(:\d\d)?(Z|[+-]\d\d:\d\d))?$/;

@@ -6,9 +6,9 @@ import { ProblemCollector } from './problem-collector.ts';
 import type { Scenario } from './read-scenario.ts';
 
 /**
- * Returns the variables that the scenario passes to the lab file (`lab: {env: {ADVERT: $advert in s}}`), for
- * containerlab's `${ADVERT:=1}` syntax. Values are strings, or plain numbers in the named unit. Read the lab file with
- * them before making the plan.
+ * Returns the environment variables that a scenario passes to its lab file, for containerlab's `${ADVERT:=1}` syntax.
+ * For example, `lab: {env: {ADVERT: $advert in s}}` passes the parameter `advert` as a number of seconds. The lab file
+ * must be read with these variables before the plan is made.
  * @throws ChaosError 'invalid', or 'usage' for an invalid `set`
  */
 export function labEnvironment(

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { toJsonSchema } from './json-schema.ts';
 
-/** Formats all parameters of a kind's schema, including nested ones, as the lines of a Markdown table. */
+/** Formats the parameters of a fault, observer or probe, including nested ones, as the lines of a Markdown table. */
 export function formatParameterTable(schema: z.ZodType): readonly string[] {
   const rows = listParameters(toJsonSchema(schema));
   if (rows.length === 0) return ['No parameters.'];
@@ -66,11 +66,14 @@ const EXAMPLES: readonly (readonly [dimension: string, example: string])[] = [
   ['size', '1400B'],
 ];
 
-/** A quantity's schema has only a pattern of its units, so its dimension is found by testing examples. */
+/**
+ * Describes a quantity, such as a duration. Its schema has only a regular expression, so the dimension is found by
+ * testing an example of each.
+ */
 function describeQuantity({ type, pattern }: ParameterJsonSchema): string | undefined {
   if (type !== 'string' || pattern === undefined) return undefined;
   const accepts = (text: string): boolean => new RegExp(pattern).test(text);
-  // An address also has digits and letters, but it needs no unit.
+  // A pattern that accepts a number without a unit is not a quantity. It may describe an address, for example.
   const found = accepts('1400') ? undefined : EXAMPLES.find(([, example]) => accepts(example));
   return found === undefined ? undefined : `${found[0]}, \`${found[1]}\``;
 }

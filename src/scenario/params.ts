@@ -15,6 +15,7 @@ import type { Scenario } from './read-scenario.ts';
 import type { ParamData } from './schema.ts';
 import type { YamlDocument, YamlPath } from './yaml.ts';
 
+/** The values of a scenario's parameters, by name. */
 export type Params = ReadonlyMap<string, ParamValue>;
 
 /** The values from `--set name=value`, or parameters that are already resolved. They are resolved once per run. */
@@ -128,7 +129,10 @@ export function evaluateParamText(text: string, params: Params): ParamValue {
   }
 }
 
-/** @throws ExpressionError */
+/**
+ * Evaluates an expression of parameters. Adds hints to the errors, because the `$` may have been meant for a shell.
+ * @throws ExpressionError
+ */
 function evaluateWithHints(text: string, params: Params): ParamValue {
   // Report unknown names first. For a shell command, that is more helpful than a syntax error.
   for (const match of text.matchAll(/(?<!\$)\$([A-Za-z_][\w-]*)/gu)) {

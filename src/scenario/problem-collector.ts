@@ -26,7 +26,7 @@ export class ProblemCollector {
     this.addAt(this.document.positionOf(path), message, details);
   }
 
-  /** Reports that a kind rejected the parameters at `base`. */
+  /** Reports that a fault, observer or probe rejected its parameters, which are at the path `base`. */
   addRejection(base: YamlPath, rejection: ParamRejectionInput): void {
     const { message, path = [], ...details } = toParamRejection(rejection);
     this.add([...base, ...path], message, details);

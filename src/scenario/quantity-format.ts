@@ -112,8 +112,8 @@ export function findCanonicalUnit(text: string): string | undefined {
 }
 
 /**
- * Greedily matches one quantity at the sticky position: `1m30s`, `30%`, `20k/s`, `1500B`, `5`. It matches only the 1 of
- * `1..20` and the 10 of `10/2`. `parseQuantity` rejects matches that are not valid.
+ * Matches the text of one quantity at `lastIndex`: `1m30s`, `30%`, `20k/s`, `1500B`, `5`. In `1..20` it matches only
+ * `1`, and in `10/2` only `10`. `parseQuantity` rejects matches that are not valid.
  */
 export const quantityPattern: RegExp = /\d(?:[\w%µ]|\.(?=\d)|\/(?=[A-Za-z]))*/y;
 
@@ -169,7 +169,7 @@ export function parseQuantity(text: string): Quantity {
   );
 }
 
-/** The hint for `0:01:30`, where the fields may be minutes or hours. */
+/** The hint for a duration in clock format, such as `1:30`, which could mean minutes or hours. */
 export const CLOCK_FORMAT_HINT = 'write a duration with units, as in 1m30s';
 
 /** Returns the hint for a number with a comma, such as `2,5s`. `1,000ms` may mean one thousand or one. */
@@ -271,7 +271,7 @@ export function formatQuantity(quantity: Pick<Quantity, 'dimension' | 'value'>):
   }
 }
 
-/** Formats a duration as it is written in a scenario, such as `1m30s`. */
+/** Formats a duration in scenario syntax, such as `1m30s`. */
 export function formatDuration(ns: number): string {
   return formatQuantity({ dimension: 'duration', value: ns });
 }

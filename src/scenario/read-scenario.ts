@@ -24,7 +24,10 @@ export type ScenarioLab =
   /** An existing lab, identified by its name. */
   | { readonly type: 'attach'; readonly name: string };
 
-/** @throws ChaosError 'invalid' with every problem and its position */
+/**
+ * Parses and validates the text of a scenario file.
+ * @throws ChaosError 'invalid' with every problem and its position
+ */
 export function readScenario(text: string, file: string): Scenario {
   rejectForeignFile(text, file);
   const document = readYaml(text, file);

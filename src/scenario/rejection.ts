@@ -14,7 +14,10 @@ export interface ParamRejection {
   readonly hint?: string | undefined;
 }
 
-/** A rejection as a kind may return it. Third-party kinds may name the message `refusal`. */
+/**
+ * A rejection as returned by a fault, observer or probe plug-in. Third-party plug-ins may use `refusal` instead of
+ * `message`.
+ */
 export type ParamRejectionDetails =
   ParamRejection | (Omit<ParamRejection, 'message'> & { readonly refusal: string });
 /** A plain string is a message about all parameters. */
@@ -30,7 +33,7 @@ export function toParamRejection(input: ParamRejectionInput): ParamRejection {
 /**
  * Creates the rejection for a name that is not in the lab.
  * @param noun The expected kind of object, such as 'node'.
- * @param listed The known names that are worth showing.
+ * @param displayedNames The names to list in the message.
  */
 export function rejectUnknownName(
   noun: string,

@@ -13,7 +13,10 @@ export function getFaultKeys(step: StepData): readonly string[] {
   return Object.keys(step).filter((key) => !stepKeys.includes(key));
 }
 
-/** Returns the step key that `key` stands for, in another spelling (`AT`, `For`) or in another tool (`duration`). */
+/**
+ * Returns the step key that the user probably meant. `key` may be a different spelling (`AT`, `For`) or another tool's
+ * term (`duration`).
+ */
 function findIntendedStepKey(key: string): string | undefined {
   const normalized = normalizeKey(key);
   return stepKeys.includes(normalized) ? normalized : findSynonym(key, stepKeys);
@@ -111,7 +114,10 @@ function checkStep(problems: ProblemCollector, path: YamlPath, rawStep: StepData
   }
 }
 
-/** @param presentKeys The step's fault and action keys. */
+/**
+ * Reports a step that has more than one fault or action.
+ * @param presentKeys The step's fault and action keys.
+ */
 export function rejectMultipleFaults(
   problems: ProblemCollector,
   path: YamlPath,

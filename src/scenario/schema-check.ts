@@ -27,6 +27,7 @@ export const expectForms = ['always', 'back', 'eventually', 'never', 'that'] as 
 export const betterDirections = ['lower', 'higher', 'neither'] as const;
 export type BetterDirection = (typeof betterDirections)[number];
 
+/** One entry of `measure` in a scenario file: a value to compute and report. `measureSchema` describes the keys. */
 export interface MeasureData {
   readonly time?: string | undefined;
   readonly count?: string | undefined;
@@ -45,12 +46,14 @@ export interface MeasureData {
   readonly only?: string | undefined;
 }
 
+/** The violations that an `always` check tolerates: the longest one, their total duration, and their number. */
 export interface BudgetData {
   readonly longest?: string | undefined;
   readonly total?: string | undefined;
   readonly episodes?: string | undefined;
 }
 
+/** One entry of `expect` in a scenario file: a check that passes or fails. `expectSchema` describes the keys. */
 export interface ExpectData {
   readonly name?: string | undefined;
   readonly formerly?: readonly string[] | undefined;

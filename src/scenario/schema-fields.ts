@@ -3,7 +3,8 @@ import { formatQuantity } from './quantity-format.ts';
 import { USER_ERROR_MESSAGES } from './issue-messages.ts';
 
 /**
- * Adds an issue for an invalid or missing `input`. For a missing one, the caller that knows the file adds the key name.
+ * Adds an "expected ..." issue for an invalid or missing `input`. For a missing input, the code that reports the issue
+ * adds the key name.
  */
 export function addExpectedValueIssue(
   context: z.RefinementCtx,

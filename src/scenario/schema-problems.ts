@@ -12,7 +12,7 @@ type SchemaIssue = z.core.$ZodIssue;
 const RESERVED_KEYS: readonly string[] = ['variants', 'compare'];
 
 /**
- * Reports the zod issues of the value at `base` in the terms of the YAML file.
+ * Converts zod issues to problems with positions in the YAML file. `base` is the path of the validated value.
  * @param extraKeys Keys that the caller removed from the map before validation. They are used for suggestions.
  */
 export function addSchemaIssues(
@@ -26,7 +26,7 @@ export function addSchemaIssues(
   reporter.addAll(error.issues, []);
 }
 
-/** Reports a key that is not in `known`. */
+/** Reports a key that is not in `validKeys`, and suggests a replacement. */
 export function addUnknownKey(
   problems: ProblemCollector,
   path: YamlPath,
@@ -130,8 +130,8 @@ class IssueReporter {
   }
 
   /**
-   * Reports the union branch that the author most likely meant: the first with an issue inside the value, or else the
-   * first that accepted the type.
+   * Reports the issues of the union branch that the author most likely meant. That is the first branch with an issue
+   * inside the value, or else the first branch that accepted the value's type.
    */
   #addUnionIssue(
     issue: Extract<SchemaIssue, { code: 'invalid_union' }>,

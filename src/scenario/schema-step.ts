@@ -17,12 +17,14 @@ export interface WhenData {
   readonly 'at-most'?: string | undefined;
 }
 
+/** `until: {that, hold, at-most}`, which ends a step on a condition. */
 export interface UntilData {
   readonly that: readonly string[];
   readonly hold?: string | undefined;
   readonly 'at-most': string;
 }
 
+/** `act: {argv, as, rc, within}`, which runs a command in a node. */
 export interface ActionData {
   readonly argv: readonly string[];
   /** The node that runs the command. */
@@ -33,6 +35,10 @@ export interface ActionData {
   readonly within?: string | undefined;
 }
 
+/**
+ * `guard: {when, for, then}`, a safety limit. When its condition is true, it ends the step (`heal`) or the whole
+ * timeline (`stop`).
+ */
 export interface GuardData {
   readonly name?: string | undefined;
   readonly when: readonly string[];
@@ -59,7 +65,10 @@ export interface StepData {
   readonly [kind: string]: unknown;
 }
 
-/** Each field is a duration, or a distribution such as `exp(2s)`. */
+/**
+ * `flap: {on, off}`, which repeatedly activates and clears a fault. Each field is a duration, or a random distribution
+ * such as `exp(2s)`.
+ */
 export interface FlapData {
   readonly on: string;
   readonly off: string;

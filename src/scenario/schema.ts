@@ -92,6 +92,10 @@ export interface ParamData {
   readonly about?: string | undefined;
 }
 
+/**
+ * The conditions (`that`) that must be true for the duration `hold` before the timeline starts. `within` is the
+ * timeout.
+ */
 export interface ReadyData {
   readonly within?: string | undefined;
   readonly hold?: string | undefined;
@@ -105,7 +109,10 @@ export interface RecoveryData {
   readonly 'at-most': string;
 }
 
-/** A sentence with placeholders for measure values, and the condition under which it applies. */
+/**
+ * An entry of `answer`: a summary sentence for the report (`say`) with placeholders for measure values, and the
+ * condition under which it is used (`when`).
+ */
 export interface AnswerData {
   readonly when?: string | undefined;
   readonly say: string;
@@ -188,7 +195,8 @@ const namedMap = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> =>
   z.record(identifierField, value);
 
 /**
- * The schema of a scenario file. The parameters of each kind are validated later by the plan, which knows the kinds.
+ * The schema of a scenario file. The parameters of faults, observers and probes are validated later, when the plan is
+ * made.
  */
 export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   name: z

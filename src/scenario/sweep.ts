@@ -16,7 +16,7 @@ import type { Scenario } from './read-scenario.ts';
 import type { YamlPath } from './yaml.ts';
 import { isMap } from './is-map.ts';
 
-/** One run of a sweep: parameters in the form of `--set`, and a seed. */
+/** One run of a parameter sweep: its parameters in the text form of `--set`, and its seed. */
 export interface SweepCell {
   readonly params: Readonly<Record<string, string>>;
   /** The resolved values of all parameters, including defaults. */
@@ -37,7 +37,7 @@ export interface SweepOptions {
 const MAX_SWEEP_RUNS = 100_000;
 
 /**
- * Returns the runs of a scenario: every combination of parameter values, each with the same seeds (paired). Parameters
+ * Returns the runs of a scenario: every combination of parameter values, each with the same list of seeds. Parameters
  * vary in file order, and the seed varies fastest. Without `sweep` and seeds, there is one run.
  * @throws ChaosError 'invalid' for the file, or 'usage' for the options
  */

@@ -30,7 +30,10 @@ export function rejectUnsupportedFeatures(scenario: Scenario): void {
   problems.throwIfAny('not-yet');
 }
 
-/** A single word is a variant name. A condition contains a parameter. */
+/**
+ * Returns true if the value of `only` is a single word, which names a scenario variant. Any other value is a condition,
+ * such as `$loss > 10%`.
+ */
 function isVariantName(only: string | undefined): boolean {
   return (
     only !== undefined && /^[A-Za-z_][\w-]*$/.test(only.trim()) && !/^(?:true|false)$/.test(only)

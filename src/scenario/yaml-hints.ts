@@ -8,7 +8,10 @@ export interface YamlErrorExplanation {
 
 const QUOTE_HINT = 'put the whole value in quotes';
 
-/** Explains a YAML library error to a user who was writing an expression and not thinking of YAML syntax. */
+/**
+ * Rewrites an error from the YAML library as a message that names the likely mistake, such as an expression that needs
+ * quotes.
+ */
 export function explainSyntaxError(
   text: string,
   offset: number,
@@ -163,7 +166,10 @@ export function explainValue(text: string, node: YamlNode): string | undefined {
   return undefined;
 }
 
-/** A flow map key without a value is usually the rest of a string that contains a comma. */
+/**
+ * Returns a hint for a key without a value inside `{ }`. Such a key is usually the rest of an unquoted string that
+ * contains a comma.
+ */
 export function explainKey(text: string, key: string, keyOffset: number): string | undefined {
   const after = text.slice(keyOffset + key.length);
   if (!/^\s*[,}\]]/.test(after) || !text.startsWith(key, keyOffset)) return undefined;

@@ -32,7 +32,7 @@ export interface YamlSequence {
 export interface YamlMerge {
   /** The number of map entries before it. */
   readonly after: number;
-  /** A map, or a list of maps. */
+  /** The value to merge: a map, or a list of maps. */
   readonly use: YamlNodeRef;
 }
 

@@ -37,6 +37,9 @@ interface YamlAnchor {
   node: YamlNode | undefined;
 }
 
+/**
+ * Builds the tree from the parser's events. It counts the nodes that aliases add, to reject a "billion laughs" file.
+ */
 class YamlTreeBuilder {
   readonly #text: string;
   readonly #events: readonly Event[];
@@ -211,7 +214,8 @@ class YamlTreeBuilder {
     const quoted =
       event.style === SCALAR_STYLE.SINGLE_QUOTED || event.style === SCALAR_STYLE.DOUBLE_QUOTED;
     const offset = empty ? fallbackOffset : event.valueStart - (quoted ? 1 : 0);
-    // Commands, names, paths and variables end at a NUL, so the rest of the string would be silently lost.
+    // The operating system ends commands, names, paths and variables at a NUL character, so the rest of the string
+    // would be silently lost.
     if (text.includes('\0'))
       throw new YamlParseError(offset, 'a string cannot contain a NUL character');
     const tag = this.#checkTag(event, ['!!str', '!!int', '!!float', '!!bool', '!!null']);

@@ -30,9 +30,9 @@ export interface YamlDocument {
   /** The same data as a tree, which also records quoting. */
   readonly root: YamlNodeRef;
   /**
-   * Returns the position of a key or a value. An alias has the position of its use, and values inside it have their
-   * position at the anchor. A missing path returns its nearest parent. If a single value stands for a list (`from: a`
-   * for `from: [a]`), any index returns that value.
+   * Returns the position of the key or value at `path`. For an alias, this is where the alias is used. Values inside an
+   * alias are located at its anchor. For a missing path, returns the position of its nearest parent. If a single value
+   * stands for a list (`from: a` for `from: [a]`), every index has the position of that value.
    */
   positionOf(path: YamlPath, part?: 'key' | 'value'): SourcePosition;
   /** Returns whether `path` exists, even with an empty value. */

@@ -14,8 +14,9 @@ export function tokensEqual(candidate: string, token: string): boolean {
 }
 
 /**
- * Checks the Host header to prevent DNS rebinding, in which a foreign page points its own name at this address and
- * becomes same-origin. An IP address cannot be rebound, and a name must be in `names`.
+ * Returns true if the Host header is an IP address or an allowed name. This prevents DNS rebinding, in which an
+ * attacker's page resolves its own domain to this server and so becomes same-origin with it. An IP address cannot be
+ * rebound.
  */
 export function isAllowedHostHeader(
   host: string | undefined,
@@ -26,7 +27,10 @@ export function isAllowedHostHeader(
   return isIP(name.replace(/^\[(.*)\]$/u, '$1')) !== 0 || allowedHostNames.includes(name);
 }
 
-/** Includes the port, because cookies are shared between all ports of a host. */
+/**
+ * Returns the name of the token cookie. It includes the port, because browsers share cookies between all ports of a
+ * host.
+ */
 export function getTokenCookieName(port: number): string {
   return `chaos-${String(port)}`;
 }

@@ -1,4 +1,4 @@
-/** A page declares its content security policy within this many bytes. */
+/** The number of bytes at the start of an HTML page in which its content security policy must appear. */
 export const POLICY_SEARCH_BYTES = 4096;
 
 /** A SHA-256 hash is 32 bytes in base64. */
@@ -16,8 +16,9 @@ const DENY_ALL = [
 export const DATA_FILE_POLICY = [...DENY_ALL, 'sandbox'].join('; ');
 
 /**
- * Returns the policy for an HTML file from a run directory. The file is untrusted, so it runs in a sandbox without an
- * origin. It cannot see other pages or cookies, or make requests. Only the scripts that it lists by hash can run.
+ * Returns the content security policy for an HTML file from a run directory. The file is untrusted, so it runs in a
+ * sandbox with an opaque origin. It cannot read other pages or cookies, or make requests. Only the scripts that it
+ * lists by hash can run.
  * @param head the start of the file, which contains the page's own policy
  */
 export function buildStoredPagePolicy(head: string): string {
@@ -40,7 +41,7 @@ function getInlineSourceDirectives(head: string): readonly string[] {
   const [scripts, styles] = [findHashes('script-src'), findHashes('style-src')];
   return [
     `script-src ${scripts.length === 0 ? "'none'" : scripts.join(' ')}`,
-    // Run tables have an inline style without a hash, and no script.
+    // The pages that compare several runs (table-*.html) use an inline style without a hash. They have no script.
     `style-src ${styles.length === 0 ? "'unsafe-inline'" : styles.join(' ')}`,
     'img-src data:',
   ];

@@ -18,7 +18,7 @@ export function toInProgressReport(
       checks: 'inconclusive',
     },
     checks: report.checks.map(toPendingCheck),
-    // Notes that the log ends before a step or a window are expected here.
+    // Drop the notes. They would say that the log ends too early, which is normal for a run in progress.
     measures: report.measures.map((measure) => ({ ...measure, notes: [] })),
     faults: report.faults.filter(({ startMs }) => startMs !== null),
     notes: report.notes.filter((note) => note.toLowerCase() !== `${unknown.toLowerCase()}.`),

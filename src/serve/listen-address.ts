@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { ChaosError } from '../errors/chaos-error.ts';
 
 export interface ServeListenAddress {
-  /** The first host is used in the URL. */
+  /** The addresses to listen on. The first is used in the server's URL. */
   readonly hosts: readonly string[];
   readonly port: number;
   /** True if other machines can reach the server. */

@@ -11,7 +11,7 @@ import { readRunFile } from '../runner/run-directory.ts';
 
 const CHUNK_BYTES = 4 * 1024 * 1024;
 
-/** Follows a run in progress, and reads only the new part of its event log. */
+/** Reads a run that is still in progress. Each evaluation reads only the new part of the event log. */
 export class LiveRun {
   readonly #directory: string;
   readonly #run: RunFile;
@@ -36,7 +36,7 @@ export class LiveRun {
     );
   }
 
-  /** Returns a string that changes whenever there is more to show. */
+  /** Returns a version string that changes whenever the run's logs grow. */
   getVersion(): string {
     const sizes = ['events.ndjson', 'host.ndjson'].map((name) => this.#getFileSize(name));
     return [this.#initialFingerprint, ...sizes].join(' ');

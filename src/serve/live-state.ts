@@ -1,6 +1,6 @@
 /** The small status object that a page polls every second. */
 export interface LiveState {
-  /** Changes when there is more to show. */
+  /** The version of the page's data. When it changes, the page fetches the data again. */
   readonly version: string;
   /** True if more updates may follow. */
   readonly isLive: boolean;

@@ -31,5 +31,5 @@ export async function openFileWithin(
   return undefined;
 }
 
-/** These errors are about the system's resources, not about the file. */
+/** These errors mean that the system is out of resources. They are rethrown, because the file may exist. */
 const RESOURCE_ERRORS: readonly string[] = ['EMFILE', 'ENFILE', 'ENOMEM'];

@@ -46,7 +46,7 @@ export class ServedPageRenderer {
     if (previousDashboard !== undefined) return previousDashboard;
     const history = findHistory(this.#root, this.#cachedRunLines, this.#readHistoryFile());
     const [data, { expectedLines }] = [toLiveHistory(history), history];
-    // Do not cache removed runs, because they may come back.
+    // Do not cache the entries of removed runs, because their directories may be restored.
     this.#cachedRunLines = expectedLines.filter(({ run, stamp }) => {
       return run.report !== null || (run.outcome === 'unfinished' && stamp !== '');
     });
@@ -121,8 +121,9 @@ export class ServedPageRenderer {
 }
 
 /**
- * Returns the dashboard that the last command wrote, as a placeholder while the runs are read. Reading thousands of
- * runs takes seconds. Only the file's data is used, and only if the file has the same script as this build.
+ * Returns the dashboard that the last chaos command wrote to disk. It serves as a placeholder, because reading
+ * thousands of runs takes seconds. Only the embedded data of the file is used, and only if the file has the same script
+ * as this build.
  */
 function readPreviousDashboard(root: string): ServedPage | undefined {
   const page = readPageAssets('history');
@@ -175,7 +176,10 @@ function renderRunPage(evaluated: EvaluatedRun): string {
   return createReportRenderers(evaluated, loadLiveAssets('report/html'))['report.html']?.() ?? '';
 }
 
-/** Returns the assets of a page folder in src, together with the script that polls this server. */
+/**
+ * Returns the script and style of a page, combined with the script that polls this server for updates.
+ * @param folder the page's folder under src, such as 'history'
+ */
 function loadLiveAssets(folder: string): PageAssets {
   const [page, live] = [readPageAssets(folder), readPageAssets('serve')];
   if (page === undefined || live === undefined) throw new Error(`${folder} was not built`);

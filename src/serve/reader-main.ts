@@ -1,5 +1,5 @@
-// The worker thread that reads runs and renders their pages. A log with a million events takes seconds, and the server
-// must stay responsive.
+// The entry point of the worker thread that reads runs and renders their pages. Reading a log with a million events
+// takes seconds, which would block the server's main thread.
 import { parentPort, workerData } from 'node:worker_threads';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import type { RenderResponse, ServedPage, RenderRequest } from './served-page.ts';

@@ -11,8 +11,8 @@ export interface RequestTarget {
 }
 
 /**
- * Splits a request URL into file names. Each name is decoded exactly once. Returns undefined if a name is '.' or '..',
- * or contains a slash or a NUL.
+ * Splits a request URL into path segments and a query. Each segment is decoded exactly once. Returns undefined if a
+ * segment is '.' or '..', or contains a slash or a NUL.
  * @param url the raw URL from the request
  */
 export function parseRequestTarget(url: string): RequestTarget | undefined {

@@ -8,7 +8,7 @@ import {
 } from './content-security-policy.ts';
 import { writeResponseHead } from './reply.ts';
 
-/** Streams a file from a run directory, at the speed at which the client reads it. */
+/** Streams a file from a run directory, with backpressure. Supports ETag validation and HEAD requests. */
 export async function sendRunFile(
   request: IncomingMessage,
   response: ServerResponse,

@@ -20,7 +20,10 @@ const IDLE_TIMEOUT_MS = 60_000;
 /** The number of attempts to find a port that is free on all addresses. */
 const MAX_PORT_ATTEMPTS = 20;
 
-/** Programs such as Prometheus fetch these files and keep no cookies, so they get the file without a redirect. */
+/**
+ * A token in the URL is normally moved into a cookie with a redirect. These files are sent directly instead, because
+ * clients such as Prometheus keep no cookies.
+ */
 const DATA_FILE_PATTERN = /\.(?:prom|json|xml|md)$/u;
 
 export interface ServeOptions {
@@ -102,7 +105,7 @@ async function handleRequest(
       hasUrlToken ||
       isValidToken(getBearerToken(headers)) ||
       isValidToken(getCookie(headers, cookieName));
-    // A page that uses DNS rebinding has neither the token nor the cookie, so a client with the token may use any name.
+    // A client with the token may use any host name. A DNS rebinding attack has neither the token nor the cookie.
     if (!hasToken && !isAllowedHostHeader(headers.host, allowedHostNames)) {
       const hint =
         token === undefined
@@ -124,7 +127,8 @@ async function handleRequest(
       return;
     }
     if (hasUrlToken && !DATA_FILE_PATTERN.test(target.file)) {
-      // SameSite=Lax, because links from sandboxed run pages, which have no origin, must still send the cookie.
+      // Use SameSite=Lax and not Strict. Run pages are sandboxed and have an opaque origin, and links from them must
+      // still send the cookie.
       const setCookie = `${cookieName}=${token ?? ''}; HttpOnly; SameSite=Lax; Path=/`;
       sendRedirect(response, url.slice(0, url.indexOf('?')), { 'Set-Cookie': setCookie });
       return;

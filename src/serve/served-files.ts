@@ -1,4 +1,4 @@
-/** The files that the rendered pages link to. */
+/** The file names of a run's report and of the dashboard. */
 export const SERVED_PAGE_FILES = { page: 'report.html', index: 'index.html' } as const;
 
 const PLAIN_TEXT_TYPE = 'text/plain; charset=utf-8';

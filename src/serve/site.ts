@@ -28,7 +28,7 @@ export class RunSite {
 
   /** Starts reading the runs, so that the first visitor does not have to wait. */
   warmUp(): void {
-    // Any error is reported to the next request.
+    // Ignore errors here. The next request renders again and reports the error.
     this.#dashboardCache.get().catch(() => undefined);
   }
 
@@ -67,8 +67,8 @@ export class RunSite {
   }
 
   /**
-   * Returns true for a subdirectory of a run. It holds node logs and lab files, which are private regardless of their
-   * names.
+   * Returns true for a subdirectory of a run directory. Subdirectories hold node logs and lab files, and are never
+   * served, even if a file has an allowed name.
    */
   #isInsideRunDirectory(directory: readonly string[]): boolean {
     return directory.some((_, i) => isRunDirectory(join(this.#root, ...directory.slice(0, i))));

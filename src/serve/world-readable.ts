@@ -4,8 +4,8 @@ import { dirname } from 'node:path';
 const OTHERS_MODE = { read: 0o4, enter: 0o1 } as const;
 
 /**
- * Returns true if other users of this machine can read a directory. This matters because they can also connect to the
- * loopback addresses.
+ * Returns true if other users of this machine can read a directory. If they cannot, `chaos serve` requires a token,
+ * because any local user can connect to a loopback port.
  */
 export function isWorldReadableDirectory(directory: string): boolean {
   const hasMode = (path: string, bits: number): boolean => (statSync(path).mode & bits) === bits;

@@ -2,7 +2,10 @@ import type { TopologyBind, TopologyNode } from '../lab/topology.ts';
 import { images } from './registry.ts';
 import type { BoundFileReader, ImageDefinition, ImageStartPlan } from './service.ts';
 
-/** A daemon that starts on any node that has its package and binds its configuration. */
+/**
+ * A daemon that can be added to any node. It starts if the node has its Debian package and mounts a configuration file
+ * for it.
+ */
 interface AddedDaemon {
   /** The built-in image whose start plan is reused. */
   readonly image: ImageDefinition;
@@ -186,7 +189,7 @@ function isConfigurationOf(
   return configDirectory !== undefined && isWithin(configDirectory, path);
 }
 
-/** For the same file, the first plan wins. */
+/** Merges start plans. If several plans write the same file, the first plan wins. */
 function mergeStartPlans(startPlans: readonly ImageStartPlan[]): ImageStartPlan {
   return {
     files: Object.assign({}, ...startPlans.toReversed().map(({ files }) => files)) as Record<

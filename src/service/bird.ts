@@ -2,7 +2,10 @@ import type { BoundFileReader, ImageDefinition, ImageStartPlan } from './service
 import { routerSysctls } from './sysctl.ts';
 
 const SOCKET = '/run/bird/bird.ctl';
-/** The paths used by Debian and by source builds. The one that the lab binds is used. */
+/**
+ * The configuration paths of Debian's package and of source builds. chaos uses the first path at which the lab mounts a
+ * file.
+ */
 const CONFIG_PATHS = ['/etc/bird/bird.conf', '/etc/bird.conf', '/usr/local/etc/bird.conf'];
 
 export const bird: ImageDefinition = {

@@ -79,8 +79,8 @@ function validateEnvironment(
 }
 
 /**
- * Enforces IEEE 802.1D-1998 8.10.2, which the kernel does not. With a shorter max age, the root expires between two
- * hellos.
+ * Enforces IEEE 802.1D-1998 8.10.2, which the kernel does not. With a shorter max age, the information about the root
+ * bridge expires between two hello BPDUs.
  */
 function validateTimers(env: Readonly<Record<string, string>>): readonly EnvironmentProblem[] {
   const { MAX_AGE: maxAge, HELLO_TIME: helloTime = String(DEFAULT_TIMERS.hello) } = env;
@@ -166,8 +166,9 @@ function buildBatchCommands(
 }
 
 /**
- * Returns the lowest port address, which the kernel would also choose. It is set explicitly, because otherwise it
- * changes with the ports, and so do the bridge ID and the root.
+ * Returns the lowest MAC address of the ports, which the kernel would also choose for the bridge. chaos sets it
+ * explicitly. Otherwise it would change when ports are added or removed, which would change the bridge ID and possibly
+ * the STP root.
  */
 export function getBridgeMacAddress(ports: readonly SwitchPort[]): string {
   return ports.map((port) => port.mac).sort()[0] ?? 'aa:c1:ab:00:00:01';

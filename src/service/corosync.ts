@@ -42,7 +42,7 @@ function startMember(files: BoundFileReader): ImageStartPlan {
 
 /**
  * Runs without real-time scheduling, as in a container. corosync busy-waits for the last millisecond of each timer, and
- * the warp clock does not advance while a real-time process runs.
+ * the warp clock (virtual time) does not advance while a real-time process runs.
  */
 const corosyncService: ServiceSpec = {
   name: 'corosync',

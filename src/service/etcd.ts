@@ -73,7 +73,10 @@ function isPeerUrl(text: string): boolean {
   return /^https?:\/\/[^/]+:\d+\/?$/.test(text) && URL.canParse(text);
 }
 
-/** etcd reads the node's environment directly. This only adds defaults for unset variables. */
+/**
+ * Returns the start plan. etcd reads the node's environment directly, so the plan only adds defaults for unset
+ * variables.
+ */
 function startEtcd(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
   const member = parseMembers(node).find(({ name }) => name === memberName(node));
   const host = member === undefined ? 'localhost' : new URL(member.url).hostname;
@@ -96,12 +99,12 @@ function startEtcd(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
         name: 'etcd',
         argv: ['/usr/bin/etcd'],
         env: Object.fromEntries(missing),
-        // The option is invalid or belongs to another version.
+        // etcd logs this for an option that is invalid or belongs to another etcd version.
         complaints: { stamp: /^.*?(?=unrecognized env)/, messages: [[/./, 'other-lab']] },
         readyPath: null,
         // Only check that the port is open. Requests need a leader, which a single member may never get.
         readyPort: parsePort(node.env['ETCD_LISTEN_CLIENT_URLS']) ?? CLIENT_PORT,
-        // etcd needs its address from `exec`, because it contacts its peers immediately.
+        // Start after the `exec` lines have assigned the node's address, because etcd contacts its peers immediately.
         afterExec: true,
         ...startBeforeFirstClient(node, files, /^etcdctl$/),
       },

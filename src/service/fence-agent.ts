@@ -5,8 +5,8 @@ export const POWER_SOCKET = 'chaos-power';
 export const FENCE_AGENT_PATH = '/usr/sbin/fence_lab';
 
 /**
- * A script that turns lab nodes off and on, following the fence-agents API. Parameters are lines on standard input.
- * Exit code 0 means success, and the status of a machine that is off is 2.
+ * A script that turns lab nodes off and on, following the fence-agents API. It reads its parameters from standard
+ * input, one per line. Exit code 0 means success. The `status` action exits with 2 if the node is off.
  */
 export const fenceAgentScript: string = `#!/bin/sh
 action=reboot plug= nodename=

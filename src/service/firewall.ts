@@ -13,7 +13,9 @@ import { routerSysctls } from './sysctl.ts';
 const RULES_PATH = '/etc/nftables.conf';
 const CONNTRACKD_CONFIG_PATH = '/etc/conntrackd/conntrackd.conf';
 
-/** A firewall runs several daemons in one node. The bound files determine which. */
+/**
+ * A firewall image that can run several daemons in one node. A daemon starts if the lab mounts its configuration file.
+ */
 export const firewall: ImageDefinition = {
   name: 'firewall',
   about:
@@ -33,7 +35,8 @@ export const firewall: ImageDefinition = {
   },
   sysctls: {
     ...routerSysctls,
-    // Do not pick up TCP connections midstream, so that a pair without state sync really loses them.
+    // Do not let conntrack adopt established TCP connections. Otherwise connections would survive a failover even
+    // without state sync.
     'net.netfilter.nf_conntrack_tcp_loose': '0',
     // Packet counters let the conntrack observer see which firewall carries a session.
     'net.netfilter.nf_conntrack_acct': '1',
@@ -43,8 +46,8 @@ export const firewall: ImageDefinition = {
 };
 
 /**
- * It counts as ready once it has started, because conntrackd.conf(5) has no default control socket. It starts after
- * `exec`, because it binds to its interface's address.
+ * conntrackd has no readiness check, because conntrackd.conf(5) defines no default control socket. It starts after the
+ * `exec` lines, because it binds to an address that they assign.
  */
 const conntrackdService: ServiceSpec = {
   name: 'conntrackd',

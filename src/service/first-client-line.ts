@@ -3,13 +3,16 @@ import type { BoundFileReader, ServiceSpec } from './service.ts';
 
 /** A single `&`, which is not part of `&&`, `2>&1` or `&>`. */
 const BACKGROUND_OPERATOR = /(?<![&<>|])&(?![&>])/;
-/** These programs never run their arguments, which may be a user or file that is named like a client. */
+/**
+ * These programs never execute their arguments. An argument such as `mysql` in `chown mysql …` is a user or file name,
+ * not a client call.
+ */
 const NON_CLIENT_PROGRAMS = /^(?:ip|chown|chgrp|chmod|cp|mv|install|mkdir|ln|rm)$/;
 
 /**
- * Finds the first `exec` line that calls a client program of a server, directly or in a bound script. The server must be up by
- * then, and the lines before it can still assign the addresses that the server needs. A background job does not count: it has
- * to wait for the server itself.
+ * Returns the service option that starts a server before the first `exec` line that calls one of its clients, directly
+ * or in a mounted script. Earlier lines still run first, so they can assign the addresses that the server needs.
+ * Background jobs are ignored, and must wait for the server themselves.
  */
 export function startBeforeFirstClient(
   { exec }: TopologyNode,

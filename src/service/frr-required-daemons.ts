@@ -4,7 +4,9 @@ import type { BoundFileReader } from './service.ts';
 export const FRR_DAEMONS_PATH = '/etc/frr/daemons';
 export const FRR_CONFIG_PATH = '/etc/frr/frr.conf';
 
-/** Most configurations have no BFD section. Other protocols request the sessions. */
+/**
+ * Matches any use of BFD. Most configurations have no `bfd` section, and enable BFD inside another protocol instead.
+ */
 const USES_BFD =
   /^bfd\s*$|^\s+(?:neighbor \S+|ip (?:ospf|pim|rip)|ipv6 (?:ospf6|pim)|isis|openfabric) bfd\b|^\s*ip(?:v6)? route .* bfd\b/m;
 

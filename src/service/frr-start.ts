@@ -33,7 +33,7 @@ const DAEMONS = [
   'pathd',
 ] as const;
 
-/** frrcommon.sh starts these regardless of the daemons file. */
+/** The daemons that frrcommon.sh starts regardless of the daemons file. */
 const ALWAYS_ENABLED_DAEMONS: readonly string[] = ['zebra', 'mgmtd', 'staticd'];
 
 /** The values that frrcommon.sh treats as "no". `bgpd=true` and `bgpd=1` work like `bgpd=yes`. */
@@ -62,7 +62,8 @@ const mplsWarningPatterns: WarningPatterns = {
 const USES_MPLS = /^\s*(?:mpls\b|.*\blabel \d|segment-routing (?:on|global-block|prefix))/m;
 
 /**
- * The vtysh errors for lines that this version does not know. Logging and management commands do not affect packets.
+ * Classifies the errors that vtysh prints for commands that this FRR version does not know. Unknown logging and
+ * management commands are ignored, because they do not affect forwarding.
  */
 const vtyshWarningPatterns: WarningPatterns = {
   stamp: /^/,
@@ -76,7 +77,10 @@ const vtyshWarningPatterns: WarningPatterns = {
   ],
 };
 
-/** The directories that the frr user owns. A user namespace in which that user is not mapped cannot copy them up. */
+/**
+ * The directories that the frr user owns. They are mounted separately, because overlayfs cannot copy them up in a user
+ * namespace that does not map that user.
+ */
 export const frrDirectories: readonly TmpfsDirectory[] = [
   { path: '/etc/frr', mode: 0o755, user: 'frr', group: 'frr' },
   { path: '/var/log/frr', mode: 0o755, user: 'frr', group: 'frr' },
@@ -85,11 +89,11 @@ export const frrDirectories: readonly TmpfsDirectory[] = [
 export const frrPrograms: readonly string[] = ['/usr/lib/frr/zebra', '/usr/bin/vtysh'];
 
 /**
- * Plans to start the daemons enabled in /etc/frr/daemons in the foreground, and to load /etc/frr/frr.conf with
- * `vtysh -b`. Without a daemons file, it starts those that the configuration needs, because public images already have
- * their daemons enabled.
- * FRR creates /run/frr. A daemon opens its .vty socket last, so that socket signals readiness. Zebra opens it after
- * zserv.api, which the other daemons need: if it is missing, they retry only after 10 s.
+ * Returns the start plan for FRR: run the daemons that /etc/frr/daemons enables in the foreground, then load
+ * /etc/frr/frr.conf with `vtysh -b`. If the lab has no daemons file, the daemons that the configuration needs are
+ * started, because public images enable them by default.
+ * A daemon opens its .vty socket in /run/frr last, so that socket signals readiness. zebra opens it after zserv.api.
+ * That order matters, because the other daemons retry only after 10 s if zserv.api is missing.
  */
 export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
   const config = files(FRR_CONFIG_PATH);

@@ -1,6 +1,9 @@
 import type { BoundFileReader, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 
-/** The paths used by the public image and by Debian. The one that the lab binds is used. */
+/**
+ * The configuration paths of the public image and of Debian's package. chaos uses the first path at which the lab
+ * mounts a file.
+ */
 const CONFIG_PATHS = ['/usr/local/etc/haproxy/haproxy.cfg', '/etc/haproxy/haproxy.cfg'];
 const PID_FILE = '/run/haproxy.pid';
 

@@ -10,9 +10,9 @@ export const KEEPALIVED_CONFIG_PATH = '/etc/keepalived/keepalived.conf';
 const DEFINITIONS_PATH = '/etc/keepalived/node.conf';
 
 /**
- * A missing script, user, interface or keyword may exist in another image or version. Without it, keepalived skips the
- * check or keeps the instance out of elections. Other warnings, such as a number out of range, would appear in any
- * environment.
+ * Classifies keepalived's log messages. If a script, user, interface or keyword is missing, keepalived skips the check
+ * or keeps the instance out of elections. The original image or version may have it, so these messages make the run
+ * inconclusive ('other-lab'). Other warnings, such as a number out of range, would appear in any environment.
  */
 const warningPatterns: WarningPatterns = {
   stamp: /^\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}: /,

@@ -2,9 +2,10 @@ import type { ServiceWarning } from '../lab/lab.ts';
 
 /**
  * How a log message is treated:
- * - `nothing`: it is ignored.
- * - `notice`: the daemon would print it in any environment.
- * - `other-lab`: it is caused by this image, version or kernel, so the run says nothing about the intended lab.
+ * - `nothing`: the message is ignored.
+ * - `notice`: the message is reported to the user. The daemon would print it in any environment.
+ * - `other-lab`: the message is caused by this image, version or kernel. The running lab differs from the intended lab,
+ * so the run is inconclusive.
  */
 export type WarningSeverity = 'nothing' | 'notice' | 'other-lab';
 
@@ -19,7 +20,7 @@ export interface WarningPatterns {
   readonly messages: readonly (readonly [message: RegExp, means: WarningSeverity])[];
 }
 
-/** Every line of a configuration could cause a warning. */
+/** Limits the warnings per daemon, because every line of a configuration could cause one. */
 const MAX_WARNINGS = 5;
 
 /** Returns the distinct warnings in a log. Those that make the run inconclusive come first. */

@@ -72,11 +72,11 @@ function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem
 }
 
 /**
- * The first start creates the data directory and the remote root account. Neither goes to the binary log, because a replica has
- * done the same set-up and would stop at the duplicate. The first member bootstraps the cluster once and joins it afterwards.
- *
- * A crashed Galera member has no position in grastate.dat. Like Debian's service, the script reads the position from InnoDB
- * first. Without it, members with different data would form a cluster and transfer nothing.
+ * The script that starts the server. The first start creates the data directory and the remote root account. Neither is
+ * written to the binary log, because a replica has done the same setup and would stop at the duplicate. The first
+ * member bootstraps the cluster on its first start, and joins the cluster on later starts.
+ * After a crash, grastate.dat has no replication position. Like Debian's service, the script then recovers the position
+ * from InnoDB. Otherwise members with different data would form a cluster without a state transfer.
  */
 const START_SCRIPT = `#!/bin/sh
 set -eu

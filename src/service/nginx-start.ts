@@ -7,8 +7,9 @@ const PID_FILE = '/run/nginx.pid';
 export const nginxPrograms: readonly string[] = ['/usr/sbin/nginx'];
 
 /**
- * Runs nginx in the foreground with the bound configuration. The default is like that of the public image: it includes
- * /etc/nginx/conf.d and logs to standard output. nginx writes its PID file once it listens.
+ * Returns the start plan that runs nginx in the foreground. If the lab mounts no configuration, a default like that of
+ * the public image is used: it includes /etc/nginx/conf.d and logs to standard output. The PID file signals readiness,
+ * because nginx writes it after it starts listening.
  */
 export function planNginxStart(
   files: BoundFileReader,
@@ -35,7 +36,10 @@ export function planNginxStart(
   };
 }
 
-/** Creates the user that the configuration names. Debian's nginx runs as www-data, but other images use `nginx`. */
+/**
+ * Returns a command that creates the user named in the configuration. Debian's nginx runs as www-data, but other images
+ * use `nginx`.
+ */
 function buildAddUserCommand(name: string): readonly string[] {
   const entry = `${name}:x:101:101::/nonexistent:/usr/sbin/nologin`;
   const add =

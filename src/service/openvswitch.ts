@@ -11,8 +11,8 @@ const VSWITCHD_PATH = '/usr/sbin/ovs-vswitchd';
 /** ovs-appctl finds a daemon by its PID file. */
 const DAEMON_OPTIONS = ['--pidfile', '-vsyslog:off', '-vconsole:info'];
 /**
- * Version 3.1.0 detects no CPUs in the first 10 s of uptime. If it starts that early, as in the embedded kernel, it
- * never receives a frame.
+ * Open vSwitch 3.1.0 detects no CPUs in the first 10 s of system uptime. If it starts that early, as in the embedded
+ * kernel, it never receives a frame.
  */
 const WAIT_FOR_UPTIME = 'IFS=. read -r up _ </proc/uptime; [ "$up" -ge 10 ] || sleep $((10 - up))';
 
@@ -26,8 +26,8 @@ const LOG_WARNINGS: WarningPatterns = {
 };
 
 /**
- * Open vSwitch on the kernel datapath. A lab configures it with ovs-vsctl in `exec`. RSTP is on from the start, because
- * a ring would loop until it is enabled.
+ * Open vSwitch on the kernel datapath. A lab configures it with ovs-vsctl in `exec`. RSTP is enabled from the start,
+ * because frames would otherwise loop in a ring topology.
  */
 export const openvswitch: ImageDefinition = {
   name: 'openvswitch',

@@ -4,8 +4,9 @@ const DATA_DIRECTORY = '/var/lib/postgresql/data';
 export const POSTMASTER_FILE = `${DATA_DIRECTORY}/postmaster.pid`;
 
 /**
- * Supervises PostgreSQL. Work that needs a stopped server (pg_rewind, a new base backup) happens between two server
- * runs. `$NODE` is the node's name. `$FOLLOWS` is the server to copy at the first start, or empty for a primary.
+ * A script that supervises PostgreSQL. It runs operations that need a stopped server (pg_rewind, a new base backup) and
+ * then restarts the server. `$NODE` is the node's name. `$FOLLOWS` is the server to replicate from at the first start,
+ * or empty for a primary.
  */
 export const SERVER_SCRIPT = `#!/bin/sh
 set -u

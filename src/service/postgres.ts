@@ -129,7 +129,7 @@ function renderConfig(env: TopologyNode['env']): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** Double-quotes names such as pg-b, which are not valid identifiers in this list. */
+/** Double-quotes standby names such as pg-b, which are not valid identifiers in `synchronous_standby_names`. */
 function quoteNames(list: string): string {
   return list.replaceAll(/"[^"]*"|\w+(?:-\w+)+/g, (name) =>
     name.startsWith('"') ? name : `"${name}"`,

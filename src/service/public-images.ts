@@ -1,12 +1,18 @@
-/** The ways to configure a daemon's public images that the built-in image does not support. */
+/**
+ * Describes how the public Docker images of a daemon are configured. chaos uses this to detect settings that have no
+ * effect when a built-in image replaces the public image.
+ */
 export interface PublicImageConventions {
-  /** Variables that their entrypoints read. The built-in image ignores these unless its `environment` lists them. */
+  /**
+   * Environment variables that the entrypoints of the public images read. The built-in image ignores them unless its
+   * `environment` lists them.
+   */
   readonly entrypointVariables?: RegExp;
-  /** Settings that make no difference to the lab, matched against `NAME=value`. */
+  /** Settings that can be ignored without changing the lab's behavior, matched against `NAME=value`. */
   readonly harmlessSettings?: RegExp;
   /** Variables that the daemon or its clients read directly, in any image. */
   readonly daemonVariables?: RegExp;
-  /** Files that their entrypoints or daemons read and the built-in daemon does not. */
+  /** Files that the public images read, but the built-in image does not. */
   readonly unsupportedPaths?: RegExp;
 }
 
@@ -54,13 +60,13 @@ export const PUBLIC_IMAGE_CONVENTIONS: Readonly<Record<string, PublicImageConven
   frr: { unsupportedPaths: /^\/usr\/lib\/frr\/docker-start$/ },
 };
 
-/** The directory that a public image serves or works in and the built-in image does not, by repository. */
+/** The working or data directory of a public image, by repository. The built-in image does not use that directory. */
 export const PUBLIC_IMAGE_DATA_DIRECTORIES: ReadonlyMap<string, string> = new Map([
   ['redis', '/data'],
   ['bitnami/nginx', '/app'],
 ]);
 
-/** Variables for any program. Every process of a node gets them, as in a container. */
+/** General-purpose environment variables. They work in every image, because every process of a node receives them. */
 export const GENERAL_VARIABLES: RegExp =
   /^(?:TZ|LANG|LANGUAGE|LC_\w+|TERM|PATH|HOME|PS1|PAGER|VTYSH_PAGER|EDITOR|DEBIAN_FRONTEND|PYTHON\w+|CLAB_\w+|(?:https?|no|all)_proxy|(?:HTTPS?|NO|ALL)_PROXY)$/;
 
@@ -85,8 +91,8 @@ export const OFFICIAL_IMAGES_WITH_BUILT_IN_NAME: readonly string[] = [
 ];
 
 /**
- * Public images whose entrypoint reads no variables beyond those in `PUBLIC_IMAGE_CONVENTIONS` and in the built-in
- * image's `environment`. Any variable may matter to an image that is not listed here.
+ * Public images whose entrypoint variables are all known: they are listed in `PUBLIC_IMAGE_CONVENTIONS` or in the
+ * built-in image's `environment`. For any other image, chaos must assume that every variable matters.
  */
 export const IMAGES_WITH_KNOWN_ENTRYPOINT: readonly string[] = [
   ...OFFICIAL_IMAGES_WITH_BUILT_IN_NAME,

@@ -1,6 +1,6 @@
 import type { ImageDefinition } from './service.ts';
 
-/** Provides the third vote for two-node clusters. */
+/** A quorum server that provides the tie-breaking vote for two-node corosync clusters. */
 export const qnetd: ImageDefinition = {
   name: 'qnetd',
   about: 'a quorum device server (corosync-qnetd) without TLS',

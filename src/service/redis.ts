@@ -24,7 +24,8 @@ export const redisImage: ImageDefinition = {
   packages: ['redis-server'],
   lockedAlone: true,
   programs: ['/usr/bin/redis-server', '/usr/bin/redis-cli'],
-  // Servers and sentinels rewrite their configuration when roles change, so it is also stored here.
+  // Servers and sentinels rewrite their configuration files when roles change, so those files are also kept in this
+  // persistent directory.
   privateDirectories: [
     { path: '/var/lib/redis', mode: 0o750, user: 'redis', group: 'redis', outlivesPower: true },
   ],
@@ -74,7 +75,10 @@ function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem
   return problems;
 }
 
-/** Copies the generated configuration at the first start. After that, the daemon owns the copy. */
+/**
+ * Copies the generated configuration at the first start. Later starts reuse the copy, which the daemon may have
+ * rewritten.
+ */
 const START_SCRIPT = `#!/bin/sh
 # redis-node NAME [--sentinel]: runs with a writable copy of /etc/redis/NAME.conf.
 set -eu

@@ -38,7 +38,10 @@ export const images: Readonly<Record<string, ImageDefinition>> = {
   mariadb: mariadbImage,
 };
 
-/** The definition of an image that no built-in image replaces. It starts its own services. */
+/**
+ * The definition used for a foreign image: a third-party image that no built-in image replaces. Such an image starts
+ * its own services.
+ */
 export const foreignImage: ImageDefinition = {
   ...linux,
   ...{ name: '', about: 'an unmodified image', standsFor: [], level: 'pid' },
@@ -54,8 +57,8 @@ const NAMES_IN_ANY_NAMESPACE: readonly string[] = ['frr', 'keepalived'];
 export interface ImageMatch {
   readonly image: ImageDefinition;
   /**
-   * True if the reference names the built-in image. False for a public image that it replaces, whose version may
-   * differ.
+   * True if the reference names the built-in image itself. False if it names a public image that the built-in image
+   * replaces, possibly with a different version.
    */
   readonly isExact: boolean;
 }
@@ -70,7 +73,7 @@ export function findBuiltInImage(reference: string): ImageMatch | undefined {
     ([key]) => name === key || name === `${BUILT_IN_NAMESPACE}/${key}`,
   );
   if (exactMatch !== undefined) return { image: exactMatch[1], isExact: true };
-  // A `standsFor` entry without a slash matches in any namespace, such as acme/netshoot.
+  // An alias (`standsFor`) without a slash matches in any namespace, such as acme/netshoot.
   const baseName = name.split('/').at(-1) ?? '';
   const candidates = Object.values(images);
   const image =

@@ -30,9 +30,9 @@ export interface RedisCommandAnalysis {
 }
 
 /**
- * Returns undefined unless the node has a `cmd` and starts Redis directly.
- * @param texts The node's commands, and the bound files that they name.
- * @param bound The node's bound files, by path.
+ * Analyzes how a node's `cmd` starts Redis. Returns undefined unless the node has a `cmd` and starts Redis directly.
+ * @param texts The node's commands, and the contents of the mounted files that they name.
+ * @param boundFiles The contents of all files that the node mounts, by path.
  */
 function analyzeRedisCommand(
   { settings }: TopologyNode,
@@ -53,14 +53,17 @@ function analyzeRedisCommand(
   return { usesGeneratedConfig: readsVariables, isProtectedMode: !readsVariables && !isConfigured };
 }
 
-/** Lists the variables, paths and `cmd` that a built-in image may ignore without making the run inconclusive. */
+/**
+ * The node label that lists the variables, paths and `cmd` that a built-in image may ignore without making the run
+ * inconclusive.
+ */
 const IGNORE_LABEL = 'chaos.ignore';
 const MAX_LISTED_PATHS = 3;
 
-/** A part of a node's definition that its built-in image ignores. */
+/** A notice about a part of a node's definition that its built-in image ignores. */
 export type ImageReplacementNotice = Pick<IgnoredSetting, 'key' | 'message' | 'otherLab'>;
 
-/** The text of each file that a node binds, by its path in the node. */
+/** The text of each file that a node bind-mounts, by its path in the node. */
 export type BoundFileContents = ReadonlyMap<string, string>;
 
 interface ImageReplacement {
@@ -68,18 +71,18 @@ interface ImageReplacement {
   readonly builtInImage: ImageDefinition;
   /** The public image in the lab file. Undefined if the lab file names a built-in image. */
   readonly publicImage: string | undefined;
-  /** Any variable may matter to the entrypoint of the replaced image. */
+  /** Whether chaos does not know the public image's entrypoint. Any variable may then matter to it. */
   readonly isEntrypointUnknown: boolean;
-  /** The node runs its own command instead of the daemons of the image. */
+  /** Whether the node runs its own command instead of the image's daemons. */
   readonly hasOwnCommand: boolean;
   readonly readBoundFiles: () => BoundFileContents;
 }
 
 /**
- * Finds the variables, bound files and default daemons of a node that have an effect in the public image but not in the
- * built-in image. Each of them makes the run inconclusive, unless it is known to be harmless or the node's label
- * accepts it.
- * @param bound Called only if the files are needed.
+ * When a built-in image replaces a public Docker image, some settings of the node may stop working. This function
+ * returns notices for such variables, mounted files and default daemons. Each one makes the run inconclusive, unless it
+ * is known to be harmless or the `chaos.ignore` label lists it.
+ * @param readBoundFiles Called only if the file contents are needed.
  */
 export function findImageReplacementNotices(
   node: TopologyNode,
@@ -150,7 +153,8 @@ function isVariableIgnored(name: string, replacement: ImageReplacement): boolean
   const isForEntrypoint = entrypointVariables?.test(name) === true;
   if (!isForEntrypoint && !isEntrypointUnknown) return false;
   const takesAnyVariable = Object.hasOwn(builtInImage.environment, '<any>');
-  // The public entrypoint would configure the daemon with it, even if a lab script also reads it.
+  // The public image's entrypoint would use this variable to configure the daemon. So it counts as ignored even if a
+  // lab script also reads it.
   if (isForEntrypoint && publicImage !== undefined && !hasOwnCommand && !takesAnyVariable)
     return true;
   return !collectAllTexts(replacement).some((text) => text.split(/\W+/).includes(name));
@@ -179,7 +183,10 @@ function findIgnoredFiles(replacement: ImageReplacement): readonly ImageReplacem
   return createNotices(replacement, 'binds', paths, advice);
 }
 
-/** The data directory of the public image, unless a command or a file outside the directory refers to it. */
+/**
+ * Returns the public image's data directory if the built-in image would not use it. Returns undefined if a command, or
+ * a file outside the directory, refers to it.
+ */
 function findIgnoredDataDirectory(replacement: ImageReplacement): string | undefined {
   const { node, builtInImage, publicImage, hasOwnCommand, readBoundFiles } = replacement;
   const directory = PUBLIC_IMAGE_DATA_DIRECTORIES.get(getRepository(publicImage ?? ''));
@@ -287,7 +294,7 @@ function describeAlternatives(node: TopologyNode, names: readonly string[]): str
   return `${pull}accept the difference with the label ${IGNORE_LABEL}: "${names.join(', ')}"`;
 }
 
-/** A directory in the label accepts every file below it. */
+/** Checks whether the `chaos.ignore` label lists `name`. A directory in the label covers every file below it. */
 function isAcceptedByLabel({ labels }: TopologyNode, name: string): boolean {
   return splitVariableList(labels[IGNORE_LABEL], ',').some(
     (entry) => name === entry || name.startsWith(entry.replace(/\/?$/, '/')),
@@ -300,8 +307,8 @@ function listCommands({ exec, settings }: TopologyNode): readonly string[] {
 }
 
 /**
- * Returns the node's commands, the bound files that they name, and the files named in those, such as a script's
- * configuration.
+ * Returns the node's commands and the contents of the mounted files that they name. It follows one more level, such as
+ * a configuration file that a script names.
  */
 function collectStartupTexts({ node, readBoundFiles }: ImageReplacement): readonly string[] {
   const readFilesNamedIn = (texts: readonly string[]): readonly string[] =>

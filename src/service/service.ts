@@ -9,19 +9,27 @@ import type { WarningPatterns } from './log-warnings.ts';
 export interface ImageDefinition {
   readonly name: string;
   readonly about: string;
-  /** The public images that it replaces, as repository names without registry and tag: 'frrouting/frr'. */
+  /**
+   * Aliases: the public Docker images that this image replaces, as repository names without registry and tag
+   * ('frrouting/frr').
+   */
   readonly standsFor: readonly string[];
-  /** The isolation level that its nodes need. */
+  /**
+   * The isolation that its nodes need: only a network namespace (`net`), or also a root file system and a PID namespace
+   * (`pid`).
+   */
   readonly level: NodeLevel;
-  /** The measured resource use of a node with running daemons. Default: that of one small daemon. */
+  /**
+   * The measured memory use and process count of a node with running daemons. Default: the values of one small daemon.
+   */
   readonly takes?: NodeFootprint;
   /** The Debian packages on top of the shared base image (src/image/recipes.ts). */
   readonly packages: readonly string[];
   /** The package that determines the image's version. Default: the only package. */
   readonly mainPackage?: string;
   /**
-   * Whether its extra packages are in a separate lock file (scripts/lock-images.mjs), so that changing them rebuilds no
-   * other image. It is meant for rarely used images.
+   * Whether its packages have a separate lock file (scripts/lock-images.mjs), so that changing them rebuilds no other
+   * image. This is meant for rarely used images.
    */
   readonly lockedAlone?: true;
   /** The absolute paths of the programs that it requires. */
@@ -32,11 +40,14 @@ export interface ImageDefinition {
   readonly environment: Readonly<Record<string, string>>;
   /** The sysctls on top of `sysctlBaseline`. The lab reader merges them into the node's `sysctls`. */
   readonly sysctls: Readonly<Record<string, string>>;
-  /** Whether its daemons may turn other nodes off and on (fence-agent.ts). */
+  /** Whether it supports fencing: its daemons may turn other nodes off and on (fence-agent.ts). */
   readonly fences?: true;
   /** Validates a node's environment variables when the lab file is read. */
   refuse?(node: TopologyNode, links: readonly TopologyLink[]): readonly EnvironmentProblem[];
-  /** Returns warnings about bound files that have no effect or an unusual one. They are printed before the run. */
+  /**
+   * Returns warnings about mounted configuration files that have no effect or an unexpected one. They are printed
+   * before the run.
+   */
   notices?(node: TopologyNode, files: BoundFileReader): readonly string[];
   /** Returns the files, commands and services of a node. It must be pure. */
   start(node: TopologyNode, links: readonly TopologyLink[], files: BoundFileReader): ImageStartPlan;
@@ -53,6 +64,7 @@ export interface EnvironmentProblem {
   readonly expected?: string;
 }
 
+/** An in-memory directory that is mounted in a node, and is empty when the lab starts. */
 export interface TmpfsDirectory {
   readonly path: string;
   /** The permission bits. */
@@ -65,9 +77,10 @@ export interface TmpfsDirectory {
   readonly outlivesPower?: true;
 }
 
-/** Returns the text of a bound file by its path in the node, or undefined if nothing is bound there. */
+/** Returns the text of a bind-mounted file by its path in the node, or undefined if the lab mounts no file there. */
 export type BoundFileReader = (path: string) => string | undefined;
 
+/** The files, commands and daemons that start one node. */
 export interface ImageStartPlan {
   /** The files to write before anything runs, by path in the node. */
   readonly files: Readonly<Record<string, string>>;
@@ -81,6 +94,7 @@ export interface ImageStartPlan {
   readonly configureSays?: WarningPatterns;
 }
 
+/** Describes how to start a daemon and how to detect that it is ready. */
 export interface ServiceSpec {
   readonly name: string;
   /** A foreground process. Its output goes to logs/<node>/<name>.log. */
@@ -92,7 +106,7 @@ export interface ServiceSpec {
   readonly cwd?: string;
   /** The service is ready when this socket or PID file exists in the node. If null, it is ready once it has started. */
   readonly readyPath: string | null;
-  /** The file at `readyPath` must also match this pattern. */
+  /** If set, the content of the readiness file must also match this pattern. */
   readonly readyText?: RegExp;
   /** The readiness timeout. Default: 30 s. */
   readonly readyWithinS?: number;
@@ -100,17 +114,20 @@ export interface ServiceSpec {
   readonly readyPort?: number;
   /** Skips the service silently if the image lacks its program, as some versions do. */
   readonly ifPresent?: true;
-  /** Skips the service if the image lacks its program, and reports this consequence. */
+  /** If set, the service is skipped when the image lacks its program, and this text tells the user the consequence. */
   readonly lostWithout?: string;
   /** The patterns that find configuration warnings in its log. */
   readonly complaints?: WarningPatterns;
-  /** The command to run after only this service was restarted. The image's `configure` covers all services. */
+  /** The command that reloads the configuration after this service alone was restarted. */
   readonly reconfigure?: readonly string[];
   /**
    * Starts the service after the node's `exec` lines, because it needs the addresses that they assign (keepalived,
    * conntrackd). Other services start earlier, as in containerlab, so that `exec` can talk to them (vtysh).
    */
   readonly afterExec?: true;
-  /** With `afterExec`: the index of the first `exec` line that uses this service. The service starts just before that line. */
+  /**
+   * For a service that starts after the `exec` lines: the index of the first line that uses the service. The service
+   * then starts just before that line.
+   */
   readonly beforeExecLine?: number;
 }

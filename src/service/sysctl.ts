@@ -7,7 +7,8 @@ export const sysctlBaseline: Readonly<Record<string, string>> = {
   // Docker enables forwarding on the host, and containers inherit it, so any container can be a router.
   'net.ipv4.ip_forward': '1',
   'net.ipv6.conf.all.forwarding': '0',
-  // Labs often have asymmetric paths. containerlab disables this on the host for the same reason.
+  // Disable reverse path filtering, because labs often have asymmetric paths. containerlab disables it on the host for
+  // the same reason.
   'net.ipv4.conf.all.rp_filter': '0',
   'net.ipv4.conf.default.rp_filter': '0',
   // A redirect would let a host bypass the path that the lab defines.

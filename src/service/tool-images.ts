@@ -139,7 +139,7 @@ function startMultitool(
 }
 `,
     '/usr/share/nginx/html/index.html': `Network MultiTool (chaos, with nginx) - ${settings?.hostname ?? name} - HTTP: ${http} , HTTPS: ${https} .\n`,
-    // This placeholder creates the directory.
+    // Write an empty file, so that the directory exists when openssl runs.
     [TLS_CERTIFICATE_PATH]: '',
   });
   const createCertificateCommand = [

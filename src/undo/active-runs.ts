@@ -5,18 +5,24 @@ import { makePrivateDirectory, listOwnedEntries } from '../linux/fs/ownership.ts
 import { isAlive } from '../linux/process/processes.ts';
 import type { ProcessRef } from './undo-action.ts';
 
-/** A run that makes changes outside a sandbox. It stays registered until all changes are undone. */
+/**
+ * A run that changes the host outside a sandbox, for example in Docker containers. It stays registered until all
+ * changes are undone.
+ */
 export interface ActiveRun {
   /** An absolute path. The directory contains undo.ndjson. */
   readonly runDirectory: string;
   readonly runner: ProcessRef;
-  /** The leader of the session that holds the engine and its commands, or null if the engine has not started yet. */
+  /**
+   * The engine's session leader (see setsid(2)), or null if the engine has not started yet. The session contains the
+   * engine and the commands that it starts.
+   */
   readonly engine: ProcessRef | null;
 }
 
 /**
- * Stores one small file per run. The directory must be private to the user, because readers execute the journals that
- * the files point to.
+ * A registry of active runs, stored as one small file per run. The directory must be private to the user, because
+ * cleanup executes the undo journals that these files point to.
  */
 export class ActiveRunRegistry {
   readonly #directory: string;
@@ -54,7 +60,7 @@ export class ActiveRunRegistry {
 
 let lastNumber = 0;
 
-/** One runner may have several runs. */
+/** Returns a counter that keeps file names unique, because one runner process may have several runs. */
 function nextNumber(): number {
   return ++lastNumber;
 }

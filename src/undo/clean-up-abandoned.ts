@@ -11,9 +11,9 @@ import { replayJournal, type JournalReplayResult } from './replay-journal.ts';
 export const UNDO_JOURNAL_FILE = 'undo.ndjson';
 
 /**
- * Cleans up after a run outside a sandbox whose engine is dead or must be killed. Ends its remaining processes, replays
- * its journal, and records the outcome in host.ndjson unless there was nothing to do. Unregisters the run if nothing
- * failed.
+ * Cleans up after a run outside a sandbox, when its engine has died or must be killed. Ends the remaining processes and
+ * replays the undo journal. If anything had to be undone, the outcome is appended to host.ndjson. If nothing failed,
+ * the run is removed from the active-run registry.
  */
 export async function cleanUpAbandonedRun(
   registryFile: string,

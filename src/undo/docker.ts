@@ -15,6 +15,7 @@ export function parseDockerSocketPath(address: string): string | undefined {
 }
 
 /**
+ * Creates a client for a Docker daemon.
  * @param address for example 'unix:///var/run/docker.sock'
  * @param timeoutMs the request timeout; none by default
  */
@@ -40,7 +41,10 @@ export async function restoreContainerState(action: UndoActionOf<'container'>): 
   return `${node}: the container is running`;
 }
 
-/** A container requested by a process that then died may appear later, so the list is checked twice. */
+/**
+ * The delay before containers are listed a second time. Docker may still create a container after the process that
+ * requested it has died.
+ */
 const RECHECK_DELAY_MS = 500;
 
 /** Removes the containers with a label, and then their networks. Docker removes only empty networks. */

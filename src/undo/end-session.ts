@@ -8,14 +8,16 @@ import {
 import { formatProcessName } from './processes.ts';
 import type { ProcessRef } from './undo-action.ts';
 
-/** An engine exits by itself as soon as its runner is gone. */
+/**
+ * How long to wait for the engine to exit before killing it. An engine normally exits as soon as its runner is gone.
+ */
 const GRACE_MS = 5000;
 const EXIT_TIMEOUT_MS = 5000;
 const POLL_INTERVAL_MS = 10;
 
 /**
- * Ends the engine and the commands that it started in nodes, which share one session. Otherwise a running command could
- * make its change after the change was undone.
+ * Ends all processes in the engine's session (see setsid(2)): the engine and the commands that it started in nodes.
+ * Otherwise a running command could still make its change after the undo.
  * @throws if a process does not exit
  */
 export async function endEngineSession(leader: ProcessRef): Promise<void> {

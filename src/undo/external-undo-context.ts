@@ -8,7 +8,10 @@ import type { AbsentNode, UndoNode, UndoContext } from './undo-context.ts';
 
 const NAMESPACE_KINDS = ['mnt', 'uts', 'pid'] as const;
 
-/** Finds nodes from their journal entries, for a process other than the engine. */
+/**
+ * Gives undo actions access to nodes from outside the engine, as in the watchdog or `chaos cleanup`. It finds each node
+ * through the `NodeRef` stored in the journal.
+ */
 export class ExternalUndoContext implements UndoContext {
   readonly engine = null;
   readonly #nodes: ExternalUndoNode[] = [];

@@ -12,10 +12,11 @@ import { openOwnedFile } from '../linux/fs/ownership.ts';
 import type { JournalEntry, JournalFile } from './journal.ts';
 
 /**
- * Creates a journal file whose entries are durable when `write` returns. It is locked while open, and the kernel
- * releases the lock with the last descriptor. So the lock holder knows that no other process is writing or undoing. The
- * file is private, because an undo action may contain the content of a file.
- * @throws if another process has it open
+ * Creates an undo journal file. Each entry is synced to disk before `write` returns.
+ * The file is locked with flock(2) while it is open, so no other process can write or replay it. The kernel releases
+ * the lock if the process dies. Only the owner can read the file, because an undo action may contain the content of a
+ * node's file.
+ * @throws if another process holds the lock
  */
 export function createJournalFile(path: string): JournalFile {
   // Truncate only after taking the lock.

@@ -4,26 +4,32 @@ import { KeyedMutex } from './keyed-mutex.ts';
 import { isRestartAction } from './restart-tracker.ts';
 import { UndoTimeoutError, withUndoTimeout } from './undo-timeout.ts';
 
-/** The runner waits 20 s for an interrupted run to end. This limit leaves part of that time for undoing. */
+/**
+ * How long an undo waits for a change that is still being applied. The runner gives an interrupted run 20 s to end, so
+ * this leaves time for the undo itself.
+ */
 const APPLY_TIMEOUT_MS = 10_000;
 
 /** A change and the action that undoes it. The change must be idempotent. */
 export interface UndoStep {
-  /** Describes the undo for the user, such as 'start keepalived' or 'ip rule del pref 1'. */
+  /** A description of the undo for the user, such as 'start keepalived' or 'ip rule del pref 1'. */
   readonly about: string;
   /** The complete undo action. It is journaled before the change starts. */
   readonly undo: UndoAction;
   apply(): void | Promise<void>;
   /**
-   * Called before the undo, to stop in-process resources such as a loop or a socket. They would die with the engine
-   * anyway.
+   * Called before the undo action, to stop resources inside the engine process, such as a loop or a socket. These need
+   * no journal entry, because they end when the engine dies.
    */
   release?(): void | Promise<void>;
   /** Returns the message to show after the undo, instead of the executor's message. It must have no side effects. */
   describeUndo?(): string | Promise<string>;
 }
 
-/** A line of the journal. The 'planned' entry is on disk before the change starts. */
+/**
+ * One line of the undo journal. `owner` names the fault or other component that made the change. The 'planned' entry is
+ * on disk before the change starts.
+ */
 export interface JournalEntry {
   /** The ID of the step, shared by all of its entries. */
   readonly id: number;
@@ -41,15 +47,21 @@ export interface UndoResult {
   readonly messages: readonly string[];
   /** The steps that could not be undone. They stay in the journal and are retried at the end of the run. */
   readonly failures: readonly string[];
-  /** The programs that were restarted but exited again. That is their failure, not a cleanup failure. */
+  /** The programs that were restarted but exited again. This counts as a failure of the program, not of the cleanup. */
   readonly notRecovered: readonly string[];
   /** The programs that were restarted but not ready in time. They may still become ready. */
   readonly notReady: readonly string[];
 }
 
-/** Makes the changes of one fault. Every change is journaled first. */
+/**
+ * The part of the undo journal that belongs to one fault. Every change is written to the journal before it is applied.
+ */
 export interface UndoScope {
-  /** @throws the abort reason, before anything is journaled or changed; or the error of the change itself */
+  /**
+   * Writes the step to the journal, and then applies its change.
+   * @throws the abort reason if the run was already aborted (nothing is then written or changed), or the error from
+   * `apply`
+   */
   step(step: UndoStep): Promise<void>;
 }
 
@@ -72,7 +84,7 @@ export type ExecuteUndo = (action: UndoAction) => Promise<string>;
 
 /**
  * A write-ahead journal of changes and their undo actions. Steps are undone in reverse order, each with a separate
- * timeout, and a failure does not stop the rest. The result of the run has no influence on the undo.
+ * timeout. If one undo fails, the others still run. Steps are undone whether the run passed, failed or was interrupted.
  */
 export class UndoJournal {
   readonly #file: JournalFile;
@@ -162,8 +174,8 @@ export class UndoJournal {
   }
 
   /**
-   * Waits for a change in progress, with a separate timeout. A run may end in the middle of a change, and anything that
-   * it did after the undo would remain.
+   * Waits for a change that is still being applied, with a separate timeout. A run can end in the middle of a change.
+   * Any part of the change that happened after the undo would never be reverted.
    */
   async #waitUntilApplied({ applySettled }: PendingUndoStep): Promise<void> {
     try {

@@ -28,6 +28,7 @@ export function runNft(node: NodeNetworkAccess, commands: string): void {
   });
 }
 
+/** Brings an interface up again, and restores the configuration that the kernel deleted while it was down. */
 export async function restoreInterface(
   action: UndoActionOf<'interface-up'>,
   node: UndoNode,

@@ -14,8 +14,8 @@ const MAX_OUTPUT_CHARS = 1500;
 export type NodeCommandRunner = Pick<UndoNode, 'name' | 'exec'>;
 
 /**
- * Runs a command in a node. Aborting `signal` kills it.
- * @throws with the command's output if its exit code is not `rc`
+ * Runs a command in a node. Aborting `signal` kills the command.
+ * @throws with the command's output if it does not exit with the expected code
  */
 export async function execOrThrow(
   node: NodeCommandRunner,
@@ -42,6 +42,10 @@ function describeFailure(result: CommandResult): string {
   return output === '' ? exitStatus : `${exitStatus}: ${output}`;
 }
 
+/**
+ * Runs an undo command in a node. If the action has a snapshot of the original state, the command is skipped when the
+ * state is already unchanged. A named snapshot is compared again afterwards, to verify the undo.
+ */
 export async function runUndoCommand(
   { argv, otherwise: fallbackArgv, rc, shown: successMessage, look: snapshot }: UndoActionOf<'run'>,
   node: UndoNode,
@@ -110,6 +114,7 @@ function subtractLines(lines: readonly string[], others: readonly string[]): rea
   });
 }
 
+/** Restores the original content of a file in a node, or removes the file if it did not exist before. */
 export async function restoreFile(
   action: UndoActionOf<'file'>,
   node: UndoNode,

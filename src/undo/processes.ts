@@ -96,8 +96,9 @@ export function restoreAddressSpaceLimit({
 }
 
 /**
- * Sets only the soft address space limit, which can be raised again without privileges. Without CAP_SYS_RESOURCE, as in
- * a container, only the process's own user may change it, so the second attempt runs as that user.
+ * Sets the soft address space limit (RLIMIT_AS) of a process. The hard limit is unchanged, so the soft limit can be
+ * raised again without privileges. Without CAP_SYS_RESOURCE, as in a container, only the process's owner may change its
+ * limits, so a second attempt runs as that user.
  */
 export function setSoftLimit({ pid }: Pick<ProcessRef, 'pid'>, value: string): void {
   const argv = ['--pid', pid.toString(), `--as=${value}:`];

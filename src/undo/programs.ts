@@ -34,12 +34,18 @@ const START_SCRIPT = `cd "$1" || exit
 shift 3
 setsid "$@" </dev/null &`;
 
-/** Runs a command as the user in $1, $2 and $3. A container may run all commands as that user already. */
+/**
+ * Runs a command with the UID, GID and groups given in $1, $2 and $3. It skips setpriv if it already runs as that
+ * non-root user, which can happen in a container.
+ */
 const AS_USER_SCRIPT = `uid=$1 gid=$2 groups=$3; shift 3
 [ "$uid" = 0 ] || [ "$(id -u)" != "$uid" ] || exec "$@"
 exec setpriv --reuid "$uid" --regid "$gid" "$groups" -- "$@"`;
 
-/** @throws if one of the programs is not running afterwards */
+/**
+ * Restarts saved programs in a node, unless they are already running.
+ * @throws if one of the programs is not running afterwards
+ */
 export async function startPrograms(
   { programs }: UndoActionOf<'start-programs'>,
   node: UndoNode,
@@ -77,7 +83,10 @@ async function killSiblings({ siblings = [] }: SavedProgram): Promise<void> {
   while (survivors.some(isAlive) && performance.now() < deadlineMs) await wait(POLL_INTERVAL_MS);
 }
 
-/** A wrapper script exits shortly after its program has been killed, which may be after the end of a short fault. */
+/**
+ * Waits briefly for a service's main process to exit, and returns whether it did. A wrapper script exits shortly after
+ * its program is killed, and a short fault may end before that.
+ */
 async function waitForWrapperExit(
   engine: EngineUndo,
   node: UndoNode,
@@ -141,10 +150,10 @@ function getOriginalArgv({ command, argv }: ProgramRef): readonly string[] {
 }
 
 /**
- * Starts a program at most once, when it is first found missing. A process that is still visible may have been killed a
- * moment ago. A program that exits immediately, for example because its port is taken, has failed to start. That can
- * take a while on a busy machine, so the program counts as started only when it sleeps or has been running for a long
- * time.
+ * Waits until a program is running, and starts it (at most once) if it is missing. It keeps polling, because a process
+ * that is still listed may be about to exit from the kill.
+ * A new process may also exit early, for example because its port is in use, and on a busy machine that can take a
+ * while. The program therefore counts as running only when its process is sleeping or has survived many polls.
  */
 async function ensureRunning(
   program: SavedProgram,
@@ -158,7 +167,7 @@ async function ensureRunning(
   let hasLaunched = false;
   while (performance.now() < deadlineMs) {
     const found = findRunningInstance(program, node, claimedPids);
-    // If chaos cannot start it, its supervisor still may.
+    // If chaos cannot start the program, keep polling, because a supervisor may restart it.
     if (found === undefined && !hasLaunched && program.unknown === undefined) {
       hasLaunched = true;
       await launchProgram(program, node, engine);
@@ -188,7 +197,10 @@ export function hasProcessNamed(name: string, node: UndoNode): boolean {
   return listNodeProcesses(node).some(({ command, state }) => command === name && state !== 'Z');
 }
 
-/** @param claimedPids processes already matched to another program with the same command line */
+/**
+ * Returns a running process of the program.
+ * @param claimedPids processes already matched to another program with the same command line
+ */
 function findRunningInstance(
   program: ProgramRef,
   node: UndoNode,

@@ -8,19 +8,22 @@ import type { DatabaseAdapter, DatabaseSession } from '../database/database.ts';
 import type { UndoActionOf } from './undo-action.ts';
 import type { UndoNode, UndoContext } from './undo-context.ts';
 
-/** Replication takes some time. This stays below the 20 s timeout of a journal step. */
+/** The time allowed for the deletion to replicate. It is below the 20 s timeout of an undo step. */
 const TOTAL_TIMEOUT_MS = 15_000;
 const RESPONSE_TIMEOUT_MS = 4000;
 const RETRY_INTERVAL_MS = 500;
 
 type RemoveRecordsUndo = UndoActionOf<'remove-records'>;
 
-/** 'held' means that the member still has records. `problem` is the reason why it could not be queried. */
+/**
+ * The state of one database member: 'none' if it has no records left, and 'held' if it still has some. `problem` is the
+ * reason why the member could not be queried.
+ */
 type RecordRemovalStatus = 'none' | 'held' | { readonly problem: string };
 
 /**
- * Removes a ledger's records on every database member, until none has any left. Writable members delete them, and the
- * others replicate the deletion.
+ * Deletes the test records that a ledger probe wrote, and repeats until no database member has any left. Writable
+ * members delete the records, and replicas receive the deletion through replication.
  * @throws if records remain, or no member could be queried
  */
 export async function removeRecords(

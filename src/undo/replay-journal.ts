@@ -116,8 +116,9 @@ class JournalReplay {
   }
 
   /**
-   * An undo command may fail simply because there is nothing to undo. So a failure is accepted if the engine died
-   * during the change or its undo, and there is no snapshot to compare the node with.
+   * Records a failed undo. If the engine died during the change or its undo, there may be nothing to undo, and the undo
+   * command may fail for that reason. Such a failure is accepted, unless the action has a snapshot that can verify the
+   * node's state.
    */
   #handleFailure(step: RemainingUndoStep, message: string): void {
     const { undo, isFullyApplied, about } = step;

@@ -19,7 +19,8 @@ export function readProcessAttributes(pid: number): Readonly<Record<string, stri
 }
 
 /**
- * Describes how a restarted program differs from the killed processes.
+ * Returns a warning if a restarted program differs from the killed processes, for example in its nice value or number
+ * of instances.
  * @param originals the killed processes, which all had the same command line
  */
 export function describeRestartDifference(
@@ -29,7 +30,7 @@ export function describeRestartDifference(
   const [program] = originals;
   if (program?.attributes === undefined) return undefined;
   const all = findProgramInstances(program, node);
-  // Workers and subshells have the command line of their parent.
+  // Count only top-level processes, because workers and subshells have the same command line as their parent.
   const instances = all.filter(({ parent }) => all.every(({ pid }) => pid !== parent));
   const name = `${node.name}: ${program.command}`;
   if (

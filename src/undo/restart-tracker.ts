@@ -10,11 +10,12 @@ import type { UndoNode, UndoContext } from './undo-context.ts';
 const SETTLE_TIME_MS = 1000;
 
 /**
- * Returns whether an action restarts something that a fault stopped. A failure is then blamed on the program.
+ * Returns whether an undo action restarts something that a fault stopped. If such an action fails, the failure is
+ * attributed to the program and not to the cleanup.
  */
 export function isRestartAction(action: UndoAction): boolean {
   if (action.do === 'run') return action.starts !== undefined;
-  // If chaos does not know how to start a program, the program is not to blame for staying dead.
+  // If chaos does not know how to start a program, a failed restart is not the program's failure.
   if (action.do === 'start-programs') {
     return action.programs.every((program: SavedProgram) => program.unknown === undefined);
   }

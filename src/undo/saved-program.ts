@@ -29,14 +29,20 @@ export interface SavedProgram extends ProgramRef {
   readonly user?: ProgramUser;
   /** The paths in the node for stdout and stderr. Null if chaos captured the stream, or it cannot be reopened. */
   readonly output?: readonly [stdout: string | null, stderr: string | null];
-  /** The service whose main process is an ancestor of the program. If it has exited too, it is started instead. */
+  /**
+   * The name of the service whose main process is an ancestor of the program. If that service has also exited, chaos
+   * restarts the service instead of the program.
+   */
   readonly service?: string;
   /** The other processes of that service, which must exit before it restarts. */
   readonly siblings?: readonly Pick<ProcessInfo, 'pid' | 'startTicks'>[];
-  /** Compared with the restarted program at the end of the run. */
+  /**
+   * Process attributes such as the nice value. They are compared with those of the restarted program at the end of the
+   * run.
+   */
   readonly attributes?: Readonly<Record<string, string>>;
   readonly ignoresHangup?: boolean;
-  /** The reason why the program cannot be started as it was originally. */
+  /** Set if chaos cannot restart the program as it was originally started. The value is the reason. */
   readonly unknown?: string;
 }
 
@@ -74,7 +80,11 @@ function ignoresHangup(pid: number): boolean {
   return (BigInt(`0x${readStatusField(pid, 'SigIgn')[0] ?? '0'}`) & 1n) === 1n;
 }
 
-/** A daemon changes its directory after it has started. PWD still has the original, unless a wrapper has left it stale. */
+/**
+ * Returns the working directory in which a process was started. Daemons often change directory after they start, but
+ * the PWD variable still has the original. If the arguments name a file that exists only under the current directory,
+ * PWD is considered stale.
+ */
 function findStartDirectory(
   pid: number,
   argv: readonly string[],
@@ -113,8 +123,8 @@ function findStartUser(pid: number, initPid: number): ProgramUser | undefined {
 }
 
 /**
- * Returns the path of an output stream: a file in the node, or the same descriptor of an ancestor. The second case
- * covers the log of a service or a container.
+ * Returns a path through which an output stream can be reopened in the node. This is either a regular path, or
+ * /proc/<pid>/fd/<n> of an ancestor with the same stream, such as the log of a service or container.
  */
 function findOutputPath(processInfo: ProcessInfo, fd: number, root: string): string | null {
   const target = readProcLink(processInfo.pid, `fd/${fd}`);
@@ -135,7 +145,8 @@ function explainUnrestartable(
   user: ProgramUser | undefined,
   root: string,
 ): string | undefined {
-  // A shorter title leaves zero bytes behind, which read as empty arguments.
+  // A process that overwrites its command line with a shorter title leaves zero bytes behind, which appear as empty
+  // arguments.
   const isPadded = program.argv.at(-1) === '' && readOriginalArgc(pid) !== program.argv.length;
   if (isPadded || !argv0ResolvesToExecutable(program, readProcLink(pid, 'exe'), root)) {
     const title = program.argv.join(' ').trim();
@@ -194,7 +205,10 @@ function getVariable(env: readonly string[], name: string): string | undefined {
   return env.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1);
 }
 
-/** Arguments are tried as paths too, so any error means that there is no such file. */
+/**
+ * Returns whether a path exists under `root`. Any error counts as "no", because callers also pass arbitrary command
+ * arguments as paths.
+ */
 function existsInRoot(root: string, path: string): boolean {
   try {
     return statSync(resolveInRoot(root, path), { throwIfNoEntry: false }) !== undefined;

@@ -1,9 +1,9 @@
 import type { DatabaseName } from '../database/registry.ts';
 
 /**
- * An undo action, as plain JSON. It is journaled before the change starts, so the engine, the watchdog and
- * `chaos cleanup` can all use the same executor. Every action must be safe to repeat, and safe to run if the change
- * never started.
+ * Describes how to revert one change, as plain JSON. `do` is the action type. The action is written to the undo journal
+ * before the change starts, so the engine, the watchdog or `chaos cleanup` can execute it. Every action must be
+ * idempotent, and safe to run even if the change never started.
  */
 export type UndoAction =
   | NoopAction
@@ -71,28 +71,33 @@ interface RunCommandAction {
   readonly argv: readonly string[];
   /** The expected exit code. */
   readonly rc: number;
-  /** The message for the user. Defaults to the command and its output. */
+  /** The success message for the user. Defaults to the command and its output. */
   readonly shown?: string;
   /**
-   * A read-only command and its output before the change. If the output is the same again, there is nothing to undo.
+   * A snapshot of the state before the change. If the snapshot command prints the same output again, there is nothing
+   * to undo.
    */
   readonly look?: CommandSnapshot;
-  /** A fallback command, tried if the snapshot still differs afterwards. Requires `look.of`. */
+  /** The fallback command. It runs if the state still differs from the snapshot after `argv`. Requires `look.of`. */
   readonly otherwise?: readonly string[];
   /** The name of the program that should be running afterwards (`comm` in proc(5)). */
   readonly starts?: string;
 }
 
+/** A read-only command and its output before a change. It is used to check whether the change was reverted. */
 export interface CommandSnapshot {
   readonly argv: readonly string[];
-  /** The original output. The order of its lines is ignored. */
+  /** The expected output: the command's output before the change. The order of the lines is ignored. */
   readonly said: string;
   /**
-   * Names the state that the snapshot shows, such as 'the FRR configuration'. If set, the undo succeeds when the output
-   * matches again, regardless of the exit code.
+   * A label for the state that the command prints, such as 'the FRR configuration'. If set, the undo succeeds when the
+   * output matches again, regardless of the undo command's exit code.
    */
   readonly of?: string;
-  /** Compare only lines that contain one of these words, so that other faults can change the rest meanwhile. */
+  /**
+   * Filter keywords. Only lines that contain one of them are compared, so that other faults can change the remaining
+   * lines in the meantime.
+   */
   readonly only?: readonly string[];
 }
 
@@ -107,8 +112,8 @@ interface ResumeAction {
 export interface FrozenCgroup {
   readonly directory: string;
   /**
-   * The original cgroup directory of each process. Processes forked in the meantime move to the cgroup of the first
-   * one.
+   * The original cgroup directory of each process. Processes that were forked in the meantime move to the original
+   * cgroup of the first process.
    */
   readonly homes: readonly (readonly [pid: number, directory: string])[];
 }
@@ -136,11 +141,14 @@ interface RestoreFileAction {
   readonly base64: string | null;
   /** The directories created for the file, innermost first. They are removed if empty. */
   readonly made: readonly string[];
-  /** Temporary content to write first, for a reader that does not notice when the file is removed. */
+  /**
+   * Interim content. `text` is written to the file and left there for `ms` milliseconds before the file is restored.
+   * This is for readers that do not notice when a file is removed.
+   */
   readonly meanwhile?: { readonly text: string; readonly ms: number };
   /** A daemon to reload with SIGHUP. */
   readonly reload?: { readonly service: string; readonly process: ProcessRef | null };
-  /** The message for the user. Defaults to the file's size and checksum. */
+  /** The success message for the user. Defaults to the file's size and checksum. */
   readonly shown?: string;
 }
 
@@ -153,7 +161,10 @@ interface RestoreSizeAction {
   /** The mount point. */
   readonly at: string;
   readonly bytes: number;
-  /** The mount namespace of `at`. The engine's namespace and its filesystems disappear with the engine. */
+  /**
+   * The mount namespace that contains the mount point. Filesystems in the engine's namespace disappear when the engine
+   * exits.
+   */
   readonly in: 'node' | 'engine';
 }
 
@@ -164,7 +175,8 @@ export interface SavedNetwork {
   readonly nextHops?: readonly string[];
   readonly neighbors?: readonly string[];
   /**
-   * The interfaces on top of the saved one. The kernel brings up every VLAN with its parent, even one that was down.
+   * The interfaces stacked on the saved interface, such as VLANs. Their state is saved because the kernel brings up
+   * every VLAN with its parent, even a VLAN that was down.
    */
   readonly stacked?: readonly { readonly index: number; readonly wasUp: boolean }[];
   /** Subnets that had no connected route. The kernel adds that route when the interface comes up. */
@@ -238,7 +250,7 @@ export interface ProgramRef {
   readonly directory: string;
 }
 
-/** Powers on a node. Only the engine can do this, because it has parked the node's links. */
+/** Powers on a node. Only the engine can do this, because it holds the node's link interfaces while the node is off. */
 interface PowerOnAction {
   readonly do: 'turn-on';
   readonly node: string;

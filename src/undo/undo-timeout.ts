@@ -6,7 +6,10 @@ export class UndoTimeoutError extends Error {
   override readonly name = 'UndoTimeoutError';
 }
 
-/** @throws UndoTimeoutError if `body` does not finish in time */
+/**
+ * Runs `body` with a timeout.
+ * @throws UndoTimeoutError if `body` does not finish in time
+ */
 export async function withUndoTimeout<T>(
   body: () => Promise<T>,
   timeoutMs: number = UNDO_STEP_TIMEOUT_MS,

@@ -2,15 +2,15 @@ import { readActiveRun } from './active-runs.ts';
 import { cleanUpAbandonedRun } from './clean-up-abandoned.ts';
 
 /**
- * Runs `watchdog-main.js <run file>`. Waits until its standard input closes, on purpose or because the parent died, and
- * then cleans up the run. Prints one line when it is ready, and one with the result. It runs in a separate session, so
- * it survives the end of the terminal session.
+ * The entry point of the watchdog process: `watchdog-main.js <run file>`. It waits until its standard input closes,
+ * which happens when the parent closes it or dies, and then cleans up the run. It prints one JSON line when it is
+ * ready, and one with the result. The watchdog runs in a separate session, so it survives when the terminal closes.
  */
 async function main(): Promise<void> {
   const [, , file = ''] = process.argv;
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const)
     process.on(signal, () => undefined);
-  // The reader may be gone.
+  // Ignore write errors, because the parent process may be gone.
   process.stdout.on('error', () => undefined);
   const stdinClosed = new Promise<void>((resolve) => {
     for (const event of ['end', 'close', 'error']) process.stdin.once(event, () => resolve());

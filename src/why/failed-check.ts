@@ -4,9 +4,9 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
 
 /**
- * Returns the failed check to explain.
- * @param name The name of the check, or undefined for the only failed check.
- * @throws ChaosError 'usage'
+ * Returns the failed check that `chaos why` should explain. Expected failures count as failed.
+ * @param name The name of the check, or undefined if exactly one check failed.
+ * @throws ChaosError 'usage' if there is no such failed check, or if several failed and none is named
  */
 export function findFailedCheck({ checks }: RunResult, name: string | undefined): CheckResult {
   const failed = checks.filter(({ outcome }) => outcome === 'fail' || outcome === 'known');

@@ -2,7 +2,7 @@ import { formatFaultName } from '../fault/fault-name.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import { countSamples, isFailureRateSignificant, type TrialSample, type Trial } from './trial.ts';
 
-/** The conclusion of the trials. */
+/** The result of `chaos why`. A trial is a set of runs of the timeline with some steps removed. */
 export interface CauseFinding {
   /**
    * One of:
@@ -20,16 +20,17 @@ export interface CauseFinding {
   readonly trials: readonly Trial[];
 }
 
-/** Runs the timeline without these steps or faults. Draw 0 uses the seed of the original run. */
+/** Runs the timeline once without these steps or faults. Try 0 uses the seed of the original run. */
 export type RunTrial = (without: readonly string[], tryIndex: number) => Promise<TrialSample>;
 
 type CandidateStep = Pick<PlannedStep, 'id' | 'faults'>;
 type CauseConclusion = Omit<CauseFinding, 'trials'>;
 
 /**
- * Removes one step at a time, and then one fault at a time from the needed steps. Any change to a run also changes its
- * random outcomes. So a failure counts as gone only if it is absent in `tries` runs, and occurs often enough in as many
- * control runs.
+ * Finds the steps that cause a check to fail. It removes one step at a time, and then one fault at a time from the
+ * steps that are needed. Any change to a run also changes its random outcomes. A failure therefore counts as gone only
+ * if it is absent in all `tries` runs, and occurs often enough in the same number of control runs (with nothing
+ * removed).
  */
 export async function findCauses(
   steps: readonly CandidateStep[],
@@ -88,7 +89,7 @@ async function tryEachStepAlone(
   return { answer: trials.hasUnknown() ? 'unknown' : 'combined', causes };
 }
 
-/** Runs each trial once, with only as many runs as its result needs. */
+/** Runs and caches trials. A trial stops as soon as its result is decided. */
 class TrialRunner {
   readonly #maxTries: number;
   readonly #run: RunTrial;
@@ -107,7 +108,10 @@ class TrialRunner {
     return this.all.some((trial) => trial.without.length > 0 && countSamples(trial, 'unknown') > 0);
   }
 
-  /** Returns 'holds' if the check passes in every try. One failure shows that it can fail without these steps. */
+  /**
+   * Runs a trial without these steps. Returns 'holds' (passed) if the check passes in every try. A single failure shows
+   * that the check can fail without these steps.
+   */
   async runWithout(names: readonly string[]): Promise<TrialSample['outcome']> {
     const { samples } = await this.#getOrRun(names, ({ outcome }) => outcome !== 'holds');
     return samples.at(-1)?.outcome ?? 'unknown';

@@ -5,13 +5,16 @@ import type { Plan, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { StepBoundaryEvent } from '../events/step-events.ts';
 
-/** A boundary that is later than this waited for a signal that is known only after a delay. */
+/**
+ * If a triggered step started or ended later than scheduled by more than this, it was waiting for a signal that is
+ * reported with a delay. Its actual time is then used.
+ */
 const MAX_SCHEDULING_DELAY_NS = 1e6;
 
 /**
- * Converts a completed run to a plan without triggers. Each step keeps its actual times and targets, and the run keeps
- * its length. A step can then be removed without moving other steps or the check's window. Only the given check is
- * evaluated.
+ * Converts a completed run to a pinned plan, which has fixed times instead of triggers. Each step keeps its actual
+ * times and targets, and the run keeps its length. A step can then be removed without moving other steps or the check's
+ * time window. Only the given check is evaluated.
  * @param plan The plan with the targets that the run actually chose.
  */
 export function toPinnedPlan(

@@ -2,8 +2,8 @@ import { formatFaultName } from '../fault/fault-name.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
 
 /**
- * Removes steps (`cut`) or single faults (`cut#1`) from a pinned plan. A removed step stays as a no-op with the same
- * boundaries, because the windows of checks refer to them.
+ * Removes steps (`cut`) or single faults (`cut#1`) from a plan with fixed times. A removed step stays as a no-op with
+ * the same start and end, because checks refer to these times.
  */
 export function removeFaults(plan: Plan, names: readonly string[]): Plan {
   const removed = new Set(names);

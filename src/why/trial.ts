@@ -1,6 +1,6 @@
 import type { RunResult } from '../check/result.ts';
 
-/** The outcome of the check in one run. */
+/** The outcome of the check in one run: 'fails' (failed), 'holds' (passed) or 'unknown' (inconclusive). */
 export interface TrialSample {
   readonly outcome: 'fails' | 'holds' | 'unknown';
   /** The check's observation, or the reason why the outcome is unknown. */
@@ -10,13 +10,19 @@ export interface TrialSample {
 
 /** The runs of one variant of the timeline. */
 export interface Trial {
-  /** The removed steps, and removed faults as `step#index`. The list is empty for the control. */
+  /**
+   * The removed steps, and removed faults as `step#index`. The list is empty for the control trial, which removes
+   * nothing.
+   */
   readonly without: readonly string[];
   /** The first sample uses the seed of the original run. Each further sample uses different random draws. */
   readonly samples: readonly TrialSample[];
 }
 
-/** Classifies a run. A failure counts only in a valid run, and a pass only in a run with complete evidence. */
+/**
+ * Returns the outcome of a check in a trial run. A failure counts only if the host was fast enough and the faults were
+ * applied as configured. A pass counts only if the run is also free of any other reason to be inconclusive.
+ */
 export function toTrialSample(result: RunResult, name: string, directory: string): TrialSample {
   const { outcome, checks, host, dose } = result;
   // The built-in check 'stopped programs restart' exists only when it fails.
@@ -29,7 +35,8 @@ export function toTrialSample(result: RunResult, name: string, directory: string
   if (check.outcome === 'known' ? !isInvalid : check.outcome === 'fail' && outcome === 'fail') {
     return { outcome: 'fails', observed, directory };
   }
-  // The failure of another check can hide problems that would have made the run inconclusive.
+  // If another check failed, the run's result is 'fail' even if the run would otherwise be inconclusive. So test those
+  // conditions here.
   const hasCompleteEvidence =
     result.endReason === 'completed' && dose.outcome !== 'unknown' && result.unknown === '';
   if (
@@ -61,12 +68,15 @@ export function countSamples({ samples }: Trial, outcome: TrialSample['outcome']
   return samples.filter((sample) => sample.outcome === outcome).length;
 }
 
-/** The usual 5% significance level. Three failures in three runs against none in three just reach it. */
+/**
+ * The inverse of the usual 5% significance level. Three failures in three control runs, against none in three trial
+ * runs, give exactly p = 1/20.
+ */
 const INVERSE_SIGNIFICANCE_LEVEL = 20;
 
 /**
- * Applies Fisher's exact test, one-sided. If a step had no effect, the probability that all failures fall among the
- * runs with it, and none among as many runs without it, must be at most 1 in 20.
+ * Applies a one-sided Fisher's exact test to `failures` failed control runs out of `tries`, against no failure in the
+ * same number of runs without a step. Returns whether p is at most 0.05.
  */
 export function isFailureRateSignificant(failures: number, tries: number): boolean {
   let [allArrangements, extremeArrangements] = [1, 1];

@@ -8,9 +8,12 @@ import type {
 } from '../desired-state/desired-effect.ts';
 
 /**
- * The main thread's interface to the link namespace. One worker thread runs in that namespace and does all
- * time-critical work: applying faults on schedule, listening to rtnetlink, capturing frames and sending probe packets.
- * All times are lab time: integer nanoseconds of CLOCK_MONOTONIC since the engine's origin (`originNs`).
+ * The main thread's interface to the link namespace, the network namespace that lies between the nodes and impairs
+ * their traffic. A wire is the veth pairs, qdiscs and nftables rules that implement one link there. A boundary is a
+ * time at which the set of active link faults changes.
+ * One worker thread runs in that namespace and does all time-critical work: applying faults on schedule, listening to
+ * rtnetlink, capturing frames and sending probe packets. All times are lab time: integer nanoseconds of CLOCK_MONOTONIC
+ * since the engine's origin (`originNs`).
  * `namespace/` has the worker, which uses the other folders: `links/` (wires and interface state), `rules/` (nftables),
  * `queue/` (qdiscs), `capture/` (control frames), `stream/` (probe packets), `send/` (injected frames and reject
  * replies) and `meter/` (fault verification and traffic counters).
@@ -28,13 +31,13 @@ export interface LinkNamespace {
    */
   addWires(wires: readonly WireSpec[]): Promise<void>;
   /**
-   * Takes a dead node's wires down, or brings them back up. An open descriptor would otherwise keep a dead node's
-   * carrier up.
+   * Takes a dead node's links down, or brings them back up. chaos holds the node's namespace open, so its peers would
+   * otherwise still see carrier.
    */
   setNodeAlive(node: string, alive: boolean): void;
   /**
-   * Applies the boundary at `atNs`, or immediately if that time has passed. It carries the whole desired state, not a
-   * change.
+   * Applies the boundary at `atNs`, or immediately if that time has passed. A boundary contains the complete desired
+   * state, not a change.
    */
   schedule(boundary: ScheduledBoundary): void;
   /**
@@ -88,8 +91,9 @@ export interface LinkNamespaceOptions {
    */
   readonly sendAhead: boolean;
   /**
-   * Selects whether the kernel or the worker stores all frames in the frame file. The embedded kernel always gets the
-   * frames, and only the runner knows whether they are written. Capturing therefore does not change the run.
+   * Selects whether the kernel or the worker stores all frames in the frame file. The embedded kernel is always told to
+   * export the frames, and the runner outside decides whether they are written. Capturing therefore does not change the
+   * run.
    */
   readonly frames?:
     { readonly by: 'kernel' } | { readonly by: 'worker'; readonly path: string } | undefined;
@@ -101,13 +105,14 @@ export interface LinkNamespaceOptions {
  */
 export const LATE_SEND_NS = 10e6;
 
+/** The configuration of a wire, which implements one link of the topology. */
 export interface WireSpec {
   readonly link: string;
   readonly rateBitPerSec: number;
   readonly queueLimitPackets: number;
   /**
-   * The two interfaces already exist and are connected, so no devices are created. Faults apply in the sending node,
-   * with a separate nftables table and, while needed, a qdisc tree.
+   * True for a link of an existing lab (a direct wire). Its two interfaces are already connected, so no devices are
+   * created. Faults apply in the sending node, with a separate nftables table and, while needed, a qdisc tree.
    */
   readonly isDirect?: true;
   readonly a: WireEndSpec;
@@ -131,6 +136,7 @@ export interface HostEnd {
   readonly device: string;
 }
 
+/** The complete set of link effects that must be active from a given time. */
 export interface ScheduledBoundary {
   readonly id: string;
   /** Only one boundary per key is applied. Defaults to `id`. */
@@ -159,7 +165,10 @@ export interface StreamSpec {
   readonly receiveOffset: number;
   /** How often to read the receive sockets. Kernel timestamps keep the receive times exact. */
   readonly drainEveryNs: number;
-  /** Reports where the packets are seen on wires. They must end in a `TRAILER` that starts at `sendOffset`. */
+  /**
+   * If set, the worker reports on which links the packets are captured. The packets must then end with a `TRAILER` that
+   * starts at `sendOffset`.
+   */
   readonly trace?: TraceSpec | undefined;
 }
 
@@ -183,15 +192,16 @@ export interface PacketObservation extends WireDirection {
 }
 
 export interface StreamTrace {
-  /** The sightings since the last report, in order. A packet's sightings are reported no later than its reception. */
+  /** The captures since the last report, in order. A packet's captures are reported no later than its reception. */
   readonly sightings: readonly PacketObservation[];
-  /** Sightings before this time may be missing because the capture overflowed. -Infinity if it never did. */
+  /** Captures before this time may be missing because the socket buffer overflowed. -Infinity if it never did. */
   readonly blindToNs: number;
 }
 
 export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
 export type StreamReport = Extract<LinkNamespaceReport, { type: 'stream' }>;
 
+/** An event that the worker thread sends to the main thread. */
 export type LinkNamespaceReport =
   | {
       readonly type: 'boundary';
@@ -201,7 +211,7 @@ export type LinkNamespaceReport =
       readonly toNs: number;
       /** Every direction that loses or copies frames after this boundary. */
       readonly obstacles: readonly Obstacle[];
-      /** The state that the kernel reports for each direction whose set of faults has changed. */
+      /** The configuration read back from the kernel, for each direction whose set of faults has changed. */
       readonly readBacks: readonly {
         readonly link: string;
         readonly direction: Direction;
@@ -269,7 +279,7 @@ export type LinkNamespaceReport =
       readonly sendErrors: readonly { readonly sequence: number; readonly errno: number }[];
       readonly receivedSequence: Uint32Array;
       readonly receivedNs: Float64Array;
-      /** Indexes into `receiveFds`. */
+      /** For each received packet, the index in `receiveFds` of the socket that received it. */
       readonly receivedBy: Float64Array;
       readonly trace?: StreamTrace;
       /** All sends and receptions before this time have been reported. */
@@ -287,12 +297,15 @@ export type LinkNamespaceReport =
       /** One entry for each direction of each wire. The counters are cumulative. */
       readonly segments: readonly SegmentTraffic[];
     }
-  /** A storm exceeded its amplification limit. It was stopped, and its frames are dropped on every wire. */
+  /** A broadcast storm exceeded its amplification limit. It was stopped, and its frames are dropped on every link. */
   | (WireDirection & {
       readonly type: 'storm-aborted';
       readonly tNs: number;
       readonly fault: string;
-      /** The segment with the highest amplification, which is the number of passes per frame sent. */
+      /**
+       * The link direction with the highest amplification, which is the number of storm frames counted there per frame
+       * sent.
+       */
       readonly segment: WireDirection;
       readonly amplification: number;
       /** The configured amplification limit. */
@@ -323,19 +336,24 @@ export interface NetlinkReport {
   readonly isComplete: boolean;
 }
 
+/** The traffic counters of one link direction. */
 export interface SegmentTraffic extends WireDirection {
-  /** The frames that entered here, counted before any fault. */
+  /** The number of frames that entered this direction, counted before any fault. */
   readonly frames: number;
-  /** The part of `frames` that storm faults generated, on any link. */
+  /** The number of those frames that came from a storm fault, on any link. */
   readonly stormFrames: number;
   /** Storm frames per frame sent, since the current or most recent storms began. It is 0 before any storm. */
   readonly amplification: number;
-  /** The frames dropped because this direction's queue was full. */
+  /** The number of frames dropped because this direction's queue was full. */
   readonly overflowed: number;
-  /** The frames in that queue now. */
+  /** The number of frames that are currently in that queue. */
   readonly waiting: number;
 }
 
+/**
+ * The measured effect of one fault in one link direction. `seen` is the number of frames that the fault matched, and
+ * `hit` is the number that it affected.
+ */
 export interface VerificationReport {
   readonly type: 'dose';
   /** The fault name from `DesiredEffect.fault`. */
@@ -345,13 +363,13 @@ export interface VerificationReport {
   readonly quantity: ExpectedEffect['quantity'];
   readonly seen: number;
   readonly hit: number;
-  /** For a `larger-than` fault, the frames that were close to the limit or above it. */
+  /** For a `larger-than` fault, the number of frames that were close to the size limit or above it. */
   readonly near?: number;
   /** For a fault that varies while active, the configured value averaged over these frames. */
   readonly asked?: number;
   /**
-   * The value measured from frame timestamps, or null if no frame was usable. `seen` frames were observed, and `hit` of
-   * them were usable.
+   * The value measured from frame timestamps, or null if no frame was usable. For such a measurement, `seen` is the
+   * number of observed frames and `hit` is the number of usable ones.
    */
   readonly measured?: number | null;
   readonly interval?: readonly [low: number, high: number];

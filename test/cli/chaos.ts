@@ -17,7 +17,7 @@ export interface CliResult {
 const environment = { PATH: process.env['PATH'], HOME: process.env['HOME'], LANG: 'C.UTF-8' };
 
 /**
- * Runs the built program in a new process. That takes hundreds of times longer than most commands, so use
+ * Runs the built CLI in a new process. Starting a process takes hundreds of times longer than most commands, so use
  * `runInProcess` unless the test needs a process.
  */
 export function chaos(

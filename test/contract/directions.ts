@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { getSignalName } from '../../src/observe/signal-preference.ts';
 
-/** Asserts that every signal declares which values are better, in a form that fits its type. */
+/**
+ * Asserts that a probe or observer kind declares, in `better`, which values of each signal are better. State signals
+ * list good or bad states, and other signals say 'higher' or 'lower'. Any signal may say 'depends'.
+ */
 export function assertSignalPreferences(kind, specs) {
   for (const { path, valueType, states } of specs) {
     const preference = kind.better[getSignalName(path)];

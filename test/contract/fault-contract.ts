@@ -12,7 +12,10 @@ const TARGET_KEYS = ['link', 'end', 'node', 'toward', 'direction'];
 const defaultDirection: WireDirection = { link: 'dci', direction: 'a>b' };
 const span = { fromNs: 5e9, toNs: 65e9 };
 
-/** Splits a kind's example into its parameters and its target keys. */
+/**
+ * Splits a kind's example into its parameters and the keys that select its target. A kind with `saysWhere` selects the
+ * target through its own parameters.
+ */
 function parseExample(kind: FaultKind<unknown>): {
   input: Record<string, unknown>;
   target: string[];
@@ -50,7 +53,7 @@ function resolveParams(kind: FaultKind<unknown>, params: unknown): ResolvedFault
   return found;
 }
 
-/** Defines the contract tests for a fault kind. */
+/** Defines the contract tests that every fault kind must pass. */
 export function defineFaultTests(kind: FaultKind<unknown>): void {
   describe(`fault ${kind.name}`, () => {
     const params = (): unknown =>

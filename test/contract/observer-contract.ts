@@ -5,7 +5,7 @@ import { lab as twoSites, createNode } from '../unit/observe/two-site-lab.ts';
 import { assertSignalPreferences } from './directions.ts';
 import { assertValidDiagramSignals, assertValidSignals, withExtraKey } from './signals.ts';
 
-/** Includes database nodes for the observers that query them. */
+/** The lab of the examples. It includes database nodes for the observers that query them. */
 const lab = {
   ...twoSites,
   nodes: [...twoSites.nodes, createNode('db-1', 'etcd'), createNode('pg-a', 'postgres')],

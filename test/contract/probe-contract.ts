@@ -85,7 +85,7 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
       }
     });
 
-    // The ledger tests a database, not a path, so its client may run on the member's node.
+    // The `ledger` probe tests a database, not a network path, so its client may run on the database's node.
     if (endpointKeys.includes('to') && kind.name !== 'ledger') {
       it('rejects a probe from a node to itself', () => {
         const same = kind.schema.parse({ ...params, to: params['from'] });

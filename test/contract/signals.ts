@@ -31,7 +31,10 @@ export function assertValidSignals(id: string, specs: readonly SignalSpec[]): vo
   }
 }
 
-/** `chaos validate` can only reject an impossible literal if the signal declares its values. */
+/**
+ * Asserts that a signal declares its possible values. `chaos validate` needs them to reject a comparison with an
+ * impossible value.
+ */
 export function assertDeclaredValues({ path, valueType, states, format, range }: SignalSpec): void {
   if (range !== undefined) {
     assert.ok(

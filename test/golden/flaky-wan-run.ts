@@ -350,7 +350,7 @@ class FlakyWanModel {
     return !(direction === 0 && t >= 430 * S && t < 475 * S);
   }
 
-  /** Finds the last burst that started by `t` with a binary search. */
+  /** Returns whether `t` is inside a loss burst. Uses a binary search for the last burst that started by `t`. */
   #inBurst(t: number, direction: 0 | 1): boolean {
     const spans = this.#bursts[direction] ?? [];
     let [low, high] = [0, spans.length];
@@ -511,8 +511,8 @@ class FlakyWanModel {
   }
 
   /**
-   * Traffic from site B always crosses the link. Traffic from site A crosses it only while the other firewall attracts
-   * it.
+   * Traffic from site B always crosses the inter-site link. Traffic from site A crosses it only while the firewall of
+   * site B is also VRRP master, and shortly afterward.
    */
   #isAnswered(t: number, site: 0 | 1): boolean {
     const isRoutedViaSiteB = this.#dualMasterPeriods.some(

@@ -9,7 +9,9 @@ export const MIN_SUSTAINED_CONVERGENCE_NS = 5e9;
 
 export interface ConvergenceCause {
   readonly step: string;
-  /** Whether a fault became active, a fault was cleared, or an action ran. */
+  /**
+   * 'failing' means that a fault became active, 'healing' that a fault was cleared, and 'action' that an action ran.
+   */
   readonly kind: 'failing' | 'healing' | 'action';
 }
 
@@ -17,10 +19,14 @@ export interface ConvergenceCause {
  * A convergence event (RFC 6412) and the time until the next one. All changes in this span are attributed to the event.
  */
 export interface ConvergenceEvent extends TimeSpan {
-  /** Has several entries if they were scheduled for the same time. */
+  /** The steps that caused the event. There are several if they were scheduled for the same time. */
   readonly causes: readonly ConvergenceCause[];
 }
 
+/**
+ * Returns one convergence event for each time at which a fault started or ended, or an action started. In the event
+ * log, these are the 'edge' events.
+ */
 export function findConvergenceEvents(
   events: readonly RunEvent[],
   actionStepIds: ReadonlySet<string>,

@@ -3,12 +3,16 @@ import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 
 /** Changes that continue for longer than this without a quiet period are an oscillation. */
 const MAX_SETTLING_NS = 3 * MIN_SUSTAINED_CONVERGENCE_NS;
-/** Packets that wait in a queue during a fault arrive when it heals, which looks like a recovery just before that event. */
+/**
+ * How long the network must be stable before the next event to count as recovered. Packets that are queued during a
+ * fault arrive when it is cleared. They are dated by send time, so they can look like a short recovery before that
+ * event.
+ */
 const MIN_STABLE_BEFORE_EVENT_NS = 2e9;
 
 /**
- * Returns whether the network had recovered when the window ended, so that only the quiet period is missing. Call it
- * for a window that did not converge. Returns false for a network that is still broken or that oscillates.
+ * For a window that did not converge, returns whether it merely ended too early: the network had recovered, but had not
+ * been stable for long enough yet. Returns false for a network that is still broken or that oscillates.
  * @param changesNs The times of the changes, in order. A problem that lasts to the end of the window counts as a change
  * at its end.
  */

@@ -52,9 +52,15 @@ export interface FlowConvergence {
   readonly milestones: readonly ConvergenceMilestone[];
 }
 
-/** Added to the maximum delay of the previous second, which the next packet may exceed. */
+/**
+ * A safety margin for the transit time, because a packet may be slower than the maximum delay of the previous second.
+ */
 const TRANSIT_MARGIN_NS = 1e6;
 
+/**
+ * Measures how long a probe's packet flow took to recover from one event, such as the start of a fault. The `way`
+ * signal, if the probe has one, is the path of its packets.
+ */
 export function computeFlowConvergence(
   probe: string,
   event: TimeSpan,

@@ -9,7 +9,7 @@ import { findConvergenceEvents, type ConvergenceEvent } from './convergence-even
 type RoutingLogEvent<T extends RunEvent['type']> = Extract<RunEvent, { readonly type: T }>;
 export type RoutesChangedEvent = RoutingLogEvent<'routes-changed'>;
 
-/** The end of a phase of a convergence. */
+/** The end of one stage of routing convergence, such as failure detection, route computation or the FIB update. */
 export interface ConvergenceMilestone {
   readonly stage: RoutingStage | 'in-fib';
   readonly node: string;
@@ -22,8 +22,8 @@ export interface ConvergenceMilestone {
 const STAGES_IN_REVERSE: readonly RoutingStage[] = ['in-zebra', 'computed', 'flooded', 'detected'];
 
 /**
- * BIRD's messages carry no time and are dated on arrival, which can be after the route change that they caused. This is the
- * resolution of the routing observers.
+ * How long after a route change a routing message may arrive and still count as its cause. BIRD's messages have no
+ * timestamp and are dated on arrival. The value is the resolution of the routing observers.
  */
 const ARRIVAL_DELAY_NS = 10e6;
 
@@ -80,7 +80,8 @@ export class RoutingLog {
     for (const stage of STAGES_IN_REVERSE) {
       const steps = this.#steps.get(toStepKey(stage, node)) ?? [];
       const countUntil = (ns: number): number => partitionPoint(steps, ({ since }) => since > ns);
-      // Zebra timestamps its messages itself. Once a step is found, the earlier stages are compared with that step.
+      // Zebra's messages have their own timestamps, so they are never late. A late arrival is allowed only until the
+      // first step is found. Earlier stages are then compared with that step.
       const mayBeLate = beforeNs === undefined && stage !== 'in-zebra';
       const countBefore = countUntil(beforeNs ?? t);
       const lateSteps = mayBeLate ? steps.slice(countBefore, countUntil(t + ARRIVAL_DELAY_NS)) : [];

@@ -28,7 +28,8 @@ export function isScatteredLoss(
   const ongoingLoss = losses[recovered.length];
   if (longestRecoveredNs >= MIN_SUSTAINED_CONVERGENCE_NS) return false;
   if (ongoingLoss === undefined) return true;
-  // The last packets may be lost by chance, but only for about as long as earlier ones were.
+  // A loss that continues to the end of the window may be random, but only if it is not much longer than the earlier
+  // losses.
   return (
     isBriefLoss(ongoingLoss, packetGapNs) &&
     ongoingLoss.toNs - ongoingLoss.fromNs <= longestRecoveredNs + fewPacketsNs

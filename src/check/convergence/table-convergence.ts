@@ -13,7 +13,10 @@ export interface TableConvergence {
   readonly firstNs: number | null;
   readonly fullNs: number | null;
   readonly resolutionNs: number;
-  /** How long there were more unreachable destinations (or loops) than at ready. Null if unknown. */
+  /**
+   * How long there were more unreachable destinations than when the lab became ready. `loopsNs` is the same for
+   * forwarding loops. Null if unknown.
+   */
   readonly unreachableNs: number | null;
   readonly loopsNs: number | null;
   /** The nodes whose table changed, slowest first. */
@@ -32,6 +35,10 @@ export interface NodeConvergence {
 
 const NON_FORWARDING_NEXT_HOPS: readonly (string | null)[] = [null, 'throw', 'discard', 'deny'];
 
+/**
+ * Measures how long the forwarding tables took to become stable after one event, such as the start of a fault.
+ * `observer` is the ID of a `routes` observer.
+ */
 export function computeTableConvergence(
   observer: string,
   event: ConvergenceEvent,
@@ -72,7 +79,8 @@ export function computeTableConvergence(
   ];
   const endsNs = [changes.at(-1)?.t, unreachable?.at(-1)?.toNs, loops?.at(-1)?.toNs];
   const stableFromNs = Math.max(...endsNs.map((ns) => ns ?? -Infinity));
-  // Only the `complete` signal detects routes that have disappeared from all nodes.
+  // Routes that have disappeared from all nodes do not count as unreachable. Only the observer's `complete` signal
+  // detects them.
   const isCompleteBefore = (ns: number): boolean =>
     getSignalValueAt(histories.get(`${observer}.complete`), ns - 1) === true;
   const isNotHealed =

@@ -57,7 +57,8 @@ export const command = defineCommand({
     if (settings.out !== undefined) removeStaleJunit(settings.out);
     prepareSummary(toRunSettings(settings), io);
   },
-  // Only the lab host knows which runs would have been replaced, so remove the JUnit files of all runs.
+  // Only the lab host knows which run directories this job replaces. It is unreachable, so remove the JUnit files of
+  // all runs.
   onUnreachable({ out }) {
     if (out === undefined) return;
     for (const name of readOrDefault([], () => readdirSync(out))) removeStaleJunit(join(out, name));
@@ -78,7 +79,7 @@ async function attach(
     ...rest,
     errorOutput: said,
   }));
-  // The default directory is always the same, so a second download does not duplicate the runs.
+  // The default directory depends only on the job ID, so a second download does not duplicate the runs.
   const settings = {
     ...options,
     out: options.out ?? join('reports', id),
@@ -107,10 +108,13 @@ async function attach(
   }
 }
 
-/** Forwards Ctrl-C to the runs, as without `--detach`. The other signals only disconnect, and the runs continue. */
+/**
+ * Installs signal handlers. Ctrl-C stops the runs, as it does without `--detach`. The other signals only disconnect,
+ * and the runs continue.
+ */
 function installSignalHandlers(connection: LabHostConnection, id: string): Disposable {
   const interrupts = new Interrupts();
-  // The runs report a lost connection.
+  // Errors can be ignored here, because each run reports a lost connection itself.
   const send = (): void => void connection.call('stop', id).catch(() => undefined);
   const interruptForwarding = connection.forwardInterrupts(interrupts, { send });
   const stop = (): void => interrupts.interrupt('SIGINT');

@@ -94,7 +94,7 @@ function loadRunSet(selector: string): LoadedRunSet {
   return { ...selectRuns(selector), directory: parseRunSelector(selector).directory };
 }
 
-/** Adds the parameters and files that differ between the last runs of the two sides. */
+/** Adds the parameters and files that differ between the scenario's last run in each of the two run sets. */
 function withChangedInputs(
   scenario: ComparedScenario,
   runSets: readonly [LoadedRunSet, LoadedRunSet],

@@ -22,7 +22,7 @@ export const command = defineCommand({
         const versions = Object.entries(manifest.packages).map(
           ([name, version]) => `${name} ${version}`,
         );
-        // A toolbox image has dozens of packages.
+        // Some images have dozens of packages, which would not fit into the table.
         const summary =
           versions.length > 4 ? `${versions.length.toString()} packages` : versions.join(', ');
         return [formatImageName(manifest), manifest.layers.at(-1) ?? '', store, summary];

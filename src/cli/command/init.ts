@@ -62,13 +62,16 @@ export const command = defineCommand({
 });
 
 interface InitRequest {
-  /** The bundled scenario file to copy. Absent for the starter scenario. */
+  /** The path of the bundled scenario to copy. Undefined for the starter scenario. */
   readonly bundledScenarioFile?: string;
   readonly directory: string;
   readonly note?: string;
 }
 
-/** A single argument is the directory for the starter scenario, unless it names a bundled scenario. */
+/**
+ * Interprets the arguments of `chaos init`. A single argument is the target directory for the starter scenario, unless
+ * it is the name of a bundled scenario.
+ */
 function parseInitRequest({
   name: argument,
   directory,

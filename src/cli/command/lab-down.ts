@@ -55,8 +55,8 @@ export const command = defineCommand({
 });
 
 /**
- * Removes the logs of a lab that failed to start or whose background process died. Throws if its journal still has
- * changes to undo, such as leftover containers.
+ * Removes the logs of a lab that failed to start or whose background process died. Returns true if they were removed.
+ * Throws if the lab's undo journal still lists changes to the host, such as leftover containers.
  */
 function removeDeadLab({ name, directory }: BackgroundLab, io: Io): boolean {
   if (findDeadRuns(io).some(({ run }) => run.runDirectory === directory)) {

@@ -25,7 +25,7 @@ export const command = defineCommand({
     ['chaos lab import clab.yml --to mine.clab.yml', 'convert the output of netlab create'],
   ],
   run({ file, to }, io) {
-    // Relative paths in the file must keep their meaning.
+    // Relative paths in the lab file must stay valid, so the output must be in the same directory.
     if (to !== undefined && resolve(dirname(to)) !== resolve(dirname(file))) {
       throw new ChaosError('usage', `--to must name a file in ${resolve(dirname(file))}`, {
         hint: "the lab's bind paths are relative to that directory",
@@ -34,7 +34,7 @@ export const command = defineCommand({
     if (to !== undefined && existsSync(to)) {
       throw new ChaosError('usage', `${to} already exists, and import does not overwrite files`);
     }
-    // The containerlab driver accepts any image, even one that is not installed here.
+    // Read the lab as the containerlab driver would, because that driver also accepts images that are not installed.
     const { topology } = readLab(file, {}, 'containerlab');
     const unsupported = topology.notHonoured.filter(({ key }) => key !== 'image');
     const options = { environment: getLabVariables({}), variables: readTemplateVariables(file) };

@@ -144,7 +144,10 @@ function writeCapture(directory: string, request: PcapRequest, path: string, io:
   return EXIT.pass;
 }
 
-/** Replays a run that stored no frames. The captured frames are used only if the replay is identical. */
+/**
+ * Replays a run that stored no packets, in order to capture them. The capture is used only if the replay is identical
+ * to the original run. Returns the exit code.
+ */
 async function captureByReplay(
   { run: directory, out: path, quiet }: PcapArgs,
   io: Io,

@@ -67,7 +67,8 @@ async function runScenarios(settings: RunSettings, io: Io, host?: LabHost): Prom
   const batch = settings['last-failed']
     ? await planLastFailed(settings, io, host)
     : { ...(await planBatch(settings, io, host)), settings };
-  // No run will report the lost connection. It may be why a lab was rejected, because the host's images are unknown.
+  // Normally a run reports a lost connection, but no run was planned. Print the error here, because it may explain the
+  // rejections: without the connection, the lab host's images are unknown.
   if (host?.connectionLost.aborted === true && batch.plannedRuns.length === 0)
     printError(host.connectionLost.reason, io);
   if (host !== undefined && settings.detach) return await submitDetachedJob(batch, host, io);

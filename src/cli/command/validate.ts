@@ -73,7 +73,7 @@ export const command = defineCommand({
   },
 });
 
-/** The limit on plans per sweep. More plans are unlikely to reveal another error. */
+/** The maximum number of plans to validate for one parameter sweep. More plans are unlikely to reveal another error. */
 const MAX_PLANS = 500;
 
 /**

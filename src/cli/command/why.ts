@@ -102,7 +102,7 @@ function formatExplanation(
 ): string {
   const formatEvidenceColumns = ({ directory, observed }: TrialSample): readonly string[] => [
     `run ${basename(directory)}`,
-    // A crash comes with the daemon's last output, which is too long for a table.
+    // The description of a crash ends with the daemon's last output, which is too long for a table.
     observed.replace(/\. Last output: .*$/su, ''),
   ];
   const rows = alignColumns([

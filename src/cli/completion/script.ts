@@ -29,7 +29,7 @@ export async function generateCompletionScript(
     case 'bash':
       return generateBashScript(loadedCommands, commands);
     case 'zsh':
-      // zsh can run bash completion functions unchanged.
+      // With `bashcompinit`, zsh can run bash completion functions unchanged.
       return `autoload -U +X bashcompinit && bashcompinit\n${generateBashScript(loadedCommands, commands)}`;
     case 'fish':
       return generateFishScript(loadedCommands, commands);

@@ -25,7 +25,8 @@ export async function loadBundledTemplate(file: string): Promise<ScenarioTemplat
       return { path, text: readTextFile(path) };
     },
   });
-  // The whole lab directory is copied, because other parameter values bind other files in it.
+  // The whole lab directory is copied, because the lab may mount other files from it when a parameter has a different
+  // value.
   const boundPaths = topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source));
   const labFiles = new Set([dirname(topology.file), ...boundPaths].flatMap(listFiles));
   return {
@@ -40,7 +41,10 @@ export async function loadBundledTemplate(file: string): Promise<ScenarioTemplat
   };
 }
 
-/** Adjusts the lab's path, and drops the former names of checks, which only matter to existing histories. */
+/**
+ * Adjusts the path of the lab, and removes the `formerly` keys. They list old check names, which a new copy does not
+ * need.
+ */
 function adaptScenarioText(text: string): string {
   return text.replaceAll('../labs/', 'labs/').replaceAll(/^ +formerly: .*\n/gmu, '');
 }

@@ -52,6 +52,7 @@ expect:
     within: 2s
 `;
 
+/** The files that `chaos init` writes when no bundled scenario is named. */
 export const STARTER_TEMPLATE: ScenarioTemplate = {
   scenario: { path: 'two-nodes.yml', content: STARTER_SCENARIO_YAML },
   files: [{ path: 'two-nodes.clab.yml', content: STARTER_LAB_YAML }],

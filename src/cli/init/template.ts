@@ -24,7 +24,7 @@ export interface TemplateFile {
   /** Relative to the target directory. */
   readonly path: string;
   readonly content: string | Buffer;
-  /** Set regardless of the umask: daemons in a node read bound files as other users. */
+  /** The file mode. It is set regardless of the umask, because daemons in a node read mounted files as other users. */
   readonly mode?: number;
 }
 
@@ -41,9 +41,10 @@ export interface WrittenTemplate {
 }
 
 /**
- * Writes a template and the schema into a directory: all missing files, or none. Scenarios can share a lab, so an existing
- * lab file with the same content is not a conflict. Neither is an existing schema, which no run depends on.
- * @throws ChaosError 'usage' if a file conflicts
+ * Writes a template and the JSON Schema into a directory. Writes either all missing files or none. An existing lab file
+ * with the same content is not a conflict, because scenarios can share a lab. An existing schema is not a conflict
+ * either, because no run depends on it.
+ * @throws ChaosError 'usage' if any other file already exists
  */
 export function writeTemplate(
   { scenario, files }: ScenarioTemplate,

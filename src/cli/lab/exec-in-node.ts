@@ -62,7 +62,8 @@ async function copyReplies(connection: LabConnection): Promise<number> {
         const error = await new Promise((resolve) =>
           stream.write(Buffer.from(reply.base64, 'base64'), resolve),
         );
-        // The reader has exited, as in `tcpdump | head`. Closing the connection ends the command.
+        // The process that reads the output has exited, as in `tcpdump | head`. Closing the connection stops the
+        // command in the node.
         if (error instanceof Error) return 128 + constants.signals.SIGPIPE;
         break;
       }

@@ -5,6 +5,7 @@ import { alignColumns } from '../../report/columns.ts';
 export const GRAPH_FORMATS = ['text', 'mermaid', 'dot', 'json'] as const;
 export type GraphFormat = (typeof GRAPH_FORMATS)[number];
 
+/** Formats the nodes and links of a topology for `chaos lab graph`. */
 export function formatGraph(topology: Topology, format: GraphFormat): string {
   switch (format) {
     case 'text':

@@ -25,7 +25,10 @@ export function isLabFile(path: string): boolean {
   return /^topology\s*:/m.test(text) || (/topology["']?\s*:/.test(text) && hasTopology(text, path));
 }
 
-/** Parses the file, in case it is JSON, is indented as a whole, or has quoted keys. */
+/**
+ * Parses the file and looks for a top-level `topology` key. A regular expression cannot find the key in JSON, in
+ * indented YAML, or if it is quoted.
+ */
 function hasTopology(text: string, path: string): boolean {
   const { value } = readYaml(text, path, { yaml11Booleans: true });
   return isMap(value) && Object.hasOwn(value, 'topology');

@@ -8,8 +8,9 @@ import type { Io } from '../io.ts';
 import type { PreparedLab } from '../../runner/held-lab/prepare-lab.ts';
 
 /**
- * Starts a session leader that keeps the lab running after this process exits. The lab directory on its command line
- * identifies it. Returns when the lab is ready or the background process has failed.
+ * Starts a detached background process that keeps the lab running after this process exits. The lab directory on its
+ * command line identifies that process. Returns an exit code when the lab is ready or the background process has
+ * failed.
  * @param commandSuffix the `--on` suffix for suggested commands
  */
 export async function startInBackground(

@@ -5,12 +5,16 @@ import { UNDO_JOURNAL_FILE, cleanUpAbandonedRun } from '../../undo/clean-up-aban
 import type { Io } from '../io.ts';
 import { openUndoRegistry } from '../../runner/run-directory.ts';
 
+/** A run whose process has died, with the path of its entry in the undo registry. */
 interface DeadRun {
   readonly file: string;
   readonly run: ActiveRun;
 }
 
-/** Returns the runs that made changes outside a sandbox and have no living process. */
+/**
+ * Returns the runs that changed the host outside a sandbox and whose process has died, so their changes may still need
+ * undoing.
+ */
 export function findDeadRuns(io: Io): readonly DeadRun[] {
   return openUndoRegistry(io.env)
     .list()

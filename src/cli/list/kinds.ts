@@ -5,7 +5,7 @@ import { observerKinds } from '../../observe/registry.ts';
 import { probeKinds } from '../../probe/registry.ts';
 import { images } from '../../service/registry.ts';
 
-// The lists come directly from the registries, so they always match the implementation.
+// The lists for `chaos list` come directly from the plug-in registries, so they always match the implementation.
 
 export function listFaults(): ListItem[] {
   return Object.values(faultKinds).map(({ name, about, acts, example, schema }) => ({
@@ -59,7 +59,7 @@ export function listServices(): ListItem[] {
 }
 
 export async function listDrivers(): Promise<ListItem[]> {
-  const { drivers } = await import('../../lab/registry.ts'); // Imported lazily because it loads FFI.
+  const { drivers } = await import('../../lab/registry.ts'); // Imported lazily because it loads native bindings (FFI).
   return Object.values(drivers).map(({ name, about }) => ({ name, description: about }));
 }
 
@@ -70,7 +70,7 @@ export interface ListItem {
   readonly [member: string]: unknown;
 }
 
-/** Returns the JSON Schema of a kind's parameters in their YAML form. */
+/** Returns the JSON Schema for the parameters of a fault, observer or probe, as they are written in YAML. */
 function parameterSchema(schema: z.ZodType): unknown {
   return z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
 }

@@ -8,7 +8,7 @@ import type { Environment } from '../../linux/process/environment.ts';
 /** A browser may run until its window is closed. If it has not failed after this time, it counts as started. */
 const STARTUP_WAIT_MS = 3000;
 
-/** These need the terminal, so chaos waits for them. */
+/** Text-mode browsers use the terminal, so chaos waits until they exit. */
 const TEXT_BROWSERS = ['browsh', 'elinks', 'links', 'links2', 'lynx', 'w3m', 'www-browser'];
 
 const DESKTOP_OPENERS = [['xdg-open'], ['gio', 'open'], ['x-www-browser']];
@@ -30,7 +30,7 @@ export async function openInBrowser(url: string, env: Environment): Promise<Brow
   ].filter(([program = '']) => findProgram(program, env['PATH']) !== undefined);
   const candidates = [
     ...parseBrowserVariable(BROWSER, url, env).map((argv) => ({ argv, env })),
-    // Without this, xdg-open would try the commands in $BROWSER again.
+    // Remove $BROWSER from the environment. Otherwise xdg-open would try its commands again.
     ...openers.map((opener) => ({ argv: [...opener, url], env: envWithoutBrowser })),
   ];
   for (const candidate of candidates) {
@@ -76,7 +76,8 @@ async function startBrowser(
   if (TEXT_BROWSERS.includes(basename(program))) {
     return waitForFailure(spawn(program, args, { env, stdio: 'inherit' }));
   }
-  // The browser outlives this process, so its messages go to an unlinked file. A pipe would break.
+  // The browser outlives this process, so a pipe for its standard error would break. Use an unlinked temporary file
+  // instead.
   const directory = mkdtempSync(join(tmpdir(), 'chaos-open-'));
   const log = openSync(join(directory, 'stderr'), 'w+');
   rmSync(directory, { recursive: true });

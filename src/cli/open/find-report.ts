@@ -16,7 +16,7 @@ const SEARCH_DEPTH = 2;
 
 export interface FoundReport {
   readonly path: string;
-  /** The run, if it was selected as the latest. */
+  /** The run that the report belongs to. Set only if chaos selected it as the latest run. */
   readonly latestRun?: RunEntry;
 }
 
@@ -56,8 +56,8 @@ export function findReport(target: string | undefined): FoundReport {
 }
 
 /**
- * Resolves a report, a directory of runs (its latest run) or a missing argument to a run directory. Returns any other
- * path unchanged.
+ * Returns the run directory for a command argument. A report selects its run. A directory of runs, or no argument,
+ * selects the latest run. Any other path is returned unchanged.
  */
 export function findRun(target: string | undefined): string {
   if (target !== undefined && (!exists(target) || isRunDirectory(target))) return target;
@@ -75,7 +75,8 @@ function findLatestReport(directories: readonly string[], location: string): Fou
     .filter(({ isGone }) => isGone !== true)
     .reverse()
     .sort((a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt));
-  // The start of an unreadable run is unknown, so the time of its directory decides whether it may be the latest.
+  // The start time of an unreadable run is unknown. The modification time of its directory decides whether it may be
+  // the latest run.
   const unreadable = histories
     .flatMap(({ root, unreadableDirectories: runs }) => runs.map((run) => join(root, run)))
     .find((run) => latest === undefined || statSync(run).mtimeMs > Date.parse(latest.startedAt));
@@ -90,7 +91,10 @@ function findLatestReport(directories: readonly string[], location: string): Fou
   });
 }
 
-/** @param previous an older run with a report, to offer instead */
+/**
+ * Returns the path of a run's HTML report, or throws an error that explains why there is none.
+ * @param previous an older run with a report, which the error suggests instead
+ */
 function requireReport(run: string, previous?: string): string {
   const path = join(run, REPORT_FILE);
   if (exists(path)) return path;

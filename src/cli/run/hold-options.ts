@@ -4,6 +4,10 @@ import type { Plan } from '../../plan/plan.ts';
 import { getTimeReferenceHint } from '../../plan/time-reference.ts';
 import type { RunSettings } from './run-settings.ts';
 
+/**
+ * The options that hold a lab, which means that it stays up for the user to inspect: `--pause-at` and
+ * `--keep-on-failure`.
+ */
 export type HoldSettings = Partial<Pick<RunSettings, 'pause-at' | 'keep-on-failure'>>;
 
 /** Returns true if a run may pause or keep its lab. Such runs execute one at a time, with full output. */
@@ -11,7 +15,7 @@ export function mayPauseOrKeepLab(settings: HoldSettings): boolean {
   return settings['pause-at'] !== undefined || settings['keep-on-failure'] === true;
 }
 
-/** @throws ChaosError 'usage' for options that cannot be combined with a hold */
+/** @throws ChaosError 'usage' for options that cannot be combined with `--pause-at` or `--keep-on-failure` */
 export function checkHoldOptions(settings: RunSettings, isOnLabHost: boolean): void {
   if (settings['keep-on-failure'] && isOnLabHost) {
     throw new ChaosError('usage', '--keep-on-failure cannot be used with --on or --detach', {
@@ -32,7 +36,7 @@ export function checkHoldOptions(settings: RunSettings, isOnLabHost: boolean): v
   }
 }
 
-/** @throws ChaosError 'usage' if this scenario cannot be held as requested */
+/** @throws ChaosError 'usage' if this scenario does not support the given `--pause-at` or `--keep-on-failure` */
 export function checkPlanSupportsHold(plan: Plan, settings: HoldSettings): void {
   if (settings['keep-on-failure'] === true && plan.topology.attached !== undefined) {
     throw new ChaosError(
@@ -44,7 +48,8 @@ export function checkPlanSupportsHold(plan: Plan, settings: HoldSettings): void 
 }
 
 function checkPauseTarget(plan: Plan, pauseAt: string): void {
-  // An `act:` step ends with its command, which needs no pause.
+  // A step that a signal starts or ends prevents pausing. The end of an `act:` step does not count, because that step
+  // ends when its command exits.
   const triggeredStep = plan.steps.find(
     ({ starts, ends, act }) => starts !== undefined || (ends !== undefined && act === undefined),
   );

@@ -22,7 +22,10 @@ interface ArchiveReplayOptions {
   readonly verbose: boolean;
 }
 
-/** @throws ChaosError 'invalid' for a file that is not an archive, 'usage' without --trust */
+/**
+ * Checks that the file is an exported run, and that the user agreed to run the programs in it.
+ * @throws ChaosError 'invalid' for a file that is not an archive, 'usage' without --trust
+ */
 export function checkTrusted(file: string, trust: boolean): void {
   requireArchive(file);
   if (trust) return;
@@ -66,7 +69,10 @@ export async function replayExportedRun(
   }
 }
 
-/** The name comes from the archive, so it must not be able to leave reports/. */
+/**
+ * Creates a directory for the replay under reports/. The scenario name comes from the archive, so slashes are replaced
+ * to prevent path traversal.
+ */
 function createReplayDirectory(archive: UnpackedArchive): string {
   const { name, seed } = readRunFile(archive.runDirectory).plan;
   const id = `${formatDirectoryTimestamp(new Date())}-replay-${name}-${String(seed)}`;

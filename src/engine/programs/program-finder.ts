@@ -22,12 +22,18 @@ import { findOutputSources, type OutputSource } from './last-output.ts';
 const KEYBOARD_SIGNALS = 0b110n;
 const SIGQUIT = 0b100n;
 const STAT_FLAGS = 9;
-/** The process has forked and has not called execve(2), linux/sched.h. */
+/** The process flag for "forked, but has not called execve(2)", from linux/sched.h. */
 const PF_FORKNOEXEC = 0x40;
-/** Programs that keep a node alive. They start nothing, so their children come from the shell that they replaced. */
+/**
+ * Programs that are run only to keep a node alive. They never start children, so any child was started by a shell
+ * before it called `exec` on one of them.
+ */
 const IDLE_PROGRAMS: readonly string[] = ['sleep', 'tail', 'cat'];
 
-/** Daemons detach helpers, such as a gratuitous ARP sender, and ignore their results. A process that lives longer is a program. */
+/**
+ * Daemons start short-lived detached helpers, such as a gratuitous ARP sender, and ignore their exit status. A detached
+ * process that outlives this limit counts as a background program.
+ */
 const HELPER_LIFETIME_MS = 10_000;
 
 /** A process in a node that is not the main process of a service. */
@@ -44,14 +50,17 @@ export interface FoundProgram {
 }
 
 /**
- * Finds the descendants of each node's init and services. The commands of probes, actions and faults are not among
- * them, because chaos is their parent and checks their results itself.
+ * Finds the programs that run in the nodes: the descendants of each node's init process and services. Commands of
+ * probes, actions and faults are excluded, because chaos starts those itself and checks their results.
  */
 export class ProgramFinder {
   readonly #nodes: readonly StartedNode[];
   readonly #logDirectory: string;
   readonly #programsByPid = new Map<number, FoundProgram>();
-  /** Processes of running commands. They become background programs if their command exits before they do. */
+  /**
+   * The descendants of commands that are still running in nodes. They become background programs if the command exits
+   * before they do.
+   */
   #commandProcesses: readonly ProcessInfo[] = [];
   #lastPid: number | undefined;
 
@@ -140,7 +149,10 @@ export class ProgramFinder {
   }
 }
 
-/** The init of chaos starts nothing, so its children are orphans. The init of another container may start workers. */
+/**
+ * Returns whether a child of init is an orphan that init adopted. The init process of a built-in node starts nothing,
+ * so all its children are orphans. In a third-party container, init may start its own workers.
+ */
 function isOrphan(node: StartedNode, init: ProcessInfo, child: ProcessInfo): boolean {
   if (node.container === undefined || init.command === 'sleep') return true;
   if (isShellJob(child)) return true;
@@ -151,17 +163,19 @@ function isOrphan(node: StartedNode, init: ProcessInfo, child: ProcessInfo): boo
 }
 
 /**
- * A non-interactive shell starts a command that ends in `&` with SIGINT and SIGQUIT ignored (POSIX).
- * The shell may have replaced itself with `exec` since then.
+ * Returns whether a shell started the process in the background with `&`. A non-interactive shell starts such commands
+ * with SIGINT and SIGQUIT ignored (POSIX). The shell may have replaced itself with `exec` since then.
  */
 function isShellJob({ pid, parent }: ProcessInfo): boolean {
   const ignoredSignals = (targetPid: number): bigint =>
     BigInt(`0x${readStatusField(targetPid, 'SigIgn')[0] ?? '0'}`) & KEYBOARD_SIGNALS;
   if (IDLE_PROGRAMS.includes(readProcess(parent)?.command ?? '')) return true;
   if (ignoredSignals(parent) === KEYBOARD_SIGNALS) return false;
-  // A worker may ignore these signals too: it inherits that from its server, or it is a fork that sets its own handlers.
+  // A server's worker may also ignore these signals, either by inheriting that from the server or by setting it after a
+  // fork. It is not a shell job.
   if (!isShell(parent) && (ignoredSignals(parent) !== 0n || isForkOf(parent, pid))) return false;
-  // Servers install a handler for SIGINT, and bash always ignores SIGQUIT.
+  // Accept SIGQUIT alone, because a server may have installed a SIGINT handler. This does not apply to shells, because
+  // bash always ignores SIGQUIT.
   return (
     ignoredSignals(pid) === KEYBOARD_SIGNALS || (ignoredSignals(pid) === SIGQUIT && !isShell(pid))
   );

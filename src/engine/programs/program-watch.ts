@@ -15,7 +15,10 @@ import { readLastOutputLines, logFileSource, type OutputSource } from './last-ou
 import { ProgramFinder, type FoundProgram } from './program-finder.ts';
 
 const POLL_MS = 1000;
-/** Docker may report an exit before it has delivered the last output. */
+/**
+ * How long to wait before reading a container's output. Docker may report an exit before it has delivered the last
+ * output.
+ */
 const DOCKER_OUTPUT_DELAY_MS = 200;
 
 /** Reports the programs of a running lab that exit without being killed by chaos. */
@@ -34,7 +37,10 @@ export class ProgramWatch {
     this.#emit = emit;
   }
 
-  /** @param onFailure is called if the watch itself fails, because a crash could then go unnoticed */
+  /**
+   * Starts watching the lab's programs.
+   * @param onFailure called if polling fails, because a program crash could then go unnoticed
+   */
   start(lab: StartedLab, onFailure: (error: unknown) => void): void {
     this.#nodes = lab.topology.nodes.map(({ name }) => lab.node(name));
     for (const node of this.#nodes) this.#rememberInit(node);
@@ -91,7 +97,10 @@ export class ProgramWatch {
     );
   }
 
-  /** In a container of a third-party image, the first process is the image's command. */
+  /**
+   * Reports the exit of a node's init process. In a container of a third-party image, that process is the image's
+   * command.
+   */
   #initExited(node: StartedNode, status: ExitStatus): void {
     const init = this.#initByNode.get(node.name);
     if (init !== undefined && wasKilled(init, status)) return;
@@ -107,7 +116,8 @@ export class ProgramWatch {
     const role = performance.now() < helperUntilMs ? 'child' : foundProgram.role;
     const status = end ?? { code: null, signal: null };
     if (status.code === 0 || wasKilled(process, status) || endedWithNode(init, status)) return;
-    // The parent handles any other result of its child: a failed health check is not a crash.
+    // Report a child process only if it crashed with a signal. Its parent handles any other exit status; for example, a
+    // failed health check is not a crash.
     if (role === 'child' && (status.signal === null || findCrashSignal(status) === undefined))
       return;
     this.#report(node, process.command, role, status, outputSources);
@@ -133,7 +143,10 @@ export class ProgramWatch {
   }
 }
 
-/** The kernel sends SIGKILL to every process of a node whose init exits. */
+/**
+ * Returns whether a process was killed because its node went down. The kernel sends SIGKILL to every process of a node
+ * whose init exits.
+ */
 function endedWithNode(init: ProcessInfo | undefined, { code, signal }: ExitStatus): boolean {
   if (code !== null || (signal !== null && signal !== 'SIGKILL')) return false;
   return init === undefined || !isAlive(init) || isExiting(init);

@@ -6,21 +6,27 @@ import { createRandomStream } from '../../fault/random.ts';
 import { faultKinds } from '../../fault/registry.ts';
 import type { PlacedStep } from './place-steps.ts';
 
-/** A point in time at which a step or a fault changes. */
+/** A point in time at which a step starts or ends, or a fault changes its state. */
 export interface TimelineBoundary {
   /** In ns since ready. */
   readonly atNs: number;
   /** The complete desired state of all links until the next boundary. */
   readonly effects: readonly DesiredEffect[];
-  /** The step changes, in the order off, end, start, on. Empty if only an active fault changes, as in a burst. */
+  /**
+   * The step changes, in the order 'off', 'end', 'start', 'on', 'row'. Empty if only the state of an active fault
+   * changes, such as at the start of a loss burst.
+   */
   readonly stepChanges: readonly StepChange[];
-  /** The node fault changes. Heals (`on` is false) come before injections. */
+  /** The node faults to revert or inject. Reverts come first. */
   readonly nodeChanges: readonly NodeChange[];
 }
 
 export interface StepChange {
   readonly step: string;
-  /** 'start' and 'end' bound the step's window. 'on' and 'off' switch its faults. 'row' advances a trace. */
+  /**
+   * 'start' and 'end' are the limits of the step's time window. 'on' and 'off' activate and deactivate its faults.
+   * 'row' advances a CSV trace to its next row.
+   */
   readonly edge: 'start' | 'on' | 'off' | 'end' | 'row';
   /** For 'row': the 1-based row number. `fault` is the index of the fault in the step. */
   readonly row?: number;
@@ -29,6 +35,7 @@ export interface StepChange {
   readonly placed?: PlacedStep;
 }
 
+/** The injection or the revert of one node fault. */
 export interface NodeChange {
   /** The fault's name, from `formatFaultName`. */
   readonly faultName: string;

@@ -6,8 +6,8 @@ import type {
 } from '../../wire/link-namespace.ts';
 
 /**
- * The number of boundaries that the link namespace holds at a time. It keeps rescheduling cheap, and keeps their
- * precompiled rules in the cache until they are due.
+ * The maximum number of future boundaries that are queued in the link namespace. The limit keeps rescheduling cheap,
+ * and ensures that their precompiled rules stay in the cache until they are due.
  */
 const MAX_SCHEDULED_AHEAD = 200;
 
@@ -17,8 +17,8 @@ interface KeyedBoundary {
 }
 
 /**
- * Sends boundaries to the link namespace ahead of time, and tracks which ones have been applied. The list can be
- * replaced at any time. Applied boundaries are not repeated.
+ * Sends timeline boundaries (scheduled link state changes) to the link namespace ahead of time, and tracks which ones
+ * have been applied. The list can be replaced at any time. Applied boundaries are not repeated.
  */
 export class BoundarySender {
   readonly #linkNamespace: LinkNamespace;
@@ -47,7 +47,8 @@ export class BoundarySender {
     const lastAppliedIndex = keyed.findLastIndex(({ key }) => this.#appliedKeys.has(key));
     const pending = keyed.filter(({ key }) => !this.#appliedKeys.has(key));
     this.#pendingKeys = new Set(pending.map(({ key }) => key));
-    // Resend the last applied boundary. In the new list, it defines the current desired state, including new faults.
+    // Resend the last applied boundary as it appears in the new list. It defines the current desired state, which may
+    // now include new faults.
     const last = lastAppliedIndex < 0 ? [] : keyed.slice(lastAppliedIndex, lastAppliedIndex + 1);
     const inOrder = [...last, ...pending].sort((a, b) => a.boundary.atNs - b.boundary.atNs);
     this.#unsent = inOrder.slice(MAX_SCHEDULED_AHEAD);
@@ -56,7 +57,10 @@ export class BoundarySender {
     );
   }
 
-  /** Returns the applied boundary and whether it is in the current list, or undefined if it was already reported. */
+  /**
+   * Records that the link namespace has applied a boundary. Returns the boundary and whether it is in the current list,
+   * or undefined if it was already reported.
+   */
   markApplied(
     report: BoundaryReport,
   ): { readonly boundary: TimelineBoundary; readonly isExpected: boolean } | undefined {
@@ -98,7 +102,7 @@ export function warmUpDesiredStates(
   boundaries: readonly TimelineBoundary[],
 ): void {
   const distinct = new Map(boundaries.map(({ effects }) => [JSON.stringify(effects), effects]));
-  // A trace has more states. The rest are prepared when their boundaries are sent.
+  // A trace can have more states than this limit. The remaining states are prepared when their boundaries are sent.
   for (const each of [...distinct.values()].slice(0, MAX_SCHEDULED_AHEAD))
     if (each.length > 0) linkNamespace.warmUp(each);
 }

@@ -1,18 +1,26 @@
 /**
- * Tracks a condition that must stay true for a hold time, and predicts when it fires. Once it has fired, later changes
- * have no effect. Times are in ns since ready.
+ * Tracks a trigger condition, which fires when it has been true for a given hold time, and predicts the firing time.
+ * Once it has fired, later changes have no effect. Times are in ns since ready.
  */
 export class ConditionWatch {
   readonly #holdNs: number;
   readonly #minHoldIfAlreadyTrueNs: number;
   #trueSinceNs: number | null = null;
-  /** The time from which the hold counts, or null before the first query. */
+  /**
+   * The time at which the trigger was armed, or null before the first query. Earlier time does not count toward the
+   * hold.
+   */
   #armedAtNs: number | null = null;
   #firedNs: number | null = null;
-  /** Maps a firing time to the start of its hold, for a condition that was already true when counting began. */
+  /**
+   * Maps a firing time to the start of its hold period, for a condition that was already true when the trigger was
+   * armed.
+   */
   readonly #holdStartByFireTime = new Map<number, number>();
 
-  /** @param leftoverNs the minimum hold for a condition that is already true when counting begins */
+  /**
+   * @param minHoldIfAlreadyTrueNs the minimum hold time for a condition that is already true when the trigger is armed
+   */
   constructor(holdNs: number, minHoldIfAlreadyTrueNs = 0) {
     this.#holdNs = holdNs;
     this.#minHoldIfAlreadyTrueNs = minHoldIfAlreadyTrueNs;
@@ -32,8 +40,8 @@ export class ConditionWatch {
   }
 
   /**
-   * Returns when the condition fires if nothing changes, counting from `fromNs`. A firing for another `fromNs`, such as
-   * that of a step that was then rescheduled, is discarded.
+   * Returns when the condition fires if nothing changes, for a trigger that is armed at `fromNs`. If `fromNs` differs
+   * from the previous call, for example because the step was rescheduled, an earlier firing is discarded.
    */
   getFireTimeNs(fromNs: number): number | undefined {
     if (fromNs !== this.#armedAtNs) this.#firedNs = null;
@@ -42,7 +50,7 @@ export class ConditionWatch {
     return this.#computeFireNs() ?? undefined;
   }
 
-  /** Returns the start of the hold for a time that `firesNs` returned. */
+  /** Returns the start of the hold period that ends at the given firing time. */
   getHoldStartNs(firesNs: number): number {
     return this.#holdStartByFireTime.get(firesNs) ?? firesNs - this.#holdNs;
   }

@@ -3,8 +3,8 @@ import type { StartedLab } from '../../lab/lab.ts';
 import type { NodeFaultInjector } from '../node-fault-injector.ts';
 
 /**
- * Injects and heals node faults when the link namespace reports their boundary, because its timer is the precise one.
- * Changes to different nodes do not wait for each other.
+ * Injects and reverts node faults. It acts when the link namespace reports a timeline boundary, because the link
+ * namespace has the precise timer. Changes to different nodes do not wait for each other.
  */
 export class NodeChangeRunner {
   readonly #injector: NodeFaultInjector;
@@ -24,7 +24,10 @@ export class NodeChangeRunner {
     });
   }
 
-  /** @param labNs the scheduled time of the boundary */
+  /**
+   * Starts the changes without waiting for them.
+   * @param labNs the scheduled time of the boundary
+   */
   apply(changes: readonly NodeChange[], labNs: number): void {
     if (this.#runContext === null || changes.length === 0) return;
     const { runContext, signal } = this.#runContext;

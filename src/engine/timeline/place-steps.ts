@@ -11,11 +11,14 @@ export interface StepPlacementInputs {
    * Returns when a condition or guard ends a step if nothing changes. This is at least `MIN_STEP_NS` after `startNs`.
    */
   getEarlyEndNs(step: PlannedStep, startNs: number): number | undefined;
-  /** From this time on, no step starts or continues. */
+  /**
+   * The time at which a guard (a safety condition) stops the timeline, or null if none does. From that time on, no step
+   * starts or continues.
+   */
   readonly stop: GuardStop | null;
   /** Returns a step's faults with their current targets, or the reason why they have none. */
   faults(step: PlannedStep): Pick<PlacedStep, 'faults' | 'skipReason'>;
-  /** The final outcomes of steps so far. */
+  /** The steps that have already started, ended or been skipped, by step ID. These entries never change. */
   readonly startTimesNs: ReadonlyMap<string, number>;
   readonly endTimesNs: ReadonlyMap<string, number>;
   readonly skipped: ReadonlyMap<string, SkippedStepInfo>;
@@ -33,7 +36,10 @@ export interface PlacedStep {
   readonly skipReason?: string;
 }
 
-/** A guard has stopped the timeline, or will stop it if nothing changes. */
+/**
+ * A stop of the timeline by a guard, which is a safety condition on a step. The stop has either happened, or is
+ * predicted to happen if nothing changes.
+ */
 export interface GuardStop {
   readonly atNs: number;
   readonly guard: string;
@@ -45,13 +51,13 @@ export interface SkippedStepInfo {
   readonly reason: string;
   /** When the step was skipped. */
   readonly atNs: number;
-  /** The step was due, but there was nothing to inject. */
+  /** True if the step became due, but had no target to inject into. */
   readonly hasFired?: boolean;
   /** The guard that stopped the timeline before this step. */
   readonly guard?: string;
 }
 
-/** The current scheduling state of a step. */
+/** The current scheduling state of a step. 'placed' means that its start and end times are known. */
 export type StepPlacement =
   | { readonly type: 'placed'; readonly step: PlacedStep }
   /** `untilNs` is when to check the step again even if nothing changes, or Infinity for never. */
@@ -60,10 +66,12 @@ export type StepPlacement =
 
 export type TimelinePlacement = ReadonlyMap<string, StepPlacement>;
 
-/** A window of zero length would have no boundaries. */
+/** The minimum duration of a step. A step of zero length would produce no timeline boundaries. */
 export const MIN_STEP_NS = 1000;
 
-/** Computes the times of all steps. It is pure, and is called again whenever an input changes. */
+/**
+ * Computes the start and end times of all steps. It is a pure function, and is called again whenever an input changes.
+ */
 export function placeSteps(
   steps: readonly PlannedStep[],
   inputs: StepPlacementInputs,
@@ -157,7 +165,10 @@ class StepPlacer {
     return Math.max(endNs, startNs + MIN_STEP_NS);
   }
 
-  /** If the referenced step is skipped, a step that waits for its boundary ends at the time of the skip. */
+  /**
+   * Returns the end time of a step that ends at another step's start or end. If that other step is skipped, returns the
+   * time of the skip.
+   */
   #resolveEndBoundary(edge: WindowBoundary): number | undefined {
     const resolved = this.#resolveBoundary(edge);
     if (resolved.type === 'at') return resolved.ns;

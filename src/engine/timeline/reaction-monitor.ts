@@ -16,8 +16,8 @@ import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
 
 /**
- * Measures whether nodes react to the frames that faults send. Each kind provides the check, and this class passes
- * frames and node reports to it.
+ * Measures whether nodes react to the frames that faults send, such as rogue BPDUs. Each fault kind provides its own
+ * check. This class passes captured frames and kernel state updates to those checks.
  */
 export class ReactionMonitor {
   readonly #listeners = new Map<unknown, ReactionListener>();

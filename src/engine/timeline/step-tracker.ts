@@ -18,7 +18,8 @@ import type { PlannedFault } from '../../fault/planned-fault.ts';
 export type ResolvedFaults = Pick<PlacedStep, 'faults' | 'skipReason'>;
 
 /**
- * Resolves a step's live targets from the current signal values. If one fault has no target, none of them is injected.
+ * Resolves the targets that depend on a signal, such as the current VRRP master. If one fault of the step has no
+ * target, none of its faults is injected.
  */
 function resolveFaults({ faults }: PlannedStep, board: SignalBoard): ResolvedFaults {
   const resolved: PlannedFault[] = [];
@@ -52,9 +53,9 @@ interface WatchedConditions {
 }
 
 /**
- * Tracks when the steps of a run happen, from the plan, the signals and the outcomes so far. A trigger with a hold time
- * schedules its step in advance, so the boundary needs no further decision when it is due. If the condition becomes
- * false before then, the step is rescheduled. Times are in ns since ready.
+ * Computes when the steps of a run happen, from the plan, the signal values and the steps that have already run. When a
+ * trigger condition becomes true, its step is scheduled in advance for the end of the hold time, so it starts without
+ * delay. If the condition becomes false before then, the step is rescheduled. Times are in ns since ready.
  */
 export class StepTracker {
   readonly #steps: readonly PlannedStep[];
@@ -109,7 +110,7 @@ export class StepTracker {
     return hasChanged;
   }
 
-  /** Returns the current placement of all steps. Skips are final. */
+  /** Returns the current schedule of all steps. A step that was skipped once stays skipped. */
   place(nowNs: number): TimelinePlacement {
     let placement = this.#place(nowNs, this.#guardStop);
     const stop = this.#guardStop ?? this.#predictStop(placement);
@@ -136,7 +137,10 @@ export class StepTracker {
     this.#endTimesNs.set(step, atNs);
   }
 
-  /** Returns the guard that ends a step at this time, if there is one. */
+  /**
+   * Returns the guard (safety condition) that ends a step at this time, if there is one. A guard with `then: stop` also
+   * stops the timeline.
+   */
   checkGuardTrip(step: string, atNs: number): GuardTrip | undefined {
     const entry = this.#guards.get(step);
     if (

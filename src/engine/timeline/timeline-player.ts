@@ -36,14 +36,13 @@ const MAX_SLEEP_NS = 2 ** 30 * 1e6;
 const RESUME_LEAD_NS = 100e6;
 
 /**
- * Plays the steps of the plan:
- *
+ * Executes the steps of the plan:
  * 1. `StepTracker` and `placeSteps` compute the time of each step from the signals.
- * 2. `computeBoundaries` turns the steps into state changes.
- * 3. `BoundarySender` sends future changes to the link namespace, which applies them with its own timer.
- * 4. Its reports go to `TimelineRecorder` and `NodeChangeRunner`, and back to the tracker.
- *
- * `#refresh` repeats this whenever a signal moves a step. Times are in ns since ready, unless they are called lab ns.
+ * 2. `computeBoundaries` turns the steps into boundaries, which are timed state changes.
+ * 3. `BoundarySender` sends future boundaries to the link namespace, which applies them with a precise timer.
+ * 4. The link namespace reports each applied boundary to `TimelineRecorder`, `NodeChangeRunner` and `StepTracker`.
+ * `#refresh` repeats this whenever a signal change reschedules a step. Times are in ns since ready, except `labNs` and
+ * `originNs`, which are absolute lab times.
  */
 export class TimelinePlayer {
   readonly #context: TimelinePlayerContext;
@@ -191,7 +190,7 @@ export class TimelinePlayer {
     this.#onChange?.();
   }
 
-  /** Never returns early, although Node.js timers can fire up to a millisecond early. */
+  /** Sleeps until `atNs`. It never returns early, although Node.js timers can fire up to a millisecond early. */
   async sleepUntil(atNs: number, signal: AbortSignal): Promise<void> {
     for (let remainingNs = Infinity; remainingNs > 0;) {
       remainingNs = atNs - this.#nowNs();
@@ -221,7 +220,10 @@ export class TimelinePlayer {
     return step && toActualNs(step[`${edge}Ns` as const], this.#pause) + offsetNs;
   }
 
-  /** Returns a placed step. In a control run, it uses the planned times if the step has a fixed start. */
+  /**
+   * Returns a step with its concrete times. In a control run (a run without faults), a step with a fixed start keeps
+   * its planned times.
+   */
   #getPlacedStep(id: string): PlacedStep | undefined {
     const placed = this.#placement.get(id);
     if (placed !== undefined) return placed.type === 'placed' ? placed.step : undefined;
@@ -283,8 +285,8 @@ export class TimelinePlayer {
   }
 
   /**
-   * Uses a callback instead of an `AbortSignal`. There can be thousands of boundaries, and an abort costs more than a
-   * boundary.
+   * Waits until the timeline state changes, or until `atNs`. It uses a callback instead of an `AbortSignal`, because
+   * there can be thousands of boundaries and an abort costs more than processing one.
    */
   #waitForChange(atNs: number): Promise<void> {
     const waitNs = Math.min(atNs - this.#nowNs(), MAX_SLEEP_NS);

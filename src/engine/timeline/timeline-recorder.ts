@@ -22,7 +22,10 @@ export class TimelineRecorder {
     this.verificationCollector = verifications;
   }
 
-  /** @param getActivePeriods returns the periods in which a step's faults were active */
+  /**
+   * Logs the events for a boundary that was applied, including the fault verification of each step that ends.
+   * @param getActivePeriods returns the periods in which a step's faults were active
+   */
   logBoundary(
     boundary: TimelineBoundary,
     report: BoundaryReport,
@@ -47,7 +50,8 @@ export class TimelineRecorder {
       for (const verification of this.verificationCollector.getStepEvents(step, active))
         this.#log.add(toNs, verification);
     }
-    // A burst fault changes links hundreds of times, so the read-back is logged only when a step changes.
+    // A burst fault changes links hundreds of times, so the link state from the kernel is logged only when a step
+    // changes.
     const changed = boundary.stepChanges.filter((change) => this.#tracker.isInjected(change.step));
     const step = [...new Set(changed.map((change) => change.step))].join(' ');
     if (step === '') return;

@@ -8,7 +8,10 @@ import type { VerificationReport } from '../../wire/link-namespace.ts';
 import type { FaultVerificationEvent } from '../../events/events.ts';
 import type { ReactionMonitor } from './reaction-monitor.ts';
 
-/** Collects the latest counters of every fault and direction, and pairs them with the configured effect. */
+/**
+ * Collects the latest packet counters of every fault and link direction, and compares them with the configured effect
+ * to build the fault verification events.
+ */
 export class VerificationCollector {
   readonly #reports = new Map<string, VerificationReport>();
   readonly #expectedEffects = new Map<string, readonly ExpectedEffect[]>();
@@ -30,7 +33,10 @@ export class VerificationCollector {
     this.#reports.set(`${fault} ${quantity} ${link} ${direction}`, report);
   }
 
-  /** @param active the periods in which the step's faults were active, in lab ns */
+  /**
+   * Returns the fault verification events of a step.
+   * @param activePeriods the periods in which the step's faults were active, as absolute lab times
+   */
   getStepEvents(
     step: string,
     activePeriods: readonly FaultSpan[],

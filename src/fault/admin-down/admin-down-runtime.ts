@@ -7,8 +7,9 @@ import { withNodeNetlink } from '../../undo/network.ts';
 import type { InjectNodeFault } from '../inject.ts';
 
 /**
- * Runs the equivalent of `ip link set DEV down` for every endpoint of the target. The kernel then deletes configuration
- * from the interface and from the interfaces on top of it. Healing restores the static part; daemons restore their own.
+ * Runs the equivalent of `ip link set DEV down` for every target interface. The kernel then deletes configuration, such
+ * as routes and IPv6 addresses, from that interface and from the interfaces stacked on it. When the fault ends, chaos
+ * restores the static configuration. Daemons restore the configuration that they had added.
  */
 export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verifyEffect }) => {
   const { endpoints } = fault.target;

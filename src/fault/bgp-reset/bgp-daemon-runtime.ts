@@ -13,10 +13,11 @@ export interface DaemonBgpSession {
   readonly vrf: string;
   readonly address: string;
   readonly isEstablished: boolean;
-  /** Changes when the session goes down and comes back. */
+  /** Identifies the current connection. The value changes when the session goes down and is established again. */
   readonly connectionId: string;
 }
 
+/** Lists and resets the BGP sessions of a node, with the same interface for FRR and BIRD. */
 export interface BgpDaemon {
   /** Returns the sessions of all VRFs. */
   listSessions(): Promise<readonly DaemonBgpSession[]>;
@@ -24,7 +25,10 @@ export interface BgpDaemon {
   isSameConnection(a: string, b: string): boolean;
 }
 
-/** @throws if the node runs neither FRR's bgpd nor BIRD */
+/**
+ * Returns a client for the BGP daemon that runs in the node.
+ * @throws if the node runs neither FRR's bgpd nor BIRD
+ */
 export function getBgpDaemon(node: StartedNode): BgpDaemon {
   if (runsFrrDaemon(node, 'bgpd')) return createFrrDaemon(node);
   if (findBirdSocket(node) !== undefined) return createBirdDaemon(node);
@@ -38,7 +42,7 @@ const frrNeighborSchema = z.object({
   portForeign: z.number().optional(),
   connectionsDropped: z.number(),
 });
-/** Each VRF lists its id and name next to its neighbors. */
+/** In FRR's output, each VRF object holds its ID and name (a number and a string) as well as its neighbors. */
 const frrVrfsSchema = z.record(
   z.string(),
   z.record(z.string(), z.union([frrNeighborSchema, z.string(), z.number()])),
@@ -61,7 +65,8 @@ function createFrrDaemon(node: StartedNode): BgpDaemon {
           return {
             ...{ name, vrf, isEstablished: bgpState === 'Established' },
             address: hostForeign === 'Unknown' ? name : hostForeign,
-            // bgpd deletes a dynamic neighbor together with its counter, so the ports are included too.
+            // When a dynamic neighbor disconnects, bgpd deletes it together with its drop counter. The TCP ports still
+            // distinguish the new connection from the old one.
             connectionId: [each.connectionsDropped, portLocal, portForeign].join(),
           };
         }),

@@ -10,6 +10,7 @@ import { getBgpDaemon, type BgpDaemon, type DaemonBgpSession } from './bgp-daemo
 const MAX_POLLS = 20;
 const POLL_MS = 50;
 
+/** Resets the matching BGP sessions in each target node, and verifies that every established session went down. */
 export const injectBgpReset: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { neighbor } = context.fault.params as BgpResetParams;
   const daemon = getBgpDaemon(node);

@@ -3,7 +3,7 @@ import type { WireFaultKind } from '../fault.ts';
 
 const schema: z.ZodType<Record<string, never>> = z.strictObject({});
 
-/** For each targeted direction, removes carrier from the end at which frames enter the link. */
+/** Simulates a pulled cable. For each target direction, the sending interface loses carrier. */
 export const carrierLoss: WireFaultKind<Record<string, never>> = {
   name: 'carrier-loss',
   acts: 'wire',

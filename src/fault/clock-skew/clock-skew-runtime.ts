@@ -14,6 +14,7 @@ import { resolveNodePath } from '../../linux/fs/node-path.ts';
 import { watchReads } from '../../linux/fs/watch-reads.ts';
 import { findMainProcesses } from '../node/process-runtime.ts';
 
+/** Shifts a daemon's wall clock by writing an offset to the file that libfaketime reads. */
 export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { fault, undo, signal, verifyEffect } = context;
   const { service, ahead, behind } = fault.params as ClockSkewParams;

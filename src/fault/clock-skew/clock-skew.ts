@@ -69,7 +69,8 @@ function skewEnvironment(service: string): Readonly<Record<string, string>> {
     LD_PRELOAD: `${faketimeLibraryPath()}:libc.so.6`,
     FAKETIME_TIMESTAMP_FILE: skewFilePath(service),
     FAKETIME_CACHE_DURATION: (SKEW_CACHE_MS / 1000).toString(),
-    // The lab creates these objects before the daemon starts, so that they still work after a change of user.
+    // Names libfaketime's semaphore and shared memory object. chaos creates both before the daemon starts, so that they
+    // remain usable if the daemon switches to another user.
     FAKETIME_SHARED: `/chaos-clock-${service} /chaos-clock-${service}`,
     FAKETIME_DONT_FAKE_MONOTONIC: '1',
   };

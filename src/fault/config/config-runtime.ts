@@ -15,6 +15,7 @@ import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { getNodeService } from '../node/process-runtime.ts';
 
+/** Changes a node's configuration, either by running FRR commands or by replacing a file. */
 export const injectConfig: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { vtysh, undo = [] } = context.fault.params as ConfigParams;
   if (vtysh === undefined) return replaceFile(node, context);
@@ -29,7 +30,10 @@ export const injectConfig: InjectNodeFault = injectInEachNode(async (node, conte
 /** Matches `interface NAME` and its abbreviations. */
 const INTERFACE_LINE = /^\s*int(?:e|er|erf|erfa|erfac|erface)?[ \t]+(\S+)/gmu;
 
-/** FRR accepts lines for a missing interface. They have an effect only if the interface appears during the fault. */
+/**
+ * Reports the fault as having no effect if a configured interface is missing at both its start and its end. FRR accepts
+ * commands for a missing interface without an error.
+ */
 function verifyInterfacesExist(
   node: StartedNode,
   lines: readonly string[],
@@ -52,8 +56,8 @@ const SAVE_CONFIG_COMMAND = /^\s*(?:do\s+)?(?:wr\w*|copy?)(?:\s|$)/mu;
 const FRR_DIRECTORY = '/etc/frr';
 
 /**
- * Journals the saved FRR configuration. Otherwise a saved change would outlive the fault and be loaded when a daemon
- * restarts.
+ * Backs up FRR's configuration files in the undo journal. Otherwise a change saved with `write memory` would outlive
+ * the fault and be loaded when a daemon restarts.
  */
 async function backUpSavedConfig(node: StartedNode, { undo }: NodeFaultContext): Promise<void> {
   // FRR writes frr.conf or one file per daemon, and keeps the previous version of each as .sav.

@@ -6,6 +6,7 @@ import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { findProcessTrees } from '../node/process-runtime.ts';
 
+/** Simulates a CPU quota by repeatedly freezing and thawing the target processes. */
 export const injectCpuPressure: InjectNodeFault = injectInEachNode(
   async (node, { fault, undo, now }) => {
     const { service, share: runFraction, period } = fault.params as CpuPressureParams;

@@ -22,6 +22,7 @@ interface ResizableTmpfs {
   resize(bytes: number): Promise<void>;
 }
 
+/** Makes a filesystem full by shrinking its tmpfs to the used size plus the requested free space. */
 export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { fault, undo }) => {
   const { path, free } = fault.params as DiskFullParams;
   const volume = findVolume(node, path);
@@ -55,7 +56,10 @@ function formatFreeSpace({ enginePath }: ResizableTmpfs): string {
   return `${bfree * bsize} bytes free`;
 }
 
-/** @throws if the path is neither on a tmpfs nor on an overlay backed by a tmpfs */
+/**
+ * Returns the tmpfs that stores the files under `path`.
+ * @throws if the path is neither on a tmpfs nor on an overlay backed by a tmpfs
+ */
 function findVolume(node: StartedNode, path: string): ResizableTmpfs {
   const mount = findMount(node, path);
   if (mount.type === 'tmpfs') {

@@ -13,6 +13,7 @@ import { formatProcessTarget } from '../node/process-target.ts';
 const ATTACH_TIMEOUT_MS = 5000;
 const POLL_INTERVAL_MS = 2;
 
+/** Simulates a slow disk by attaching strace to the target processes and delaying their sync system calls. */
 export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { delay, ...target } = context.fault.params as DiskSlowParams;
   const processes = findProcessTrees(node, target);

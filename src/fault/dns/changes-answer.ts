@@ -31,7 +31,7 @@ export function changesAnswer(
       const question = readQuestion(reply);
       const realAnswer = question === undefined ? undefined : readAddress(reply, question);
       if (question === undefined || realAnswer === undefined) return true;
-      // The default TTL is not part of the requested fault, so only an explicit TTL counts.
+      // A different TTL counts as a change only if the scenario sets `ttl` explicitly.
       if (ttlS !== undefined && ttlS !== realAnswer.ttlS) return true;
       return readAnswerData(reply, question).some((data) => !data.equals(addressBytes(address)));
     }

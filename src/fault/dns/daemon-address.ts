@@ -1,10 +1,11 @@
-/** The default of `resolver`. */
+/** The default value of the `resolver` parameter of the `dns` fault. */
 const LOOPBACK = '127.0.0.1';
 
 /**
- * Returns the address at which the proxy reaches the daemon. `udpTable` is the node's /proc/net/udp. A daemon that does
- * not listen on the loopback is found if it has exactly one address.
- * @throws if the node listens on port 53, but only at other addresses
+ * Returns the address to which the fault's proxy forwards DNS queries. This is normally `resolver`. If `resolver` is
+ * the default and the daemon listens on exactly one other address, that address is returned. `udpTable` is the content
+ * of the node's /proc/net/udp.
+ * @throws if the node listens on port 53, but no usable address is found
  */
 export function findDnsDaemonAddress(resolver: string, udpTable: string): string {
   const listenAddresses = [...udpTable.matchAll(/^\s*\d+: ([0-9A-F]{8}):0035 /gmu)].map(

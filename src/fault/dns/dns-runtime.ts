@@ -27,12 +27,13 @@ const DNS_PORT = 53;
 const FIRST_PROXY_PORT = 53_053;
 const PORT_RANGE = 100;
 const DEFAULT_TTL_S = 60;
-/** How long the end of the fault waits for the daemon to answer pending queries. */
+/** How long to wait, when the fault ends, for the daemon to answer pending queries. */
 const DRAIN_TIMEOUT_MS = 1000;
 const DRAIN_POLL_MS = 5;
-/** How long the verification waits for a query in flight, if nothing has shown an effect yet. */
+/** How long fault verification waits for pending replies if no answer has been changed yet. */
 const VERIFY_TIMEOUT_MS = 100;
 
+/** Redirects a node's incoming UDP DNS queries to a proxy, which changes the answers. */
 export const injectDns: InjectNodeFault = injectInEachNode(
   async (node, { fault, undo, verifyEffect, notice }) => {
     const configured = fault.params as DnsFaultParams;
@@ -56,13 +57,15 @@ export const injectDns: InjectNodeFault = injectInEachNode(
       release: async () => {
         try {
           if (isPoweredOff(node)) return;
-          // New queries go to the daemon again. The last answers still need NAT, which the chain and a `ct` rule keep on.
+          // Remove the redirect, so that new queries reach the daemon again. Pending answers still need NAT, so keep
+          // the chain and add a `ct` rule, which keeps connection tracking enabled.
           runNft(
             node,
             `table ${table} { chain in {}; }; flush table ${table}; add rule ${table} in ct state new`,
           );
           await proxy.drain();
-          // If the node has other NAT rules, a client that keeps its source port would stay redirected.
+          // Delete the conntrack entries of the redirect. If the node has other NAT rules, a client that reuses its
+          // source port would otherwise stay redirected.
           node.inNet(() => {
             deleteRedirectedUdp(port);
           });

@@ -11,6 +11,9 @@ import {
   validateFrameClass,
 } from '../wire/frame-class.ts';
 
+/**
+ * The parameters of the `drop` fault. `match` is the traffic filter, and `ratio` is the drop probability from 0 to 1.
+ */
 export interface DropParams {
   readonly match: FrameClass;
   readonly ratio: number;

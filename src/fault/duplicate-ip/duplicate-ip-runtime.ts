@@ -3,7 +3,10 @@ import type { StartReactionCheck } from '../reaction.ts';
 import { NeighborTracker, type NodeNeighborEntry } from '../wire/neighbor-tracker-runtime.ts';
 import type { DuplicateIpParams } from './duplicate-ip.ts';
 
-/** Checks whether any node's neighbor cache maps the address to the rogue MAC address. */
+/**
+ * Verifies the `duplicate-ip` fault: the ARP or IPv6 neighbor cache of some node must map the claimed IP address to the
+ * rogue MAC address.
+ */
 export const verifyDuplicateIp: StartReactionCheck<DuplicateIpParams> = (
   params,
   _,

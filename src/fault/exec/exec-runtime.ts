@@ -4,6 +4,7 @@ import type { ExecParams } from './exec.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 
+/** Runs the fault's command in each target node, and registers its undo command for the end of the fault. */
 export const injectExec: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { argv, undo, rc } = context.fault.params as ExecParams;
   let output = '';

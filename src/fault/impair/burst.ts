@@ -2,14 +2,15 @@ import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import type { FaultSpan } from '../fault.ts';
 import { exponential, uniform } from '../random.ts';
 
-/** Shorter gaps and bursts are not worth two state changes. */
+/** The minimum length of a burst or gap. A shorter one would not be worth reconfiguring the link twice. */
 const MIN_LENGTH_NS = 1000;
 
 /**
- * Generates the bursts of a continuous-time Gilbert model within a span. Burst lengths are exponential with mean
- * `lengthNs`, and gaps are exponential with mean lengthNs * (1 - mean) / mean. The span starts inside a burst with
- * probability `mean`, so the expected fraction of time in bursts is `mean` even for a short span. The exponential
- * distribution is memoryless, so the rest of that first burst is distributed like a new one.
+ * Generates the loss bursts of a continuous-time Gilbert model within a time span. `model.mean` is the fraction of time
+ * spent in bursts.
+ * Burst lengths are exponentially distributed with mean `lengthNs`, and gaps with mean lengthNs * (1 - mean) / mean.
+ * The span starts inside a burst with probability `model.mean`, so the expected loss is correct even for a short span.
+ * The exponential distribution is memoryless, so the rest of that first burst has the same distribution as a new burst.
  */
 export function generateBursts(
   model: { readonly mean: number; readonly lengthNs: number },

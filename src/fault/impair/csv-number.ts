@@ -35,9 +35,9 @@ function inferDecimalMark(digits: string): DecimalMark {
 }
 
 /**
- * Detects the decimal mark from all cells of a file. For example, 42,5 shows how to read 1,250. If no cell decides it,
- * a semicolon-separated file has decimal commas, because that is why spreadsheets use semicolons. Other files have
- * points.
+ * Detects the decimal mark from all cells of a file. For example, a cell with 42,5 shows that 1,250 means 1.25. If
+ * every cell is ambiguous, commas in a semicolon-separated file are taken as decimal marks, because spreadsheets use
+ * semicolons in those locales. In other files, a point is taken as the decimal mark.
  */
 export function detectDecimalMark(cells: Iterable<string>, separator: string): DecimalMark {
   const found = new Set<DecimalMark>();
@@ -57,7 +57,7 @@ export function detectDecimalMark(cells: Iterable<string>, separator: string): D
 }
 
 export interface CsvNumber {
-  /** A plain decimal number, in the syntax of quantities. */
+  /** The number without digit grouping and with a decimal point, such as '1234.5'. */
   readonly decimalText: string;
   readonly unit: string;
 }

@@ -20,8 +20,9 @@ export interface CsvTable {
 const SEPARATORS = ['\t', ';', '|', ','];
 
 /**
- * Matches a formula error in the first cell of a row: `#N/A`, `#REF!`, `#WERT!`, or `####` in a narrow column. If it
- * were read as a comment, the row would be dropped silently. So a placeholder replaces its # while the CSV parser runs.
+ * Matches the # of a spreadsheet formula error at the start of a row: `#N/A`, `#REF!`, `#WERT!`, or `####` in a narrow
+ * column. The CSV parser would treat such a row as a comment and drop it silently. To prevent that, the # is replaced
+ * with a placeholder during parsing.
  */
 const FORMULA_ERROR_HASH = /^#(?=(?:[\p{Lu}\d/¡¿]+[!?]|\p{Lu}\/\p{Lu}|NV|#+)\s*[\t;|,])/gmu;
 const HASH_PLACEHOLDER = '\uE023';

@@ -8,11 +8,14 @@ import { textOrMap } from '../wire/text-or-map.ts';
 import { traceSchema, type ImpairTrace } from './trace.ts';
 
 export interface ImpairParams {
-  /** The frames to impair: all frames, or one class. */
+  /** The traffic filter that selects the frames to impair. An empty filter matches all frames. */
   readonly match: FrameClass;
   readonly loss?: ImpairLoss;
   readonly profile?: string;
-  /** Recorded delay, jitter, loss and rate. If set, `impairment` holds at most the distribution. */
+  /**
+   * Time-varying delay, jitter, loss and rate from a CSV file. With a trace, `impairment` can contain only the jitter
+   * distribution.
+   */
   readonly trace?: ImpairTrace;
   /** All settings except loss. */
   readonly impairment: Omit<Impairment, 'lossRatio' | 'gemodel' | 'fourState'>;
@@ -99,6 +102,7 @@ const inputSchema = z.strictObject({
 
 type ImpairInput = z.infer<typeof inputSchema>;
 
+/** Validates the YAML parameters of the `impair` fault and converts them to `ImpairParams`. */
 export const impairSchema: z.ZodType<ImpairParams> = inputSchema
   .superRefine((input, context) => {
     for (const [key, reason] of findProblems(input)) {
@@ -155,7 +159,8 @@ function findProblems(input: ImpairInput): readonly (readonly [key: string, mess
 }
 
 /**
- * Returns the keys that conflict with `trace`. They belong in a second fault, which combines with the trace as usual.
+ * Returns an error for each key that cannot be combined with `trace`. Users can set those keys in a second `impair`
+ * fault on the same link.
  */
 function findTraceConflicts(input: ImpairInput): readonly [string, string][] {
   const compatibleKeys = ['trace', 'match', 'distribution'];

@@ -19,8 +19,8 @@ import { readTraceCsv } from './trace-csv.ts';
 /* Implements `impair` with a trace, where each row of a CSV file changes the impairment. */
 
 /**
- * Adds the rows to the parameters, so that the plan no longer needs the file. Returns undefined if it has reported
- * errors.
+ * Reads the trace's CSV file and copies its rows into the parameters, so that the plan does not depend on the file.
+ * Returns undefined if errors in the file were reported.
  */
 export function loadTrace(
   params: ImpairParams,
@@ -43,8 +43,8 @@ export function loadTrace(
 }
 
 /**
- * Returns the worst value of each column as one desired state. It is never applied, because the phases cover the whole
- * fault.
+ * Returns one desired state with the worst value of each trace column. This state is never applied to the link, because
+ * a phase is active for the whole duration of the fault.
  */
 export function traceDesiredStates(
   params: ImpairParams,
@@ -61,6 +61,7 @@ export function traceDesiredStates(
   ];
 }
 
+/** Returns one phase for each trace row that applies during the fault. */
 export function tracePhases(
   params: ImpairParams,
   trace: ImpairTrace,
@@ -89,6 +90,7 @@ function rowDesiredState(
   return { kind: 'impair', link, direction, fault, match, impairment: combined, changes: true };
 }
 
+/** Returns the effects that fault verification should measure: the time-weighted mean of each column. */
 export function traceExpectedEffects(trace: ImpairTrace): readonly ExpectedEffect[] {
   const columns = getTraceColumns(trace);
   const effects: ExpectedEffect[] = [];

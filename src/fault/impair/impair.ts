@@ -22,7 +22,10 @@ import {
 import { describeLoss, lossDependence, meanLoss } from './loss.ts';
 import { describeTrace, maxTraceDurationNs } from './trace.ts';
 
-/** Applies any netem impairment, or time-based burst loss, to all frames or to one class. */
+/**
+ * Applies netem impairments (delay, loss, rate and others) or time-based burst loss to all frames, or to the frames
+ * that match a filter.
+ */
 export const impair: WireFaultKind<ImpairParams> = {
   name: 'impair',
   acts: 'wire',
@@ -101,8 +104,8 @@ function constantDesiredStates(
 }
 
 /**
- * Between bursts, the drop rule stays with ratio 0. It still counts frames, so the measured loss is a fraction of all
- * traffic.
+ * Returns the drop rule for burst loss. `ratio` is 1 during a burst and 0 between bursts. The rule stays installed
+ * between bursts to count frames, so that the measured loss is a fraction of all traffic.
  */
 function burstDesiredStates(
   { match, loss }: ImpairParams,

@@ -18,7 +18,10 @@ export type ImpairLoss =
   | { readonly type: 'gemodel'; readonly model: GilbertElliott }
   | { readonly type: 'state'; readonly model: FourStateLoss };
 
-/** Measured with 5000 frames: `loss 10% 90%` drops none, `30% 75%` drops 3.2 %, and `60% 50%` drops 70.5 %. */
+/**
+ * The error message for netem's loss correlation, which does not produce the configured loss. Measured with 5000
+ * frames: `loss 10% 90%` drops none, `30% 75%` drops 3.2 %, and `60% 50%` drops 70.5 %.
+ */
 export const LOSS_CORRELATION_MESSAGE =
   'loss correlation is not supported, because netem does not produce the configured loss with it (10% at 90% correlation drops nothing); use loss: {burst: {mean: 10%, length: 200ms}}';
 
@@ -128,7 +131,10 @@ export function meanLoss(loss: ImpairLoss): number {
   }
 }
 
-/** Returns how strongly the losses of consecutive frames are correlated. The confidence interval depends on it. */
+/**
+ * Returns how strongly the losses of consecutive frames are correlated. Fault verification needs this to compute the
+ * confidence interval of the measured loss.
+ */
 export function lossDependence(loss: ImpairLoss): LossDependence | undefined {
   switch (loss.type) {
     case 'random':
@@ -145,8 +151,8 @@ export function lossDependence(loss: ImpairLoss): LossDependence | undefined {
 }
 
 /**
- * Treats the model as two states: good, and burst (including its good frames). A burst ends with probability p31 from
- * state 3.
+ * Approximates the loss correlation of the four-state model by reducing it to two states: good, and burst (states 2 and
+ * 3). A burst can end only from state 3, with probability p31.
  */
 function stateCorrelation({ p13, p31, p32, p23 }: FourStateLoss): number {
   const lostFractionInBurst = p32 + p23 === 0 ? 1 : p23 / (p32 + p23);

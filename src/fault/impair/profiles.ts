@@ -3,7 +3,10 @@ export interface ImpairProfile {
   readonly about: string;
   /** The source of each value. Assumptions are marked as such. */
   readonly source: string;
-  /** The parameters of `impair`, as written in YAML. Keys next to `profile:` override them. */
+  /**
+   * The parameters of the `impair` fault, as written in YAML. Parameters that a scenario sets together with `profile:`
+   * override them.
+   */
   readonly impair: Readonly<Record<string, unknown>>;
 }
 

@@ -9,6 +9,7 @@ import { parseCsvTable } from './csv-table.ts';
 import type { CsvCell, CsvTable } from './csv-table.ts';
 import type { TraceRow } from './trace.ts';
 
+/** A validation error in a CSV file. `near` is a suggested spelling for a "did you mean" hint. */
 export interface CsvProblem {
   /** Line and column are 1-based. */
   readonly line: number;
@@ -46,11 +47,11 @@ const COLUMNS: Readonly<Record<string, TraceColumnSpec>> = {
 const MAX_ROWS = 10_000;
 /** Large enough for `MAX_ROWS` rows with ignored columns. */
 const MAX_CHARACTERS = 4_000_000;
-/** The minimum time between rows. Applying a row takes about a tenth of it. */
+/** The minimum time between rows. Applying a row to a link takes about a tenth of this time. */
 const MIN_ROW_INTERVAL_NS = 1e6;
-/** With this many problems, it is probably the wrong file. */
+/** Parsing stops after this many errors, because the file is probably not a trace. */
 const MAX_PROBLEMS = 10;
-/** Title rows may precede the header. */
+/** The number of rows to search for the header, because title rows may precede it. */
 const MAX_TITLE_ROWS = 20;
 
 const HEADER_HINT = 'a header such as: time in s,delay in ms,jitter in ms,loss in %,rate in mbit';

@@ -15,6 +15,7 @@ export interface TraceRow {
   readonly rateBitPerSec?: number;
 }
 
+/** A time series of delay, jitter, loss and rate values from a CSV file, which the `impair` fault replays on a link. */
 export interface ImpairTrace {
   /**
    * The path from the scenario. The planner reduces it to the base name, so that a run does not depend on the file's
@@ -31,7 +32,7 @@ export interface ImpairTrace {
 
 export type TraceColumn = Exclude<keyof TraceRow, 'atNs'>;
 
-/** Limits a looping trace, because each row is a separate state change on every link. */
+/** The maximum number of row changes for a looping trace. Each change reconfigures every target link. */
 const MAX_ROW_CHANGES = 20_000;
 
 const file = z.string().min(1);
@@ -74,7 +75,7 @@ export interface TraceSegment extends FaultSpan {
   readonly rowNumber: number;
 }
 
-/** Lays out the rows over a fault's active period. The first row starts when the fault starts. */
+/** Returns the time interval in which each row applies during a fault. The first row starts when the fault starts. */
 export function getTraceSegments(
   trace: ImpairTrace,
   { fromNs, toNs }: FaultSpan,

@@ -17,7 +17,7 @@ import {
 } from '../node/process-runtime.ts';
 import { buildRestartActions } from './restart-actions-runtime.ts';
 
-/** Signals on which a daemon exits even if it has a handler. */
+/** Signals after which a daemon is expected to exit, even if it has a handler. */
 const TERMINATING_SIGNALS: readonly string[] = [
   'KILL',
   'TERM',
@@ -28,10 +28,14 @@ const TERMINATING_SIGNALS: readonly string[] = [
   'BUS',
 ];
 
+/**
+ * Sends a signal to the target processes. If they exit and `restart` is set, they are restarted when the fault ends.
+ */
 export const injectKill: InjectNodeFault = injectInEachNode(async (node, context) => {
   const params = context.fault.params as KillParams;
   const service = params.service === undefined ? undefined : getNodeService(node, params.service);
-  // SIGKILL includes the children. Otherwise they would notice the parent's exit and notify their neighbors.
+  // SIGKILL is also sent to all descendants. Otherwise they would notice the parent's exit and notify their protocol
+  // peers.
   const processes = (params.signal === 'KILL' ? findProcessTrees : findMainProcesses)(node, params);
   const terminating = findProcessesThatWillExit(node, processes, params);
   const terminates = terminating.length > 0;
@@ -45,7 +49,7 @@ export const injectKill: InjectNodeFault = injectInEachNode(async (node, context
   const about = shouldRestart
     ? `${node.name}: start ${programName}`
     : `${node.name}: nothing to undo`;
-  // Each restart is in the journal before the first signal is sent.
+  // Write every restart action to the undo journal before sending the first signal.
   for (const each of otherActions)
     await context.undo.step({ about, apply: () => undefined, undo: each });
   await context.undo.step({
@@ -53,7 +57,8 @@ export const injectKill: InjectNodeFault = injectInEachNode(async (node, context
     apply: () => signalProcesses(node, processes, terminating, params, context),
     undo,
   });
-  // Only SIGKILL is certain to be the cause: a handler of another signal may exit or crash.
+  // Only SIGKILL is certain to be the cause of the exit. After another signal, the process may have exited or crashed
+  // in its handler.
   const ended = params.signal === 'KILL' ? 'ended by' : 'ended after';
   const outcome = terminates ? ended : 'received';
   const restartNote = terminates && !params.restart ? ' (no restart)' : '';

@@ -15,7 +15,8 @@ import { buildServiceRestartAction } from '../node/process-runtime.ts';
 
 /**
  * Returns the undo actions that restart processes after they are killed. The main process of a service is restarted as
- * that service. A process whose ancestor is also killed is left for that ancestor to restart.
+ * that service. A process is skipped if one of its ancestors is also killed, because the restarted ancestor starts it
+ * again.
  */
 export function buildRestartActions(
   node: StartedNode,
@@ -71,7 +72,10 @@ function listServiceProcesses({
   return [...new Set(members)].map(({ pid, startTicks }) => ({ pid, startTicks }));
 }
 
-/** Finds a service that chaos started. Others do not count: in an existing lab, every process name is a service. */
+/**
+ * Returns the service whose main process is among `processes`. Only services that chaos started count, because in an
+ * existing lab every process name is listed as a service.
+ */
 function findServiceAmong(
   node: StartedNode,
   processes: readonly ProcessInfo[],
@@ -82,8 +86,8 @@ function findServiceAmong(
 }
 
 /**
- * Returns the `exec` line that started a daemon with a changed process title, such as `nginx`, if exactly one line runs
- * that program.
+ * Returns the command in the node's `exec` list that started a program. This is needed for daemons that overwrite their
+ * command line, such as nginx. Returns undefined unless exactly one command runs that program.
  */
 function findExecCommand(
   { topology }: StartedNode,

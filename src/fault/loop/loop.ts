@@ -6,10 +6,14 @@ import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { ResolvedFaultParams, WireFaultKind } from '../fault.ts';
 import { validateLoopRates, findRingLinks } from '../wire/switch-loops.ts';
 
+/**
+ * The parameters of the `loop` fault. `join` names two switch ports to connect with an extra cable. `deaf` names a
+ * switch port whose incoming BPDUs are dropped. Exactly one of them is set.
+ */
 export interface LoopParams {
   readonly join?: readonly [string, string];
   readonly deaf?: string;
-  /** The resolved form, set by the planner. */
+  /** The parameters resolved against the topology. The planner sets this field. */
   readonly inLab?: ResolvedLoop;
 }
 

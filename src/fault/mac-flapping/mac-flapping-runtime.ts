@@ -3,7 +3,10 @@ import { NeighborTracker, type NodeNeighborEntry } from '../wire/neighbor-tracke
 import { SwitchTracker } from '../wire/switch-tracker-runtime.ts';
 import type { MacFlappingParams } from './mac-flapping.ts';
 
-/** Checks whether the switch at the end of the link newly learned the address on that port. */
+/**
+ * Verifies the `mac-flapping` fault: the switch that receives the spoofed frames must learn their source MAC address on
+ * the receiving port.
+ */
 export const verifyMacFlapping: StartReactionCheck<MacFlappingParams> = (
   { of: mac },
   direction,
@@ -18,7 +21,8 @@ export const verifyMacFlapping: StartReactionCheck<MacFlappingParams> = (
       each.node === port.node && each.address === null && each.mac === mac;
     const isOnPort = ({ index }: NodeNeighborEntry): boolean => portIndexes.includes(index);
     return neighbors.measureReaction(fromNs, (learned, present) => {
-      // The address may also be known on another port in another VLAN, and stay there.
+      // A new entry does not count as a move if the address is still known on another port, which can happen in another
+      // VLAN.
       const isElsewhere = present.some((each) => isSpoofedEntry(each) && !isOnPort(each));
       return learned.some((each) => {
         if (!isSpoofedEntry(each) || !each.present || !isOnPort(each)) return false;

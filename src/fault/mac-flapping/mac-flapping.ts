@@ -8,7 +8,10 @@ import { ETHER_TYPE, buildEthernetFrame } from '../wire/frames/ethernet.ts';
 import { formatSendInterval, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
 
 export interface MacFlappingParams {
-  /** A MAC address. In a scenario, it can also be the endpoint that has the address. */
+  /**
+   * The MAC address to spoof. A scenario can name an endpoint such as `h1:eth1` instead; the planner replaces it with
+   * the endpoint's MAC address.
+   */
   readonly of: string;
   readonly everyNs: number;
 }

@@ -7,6 +7,7 @@ import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { findProcessTrees } from '../node/process-runtime.ts';
 
+/** Limits the address space (RLIMIT_AS) of each target process to its current size plus `headroom`. */
 export const injectMemoryPressure: InjectNodeFault = injectInEachNode(
   async (node, { fault, undo }) => {
     const { headroom, ...target } = fault.params as MemoryPressureParams;

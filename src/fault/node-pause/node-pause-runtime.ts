@@ -6,7 +6,10 @@ import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { freezeProcesses } from '../node/freezer-runtime.ts';
 
-/** Freezes the node's processes. Its links are cut separately, in the link namespace. */
+/**
+ * Freezes all processes of each target node. The engine separately drops all frames on the node's links (see
+ * node-pause.ts).
+ */
 export const injectNodePause: InjectNodeFault = injectInEachNode(async (node, context) => {
   if (node.container !== undefined) return pauseContainer(node, node.container, context);
   const processes = processesInNetns(node.netnsFd);

@@ -13,7 +13,8 @@ export const nodePause: NodeFaultKind<Record<string, never>> = {
   example: 'node-pause: { node: r1 }',
   knownBy: 'chaos checks that the processes are frozen, and counts the dropped packets',
   describe: () => 'paused',
-  // The node's kernel would keep answering and forwarding, so its links are cut.
+  // Freezing processes does not stop the kernel from answering and forwarding packets, so the node's links also drop
+  // all frames.
   asks: () => [{ quantity: 'cut' }],
   wants: (_, { link, direction }, fault) => [{ kind: 'cut', link, direction, fault }],
   load: async () => (await import('./node-pause-runtime.ts')).injectNodePause,

@@ -2,6 +2,7 @@ import { processesInNetns } from '../../linux/process/processes.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 
+/** Powers off each target node, and powers it on again when the fault ends. */
 export const injectNodeStop: InjectNodeFault = injectInEachNode(async (node, { undo }) => {
   const { name, power, netnsFd } = node;
   if (power === null) throw new Error(`${name}: this driver cannot power off nodes`);

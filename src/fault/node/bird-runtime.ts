@@ -13,7 +13,10 @@ export function findBirdSocket(node: StartedNode): string | undefined {
   return findSocketInNode(node, /\/bird[^/]*\.(?:ctl|sock)$/u);
 }
 
-/** @throws if BIRD does not answer */
+/**
+ * Sends a command to BIRD's control socket and returns the reply.
+ * @throws if BIRD does not answer
+ */
 export async function queryBird(node: StartedNode, command: string): Promise<BirdReply> {
   const control = BirdControl.open(node, { onClose: () => undefined });
   const timer = setTimeout(() => control?.close(), NODE_COMMAND_TIMEOUT_MS);
@@ -24,13 +27,17 @@ export async function queryBird(node: StartedNode, command: string): Promise<Bir
   throw new Error(`${node.name}: BIRD did not answer '${command}'`);
 }
 
-/** @throws if BIRD does not answer or rejects the command */
+/**
+ * Sends a command to BIRD's control socket and returns the reply text.
+ * @throws if BIRD does not answer or rejects the command
+ */
 export async function queryBirdOrThrow(node: StartedNode, command: string): Promise<string> {
   const { isError, text } = await queryBird(node, command);
   if (isError) throw new Error(`${node.name}: BIRD rejected '${command}': ${text}`);
   return text;
 }
 
+/** Returns BIRD's protocol instances, such as one per BGP neighbor. */
 export async function listBirdInstances(node: StartedNode): Promise<readonly BirdInstance[]> {
   return parseBirdInstances(await queryBirdOrThrow(node, SHOW_PROTOCOLS));
 }

@@ -3,7 +3,10 @@ import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { parseListeningPaths } from '../../observe/clients/listening-sockets-runtime.ts';
 
-/** Returns the path, inside the node, of a listening Unix socket. This finds a daemon no matter how it was started. */
+/**
+ * Returns the path, inside the node, of a listening Unix socket that matches `pattern`. Searching for the socket
+ * detects a daemon regardless of how it was started.
+ */
 export function findSocketInNode({ initPid }: StartedNode, pattern: RegExp): string | undefined {
   const sockets = readOrDefault('', () =>
     readFileSync(`/proc/${String(initPid)}/net/unix`, 'utf8'),

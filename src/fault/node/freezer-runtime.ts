@@ -25,8 +25,9 @@ export interface Freezer {
 }
 
 /**
- * Returns the cgroup v2 freezer in the embedded kernel, where chaos owns all cgroups. Neither a frozen process nor its
- * parent can detect it. On the host kernel, a cgroup would outlive a killed sandbox, so SIGSTOP is used instead.
+ * Creates a freezer for the processes. In the embedded kernel, where chaos owns all cgroups, it uses the cgroup v2
+ * freezer, which neither a frozen process nor its parent can detect. On the host kernel it uses SIGSTOP, because a
+ * cgroup would be left behind if the sandbox were killed.
  */
 export function createFreezer(name: string, processes: readonly ProcessInfo[]): Freezer {
   return runsInEmbeddedKernel()

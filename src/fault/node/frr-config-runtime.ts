@@ -51,9 +51,9 @@ export function negateConfigLine({ parentBlocks, text }: FrrConfigLine): FrrConf
 }
 
 /**
- * Applies lines to a node's FRR daemons as one journaled step, and returns the resulting configuration diff. The undo
- * succeeds only if the running configuration then matches the original. With `only`, just the lines that contain one of
- * these words are compared.
+ * Applies configuration commands to a node's FRR daemons as one undoable step, and returns the resulting configuration
+ * diff. The undo succeeds only if it restores the original running configuration. If `compareKeywords` is given, that
+ * comparison covers only the lines that contain one of the keywords.
  */
 export async function changeFrrConfig(
   node: StartedNode,
@@ -75,7 +75,7 @@ export async function changeFrrConfig(
       do: 'run',
       node: toNodeRef(node),
       argv: buildVtyshArgv(undoLines),
-      // Without --noerror, vtysh stops at a line that reverts something that was never applied.
+      // The fallback command. Without --noerror, vtysh stops at the first undo line whose change was never applied.
       otherwise: buildVtyshArgv(undoLines, '--noerror'),
       rc: 0,
       shown: `${node.name}: the configuration is restored`,
@@ -93,13 +93,20 @@ export async function changeFrrConfig(
   return `${node.name}: ${change}`;
 }
 
-/** Checks the syntax of its arguments as a configuration file, without sending them to a daemon. */
+/**
+ * A shell script that syntax-checks its arguments as lines of an FRR configuration file, without sending them to a
+ * daemon.
+ */
 const DRY_RUN_SCRIPT = `printf '%s\\n' "$@" | ${VTYSH.join(' ')} --dryrun --inputfile /proc/self/fd/0`;
 
 /** Matches commands that vtysh accepts interactively, but not in a file. */
 const INTERACTIVE_ONLY = /^\s*(do|conf\w*)\s/u;
 
-/** @throws if FRR does not recognize one of the lines */
+/**
+ * Checks the syntax of FRR commands without applying them. The check is skipped if a command is valid only in
+ * interactive mode.
+ * @throws if FRR does not recognize one of the lines
+ */
 export async function validateFrrCommands(
   node: StartedNode,
   commands: readonly string[],

@@ -18,7 +18,10 @@ import type { ProcessTarget } from './process-target.ts';
 
 /** How long a process may take to exit after a terminating signal. */
 export const PROCESS_EXIT_TIMEOUT_MS = 10_000;
-/** A wrapper that exits later than this after the kill has failed for another reason. */
+/**
+ * If a wrapper process, such as a shell or tini, exits later than this after its child was killed, the exit is not
+ * attributed to the fault.
+ */
 const WRAPPER_EXIT_TIMEOUT_MS = PROCESS_EXIT_TIMEOUT_MS + 2000;
 const POLL_INTERVAL_MS = 2;
 
@@ -27,7 +30,10 @@ export function formatServicePid({ pid }: NodeService): string {
   return pid === null ? '(no process)' : `(pid ${pid})`;
 }
 
-/** @throws if the node has no such daemon */
+/**
+ * Returns the node's daemon with this name.
+ * @throws if the node has no such daemon
+ */
 export function getNodeService(node: StartedNode, name: string): NodeService {
   const service = node.services.find((each) => each.name === name);
   if (service === undefined) throw new Error(`${node.name} has no service '${name}'`);
@@ -78,7 +84,10 @@ export function findProcessTrees(node: StartedNode, target: ProcessTarget): read
 /** Programs that run one command and exit with its status. */
 const WRAPPERS = /^(?:tini|dumb-init|docker-init|timeout|time|flock|su|sudo|runuser|npm\b.*)$/u;
 
-/** Records that a fault is about to end these processes. Their descendants and their wrappers may exit with them. */
+/**
+ * Records that a fault is about to terminate these processes, so that their exits are attributed to the fault. This
+ * includes their descendants and their wrapper processes, which may exit with them.
+ */
 export function markExpectedExits(
   node: StartedNode,
   targets: readonly ProcessInfo[],
@@ -118,8 +127,8 @@ export function buildServiceRestartAction({ name }: StartedNode, service: NodeSe
 }
 
 /**
- * Waits until the service handle has noticed the exit, which is slightly later than /proc shows it. A supervisor may
- * have restarted the daemon by then.
+ * Waits until `service.pid` no longer refers to a killed process. This happens slightly later than the exit shows in
+ * /proc. A supervisor may have restarted the daemon by then.
  */
 export async function waitForServiceExit(
   service: NodeService,

@@ -17,10 +17,12 @@ export interface PartitionBypass {
 }
 
 /**
- * Returns the link directions that implement a partition. A direct link between two blocked nodes is cut. If a switch
- * outside the partition is between them, frames are dropped by source MAC address on the receiver's link. A router
- * outside the partition replaces the source address, so that path cannot be blocked and is returned as a bypass. Any
- * node with links to two networks may be a router. A node with links to a single network is a host.
+ * Returns the link directions on which frames must be dropped to implement a partition. There are three cases:
+ * - Two separated nodes are directly linked: all frames in that direction are dropped.
+ * - A switch outside the partition is between them: frames are dropped by source MAC address on the receiver's link.
+ * - A router outside the partition is between them: the router replaces the source MAC address, so the path cannot be
+ * blocked. The function then returns that bypass instead.
+ * Any node with links to two networks is treated as a possible router.
  */
 export function findPartitionCuts(
   blocked: BlockedSenders,
@@ -61,7 +63,7 @@ export function findPartitionCuts(
 interface PeerPort {
   readonly link: TopologyLink;
   readonly peer: string;
-  /** The direction toward the node. */
+  /** The link direction from the peer to this node. */
   readonly direction: WireDirection['direction'];
   readonly peerMac: string;
 }
@@ -106,7 +108,7 @@ interface ReachedMember {
   readonly node: string;
   /** The MAC address of the interface through which the member is reached. */
   readonly mac: string;
-  /** A node on the path that is not a switch. */
+  /** The first node on the path that is not a switch, or null if the path has only switches. */
   readonly router: string | null;
 }
 
@@ -116,7 +118,10 @@ interface SearchHop {
   readonly viaLink: TopologyLink;
 }
 
-/** Returns the partition members that can reach the receiver through non-members, searching from `start`. */
+/**
+ * Returns the partition members that can reach `receiver` through nodes outside the partition. It runs a breadth-first
+ * search from `start`.
+ */
 function findMembersBehind(
   receiver: string,
   start: SearchHop,

@@ -17,6 +17,10 @@ import {
 import type { BlockedSenders, PartitionShape } from './partition-sides.ts';
 import { findPartitionCuts, type PartitionCut } from './partition-links.ts';
 
+/**
+ * The parameters of the `partition` fault, named as in YAML. Either `groups` lists the sides, or `of` lists the nodes
+ * and `into` gives the shape to divide them into.
+ */
 export interface PartitionParams {
   readonly groups?: readonly (readonly string[])[];
   readonly of?: readonly string[];
@@ -24,7 +28,10 @@ export interface PartitionParams {
   readonly middle?: string;
   readonly shuffle?: boolean;
   readonly toward?: string;
-  /** The resolved form, set by the planner: the blocked senders of each node, and the resulting link cuts. */
+  /**
+   * The parameters resolved against the topology, set by the planner. The first list has the blocked senders of each
+   * receiver. The second list has the link directions that drop frames.
+   */
   readonly inLab?: {
     readonly deaf: readonly (readonly [receiver: string, blockedSenders: readonly string[]])[];
     readonly silences: readonly PartitionCut[];

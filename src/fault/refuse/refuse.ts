@@ -17,7 +17,7 @@ export interface RefuseParams {
   readonly answer: RejectReply;
 }
 
-/** Unicast protocols, whose sender can be answered by a device on the path. */
+/** The unicast protocols. Only for these can a device on the path send a reset or an ICMP error back to the sender. */
 const REJECTABLE_PROTOCOLS: readonly ProtocolClass[] = [
   'tcp',
   'udp',

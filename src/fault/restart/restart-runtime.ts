@@ -15,6 +15,7 @@ import {
 } from '../node/process-runtime.ts';
 import type { RestartParams } from './restart.ts';
 
+/** Stops a daemon with SIGTERM (or SIGKILL after a timeout) and starts it again immediately. */
 export const injectRestart: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { service: name } = context.fault.params as RestartParams;
   const service = getNodeService(node, name);
@@ -34,7 +35,7 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
       startErrors.push(...(await tryStart(service)));
     },
     undo: buildServiceRestartAction(node, service),
-    // There is nothing to report, because the fault itself has restarted the daemon.
+    // The undo has no message, because the daemon was already restarted during injection.
     describeUndo: () => '',
   });
   const label = `${node.name}: ${oldProcesses.map(formatProcessName).join(', ')}`;
@@ -46,7 +47,10 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
   return `${label} exited and failed to restart`;
 });
 
-/** Starts a daemon. Returns the error if it exited, or an empty list if it is running, even if it is not ready yet. */
+/**
+ * Starts a daemon. Returns a list with one error message if the daemon exited. Returns an empty list if it is running,
+ * even if it is not ready yet.
+ */
 async function tryStart(service: NodeService): Promise<readonly string[]> {
   try {
     await service.start();

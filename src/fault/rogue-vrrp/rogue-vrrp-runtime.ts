@@ -11,7 +11,10 @@ import type { VrrpAdvert } from '../wire/frames/vrrp.ts';
 /** A router needs some time to read an advertisement and release the address. */
 const REACTION_TIME_NS = 0.5e9;
 
-/** When nodes took or released the virtual addresses that a rogue router claims on a link, in time order. */
+/**
+ * The times at which nodes acquired or released a VRRP group's virtual address, in time order. `holds` is true if the
+ * node acquired it.
+ */
 type VirtualAddressChanges = {
   readonly tNs: number;
   readonly node: string;
@@ -80,11 +83,11 @@ class VrrpRouterTracker implements ReactionListener {
 }
 
 /**
- * Counts the routers that were master when the fault started, and how many of them stepped down. Both counts are 0 if
- * no router of the group was ever seen. The result is null if no master had to step down.
- *
- * Silence proves little, because keepalived delays its advertisements after every foreign one, even one that it
- * discards. So the check is whether the master released the address.
+ * Verifies the `rogue-vrrp` fault. Counts the routers that were master when the fault started, and how many of them
+ * released the virtual address. Both counts are 0 if no router of the group was ever seen. The result is null if no
+ * master was expected to step down.
+ * A pause in the master's advertisements would not be proof, because keepalived delays its next advertisement after
+ * receiving one from another router, even one that it discards.
  */
 export const verifyRogueVrrp: StartReactionCheck<VrrpAdvert> = (advert, { link }, getListener) => {
   const vrrpRouters = getListener(VrrpRouterTracker);

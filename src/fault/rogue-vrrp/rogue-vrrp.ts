@@ -5,9 +5,12 @@ import type { WireFaultKind } from '../fault.ts';
 import { PASSWORD_BYTES, buildVrrpAdvert, type VrrpAdvert } from '../wire/frames/vrrp.ts';
 import { formatSendInterval, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
 
-/** Higher than any AH sequence number that the routers have reached since they started. */
+/**
+ * The base sequence number for the IPsec Authentication Header (AH). It is higher than any number that the real routers
+ * can have reached.
+ */
 const FIRST_AH_SEQUENCE = 2 ** 30;
-/** The limit per step, because all signed advertisements are built before the step starts. */
+/** The maximum number of AH-signed advertisements per step. All of them are built before the step starts. */
 const MAX_SIGNED_ADVERTS = 10_000;
 
 const address = z.union([z.ipv4(), z.ipv6()]);

@@ -11,14 +11,16 @@ import { queryBird, listBirdInstances, queryBirdOrThrow } from '../node/bird-run
 import { ANNOUNCING_PROTOCOLS, inlineIncludes, prependExportRules } from './bird-export-rules.ts';
 
 /**
- * BIRD has no command that withdraws one prefix. It loads a copy of its configuration from this directory, whose export
- * filters include a rule file for each withdrawn prefix. So faults can overlap and end in any order.
+ * The directory in the node that holds a modified copy of BIRD's configuration. BIRD has no command to withdraw a
+ * single prefix, so chaos makes it load this copy. The copy's export filters include one rule file per withdrawn
+ * prefix, so faults can overlap and end in any order.
  */
 const WITHDRAW_DIRECTORY = '/run/chaos-withdraw';
 
 /**
- * Loads the copy, or the original configuration when no rule is left. Arguments: the control socket, and a rule file to
- * remove first. A reconfiguration enables protocols that an operator has disabled, so they are disabled again.
+ * A shell script that makes BIRD load the modified configuration, or the original one if no rule file is left. Its
+ * arguments are the control socket and, optionally, a rule file to remove first. Reconfiguring re-enables protocols
+ * that an operator had disabled, so the script disables them again.
  */
 const RECONFIGURE_SCRIPT = `socket=$1
 [ -d ${WITHDRAW_DIRECTORY} ] || exit 0
@@ -52,6 +54,7 @@ export async function listBirdExports(
   return names;
 }
 
+/** Makes BIRD stop exporting a prefix until the fault ends. */
 export async function withdrawFromBird(
   node: StartedNode,
   socket: string,

@@ -8,9 +8,9 @@ import { VTYSH, type FrrConfigLine } from '../node/frr-config-runtime.ts';
 export interface BgpAnnouncement {
   /** The configuration block: 'router bgp 65001 vrf red'. */
   readonly routerBlock: string;
-  /** The neighbors that it advertises the prefix to. */
+  /** The neighbors to which this BGP instance advertises the prefix. */
   readonly advertisedTo: readonly string[];
-  /** The best path was originated here. */
+  /** Whether this router originated the best path. */
   readonly isLocallyOriginated: boolean;
   readonly isRedistributed: boolean;
 }
@@ -36,7 +36,10 @@ export function listBgpRouters(config: readonly FrrConfigLine[]): readonly strin
   return config.map(({ text }) => text).filter((text) => text.startsWith('router bgp '));
 }
 
-/** @throws if bgpd's answer cannot be parsed */
+/**
+ * Returns the state of the prefix in each of the given `router bgp` blocks.
+ * @throws if bgpd's answer cannot be parsed
+ */
 export async function queryBgpAnnouncements(
   node: StartedNode,
   routers: readonly string[],

@@ -9,10 +9,10 @@ import {
 } from '../node/frr-config-runtime.ts';
 
 /**
- * Removes `lines` from the running configuration, and hides the prefix in the `router bgp` blocks `redistributing`.
- *
+ * Makes FRR withdraw a prefix until the fault ends. It removes `lines`, which originate the prefix, from the running
+ * configuration. `redistributing` lists the `router bgp` blocks that redistribute the prefix.
  * Changing a `redistribute` statement would flap all of its prefixes. Instead, a `network` statement adds a better path
- * with the community NO_ADVERTISE (RFC 1997), and bgpd withdraws this one prefix from every neighbor.
+ * with the NO_ADVERTISE community (RFC 1997), so bgpd withdraws only this prefix from every neighbor.
  */
 export function withdrawFromFrr(
   node: StartedNode,

@@ -22,7 +22,8 @@ const LOCAL_TABLE = 255;
 const LOOPBACK_INDEX = 1;
 
 /**
- * Returns the node's local addresses in the prefix, or none if the node also forwards part of the prefix.
+ * Returns the node's own addresses within the prefix. Returns an empty list if the node also forwards traffic for part
+ * of the prefix.
  */
 export function findLocalOnlyAddresses(node: StartedNode, prefix: string): readonly string[] {
   const routes = withNodeNetlink(node, listRoutes);
@@ -47,10 +48,12 @@ export function listRoutesTo(node: StartedNode, prefix: string): readonly RouteM
   );
 }
 
+/** Returns whether a routing protocol, such as BGP or OSPF, installed the route. */
 export function isLearnedRoute({ protocol }: RouteMessage): boolean {
   return !isStaticProtocol(protocol) && !NON_LEARNED_PROTOCOLS.includes(protocol);
 }
 
+/** Deletes kernel routes, and restores them when the fault ends. */
 export async function deleteRoutes(
   node: StartedNode,
   prefix: string,

@@ -21,9 +21,13 @@ import { findLocalOnlyAddresses } from './kernel-routes-runtime.ts';
 import type { RouteParams } from './route.ts';
 import { withdrawPrefix } from './withdraw-runtime.ts';
 
-/** Precedes every table except the local one, so the rule wins however the routes change. */
+/**
+ * The priority of the black-hole `ip rule`. Only the lookup in the local table comes earlier, so the rule applies
+ * regardless of route changes.
+ */
 const RULE_PREFERENCE = '1';
 
+/** Withdraws, leaks or black-holes a prefix on each target node. */
 export const injectRoute: InjectNodeFault = injectInEachNode((node, context) => {
   const { withdraw, leak, 'black-hole': blackHole = '' } = context.fault.params as RouteParams;
   if (withdraw !== undefined) return withdrawPrefix(node, canonicalPrefix(withdraw), context);
@@ -112,7 +116,8 @@ async function leakPrefix(
     node,
     context,
     lines.flatMap((line) => toVtyshCommands(line)),
-    // Undo in the same order. vtysh stops at a line that was never applied, which happens if chaos is killed partway.
+    // Undo the lines in the same order as they were applied. If chaos was killed partway, vtysh stops at the first line
+    // that was never applied.
     lines.flatMap((line) => toVtyshCommands(negateConfigLine(line))),
     [prefix, ...(hasImportCheck ? ['import-check'] : [])],
   );

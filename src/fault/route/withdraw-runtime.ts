@@ -40,7 +40,8 @@ export async function withdrawPrefix(
   context: NodeFaultContext,
 ): Promise<string> {
   const config = runsFrrDaemon(node, 'zebra') ? await readRunningConfig(node) : [];
-  // With a route map, the default route depends on other routes, so a withdrawal may remove it.
+  // With a route map, `default-originate` depends on other routes, so withdrawing a route may still remove the default
+  // route.
   const unconditionalDefault = findDefaultOriginateLines(config, prefix).find(
     ({ text }) => !text.includes(' route-map '),
   );

@@ -2,10 +2,13 @@ import type { StartReactionCheck } from '../reaction.ts';
 import { SwitchTracker } from '../wire/switch-tracker-runtime.ts';
 import type { StormParams } from './storm.ts';
 
-/** A value of IFLA_BRPORT_STATE. */
+/** The value of IFLA_BRPORT_STATE for a forwarding bridge port (BR_STATE_FORWARDING). */
 const FORWARDING = 3;
 
-/** Reports no reaction if spanning tree blocked the ingress port for the whole fault. */
+/**
+ * Verifies the `storm` fault. Reports that the storm had no effect if spanning tree blocked the ingress port for the
+ * whole fault. Otherwise it returns null, which means no finding.
+ */
 export const verifyStorm: StartReactionCheck<StormParams> = (_, direction, getListener) => {
   const switches = getListener(SwitchTracker);
   return ({ fromNs }) => {

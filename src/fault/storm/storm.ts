@@ -14,7 +14,10 @@ import { validateLoopRates, findRingLinks } from '../wire/switch-loops.ts';
 
 const FRAME_TYPES = ['broadcast', 'multicast', 'unknown-unicast', 'arp'] as const;
 
-/** The highest rate that a lab's links and one thread can handle. The line rate of a real port is far higher. */
+/**
+ * The highest frame rate that the lab's links and a single sending thread can sustain. The line rate of a real port is
+ * far higher.
+ */
 const MAX_FRAMES_PER_SECOND = 50_000;
 
 const schema = z
@@ -43,7 +46,7 @@ const schema = z
     perSecond: input.rate,
     bytes: input.size,
     atMostNs: input['at-most'],
-    // The amplification limit.
+    // The maximum amplification: how often each frame may cross one segment before chaos stops the storm.
     mostAmplified: input['abort-above'],
   }));
 

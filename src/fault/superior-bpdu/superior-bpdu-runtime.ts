@@ -8,13 +8,14 @@ import {
 
 const REACTION_TIME_NS = 0.2e9;
 /**
- * A bridge counts as silent after this many hello intervals without a BPDU. Its interval is known from before the
- * fault.
+ * A bridge counts as silent after this many hello intervals without a BPDU. The hello interval is taken from the
+ * bridge's last BPDU.
  */
 const SILENT_INTERVALS = 1.5;
 
 /**
- * Checks whether the switch accepted the rogue as root. The port then becomes its root port, where it sends no BPDUs.
+ * Verifies the `superior-bpdu` fault: the switch must accept the rogue bridge as root. The receiving port then becomes
+ * the root port, so the switch stops sending BPDUs on it.
  */
 export const verifySuperiorBpdu: StartReactionCheck<ConfigBpdu> = (
   { priority, mac },

@@ -6,7 +6,10 @@ import {
 } from '../wire/switch-tracker-runtime.ts';
 import type { TopologyChangeParams } from './topology-change.ts';
 
-/** Checks whether the switch acknowledged the notifications. It discards them on a port that is not designated. */
+/**
+ * Verifies the `topology-change` fault: the switch must acknowledge the STP topology change notifications. A switch
+ * discards notifications that do not arrive on a designated port.
+ */
 export const verifyTopologyChange: StartReactionCheck<TopologyChangeParams> = (
   _,
   direction,

@@ -52,7 +52,10 @@ const flow = z
     }),
   }));
 
-/** The keys that select a frame class. Spread them into a kind's schema. */
+/**
+ * The YAML keys that define a frame class, which is a traffic filter such as "VRRP" or "TCP to port 179". Spread them
+ * into the schema of a fault kind.
+ */
 export const frameClassKeys = {
   protocol: protocol.optional(),
   flow: flow.optional(),
@@ -85,6 +88,7 @@ export function toFrameClass(input: FrameClassKeys): FrameClass {
   };
 }
 
+/** Returns whether the filter has no conditions, and so matches every frame. */
 export function isEmptyFrameClass(match: FrameClass): boolean {
   return Object.keys(match).length === 0;
 }
@@ -207,7 +211,10 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
   multicast: { isIp: true, about: 'frames to any Ethernet group address except broadcast' },
 };
 
-/** Rejects a class that no frame can match. The path of the result refers to `frameClassKeys`. */
+/**
+ * Returns a validation error if the filter contradicts itself, so that no frame can match. The error's `path` names a
+ * key of `frameClassKeys`.
+ */
 export function validateFrameClass(match: FrameClass): ParamRejection | undefined {
   const { protocol: protocolClass, flow: flowClass, largerThanBytes } = match;
   if (

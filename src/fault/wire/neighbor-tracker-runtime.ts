@@ -16,7 +16,10 @@ interface NeighborChange extends NodeNeighborEntry {
   readonly previousEntry: NodeNeighborEntry | undefined;
 }
 
-/** The kernel does not timestamp its updates, so they are read at this interval whenever another report arrives. */
+/**
+ * The minimum interval between reads of the neighbor updates. The kernel does not timestamp these updates, so they are
+ * read regularly, whenever a report from the link namespace arrives.
+ */
 const READ_INTERVAL_NS = 50e6;
 
 /**
@@ -55,8 +58,9 @@ export class NeighborTracker implements ReactionListener {
   }
 
   /**
-   * @param hasReacted decides, from the changes since `fromNs` and the current entries, whether any node accepted the
-   * frames
+   * Returns whether any node accepted the spoofed frames, or null if that is unknown.
+   * @param hasReacted receives the changes since `fromNs` and the current entries, and returns whether they show a
+   * reaction
    */
   measureReaction(
     fromNs: number,

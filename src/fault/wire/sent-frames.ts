@@ -8,15 +8,19 @@ import type {
   DesiredEffect,
 } from '../../desired-state/desired-effect.ts';
 
-/** Identical frames that a fault sends repeatedly. */
+/** The frames that a fault sends repeatedly, and the interval between two frames. */
 export interface RepeatedFrames {
   readonly frames: readonly CraftedFrame[];
   readonly everyNs: number;
 }
 
-/** The address of a simulated host or switch. Its frames are not counted as storm frames. */
+/**
+ * The default MAC address of a simulated rogue host or switch. Frames from this address are not counted as storm
+ * frames.
+ */
 export const ROGUE_MAC = '02:ca:06:00:00:01';
 
+/** Returns the desired state that sends the frames repeatedly on one link direction. */
 export function toSendDesiredState(
   { frames, everyNs }: RepeatedFrames,
   { link, direction }: WireDirection,

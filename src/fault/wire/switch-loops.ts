@@ -2,7 +2,10 @@ import { isBridge, type Topology, type TopologyLink } from '../../lab/topology.t
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { formatQuantity } from '../../scenario/units.ts';
 
-/** A loop of faster links keeps the machine permanently busy, and the warp clock does not advance while it is busy. */
+/**
+ * The maximum rate of a link on which frames may loop. On faster links, looping frames keep the CPU permanently busy,
+ * and the warp clock advances only while the CPU is idle.
+ */
 const MAX_LOOP_BIT_PER_SEC = 10e6;
 
 /** Returns the links that are part of a ring of switches. Frames could loop on them if spanning tree failed. */
@@ -28,7 +31,7 @@ export function findRingLinks(topology: Topology): readonly TopologyLink[] {
   });
 }
 
-/** Rejects links that are too fast to carry a loop. */
+/** Returns a validation error if one of the links exceeds `MAX_LOOP_BIT_PER_SEC`. */
 export function validateLoopRates(links: readonly TopologyLink[]): ParamRejection | undefined {
   const tooFastLink = links.find(({ rateBitPerSec }) => rateBitPerSec > MAX_LOOP_BIT_PER_SEC);
   if (tooFastLink === undefined) return undefined;

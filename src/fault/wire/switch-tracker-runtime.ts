@@ -5,7 +5,7 @@ import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
 import type { ReactionCounts, ReactionListener } from '../reaction.ts';
 
-/** Frames are reported in batches, at most this late. */
+/** The maximum delay between a frame on a link and its report to the engine. Frames are reported in batches. */
 export const MAX_REPORT_DELAY_NS = 0.6e9;
 
 /** The result when no switch runs spanning tree, so BPDUs have no receiver. */
@@ -67,14 +67,17 @@ export class SwitchTracker implements ReactionListener {
       .map((each) => each.ifindex);
   }
 
-  /** Returns the switch that receives a fault's frames. Its BPDUs travel in the opposite direction. */
+  /**
+   * Returns the BPDU state of the switch that receives a fault's frames. That switch sends its BPDUs in the opposite
+   * link direction.
+   */
   findReceivingBridge({ link, direction }: WireDirection): BpduSenderState | undefined {
     return this.#bpduSenders.get(`${link} ${direction === 'a>b' ? 'b>a' : 'a>b'}`);
   }
 
   /**
-   * Returns whether no switch except the rogue has ever sent a BPDU. Switches with spanning tree send some when the lab
-   * starts.
+   * Returns true if no switch except the rogue has ever sent a BPDU. Switches that run spanning tree send BPDUs when
+   * the lab starts. Always returns false for an existing lab, whose start was not observed.
    */
   hasNoSpanningTree(rogueBridgeId = ''): boolean {
     const realBridges = [...this.#bpduSenders.values()].filter(

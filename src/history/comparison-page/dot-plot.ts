@@ -35,7 +35,7 @@ export function renderDotPlot({ before, after }: ComparedMeasure): string {
     return `<g class="${i === 0 ? 'before' : 'after'}">${axis}${dots.join('')}${meanLine}</g>`;
   });
   const viewBox = `0 0 ${String(WIDTH)} ${String(HEIGHT)}`;
-  // The table cells next to the plot contain its values.
+  // Hide the plot from screen readers. The table cells next to it have the same information.
   return `<svg class="spread" viewBox="${viewBox}" aria-hidden="true">${rows.join('')}</svg>`;
 }
 

@@ -25,7 +25,10 @@ function computeMaxColumns(): number {
   return Math.max(12, Math.floor((Math.min(width, 1800) - 64) * 0.4 / 15)); // prettier-ignore
 }
 
-/** Shows each scenario across the batches, with the failing ones first. */
+/**
+ * Shows the dashboard grid, with one row per scenario variant and one column per batch of runs. Failing rows come
+ * first.
+ */
 export function ScenarioGrid() {
   const rows = visibleRows.value;
   const columns = visibleBatches.value.slice(-maxColumns.value);
@@ -125,7 +128,7 @@ function GridRow({ row, columns }: GridRowProps) {
 interface BatchTileProps {
   readonly cell: DashboardCell;
   readonly row: VisibleRow;
-  /** Tab stops once in each row, and the arrow keys move on from there. */
+  /** True for the one tile in each row that the Tab key reaches. The arrow keys move to the other tiles. */
   readonly isTabStop: boolean;
 }
 

@@ -25,7 +25,7 @@ export const dashboard: ReadonlySignal<DashboardData> = embeddedData;
 export const dashboardRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() =>
   unpackRuns(embeddedData.value),
 );
-/** The cells of each row, oldest first. */
+/** The grid cells of each row (scenario variant), oldest batch first. */
 export const cellsByRow: ReadonlySignal<ReadonlyMap<number, readonly DashboardCell[]>> = computed(
   () => buildDashboardGrid(dashboardRuns.value, embeddedData.value),
 );

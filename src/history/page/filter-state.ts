@@ -12,7 +12,10 @@ export interface DashboardFilter {
   /** An empty list selects all states. */
   readonly states: readonly DashboardCellState[];
   readonly text: string;
-  /** The start time of a batch, exactly as stored in the data. An empty string selects all. Its URL key is `night`. */
+  /**
+   * The start time of the batch to show, exactly as stored in the data. An empty string selects all batches. In the
+   * URL, this parameter is named `night`.
+   */
   readonly batchStart: string;
   /** The number of newest batches to show. 0 selects all. */
   readonly last: number;

@@ -108,7 +108,7 @@ export function TrendsSection() {
 }
 
 const MAX_RECENT_CHANGES = 8;
-/** Older changes are not listed as recent. */
+/** A change counts as recent if it happened within this many batches. */
 const RECENT_BATCHES = 14;
 
 function RecentChanges() {

@@ -143,7 +143,10 @@ function SeedLink({ run, name }: { readonly run: DashboardRun; readonly name: st
   );
 }
 
-/** Shows the summary of the first seed. Summaries that differ from it, usually only in their values, are collapsed. */
+/**
+ * Shows the result summary of the first seed in a group. If other seeds have a different summary, it is shown in a
+ * collapsed list.
+ */
 function GroupSummary({ group }: RunGroupProps) {
   const isOpen = useSignal(false);
   const [first = '', ...others] = [...groupBy(group, describeDashboardRun)].map(

@@ -109,14 +109,14 @@ function getLatestStatuses(newestBatch: number): readonly RowStatus[] {
     const earlier = (cellsByRow.value.get(row) ?? []).filter(({ batch }) => batch < cell.batch);
     const status = getRowStatus([...earlier, cell], cell.batch);
     if (status === undefined) return [];
-    // A fix is listed only until the next batch.
+    // A row is listed as fixed only if it was fixed in the newest batch.
     return status.kind === 'fixed' && cell.batch < newestBatch
       ? { ...status, kind: 'good' }
       : status;
   });
 }
 
-/** The scenario list has the remaining items. */
+/** The maximum length of a status list. The scenario grid below shows all rows. */
 const MAX_STATUS_ITEMS = 8;
 
 function StatusList({
@@ -174,7 +174,10 @@ export function describeDashboardCell({ state, runs, notRun }: DashboardCell): s
   return seedCount + describeDashboardRun(first);
 }
 
-/** Returns the answer. If the run did not pass, the reason comes first. */
+/**
+ * Returns the result of a run as text: the scenario's `answer`, preceded by the reason if the run did not pass. Without
+ * an answer, returns only the reason.
+ */
 export function describeDashboardRun({ answer, judgement, outcome }: DashboardRun): string {
   if (answer === '') return toSentence(judgement);
   return outcome === 'pass' ? toSentence(answer) : `${toSentence(judgement)} ${toSentence(answer)}`;
@@ -201,7 +204,10 @@ function RunLinks({ runs }: { readonly runs: readonly DashboardRun[] }) {
   );
 }
 
-/** Lists unrepeatable runs separately, because they are a bug in chaos that users can only report. */
+/**
+ * Lists the runs that differed from an earlier run with the same inputs. They are listed separately because they
+ * indicate a bug in chaos, not in the network.
+ */
 function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) {
   const unrepeatable = runs.filter(({ differsFrom }) => differsFrom >= 0);
   if (unrepeatable.length === 0) return null;

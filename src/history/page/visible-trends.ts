@@ -31,19 +31,20 @@ export interface DetectedTrendChanges {
   readonly changes: readonly TrendChange[];
 }
 
-/** The step changes by `trendKey`. They are detected in the background after the page has rendered. */
+/** The step changes by `getTrendKey`. They are detected in the background after the page has rendered. */
 export const detectedChanges: Signal<ReadonlyMap<string, DetectedTrendChanges>> = signal(new Map());
 
 export function getTrendKey({ row, name, points }: MeasureTrend): string {
   return [row.index, name, points[0]?.batch, points.at(-1)?.batch].join('\0');
 }
 
-/** Short enough not to disturb scrolling or typing. */
+/** The time slice for background change detection. It is short enough not to disturb scrolling or typing. */
 const SLICE_MS = 12;
 
 let timer = 0;
 effect(() => {
-  // Depend on both signals, because different runs may have the same rows.
+  // Read both Preact signals, so that the effect reruns when either changes. The runs can change while the rows stay
+  // the same.
   const pendingRows = runsByRow.value.size === 0 ? [].values() : visibleRows.value.values();
   clearTimeout(timer);
   const changesByTrend = new Map(detectedChanges.peek());

@@ -47,7 +47,7 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
       return node;
     },
     stop(): Promise<void> {
-      // The lab keeps running. The nodes stay open because the journaled undo actions still need them.
+      // The lab keeps running. The node handles stay open, because the undo actions in the journal still need them.
       events.close();
       return Promise.resolve();
     },
@@ -55,8 +55,9 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
 }
 
 /**
- * Journals the removal of the qdiscs that faults may add to a node's interfaces, before any fault runs. The nftables
- * rules need no entry, because the kernel removes them when their owner process exits.
+ * Writes an undo action to the journal for each interface, before any fault runs. The action removes the qdisc that a
+ * fault may add. nftables rules need no undo action, because the kernel removes them when the process that owns them
+ * exits.
  */
 async function journalQdiscRemoval(
   node: ContainerNode,
@@ -89,6 +90,7 @@ function findRunningServices(node: ContainerNode): readonly AttachedService[] {
   return [...firstByName.values()].map((entry) => new AttachedService(node, entry));
 }
 
+/** Starts monitoring the nodes, and prepares fault injection on every link that allows it. */
 async function connectAttachedNodes(
   topology: Topology,
   limits: AttachedLab['limits'],

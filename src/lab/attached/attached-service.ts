@@ -28,11 +28,14 @@ exec "$@"
 
 const FAIL_SCRIPT = 'echo "$1" >&2; exit 1';
 
-/** A program that chaos did not start, identified by its name and command line. */
+/**
+ * A daemon in an existing lab. chaos did not start it, so it finds the process by name and restarts it with its saved
+ * command line.
+ */
 export class AttachedService implements NodeService {
   readonly name: string;
   readonly #node: ContainerNode;
-  /** How the program was started. It is read while the program runs. */
+  /** The data that is needed to restart the program. It can be read only while the program runs. */
   #program: SavedProgram | undefined;
 
   constructor(node: ContainerNode, { command }: ProcessInfo) {

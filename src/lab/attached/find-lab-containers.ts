@@ -10,7 +10,7 @@ export interface LabContainer {
   readonly node: string;
   /** The Docker state: 'running', 'exited', 'paused' and so on. */
   readonly state: string;
-  /** The absolute path of the topology file that it was deployed from. */
+  /** The absolute path of the topology file from which the container was deployed. */
   readonly file: string;
 }
 
@@ -21,7 +21,7 @@ type ListedContainer = Pick<Docker.ContainerInfo, 'Id' | 'Names' | 'Labels' | 'S
 
 /**
  * Returns the containers of the named lab, sorted by node name.
- * @param heldLabFile The lab file, if `chaos lab up` holds a lab with this name.
+ * @param backgroundLabFile The lab file, if `chaos lab up` is running a lab with this name.
  * @throws ChaosError 'cannot-run-here' if the lab does not exist, is only partly running, or was started by chaos
  */
 export async function findLabContainers(
@@ -33,7 +33,7 @@ export async function findLabContainers(
   return selectLabContainers(all, lab, backgroundLabFile);
 }
 
-/** Does the work of `findLabContainers` on a given container list. */
+/** Selects the containers of the named lab from a container list. See `findLabContainers` for the errors. */
 export function selectLabContainers(
   all: readonly ListedContainer[],
   lab: string,
@@ -81,7 +81,10 @@ function isStartedByChaos({ Labels }: ListedContainer, lab: string): boolean {
   return run !== undefined && (deployedName === lab || deployedName === `chaos-${lab}-${run}`);
 }
 
-/** The links of such a lab end in the link namespace of the process that started it, which another run cannot use. */
+/**
+ * Creates the error for attaching to a lab that chaos started. The links of such a lab pass through a network namespace
+ * that belongs to the starting process, so another run cannot inject faults into them.
+ */
 export function labStartedByChaosError(lab: string, file = 'LAB.clab.yml'): ChaosError {
   const message = `cannot attach to lab '${lab}': it was started by chaos, and only labs deployed with containerlab are supported`;
   return new ChaosError('cannot-run-here', message, {

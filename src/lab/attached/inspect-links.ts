@@ -13,19 +13,19 @@ import {
   type TopologyLink,
 } from '../topology.ts';
 
-/** The init process of each container node. Other nodes, such as host bridges, are not included. */
+/** The PID of each container's init process, by node name. Other nodes, such as host bridges, are not included. */
 export type NodePids = ReadonlyMap<string, number>;
 
 interface NetworkSnapshot {
   readonly links: readonly VethInfo[];
   readonly qdiscs: readonly QdiscState[];
-  /** Whether the node has the nftables table of another run. */
+  /** Whether another chaos run is attached to the node. Such a run creates an nftables table there. */
   readonly hasAttachedRun: boolean;
 }
 
 /**
- * Checks that each link is a veth pair between its two nodes, and returns the ends on which faults are restricted. It
- * changes nothing. It needs CAP_SYS_ADMIN over the containers.
+ * Checks that each link is a veth pair between its two nodes. Returns the link endpoints on which some or all faults
+ * cannot be injected. This function only reads, but it needs CAP_SYS_ADMIN for the namespaces of the containers.
  */
 export function inspectLinks(
   { links }: Topology,

@@ -13,6 +13,7 @@ const KINDS_WITHOUT_CONTAINER: readonly string[] = [
   'ext-container',
 ];
 
+/** A lab that containerlab has deployed, with the Docker connection to reach it. */
 export interface RunningLab {
   /** The lab's name in containerlab. */
   readonly lab: string;
@@ -56,7 +57,7 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
   const attached: AttachedLab = { lab, socket, nodes, limits };
   return {
     ...topology,
-    // The bound files are already in the containers.
+    // Nothing needs to be mounted, because the containers already have their bind mounts.
     nodes: topology.nodes.map((node) => ({
       ...node,
       binds: [],
@@ -66,7 +67,10 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
   };
 }
 
-/** Detects the built-in image from the running programs, which are more reliable than the image name. */
+/**
+ * Returns the name of the built-in image that matches a node. The running programs are a more reliable indicator than
+ * the Docker image name.
+ */
 function detectImage(node: TopologyNode, programs: readonly string[]): string {
   if (programs.includes('zebra')) return 'frr';
   return programs.includes('keepalived') ? 'keepalived' : node.mappedImage;

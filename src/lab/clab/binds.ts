@@ -3,6 +3,7 @@ import type { LocatedString } from './node-definition.ts';
 import type { LabFile } from './lab-file.ts';
 import type { TopologyBind } from '../topology.ts';
 
+/** The information that is needed to resolve the host path of a bind mount. */
 export interface BindContext {
   /** The absolute directory against which relative sources are resolved. */
   readonly directory: string;
@@ -24,8 +25,9 @@ const HOST_SYSTEM_PATHS = [
 ];
 
 /**
- * Returns a node's binds, sorted by target. For the same target, a more specific level replaces a more general one.
- * Binds of host system paths are skipped and passed to `reportIgnored`.
+ * Returns a node's bind mounts, sorted by target path. If two entries have the same target, the more specific
+ * definition wins (node over group, kind and defaults). Binds of host system paths are skipped and passed to
+ * `reportIgnored`.
  */
 export function readNodeBinds(
   file: LabFile,

@@ -5,7 +5,7 @@ import { getElementShape, getShapeFields } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 
 /**
- * A number in a place where containerlab accepts any value (`vars`). It keeps its source text, because containerlab
+ * A number in a field that accepts any type, such as `vars`. The source text is kept, because containerlab
  * distinguishes 1 from 1.0.
  */
 export class NumberLiteral {

@@ -8,10 +8,11 @@ import { deriveMac } from './mac.ts';
 import { endpointFields } from './shape.ts';
 import { checkStrictly } from './strict-check.ts';
 
+/** The nodes that link endpoints may refer to. */
 export interface LinkNodes {
   /** All nodes in the file, including invalid ones. */
   readonly names: readonly string[];
-  /** The nodes that may use eth0 as a link endpoint. */
+  /** The nodes that have no management interface, and may therefore use eth0 as a link endpoint. */
   readonly nodesWithoutManagement: ReadonlySet<string>;
 }
 

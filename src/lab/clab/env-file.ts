@@ -84,7 +84,10 @@ function stripComment(line: string): string {
   return value.slice(start, end);
 }
 
-/** @param text The value, including its opening quote. */
+/**
+ * Removes the quotes from a value. In double quotes, it also resolves escapes and variables.
+ * @param text The value, including its opening quote.
+ */
 function unquote(text: string, quote: string, variables: ReadonlyMap<string, string>): string {
   const inner = text.replace(new RegExp(`^${quote}+|${quote}+$`, 'gu'), '');
   if (quote === "'") return inner;

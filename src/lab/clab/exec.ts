@@ -19,7 +19,10 @@ const STAGES_AFTER_EXEC = [
 ] as const;
 const STAGES = ['create', 'create-links', 'configure', 'healthy', 'exit'];
 
-/** Without a shell, `echo 1 > /proc/sys/…` succeeds but sets nothing. */
+/**
+ * `exec` lines run without a shell, so these operators have no effect. For example, `echo 1 > /proc/sys/…` succeeds but
+ * sets nothing.
+ */
 const SHELL_OPERATORS: readonly string[] = ['>', '>>', '<', '|', '&&', '||'];
 
 /**
@@ -38,7 +41,7 @@ export function readExec(
       const operator = words.find((word) => SHELL_OPERATORS.includes(word));
       if (operator !== undefined) {
         const message = `exec lines run without a shell, so '${operator}' is passed to '${words[0] ?? ''}' as an argument; to use a shell, write sh -c '…'`;
-        // The key is not 'exec', because that key is used for failed commands.
+        // Do not report this under the key 'exec', which is reserved for commands that failed.
         reportIgnored('no shell', line, message);
       }
       return words.length === 0 ? [] : [words];
@@ -75,7 +78,9 @@ function readStageCommands(
   });
 }
 
-/** Returns the paths of the entries in a stage's list, from the most general level to the most specific. */
+/**
+ * Returns the YAML paths of the entries in `stages.<stage>.<key>`, in inheritance order: defaults, kind, group, node.
+ */
 function listStageEntries(
   file: LabFile,
   node: InheritedNode,

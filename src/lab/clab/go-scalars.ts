@@ -1,6 +1,6 @@
 /**
- * Parses a plain scalar as an integer like yaml.v2: `strconv.ParseInt` with base 0, ignoring underscores. '0x10',
- * '0b11', '0o17' and '017' are 16, 3, 15 and 15. Returns undefined if it is not an integer.
+ * Parses an unquoted YAML scalar as an integer, like Go's yaml.v2 library: `strconv.ParseInt` with base 0, ignoring
+ * underscores. '0x10', '0b11', '0o17' and '017' are 16, 3, 15 and 15. Returns undefined if the text is not an integer.
  */
 export function parseGoInteger(text: string): bigint | undefined {
   const plain = text.replaceAll('_', '');

@@ -4,13 +4,16 @@ import type { LabFile } from './lab-file.ts';
 import { nodeKeys, LAB_FILE_DRIVERS } from './node-keys.ts';
 import { hasVendorConfig } from './packages.ts';
 
-/** Returns the node's keys that a driver ignores. A key that all drivers ignore is reported once. */
+/**
+ * Returns a note for each of the node's keys that a driver ignores. A key that all drivers ignore gets one note, not
+ * one per driver.
+ */
 export function findIgnoredKeys(file: LabFile, node: InheritedNode): readonly IgnoredSetting[] {
   return node.keys().flatMap((key) => {
     const keySupport = nodeKeys[key];
     const definition = node.findDefinition(key);
     if (keySupport === undefined || definition === undefined) return [];
-    // chaos does use its own settings under `config`.
+    // `config.vars.chaos` is not ignored, so report `config` only if it has other variables.
     if (key === 'config' && !hasVendorConfig(file, node)) return [];
     const driverNotes = LAB_FILE_DRIVERS.flatMap((driver) => {
       const support = keySupport[driver];

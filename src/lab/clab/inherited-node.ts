@@ -4,13 +4,13 @@ import { parseGoBoolean, parseGoNumber } from './go-scalars.ts';
 import type { LabFile } from './lab-file.ts';
 
 /**
- * A node with its inherited settings. `levels` are its definitions, most specific first: node, group, kind, defaults
- * (containerlab 0.79, types/topology.go). Kind and group lookups are case-sensitive.
+ * A node with its inherited settings. The settings come from up to four levels, most specific first: node, group, kind,
+ * defaults (containerlab 0.79, types/topology.go). Kind and group lookups are case-sensitive.
  */
 export class InheritedNode {
   readonly name: string;
   readonly kind: LocatedString | undefined;
-  /** Only a label if no group with this name is defined. */
+  /** The node's group. If the lab file defines no such group, the name is only a label and nothing is inherited. */
   readonly group: LocatedString | undefined;
   readonly levels: readonly NodeDefinition[];
   /** Whether the node has no keys (`r1:`). Such a node inherits less than other nodes. */
@@ -37,7 +37,7 @@ export class InheritedNode {
     this.levels = levels.filter((level) => level !== undefined);
   }
 
-  /** Returns the scalar of the most specific level. */
+  /** Returns the value of `key` from the most specific level that sets it. */
   getString(key: string): LocatedString | undefined {
     return this.#findFirst(key, () => true);
   }

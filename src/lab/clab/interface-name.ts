@@ -8,8 +8,9 @@ const MAX_NAME_BYTES = 15;
 const MAX_ALT_NAME_BYTES = 127;
 
 /**
- * Returns a problem if the name is valid neither as an interface name (`dev_valid_name` in net/core/dev.c) nor as an
- * alternative name. A name that is too long or contains a space or slash becomes an alternative name.
+ * Returns a problem if Linux would reject the name, both as an interface name (`dev_valid_name` in net/core/dev.c) and
+ * as an alternative name (altname). A name that is too long or contains a space or slash is used as an alternative
+ * name.
  */
 export function validateInterfaceName(name: string): LabFileProblem | undefined {
   const bytes = Buffer.byteLength(name);
@@ -43,7 +44,8 @@ function hasNonBreakingSpaceByte(name: string): boolean {
 
 /**
  * Returns the kernel name of an interface. As in containerlab, a name that is too long or contains a space or slash is
- * replaced by a generated one. The original, with hyphens, becomes the alternative name, so `ip` accepts both.
+ * replaced by a generated name. The original name becomes the alternative name, with hyphens in place of spaces and
+ * slashes.
  */
 export function resolveInterfaceName(
   node: string,

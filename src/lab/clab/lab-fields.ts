@@ -2,7 +2,7 @@ import { nodeKeys } from './node-keys.ts';
 import { textMap } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 
-/** The shape of a node, a kind, a group or `defaults`. */
+/** The schema of a node, a kind, a group or `defaults` in a lab file. */
 export const nodeShape: ValueShape = {
   fields: Object.fromEntries(Object.entries(nodeKeys).map(([key, { shape }]) => [key, shape])),
 };
@@ -43,7 +43,7 @@ const settings: ValueShape = {
   },
 };
 
-/** The fields of a lab file (core/config.go). */
+/** The top-level fields of a lab file (containerlab's core/config.go). */
 export const labFields: FieldShapes = {
   name: 'text',
   prefix: 'text',

@@ -94,7 +94,7 @@ export class LabFile {
     return this.#document.file;
   }
 
-  /** Returns the document. The file must have passed the strict check. */
+  /** Returns the file's content as typed values. The file must have passed `checkLabShape`. */
   document(): LabDocument {
     return toLabDocument(this.#document.root.node);
   }
@@ -142,8 +142,9 @@ export class LabFile {
   }
 
   /**
-   * Calls `read` for the file that is named at `path`. Returns null if `read` returns undefined. If the file is
-   * unreadable, it reports the problem and returns undefined.
+   * Calls `read` to load another file, whose name is at the YAML path `path`. Returns the content, or null if `read`
+   * returns undefined (the file does not exist). If the file is unreadable, it reports the problem and returns
+   * undefined.
    */
   tryRead(path: YamlPath, read: () => string | undefined): string | null | undefined {
     try {
@@ -193,7 +194,10 @@ export class LabFile {
 /** Keys whose values may contain variables for a shell in the node. */
 const COMMAND_KEYS: readonly string[] = ['exec', 'cmd', 'entrypoint', 'healthcheck'];
 
-/** Returns the scalars in which only containerlab substitutes variables. Comments are not included. */
+/**
+ * Returns all scalars except those under `COMMAND_KEYS`. No shell expands these scalars later, so an unset variable in
+ * them is probably a mistake.
+ */
 function findScalarsOutsideCommands({ node }: YamlNodeRef): readonly YamlScalar[] {
   switch (node.type) {
     case 'scalar':

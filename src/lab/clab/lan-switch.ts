@@ -5,7 +5,10 @@ import type { ParsedLinks } from './links.ts';
 import { deriveMac } from './mac.ts';
 import type { ExternalLan } from './one-ended-link.ts';
 
-/** Creates the switch that replaces an external network shared by several nodes, and the links to it. */
+/**
+ * Creates a bridge node, and a link from each endpoint to it. The bridge replaces an external network (macvlan or
+ * mgmt-net) that several nodes share.
+ */
 export function createLanSwitch(
   file: LabFile,
   { name: preferredName, ends }: ExternalLan,

@@ -11,7 +11,7 @@ import type { ExternalLan, UnpairedEndpoint, OneEndedLink } from './one-ended-li
 import { parseLinkType, linkTypes } from './shape.ts';
 import { checkStrictly } from './strict-check.ts';
 
-/** containerlab's default for links between nodes. */
+/** The default MTU of links between nodes in containerlab, in bytes. */
 export const DEFAULT_MTU = 9500;
 
 export interface ParsedLinks {
@@ -20,15 +20,16 @@ export interface ParsedLinks {
     readonly name: string | undefined;
     readonly path: YamlPath;
   })[];
-  /** Interfaces without a peer: dummies, and those whose other end is outside the lab. */
+  /** Interfaces without a peer: dummy interfaces, and interfaces whose link leads outside the lab. */
   readonly looseEnds: readonly UnpairedEndpoint[];
-  /** External networks shared by several endpoints. A switch replaces each of them. */
+  /** External networks that several endpoints share. Each network is replaced by a bridge node. */
   readonly externalLans: readonly ExternalLan[];
   readonly ignoredSettings: readonly IgnoredSetting[];
 }
 
 const NO_LINKS: ParsedLinks = { links: [], looseEnds: [], externalLans: [], ignoredSettings: [] };
 
+/** Parses and validates `topology.links`. Problems are reported to `file`. */
 export function readLinks(file: LabFile, nodes: LinkNodes): ParsedLinks {
   const links = file.valueAt(['topology', 'links']);
   if (links === undefined || links === null) return NO_LINKS;

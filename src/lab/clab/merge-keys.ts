@@ -4,9 +4,10 @@ import { getElementShape, getShapeFields, linkTypes } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 
 /**
- * Resolves `<<` as yaml.v2 does in strict mode, which differs from YAML 1.1. A merge is decoded into the existing
- * value, in file order. So a node definition's scalars and lists replace those from `<<`, and its maps (`env`,
- * `labels`) are merged key by key. In a Go map, a merged key cannot be set again ("already set in map").
+ * Resolves YAML merge keys (`<<`) like Go's yaml.v2 library in strict mode, which differs from YAML 1.1. yaml.v2
+ * decodes each merge into the existing value, in file order. So a node definition's scalars and lists replace the
+ * merged ones, and its maps (`env`, `labels`) are combined key by key. In a Go map, a merged key cannot be set again
+ * ("already set in map").
  * @throws YamlParseError if such a key is set again
  */
 export function resolveMergeKeys(root: YamlNodeRef, shape: ValueShape): YamlNodeRef {

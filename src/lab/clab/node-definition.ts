@@ -49,7 +49,7 @@ export class NodeDefinition {
     );
   }
 
-  /** Returns undefined for a list or a map, which the strict check reports. */
+  /** Returns undefined for a list or a map. `checkStrictly` reports such values as errors. */
   #locatedString(path: YamlPath): LocatedString | undefined {
     const text = this.#file.textAt(path);
     return text === undefined ? undefined : { text, path };

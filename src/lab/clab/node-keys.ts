@@ -11,6 +11,7 @@ export type KeySupport =
    */
   | { readonly ignoredNote: string; readonly supportedValue?: string; readonly exception?: string };
 
+/** The schema of a node key in a lab file, and how each driver supports the key. */
 export interface NodeKey {
   readonly shape: ValueShape;
   readonly netns: KeySupport;

@@ -36,7 +36,7 @@ export function readNodeSettings(
 ): NodeSettings | undefined {
   const reader = new NodeSettingsReader(file, node);
   const { command, ...others } = reader.read();
-  // For a foreign image, containerlab applies `entrypoint` and `cmd`.
+  // For an image that is not built in, `entrypoint` and `cmd` are passed on separately (`TopologyNode.foreign`).
   const settings = command === undefined || isThirdPartyImage ? others : { ...others, command };
   return Object.keys(settings).length === 0 ? undefined : settings;
 }

@@ -38,7 +38,7 @@ const EXTERNAL_LINK_TYPES: Readonly<Record<string, OneEndedType>> = {
 
 type OneEndedEntry = ExternalLan['ends'][number] & {
   readonly type: OneEndedType;
-  /** Undefined if no other lab node can be reached through this endpoint. */
+  /** The name of the external network. Undefined if this endpoint can never reach another lab node. */
   readonly lan: string | undefined;
 };
 
@@ -46,11 +46,10 @@ const MACVLAN_MODES = ['private', 'vepa', 'bridge', 'passthru', 'source'];
 
 /**
  * Collects the links that have only one endpoint in the lab: `dummy` links and external links (`host`, `mgmt-net`,
- * `macvlan`, `vxlan`). A real external link would let traffic bypass every fault. So the node gets the interface, and
- * its configuration works, but only other lab nodes answer there.
- *
- * Nodes reach each other through `mgmt-net`, and through `macvlan` in bridge mode with the same parent. A switch
- * replaces that network, and faults act on the links to it.
+ * `macvlan`, `vxlan`). A real external link would let traffic bypass every fault. So chaos creates the interface, which
+ * keeps the node's configuration valid, but does not connect it to the outside.
+ * In containerlab, nodes can reach each other through `mgmt-net`, or through `macvlan` in bridge mode with the same
+ * parent. chaos replaces such a network with a switch, and can inject faults into the links to that switch.
  */
 export class OneEndedLinks {
   readonly #file: LabFile;
@@ -168,8 +167,8 @@ export class OneEndedLinks {
 }
 
 /**
- * Bridge-mode macvlan interfaces with the same parent reach each other (ip-link(8)). So do interfaces on containerlab's
- * management bridge.
+ * Returns the name of the network that an endpoint shares with other nodes, if any. Bridge-mode macvlan interfaces with
+ * the same parent reach each other (ip-link(8)). So do interfaces on containerlab's management bridge.
  */
 function getSharedLanName(
   type: OneEndedType,

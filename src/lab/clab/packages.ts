@@ -27,11 +27,10 @@ export function hasVendorConfig(file: LabFile, node: InheritedNode): boolean {
 }
 
 /**
- * Returns the sorted Debian packages that a node adds to its image, and the path of the `packages` key. Returns
- * undefined if no level sets it.
- *
- * containerlab keeps `config.vars` for its configuration engine. It merges maps key by key, but takes the most specific
- * list as a whole (types/topology.go, utils/env.go). So [] removes inherited packages.
+ * Returns the sorted Debian packages that a node adds to its image, and the YAML path of the `packages` key. Returns
+ * undefined if the node neither sets nor inherits the key.
+ * containerlab merges the maps in `config.vars` key by key, but uses only the most specific list (types/topology.go,
+ * utils/env.go). So `packages: []` removes inherited packages.
  */
 export function readPackages(
   file: LabFile,

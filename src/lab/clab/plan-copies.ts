@@ -9,8 +9,8 @@ export interface PlannedCopies {
 }
 
 /**
- * Plans the copies of a lab's bound files into the run directory (`lab/<n>/<basename>`), so that a run contains all its
- * inputs. The caller does the copying.
+ * Plans how to copy the sources of a lab's bind mounts into the run directory (`lab/<n>/<basename>`), so that a run
+ * contains all its inputs. The caller does the copying.
  */
 export function planCopies(topology: Topology): PlannedCopies {
   const destinations = new Map<string, string>();

@@ -23,7 +23,10 @@ import { EXPECTED_IMAGES, unknownImageProblem, validateImageRelease } from './un
 
 const FOREIGN_IMAGE_KEYS = ['image-pull-policy', 'entrypoint', 'cmd', 'user'] as const;
 
-/** Returns the keys that are passed on to containerlab for a node whose image is not replaced by a built-in image. */
+/**
+ * Returns the settings that are passed unchanged to containerlab for a foreign image. A foreign image is a third-party
+ * image that no built-in image replaces.
+ */
 function readForeignImage(node: InheritedNode): ForeignImageSettings {
   const entries = FOREIGN_IMAGE_KEYS.flatMap((key) => {
     const text = node.getString(key)?.text;
@@ -37,7 +40,7 @@ export interface ReadNodeContext extends Omit<BindContext, 'expand'> {
   readonly readFile: ((path: string) => string | undefined) | undefined;
   /** The variables of the env files read so far, by path. */
   readonly envFileCache: Map<string, Readonly<Record<string, string>>>;
-  /** Whether containerlab already runs the lab. If so, any kind and image is accepted. */
+  /** Whether the lab is already deployed by containerlab. If so, any kind and image is accepted. */
   readonly isRunning: boolean;
   readonly allowsForeignImages: boolean;
   readonly mapImage: (image: string) => string;
@@ -45,7 +48,7 @@ export interface ReadNodeContext extends Omit<BindContext, 'expand'> {
   readonly getAvailablePackages: (
     node: Pick<TopologyNode, 'image' | 'mappedImage'>,
   ) => PackageNames;
-  /** The images that were already reported, so that each is reported once for all nodes. */
+  /** The unknown images that were already reported. Each image is reported once, even if several nodes use it. */
   readonly reportedUnknownImages: Set<string>;
 }
 
@@ -283,7 +286,7 @@ class NodeReader {
     if (this.#context.reportedUnknownImages.has(text)) return undefined;
     this.#context.reportedUnknownImages.add(text);
     const { hint, ...problem } = releaseProblem ?? unknownImageProblem(text, this.#node.name);
-    // If the label selects the image, the name is only a typo and the hint does not apply.
+    // The hint suggests setting the `chaos.image` label, so omit the hint if the node already has that label.
     const showHint = imageLabel === undefined && hint !== undefined;
     this.#file.reportProblem(path, showHint ? { ...problem, hint } : problem);
     return undefined;
@@ -356,7 +359,7 @@ class NodeReader {
     return variables;
   }
 
-  /** Expands containerlab's magic variables. */
+  /** Expands containerlab's magic variables, such as `__clabNodeName__`. */
   readonly #expandMagicVariables = (text: string): string => {
     const { directory, labName } = this.#context;
     const { name } = this.#node;

@@ -28,11 +28,14 @@ export interface ReadTopologyOptions {
   readonly readFile?: (path: string) => string | undefined;
   /** Checks whether a bound file or directory exists. If omitted, binds are not checked. */
   readonly exists?: (path: string) => boolean;
-  /** Whether to accept images that no built-in image replaces, as the container driver can. Default: false. */
+  /**
+   * Whether to accept third-party images that no built-in image replaces. The containerlab driver can run them.
+   * Default: false.
+   */
   readonly foreignImages?: boolean;
   /** Maps an image in the file to the image to use. Default: no mapping. */
   readonly mapImage?: (image: string) => string;
-  /** Checks whether an image has been pulled. Default: none has. */
+  /** Checks whether an image has been pulled. Default: always false. */
   readonly isPulled?: (image: string) => boolean;
   /** Returns the packages that are available for a node's built-in image. Default: unknown. */
   readonly packageNames?: (node: Pick<TopologyNode, 'image' | 'mappedImage'>) => PackageNames;
@@ -117,7 +120,7 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
 }
 
 /**
- * Reads a lab file without resolving inheritance. The result can be passed to `writeDocument`.
+ * Reads a lab file without resolving inheritance. The result can be passed to `serializeLabDocument`.
  * @throws ChaosError 'invalid' with every structural problem
  */
 export function readDocument(

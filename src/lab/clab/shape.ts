@@ -1,5 +1,5 @@
 /**
- * The shape of a value in a lab file, after the Go type that decodes it (containerlab 0.79 with yaml.v2).
+ * The schema of a value in a lab file. Each shape stands for the Go type that containerlab 0.79 decodes the value into.
  * text: string; integer: int; unsigned: non-negative integer; number: float64; flag: bool; duration: time.Duration;
  * any: interface{}; link: the link definition selected by `type`.
  */
@@ -41,7 +41,10 @@ type NestedKey =
   | 'extras'
   | 'components';
 
-/** See types/types.go, types/stages.go and types/component.go. */
+/**
+ * The schemas of the node keys that have nested fields. See containerlab's types/types.go, types/stages.go and
+ * types/component.go.
+ */
 export const nestedShapes: Readonly<Record<NestedKey, ValueShape>> = {
   stages: {
     fields: { create: stage, 'create-links': stage, configure: stage, healthy: stage, exit: stage },

@@ -7,8 +7,8 @@ import { getElementShape, getShapeFields, parseLinkType } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 
 /**
- * Reports everything at `path` that yaml.v2 rejects in strict mode: unknown keys and values of the wrong shape. As in
- * Go, null is valid anywhere.
+ * Validates the value at `path` against `shape`, like Go's yaml.v2 library in strict mode. It reports unknown keys and
+ * values of the wrong type. As in Go, null is valid anywhere.
  * @param subject The name of the value in messages, such as "node 'a'".
  */
 export function checkStrictly(
@@ -106,7 +106,7 @@ function checkFields(
   }
 }
 
-/** The link reader has better messages for these keys. */
+/** These keys are skipped here, because `readLinks` validates them with better error messages. */
 const ENDPOINT_KEYS = ['endpoints', 'endpoint'];
 
 function checkElement(file: LabFile, path: YamlPath, shape: ValueShape, subject: string): void {

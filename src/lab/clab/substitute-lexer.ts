@@ -1,6 +1,7 @@
 /**
- * A token of github.com/hellt/envsubst (parse/lex.go), which containerlab uses to substitute variables. The lexer keeps
- * its quirks. For example, only the first name after '${' is a variable without a dollar sign, and '_' is not a name.
+ * A token of github.com/hellt/envsubst (parse/lex.go), the library with which containerlab substitutes variables. This
+ * lexer reproduces the quirks of that library. For example, only the first name after '${' is a variable without a
+ * dollar sign, and '_' is not a name.
  */
 export interface SubstitutionToken {
   readonly type: SubstitutionTokenType;

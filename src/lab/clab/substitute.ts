@@ -122,7 +122,7 @@ class SubstitutionParser {
     return this.#applyOperator(name, operator, operand);
   }
 
-  /** Text continues to the closing brace, regardless of the tokens in it. */
+  /** Consumes all tokens before the closing brace and returns them as plain text. */
   #readTextUntilBrace(): string {
     let text = '';
     for (;;) {

@@ -16,7 +16,7 @@ export type TemplateChunk =
 export interface TemplateToken {
   readonly type: 'name' | 'variable' | 'field' | 'text' | 'number' | 'punctuation';
   readonly offset: number;
-  /** Without the quotes of a string, the dot of a field, or the dollar sign of a variable. */
+  /** The token text, without the quotes of a string, the dot of a field, or the dollar sign of a variable. */
   readonly text: string;
   /** Whether whitespace precedes the token. `.a.b` is one value, but `.a .b` is two. */
   readonly hasLeadingSpace: boolean;

@@ -1,7 +1,7 @@
 import { lexTemplate, TemplateError } from './template-lexer.ts';
 import type { TemplateChunk, TemplateToken } from './template-lexer.ts';
 
-/** The supported subset of text/template/parse/node.go. */
+/** A node in the syntax tree of a Go template. This is the supported subset of Go's text/template/parse/node.go. */
 export type TemplateNode =
   | { readonly type: 'text'; readonly offset: number; readonly text: string }
   | { readonly type: 'output'; readonly offset: number; readonly pipe: TemplatePipeline }

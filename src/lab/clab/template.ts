@@ -44,6 +44,7 @@ export function renderTemplate(source: string, data: TemplateValue, file: string
   }
 }
 
+/** Thrown by `break` and `continue`, and caught by the enclosing `range` loop. */
 class LoopSignal extends Error {
   readonly type: 'break' | 'continue';
 

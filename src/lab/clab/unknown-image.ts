@@ -21,7 +21,8 @@ export function unknownImageProblem(image: string, node: string): LabFileProblem
 }
 
 /**
- * Returns the problem with a reference such as `frr@sid`, or undefined if it has a known release, a digest or neither.
+ * Returns a problem if an image reference names an unknown Debian release, such as `frr@sid`. Returns undefined if the
+ * `@` suffix is a known release, is a digest, or is absent.
  */
 export function validateImageRelease(image: string): LabFileProblem | undefined {
   const [name = '', release, ...rest] = image.split('@');

@@ -3,8 +3,8 @@ import { NumberLiteral } from './document.ts';
 import type { DocumentValue, LabDocument } from './document.ts';
 
 /**
- * Returns a lab file that containerlab reads as exactly this document. It has no anchors, and `$` and `{{` are escaped
- * from substitution and template expansion.
+ * Serializes a document to YAML, so that containerlab reads back exactly the same values. The output has no anchors.
+ * `$` and `{{` are escaped to prevent variable substitution and template expansion.
  */
 export function serializeLabDocument(document: LabDocument): string {
   return formatMap(document, '')
@@ -82,7 +82,7 @@ function quote(text: string): string {
   return JSON.stringify(text).replace(unsafe, escape);
 }
 
-/** Escapes `$` from containerlab's substitution and `{{` from Go templates. */
+/** Escapes `$` and `{{`, so that containerlab does not treat them as a variable or a Go template action. */
 function escapeExpansion(text: string): string {
   return text.replaceAll('$', '$$$$').replaceAll('{{', '{{"{{"}}');
 }

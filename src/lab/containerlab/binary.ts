@@ -24,7 +24,10 @@ const moduleDirectory = join(
   ...['..', '..', '..', 'labs', 'containerlab'],
 );
 
-/** Returns the path of the pinned, unmodified containerlab, or undefined if it has not been built. */
+/**
+ * Returns the path of the containerlab binary that chaos builds from a pinned version, or undefined if it has not been
+ * built.
+ */
 export function findContainerlab(environment: Environment): string | undefined {
   const path = binaryPath(environment);
   return existsSync(path) ? path : undefined;

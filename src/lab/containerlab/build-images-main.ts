@@ -15,7 +15,7 @@ import { startPrivateDocker } from './private-docker.ts';
  */
 
 const WORK_DIRECTORY = '/run/chaos-images';
-/** The parts of the data root that dockerd needs to start with its images. */
+/** The subdirectories of Docker's data root that hold the images. All other entries are deleted. */
 const IMAGE_DIRECTORIES = ['image', 'overlay2'];
 
 async function main({ archive, disk, work, images }: ContainerImagesRequest): Promise<void> {

@@ -18,7 +18,10 @@ const SANDBOX_ARGS = [
   ...['--ipc', '--uts', '--propagation', 'private', '--kill-child=KILL'],
 ];
 
-/** @throws ChaosError 'cannot-run-here' if the build fails */
+/**
+ * Builds the container images in a child process that has private mount and PID namespaces.
+ * @throws ChaosError 'cannot-run-here' if the build fails
+ */
 export async function buildImagesInSandbox(
   request: ContainerImagesRequest,
   onProgress: (line: string) => void,

@@ -34,7 +34,7 @@ function allowsPull({ foreign }: TopologyNode): boolean {
   return policy !== undefined && policy !== 'never';
 }
 
-/** Queries the daemon, because it knows all equivalent spellings of an image name. */
+/** Asks the Docker daemon about the image, because the daemon knows all equivalent spellings of an image name. */
 async function hasImage(docker: Docker, image: string): Promise<boolean> {
   try {
     await docker.getImage(image).inspect();

@@ -1,18 +1,19 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { DockerLocationName } from './docker-location.ts';
 
+/** The user's `--docker`, `--kernel` and `--clock` options. 'own' means a private Docker daemon. */
 export interface DockerRequest {
   readonly docker: 'own' | 'host' | 'auto';
   readonly kernel: 'host' | 'embedded' | 'auto';
   readonly clock: 'real' | 'warp' | 'auto';
 }
 
-/** Whether a container lab can run in a given Docker. */
+/** Whether a container lab can run on a given Docker daemon. */
 export type DockerAvailability =
   | { readonly works: true; readonly detail: string }
   | {
       readonly works: false;
-      /** The reason. */
+      /** The reason why the daemon cannot be used. */
       readonly detail: string;
       /** The command that fixes the problem, if there is one. */
       readonly fix?: readonly string[];
@@ -33,9 +34,9 @@ export const DOCKER_LOCATION_LABELS: Readonly<Record<DockerLocationName, string>
 };
 
 /**
- * Chooses where a lab's Docker runs. The host's daemon is preferred because it has the user's images. Next is a private
- * daemon on the host kernel, and then one in the embedded kernel. An explicit choice is used or rejected, but never
- * replaced.
+ * Chooses the Docker daemon for a lab. The host's daemon is preferred, because it has the user's images. The second
+ * choice is a private daemon on the host kernel, and the third is a private daemon in the embedded kernel. If the user
+ * requests a daemon explicitly, there is no fallback.
  * @throws ChaosError 'cannot-run-here' with every candidate and the reason why it is unusable
  */
 export function chooseDocker(
@@ -43,7 +44,8 @@ export function chooseDocker(
   availabilities: DockerAvailabilities,
 ): DockerChoice {
   if (request.clock === 'warp') {
-    // Docker's startup waits in busy loops, during which no lab time passes (on 7.3, containerd's shim hung).
+    // The warp clock advances only while the kernel is idle, but Docker uses busy loops during startup. On Linux 7.3,
+    // containerd's shim hung.
     throw new ChaosError('cannot-run-here', 'Docker cannot run with the warp clock', {
       hint: 'use --clock real or --driver netns',
     });

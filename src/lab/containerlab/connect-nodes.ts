@@ -28,13 +28,16 @@ import { hostDeviceName } from './deploy-document.ts';
 export interface DeployedNodes {
   readonly nodes: readonly ContainerNode[];
   readonly events: ContainerEvents;
-  /** The directory that holds this run's copies of the bound files. */
+  /** The directory that holds this run's copies of the bind-mounted files. */
   readonly directory: string;
-  /** The namespace in which containerlab created the outer ends of the links. */
+  /** The network namespace in which containerlab created the host side of each veth pair. */
   readonly hostNetnsFd: number;
 }
 
-/** Moves all links into the link namespace, registers the nodes there, and gives each node its power control. */
+/**
+ * Moves the host side of all links into the link namespace, where faults are injected. It also starts monitoring the
+ * nodes' interfaces, and gives each node a `ContainerPower` to turn it off and on.
+ */
 export async function connectNodes(
   topology: Topology,
   deployed: DeployedNodes,
@@ -86,8 +89,8 @@ function createPowerControl(
     },
     reconnectLinks: async () => {
       await streamContainerLog(node.dockerContainer, containerLogPath(node, context));
-      // Query all interfaces again, because earlier reports are lost. The new namespace gets the lowest free ID, which
-      // is usually the ID of the old one.
+      // Watch the node's interfaces again, because link events from before the restart are lost. The new network
+      // namespace gets the lowest free namespace ID, which is usually the ID of the old namespace.
       await linkNamespace.watchNode(name, node.netnsFd);
       linkNamespace.setNodeAlive(name, true);
       await linkNamespace.addWires(wires);

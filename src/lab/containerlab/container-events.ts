@@ -22,7 +22,7 @@ export class ContainerEvents {
   readonly #stream: EventStream;
   readonly #execListeners = new Map<string, (code: number) => void>();
   readonly #lifecycleListeners = new Map<string, ContainerLifecycleListener>();
-  /** The exit codes of execs that ended before a listener was registered. */
+  /** The exit codes of `docker exec` commands that ended before a listener was registered, by exec ID. */
   readonly #execExitCodes = new Map<string, number>();
   /** The containers in which the OOM killer has killed a process since they started. */
   readonly #oomKilledContainers = new Set<string>();

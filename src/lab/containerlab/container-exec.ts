@@ -113,7 +113,7 @@ async function waitForPid(exec: Docker.Exec): Promise<number | null> {
   }
 }
 
-/** Closing the stream would leave the command running. Docker starts each command in a separate session. */
+/** Kills the command's process tree. Closing the stream is not enough, because the command would keep running. */
 function killExec(exec: Docker.Exec): void {
   waitForPid(exec)
     .then((pid) => {

@@ -11,12 +11,15 @@ import type { Topology, TopologyNode } from '../topology.ts';
 import type { ContainerNode } from './container-node.ts';
 import { bindCopyPath } from './deploy-document.ts';
 
-/** The log is next to those of the node's services. */
+/** Returns the path of the container's log file, which is in the same directory as the node's service logs. */
 export function containerLogPath({ name }: ContainerNode, { runDirectory }: LabContext): string {
   return join(runDirectory, 'logs', name, 'container.log');
 }
 
-/** Copies the bound files again, so that a container cannot change the run's record of them. */
+/**
+ * Copies the node's bind sources from the run directory to `directory`. The container mounts these copies, so it cannot
+ * modify the originals that are stored with the run.
+ */
 export function copyBinds(node: TopologyNode, directory: string, runDirectory: string): void {
   node.binds.forEach(({ source }, index) => {
     const copy = bindCopyPath(directory, node.name, index);
@@ -25,7 +28,7 @@ export function copyBinds(node: TopologyNode, directory: string, runDirectory: s
   });
 }
 
-/** Writes the files that the node's image defines, as under every driver. Returns the image's start plan. */
+/** Writes the files that the node's image definition generates into the container. Returns the image's start plan. */
 export function prepareContainerFiles(
   node: ContainerNode,
   topology: Topology,

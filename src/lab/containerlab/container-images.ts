@@ -3,7 +3,10 @@ import type { ImageConfig } from '../../image/manifest.ts';
 /** The init process of a built-in image. It only sleeps and reaps orphaned processes. */
 export const IDLE_COMMAND: readonly string[] = ['env', '--ignore-signal=CHLD', 'sleep', 'infinity'];
 
-/** Images in Docker's formats. Built-in images are tagged chaos/<name>:latest, and foreign images keep their names. */
+/**
+ * The paths of the built container images, in two formats. Built-in images are tagged chaos/<name>:latest. Third-party
+ * images keep their names.
+ */
 export interface ContainerImages {
   /** A Docker data root, as a file system image for the embedded kernel to mount. */
   readonly disk: string;
@@ -21,7 +24,10 @@ export interface ContainerImagesRequest extends ContainerImages {
 export interface ContainerImageLayers {
   /** The Docker tag. */
   readonly tag: string;
-  /** How a foreign image runs. Built-in images have no configuration, because they start nothing. */
+  /**
+   * The entrypoint, command and environment of a third-party image. Absent for built-in images, because chaos starts
+   * their daemons itself.
+   */
   readonly config?: ImageConfig;
   /** The layer directories, lowest first. */
   readonly layers: readonly string[];

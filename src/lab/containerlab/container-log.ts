@@ -30,7 +30,10 @@ export async function streamContainerLog(container: Docker.Container, path: stri
   stream.once('error', () => file?.end());
 }
 
-/** Without a terminal, stdout and stderr share one stream. Each frame has the header: stream, 0, 0, 0, u32 length. */
+/**
+ * Decodes Docker's log stream for a container without a terminal, in which stdout and stderr are multiplexed. Each
+ * frame has an 8-byte header: the stream type, three zero bytes, and the payload length as a big-endian u32.
+ */
 class LogFrameDecoder {
   #pendingBytes = Buffer.alloc(0);
 

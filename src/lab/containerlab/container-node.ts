@@ -37,13 +37,14 @@ export interface DockerConnection {
 }
 
 /**
- * A container node. Docker runs its commands, and the engine enters its namespaces to open sockets and watch its state.
+ * A lab node that runs in a Docker container. Commands run through `docker exec`. chaos also enters the container's
+ * namespaces directly, to open sockets and monitor its state.
  */
 export class ContainerNode implements StartedNode, ServiceNode {
   readonly name: string;
   readonly topology: TopologyNode;
   readonly level = 'pid';
-  /** The driver sets this once the node's links exist. */
+  /** Turns the node off and on. The driver sets this field after it has created the node's links. */
   power: NodePower | null = null;
   services: readonly NodeService[] = [];
   readonly container: ContainerRef;
@@ -93,7 +94,10 @@ export class ContainerNode implements StartedNode, ServiceNode {
     return this.#initPid;
   }
 
-  /** The descriptor number stays the same when the namespace is replaced. */
+  /**
+   * The file descriptor of the node's network namespace. The number stays the same when a restart replaces the
+   * namespace.
+   */
   get netnsFd(): number {
     return this.#namespaceFds.net;
   }
@@ -105,7 +109,10 @@ export class ContainerNode implements StartedNode, ServiceNode {
     };
   }
 
-  /** Closes the namespaces of a stopped container. An open mount namespace would keep its overlay alive and block a restart. */
+  /**
+   * Closes the namespaces of a stopped container, except for the network namespace. An open mount namespace would keep
+   * the container's overlay mounted and block a restart.
+   */
   detachFromContainer(): void {
     const { net, ...others } = this.#namespaceFds;
     closeNamespaces(others);

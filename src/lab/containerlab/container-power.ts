@@ -15,7 +15,7 @@ import {
 import type { ContainerEvents } from './container-events.ts';
 import type { ContainerNode } from './container-node.ts';
 
-/** The driver's part in powering a container off and on. */
+/** The callbacks that the driver provides for powering a container off and on. */
 export interface ContainerPowerHooks {
   /** The node's interfaces that are link endpoints. */
   readonly linkInterfaces: readonly string[];
@@ -31,7 +31,10 @@ export interface ContainerPowerHooks {
   reconnectLinks(): Promise<void>;
   /** Writes the files, starts the daemons and runs the `exec` lines. */
   startServices(): Promise<void>;
-  /** Logs a power change. `end` is the cause if chaos did not turn the node off. */
+  /**
+   * Logs a power change. The second argument is the exit status of the container, and is set only if chaos did not turn
+   * the node off.
+   */
   onPowerChange(isOn: boolean, exit?: NodeInitExit): void;
   /** Reports that a restart from outside chaos did not fully restore the node. */
   onRestartFailure(message: string): void;
@@ -44,9 +47,10 @@ interface PowerWaiter {
 }
 
 /**
- * The power switch of a container. It reacts to Docker's events, so a fault, a manual `docker restart` and a crash are
- * handled the same way. The container's interfaces are parked while it is off, and then moved to its new network
- * namespace. Their peers stay in the link namespace, without carrier.
+ * The power switch of a container. It reacts to Docker events, so a fault, a manual `docker restart` and a crash are
+ * all handled the same way.
+ * While the container is off, its interfaces are kept in a temporary "parking" network namespace, and their veth peers
+ * have no carrier. When it starts again, the interfaces move to its new network namespace.
  */
 export class ContainerPower implements NodePower {
   readonly #node: ContainerNode;
@@ -101,7 +105,7 @@ export class ContainerPower implements NodePower {
     await Promise.all([this.#waitForState(true), this.#container.start()]);
   }
 
-  /** Stops following the container when the lab ends. */
+  /** Stops reacting to container events and frees the parking namespace. Call it when the lab ends. */
   release(): void {
     this.#isReleased = true;
     if (this.#parkingNetnsFd !== null) closeNamespaces({ net: this.#parkingNetnsFd });
@@ -187,7 +191,7 @@ export class ContainerPower implements NodePower {
   }
 }
 
-/** A container that is already stopping needs no kill. */
+/** Ignores HTTP 409, which Docker returns for killing a container that is not running. */
 async function ignoreNotRunning(kill: Promise<unknown>): Promise<void> {
   try {
     await kill;
@@ -197,8 +201,9 @@ async function ignoreNotRunning(kill: Promise<unknown>): Promise<void> {
 }
 
 /**
- * Clears a stopped container's writable layer, so that the node boots with only the files of its image and disks. The
- * layer is not mounted while the container is stopped. Storage drivers other than overlay2 keep all files.
+ * Clears a stopped container's writable layer, except for the persistent directories. The node then boots with the
+ * files of its image. The layer is not mounted while the container is stopped. With storage drivers other than
+ * overlay2, nothing is cleared.
  */
 function clearWritableLayer(
   upperDirectory: string | undefined,

@@ -9,7 +9,7 @@ export interface ContainerlabCli {
   readonly dockerAddress: string;
   /** The parent of containerlab's lab directory. */
   readonly directory: string;
-  /** The namespaces that containerlab sees as the host. It creates the outer ends of `host` links there. */
+  /** The namespaces that containerlab sees as the host. It creates the host side of each `host` link there. */
   readonly hostNamespaces: NamespaceFds;
 }
 
@@ -61,7 +61,7 @@ async function runContainerlab(
   argv: readonly string[],
   cancelSignal?: AbortSignal,
 ): Promise<string> {
-  // Loaded on first use, like dockerode.
+  // execa is loaded on first use.
   const { execa } = await import('execa');
   // containerlab must not outlive the process that would remove its containers.
   const dieWithParent = ['--pdeathsig', 'KILL', '--', binaryPath];

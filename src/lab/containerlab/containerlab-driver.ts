@@ -1,6 +1,6 @@
 import type { LabDriver } from '../lab.ts';
 
-/** Deploys real containers with an unmodified containerlab, in a private Docker or the host's. */
+/** Deploys real containers with an unmodified containerlab, on a private Docker daemon or on the host's daemon. */
 export const containerlabDriver: LabDriver = {
   name: 'containerlab',
   about: 'Docker containers, deployed by an unmodified containerlab 0.79 (see --docker)',

@@ -5,11 +5,11 @@ import { coverWithTmpfs, coverWithOverlay } from './cover-mounts.ts';
 const OVERLAY_DIRECTORY = '/run/chaos-covers';
 
 /**
- * Creates the namespaces that containerlab sees as the host. They keep it from changing the real host, because it
- * writes to /etc/hosts, /etc/ssh, /run/netns and /tmp. The outer ends of links are briefly there before they move to
- * the link namespace. IPv6 is disabled so that they send no MLD reports.
- * @param keep The paths below /run and /tmp that containerlab needs.
- * @param options `etc` is false if the sandbox already has a private /etc.
+ * Creates private mount and network namespaces that containerlab sees as the host. They protect the real host, because
+ * containerlab writes to /etc/hosts, /etc/ssh, /run/netns and /tmp. The host side of each veth pair is created there,
+ * and later moves to the link namespace. IPv6 is disabled, so that these interfaces send no MLD reports.
+ * @param visiblePaths The paths below /run and /tmp that containerlab needs.
+ * @param options Whether to mount an overlay on /etc. Pass false if the sandbox already has a private /etc.
  */
 export function createContainerlabHost(
   visiblePaths: readonly string[],

@@ -12,7 +12,7 @@ import { libc, O } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 
 /**
- * Mounts an empty tmpfs over `path`, in which only the `keep` paths stay visible. Call it in a private mount namespace.
+ * Mounts an empty tmpfs over `path`, in which only `visiblePaths` stay visible. Call it in a private mount namespace.
  * Anything written to the tmpfs disappears with the namespace.
  */
 export function coverWithTmpfs(path: string, visiblePaths: readonly string[]): void {

@@ -8,19 +8,22 @@ import type { Topology, TopologyEndpoint, TopologyLink, TopologyNode } from '../
 import { IDLE_COMMAND } from './container-images.ts';
 import { RUN_LABEL } from './docker-location.ts';
 
-/** As under every driver, these directories are separate in-memory file systems that are empty at boot. */
+/** With every driver, these directories are separate in-memory file systems that are empty at boot. */
 const DEFAULT_TMPFS = { '/run': 'exec,mode=755', '/tmp': 'exec,mode=1777' };
 
 export interface DeployOptions {
   /** The lab's name in containerlab, unique in this Docker daemon. */
   readonly name: string;
-  /** The run's ID for container labels, or null in a private Docker. */
+  /** The run's ID for container labels. Null if the run has a private Docker daemon. */
   readonly runId: string | null;
-  /** Returns the path of the run's copy of a node's bind. */
+  /** Returns the host path to mount for the node's bind at `index`. It is a copy that belongs to this run. */
   getBindSource(node: string, index: number): string;
 }
 
-/** Returns the node's foreign image, or the Docker version of its built-in image (from `chaos lab images build`). */
+/**
+ * Returns the Docker image name for a node: its third-party image, or the tag of its built-in image (from
+ * `chaos lab images build`).
+ */
 export function dockerImageName(node: TopologyNode): string {
   if (node.foreign !== undefined) return node.image;
   return builtInDockerTag(node.mappedImage, parseImageRelease(node.image));
@@ -31,14 +34,14 @@ export function builtInDockerTag(name: string, release: DebianRelease = DEFAULT_
   return `chaos/${name}:${release === DEFAULT_RELEASE ? 'latest' : release}`;
 }
 
-/** Returns the name of a link's outer end in containerlab's namespace. It has at most 15 characters (IFNAMSIZ). */
+/** Returns the interface name for the host side of a veth pair. It has at most 15 characters (IFNAMSIZ). */
 export function hostDeviceName(link: number, side: 'a' | 'b'): string {
   return `chaos${String(link)}${side}`;
 }
 
 /**
- * Returns the topology for containerlab to deploy. Each link becomes two `host` links, whose outer ends move to the
- * link namespace. Three features are left out:
+ * Returns the topology for containerlab to deploy. Each link becomes two `host` links, and chaos later moves their host
+ * sides to the link namespace, where it injects faults. Three features are left out:
  * - The management network, because it would bypass every fault.
  * - Automatic restarts, because a node would come back without its links.
  * - `exec` lines, because they must wait for the daemons, which chaos starts.
@@ -76,7 +79,7 @@ function createNodeDocument(node: TopologyNode, options: DeployOptions): Documen
     'restart-policy': 'no',
     ...(node.foreign ?? { cmd: IDLE_COMMAND.join(' ') }),
     sysctls: getCreationSysctls(node),
-    // A foreign image keeps its own /run and /tmp.
+    // A third-party image keeps its own /run and /tmp.
     tmpfs: { ...(node.foreign === undefined && DEFAULT_TMPFS), ...tmpfs },
     ...container,
     ...(hostname !== undefined && { hostname }),

@@ -19,8 +19,8 @@ export type DockerLocation =
       /** The built-in images in `docker save` format. */
       readonly archive: string;
       /**
-       * The daemon's cgroup in every hierarchy. Cgroups outlive the sandbox, so the process that started it removes
-       * them.
+       * The name of the daemon's cgroup. Cgroups outlive the sandbox, so the process that started the sandbox removes
+       * this cgroup.
        */
       readonly controlGroup: string;
     }

@@ -16,7 +16,7 @@ export async function openHostDocker(
   context: LabContext,
 ): Promise<LabDocker> {
   const { containerlab, run } = location;
-  // /var/run is a symbolic link, and the paths to keep must be real paths.
+  // Resolve symbolic links such as /var/run, because `createContainerlabHost` needs real paths.
   const socket = realpathSync(location.socket);
   const directory = join(context.runDirectory, HOST_DIRECTORY);
   const address = `unix://${socket}`;
@@ -27,7 +27,7 @@ export async function openHostDocker(
     ...{ do: 'remove-containers', docker: address, label: `${RUN_LABEL}=${run}` },
   });
   mkdirSync(directory, { recursive: true });
-  // Daemons that run as other users must be able to read it.
+  // Daemons that run as other users must be able to read this directory.
   chmodSync(directory, 0o755);
   const host = createContainerlabHost([socket, directory, containerlab]);
   return {

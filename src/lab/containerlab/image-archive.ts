@@ -60,7 +60,7 @@ export async function writeImageArchive(
   await execa('tar', ['--create', '--force-local', '--file', path, '-C', directory, '.']);
 }
 
-/** Converts the original configuration of a foreign image. */
+/** Converts the configuration of a third-party image to Docker's format. */
 function toDockerConfig({
   env = {},
   entrypoint,
@@ -77,7 +77,10 @@ function toDockerConfig({
   };
 }
 
-/** A whiteout is a character device in an overlay directory, but a file called .wh.NAME in an archive. */
+/**
+ * Writes a layer as a tar file. A whiteout (the marker of a deleted file) is a character device in an overlayfs
+ * directory, but must be a file named .wh.NAME in the archive.
+ */
 async function writeLayer(file: string, layer: string, whiteoutDirectory: string): Promise<void> {
   const { stdout } = await execa('find', [layer, '-type', 'c', '-print0']);
   const whiteouts = stdout.split('\0').filter((path) => path !== '');

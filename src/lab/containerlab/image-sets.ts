@@ -3,7 +3,10 @@ import { images } from '../../service/registry.ts';
 import { DEFAULT_RELEASE } from '../../service/release.ts';
 import type { Topology } from '../topology.ts';
 
-/** Returns the default image set of a private Docker: all built-in images except the rarely used ones. */
+/**
+ * Returns the images that are built by default for a private Docker daemon: all built-in images except the rarely used
+ * ones.
+ */
 function listDefaultImages(): readonly string[] {
   return Object.values(images)
     .filter(({ lockedAlone }) => lockedAlone !== true)
@@ -11,7 +14,8 @@ function listDefaultImages(): readonly string[] {
 }
 
 /**
- * Returns the images that a lab needs in a private Docker: 'frr', 'frr@trixie', or the reference of a foreign image.
+ * Returns the images that a lab needs in a private Docker daemon: 'frr', 'frr@trixie', or the reference of a
+ * third-party image.
  */
 export function listContainerImages({ nodes }: Pick<Topology, 'nodes'>): readonly string[] {
   return nodes.map(({ foreign, image, mappedImage }) => {
@@ -32,7 +36,10 @@ export function getImageBuildArguments(requiredImages: readonly string[]): reado
     : [...new Set(requiredImages)].sort();
 }
 
-/** Returns the image set that contains the needed images. */
+/**
+ * Returns the images that are built together for a lab: the default set if it contains all required images, and
+ * otherwise only the required images.
+ */
 export function selectImageSet(requiredImages: readonly string[]): readonly string[] {
   const names = getImageBuildArguments(requiredImages);
   return names.length === 0 ? listDefaultImages() : names;

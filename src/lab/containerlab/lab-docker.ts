@@ -1,12 +1,12 @@
 import type Docker from 'dockerode';
 import type { NamespaceFds } from '../../linux/syscall/namespaces.ts';
 
-/** The Docker daemon that runs a lab's containers, either private or the host's. */
+/** The Docker daemon that runs a lab's containers. It is either private to the run, or the host's daemon. */
 export interface LabDocker {
   readonly docker: Docker;
   /** The value for DOCKER_HOST. */
   readonly address: string;
-  /** The run's ID for names and labels, or null in a private Docker. */
+  /** The run's ID for container names and labels. Null for a private daemon. */
   readonly runId: string | null;
   /** The path of the containerlab binary. */
   readonly containerlab: string;

@@ -14,7 +14,8 @@ export async function loadImages(
 }
 
 /**
- * Loads the images into the host's Docker. Returns the built-in tags that it now has, such as chaos/frr:latest.
+ * Loads the images into the host's Docker daemon. Returns the tags of all built-in images that the daemon now has, such
+ * as chaos/frr:latest.
  * @throws ChaosError 'cannot-run-here' if no daemon answers
  */
 export async function loadIntoHostDocker(

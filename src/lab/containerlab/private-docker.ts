@@ -15,7 +15,7 @@ const CONFIG_DIRECTORY = '/etc/docker';
 const READY_TIMEOUT_MS = 60_000;
 const READY_POLL_MS = 50;
 
-/** A Docker daemon that belongs to a sandbox and dies with it. It is independent of the host's Docker. */
+/** A Docker daemon that runs inside a sandbox and exits with it. It is independent of the host's daemon. */
 export interface PrivateDocker {
   readonly docker: Docker;
   /** The value for DOCKER_HOST. */
@@ -26,9 +26,12 @@ export interface PrivateDocker {
 export interface PrivateDockerOptions {
   readonly dataRoot: string;
   readonly logPath: string;
-  /** The namespace for dockerd, which turns on `net.ipv4.ip_forward` there even with `--ip-forward=false`. */
+  /**
+   * The network namespace to run dockerd in. It must not be the host's, because dockerd turns on `net.ipv4.ip_forward`
+   * even with `--ip-forward=false`.
+   */
   readonly netnsFd: number;
-  /** Default: docker. */
+  /** The parent cgroup of the containers. Default: 'docker'. */
   readonly cgroupParent?: string;
   readonly signal: AbortSignal;
 }

@@ -18,7 +18,10 @@ export function getDockerSocketPath(environment: Environment): string | undefine
   return address === '' ? DEFAULT_SOCKET : parseDockerSocketPath(address);
 }
 
-/** Queries the host's Docker. A remote daemon is unusable, because its processes are not on this machine. */
+/**
+ * Checks whether the host's Docker daemon is usable. A remote daemon is not, because chaos must enter the namespaces of
+ * the containers.
+ */
 export async function queryHostDocker(environment: Environment): Promise<HostDockerStatus> {
   const socket = getDockerSocketPath(environment);
   if (socket === undefined) {

@@ -15,9 +15,9 @@ const OVERLAY_DIRECTORY = '/run/chaos-covers';
 const CGROUP_ROOT = '/sys/fs/cgroup';
 
 /**
- * Starts a private Docker in a sandbox on the host kernel. It runs in the sandbox's namespaces, including a user
- * namespace if needed, and writes only to private mounts. It loads its images from the archive of
- * `chaos lab images build`.
+ * Starts a private Docker daemon in a sandbox on the host kernel. The daemon runs in the sandbox's namespaces,
+ * including a user namespace if needed, and writes only to private mounts. It loads its images from the archive that
+ * `chaos lab images build` wrote.
  */
 export async function openSandboxDocker(
   location: Extract<DockerLocation, { readonly place: 'own' }>,
@@ -49,8 +49,8 @@ export async function openSandboxDocker(
 }
 
 /**
- * Containers can mount /sys only if the sandbox has a sysfs for its own network namespace. The cgroups remain the
- * host's.
+ * Mounts a new sysfs on /sys and keeps the host's cgroup mounts in it. Containers can mount /sys only if the sandbox
+ * has a sysfs for its own network namespace.
  */
 function mountPrivateSysfs(): void {
   const temporaryMount = '/run/chaos-cgroup';

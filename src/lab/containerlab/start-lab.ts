@@ -22,7 +22,7 @@ import {
   type ContainerlabCli,
 } from './containerlab-cli.ts';
 
-/** containerlab's prefix for container names. */
+/** The prefix that containerlab gives to container names. */
 const CONTAINER_PREFIX = 'clab';
 
 interface DeployedLab {
@@ -92,7 +92,10 @@ async function deployLab(
   return { labDocker, containerlab, events, topologyFile: file, nodes };
 }
 
-/** Docker drops a limit that the kernel does not support, with a warning that users never see. */
+/**
+ * Logs a notice if the kernel cannot apply `cpu-set`. Docker ignores the setting in that case, with a warning that
+ * users never see.
+ */
 function reportMissingCpuset({ name, settings }: TopologyNode, context: LabContext): void {
   const controllers = '/sys/fs/cgroup/cgroup.controllers';
   const available = existsSync(controllers) ? readFileSync(controllers, 'utf8').split(/\s/) : [];

@@ -14,7 +14,9 @@ const ELF_HEADER_BYTES = 64 + 56;
 interface InitMachineCode {
   /** The `e_machine` value of elf(5). */
   readonly machine: number;
-  /** The instructions in hex, with relative addresses. `DATA` follows them. */
+  /**
+   * The machine instructions in hex, with relative addresses. `PROGRAM_DATA` (called DATA in the listing) follows them.
+   */
   readonly code: string;
 }
 
@@ -48,7 +50,7 @@ const PROGRAM_DATA = Buffer.concat([
   Buffer.from('/proc\0init\0.\0'),
 ]);
 
-/** Returns an executable with one segment (elf(5)). */
+/** Returns the init program as an ELF executable with one segment (elf(5)). */
 export function buildInitProgram(architecture: NodeJS.Architecture): Buffer {
   const target = CODE_BY_ARCHITECTURE[architecture];
   if (target === undefined)

@@ -8,7 +8,10 @@ import {
   type AttributeLayerMode,
 } from '../../image/attribute-layer.ts';
 
-/** The engine's in-memory directory for attribute layers. */
+/**
+ * The in-memory directory for attribute layers. An attribute layer is an extra overlay layer that gives the files of an
+ * image layer their real owners and modes.
+ */
 const ATTRIBUTES_DIRECTORY = '/run/attributes';
 
 /** In a user namespace, overlayfs can only use user.* attributes, and cannot take file contents from a lower layer. */
@@ -18,7 +21,10 @@ const OVERLAY_OPTIONS = {
 } as const satisfies Record<AttributeLayerMode, string>;
 
 let detectedLayerMode: AttributeLayerMode | undefined;
-/** Each layer's attribute directory, if any, and its own directory. Nodes only read them, so all nodes share them. */
+/**
+ * The overlay directories for each image layer: its attribute layer, if any, and then the layer itself. They are
+ * read-only, so all nodes share them.
+ */
 const directoriesByLayer = new Map<string, readonly string[]>();
 
 /**

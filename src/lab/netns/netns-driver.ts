@@ -22,8 +22,8 @@ import { splitCommand } from '../clab/shlex.ts';
 import { COMMAND_SERVICE, isInteractiveShell } from '../node-command.ts';
 
 /**
- * Runs a lab in Linux namespaces. Each node gets only the namespaces that it needs, and all links pass through the link
- * namespace.
+ * Runs a lab in Linux namespaces. Each node gets only the namespaces that it needs. All links pass through one extra
+ * network namespace, the link namespace, where faults are injected.
  */
 export const netnsDriver: LabDriver = {
   name: 'netns',
@@ -59,7 +59,10 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   return toStartedLab(topology, createdNodes);
 }
 
-/** The link namespace can follow an interface only while it is in the node's network namespace. */
+/**
+ * Logs a notice for each link interface that an `exec` line deleted or moved. chaos can track an interface only while
+ * it is in the node's network namespace.
+ */
 function reportMissingInterfaces({ name, power, topology }: NetnsNode, context: LabContext): void {
   if (topology.exec.length === 0 || !(power instanceof NetnsNodePower) || !power.isOn) return;
   for (const interfaceName of power.findMissingInterfaces()) {
@@ -215,7 +218,10 @@ function toStartedLab(topology: Topology, createdNodes: readonly CreatedNode[]):
   };
 }
 
-/** Defines a foreign image. As in Docker, its node runs the image's command unless the lab file overrides it. */
+/**
+ * Creates the definition of a foreign (third-party) image. As in Docker, the node runs the image's command unless the
+ * lab file overrides it.
+ */
 function createForeignImage(foreign: ForeignImageSettings, config: ImageConfig): ImageDefinition {
   const argv = resolveForeignCommand(foreign, config);
   const user = foreign.user ?? config.user;

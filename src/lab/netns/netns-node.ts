@@ -54,8 +54,9 @@ export interface NodeRootFiles {
 }
 
 /**
- * A node starts as only a network namespace. It gets its root file system and init process with its first command. A
- * node without commands, such as a host that only answers pings, therefore costs almost nothing.
+ * A lab node of the netns driver. At first it is only a network namespace. Its root file system and init process are
+ * created when it runs its first command. So a node without commands, such as a host that only answers pings, uses
+ * almost no resources.
  */
 export class NetnsNode implements StartedNode, ServiceNode {
   readonly name: string;
@@ -68,7 +69,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
   readonly #initExitListeners: ((end: NodeInitExit | undefined) => void)[] = [];
   #namespaceFds: NamespaceFds;
   #init: VforkProcess | null = null;
-  /** The eventfd(2) to which init writes once /proc is mounted. Null after that. */
+  /** The eventfd(2) to which init writes once /proc is mounted. Null after init has signaled. */
   #readyFd: number | null = null;
   #memoryFd: number | null = null;
   #disks: readonly NodeDisk[] | undefined;
@@ -141,8 +142,8 @@ export class NetnsNode implements StartedNode, ServiceNode {
   }
 
   /**
-   * Calls `listener` when init exits, which ends all processes in the node. Its namespaces are still open then. `end`
-   * is the cause, or undefined if chaos killed it.
+   * Calls `listener` when init exits, which ends all processes in the node. The node's namespaces are still open at
+   * that time. The listener gets the exit status, or undefined if chaos killed init.
    */
   onInitExit(listener: (end: NodeInitExit | undefined) => void): void {
     this.#initExitListeners.push(listener);
@@ -226,7 +227,8 @@ export class NetnsNode implements StartedNode, ServiceNode {
   async stop(): Promise<void> {
     const exited = this.#killInit();
     this.#closeMemoryFd();
-    // Close them before init exits, because the last holder of the mounts must wait until they are torn down.
+    // Close the namespaces before init exits. The process that drops the last reference to the mounts blocks until they
+    // are torn down, and that should not be the engine.
     closeNamespaces(this.#namespaceFds);
     await exited;
   }

@@ -18,7 +18,7 @@ import {
 import type { NetnsNode } from './netns-node.ts';
 import { resetSysctls } from './reset-sysctls.ts';
 
-/** The driver's part in powering a node off and on. */
+/** The callbacks that the driver provides for powering a node off and on. */
 export interface NetnsPowerHooks {
   /** The node's interfaces that are link endpoints. */
   readonly linkInterfaces: readonly string[];
@@ -78,15 +78,16 @@ function buildResetCommands(family: '-4' | '-6', hadVrf: boolean): readonly stri
 }
 
 /**
- * The power switch of a node. The network namespace is kept, because probes and observers have sockets in it, but it is
- * emptied. The link interfaces are parked in another namespace, which removes all their configuration.
+ * The power switch of a node. Powering off empties the node's network namespace but does not delete it, because probes
+ * and observers have sockets in it. The link interfaces move to a temporary "parking" namespace, which removes all
+ * their configuration.
  */
 export class NetnsNodePower implements NodePower {
   readonly #node: NetnsNode;
   readonly #hooks: NetnsPowerHooks;
   readonly #initialLinkSettings: readonly LinkSettings[];
   #parkingNetnsFd: number | null = null;
-  /** Sysctls that kept their value through the last power loss. */
+  /** The sysctls that could not be reset at the last power-off. */
   #failedSysctlResets: readonly string[] = [];
 
   constructor(node: NetnsNode, hooks: NetnsPowerHooks) {
@@ -95,7 +96,7 @@ export class NetnsNodePower implements NodePower {
     this.#initialLinkSettings = node.inNet(() => readInitialLinks(hooks.linkInterfaces));
   }
 
-  /** The wired interfaces that the running node has deleted or moved to another network namespace. */
+  /** Returns the link interfaces that the running node has deleted or moved to another network namespace. */
   findMissingInterfaces(): readonly string[] {
     return this.#node.inNet(() => findMissingLinks(this.#initialLinkSettings));
   }

@@ -16,7 +16,7 @@ export function prepareStagingDirectory(): void {
   mkdirSync(STAGING_DIRECTORY);
 }
 
-/** The engine's directory for node disks, whose contents outlive a node's root. */
+/** The directory for node disks, in the engine's mount namespace. Their contents survive when a node is powered off. */
 const DISKS_DIRECTORY = '/run/disks';
 
 /** A node directory that survives a power loss. */
@@ -163,7 +163,7 @@ export function getConfiguredTmpfsDirectories({
   return [...mounts, { path: '/dev/shm', mode: 0o1777, options: `size=${bytes}` }];
 }
 
-/** The mount(8) options that are mount(2) flags. Options that restate a default are 0. */
+/** Maps mount(8) options to mount(2) flags. Options that only state a default map to 0. */
 const MOUNT_FLAG_BY_OPTION: Readonly<Record<string, number>> = {
   ro: MOUNT_FLAG.RDONLY,
   nosuid: MOUNT_FLAG.NOSUID,

@@ -19,8 +19,8 @@ const HOST_WIDE_PATHS = [
 const PER_NODE_PATH = '/proc/sys/net';
 
 /**
- * Makes the host-wide settings read-only in a node whose root is the host's root. This prevents accidental changes
- * only, because root can remount them.
+ * Makes the host-wide kernel settings read-only inside a node. It is needed when the node's root user is the host's
+ * real root. It prevents only accidental changes, because root can remount the paths.
  */
 export function protectHostSettings(): void {
   for (const path of HOST_WIDE_PATHS.filter((each) => existsSync(each))) {

@@ -32,7 +32,8 @@ export function resetSysctls(netnsFd: number, newNetnsFd: number): readonly stri
         return [`${path} (${errorMessage(error)})`];
       }
     };
-    // Some values limit others, so a rejected value can be valid once the others are reset.
+    // Retry each failed write once. Some sysctls limit the range of others, so a rejected value can be valid after the
+    // others are reset.
     return defaults.filter((each) => tryReset(each).length > 0).flatMap(tryReset);
   });
 }

@@ -17,7 +17,10 @@ export interface DebianMirror {
   readonly snapshot?: string;
 }
 
-/** @throws ChaosError 'invalid' if a variable is not a URL that apt can use */
+/**
+ * Reads the mirror URLs from the environment. The defaults are Debian's official servers.
+ * @throws ChaosError 'invalid' if a variable is not a URL that apt can use
+ */
 export function resolveDebianMirror(environment: Environment): DebianMirror {
   const snapshot = snapshotServer(environment);
   return {
@@ -44,7 +47,10 @@ export function snapshotServer(environment: Environment): string | undefined {
   );
 }
 
-/** Whitespace, brackets and `#` have a meaning in sources.list(5). */
+/**
+ * Matches the URLs that apt can use. Whitespace, quotes and `#` are excluded because they are special in
+ * sources.list(5).
+ */
 const APT_URL = /^(?:[a-z]+\+)?(?:https?:\/\/[^\s/#"]|file:\/)[^\s#"]*$/;
 
 function readUrlVariable(
@@ -55,7 +61,7 @@ function readUrlVariable(
   const value = environment[name];
   if (value === undefined || value === '') return undefined;
   if (APT_URL.test(value) && URL.canParse(value)) return value.replace(/\/+$/, '');
-  // The value is not repeated because it may contain a password.
+  // The error message omits the URL because it may contain a password.
   throw new ChaosError('invalid', `${name} must be an http, https or file URL without spaces`, {
     hint: `for example ${example}`,
   });

@@ -69,7 +69,7 @@ const REASONS: Readonly<Record<string, FileErrorReason>> = {
   ENOMEM: withErrorCode('cannot-run-here', 'out of memory'),
 };
 
-/** The messages for these codes stand alone, because they are not about the file. */
+/** These errors are about a system limit, so their message does not start with the file name. */
 const SYSTEM_LIMIT_CODES = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM'];
 
 export interface FileErrorContext {

@@ -37,6 +37,7 @@ export function acquireLockFile(path: string): number | undefined {
   }
 }
 
+/** Returns true if the file exists and has a flock(2) lock. */
 export function isLocked(path: string): boolean {
   if (!existsSync(path)) return false;
   const fd = openSync(path, 'r');

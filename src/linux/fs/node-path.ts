@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { resolveInRoot } from './resolve-in-root.ts';
 
 /**
- * Returns the path through which this process reaches a file in a node.
+ * Converts a path inside a lab node to a path under `/proc/<pid>/root`, which this process can open.
  * @throws if the file is not on the node's private file system, because a change would then affect other nodes, or the
  * host when the lab runs on the host kernel
  */

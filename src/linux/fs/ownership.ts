@@ -19,8 +19,9 @@ const GROUP_OR_OTHERS_WRITE = 0o022;
 const STICKY = 0o1000;
 
 /**
- * The content of some files makes chaos kill processes or delete files, so no other user must be able to plant such a
- * file. In shared directories, chaos therefore checks the owner first and does not follow links.
+ * Returns true if this user owns the file. chaos kills processes and deletes files based on the content of some state
+ * files, so another user must not be able to create them. In shared directories, chaos therefore checks the owner first
+ * and does not follow links.
  */
 function isOwnedByUser({ uid }: Stats): boolean {
   return uid === process.geteuid?.();

@@ -1,7 +1,7 @@
 import { chmodSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Removes a tree that this user owns, even if it contains read-only directories. */
+/** Recursively deletes a directory that this user owns, even if it contains read-only directories. */
 export function removeTree(path: string): void {
   try {
     rmSync(path, { recursive: true, force: true });

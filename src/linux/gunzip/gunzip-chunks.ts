@@ -10,7 +10,10 @@ export class CorruptGzipError extends Error {}
 /** Long enough for a sleeping disk or an overloaded machine. It detects a worker that died silently. */
 const WORKER_TIMEOUT_MS = 300_000;
 
-/** Any file may expand to this size. Beyond it, a file that exceeds `MAX_EXPANSION_RATIO` cannot be a real log. */
+/**
+ * Limits against decompression bombs. Any file may expand to this size. Larger output is allowed only up to
+ * `MAX_EXPANSION_RATIO` times the compressed size.
+ */
 const ALWAYS_ALLOWED_BYTES = 256 * 1024 * 1024;
 const MAX_EXPANSION_RATIO = 200;
 
@@ -61,7 +64,10 @@ export function* gunzipChunks(path: string): Generator<Buffer, undefined> {
   }
 }
 
-/** Returns undefined if the content is too large or corrupt. Only a stream can return the data before the damage. */
+/**
+ * Decompresses the whole file at once. Returns undefined if it is too large or corrupt. The caller then uses a stream,
+ * which can still return the data before the damage.
+ */
 function gunzipInMemory(path: string): Buffer | undefined {
   const bytes = readFileSync(path);
   try {

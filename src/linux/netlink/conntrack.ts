@@ -38,13 +38,16 @@ const CTA_STATS_INVALID = 4;
 /** The size of struct nfgenmsg. An all-zero header selects every address family. */
 const HEADER_BYTES = 4;
 
+/** A decoded conntrack message: one tracked connection, or a change to it. */
 export interface ConnectionMessage {
   /** The zone and the original tuple, as bytes. It is the same in every node that tracks the connection. */
   readonly key: string;
   /** The real endpoint addresses, regardless of NAT. */
   readonly client: string;
   readonly server: string;
-  /** The flows of the client's and the server's packets as they leave this node. */
+  /**
+   * The addresses and ports of the client's packets and of the server's packets when they leave this node, after NAT.
+   */
   readonly flows: readonly [string, string];
   /** A value of enum tcp_conntrack. Null if the connection is not TCP or the message omits the state. */
   readonly tcpState: number | null;
@@ -55,6 +58,7 @@ export interface ConnectionMessage {
   readonly present: boolean;
 }
 
+/** Opens a socket that receives conntrack events, and returns its file descriptor. */
 export function subscribeToConnections(): number {
   return subscribeToNetlinkGroups(NETLINK_FAMILY.NETFILTER, Object.values(NFNLGRP_CONNTRACK));
 }
@@ -101,7 +105,7 @@ export function deleteRedirectedUdp(port: number): void {
   }
 }
 
-/** Returns how many packets neither matched nor could start a connection since the namespace was created. */
+/** Returns the number of packets that conntrack has classified as invalid since the namespace was created. */
 export function countInvalidPackets(): number {
   const byCpu = dump(
     buildRequest('read the statistics of connection tracking', IPCTNL_MSG.GET_STATS_CPU),

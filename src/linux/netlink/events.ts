@@ -3,7 +3,10 @@ import { NETLINK_OPTION, openNetlink, setNetlinkOption } from './socket.ts';
 import { AF, MSG, setReceiveBuffer } from '../socket/socket-options.ts';
 
 const BUFFER_BYTES = 8 << 20;
-/** More than the socket buffer holds. A reader that reaches this limit is not keeping up. */
+/**
+ * This is more than the socket buffer can hold. If one read reaches the limit, messages arrive faster than they are
+ * read.
+ */
 const MAX_DATAGRAMS_PER_READ = 50_000;
 const receiveBuffer = Buffer.alloc(32_768);
 
@@ -14,7 +17,10 @@ export interface NetlinkEvents {
   readonly isComplete: boolean;
 }
 
-/** Opens a socket that receives multicast groups of the calling thread's network namespace. */
+/**
+ * Opens a netlink socket that receives these multicast groups in the calling thread's network namespace. Returns its
+ * file descriptor.
+ */
 export function subscribeToNetlinkGroups(family: number, groups: readonly number[]): number {
   const fd = openNetlink(family);
   // An unbound socket receives no multicast messages, so bind it to a struct sockaddr_nl.

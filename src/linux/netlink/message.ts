@@ -25,7 +25,7 @@ export const NLMSG = { ERROR: 2, DONE: 3 } as const;
 export const ATTRIBUTE_TYPE_MASK = 0x3fff;
 const HEADER_BYTES = 16;
 
-/** A request to the kernel. `about` describes it in error messages, for example 'create w1a'. */
+/** A request to the kernel. It has a short description for error messages, for example 'create w1a'. */
 export interface NetlinkRequest {
   readonly description: string;
   readonly type: number;
@@ -39,7 +39,7 @@ export interface NetlinkMessage {
   readonly type: number;
   readonly flags: number;
   readonly sequence: number;
-  /** The port of the socket whose request caused the message, or 0 if the kernel did. */
+  /** The netlink port ID of the socket whose request caused the message, or 0 if the kernel itself caused it. */
   readonly portId: number;
   readonly body: Buffer;
 }

@@ -156,7 +156,7 @@ function readBigEndian(attributes: NetlinkAttributes, type: number): number | un
   return attributes.has(type) ? attributes.bytes(type).readInt32BE(0) : undefined;
 }
 
-/** The kernel creates a legacy table in a namespace when a program first uses it. */
+/** Finds iptables-legacy tables. The kernel creates such a table in a namespace only when a program first uses it. */
 function findLegacyFilters(layer: FilterLayer, prefix: string): readonly DetectedFilter[] {
   const names = readOrDefault('', () =>
     readFileSync(`/proc/thread-self/net/${prefix}_tables_names`, 'utf8'),

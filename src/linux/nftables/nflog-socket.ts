@@ -32,9 +32,12 @@ const BUFFER_BYTES = 4 << 20;
 const BATCH_SIZE = 16;
 const MESSAGE_BYTES = 4096;
 
-/** An outgoing or incoming frame. `bytes` starts at the Ethernet header. Copy it to keep it after the call. */
+/**
+ * An outgoing or incoming frame. `bytes` starts at the Ethernet header. It is valid only during the callback, so copy
+ * it to keep it.
+ */
 export interface LoggedFrame {
-  /** Lab time. */
+  /** The lab time at which the frame was logged. */
   readonly tNs: number;
   /** The interface on which the frame leaves or arrives. */
   readonly ifindex: number;

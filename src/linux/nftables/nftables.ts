@@ -56,6 +56,7 @@ export class NftError extends Error {
   }
 }
 
+/** A libnftables context. It runs `nft` commands in the network namespace where it was created. */
 export class Nftables {
   readonly #library: NftLibrary = loadLibrary();
   readonly #context: unknown;

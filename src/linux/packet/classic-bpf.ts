@@ -54,7 +54,7 @@ export function jumpIf(k: number, yes: string, no = ''): BpfStep {
 
 /**
  * Encodes each instruction as a struct sock_filter.
- * @throws if a jump's label is unknown, behind it, or more than 255 instructions ahead
+ * @throws if a jump goes to an unknown label, backward, or more than 255 instructions forward
  */
 export function assembleBpf(steps: readonly BpfStep[]): Buffer {
   const labels = new Map<string, number>();

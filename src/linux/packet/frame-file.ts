@@ -1,16 +1,19 @@
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
 import { ChaosError } from '../../errors/chaos-error.ts';
 
-/** The file name in a run directory. A run stores its frames if this file exists and is empty when the run starts. */
+/**
+ * The name of the packet capture file in a run directory. A run stores its frames if this file exists and is empty when
+ * the run starts.
+ */
 export const FRAMES_FILE = 'frames.bin';
 
 /** Frames beyond this file size are counted but not stored. */
 export const MAX_FRAMES_BYTES = 4 * 2 ** 30;
 
 /**
- * The file holds the frames of all wires, each after a little-endian header. The embedded kernel writes the same format
- * (patch 0017).
- * Header: i64 time in ns, u32 payload length, u16 wire number, u16 flags.
+ * The file holds the frames of all links, each after a little-endian header. The embedded kernel writes the same format
+ * (kernel patch 0017).
+ * Header: i64 time in ns, u32 payload length, u16 link number, u16 flags.
  */
 const HEADER_BYTES = 16;
 const FLAG = { BACKWARD: 1, LEAVES: 2, LOST: 4, END: 8 } as const;
@@ -18,12 +21,14 @@ const CHUNK_BYTES = 4 * 2 ** 20;
 
 export interface StoredFrame {
   readonly tNs: number;
-  /** The lab's first link has number 1. */
+  /** The number of the link. The lab's first link has number 1. */
   readonly wireNumber: number;
   readonly direction: 'a>b' | 'b>a';
-  /** True if the frame is leaving the wire, after all faults. False if it is entering. */
+  /**
+   * True if the frame was captured when it left the link, after all faults. False if it was captured when it entered.
+   */
   readonly isLeaving: boolean;
-  /** Starts at the Ethernet header. Copy it to keep it after the call. */
+  /** The frame, from the Ethernet header on. The buffer is reused, so copy it to keep it. */
   readonly bytes: Uint8Array;
 }
 
@@ -34,6 +39,7 @@ export type FrameFileRecord =
   /** The number of frames that were not stored between the previous record and this time. */
   | { readonly type: 'lost'; readonly tNs: number; readonly frames: number };
 
+/** Writes captured frames to a file, up to a size limit. */
 export class FrameFileWriter {
   readonly #file: number;
   readonly #maxBytes: number;

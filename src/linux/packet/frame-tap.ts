@@ -18,10 +18,12 @@ import {
 import { SO, SOL, setSocketOption } from '../socket/socket-options.ts';
 
 const BATCH_SIZE = 64;
-/** Enough to tell two frames apart. It covers the headers and the sequence number of a probe packet. */
+/**
+ * The number of leading bytes that identify a frame. They cover the headers and the sequence number of a probe packet.
+ */
 const KEY_BYTES = 128;
 const BUFFER_BYTES = 8 << 20;
-/** Frames are not truncated, because the clone shares the frame's memory. */
+/** The filter accepts whole frames. This is cheap, because the kernel's clone of a frame shares its memory. */
 const WHOLE_FRAME_SNAP_LENGTH = 0xffff;
 /** A BPF jump can skip at most 255 instructions. */
 const MAX_INTERFACES = 200;
@@ -46,7 +48,8 @@ export interface TappedFrame {
 }
 
 /**
- * A passive packet socket for selected interfaces. It causes no wake-ups: frames stay queued until `take` is called.
+ * A packet socket that captures frames on selected interfaces. It never wakes the thread: frames stay queued until they
+ * are read.
  */
 export class FrameTap {
   readonly #fd: number;
@@ -68,7 +71,7 @@ export class FrameTap {
     this.#hasMarks = tryEnableMarks(this.#fd);
   }
 
-  /** The maximum number of interfaces for `listen`, entering and leaving combined. */
+  /** The maximum number of tapped interfaces, incoming and outgoing combined. */
   static readonly maxInterfaces: number = MAX_INTERFACES;
 
   /** Replaces the set of tapped interfaces. */

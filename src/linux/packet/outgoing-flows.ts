@@ -29,8 +29,8 @@ const BATCH_SIZE = 128;
 const BUFFER_BYTES = 2 ** 21;
 
 /**
- * Matches outgoing TCP packets, and outgoing packets that may encapsulate TCP. Offsets are from the IP header, and X is
- * its usual length.
+ * Matches outgoing TCP packets, and outgoing packets that may encapsulate TCP. Offsets start at the IP header. The BPF
+ * register X holds the length of an IP header without options.
  */
 const FILTER: readonly BpfStep[] = [
   instruction(BPF.LOAD_WORD, BPF_ANCILLARY.PACKET_TYPE),

@@ -13,7 +13,7 @@ import { AF, SO, SOCK, SOL, setReceiveBuffer, setSocketOption } from '../socket/
 
 const PACKET_STATISTICS = 6;
 const PACKET_AUXDATA = 8;
-/** A socket option of the embedded kernel (patch 0017). */
+/** A socket option that only the embedded kernel has (kernel patch 0017). */
 const PACKET_TO_HOST = 0x6368;
 /**
  * Offsets in struct tpacket_auxdata (linux/if_packet.h), which holds the VLAN tag that the kernel stripped from the
@@ -40,7 +40,10 @@ const IP_PROTOCOL = { ICMP: 1, TCP: 6, UDP: 17, AH: 51, OSPF: 89, VRRP: 112 } as
 const BFD_PORT = 3784;
 /** The first byte of an IPv4 header without options. */
 const PLAIN_IPV4 = 0x45;
-/** Non-zero in all fragments except the first. Those fragments have no ports. */
+/**
+ * The mask of the IPv4 fragment offset. The offset is non-zero in all fragments except the first, and those fragments
+ * have no ports.
+ */
 const FRAGMENT_OFFSET = 0x1fff;
 
 const jump = (label: string): BpfStep => jumpIf(0, label, label);
@@ -124,7 +127,7 @@ export interface InterfaceFrame {
    * any rule).
    */
   readonly isOutgoing: boolean;
-  /** The frame as on the wire, including VLAN tags. Copy it to keep it after the call. */
+  /** The complete frame, including VLAN tags. It is valid only during the callback, so copy it to keep it. */
   readonly bytes: Uint8Array;
 }
 
@@ -150,8 +153,8 @@ export class PacketCapture {
   }
 
   /**
-   * Makes the embedded kernel write all frames of all wires to a host file, if it was given one. The filter does not
-   * apply.
+   * Makes the embedded kernel write all frames of all links to a host file, if the kernel was started with such a file.
+   * The socket's filter does not apply.
    */
   exportToHost(originNs: number, maxBytes: number): void {
     const request = Buffer.alloc(16);

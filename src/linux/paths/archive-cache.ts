@@ -2,17 +2,20 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** `chaos export` puts this file next to the package.json of the copy of chaos in an archive. */
+/**
+ * `chaos export` writes an archive that contains a copy of chaos. This marker file lies next to the package.json of
+ * that copy.
+ */
 export const ARCHIVED_MARKER = 'archived';
 
-/** The directory next to that copy which holds the archive's kernel and images. */
+/** The name of the archive directory that holds the kernel and the images. */
 export const ARCHIVE_CACHE = 'cache';
 
 const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 
 /**
- * The only cache that the copy of chaos in an archive uses. This keeps the machine's own kernels and images out of a
- * replay. It is undefined in an installed chaos.
+ * The cache directory if chaos runs from an exported archive, otherwise undefined. An archive uses no other cache, so
+ * the machine's kernels and images cannot affect a replay.
  */
 export const archiveCache: string | undefined = existsSync(join(packageRoot, ARCHIVED_MARKER))
   ? join(packageRoot, '..', ARCHIVE_CACHE)

@@ -44,7 +44,8 @@ function usablePath(path: string | undefined): string | undefined {
 
 /**
  * Returns true if this process is root and another user owns the path. `su` and `sudo -E` keep that user's directories
- * in the environment. The user could then modify programs that root runs, and root's files would get in the user's way.
+ * in the environment. If root used them, the user could modify programs that root runs, and would be left with files
+ * owned by root.
  */
 export function belongsToOtherUser(path: string): boolean {
   if (!isRoot()) return false;

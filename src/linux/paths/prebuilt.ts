@@ -7,8 +7,8 @@ import { archiveCache } from './archive-cache.ts';
 const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 
 /**
- * Returns the directories of the package that contains a prebuilt `part` for this platform
- * (docs/contributing/releasing.md). It searches the node_modules of `from` and of its ancestors.
+ * Returns the installed copies of the npm package with the prebuilt kernel or images for this platform
+ * (docs/contributing/releasing.md). It searches node_modules in `from` and in all its parent directories.
  */
 export function findPrebuiltDirectories(
   part: 'kernel' | 'images',

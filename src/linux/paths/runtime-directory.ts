@@ -6,8 +6,8 @@ import { isTrustedDirectory } from '../fs/ownership.ts';
 import type { Environment } from '../process/environment.ts';
 
 /**
- * Returns $XDG_RUNTIME_DIR if it belongs to this user. `su` and `sudo -E` keep another user's value. That user could
- * modify all files in it, and a directory owned by root would get in that user's way.
+ * Returns $XDG_RUNTIME_DIR if it belongs to this user. After `su` or `sudo -E`, the variable can still name another
+ * user's directory. That user could modify the files of chaos there, and would be left with a directory owned by root.
  */
 export function runtimeDirectory(environment: Environment): string | undefined {
   const path = environment['XDG_RUNTIME_DIR'];

@@ -7,8 +7,9 @@ const TAIL_BYTES = 4096;
 const outputTailByPipe = new Map<string, Buffer>();
 
 /**
- * Keeps the latest output of a pipe after its command has exited, for the processes that the command left running.
- * @param earlier the output so far
+ * Keeps reading a command's output pipe after the command has exited, because its background processes may still write
+ * to it. Only the last `TAIL_BYTES` are kept.
+ * @param earlier the output that has already been read
  */
 export function followBackgroundOutput(
   stream: Readable,

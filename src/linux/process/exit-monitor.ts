@@ -4,7 +4,7 @@ import { readProcFile, splitStatFields } from './process-details.ts';
 import { isAlive, readProcess, type ProcessInfo } from './processes.ts';
 import { decodeWaitStatus, type ProcessExitStatus } from './vfork.ts';
 
-/** The same number on x86-64 and arm64. */
+/** The system call number of pidfd_open(2), which is the same on x86-64 and arm64. */
 const SYS_PIDFD_OPEN = 434;
 /** From linux/pidfd.h. Linux 6.15 added the exit status. */
 const PIDFD_GET_INFO = 0xc040ff0b;
@@ -15,7 +15,10 @@ const EXIT_CODE_OFFSET = 60;
 const STAT_EXIT_CODE = 49;
 const POLLFD_BYTES = 8;
 const POLLIN = 1;
-/** Further processes are polled in /proc, so that the lab does not run out of descriptors. */
+/**
+ * The maximum number of pidfds. Further processes are polled in /proc, so that the lab does not run out of file
+ * descriptors.
+ */
 const MAX_DESCRIPTORS = 512;
 
 export interface MonitoredExit<T> {

@@ -22,9 +22,9 @@ const killed = new Map<number, KillRecord>();
 type ProcessId = Pick<ProcessInfo, 'pid' | 'startTicks'>;
 
 /**
- * Records that chaos ends these processes deliberately, so their exit is not reported as a crash.
+ * Records that chaos kills these processes deliberately, so their exit is not reported as a crash.
  * @param signal the signal that chaos sends
- * @param withinMs a later exit is reported
+ * @param withinMs how long the record is valid. An exit after that time is reported as usual.
  */
 export function markKilled(
   processes: readonly ProcessId[],

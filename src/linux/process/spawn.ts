@@ -12,7 +12,10 @@ export interface NodeSpawnOptions {
   /** The working directory inside the node. */
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** Starts the process in a new session, so that a timeout also finds its orphans. */
+  /**
+   * Starts the process in a new session (setsid(2)), so that its orphaned children can be found and killed on a
+   * timeout.
+   */
   readonly newSession?: boolean;
   readonly stdio?:
     'pipe' | 'ignore' | 'inherit' | readonly (number | 'pipe' | 'ignore' | 'inherit')[];
@@ -127,7 +130,10 @@ export function killOnTimeoutOrAbort(
   };
 }
 
-/** A node has only the files of its image and the host files that the lab binds. */
+/**
+ * Builds the error message for a missing program. A node has only the files of its image and the host files that the
+ * lab bind-mounts.
+ */
 function programNotFoundMessage(program: string): string {
   const bind = program.startsWith('/')
     ? `; to use the host's copy, add binds: [${program}:${program}]`
@@ -156,7 +162,7 @@ export function collectCommandResult(
     const kill = (): void => {
       if (child.pid !== undefined) killTree(child.pid);
     };
-    // A command that has exited in time may leave a daemon behind, so the timeout ends with the command.
+    // The timeout is canceled when the command exits, so it does not kill a daemon that the command has started.
     const timer = options.timeoutMs === undefined ? undefined : setTimeout(kill, options.timeoutMs);
     const removeAbortListener = killOnTimeoutOrAbort(
       kill,

@@ -33,7 +33,10 @@ export function addAddressRequest(
   };
 }
 
-/** Lists the addresses of this namespace, or of the one with this nsid. An nsid requires NETLINK_GET_STRICT_CHK. */
+/**
+ * Builds a request that lists the addresses of this namespace, or of the namespace with this ID (`nsid`). An ID
+ * requires NETLINK_GET_STRICT_CHK.
+ */
 export function dumpAddressesRequest(nsid?: number): NetlinkRequest {
   return {
     description: 'list addresses',

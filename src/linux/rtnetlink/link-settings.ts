@@ -43,7 +43,7 @@ export function readLinkSettings(socket: NetlinkSocket): readonly LinkSettings[]
   });
 }
 
-/** Moves a link to another network namespace and gives it this name there. */
+/** Builds a request that moves a link to another network namespace and renames it. */
 export function moveLinkAsRequest(index: number, name: string, netnsFd: number): NetlinkRequest {
   const body = Buffer.concat([
     interfaceHeader(index),
@@ -82,7 +82,10 @@ export function resetLinkRequests(
   return requests;
 }
 
-/** The kernel leaves the group of an `autojoin` address only if the address is deleted explicitly. */
+/**
+ * Deletes all addresses with the `autojoin` flag. The kernel leaves their multicast groups only if they are deleted
+ * explicitly.
+ */
 export function deleteAutojoinAddresses(socket: NetlinkSocket): void {
   const list = {
     description: 'list addresses',

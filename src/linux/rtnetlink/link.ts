@@ -12,7 +12,10 @@ import {
 } from '../netlink/message.ts';
 import { AF } from '../socket/socket-options.ts';
 
-/** Links: rtnetlink(7), linux/if_link.h, net/if.h. */
+/**
+ * Builds rtnetlink requests for network interfaces (links) and decodes the replies. The caller sends the requests. See
+ * rtnetlink(7), linux/if_link.h and net/if.h.
+ */
 
 export const RTM_LINK = { NEW: 16, DEL: 17, GET: 18 } as const;
 
@@ -127,7 +130,7 @@ export function linkBarrierRequest(): NetlinkRequest {
   return { description: 'wait for links', type: RTM_LINK.NEW, flags: 0, body: interfaceHeader(1) };
 }
 
-/** Applies the settings that an externally created link needs to be a wire end. */
+/** Sets the MTU and turns off GSO on an interface that chaos did not create, so that faults apply to single frames. */
 export function configureWireEnd(index: number, mtu: number, label: string): NetlinkRequest {
   return {
     description: `set up ${label}`,
@@ -193,7 +196,9 @@ export function moveAndRenameLink(
   };
 }
 
-/** Lists the links of this namespace, or of the one with this nsid. An nsid requires NETLINK_GET_STRICT_CHK. */
+/**
+ * Lists the links of this namespace, or of the namespace with this ID (`nsid`). An ID requires NETLINK_GET_STRICT_CHK.
+ */
 export function dumpLinks(nsid?: number): NetlinkRequest {
   return {
     description: 'list links',

@@ -17,8 +17,8 @@ export class NeighborListener {
   #initialEntries = listNeighbors();
 
   /**
-   * Returns the changes since the last call. The first call also returns the initial entries. The flag is false if the
-   * socket buffer overflowed.
+   * Returns the changes since the last call. The first call also returns the initial entries. `isComplete` is false if
+   * the socket buffer overflowed.
    */
   read(): { readonly updates: readonly NeighborMessage[]; readonly isComplete: boolean } {
     const { bytes, isComplete } = readNetlinkEvents(this.#fd);

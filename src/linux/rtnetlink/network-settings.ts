@@ -9,7 +9,10 @@ import { RTM_LINK } from './link.ts';
 import { RTM_RULE } from './rule.ts';
 import { readTrafficControl, RTM_TC } from './traffic-control.ts';
 
-/** RTNLGRP_*: routes, rules and settings of both families, next-hop objects, traffic control, bridge VLANs. */
+/**
+ * The rtnetlink multicast groups (RTNLGRP_*) for IPv4 and IPv6 routes, rules and settings, and for next-hop objects,
+ * traffic control and bridge VLANs.
+ */
 export const NETWORK_GROUPS: readonly number[] = [7, 11, 8, 19, 24, 25, 32, 4, 33];
 
 const RTM_NEWNETCONF = 80;

@@ -10,7 +10,10 @@ import {
   type NetlinkRequest,
 } from '../netlink/message.ts';
 
-/** Queueing disciplines: tc(8), linux/rtnetlink.h, linux/pkt_sched.h, linux/gen_stats.h. */
+/**
+ * Builds rtnetlink requests for queueing disciplines (qdiscs) and decodes the replies. The caller sends the requests.
+ * See tc(8), linux/rtnetlink.h, linux/pkt_sched.h and linux/gen_stats.h.
+ */
 
 const RTM_QDISC = { NEW: 36, DEL: 37, GET: 38 } as const;
 const TCA = { KIND: 1, OPTIONS: 2, STATS2: 7 } as const;

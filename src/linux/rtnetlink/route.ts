@@ -33,7 +33,7 @@ const ROUTE_TYPE = {
 const RTNH_F_DEAD = 1;
 /** The offset of rtm_flags in struct rtmsg. */
 const FLAGS_OFFSET = 8;
-/** Marks an exception: the path MTU or the redirect that the kernel has cached for one destination. */
+/** Marks a route exception, which is a path MTU or an ICMP redirect that the kernel has cached for one destination. */
 const RTM_F_CLONED = 0x200;
 const RTCF_REDIRECTED = 0x40000;
 /** The offset of rta_expires in struct rta_cacheinfo. */

@@ -18,7 +18,10 @@ const TCA_TBF = { PARMS: 1, RATE64: 4 } as const;
 /** The attribute that holds the packet limit: TCA_FQ_PLIMIT, TCA_CODEL_LIMIT, TCA_FQ_CODEL_LIMIT. */
 const LIMIT_ATTRIBUTE: Readonly<Record<string, number>> = { fq: 1, codel: 2, fq_codel: 2 };
 const TICK_S = 64e-9;
-/** A default ping fits into this size. A larger byte limit acts like an MTU. */
+/**
+ * The frame of a default ping fits into this size. A qdisc with a larger byte limit passes small frames and acts like
+ * an MTU.
+ */
 const SMALL_FRAME_BYTES = 128;
 /** Qdiscs that only queue, shape or delay, unless they have a filter. */
 const SUPPORTED_QDISC_KINDS = new Set(

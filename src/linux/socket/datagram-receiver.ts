@@ -45,7 +45,7 @@ export interface ReceiverSizes {
   /** Longer datagrams are truncated to this size. */
   readonly dataBytes: number;
   readonly addressBytes: number;
-  /** Makes `length` return the original size of a truncated datagram. */
+  /** If true, `length` returns the original size of a truncated datagram (MSG_TRUNC). */
   readonly wholeLength?: boolean;
 }
 
@@ -87,8 +87,8 @@ export class DatagramReceiver {
   }
 
   /**
-   * Returns the number of datagrams received, at most `batch`. On failure it returns a negative value and sets
-   * `lastErrno()`, to EAGAIN if the socket is empty.
+   * Receives one batch and returns the number of datagrams. On failure it returns a negative value and sets
+   * `lastErrno()`, which is EAGAIN if the socket is empty.
    */
   receive(fd: number, extraFlags = 0): number {
     const { batchSize, addressBytes, wholeLength = false } = this.#sizes;
@@ -106,7 +106,10 @@ export class DatagramReceiver {
     return k * this.#sizes.dataBytes;
   }
 
-  /** Returns the stored size of datagram `k`, or its original size if `wholeLength` is set. */
+  /**
+   * Returns the size of datagram `k`. For a truncated datagram this is the stored size, unless the receiver was created
+   * to report original sizes.
+   */
   length(k: number): number {
     return this.#buffers.headers.readUInt32LE(k * MMSGHDR.bytes + MMSGHDR.received);
   }

@@ -27,7 +27,8 @@ const ALREADY_BOUND = 'EINVAL';
 /** Holds half a second of traffic at 10,000 packets/s. The kernel charges 768 bytes for a small packet. */
 const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;
 /**
- * The groups that may open ping sockets in a namespace (ip-sysctl). It is empty by default. The engine's group is 0.
+ * The sysctl for the group IDs that may open ping sockets in a namespace. The range is empty by default. The engine
+ * runs with group ID 0.
  */
 const PING_GROUP_RANGE = '/proc/sys/net/ipv4/ping_group_range';
 
@@ -112,9 +113,9 @@ function openNodeSocket(node: SocketNamespace, open: () => number): NodeSocket {
 }
 
 /**
- * Connects a socket in any namespace. The socket then keeps its source address, whether it was configured or chosen by
- * the route. Returns false while the route or the source address is missing, because a routing protocol may still be
- * converging.
+ * Connects a datagram socket, which may belong to any namespace. This fixes its source address, whether configured or
+ * chosen by the route. Returns false if there is no route or source address yet, for example while a routing protocol
+ * is converging.
  */
 export function connectDatagramSocket(
   fd: number,

@@ -26,7 +26,8 @@ export function openSocketInNode(
 }
 
 /**
- * Opens a socket that is bound to the path's source address and interface, ready for Node to connect.
+ * Opens a socket in a lab node and binds it to the source address and interface, if they are given. The caller connects
+ * it with Node.js.
  * @throws SystemCallError if the source address does not exist
  */
 export function openClientSocket(

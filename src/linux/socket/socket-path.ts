@@ -6,8 +6,9 @@ import { basename, dirname } from 'node:path';
 const MAX_PATH_BYTES = 107;
 
 /**
- * Returns a name for the Unix socket at `path` that is short enough to listen on or connect to.
- * @param owner the server or socket that uses the name. The name is valid until its `close` event.
+ * Returns a path to the same Unix socket that is short enough for listen or connect. A long path is replaced by one
+ * through /proc/self/fd.
+ * @param owner the server or socket that uses the path. The path is valid until its `close` event.
  */
 export function shortSocketPath(path: string, owner: EventEmitter): string {
   if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return path;

@@ -28,7 +28,7 @@ export function connectUnix(path: string): number | null {
 
 export interface UnixReceiveResult {
   readonly chunks: readonly Buffer[];
-  /** The caller must close them. */
+  /** The file descriptors that were received with SCM_RIGHTS. The caller must close them. */
   readonly descriptors: readonly number[];
   readonly isEnded: boolean;
 }
@@ -90,8 +90,8 @@ export class SeqpacketReader {
       writable: false,
       onread: { buffer, callback },
     };
-    // Node accepts only stream sockets but can read any type. The real socket replaces a placeholder before the event
-    // loop polls it.
+    // Node.js accepts only stream sockets here, but can read any type. So it is given a placeholder stream socket,
+    // which dup3 replaces with the real one before the event loop polls it.
     this.#socket = new Socket(options);
     libcUnchecked.fcntl(fd, F_SETFL, O.NONBLOCK);
     libc.dup3(fd, this.#fd, O.CLOEXEC);

@@ -79,6 +79,10 @@ function loadCalls(): IoUringCalls {
   return cachedCalls;
 }
 
+/**
+ * A minimal io_uring(7) instance. It queues linked timeout and send requests, so that the kernel sends packets at exact
+ * times.
+ */
 export class IoUring {
   readonly #fd: number;
   readonly #entries: number;
@@ -185,8 +189,9 @@ export class IoUring {
   }
 
   /**
-   * Submits the queued requests and blocks until this ring has a completion. The chains of all rings of this thread
-   * keep running in the meantime. Each `waitUntil` of this ring also ends the wait, but those of other rings do not.
+   * Submits the queued requests and blocks until this ring has a completion. The request chains of all rings of this
+   * thread keep running in the meantime. A timeout request on this ring also ends the wait, but one on another ring
+   * does not.
    */
   wait(onCompletion: (completion: IoUringCompletion) => void): void {
     this.#enter(1, ENTER_GETEVENTS);

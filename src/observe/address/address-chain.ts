@@ -1,5 +1,6 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
+/** Lists the times at which nodes acquired or released the address, for the chain of events in a report. */
 export function addressChain(
   log: ChainLog,
   { address }: { readonly address: string },

@@ -31,7 +31,10 @@ interface HolderSummary {
   readonly holder: string | null;
 }
 
-/** Turns link and address reports into the signals of the `address` observer. */
+/**
+ * Turns link and address reports into the signals of the `address` observer. A holder is a node that has the address on
+ * an interface that is up.
+ */
 export class AddressReducer {
   readonly #id: string;
   readonly #address: string;

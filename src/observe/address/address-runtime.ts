@@ -8,6 +8,7 @@ import type { StartWatch } from '../watch.ts';
  */
 const NOTICE_CHECK_INTERVAL_NS = 1_000_000_000;
 
+/** Starts the `address` observer. */
 export const startAddress: StartWatch<AddressParams> = (params, context) => {
   const reducer = new AddressReducer(context.id, params, context.lab.topology, context.set);
   const emittedKinds = new Set<string>();

@@ -4,10 +4,13 @@ import { getNodeEndpoints } from '../topology-queries.ts';
 import { LanLocator } from '../lan-locator.ts';
 import type { LinkObservation } from '../observations.ts';
 
-/** The number of a LAN in the lab. */
+/** The index of a LAN in the lab. */
 export type LanIndex = number;
 
-/** A pseudo LAN for bridge ports that are not lab links, such as tunnels. Their other end may be bridged elsewhere. */
+/**
+ * A placeholder LAN for bridge ports that are not lab links, such as tunnels. The far end of a tunnel may be bridged to
+ * another LAN.
+ */
 const TUNNEL_LAN: LanIndex = -1;
 /** The master device of all Open vSwitch ports. These ports have no bridge port state. */
 const OPEN_VSWITCH = 'ovs-system';

@@ -3,13 +3,13 @@ import { isLinkUp, type AddressObservation, type LinkObservation } from '../obse
 /** Tracks which nodes really have an IP address, and which node owns each MAC address. */
 export class AddressOwners {
   readonly #address: string;
-  /** The link states, by endpoint. */
+  /** The link states, by endpoint ('node:interface'). */
   readonly #links = new Map<string, LinkObservation>();
   /** The endpoints that have the IP address, keyed by endpoint and prefix. */
   readonly #endpointsWithAddress = new Map<string, string>();
   /**
-   * The node of every interface that has ever had a MAC address, by address and then by endpoint. Cache entries outlive
-   * interfaces.
+   * Maps each MAC address to the endpoints that have ever had it, and each endpoint to its node. Old endpoints are kept
+   * because a neighbor cache entry can outlive the interface.
    */
   readonly #macOwnerHistory = new Map<string, Map<string, string>>();
 

@@ -9,6 +9,7 @@ const SPECIAL_PORT_LABELS = new Map([
   ['several', 'several ports'],
 ]);
 
+/** Lists the changes in neighbor caches and MAC tables, for the chain of events in a report. */
 export function arpChain(
   log: ChainLog,
   {

@@ -40,6 +40,7 @@ const NEIGHBOR_TABLE: KernelTable<ArpTableEntry> = {
   maxEventsPerSecond: 2500,
 };
 
+/** Starts the `arp` observer, which follows the kernel's neighbor caches and bridge MAC tables. */
 export const startArp: StartWatch<ArpParams> = (params, context) => {
   const { id, set } = context;
   const { topology } = context.lab;

@@ -39,6 +39,7 @@ const schema = z.strictObject({
 
 export type ArpParams = Readonly<z.output<typeof schema>>;
 
+/** Defines the `arp` observer, which tracks the neighbor caches of hosts and the MAC tables of switches. */
 export const arp: ObserverKind<ArpParams> = {
   name: 'arp',
   about:

@@ -19,7 +19,7 @@ interface SwitchMacState {
   readonly vlanFilteringBridges: Set<number>;
   /** The port ifindex of each entry in use, by MAC address and then by key. An address has one entry per VLAN. */
   readonly portsByMac: Map<string, Map<string, number>>;
-  /** Null if some moves may have been missed. */
+  /** The number of times that a MAC address moved to another port. Null if some moves may have been missed. */
   moveCount: number | null;
   isKnown: boolean;
   /** False for Open vSwitch, whose MAC table the kernel does not list. Reporting an empty table would be wrong. */
@@ -27,8 +27,9 @@ interface SwitchMacState {
 }
 
 /**
- * Applies an entry to the table of entries in use. The kernel copies an entry without a VLAN to each VLAN of its port.
- * A bridge that filters VLANs looks up only entries with a VLAN, and any other bridge only entries without one.
+ * Adds, updates or removes an entry in the table of entries that the bridge really uses. The kernel copies an entry
+ * without a VLAN to each VLAN of its port. A bridge that filters VLANs uses only the entries with a VLAN. Any other
+ * bridge uses only the entries without a VLAN.
  */
 function applyMacEntry(
   state: SwitchMacState,

@@ -16,11 +16,14 @@ interface HostNeighborCache {
   readonly macs: Map<string, string>;
   /** Like `macs`, but including deleted entries. An entry may fail or expire before it moves to a new MAC address. */
   readonly lastMacs: Map<string, string>;
-  /** Null if some moves may have been missed. */
+  /** The number of times that the host learned a different MAC address. Null if some changes may have been missed. */
   moves: number | null;
 }
 
-/** Compares the hosts' neighbor cache entries for one IP address with the nodes that really have the address. */
+/**
+ * Compares the hosts' neighbor cache entries for one IP address with the holders, which are the nodes that really have
+ * the address. A host is "misled" if its entry points to a node that is not a holder.
+ */
 export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
   readonly #id: string;
   readonly #address: string;
@@ -99,7 +102,7 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
   #publish(changed: Iterable<HostNeighborCache>, tNs: number): void {
     for (const cache of changed) {
       const macs = [...cache.macs.values()];
-      // A holder does not use its own outdated cache entry to send packets.
+      // A node that has the address itself does not use its outdated cache entry to send packets.
       const isMisled =
         !this.#holders.has(cache.host) &&
         macs.some((mac) => this.#findHoldersWithMac(mac).length === 0);

@@ -1,6 +1,7 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 import { neighborChain } from '../neighbor-chain.ts';
 
+/** Lists BFD state changes and diagnostics, for the chain of events in a report. */
 export function bfdChain(log: ChainLog): readonly ChainEvent[] {
   return [
     ...neighborChain(log, 'BFD session', 'up'),

@@ -13,6 +13,7 @@ import {
   type BfdDiagnostic,
 } from './bfd.ts';
 
+/** One row of a daemon's BFD session table. */
 export interface BfdSession extends RoutingSession {
   /** The neighbor's address. */
   readonly neighbor: string;
@@ -21,11 +22,14 @@ export interface BfdSession extends RoutingSession {
   readonly vrf?: string;
   readonly state: BfdState;
   readonly detectionTimeNs: number;
-  /** Null if the daemon does not report it. */
+  /** The BFD diagnostic code. Null if the daemon does not report it. */
   readonly diagnostic: BfdDiagnostic | null;
 }
 
-/** Returns the diagnostic for the last drop. 'none' is reserved for a session that has never gone down. */
+/**
+ * Returns the diagnostic code for the last time that the session went down. 'none' is reserved for a session that has
+ * never gone down.
+ */
 function getDiagnostic(drop: SessionDrop<BfdSession> | undefined): BfdDiagnostic | null {
   if (drop === undefined) return 'none';
   const { row, isDaemonDown } = drop;
@@ -55,7 +59,8 @@ export class BfdReducer extends SessionReducer<BfdSession> {
         totalSignalNames: { count: 'sessions', all: 'up' },
         listsConfiguredSessions: false,
         findPeers: (node, row) => peers.findCandidates(node, { ...row, address: row.neighbor }),
-        // Not every daemon reports discriminators, and the interface may be named at only one end.
+        // Both ends must compute the same ID, so it is the IP family. Not every daemon reports discriminators, and only
+        // one end may name the interface.
         getSharedId: (_node, { neighbor }) => getIpFamily(neighbor),
         extraPairSignals: {
           diagnostic: (_upSessions, lastDrop) =>

@@ -6,6 +6,7 @@ import { BfdReducer } from './bfd-reducer.ts';
 import type { BfdParams } from './bfd.ts';
 import { frrBfdDialect } from './frr-bfd.ts';
 
+/** Starts the `bfd` observer, which follows the session tables of FRR and BIRD. */
 export const startBfd: StartWatch<BfdParams> = (params, context) => {
   const { topology } = context.lab;
   const unknownReasons = new UnknownReasons(context);

@@ -41,6 +41,7 @@ const schema = z.strictObject({
 
 export type BfdParams = Readonly<z.output<typeof schema>>;
 
+/** Defines the `bfd` observer, which tracks the BFD sessions of FRR and BIRD routers. */
 export const bfd: ObserverKind<BfdParams> = {
   name: 'bfd',
   about: 'tracks BFD sessions, their detection times, and why they went down',
@@ -97,6 +98,7 @@ export const bfd: ObserverKind<BfdParams> = {
   load: async () => (await import('./bfd-runtime.ts')).startBfd,
 };
 
+/** Returns the pairs of routers that get per-session signals. */
 export function getBfdPairs(
   { nodes }: BfdParams,
   topology: Topology,

@@ -53,6 +53,7 @@ function parseUpSessions(response: string): readonly BirdBfdSession[] {
     : sessions.filter(({ state }) => state === 'up');
 }
 
+/** Returns whether a session that is up in both responses went down between them, as its 'Since' column shows. */
 function hasFlapped(before: string, after: string): boolean {
   const previousSinceByName = new Map(
     parseUpSessions(before).map(({ name, since }) => [name, since]),
@@ -68,6 +69,7 @@ function parseLogLine(line: string): NeighborStateChange<BirdBfdSession> | undef
   return instance === undefined ? undefined : { key: `${instance} ${neighbor}`, to: 'down' };
 }
 
+/** Describes how to query and parse the BFD sessions of BIRD. */
 export const birdBfdDialect: BirdDialect<BirdBfdSession> = {
   protocol: 'bfd',
   matchesInstance: ({ type }) => type === 'BFD',
@@ -80,7 +82,7 @@ export const birdBfdDialect: BirdDialect<BirdBfdSession> = {
     formatName: ({ neighbor }) => `session with ${neighbor}`,
     createLogParser: () => parseLogLine,
   },
-  // BFD runs in a separate thread, and BIRD echoes only the messages of the main thread.
+  // BFD runs in a separate thread, and BIRD sends only the main thread's log messages to the control socket.
   unloggedChanges: { reason: 'BIRD does not report BFD state changes as they happen', hasFlapped },
   stepRules: [],
   timerRules: {

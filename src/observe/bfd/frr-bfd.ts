@@ -103,6 +103,7 @@ function parseLogLine(line: string): NeighborStateChange<BfdSession> | undefined
 
 const SHOW_PEERS = 'show bfd peers json';
 
+/** Describes how to query and parse the sessions of bfdd, the BFD daemon of FRR. */
 export const frrBfdDialect: FrrDialect<BfdSession> = {
   daemon: 'bfdd',
   protocol: 'bfd',

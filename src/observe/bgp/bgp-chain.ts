@@ -1,6 +1,7 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 import { neighborChain } from '../neighbor-chain.ts';
 
+/** Lists BGP session changes and best-path changes, for the chain of events in a report. */
 export function bgpChain(
   log: ChainLog,
   { prefix = 'the prefix' }: { readonly prefix?: string | undefined },

@@ -20,6 +20,7 @@ import {
   type BgpState,
 } from './bgp.ts';
 
+/** One row of a daemon's BGP session table. */
 export interface BgpSession extends RoutingSession {
   readonly neighbor: NeighborRef;
   readonly state: BgpState;
@@ -27,12 +28,12 @@ export interface BgpSession extends RoutingSession {
   readonly connection: string;
   /** The daemon's description of why the session last went down. */
   readonly reason?: string | undefined;
-  /** The number of prefixes, across all address families. */
+  /** The numbers of received and sent prefixes, across all address families. */
   readonly received: number;
   readonly sent: number;
 }
 
-/** The first pattern that matches the daemon's description applies. */
+/** Maps the daemon's description of a session failure to a reason. The first matching pattern applies. */
 const DOWN_REASON_PATTERNS: readonly (readonly [BgpDownReason, RegExp])[] = [
   ['daemon-down', /daemon is ending/],
   ['hold-timer', /hold timer/i],

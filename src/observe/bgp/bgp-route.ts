@@ -7,7 +7,7 @@ export interface BgpRoute {
   readonly paths: number;
   /** The number of paths that graceful restart retains for a lost session. Null if the daemon does not show it. */
   readonly stalePathCount: number | null;
-  /** `neighbor` is null for a local route. */
+  /** The best path, if there is one. `neighbor` is null for a local route. */
   readonly best?: { readonly asPathLength: number; readonly neighbor: NeighborRef | null };
 }
 
@@ -21,8 +21,8 @@ export interface BgpRouteTarget {
 }
 
 /**
- * Creates the error for a prefix that has only ever been in another VRF, if the scenario names none. "No path" would be
- * misleading.
+ * Creates the error for a prefix that was found only outside the default VRF, when the scenario names no VRF. Reporting
+ * "no path" would be misleading.
  */
 export function createWrongVrfError(prefix: string, location: string): UnsupportedStateError {
   return new UnsupportedStateError(

@@ -16,6 +16,7 @@ import { BirdRouteReader } from './bird-route.ts';
 import { frrBgpDialect } from './frr-bgp.ts';
 import { FrrRouteReader } from './frr-route.ts';
 
+/** Starts the `bgp` observer. It follows the BGP sessions, and polls the best path if the scenario sets `prefix`. */
 export const startBgp: StartWatch<BgpParams> = (params, context) => {
   const { topology } = context.lab;
   const { prefix, poll: pollNs } = params;

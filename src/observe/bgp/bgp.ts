@@ -66,6 +66,7 @@ const schema = z.strictObject({
 
 export type BgpParams = Readonly<z.output<typeof schema>>;
 
+/** Defines the `bgp` observer, which tracks the BGP sessions and best paths of FRR and BIRD routers. */
 export const bgp: ObserverKind<BgpParams> = {
   name: 'bgp',
   about: 'tracks BGP sessions as the daemons at both ends report them',
@@ -120,6 +121,7 @@ export const bgp: ObserverKind<BgpParams> = {
   load: async () => (await import('./bgp-runtime.ts')).startBgp,
 };
 
+/** Returns the pairs of routers that get per-session signals. */
 export function getBgpPairs(
   { nodes }: BgpParams,
   topology: Topology,

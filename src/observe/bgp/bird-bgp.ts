@@ -37,8 +37,8 @@ const STATES: Readonly<Record<string, BgpState>> = {
 };
 
 /**
- * Returns undefined for an instance that listens for a range of neighbors. Such an instance spawns sessions but is not
- * one.
+ * Returns the neighbor of a BGP instance. Returns undefined for an instance that listens for a range of neighbors,
+ * because it only spawns sessions.
  */
 export function parseBirdNeighbor({ text }: BirdInstance): NeighborRef | undefined {
   const [address, name] = readBirdField(text, 'Neighbor address')?.split('%') ?? [];
@@ -101,13 +101,15 @@ function createLogParser(): (line: string) => NeighborStateChange<BirdBgpSession
       return { key, from: 'established', to: 'idle', reason: reasons.get(key) };
     if (message === 'Shutdown requested') reasons.set(key, 'Administrative shutdown');
     if (DOWN_REASON_MESSAGE.test(message)) reasons.set(key, message);
-    // Other messages do not identify which of the two connections changed. The next response shows it.
+    // Other messages do not show whether the incoming or the outgoing connection changed. A change without a key makes
+    // chaos query the table again.
     return { to: 'idle' };
   };
 }
 
 /**
- * With many more routes, a message per route would overflow the `echo` buffer, and session messages would be lost too.
+ * The maximum number of routes at which chaos still enables per-route logging. With many more routes, the log buffer
+ * (`echo`) would overflow, and session messages would be lost too.
  */
 const MAX_TRACED_ROUTES = 500;
 
@@ -117,6 +119,7 @@ function getStepDebugFlags(instances: readonly BirdInstance[]): readonly string[
   return routes > MAX_TRACED_ROUTES ? [] : ['routes'];
 }
 
+/** Describes how to query and parse the BGP sessions of BIRD. */
 export const birdBgpDialect: BirdDialect<BirdBgpSession> = {
   protocol: 'bgp',
   matchesInstance: ({ type }) => type === 'BGP',

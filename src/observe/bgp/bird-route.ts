@@ -89,7 +89,7 @@ function parsePath(text: string, instances: readonly BirdInstance[]): BirdBgpPat
 function isRetainedByGracefulRestart(session: BirdInstance | undefined): boolean | null {
   if (session === undefined) return null;
   if (!session.text.includes('Neighbor graceful restart active')) return false;
-  // The session is up again, and the route may or may not have been sent again.
+  // The session is up again, but it is unknown whether the neighbor has resent the route.
   return readBirdField(session.text, 'BGP state') === 'Established' ? null : true;
 }
 
@@ -145,8 +145,8 @@ export class BirdRouteReader {
   };
 
   /**
-   * Returns the name of the table to read. BIRD binds protocols to VRFs, not tables, so a VRF's table is the one that
-   * its protocols use.
+   * Returns the name of the routing table to read. In BIRD, a VRF is a property of a protocol and not of a table. This
+   * method therefore finds the table that the VRF's protocols use.
    */
   #findTableName(instances: readonly BirdInstance[]): string {
     const { prefix, vrf = DEFAULT_VRF_NAME } = this.#target;

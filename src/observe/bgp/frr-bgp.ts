@@ -15,9 +15,9 @@ export interface FrrBgpSession extends BgpSession {
   /** The address or interface that identifies the neighbor in the configuration and the log. */
   readonly host: string;
   /**
-   * The state of each connection attempt. While both routers connect, there are two connections (RFC 4271 6.8). The log
-   * reports both under one name, and the table shows only the outgoing one. `state` is the most advanced of these
-   * states.
+   * The state of each connection attempt. While both routers are connecting, there are two TCP connections (RFC 4271
+   * 6.8). The log reports both under one name, and the table shows only the outgoing connection. `state` is the most
+   * advanced of these states.
    */
   readonly attempts?: readonly BgpState[];
 }
@@ -112,7 +112,10 @@ const LAST_EVENT_LINE = /^(\S+) \[FSM\] (\w+) \(Established->Clearing\)/;
 const NOTIFICATION_LINE = /^%NOTIFICATION.*?: (sent|received) \w+ neighbor (\S+) (\S+) \((.*?)\)/;
 /** Cease, Connection Collision Resolution. It closes the redundant connection, not the session. */
 const COLLISION_NOTIFICATION_CODE = '6/7';
-/** Fast external failover stops the sessions of an interface at once. */
+/**
+ * With fast external failover, bgpd stops the sessions on an interface as soon as it goes down. A stop within this time
+ * is attributed to the interface.
+ */
 const FAST_FAILOVER_WINDOW_NS = 100 * NS_PER_MS;
 const REASONS_BY_FSM_EVENT: Readonly<Record<string, string>> = {
   Hold_Timer_expired: 'hold timer expired',
@@ -155,6 +158,7 @@ function createLogParser(): (
   };
 }
 
+/** Applies a logged state change to one of the session's connection attempts, and recomputes the session state. */
 function applyChange(
   row: FrrBgpSession,
   before: FrrBgpSession | undefined,
@@ -173,6 +177,7 @@ function applyChange(
   return { ...row, state, attempts, dropCount: drops };
 }
 
+/** Keeps the connection attempts that are known from the log, if they are consistent with the new table row. */
 function mergeLogDetails(
   row: FrrBgpSession,
   { state, attempts = [] }: FrrBgpSession,
@@ -187,6 +192,7 @@ const isNegotiated = ({ bgpState }: Readonly<Record<string, unknown>>): boolean 
 const COALESCE_TIMER_RULES = [createTextTimerRule('coalesce', /Coalesce Time: (\d+)/g, NS_PER_MS)];
 const SHOW_NEIGHBORS = 'show bgp vrf all neighbors json';
 
+/** Describes how to query and parse the sessions of bgpd, the BGP daemon of FRR. */
 export const frrBgpDialect: FrrDialect<FrrBgpSession> = {
   daemon: 'bgpd',
   protocol: 'bgp',

@@ -60,7 +60,10 @@ const isUsable = ({ valid, removed, dampeningSuppressed }: FrrBgpPath): boolean 
 const isBest = ({ bestpath }: FrrBgpPath): boolean => bestpath?.overall === true;
 const isStale = ({ stale, community }: FrrBgpPath): boolean =>
   stale || community?.string.split(' ').includes('llgr-stale') === true;
-/** A leaked path appears as local in bgpd, even if a neighbor sent it. */
+/**
+ * Returns whether bgpd shows the path as local. This includes a path that was leaked from another VRF, even if a
+ * neighbor sent it.
+ */
 const isLocal = ({ sourced, aggregated }: FrrBgpPath): boolean => sourced || aggregated;
 const isLeaked = (path: FrrBgpPath): boolean => isLocal(path) && path.nhVrfName !== undefined;
 const getNextHop = ({ nexthops }: FrrBgpPath): string => nexthops[0]?.ip ?? '';
@@ -129,7 +132,10 @@ export class FrrRouteReader {
     }
   }
 
-  /** Counts the stale paths. For a leaked path, only the original is marked as stale. */
+  /**
+   * Counts the stale paths. bgpd does not mark a path that was leaked from another VRF as stale, so its original is
+   * checked. Returns null if the result is ambiguous.
+   */
   async #countStale(
     sendCommand: SendDaemonCommand,
     paths: readonly FrrBgpPath[],
@@ -163,7 +169,7 @@ export class FrrRouteReader {
         getNextHop(each) === getNextHop(leaked) && each.aspath.string === leaked.aspath.string,
     );
     if (matching.length > 0) return matching.some(isBest) ? matching.filter(isBest) : matching;
-    // A policy has changed the copy.
+    // No path matches, so a route policy has changed the leaked copy. Only a single candidate is unambiguous.
     return paths.length === 1 ? paths : [];
   }
 
@@ -177,7 +183,7 @@ export class FrrRouteReader {
       getSender(each, source),
     );
     const [sender] = senders;
-    // The copy is withdrawn shortly after the original.
+    // bgpd withdraws the leaked copy shortly after the original. Until then, keep the previous sender.
     if (sender === undefined && this.#lastLeak?.id === id) return this.#lastLeak.sender;
     if (sender === undefined || new Set(senders.map((each) => JSON.stringify(each))).size > 1) {
       throw new UnsupportedStateError(

@@ -39,7 +39,8 @@ export class BirdControl {
   private constructor(path: string, listener: BirdListener) {
     this.#listener = listener;
     this.#socket = connect(path);
-    // An error is followed by 'close'. readline re-emits the error, so both need a handler.
+    // The 'close' handler deals with the failure. readline re-emits socket errors, so both the socket and readline need
+    // an error handler.
     this.#socket.on('error', () => undefined);
     createInterface(this.#socket)
       .on('line', (line) => this.#onLine(line))

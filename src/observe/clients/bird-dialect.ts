@@ -21,7 +21,7 @@ export interface BirdInstance {
 export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
   readonly protocol: RoutingProtocol;
   matchesInstance(instance: BirdInstance): boolean;
-  /** Its `debugs` are flags for BIRD's `debug` command. */
+  /** How to read the neighbor table. Its debug settings are flags for BIRD's `debug` command. */
   readonly table: TableDialect<Row>;
   /** Set if the protocol does not log every state change. */
   readonly unloggedChanges?: {
@@ -29,17 +29,20 @@ export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
     /** Returns whether a neighbor went down and came back between two responses. */
     hasFlapped(before: string, after: string): boolean;
   };
-  /** Matches, in the table, the remaining seconds of the timers that change a neighbor's state. */
+  /**
+   * Matches the remaining seconds of a timer in the table, such as the hold timer. A neighbor changes state when such a
+   * timer expires.
+   */
   readonly countdownPattern?: RegExp;
   /**
-   * Looks in the last table response of another protocol for neighbors of this protocol that chaos cannot observe.
-   * Returns the reason if it finds any.
+   * Checks whether this protocol has neighbors that chaos cannot observe, using the last table response of another
+   * protocol. Returns an explanation if it does.
    */
   describeUnobservedNeighbors?(
     getResponse: (protocol: RoutingProtocol) => string,
   ): string | undefined;
   readonly tickRule?: BirdTickRule;
-  /** Returns the additional debug flags that are needed to log steps. */
+  /** Returns the additional debug flags that make BIRD log convergence steps, such as SPF runs. */
   getStepDebugFlags?(instances: readonly BirdInstance[]): readonly string[];
   readonly stepRules: readonly RoutingStepRule[];
   readonly timerRules: Readonly<Record<string, readonly RoutingTimerRule[]>>;

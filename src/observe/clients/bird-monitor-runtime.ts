@@ -22,7 +22,7 @@ const DIALECTS: readonly BirdDialect[] = [
   createBirdOspfDialect(3),
   birdBgpDialect,
 ];
-/** Enables the log echo, with the largest buffer that BIRD allows. */
+/** Makes BIRD send its log messages to the control socket ("echo"), with the largest buffer that BIRD allows. */
 const ECHO_COMMAND = 'echo all 65536';
 
 /** The state that belongs to one BIRD process. */
@@ -77,7 +77,10 @@ export class BirdMonitor {
     this.#connection?.debugFlags.clear();
   }
 
-  /** Starts to emit steps and timers. Resolves when the daemon reports them. */
+  /**
+   * Starts to emit convergence steps (such as SPF runs) and timer values. Resolves when the daemon is set up to report
+   * them.
+   */
   async startStepReporting(): Promise<void> {
     for (const protocol of this.#protocols) protocol.startStepReporting();
     await this.#refresh();
@@ -132,8 +135,8 @@ export class BirdMonitor {
   }
 
   /**
-   * Schedules a wake-up for BIRD's next timer. Messages that BIRD logs in a timer are echoed only when it next wakes
-   * up.
+   * Schedules a wake-up for BIRD's next timer. BIRD buffers the messages that it logs in a timer callback, and sends
+   * them only when its main loop next wakes up.
    */
   #scheduleWake(): void {
     if (this.#connection === undefined) return;
@@ -152,7 +155,7 @@ export class BirdMonitor {
 
   #onWakeTimer(): void {
     this.#wakeTimer = undefined;
-    // A running query loop keeps BIRD awake, and sets the alarm when it ends.
+    // A running query loop keeps BIRD awake, and schedules the next wake-up when it ends.
     if (this.#connection === undefined || this.#queryLoop !== undefined) return;
     if (this.#deadlineNs <= this.#context.now()) {
       void this.#refresh();
@@ -186,7 +189,7 @@ export class BirdMonitor {
       connection.isLogEchoEnabled === true &&
       (await this.#applyDebugFlags(connection, instances))
     ) {
-      // Changes between the response and the new flags were not logged, so query again.
+      // Changes that happened after the response but before the new flags were set were not logged, so query again.
       this.#isQueryDue = true;
       return;
     }
@@ -207,7 +210,7 @@ export class BirdMonitor {
     }
   }
 
-  /** Sets the debug flags on instances that do not have them yet. Returns true if there were any. */
+  /** Sets the debug flags on instances that do not have them yet. Returns true if it changed any instance. */
   async #applyDebugFlags(
     connection: BirdConnection,
     instances: readonly BirdInstance[],
@@ -269,7 +272,11 @@ export class BirdMonitor {
     else if (protocol?.tickFinder !== undefined) this.#scheduleWake();
   }
 
-  /** @param sinceNs when the loss began, or -Infinity for any time since the tables were last reported */
+  /**
+   * Handles a gap in BIRD's log.
+   * @param sinceNs when the gap began, or -Infinity if it may have begun at any time since the tables were last
+   * reported
+   */
   #onLogMessagesLost(sinceNs: number): void {
     if (this.#connection === undefined) return;
     for (const { neighborHistory } of this.#protocols)

@@ -11,7 +11,7 @@ import { RoutingTimerReader } from './routing-timer-reader.ts';
 /** Runs a command for each instance of the protocol. Resolves to null if BIRD rejects it. */
 type QueryInstances = (command: string) => Promise<string | null>;
 
-/** Tracks the neighbors, steps and timers of one protocol in one BIRD daemon. */
+/** Tracks the neighbors, convergence steps (such as SPF runs) and timer values of one protocol in one BIRD daemon. */
 export class BirdProtocolMonitor {
   readonly dialect: BirdDialect;
   readonly neighborHistory: NeighborHistory<NeighborRow>;
@@ -60,7 +60,10 @@ export class BirdProtocolMonitor {
     this.onConfigured();
   }
 
-  /** @param noLogReason why no log messages will arrive, or undefined if they will */
+  /**
+   * Handles a new connection to BIRD.
+   * @param noLogReason why no log messages will arrive, or undefined if they will
+   */
   onConnected(noLogReason: string | undefined): void {
     this.neighborHistory.hasReliableLog =
       noLogReason === undefined && this.dialect.unloggedChanges === undefined;

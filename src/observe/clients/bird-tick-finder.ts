@@ -1,4 +1,4 @@
-/** The log patterns of a protocol that does its work in a tick once per second. */
+/** The log patterns of a BIRD protocol that does its work in a tick, which is a timer that fires once per second. */
 export interface BirdTickRule {
   /** Matches a message that schedules work for one of the next ticks. */
   readonly scheduleLine: RegExp;
@@ -11,12 +11,16 @@ const SEARCH_STEP_NS = 8e6;
 const SEARCH_DURATION_NS = TICK_NS + 2 * SEARCH_STEP_NS;
 /** Messages that arrive within this interval were buffered together. */
 const BATCH_WINDOW_NS = 1e6;
-/** An LSA may be postponed for MinLSInterval, 5 s. */
+/**
+ * How long to keep waking BIRD after the last relevant message. BIRD may postpone an LSA for MinLSInterval, which is 5
+ * s.
+ */
 const TRACKING_DURATION_NS = 6.5 * TICK_NS;
 
 /**
- * Decides when to wake BIRD, so that the messages from its ticks arrive on time. It wakes BIRD frequently until it has
- * found a tick, and then once per tick until the protocol is quiet.
+ * Decides when to wake BIRD. BIRD sends the log messages of a tick only when it next wakes up, so they would otherwise
+ * arrive late. This class wakes BIRD frequently until it has found the time of a tick, and then once per tick until the
+ * protocol is idle.
  */
 export class BirdTickFinder {
   readonly #rule: BirdTickRule;

@@ -15,9 +15,10 @@ export interface ClusterMembership {
 }
 
 /**
- * Rejects nodes that belong to several clusters. Totals across clusters are meaningless, and two leaders would look
- * like a split brain. It uses only certain evidence: different daemons, or environments that list different members.
- * @param getMembership reads the membership from a node's environment
+ * Rejects a node list that spans several clusters. Totals across clusters are meaningless, and two leaders would look
+ * like a split brain. Only definite evidence counts: the nodes run different daemons, or their environment variables
+ * list different members.
+ * @param getMembership reads the membership from a node's environment variables
  */
 export function validateSingleCluster(
   nodes: readonly TopologyNode[],
@@ -69,7 +70,7 @@ function describeDuplicateMember(members: readonly ClusterMembership[]): string 
   return undefined;
 }
 
-/** Nodes without a cluster identifier are skipped. */
+/** Groups the nodes that share a cluster identifier. Nodes without an identifier are skipped. */
 function groupByCluster(
   members: readonly ClusterMembership[],
 ): readonly (readonly ClusterMembership[])[] {

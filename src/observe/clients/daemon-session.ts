@@ -6,7 +6,10 @@ export type DaemonResponse<T> = T | 'down' | null;
 
 /** A persistent connection through which a daemon's state is queried. */
 export interface DaemonSession<T> {
-  /** @throws UnsupportedStateError if the daemon's state cannot be interpreted */
+  /**
+   * Queries the daemon's current state.
+   * @throws UnsupportedStateError if the state cannot be interpreted
+   */
   query(): Promise<DaemonResponse<T>>;
   /** Cancels the pending query. If a session lacks this method, a late response is still used. */
   cancelQuery?(): void;

@@ -36,8 +36,8 @@ export interface TableDialect<Row extends NeighborRow> {
   /** Adds the details that only the log provides to a row from a response. */
   mergeLogDetails?(row: Row, before: Row): Row;
   /**
-   * Returns whether the row proves that the neighbor has been up for the last `forNs`, since `before`. Returns
-   * undefined if the row has no such information.
+   * Returns whether `row` proves that the neighbor has stayed up for the given duration. `before` is the neighbor's row
+   * from an earlier response. Returns undefined if the row has no such information.
    */
   hasStayedUp?(row: Row, before: Row, durationNs: number): boolean | undefined;
   /** The maximum amount by which rounding reduces `uptimeNs`. */
@@ -65,12 +65,15 @@ export interface RoutingStepRule {
   getDurationNs?(match: RegExpExecArray): number;
 }
 
+/** Extracts the configured values of one protocol timer from a daemon's response. */
 export interface RoutingTimerRule {
   readonly name: string;
   parseValuesNs(response: string): readonly number[];
 }
 
-/** Returns whether a row has been up for `forNs`, for tables that show an uptime. */
+/**
+ * Returns whether a neighbor's uptime is at least the given duration. Returns undefined if the table shows no uptime.
+ */
 export function hasMinUptime(
   { uptimeNs }: NeighborRow,
   _before: NeighborRow,
@@ -115,8 +118,8 @@ export function createJsonTimerRule(
 }
 
 /**
- * Translates a state name from a daemon's table. Log lines need no such validation, because the table is read after
- * each of them.
+ * Translates a state name from a daemon's table. State names in log lines need no validation, because the table is read
+ * after each line.
  * @throws UnsupportedStateError for a name that is not in `states`
  */
 export function parseNeighborState<State>(

@@ -25,9 +25,12 @@ export interface FrrDialect<Row extends NeighborRow = NeighborRow> {
   readonly protocol: RoutingProtocol;
   /** Programs that may run the protocol instead of this daemon. */
   readonly otherSpeakers?: readonly ProtocolSpeaker[];
-  /** Absent if the daemon has no neighbors. */
+  /** How to read the neighbor table. Absent if the daemon has no neighbors. */
   readonly table?: TableDialect<Row>;
-  /** These debug commands log a line for each route or LSA, so they are not sent until the lab is ready. */
+  /**
+   * The debug commands that make the daemon log convergence steps, such as SPF runs. They log a line for each route or
+   * LSA, so they are not sent until the lab is ready.
+   */
   readonly stepDebugCommands: readonly string[];
   readonly steps: readonly RoutingStepRule[];
   /** The timer rules, by the command whose response contains the timers. */

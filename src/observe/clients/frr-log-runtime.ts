@@ -4,6 +4,7 @@ import { libc } from '../../linux/syscall/libc.ts';
 import { connectUnix, isSeqpacket, receiveUnix, sendUnix } from '../../linux/socket/unix-socket.ts';
 import { parseVtyResponse } from './frr-vty-runtime.ts';
 
+/** One line of an FRR daemon's live log. */
 export interface FrrLogLine {
   readonly tNs: number;
   /** The number of lines that the daemon has dropped so far because the socket was full. */
@@ -14,7 +15,7 @@ export interface FrrLogLine {
 /** Offsets in struct zlog_live_hdr (FRR's lib/zlog_live.h). The header starts with the timestamp. */
 const HEADER = { length: 12, lost: 32, prefixLength: 48, minBytes: 72 } as const;
 const MAX_POLL_INTERVAL_MS = 256;
-/** The commands that open the log get a response of at most one line. */
+/** A limit on the size of a response. The commands that open the log normally get at most one line. */
 const MAX_CHUNKS = 64;
 
 export function decodeLogLine(
@@ -31,8 +32,9 @@ export function decodeLogLine(
 }
 
 /**
- * Requests the live log through a vty socket. Returns a socket that delivers one packet per line, or null if the daemon
- * passes none. Waits for a frozen daemon as long as `isWanted` returns true.
+ * Requests the live log through a vty socket (the daemon's CLI socket). Returns the file descriptor of a socket that
+ * delivers one packet per line, or null if the daemon provides none. If the daemon is frozen, it waits as long as
+ * `isStillNeeded` returns true.
  */
 export async function openLiveLog(
   path: string,

@@ -102,7 +102,8 @@ export class FrrMonitor {
     }
     if (this.#neighborHistory && this.#dialect.table?.usesWallClock === true) {
       this.#neighborHistory.isClockSkewed ||= this.#context.isClockSkewed();
-      // With a skewed clock, uptimes cannot reveal that the debug settings were turned off.
+      // Normally, a reset uptime reveals unlogged changes, and thus disabled debug settings. That does not work with a
+      // skewed clock, so enable the settings at every poll.
       if (this.#neighborHistory.isClockSkewed) this.reapplyDebugSettings();
     }
     if (this.#timersDue === 'at-poll') this.#timersDue = 'now';
@@ -124,7 +125,10 @@ export class FrrMonitor {
     this.#connection.isStepLoggingEnabled = false;
   }
 
-  /** Starts to emit steps and timers. Resolves when the daemon logs them. */
+  /**
+   * Starts to emit convergence steps (such as SPF runs) and timer values. Resolves when the daemon is set up to log
+   * them.
+   */
   async startStepReporting(): Promise<void> {
     this.#isReportingSteps = true;
     this.#timersDue = 'now';

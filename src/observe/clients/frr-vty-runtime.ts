@@ -15,8 +15,8 @@ export interface VtyResponse {
 const TRAILER_BYTES = 4;
 
 /**
- * Returns the directory of the vty sockets. Use it only for listing, because the kernel follows its symlinks, even out
- * of the node.
+ * Returns the directory of the vty sockets (the CLI sockets of the FRR daemons). Use it only to list file names,
+ * because a symlink in it could lead out of the node.
  */
 export function getVtyDirectory({ initPid }: StartedNode): string {
   return `/proc/${String(initPid)}/root/run/frr`;

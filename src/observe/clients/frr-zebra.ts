@@ -1,9 +1,11 @@
 import { createQueueTimerRule, type FrrDialect } from './frr-dialect.ts';
 
+/** Describes how to read route updates and timers from zebra, the FRR daemon that installs routes in the kernel. */
 export const zebraDialect: FrrDialect = {
   daemon: 'zebra',
   protocol: 'zebra',
-  // Any packet debug logs the name of each incoming message. `recv` would add several lines per route.
+  // Every `debug zebra packet` option logs the name of each incoming message. `send` is used because `recv` would add
+  // several lines per route.
   stepDebugCommands: ['debug zebra packet send'],
   steps: [
     {

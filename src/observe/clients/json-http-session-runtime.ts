@@ -15,8 +15,8 @@ export interface LocalListenAddress {
 }
 
 /**
- * Queries a daemon's HTTP API from inside its node, over one persistent connection. This needs no process per query,
- * and adds no path that bypasses link faults. It supports one query at a time.
+ * Queries a daemon's HTTP API from inside its node, over one persistent connection. It needs no process per query, and
+ * no extra network that would bypass link faults. It supports one query at a time.
  */
 export class JsonHttpSession {
   readonly #node: StartedNode;

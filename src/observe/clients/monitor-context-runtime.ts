@@ -3,10 +3,13 @@ import type { RoutingProtocol, RoutingStep, RoutingTimers } from '../../events/r
 import type { DaemonResponse } from './daemon-session.ts';
 import type { NeighborRow } from './dialect.ts';
 
-/** The services that the run's router client provides to the monitor of one routing daemon. */
+/** The clock, settings and callbacks that the monitor of one routing daemon needs. */
 export interface DaemonMonitorContext {
   readonly timestampConverter: TimestampConverter;
-  /** False in a lab that outlives the run, where debug settings would stay enabled. */
+  /**
+   * Whether chaos may enable the daemon's debug logging. False in a lab that outlives the run, where the logging would
+   * stay enabled.
+   */
   readonly canEnableDebugLogging: boolean;
   now(): number;
   /** Returns whether a `clock-skew` fault affects the daemon's wall clock. */
@@ -21,8 +24,8 @@ export interface DaemonMonitorContext {
   /** Called when a change was not logged. The node's debug settings may have been turned off. */
   onUnloggedChange(): void;
   /**
-   * Reports why the table is unknown, as a phrase that follows the node's name. `undefined` means that the table was
-   * parsed.
+   * Reports why the neighbor table is unknown. The reason is a phrase that follows the node's name in a message.
+   * `undefined` means that the table was parsed.
    */
   onUnsupported(protocol: RoutingProtocol, reason: string | undefined): void;
   /** Called when the log is not reliable, so a change may only be found by the next poll. */

@@ -11,8 +11,8 @@ import type { NeighborStateChange, NeighborRow, TableDialect } from './dialect.t
 
 export interface NeighborTableListener<Row> {
   /**
-   * Called in chronological order. `isGap` means that changes may be missed until the next table. A daemon that is
-   * merely unresponsive causes no gap, because its log reports the changes later.
+   * Receives each version of the neighbor table, in chronological order. `isGap` means that changes may be missed until
+   * the next table. An unresponsive daemon alone causes no gap, because its log reports the changes later.
    */
   onTable(table: DaemonResponse<readonly Row[]>, sinceNs: number, isGap: boolean): void;
   /** Called when a neighbor came up or went down without a log line. */
@@ -41,17 +41,20 @@ export class NeighborHistory<Row extends NeighborRow> {
   /** The changes that were logged before the pending query was sent, and those logged after it. */
   #changesBeforeQuery: TimedNeighborChange<Row>[] = [];
   #changesSinceQuery: TimedNeighborChange<Row>[] = [];
-  /** Changes that identify no row. They wait for a response during which no further change was logged. */
+  /**
+   * Logged changes that could not be matched to a row. They are resolved by the next query during which no further
+   * change is logged.
+   */
   #unassignedChanges: TimedNeighborChange<Row>[] = [];
   #queriedNs = 0;
   #reportedNs = -Infinity;
   #respondedNs = -Infinity;
-  /** Whether the rows and the later log lines account for all changes. */
+  /** Whether the stored rows plus the later log lines describe the table completely. */
   #isKnown = false;
   #isUnresponsive = false;
   #lostSinceNs: number | undefined;
   #needsRecheck = false;
-  /** False if changes are found only by polling, and get the time at which they are found. */
+  /** False if the log cannot be used. Changes are then found only by polling, and are timestamped at the poll. */
   hasReliableLog = true;
   /** True if the daemon's wall clock may jump. */
   isClockSkewed = false;
@@ -156,8 +159,8 @@ export class NeighborHistory<Row extends NeighborRow> {
   }
 
   /**
-   * Returns whether a line starts from a state that its row was not in. A line that is older than the last response may
-   * do so.
+   * Returns whether the old state in a log line contradicts the stored row, which means that an earlier change was
+   * missed. Lines that are older than the last response are ignored.
    */
   #impliesMissedChange(change: TimedNeighborChange<Row>, before: Row | undefined): boolean {
     if (change.from === undefined || change.tNs <= this.#respondedNs) return false;
@@ -174,7 +177,10 @@ export class NeighborHistory<Row extends NeighborRow> {
     this.#listener.onUnloggedChange();
   }
 
-  /** Accepts a response as the current table. The lines that identified no row give its time. */
+  /**
+   * Accepts a response as the current table. If there are log lines that matched no row, they give the time of the
+   * change.
+   */
   #acceptResponse(response: readonly Row[], tNs: number): void {
     const unassigned = this.#unassignedChanges.splice(0);
     const upOrDown = unassigned.filter((change) => this.#involvesUpState(change));
@@ -193,8 +199,8 @@ export class NeighborHistory<Row extends NeighborRow> {
   }
 
   /**
-   * Checks a loss of log lines. It is harmless if the response proves that no neighbor came up or went down in the
-   * meantime.
+   * Handles lost log lines. The table is marked as unknown, unless the response proves that no neighbor came up or went
+   * down in the meantime.
    */
   #recoverFromLoss(response: readonly Row[], tNs: number): void {
     const sinceNs = this.#lostSinceNs;

@@ -5,16 +5,17 @@ import type { Watch, WatchContext } from '../watch.ts';
 
 /** Turns daemon responses into signals. */
 export interface ResponseReducer<T> {
-  /** For a daemon that did not respond, `sinceNs` is the time of the query. Its last response was before that time. */
+  /** Handles one daemon's response. If the daemon did not respond, `sinceNs` is the time of the unanswered query. */
   onResponse(node: string, response: DaemonResponse<T>, tNs: number, sinceNs: number): void;
   /**
-   * Called when all daemons have responded, because responses from different polls are not consistent with each other.
-   * `sinceNs` is the time of the queries. Without this method, each daemon is polled independently of the others.
+   * Called at the end of a round, which is one poll of all daemons. Totals are computed here, because responses from
+   * different rounds may contradict each other. `sinceNs` is the time of the queries. Without this method, each daemon
+   * is polled independently of the others.
    */
   onRound?(tNs: number, sinceNs: number): void;
-  /** Set if the polled daemons do not belong together. It explains why the totals are unknown. */
+  /** Set if the polled daemons are not one complete cluster. It explains why the totals are unknown. */
   readonly groupingProblem?: string | undefined;
-  /** False while the group of some daemons is still unknown. */
+  /** False while it is unknown which cluster some daemons belong to. */
   readonly isGroupingKnown?: boolean;
 }
 
@@ -25,7 +26,10 @@ export interface PollingOptions<T> {
   readonly reducer: ResponseReducer<T>;
 }
 
-/** A daemon that has not responded for this many polls, because it is stopped or starved, becomes unknown. */
+/**
+ * After this many polls without a response, a daemon's state becomes unknown. The daemon may be suspended or starved of
+ * CPU.
+ */
 export const TIMEOUT_POLLS = 3;
 
 /** Polls the daemons of several nodes at the same times, each from inside its node. */

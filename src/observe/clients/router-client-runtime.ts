@@ -31,9 +31,10 @@ interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
   onUnobserved(node: string, tNs: number): void;
 }
 
+/** An observer's request for the neighbor tables of one routing protocol. */
 export interface RouterSubscription<Row extends NeighborRow> {
   readonly nodes: readonly string[];
-  /** False if `nodes` is meant to include every router in the lab. */
+  /** True if the scenario lists the nodes. False if `nodes` is meant to include every router in the lab. */
   readonly hasExplicitNodeList: boolean;
   readonly dialect: FrrDialect<Row>;
   readonly pollNs: number;
@@ -114,7 +115,7 @@ const BIRD_RESOLUTION_NS = 20e6;
  * order.
  */
 const REORDER_BUFFER_NS = 2 * ROUTING_RESOLUTION_NS;
-/** The maximum time that the timeline waits for a frozen daemon. */
+/** The maximum time that a frozen daemon can delay the start of the timeline. */
 const START_TIMEOUT_MS = 5000;
 
 interface RouterTableListener {
@@ -150,8 +151,8 @@ function getClient(context: WatchContext): RouterClient {
 }
 
 /**
- * The single router client of a run. It monitors all daemons of a node in the same way, so a second observer adds no
- * load on them.
+ * Monitors the routing daemons of a run. All routing observers share one instance. It always monitors every daemon of a
+ * node, so a second observer adds no load.
  */
 class RouterClient {
   readonly #context: WatchContext;
@@ -165,7 +166,8 @@ class RouterClient {
 
   constructor(context: WatchContext) {
     this.#context = context;
-    // Use the smallest difference, because a delay between the two clock readings can only increase it.
+    // Measures the offset between the monotonic clock and lab time. The smallest sample is the best, because a delay
+    // between the two clock readings can only increase it.
     const clockOffsetsNs = Array.from(
       { length: 4 },
       () => -context.linkNamespace.now() + monotonicNs(),
@@ -270,7 +272,8 @@ class RouterClient {
         ));
       for (const monitored of daemons.values()) {
         if (!isDue(monitored)) continue;
-        // Only an observer of the daemon's table needs to know about other programs that run its protocol.
+        // The socket list is used to detect other programs that run the same protocol. That matters only if an observer
+        // reads this daemon's table.
         const listening = (): readonly string[] =>
           monitored.listeners.length === 0
             ? []

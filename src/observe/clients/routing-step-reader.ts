@@ -1,11 +1,17 @@
 import type { RoutingStage, RoutingStep } from '../../events/routing-events.ts';
 import type { RoutingStepRule } from './dialect.ts';
 
-/** Shorter than FRR's default minimum interval between two runs of SPF or best-path selection (50 ms). */
+/**
+ * Log lines that are less than this far apart form one burst. It is shorter than FRR's default minimum interval between
+ * two runs of SPF or best-path selection (50 ms).
+ */
 const BURST_GAP_NS = 20e6;
 const MAX_BURST_NS = 1e9;
 
-/** Finds the routing steps in one daemon's log. A step is the first line of a burst of lines for the same stage. */
+/**
+ * Finds convergence steps, such as an SPF run or a received update, in one daemon's log. A burst of lines for the same
+ * stage counts as one step, at the time of its first line.
+ */
 export class RoutingStepReader {
   readonly #rules: readonly RoutingStepRule[];
   readonly #bursts = new Map<RoutingStage, { readonly firstNs: number; lastNs: number }>();

@@ -8,12 +8,17 @@ export class RoutingTimerReader {
   readonly #rules: Readonly<Record<string, readonly RoutingTimerRule[]>>;
   #lastReportedTimers: ReadonlyMap<string, unknown> = new Map();
 
-  /** @param rules the timer rules, by the command whose response contains the timers */
+  /**
+   * Creates a reader.
+   * @param rules the timer rules, by the command whose response contains the timers
+   */
   constructor(rules: Readonly<Record<string, readonly RoutingTimerRule[]>>) {
     this.#rules = rules;
   }
 
-  /** Returns all timers, or undefined if none of them is new. */
+  /**
+   * Queries the daemon and returns all timer values. Returns undefined if every value was already in the last result.
+   */
   async read(
     sendCommand: (command: string) => Promise<string>,
   ): Promise<RoutingTimerList | undefined> {

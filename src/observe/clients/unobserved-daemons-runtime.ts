@@ -9,7 +9,7 @@ export function runsProgram(node: StartedNode, name: RegExp): boolean {
 /**
  * When the lab is ready, looks for an unobserved node that runs the same daemon as the observed nodes. The lab file
  * does not show such a node if its daemon comes from a pulled image or an added package.
- * @param runsDaemon a test for each daemon name
+ * @param daemonDetectors for each daemon name, a function that tests whether a node runs it
  */
 export function reportUnobservedDaemons(
   observedNodes: readonly string[],

@@ -1,8 +1,8 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
 /**
- * Entries change with every connection, so the chain shows only the first invalid packets and the first surviving
- * session.
+ * Lists conntrack events for the chain of events in a report. Entries change with every connection, so it lists only
+ * the first invalid packets and the first session that survived a failover.
  */
 export function conntrackChain(log: ChainLog): readonly ChainEvent[] {
   return [

@@ -13,13 +13,14 @@ const UNSEEN_PACKETS_MESSAGE =
 
 interface ConntrackTableState {
   /**
-   * Whether each entry is a connection between other hosts, by key. It is decided only once, because addresses change.
+   * Whether each entry is a transit connection (between two other hosts), by key. This is decided only once, because
+   * the node's addresses can change.
    */
   readonly isTransitByKey: Map<string, boolean>;
   readonly establishedSessions: Set<string>;
-  /** All addresses that the node has ever had. A pair shares this set. */
+  /** All addresses that the node has ever had. The two firewalls of a pair share this set. */
   readonly addresses: Set<string>;
-  /** The prefixes of local routes, by node. A pair shares this map. */
+  /** The prefixes of local routes, by node. The two firewalls of a pair share this map. */
   readonly localPrefixes: Map<string, readonly string[]>;
   isKnown: boolean;
 }
@@ -38,8 +39,8 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
   /** The time up to which the lag has been published. */
   #lagPublishedNs = 0;
   /**
-   * When a table of the pair was last dumped after lost events. The age of sessions that were missing at that time is
-   * unknown.
+   * When a firewall's table was last read in full after events were lost. For sessions that one firewall lacked at that
+   * time, the lag is unknown.
    */
   #resyncedNs = -Infinity;
   #hasLostEvents = false;
@@ -75,7 +76,10 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     this.#tables.get(node)?.addresses.add(toHostAddress(address));
   }
 
-  /** A local route makes a node answer for a prefix that is on none of its interfaces. */
+  /**
+   * Records a node's local routes. Such a route makes the node accept packets for a prefix that is on none of its
+   * interfaces.
+   */
   onLocalRoutes(node: string, prefixes: readonly string[]): void {
     const table = this.#tables.get(node);
     table?.localPrefixes.set(
@@ -86,7 +90,10 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     );
   }
 
-  /** Records that one node of the pair does not count packets, so it is unknown which sessions it carries. */
+  /**
+   * Records that conntrack accounting is off on one firewall of the pair. Without packet counters, it is unknown which
+   * sessions that firewall forwards.
+   */
   onAccountingDisabled(): void {
     this.#isAccountingEnabled = false;
   }
@@ -169,8 +176,9 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
   }
 
   /**
-   * Publishes the lag. It grows continuously, but a signal changes in steps, so each interval is published at its end
-   * with the maximum lag.
+   * Publishes the synchronization lag, which is the age of the oldest session that only one firewall has. The lag grows
+   * continuously, but a signal changes in steps. Each interval is therefore published when it ends, with its maximum
+   * lag.
    */
   #publishLag(oldestNs: number | undefined, tNs: number): void {
     const fromNs = this.#lagPublishedNs;

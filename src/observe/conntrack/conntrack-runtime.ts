@@ -21,8 +21,8 @@ import { ConntrackReducer } from './conntrack-reducer.ts';
 import { getConntrackNodes, type ConntrackParams } from './conntrack.ts';
 
 /**
- * This table is also polled. No event reports packet counters, entries that have timed out, or entries older than all
- * listeners.
+ * The kernel's conntrack table. It is polled in addition to its events, because the kernel sends no event for packet
+ * counters, for entries that have timed out, or for entries that were created before anything subscribed.
  */
 const CONNTRACK_TABLE: KernelTable<TrackedConnection> = {
   subscribe: subscribeToConnections,
@@ -33,6 +33,7 @@ const CONNTRACK_TABLE: KernelTable<TrackedConnection> = {
   maxEventsPerSecond: 20_000,
 };
 
+/** Starts the `conntrack` observer. */
 export const startConntrack: StartWatch<ConntrackParams> = (params, context) => {
   const { id, lab, linkNamespace } = context;
   const nodes = getConntrackNodes(params, lab.topology);
@@ -149,7 +150,10 @@ function readInvalidPacketCount(node: StartedNode): number {
   }
 }
 
-/** Local routes in other tables apply only to the packets that a rule selects, as with a transparent proxy. */
+/**
+ * Returns the prefixes of local routes in the local and main tables. Local routes in other tables apply only to the
+ * packets that a policy rule selects, as with a transparent proxy.
+ */
 function readLocalPrefixes(node: StartedNode): readonly string[] {
   return node
     .inNet(() => withNetlink(readRoutes))

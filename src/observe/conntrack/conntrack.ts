@@ -20,6 +20,10 @@ const schema = z.strictObject({
 
 export type ConntrackParams = Readonly<z.output<typeof schema>>;
 
+/**
+ * Defines the `conntrack` observer, which tracks the connection tables of firewalls and compares those of a failover
+ * pair.
+ */
 export const conntrack: ObserverKind<ConntrackParams> = {
   name: 'conntrack',
   about:

@@ -9,14 +9,14 @@ import {
 /** The state of a TCP connection on one firewall of the pair. */
 interface FirewallSessionState {
   /**
-   * 'ended' is kept after the entry is deleted. A firewall that saw the end is not missing the entry that the other one
-   * still has.
+   * The phase stays 'ended' after the entry is deleted. A firewall that saw the connection end does not count as
+   * missing it, even if the other firewall still has an entry.
    */
   phase: ConnectionPhase;
   present: boolean;
   /**
-   * The TCP state of the entry. The phase changes only when this does, because dumps repeat the leftovers of an earlier
-   * connection.
+   * The TCP state of the entry. The phase changes only when this state changes, because table dumps keep listing old
+   * entries of an earlier connection.
    */
   tcpState: number | null;
   /** The packet counters of the entry. */
@@ -36,17 +36,21 @@ interface PairSession {
   hasSurvived: boolean;
 }
 
-/** Compares the TCP connections of two firewalls. */
+/**
+ * Compares the TCP connections of the two firewalls of a failover pair. A session is "missing" if it is established on
+ * only one firewall. It has "survived" if each firewall has forwarded it in both directions.
+ */
 export class FirewallPairSessions {
   readonly #sessions = new Map<string, PairSession>();
   /** The time since which each session has been missing, oldest first. */
   readonly #missingCount = new Map<string, number>();
   /** The flows that left each firewall before the last poll. An entry can be reported after its first packets. */
   readonly #egressFlows: [Set<string>, Set<string>] = [new Set(), new Set()];
-  /** False if packets may have left this firewall unseen. */
+  /** For each firewall, false if the egress sample may have missed packets. */
   readonly #isEgressSampleComplete: [boolean, boolean] = [true, true];
   /**
-   * Sessions that both firewalls have counted, but that were not seen leaving a firewall whose sample is incomplete.
+   * Sessions that may have survived. Both firewalls received their packets, but one firewall's egress sample is
+   * incomplete and did not show them.
    */
   readonly #uncertainSessions = new Set<PairSession>();
   #survivedCount = 0;
@@ -60,7 +64,7 @@ export class FirewallPairSessions {
     return this.#missingCount.values().next().value;
   }
 
-  /** Null if a session may have passed both firewalls unseen. */
+  /** The number of sessions that survived. Null if the egress samples may have missed one. */
   get survived(): number | null {
     return this.#uncertainSessions.size > 0 ? null : this.#survivedCount;
   }
@@ -95,7 +99,7 @@ export class FirewallPairSessions {
     if (!mayContinue && !sides.some((side) => side.present)) this.#sessions.delete(key);
   }
 
-  /** Resets both sides, because a new connection reuses the ports. */
+  /** Resets the state on both firewalls, because a new connection reuses the ports. */
   #reopen(session: PairSession): void {
     session.hasSurvived = false;
     for (const [firewallIndex, side] of session.sides.entries()) {
@@ -149,7 +153,7 @@ function updateSide(
   { present, tcpState, packets, flows }: TrackedConnection,
 ): void {
   side.flows = flows;
-  // A reset also counts as a reply packet, but does not show that the session is alive.
+  // A TCP reset also increases the reply counter, but does not show that the session is alive.
   if (packets !== null && tcpState !== TCP_STATE.CLOSE) {
     const hasReceived = (direction: 0 | 1): boolean =>
       side.receivedByDirection[direction] || packets[direction] > side.packets[direction];

@@ -6,7 +6,10 @@ import type { TableEntry } from '../tables/table-mirror.ts';
  */
 export const TCP_STATE = { SYN_SENT: 1, ESTABLISHED: 3, FIN_WAIT: 4, CLOSE: 8 } as const;
 
-/** A conntrack entry. See `ConnectionMessage` for the fields. */
+/**
+ * A conntrack entry: one connection in the kernel's connection tracking table. `flows` and `packets` each have one
+ * element per direction, client first.
+ */
 export interface TrackedConnection extends TableEntry {
   readonly client: string;
   readonly server: string;

@@ -30,8 +30,8 @@ const FLAG_TOPOLOGY_CHANGE = 0x01;
 const FLAG_TOPOLOGY_CHANGE_ACK = 0x80;
 
 /**
- * Decodes a BPDU. A TCN contains only its type, so its identifiers are '' and its times are 0. `bytes` starts after the
- * LLC header.
+ * Decodes a spanning tree BPDU. A topology change notification (TCN) contains only its type, so its identifiers are ''
+ * and its times are 0. `bytes` starts after the LLC header.
  */
 export function decodeBpdu(bytes: Uint8Array): BpduBody | undefined {
   if (bytes.length < TCN_BYTES || readUint16Be(bytes, 0) !== 0) return undefined;
@@ -40,8 +40,8 @@ export function decodeBpdu(bytes: Uint8Array): BpduBody | undefined {
   if (bpduType === 'tcn') return { ...EMPTY_BPDU, bpduType };
   if (bytes.length < CONFIG_BYTES) return undefined;
   const flags = bytes[OFFSET.flags] ?? 0;
-  // For MSTP, decode the common tree. A region appears there as one bridge, and the real sender is in the internal
-  // fields.
+  // For MSTP, decode the common spanning tree. There, a whole region appears as one bridge, so the real sender comes
+  // from the internal fields.
   const isMstp = (bytes[OFFSET.version] ?? 0) >= MSTP.version && bytes.length >= MSTP.bytes;
   const internalCost = isMstp ? readUint32Be(bytes, OFFSET.internalPathCost) : 0;
   return {

@@ -33,7 +33,9 @@ const ETHER_TYPE = {
 } as const;
 const IP_PROTOCOL = { ospf: 89, vrrp: 112 } as const;
 
-/** Returns undefined for a frame that is invalid or not a supported control frame. It never throws. */
+/**
+ * Decodes a BPDU, VRRP, OSPF or ARP frame. Returns undefined for any other frame, or an invalid one. It never throws.
+ */
 export function decodeFrame(captured: UndecodedFrame): ControlFrame | undefined {
   const { tNs, link, direction, stage, bytes } = captured;
   if (bytes.length < ETHERNET_BYTES) return undefined;
@@ -50,7 +52,10 @@ export function decodeFrame(captured: UndecodedFrame): ControlFrame | undefined 
   return { tNs, link, direction, stage, sourceMac, vlans, body };
 }
 
-/** @param offset the position of the EtherType, after all VLAN tags */
+/**
+ * Decodes the frame's payload.
+ * @param offset the position of the EtherType, after all VLAN tags
+ */
 function decodeBody(bytes: Uint8Array, offset: number): FrameBody | undefined {
   if (bytes.length < offset + 2) return undefined;
   const type = readUint16Be(bytes, offset);

@@ -2,8 +2,8 @@ import type { Direction } from '../../desired-state/desired-effect.ts';
 import type { IpFamily } from '../../net/ip-address.ts';
 
 /**
- * A decoded control frame and the link on which it was captured. Stage `in` is before any fault, and `out` is after
- * drops and delays.
+ * A decoded control-plane frame (BPDU, VRRP, OSPF or ARP) and the link on which it was captured. At stage `in`, the
+ * frame is entering the link, before any fault. At stage `out`, it is leaving the link, after drops and delays.
  */
 export interface ControlFrame {
   readonly tNs: number;
@@ -64,7 +64,7 @@ export type FrameBody =
       readonly area: string;
       readonly source: string;
       readonly neighbors: readonly string[];
-      /** The parameters that a neighbor must match, from a hello or the first database description. */
+      /** The parameters that a neighbor must match, from a hello or a database description packet. */
       readonly adjacencyParams?: OspfAdjacencyParams;
     }
   | {

@@ -86,9 +86,9 @@ function readNeighbors(bytes: Uint8Array, first: number, end: number): readonly 
 }
 
 /**
- * In version 2, the checksum covers the packet without its 8 authentication bytes (RFC 2328 D.4), and cryptographic
- * authentication has no checksum. In version 3, it covers a pseudo header and the packet, and also the trailer if the
- * kernel computed it.
+ * Verifies the checksum. In OSPFv2, it covers the packet without its 8 authentication bytes (RFC 2328 D.4), and packets
+ * with cryptographic authentication have no checksum. In OSPFv3, it covers a pseudo header and the packet. It also
+ * covers the authentication trailer if the kernel computed the checksum.
  */
 function isChecksumValid(packet: IpPacket, length: number): boolean {
   const bytes = packet.payload;

@@ -33,8 +33,8 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
 };
 
 /**
- * Parses a lower bound from '1m5s', or from '-' for zero. The value is a difference of whole seconds, so it may be one
- * second too high.
+ * Parses an uptime such as '1m5s', or '-' for zero, and returns a lower bound. isisd subtracts whole seconds, so its
+ * value may be one second too high.
  */
 function parseMinUptimeNs(text: string): number | undefined {
   if (!/^(?:-|(?:\d+[wdhms])+)$/.test(text)) return undefined;
@@ -46,8 +46,8 @@ function parseMinUptimeNs(text: string): number | undefined {
 }
 
 /**
- * Parses the response to `show isis vrf all neighbor detail`. In the brief form, a long name runs into the next column.
- * The JSON form in FRR 8 has only one neighbor per interface.
+ * Parses the response to `show isis vrf all neighbor detail`. The other forms are not usable: in the brief form a long
+ * name runs into the next column, and the JSON form of FRR 8 has only one neighbor per interface.
  */
 function parseIsisAdjacencies(text: string): readonly IsisAdjacency[] | undefined {
   const rest = text.replace(ADJACENCY, '').split('\n');
@@ -69,7 +69,10 @@ const STATE_LINE = /^ISIS-Adj \(.*\): Adjacency state change (\d)->(\d): (.*)/;
 /** When a circuit goes down, isisd drops its adjacencies without logging each one. */
 const CIRCUIT_DOWN_LINE = /^CSM_EVENT for \S+: (?:IF_DOWN_FROM_Z|ISIS_DISABLE)/;
 
-/** The lines name the neighbor only if `log-adjacency-changes` is configured. */
+/**
+ * Parses a log line into a change without a key, because the lines name the neighbor only if `log-adjacency-changes` is
+ * configured.
+ */
 function parseLogLine(line: string): NeighborStateChange<IsisAdjacency> | undefined {
   if (CIRCUIT_DOWN_LINE.test(line)) return { from: 'up', to: 'none', reason: 'interface down' };
   const [, from, to, reason] = STATE_LINE.exec(line) ?? [];
@@ -81,7 +84,9 @@ function parseLogLine(line: string): NeighborStateChange<IsisAdjacency> | undefi
   };
 }
 
-/** The interval appears only in the configuration, which omits the default value. */
+/**
+ * The default LSP generation interval. The interval appears only in the configuration, which omits the default value.
+ */
 const DEFAULT_LSP_GENERATION_NS = 30 * NS_PER_S;
 const configuredLspGenerationRule = createTextTimerRule(
   'LSP generation',
@@ -96,6 +101,7 @@ const lspGenerationRule: RoutingTimerRule = {
   },
 };
 
+/** Describes how to query and parse the adjacencies of isisd, the IS-IS daemon of FRR. */
 export const frrIsisDialect: FrrDialect<IsisAdjacency> = {
   daemon: 'isisd',
   protocol: 'isis',

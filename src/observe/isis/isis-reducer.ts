@@ -8,6 +8,7 @@ import { SessionReducer, type RoutingSession } from '../session-reducer.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { ADJACENCY_STATES, type AdjacencyState, type IsisParams } from './isis.ts';
 
+/** One row of a daemon's IS-IS neighbor table. */
 export interface IsisAdjacency extends RoutingSession {
   /** The neighbor's system ID, or its host name once an LSP has announced it. */
   readonly system: string;

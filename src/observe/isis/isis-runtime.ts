@@ -6,6 +6,7 @@ import { IsisReducer } from './isis-reducer.ts';
 import type { IsisParams } from './isis.ts';
 import { frrIsisDialect } from './frr-isis.ts';
 
+/** Starts the `isis` observer, which follows the adjacency tables of FRR. */
 export const startIsis: StartWatch<IsisParams> = (params, context) => {
   const { topology } = context.lab;
   const unknownReasons = new UnknownReasons(context);

@@ -18,6 +18,7 @@ const schema = z.strictObject({
 
 export type IsisParams = Readonly<z.output<typeof schema>>;
 
+/** Defines the `isis` observer, which tracks the IS-IS adjacencies of FRR routers. */
 export const isis: ObserverKind<IsisParams> = {
   name: 'isis',
   about: 'tracks IS-IS adjacencies as the daemons at both ends report them',

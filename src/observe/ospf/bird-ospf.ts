@@ -69,17 +69,24 @@ function createLogParser(): (line: string) => NeighborStateChange<BirdNeighbor> 
   };
 }
 
-/** Skips stub interfaces, which also show timers that have no effect. */
+/**
+ * Returns a pattern for an interface timer in `show ospf interface`. It skips interfaces in the states Loopback and
+ * Down, whose timers have no effect.
+ */
 function interfaceTimerPattern(label: string): RegExp {
   return new RegExp(`State: (?!Loopback|Down)\\w+\\n(?:\\t.*\\n)*?\\t${label} timer: (\\d+)`, 'g');
 }
 
-/** An instance with an IPv4 channel counts as OSPFv2. Only its neighbors' addresses show that it is really OSPFv3. */
+/**
+ * Detects OSPFv3 that carries IPv4, and returns an explanation. Such an instance has an IPv4 channel, so chaos treats
+ * it as OSPFv2. Only the IPv6 addresses of its neighbors show the difference.
+ */
 function describeIpv4OverOspfV3(v2Response: string): string | undefined {
   const hasIpv6Neighbor = /\sfe80:\S*\s*$/m.test(v2Response);
   return hasIpv6Neighbor ? 'runs OSPFv3 for IPv4 (RFC 5838), which is not observed' : undefined;
 }
 
+/** Describes how to query and parse the OSPFv2 or OSPFv3 neighbors of BIRD. */
 export function createBirdOspfDialect(version: 2 | 3): BirdDialect<BirdNeighbor> {
   return {
     protocol: version === 2 ? 'ospf' : 'ospf6',

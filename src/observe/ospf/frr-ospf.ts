@@ -48,6 +48,7 @@ function sendsHellos({
 const formatNeighbor = (row: OspfNeighbor): string =>
   `neighbor ${row.routerId} on ${row.interface}`;
 
+/** Describes how to query and parse the neighbors of ospfd, the OSPFv2 daemon of FRR. */
 export const frrOspfDialect: FrrDialect<OspfNeighbor> = {
   daemon: 'ospfd',
   protocol: 'ospf',
@@ -93,6 +94,7 @@ export const frrOspfDialect: FrrDialect<OspfNeighbor> = {
   },
 };
 
+/** Describes how to query and parse the neighbors of ospf6d, the OSPFv3 daemon of FRR. */
 export const frrOspf6Dialect: FrrDialect<OspfNeighbor> = {
   daemon: 'ospf6d',
   protocol: 'ospf6',

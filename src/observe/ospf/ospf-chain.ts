@@ -1,6 +1,7 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 import { neighborChain } from '../neighbor-chain.ts';
 
+/** Lists lost hellos and adjacency changes, for the chain of events in a report. */
 export function ospfChain(
   log: ChainLog,
   { version }: { readonly version: number },

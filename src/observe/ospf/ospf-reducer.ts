@@ -61,14 +61,17 @@ export class OspfReducer {
   /** The endpoints that have sent hellos, by segment, and by segment and location. */
   readonly #helloEndpointsByScope = new Map<string, Map<string, TopologyEndpoint>>();
   readonly #lastHelloNsByEndpoint = new Map<string, number>();
-  /** The last hello on any link and the published gap, by receiver and sender. */
+  /**
+   * The hello timing for each pair of receiver and sender, by signal path: the time of the last hello on any link, the
+   * shortest gap so far, and the published gap.
+   */
   readonly #helloGaps = new Map<
     string,
     { readonly tNs: number; readonly usualNs: number; gapNs: number }
   >();
   /** The parameters that each endpoint has announced, by endpoint name. */
   readonly #announcedParams = new Map<string, AnnouncedOspfParams>();
-  /** Each node's endpoints that have sent hellos on a segment where another router did too. */
+  /** For each node, the endpoints that have sent hellos on a segment where another router also sent hellos. */
   readonly #helloSenders = new Map<string, HelloSender[]>();
   /** Each node's adjacencies that have ever been Full. */
   readonly #everFullAdjacencies = new Map<string, Set<string>>();
@@ -129,7 +132,7 @@ export class OspfReducer {
       );
   }
 
-  /** Records that an unobserved router takes part in the protocol, so the totals are incomplete. */
+  /** Records that an unobserved router runs OSPF, so the totals are unknown. */
   onUnobserved(node: string, tNs: number): void {
     this.#tally.set(node, null);
     this.#tally.publish(tNs, tNs);
@@ -273,8 +276,8 @@ export class OspfReducer {
   }
 
   /**
-   * Lets the hello gap grow while hellos are missing. The gap before the last hello does not describe the time after
-   * it.
+   * Publishes a growing hello gap while no hellos arrive. Otherwise, the signal would keep the gap between the last two
+   * hellos.
    */
   #publishGrowingGap(path: string, nowNs: number): void {
     const last = this.#helloGaps.get(path);
@@ -392,8 +395,8 @@ export class OspfReducer {
   }
 
   /**
-   * Computes a router's contribution to the totals. It is complete if no adjacency is still forming, none that was Full
-   * is missing, and every endpoint that exchanges hellos has a Full adjacency.
+   * Computes a router's contribution to the totals. The router counts as complete if no adjacency is still forming, no
+   * adjacency that was once Full is missing, and every endpoint that exchanges hellos has a Full adjacency.
    */
   #getContribution(node: string): RouterContribution | null {
     const table = this.#tables.get(node);
@@ -420,8 +423,8 @@ export class OspfReducer {
   }
 
   /**
-   * Returns whether a row duplicates a Full adjacency. A router that also sends from a second address on the same
-   * network, such as the shared address of a gateway pair, appears twice but can form only one adjacency.
+   * Returns whether a row duplicates a Full adjacency. A neighbor can send from a second address on the same network,
+   * such as the shared address of a gateway pair. It then appears twice in the table, but can form only one adjacency.
    */
   #isDuplicate(node: string, neighbor: OspfNeighbor): boolean {
     const other = this.#findNeighborNode(node, neighbor);

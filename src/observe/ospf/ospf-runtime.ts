@@ -6,6 +6,7 @@ import { frrOspf6Dialect, frrOspfDialect } from './frr-ospf.ts';
 import { OspfReducer } from './ospf-reducer.ts';
 import type { OspfParams } from './ospf.ts';
 
+/** Starts the `ospf` observer, which follows the neighbor tables of FRR and BIRD, and the hellos on the links. */
 export const startOspf: StartWatch<OspfParams> = (params, context) => {
   const { topology } = context.lab;
   const unknownReasons = new UnknownReasons(context);

@@ -33,7 +33,10 @@ const schema = z.strictObject({
 
 export type OspfParams = Readonly<z.output<typeof schema>>;
 
-/** Observes OSPF neighbors through each daemon's live log, and hellos as the links deliver them. */
+/**
+ * Defines the `ospf` observer. It tracks neighbors through each daemon's live log, and captures hello packets on the
+ * links.
+ */
 export const ospf: ObserverKind<OspfParams> = {
   name: 'ospf',
   about: 'tracks OSPF adjacencies as the daemons report them, and hello packets on the links',

@@ -12,8 +12,9 @@ const MONITOR_COMMAND = ['stdbuf', '-oL', 'corosync-quorumtool', '-m'];
 const CONFIG_PATH = '/etc/corosync/corosync.conf';
 
 /**
- * Opens a session for a corosync member. Corosync has no leader. A membership is named after its representative and an
- * increasing number, and members that report quorum count as following that representative.
+ * Opens a session for a corosync member. Corosync has no leader, so chaos uses the ring's representative (the member
+ * with the lowest ID) instead. A member that reports quorum counts as following the representative, and the ring's
+ * sequence number is the term.
  */
 export function openCorosyncSession(node: StartedNode): DaemonSession<QuorumMemberStatus> {
   const reader = new QuorumtoolReader();
@@ -87,7 +88,7 @@ export function parseCorosyncClusterKeys(configuration: string): readonly string
 /** Parses the block that corosync-quorumtool(8) prints at each change. The block ends with the member rows. */
 export class QuorumtoolReader {
   #values = new Map<string, string>();
-  /** The members read so far. Null before their heading. */
+  /** The member IDs read so far. Null until the 'Membership information' heading has been read. */
   #members: string[] | null = null;
   #status: QuorumMemberStatus | null = null;
 

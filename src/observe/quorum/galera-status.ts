@@ -1,7 +1,8 @@
 import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
 /**
- * Parses the wsrep_* status variables. Every member of the primary component accepts writes, and there is no leader.
+ * Parses Galera's wsrep_* status variables. Galera has no leader, because every member of the primary component accepts
+ * writes. The cluster UUID is reported as the leader instead.
  */
 export function parseGaleraStatus(status: ReadonlyMap<string, string>): QuorumMemberStatus | null {
   const id = status.get('wsrep_gcomm_uuid');
@@ -20,8 +21,8 @@ export function parseGaleraStatus(status: ReadonlyMap<string, string>): QuorumMe
     id,
     leader: isServing ? clusterUuid : null,
     term: Number.isSafeInteger(membershipChangeCount) ? membershipChangeCount : 0,
-    // If both halves of a split cluster are bootstrapped, their change counters can match. The member lists distinguish
-    // them.
+    // If both halves of a split cluster are bootstrapped, they can have the same membership change counter. The name
+    // therefore includes the member list.
     view: {
       name: `${clusterUuid} ${addresses}`,
       // An arbitrator has no address.

@@ -7,6 +7,7 @@ const ROLE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   down: 'was down',
 };
 
+/** Lists role and leader changes, for the chain of events in a report. */
 export function quorumChain(log: ChainLog): readonly ChainEvent[] {
   return [
     ...log.changes(

@@ -9,7 +9,7 @@ import { instancePath } from '../signal-path.ts';
 export interface MemberView {
   /** A unique name for this membership. */
   readonly name: string;
-  /** The members, by their `id` or `self` value. */
+  /** The names or IDs of the members. */
   readonly members: readonly string[];
   /** This member's name in the list, if it differs from its ID. */
   readonly ownName?: string;
@@ -26,7 +26,10 @@ export interface QuorumMemberStatus {
   readonly term: number;
   /** The membership that the member reports. If absent, the leader and the term identify the membership. */
   readonly view?: MemberView;
-  /** Identifiers that distinguish its cluster from others. See `ClusterMembership`. */
+  /**
+   * Identifiers that distinguish the member's cluster from other clusters, such as a cluster ID or the member
+   * addresses.
+   */
   readonly clusterKeys?: readonly string[];
 }
 
@@ -65,7 +68,10 @@ export class QuorumReducer {
     this.#responses = new Map(members.map((node) => [node, null]));
   }
 
-  /** @param sinceNs if there is no response, the time since which it has been missing */
+  /**
+   * Handles a member's response.
+   * @param sinceNs if there is no response, the time since which it has been missing
+   */
   onResponse(
     node: string,
     response: DaemonResponse<QuorumMemberStatus>,
@@ -107,7 +113,7 @@ export class QuorumReducer {
   /**
    * Publishes the totals after all members have responded. Mixing responses from different polls would show two leaders
    * during an election.
-   * @param sinceNs the time of the queries, from which undetermined signals are unknown
+   * @param sinceNs the time of the queries. A signal that cannot be determined is unknown from this time on.
    */
   onRound(tNs: number, sinceNs: number = tNs): void {
     const publish = (name: string, value: SignalValue): void => {
@@ -125,7 +131,7 @@ export class QuorumReducer {
     if (this.#hasLeader) this.#publishLeader(publish);
   }
 
-  /** The counts are unknown while any member does not respond. */
+  /** Publishes the counts. They are unknown while any member does not respond. */
   #publishCounts(publish: PublishQuorumSignal): void {
     const responses = [...this.#responses.values()];
     const isKnown = !responses.includes(null);
@@ -146,7 +152,10 @@ export class QuorumReducer {
     }
   }
 
-  /** A member that does not respond may have a higher term. */
+  /**
+   * Publishes the highest term. It is unknown while any member does not respond, because that member may have a higher
+   * term.
+   */
   #publishTerm(publish: PublishQuorumSignal): void {
     const responses = [...this.#responses.values()];
     const terms = responses.filter(hasResponseData).map(({ term }) => term);
@@ -154,7 +163,7 @@ export class QuorumReducer {
     publish('term', responses.includes(null) || this.#highestTerm === 0 ? null : this.#highestTerm);
   }
 
-  /** A majority determines the leader, regardless of the other members. */
+  /** Publishes the leader that a majority follows. Once a majority agrees, unresponsive members do not matter. */
   #publishLeader(publish: PublishQuorumSignal): void {
     const responses = [...this.#responses.values()];
     const majoritySize = Math.floor(responses.length / 2) + 1;
@@ -184,8 +193,9 @@ export class QuorumReducer {
 }
 
 /**
- * Counts the groups that claim quorum. A member that a later membership includes is about to join it, and is not a
- * separate group. A member that the later membership excludes, and that keeps its old one, is a separate group.
+ * Counts the groups that claim to have quorum. If a member is listed in a membership with a higher term, it is about to
+ * join that group and is counted there. A member that is not listed, and still reports its old membership, forms a
+ * separate group.
  */
 function countQuorateGroups(members: readonly QuorumMemberStatus[]): number {
   const groups = members.map((member) => {

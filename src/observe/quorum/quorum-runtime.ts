@@ -38,6 +38,7 @@ const MEMBER_DETECTORS: Readonly<Record<QuorumImage, (node: StartedNode) => bool
     isListening(node.initPid, GALERA_PORT) && runsProgram(node, /^(?:mariadb|mysql)d$/),
 };
 
+/** Starts the `quorum` observer, which polls each cluster member. */
 export const startQuorum: StartWatch<QuorumParams> = (params, context) => {
   const members = getQuorumMemberNodes(params, context.lab.topology);
   const nodeByAddress = new Map<string, string>();

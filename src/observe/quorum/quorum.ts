@@ -26,8 +26,8 @@ const schema = z.strictObject({
 export type QuorumParams = Readonly<z.output<typeof schema>>;
 
 /**
- * Observes the status of each cluster member. Each is queried from inside its node, so a partition does not affect the
- * queries.
+ * Defines the `quorum` observer. Each cluster member is queried from inside its node, so a network partition does not
+ * affect the queries.
  */
 export const quorum: ObserverKind<QuorumParams> = {
   name: 'quorum',
@@ -176,7 +176,7 @@ export function getQuorumMemberNodes(params: QuorumParams, topology: Topology): 
     .map((node) => node.name);
 }
 
-/** Sentinels report a leader that may not be one of them. */
+/** Returns the Redis nodes. They are possible leaders, because sentinels report the Redis master as their leader. */
 function getRedisServers({ nodes }: Topology): readonly string[] {
   return nodes.filter(({ mappedImage }) => mappedImage === 'redis').map(({ name }) => name);
 }

@@ -8,12 +8,13 @@ export interface SentinelReplies {
   readonly epoch: string;
   /** The other sentinels, each as a list of alternating names and values. */
   readonly otherSentinels: readonly (readonly string[])[];
-  /** Null if the command is not supported (before Redis 6.2). */
+  /** The sentinel's run ID. Null if the server does not support SENTINEL MYID (before Redis 6.2). */
   readonly id: string | null;
   /** Whether enough sentinels can reach each other. */
   readonly isQuorate: boolean;
 }
 
+/** Converts a sentinel's replies to a member status. The Redis master counts as the leader. */
 export function toSentinelStatus(
   node: string,
   { masterAddress, epoch, otherSentinels, id, isQuorate }: SentinelReplies,
@@ -27,7 +28,8 @@ export function toSentinelStatus(
     leader: isQuorate ? master : null,
     leaderAddress: masterAddress[0],
     term: Number(epoch),
-    // A sentinel that has not learned of a failover yet will join those that have, if they can reach it.
+    // The view lists the reachable sentinels. A sentinel that has not learned of a failover yet is counted with the
+    // sentinels that have, if they can reach it.
     view: {
       name: `${master} ${epoch}`,
       members: [

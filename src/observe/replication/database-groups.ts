@@ -1,23 +1,32 @@
 import { groupBySharedKeys } from '../union-find.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 
-/** The position of a replica that has not copied anything yet. No other server shares its history ID. */
+/**
+ * The replication offset of a Redis replica that has not synchronized yet. No other server shares its replication ID.
+ */
 const UNSYNCED_OFFSET = 1;
 
 /**
- * Groups servers by database. PostgreSQL servers report their database ID. For Redis, the groups follow from the
- * histories: a replica has its master's history, a promoted replica remembers its previous one, and a master that
- * starts a new history keeps its database.
+ * Groups servers by the database that they replicate. PostgreSQL servers report a database ID. Redis servers are
+ * grouped by replication ID: a replica has its master's ID, a promoted replica remembers its previous ID, and a master
+ * that starts a new ID stays in its group.
  */
 export class DatabaseGroups {
   /** The database of each server, as of its last response. */
   readonly #databaseByServer = new Map<string, string>();
   readonly #databaseByHistoryId = new Map<string, string>();
-  /** The databases for which a primary has been seen. The others may still turn out to belong to one of these. */
+  /**
+   * The databases for which a primary has been seen. Any other database may still turn out to be the same as one of
+   * these.
+   */
   readonly #databasesWithPrimary = new Set<string>();
   readonly #hasExplicitServerList: boolean;
 
-  /** @param areListed true if the scenario lists the servers of one database, in which case the histories are ignored */
+  /**
+   * Creates an empty grouping.
+   * @param hasExplicitServerList true if the scenario lists the servers of one database. Redis replication IDs are then
+   * ignored.
+   */
   constructor(hasExplicitServerList: boolean) {
     this.#hasExplicitServerList = hasExplicitServerList;
   }

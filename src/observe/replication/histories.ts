@@ -1,6 +1,9 @@
 import type { ReplicationStatus } from './replication-status.ts';
 
-/** Tracks the ancestry of histories, because a server may know only the parent of its current history. */
+/**
+ * Tracks the ancestry of replication histories. A history is a PostgreSQL timeline or a Redis replication ID, and each
+ * promotion branches a new history off the old one. A server may know only the parent of its current history.
+ */
 export class ReplicationHistories {
   readonly #branchesByHistoryId = new Map<string, ReadonlyMap<string, number>>();
 
@@ -18,7 +21,7 @@ export class ReplicationHistories {
   }
 }
 
-/** Returns the position up to which a server has the same data as the primary, or null if it is unknown. */
+/** Returns the log position up to which a server has the same data as the primary, or null if it is unknown. */
 export function findSharedPosition(
   server: ReplicationStatus,
   primary: ReplicationStatus,
@@ -32,9 +35,9 @@ export function findSharedPosition(
 }
 
 /**
- * Returns the shared position of two primaries that write the same history. They were promoted at the same time, and
- * both took the next PostgreSQL timeline number. They share their earlier data up to the first branch position that
- * differs.
+ * Returns the shared log position of two primaries that have the same history ID. This happens if they were promoted at
+ * the same time and both took the next PostgreSQL timeline number. Their data is the same up to the first branch
+ * position that differs.
  */
 function findSplitPosition(
   firstBranches: ReadonlyMap<string, number>,

@@ -40,8 +40,8 @@ interface PostgresStatusRow {
 }
 
 /**
- * Opens a session that queries a PostgreSQL server through its Unix socket. This needs no process per query, and adds
- * no path around a partition.
+ * Opens a session that queries a PostgreSQL server through its Unix socket. It needs no process per query, and no extra
+ * network that would bypass a partition.
  */
 export function openPostgresSession(node: StartedNode): DaemonSession<ReplicationStatus> {
   return new PostgresStatusSession(node);

@@ -9,8 +9,8 @@ export function parseRedisInfo(text: string): ReadonlyMap<string, string> {
 }
 
 /**
- * Reads the 'replication' section. A promoted replica starts a new history, and remembers where it left the previous
- * one.
+ * Reads the 'replication' section of INFO. A promoted replica gets a new replication ID, and remembers its previous ID
+ * and the offset at which it left it.
  */
 export function toRedisServerStatus(info: ReadonlyMap<string, string>): ReplicationStatus | null {
   const history = info.get('master_replid');
@@ -23,15 +23,16 @@ export function toRedisServerStatus(info: ReadonlyMap<string, string>): Replicat
     role: isPrimary ? 'primary' : 'replica',
     historyId: history,
     position,
-    // The offset is the first byte that is not part of the previous history.
+    // `second_repl_offset` is the first byte that does not belong to the previous replication ID.
     branchPositions:
       branchOffset > 0 ? new Map([[previousReplicationId, branchOffset - 1]]) : new Map(),
   };
 }
 
 /**
- * Detects whether data was written since the last poll. It needs two counters, because a save resets the change
- * counter, and a write command may change nothing. Expired keys are ignored, because they expire on every server.
+ * Detects whether data was written since the last poll. It needs both the number of write commands and the change
+ * counter. A write command may change nothing, and a save resets the change counter. Key expiry does not count as a
+ * write, because keys expire on every server.
  */
 export class RedisWriteDetector {
   #writeVersion = 0;
@@ -39,6 +40,7 @@ export class RedisWriteDetector {
     { readonly run: string; readonly calls: number; readonly changes: string } | undefined;
 
   /**
+   * Processes one INFO sample.
    * @param info the 'server', 'persistence' and 'commandstats' sections
    * @param writeCommands the names of the commands that write
    * @returns a number that changes if data was written or may have been written

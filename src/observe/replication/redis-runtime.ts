@@ -28,7 +28,7 @@ export function openRedisSession(node: StartedNode): DaemonSession<ReplicationSt
   });
 }
 
-/** Returns null if the server cannot list them (before Redis 6). */
+/** Returns the names of the commands that write. Returns null if the server cannot list them (before Redis 6). */
 async function listWriteCommands(client: Redis): Promise<ReadonlySet<string> | null> {
   try {
     return new Set((await client.call('ACL', 'CAT', 'write')) as readonly string[]);

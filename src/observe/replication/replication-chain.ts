@@ -1,5 +1,6 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
+/** Lists role changes and diverged servers, for the chain of events in a report. */
 export function replicationChain(log: ChainLog): readonly ChainEvent[] {
   return [
     ...log.changes('role', ({ keys: [node], from, to }) => `${node} changed from ${from} to ${to}`),

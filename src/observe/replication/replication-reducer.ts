@@ -13,17 +13,21 @@ interface PositionSample {
   readonly position: number;
 }
 
-/** Turns the servers' responses into the signals of the `replication` observer. */
+/**
+ * Turns the servers' responses into the signals of the `replication` observer. A position is a byte offset in the
+ * replication log. A history is a PostgreSQL timeline or a Redis replication ID.
+ */
 export class ReplicationReducer {
   readonly #id: string;
   readonly #setSignal: SetSignal;
   readonly #responses: Map<string, DaemonResponse<ReplicationStatus>>;
   /**
-   * Each server's position at each round, oldest first, starting from the position that all servers have. A server that
-   * was down lacks the writes of that period, and a new primary received them while it was still a replica.
+   * Each server's position at each poll, oldest first. Samples before the position that all servers have reached are
+   * discarded. Replicas are sampled too: after a promotion, the lag of a server that was down depends on when the new
+   * primary received the data as a replica.
    */
   readonly #positionSamples: ReadonlyMap<string, PositionSample[]>;
-  /** The last status of each server. A server that is down comes back with this state. */
+  /** The last status of each server. A server that is down is assumed to restart with this status. */
   readonly #lastStatus = new Map<string, ReplicationStatus>();
   readonly #writtenRanges: ReadonlyMap<string, WrittenRangeTracker>;
   /** The primary in the previous round. */
@@ -38,7 +42,10 @@ export class ReplicationReducer {
   /** The start time of the round that is being published. */
   #roundStartNs = 0;
 
-  /** @param areListed true if the scenario lists the servers of one database */
+  /**
+   * Creates a reducer.
+   * @param hasExplicitServerList true if the scenario lists the servers of one database
+   */
   constructor(
     id: string,
     servers: readonly string[],
@@ -53,7 +60,10 @@ export class ReplicationReducer {
     this.#writtenRanges = new Map(servers.map((node) => [node, new WrittenRangeTracker()]));
   }
 
-  /** @param sinceNs if there is no response, the time since which it has been missing */
+  /**
+   * Handles a server's response.
+   * @param sinceNs if there is no response, the time since which it has been missing
+   */
   onResponse(
     node: string,
     rawResponse: DaemonResponse<ReplicationStatus>,
@@ -80,7 +90,10 @@ export class ReplicationReducer {
     }
   }
 
-  /** @param sinceNs the time of the queries, from which undetermined signals are unknown */
+  /**
+   * Publishes the totals after all servers have responded.
+   * @param sinceNs the time of the queries. A signal that cannot be determined is unknown from this time on.
+   */
   onRound(tNs: number, sinceNs: number = tNs): void {
     this.#roundStartNs = sinceNs;
     this.#groupingProblem = this.#unobservedReason ?? this.#describeDatabaseMismatch();
@@ -173,7 +186,7 @@ export class ReplicationReducer {
       const response = this.#responses.get(node) ?? null;
       if (!hasResponseData(response)) continue;
       const { position } = response;
-      // The server was rewound, or was cloned again.
+      // Drop later samples if the position went back, which means that the server was rewound or cloned again.
       while ((samples.at(-1)?.position ?? -1) > position) samples.pop();
       if (samples.at(-1)?.position !== position) samples.push({ tNs, position });
     }
@@ -183,7 +196,8 @@ export class ReplicationReducer {
       ([node, status]) => this.#computeGap({ node, ...status }, primary)?.sharedPosition ?? -1,
     );
     const minShared = Math.min(...shared);
-    // Keep the last sample that all servers have reached, because it gives the start time.
+    // Keep the last sample that all servers have reached. Without it, the age of the next sample's data would be
+    // unknown.
     for (const samples of this.#positionSamples.values()) {
       samples.splice(0, findFirstAfter(samples, minShared) - 1);
     }
@@ -205,7 +219,10 @@ export class ReplicationReducer {
     this.#publish(instancePath('parted', node), gap && gap.divergedBytes, tNs);
   }
 
-  /** Returns null if the primary wrote the missing data before the first poll. */
+  /**
+   * Returns the age of the oldest data that a server lacks. Returns null if the primary wrote that data before the
+   * first poll.
+   */
   #computeLagNs(
     { sharedPosition, behindBytes }: ReplicationGap,
     primary: NamedReplicationStatus,
@@ -222,7 +239,7 @@ export class ReplicationReducer {
     return firstMissingIndex === 0 || first === undefined ? null : tNs - first.tNs;
   }
 
-  /** Returns null if the shared position is unknown. */
+  /** Compares a server with the primary. Returns null if it is unknown how much data they share. */
   #computeGap(
     server: NamedReplicationStatus,
     primary: NamedReplicationStatus,
@@ -262,7 +279,7 @@ function findFirstAfter(samples: readonly PositionSample[], position: number): n
   return partitionPoint(samples, (each) => each.position > position);
 }
 
-/** A history that branched from another one is the later of the two. */
+/** Sorts primaries so that the newest history comes first. A history that branched from another is the newer one. */
 function compareLatestFirst(a: ReplicationStatus, b: ReplicationStatus): number {
   if (a.branchPositions.has(b.historyId)) return -1;
   return b.branchPositions.has(a.historyId) ? 1 : b.position - a.position;

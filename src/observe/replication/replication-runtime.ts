@@ -24,6 +24,7 @@ const SERVER_DETECTORS: Readonly<Record<ReplicatingImage, (node: StartedNode) =>
   redis: (node) => findRedisAddress(node, 'server') !== null,
 };
 
+/** Starts the `replication` observer, which polls each database server. */
 export const startReplication: StartWatch<ReplicationParams> = (params, context) => {
   const nodes = getServerNodes(params, context.lab.topology);
   const hasExplicitServerList = params.nodes !== undefined;

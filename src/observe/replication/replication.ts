@@ -158,7 +158,10 @@ export function getServerNodes(params: ReplicationParams, topology: Topology): r
     .map((node) => node.name);
 }
 
-/** PostgreSQL numbers its timelines. Redis histories have opaque IDs. */
+/**
+ * Returns whether a node has a `timeline` signal. PostgreSQL numbers its timelines, but Redis has only opaque
+ * replication IDs.
+ */
 function hasNumberedTimelines(name: string, { nodes }: Topology): boolean {
   return nodes.find((node) => node.name === name)?.mappedImage !== 'redis';
 }

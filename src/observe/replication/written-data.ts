@@ -6,9 +6,8 @@ interface LogPositionRange {
 }
 
 /**
- * Tracks which parts of a server's log contain written data. If a server reports `ReplicationStatus.writes`, other
- * traffic also advances its position. Redis, for example, sends heartbeats and published messages in the same stream as
- * writes.
+ * Tracks which ranges of a server's replication log contain written data. In Redis, the position also advances without
+ * writes, because heartbeats and published messages use the same stream.
  */
 export class WrittenRangeTracker {
   #previousStatus: ReplicationStatus | undefined;
@@ -33,7 +32,10 @@ export class WrittenRangeTracker {
     this.#rangesWithoutWrites.push({ from, to: status.position });
   }
 
-  /** Returns the number of written bytes. A polling interval with any write counts in full. */
+  /**
+   * Returns the number of written bytes between two positions. If a polling interval had any write, all of its bytes
+   * count.
+   */
   bytesBetween(from: number, to: number): number {
     const emptyBytes = this.#rangesWithoutWrites.reduce(
       (sum, each) => sum + Math.max(0, Math.min(to, each.to) - Math.max(from, each.from)),

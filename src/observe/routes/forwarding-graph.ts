@@ -9,9 +9,9 @@ export interface Forwarding {
   readonly next: readonly string[];
   /** The `PATH_PROBLEM` flags that apply at the node itself. */
   readonly problems: number;
-  /** The value of the `via` signal. */
+  /** The value of the `via` signal: the next node, 'local', 'several' or 'none'. Null if it is unknown. */
   readonly via: string | null;
-  /** Names the construct that causes `PATH_PROBLEM.UNKNOWN`. */
+  /** Names the network feature that chaos cannot trace, if `PATH_PROBLEM.UNKNOWN` is set. */
   readonly unsupported?: string;
 }
 
@@ -32,7 +32,10 @@ interface ForwardingVertex {
 export class ForwardingGraph {
   readonly #vertices = new Map<string, ForwardingVertex>();
 
-  /** @returns the nodes whose outcome may have changed */
+  /**
+   * Updates how these vertices forward packets.
+   * @returns the vertices whose outcome may have changed
+   */
   set(forwardings: readonly (readonly [node: string, Forwarding])[]): readonly string[] {
     const upstream = new Set<ForwardingVertex>();
     for (const [node, forwarding] of forwardings) {
@@ -63,7 +66,7 @@ export class ForwardingGraph {
     return problems & PATH_PROBLEM.DROP ? 'black-hole' : 'delivered';
   }
 
-  /** Returns the constructs that make the outcome for these nodes unknown. */
+  /** Returns the untraceable network features that make the outcome for these nodes unknown. */
   listUnsupportedFeatures(nodes: readonly string[]): readonly string[] {
     const downstream = new Set(nodes.map((node) => this.#getOrCreateVertex(node)));
     for (const vertex of downstream) {

@@ -45,7 +45,10 @@ export class ForwardingTable {
     this.#lab = lab;
   }
 
-  /** Call this after these nodes or table entries have changed. Returns whether any next hop now leads elsewhere. */
+  /**
+   * Resolves the cached next hops that depend on the changed nodes or table entries again. Returns whether any result
+   * changed.
+   */
   refreshNextHops(changed: readonly string[]): boolean {
     let hasChanged = false;
     for (const hop of this.#resolvedHops.values()) {
@@ -148,7 +151,10 @@ export class ForwardingTable {
       : DISCARDED;
   }
 
-  /** Names a mechanism by which the kernel stops using a gateway that does not answer, without changing the route. */
+  /**
+   * Returns the name of a kernel mechanism that may avoid a dead gateway without changing the route, or undefined if
+   * none applies.
+   */
   #findGatewayFallback(match: RouteMatch, destination: TraceDestination): string | undefined {
     const { network, routes } = this.#node;
     const { hops, hasBackup = false } = match.route;
@@ -239,7 +245,7 @@ function dropsPackets({ problems }: Forwarding): boolean {
   return (problems & PATH_PROBLEM.DROP) !== 0;
 }
 
-/** Each of several equal-cost paths gets some of the packets. */
+/** Merges equal-cost paths. Each path gets some of the packets, so a problem on any path applies to the result. */
 function mergeEcmpPaths(paths: readonly Forwarding[]): Forwarding {
   if (paths.length === 1 && paths[0] !== undefined) return paths[0];
   const unsupported = paths.find((path) => path.unsupported !== undefined)?.unsupported;

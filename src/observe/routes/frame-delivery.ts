@@ -6,18 +6,21 @@ export interface FrameDelivery {
   readonly reachedPorts: readonly DevicePort[];
   /** Whether at least some of the frames reach no target. */
   readonly hasLoss: boolean;
-  /** Names an unsupported construct on the path. The other fields are then uncertain. */
+  /** Names a network feature on the path that chaos cannot trace. The other fields are then uncertain. */
   readonly unsupportedFeature?: string;
 }
 
 export const NOT_DELIVERED: FrameDelivery = { reachedPorts: [], hasLoss: true };
 
-/** Returns the outcome for frames that enter a construct, such as a tunnel, that may take them anywhere. */
+/** Returns the outcome for frames whose destination chaos cannot trace, such as frames that enter a tunnel. */
 export function createUntraceableDelivery(unsupported: string): FrameDelivery {
   return { reachedPorts: [], hasLoss: false, unsupportedFeature: unsupported };
 }
 
-/** Marks frames that pass a construct that may drop them. This has no effect if they are lost anyway. */
+/**
+ * Marks a delivery as uncertain, because a feature such as a firewall may drop the frames. It has no effect if no
+ * feature is named, or if the frames are lost anyway.
+ */
 export function withPossibleDrop(
   delivery: FrameDelivery,
   unsupported: string | undefined,

@@ -14,12 +14,18 @@ export interface TracedFrame {
 
 export type FrameMatchExtent = 'all' | 'some' | 'none';
 
-/** Protocols between routers and switches. Their loss shows in the tables, and does not stop other packets directly. */
+/**
+ * Control protocols between routers and switches. Dropping them does not directly stop other packets. Their effect
+ * appears later in the kernel's tables.
+ */
 const CONTROL_PROTOCOLS: ReadonlySet<string> = new Set(
   'bpdu lacp vrrp ospf ospf-hello isis bfd bgp garp igmp mld corosync dhcp'.split(' '),
 );
 
-/** Returns how many of the traced frames belong to a fault's frame class. An unsupported class matches `some`. */
+/**
+ * Returns whether all, some or none of the traced frames match a fault's packet filter (its frame class). The result is
+ * `some` if the filter cannot be evaluated.
+ */
 export function matchTracedFrames(match: FrameClass, frame: TracedFrame): FrameMatchExtent {
   const { protocol, sourceMacs, ...otherCriteria } = match;
   if (sourceMacs?.includes(frame.source) === false) return 'none';

@@ -20,9 +20,11 @@ export interface TraceOptions {
   readonly visited: Set<string>;
   /** Called for each interface that hands the frame to its IP stack. */
   readonly arrive: (port: DevicePort) => FrameDelivery;
-  /** Follows only the cabling and VLANs, as if all links were up and no port were blocked. */
+  /** If true, the trace follows only the cabling and VLANs, as if all links were up and no port were blocked. */
   readonly ignoresState?: boolean;
-  /** Takes into account that a bridge sends a frame only to the port in its MAC table. */
+  /**
+   * If true, the trace checks the MAC table of each bridge, because a bridge sends a known address to one port only.
+   */
   readonly usesMacTables?: boolean;
 }
 

@@ -55,7 +55,9 @@ export class NodeKernelState {
   }
 }
 
-/** The nodes, links and active link faults of a lab. */
+/**
+ * A model of the lab's network, for tracing packets: the nodes, the links, and the active link faults ("obstacles").
+ */
 export class LabNetwork {
   readonly nodes: ReadonlyMap<string, NodeKernelState>;
   readonly #linksByDirection = new Map<string, DirectedLink>();
@@ -86,7 +88,7 @@ export class LabNetwork {
     return this.#obstacles.get(directionKey(direction));
   }
 
-  /** Returns the nodes that send into a direction whose obstacle has changed. */
+  /** Replaces the active link faults. Returns the sending node of each link direction whose faults have changed. */
   setObstacles(obstacles: readonly Obstacle[]): readonly string[] {
     const [before, after] = [
       this.#obstacles,

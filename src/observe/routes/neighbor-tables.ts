@@ -1,6 +1,9 @@
 import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 
-/** Returns the key that identifies one entry of a node's tables as a dependency of a trace. */
+/**
+ * Returns a key for one entry of a node's tables. A packet trace records the keys that it has read, so that it can be
+ * repeated when an entry changes.
+ */
 export function toDependencyKey(node: string, key: string): string {
   return `${node} ${key}`;
 }
@@ -14,7 +17,10 @@ export class NeighborTables {
     return this.#entries.get(key);
   }
 
-  /** Returns whether the entry has changed. Most events only report a new reachability state. */
+  /**
+   * Stores or deletes an entry. Returns whether it has changed in a way that affects forwarding. Most events only
+   * report a new reachability state.
+   */
   apply(entry: NeighborEntry): boolean {
     const before = this.#entries.get(entry.key);
     if (!entry.present) return this.#entries.delete(entry.key);

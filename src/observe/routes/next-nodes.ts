@@ -39,6 +39,10 @@ export function findNextNodes(
   return { ...delivery, holders, visited: search.visited };
 }
 
+/**
+ * Models ARP or NDP for one next hop, and traces data packets to the resulting MAC address. A holder is an interface
+ * that answers for the next hop's address.
+ */
 class NeighborSearch {
   readonly visited: Set<string> = new Set();
   readonly holders: DevicePort[] = [];
@@ -101,8 +105,8 @@ class NeighborSearch {
   }
 
   /**
-   * Handles the case that no holder is reachable. The address may still be behind a proxy, or behind a construct such
-   * as a tunnel.
+   * Handles the case that no interface with the address is reachable. Proxy ARP or NDP may still answer, or the address
+   * may be behind a feature that chaos cannot trace, such as a tunnel.
    */
   #traceUnanswered(): FrameDelivery {
     const { family } = this.#neighbor;
@@ -128,7 +132,10 @@ class NeighborSearch {
     return this.#trace(this.#from, 'request', undefined, { arrive });
   }
 
-  /** Packets keep arriving only while address resolution works in both directions. */
+  /**
+   * Checks that ARP or NDP works in both directions. If it does not, packets stop arriving when the cache entry
+   * expires, so the delivery is uncertain.
+   */
   #checkResolution(delivery: FrameDelivery, isCached: boolean): FrameDelivery {
     if (delivery.unsupportedFeature !== undefined) return delivery;
     const from = this.#from;
@@ -138,7 +145,7 @@ class NeighborSearch {
     for (const end of delivery.reachedPorts) {
       const request = this.#trace(from, 'request', undefined, acceptOnlyAt(end));
       const reply = this.#trace(end, 'reply', from.device.mac, acceptOnlyAt(from));
-      // If some packets are already lost on the forward path, a broken exchange only loses more.
+      // If some data packets are already lost, broken address resolution does not change the outcome.
       if (!delivery.hasLoss && ![request, reply].every(isCertainlyDelivered)) {
         const exchange = `${getResolutionProtocol(this.#neighbor.family)} between ${formatDevicePort(from)} and ${formatDevicePort(end)}`;
         return withPossibleDrop(
@@ -155,7 +162,7 @@ class NeighborSearch {
     return delivery;
   }
 
-  /** Names a sysctl that makes the neighbor's behavior depend on the source address. */
+  /** Returns the name of a sysctl that makes the neighbor's behavior depend on the source address, if one is set. */
   #findSourceFilter(port: DevicePort, hasAnswered: boolean): string | undefined {
     const settings = [
       port.device.ip,
@@ -168,8 +175,8 @@ class NeighborSearch {
   }
 
   /**
-   * IPv4 answers for every local address of the VRF unless arp_ignore is set. IPv6 answers only for addresses on the
-   * interface.
+   * Returns whether an interface answers ARP or NDP for the next hop's address. IPv4 answers for every local address of
+   * the VRF unless arp_ignore is set. IPv6 answers only for addresses on the interface.
    */
   #answersForAddress(port: DevicePort): boolean {
     if (this.#hasAddress(port)) return true;

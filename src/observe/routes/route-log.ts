@@ -9,12 +9,18 @@ export function isLoggedRoute(table: number, route: Route | null): route is Rout
   return table === ROUTE_TABLE.MAIN || !isForOwnAddress(route);
 }
 
-/** The kernel adds these routes for each address, to the local table or to the table of a VRF. */
+/**
+ * Returns whether this is a route that the kernel adds for one of the node's own addresses, in the local table or in
+ * the table of a VRF.
+ */
 export function isForOwnAddress({ action }: Route): boolean {
   return action === 'local' || action === 'broadcast' || action === 'anycast';
 }
 
-/** Groups consecutive changes that have the same table and next hops. */
+/**
+ * Converts route changes to the entries of a `routes-changed` event. Consecutive changes with the same table and next
+ * hops share one entry.
+ */
 export function describeRouteChanges(
   node: NodeKernelState,
   changes: readonly RouteChange[],

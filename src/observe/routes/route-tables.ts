@@ -32,7 +32,7 @@ export class RouteTables {
     return this.#tables.get(table) ?? new Map();
   }
 
-  /** Returns the previous route. */
+  /** Adds or replaces a route, or deletes it if `route` is null. Returns the previous route. */
   set(table: number, prefix: string, route: Route | null): Route | null {
     const routes = this.#tables.get(table) ?? new Map<string, Route>();
     this.#tables.set(table, routes);
@@ -93,8 +93,9 @@ export class RouteTables {
   }
 
   /**
-   * IPv4 keeps the local and main tables in one trie until the first rule is changed, so a longer match in main wins. With
-   * the three default rules in place, netlink does not show whether the tables are still merged.
+   * Returns whether a more specific route in the main table may override a match in the local table. IPv4 keeps both
+   * tables in one trie until a policy rule is first changed, and the longest match in that trie wins. If only the three
+   * default rules exist, netlink does not show whether the tables are still merged.
    */
   #mayBeOverridden(
     { prefix }: RouteMatch,

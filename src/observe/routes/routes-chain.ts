@@ -6,6 +6,7 @@ const SPECIAL_NEXT_HOP_LABELS: ReadonlyMap<unknown, string> = new Map([
   ['local', 'a direct route'],
 ]);
 
+/** Lists next-hop changes, black holes and loops, for the chain of events in a report. */
 export function routesChain(log: ChainLog): readonly ChainEvent[] {
   const problemEvents = (name: string, noun: string): readonly ChainEvent[] =>
     log.changes(name, ({ from, to }) => {

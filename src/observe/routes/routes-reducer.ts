@@ -41,7 +41,10 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   /** The nodes whose first table has not arrived yet. */
   readonly #pendingNodes: Set<string>;
   readonly #prefixes: TrackedPrefixes;
-  /** The senders that cannot reach each prefix, and how many of them count toward `unreachable`. */
+  /**
+   * For each prefix, the source nodes that cannot reach it, and the number of them that count toward the `unreachable`
+   * signal.
+   */
   readonly #tallies = new Map<TrackedPrefix, { nodes: SetsByProblem<string>; pairs: number }>();
   readonly #prefixesByProblem = createSetsByProblem<TrackedPrefix>();
   readonly #unreachablePrefixes = new Set<TrackedPrefix>();
@@ -91,7 +94,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     this.#onPathsChanged(this.#lab.setObstacles(obstacles), tNs);
   }
 
-  /** Returns the event for the log, if any tracked route has changed. */
+  /** Applies a node's route report. Returns an event for the log if any tracked route has changed. */
   onRoutes({ node: name, state, changes, network, tNs }: RoutesReport): RoutesChanged | undefined {
     const node = this.#lab.nodes.get(name);
     if (node === undefined) return undefined;
@@ -109,7 +112,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       this.#setSignal(instancePath(`${this.#id}.size`, name), size, tNs);
     }
     if (this.#pendingNodes.size === 0) {
-      // A node answers ARP for the addresses in its local routes.
+      // Changes in the local tables can move other nodes' next hops, because a node answers ARP for the addresses in
+      // its local routes.
       const mayMoveHops = isReconfigured || changes.some(([table]) => table !== ROUTE_TABLE.MAIN);
       const moved = mayMoveHops ? this.#refreshNextHops([name]) : [];
       const nodes = wasVrfFound === this.#isVrfFound ? [name, ...moved] : [...this.#tables.keys()];
@@ -126,8 +130,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   }
 
   /**
-   * Starts to report each construct that makes an outcome unknown, once. Constructs that have already disappeared are
-   * not reported.
+   * Starts to emit one notice for each network feature that chaos cannot trace. Features that disappeared before this
+   * call are not reported.
    */
   startNotices(tNs: number, notify: (message: string, tNs: number) => void): void {
     this.#notify = notify;
@@ -144,7 +148,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     }
   }
 
-  /** Explains which senders fail, and why, for the first few unreachable prefixes. */
+  /** Explains which source nodes cannot reach a prefix, and why, for the first few unreachable prefixes. */
   explain(): readonly string[] {
     if (!this.#isVrfFound) return [`no node has a VRF named ${this.#vrf ?? ''}`];
     if (this.#prefixes.tracked.size === 0)
@@ -168,7 +172,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     return this.#lab.nodes.get(name)!;
   }
 
-  /** Returns the table in which a node's traced packets start. */
+  /** Returns the routing table for the packets that a node sends: the table of the observed VRF, or the main table. */
   #getSourceTable({ devices }: NodeKernelState): number {
     const type =
       this.#vrf === undefined ? undefined : devices.find(({ name }) => name === this.#vrf)?.type;
@@ -217,7 +221,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     return isSame ? [] : [[table, prefix, newRoute]];
   }
 
-  /** Returns the nodes that have a next hop that now leads elsewhere. */
+  /** Resolves the affected next hops again. Returns the nodes for which a result has changed. */
   #refreshNextHops(changed: readonly string[]): readonly string[] {
     return [...this.#tables]
       .filter(([, table]) => table.refreshNextHops(changed))
@@ -298,7 +302,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     if (nodesByProblem.unknown.size > 0) this.#reportUnsupportedFeatures(tracked, tNs);
   }
 
-  /** Returns the constructs that make the outcome for a prefix unknown. */
+  /** Returns the untraceable network features that make the outcome for a prefix unknown. */
   #listUnsupportedFeatures(tracked: TrackedPrefix): readonly string[] {
     if (!this.#isVrfFound) return [`the missing VRF ${this.#vrf ?? ''}`];
     const starts = [...(this.#tallies.get(tracked)?.nodes.unknown ?? [])].map((node) =>

@@ -22,13 +22,15 @@ const NEIGHBOR_TABLE: KernelTable<NeighborEntry> = {
   maxEventsPerSecond: 2500,
 };
 
+/** Starts the `routes` observer, which follows the routes, interfaces and neighbor tables of all nodes. */
 export const startRoutes: StartWatch<RoutesParams> = async (params, context) => {
   const { id, linkNamespace, set } = context;
   const { topology } = context.lab;
   const reducer = new RoutesReducer(id, params, topology, set);
   const nodes = topology.nodes.map(({ name }) => name);
   const neighborWatch = watchTables(NEIGHBOR_TABLE, nodes, reducer, context);
-  // The daemons' routing steps give the phases of a convergence.
+  // Also monitor the routing daemons. Reports use their log events, such as SPF runs, to split the convergence time
+  // into phases.
   const routerWatch = monitorRouters(getRouterNodes(undefined, topology), context);
   context.beforeTimeline(async () => {
     // Read the state again. Startup scripts change some sysctls and legacy iptables rules, for which the kernel sends

@@ -44,6 +44,7 @@ const schema = z.strictObject({
 
 export type RoutesParams = Readonly<z.output<typeof schema>>;
 
+/** Defines the `routes` observer, which traces packets through the kernel tables of all nodes without sending any. */
 export const routes: ObserverKind<RoutesParams> = {
   name: 'routes',
   about:

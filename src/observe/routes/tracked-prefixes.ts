@@ -3,17 +3,24 @@ import type { Route } from '../../net/route.ts';
 import { ForwardingGraph } from './forwarding-graph.ts';
 import { toTraceDestination, type TraceDestination } from './route-tables.ts';
 
-/** A range of addresses that all routes treat in the same way, except for more specific routes. */
+/**
+ * A prefix that has a forwarding graph. It is either a tracked prefix or a more specific prefix inside one. All of its
+ * addresses are routed in the same way, except where a more specific route applies.
+ */
 export interface TracedPrefix extends TraceDestination {
   readonly graph: ForwardingGraph;
-  /** The tables, as 'node table', that route exactly this prefix to a gateway or discard it. */
+  /**
+   * The routing tables that send exactly this prefix to a gateway or discard it. Each is named by its node and table
+   * number.
+   */
   readonly routers: Set<string>;
   /** The tracked prefixes that contain this prefix, and whose outcome therefore depends on it. */
   readonly parents: TrackedPrefix[];
 }
 
 /**
- * A prefix that is reported in signals. Its outcome is the worst outcome of the prefix itself and of its routed parts.
+ * A prefix that is reported in signals. Its outcome is the worst outcome of the prefix itself and of the more specific
+ * routed prefixes inside it.
  */
 export interface TrackedPrefix {
   readonly base: TracedPrefix;
@@ -39,7 +46,10 @@ export class TrackedPrefixes {
       this.#track(this.#getOrCreate(toNetworkPrefix(listedAs)), listedAs);
   }
 
-  /** @param isSendersTable whether the traced packets start in this table, so that its prefixes are discovered */
+  /**
+   * Handles a route change.
+   * @param isSourceTable whether traced packets start in this table. New prefixes are discovered only in such tables.
+   */
   onRoute(table: string, prefix: string, route: Route | null, isSourceTable: boolean): void {
     const isRouted = route?.hops.some(({ gateway }) => gateway !== null) === true;
     const hasExplicitRoute = isRouted || (route !== null && route.action !== 'forward');

@@ -18,8 +18,9 @@ type OvsStatusListener = (response: DaemonResponse<OvsStpStatus>, sinceNs?: numb
 
 /**
  * Monitors a node's Open vSwitch database, to which ovs-vswitchd writes each spanning tree change. The database keeps
- * the last state of a dead or frozen switch, so it is trusted only while both daemons respond. Only a node without
- * power is 'down', because the kernel keeps forwarding its existing flows without the daemon.
+ * the last state of a dead or frozen switch, so it is trusted only while both ovs-vswitchd and the database server
+ * respond. Otherwise the status is unknown, because the kernel keeps forwarding existing flows. The status is 'down'
+ * only if the node is powered off.
  */
 export class OvsMonitor {
   readonly node: StartedNode;
@@ -52,7 +53,8 @@ export class OvsMonitor {
       // All updates that the switch has written so far arrive before the reply to this echo.
       session.database.call('echo', [], () => {
         this.#isCheckPending = false;
-        // A switch that has just started has no bridge yet, and has not replaced the status of the previous process.
+        // Wait until the switch has a bridge. Just after a restart it has none, and the database still shows the status
+        // of the previous process.
         if (typeof bridges === 'string' && bridges !== '') this.#reportStatus(session.tables);
       });
     });

@@ -111,7 +111,10 @@ function isStpEnabled(bridge: BridgeRow): boolean {
   return bridge.rstp_enable || bridge.stp_enable;
 }
 
-/** RSTP separates the priority from the system ID extension: '8.000.aac1ab000001'. */
+/**
+ * Returns the bridge and root IDs in BPDU format. For RSTP, Open vSwitch puts an extra dot between the priority and the
+ * system ID extension ('8.000.aac1ab000001'), which is removed.
+ */
 function readIdentifiers({
   rstp_status: rstpStatus,
   status,
@@ -154,7 +157,7 @@ function readStpPort({ status }: PortRow): OvsPort | undefined {
   };
 }
 
-/** A port outside the tree forwards whenever its link is up. */
+/** Returns the status of a port that does not run spanning tree. It forwards whenever its link is up. */
 function readNonStpPort({ link_state: [link] }: InterfaceRow): OvsPort {
   if (link === undefined) return UNKNOWN_PORT;
   return link === 'up' ? { state: 'forwarding', role: 'disabled' } : DISABLED_PORT;

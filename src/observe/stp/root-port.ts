@@ -42,10 +42,10 @@ function compareText(a: string, b: string): number {
 }
 
 /**
- * Infers the root port of a bridge. Returns 'none' if the bridge is the root or has no path to it. No BPDU names the
- * root port, but it is the only non-blocking port that receives superior BPDUs. If two ports qualify, one has gone
- * silent and the other has taken over. Bridges expire information slightly earlier than chaos does, so the port that
- * still receives BPDUs is chosen.
+ * Infers the root port of a bridge. No BPDU names the root port, but it is the only non-blocking port that receives
+ * superior BPDUs. Two ports can qualify just after a failover, because chaos expires old BPDUs slightly later than the
+ * bridge does. The port that still receives BPDUs is then chosen.
+ * @returns the port name, 'none' if the bridge is the root or has no path to it, or null if the port is unknown
  */
 export function inferRootPort(
   advertised: StpPriorityVector | null,
@@ -62,7 +62,8 @@ export function inferRootPort(
     .filter(({ received }) => newestNs - received.seenNs < MAX_MISSED_HELLOS * received.helloNs)
     .sort((a, b) => compareVectors(a.received, b.received));
   if (best !== undefined) return best.port;
-  // The real port is a bond or a VLAN on top of this interface.
+  // If such BPDUs arrive on an interface without a port state, the root port is a bond or a VLAN on top of that
+  // interface.
   const isRootPortStacked = [...ports.values()].some(
     ({ state, received }) =>
       state === null && received !== null && leadsToRoot(received, advertised),

@@ -1,5 +1,6 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
+/** Lists lost BPDUs, root changes and port state changes, for the chain of events in a report. */
 export function stpChain(log: ChainLog): readonly ChainEvent[] {
   return [
     ...log.losses('bpdu', (summary) => (summary.includes(' root ') ? 'BPDUs' : undefined)),

@@ -21,7 +21,7 @@ import {
   type StpParams,
 } from './stp.ts';
 
-/** A bridge as a member of one tree. */
+/** The state of one bridge in one spanning tree. */
 interface StpTreeMember {
   readonly ports: ReadonlyMap<string, StpPortInfo>;
   /** Whether the bridge has sent or received a BPDU in this tree. */
@@ -66,7 +66,7 @@ export class StpReducer {
   readonly #unobservedMacs: Set<string> | undefined;
   /** Whether an unobserved node runs spanning tree, which makes the totals unknown. */
   #isIncomplete = false;
-  /** The time until which RSTP flags a topology change. Null if it flags none. */
+  /** The time until which an RSTP topology change counts as active. Null if none is active. */
   #rstpChangeUntilNs: number | null = null;
   #topologyChangeCount = 0;
   #tcnCount = 0;
@@ -176,7 +176,7 @@ export class StpReducer {
     this.#setRoots(atNs, sinceNs);
   }
 
-  /** Frames must arrive in chronological order. */
+  /** Handles a captured frame. Frames must arrive in chronological order. */
   onFrame(frame: ControlFrame): void {
     if (frame.body.protocol !== 'bpdu') return;
     this.#expire(frame.tNs, frame.tNs);
@@ -247,7 +247,10 @@ export class StpReducer {
     this.#setRootPort(end.node, tNs);
   }
 
-  /** The default of `bridges` misses a node whose bridge is created by a script or a configuration file. */
+  /**
+   * Detects an unobserved node that sends BPDUs. The default value of `bridges` does not include a node whose bridge is
+   * created by a script or a configuration file.
+   */
   #detectUnobservedBridge(node: string, bpdu: BpduBody, tNs: number): void {
     if (this.#unobservedMacs?.has(`${node} ${getBridgeMac(bpdu.bridgeId)}`) !== true) return;
     this.#isIncomplete = true;
@@ -260,8 +263,8 @@ export class StpReducer {
   }
 
   /**
-   * In RSTP, any bridge can flag a change, and a root port just stops sending afterward. The flag therefore lasts one
-   * hello time.
+   * Records an RSTP topology change. Any bridge can set the flag, and a root port just stops sending afterward, so no
+   * BPDU marks the end. The change therefore counts as active for one hello time.
    */
   #onRstpTopologyChange({ seenNs, helloNs }: StpPriorityVector): void {
     if (this.#rstpChangeUntilNs === null) this.#topologyChangeCount += 1;
@@ -350,7 +353,10 @@ export class StpReducer {
     return [...roots.values()];
   }
 
-  /** With several trees, publishes the highest root count of any tree, and the root only if it is the same in all. */
+  /**
+   * Publishes the root signals. With several trees, `roots` is the highest root count of any tree, and `root` is known
+   * only if it is the same in all trees.
+   */
   #setRoots(atNs: number, sinceNs: number = atNs): void {
     const roots = this.#listRoots();
     const names = (roots ?? []).map(([root = '', ...more]) =>

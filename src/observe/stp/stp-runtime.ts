@@ -6,6 +6,7 @@ import { getOvsBridges, type StpParams } from './stp.ts';
 
 const TICK_NS = 1_000_000_000;
 
+/** Starts the `stp` observer. */
 export const startStp: StartWatch<StpParams> = (params, context) => {
   const { id, lab, linkNamespace } = context;
   const now = (): number => linkNamespace.now();

@@ -21,8 +21,8 @@ export const PORT_ROLES = ['root', 'designated', 'alternate', 'backup', 'disable
 export type PortRole = (typeof PORT_ROLES)[number];
 
 /**
- * Changes arrive through the switch's database, one transaction at a time. A state that is shorter than this may never
- * be written.
+ * Open vSwitch writes its changes to its database one transaction at a time. A port state that lasts less than this may
+ * never be written.
  */
 const OVS_RESOLUTION_NS = 40_000_000;
 
@@ -39,9 +39,9 @@ const schema = z.strictObject({
 export type StpParams = Readonly<z.output<typeof schema>>;
 
 /**
- * Observes spanning tree (802.1D). Port states come from netlink events, and each bridge's root from the BPDUs that it
- * sends. A bridge without a designated port sends none, and is not counted. Open vSwitch (RSTP or STP) reports all of
- * this directly, and also its port roles.
+ * Defines the `stp` observer (802.1D). For a Linux bridge, port states come from netlink events, and the root comes
+ * from the BPDUs that the bridge sends. A bridge without a designated port sends no BPDUs, so its root is not counted.
+ * Open vSwitch (RSTP or STP) reports its states, root and port roles directly.
  */
 export const stp: ObserverKind<StpParams> = {
   name: 'stp',
@@ -186,7 +186,10 @@ export function getOvsBridges(params: StpParams, topology: Topology): readonly s
   return getStpBridges(params, topology).filter((name) => all.has(name));
 }
 
-/** Treats each node that starts Open vSwitch as a bridge. Outside spanning tree, such a node may count as a host. */
+/**
+ * Returns a copy of the topology in which each node that runs Open vSwitch is a bridge. Other observers may treat such
+ * a node as a host.
+ */
 export function withOvsAsBridges(topology: Topology): Topology {
   const nodes = topology.nodes.map((node) => (runsOvs(node) ? { ...node, kind: 'bridge' } : node));
   return { ...topology, nodes };

@@ -17,7 +17,7 @@ export function neighborKey(ifindex: number, address: string): string {
   return `${ifindex} ${address}`;
 }
 
-/** `vlan` is 0 for a bridge without VLAN filtering. */
+/** Returns the key of a MAC table entry. `vlan` is 0 for a bridge without VLAN filtering. */
 export function macKey(bridge: number, vlan: number, mac: string): string {
   return `${bridge} ${vlan} ${mac}`;
 }

@@ -7,13 +7,11 @@ export interface TableEntry {
 
 /** Consumes one kernel table from each of several nodes. Times are lab time in nanoseconds. */
 export interface TableReducer<E> {
-  /**
-   * Also called while the table is unknown. By the time of `onKnown`, the reported entries add up to the full table.
-   */
+  /** Called for each added, changed or deleted entry, even while the table is out of sync. */
   onEntry(node: string, entry: E, tNs: number): void;
-  /** Called when all entries have been reported and match a dump. */
+  /** Called when the reported entries form the complete table, as verified by a dump. */
   onKnown(node: string, tNs: number): void;
-  /** Called when changes were missed. */
+  /** Called when changes were missed, so the table is out of sync. */
   onLost(node: string, tNs: number): void;
 }
 
@@ -27,7 +25,10 @@ export class TableMirror<E extends TableEntry> {
   /** The keys that have had an event since the dump began. Null if no dump is in progress. */
   #keysChangedDuringDump: Set<string> | null = null;
 
-  /** @param hasChanged returns whether the two entries differ in a way that should have caused an event */
+  /**
+   * Creates an empty mirror.
+   * @param hasChanged returns whether the two entries differ in a way that should have caused an event
+   */
   constructor(hasChanged: (before: E, after: E) => boolean) {
     this.#hasChanged = hasChanged;
   }
@@ -43,8 +44,9 @@ export class TableMirror<E extends TableEntry> {
   }
 
   /**
-   * Call this after all events up to the end of the dump have been applied. Returns the entries that the dump applies
-   * to, including deleted ones, and the number that were added, deleted or changed without an event.
+   * Merges a dump into the mirror. Call this after all events up to the end of the dump have been applied. Returns the
+   * entries that were taken from the dump or deleted because of it, and the number of changes for which no event had
+   * arrived.
    */
   endDump(dump: readonly E[]): { readonly entries: readonly E[]; readonly missed: number } {
     const touched = this.#keysChangedDuringDump ?? new Set();

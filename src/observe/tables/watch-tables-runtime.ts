@@ -11,15 +11,15 @@ export interface KernelTable<E> {
   decode(event: NetlinkMessage): readonly E[];
   readonly hasChanged: (before: E, after: E) => boolean;
   /**
-   * Above this rate, as in a switching loop or a flood, a node's table is unsubscribed and stays unknown until the next
-   * dump.
+   * The maximum event rate. Above it, as in a switching loop or a flood, chaos unsubscribes from the node's table. The
+   * table is then unknown until the next dump.
    */
   readonly maxEventsPerSecond: number;
   /** The interval between dumps. If absent, the table is dumped only while unknown. */
   readonly pollNs?: number;
 }
 
-/** Feeds a reducer with the tables of these nodes. */
+/** Follows a kernel table in each of these nodes, and passes its entries to a reducer. */
 export function watchTables<E extends TableEntry>(
   table: KernelTable<E>,
   nodes: readonly string[],
@@ -38,8 +38,8 @@ export function watchTables<E extends TableEntry>(
   let hasStarted = false;
   return {
     onReport(report: LinkNamespaceReport) {
-      // Start at the first report. Reports are buffered until every watch has started, and a dump needs the events that
-      // preceded it.
+      // Start dumping only after the first report. Reports are buffered until all observers and probes have started,
+      // and a dump must not be processed before the events that preceded it.
       if (!hasStarted)
         context.every(table.pollNs ?? NS_PER_S, refresh, context.linkNamespace.now());
       hasStarted = true;
@@ -83,7 +83,8 @@ class NodeTableWatcher<E extends TableEntry> {
     this.#shared = shared;
     this.#mirror = new TableMirror(shared.table.hasChanged);
     this.#subscribe();
-    // The old namespace was emptied and the new one is still empty, so no change is missed.
+    // A restarted node gets a new network namespace. The old one was emptied and the new one is still empty, so no
+    // change is missed.
     this.#removeNetnsListener = shared.context.lab.node(node).onNetnsReplaced?.(() => {
       this.#unsubscribe();
       this.#subscribe();
@@ -141,7 +142,10 @@ class NodeTableWatcher<E extends TableEntry> {
     context.emit(tNs, { type: 'notice', message });
   }
 
-  /** Reports a gap. Checks treat all of the observer's signals as unknown during it. */
+  /**
+   * Reports a period in which events were lost. Checks treat all of the observer's signals as unknown during that
+   * period.
+   */
   #reportGap(lostCount: number, sinceNs: number, tNs: number): void {
     const { context } = this.#shared;
     context.emit(tNs, { type: 'gap', source: context.id, lost: lostCount, since: sinceNs });

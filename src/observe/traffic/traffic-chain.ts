@@ -1,5 +1,6 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
+/** Lists when storms and queue overflows began and ended, for the chain of events in a report. */
 export function trafficChain(log: ChainLog): readonly ChainEvent[] {
   /** Rates change at every sample, so only changes from and to zero are reported. */
   const listStartsAndStops = (

@@ -1,7 +1,9 @@
 import { instancePath } from '../signal-path.ts';
 import type { SetSignal } from '../observations.ts';
 
-/** The reducer's input. The link namespace's report of type 'traffic' has this shape. The counters never decrease. */
+/**
+ * One reading of the frame counters of all links. Each segment is one direction of a link. The counters never decrease.
+ */
 export interface TrafficSample {
   readonly tNs: number;
   readonly segments: readonly {
@@ -64,7 +66,10 @@ export class TrafficReducer {
     this.#setSignal(path, roundToThousandths(perSecond), sample.tNs, previous.tNs);
   }
 
-  /** Amplification is measured per direction. A frame that crosses a segment and comes back on it has looped. */
+  /**
+   * Publishes the storm amplification: the number of storm frames that crossed a link, divided by the number sent. It
+   * is measured per direction, and the higher value is used.
+   */
   #publishAmplification({ tNs, segments }: TrafficSample): void {
     let max = 0;
     for (const link of this.#links) {

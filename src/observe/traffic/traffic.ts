@@ -18,7 +18,9 @@ const schema = z.strictObject({
 
 export type TrafficParams = Readonly<z.output<typeof schema>>;
 
-/** Observes link traffic through the counters in the link namespace, which are exact at any frame rate. */
+/**
+ * Defines the `traffic` observer. It reads the kernel's frame counters on each link, which are exact at any frame rate.
+ */
 export const traffic: ObserverKind<TrafficParams> = {
   name: 'traffic',
   about: 'tracks the frame rate on each link, storm amplification and queue overflows',

@@ -1,5 +1,6 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
+/** Lists lost advertisements and changes of master, for the chain of events in a report. */
 export function vrrpChain(
   log: ChainLog,
   { group }: { readonly group: number },

@@ -2,7 +2,7 @@ import type { ControlFrame, VrrpBody } from '../decode/frame.ts';
 import { getIpFamily, type IpFamily } from '../../net/ip-address.ts';
 import type { LanLocation } from '../lan-locator.ts';
 
-/** A router's claim to be master: its source address and its expiry, in lab time. */
+/** A router's claim to be master, which it makes by sending advertisements. Times are lab time. */
 export interface VrrpMasterClaim {
   readonly source: string;
   /** When the next advertisement is due, and how much longer to wait for it. */
@@ -10,7 +10,7 @@ export interface VrrpMasterClaim {
   readonly graceNs: number;
 }
 
-/** One virtual router: a VRID in one location and one address family (RFC 9568 5.2.3). */
+/** One virtual router: a VRID in one network (LAN and VLAN) and one address family (RFC 9568 5.2.3). */
 export interface VrrpGroup {
   readonly family: IpFamily;
   readonly locations: Set<LanLocation>;
@@ -39,13 +39,13 @@ function createGroup(family: IpFamily, addresses: readonly string[]): VrrpGroup 
 }
 
 /**
- * The virtual routers that share a VRID. Bridges can change tags and tunnels can join LANs, so a group extends to every
- * location that its advertisements reach.
+ * Tracks the virtual routers that share a VRID. Bridges can change VLAN tags and tunnels can join LANs, so a group
+ * includes every LAN and VLAN that its advertisements reach.
  */
 export class VrrpGroups {
   /**
-   * The group of the address that the scenario names. Advertisements may omit this address
-   * (`virtual_ipaddress_excluded`).
+   * The group of the scenario's `address` parameter. Advertisements may omit this address (keepalived's
+   * `virtual_ipaddress_excluded`).
    */
   readonly #configuredGroup: VrrpGroup | null;
   #isConfiguredAddressAdvertised = false;
@@ -105,8 +105,8 @@ export class VrrpGroups {
   }
 
   /**
-   * The named group is in the location where its address is advertised. Until the address is advertised, any location
-   * with the VRID matches.
+   * Matches an advertisement against the group of the scenario's `address`. That group belongs to the network in which
+   * the address is advertised. Until it has been advertised, any network with the VRID matches.
    */
   #matchConfiguredGroup(advert: VrrpBody, known: VrrpGroup | undefined): VrrpGroup | undefined {
     const configured = this.#configuredGroup;

@@ -37,9 +37,9 @@ const AMBIGUITY_WARNING_DELAY_NS = 5_000_000_000;
 
 /**
  * Turns address reports, link reports and advertisements into the signals of the `vrrp` observer. A router holds the
- * virtual address if it is configured on an interface that is up and has carrier. Advertisements count when they enter
- * the router's link, even if a bridge drops them later. If the parameters match several groups, `masters` and
- * `claimants` show the group in the worst state, and the other signals are known only while all groups agree.
+ * virtual address if the address is on an interface that is up and has carrier. A router claims to be master while its
+ * advertisements enter its link, even if they are dropped later. If the parameters match several groups, `masters` and
+ * `claimants` show the group in the worst state, and most other signals are known only while all groups agree.
  */
 export class VrrpReducer {
   readonly #id: string;
@@ -111,7 +111,7 @@ export class VrrpReducer {
     this.#updateHolders(report.tNs);
   }
 
-  /** Frames must arrive in chronological order. */
+  /** Handles a captured frame. Frames must arrive in chronological order. */
   onFrame(frame: ControlFrame): void {
     const { body } = frame;
     this.#expire(frame.tNs, frame.tNs);
@@ -149,7 +149,10 @@ export class VrrpReducer {
     return formatAmbiguousGroups(this.#id, this.#params.group, groups);
   }
 
-  /** The default of `nodes` misses a router that runs something other than keepalived, such as FRR's vrrpd. */
+  /**
+   * Detects an unobserved node that sends advertisements. The default value of `nodes` does not include a router that
+   * runs something other than keepalived, such as FRR's vrrpd.
+   */
   #detectUnobservedRouter(
     node: string,
     advert: VrrpBody,
@@ -282,7 +285,10 @@ export class VrrpReducer {
   }
 }
 
-/** Returns the count that is furthest from 1. Returns null if one group has none and another has several. */
+/**
+ * Returns the worst of the groups' counts, where 1 is the healthy value. Returns null if one count is 0 and another is
+ * above 1.
+ */
 function getWorstCount(counts: readonly number[]): number | null {
   if (counts.length === 0) return 0;
   const [min, max] = [Math.min(...counts), Math.max(...counts)];

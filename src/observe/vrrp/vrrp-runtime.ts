@@ -5,6 +5,7 @@ import type { VrrpParams } from './vrrp.ts';
 
 const TICK_NS = 1_000_000_000;
 
+/** Starts the `vrrp` observer. */
 export const startVrrp: StartWatch<VrrpParams> = (params, context) => {
   const unknownReasons = new UnknownReasons(context);
   const reducer = new VrrpReducer(

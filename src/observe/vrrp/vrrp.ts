@@ -10,7 +10,10 @@ import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { vrrpChain } from './vrrp-chain.ts';
 
-/** The usual advertisement interval. A router stops claiming mastership at some time between two advertisements. */
+/**
+ * The usual advertisement interval. It limits the time resolution, because the end of a router's advertisements shows
+ * only when the next one is missing.
+ */
 const ADVERT_RESOLUTION_NS = 1_000_000_000;
 
 const schema = z.strictObject({
@@ -38,8 +41,8 @@ const schema = z.strictObject({
 export type VrrpParams = Readonly<z.output<typeof schema>>;
 
 /**
- * Observes which routers hold the virtual address and which claim it. Address events show the real holders, even if a
- * daemon was killed. Advertisements that enter a link show the claims (RFC 3768 and 9568).
+ * Defines the `vrrp` observer (RFC 3768 and 9568). Address events show which routers really hold the virtual address,
+ * even if a daemon was killed. Captured advertisements show which routers claim to be master.
  */
 export const vrrp: ObserverKind<VrrpParams> = {
   name: 'vrrp',

@@ -102,7 +102,8 @@ function findSevered(
     .filter(({ live }) => live === undefined)
     .flatMap((fault) => filterCuts(getImpacts(fault, fault.target)));
   let found = reachability.without(blocked);
-  // A signal selects only one of the choices, so assume the worst one.
+  // These faults get their target from a signal at run time. Only one of the possible targets is chosen, so assume the
+  // worst one.
   for (const fault of all.filter(({ live }) => live !== undefined)) {
     const options = getPossibleTargets(fault).map((target) => {
       const together = [...blocked, ...filterCuts(getImpacts(fault, target))];

@@ -21,7 +21,10 @@ const EFFECT_LABELS: Readonly<Record<LinkEffect, string>> = {
   joined: 'joined to another link',
 };
 
-/** Describes the blast radius as lines of text. Returns no lines if there are no faults. */
+/**
+ * Describes the blast radius, which is the links and nodes that the faults affect, as lines of text. Returns no lines
+ * if there are no faults.
+ */
 export function describeBlastRadius(radius: BlastRadius, topology: Topology): readonly string[] {
   const { directions, nodes, concurrentSteps, worst } = radius;
   if (directions.length === 0 && nodes.length === 0) return [];

@@ -17,7 +17,10 @@ export function describeFault(
   return `${text}${formatSlowerLinkNote(fault, topology, kinds[fault.kind])}`;
 }
 
-/** A rate limit above the link's own rate has no effect. Links have a rate even if the lab file sets none. */
+/**
+ * Returns a note if the fault's rate limit is above the link's own rate, because the limit then has no effect. Links
+ * have a rate even if the lab file sets none.
+ */
 function formatSlowerLinkNote(
   { params, target }: PlannedFault,
   { links }: Topology,

@@ -11,7 +11,7 @@ import { describeRoundTrips } from './round-trip.ts';
 import { formatCount } from '../../scenario/format-count.ts';
 import { formatConditions } from '../conditions.ts';
 
-/** Each text is followed by the window or the point in time. */
+/** The label for each form of measure. The caller appends the time window or the point in time. */
 const MEASURE_LABELS: Readonly<Record<Plan['measures'][number]['form'], (text: string) => string>> =
   {
     time: (text) => `total time with ${formatAsState(text)}, during`,
@@ -73,7 +73,10 @@ export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): re
   ];
 }
 
-/** `dual-master[bursts]` and `dual-master[flapping]` are one measure in the scenario. */
+/**
+ * Describes the measures, one line each. Planned measures such as `dual-master[bursts]` and `dual-master[flapping]`
+ * come from one entry in the scenario and share a line.
+ */
 function describeMeasures({ measures }: Plan): readonly string[] {
   const windows = new Map<string, string[]>();
   for (const { name, form, text, window } of measures) {

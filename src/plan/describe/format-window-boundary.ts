@@ -1,6 +1,6 @@
 import type { WindowBoundary } from '../plan.ts';
 
-/** Formats a window boundary, for example 'cut.end + 3 s'. */
+/** Formats the start or end of a time window, for example 'cut.end + 3 s'. */
 export function formatWindowBoundary(
   { of, edge, offsetNs }: WindowBoundary,
   formatOffset: (ns: number) => string,

@@ -8,7 +8,7 @@ export type BlockedDirection = WireDirection & { readonly sources?: readonly str
 export interface DisconnectedGroup {
   readonly from: readonly string[];
   readonly to: readonly string[];
-  /** Whether the reverse direction is severed too. */
+  /** True if the nodes in `to` cannot reach the nodes in `from` either. */
   readonly isMutual: boolean;
 }
 
@@ -26,8 +26,8 @@ interface LostReachability {
 }
 
 /**
- * Computes which nodes can reach each other over links, assuming that every node forwards. A severed pair is therefore
- * certainly disconnected. Other pairs may still be disconnected by routing or a spanning tree.
+ * Computes which nodes can reach each other over links, assuming that every node forwards. A pair without a path is
+ * therefore certainly disconnected. Other pairs may still be disconnected by routing or a spanning tree.
  */
 export class Reachability {
   readonly #names: readonly string[];
@@ -62,7 +62,10 @@ export class Reachability {
     this.#initiallyConnected = connectedByNode;
   }
 
-  /** Returns the number of ordered pairs that these blocks sever, and the severed groups. */
+  /**
+   * Returns the number of ordered node pairs that are disconnected if these directions are blocked, and the
+   * disconnected groups.
+   */
   without(blocked: readonly BlockedDirection[]): {
     readonly pairs: number;
     readonly severed: readonly DisconnectedGroup[];
@@ -131,7 +134,10 @@ export class Reachability {
     return reached;
   }
 
-  /** Groups the nodes that lost the same destinations. Two groups that lost each other are reported once. */
+  /**
+   * Groups the nodes that can no longer reach the same destinations. Two groups that cannot reach each other are
+   * reported once.
+   */
   #toGroups(lost: readonly LostReachability[]): readonly DisconnectedGroup[] {
     const groups = new Map<string, LostReachability>();
     for (const { from, to } of lost) {
@@ -145,7 +151,7 @@ export class Reachability {
     return [...groups.values()].flatMap(({ from, to }): readonly DisconnectedGroup[] => {
       const [fromKey, toKey] = [from.join(' '), to.join(' ')];
       if (reported.has(fromKey)) return [];
-      // Check whether the other group lost exactly this group.
+      // Check whether the unreachable group is cut off from exactly this group.
       const isMutual = groups.get(fromKey)?.from.join(' ') === toKey;
       if (isMutual) reported.add(toKey);
       return [{ from: names(from), to: names(to), isMutual }];

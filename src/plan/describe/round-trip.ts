@@ -11,7 +11,8 @@ interface PathImpairment {
 
 /**
  * Describes a step's effect on a round trip, one line per link. Delay and loss apply per direction, and it is easy to
- * forget that a round trip gets both. Filtered faults are left out, because they do not apply to general traffic.
+ * forget that a round trip passes both directions. Faults with a traffic filter are left out, because they do not apply
+ * to general traffic.
  */
 export function describeRoundTrips(step: PlannedStep, kinds: PluginKinds): readonly string[] {
   const byLink = new Map<string, Map<string, PathImpairment>>();
@@ -48,7 +49,7 @@ function getImpairment(
     if (desired.kind === 'cut') impairment.lossRatio = 1;
     else if (desired.kind === 'send' || desired.kind === 'join') return undefined;
     else if (Object.keys(desired.match).length > 0) return undefined;
-    // The effect of a trace changes with every row.
+    // A fault that replays a recorded trace has no single delay or loss value.
     else if (desired.kind === 'impair' && desired.changes === true) return undefined;
     else if (desired.kind === 'impair') {
       impairment.delayNs += desired.impairment.delayNs ?? 0;

@@ -5,8 +5,8 @@ export interface StepContainer {
 }
 
 /**
- * Yields the steps that may be active at each time when a fault becomes active, in plan order. These are the active
- * steps with fixed times, plus all steps that are timed at run time.
+ * For each time at which a fault becomes active, yields the steps that may be active then, in plan order. These are the
+ * active steps with fixed times, plus all steps whose start is known only at run time.
  */
 export function* iterateActiveSteps<T extends StepContainer>(
   items: readonly T[],
@@ -57,8 +57,8 @@ export function findConcurrentSets<T extends StepContainer>(
 }
 
 /**
- * Steps that are timed at run time may overlap unless one is known to follow the other. For two steps with fixed times,
- * the caller has more exact information.
+ * Returns true unless one step is known to start after the other has ended. For two steps with fixed times, the caller
+ * has already compared their exact periods.
  */
 function mayOverlap(step: PlannedStep, other: PlannedStep): boolean {
   return !follows(other, step) && !follows(step, other);

@@ -19,7 +19,7 @@ export function reportFaultConflicts(context: PlanContext, steps: readonly Plann
   const reported = new Set<string>();
   const visited = new Set<string>();
   for (const candidates of iterateActiveSteps(impairingSteps)) {
-    // A flap produces the same set of steps many times.
+    // A flapping fault produces the same set of steps many times.
     const key = candidates.map(({ step }) => step.id).join('\0');
     if (visited.has(key)) continue;
     visited.add(key);

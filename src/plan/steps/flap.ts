@@ -15,8 +15,8 @@ const MAX_TRANSITIONS = 100_000;
 const MIN_PERIOD_NS = 1_000_000;
 
 /**
- * Returns the whole window, or the `on` periods of a flap. The last period is cut at the end of the window, so that the
- * fault ends cleared.
+ * Returns the periods in which a step's faults are active: the whole step, or the `on` periods if the step has `flap`.
+ * The last period ends with the step at the latest.
  */
 export function planActivePeriods(
   context: PlanContext,

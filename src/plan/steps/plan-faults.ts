@@ -15,8 +15,8 @@ import { USER_ERROR_MESSAGES } from '../../scenario/issue-messages.ts';
 import { isMap } from '../../scenario/is-map.ts';
 
 /**
- * Returns a function that plans a step's faults for one of its windows. Random targets are picked again for each
- * window. Everything else is reused.
+ * Returns a function that plans a step's faults for one repetition (window) of the step. Random targets are picked
+ * again for each repetition. Otherwise the first result is reused.
  */
 export function createFaultPlanner(
   context: SignalPlanContext,

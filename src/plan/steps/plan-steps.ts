@@ -71,7 +71,10 @@ function compareByStart(a: PlannedStep, b: PlannedStep): number {
   return (a.latest ?? a).startNs - (b.latest ?? b).startNs;
 }
 
-/** Some faults have a maximum duration, either as a safety limit or because they end by themselves. */
+/**
+ * Reports a problem and returns true if a fault would exceed its maximum duration. Some fault kinds have one, as a
+ * safety limit or because they end by themselves.
+ */
 function isTooLong(
   { problems, kinds }: PlanContext,
   path: YamlPath,

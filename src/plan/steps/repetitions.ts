@@ -31,7 +31,10 @@ export function expandRepetitions(
   return Array.from({ length: n }, (_, i) => createRepetition(first, i, i * everyNs));
 }
 
-/** A trigger fires once, so later windows count from the start of the first. */
+/**
+ * Returns one repetition of a step. A trigger fires only once, so later repetitions are timed from the start of the
+ * first.
+ */
 function createRepetition(first: StepWindow, index: number, shiftNs: number): StepWindow {
   const { latest, starts } = first;
   const { id } = first;

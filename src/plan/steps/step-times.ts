@@ -39,7 +39,8 @@ function planStartTrigger(
     type: 'when',
     conditions,
     ...wait,
-    // No fault acts before ready, so signals cannot be stale without `after`.
+    // Without `after`, the trigger is checked from ready on. No fault is active before then, so its signals cannot be
+    // stale.
     ...(when.after !== undefined && { leftoverNs: getConditionStalenessNs(conditions, context) }),
     armed: typeof armed === 'object' ? armed : { of: 'ready', edge: 'start', offsetNs: armed },
   };

@@ -1,7 +1,7 @@
 import type { StepData } from '../../scenario/schema-step.ts';
 import type { PlannedStep, WindowBoundary } from '../plan.ts';
 
-/** The window of a step or of one repetition, such as `cut` or `cut[2]`. */
+/** The time window of a step or of one of its repetitions, such as `cut` or `cut[2]`. */
 export type StepWindow = Pick<
   PlannedStep,
   'id' | 'starts' | 'ends' | 'latest' | 'startNs' | 'endNs'
@@ -14,7 +14,7 @@ export interface TimedStep {
   readonly windows: readonly StepWindow[];
 }
 
-/** A time in ns since ready, or a boundary that is known only at run time. */
+/** A time in ns since the lab became ready, or the start or end of a step if that is known only at run time. */
 export type PlannedTimePoint = number | WindowBoundary;
 
 /** A window that may cover several repetitions, with the IDs of the first and the last one. */

@@ -7,7 +7,10 @@ import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
 import type { PlannedStep } from '../plan.ts';
 import type { PlanContext } from '../plan-context.ts';
 
-/** The desired states that are impossible if a link connects two nodes directly, with the reasons. */
+/**
+ * The kinds of link effect that are impossible in an existing lab, whose links connect the nodes directly, with the
+ * reasons.
+ */
 const UNSUPPORTED_REASONS: Readonly<Partial<Record<DesiredEffect['kind'], string>>> = {
   carrier:
     'is not supported: chaos cannot remove the carrier from outside a node, because this link connects two nodes directly (use admin-down instead)',

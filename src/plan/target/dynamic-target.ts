@@ -19,7 +19,7 @@ export interface FaultTargetInput {
   readonly params: unknown;
   /** The target keys from the scenario. */
   readonly written: Readonly<Record<string, unknown>>;
-  /** The random stream of this window. */
+  /** The random number generator for this repetition of the step. */
   readonly random: RandomGenerator;
 }
 
@@ -108,7 +108,10 @@ function toCount(value: unknown): number | undefined {
     : undefined;
 }
 
-/** Resolves `{now: gw.master}` to a target for each signal value that names something in the lab. */
+/**
+ * Plans a target that a signal selects at run time, such as `{now: gw.master}`. It resolves one target for each signal
+ * value that names a node or a port.
+ */
 function planLiveTarget(
   context: SignalPlanContext,
   path: YamlPath,

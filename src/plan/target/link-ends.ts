@@ -7,7 +7,10 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import type { Direction, WireDirection } from '../../desired-state/desired-effect.ts';
 import type { PlanContext } from '../plan-context.ts';
 
-/** Finds a link end by its endpoint name, or by its node name if that is unique among `links`. */
+/**
+ * Finds one end of a link by its endpoint name, such as 'leaf1:eth1', or by its node name if that is unique among
+ * `links`. Returns undefined after reporting a problem.
+ */
 export function findLinkEnd(
   text: string,
   links: readonly TopologyLink[],
@@ -35,8 +38,8 @@ export function findLinkEnd(
 }
 
 /**
- * Returns the direction of a link that leads to a node, a group or an endpoint. It tries the link's ends first, then
- * the nodes behind them.
+ * Returns the direction of a link that leads to a node, a group or an endpoint. It tries the link's two ends first,
+ * then the nodes that are reachable from each end.
  */
 export function resolveDirectionToward(
   { topology, problems, groups }: PlanContext,

@@ -209,7 +209,8 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
     const [outgoing, incoming] = side === 'a' ? [forward, backward] : [backward, forward];
     if (spec.direction === 'out') return [outgoing];
     if (spec.direction === 'in') return [incoming];
-    // Carrier belongs to the end at which a direction enters the link, so one end maps to one direction.
+    // A carrier fault takes down the sending interface of a direction, so one link end maps to its outgoing direction
+    // only.
     return isCarrierFault(kind, params) ? [outgoing] : [outgoing, incoming];
   });
   // Both ends of a link give the same two directions, so remove duplicates.

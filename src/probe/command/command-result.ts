@@ -9,7 +9,7 @@ interface FinishedCommand {
   readonly stderr: string;
 }
 
-/** A node's `exec` truncates each output stream to this size. */
+/** `exec` on a node truncates stdout and stderr to this size each. */
 const MAX_OUTPUT_BYTES = 2 ** 20;
 
 /** POSIX reserves these exit codes in shells, `env` and `timeout`. The dynamic loader also exits with 127. */
@@ -30,7 +30,7 @@ const SHELL_ERROR =
  * return.
  */
 const SCRIPT_ERRORS: readonly RegExp[] = [
-  // In dash, line 0 is the command line, and `.` reads another script.
+  // dash. It reports line 0 for a script given on its command line, and `.` for a sourced script.
   /^\S+: (?:0|\d+: \.): (?:cannot|Can't) open .+$/m,
   // BusyBox ash
   /^(?:(?:\S*\/)?a?sh|\S+: (?:\.|source)(?:: line \d+)?): can't open '.+$/m,
@@ -46,7 +46,10 @@ const WRAPPER_ERRORS: readonly RegExp[] = [
 
 const START_ERROR_PATTERNS: readonly RegExp[] = [SHELL_ERROR, ...SCRIPT_ERRORS, ...WRAPPER_ERRORS];
 
-/** Evaluates one run of a `command` probe. Returns null if it succeeded. */
+/**
+ * Evaluates one run of a `command` probe against the expected exit code (`exit`) and output pattern (`expect`). Returns
+ * null if the run succeeded.
+ */
 export function evaluateCommand(
   result: FinishedCommand,
   { exit, expect }: { readonly exit: number; readonly expect?: string | undefined },

@@ -6,6 +6,7 @@ import { startRequestProbe } from '../requests/requests-runtime.ts';
 import { evaluateCommand } from './command-result.ts';
 import type { CommandParams } from './command.ts';
 
+/** Starts a `command` probe. Each request runs the program once in the node `params.from`. */
 export const startCommandProbe: StartProbe<CommandParams> = (params, ok, context) => {
   const node = context.lab.node(params.from);
   return startRequestProbe(params, ok, context, {

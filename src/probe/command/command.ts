@@ -25,7 +25,7 @@ const schema = z.strictObject({
 
 export type CommandParams = Readonly<z.output<typeof schema>>;
 
-/** Runs a program in a node. Each request starts a process, so the rate should be low. */
+/** The `command` probe, which runs a program in a node. Each request starts a process, so the rate should be low. */
 export const command: ProbeKind<CommandParams> = {
   name: 'command',
   about: 'runs a program in a node repeatedly, and checks its exit code, output and duration',

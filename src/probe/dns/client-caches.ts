@@ -7,7 +7,7 @@ export interface ClientCache {
   readonly address: string | undefined;
   readonly firstAddress: string | undefined;
   readonly expiresNs: number;
-  /** Set if the client's last lookup has no result. */
+  /** Set if the client's last lookup was inconclusive: it neither succeeded nor failed. */
   readonly isUnknown?: true;
 }
 
@@ -32,14 +32,16 @@ export class ClientCaches {
   /** Records a finished lookup. An undefined `answer` means that the lookup failed. */
   store(client: number, queriedNs: number, answer: DnsAddress | undefined): void {
     const previous = this.#caches[client];
-    // Lookups overlap when answers are slow. Keep the result that the client received in the meantime.
+    // Lookups overlap when answers are slow. If another lookup has filled the cache since this one began, keep that
+    // entry.
     if (
       previous !== undefined &&
       (previous.address !== undefined || answer === undefined) &&
       queriedNs < previous.expiresNs
     )
       return;
-    // Real clients do not start at the same time, so spread the ages of the first answers evenly.
+    // Real clients do not start at the same time. Each client therefore keeps its first answer for a different fraction
+    // of the cache lifetime.
     const remainingRatio =
       previous?.firstAddress === undefined ? (client + 1) / this.#caches.length : 1;
     this.#caches[client] = {
@@ -49,7 +51,7 @@ export class ClientCaches {
     };
   }
 
-  /** Records a lookup that ended without a result. The client's address is unknown until its next lookup ends. */
+  /** Records an inconclusive lookup. The client's address is unknown until its next lookup ends. */
   storeUnknown(client: number, queriedNs: number): void {
     const previous = this.#caches[client];
     if (previous !== undefined && queriedNs < previous.expiresNs) return;

@@ -1,6 +1,7 @@
 import type { ChainEvent, ChainLog } from '../../observe/chain.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
 
+/** Describes the signal changes of a `dns` probe, for the chain of events that a report shows for a failed check. */
 export function dnsChain(log: ChainLog): readonly ChainEvent[] {
   return [
     ...requestsChain(log),

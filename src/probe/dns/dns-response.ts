@@ -16,6 +16,7 @@ export interface DnsResponse {
   readonly result: DnsAddress | RequestFailure;
 }
 
+/** Extracts the address from a DNS response, or returns the reason why the response has no usable address. */
 export function evaluateDnsResponse(message: Buffer): DnsResponse {
   const header = readHeader(message);
   if (header?.isResponse !== true) {

@@ -14,6 +14,7 @@ import { ClientCaches } from './client-caches.ts';
 import { evaluateDnsResponse, type DnsResponse } from './dns-response.ts';
 import type { DnsProbeParams } from './dns.ts';
 
+/** Starts a `dns` probe. In each request, every simulated client with an expired cache entry sends one query. */
 export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
   const { id, lab, linkNamespace, set } = context;
   const clientNode = lab.node(params.from);
@@ -55,8 +56,8 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
   };
 
   const sendQueries: SendRequest = async (signal) => {
-    // Caches use the scheduled time of a request. Otherwise, a timer that fires slightly early would keep an answer for
-    // one extra request.
+    // Round to the scheduled time of the request. Otherwise, if the timer fired slightly early, a cache entry would
+    // stay valid for one extra request.
     firstRequestNs ??= linkNamespace.now();
     const queriedNs = Math.round((linkNamespace.now() - firstRequestNs) / intervalNs) * intervalNs;
     const waitingClients = new Set(caches.findExpiredClients(queriedNs));
@@ -74,7 +75,7 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
         for (const client of query === undefined ? [...waitingClients] : [query]) {
           if (!waitingClients.delete(client)) continue;
           recordLookup(client, queriedNs, result);
-          // One failed lookup fails the request, even if other lookups have no result.
+          // One failed lookup fails the request, even if other lookups are inconclusive.
           if ('problem' in result && failure?.problem !== 'answer') failure = result;
         }
         if (waitingClients.size === 0) break;
@@ -107,7 +108,7 @@ async function* lookUp(
   { name, type }: DnsProbeParams,
   signal: AbortSignal,
 ): AsyncGenerator<DnsResponse> {
-  // Errors after the first one have no other listener.
+  // `once` and `on` below handle only the first error. This listener keeps later errors from crashing the process.
   socket.on('error', () => undefined);
   try {
     await once(socket, 'connect', { signal });

@@ -54,8 +54,8 @@ const schema = z.strictObject({
 export type DnsProbeParams = Readonly<z.output<typeof schema>>;
 
 /**
- * Simulates a group of DNS clients. Every client needs the name in each request, and clients with an expired answer
- * query the server.
+ * The `dns` probe, which simulates a group of DNS clients. In each request, every client resolves the name: from its
+ * cache, or by querying the server if the cached answer has expired.
  */
 export const dns: ProbeKind<DnsProbeParams> = {
   name: 'dns',

@@ -14,7 +14,7 @@ import type { HttpParams } from './http.ts';
 const FIRST_REDIRECT_STATUS = 300;
 const FIRST_ERROR_STATUS = 400;
 
-/** These are synchronous, because the thread pool would make the order of events depend on the host. */
+/** Decompression is synchronous, because Node's thread pool would make the order of events depend on host timing. */
 const DECOMPRESSORS = new Map([
   ['gzip', gunzipSync],
   ['x-gzip', gunzipSync],
@@ -88,7 +88,8 @@ async function evaluateResponse(
 
 function decodeBody(received: Buffer, { headers }: IncomingMessage): DecodedBody | RequestFailure {
   const isTruncated = received.length > MAX_RESPONSE_BYTES;
-  // Codings are listed in the order in which the server applied them. Node has removed `chunked`.
+  // Content and transfer codings are listed in the order in which the server applied them. Node has already decoded
+  // `chunked`.
   const codings = [headers['content-encoding'], headers['transfer-encoding']]
     .flatMap((header) => header?.split(',') ?? [])
     .map((coding) => coding.trim().toLowerCase())

@@ -11,6 +11,7 @@ import type { HttpParams } from './http.ts';
 
 const DEFAULT_PORT = 80;
 
+/** Starts an `http` probe. Each request opens a new connection, unless `params.session` is set. */
 export const startHttp: StartProbe<HttpParams> = (params, ok, context) => {
   const { lab } = context;
   const path = resolveSocketPath(lab, params, params.port);

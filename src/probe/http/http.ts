@@ -34,6 +34,7 @@ const schema = z.strictObject({
 
 export type HttpParams = Readonly<z.output<typeof schema>>;
 
+/** The `http` probe, which sends GET requests at a fixed rate and checks the status and body of each response. */
 export const http: ProbeKind<HttpParams> = {
   name: 'http',
   about:

@@ -8,8 +8,8 @@ const ICMP_HEADER_BYTES = 8;
 const ECHO_REQUEST = { ipv4: 8, ipv6: 128 } as const;
 
 /**
- * The RFC 792 sequence number has only 16 bits, so the probe puts a 32-bit one after the header. A ping socket does not
- * return the IP header.
+ * Starts an `icmp` probe. The ICMP sequence number (RFC 792) has only 16 bits, so the probe puts a 32-bit number after
+ * the ICMP header. Its offset is the same in replies, because a ping socket strips the IP header.
  */
 export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
   const path = resolveSocketPath(context.lab, params, 0);

@@ -11,7 +11,7 @@ import { getMemberAddresses } from './read-members-runtime.ts';
 
 export interface DatabaseClientOptions {
   readonly name: string;
-  /** The position in the list of clients. */
+  /** The index of this client in `params.from`. */
   readonly index: number;
   readonly port: number;
   readonly params: LedgerParams;
@@ -33,6 +33,7 @@ export interface CompletedRequest extends ClientRequestOutcome {
   readonly invokedNs: number;
 }
 
+/** The result of one request. `told` is the outcome that the client saw: acknowledged, failed or unknown. */
 interface ClientRequestOutcome {
   readonly told: DatabaseRequestOutcome;
   readonly problem?: string;
@@ -40,6 +41,7 @@ interface ClientRequestOutcome {
   readonly operation: DatabaseOperation;
 }
 
+/** A database member (server), and the socket addresses to try for it, in order. */
 interface MemberTarget {
   readonly member: string;
   readonly paths: readonly SocketEndpoints[];

@@ -60,7 +60,10 @@ export class DatabaseConnection {
     [this.#session, this.#socket] = [null, null];
   }
 
-  /** Classifies an error. `isAnswer` is true if the database sent the error, so the connection is still usable. */
+  /**
+   * Classifies an error. The result includes whether the database itself sent the error, in which case the connection
+   * is still usable.
+   */
   classifyError(error: unknown): DatabaseErrorInfo & { readonly isAnswer: boolean } {
     const databaseError = this.#adapter.classifyError(error);
     if (databaseError !== undefined) return { ...databaseError, isAnswer: true };

@@ -6,6 +6,9 @@ const OUTCOME_LABELS: Readonly<Record<string, string>> = {
   unknown: 'had an unknown outcome',
 };
 
+/**
+ * Describes how the request outcomes of each client (the `told` signal) changed, for the chain of events in a report.
+ */
 export function ledgerChain(log: ChainLog): readonly ChainEvent[] {
   return log.changes(
     'told',

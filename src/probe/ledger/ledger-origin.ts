@@ -14,7 +14,10 @@ import { findStaleReads } from '../../ledger/stale-reads.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
 import type { RunEvent } from '../../events/events.ts';
 
-/** Finds the requests behind a signal that is only known at the end of the run. */
+/**
+ * Finds the requests that caused the value of a ledger signal, such as `lost` or `stale`. These signals are only
+ * computed at the end of the run, so the time of the signal does not point to the cause.
+ */
 export function findLedgerOrigin(
   id: string,
   signalName: string,
@@ -67,7 +70,10 @@ function findStaleOrigin(log: LedgerLog): SignalOrigin | undefined {
   };
 }
 
-/** The violation is complete with the last response. Earlier operations may be arbitrarily old. */
+/**
+ * Locates a linearizability violation at the operation of the proof that completed last. The other operations may be
+ * arbitrarily old.
+ */
 function findLinearizabilityOrigin(proof: readonly RegisterOperation[]): SignalOrigin | undefined {
   const last = proof
     .filter(({ completedNs }) => completedNs !== Infinity)

@@ -16,6 +16,10 @@ import { isReadOnlyClient, getLedgerMembers, type LedgerParams } from './ledger.
 import { DatabaseClient, type CompletedRequest } from './database-client-runtime.ts';
 import { getMemberAddresses, readMembers } from './read-members-runtime.ts';
 
+/**
+ * Starts a `ledger` probe: one database client per node in `params.from`. When the probe stops, it reads the stored
+ * records from each database member to find lost writes.
+ */
 export const startLedger: StartProbe<LedgerParams> = async (params, ok, context) => {
   const database = databaseKinds[params.store];
   const adapter = await database.load();
@@ -75,8 +79,9 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
 };
 
 /**
- * Returns the key under which this run stores its records. A container can hold records of an earlier run with the same
- * names and numbers, which would hide a lost record. Its key is therefore unique.
+ * Returns the key under which this run stores its records. A database in a container can still hold identical records
+ * from an earlier run, which would hide a lost record. If a member is a container, the key therefore gets a random
+ * suffix.
  */
 export function createLedgerKey(
   id: string,
@@ -144,7 +149,10 @@ class LedgerRecorder {
     this.#tracker.failed(this.#tracker.recordStart());
   };
 
-  /** Counts a request of a powered-off client as failed, with no outcome for the client. */
+  /**
+   * Counts a request of a powered-off client as failed, and sets the client's outcome signal (`told`) to unknown
+   * (null).
+   */
   readonly recordPoweredOffClient = (client: string): void => {
     this.recordStalledRequest();
     const { id, linkNamespace, set } = this.#context;
@@ -219,13 +227,14 @@ class LedgerRecorder {
     const publish = (name: string, value: SignalValue, sinceNs = fromNs): void => {
       if (value !== null) set(`${id}.${name}`, value, nowNs, sinceNs);
     };
-    // Reads of registers that never had a value test nothing.
+    // If no register ever had a value, the reads prove nothing about consistency.
     const hadValue = this.#requests.some(
       (request) => request.told === 'acked' && request.does !== 'append' && request.value !== null,
     );
     if (registers !== null && hadValue) {
       const { stale, linearizable } = registers;
-      // A read-only client without an answer has not tested its member, so only a violation is certain.
+      // If a read-only client never got an answer, its member was not tested. A violation can then be reported, but a
+      // pass cannot.
       const isTested = (this.#params['read-only'] ?? []).every((reader) =>
         this.#requests.some((request) => request.client === reader && request.told === 'acked'),
       );

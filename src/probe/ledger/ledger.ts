@@ -16,6 +16,9 @@ import { ledgerChain } from './ledger-chain.ts';
 import { PACKET_SIGNAL_PREFERENCES } from '../packets/packets.ts';
 import { findLedgerOrigin } from './ledger-origin.ts';
 
+/**
+ * The parameters of a `ledger` probe. The schema below describes each field. A member is one server of the database.
+ */
 export interface LedgerParams extends RequestParams {
   readonly store: DatabaseName;
   readonly from: readonly string[];
@@ -28,7 +31,7 @@ export interface LedgerParams extends RequestParams {
   readonly 'read-only'?: readonly string[] | undefined;
   readonly retry: boolean;
   readonly reconnect: boolean;
-  /** In nanoseconds. */
+  /** How long to wait at the end of the run for all members to have the same data, in nanoseconds. */
   readonly settle: number;
   readonly keep: boolean;
 }
@@ -49,7 +52,10 @@ const targetsSchema = z
     return z.NEVER;
   });
 
-/** Simulates database clients, and compares the outcomes they saw with the data that is stored at the end. */
+/**
+ * The `ledger` probe. It simulates database clients that write numbered records, and compares the responses they got
+ * with the data that is stored at the end.
+ */
 export const ledger: ProbeKind<LedgerParams> = {
   name: 'ledger',
   about:

@@ -25,7 +25,10 @@ const READ_TIMEOUT_MS = 10_000;
 /** IPv4 comes last, because only the last error is reported and a node may not have IPv6. */
 const LOOPBACKS = [toSocketAddress('::1'), toSocketAddress('127.0.0.1')];
 
-/** Reads each member's records from inside its node. Repeats until all members agree or `settle` has passed. */
+/**
+ * Reads the records of each database member (server) from inside its node. Repeats until all members have the same
+ * records or the settle timeout has passed.
+ */
 export async function readMembers(
   options: ReadMembersOptions,
 ): Promise<readonly DatabaseContentEvent[]> {

@@ -9,8 +9,9 @@ const NONE = 'none';
 const FORMAT_DESCRIPTION = `groups of 'senders > receivers' joined by '; ', or '${NONE}'`;
 
 /**
- * Formats the value of the `cut` signal. Senders that cannot reach the same receivers form a group: 'a, b > c; c > a,
- * b'.
+ * Formats the unreachable pairs as a value of the matrix probe's `cut` signal. Senders with the same unreachable
+ * receivers form a group. For example, 'a, b > c; c > a, b' means that a and b cannot reach c, and c cannot reach a or
+ * b.
  */
 export function formatCut(cut: readonly NodePair[]): string {
   if (cut.length === 0) return NONE;
@@ -25,8 +26,8 @@ export function formatCut(cut: readonly NodePair[]): string {
 }
 
 /**
- * Returns the format of the `cut` signal. Each set of pairs has exactly one spelling, which follows the order of
- * `pairs`.
+ * Returns the validator for `cut` values that users write in a scenario. Each set of pairs has exactly one valid
+ * spelling, which follows the order of `pairs`.
  */
 export function createCutFormat(pairs: readonly NodePair[]): TextFormat {
   const nodes = [...new Set(pairs.flatMap(({ from, to }) => [from, to]))];

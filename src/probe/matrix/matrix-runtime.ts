@@ -9,6 +9,7 @@ import { toFlowParams, listMatrixPairs, type MatrixParams } from './matrix.ts';
 const EVALUATE_INTERVAL_NS = 500_000_000;
 const MAX_ROUTE_WARNINGS = 5;
 
+/** Starts a `matrix` probe: one UDP flow for each pair of sender and receiver. */
 export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
   const { id, linkNamespace, set } = context;
   const intervalNs = Math.round(NS_PER_S / params.rate);
@@ -70,8 +71,8 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
 };
 
 /**
- * Returns a context that keeps only the flow's `ok` signal. The per-second events of a thousand pairs would flood the
- * log.
+ * Returns the context for one pair's flow. It forwards only the flow's `ok` signal, and discards other signals and all
+ * events. The per-second events of a thousand pairs would flood the log.
  */
 function createPairContext(
   pair: ReachSignal,

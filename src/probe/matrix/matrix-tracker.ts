@@ -2,6 +2,7 @@ import type { SetSignal } from '../../observe/observations.ts';
 import type { ReachSignal } from '../probe.ts';
 import { formatCut } from './cut-format.ts';
 
+/** A change in whether a sender reaches a receiver, dated by the send time of the packet that showed it. */
 export interface PairChange {
   readonly pair: ReachSignal;
   readonly isReachable: boolean;
@@ -15,7 +16,10 @@ export interface PairChange {
 export class MatrixTracker {
   readonly #id: string;
   readonly #pairs: readonly ReachSignal[];
-  /** Packets that are due at the same time are sent one after another, within this period. */
+  /**
+   * The length of a send round. The packets of all pairs are due at the same time, but are sent one after another
+   * within this period.
+   */
   readonly #roundNs: number;
   readonly #setSignal: SetSignal;
   readonly #isReachableByPair = new Map<ReachSignal, boolean>();
@@ -70,6 +74,7 @@ export class MatrixTracker {
   }
 }
 
+/** The changes from one round of sending, in which each pair sends one packet. */
 interface SendRound {
   readonly sentNs: number;
   readonly changes: Map<ReachSignal, PairChange>;

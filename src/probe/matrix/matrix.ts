@@ -55,7 +55,10 @@ const schema = z.strictObject({
 
 export type MatrixParams = Readonly<z.output<typeof schema>>;
 
-/** Sends a one-way flow for each ordered pair, so that a one-way cut is visible as such. */
+/**
+ * The `matrix` probe. It sends a separate one-way flow in each direction between two nodes, so it can detect loss in
+ * only one direction.
+ */
 export const matrix: ProbeKind<MatrixParams> = {
   name: 'matrix',
   about:

@@ -1,6 +1,7 @@
 import type { FlowDisordered } from '../../events/routing-events.ts';
 import type { PacketBatch } from './packet-tracker.ts';
 
+/** The number of duplicate or out-of-order packets in a batch, and the arrival times of the first and the last one. */
 type PacketDisorder = Pick<FlowDisordered, 'count' | 'from' | 'to'>;
 
 /** Detects duplicate and out-of-order packets. They are not lost, but RFC 6412 counts them as impaired. */
@@ -13,7 +14,7 @@ export class PacketOrderTracker {
       sequence,
       atNs: receivedNs[i] ?? 0,
     }));
-    // Multiple receivers are read one after another, so sort by arrival time.
+    // The batch lists the packets of each receiving socket in turn, so sort them by arrival time.
     for (const { sequence, atNs } of arrivals.sort((a, b) => a.atNs - b.atNs)) {
       if (sequence > this.#highestSequence) this.#highestSequence = sequence;
       else disorder = { count: (disorder?.count ?? 0) + 1, from: disorder?.from ?? atNs, to: atNs };

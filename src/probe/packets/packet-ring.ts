@@ -27,7 +27,7 @@ export class PacketRing {
     return this.#firstSequence;
   }
 
-  /** The next sequence number. */
+  /** The sequence number that the next packet will get. */
   get endSequence(): number {
     return this.#endSequence;
   }

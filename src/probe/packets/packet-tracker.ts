@@ -3,15 +3,18 @@ import { encodeDelays, type EncodedDelays, type PacketDelay } from './delay-samp
 import { PacketRing, PACKET_STATE } from './packet-ring.ts';
 
 /**
- * The packets sent and received since the last report. The 'stream' reports of the link namespace have this shape.
- * Times are lab time.
+ * The packets sent and received since the last report. The worker thread that sends the packets uses this shape in its
+ * 'stream' reports. Times are lab time.
  */
 export interface PacketBatch {
   /** The entries of `sentNs` are numbered consecutively from here. */
   readonly firstSequence: number;
   readonly sentNs: Float64Array;
   readonly sendErrors: readonly { readonly sequence: number }[];
-  /** Packets without a result, which count as neither received nor lost. This overrides `sendErrors`. */
+  /**
+   * The sequence numbers of inconclusive packets, which count as neither received nor lost. This overrides
+   * `sendErrors`.
+   */
   readonly unknown?: readonly number[];
   readonly receivedSequence: Uint32Array;
   readonly receivedNs: Float64Array;
@@ -22,23 +25,26 @@ export interface PacketBatch {
 export interface PacketTrackerOptions {
   /** A packet that takes longer counts as lost. */
   readonly timeoutNs: number;
-  /** `ok` is true while the loss ratio in the window is below this value. */
+  /** The probe's `ok` signal is true while the loss ratio in the window is below this value. */
   readonly lossBelow: number;
   /** The length of the trailing window, by send time. With 0, each packet is evaluated individually. */
   readonly windowNs: number;
-  /** How early a packet may be sent and still count in the second in which it was due. Defaults to 0. */
+  /** A packet that is sent up to this long before a whole second counts in the bucket of that second. Defaults to 0. */
   readonly earlyToleranceNs?: number;
 }
 
-/** Statistics of the packets sent in [startNs, endNs). A packet that was sent but not received in time is lost. */
+/**
+ * A one-second bucket with the statistics of the packets sent in [startNs, endNs). A packet that was sent but not
+ * received in time is lost.
+ */
 export interface PacketBucket {
   readonly startNs: number;
   readonly endNs: number;
   readonly sent: number;
   readonly received: number;
-  /** Packets that arrived after the timeout. They also count as lost. */
+  /** The number of packets that arrived after the timeout. They also count as lost. */
   readonly late: number;
-  /** Packets without a result, if any. They are not included in `sent`. */
+  /** The number of inconclusive packets, if any. They are not included in `sent`. */
   readonly unknown?: number;
   readonly delayMinNs: number | null;
   readonly delayMeanNs: number | null;
@@ -52,9 +58,9 @@ export interface PacketBucket {
 export interface PacketTrackerSink {
   onOkChange(value: boolean | null, sentNs: number, knownNs: number): void;
   onAnsweredChange(value: boolean | null, sentNs: number, knownNs: number): void;
-  /** Called when the outcome of every packet in this second is known. `late` may still grow. */
+  /** Called when every packet in the bucket is known to be received or lost. The `late` count may still grow. */
   onBucketDecided(bucket: PacketBucket, knownNs: number): void;
-  /** Called when the statistics of this second are final. */
+  /** Called when the statistics of the bucket are final. */
   onBucketClosed(bucket: PacketBucket, knownNs: number, delays: EncodedDelays): void;
 }
 
@@ -64,7 +70,7 @@ interface OpenPacketBucket {
   received: number;
   late: number;
   unknown: number;
-  /** The sequence numbers of this second are [firstSequence, endSequence). */
+  /** The sequence numbers in this bucket are [firstSequence, endSequence). */
   firstSequence: number;
   endSequence: number;
   delayMinNs: number;
@@ -73,13 +79,13 @@ interface OpenPacketBucket {
   isDecided: boolean;
 }
 
-/** A second stays open for late packets for this many timeouts. */
+/** After its second has ended, a bucket still counts late packets for this multiple of the timeout. */
 const LATE_PACKET_TIMEOUT_FACTOR = 2;
 
 /**
  * Tracks a stream of numbered packets, and evaluates them in send order. A packet is lost if it could not be sent or
  * did not arrive within the timeout. Duplicates count once. Packets are processed in batches of typed arrays, and kept
- * only as long as the window, the timeout or an open second needs them.
+ * only as long as the window, the timeout or an open bucket needs them.
  */
 export class PacketTracker {
   readonly #options: PacketTrackerOptions;
@@ -248,7 +254,7 @@ export class PacketTracker {
       else if (state !== PACKET_STATE.received) this.#windowLost -= 1;
     }
     const isOk = (lost: number): boolean => lost / this.#windowSent < this.#options.lossBelow;
-    // The result is known only if the packets without a result cannot change it.
+    // The result is known only if it is the same whether the inconclusive packets count as received or as lost.
     const isOkAtBest = isOk(this.#windowLost);
     return isOkAtBest === isOk(this.#windowLost + this.#windowUnknown) ? isOkAtBest : null;
   }
@@ -286,7 +292,7 @@ export class PacketTracker {
     }
   }
 
-  /** Returns the second that contains `sentNs`, creating it and any empty seconds before it. */
+  /** Returns the bucket for `sentNs`. Creates it if necessary, together with any empty buckets before it. */
   #getOrCreateBucket(sentNs: number): OpenPacketBucket {
     const startNs = this.#getBucketStartNs(sentNs);
     const last = this.#buckets.at(-1);
@@ -301,7 +307,7 @@ export class PacketTracker {
     return this.#buckets[(this.#getBucketStartNs(sentNs) - firstNs) / NS_PER_S];
   }
 
-  /** Returns the start of the second in which a packet counts. */
+  /** Returns the start of the one-second bucket in which a packet counts. */
   #getBucketStartNs(sentNs: number): number {
     const dueNs = sentNs + (this.#options.earlyToleranceNs ?? 0);
     return Math.floor(dueNs / NS_PER_S) * NS_PER_S;

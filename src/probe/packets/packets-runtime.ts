@@ -14,7 +14,7 @@ import { PacketOrderTracker } from './packet-order.ts';
 import { MIN_PACKET_BYTES, type PacketProbeParams } from './packets.ts';
 
 /**
- * The packet and sockets of a probe. The worker of the link namespace sends and receives on them without knowing the
+ * The packet template and sockets of a probe. A worker thread sends and receives on these sockets without knowing the
  * protocol.
  */
 export interface PacketStream {
@@ -25,21 +25,25 @@ export interface PacketStream {
   readonly to: string;
   /** Connects `sender` to the destination. Returns false while there is no route. */
   readonly connect: () => boolean;
-  /** May include `sender`. */
+  /** The sockets on which packets arrive. May include `sender`. */
   readonly receivers: readonly NodeSocket[];
   readonly packet: Uint8Array;
   /** The offset of the sequence number in the sent packet. `receiveOffset` is its offset in the received data. */
   readonly sendOffset: number;
   readonly receiveOffset: number;
   readonly trace?: TraceSpec;
-  /** Either 'rtt' or 'delay'. */
+  /** The name of the delay signal: 'rtt' (round trip) or 'delay' (one way). */
   readonly delaySignalName: string;
 }
 
-/** The kernel timestamps the packets, so draining late only delays the signals. */
+/**
+ * How often the worker reads the receiving sockets. The kernel timestamps each packet, so reading late delays the
+ * signals but does not change their values.
+ */
 const DRAIN_INTERVAL_NS = 500_000_000;
 /**
- * Only root may exceed net.core.rmem_max. With its default value, a receive buffer holds twice this many small packets.
+ * By default, a receive buffer holds about twice this many small packets. Only root can make it larger than
+ * net.core.rmem_max.
  */
 const MAX_PACKETS_PER_DRAIN = 250;
 const MIN_START_DELAY_NS = 50_000_000;
@@ -47,11 +51,18 @@ const MIN_START_DELAY_NS = 50_000_000;
 const RECONNECT_INTERVAL_NS = 50_000_000;
 /** Prevents a hang if the worker does not answer. A worker failure ends the run anyway. */
 const FINAL_REPORT_TIMEOUT_MS = 2_000;
-/** Send errors that say nothing about the network. A full queue (EAGAIN, ENOBUFS) or a missing route is packet loss. */
+/**
+ * Send errors that are local problems and make a packet inconclusive. In contrast, a full queue (EAGAIN, ENOBUFS) or a
+ * missing route counts as packet loss.
+ */
 const LOCAL_ERRORS: ReadonlyMap<number, string> = new Map(
   (['EBADF', 'EFAULT', 'ENOMEM', 'ENOTSOCK'] as const).map((name) => [constants.errno[name], name]),
 );
 
+/**
+ * Sends the stream's packets at a fixed rate, and publishes their loss and delay as signals. All packet probes use
+ * this.
+ */
 export function startPacketProbe(
   params: PacketProbeParams,
   ok: ProbeOkThreshold,
@@ -117,8 +128,8 @@ export function startPacketProbe(
 }
 
 /**
- * Reconnects the sender after its node restarts in a new namespace. The new sockets are unconnected, and routes take
- * time to appear. Returns a function that stops this.
+ * Reconnects the sender after its node restarts in a new network namespace. The new sockets are unconnected, and routes
+ * take time to appear, so this retries periodically. Returns a function that stops the retries.
  */
 function reconnectAfterRestart(
   { from, connect }: PacketStream,

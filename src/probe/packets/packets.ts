@@ -9,7 +9,10 @@ import { endpointsShape, getRequestedFamily, validateEndpoints } from '../endpoi
 /** The IP header, the ICMP or UDP header (8 bytes) and the sequence number (4 bytes). */
 export const MIN_PACKET_BYTES = { ipv4: 32, ipv6: 52 } as const;
 
-/** The schema fields of `PacketProbeParams`. The `ok` key is not here, because the plan handles it for all kinds. */
+/**
+ * The schema fields of `PacketProbeParams`. The `ok` parameter is not here, because it is parsed in one place for all
+ * probe kinds.
+ */
 export const packetProbeShape = {
   ...endpointsShape,
   rate: rate({ min: 1, max: 10_000 })
@@ -34,6 +37,10 @@ export interface TrackerSignalDescriptions {
   readonly delay: readonly [name: string, mean: string, max: string];
 }
 
+/**
+ * Declares the signals that all packet and request probes share: `ok`, `answered`, `loss`, and the mean and maximum
+ * delay.
+ */
 export function trackerSignals(
   id: string,
   ratePerSecond: number,

@@ -3,7 +3,7 @@ import type { WatchContext } from '../../observe/watch.ts';
 import type { PacketTrackerSink, PacketTracker } from './packet-tracker.ts';
 
 const POLL_INTERVAL_MS = 50;
-/** Sent packets are reported every half second. */
+/** An upper bound on how long a sent packet takes to reach the tracker. Reports normally arrive every half second. */
 const MAX_REPORT_DELAY_NS = 1_000_000_000;
 
 /**

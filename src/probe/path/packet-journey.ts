@@ -26,12 +26,21 @@ interface HopArrival {
   readonly tNs: number;
 }
 
-/** Two rounds are not a loop: a trunk carries a packet twice if it is routed between VLANs twice. */
+/**
+ * A packet is looping once it has crossed a link this many times in one direction. Two crossings are not enough: a
+ * trunk carries a packet twice if it is routed between VLANs twice.
+ */
 const LOOP_CROSSING_COUNT = 3;
-/** More than a TTL of 64 allows. The limit is needed because a switching loop never ends. */
+/**
+ * Tracking stops after this many copies on one port, because a switching loop never ends. A routing loop with a TTL of
+ * 64 stays below this limit.
+ */
 const MAX_HOPS_PER_PORT = 64;
 
-/** Reconstructs the path of one packet and its copies from sightings, which must be added in order. */
+/**
+ * Reconstructs the path of one packet and its copies from sightings. A sighting is a capture of the packet as it enters
+ * or leaves a link. Sightings must be added in order.
+ */
 export class PacketJourney {
   readonly #context: JourneyContext;
   /** Keyed by the port at the end of the link. */
@@ -49,8 +58,8 @@ export class PacketJourney {
   }
 
   /**
-   * Null if copies of unknown origin may have looped, or if part of the journey was not visible, as in an encrypted
-   * tunnel.
+   * Whether the packet has looped. Null if copies of unknown origin may have looped, or if part of the journey was not
+   * visible, as in an encrypted tunnel.
    */
   get hasLooped(): boolean | null {
     return this.#hasLooped || (this.#isUncertain ? null : false);
@@ -142,7 +151,7 @@ export class PacketJourney {
     const unblockedHops = arrivals
       .filter(({ hop, tNs }) => !wasBlocked(hop.to, tNs))
       .map(({ hop }) => hop);
-    // A copy with a higher TTL belongs to a segment that the packet has since been routed out of.
+    // Use the copies with the lowest TTL. A copy with a higher TTL arrived before the packet was last routed.
     const minTtl = Math.min(...unblockedHops.map((hop) => hop.ttl));
     const candidates = unblockedHops.filter((hop) => hop.ttl === minTtl);
     const latest = candidates.pop() ?? 'unknown';

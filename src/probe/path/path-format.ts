@@ -6,14 +6,14 @@ import { suggestName } from '../../scenario/suggest-name.ts';
 const SEPARATOR = ' > ';
 const FORMAT_DESCRIPTION = `link names joined by '${SEPARATOR}'`;
 
-/** Formats link IDs as a value of the `way` signal. */
+/** Formats link IDs as a value of the path probe's `way` signal, which lists the links that a packet crossed. */
 export function formatLinkPath(ids: readonly string[]): string {
   return ids.join(SEPARATOR);
 }
 
 /**
- * Returns the format of the `way` signal: a connected sequence of links from the sender to a receiver. A link may occur
- * more than once.
+ * Returns the validator for `way` values that users write in a scenario. A valid value is a connected sequence of links
+ * from the sender to a receiver. A link may occur more than once.
  */
 export function createPathFormat(
   sender: string,
@@ -64,7 +64,10 @@ function parseLinkNames(text: string): readonly string[] {
     .filter((name) => name !== '');
 }
 
-/** Returns the shortest path over the links that the text most likely means, in the given order or in reverse. */
+/**
+ * Suggests a correction for an invalid path. Each name is replaced by the closest link name, and the result is the
+ * shortest path over those links, in the given order or in reverse.
+ */
 function suggestPath(
   text: string,
   sender: string,

@@ -8,6 +8,7 @@ import { toUdpParams, getReceivers, type PathParams } from './path.ts';
 /** The offset of the TTL or hop limit in the IP header. */
 const TTL_OFFSET = { ipv4: 8, ipv6: 7 } as const;
 
+/** Starts a `path` probe: a UDP flow whose packets are traced across the links. */
 export const startPath: StartProbe<PathParams> = (params, ok, context) => {
   const { id, lab, set } = context;
   const receivers = getReceivers(params);

@@ -9,7 +9,7 @@ import { PacketJourney, type JourneyContext } from './packet-journey.ts';
 import { getReceivers, type PathParams } from './path.ts';
 import { formatLinkPath } from './path-format.ts';
 
-/** The forwarding value of IFLA_BRPORT_STATE. */
+/** The value of IFLA_BRPORT_STATE for a bridge port that forwards frames. */
 const BR_STATE_FORWARDING = 3;
 
 interface TracedPacket {
@@ -24,14 +24,17 @@ interface TracedPacket {
   };
 }
 
-/** Turns the reports of a traced stream into signals, one packet at a time in send order. */
+/**
+ * Publishes the signals of a `path` probe, such as `way` (the links crossed), `hops` and `looping`. It evaluates the
+ * traced packets one at a time, in send order.
+ */
 export class PathTracker {
   readonly #id: string;
   readonly #timeoutNs: number;
   readonly #setSignal: SetSignal;
   readonly #receivers: readonly string[];
   readonly #minHopsByNode: ReadonlyMap<string, number>;
-  /** The IDs of the links in `over`, keyed by the names used there. */
+  /** The IDs of the links in the `over` parameter, keyed by the names used there. */
   readonly #countedLinks: ReadonlyMap<string, string | undefined>;
   readonly #journeyContext: JourneyContext;
   /** For each port, the times at which it started and stopped blocking. */
@@ -40,8 +43,8 @@ export class PathTracker {
     { readonly tNs: number; readonly isBlocked: boolean }[]
   >();
   /**
-   * Both maps are keyed by sequence number, from `#firstOpen` on. A packet may be sighted before it is reported as
-   * sent.
+   * This map and the next are keyed by sequence number, and hold only pending packets. A packet may be seen on a link
+   * before it is reported as sent.
    */
   readonly #packets = new Map<number, TracedPacket>();
   readonly #journeys = new Map<number, PacketJourney>();

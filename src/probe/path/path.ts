@@ -17,7 +17,7 @@ export interface PathParams extends Omit<UdpParams, 'to' | 'size'> {
   readonly over?: readonly string[] | undefined;
 }
 
-/** Small enough to be captured in full and never fragmented. */
+/** The packet size. It is small enough that packets are captured in full and never fragmented. */
 const PACKET_BYTES = 84;
 
 export function getReceivers({ to }: PathParams): readonly string[] {
@@ -32,7 +32,8 @@ export function toUdpParams(to: string, params: PathParams): UdpParams {
 const { size: _, ...flowShape } = udpShape;
 
 /**
- * Traces the packets of a flow across the links. Unlike traceroute, it sees switches, tunnels and every single packet.
+ * The `path` probe, which traces the packets of a flow across the links. Unlike traceroute, it sees switches, tunnels
+ * and every single packet.
  */
 export const path: ProbeKind<PathParams> = {
   name: 'path',

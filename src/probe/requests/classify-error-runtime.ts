@@ -4,11 +4,12 @@ import { hasErrorCode, classifyNetworkError } from '../../linux/socket/tcp-socke
 import type { RequestFailure } from './failure.ts';
 
 /**
- * Classifies the error of a request. Only errors that the network or the peer can cause count as failed requests.
+ * Classifies the error of a request. Only errors that the network or the peer can cause count as failed requests. Other
+ * errors make the request inconclusive.
  * @param hadResult whether an earlier request of the probe succeeded or failed
  */
 export function classifyRequestError(error: unknown, hadResult: boolean): RequestFailure {
-  // A fault can remove the source address. An address that never worked is a mistake in the scenario.
+  // If the source address worked earlier, a fault has removed it. If it never worked, the scenario has a mistake.
   if (!hadResult && error instanceof SystemCallError && error.code === 'EADDRNOTAVAIL') {
     return { problem: 'not-started', detail: "the node does not have the address in 'source'" };
   }

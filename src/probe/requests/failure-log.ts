@@ -12,7 +12,7 @@ export class FailureLogFilter {
     this.#lastLogged = undefined;
   }
 
-  /** Returns whether to log this failure. */
+  /** Records a failure, and returns whether to write it to the event log. */
   recordFailure(failure: RequestFailure, atNs: number): boolean {
     if (!this.#isNew(failure, atNs)) return false;
     this.#lastLogged = { failure, atNs };

@@ -1,4 +1,8 @@
-/** Reasons why a request failed. The request was sent, so the failure is a valid measurement. */
+/**
+ * Reasons why a request failed. The request was sent, so the failure is a valid measurement. 'answer' means an
+ * unexpected response, and 'exit' an unexpected exit code. 'stalled' means that an earlier request on the same
+ * connection was still unanswered.
+ */
 export const FAILURE_PROBLEMS = [
   'refused',
   'unreachable',
@@ -10,7 +14,9 @@ export const FAILURE_PROBLEMS = [
   'exit',
 ] as const;
 
-/** Reasons why a request has no result. It counts as neither a success nor a failure. */
+/**
+ * Reasons why a request is inconclusive ("has no result" in messages). It counts as neither a success nor a failure.
+ */
 export const INCONCLUSIVE_PROBLEMS = [
   'not-started',
   'crashed',
@@ -42,7 +48,10 @@ export function getTrimmedTail(output: string): string | undefined {
   return getExactTail(output.trim());
 }
 
-/** Like `outputTail`, but keeps leading and trailing whitespace, which can decide whether `expect` matches. */
+/**
+ * Like `getTrimmedTail`, but keeps leading and trailing whitespace, which can decide whether the probe's `expect`
+ * pattern matches.
+ */
 export function getExactTail(text: string): string | undefined {
   if (text === '') return undefined;
   return text.length > MAX_OUTPUT_CHARACTERS ? `...${text.slice(-MAX_OUTPUT_CHARACTERS)}` : text;

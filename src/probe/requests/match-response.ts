@@ -7,7 +7,7 @@ export function matchesExpected(response: string, pattern: string | undefined): 
   return pattern === undefined || new RegExp(pattern, 'u').test(response);
 }
 
-/** Compares a complete response with `expect`. Returns null if it matches. */
+/** Checks a complete response against the probe's `expect` pattern. Returns null if it matches. */
 export function checkResponse(
   response: string,
   pattern: string | undefined,
@@ -21,8 +21,9 @@ export function checkResponse(
 }
 
 /**
- * Compares the first `limitBytes` of a longer response with `expect`. Returns null only if the rest cannot undo the match.
- * The rest can undo a match that touches the cut (`$`, `\b`) or uses a lookahead.
+ * Checks the first `limitBytes` of a longer response against the probe's `expect` pattern. Returns null only if the
+ * complete response is certain to match too. That is not certain if the pattern has a lookahead, or if the match
+ * reaches the end of the prefix (as with `$` or `\b`).
  */
 export function checkTruncatedResponse(
   prefix: string,

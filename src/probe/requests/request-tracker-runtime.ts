@@ -52,7 +52,7 @@ export class RequestTracker {
     this.#failed.push({ sequence });
   }
 
-  /** Records a request without a result. It counts as neither answered nor lost. */
+  /** Records an inconclusive request. It counts as neither answered nor lost. */
   unknown(sequence: number): void {
     this.#unknown.push(sequence);
   }
@@ -86,7 +86,10 @@ export class RequestTracker {
   }
 }
 
-/** Wraps a sink for rates below 1/s, so that the values of one second stay valid until the next request is due. */
+/**
+ * Wraps a sink so that it skips the empty one-second buckets between two requests. At rates below 1/s, the loss and
+ * latency signals then keep their values until the next request is due.
+ */
 export function holdUntilNextRequest(
   sink: PacketTrackerSink,
   intervalNs: number,

@@ -8,6 +8,7 @@ const PROBLEM_DESCRIPTIONS: ReadonlyMap<unknown, string> = new Map([
   ['stalled', 'an earlier request of the session was still unanswered'],
 ]);
 
+/** Describes when a probe's requests started to fail or succeeded again, for the chain of events in a report. */
 export function requestsChain(log: ChainLog): readonly ChainEvent[] {
   return log.changes('problem', ({ to }) =>
     to === 'none'

@@ -13,14 +13,15 @@ import { RequestTracker } from './request-tracker-runtime.ts';
 import type { RequestParams } from './requests.ts';
 
 /**
- * Makes one request, and resolves to null if it succeeded. It may throw the errors of its connection.
- * The signal is aborted at the timeout. After that, only the output of a failure is used.
+ * Makes one request, and resolves to null if it succeeded. It may throw connection errors.
+ * `signal` is aborted at the timeout. The request then counts as timed out, but the `output` of a failure that it
+ * returns is still logged.
  */
 export type SendRequest = (signal: AbortSignal) => Promise<RequestFailure | RequestProblem | null>;
 
 /**
- * Sends requests at a fixed rate in lab time, without waiting for earlier ones. `close` releases their resources when
- * the probe stops.
+ * Sends requests at a fixed rate in lab time, without waiting for earlier ones. `close` is called when the probe stops,
+ * to release resources such as connections.
  */
 export function startRequestProbe(
   params: RequestParams,
@@ -90,7 +91,10 @@ class RequestResults {
   readonly #logFilter = new FailureLogFilter();
   #lastFailure: RequestFailure | null = null;
   #hasResult = false;
-  /** Counts from the first request with a result. It is null once a later request had no result. */
+  /**
+   * The number of failed requests. It becomes null if a request is inconclusive after an earlier one succeeded or
+   * failed.
+   */
   #failedCount: number | null = 0;
 
   constructor(context: WatchContext) {

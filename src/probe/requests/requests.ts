@@ -122,6 +122,7 @@ export const sessionSchema: z.ZodType<boolean> = z
     'send all requests over one long-lived connection (default: a new connection for each request)',
   );
 
+/** Which values are better, for the signals that all request probes share. */
 export const REQUEST_SIGNAL_PREFERENCES: SignalPreferences = {
   ...PACKET_SIGNAL_PREFERENCES,
   latency: 'lower',

@@ -7,7 +7,7 @@ import type { SendRequest } from './requests-runtime.ts';
 
 /**
  * A single connection that carries all requests, one at a time. If it is lost, the next request reconnects. Publishes
- * its state as `<id>.session` and `<id>.lost`.
+ * the connection state as `<id>.session`, and the number of lost connections as `<id>.lost`.
  */
 export class ProbeSession {
   readonly #context: WatchContext;
@@ -65,7 +65,7 @@ export class ProbeSession {
    */
   serialize(send: SendRequest): SendRequest {
     return async (signal) => {
-      // The node may have been off only between two requests.
+      // A power-off ends the connection, even if the node was switched off and on again between two requests.
       if (
         isPoweredOff(this.#clientNode) ||
         (this.#socket !== null && this.#socket === this.#socketAtPowerOff)

@@ -9,8 +9,10 @@ import {
 import type { TcpParams } from './tcp.ts';
 
 /**
- * Sends one request on a connection that is open or connecting. Without `expect`, a successful connection is enough.
- * @param waitMs how long after this call a match may still wait for the server to close the connection
+ * Sends one request on a connection that is open or connecting, and resolves to null if it succeeded. Without `expect`,
+ * a successful connection is enough.
+ * @param waitMs how long to wait, from this call, for the server to close the connection. This applies only to patterns
+ * that need the complete response, such as `ok$`.
  */
 export function runTcpExchange(
   socket: Socket,

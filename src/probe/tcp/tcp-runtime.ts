@@ -11,9 +11,13 @@ import type { TcpParams } from './tcp.ts';
 const ECHO_SERVER_PORTS = { first: 30_000, count: 2_000 };
 /** The request and response when the probe uses the built-in echo server. */
 const ECHO_EXCHANGE = { send: 'chaos\n', expect: 'chaos\n' } as const;
-/** The wait for the end of a response stops before the timeout, which would count as a failure. */
+/**
+ * The fraction of the timeout to wait for the server to close the connection. The wait must end before the timeout, or
+ * the request would count as failed.
+ */
 const CLOSE_WAIT_RATIO = 0.9;
 
+/** Starts a `tcp` probe. Without `params.port`, it also starts an echo server in the destination node. */
 export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
   const { lab, id } = context;
   const path = resolveSocketPath(lab, params, 0);
@@ -25,7 +29,8 @@ export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
           server: startEchoServer(lab.node(params.to), path.target.family, port),
         }))
       : { port: params.port, server: undefined };
-  // The server's sockets belong to chaos, so they would outlive a power-off that keeps the network namespace.
+  // The echo server runs in the chaos process, not in the node. If a power-off keeps the node's network namespace, the
+  // connections would survive it, so reset them.
   if (server !== undefined && lab.node(params.to).onNetnsReplaced === undefined) {
     context.onLabEvent((event) => {
       if (event.type === 'node-down' && event.node === params.to) server.resetConnections();

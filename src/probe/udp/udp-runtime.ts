@@ -22,6 +22,7 @@ const DESTINATION_PORTS = { first: 20_000, count: 10_000 };
 /** The default ip_local_port_range, from which real clients get their source ports. */
 const SOURCE_PORTS = { first: 32_768, count: 28_232 };
 
+/** Starts a `udp` probe: a one-way flow from `params.from` to `params.to`. */
 export const startUdp: StartProbe<UdpParams> = (params, ok, context) =>
   startPacketProbe(params, ok, context, openUdpStream(params, [params.to], context));
 

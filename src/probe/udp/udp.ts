@@ -23,7 +23,10 @@ export const udpShape = {
 
 export type UdpParams = Readonly<z.output<z.ZodObject<typeof udpShape>>>;
 
-/** Sends one-way datagrams. chaos owns both sockets and they share a clock, so the delay is exact. */
+/**
+ * The `udp` probe, which sends one-way datagrams. chaos owns both sockets and they share a clock, so the one-way delay
+ * is exact.
+ */
 export const udp: ProbeKind<UdpParams> = {
   name: 'udp',
   about: 'sends one-way UDP packets at a fixed rate, and measures loss and one-way delay',

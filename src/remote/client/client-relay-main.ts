@@ -3,7 +3,10 @@ import { relayWithHeartbeat } from '../heartbeat.ts';
 import { serializeError, type SerializedError } from '../serialized-error.ts';
 import { startRemoteServer, type ConnectOptions } from './start-server.ts';
 
-/** Status events that the client relay sends to the chaos command, separately from the relayed messages. */
+/**
+ * Status events that this process sends to its parent, the chaos command, over IPC. This process is the client relay:
+ * it holds the SSH connection to the lab host and exchanges heartbeats with it.
+ */
 export type RelayEvent =
   | { readonly type: 'line'; readonly text: string }
   | { readonly type: 'connected'; readonly about: string }
@@ -34,7 +37,7 @@ async function relay(options: ConnectOptions): Promise<ChaosError> {
   });
 }
 
-// Terminal signals are meant for the chaos command, which needs the connection to handle them.
+// Ignore terminal signals. They are meant for the chaos command, which needs this connection to stop the remote work.
 for (const signal of ['SIGINT', 'SIGQUIT', 'SIGTSTP', 'SIGHUP', 'SIGTERM'])
   process.on(signal, () => undefined);
 

@@ -15,7 +15,10 @@ import type { ConnectOptions } from './start-server.ts';
 /** A second Ctrl-C means "stop now", so do not wait long for a host that has not received it. */
 const KILL_TIMEOUT_MS = 5000;
 
-/** A connection for remote calls to a lab host. It lasts for one command. */
+/**
+ * A connection for remote calls to a lab host, the remote machine that `--on` selects. It lasts for one command. A
+ * child process, the client relay, holds the SSH connection.
+ */
 export class LabHostConnection implements AsyncDisposable {
   /** The command-line options that select this host. */
   readonly argv: readonly string[];

@@ -6,8 +6,8 @@ import { followRemoteRun, requirePlainFileName } from './follow-run.ts';
 import type { LabHost } from './lab-host.ts';
 
 /**
- * A `Runner` for a job that a lab host executes on its own. `run` follows a run from its start, whether that is in the
- * past or the future.
+ * A `Runner` for a detached job, which a lab host executes without a connected client. `run` does not start a run. It
+ * shows the run's progress from the beginning, and waits if the run has not started yet.
  */
 export class DetachedJob implements Runner {
   readonly isDetached = true;
@@ -18,7 +18,7 @@ export class DetachedJob implements Runner {
   /** The next attempt to follow, keyed by run name. */
   readonly #nextAttemptByName: ReadonlyMap<string, { readonly run: number; attempt: number }>;
 
-  /** Finds a job by ID. An undefined ID selects the only job. */
+  /** Finds a job by ID. If the ID is undefined, the host must have exactly one job. */
   static async find(host: LabHost, id: string | undefined): Promise<DetachedJob> {
     using channel = host.connection.open('attach', id ?? null);
     const job = (await channel.next()) as JobSpec;

@@ -38,7 +38,7 @@ export async function followRemoteRun(
   for (; first.type !== 'prepared'; first = await updates.next()) {
     if (first.type === 'line') caller.log(first.text);
   }
-  // Table files are named after the plan.
+  // The plan name is used in the names of local table files.
   requirePlainFileName(first.run.plan.name);
   using reservedDirectory = acquireRunDirectory(
     out,
@@ -98,7 +98,8 @@ async function fetchRun(
 ): Promise<FinishedRun> {
   using channel = connection.open('fetch', end.directory);
   await receiveArchive(channel, directory, {
-    // A log that is a link would put a local file into the report.
+    // Allow symbolic links only under lab/. If a log file were a link, the report could include a file from this
+    // machine.
     isExpected: (name, isLink) =>
       isLink ? name.startsWith('lab/') : RECORD_FILES.includes(name.split('/')[0] ?? ''),
     // Drop setuid and setgid, so that no program from the lab host gets this user's privileges.

@@ -47,7 +47,10 @@ export class LabHostInstaller {
     }
   }
 
-  /** Handles one lab at a time, because concurrent runs usually need the same images. */
+  /**
+   * Copies the lab's missing images to the host. Calls are queued, because concurrent runs usually need the same
+   * images.
+   */
   installImages(topology: Topology, kernel: KernelName, caller: Caller): Promise<void> {
     const installation = this.#queue.then(() => this.#installImages(topology, kernel, caller));
     // A failure only affects its own lab. The next lab tries again.

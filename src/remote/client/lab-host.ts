@@ -32,8 +32,8 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   readonly #installer: LabHostInstaller | undefined;
 
   /**
-   * Connects to a lab host. An unreachable host is returned with `lost` already aborted, so its runs are reported like
-   * any run without a result.
+   * Connects to a lab host. If the host is unreachable, this does not throw. It returns a disconnected host, so that
+   * each of its runs is reported as having no result.
    */
   static async connect(options: LabHostOptions, print: (line: string) => void): Promise<LabHost> {
     const connection = new LabHostConnection(options, print);
@@ -79,7 +79,8 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     environment: Readonly<Record<string, string>>,
   ): Promise<LoadedLab> {
     const lab = await this.connection.call('runningLab', { name, environment });
-    // For any other lab, the bound files would be uploaded from this machine.
+    // The result must describe an existing lab. Otherwise, chaos would later upload the local files that its bind
+    // mounts name.
     assert(lab.topology.attached !== undefined);
     return lab;
   }
@@ -149,7 +150,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     return finished;
   }
 
-  /** Connects to a running lab. An undefined name selects the only lab. */
+  /** Connects to a running lab. If the name is undefined, the host must have exactly one lab. */
   connectToLab(lab: string | undefined): LabConnection {
     const channel = this.connection.open('connectLab', lab ?? null);
     return {

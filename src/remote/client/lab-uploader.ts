@@ -11,7 +11,7 @@ import type { LabHostConnection } from './connection.ts';
 import { uploadFiles } from './upload-files.ts';
 
 export interface UploadedLab {
-  /** The topology, with binds that point to files on the lab host. */
+  /** The topology, with the sources of its bind mounts changed to paths on the lab host. */
   readonly topology: Topology;
   readonly home: ClientContext;
 }
@@ -19,14 +19,17 @@ export interface UploadedLab {
 interface UploadedSource {
   /** The path on the lab host. */
   readonly path: string;
-  /** The symbolic links. Their names start with the name of the source. */
+  /** The symbolic links inside the uploaded source. Their paths start with the base name of the source. */
   readonly links: ClientContext['links'];
 }
 
 /** Each upload keeps files open on both machines. */
 const MAX_CONCURRENT_UPLOADS = 8;
 
-/** Uploads the files that labs bind, and nothing next to them. Each source is uploaded once for all runs. */
+/**
+ * Uploads the files and directories that a lab bind-mounts into its nodes, and no other files. Each source is uploaded
+ * once for all runs.
+ */
 export class LabUploader {
   readonly #connection: LabHostConnection;
   readonly #sources = new Map<string, Promise<UploadedSource>>();

@@ -20,14 +20,15 @@ export function getLocalBuild(): { readonly version: string; readonly id: string
 }
 
 /**
- * Lists the program and its dependencies under the directory `name`, so that the lab host needs no package registry.
+ * Lists the files of this chaos installation and its dependencies as archive members, under the directory `name`. With
+ * the dependencies included, the receiver needs no package registry.
  */
 export function* listBuildArchiveMembers(
   name: string,
   root: string = packageRoot,
 ): Generator<ArchiveMember, void> {
   const isWanted = (file: string): boolean => !/^node_modules$|\.(?:map|[cm]?ts)$/u.test(file);
-  // Skip labs and scenarios, because a checkout may contain the user's own.
+  // Skip the other labs and the scenarios, because a checkout may contain the user's private files there.
   for (const part of ['package.json', 'LICENSE', 'dist', 'labs/containerlab']) {
     yield* listArchiveMembers(join(root, part), join(name, part), isWanted);
   }
@@ -37,8 +38,8 @@ export function* listBuildArchiveMembers(
 }
 
 /**
- * Maps the target path of each dependency to its local directory, which may be in the node_modules of chaos or of a
- * project, or behind a link.
+ * Maps the path of each dependency in the archive to its local directory. That directory may be in the node_modules of
+ * chaos or of a project that installed chaos, or may be reached through a symbolic link.
  */
 function resolveDependencies(root: string): ReadonlyMap<string, string> {
   const layout = new Map([['.', realpathSync(root)]]);

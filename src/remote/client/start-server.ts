@@ -16,7 +16,7 @@ import { listBuildArchiveMembers, getLocalBuild } from './local-build.ts';
 export interface ConnectOptions extends SshDestination {
   /** Whether to install missing components on the lab host. */
   readonly install: boolean;
-  /** After this long without a heartbeat, each side considers the other dead. */
+  /** The heartbeat timeout. After this long without a heartbeat, each side considers the connection lost. */
   readonly timeoutMs: number;
 }
 
@@ -50,7 +50,7 @@ export async function startRemoteServer(
   const ssh2Result = await startWithSsh2(hops, line, loginOutput.append);
   const command = typeof ssh2Result === 'string' ? startWithOpenSsh(hops, line) : ssh2Result;
   command.stderr.setEncoding('utf8').on('data', loginOutput.append);
-  // An early exit is reported below.
+  // Ignore write errors. If the command exits early, the code below reports the cause.
   command.output.on('error', () => undefined).write(script);
   const startup = await readStartupReport(command, options, loginOutput, print);
   const directory = startup.get('starting');
@@ -78,8 +78,8 @@ function buildStartScript({ install, timeoutMs }: ConnectOptions): Buffer {
 }
 
 /**
- * Reads the script's output until it starts the server relay or exits. The relay sends only heartbeats until the first
- * call.
+ * Reads the output of start.sh until it starts the server relay or exits, and uploads missing components when the
+ * script asks for them. No message can be lost here, because the relay sends only heartbeats until the first call.
  */
 async function readStartupReport(
   command: SshCommand,
@@ -145,7 +145,10 @@ async function uploadMissing({ output }: SshCommand, startup: StartupReport): Pr
   await send(Buffer.alloc(0));
 }
 
-/** Prefers the engine's Node, a single file from nodejs.org. A distribution's Node may need shared libraries. */
+/**
+ * Returns a Node binary to copy to the lab host. Prefers the one that runs the engine, which is a single file from
+ * nodejs.org. A distribution's Node may need shared libraries.
+ */
 async function findPortableNode(): Promise<string> {
   const { findEngineNodeDirectory } = await import('../../runner/images/lab-images.ts');
   const directory = findEngineNodeDirectory(process.env);

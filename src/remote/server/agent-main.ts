@@ -1,4 +1,5 @@
-// Handles remote calls on a lab host. When its input ends, it stops all work that is not detached.
+// The entry point of the agent, the process that handles remote calls on a lab host. When its input ends, it stops all
+// work that is not detached.
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { RemoteCalls } from '../calls.ts';
 import { ChannelMultiplexer, type Channel } from '../channel.ts';

@@ -32,7 +32,7 @@ type CallHandlers = {
   ) => void | Promise<void>;
 };
 
-/** Returns the handlers for the remote calls of one connection. */
+/** Returns the server-side handlers for the remote calls of one connection. `RemoteCalls` documents each call. */
 export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns): CallHandlers {
   const environment = process.env;
   const downloadedDirectories = new Set<string>();

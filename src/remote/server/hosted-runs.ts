@@ -14,6 +14,7 @@ import type { RemoteReportsDirectory, RemoteRunEnd, RunUpdate } from '../calls.t
 import { serializeError } from '../serialized-error.ts';
 import type { ControlCommandReceiver } from './control-commands.ts';
 
+/** Receives the updates of a run, and supplies its interrupts and control commands. */
 export interface RunSubscriber {
   readonly emit: (update: RunUpdate) => void;
   readonly interrupts: Interrupts;
@@ -22,8 +23,8 @@ export interface RunSubscriber {
 }
 
 /**
- * Executes runs for another machine. When disposed, it updates the dashboards of the runs that are kept on this
- * machine.
+ * Executes runs on a lab host for a remote client. When disposed, it updates the dashboard of each reports directory in
+ * which it has kept a run.
  */
 export class HostedRuns implements Disposable {
   readonly #getScratchDirectory: () => string;
@@ -48,7 +49,7 @@ export class HostedRuns implements Disposable {
     const print = (text: string): void => emit({ type: 'line', text });
     const createProgress = async (prepared: RunFile): Promise<RunProgress> => {
       emit({ type: 'prepared', run: prepared, name: basename(directory) });
-      // The run itself throws on an interrupt.
+      // Wait for the client's 'start' command. An interrupt is ignored here, because the run itself then throws.
       if (commands)
         await once(commands, 'start', { signal: interrupts.signal }).catch(() => undefined);
       return {

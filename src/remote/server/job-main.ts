@@ -1,5 +1,5 @@
-// Executes the runs of `chaos run --detach`. The argument is the job directory, which is complete when standard input
-// ends.
+// The entry point of the process that executes the runs of `chaos run --detach`. Its argument is the job directory. The
+// parent closes standard input when it has finished writing that directory.
 import { text } from 'node:stream/consumers';
 import { compressEvents } from '../../runner/compress-log.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
@@ -12,7 +12,7 @@ async function runJob(directory: JobDirectory, interrupts: Interrupts): Promise<
   const { order, atOnce, retries, reports } = directory.job;
   using runs = new HostedRuns(() => directory.path);
 
-  /** Returns whether a slow host invalidated the run. */
+  /** Runs one attempt. Returns true if a slow host invalidated the run, so that it may be retried. */
   const runAttempt = async (index: number, attemptIndex: number): Promise<boolean> => {
     const writeOutcome = directory.createOutcomeWriter(index, attemptIndex);
     try {

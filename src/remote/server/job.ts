@@ -28,7 +28,7 @@ import {
 import { deserializeError, type SerializedError } from '../serialized-error.ts';
 
 const POLL_INTERVAL_MS = 100;
-/** A job still writes the dashboard after its last run. */
+/** How long to wait for the job process to exit. It still writes the dashboard after its last run. */
 const EXIT_TIMEOUT_MS = 10_000;
 
 type AttemptOutcome = RemoteRunEnd | { readonly type: 'error'; readonly error: SerializedError };
@@ -170,7 +170,7 @@ function listJobs(): readonly JobDirectory[] {
     .sort((a, b) => a.job.id.localeCompare(b.job.id));
 }
 
-/** Finds a job by ID. A null ID selects the only job. */
+/** Finds a job by ID. If the ID is null, there must be exactly one job. */
 export function findJob(id: string | null): JobDirectory {
   const jobs = listJobs();
   const found = id === null && jobs.length === 1 ? jobs[0] : jobs.find(({ job }) => job.id === id);
@@ -196,7 +196,8 @@ export function findJob(id: string | null): JobDirectory {
 }
 
 /**
- * Hands the scratch directory, with the uploaded files, to a process that outlives the connection. Returns the job ID.
+ * Starts a detached job in a process that outlives the connection. That process takes over the scratch directory with
+ * the uploaded files. Returns the job ID.
  */
 export async function startJob(
   spec: JobSpec,

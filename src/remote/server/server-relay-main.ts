@@ -6,7 +6,10 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { relayWithHeartbeat } from '../heartbeat.ts';
 
-/** Longer than the time that runs and labs allow for a clean shutdown. */
+/**
+ * How long the agent may take to exit before it is killed. This is longer than a clean shutdown of a run or lab may
+ * take.
+ */
 const SHUTDOWN_GRACE_MS = 90_000;
 const FLUSH_TIMEOUT_MS = 1000;
 
@@ -24,5 +27,5 @@ void relayWithHeartbeat(
 await once(agent, 'close');
 if (agent.exitCode !== 0) (await import('../scratch.ts')).removeUnusedScratchDirectories();
 process.stdout.write('', () => process.exit());
-// The write never completes on a broken connection.
+// Exit anyway after a timeout, because the write above never completes on a broken connection.
 setTimeout(() => process.exit(), FLUSH_TIMEOUT_MS);

@@ -90,7 +90,10 @@ export function connectTimeoutSeconds(hop: SshHop): number {
   return Number(hop.getConfigValues('connecttimeout')[0]) || 20;
 }
 
-/** Expands the common TOKENS of ssh_config(5). A key file with any other token is not found, and is left to OpenSSH. */
+/**
+ * Expands the common tokens of ssh_config(5), such as %h. Other tokens are left unchanged, so a key file whose path
+ * uses one works only with the OpenSSH transport.
+ */
 export function expandSshTokens(text: string, hop: SshHop): string {
   const { host, port, user } = hop;
   const { homedir, username } = userInfo();

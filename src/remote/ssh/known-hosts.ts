@@ -15,11 +15,13 @@ export function getKnownHostsName(hop: SshHop): string {
   );
 }
 
-/** Uses ssh-keygen, which also matches hashed names and patterns. */
+/**
+ * Returns the host's keys from the known_hosts files. Uses ssh-keygen, which also matches hashed names and patterns.
+ */
 export function findKnownKeys(hop: SshHop): readonly KnownHostKey[] {
   const files = ['userknownhostsfile', 'globalknownhostsfile']
     .flatMap((keyword) => hop.getConfigValues(keyword))
-    // `ssh -G` does not quote spaces in paths.
+    // `ssh -G` does not quote spaces in paths, so split only at a space that is followed by a slash.
     .flatMap((list) => list.split(/ (?=\/)/u));
   return files
     .map((file) =>

@@ -6,7 +6,7 @@ const SHOW_AFTER_MS = 2000;
  * also shown if the login stalls, for example because the user must touch a key or open a URL.
  */
 export class LoginOutput {
-  /** The end of the output. */
+  /** The last `MAX_CHARACTERS` characters of the output. */
   text = '';
   #print: ((line: string) => void) | undefined;
   #unprintedText = '';
@@ -21,7 +21,7 @@ export class LoginOutput {
     this.text = `${this.text}${text}`.slice(-MAX_CHARACTERS);
     this.#unprintedText = `${this.#unprintedText}${text}`.slice(-MAX_CHARACTERS);
     this.#timer ??= setTimeout(() => this.#show(), SHOW_AFTER_MS);
-    // The next prompt follows immediately.
+    // Show the message about a wrong password now, because the next password prompt follows immediately.
     if (text.includes('please try again')) this.#show();
   };
 

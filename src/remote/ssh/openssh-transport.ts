@@ -15,13 +15,14 @@ const FORCED_OPTIONS = [
   'ClearAllForwardings=yes',
   'ForwardAgent=no',
   'ForwardX11=no',
-  // A master would move to the background and leave a client that Ctrl-C terminates.
+  // A new control master would move to the background. The remaining `ssh` process would be its client, which Ctrl-C
+  // terminates.
   'ControlMaster=no',
 ];
 
 /**
- * Because `ssh` prompts for passwords on this terminal, it also receives terminal signals. It keeps ignoring signals
- * that are ignored when it starts.
+ * A command prefix that makes `ssh` ignore terminal signals such as Ctrl-C. `ssh` must stay on this terminal to prompt
+ * for passwords, so it receives these signals. It keeps ignoring a signal that was ignored when it started.
  */
 const IGNORE_TERMINAL_SIGNALS = ['sh', '-c', 'trap "" INT QUIT TSTP; exec "$@"', 'sh'];
 
@@ -32,7 +33,8 @@ export function startWithOpenSsh(hops: readonly SshHop[], command: string): SshC
     [...IGNORE_TERMINAL_SIGNALS, ...buildSshCommand(hops, ['-T']), command],
     'TERM',
   );
-  // A client of a control master always reacts to Ctrl-C, and needs no terminal.
+  // With an existing control master, `ssh` exits on Ctrl-C even if the signal is ignored. It needs no password then, so
+  // detach it from the terminal.
   const detached = hasControlMaster(hops);
   const child = spawn(program, argv, { detached });
   const ended = once(child, 'close');
@@ -45,10 +47,13 @@ export function startWithOpenSsh(hops: readonly SshHop[], command: string): SshC
   };
 }
 
-/** Uses ProxyCommand, because ProxyJump would not pass these options to jump hosts. */
+/**
+ * Returns the `ssh` command line. Jump hosts use ProxyCommand, because ProxyJump would not pass these options to them.
+ */
 function buildSshCommand(hops: readonly SshHop[], flags: readonly string[]): readonly string[] {
   const hop = hops.at(-1)!;
-  // Behind a jump host, the timeout would run while the user types that host's password.
+  // Set a connect timeout only for a direct connection. Otherwise, it could expire while the user types the password of
+  // a jump host.
   const isDirect = hops.length === 1 && hop.getConfigValues('proxycommand').length === 0;
   const options = [
     ...FORCED_OPTIONS,

@@ -9,7 +9,7 @@ import type { SshCommand } from './ssh-command.ts';
 /** An SSH agent may ask for confirmation before it signs. Wait as long as sshd does (LoginGraceTime). */
 const LOGIN_TIMEOUT_MS = 120_000;
 
-/** Settings that ssh2 would silently ignore. */
+/** Settings that the ssh2 library would silently ignore. If a host uses one, chaos falls back to OpenSSH. */
 const OPENSSH_ONLY_KEYWORDS = [
   'ProxyCommand',
   'ControlPath',
@@ -23,9 +23,10 @@ const OPENSSH_ONLY_KEYWORDS = [
 ];
 
 /**
- * Starts a command with ssh2. This works if every host presents a known key and accepts one of the user's keys.
- * @returns the command, or the reason to fall back to OpenSSH, which supports more methods and has the final say on
- * host keys
+ * Starts a command with the ssh2 library. This works if every host presents a known key and accepts one of the user's
+ * keys.
+ * @returns the command, or the reason to fall back to OpenSSH, which supports more methods and decides whether an
+ * unrecognized host key is acceptable
  * @throws ChaosError 'cannot-run-here' if the host is unreachable
  */
 export async function startWithSsh2(
@@ -97,7 +98,8 @@ async function toConnectConfig(hop: SshHop): Promise<ConnectConfig> {
 function selectAlgorithms(hop: SshHop, knownKeys: readonly KnownHostKey[]): Algorithms {
   const getAllowed = (keyword: string): string[] =>
     hop.getConfigValues(keyword).flatMap((list) => list.split(','));
-  // The ssh2 library throws on an unsupported name. It accepts patterns, although its type declarations omit them.
+  // Remove all other algorithms with a pattern instead of listing names, because ssh2 throws on a name that it does not
+  // support. Its type declarations omit patterns, hence the cast.
   const restrictTo = (names: readonly string[]): never =>
     ({ remove: new RegExp(`^(?!(?:${names.join('|')})$)`) }) as never;
   const isKnown = (algorithm: string): boolean =>
@@ -113,7 +115,7 @@ function selectAlgorithms(hop: SshHop, knownKeys: readonly KnownHostKey[]): Algo
 function logIn(client: Client, hop: SshHop, config: ConnectConfig): Promise<void> {
   return new Promise((resolve, reject) => {
     client.on('handshake', startConnectTimeout(hop, reject));
-    // A later error also closes the channel.
+    // An error after 'ready' needs no handling here, because it also closes the channel.
     client.on('ready', resolve).on('error', reject);
     client.on('close', () => reject(new Error('the connection was closed')));
     client.connect(config).setNoDelay(true);

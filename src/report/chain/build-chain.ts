@@ -20,7 +20,10 @@ import { createChainLog } from './chain-log.ts';
 import type { ChainSource } from './chain-source.ts';
 import { getActiveStepSpans, collectLabEvents, collectStepEvents } from './run-events.ts';
 
-/** Limits that keep the chain under a check readable. The HTML report and events.ndjson have the other events. */
+/**
+ * Limits on the number of events in a chain, so that it stays readable. The HTML report and events.ndjson have all
+ * events.
+ */
 const MAX_STEP_EVENTS = 3;
 const MAX_OBSERVED_EVENTS = 7;
 const MAX_SIGNAL_VALUES_PER_EVENT = 3;
@@ -28,8 +31,8 @@ const MAX_SIGNAL_VALUES_PER_EVENT = 3;
 type TypedChainEvent = ChainEvent & Pick<ReportChainEvent, 'type' | 'by'>;
 
 /**
- * Builds the chain of events from the faults before a check's decisive violation to the end of that violation. Returns
- * undefined if the check did not fail.
+ * Builds the chain of events for a failed check: a short chronological list that explains the failure. It starts at the
+ * faults before the main violation and ends with that violation. Returns undefined if the check did not fail.
  */
 export function buildChain(check: CheckResult, source: ChainSource): ReportChain | undefined {
   if (check.outcome !== 'fail' && check.outcome !== 'known') return undefined;
@@ -90,8 +93,8 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
 }
 
 /**
- * Returns the first period that met the condition of an `eventually` check in time, but was shorter than its `hold`
- * time.
+ * For an `eventually` check, returns the first period in which the condition became true before the deadline but did
+ * not stay true for the required `hold` time.
  */
 function findShortHold(
   { fromNs }: TimeSpan,
@@ -117,8 +120,9 @@ function findShortHold(
 }
 
 /**
- * Returns the span that explains a violation: the violation itself, or the origin of a signal that is only known at the
- * end of the run.
+ * Returns the time span that explains a violation. This is usually the violation itself. Some signals, such as lost
+ * writes, are computed only at the end of the run. For them, it is the period in which the damage happened (the
+ * signal's origin).
  */
 export function findRelevantSpan(
   violation: TimeSpan,
@@ -165,6 +169,7 @@ function getCoarsestResolutionNs(id: string, { context: { histories } }: ChainSo
     .reduce((max, { declared }) => Math.max(max, declared?.resolutionNs ?? 0), 0);
 }
 
+/** Returns the violation that best explains why the check failed. */
 function findDecisiveViolation({
   form,
   violations,
@@ -178,8 +183,8 @@ function findDecisiveViolation({
 }
 
 /**
- * Returns when the blamed signals last changed. This can be long before the violation, which is clipped to the check's
- * window.
+ * Returns the last time before the violation at which a signal that caused it changed. This can be much earlier than
+ * the violation, because violations are clipped to the check's window.
  */
 function findOnsetNs(violation: TimeSpan, blamedSignals: readonly SignalHistory[]): number {
   const changedNs = Math.max(
@@ -203,9 +208,9 @@ function findLeadInStartNs(atNs: number, source: ChainSource): number {
 }
 
 /**
- * Returns the events of all chain rules, most relevant first. The rules take turns, so that one busy protocol does not
- * crowd out the others. Rules whose signals caused the violation get twice as many turns. Other probes are skipped,
- * because they only show more symptoms.
+ * Returns the events that observers and probes contribute to the chain, most relevant first. The sources are
+ * interleaved round-robin, so that one busy protocol cannot fill the list. A source whose signals caused the violation
+ * gets twice the weight. Probes that did not cause it are skipped, because they only show more symptoms.
  */
 function collectObservedEvents(
   span: TimeSpan,
@@ -256,6 +261,10 @@ function sortByDistance(
   return events.toSorted((a, b) => distance(a) - distance(b));
 }
 
+/**
+ * Returns the chain events about the check itself: the start of the violation, the deadline, and the end of the
+ * violation.
+ */
 function collectCheckEvents(
   { form, budget, window, violations }: CheckResult,
   { fromNs, toNs }: TimeSpan,
@@ -302,7 +311,8 @@ function collectCheckEvents(
       text: `the time limit (${formatNs(allowedNs)}) expires`,
     });
   }
-  // Without a signal change, the violation ended only because the window or the known data ended.
+  // Report the end of the violation only if a signal changed to a known value then. Otherwise the violation was only
+  // cut off by the end of the window or of the data.
   const hasEnded = blamedSignals.some(
     (history) => history.fromNs.includes(toNs) && getSignalValueAt(history, toNs) !== null,
   );

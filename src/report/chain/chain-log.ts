@@ -5,7 +5,10 @@ import type { ChainLog, SignalChange } from '../../observe/chain.ts';
 import type { ChainSource } from './chain-source.ts';
 import { findLostFrames } from './lost-frames.ts';
 
-/** Returns the view of a time span that the chain rule of an observer or probe receives. */
+/**
+ * Creates the API through which an observer or probe plug-in looks up signal changes and lost frames in a time span.
+ * The plug-in uses it to contribute to the chain of events that explains a failed check.
+ */
 export function createChainLog(id: string, span: TimeSpan, source: ChainSource): ChainLog {
   const { histories } = source.context;
   return {
@@ -25,7 +28,10 @@ export function createChainLog(id: string, span: TimeSpan, source: ChainSource):
   };
 }
 
-/** Returns the keys of a signal instance, or undefined if the signal is neither `path` nor an instance of it. */
+/**
+ * Returns the keys in brackets of a signal name, such as `r1` and `r2` in `name["r1","r2"]`. Returns undefined if the
+ * name without its keys is not `path`.
+ */
 function parseSignalKeys(signal: string, path: string): SignalChange['keys'] | undefined {
   if (signal !== path && !signal.startsWith(`${path}[`)) return undefined;
   const [, first = '', , second = ''] = signal.split('"');
@@ -34,7 +40,10 @@ function parseSignalKeys(signal: string, path: string): SignalChange['keys'] | u
 
 interface KnownChange extends Pick<SignalChange, 'from' | 'to'> {
   readonly atNs: number;
-  /** Earlier than `atNs` if the signal was unknown just before the change. */
+  /**
+   * The earliest time at which the change may have happened. It is before `atNs` if the signal was unknown just before
+   * the change.
+   */
   readonly earliestNs: number;
 }
 

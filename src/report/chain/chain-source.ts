@@ -4,7 +4,7 @@ import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import type { FrameTransit } from '../frame-transits.ts';
 
-/** The data from which chains of events are built. */
+/** The run data that is needed to build a chain of events, the chronological list that explains a failed check. */
 export interface ChainSource {
   readonly run: RunFile;
   readonly events: readonly RunEvent[];

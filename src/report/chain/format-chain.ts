@@ -2,7 +2,7 @@ import { formatCount } from '../../check/format.ts';
 import { alignColumns } from '../columns.ts';
 import type { ReportChain, ReportChainEvent } from '../report.ts';
 
-/** Formats a chain as plain text, with one line per event. */
+/** Formats the chain of events that explains a failed check as plain text, with one line per event. */
 export function formatChainLines(chain: ReportChain | undefined): readonly string[] {
   if (chain === undefined) return [];
   const rows = chain.events.map((event) => [formatChainEventTime(event), formatChainEvent(event)]);

@@ -8,7 +8,7 @@ import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import { NON_DELAYING_QUANTITIES, type FrameTransit } from '../frame-transits.ts';
 import type { ChainSource } from './chain-source.ts';
 
-/** Protocols are designed to tolerate the loss of a single frame. */
+/** The shortest loss streak that is reported. Protocols are designed to tolerate the loss of a single frame. */
 const MIN_CONSECUTIVE_LOSSES = 2;
 
 interface LossStreak extends WireDirection {
@@ -17,7 +17,10 @@ interface LossStreak extends WireDirection {
   count: number;
 }
 
-/** Implements `ChainLog.losses`. */
+/**
+ * Returns one chain event for each streak of consecutive lost frames of a protocol. The callback maps a frame's summary
+ * to a plural noun such as "VRRP advertisements", or to undefined to ignore the frame. Implements `ChainLog.losses`.
+ */
 export function findLostFrames(
   protocol: string,
   getPluralName: (summary: string) => string | undefined,
@@ -48,7 +51,7 @@ export function findLostFrames(
   );
 }
 
-/** An event that marks frames missing from the log, for all links or for one. */
+/** An event that says that captured frames are missing from the event log, for all links or for one link direction. */
 type CaptureGap = Extract<RunEvent, { type: 'gap' | 'frames-left-out' }>;
 
 function isCaptureGap(event: RunEvent): event is CaptureGap {
@@ -56,8 +59,8 @@ function isCaptureGap(event: RunEvent): event is CaptureGap {
 }
 
 /**
- * Finds runs of consecutive lost frames. A frame with an unknown outcome ends a streak. So does a capture gap, during
- * which a frame may have been delivered.
+ * Finds streaks of consecutive lost frames. A frame with an unknown outcome ends a streak. A capture gap also ends it,
+ * because a frame may have been delivered during the gap.
  */
 function findLossStreaks(
   frames: readonly FrameTransit[],
@@ -89,7 +92,7 @@ function findLossStreaks(
  * be mistaken for a later one.
  */
 function mayBeDelayed(streak: LossStreak, { result }: ChainSource): boolean {
-  // A run that ended early has no verification of its last faults.
+  // If the run ended early, its last faults were never measured, so any of them may have added delay.
   if (result.endReason !== 'completed') return true;
   return result.dose.faults.some(
     ({ window, doses }) =>

@@ -15,8 +15,8 @@ export function getActiveStepSpans({
 }
 
 /**
- * Returns the start and end events of the steps that were active in a span. A start is included even if it is before
- * the span.
+ * Returns chain events for the start and the end of each step that was active during `span`. The start of a step is
+ * included even if it is before `span`.
  */
 export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly ChainEvent[] {
   const { run, context } = source;
@@ -35,7 +35,10 @@ export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly
   });
 }
 
-/** Returns the events that need no observer: daemons that started or exited, nodes that went down, and lost records. */
+/**
+ * Returns the chain events that the lab reports without an observer: daemon starts and exits, node shutdowns, and gaps
+ * in the recorded data.
+ */
 export function collectLabEvents(span: TimeSpan, { events }: ChainSource): readonly ChainEvent[] {
   return events.flatMap((event) => {
     const atNs = event.t;

@@ -7,8 +7,8 @@ import type { PageLane } from './page-data.ts';
 type LaneValues = Pick<PageLane, 'name' | 'type' | 'steps'>;
 
 /**
- * Returns the values of a lane that mean an outage or another fault, such as `false` for `ping.ok` and `true` for
- * `arp.conflict`. The list is empty if no value is known to be bad.
+ * Returns the values of a lane (a signal's row in the timeline) that mean an outage or another fault. Examples are
+ * `false` for `ping.ok` and `true` for `arp.conflict`. The list is empty if no value is known to be bad.
  */
 export function findBadValues(lane: LaneValues, plan: Plan): readonly SignalValue[] {
   const preference = getSignalDirection(lane.name, plan);
@@ -20,7 +20,8 @@ export function findBadValues(lane: LaneValues, plan: Plan): readonly SignalValu
     ...new Set(lane.steps.filter((value, i) => i % 2 === 1 && value !== null)),
   ];
   if (preference === 'one') {
-    // A lab that is ready with two masters was designed that way.
+    // The count should be 1, as with the number of masters. Its initial value is accepted too unless it is 0, because a
+    // lab that starts with two masters was designed that way.
     return distinctValues.filter(
       (value) => value !== 1 && (value === 0 || value !== lane.steps[1]),
     );
@@ -39,8 +40,9 @@ function getPreferredBoolean(preference: SignalPreference): boolean | undefined 
 }
 
 /**
- * Returns the value that `ready`, `always` and `never` require, if they agree. It overrides the declared direction: in
- * an isolation test with `never: ping.ok`, a working ping is the fault.
+ * Returns the value that the scenario's `ready` conditions and its `always` and `never` checks require of a boolean
+ * signal, if they all agree. This overrides the signal's declared preference. For example, with `never: ping.ok`, a
+ * working ping is the bad value.
  */
 function findRequiredValue(path: string, { ready, checks }: Plan): boolean | undefined {
   const required = new Set([

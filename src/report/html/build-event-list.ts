@@ -15,7 +15,7 @@ import { findLastingChanges } from './probe-noise.ts';
 const MAX_LINES = 20_000;
 /** Lines within this time of a fault's start or end, or of a violation, have priority. */
 const PRIORITY_DISTANCE_MS = 3000;
-/** The limit per check, for checks that are violated again and again. */
+/** Only this many violations of each check are used to rank the lines. */
 const MAX_VIOLATIONS_PER_CHECK = 300;
 
 /** Matches the counters that precede the action in every fault's nftables rules. */
@@ -87,11 +87,11 @@ interface EventLineContext {
   readonly visibleSignals: ReadonlySet<string>;
   readonly histories: SignalHistories;
   readonly topology: Topology;
-  /** See `findLastingChanges`. */
+  /** For noisy probe signals, the times of the changes that lasted long enough to matter. See `findLastingChanges`. */
   readonly lastingChangeTimes: ReadonlyMap<string, ReadonlySet<number>>;
   /** The description of each step, by ID. */
   readonly stepDescriptions: ReadonlyMap<string, string>;
-  /** The `boundaryKey` of the start and the end of each step. */
+  /** A key for the start and for the end of each step, made of the step ID and the scheduled time. */
   readonly stepBoundaryKeys: ReadonlySet<string>;
 }
 
@@ -211,7 +211,10 @@ function limitLines(
   return { lines: chosen, leftOut: lines.length - chosen.length };
 }
 
-/** Longer than any run, so that a line's priority class always outweighs its distance. */
+/**
+ * The rank offset between priority classes. It is longer than any run, so a line's class always counts more than its
+ * distance to a fault or violation.
+ */
 const RANK_OFFSET_MS = 1e12;
 
 /** Returns the sorted start and end times of faults and violations. */

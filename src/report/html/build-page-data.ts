@@ -16,7 +16,7 @@ import { buildFrameTracks } from './tracks.ts';
 export function buildPageData(source: ReportSource, report: Report): PageData {
   const { run, events, result } = source;
   const { histories, times } = source.context;
-  // A lab that never became ready can show only its setup, which lies before time 0.
+  // Time 0 is when the lab became ready. If it never did, show the setup phase, which has negative times.
   const span = { fromNs: times.ready ? 0 : Math.min(0, events[0]?.t ?? 0), toNs: result.endNs };
   const activeSpans = [...times.steps.values()].flatMap(({ active }) => active);
   const lanes = buildLanes({ histories, plan: run.plan, report, span });

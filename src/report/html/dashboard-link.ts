@@ -1,7 +1,7 @@
 /**
- * The name of the meta element that links a report to the dashboard. A report cannot test whether a file exists, so it
- * records where it was written: the directory names from the dashboard's directory down to the run directory, such as
- * ['reports', 'nightly', 'flaky-wan-1']. It shows the link only while its URL still matches that path.
+ * The name of the meta element from which a report builds its link to the dashboard. A page cannot test whether a file
+ * exists. The element therefore records the directories from the dashboard down to the report, such as
+ * 'reports/nightly/flaky-wan-1'. The report shows the link only if its URL still matches that path.
  */
 
 export const DASHBOARD_META_NAME = 'chaos-dashboard';
@@ -13,7 +13,10 @@ const DASHBOARD_META_PATTERN = new RegExp(
   'u',
 );
 
-/** Returns report.html with the path recorded in its head. Replaces a path that was recorded before. */
+/**
+ * Returns report.html with a meta element that records its path relative to the dashboard. Replaces an existing
+ * element.
+ */
 export function withDashboardPath(html: string, path: readonly string[]): string {
   const start = html.indexOf(GENERATOR_META);
   if (start < 0) return html;

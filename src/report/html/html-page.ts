@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { escapeMarkupAndQuotes } from '../escape-text.ts';
 import { GENERATOR_META } from './dashboard-link.ts';
 
-/** The build output of a `page` folder, from main.tsx and page.css. */
+/** The bundled JavaScript and CSS of a page. They are built from main.tsx and page.css in a `page` folder. */
 export interface PageAssets {
   readonly script: string;
   readonly style: string;

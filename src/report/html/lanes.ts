@@ -12,10 +12,11 @@ import { findBadValues } from './bad-values.ts';
 import { MIXED_VALUE, type PageLane } from './page-data.ts';
 
 /**
- * A lane with more changes is reduced to buckets. The limit is well above the width of a screen, to allow zooming in.
+ * The maximum number of value changes ("steps") in a lane. A lane with more is downsampled to time buckets. The limit
+ * is well above the width of a screen in pixels, to allow zooming in.
  */
 const MAX_STEPS_PER_LANE = 20_000;
-/** The limit for all lanes together, and the minimum that each lane gets when there are very many. */
+/** The maximum number of steps in all lanes together. Each lane still gets at least `MIN_STEPS_PER_LANE`. */
 const MAX_TOTAL_STEPS = 800_000;
 const MIN_STEPS_PER_LANE = 3000;
 /** A signal that the scenario does not reference gets no lane if it changes more often than this. */
@@ -28,7 +29,10 @@ interface LaneSource {
   readonly span: TimeSpan;
 }
 
-/** Builds a lane for each state, count and boolean signal that changed or that a check or measure reads. */
+/**
+ * Builds the lanes of the timeline. A lane is a row that shows one signal over time. A state, count or boolean signal
+ * gets a lane if it changed, or if a check or measure reads it.
+ */
 export function buildLanes({ histories, plan, report, span }: LaneSource): PageLane[] {
   const referenced = getReferencedSignals(plan);
   const probes = new Set(plan.probes.map(({ id }) => id));
@@ -69,7 +73,10 @@ export function getReferencedSignals(plan: Plan): ReadonlySet<string> {
   return new Set(signalReaders.flatMap(({ expression }) => getSignalPaths(expression)));
 }
 
-/** Returns the part of a history that lies in the span. The first step is moved to the start of the span. */
+/**
+ * Converts the part of a signal history within `span` to a flat array of alternating times (ms) and values. The first
+ * time is the start of the span.
+ */
 export function getLaneSteps({ fromNs, values }: SignalHistory, span: TimeSpan): SignalValue[] {
   const startMs = span.fromNs / 1e6;
   const steps: SignalValue[] = [];

@@ -8,7 +8,10 @@ import type { PageLane } from './page-data.ts';
 
 const RESPONSE_LABELS = { acked: 'acknowledged', failed: 'rejected', unknown: 'unknown' } as const;
 
-/** Builds a lane for each client. It shows the response to each write, and which acknowledged writes were lost. */
+/**
+ * Builds a timeline row (lane) for each database client of a ledger probe. The lane shows the response to each write,
+ * and which acknowledged writes were lost.
+ */
 export function buildLedgerLanes(ledgers: readonly LedgerStats[], span: TimeSpan): PageLane[] {
   return ledgers.flatMap((stats) =>
     stats.clients.map(({ client, told: responses, lost }): PageLane => {

@@ -3,7 +3,7 @@ import type { OmittedViolations } from './page-data.ts';
 
 /** The number of violations that a reader can step through individually. */
 const MAX_VIOLATIONS = 500;
-/** The number of time slices that a wide screen can distinguish. */
+/** The assumed width of a wide screen. Omitted violations that are less than one column apart are drawn as one span. */
 const PIXEL_COLUMNS = 3000;
 
 /** Limits the violations of a check for the HTML report. The omitted violations are merged into spans for drawing. */

@@ -10,7 +10,7 @@ import { findProbeKind } from '../../probe/registry.ts';
 import { limitSteps, getLaneSteps } from './lanes.ts';
 import type { PageMatrix } from './page-data.ts';
 
-/** The limit for all pairs of a matrix together. */
+/** The maximum number of value changes that one matrix stores, for all its node pairs together. */
 const MAX_STEPS = 200_000;
 
 /** Builds a reachability matrix for each probe that tests pairs of nodes. */

@@ -1,8 +1,8 @@
 import type { PageData, PageLane, PageLine, PagePlot, PageSeries, PageTrack } from './page-data.ts';
 
 /**
- * The stored form of the page data. Repeated values are stored once, and each time is the µs since the previous one.
- * This needs a third of the bytes and is still plain JSON.
+ * The compact form in which report.html embeds the page data. Repeated values are stored once, and times are
+ * delta-encoded in µs. It is about a third of the size and is still plain JSON.
  */
 export interface PackedPageData extends Omit<PageData, 'lanes' | 'log' | 'plots' | 'tracks'> {
   readonly lanes: readonly PackedLane[];

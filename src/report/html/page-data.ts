@@ -2,8 +2,8 @@ import type { Report, ReportSpan } from '../report.ts';
 import type { PageNetwork } from './network/network-data.ts';
 
 /**
- * The data that report.html embeds. It is plain JSON and stays small for a run of any length. Times are in ms since
- * ready.
+ * The data that report.html embeds. It is plain JSON and stays small for a run of any length. Times are in ms since the
+ * lab became ready.
  */
 export interface PageData {
   readonly report: Report;
@@ -47,6 +47,7 @@ export interface OmittedViolations {
   readonly spans: readonly ReportSpan[];
 }
 
+/** A step of the scenario, as drawn in the timeline. */
 export interface PageStep {
   readonly id: string;
   readonly describe: string;
@@ -60,7 +61,7 @@ export interface PageStep {
 /** The value of a lane during a period in which the signal changed too fast to be drawn. */
 export const MIXED_VALUE = '~';
 
-/** A boolean, count or state signal. */
+/** A lane: a timeline row that shows one boolean, count or state signal. */
 export interface PageLane {
   readonly name: string;
   /** The observer or probe that publishes the signal. */
@@ -73,13 +74,13 @@ export interface PageLane {
   readonly isReferenced: boolean;
   /** The values that mean an outage or another fault. They are drawn in red. */
   readonly badValues?: readonly (number | string | boolean | null)[];
-  /** Set if the states are the results of a ledger client's writes, which have fixed colors. */
+  /** Set if the lane shows the write results of a database client. These states have fixed colors. */
   readonly isLedger?: true;
   /** Alternating times and values. Each value lasts until the next time. null means unknown. See also `MIXED_VALUE`. */
   readonly steps: readonly (number | string | boolean | null)[];
 }
 
-/** The control frames of one protocol that entered one direction of a link. */
+/** A timeline row that shows the control-plane frames of one protocol in one direction of a link. */
 export interface PageTrack {
   /** For example 'vrrp, sw-a to sw-b'. */
   readonly name: string;
@@ -110,6 +111,7 @@ export interface PageSeries {
   readonly toMs: number;
 }
 
+/** One line of the report's event list. */
 export interface PageLine {
   readonly t: number;
   /**

@@ -22,7 +22,10 @@ interface PlotSource {
   readonly histories: SignalHistories;
   readonly plan: Plan;
   readonly span: TimeSpan;
-  /** The periods with active faults. They ensure that no effect is drawn before its cause. */
+  /**
+   * The periods with active faults. Plot points are split at their boundaries, so that an effect is never drawn before
+   * the fault that caused it.
+   */
   readonly activeSpans: readonly TimeSpan[];
 }
 

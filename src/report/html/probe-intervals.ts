@@ -2,7 +2,7 @@ import { findLastChangeIndex, type SignalHistory } from '../../check/signal-hist
 import type { TimeSpan } from '../../check/value-intervals.ts';
 import type { ProbeSecond } from '../../events/events.ts';
 
-/** One second of a probe, or the part of it up to the start or end of a fault. */
+/** A one-second bucket of probe results, or a part of it if the bucket is split where a fault starts or ends. */
 interface ProbeInterval<T> extends TimeSpan {
   readonly value: T | null;
 }
@@ -10,8 +10,9 @@ interface ProbeInterval<T> extends TimeSpan {
 const NS_PER_S = 1e9;
 
 /**
- * Returns the loss in one second. If a fault starts or ends within it, the second is split, so that no loss appears
- * before its cause. The send times of lost packets come from the history of `answered`.
+ * Returns the packet loss in a one-second bucket of probe results. The bucket is split where a fault starts or ends, so
+ * that no loss is drawn before its cause. The send times of the lost packets come from the history of the probe's
+ * `answered` signal.
  */
 export function getLossIntervals(
   bucket: ProbeSecond,
@@ -38,7 +39,10 @@ export function getLossIntervals(
   });
 }
 
-/** Returns the send times of unanswered packets: one per `intervalNs` while `answered` is false. */
+/**
+ * Returns the send times of the lost packets. It assumes one packet per `intervalNs` while the probe's `answered`
+ * signal is false.
+ */
 function getLostPacketTimes(
   { fromNs, values }: SignalHistory,
   span: TimeSpan,
@@ -49,7 +53,7 @@ function getLostPacketTimes(
     const [from = 0, to = span.toNs] = [fromNs[i], fromNs[i + 1]];
     if (from >= span.toNs) break;
     if (values[i] !== false) continue;
-    // The next answered packet may have been sent slightly early.
+    // Stop half an interval early, because the next answered packet may have been sent slightly ahead of schedule.
     for (let ns = from; ns < Math.min(to - intervalNs / 2, span.toNs); ns += intervalNs) {
       if (ns >= span.fromNs) lostTimesNs.push(ns);
     }
@@ -57,13 +61,13 @@ function getLostPacketTimes(
   return lostTimesNs;
 }
 
-/** The normal variation of the maximum delay per second on a link without faults. */
+/** The increase in maximum delay between adjacent buckets that counts as noise: 20 % plus 1 ms. */
 const DELAY_NOISE = { ratio: 1.2, ns: 1e6 } as const;
 
 /**
- * Returns the intervals of the delay plot. Delays are only known per second. If a second contains a fault boundary and
- * its delay is higher than in an adjacent second, the delay is assigned to the part with the most active faults. The
- * rest of that second is unknown.
+ * Returns the intervals of the delay plot. Delays are known only per one-second bucket. A bucket is split if a fault
+ * starts or ends in it and its delay is clearly higher than in an adjacent bucket. The delay is then assigned to the
+ * part with the most active faults, and the other parts are unknown.
  */
 export function getDelayIntervals(
   buckets: readonly ProbeSecond[],

@@ -6,17 +6,17 @@ import {
 import { getSignalName } from '../../observe/signal-preference.ts';
 import type { Plan } from '../../plan/plan.ts';
 
-/** A probe signal with more changes than this would fill the event list. */
+/** A probe signal with more changes than this counts as noisy, because it would fill the event list. */
 const NOISY_CHANGE_COUNT = 20;
-/** A value is lasting if it stays for this long, and for more than two packets. */
+/** A change counts as lasting if the new value stays for this long, and for more than two packet intervals. */
 const MIN_LASTING_NS = 500e6;
 const MIN_LASTING_PACKETS = 2.5;
-/** If a signal has more lasting changes than this, only its longer episodes count as lasting. */
+/** If a signal has more lasting changes than this, the required duration is doubled until few enough remain. */
 const MAX_LASTING_CHANGES = 12;
 
 /**
- * Finds the probe signals that change with single packets. For each one, returns the times (ns) at which it changed to a
- * different lasting value. The event list shows those changes by default, and hides the others.
+ * Finds the noisy probe signals, which can change with every packet. For each of them, returns the times (ns) of the
+ * changes that lasted. The report's event list shows only those changes by default.
  */
 export function findLastingChanges(
   histories: SignalHistories,

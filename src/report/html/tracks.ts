@@ -8,7 +8,10 @@ import type { PageTrack } from './page-data.ts';
 /** Above this limit, only a sample of the delivered frames is drawn. Lost frames are always drawn. */
 const MAX_TICKS = 3000;
 
-/** Builds a track of delivered and lost control frames for each protocol and direction on the links with faults. */
+/**
+ * Builds the timeline rows (tracks) of delivered and lost control-plane frames. There is one track per protocol and
+ * direction on each link with faults.
+ */
 export function buildFrameTracks(
   frames: readonly FrameTransit[],
   plan: Plan,
@@ -26,7 +29,10 @@ export function buildFrameTracks(
     );
 }
 
-/** ARP repeats its requests constantly, so the protocols that make decisions are listed first. */
+/**
+ * ARP tracks are listed last. ARP repeats its requests constantly and explains less than routing and election
+ * protocols.
+ */
 function isArpTrack({ name }: PageTrack): boolean {
   return name.startsWith('arp');
 }

@@ -1,6 +1,6 @@
 /**
- * Converts a node's network configuration to stable text lines that can be compared. iproute2 mixes settings with
- * protocol state, timers and counters in one object. Only the settings are kept.
+ * One object in the JSON output of iproute2. It mixes settings with protocol state, timers and counters. This file
+ * converts only the settings to stable text lines that can be compared.
  */
 
 type IprouteObject = Readonly<Record<string, unknown>>;
@@ -29,8 +29,9 @@ const LINK_SETTINGS: readonly string[] = [
 const CARRIER_FLAGS: readonly string[] = ['LOWER_UP', 'NO-CARRIER', 'M-DOWN', 'RUNNING', 'DORMANT'];
 
 /**
- * The runtime state that each link kind reports among its settings: STP on bridges, LACP and active ports on bonds, and
- * open queues on taps. Anything that `ip link` accepts counts as a setting (ip/iplink_*.c, iptuntap.c).
+ * The keys to ignore for each link kind, because they hold runtime state: STP on bridges, LACP and active ports on
+ * bonds, and open queues on taps. Anything that `ip link` accepts as an argument counts as a setting (ip/iplink_*.c,
+ * iptuntap.c).
  */
 const STATE_KEYS_BY_KIND: Readonly<Record<string, readonly string[]>> = {
   bridge: [

@@ -45,8 +45,8 @@ const ROUTES_SCRIPT = ['-4', '-6']
   .join(' && ');
 
 /**
- * Lists the root, ingress and egress filters of each interface that has a qdisc. An interface that has just disappeared
- * has none. Containers use `noqueue` by default, which accepts no filters.
+ * Lists the root, ingress and egress tc filters of each interface. An interface that disappears in the meantime prints
+ * no filters. Interfaces with `noqueue`, the default in containers, are skipped because that qdisc accepts no filters.
  */
 const FILTERS_SCRIPT = `set -f
 for name in $(tc qdisc show | sed -n '/^qdisc noqueue/!s/.* dev \\([^ ]*\\).*/\\1/p' | sort -u); do
@@ -55,7 +55,7 @@ done`;
 
 const ADDRESS_CATEGORY = 'addresses';
 
-/** Each category becomes at most one line in the report. */
+/** The commands that read a node's network state, by category. The changes in one category are reported as one line. */
 const NETWORK_QUERIES: Readonly<Record<string, NetworkQuery>> = {
   'nftables rules': { script: 'nft --stateless list ruleset', parseOutput: formatNftRules },
   'queueing disciplines': {
@@ -77,7 +77,7 @@ const NETWORK_QUERIES: Readonly<Record<string, NetworkQuery>> = {
   },
   'routing rules': { script: 'ip -4 rule show && ip -6 rule show', parseOutput: splitLines },
   'kernel settings': {
-    // The available congestion control algorithms belong to the host, which loads them on demand.
+    // The list of available congestion control algorithms is excluded, because the host loads them on demand.
     script: `grep -r '' /proc/sys/net/ipv4 /proc/sys/net/ipv6 2>/dev/null |
       grep -v -e stable_secret -e /route/ -e /tcp_available_ | sort`,
     parseOutput: splitLines,
@@ -98,7 +98,7 @@ interface DockerFileChange {
   readonly Kind: number;
 }
 
-/** The other kinds are added (1) and deleted (2). */
+/** Docker's change kind for a modified file. The other kinds are added (1) and deleted (2). */
 const CHANGE_KIND_MODIFIED = 0;
 
 export async function readLabSnapshot(lab: AttachedLab): Promise<LabSnapshot> {
@@ -205,9 +205,9 @@ function describeFile(path: string): string {
 }
 
 /**
- * Compares snapshots from before and after a run: 'r1: queueing disciplines: + kind tbf ...'. A line counts as changed
- * only if it is in all snapshots of one side and in none of the other. Transient lines, such as a check script or a
- * lease, are normal activity.
+ * Compares snapshots from before and after a run, and returns lines such as 'r1: queueing disciplines: + kind tbf ...'.
+ * A line counts as added only if it is in every later snapshot and in no earlier one, and the reverse for a removed
+ * line. This ignores short-lived entries, such as a health check process or a DHCP lease.
  */
 export function diffLabSnapshots(
   before: readonly LabSnapshot[],
@@ -276,8 +276,8 @@ function onlyIn(
 const extractAddress = (line: string): string => line.split(' ')[1] ?? '';
 
 /**
- * Finds the addresses that moved from one node to another. Daemons (VRRP, Pacemaker) move them, and need not move them
- * back.
+ * Finds the addresses that moved from one node to another. They are not leftovers: failover daemons (VRRP, Pacemaker)
+ * move them, and may not move them back.
  */
 function findFloatingAddresses(
   before: readonly LabSnapshot[],

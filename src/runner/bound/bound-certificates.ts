@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { TopologyNode } from '../../lab/topology.ts';
 import { readBoundContents } from './bound-files.ts';
 
+/** An X.509 certificate in a host file that the lab mounts into a node (`binds`). */
 export interface BoundCertificate {
   /** The path of the file inside the node. */
   readonly path: string;
@@ -16,8 +17,8 @@ const PEM_CERTIFICATE_PATTERN =
 const ASN1_SEQUENCE_TAG = 0x30;
 
 /**
- * Reads the X.509 certificates that a node binds: DER files, and PEM blocks in any file, such as a chain or an OpenVPN
- * profile.
+ * Reads the X.509 certificates in a node's mounted files: DER files, and PEM blocks in any file, such as a certificate
+ * chain or an OpenVPN profile.
  */
 export function readBoundCertificates(node: TopologyNode): readonly BoundCertificate[] {
   return Array.from(readBoundContents(node), ({ target, bytes }) => {

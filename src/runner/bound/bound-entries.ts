@@ -13,16 +13,19 @@ import type { Stats } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Topology, TopologyBind, TopologyNode } from '../../lab/topology.ts';
 
-/** A file, directory or link at or below the source of a bind. */
+/**
+ * A file, directory or symbolic link that a lab mounts into a node (`binds`). It is the bind source itself, or is
+ * inside it.
+ */
 export interface BoundEntry {
   /** The path on the host. */
   readonly path: string;
   /** The path relative to the bind source. It is '' for the source itself. */
   readonly relativePath: string;
   /**
-   * Symbolic links are followed, because they may point outside the bind source. A dangling link (an editor's, or one
-   * to a path in the node) or a cyclic link stays a link. `other` is a socket, pipe or device, which belongs to the
-   * host.
+   * Symbolic links are followed, because they may point outside the bind source. The type is `link` only for a cyclic
+   * or dangling link, such as an editor's lock file or a link to a path in the node. `other` is a socket, pipe or
+   * device, which is not copied into the node.
    */
   readonly type: 'directory' | 'file' | 'link' | 'other';
   readonly stats: Stats;

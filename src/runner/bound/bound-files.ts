@@ -10,10 +10,10 @@ import { walkBoundEntries, findBoundFile } from './bound-entries.ts';
 /** Matches configuration files, by directory or by extension. */
 const CONFIG_PATH_PATTERN =
   /^\/etc\/(?:frr|keepalived|haproxy|nginx|bird|corosync|conntrackd|dnsmasq\.d)\/|^\/etc\/(?:hosts|resolv\.conf)$|\.(?:conf|cfg|cnf|ini|nft|rules)$/u;
-/** Key files, which are binary. */
+/** Matches binary key files, which must not be converted even though they are in a configuration directory. */
 const BINARY_KEY_PATTERN = /\/authkey$/u;
 const SHEBANG = '#!';
-/** A script that is run as `sh setup.sh` needs no shebang. */
+/** Matches scripts by extension, because a script that is run as `sh setup.sh` may have no shebang. */
 const SCRIPT_NAME_PATTERN = /\.(?:sh|bash|py|pl)$/u;
 /** A larger file is not a configuration file, and is copied unchanged. */
 const MAX_TEXT_BYTES = 2 ** 20;
@@ -23,6 +23,7 @@ const MAX_FILES_PER_BIND = 5000;
 const OWNER_WRITE = 0o200;
 const ANY_EXECUTE = 0o111;
 
+/** A bound file: a host file that a lab mounts into a node with `binds`. */
 interface BoundFile {
   readonly file: string;
   /** The path inside the node. */
@@ -33,8 +34,8 @@ interface BoundFile {
 }
 
 /**
- * Converts copies of configuration files and scripts to UTF-8 with Unix line endings. Daemons read files byte for byte,
- * so a byte-order mark would become part of the first keyword, and a carriage return part of the last.
+ * Converts the run's copies of configuration files and scripts to UTF-8 with Unix line endings. Otherwise a daemon
+ * would read a byte-order mark as part of the first keyword, and a carriage return as part of the last word of a line.
  */
 export function normalizeBoundFiles(topology: Topology, directory: string): void {
   for (const { file, pathInNode, type, sizeBytes } of walkBoundFiles(topology, directory)) {
@@ -151,7 +152,10 @@ export function createBoundFileReader(node: TopologyNode): BoundFileReader {
   };
 }
 
-/** Yields every regular file that a node binds, with its path in the node. Empty and very large files have no bytes. */
+/**
+ * Yields the content of every regular file that is mounted into a node, with its path in the node. The content is empty
+ * for a file larger than `MAX_TEXT_BYTES`.
+ */
 export function* readBoundContents(
   node: TopologyNode,
 ): Iterable<{ readonly target: string; readonly bytes: Buffer }> {
@@ -190,7 +194,10 @@ function mayBeText(bytes: number): boolean {
   return bytes > 0 && bytes <= MAX_TEXT_BYTES;
 }
 
-/** @param directory the base of relative bind sources */
+/**
+ * Yields the files that are mounted into the given nodes.
+ * @param directory the base of relative bind sources
+ */
 function* walkBoundFiles(
   { nodes }: Pick<Topology, 'nodes'>,
   directory: string,

@@ -11,7 +11,10 @@ const ANY_EXECUTE = 0o111;
 /** Matches the directories in which images install their programs. */
 const IMAGE_PROGRAM_PATH = /^\/(?:s?bin|lib|usr\/(?!local\/))/;
 
-/** Returns warnings about bound files that will have no effect, based only on the files themselves. */
+/**
+ * Returns warnings about configuration files and scripts that are mounted into nodes but will have no effect. Reads
+ * only the files, and starts nothing.
+ */
 export function getServiceNotices({ nodes }: Topology): readonly IgnoredSetting[] {
   return nodes.flatMap((node) => [...getConfigurationNotices(node), ...getScriptNotices(node)]);
 }
@@ -54,7 +57,10 @@ function checkHostProgram(node: TopologyNode, program: string): readonly Ignored
   return [{ node: node.name, key: 'binds', message, position: node.position }];
 }
 
-/** Reports the variables and bound files that built-in images ignore. */
+/**
+ * Returns warnings about environment variables and mounted files that are ignored because a built-in image replaces the
+ * node's original image.
+ */
 export function getReplacementNotices({ nodes }: Topology): readonly IgnoredSetting[] {
   return nodes.flatMap((node) => {
     let texts: BoundFileContents | undefined;

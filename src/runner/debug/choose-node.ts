@@ -5,7 +5,7 @@ import { didYouMean } from '../../scenario/suggest-name.ts';
 /** Images without daemons or routes, which have little to inspect. */
 const IMAGES_WITHOUT_DAEMONS = ['', 'bridge', 'linux'];
 
-/** @throws ChaosError 'usage' */
+/** @throws ChaosError 'usage' if the lab has no node with this name */
 export function checkNodeExists({ topology }: Plan, name: string): void {
   const names = topology.nodes.map((node) => node.name);
   if (names.includes(name)) return;

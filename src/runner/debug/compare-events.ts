@@ -1,11 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RunEvent } from '../../events/events.ts';
 
-/** The result of comparing a replay with its stored run up to a moment. */
+/** The result of comparing the events of a replay with those of the stored run, up to a given time. */
 export interface EventComparison {
   /** The number of equal events at the start. */
   readonly equalCount: number;
-  /** The first pair that differs. A side is undefined if that run has no more events before the moment. */
+  /**
+   * The first pair of events that differ. An event is undefined if its run has no more events before the given time.
+   */
   readonly difference?: {
     readonly atNs: number;
     readonly stored: RunEvent | undefined;
@@ -31,7 +33,10 @@ export function compareEvents(
   }
 }
 
-/** Excludes events at exactly `untilNs`, because they may be caused by the hold. */
+/**
+ * Returns the events before `untilNs`. Events at exactly that time are excluded, because pausing the replay may have
+ * caused them.
+ */
 function eventsUntil(events: readonly RunEvent[], untilNs: number): readonly RunEvent[] {
   const end = events.findIndex(({ t }) => t >= untilNs);
   return end < 0 ? events : events.slice(0, end);

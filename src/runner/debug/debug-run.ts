@@ -27,7 +27,7 @@ export interface DebugTarget {
   readonly moment: DebugMoment;
 }
 
-/** A replay whose timeline has stopped. */
+/** A replay whose timeline is paused while its lab keeps running. */
 export interface PausedReplay {
   /** The lab's name in `chaos lab list`. */
   readonly lab: string;
@@ -39,7 +39,11 @@ export interface PausedReplay {
 
 type LabOpenMessage = Extract<EngineMessage, { type: 'lab-open' }>;
 
-/** @throws ChaosError 'usage' | 'not-found' | 'invalid' */
+/**
+ * Reads a stored run for `chaos debug`, and chooses the time at which its replay pauses.
+ * @param at the value of `--at`
+ * @throws ChaosError 'usage' | 'not-found' | 'invalid'
+ */
 export async function readDebugTarget(
   directory: string,
   at: string | undefined,
@@ -80,8 +84,8 @@ export async function readDebugTarget(
 }
 
 /**
- * Replays a run up to the moment, and holds its lab until `use` returns. The replay is written to a temporary
- * directory, so it does not appear in a history or a gate.
+ * Replays a run up to the target time, and keeps its lab running until `action` returns. The replay is written to a
+ * temporary directory, so the run history and `chaos gate` do not see it.
  */
 export async function withPausedReplay<T>(
   target: DebugTarget,

@@ -21,12 +21,16 @@ export interface RunToDebug {
   readonly stepIds: readonly string[];
 }
 
-/** The distance from the start or end of a step or violation. The engine needs some time to stop the timeline. */
+/**
+ * The replay stops at most this far inside a step or violation, measured from its start or end. The margin exists
+ * because the engine needs some time to stop the timeline.
+ */
 const MARGIN_NS = 100e6;
-/** With this much delay, a step that is scheduled for exactly the given time has started. */
+/** Added to a requested time, so that a step scheduled for exactly that time has already started. */
 const START_OFFSET_NS = 1e6;
 
 /**
+ * Chooses the lab time at which `chaos debug` stops the replay.
  * @param at a time or a step. Undefined selects the first violation.
  * @throws ChaosError 'usage', with the valid choices
  */
@@ -74,7 +78,7 @@ function momentWithoutReady(hasReadyTimeout: boolean, at: string | undefined): D
   });
 }
 
-/** Returns the end of the observation. After it, the lab is torn down. */
+/** Returns the time at which the run stopped observing the lab. After that time, the lab is torn down. */
 function findEndNs(events: readonly RunEvent[]): number {
   const end = events.find(
     (event) => event.type === 'phase' && ['settled', 'tear-down'].includes(event.phase),
@@ -130,7 +134,7 @@ function momentAtTime(run: RunToDebug, text: string): DebugMoment {
       hint: getTimeReferenceHint(text, run.stepIds) ?? formatChoicesHint(run),
     });
   }
-  // Reports round long times to 100 ms.
+  // Allow a time slightly after the last event, because reports round long times to 100 ms.
   const lastNs = run.events.at(-1)?.t ?? 0;
   if (atNs > lastNs + MARGIN_NS) {
     throw new ChaosError('usage', `--at: ${text} is after the end of the run`, {
@@ -186,7 +190,7 @@ export interface UnfinishedStep {
   readonly id: string;
   /** False for a flapping step between two of its active periods. */
   readonly isActive: boolean;
-  /** The latest row of a trace, if the step has moved to a row since it became active. */
+  /** For a step that plays back a trace file: the latest row that it has moved to since it became active. */
   readonly row?: number;
 }
 

@@ -4,7 +4,7 @@ import { removeScratch } from './scratch-directory.ts';
 
 /* Cleans up after a `chaos debug` that was killed: `node remove-scratch-main.js DIRECTORY`. */
 
-/** The time that the run's watchdog gets to undo changes outside the sandbox. */
+/** How long to wait for the run's watchdog to undo changes outside the sandbox. */
 const WAIT_SECONDS = 120;
 
 const [, , directory] = process.argv;

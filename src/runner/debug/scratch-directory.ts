@@ -8,8 +8,8 @@ import type { Environment } from '../../linux/process/environment.ts';
 import { listPendingUndoDirectories } from '../run-directory.ts';
 
 /**
- * Creates a temporary run directory that is removed on disposal. If this process is killed, a shell that waits for a
- * pipe to close starts remove-scratch-main.ts.
+ * Creates a temporary run directory that is removed on disposal. A background shell waits on a pipe from this process.
+ * If this process is killed, the pipe closes and the shell runs remove-scratch-main.ts.
  */
 export function createScratchDirectory(
   environment: Environment,

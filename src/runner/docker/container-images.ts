@@ -38,7 +38,8 @@ import type { Topology } from '../../lab/topology.ts';
 const FORMAT_VERSION = '3';
 
 /**
- * Finds this version's container image set that includes the needed images. Returns undefined if it has not been built.
+ * Finds the cached set of container images that includes the given images and matches this chaos version. Returns
+ * undefined if that set has not been built.
  */
 export function findContainerImages(
   environment: Environment,
@@ -57,7 +58,7 @@ export function containerPackageVersions({ nodes }: Topology): Readonly<Record<s
   const versions = nodes.flatMap((node) => {
     const builtIn = resolveContainerImage(node);
     if (builtIn === undefined) return [];
-    // The build may have replaced a locked version.
+    // Prefer the version in the image manifest, because the build may have used a different version than the lock file.
     const manifest = stored.find((image) => formatImageName(image) === formatImageName(builtIn));
     const { packages } = getPackageLock(builtIn.release, builtIn.name);
     const names = RECIPES[builtIn.name]?.packages ?? [];
@@ -94,7 +95,8 @@ function imagePaths(directory: string): ContainerImages {
 /** Hashes the recipes of built-in images and the layers of third-party images. */
 function imageSetDigest(names: readonly string[], environment: Environment): string {
   const digest = createHash('sha256').update(FORMAT_VERSION);
-  // Images that were built without the opt-in may contain replaced versions.
+  // Images from a Debian snapshot server have exactly the locked package versions. Other builds may have substituted
+  // versions, so they need a different digest.
   if (snapshotServer(environment) !== undefined) digest.update('locked versions only\n');
   for (const name of names) {
     const builtIn = parseBuiltInName(name);
@@ -121,8 +123,8 @@ function imageCacheDirectory(environment: Environment): string {
 }
 
 /**
- * Builds the files that a Docker daemon starts from: a disk that runs share, and an archive of the same images. Missing
- * built-in images are built first.
+ * Builds the container images in two forms: a disk image that runs share, and a tar archive for loading into a Docker
+ * daemon. Missing built-in images are built first.
  * @throws ChaosError 'cannot-run-here' if a program is missing, the user is not root, or a step fails
  */
 export async function buildContainerImages(

@@ -20,8 +20,8 @@ interface DockerProblem {
 }
 
 /**
- * Checks each way of running a lab's Docker daemon, and lists its missing requirements. Used to choose one, and by
- * `chaos doctor`.
+ * Lists the missing requirements for each Docker daemon that a lab can use: the host's daemon (`host`), a private
+ * daemon on the host kernel (`own`), and a private daemon in the embedded kernel (`guest`).
  * @param images the images that the lab uses
  */
 export async function checkDockerAvailability(
@@ -114,7 +114,7 @@ function findHostKernelProblems(requirements: KernelRequirements): readonly Dock
   return [...problems, { message: 'this machine has no /proc/modules (containerlab needs it)' }];
 }
 
-/** Root is needed to move link ends into the namespaces of the host's containers. */
+/** Root is needed to move the interfaces of links into the network namespaces of the host's containers. */
 function findPrivilegeProblems(): readonly DockerProblem[] {
   return process.getuid?.() === 0
     ? []

@@ -57,11 +57,12 @@ function createDockerConfig(
   }
 }
 
+/** Returns the sandbox options that the run's driver and Docker daemon need. */
 export function resolveDockerSetup(
   { directory, run }: PreparedRun,
   environment: Environment,
 ): DockerSetup {
-  // The engine runs next to the lab's processes, and must not end any of them.
+  // For an existing lab, the engine runs on the host next to the lab's processes, and must not kill any of them.
   if (run.driver === 'attach') return { sandbox: { containers: 'host' }, needsWatchdog: true };
   if (run.driver !== 'containerlab') return { sandbox: {}, needsWatchdog: false };
   const { place: location } = readDockerLocation(directory);

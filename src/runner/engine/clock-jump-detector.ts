@@ -1,4 +1,4 @@
-/** A clock that is slewed drifts less than this between two polls. */
+/** A smaller change between two polls may be a gradual NTP adjustment (slew), and does not count as a jump. */
 const MIN_JUMP_MS = 20;
 const SAMPLE_ATTEMPTS = 4;
 
@@ -12,8 +12,9 @@ export interface ClockSources {
 const SYSTEM_CLOCKS: ClockSources = { wall: Date.now, monotonic: () => performance.now() };
 
 /**
- * Detects when the wall clock is set or the machine was suspended. Kernel timestamps of frames use that clock, so they
- * are wrong by the same amount until the link namespace reads the clock again.
+ * Detects a jump of the wall clock, which happens when the clock is set or the machine was suspended. The kernel
+ * timestamps packets with that clock. These timestamps are off by the size of the jump until the thread that manages
+ * the links reads the clock again.
  */
 export class ClockJumpDetector {
   readonly #clocks: ClockSources;

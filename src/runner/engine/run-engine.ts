@@ -14,7 +14,10 @@ import { readOomKillCount, detectOutOfMemory } from './out-of-memory.ts';
 import { startEngine } from './start-engine.ts';
 
 const STALL_TIMEOUT_MS = 30_000;
-/** Each node adds work to a single instant of lab time. */
+/**
+ * Extra time per node before the engine counts as stalled. A large lab can need a lot of CPU time while lab time stands
+ * still.
+ */
 const STALL_TIMEOUT_PER_NODE_MS = 200;
 
 export interface EngineRunResult {
@@ -67,8 +70,8 @@ export async function runEngineInSandbox(
 }
 
 /**
- * Saves the sandbox's output, which can explain an end that the engine could not report. Returns the file's path for an
- * internal error: the engine gave up without being stopped by the runner, the watchdog or the user.
+ * Saves the sandbox's output to a file, because it can explain an exit that the engine could not report. Returns the
+ * file's path only for an internal error: the engine reported a bug, or exited although it was not stopped or killed.
  */
 function saveEngineOutput(
   directory: string,

@@ -12,6 +12,7 @@ import { estimateLabSize } from '../lab-size.ts';
 import { openUndoRegistry } from '../run-directory.ts';
 import { startWatchdog } from './start-watchdog.ts';
 
+/** The engine is the process that starts the lab and executes the timeline. It runs in a sandbox. */
 export interface RunningEngine extends AsyncDisposable {
   readonly sandbox: Sandbox;
   /** True if the run makes changes outside its sandbox, which a watchdog undoes. */
@@ -21,7 +22,7 @@ export interface RunningEngine extends AsyncDisposable {
 }
 
 export interface EngineProgram {
-  /** The path relative to dist/. */
+  /** The path of the entry module, relative to dist/. */
   readonly module: string;
   readonly stallAfterMs: number;
 }

@@ -11,13 +11,14 @@ import { toProcessRef } from '../../undo/refs.ts';
 import type { JournalReplayResult } from '../../undo/replay-journal.ts';
 import { cleanUpAbandonedRun } from '../../undo/clean-up-abandoned.ts';
 
-/** Undoes a run's changes outside the sandbox if this process or the engine dies. */
+/** A separate process that undoes a run's changes outside the sandbox if this process or the engine dies. */
 export interface Watchdog {
   readonly pid: number;
-  /** Call this as soon as the engine has started. The engine is a session leader. */
+  /** Records the engine's pid, which is also its session ID. Call this as soon as the engine has started. */
   registerEngine(pid: number): void;
   /**
-   * Call this after the engine has ended. Returns the leftovers that were undone. There are none after a normal end.
+   * Stops the watchdog, and returns the changes that it had to undo. Call this after the engine has ended. After a
+   * normal run, there is nothing to undo.
    */
   end(): Promise<JournalReplayResult>;
 }

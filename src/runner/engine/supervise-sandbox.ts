@@ -14,15 +14,21 @@ const SHUTDOWN_GRACE_MS = 20_000;
 const POLL_INTERVAL_MS = 500;
 const PROGRESS_INTERVAL_MS = 250;
 
-/** Scanning all processes is slow, so it may use at most 1/50 of the time. */
+/** Scanning all processes is slow. The pause after a scan is this many times longer than the scan itself. */
 const SCAN_PAUSE_FACTOR = 50;
 
 /** The time allowed on top of the lab time for setup, teardown and a slow machine. */
 const TIME_LIMIT_MARGIN_MS = 10 * 60_000;
-/** The initial convergence of hundreds of routers takes minutes, and longer next to other runs. */
+/**
+ * Extra time per node. The initial convergence of hundreds of routers takes minutes, and longer if other runs share the
+ * machine.
+ */
 const TIME_LIMIT_MARGIN_PER_NODE_MS = 10_000;
 
-/** A longer Node.js timer fires immediately. One week of lab time gives a limit of four weeks, which exceeds this. */
+/**
+ * The longest delay of a Node.js timer (about 25 days). A longer timer fires immediately. A scenario with one week of
+ * lab time would exceed it.
+ */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface SupervisionContext {
@@ -90,7 +96,7 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
     if (jumpMs !== 0 && holds.cause !== 'end') hostLog.add({ type: 'clock-set', byMs: jumpMs });
   }, POLL_INTERVAL_MS);
   const stopListening = interrupts.listen({
-    // After the last event there is nothing left to interrupt.
+    // If the lab is only kept up after the run has ended, an interrupt just releases the lab.
     onFirstInterrupt: (signal) =>
       holds.cause === 'end' ? holds.release() : stopper.interrupt(signal),
     onSecondInterrupt: (signal) => stopper.killNow(signal),
@@ -126,14 +132,19 @@ export function computeWallLimitMs(
   return Math.min(limitMs, MAX_TIMER_MS);
 }
 
-/** Enforces the limits on wall time and lab time. Time in a hold does not count. */
+/**
+ * Enforces the limits on wall time and lab time. Time does not count while the lab is paused or kept up for the user.
+ */
 class RunTimeLimits implements Disposable {
   readonly #stopper: EngineStopper;
   #remainingWallMs: number;
-  /** With the warp clock, an engine that fails to stop would run for years of lab time. */
+  /**
+   * The limit on lab time. With the warp clock (virtual time), an engine that fails to stop would run for years of lab
+   * time.
+   */
   #labLimitMs: number;
   #periodStartMs = 0;
-  /** Undefined during a hold. */
+  /** The timer for the wall-clock limit. Undefined while the lab is paused or kept up. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(plan: Plan, stopper: EngineStopper) {
@@ -182,8 +193,8 @@ function parseMessage(line: string): EngineMessage | undefined {
 }
 
 /**
- * Records engine messages in host.ndjson. Progress beats are throttled, because the warp clock produces thousands per
- * second.
+ * Returns a function that records engine messages in host.ndjson. Heartbeat messages (`beat`) are throttled, because
+ * virtual time produces thousands per second.
  */
 function createMessageRecorder(
   hostLog: HostLog,

@@ -8,7 +8,7 @@ import { readRunFile } from '../run-directory.ts';
 import { removeLab, writeOwnerRecord } from './lab-directory.ts';
 import { LabSocketRelay } from './relay.ts';
 
-/** Each container takes about a second to stop. */
+/** The time that a lab gets to shut down before it is killed. Each container takes about a second to stop. */
 const SHUTDOWN_GRACE_MS = 60_000;
 
 /** Starts the lab in `directory` and keeps it running until it is asked to stop. Then removes the directory. */

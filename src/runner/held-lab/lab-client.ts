@@ -8,7 +8,7 @@ import type { BackgroundLab } from './lab-directory.ts';
 /** A connection to a running lab, used for one request. */
 export interface LabConnection {
   send(request: LabRequest): void;
-  /** Ends when the lab closes the connection. */
+  /** The replies from the lab. The iteration ends when the lab closes the connection. */
   readonly replies: AsyncIterable<LabReply>;
   close(): void;
 }

@@ -17,22 +17,22 @@ export interface BackgroundLab {
   readonly socket: string;
   /** True while a process is starting or running the lab. Otherwise only the lab's files remain. */
   readonly isHeld: boolean;
-  /** The process that holds the lab. Null while the lab is being prepared, and after it has ended. */
+  /** The owner process, which keeps the lab running. Null while the lab is being prepared, and after it has ended. */
   readonly pid: number | null;
   readonly file: string;
   readonly startedAt: string;
-  /** The failure that the holder process recorded, if any. */
+  /** The error message that the owner process recorded, if any. */
   readonly failure: string | null;
 }
 
-/** The content of holder.json. */
+/** The content of holder.json, which describes the process that keeps the lab running. */
 interface LabOwnerRecord {
   readonly pid: number;
   readonly startedAt: string;
   readonly failure: string | null;
 }
 
-/** Returns the parent directory of all held labs. */
+/** Returns the directory that contains one subdirectory per background lab. */
 export function labsDirectory(environment: Environment): string {
   return userRuntimePath(environment, 'chaos-labs');
 }
@@ -43,7 +43,7 @@ export function makeLabsDirectory(environment: Environment): string {
   return directory;
 }
 
-/** Lists every lab that has a directory, including those whose holder process has died. */
+/** Lists every lab that has a directory, including labs whose owner process has died. */
 export function listBackgroundLabs(environment: Environment): BackgroundLab[] {
   const parent = labsDirectory(environment);
   return listOwnedEntries(parent)
@@ -51,7 +51,7 @@ export function listBackgroundLabs(environment: Environment): BackgroundLab[] {
     .flatMap((name) => readBackgroundLab(join(parent, name), name));
 }
 
-/** Records this process as the holder of a lab. */
+/** Records this process as the owner of a lab. */
 export function writeOwnerRecord(
   directory: string,
   startedAt: string,
@@ -94,7 +94,7 @@ export function tryLockLab(directory: string): number | undefined {
   return acquireLockFile(labLockPath(directory));
 }
 
-/** Removes a lab's files. Only the holder may call this while the lab is held. */
+/** Removes a lab's files. While the lab is locked, only its owner process may call this. */
 export function removeLab(directory: string): void {
   removeTree(directory);
   rmSync(labLockPath(directory), { force: true });

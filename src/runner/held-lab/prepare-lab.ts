@@ -12,7 +12,7 @@ import { resolveRunSetup, type RunRequest } from '../run.ts';
 import { makeLabsDirectory, tryLockLab } from './lab-directory.ts';
 
 export interface PreparedLab extends PreparedRun {
-  /** The descriptor of the lock file. Any process that has it open holds the lab. */
+  /** The file descriptor of the lab's lock file. The lab counts as running while any process has it open. */
   readonly lockFd: number;
 }
 
@@ -22,7 +22,7 @@ export interface LabRunOptions extends Omit<PlacementRequest, 'clock'> {
   readonly file: string;
 }
 
-/** Creates the request for a lab without a scenario. Such a run goes no further than starting the lab. */
+/** Creates a run request for `chaos lab up`. It has an empty plan, so the run only starts the lab. */
 export function createLabRunRequest(
   { text, topology }: LoadedLab,
   { name, file, driver, docker, kernel }: LabRunOptions,
@@ -41,7 +41,7 @@ export function createLabRunRequest(
   };
 }
 
-/** Performs the first steps of a lab run. `holdLab` performs the rest. */
+/** Reserves the lab's name and writes its directory. `runLabUntilStopped` then starts the lab. */
 export async function prepareLab(request: RunRequest, caller: Caller): Promise<PreparedLab> {
   const { name, command, home: client } = request;
   const setup = await resolveRunSetup(request, caller);

@@ -17,7 +17,10 @@ export interface RegisteredRun extends Disposable {
   readonly socketPath: string;
 }
 
-/** Registers a held run for `chaos lab list|shell|exec`, under a free name that starts with `baseName`. */
+/**
+ * Makes the lab of a paused or failed run available to `chaos lab list`, `shell` and `exec`. Uses an unused name that
+ * starts with `baseName`.
+ */
 export function registerRunAsLab(
   runDirectory: string,
   baseName: string,
@@ -28,7 +31,8 @@ export function registerRunAsLab(
     const path = join(makeLabsDirectory(environment), name);
     const lock = tryLockLab(path);
     if (lock === undefined) continue;
-    // If this process is killed, the pipe closes and the shell removes the entry. It shares the lock, so the name stays taken until then.
+    // If this process is killed, the pipe closes and this shell removes the lab's directory. The shell inherits the
+    // lock, so the name stays reserved until then.
     const cleanupShell = spawn(
       '/bin/sh',
       ['-c', 'read _ || rm -rf "$@"', 'sh', path, labLockPath(path)],

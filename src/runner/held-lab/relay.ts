@@ -6,7 +6,10 @@ import type { Sandbox } from '../../kernel/sandbox.ts';
 import type { EngineMessage } from '../../events/engine-message.ts';
 import { encodeRelayEnd, encodeRelayLines, type RelayLine } from '../../events/relay-line.ts';
 
-/** Relays connections on a lab's socket to the lab, through the standard streams of its engine. */
+/**
+ * Listens on a lab's control socket on the host, and relays each connection to the engine through its standard input
+ * and output. The engine acknowledges a line with a `heard` message, and sends reply data in `talk` messages.
+ */
 export class LabSocketRelay {
   readonly #sandbox: Sandbox;
   readonly #connections = new Map<number, Socket>();

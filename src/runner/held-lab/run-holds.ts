@@ -11,7 +11,10 @@ import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
 import { registerRunAsLab } from './register-run.ts';
 import { LabSocketRelay } from './relay.ts';
 
-/** Input reaches a node only after an `exec` request, which is recorded. */
+/**
+ * Requests that do not count as a manual change to the lab. `input` is among them because it always follows an `exec`
+ * request, which is recorded.
+ */
 const UNRECORDED_REQUESTS: readonly LabRequest['type'][] = [
   'list',
   'down',
@@ -31,7 +34,8 @@ export interface HoldControllerContext {
 }
 
 /**
- * Tells the engine to hold the lab after its last event. `RunHolds` releases it immediately unless the run has failed.
+ * Tells the engine to keep the lab up after the last event. `LabHoldController` releases the lab immediately unless the
+ * run has failed.
  */
 export function requestKeepLab(runDirectory: string): Disposable {
   const path = join(runDirectory, KEEP_LAB_FILE);
@@ -40,7 +44,8 @@ export function requestKeepLab(runDirectory: string): Disposable {
 }
 
 /**
- * The runner's side of a lab hold. It registers the held lab, relays commands to it, and records them in host.ndjson.
+ * Manages a hold: a period in which the engine keeps the lab up for the user, during a pause or after a failure.
+ * Registers the lab for `chaos lab` commands, relays them to the engine, and records them in host.ndjson.
  */
 export class LabHoldController implements Disposable {
   readonly #context: HoldControllerContext;
@@ -60,7 +65,7 @@ export class LabHoldController implements Disposable {
     return this.#cause;
   }
 
-  /** Returns false for a message that is not related to a hold. */
+  /** Handles a message from the engine. Returns true if the message belongs to a hold and needs no further handling. */
   handleMessage(message: EngineMessage): boolean {
     this.#relay.handleMessage(message);
     if (message.type === 'held') {
@@ -105,7 +110,10 @@ export class LabHoldController implements Disposable {
     this.#cleanups.push(progress.offerResume(() => this.release()));
   }
 
-  /** Returns undefined if the run has not failed, so its lab is not kept. */
+  /**
+   * Returns the reason for the hold, to show to the user. Returns undefined if the run ended without a failure, so the
+   * lab need not stay up.
+   */
   #getHoldReason(cause: HoldCause): string | undefined {
     const { directory, run, hostLog } = this.#context;
     if (run.holdAtNs !== undefined) return 'paused for chaos debug';
@@ -120,7 +128,10 @@ export class LabHoldController implements Disposable {
     return verdict.outcome === 'fail' || endReason !== 'completed' ? verdict.reason : undefined;
   }
 
-  /** Runs before the request is forwarded. A request that is not understood counts as a command. */
+  /**
+   * Records in host.ndjson that the user ran a command in the lab. Called before the request is forwarded. A request
+   * that cannot be parsed counts as a command.
+   */
   #recordRequest(line: string): void {
     if (this.#cause === 'end') return;
     const request = parseRequest(line);

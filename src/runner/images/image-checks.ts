@@ -33,7 +33,10 @@ export const ENGINE_IMAGES: readonly BuiltInImageName[] = [BASE_IMAGE, ENGINE_IM
   }),
 );
 
-/** The account that can build images here. `user` may first have to install packages. */
+/**
+ * The account that can build images on this machine: the current user (who may first have to install packages), only
+ * root, or no account at all.
+ */
 export type ImageBuilder = 'user' | 'root' | 'nobody';
 
 /**
@@ -74,8 +77,8 @@ export function checkBuiltInImages(
 }
 
 /**
- * `fixCommands` puts sudo before a command that is not `chaos`. sudo resets PATH, which may be the only way to find
- * Node.js and npm.
+ * Returns the command that builds images. For root, it starts with `env`, because `collectFixCommands` adds sudo to every
+ * command except `chaos`. It also sets PATH, because sudo resets PATH and might then not find Node.js and npm.
  */
 function getImageBuildCommand(builder: ImageBuilder): readonly string[] {
   if (builder !== 'root') return ['chaos', 'images', 'build'];

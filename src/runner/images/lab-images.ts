@@ -29,8 +29,9 @@ import { withAddedPackages, type NodeWithImage } from './added-packages.ts';
 export const ENGINE_RELEASE = 'bookworm';
 
 /**
- * Returns the images of a lab's nodes. Reuses those of an earlier run (`repeats`) if they are still installed. Missing
- * images are built first, which an interrupt can abort. Returns undefined if the driver has its own images.
+ * Returns the images of a lab's nodes. A replay reuses the images of the stored run (`repeats`) if they are still
+ * installed. Missing images are built first, and an interrupt aborts that build. Returns undefined for drivers that use
+ * Docker images.
  */
 export async function prepareLabImages(
   topology: Topology,

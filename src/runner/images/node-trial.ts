@@ -44,7 +44,7 @@ export async function testNodeStartup(
     : { outcome: 'failed', detail: problem };
 }
 
-/** Returns why the trial failed, or undefined. */
+/** Starts the test sandbox. Returns the reason if it failed, or undefined if it passed. */
 async function runTestSandbox(
   options: NodeStartTestOptions,
   environment: Environment,

@@ -234,8 +234,8 @@ const SYSCTL_DIRECTORIES: readonly string[] = [
 ];
 
 /**
- * The first two change by themselves. Reading the third makes every CPU update its statistics, and waits for all of
- * them.
+ * The first two settings change by themselves. Reading `vm/stat_refresh` is slow, because it waits until every CPU has
+ * updated its statistics.
  */
 const IGNORED_SYSCTLS: readonly string[] = [
   'kernel/ns_last_pid',

@@ -52,9 +52,8 @@ export async function readHostState(
 const CHAOS_TEMP_DIRECTORY = /^chaos-[A-Za-z0-9]{6}$/;
 
 /**
- * Returns the state after a run, without the changes that other programs made. It differs from `before` only if there
- * is an identifiable leftover. For example, another program may remove a temporary directory or a mount that existed
- * before the run.
+ * Returns `after` if the run left something behind, and otherwise `before`. This ignores changes by other programs,
+ * such as the removal of a temporary directory or a mount that existed before the run.
  */
 export function withoutUnrelatedChanges(before: HostState, after: HostState): HostState {
   return findLeftovers(before, after).length === 0 ? before : after;
@@ -104,7 +103,10 @@ export function listNamespacesInUse(): ReadonlySet<string> {
   return new Set(all.filter((namespace) => namespace !== undefined));
 }
 
-/** Tracks every process and namespace seen below a sandbox, to check that none remains after it has ended. */
+/**
+ * Tracks the descendant processes of a sandbox and their namespaces, to check that none remains after the sandbox has
+ * ended.
+ */
 export class SandboxProcessTracker {
   readonly #sandboxPid: number;
   readonly #namespaces = new Set<string>();

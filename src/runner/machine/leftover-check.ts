@@ -11,8 +11,8 @@ import {
 import { readRecentHostSettings } from './host-settings.ts';
 
 /**
- * Takes a snapshot of the machine, and of the nodes of an existing lab, before a run. The returned function records the
- * run's leftovers.
+ * Takes a snapshot of the host before a run. For an existing lab, also takes a snapshot of its nodes. Call the returned
+ * function after the run: it records in host.ndjson anything that the run left behind.
  */
 export async function startLeftoverCheck(
   { directory, run }: PreparedRun,

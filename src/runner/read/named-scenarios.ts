@@ -55,9 +55,10 @@ export interface ScenarioLookup {
 }
 
 /**
- * Resolves a scenario argument to a file. A bundled scenario is selected only if the user has no file of that name, because
- * it could pass where the user's version fails. Any other path is returned unchanged, and its reader reports the errors.
- * @throws ChaosError 'not-found' with the nearest name, or 'usage' if several local files match
+ * Resolves a scenario argument to a file. Selects a bundled scenario only if the user has no file of that name, because
+ * the bundled version could pass where the user's version fails. Any other path is returned unchanged, and errors are
+ * reported when it is read.
+ * @throws ChaosError 'not-found' with the most similar name, or 'usage' if several local files match
  */
 export function findScenarioFile(
   argument: string,
@@ -82,7 +83,7 @@ export function findScenarioFile(
   );
   const [first, ...others] = localMatches;
   if (first !== undefined) {
-    // Only a bare name is searched for. A file name is never replaced by another local file.
+    // Only a name without an extension or directory may select another local file. A mistyped path is an error.
     if (!isBareName) throw notFoundError(argument, `did you mean ${localMatches.join(' or ')}?`);
     if (others.length > 0 && matchesByNameKey.length !== 1) {
       throw new ChaosError(
@@ -117,8 +118,8 @@ export function findScenarioFile(
 }
 
 /**
- * Returns the user's files for this name, valid or not: in the working directory, in scenarios/ and in a directory of
- * that name.
+ * Returns the paths of NAME.yml and NAME.yaml in the working directory, in scenarios/ and in NAME/. The files are not
+ * validated.
  */
 function findLocalFiles(name: string, cwd: string): string[] {
   return ['.', 'scenarios', name]
@@ -127,7 +128,8 @@ function findLocalFiles(name: string, cwd: string): string[] {
 }
 
 /**
- * Finds a user's file that differs from NAME.yml only in case, in `_` for `-`, or in the `.txt` that some editors add.
+ * Finds a local file that is probably meant as NAME.yml. It may differ in case, use `_` instead of `-`, or have the
+ * extra `.txt` extension that some editors add.
  */
 function findSimilarLocalFile(name: string, cwd: string): string | undefined {
   const normalize = (file: string): string =>
@@ -143,7 +145,9 @@ function findSimilarLocalFile(name: string, cwd: string): string | undefined {
     )[0];
 }
 
-/** False only if the path is certainly absent. It may exist behind a dangling link or in an unreadable directory. */
+/**
+ * Returns false only if the path certainly does not exist. Returns true for a dangling link or an unreadable directory.
+ */
 function mayExist(path: string): boolean {
   try {
     if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) return true;

@@ -25,7 +25,10 @@ export interface LoadedLab {
   readonly topology: Topology;
 }
 
-/** The machine that will run a lab. Reading a lab requires its installed images and its existing labs. */
+/**
+ * The machine that will run a lab. To read a lab, chaos must know which images are installed and which labs are running
+ * on that machine.
+ */
 export interface TargetMachine {
   readonly installedImages: readonly ImageManifest[];
   readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LoadedLab>;
@@ -62,6 +65,10 @@ export function getLabVariables(scenarioVariables: Readonly<Record<string, strin
   return { ...process.env, HOME: homedir(), ...scenarioVariables };
 }
 
+/**
+ * Reads a containerlab topology file, and collects warnings about the settings and files that chaos cannot use as
+ * written.
+ */
 export function readLab(
   path: string,
   environment: Readonly<Record<string, string>>,

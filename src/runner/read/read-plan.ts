@@ -17,12 +17,13 @@ export interface PlanInputs extends LabInputs {
   readonly set?: ParamOverrides;
 }
 
+/** The command options that affect how a lab file is read. */
 export interface LabInputs {
-  /** Default: this machine. */
+  /** The machine that will run the lab. Default: this machine. */
   readonly host?: TargetMachine | undefined;
-  /** Default: netns. */
+  /** The lab driver. Default: netns. */
   readonly driver?: string | undefined;
-  /** The replacements from `--image`, which override those of the scenario. */
+  /** The image replacements from `--image`, which override those of the scenario. */
   readonly images?: Readonly<Record<string, string>> | undefined;
 }
 

@@ -13,7 +13,8 @@ import { withNodePositions } from './with-drawing.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
 /**
- * Reads an existing lab: the topology file that its containers refer to, and its running nodes.
+ * Reads a containerlab lab that is already running: the topology file that its containers refer to, and its running
+ * nodes.
  * @throws ChaosError 'cannot-run-here' if the lab is unreachable or does not match its file
  */
 export async function readRunningLab(

@@ -12,9 +12,13 @@ const minimalPlanSchema = z.object({
   topology: z.object({ nodes: z.array(z.object({})), links: z.array(z.object({})) }),
 });
 
+/** A request to repeat a stored run. `repeats` is the run.json of that run. */
 export type RerunRequest = RunRequest & { readonly repeats: RunFile };
 
-/** @throws ChaosError 'usage' for a run that cannot be repeated identically */
+/**
+ * Creates a request that replays a stored run with identical events.
+ * @throws ChaosError 'usage' for a run that cannot be repeated identically
+ */
 export function readReplayRequest(directory: string): RerunRequest {
   const request = readRerunRequest(directory);
   checkRepeatable(request.repeats, directory);

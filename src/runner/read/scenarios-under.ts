@@ -40,7 +40,10 @@ export function findScenariosUnder(directory: string): ScenarioSearchResult {
   return { scenarios, otherFiles: others };
 }
 
-/** Keys that only scenarios have. One is enough, because a typing error is unlikely to affect all of them. */
+/**
+ * Keys that only scenarios have. A file with any one of them counts as a scenario, so a typo in one key does not hide
+ * the file.
+ */
 const SCENARIO_KEYS = ['lab', 'timeline', 'probes', 'observe', 'measure', 'expect'];
 
 const ANY_SCENARIO_KEY = new RegExp(`\\b(?:${SCENARIO_KEYS.join('|')})["']?\\s*:`, 'u');

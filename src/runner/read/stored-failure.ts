@@ -6,7 +6,10 @@ import { toPinnedPlan } from '../../why/pinned-plan.ts';
 import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
 import { readRerunRequest, type RerunRequest } from './rerun-request.ts';
 
-/** A check that failed in a stored run, with the data needed to repeat the run. */
+/**
+ * A check that failed in a stored run, with the data needed to repeat the run. The pinned plan is the run's plan with
+ * each step fixed to the time at which it happened.
+ */
 export interface StoredFailure {
   readonly directory: string;
   readonly check: string;
@@ -17,6 +20,7 @@ export interface StoredFailure {
 }
 
 /**
+ * Reads a failed check from a stored run, for `chaos why`.
  * @param name the check name. Undefined selects the only failed check.
  * @throws ChaosError 'usage' | 'not-found'
  */

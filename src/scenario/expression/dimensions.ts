@@ -48,6 +48,10 @@ export function assertSameType(
 
 type ArithmeticOperator = Extract<BinaryOperator, '+' | '-' | '*' | '/'>;
 
+/**
+ * Returns the dimension of an arithmetic result, such as a ratio for a duration divided by a duration. Throws if the
+ * operands do not fit together.
+ */
 export function getResultDimension(
   operator: ArithmeticOperator,
   expression: BinaryExpression,

@@ -96,8 +96,9 @@ function findStateProblem(
 }
 
 /**
- * A threshold may lie between two values (`quorate > 1.5`) and on a bound (`masters >= 0` waits until the signal is known).
- * `loss > 100%` is never true, but a parameter may take that value to switch a condition off.
+ * Checks a number that is compared with a signal against the signal's range. A threshold between two integers is
+ * allowed (`quorate > 1.5`). So is one on a bound (`masters >= 0` waits until the signal is known). `loss > 100%` is
+ * never true and is rejected, unless the value comes from a parameter, which may switch the condition off on purpose.
  */
 function findNumberProblem(
   { path, valueType, range }: KnownSignal,

@@ -4,7 +4,7 @@ import { ExpressionError } from './expression-error.ts';
 import { tokenize } from './tokenize.ts';
 import type { Punctuation, ExpressionToken } from './tokenize.ts';
 
-/** A parsed window whose names are not resolved yet. */
+/** A parsed time window of a check or measure. Its step names are not resolved yet. */
 export type ParsedWindow =
   | { readonly type: 'each-step'; readonly offset: Expression | null }
   | { readonly type: 'range'; readonly from: Expression; readonly to: Expression }
@@ -22,7 +22,7 @@ export function parseExpression(source: string): Expression {
 }
 
 /**
- * Parses a window such as `run`, `bursts + 10s`, `a .. b` or `each step`.
+ * Parses a time window such as `run`, `bursts + 10s`, `a .. b` or `each step`.
  * @throws ExpressionError
  */
 export function parseWindow(source: string): ParsedWindow {
@@ -59,6 +59,7 @@ const MAX_DEPTH = 100;
 /** Longer operator chains are built as a balanced tree. */
 const MAX_LINEAR_CHAIN = 64;
 
+/** A recursive descent parser with one method per precedence level. */
 class ExpressionParser {
   readonly #source: string;
   readonly #tokens: readonly ExpressionToken[];

@@ -14,16 +14,17 @@ export interface SignalValues {
 }
 
 export interface TextFormat {
-  /** Describes the values: "an IPv4 address, or 'none'". */
+  /** Describes the allowed values in error messages, for example "an IPv4 address, or 'none'". */
   readonly about: string;
-  /** Returns undefined if the signal can have this value. */
+  /** Validates a value. Returns the problem, or undefined if the signal can have this value. */
   problemOf(text: string): LiteralProblem | undefined;
 }
 
+/** Explains why a signal can never have a value that an expression compares it with. */
 export interface LiteralProblem {
   readonly message: string;
   readonly expected: string;
-  /** The nearest possible value. */
+  /** The most similar valid value, for a "did you mean" suggestion. */
   readonly near: string | undefined;
 }
 
@@ -50,7 +51,7 @@ export interface KnownSignal extends SignalValues {
   readonly valueType: 'boolean' | 'state' | Dimension;
   /** The timing precision of the signal's changes. */
   readonly resolutionNs?: number;
-  /** How long the signal may still show an earlier state. */
+  /** The longest delay between a change in the lab and the change of the signal. */
   readonly lagNs?: number;
 }
 

@@ -5,7 +5,10 @@ import { evaluate, getSignalPaths } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
 import type { ParamValue } from './scope.ts';
 
-/** The value of a time expression: a duration, a boundary, or a span with two boundaries. */
+/**
+ * The value of a time expression: a duration, the start or end of a named period (`edge`), or a whole period (`span`).
+ * `of` is the name of the period, usually a step.
+ */
 export type TimeValue =
   | { readonly type: 'duration'; readonly ns: number }
   | {
@@ -14,7 +17,9 @@ export type TimeValue =
       readonly edge: 'start' | 'end';
       readonly offsetNs: number;
     }
-  /** A bare name such as `bursts`. The caller chooses the boundary, or rejects it. */
+  /**
+   * A name without `.start` or `.end`, such as `bursts`. The caller decides which of the two it means, or rejects it.
+   */
   | { readonly type: 'span'; readonly of: string; readonly offsetNs: number };
 
 export interface TimeScope {

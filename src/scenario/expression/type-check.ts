@@ -259,7 +259,10 @@ class TypeChecker {
     return { expression: { ...expression, left: left.expression, right }, type: 'boolean' };
   }
 
-  /** Checks both sides of an equality. A bare word that is compared with a state is one of its values. */
+  /**
+   * Checks both sides of `==` or `!=`. An unquoted word that is compared with a state signal is read as a state name,
+   * as in `port.state == forwarding`.
+   */
   #checkEqualityOperands(left: Expression, right: Expression): [TypedExpression, TypedExpression] {
     if (this.#isBareWord(left) && !this.#isBareWord(right)) {
       const checked = this.check(right);

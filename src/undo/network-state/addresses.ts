@@ -15,7 +15,10 @@ import { dumpBodies, pickAttributes } from './messages.ts';
 const HEADER_BYTES = 8;
 const IFA = { ADDRESS: 1, LOCAL: 2, CACHEINFO: 6, FLAGS: 8, RT_PRIORITY: 9, PROTO: 11 } as const;
 const IFA_F_TEMPORARY = 0x01;
-/** IFA_PROTO of addresses that come back by themselves: loopback, SLAAC, link-local, keepalived. */
+/**
+ * The IFA_PROTO values of addresses that the kernel or a daemon adds again automatically: loopback, SLAAC, link-local
+ * and keepalived.
+ */
 const SELF_RESTORING_PROTOCOLS: readonly number[] = [1, 2, 3, 18];
 
 /**

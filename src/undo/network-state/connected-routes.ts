@@ -10,7 +10,10 @@ const RTPROT_KERNEL = 2;
 
 type InterfaceSubnets = NonNullable<SavedNetwork['withoutConnectedRoute']>;
 
-/** The kernel creates no route with a gateway, so it does not add such a `proto kernel` route again. */
+/**
+ * Returns whether a route is marked `proto kernel` but was added manually. The kernel never creates a route with a
+ * gateway, so it will not add such a route again.
+ */
 export function isManualKernelRoute({ protocol, hops }: RouteMessage): boolean {
   return protocol === RTPROT_KERNEL && hops.some(({ gateway }) => gateway !== null);
 }

@@ -2,18 +2,23 @@ import { NetlinkError, type NetlinkSocket } from '../../linux/netlink/socket.ts'
 import { attribute, type NetlinkRequest } from '../../linux/netlink/message.ts';
 import { AF } from '../../linux/socket/socket-options.ts';
 
-/** NLA_F_NESTED. The kernel requires it on some attributes that it dumps without it. */
+/**
+ * The NLA_F_NESTED flag. The kernel omits it from some attributes in a dump, but requires it on the same attributes in
+ * a request.
+ */
 export const NESTED = 0x8000;
 
 /**
- * Route protocols (linux/rtnetlink.h, FRR's rt_protos) whose owner adds its routes and next hops again when an interface
- * comes back: the kernel, router advertisements and routing daemons. Restoring those would leave stale copies.
+ * The route protocol numbers (linux/rtnetlink.h, FRR's rt_protos) of the kernel, router advertisements and routing
+ * daemons. These owners add their routes and next hops again when an interface comes back up. If chaos also restored
+ * them, stale copies would remain.
  */
 const SELF_RESTORING_PROTOCOLS: readonly number[] = [
   1, 2, 8, 9, 10, 11, 12, 13, 14, 15, 17, 18, 42,
 ];
 const FRR_PROTOCOLS = { first: 186, last: 198 } as const;
 
+/** Returns whether routes with this protocol number are static, so that no owner adds them again automatically. */
 export function isStaticProtocol(protocol: number): boolean {
   const isFrr = protocol >= FRR_PROTOCOLS.first && protocol <= FRR_PROTOCOLS.last;
   return !isFrr && !SELF_RESTORING_PROTOCOLS.includes(protocol);

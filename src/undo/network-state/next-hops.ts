@@ -23,7 +23,7 @@ const RTNH_F_ONLINK = 4;
 export interface NextHopObject {
   readonly netlinkBody: Buffer;
   readonly id: number;
-  /** The interface; 0 for a group or a black hole. */
+  /** The index of the outgoing interface, or 0 for a group or a blackhole next hop. */
   readonly interfaceIndex: number;
   /** The entries of a group (struct nexthop_grp) by next-hop id, in order. */
   readonly members: ReadonlyMap<number, Buffer>;
@@ -86,7 +86,7 @@ export function buildNextHopGroupRequests(
     const restorable = [...group.members].filter(([id]) => byId.has(id));
     const others = [...currentMembers].filter(([id]) => !group.members.has(id));
     const members = [...restorable, ...others];
-    // The order decides which flows use which member, and only a message with all members preserves it.
+    // The member order decides which flows use which member. The order is kept only if one request lists all members.
     const isComplete =
       others.length > 0
         ? restorable.every(([id]) => currentMembers.has(id))
@@ -103,7 +103,7 @@ function buildRequest(
   { netlinkBody, id }: NextHopObject,
   members: readonly Buffer[],
 ): NetlinkRequest {
-  // The kernel rejects the scope and the state flags that it reports.
+  // Clear the scope and the state flags. The kernel reports them in a dump, but rejects them in a request.
   const header = Buffer.of(netlinkBody.readUInt8(0), 0, netlinkBody.readUInt8(2), 0, 0, 0, 0, 0);
   header.writeUInt32LE(netlinkBody.readUInt32LE(4) & RTNH_F_ONLINK, 4);
   const attributes = decodeAttributes(netlinkBody, HEADER_BYTES);

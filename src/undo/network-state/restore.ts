@@ -17,14 +17,17 @@ import { listRoutes, parseRoute } from './route-message.ts';
 import { buildRouteRequests } from './routes.ts';
 import { monotonicMs } from './save.ts';
 
-/** A next-hop object needs carrier, and a route with an IPv6 `src` needs duplicate address detection to finish. */
+/**
+ * How long to retry rejected objects. A next-hop object needs carrier, and a route with an IPv6 `src` must wait for
+ * duplicate address detection.
+ */
 const RETRY_TIMEOUT_MS = 5000;
 const POLL_MS = 50;
 const MAX_SHOWN_ERRORS = 3;
 
 /**
- * Adds the saved objects that the node no longer has.
- * @throws with the objects that the kernel still rejects after a few seconds; all others are restored
+ * Adds the saved addresses, neighbor entries, next hops and routes that are missing from the node.
+ * @throws if the kernel still rejects some of them after a few seconds; all others are restored
  */
 export async function restoreNetwork(
   node: Pick<UndoNode, 'inNet'>,
@@ -34,7 +37,8 @@ export async function restoreNetwork(
   for (let previousErrorCount = Infinity; ;) {
     const errors = node.inNet(() => withNetlink((socket) => restoreOnce(socket, saved)));
     if (errors.length === 0) return;
-    // A gateway may be reachable only through a route that this pass has just added.
+    // Retry immediately as long as the error count falls, because a gateway may be reachable only through a route that
+    // was just added.
     if (errors.length >= previousErrorCount) {
       if (monotonicMs() > deadlineMs)
         throw new Error(`could not restore ${summarizeErrors(errors)}`);
@@ -71,7 +75,8 @@ function restoreOnce(socket: NetlinkSocket, saved: SavedNetwork): readonly strin
   const routes = buildRouteRequests(decode(saved.routes).map(parseRoute), conditions);
   errors.push(...sendEachRequest(socket, routes));
   if (errors.length > 0) return errors;
-  // This comes last, because the kernel accepts a gateway only while it has a route to it.
+  // Delete unwanted connected routes last, because the kernel accepts a gateway only while it has a route to that
+  // gateway.
   return sendEachRequest(
     socket,
     buildConnectedRouteDeletions(socket, saved.withoutConnectedRoute ?? []),

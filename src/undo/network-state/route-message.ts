@@ -17,7 +17,10 @@ const ROUTE_SETTINGS: readonly number[] = [
   ...[RTA.DST, RTA.SRC, RTA.PRIORITY, RTA.PREFSRC, RTA.METRICS, RTA.TABLE, RTA.PREF, RTA.NH_ID],
 ];
 const HOP_SETTINGS = [RTA.GATEWAY, RTA.VIA, RTA.FLOW, RTA.ENCAP_TYPE, RTA.ENCAP | NESTED];
-/** The only flag that is a setting. The kernel rejects a new route with the state flags that it reports. */
+/**
+ * The only next-hop flag that is configuration. The other flags are state: the kernel reports them, but rejects them in
+ * a new route.
+ */
 const RTNH_F_ONLINK = 4;
 const RTM_F_CLONED = 0x200;
 const TICKS_PER_S = 100;
@@ -38,7 +41,10 @@ export interface RouteMessage {
   readonly body: Buffer;
   readonly prefix: string;
   readonly table: number;
-  /** Routes with the same key compete for the same packets; the first one wins. */
+  /**
+   * Combines the table, destination, source, TOS and metric. If several routes have the same key, the kernel uses the
+   * first.
+   */
   readonly key: string;
   readonly protocol: number;
   /** RTN_UNICAST, RTN_LOCAL and so on. */

@@ -15,8 +15,8 @@ interface CurrentRoutingState {
 }
 
 /**
- * Returns requests that add the saved routes that are missing or incomplete. Hops over an interface that is still down
- * are left to the fault that holds it down, which has saved the route too.
+ * Returns requests that add the saved routes that are missing or incomplete. Next hops on an interface that is still
+ * down are skipped. The fault that keeps that interface down has also saved the route, and restores it later.
  */
 export function buildRouteRequests(
   saved: readonly RouteMessage[],

@@ -17,12 +17,15 @@ const IFLA = { LINK: 5, LINK_NETNSID: 37 } as const;
 interface StackedInterface {
   readonly index: number;
   readonly adminUp: boolean;
-  /** The interface of the same namespace that carries its frames, or 0. */
+  /** The index of the parent interface in the same namespace, such as the parent of a VLAN, or 0 if there is none. */
   readonly parentIndex: number;
   readonly masterIndex: number;
 }
 
-/** The monotonic clock is the same for every process, so the watchdog can compute remaining lifetimes too. */
+/**
+ * Returns the CLOCK_MONOTONIC time in milliseconds. All processes share this clock, so the watchdog can also compute
+ * the remaining lifetimes of saved addresses and routes.
+ */
 export function monotonicMs(): number {
   return Number(process.hrtime.bigint() / 1_000_000n);
 }
@@ -47,7 +50,7 @@ export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwor
   const isAffected = (route: RouteMessage): boolean =>
     nextHops.some(({ id }) => id === route.nextHopId) ||
     route.hops.some((hop) => stacked.has(hop.interfaceIndex)) ||
-    // An IPv6 route over any interface loses its `src` together with the address.
+    // When an IPv6 address is deleted, every route that uses it as `src` loses that setting, even on other interfaces.
     sources.includes(route.preferredSource ?? '');
   const routes = listRoutes(socket).filter(
     (route) => isStaticProtocol(route.protocol) || isManualKernelRoute(route),

@@ -31,20 +31,23 @@ interface CapturePoint {
   readonly direction: Direction;
 }
 
-/** The point at which a frame enters or leaves a wire. */
+/** The point at which a frame was captured: a link direction, and whether the frame was entering or leaving it. */
 export interface WireCapturePoint extends WireDirection {
   readonly stage: 'in' | 'out';
 }
 
 /**
- * Captures the control frames of all wires, as they enter (before any fault) and as they leave (after loss and delay).
+ * Captures control protocol frames (BPDU, ARP, VRRP, OSPF, BFD) on all links. A frame is captured when it enters a
+ * link, before any fault, and again when it leaves, after loss and delay.
  */
 export class ControlCapture {
   readonly #clock: TimestampConverter;
   readonly #epoll: Epoll;
   readonly #capture: PacketCapture;
   readonly #pointsByIfindex = new Map<number, CapturePoint>();
-  /** The captures for direct wires, by node. */
+  /**
+   * The captures inside nodes, by node name. They are used in an existing lab, whose links bypass the link namespace.
+   */
   readonly #nodeCaptures = new Map<string, NodeCapture>();
   readonly #fds = new Set<number>();
   readonly #floodGate = new FloodGate();

@@ -1,7 +1,10 @@
 import type { LinkNamespaceReport } from '../link-namespace.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
-/** Twice the rate of the fastest protocols at one end of a wire, and far below the rate in a forwarding loop. */
+/**
+ * More frames than this in one window count as a flood. It is twice the rate of the fastest protocols at one end of a
+ * link, and far below the rate in a forwarding loop.
+ */
 const MAX_FRAMES_PER_WINDOW = 20;
 const WINDOW_NS = 100e6;
 /** Just below the shortest protocol interval, which is 10 ms for VRRPv3 advertisements and BFD hellos. */
@@ -14,16 +17,16 @@ interface FloodState {
   readonly capturePoint: WireDirection & Pick<FrameReport, 'stage'>;
   windowStartNs: number;
   frameCount: number;
-  /** When each frame last passed, keyed by its content. */
+  /** When each frame was last reported, keyed by its content. */
   lastReportedNsByContent: Map<string, number>;
   omittedCount: number;
   firstOmittedNs: number;
 }
 
 /**
- * Rate-limits duplicate frames. A loop of switches circulates the same few frames 100,000 times per second. Observers
- * learn nothing from them, and would need minutes to process them. During a flood, each distinct frame passes
- * periodically, and the duplicates are only counted.
+ * Rate-limits the reports of duplicate frames. A loop of switches circulates the same few frames 100,000 times per
+ * second. Observers learn nothing from the duplicates, and would need minutes to process them. During a flood, each
+ * distinct frame is reported periodically, and its duplicates are only counted.
  */
 export class FloodGate {
   /** Four entries per link: two directions with two stages each. */

@@ -10,11 +10,11 @@ const DRAIN_EVERY_NS = 5e6;
 const MATCH_ALL_FILTER = [{ code: BPF.RETURN, k: WHOLE_FRAME_BYTES }];
 
 /**
- * Writes every frame of every wire to a file, untruncated, as it enters and as it leaves. The capture is invisible to
- * the lab and causes no wake-ups: timestamped frames wait in the socket until the link namespace's thread wakes for
- * another reason.
- * It is used only in real time. With the warp clock this work would change the run, so the kernel stores the frames
- * instead.
+ * Writes every frame of every link to a file, untruncated, as it enters and as it leaves. The capture is invisible to
+ * the lab and causes no wake-ups: timestamped frames wait in the socket until the worker thread wakes for another
+ * reason.
+ * It is used only in real time. With the warp clock (simulated time) this work would change the run, so the kernel
+ * stores the frames instead.
  */
 export class FullCapture {
   readonly #capture: PacketCapture;

@@ -9,8 +9,9 @@ const BUFFER_BYTES = 4 << 20;
 const COPY_BYTES = 256;
 
 /**
- * Captures the control frames on one node's direct wires. Its rules log outgoing frames before any fault, and a packet
- * socket captures incoming frames. Create it in the node's network namespace.
+ * Captures control protocol frames inside one node of an existing lab, whose links bypass the link namespace. nftables
+ * copies outgoing frames through NFLOG before any fault, and a packet socket captures incoming frames. Create it in the
+ * node's network namespace.
  */
 export class NodeCapture {
   readonly #nflogSocket: NflogSocket;

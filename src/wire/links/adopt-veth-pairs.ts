@@ -11,8 +11,8 @@ import type { WireEndpoint } from './wire.ts';
 import type { WireEndSpec } from '../link-namespace.ts';
 
 /**
- * Adopts veth pairs that another tool created between the nodes and its own namespace, by moving their outer ends into
- * the link namespace.
+ * Takes over veth pairs that another tool (containerlab) has created. One end of each pair is in a node. The other end
+ * is moved from the tool's namespace into the link namespace.
  */
 export function adoptVethPairs(endpoints: readonly WireEndpoint[], linkNetnsFd: number): void {
   for (const { end } of endpoints) {

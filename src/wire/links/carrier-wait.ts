@@ -2,8 +2,8 @@ import type { Wire } from './wire.ts';
 import type { WireSet } from './wire-set.ts';
 
 /**
- * Carrier normally comes within milliseconds, but a large lab is slow. The wait therefore fails only if no further end
- * gets carrier for this long.
+ * Interfaces normally get carrier within milliseconds, but a large lab is slow. The wait therefore fails only if no
+ * further interface gets carrier for this long.
  */
 const PROGRESS_TIMEOUT_NS = 5e9;
 
@@ -15,7 +15,7 @@ interface CarrierWaiter {
   readonly onDone: (failure?: string) => void;
 }
 
-/** Waits until the nodes see carrier on new wires. */
+/** Waits until the node interfaces of newly created links have carrier. */
 export class CarrierWait {
   readonly #wires: WireSet;
   #waiters: CarrierWaiter[] = [];

@@ -16,7 +16,7 @@ export interface InterfaceState {
 
 const NOT_STACKED: LinkStack = { lower: 0, vlan: null };
 
-/** The interfaces of all watched namespaces, kept up to date by the listener's messages. */
+/** The interfaces of all watched network namespaces, by namespace ID (nsid). It is updated from rtnetlink messages. */
 export class InterfaceTable {
   readonly #byNsid = new Map<number, Map<number, InterfaceState>>();
   /** The interfaces that a running dump has not listed yet. */

@@ -10,7 +10,7 @@ import { NODE_RULES, LINK_NAMESPACE_RULES, type RuleLocation } from '../rules/ru
  * link of an existing lab) is impaired in the sending node's namespace instead.
  */
 export interface NetnsHandle {
-  /** Null for the link namespace. */
+  /** The name of the node that owns the namespace, or null for the link namespace. */
   readonly node: string | null;
   /** The table and hook of the fault rules. */
   readonly ruleLocation: RuleLocation;
@@ -53,7 +53,7 @@ function openNetnsHandle(node: string | null, rules: RuleLocation): NetnsHandle 
   return {
     ...{ node, ruleLocation: rules, socket, netfilter: netfilterSocket, nft },
     switchChains: (switches) => {
-      // An owned table accepts changes only from the libnftables socket that created it.
+      // A table with the nftables `owner` flag accepts changes only from the libnftables socket that created it.
       if (rules.isOwned) nft.run(switchChainCommands(rules.table, switches));
       else switchChains(netfilterSocket, rules.table, switches);
     },

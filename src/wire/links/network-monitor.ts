@@ -59,8 +59,8 @@ export class NetworkMonitor implements RtnetlinkHandler {
   }
 
   /**
-   * Watches a node, and calls `done` after its current state has been reported. It always dumps the state, because a
-   * recreated namespace may reuse the old ID, and events from before it had an ID were missed.
+   * Starts watching a node, and calls `done` after its current state has been reported. It always dumps the state. A
+   * recreated namespace may reuse the old namespace ID, and no events arrive from a namespace until it has an ID.
    */
   watch(node: string, netnsFd: number, done: () => void): void {
     this.nodes.register(node, netnsFd);

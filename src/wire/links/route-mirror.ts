@@ -66,7 +66,8 @@ function bestRoute(routes: readonly KernelRoute[]): Route | null {
   if (unsupported !== undefined) return { action, hops, unsupported };
   if (second === undefined || action !== 'forward') return { action, hops };
   const isIpv6 = getIpFamily(prefix) === 'ipv6';
-  // The kernel chooses among such routes by the state of their gateways. In other cases the first route wins.
+  // If such routes have the same metric, the kernel chooses among them by the state of their gateways. In other cases
+  // the first route wins.
   const isTie =
     second.metric === best.metric &&
     (isIpv6 || prefix.endsWith('/0')) &&

@@ -29,7 +29,10 @@ const LIFETIME_POLL_NS = 1e9;
 /** The poll interval around the moment of expiry. */
 const EXPIRY_POLL_NS = 2e6;
 
-/** The kernel does not announce ICMP redirects or changes to legacy iptables and some sysctls, so one node after another is polled. */
+/**
+ * The kernel does not announce ICMP redirects or changes to legacy iptables and some sysctls. The nodes are therefore
+ * polled in turn, one per interval.
+ */
 const SETTINGS_POLL_NS = 250e6;
 
 interface NodeRoutingState {
@@ -38,7 +41,10 @@ interface NodeRoutingState {
   readonly staleParts: Set<NetworkPart>;
   network: NodeNetwork | undefined;
   state: RoutesReport['state'] | undefined;
-  /** Until this time, a route may be in the tick of its expiry, where it looks like a permanent route. */
+  /**
+   * The kernel reports a lifetime of 0 both for a permanent route and for a route in its last clock tick. Until this
+   * time, a route may be in that tick.
+   */
   expiringUntilNs: number;
   hasRedirects: boolean;
 }
@@ -49,7 +55,7 @@ interface NodeRoutingState {
  * after such an event.
  */
 export class RouteMonitor {
-  /** When `reports` must be called again, even without an event. */
+  /** When the reports must be collected again, even without an event. */
   dueNs: number = Infinity;
   readonly #now: () => number;
   readonly #nodes = new Map<WatchedNode, NodeRoutingState>();
@@ -168,7 +174,9 @@ export class RouteMonitor {
   }
 }
 
-/** A rule for a prefix affects that prefix like a more specific route. */
+/**
+ * Represents a routing rule for a prefix as a route, because the rule affects that prefix like a more specific route.
+ */
 function ruleToRoutes({ prefix, action, unsupported }: RoutingRule): readonly KernelRoute[] {
   const denies = action === 'discard' && unsupported === undefined;
   if (!denies && prefix.endsWith('/0')) return [];

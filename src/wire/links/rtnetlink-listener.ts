@@ -23,7 +23,7 @@ import {
 import { RTM_LINK, decodeLink, dumpLinks, type LinkMessage } from '../../linux/rtnetlink/link.ts';
 import { SOL, setReceiveBuffer } from '../../linux/socket/socket-options.ts';
 
-/** Stands for the link namespace, which has no ID for itself. */
+/** The placeholder namespace ID (nsid) for the link namespace, because a namespace has no ID for itself. */
 export const LOCAL_NSID = -1;
 
 const NLM_F_DUMP_INTR = 0x10;

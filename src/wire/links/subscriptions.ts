@@ -10,8 +10,8 @@ export interface SubscriptionsContext {
 }
 
 /**
- * Reads the netlink sockets of observers. Netlink has no timestamps, so they are read on this thread, which is never
- * busy for long.
+ * Reads netlink sockets on behalf of observers. Netlink messages have no timestamps, so the time of the read is used.
+ * The worker thread is never busy for long, which keeps that time accurate.
  */
 export class NetlinkSubscriptions {
   readonly #context: SubscriptionsContext;

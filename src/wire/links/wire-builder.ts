@@ -19,7 +19,10 @@ export interface WireBuilderContext {
   readonly neutralNetem: Buffer;
 }
 
-/** Creates the devices, chains and qdiscs of wires. No frame passes until their ends are brought up. */
+/**
+ * Creates the veth pairs, nftables chains and qdiscs that implement links (wires). No frame passes until the devices
+ * are brought up.
+ */
 export class WireBuilder {
   readonly #context: WireBuilderContext;
 
@@ -51,8 +54,8 @@ export class WireBuilder {
   }
 
   /**
-   * Prepares direct wires, whose interfaces are already connected. Their nodes get only the base rules that faults
-   * attach to.
+   * Prepares the links of an existing lab (direct wires), whose interfaces are already connected. Their nodes get only
+   * the base nftables chains, to which faults later add rules.
    */
   #prepareDirectWires(endpoints: readonly WireEndpoint[]): void {
     for (const [netns, group] of groupBy(endpoints, ({ end }) => end.netns)) {

@@ -31,8 +31,9 @@ export interface WireSetContext {
 }
 
 /**
- * Manages all wires and their carrier. A wire end in the link namespace is admin-up exactly when the other node is
- * alive, its interface exists and is admin-up, and no fault removes this end's carrier.
+ * Manages all wires, which implement the lab's links, and makes each node see its peer's link state as carrier. A
+ * wire's device in the link namespace is admin-up exactly when the peer node is alive, the peer's interface exists and
+ * is admin-up, and no fault removes the carrier.
  * The carrier of the link namespace's own devices is ignored. Two ends that mirrored each other's carrier would stay
  * down forever.
  */
@@ -110,7 +111,7 @@ export class WireSet {
       // Namespace IDs are reused.
       if (this.#byNodeIndex.get(nodeKey(end))?.end === end) this.#byNodeIndex.delete(nodeKey(end));
       const nsid = this.#context.nodes.byName(end.spec.node)?.nsid ?? LOCAL_NSID;
-      // The container of an adopted pair may have a new namespace by now.
+      // If another tool created the veth pair, its container may have a new namespace by now.
       if (end.isBuilt && end.spec.hostEnd !== undefined) {
         end.nodeIfindex = findNodeIfindex(end.spec) ?? end.nodeIfindex;
       }

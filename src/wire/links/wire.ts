@@ -34,6 +34,10 @@ export interface WireEnd {
   isCarrierLost: boolean;
 }
 
+/**
+ * The implementation of one link of the topology. It normally consists of two veth pairs, one from each node into the
+ * link namespace, where nftables rules and qdiscs forward and impair the frames.
+ */
 export interface Wire {
   readonly link: string;
   /** Counts from 1, in the order of the lab's links. */
@@ -97,7 +101,10 @@ export function getQdiscEnd(wire: Wire, direction: Direction): WireEnd {
   return isDirectWire(wire) ? getIngressEnd(wire, direction) : getEgressEnd(wire, direction);
 }
 
-/** Returns true if the wire connects two nodes without passing through the link namespace. */
+/**
+ * Returns true if the wire connects two nodes without passing through the link namespace, as the links of an existing
+ * lab do.
+ */
 export function isDirectWire({ spec }: Wire): boolean {
   return spec.isDirect === true;
 }

@@ -10,9 +10,10 @@ const MAX_POLL_BURST = 200;
 const POLL_INTERVAL_NS = 5e6;
 
 /**
- * Records when daemon logs grow, without the daemons noticing. Their own timestamps have a resolution of one second,
- * and come from clocks that faults may have changed. The kernel reports each write immediately. With the warp clock
- * this thread takes no lab time, so the recorded times are exact.
+ * Records the lab time at which each daemon log grows, without affecting the daemons. The daemons' own timestamps have
+ * a resolution of one second, and come from clocks that faults may have changed. inotify reports each write
+ * immediately. With the warp clock (simulated time), lab time stands still while this thread works, so the recorded
+ * times are exact.
  */
 export class LogTimeRecorder {
   /** Undefined if the user's other programs have used up all inotify instances. */

@@ -10,7 +10,7 @@ import type { WireSet } from '../links/wire-set.ts';
 import type { VerificationReport } from '../link-namespace.ts';
 import { frameClassKey } from '../../desired-state/frame-class-key.ts';
 
-/** The frames that a netem dropped while a fault contributed to it. */
+/** The number of frames that a netem qdisc dropped while a fault was active on it. */
 interface NetemDropTally {
   droppedCount: number;
   /** The netem's drop counter at the last read. */
@@ -18,8 +18,9 @@ interface NetemDropTally {
 }
 
 /**
- * Measures the effect of faults from the counters of nftables rules and netems. Rules count per fault. Faults share a
- * netem, so each fault is credited with all drops that occurred while it was active.
+ * Measures the effect of faults from the counters of nftables rules and netem qdiscs. Each fault has its own rule
+ * counters. Several faults can share a netem qdisc, so each of them is credited with all drops that occurred while it
+ * was active.
  */
 export class CounterVerification {
   readonly #wires: WireSet;
@@ -27,7 +28,7 @@ export class CounterVerification {
   readonly #netemDropTallies = new Map<string, NetemDropTally>();
   /** For rules whose loss ratio varies: the frames matched and the expected number of drops, by direction and fault. */
   readonly #expectedLossTallies = new Map<string, { seen: number; hits: number }>();
-  /** The frames discarded on carrier loss, by direction and fault. */
+  /** The number of frames discarded on carrier loss, by direction and fault. */
   readonly #flushedFrameCounts = new Map<string, number>();
 
   constructor(wires: WireSet) {
@@ -157,8 +158,8 @@ function tallyKey(wireDirection: Parameters<typeof directionKey>[0], fault: stri
 }
 
 /**
- * Returns the drops of the netems that impair a traffic class: those of its bands, or the netem for all frames if it is
- * not steered.
+ * Returns the number of netem drops for a traffic class. A class that is steered into prio bands uses the netem qdiscs
+ * of those bands. Any other class uses the netem qdisc for all frames.
  */
 function dropsForClass(
   drops: NetemDrops,

@@ -7,7 +7,9 @@ export interface TimingEstimate {
   /** Null if too few frames were usable. */
   readonly measured: number | null;
   readonly interval: readonly [low: number, high: number] | null;
-  /** `seen` counts the fault's observed frames, and `used` counts those that gave a sample. */
+  /**
+   * The number of observed frames that the fault applied to. The next field is the number of them that gave a sample.
+   */
   readonly frameCount: number;
   readonly sampleCount: number;
 }
@@ -31,7 +33,7 @@ export class DelayEstimator {
   #residualSquares = 0;
   #residualWeightProducts = 0;
   #weightSquares = 0;
-  /** The sums for frames with configured jitter that no earlier frame held up. */
+  /** The sums for frames that have configured jitter and did not wait behind an earlier frame. */
   readonly #jitterSums: ResidualSums = {
     count: 0,
     configured: 0,
@@ -46,10 +48,11 @@ export class DelayEstimator {
   }
 
   /**
+   * Adds one frame's delay sample.
    * @param residualNs the measured delay minus the expected delay of all faults on the frame
    * @param varianceNs2 the expected variance of the residual
-   * @param weight the fraction of any extra delay that would show in this frame: 1, or less if the previous frame held
-   * it up
+   * @param weight how much of a change in the delay would be visible in this frame: 1, or less if it may have waited
+   * behind the previous frame
    */
   addSample(timing: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void {
     this.#sampleCount++;
@@ -75,7 +78,7 @@ export class DelayEstimator {
       this.#residualSquares -
       2 * residual * this.#residualWeightProducts +
       residual ** 2 * this.#weightSquares;
-    // Use at least the configured variance, because a few frames that happen to agree prove little.
+    // Use at least the configured variance, because a small sample can have a low variance by chance.
     const halfWidth =
       (Z_99_9 * Math.sqrt(Math.max(squaredError, this.#variance))) / this.#weightSum;
     const measured = configured + residual;
@@ -88,7 +91,7 @@ export class DelayEstimator {
     };
   }
 
-  /** Assumes that other faults on the same frames add exactly their configured jitter. */
+  /** Estimates the jitter. Assumes that other faults on the same frames add exactly their configured jitter. */
   jitter(): TimingEstimate {
     const { count, configured: sum, variance: expectedVariance, powers } = this.#jitterSums;
     const frameCount = this.#frameCount;

@@ -13,7 +13,10 @@ import {
   type LinkDirectionState,
 } from '../../desired-state/steering.ts';
 
-/** The delay and rate that apply to frames with one mark (see steering.ts) in one direction. */
+/**
+ * The delay and rate for the frames that have one packet mark in one link direction. The mark encodes a frame's traffic
+ * classes (see steering.ts).
+ */
 export interface TransitModel {
   readonly delay: NetemDelay;
   /** The netem rate limit for these frames, or 0 if there is none. */
@@ -37,17 +40,17 @@ export interface FaultTiming {
 
 /** The expected timing of frames that enter a direction, valid until its impairments change. */
 export interface ExpectedTransit {
-  /** Equal expectations have equal keys. */
+  /** A cache key that is the same for equal values. */
   readonly key: string;
   readonly allFramesDelay: NetemDelay;
-  /** The netem that causes the `whole` delay. */
+  /** The settings of the netem qdisc that applies to all frames. */
   readonly allFramesNetem: NetemSettings;
   readonly byMark: ReadonlyMap<number, TransitModel>;
   readonly timings: readonly FaultTiming[];
   readonly linkRate: LinkRate;
 }
 
-/** The token bucket at the end of a direction. */
+/** The token bucket filter (tbf) that limits the rate of a link direction. */
 export interface LinkRate {
   readonly rateBitPerSec: number;
   readonly burstBytes: number;
@@ -60,7 +63,8 @@ export function expectedTransit(
   state: LinkDirectionState,
   link: LinkRate,
 ): ExpectedTransit | undefined {
-  // Composition returns the same rules object for equal input, so a repeating burst costs only a cache lookup.
+  // `composeStates` returns the same rules object for equal input, so a repeating burst of loss costs only a cache
+  // lookup.
   const cached = cache.get(state.impairs);
   if (cached === null) return undefined;
   if (cached?.key === cacheKey(state, link)) return cached;

@@ -16,11 +16,11 @@ interface FaultMeterStats {
   hasRate: boolean;
 }
 
-/** The timing measurements of every fault in every direction. */
+/** Accumulates the measured delay, jitter and rate of every fault in every link direction. */
 export class MeterStats {
   readonly #stats = new Map<string, FaultMeterStats>();
 
-  /** Registers an active fault, so that it is reported even if no frame hits it. */
+  /** Registers an active fault, so that it is reported even if it affects no frame. */
   register(wireDirection: WireDirection, timing: FaultTiming): void {
     const stats = this.#statsFor(wireDirection, timing);
     stats.hasDelay ||= timing.delayNs > 0;

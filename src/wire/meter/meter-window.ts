@@ -8,7 +8,7 @@ import {
 import { expectedBlockedDelay } from './netem-delay.ts';
 import { BAND_MASK } from '../../desired-state/steering.ts';
 
-/** A frame as it leaves a direction. */
+/** A frame that was captured when it left a link direction. */
 export interface FrameDeparture {
   readonly tNs: number;
   /** Derived from the frame's first bytes, so identical frames have the same key. */
@@ -29,7 +29,8 @@ export interface MeterSink {
   /** Counts a frame that the fault applied to. */
   countFrame(timing: FaultTiming): void;
   /**
-   * `weight` is the fraction of any extra delay that would show in this frame. It is 1 if no earlier frame held it up.
+   * `weight` says how much of a change in the delay would be visible in this frame. It is 1 if the frame cannot have
+   * waited behind an earlier frame.
    */
   delay(timing: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void;
   rate(timing: FaultTiming, bytes: number, ns: number): void;
@@ -42,14 +43,17 @@ interface FrameArrival {
   count: number;
 }
 
-/** A frame whose probability of leaving unblocked is below this value gives too little information about the delay. */
+/**
+ * A frame that very probably waited behind the previous frame says little about the delay. It is sampled only if the
+ * probability that it did not wait is at least this value.
+ */
 const MIN_UNBLOCKED_PROBABILITY = 0.05;
 /** A late timer adds tokens to the bucket. Within this margin, a frame still counts as having waited for tokens. */
 const TIMER_LATENESS_NS = 1e6;
 
 /**
- * Collects the arrivals and departures of one direction during a time window. It yields delay samples only for frames
- * that nothing except the impairments can have delayed.
+ * Collects the frames that enter and leave one link direction during a time window, and turns them into delay and rate
+ * samples. A frame gives a delay sample only if nothing except the faults can have delayed it.
  */
 export class MeterWindow {
   /** Earlier frames are not sampled, because identical frames may have entered before the window opened. */
@@ -87,6 +91,7 @@ export class MeterWindow {
   }
 }
 
+/** Computes delay and rate samples from a window's frames, in the order in which they left the link. */
 class SampleExtractor {
   readonly #epochs: readonly TransitEpoch[];
   readonly #sink: MeterSink;

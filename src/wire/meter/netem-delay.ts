@@ -3,7 +3,7 @@ import { TABLE_SCALE, type JitterPart } from '../../desired-state/delay-table.ts
 import type { NetemSettings } from '../../desired-state/direction-state.ts';
 import { jitterTable } from '../queue/netem-options.ts';
 
-/** The expected distribution of a netem's delay, for a frame that nothing else holds up. */
+/** The expected distribution of the delay that a netem qdisc adds to a frame that does not wait behind other frames. */
 export interface NetemDelay {
   readonly meanNs: number;
   readonly varianceNs2: number;
@@ -49,8 +49,8 @@ export interface BlockedDelay {
   readonly meanNs: number;
   readonly varianceNs2: number;
   /**
-   * The probability that the frame leaves at its own time. It is also the fraction of any extra delay that shows in the
-   * mean.
+   * The probability that the frame does not have to wait for the previous frame. It is also the fraction of a change in
+   * the delay that would be visible in the mean.
    */
   readonly unblockedProbability: number;
 }

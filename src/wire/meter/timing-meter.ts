@@ -19,7 +19,7 @@ const MARGIN_NS = 50e6;
 const MAX_TRANSIT_NS = 10e9;
 /** On average, at most one frame is captured per this interval, which keeps the overhead negligible. */
 const NS_PER_FRAME = 10e6;
-/** The first windows follow each other without a rest, so that short faults are measured too. */
+/** This many windows at the start follow each other without a pause, so that short faults are measured too. */
 const BACK_TO_BACK_WINDOWS = 4;
 const WINDOW_PAUSE_NS = 1.5e9;
 
@@ -29,13 +29,16 @@ interface MeteredDirection {
   epochs: readonly TransitEpoch[];
 }
 
-/** A capture window. Arrivals are sampled until `tailNs`, and departures until `endNs`. */
+/**
+ * A capture window. Arrivals are captured first. Departures are captured for longer, so that the frames in flight can
+ * leave.
+ */
 interface OpenWindow {
   readonly openedNs: number;
   readonly byDirection: ReadonlyMap<string, MeterWindow>;
   readonly devices: ReadonlyMap<number, { readonly in?: MeterWindow; readonly out?: MeterWindow }>;
   readonly arrivalsEndNs: number;
-  /** Infinity until the tail begins. */
+  /** When the capture of departures ends. Infinity while arrivals are still being captured. */
   endNs: number;
 }
 
@@ -102,7 +105,7 @@ export class TimingMeter {
 
   #getExpectedTransit(state: LinkDirectionState): ExpectedTransit | undefined {
     const wire = this.#context.wires.get(state.link);
-    // Frames have no timestamp where they enter a direct wire.
+    // In an existing lab, which has no link namespace, frames get no timestamp when they enter the link.
     if (isDirectWire(wire)) return undefined;
     const { rateBitPerSec: linkRate } = wire.spec;
     const rateBitPerSec = Math.min(state.rateBitPerSec || Infinity, linkRate);
@@ -198,7 +201,8 @@ export class TimingMeter {
         meterWindow.evaluate(direction.epochs, this.#stats.createSink(direction.wireDirection));
       direction.epochs = direction.epochs.slice(-2);
     }
-    // With frames missing, it is unknown which of the others were held up. Use shorter windows from now on.
+    // If the capture dropped frames, it is unknown which other frames waited behind them. Use shorter windows from now
+    // on.
     if (!isComplete) this.#windowNs = Math.max(MIN_WINDOW_NS, this.#windowNs / 2);
     this.#windowCount++;
     const earliestNs = this.#windowCount < BACK_TO_BACK_WINDOWS ? nowNs : nowNs + WINDOW_PAUSE_NS;

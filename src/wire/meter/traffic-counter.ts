@@ -22,13 +22,16 @@ export interface TrafficContext {
   readonly qdiscSupport: QdiscSupport;
 }
 
-/** Counts all frames and storm frames on every wire, and measures storm amplification per segment. */
+/**
+ * Counts all frames and broadcast storm frames in every link direction (segment). It also measures storm amplification,
+ * which is the number of storm frames counted on a segment per frame sent.
+ */
 export class TrafficCounter {
   readonly #context: TrafficContext;
   readonly #countedDevices = new Set<string>();
   #areStormsBlocked = false;
   #everyNs = 0;
-  /** The sent and counted storm frames at the start of the active storms. */
+  /** The storm frame counters at the time when the active storms started. */
   #sentAtStormStart = 0;
   #countsAtStormStart: ReadonlyMap<string, number> = new Map();
   /** The number of storm frames sent so far. */
@@ -111,7 +114,10 @@ export class TrafficCounter {
     return new Map(found.map(([name, count]) => [name.slice('seen_'.length), count]));
   }
 
-  /** Returns the segment with the highest amplification since the mark. In a loop-free network it is at most 1. */
+  /**
+   * Returns the segment with the highest amplification since the storms started. In a loop-free network the
+   * amplification is at most 1.
+   */
   findMostAmplifiedSegment(): (WireDirection & { readonly amplification: number }) | null {
     if (this.sent <= this.#sentAtStormStart) return null;
     const counts = this.#readStormCounts();

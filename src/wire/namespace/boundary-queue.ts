@@ -1,6 +1,9 @@
 import type { ScheduledBoundary } from '../link-namespace.ts';
 
-/** The pending step boundaries, sorted by time. Boundaries with equal times keep their insertion order. */
+/**
+ * The pending step boundaries, which are the times at which link faults start, end or change. They are sorted by time,
+ * and equal times keep their insertion order.
+ */
 export class BoundaryQueue {
   #pending: ScheduledBoundary[] = [];
   readonly #appliedKeys = new Set<string>();
@@ -16,8 +19,8 @@ export class BoundaryQueue {
   }
 
   /**
-   * Replaces the pending boundaries. An overdue boundary gets the current desired state, because its own may be
-   * obsolete.
+   * Replaces the pending boundaries. Every overdue boundary gets the effects of the latest overdue one, because its own
+   * effects may be obsolete.
    */
   replace(boundaries: readonly ScheduledBoundary[], nowNs: number): void {
     const latest = boundaries.findLast(({ atNs }) => atNs <= nowNs);

@@ -37,6 +37,7 @@ interface PendingCall {
   readonly reject: (error: Error) => void;
 }
 
+/** Implements `LinkNamespace` on the main thread by sending commands to the worker thread. */
 class LinkNamespaceClient implements LinkNamespace {
   readonly started: Promise<QdiscSupport>;
   readonly #originNs: number;

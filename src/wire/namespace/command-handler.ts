@@ -4,8 +4,8 @@ import type { LinkNamespaceReport, WireSpec } from '../link-namespace.ts';
 import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage } from './protocol.ts';
 
 /**
- * The number of boundaries in a new list that are prepared in advance. A boundary that is scheduled individually is
- * always prepared.
+ * When the list of step boundaries is replaced, the rules and delay tables for this many of them are prepared in
+ * advance. A boundary that is scheduled individually is always prepared.
  */
 const PRECOMPUTED_BOUNDARIES = 8;
 
@@ -27,7 +27,10 @@ export class LinkCommandHandler {
     this.#context = context;
   }
 
-  /** Executes a command. A failed call gets a 'failed' reply, and a failed one-way command throws. */
+  /**
+   * Executes a command. If it fails, a command that expects a reply gets a 'failed' reply, and any other command
+   * throws.
+   */
   handle(command: LinkWorkerCommand): void {
     if (!('call' in command)) {
       this.#handleOneWay(command);

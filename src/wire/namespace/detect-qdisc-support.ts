@@ -11,7 +11,7 @@ import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
 import { encodeNetemOptions } from '../queue/netem-options.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 
-/** The interface indexes of this pair are lower than those of any wire. */
+/** The temporary veth pair. Its interface indexes are lower than those that chaos uses for links. */
 const TEST_PAIR = { index: 998, peerIndex: 999, name: 'w0a', peerName: 'w0b', mtu: 1500 } as const;
 
 /** Detects the available qdiscs by adding them to a temporary veth pair. */

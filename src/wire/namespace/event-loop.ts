@@ -15,8 +15,8 @@ const SCHED_FIFO = 1;
 const CLOCK_SYNC_INTERVAL_NS = 10e9;
 
 /**
- * The worker's synchronous event loop. One epoll instance covers commands, link events of all namespaces and captures.
- * One timer covers step boundaries, streams and all other deadlines.
+ * The synchronous event loop of the worker thread in the link namespace. One epoll instance waits for commands, link
+ * events of all namespaces and captured frames. One timer serves fault changes, probe packets and all other deadlines.
  */
 export class LinkNamespaceLoop {
   readonly #workerData: LinkWorkerData;

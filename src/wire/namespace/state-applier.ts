@@ -43,7 +43,10 @@ export interface StateApplierContext {
   readonly meter: TimingMeter;
 }
 
-/** Lower than the number of cached chains per hook, so the chains of a warm state still exist. */
+/**
+ * The number of states that are remembered as prepared. It is lower than the number of cached nftables chains per hook,
+ * so the chains of such a state still exist.
+ */
 const MAX_PREPARED_STATES = 100;
 
 /** A netlink request for a direction's qdisc tree. */
@@ -68,7 +71,7 @@ export class StateApplier {
   readonly #verification: CounterVerification;
   readonly #rules: FaultRules;
   readonly #queues = new Map<string, DirectionQueue>();
-  /** Burst loss alternates between the same two states thousands of times. */
+  /** The states that are already prepared. Burst loss alternates between the same two states thousands of times. */
   readonly #preparedStateKeys = new Set<string>();
   #desired: ReadonlyMap<string, DirectionState> = new Map();
   #states: ReadonlyMap<string, LinkDirectionState> = new Map();
@@ -162,7 +165,10 @@ export class StateApplier {
     return reports;
   }
 
-  /** Resets the netems that have drained after a cleared delay, and stops steering their classes. */
+  /**
+   * Resets each netem qdisc whose queue has emptied after a delay fault ended, and stops steering traffic classes to
+   * it.
+   */
   cleanUpDrained(): void {
     const { now } = this.#context;
     sendRequests(
@@ -287,8 +293,8 @@ function isSameState(before: LinkDirectionState | undefined, after: LinkDirectio
 }
 
 /**
- * The state is read back only when the set of faults changes. Bursts start and end hundreds of times, and the kernel's
- * acknowledgement is enough for those.
+ * Returns true if both states have the same set of faults. The kernel configuration is read back only when that set
+ * changes. Loss bursts start and end hundreds of times, and the kernel's acknowledgement is enough for them.
  */
 function hasSameFaults(
   before: LinkDirectionState | undefined,

@@ -39,8 +39,9 @@ import type { QdiscSupport } from '../link-namespace.ts';
 import type { Direction } from '../../desired-state/desired-effect.ts';
 
 /**
- * The qdisc tree for one direction of a wire, on the device where its frames leave the link namespace. For a direct
- * wire, the tree is on the node's interface and exists only while a fault needs it.
+ * Manages the qdisc tree for one direction of a link. The tree is on the device where the frames leave the link
+ * namespace. In an existing lab, which has no link namespace, it is on the sending node's interface and exists only
+ * while a fault needs it.
  */
 export class DirectionQueue {
   readonly link: string;
@@ -175,7 +176,7 @@ export class DirectionQueue {
     yield* this.#bandNetems.values();
   }
 
-  /** Returns true if all bands of the class with this bit are empty. */
+  /** Returns true if all prio bands of the traffic class with this mark bit are empty. */
   isDrained(bit: number): boolean {
     const { socket } = this.netns;
     for (let mark = 1; mark <= BAND_MASK; mark++) {

@@ -4,12 +4,15 @@ import { markToBand } from '../../desired-state/steering.ts';
 
 export interface NetemLocations {
   readonly allFrames: QdiscLocation;
-  /** The child of the netem for all frames. */
+  /** The qdisc directly below the netem qdisc for all frames. */
   readonly child: QdiscLocation;
   readonly bands: readonly (readonly [band: number, location: QdiscLocation])[];
 }
 
-/** The drop counts so far. `bands` is keyed by the mark that steers frames to the band. */
+/**
+ * The number of frames that each netem qdisc has dropped so far. `bands` is keyed by the packet mark that steers frames
+ * to the prio band.
+ */
 export interface NetemDrops {
   readonly allFrames: number;
   readonly bands: ReadonlyMap<number, number>;
@@ -19,6 +22,10 @@ function bandToMark(band: number): number {
   return band - markToBand(0);
 }
 
+/**
+ * Reads the drop counters of a link direction's netem qdiscs. The kernel's counter for a parent includes its children,
+ * so their drops are subtracted.
+ */
 export function readNetemDrops(
   socket: NetlinkSocket,
   { allFrames, child, bands }: NetemLocations,

@@ -6,8 +6,8 @@ import { encodeNetemOptions } from './netem-options.ts';
 
 /**
  * One netem qdisc. It is changed in place and never replaced, because replacing it would lose its queued frames.
- * It returns to neutral in two steps. First the delay is removed but order is preserved, so that new frames do not
- * overtake queued ones. When the queue is empty, it is reset completely and then needs no timer.
+ * When a fault ends, it is reset in two steps. First the delay is removed but order is preserved, so that new frames do
+ * not overtake queued ones. When the queue is empty, it is reset completely and then needs no timer.
  */
 export class NetemQdisc {
   readonly #getLocation: () => QdiscLocation;

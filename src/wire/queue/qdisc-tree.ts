@@ -84,8 +84,8 @@ export function queueLocation(device: number, qdiscSupport: QdiscSupport): Qdisc
 const BPDUS_FIRST = priorityBands(2, (priority) => (priority === TC_PRIO_CONTROL ? 0 : 1));
 
 /**
- * Returns the requests that install the tree on a device before it is brought up. `neutral` holds the options of a
- * netem without effect.
+ * Returns the requests that install the tree on a device before it is brought up. The last parameter holds the encoded
+ * options of a netem qdisc that has no effect.
  */
 export function installQdiscTree(
   spec: QdiscTreeSpec,

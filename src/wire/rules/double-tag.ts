@@ -164,8 +164,8 @@ const FLOW_PROTOCOLS = {
 } as const;
 
 /**
- * Returns the rule prefixes for the double-tagged frames of a class. The list is empty if the normal rules already
- * match them.
+ * Returns the nftables match expressions for the double-tagged frames of a frame class (a fault's traffic filter). The
+ * list is empty if the normal rules already match those frames.
  */
 export function doubleTaggedMatches({ protocol, flow, opens }: FrameClass): readonly string[] {
   if (isArp(protocol)) return doubleTaggedArpMatches(protocol, flow);

@@ -2,7 +2,10 @@ import { createHash } from 'node:crypto';
 import type { DirectionState, DropRule } from '../../desired-state/direction-state.ts';
 import type { ExpectedEffect, FrameClass } from '../../desired-state/desired-effect.ts';
 
-/** Names the nftables counters of each fault and direction. */
+/**
+ * The kinds of nftables counter that a fault can have in one link direction. `seen` counts the frames that a rule
+ * matched, and `hit` counts the frames that it affected.
+ */
 
 export type CounterKind =
   'cut' | 'seen' | 'hit' | 'dup-seen' | 'dup-hit' | 'impair' | 'join' | 'near';
@@ -39,7 +42,7 @@ function counterName(kind: CounterKind, fault: string, device: string): string {
   return `${COUNTER_PREFIX[kind]}_${device}_${name}`;
 }
 
-/** The counters for the frames that a fault matched and affected in one direction. */
+/** The names of the counters for the frames that a fault matched and affected in one link direction. */
 export interface FaultCounters {
   readonly fault: string;
   readonly quantity: ExpectedEffect['quantity'];
@@ -51,9 +54,9 @@ export interface FaultCounters {
 }
 
 /**
- * Returns the class of frames that are close to a `larger-than` limit or above it. If such frames pass but none exceeds
- * the limit, senders have reduced their packet size. The threshold stays below 1280 bytes, the minimum IPv6 MTU (RFC
- * 8200).
+ * Returns the filter for frames that are close to a `larger-than` size limit or above it. If such frames pass but none
+ * exceeds the limit, the senders have reduced their packet size. The threshold stays below 1280 bytes, the minimum IPv6
+ * MTU (RFC 8200).
  */
 export function nearLimitClass(match: FrameClass): FrameClass | undefined {
   const { largerThanBytes } = match;

@@ -19,7 +19,9 @@ type StatesByDirection = ReadonlyMap<string, LinkDirectionState>;
 /** Beyond this limit, the least recently used chains of a hook are deleted. */
 const MAX_CHAINS_PER_HOOK = 256;
 
-/** The computed rules for both hooks of a direction. */
+/**
+ * The rules for the two hook chains of a link direction. One chain drops and marks frames, and the other copies them.
+ */
 interface DesiredRules {
   readonly state: LinkDirectionState;
   readonly hooks: readonly HookRules[];
@@ -152,7 +154,10 @@ function findChainAndMarkUsed({ chains }: HookState, rules: string): string | un
   return chain;
 }
 
-/** Returns the states whose rules may have changed. A direction without faults returns to neutral. */
+/**
+ * Returns the states whose rules may have changed. A direction whose faults have all ended gets a state without
+ * effects.
+ */
 function changedStates(before: StatesByDirection, after: StatesByDirection): LinkDirectionState[] {
   const keys = [...new Set([...before.keys(), ...after.keys()])].sort();
   return keys.flatMap((key) => {

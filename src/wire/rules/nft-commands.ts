@@ -12,9 +12,9 @@ import {
 } from '../../desired-state/steering.ts';
 import type { Direction } from '../../desired-state/desired-effect.ts';
 
-/** The names that rules use for one direction. */
+/** The device names that the nftables rules of one link direction use. */
 export interface WireDevices {
-  /** The name of the entry end, such as 'w1a'. It is part of chain and counter names. */
+  /** The device on which the frames enter the link, such as 'w1a'. Its name is part of chain and counter names. */
   readonly ingressDevice: string;
   /**
    * The device that receives duplicates, as a quoted name ('"w1b"') or an index. An index is needed in nodes, because
@@ -134,8 +134,8 @@ export function deleteChainCommand(table: string, chain: string): string {
 }
 
 /**
- * A fast identity check that may return false for equal rules. It relies on composition returning the same objects for
- * equal input.
+ * Compares the rules of two states by object identity. This is fast, but may return false for equal rules. It relies on
+ * `composeStates` returning the same objects for equal input.
  */
 export function hasSameRules(a: LinkDirectionState, b: LinkDirectionState): boolean {
   return (
@@ -159,7 +159,8 @@ function dropAndMarkRules(
   const drop = DROP_STATEMENT[hook];
   const isMarked = hasGarp || state.duplicates.length > 0 || state.steered.length > 0;
   return [
-    // Clear the node's marks. They have served their purpose, and must not be mistaken for marks of chaos.
+    // Clear any packet mark that the node has set, so that it is not mistaken for a mark of chaos. The node no longer
+    // needs it here.
     ...(hook === 'egress' && isMarked ? ['meta mark set 0'] : []),
     ...(hasGarp ? GARP_PRELUDE : []),
     ...state.cut.map((fault) => counterStatement('cut', fault, ingressDevice)),
@@ -218,7 +219,9 @@ function duplicateRules(state: DirectionState, devices: WireDevices): readonly s
   ];
 }
 
-/** Copies each frame to the exit of another wire, where that wire's rate and queue apply. */
+/**
+ * Returns the rules that copy each frame to the egress device of another link, where that link's rate and queue apply.
+ */
 function joinRules(
   { joins }: DirectionState,
   { ingressDevice }: WireDevices,
@@ -230,7 +233,10 @@ function joinRules(
   });
 }
 
-/** Returns one fault's rules, of the form `<match> seen, [probability] hit, verdict`. The random choice uses numgen. */
+/**
+ * Returns one fault's rules for dropping or duplicating a fraction of the frames. Each rule counts the matching frames,
+ * selects some at random with numgen, counts those, and applies `verdict`.
+ */
 function ratioRules(
   rule: DropRule,
   kind: 'drop' | 'duplicate',

@@ -5,7 +5,10 @@ import { NODE_RULES } from './rule-location.ts';
 /** The nfnetlink_log group for control frames in nodes. The number is high to avoid conflicts with ulogd. */
 export const CONTROL_LOG_GROUP = 51717;
 
-/** A node's interface on a direct wire. `name` is the name of the wire end, such as 'w1a'. */
+/**
+ * A node's interface in an existing lab, whose links bypass the link namespace. `name` is used for its chains and
+ * counters, for example 'w1a'.
+ */
 export interface DirectWireEnd {
   readonly name: string;
   readonly interface: string;
@@ -49,8 +52,8 @@ const CONTROL_FRAME_MATCHES: readonly string[] = [
 ];
 
 /**
- * Returns the nft commands that are equivalent to `switchChains`. They are on one line, because libnftables 1.0.6
- * quotes the first line in an error instead of the rejected one.
+ * Returns the nft commands that are equivalent to `switchChains`. They are joined into one line, because an error
+ * message of libnftables 1.0.6 always quotes the first line instead of the rejected line.
  */
 export function switchChainCommands(table: string, switches: readonly ChainSwitch[]): string {
   return switches

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import type { RejectReply } from '../../desired-state/desired-effect.ts';
 
 /**
- * The nfnetlink_log group that passes rejected frames to the worker. The nft `reject` statement is missing in some
- * kernels, and on the egress hook.
+ * The NFLOG group through which nftables copies rejected frames to the worker thread, which builds the replies. The nft
+ * `reject` statement cannot be used, because some kernels lack it and it does not work on the egress hook.
  */
 export const REJECT_LOG_GROUP = 51718;
 /** Enough for IP and TCP headers with options, and for the part that an ICMP error quotes. */

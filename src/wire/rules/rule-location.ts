@@ -4,7 +4,10 @@ export interface RuleLocation {
   readonly table: string;
   /** With ingress, rules see a frame as it arrives from a node. With egress, they see it as it leaves the node. */
   readonly hook: 'ingress' | 'egress';
-  /** An owned table is deleted when its process exits, and other processes cannot change it. */
+  /**
+   * True if the table has the nftables `owner` flag. Such a table is deleted when its process exits, and other
+   * processes cannot change it.
+   */
   readonly isOwned: boolean;
 }
 

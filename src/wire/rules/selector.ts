@@ -100,7 +100,10 @@ export const GARP_PRELUDE: readonly string[] = [
   'meta protocol arp delete @garp { arp saddr ip }',
 ];
 
-/** Returns the rule prefixes that match exactly this class. `['']` matches every frame. */
+/**
+ * Converts a frame class (a fault's traffic filter) to nftables match expressions, one for each rule. `['']` matches
+ * every frame.
+ */
 export function buildFrameMatches(
   match: FrameClass,
   hook: 'ingress' | 'egress' = 'ingress',

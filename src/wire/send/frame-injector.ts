@@ -14,7 +14,7 @@ import type { WireDirection } from '../../desired-state/desired-effect.ts';
 const MIN_WAKE_INTERVAL_NS = 1e6;
 /** The maximum number of frames per system call. */
 const MAX_BATCH = 64;
-/** A thread that is later than this skips the older frames. */
+/** If the thread falls further behind than this, it skips the older frames. */
 const MAX_CATCH_UP_NS = 100e6;
 /** How often to check a storm's amplification. */
 const STORM_POLL_NS = 100e6;
@@ -28,13 +28,13 @@ interface FrameSender {
   readonly frames: readonly Buffer[];
   readonly datagramSender: DatagramSender;
   readonly startNs: number;
-  /** The frames passed to the wire, including those that it rejected. */
+  /** The number of frames that were due so far, including those that were skipped or could not be sent. */
   attemptedCount: number;
   /** True if the storm was stopped by its amplification limit. */
   isAborted: boolean;
 }
 
-/** The frames that a fault has sent in one direction, over all cycles of a flap. */
+/** The number of frames that a fault has sent in one link direction, over all of its on/off cycles. */
 interface SendTally {
   readonly wireDirection: WireDirection;
   readonly fault: string;
@@ -50,8 +50,8 @@ export interface FrameInjectorContext {
 }
 
 /**
- * Injects the frames of faults at an exact rate, on absolute deadlines counted from the step boundary. The frames are
- * sent on the direction's exit device, through its qdisc tree.
+ * Sends the frames that faults such as broadcast storms generate. The rate is exact, because the deadlines are absolute
+ * times counted from the start of the fault. The frames leave through the direction's egress device and its qdisc tree.
  */
 export class FrameInjector {
   readonly #context: FrameInjectorContext;
@@ -75,8 +75,8 @@ export class FrameInjector {
   }
 
   /**
-   * Starts the senders of these states at the boundary. Senders that are no longer needed send up to the boundary and
-   * stop.
+   * Starts the senders that these states need at `boundaryNs`. Senders that are no longer needed send their frames up
+   * to that time and stop.
    */
   update(states: ReadonlyMap<string, LinkDirectionState>, boundaryNs: number): void {
     const desired = new Map<string, { readonly at: WireDirection; readonly rule: SendRule }>();
@@ -219,10 +219,7 @@ export class FrameInjector {
       .join('; ');
   }
 
-  /**
-   * Returns the send counts so far of the selected faults. `seen` frames were offered to the wire, and `hit` frames
-   * were accepted.
-   */
+  /** Returns, for each selected fault, how many frames it has tried to send and how many the kernel accepted. */
   getVerificationReports(
     isSelected: (fault: string, wireDirection: WireDirection) => boolean,
   ): VerificationReport[] {

@@ -23,9 +23,9 @@ import { faultHash, REJECT_SNAP_BYTES, REJECT_LOG_GROUP } from '../rules/reject-
 interface RejectTally {
   readonly wireDirection: WireDirection;
   readonly fault: string;
-  /** The packets for which a reply is allowed. */
+  /** The number of rejected packets for which a reply is allowed. */
   rejectedCount: number;
-  /** The replies that the wire accepted. */
+  /** The number of replies that were sent successfully. */
   repliedCount: number;
 }
 
@@ -37,8 +37,9 @@ export interface RejecterContext {
 }
 
 /**
- * Replies to rejected packets. The rules log such a frame to the worker before they drop it. The reply is sent in the
- * reverse direction of the same wire, whose queue and delay apply to it.
+ * Sends a TCP reset or an ICMP error for each packet that a fault rejects. nftables copies each rejected frame to this
+ * thread through NFLOG, then drops it. The reply travels in the reverse direction of the same link, whose queue and
+ * delay apply to it.
  */
 export class Rejecter {
   readonly #context: RejecterContext;
@@ -101,7 +102,8 @@ export class Rejecter {
         tally.rejectedCount++;
         if (this.#send(tally.wireDirection, frame)) tally.repliedCount++;
       });
-      // It is unknown which fault the lost packets belonged to.
+      // After a socket overflow it is unknown which fault the lost packets belonged to, so the overflow counts against
+      // every fault.
       const overflowCount = nflogSocket.takeOverflowCount();
       for (const tally of overflowCount === 0 ? [] : this.#tallies.values())
         tally.rejectedCount += overflowCount;
@@ -118,14 +120,15 @@ export class Rejecter {
     return undefined;
   }
 
-  /** Returns false if the wire did not accept the frame. */
+  /** Returns false if the frame could not be sent. */
   #send({ link, direction }: WireDirection, frame: Buffer): boolean {
     const wire = this.#context.wires.get(link);
     const end = getQdiscEnd(wire, oppositeDirection(direction));
     const key = `${end.device} ${String(end.deviceIfindex)}`;
     let fd = this.#sockets.get(key);
     if (fd === undefined) {
-      // On a direct wire, the reply is sent from the peer node, with a mark that bypasses the faults there.
+      // In an existing lab, which has no link namespace, the reply is sent from the peer node. Its packet mark bypasses
+      // the faults there.
       fd = isDirectWire(wire)
         ? inNetns(end.spec.netnsFd, () =>
             openPacketSender(end.deviceIfindex, Number(DUPLICATED_MARK)),

@@ -31,8 +31,8 @@ interface TracedStream extends TraceSpec {
 type FrameLocator = (frame: InterfaceFrame) => WireCapturePoint | undefined;
 
 /**
- * Captures the packets of traced streams on all wires. It has a separate socket, so that looping packets cannot
- * displace control frames.
+ * Records on which links the packets of traced probe streams enter and leave. It has a separate socket, so that looping
+ * packets cannot push control frames out of the capture buffer.
  */
 export class PacketTracer {
   readonly #clock: TimestampConverter;
@@ -65,7 +65,7 @@ export class PacketTracer {
     this.#streamsById.set(id, traced);
   }
 
-  /** Returns a stream's sightings since the last call, or undefined if it is not traced. */
+  /** Returns where a stream's packets were captured since the last call, or undefined if the stream is not traced. */
   takeTrace(id: string): StreamTrace | undefined {
     const traced = this.#streamsById.get(id);
     if (traced === undefined || this.#capture === undefined) return undefined;

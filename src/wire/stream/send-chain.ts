@@ -9,13 +9,14 @@ const RING_ENTRIES = 1024;
 const TAG = { POLL: 0xffff_ffff, TIMEOUT: 0xffff_fffe, ARRIVED: 0xffff_fffd } as const;
 
 /**
- * Submits the packets of the next 100 ms as one io_uring chain of waits and sends. In the embedded kernel, a system
- * call takes at least 20 us of wall time, while sending a packet takes a tenth of that.
+ * Submits the probe packets of the next 100 ms as one chain of linked io_uring timeouts and sends. This saves system
+ * calls: in the embedded kernel each one takes at least 20 us of wall time, while sending a packet takes a tenth of
+ * that.
  */
 export class SendChain {
   /**
-   * Chains run in the first ring. The thread waits in the second, because each timeout would end a wait in the chain's
-   * ring.
+   * Chains run in the first ring. The thread waits on a second ring, because every timeout of a chain would wake a
+   * thread that waits on the first.
    */
   readonly #ring = new IoUring(RING_ENTRIES);
   readonly #waitRing = new IoUring(8);
@@ -113,7 +114,10 @@ export class SendChain {
     return !this.isRunning && this.#streams.length > 0;
   }
 
-  /** The start of the current chain, from which sends are still unconfirmed. Infinity if there is no chain. */
+  /**
+   * The time of the current chain's first send. Sends from then on are not yet confirmed. Infinity if there is no
+   * chain.
+   */
   get completeToNs(): number {
     return this.#streams.length === 0 ? Infinity : (this.#atNs[0] ?? Infinity);
   }

@@ -6,7 +6,10 @@ import type { PacketTracer } from './packet-tracer.ts';
 import { SendChain } from './send-chain.ts';
 import type { StreamSpec, LinkNamespaceOptions, LinkNamespaceReport } from '../link-namespace.ts';
 
-/** How far ahead packets are submitted. Starting or stopping a stream waits for the current chain to finish. */
+/**
+ * How far ahead packets are submitted to io_uring. Starting or stopping a stream waits until the submitted packets are
+ * sent.
+ */
 const SEND_AHEAD_NS = 100e6;
 
 export interface StreamSchedulerContext {
@@ -36,8 +39,8 @@ export class StreamScheduler {
   }
 
   /**
-   * If defined, wait on it instead of on the epoll instance, which it also polls. If undefined, packets are sent one by
-   * one.
+   * The io_uring sender. If it exists, the event loop must wait on it instead of on the epoll instance, which it also
+   * polls. Otherwise packets are sent one by one.
    */
   get sendChain(): SendChain | undefined {
     return this.#sendChain;

@@ -88,8 +88,8 @@ export class StreamState {
   }
 
   /**
-   * Returns all results since the last report. A reception from a running send chain is held back until its send is
-   * reported, because the engine could not interpret it before then.
+   * Returns all results since the last report. If a packet was received but its send is not yet confirmed by io_uring,
+   * it is kept for a later report, because the engine needs the send first.
    */
   takeReport(completeToNs: number, isLast: boolean): StreamReport {
     const firstSequence = this.#reportedSendCount;

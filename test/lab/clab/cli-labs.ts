@@ -21,7 +21,10 @@ export class CliLabs {
   readonly #runtimeDirectory = mkdtempSync(join(tmpdir(), 'chaos-labs-'));
   readonly #up = new Set<string>();
 
-  /** Returns why the host cannot run labs, if so. In CI that is a failure. */
+  /**
+   * Returns the reason why the host cannot run labs, or undefined if it can. If CHAOS_TESTS_SKIP_NOTHING is set, as in
+   * CI, it fails instead.
+   */
   static findSkipReason(): string | undefined {
     const missingFeatures = findMissingHostFeatures({ netem: false }, detectHostFeatures());
     if (missingFeatures.length === 0) return undefined;

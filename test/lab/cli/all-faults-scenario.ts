@@ -8,7 +8,10 @@ interface FaultStep {
   readonly [kind: string]: unknown;
 }
 
-/** Times are in seconds since ready. As many faults as possible overlap. Those that would end the others come last. */
+/**
+ * Returns one step per fault kind. Times are in seconds since the lab became ready. As many faults as possible overlap.
+ * The faults that pause or stop a whole node come last, because they would end the others.
+ */
 function createSteps(netem: boolean): readonly FaultStep[] {
   const delay = netem ? { delay: '20ms', jitter: '5ms', corrupt: '1%' } : {};
   return [

@@ -25,7 +25,7 @@ export class TestCgroup {
     return ['sh', '-c', `echo $$ >"${this.path}/cgroup.procs"; exec "$@"`, 'sh', ...argv];
   }
 
-  /** Returns the living processes in the cgroup. Zombies are excluded, because they wait for the machine's PID 1. */
+  /** Returns the living processes in the cgroup. Zombies are excluded, because they only wait to be reaped by PID 1. */
   listPids(): number[] {
     const pids = readFileSync(join(this.path, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
     return pids.map(Number).filter((pid) => {
@@ -61,7 +61,7 @@ export class TestCgroup {
     }
   }
 
-  /** Retries, because a cgroup that contains a zombie is busy. */
+  /** Removes the cgroup. Retries, because a cgroup that contains a zombie is busy. */
   async remove(): Promise<void> {
     await this.waitUntilEmpty();
     for (let tries = 1; ; tries++) {

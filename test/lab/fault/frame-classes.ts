@@ -32,13 +32,14 @@ export const FRAME_FILTERS = {
 
 export type FrameType = keyof typeof FRAME_FILTERS;
 
+/** A test case for one frame class (traffic filter), with the frame types that it must match. */
 export interface ClassCase {
   readonly name: string;
   /** Used as `match:` of impair, and as the parameters of drop. */
   readonly match: Readonly<Record<string, unknown>>;
   /** The frame types in the class. All others must pass. */
   readonly matchedTypes: readonly FrameType[];
-  /** The subset that r2 sends, if it is smaller. */
+  /** The matched frame types in the reverse direction, from r2, if they differ. */
   readonly matchedReverseTypes?: readonly FrameType[];
   /** The frame types that are never sent when the class is dropped in both directions. */
   readonly suppressed?: readonly FrameType[];
@@ -108,7 +109,10 @@ export const CLASS_CASES: readonly ClassCase[] = [
   { name: 'large packets', match: { 'larger-than': '1000B' }, matchedTypes: ['large ping'] },
 ];
 
-/** Each case takes two slots: a drop toward r2, then a netem loss in both directions. */
+/**
+ * The length of one time slot of the scenario, in seconds. Each case takes two slots: a drop toward r2, then a netem
+ * loss in both directions.
+ */
 export const SLOT_S = 2;
 const FIRST_SLOT_START_S = 10;
 /** Slots without faults, to check that every frame type is present. */

@@ -118,12 +118,13 @@ export const linkFaults: MeasuredScenario = {
         const retransmitted = increase('TcpRetransSegs');
         // This is 2 % of 3450, minus five standard deviations.
         assert.ok(hit > 27, `${hit} of ${seen}`);
-        // Each drop must cost one segment, not a super-packet of forty. A lost tail loss probe adds one extra
-        // retransmission.
+        // Each drop must lose one TCP segment, not a GSO packet of forty segments. A lost tail loss probe adds one
+        // extra retransmission.
         assert.ok(Math.abs(retransmitted - hit) <= 0.1 * hit, `${retransmitted} for ${hit}`);
         assert.equal(increase('IpOutDiscards'), 0);
         assert.equal(countCaptured(run, 'tcp-larger'), 0, 'frames larger than the MTU');
-        // The byte count in 1448-byte segments shows that the rule saw segments, not super-packets.
+        // The packet count must equal the byte count divided by the 1448-byte MSS. This shows that the rule saw single
+        // segments, not GSO packets.
         const megabytes = matchNumber(run, 'tcp-iperf3', /([\d.]+) MBytes .*sender/);
         assertNear(seen, (megabytes * 2 ** 20) / 1448, 0.05);
         assert.match(run.actionOutput('tcp-ss'), /mss:1448 .*bytes_retrans:\d+/);

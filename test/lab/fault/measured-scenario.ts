@@ -10,7 +10,10 @@ export interface EffectMeasurement {
   readonly check: (run: RunEvents) => void;
 }
 
-/** Measures several kinds in one run, because booting costs more than a fault. */
+/**
+ * A scenario and the measurements to check in its run. One run covers several fault kinds, because booting a lab takes
+ * longer than injecting a fault.
+ */
 export interface MeasuredScenario {
   readonly name: string;
   readonly scenario: string | object;

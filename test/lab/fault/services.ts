@@ -8,7 +8,7 @@ const VIA_R2 = /via 10\.0\.12\.2/;
 const queryMs = (run: RunEvents, step: string): number =>
   Number(/Query time: (\d+) msec/.exec(run.execOutput(step))?.[1]);
 
-/** Faults on routes, names, files and resources, measured by ip, fping, dig and dd. */
+/** Faults on routes, DNS, files and resources, measured by ip, fping, dig and dd. */
 export const serviceFaults: MeasuredScenario = {
   name: 'services',
   scenario: 'services.yml',

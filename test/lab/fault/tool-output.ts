@@ -31,6 +31,7 @@ export function parseFping(run: RunEvents, step: string, host = '10.0.0.12'): Fp
   };
 }
 
+/** Returns the number that the first group of `pattern` captures in a step's output. */
 export function matchNumber(run: RunEvents, step: string, pattern: RegExp): number {
   const found = Number(pattern.exec(run.actionOutput(step))?.[1]);
   assert.ok(Number.isFinite(found), `${step}: no ${String(pattern)} in ${run.actionOutput(step)}`);

@@ -27,7 +27,10 @@ export interface DebianServer {
     fields?: Record<string, string>,
     postinst?: string,
   ): TestDebPackage;
-  /** Replaces the content of the mirror, or of the snapshot of `time`, whose Release files have expired. */
+  /**
+   * Replaces the packages of the mirror. With `time`, replaces the snapshot of that time instead. As on
+   * snapshot.debian.org, the Release files of a snapshot's update suites have expired.
+   */
   publish(content: {
     main?: readonly TestDebPackage[];
     security?: readonly TestDebPackage[];

@@ -5,7 +5,8 @@ import { dirname, join } from 'node:path';
 const LIBRARIES = ['libc.so.6', 'ld-linux-x86-64.so.2'];
 
 /**
- * Creates an OCI layout with one image, tagged `7`. It has a shell, two programs, a configuration and a marker file.
+ * Creates an OCI layout with one image, tagged `7`. The image has sh, cat and sleep (copied from `baseRoot`), an image
+ * configuration and a marker file.
  */
 export function makeSmallImage(layout: string, workDirectory: string, baseRoot: string): void {
   const image = `${layout}:7`;

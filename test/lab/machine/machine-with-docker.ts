@@ -46,9 +46,9 @@ interface MachineMessage {
 }
 
 /**
- * Uses the embedded kernel as a machine with Docker. Tests are root there, call the built chaos like a user, and can
- * inspect the leftovers. It has features that this host may lack: /proc/modules, privileged containers and netem. It
- * dies with this process.
+ * Uses the embedded (User-Mode Linux) kernel as a virtual machine with Docker. Tests run as root in it, call the built
+ * chaos like a user, and can inspect the leftovers of a run. The machine has features that this host may lack:
+ * /proc/modules, privileged containers and netem. It dies with this process.
  */
 export class MachineWithDocker {
   readonly #directory: string;

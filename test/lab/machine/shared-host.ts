@@ -10,7 +10,7 @@ const checkout = fileURLToPath(new URL('../../../', import.meta.url));
 export interface HostUser {
   readonly name: string;
   readonly id: number;
-  /** A login session has one. Cron, containers and `su -` do not. */
+  /** Whether XDG_RUNTIME_DIR is set. A login session has it. Cron, containers and `su -` do not. */
   readonly hasRuntimeDirectory: boolean;
 }
 

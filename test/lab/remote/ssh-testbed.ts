@@ -15,7 +15,10 @@ const ROOT: HostUser = { name: 'root', id: 0, hasRuntimeDirectory: false };
 const MAIN = '/mnt/dist/cli/main.js';
 export const PASSWORD = 'correct horse';
 
-/** `labhost` has chaos, kernels and images. `bare` has none of them, and no Node. `old` has a release without --on. */
+/**
+ * The port of each SSH server. `labhost` has chaos, kernels and images. `jump` is the jump host. `bare` has no chaos,
+ * kernels, images or Node. `old` has an old release of chaos that does not support --on.
+ */
 export const SSH_SERVER_PORTS = { labhost: 22, jump: 2201, bare: 2202, old: 2203 };
 
 const CONFIG = `
@@ -132,7 +135,7 @@ export class SshTestbed {
     return this.startProgram(`${process.execPath} ${MAIN} ${commandLine}`, environment);
   }
 
-  /** Like `begin`, but in a terminal. Write keystrokes to its standard input. */
+  /** Starts chaos as the client user in a pseudo-terminal. Write keystrokes to its standard input. */
   startChaosInTerminal(commandLine: string): HostProcess {
     return this.startProgram(
       `script -qec 'exec ${process.execPath} ${MAIN} ${commandLine}' /dev/null`,

@@ -10,10 +10,10 @@ function wasHostSlow({ verdict, host }): boolean {
 }
 
 /**
- * Asserts everything about a real-time run that depends on chaos and the lab: all checks passed, all faults had their
- * effect, and the cleanup succeeded. The whole embedded kernel stops while it waits for the host's disk, sometimes for
- * a second, and the correct result is then "inconclusive". The suite fails if every such run ends that way
- * (test/slow-host.ts).
+ * Asserts that a real-time run passed: all checks passed, all faults had their effect (`dose` in the report), and the
+ * cleanup succeeded.
+ * An inconclusive result is also accepted if its only cause is a slow host. The embedded kernel can freeze for a second
+ * while it waits for the host's disk. The suite fails if all such runs are inconclusive (test/slow-host.ts).
  */
 export function assertRunPassed(report, { code, output }): void {
   const { verdict, dose, clean } = report;

@@ -98,6 +98,7 @@ export function getMeasure(report: TestReport, name: string): number {
   return value;
 }
 
+/** Returns the report of a command that made exactly one run. */
 export function onlyReport(run: ChaosRunResult): TestReport {
   assert.equal(run.reports.length, 1, run.output);
   return run.reports[0] as TestReport;

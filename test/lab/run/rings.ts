@@ -5,8 +5,8 @@ import { uniformFloat64 } from './uniform.ts';
 
 /**
  * Writes a lab with a ring of 2 to 6 STP switches and two hosts, and a scenario that cuts and restores a few links at
- * random. A cut is either a carrier loss or silent. STP treats a silent cut as the loss of a switch, so both ends
- * forward when the link returns. Returns the scenario's path.
+ * random. A cut is either a carrier loss or a black hole. During a long black hole, STP unblocks the ring, so it has a
+ * loop when the link returns. Returns the scenario's path.
  */
 export function writeStpRingScenario(directory: string, seed: number, rate = '100mbit'): string {
   const generator = xoroshiro128plus(seed);

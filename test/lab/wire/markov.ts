@@ -16,8 +16,8 @@ export const bernoulli = (p: number): LossChain => ({
 });
 
 /**
- * Models `loss gemodel p r 1-h 1-k` of tc-netem(8), with a passed and a lost state for both good and bad. It steps
- * first, then loses according to the new state.
+ * Models `loss gemodel p r 1-h 1-k` of tc-netem(8) with four states: good or bad, each with the frame passed or lost.
+ * The chain moves first, and the new state decides whether the frame is lost.
  */
 export function gilbertElliott(p: number, r: number, lossBad: number, lossGood: number): LossChain {
   const from = (bad: number): readonly number[] => [

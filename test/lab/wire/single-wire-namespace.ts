@@ -8,7 +8,10 @@ import {
 import { libc } from '../../../src/linux/syscall/libc.ts';
 import { baseRuleset } from '../../../src/wire/rules/nft-commands.ts';
 
-/** One wire and both of its node ends in a single namespace: n1 = w1a | w1b = n2. Requires root. */
+/**
+ * A test namespace that holds one link and both of its node interfaces. It has the veth pairs n1/w1a and w1b/n2, and
+ * nftables forwards between w1a and w1b. Requires root.
+ */
 export class SingleWireNamespace {
   readonly #fds: NamespaceFds;
   readonly #sockets = new Map<string, number>();

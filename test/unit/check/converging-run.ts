@@ -12,7 +12,8 @@ export const routingStep = (atS, node, stage, what = stage) => ({
 });
 
 /**
- * Creates a run with a cut from 10 s to 30 s. The flow `users` moves to the spare link at 14 s, and returns at 32 s.
+ * Creates a run in which a link is cut from 10 s to 30 s. The flow `users` moves to the spare link at 14 s, and returns
+ * at 32 s. `more` adds further events.
  */
 export function makeConvergingRun({ signals = {}, more = [], reroutes = true, ...rest } = {}) {
   const measures = ['users', 'fib'].flatMap((id) =>

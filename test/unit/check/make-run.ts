@@ -10,6 +10,7 @@ import { parseExpression } from '../../../src/scenario/expression/parse.ts';
 import type { SignalValue } from '../../../src/scenario/expression/ast.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
+/** One second in nanoseconds. */
 export const S = 1e9;
 export const position = { file: 'x.yml', line: 1, column: 1 };
 
@@ -74,10 +75,12 @@ export function makeRun(spec: RunSpec): { readonly run: RunFile; readonly events
   return { run: { ...template, plan, clock: spec.clock ?? 'real' }, events };
 } // prettier-ignore
 
+/** Returns a window boundary: the start or end of the step `of`, plus an offset. */
 export function edge(of: string, side: 'start' | 'end', offsetS = 0): WindowBoundary {
   return { of, edge: side, offsetNs: offsetS * S };
 }
 
+/** Returns the window from the start to the end of the step `of`. `offsetS` extends its end. */
 export function during(of: string, offsetS = 0): PlannedWindow {
   return { text: of, from: edge(of, 'start'), to: edge(of, 'end', offsetS) };
 }
@@ -121,10 +124,12 @@ export function eventually(
   return { ...baseCheck(text), form: 'eventually', of, withinNs: withinS * S, holdNs: holdS * S };
 }
 
+/** Returns a recovery check: the condition must be true again at most `withinS` after the boundary. */
 export function back(text: string, of: WindowBoundary, withinS: number, holdS = 1): PlannedCheck {
   return { ...baseCheck(text), form: 'back', of, withinNs: withinS * S, holdNs: holdS * S };
 }
 
+/** Returns a check that the condition is true at one point in time. */
 export function that(text: string, at: WindowBoundary): PlannedCheck {
   return { ...baseCheck(text), form: 'that', at };
 }

@@ -48,4 +48,5 @@ export function createFaultTopology(names: readonly string[], links: readonly st
 
 const star = createFaultTopology(['n1', 'n2', 'n3', 'sw'], ['n1 sw', 'n2 sw', 'n3 sw']);
 
+/** Shared test topologies. `star` has three nodes on one switch. */
 export const faultLab: { readonly star: Topology } = { star };

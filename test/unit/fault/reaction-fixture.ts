@@ -8,7 +8,8 @@ import type { WireDirection } from '../../../src/desired-state/desired-effect.ts
 import { lab, S } from '../observe/two-site-lab.ts';
 
 /**
- * Sets up a reaction monitor for a fault that is active from 10 s to 16 s, and a function that measures the reaction.
+ * Sets up a reaction monitor for a fault that is active from 10 s to 16 s. Returns the monitor, and a function that
+ * measures whether the nodes reacted to the fault's frames.
  */
 export async function createReactionFixture(
   kind: string,

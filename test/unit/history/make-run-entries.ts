@@ -14,7 +14,10 @@ export function makeRunEntry(overrides = {}) {
   };
 }
 
-/** Returns `count` runs with one measure each. `next(seed)` returns its value, or its fields including a status. */
+/**
+ * Returns `count` runs with seeds from 1, each with one measure. For each seed, the callback returns the measure's
+ * value, null for an unknown value, or an object with its fields including `status`.
+ */
 export function makeBatchEntries(batch, count, getValueForSeed, overrides = {}) {
   return Array.from({ length: count }, (_, i) => {
     const seed = i + 1;

@@ -2,7 +2,8 @@ import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64';
 import { mersenne } from 'pure-rand/generator/mersenne';
 
 /**
- * Returns generators for typical noise in measures: normal, heavy-tailed, two outcomes, rare events and small counts.
+ * Returns random generators for typical noise in measures: Gaussian (`normal`), heavy-tailed Cauchy (`wild`), a fair
+ * coin (`coin`), rare events (`rare`) and small counts (`count`).
  */
 export function createNoiseSources(seed) {
   const random = mersenne(seed);

@@ -17,7 +17,10 @@ function createRandom(seed) {
 
 const formatSeconds = (value) => `${value.toFixed(2)} s`;
 
-/** The question, the measures as [level, noise] and the answer of each scenario. */
+/**
+ * For each scenario: its description, its measures as [mean, noise amplitude], and a function that formats its answer
+ * sentence.
+ */
 const SCENARIOS = {
   'flaky-wan': {
     about: report.run.about,

@@ -103,7 +103,10 @@ function searchOrder(
   return 'yes';
 }
 
-/** Marks the operation as taken, unless the same set of operations has already been tried with the same value. */
+/**
+ * Adds the operation to the linearized set and returns true, unless the search has already visited the same set with
+ * the same register value.
+ */
 function markIfUntried(
   visitedStates: Set<string>,
   linearizedBits: Uint32Array,
@@ -146,7 +149,7 @@ class HistoryPointList {
   readonly #previous: Int32Array;
   readonly #begins: Int32Array;
   readonly #ends: Int32Array;
-  /** The number of completed operations that have not been taken. */
+  /** The number of completed operations that are still in the list. */
   remainingCompletedCount = 0;
 
   constructor(operations: readonly HistoryOperation[]) {
@@ -190,7 +193,7 @@ class HistoryPointList {
     this.remainingCompletedCount -= 1;
   }
 
-  /** Operations must be put back in the reverse order of `take`. */
+  /** Reinserts an operation. Operations must be reinserted in the reverse order of their removal. */
   restore(operation: number): void {
     const end = this.#ends[operation] ?? END;
     if (end !== END) {

@@ -16,8 +16,8 @@ export function createRandom(seed: number): (n: number) => number {
 export type HistoryAnomaly = 'none' | 'lost' | 'duplicated' | 'stale' | 'reordered';
 
 /**
- * Simulates a correct database with overlapping requests, some of which fail or get no response, and then plants the
- * given anomaly.
+ * Simulates a correct database with overlapping requests, some of which fail or get no response, and then injects the
+ * given anomaly. Returns the log and the number of injected anomalies.
  */
 export function generateHistory(
   seed: number,

@@ -20,6 +20,7 @@ export function read(value: string | null, startS: number, revision?: number) {
   return request('reader', startS, { does: 'read', register: 'r0', value }, revision);
 }
 
+/** Returns a copy of a request that got no response. `told` is the outcome that the client saw. */
 export function timedOut({ revision: _, ...rest }) {
   return { ...rest, told: 'unknown', problem: 'timeout' };
 }

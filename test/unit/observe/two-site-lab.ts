@@ -8,6 +8,7 @@ import type { SignalSpec } from '../../../src/observe/observer.ts';
 import type { SignalValue } from '../../../src/scenario/expression/ast.ts';
 import type { Topology, TopologyLink, TopologyNode } from '../../../src/lab/topology.ts';
 
+/** One second, in nanoseconds. */
 export const S = 1_000_000_000;
 
 const position = { file: 'lab.clab.yml', line: 1, column: 1 };
@@ -58,7 +59,10 @@ const LINKS: readonly (readonly [string, string, string])[] = [
   ['spare', 'r1:eth3', 'r2:eth3'],
 ];
 
-/** Two bridges connected by `dci`. Each has a firewall with a router behind it, and two links connect the routers. */
+/**
+ * The lab for the observer unit tests. Two bridges are connected by the link `dci`. Each bridge has a firewall with a
+ * router behind it, and two links connect the routers.
+ */
 export const lab: Topology = {
   name: 'two-site',
   file: 'lab.clab.yml',

@@ -112,7 +112,7 @@ describe('a compressed log', () => {
   });
 
   it('is rejected if it would exhaust the memory', () => {
-    // 300 MB of zeros, in several members.
+    // The file contains 300 MB of zeros, in several gzip members.
     const part = gzipSync(Buffer.alloc(30e6));
     writeFileSync(at('events.ndjson.gz'), Buffer.concat(Array.from({ length: 10 }, () => part)));
     const { damage } = readEventsFile(at('events.ndjson.gz'));

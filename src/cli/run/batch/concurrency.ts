@@ -24,8 +24,9 @@ export function chooseConcurrency(
 }
 
 /**
- * Returns the indexes of the runs in start order. Parallel runs start longest first, because a long run that starts
- * last leaves the other cores idle. A run's duration grows with its lab time and its number of nodes.
+ * Returns the indexes of the runs in the order in which they should start. With parallel jobs, the longest runs start
+ * first, because a long run that starts last leaves the other cores idle. The duration is estimated as lab time
+ * multiplied by the number of nodes.
  */
 export function chooseStartOrder(
   plannedRuns: readonly Pick<PlannedRun, 'inputs'>[],

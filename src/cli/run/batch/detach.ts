@@ -15,8 +15,8 @@ import type { RunSettings } from '../run-settings.ts';
 import { chooseConcurrency, chooseStartOrder } from './concurrency.ts';
 
 /**
- * Options that control the results. They belong to `chaos attach`, because a lab host must not decide which local files
- * are written or removed.
+ * Options that control how results are printed and stored. For a detached job they are passed to `chaos attach`,
+ * because a lab host must not decide which local files are written or removed.
  */
 export const RESULT_OPTIONS = [
   'out',
@@ -28,7 +28,10 @@ export const RESULT_OPTIONS = [
   'allow-inconclusive',
 ] as const;
 
-/** The fields of a planned run that its run request does not contain. */
+/**
+ * The fields of a planned run that are missing from its run request. The lab host stores them with the job for
+ * `chaos attach`.
+ */
 export type PlannedRunMetadata = Pick<PlannedRun, 'label' | 'set' | 'images'>;
 
 /** A rejected scenario in the format of the job file on the lab host. `said` is its error output. */

@@ -14,7 +14,10 @@ export interface FoundScenarios {
   readonly rejected: readonly RejectedScenario[];
 }
 
-/** Reads the given files, and all scenarios below the given directories. Prints the errors of all files immediately. */
+/**
+ * Reads the given files, and all scenarios below the given directories. Keeps only the scenarios that have all of
+ * `tags`. Prints an error for each file that cannot be read.
+ */
 export function findScenarios(
   paths: readonly string[],
   tags: readonly string[],

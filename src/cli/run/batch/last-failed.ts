@@ -19,6 +19,7 @@ import { findReportsRoot } from '../output/update-dashboard.ts';
 import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 
+/** The inputs that are needed to repeat a run that did not pass. */
 interface Rerun {
   readonly scenario: string;
   readonly file: string;
@@ -30,13 +31,13 @@ interface Rerun {
 
 interface SelectedRuns {
   readonly reruns: readonly Rerun[];
-  /** FILEs that are missing or invalid. A mistyped name must not count as "nothing to rerun". */
+  /** The FILE arguments that are missing or invalid. A mistyped name must not count as "nothing to rerun". */
   readonly unreadable: readonly RejectedScenario[];
 }
 
 /**
- * Plans the runs of `--last-failed`. Each latest result that is not a pass is repeated with its seed and parameters and
- * the current scenario file. FILE arguments narrow the selection.
+ * Plans the runs for `--last-failed`. If the latest result of a run is not a pass, the run is repeated with its
+ * original seed and parameters, but with the current scenario file. FILE arguments narrow the selection.
  */
 export async function planLastFailed(
   settings: RunSettings,
@@ -96,7 +97,8 @@ function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
       originalSettings: toOriginalSettings(run, settings),
     };
   }
-  // Only the history line is left. The directory may hold a different run by now.
+  // The run was removed, and only its entry in the history file is left. The directory may contain a different run by
+  // now.
   const { driver, kernel, clock } = settings;
   return {
     ...{ scenario, file: entry.file ?? scenario, seed, images: [] },
@@ -116,7 +118,10 @@ function rejectConflictingOptions(settings: RunSettings): void {
   );
 }
 
-/** Matches FILEs by path, and then by scenario name: a file may have moved, and older history files do not record it. */
+/**
+ * Selects the reruns that match the FILE arguments. Matches by path first, then by scenario name, because a file may
+ * have moved and older history files do not record the path.
+ */
 function selectReruns(reruns: readonly Rerun[], settings: RunSettings, io: Io): SelectedRuns {
   if (settings.file.length === 0) return { reruns, unreadable: [] };
   const { scenarios, rejected } = findScenarios(settings.file, settings.tag, io);
@@ -154,8 +159,8 @@ async function planReruns(
   const plannedRuns: PlannedRun[] = [];
   const rejected: RejectedScenario[] = [];
   for (const { scenario, file, seed, set, images, originalSettings } of reruns) {
-    // A bundled scenario must not replace a recorded file that no longer exists, because its pass would hide the
-    // failure.
+    // If the recorded file no longer exists, do not fall back to a bundled scenario with the same name. That scenario
+    // could pass and hide the failure.
     if (hasYamlExtension(file) && !exists(resolve(io.cwd, file))) {
       const error = new ChaosError('not-found', `the scenario ${file} does not exist`, {
         hint: 'if it has moved, give its new path: chaos run --last-failed FILE',
@@ -173,7 +178,8 @@ async function planReruns(
       driver,
     };
     const planned = await planBatch({ ...settings, ...overrides }, io, host);
-    // A scenario that could not run is planned in full, which may include a seed that failed earlier.
+    // A scenario that could not run is planned with all of its seeds. Skip the seeds that are already planned because
+    // they failed.
     const existingKeys = new Set(plannedRuns.map(plannedRunKey));
     const added = planned.plannedRuns.map((plannedRun) => ({ ...plannedRun, originalSettings }));
     plannedRuns.push(...added.filter((plannedRun) => !existingKeys.has(plannedRunKey(plannedRun))));

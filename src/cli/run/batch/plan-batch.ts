@@ -8,6 +8,10 @@ import { checkPlanSupportsHold } from '../hold-options.ts';
 import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 
+/**
+ * A batch is the set of runs that one `chaos run` command starts. This type also lists the scenarios that could not be
+ * planned.
+ */
 export interface PlannedBatch {
   readonly plannedRuns: readonly PlannedRun[];
   readonly rejected: readonly RejectedScenario[];

@@ -47,9 +47,9 @@ function ranToCompletion({ endReason }: RunResult): boolean {
 }
 
 /**
- * Finds the result that an interrupted batch left for a planned run. It is reused only if the plan, files, build,
- * kernel and images are the same. Runs that cannot be verified are never reused: those on an existing lab or on the
- * host's Docker daemon.
+ * Returns the finished run from an interrupted batch that can be reused for a planned run. The plan, files, build,
+ * kernel and images must be the same. Runs on an existing lab or on the host's Docker daemon are never reused, because
+ * their setup cannot be verified.
  */
 export async function findResumableRun(
   plannedRun: PlannedRun,
@@ -95,8 +95,9 @@ async function usesSameComponents(
 }
 
 /**
- * Moves the runs of an earlier batch aside until their replacements are complete. If a new run never starts, no old
- * result is left in its directory. Returns the directory of the moved runs, or undefined if there were none.
+ * Moves the runs of an earlier batch into the `previous` subdirectory, where they stay until the new runs are complete.
+ * This way, an old result cannot be mistaken for a new run that never started. Returns that subdirectory, or undefined
+ * if nothing was moved.
  */
 export function movePreviousBatch(
   plannedRuns: readonly PlannedRun[],
@@ -137,7 +138,10 @@ function previousPath(directory: string): string {
   return join(dirname(directory), PREVIOUS_DIRECTORY, basename(directory));
 }
 
-/** Directories that are on a read-only layer, are mount points or belong to another user stay in place. */
+/**
+ * The error codes for a directory that cannot be moved: it is on a read-only overlay layer, is a mount point, or
+ * belongs to another user. Such a directory stays in place.
+ */
 const UNMOVABLE_ERRORS: readonly unknown[] = ['EXDEV', 'EBUSY', 'EACCES', 'EPERM'];
 
 function tryMove(directory: string, destination: string): boolean {
@@ -154,7 +158,7 @@ function tryMove(directory: string, destination: string): boolean {
   }
 }
 
-/** Ends a batch. Removes the resume markers, and the previous runs that completed runs have replaced. */
+/** Completes a batch. Removes the resume markers, and removes each previous run whose replacement has completed. */
 export function finishBatch(runs: readonly FinishedRun[]): void {
   for (const { directory, result, report } of runs) {
     rmSync(join(directory, UNFINISHED_BATCH_MARKER), { force: true });

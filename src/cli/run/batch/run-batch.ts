@@ -104,7 +104,10 @@ function printBatchHeader(
   );
 }
 
-/** Applies `--keep` after a batch. An interrupted batch removes nothing, so it cannot displace complete batches. */
+/**
+ * Removes old batches as `--keep` requests. Nothing is removed after an interrupt, so that an incomplete batch cannot
+ * push out a complete one.
+ */
 function removeOldBatches(
   outcomes: readonly PlannedRunOutcome[],
   { keep, out }: RunSettings,

@@ -29,12 +29,13 @@ import { openBatchProgress, type BatchProgress } from '../progress/batch-progres
 import { chooseStartOrder } from './concurrency.ts';
 import { formatOutcomeWord, printReport } from '../output/print-report.ts';
 
+/** The exit code and result of one planned run, or the reason why it has no result. */
 export interface PlannedRunOutcome {
   readonly plannedRun: PlannedRun;
   readonly code: number;
   readonly finished: FinishedRun | undefined;
   readonly note: string;
-  /** The printed error that explains why it did not run. */
+  /** The printed error that explains why the run has no result. */
   readonly errorOutput?: string;
   /** Set if the result was reused from an interrupted batch. */
   readonly reuseNote?: string;
@@ -53,7 +54,10 @@ export interface BatchContext {
   readonly batchDirectory: string | undefined;
 }
 
-/** Marks runs lost with the connection. The cause is printed once. */
+/**
+ * The note for a run that has no result because the connection to the lab host was lost. The cause is printed once for
+ * all such runs.
+ */
 const CONNECTION_LOST_NOTE = 'no result';
 
 /** Executes the planned runs, `jobs` at a time. After an interrupt, no more runs start. */
@@ -84,7 +88,7 @@ export async function runQueue(
   };
   await Promise.all(Array.from({ length: context.jobs }, worker));
   const { connectionLost, isDetached } = context.runner;
-  // A detached run that was not downloaded has not failed.
+  // Detached runs continue on the lab host, so throw the connection error instead of reporting them as failed.
   if (isDetached === true) connectionLost?.throwIfAborted();
   else if (outcomes.some(({ note }) => note === CONNECTION_LOST_NOTE))
     printError(connectionLost?.reason, runContext.io);
@@ -98,7 +102,10 @@ export async function runQueue(
   return outcomes;
 }
 
-/** Several runs get one line each, unless a run may be held and needs its prompt. */
+/**
+ * Opens the batch progress display, which has one line per run. It is not used for a single run, or if a run may pause
+ * or keep its lab and needs the terminal for a prompt.
+ */
 async function openProgressIfNeeded(
   plannedRuns: readonly PlannedRun[],
   { batchDirectory, settings, io }: BatchContext,
@@ -124,7 +131,8 @@ async function prepareBatchDirectory(
     if (run !== undefined) reusableRuns.set(plannedRun, run);
     if (interrupts.receivedSignal !== undefined) return reusableRuns;
   }
-  // Only the lab host can confirm that these runs are reusable, so they stay while it is unreachable.
+  // Only the lab host can confirm that a finished run is reusable. While the host is unreachable, such runs stay in
+  // place.
   const needsLabHost = ({ name }: PlannedRun): boolean =>
     context.runner.connectionLost?.aborted === true &&
     exists(join(parent, name, UNFINISHED_BATCH_MARKER));
@@ -144,7 +152,10 @@ async function prepareBatchDirectory(
   return reusableRuns;
 }
 
-/** An error from evaluating or preparing a run is reported later, when the run starts. */
+/**
+ * Ignores a `ChaosError` from the search for a reusable run. If the problem persists, it is reported when the run
+ * starts.
+ */
 function ignoreChaosError(error: unknown): undefined {
   if (!(error instanceof ChaosError)) throw error;
 }
@@ -166,7 +177,7 @@ async function runOrReuse(
           finished: undefined,
           note: 'not started: interrupted',
         };
-  // A detached run may have finished already.
+  // A detached run may have finished before the interrupt, so its result is still requested.
   const interruptedBefore = runner.isDetached === true ? undefined : getInterruptedOutcome();
   if (interruptedBefore !== undefined) return interruptedBefore;
   if (reusableRun !== undefined) {
@@ -231,7 +242,8 @@ function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchCo
   if (finished.bug !== null) return EXIT.bug;
   const { exitCode } = interrupts;
   const { endReason } = finished.result;
-  // Ctrl-C on a kept lab only ends the lab.
+  // With `--keep-on-failure`, the user presses Ctrl-C to stop the lab after the run. That must not change the exit
+  // code.
   const wasLabKept =
     settings['keep-on-failure'] && ['never-ready', 'lab-failed'].includes(endReason);
   if (endReason !== 'completed' && !wasLabKept && exitCode !== undefined) return exitCode;

@@ -29,7 +29,9 @@ export interface PlannedRunContext {
   readonly batchProgress: BatchProgress | undefined;
 }
 
-/** Executes one planned run. Retries it if a slow host invalidated it and `--retry-stalled` allows that. */
+/**
+ * Executes one planned run. If the host was too slow for a valid result, retries the run up to `--retry-stalled` times.
+ */
 export async function runWithRetries(
   plannedRun: PlannedRun,
   context: PlannedRunContext,

@@ -6,7 +6,7 @@ import type { PlannedRunOutcome } from '../batch/run-queue.ts';
 
 /**
  * Returns one JUnit document for a batch, including runs that never started and rejected scenarios.
- * @param cwd the base of the run paths, because CI systems store artifacts by their path below it
+ * @param cwd the working directory. Run paths are relative to it, because CI systems store artifacts under such paths.
  */
 export function formatBatchJunit(
   outcomes: readonly PlannedRunOutcome[],

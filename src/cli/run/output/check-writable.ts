@@ -21,7 +21,7 @@ export function checkWritable(
     });
   }
   if (stats === undefined) makeDirectory(dirname(path));
-  // The error from this call includes the path.
+  // No custom message is needed, because the error from `accessSync` includes the path.
   accessSync(stats === undefined ? dirname(path) : path, constants.W_OK);
   return stats;
 }

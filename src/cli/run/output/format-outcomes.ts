@@ -15,7 +15,10 @@ export interface BatchResults {
   readonly rejected: readonly RejectedScenario[];
 }
 
-/** With more problem runs than this, each gets only one line and its report path. */
+/**
+ * If more runs than this did not pass, their failed checks are not listed. Each run gets only a headline and its report
+ * path.
+ */
 const MAX_DETAILED_RUNS = 5;
 const MAX_LISTED_CHECKS = 3;
 
@@ -44,7 +47,7 @@ function isPass({ finished, note, reuseNote }: PlannedRunOutcome): boolean {
   return finished?.report.verdict.outcome === 'pass' && finished.bug === null && isComplete;
 }
 
-/** Runs that did not run for the same reason share one line. */
+/** Formats the runs that have no result. Runs with the same reason share one line. */
 function formatNotRun(notRun: readonly PlannedRunOutcome[]): readonly string[] {
   const reasonFor = ({ note, errorOutput = '' }: PlannedRunOutcome): string =>
     errorOutput === '' ? note : `${note}: ${firstErrorLine(errorOutput)}`;

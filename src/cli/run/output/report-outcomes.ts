@@ -33,12 +33,15 @@ export function prepareJunit(path: string): void {
   try {
     rmSync(realpathSync(path));
   } catch {
-    // The directory belongs to another user, or the file is a mount point. An empty file is not mistaken for a result
-    // either.
+    // The file cannot be removed if the directory belongs to another user, or if the file is a mount point. It is empty
+    // now, so it cannot be mistaken for a result.
   }
 }
 
-/** Reports the results of one or more runs as terminal tables, JSON and JUnit. `parent` is the directory of a batch. */
+/**
+ * Reports the results of one or more runs as terminal tables, JSON and JUnit. The batch directory is undefined for a
+ * single run.
+ */
 export function reportOutcomes(
   { outcomes, rejected }: BatchResults,
   settings: RunSettings,

@@ -29,8 +29,9 @@ export function updateDashboardAfterBatch(
   const hasFinishedRun = results.outcomes.some(({ finished }) => finished !== undefined);
   const wasStoppedBeforeAnyRun =
     !hasFinishedRun && results.outcomes.some(({ errorOutput = '' }) => errorOutput === '');
-  // A typing error in a single new scenario is not recorded, nor is a command that was stopped immediately. But if a
-  // scenario has run before, its old result must not count as the latest.
+  // Runs that never started are recorded in the history, with two exceptions: a single new scenario that was rejected
+  // (probably a typo), and a command that was interrupted immediately. A scenario that has run before is always
+  // recorded, so that its old result does not count as the latest.
   const hasSeveralEntries =
     results.outcomes.length + results.rejected.length > 1 && !wasStoppedBeforeAnyRun;
   const notRunEntries = listNotRun(results);
@@ -44,7 +45,7 @@ export function updateDashboardAfterBatch(
     notRun,
     io,
   );
-  // The first reports in a directory are written before its dashboard exists.
+  // The first reports in a directory are written before the dashboard exists, so add their dashboard links now.
   for (const { finished } of results.outcomes) {
     if (dashboardPath !== undefined && finished !== undefined) addDashboardLink(finished.directory);
   }

@@ -12,7 +12,7 @@ const REDRAW_MS = 250;
 
 /** The progress display of a batch: a line per finished run and, in a terminal, a live line per active run. */
 export interface BatchProgress extends Disposable {
-  /** Use this for all output while runs are active. */
+  /** Prints above the live lines without breaking them. Use it for all output while runs are active. */
   readonly io: Io;
   /** Returns the progress listener for a run. */
   trackRun(label: string, run: RunFile): RunProgress;
@@ -94,7 +94,7 @@ function createBatchProgress(totalRuns: number, screen: Screen, io: Io): BatchPr
     },
     reportFinished(line) {
       finishedCount += 1;
-      // A log file gets the full line.
+      // Truncate the line only in a terminal. A log file gets the full line.
       screen.print(screen.isLive ? truncateLine(line, screen.columns) : line);
       if (!screen.isLive) timer.refresh();
     },

@@ -78,12 +78,18 @@ export function describeEvent(event: RunEvent, formattedValue?: string): string 
   }
 }
 
-/** Describes a stall of the engine. A stall of less than a second is not shown, and appears in the result if it matters. */
+/**
+ * Describes a period in which the engine did not run. Returns undefined for less than a second. If such a short stall
+ * matters, the run's result mentions it.
+ */
 export function describeStall(ms: number): string | undefined {
   return ms < 1000 ? undefined : `the engine stalled for ${formatElapsedMs(ms)}`;
 }
 
-/** Some changes are detected late: a packet only counts as lost after its timeout. Results use the time of the change. */
+/**
+ * Formats the time at which a signal really changed, if the change was detected later. For example, a packet counts as
+ * lost only after its timeout.
+ */
 function formatSince({ t, since = t }: SignalEvent): string {
   const changeTime = formatLabTimestamp(since / 1e6);
   return changeTime === formatLabTimestamp(t / 1e6) ? '' : ` (since ${changeTime})`;

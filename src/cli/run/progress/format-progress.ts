@@ -10,7 +10,7 @@ import { truncateLine } from './screen.ts';
 const MAX_UPCOMING_STEPS = 5;
 const MAX_NAME_WIDTH = 24;
 
-/** Formats the header of a run: the scenario and its question, the lab size and the kernel. */
+/** Formats the header of a run: the scenario name, the question in its `about` text, the lab size and the kernel. */
 export function formatRunHeader(run: RunFile): readonly string[] {
   const { plan, docker, noFaults } = run;
   const question = extractQuestion(plan.about);
@@ -22,7 +22,7 @@ export function formatRunHeader(run: RunFile): readonly string[] {
   ];
 }
 
-/** Formats a finished step, with as many of its unusual signals as fit. */
+/** Formats a finished step. Appends as many as fit of the signals that differed from their baseline during the step. */
 export function formatFinishedStep(
   tracker: RunTracker,
   step: TrackedStep,
@@ -36,7 +36,7 @@ export function formatFinishedStep(
   return appendWhileFitting(head, tracker.signals.describePeriod(startedNs, endedNs), columns);
 }
 
-/** Formats the live block: active steps, upcoming steps and overall progress. */
+/** Formats the lines that are redrawn in a terminal: active steps, upcoming steps and overall progress. */
 export function formatLiveLines(
   tracker: RunTracker,
   wallTimes: WallTimes,
@@ -89,6 +89,7 @@ export function formatLiveLines(
   ];
 }
 
+/** The wall-clock time that has passed since the run started, and since its lab became ready. */
 export interface WallTimes {
   readonly elapsedMs: number;
   /** Null until the lab is ready. */

@@ -1,6 +1,9 @@
 import type { EngineMessage } from '../../../events/engine-message.ts';
 
-/** Explains why a lab is held, how to enter it and how to continue. */
+/**
+ * Formats the message for a lab that is paused or kept after a failure. It gives the reason, and explains how to open a
+ * shell and how to continue.
+ */
 export function formatHoldMessage({
   cause,
   lab,

@@ -54,11 +54,12 @@ export async function startProgress(
   };
 }
 
-/** A line on standard input ends a hold. Lines that are typed before the hold are discarded. */
+/** Lets the user press Enter to resume a paused run or to stop a kept lab. Earlier input is discarded. */
 function listenForEnter({ pauseAt }: RunFile): Pick<RunProgress, 'offerResume'> & Disposable {
   const input = process.stdin;
   if (!input.isTTY) {
-    // A replay of a paused run continues immediately. A kept lab waits for a signal or for `chaos lab down`.
+    // Without a terminal, the user cannot press Enter. A replay of a paused run continues immediately. A lab that is
+    // kept after a failure waits for a signal or for `chaos lab down`.
     const offerResume = pauseAt === null ? () => () => undefined : silentProgress.offerResume;
     return { offerResume, [Symbol.dispose]: () => undefined };
   }

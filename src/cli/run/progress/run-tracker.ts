@@ -4,7 +4,10 @@ import type { RunEvent } from '../../../events/events.ts';
 import { evaluate, getSignalPaths } from '../../../scenario/expression/evaluate.ts';
 import { SignalDeviationTracker } from './unusual-signals.ts';
 
-/** The progress of one step. Times are in nanoseconds since ready. */
+/**
+ * The progress of one step. Times are in nanoseconds since the lab became ready, and null until the step starts or
+ * ends.
+ */
 export interface TrackedStep {
   readonly name: string;
   /** The longest planned duration. */
@@ -15,7 +18,7 @@ export interface TrackedStep {
   skipped?: string;
 }
 
-/** A finished step is reported after this delay, because a probe learns the outcome of its packets late. */
+/** A finished step is reported after this delay, because a probe detects a lost packet only after a timeout. */
 const REPORT_DELAY_NS = 3e9;
 
 /** Tracks the state of a run from the engine's messages. It produces no output. */
@@ -24,10 +27,10 @@ export class RunTracker {
   readonly #steps: readonly TrackedStep[];
   readonly #unreportedSteps = new Set<TrackedStep>();
   readonly signals: SignalDeviationTracker;
-  /** The estimated duration, including the observation at the end. */
+  /** The estimated lab time of the run, including the recovery period after the last step. */
   readonly estimatedDurationNs: number;
   phase = 'starting';
-  /** The time since the engine started or, once the lab is ready, the time since ready. */
+  /** The current lab time. It counts from the start of the engine, and from the ready event once the lab is ready. */
   labTimeMs: number | null = null;
   isReady = false;
   isRecovering = false;

@@ -44,8 +44,8 @@ export class SignalThrottle {
   }
 
   /**
-   * Returns a summary line for each suppressed signal that is quiet again at `nowNs`. Without `nowNs`, summarizes all
-   * suppressed signals.
+   * Returns a summary line for each suppressed signal that has not changed for `QUIET_PERIOD_NS`. Without `nowNs`,
+   * summarizes all suppressed signals.
    */
   takeSummaries(nowNs: number = Infinity): readonly string[] {
     const lines: string[] = [];

@@ -9,12 +9,16 @@ interface DisplayedValue {
   readonly formatted: string;
 }
 
+/** A period in which a signal differed from its baseline. The end is `Infinity` while the period lasts. */
 interface DeviationPeriod extends DisplayedValue {
   readonly fromNs: number;
   toNs: number;
 }
 
-/** Records the baseline value of each signal at ready, and the periods in which the signal differed from it. */
+/**
+ * Records each signal's value at the moment when the lab becomes ready (its baseline), and the periods in which the
+ * signal differed from that value.
+ */
 export class SignalDeviationTracker {
   readonly #paths: readonly string[];
   readonly #currentValues = new Map<string, DisplayedValue>();
@@ -97,7 +101,7 @@ function formatState(path: string, values: readonly DisplayedValue[]): string {
   return `${path} = ${sorted[0]?.formatted ?? ''} to ${sorted.at(-1)?.formatted ?? ''}`;
 }
 
-/** Rounds to about two digits. The reports have the exact values and their resolution. */
+/** Rounds a duration to about two significant digits. The reports have the exact values and their resolution. */
 function roundDuration(ns: number): number {
   const unit = ns >= 10e9 ? 1e9 : ns >= 1e9 ? 1e8 : 1e6;
   return Math.max(unit, Math.round(ns / unit) * unit);

@@ -12,7 +12,7 @@ export interface ArpFrameFields {
   readonly senderMac: string;
   readonly senderIp: string;
   readonly targetIp: string;
-  /** The frame length, reached by padding. */
+  /** The total frame length. The frame is padded to this size. */
   readonly bytes?: number;
 }
 
@@ -29,8 +29,8 @@ export function buildArpFrame({
     encodeU16BE(operation === 'request' ? 1 : 2),
     macToBytes(senderMac),
     addressBytes(senderIp),
-    // The target MAC address is unknown in a request. A gratuitous reply repeats the sender's (RFC 5227 does not use
-    // it).
+    // The target MAC address. It is zero in a request. A gratuitous reply repeats the sender's MAC address here; RFC
+    // 5227 does not use the field.
     operation === 'request' ? Buffer.alloc(6) : macToBytes(senderMac),
     addressBytes(targetIp),
   ]);

@@ -7,6 +7,7 @@ const BRIDGE_GROUP_ADDRESS = '01:80:c2:00:00:00';
 /** The 802.2 LLC header: both SAPs are 0x42, and the control field is unnumbered information. */
 const LLC = Buffer.of(0x42, 0x42, 0x03);
 
+/** The fields of a spanning tree configuration BPDU from a rogue root bridge. */
 export interface ConfigBpdu {
   /** The sender's address, used in the bridge ID and as the source address. */
   readonly mac: string;

@@ -17,6 +17,10 @@ const AH = 51;
 const AH_BYTES = 24;
 const ICV_BYTES = 12;
 
+/**
+ * The fields of a VRRP advertisement. `group` is the virtual router ID (VRID), and `addresses` lists the virtual IP
+ * addresses.
+ */
 export interface VrrpAdvert {
   readonly version: 2 | 3;
   readonly group: number;
@@ -27,7 +31,7 @@ export interface VrrpAdvert {
   readonly addresses: readonly string[];
   /** The simple text password of version 2 (RFC 2338 5.3.6). */
   readonly password?: string;
-  /** Uses the password as the key of an authentication header (RFC 2338 5.3.6.3). */
+  /** If set, the packet has an IPsec Authentication Header (AH), with the password as its key (RFC 2338 5.3.6.3). */
   readonly isSigned?: true;
 }
 

@@ -7,14 +7,14 @@ interface PointCluster {
   readonly count: number;
   /** The longer side of the bounding box. */
   readonly width: number;
-  /** Undefined for a leaf. */
+  /** The two subclusters. Undefined for a leaf. */
   readonly children: readonly [PointCluster, PointCluster] | undefined;
   readonly points: readonly NodePosition[];
 }
 
 const MAX_LEAF_POINTS = 6;
 
-/** A cluster that is this many of its widths away counts as one point. */
+/** A cluster is treated as a single point if its distance is greater than its width times this ratio. */
 const FAR_DISTANCE_RATIO = 1;
 
 /**
@@ -28,7 +28,7 @@ export class BarnesHutTree {
     this.#root = buildCluster(points);
   }
 
-  /** Returns the total inverse-square repulsion that the other points exert on this one. */
+  /** Returns the total inverse-square repulsion that all other points exert on the given point. */
   repulsionAt(target: NodePosition): NodePosition {
     const totalForce = { x: 0, y: 0 };
     addClusterForce(this.#root, target, totalForce);

@@ -1,5 +1,6 @@
 import type { Graph, NodePosition } from './graph.ts';
 
+/** The size of a node in the topology diagram, in px. */
 export interface NodeBox {
   readonly width: number;
   readonly height: number;
@@ -44,8 +45,8 @@ export function computeBends(
 }
 
 /**
- * Returns a point on a link, from 0 at its first end to 1 at the other. Uses the same quadratic curve that the page
- * draws.
+ * Returns a point on a link's curve. `fraction` is 0 at the first end and 1 at the second. The page draws the same
+ * quadratic curve.
  */
 export function pointOnLink(
   from: Readonly<NodePosition>,

@@ -22,7 +22,7 @@ function coarsen(graph: Graph): CoarsenedGraph {
     sizes[group] = (sizes[group] ?? 0) + 1;
   };
   const isUngrouped = (node: number): boolean => groupOf[node] === -1;
-  // Hubs come last, because a hub would otherwise put a whole fabric into one group.
+  // Visit nodes with few links first. Otherwise a hub and all its neighbors would form one very large group.
   const order = neighbors.map((_, node) => node);
   order.sort((a, b) => (neighbors[a]?.length ?? 0) - (neighbors[b]?.length ?? 0) || a - b);
   for (const node of order) {
@@ -75,6 +75,10 @@ export function layoutConnectedGraph(graph: Graph): readonly NodePosition[] {
   return positions;
 }
 
+/**
+ * Moves each node one step along the sum of its forces: repulsion from all nodes, and attraction along its links.
+ * `temperature` limits the step length.
+ */
 function applyForces(
   positions: readonly NodePosition[],
   edges: Graph['edges'],

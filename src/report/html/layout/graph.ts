@@ -10,7 +10,7 @@ export interface NodePosition {
   y: number;
 }
 
-/** The position of each node in a frame, in px. */
+/** The size of a drawing and the position of each node in it, in px. */
 export interface GraphLayout {
   readonly width: number;
   readonly height: number;

@@ -1,7 +1,7 @@
 import { buildAdjacencyLists, type GraphLayout, type Graph, type NodePosition } from './graph.ts';
 import { layoutConnectedGraph } from './force-layout.ts';
 
-/** The width of the page, and a height that fits on one screen. */
+/** The drawing area in px. It is as wide as the page and fits on one screen. */
 const FRAME = { width: 1180, height: 760, margin: 24 };
 
 /** The gap between unconnected components, in link lengths. */
@@ -37,7 +37,7 @@ export function layoutLargeGraph(graph: Graph): GraphLayout {
 }
 
 interface GraphComponent {
-  /** The node numbers in the whole graph. */
+  /** For each node of the component, its index in the whole graph. */
   readonly nodes: readonly number[];
   readonly graph: Graph;
 }

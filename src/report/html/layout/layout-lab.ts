@@ -9,9 +9,9 @@ import { assignTiers } from './tiers.ts';
 const SPACING_PX = 90;
 
 /**
- * Returns the positions from an editor's annotations, or else from the labels `graph-posX` and `graph-posY`. Nodes
- * without a position go in a bottom row, under their neighbors. Returns undefined unless most nodes have a position and
- * all positions differ.
+ * Returns the node positions that the lab's author set in a topology editor, or else with the labels `graph-posX` and
+ * `graph-posY`. Nodes without a position go in a bottom row, under their neighbors. Returns undefined if half of the
+ * nodes or more have no position, or if two positions are equal.
  */
 function findManualPositions(
   { nodes, drawing }: Topology,
@@ -59,24 +59,28 @@ const DOT_SIZE: NodeBox = { width: 9, height: 9 };
 const CARD_HEIGHT = 38;
 const MIN_CARD_WIDTH = 62;
 const MAX_CARD_CHARACTERS = 24;
-/** The minimum distance between two cards, in px. */
+/** The minimum distance between two cards, in px. A card is the box that shows a node's name. */
 const CARD_GAP_PX = { x: 18, y: 34 };
 const ROW_PX = 80;
 const MARGIN = 16;
 /** The distance in px between linked nodes in a row. It leaves space for the fault marker on the link. */
 const LINK_GAP = 78;
-/** A larger ring is not drawn as a row. */
+/** If a row has more nodes than this and they form a ring, the force-directed layout is used instead of rows. */
 const MAX_RING_NODES_IN_ROW = 4;
 const MAX_ROW_NODES = 200;
 const MAX_ROWS = 8;
 
 interface LabLayoutOptions {
-  /** The nodes to treat as users if no role identifies any. */
+  /** The nodes from which probes send traffic. They go in the top row, unless `role` labels identify the clients. */
   readonly clientNodes?: ReadonlySet<string>;
   /** Returns the length of the longest text below a node's name, in characters. */
   readonly getLabelLength?: (node: string) => number;
 }
 
+/**
+ * Computes the node positions and link bends for the topology diagram. It prefers manual positions, then rows, then a
+ * force-directed layout.
+ */
 export function layoutLab(topology: Topology, options: LabLayoutOptions = {}): LabLayout {
   const { clientNodes = new Set<string>(), getLabelLength = () => 0 } = options;
   const { nodes, links } = topology;

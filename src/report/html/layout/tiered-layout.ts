@@ -1,5 +1,6 @@
 import { buildAdjacencyLists, type Graph, type NodePosition } from './graph.ts';
 
+/** A node to place in a row. Its `tier` is the row number, from 0 at the top. */
 export interface RowNode {
   /** An empty string if the node belongs to no site. */
   readonly site: string;
@@ -25,7 +26,7 @@ export function layoutInTiers(
   const siteOrder = computeSiteOrder(nodes, neighbors);
   const rows: number[][] = [];
   for (const [i, { tier }] of nodes.entries()) (rows[tier] ??= []).push(i);
-  // Holds the index in the row at first, and px after the first sweep.
+  // The x coordinate of each node. It starts as the index in the row, and is in px after the first pass.
   const x = nodes.map(() => 0);
   for (const row of rows) {
     row.sort((a, b) => (siteOrder[a] ?? 0) - (siteOrder[b] ?? 0) || a - b);
@@ -39,7 +40,8 @@ export function layoutInTiers(
   };
   for (let pass = 0; pass < LAYOUT_PASSES; pass += 1) {
     for (const row of pass % 2 === 0 ? rows : [...rows].reverse()) {
-      // Reduce crossings first: the order must settle before the distances can.
+      // Reorder the nodes only in the first half of the passes, to reduce link crossings. The later passes only adjust
+      // distances.
       if (pass < LAYOUT_PASSES / 2) {
         const means = new Map(row.map((node) => [node, meanNeighborX(node)]));
         row.sort(
@@ -63,8 +65,8 @@ export function layoutInTiers(
 }
 
 /**
- * Orders sites from left to right by name. A node that has no site, or is alone at its site, goes between its
- * neighbors.
+ * Returns a left-to-right sort key for each node. Sites are ordered by name. A node that has no site, or is alone at
+ * its site, goes between the sites of its neighbors.
  */
 function computeSiteOrder(
   nodes: readonly RowNode[],

@@ -1,6 +1,6 @@
 import { buildAdjacencyLists, type Graph } from './graph.ts';
 
-/** Matches the roles of nodes at the edge of a network, where its users are. */
+/** Matches the `role` labels of client nodes, which are at the edge of a network. */
 const CLIENT_ROLE_PATTERN = /client|user|host|desktop|phone/iu;
 
 export interface TieredNode {
@@ -13,8 +13,9 @@ export interface TieredNode {
 }
 
 /**
- * Assigns a row to each node, from 0 at the top. Users come first, then nodes one link away, and so on, so that links
- * stay within a row or join adjacent rows. If no users are known, the nodes with the fewest links go at the bottom.
+ * Assigns a tier (a row of the diagram) to each node, from 0 at the top. Clients come first, then nodes one link away,
+ * and so on. Every link then stays within a row or joins adjacent rows. If no clients are known, the nodes with the
+ * fewest links go at the bottom.
  */
 export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonly number[] {
   if (nodes.every(({ tier }) => tier !== undefined)) {
@@ -31,7 +32,7 @@ export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonl
     }
   };
   const clientsByRole = nodes.flatMap(({ role }, i) => (CLIENT_ROLE_PATTERN.test(role) ? [i] : []));
-  // Single-link nodes with the same image as a served node also count as users.
+  // A node also counts as a client if it has a single link and the same image as a probe source.
   const probeSourceImages = new Set(
     nodes.flatMap(({ isProbeSource, image }) => (isProbeSource ? image : [])),
   );
@@ -40,7 +41,7 @@ export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonl
   );
   const clients = clientsByRole.length > 0 ? clientsByRole : clientsByProbe;
   assignByDistance(clients);
-  // Handle the components that have no users.
+  // In each connected component without clients, start from the nodes with the fewest links.
   for (const start of nodes.keys()) {
     if (tiers[start] !== undefined) continue;
     const component = findReachable(start, neighbors);

@@ -17,11 +17,14 @@ interface NetworkSource {
   readonly histories: SignalHistories;
   readonly times: RunTimes;
   readonly span: TimeSpan;
-  /** The lanes of the page. Their steps are not stored a second time. */
+  /** The timeline rows of the page. An overlay reuses the values of its signal's row instead of storing a copy. */
   readonly lanes: readonly PageLane[];
 }
 
-/** Builds the topology diagram, with the states of its parts throughout the run. */
+/**
+ * Builds the topology diagram and its overlays. An overlay is a label or color on a node, port or link that changes
+ * over time, such as 'master' or 'cut'.
+ */
 export function buildPageNetwork(source: NetworkSource): PageNetwork {
   const { plan, events, times, span } = source;
   const { topology } = plan;
@@ -48,7 +51,8 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
     ...buildLifecycleOverlays(events, span, hasNodeFault, internStates),
     ...buildSignalOverlays(definitions, source, internStates),
   ];
-  // Reserve space for labels that can appear together, such as being the leader and owning the address.
+  // Reserve space under each node for labels that can appear at the same time, for example 'leader' and a virtual IP
+  // address.
   const labelLengthByNode = new Map<string, number>();
   for (const { at, as: stateTable } of overlays) {
     if (at.type !== 'node') continue;

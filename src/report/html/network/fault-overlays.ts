@@ -55,7 +55,10 @@ function formatEffect(effect: ExpectedEffect, isTotalOutage: boolean): string | 
   }
 }
 
-/** Builds overlays that mark the targets of faults while they are active. */
+/**
+ * Builds the diagram overlays that mark the target of each fault while it is active.
+ * @param internStates stores a value-to-label table once and returns its index
+ */
 export function buildFaultOverlays(
   plan: Plan,
   events: readonly RunEvent[],
@@ -86,7 +89,7 @@ export function buildFaultOverlays(
       const description = describeEach?.[fault] ?? describe;
       const key = `${id}#${String(fault)}`;
       const { say, look } = toFaultLabel(kind, params, description);
-      // The values of a trace are averages over all its rows.
+      // A trace fault applies a series of rows with changing values. Its label shows the average over all rows.
       const stateTableIndex = internStates({
         true: { say: traceFaultKeys.has(key) ? `${say} on average` : say, look },
       });

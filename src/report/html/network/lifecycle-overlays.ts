@@ -6,9 +6,10 @@ import type { PageOverlay } from './network-data.ts';
 const FENCED = 'fenced';
 
 /**
- * Builds overlays for nodes that are down and daemons that have exited. A node that was turned off without a fault was
- * fenced by another node.
+ * Builds the diagram overlays for nodes that are down and daemons that have exited. If a node was powered off while no
+ * fault was active on it, another node must have done that, so it is labeled 'fenced'.
  * @param hasNodeFault returns true if a node fault is active on the node at that time
+ * @param internStates stores a value-to-label table once and returns its index
  */
 export function buildLifecycleOverlays(
   events: readonly RunEvent[],

@@ -1,6 +1,9 @@
 import type { DiagramSignalTarget, DiagramSignalState } from '../../../observe/diagram-signals.ts';
 
-/** The topology diagram and its changes over time, as plain JSON. Lengths are in px, and times in ms since ready. */
+/**
+ * The topology diagram and its changes over time, as plain JSON. Lengths are in px. Times are in ms since the lab
+ * became ready.
+ */
 export interface PageNetwork {
   /** True if nodes are drawn as dots, with their names in tooltips. */
   readonly isLarge: boolean;
@@ -9,7 +12,7 @@ export interface PageNetwork {
   readonly nodes: readonly PageNode[];
   readonly links: readonly PageLink[];
   readonly overlays: readonly PageOverlay[];
-  /** The distinct state tables that `PageOverlay.as` refers to. */
+  /** The tables that map signal values to labels and styles. Overlays refer to them by index. */
   readonly states: readonly Readonly<Record<string, DiagramSignalState>>[];
   /** The reason why the manual node positions were not used. */
   readonly problem?: string;
@@ -37,15 +40,18 @@ export interface PageLinkEnd {
   readonly interface: string;
 }
 
-/** A state that is drawn on a part of the topology and changes over time. */
+/**
+ * A label or color that is drawn on a part of the topology and changes over time. Overlays can belong to an exclusive
+ * group, in which only one node at a time should be the leader.
+ */
 export interface PageOverlay {
   readonly at: PageOverlayTarget;
-  /** The name of the signal, or the ID of the fault's step. */
+  /** The source of the overlay: a signal name, or the step ID of a fault. */
   readonly by: string;
   readonly sole?: string;
-  /** The index in `states` of the table that maps its values to labels. */
+  /** The index of the state table that maps this overlay's values to labels. */
   readonly as: number;
-  /** Alternating times and values, as in lanes. If absent, the steps of the lane named `by` apply. */
+  /** Alternating times and values. If absent, the values come from the timeline lane of the overlay's signal. */
   readonly steps?: PageSteps;
   /** The full description of a fault. */
   readonly about?: string;

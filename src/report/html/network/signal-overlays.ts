@@ -9,7 +9,7 @@ import type { PageLane } from '../page-data.ts';
 import { tolerateOldParams } from './tolerate-old-params.ts';
 import type { PageOverlay } from './network-data.ts';
 
-/** The limit for a signal without a lane, whose individual changes cannot be inspected. */
+/** The maximum number of value changes for a signal that appears only in the diagram and has no row in the timeline. */
 const MAX_OVERLAY_STEPS = 400;
 
 interface SignalOverlaySource {
@@ -18,7 +18,10 @@ interface SignalOverlaySource {
   readonly lanes: readonly PageLane[];
 }
 
-/** Builds overlays from the signal histories of a run. */
+/**
+ * Builds the diagram overlays that show signal values, such as the VRRP state of a node.
+ * @param internStates stores a value-to-label table once and returns its index
+ */
 export function buildSignalOverlays(
   definitions: readonly DiagramSignal[],
   { histories, span, lanes }: SignalOverlaySource,
@@ -52,8 +55,8 @@ export function buildSignalOverlays(
 }
 
 /**
- * Returns the overlay definitions of all observers and probes. They come from the plug-ins, so they also apply to runs
- * of other versions.
+ * Returns the overlay definitions of all observers and probes. The definitions come from the current plug-in code and
+ * not from the stored run, so they also work for runs that another chaos version recorded.
  */
 export function collectOverlayDefinitions({
   observers,

@@ -8,7 +8,7 @@ import { data, focusSpan } from './state.ts';
 import { describeViolation } from './violations.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
-/** Further violations appear only in the strip. */
+/** Only the first violations get a button. The others appear only in `WindowStrip`. */
 const MAX_VIOLATION_BUTTONS = 5;
 
 type ReportCheckOutcome = ReportCheck['outcome'];
@@ -161,7 +161,7 @@ interface BudgetMeterProps {
   readonly outcome: string;
 }
 
-/** Shows how much of a budget was used. The line marks the limit. */
+/** Shows a bar that compares an observed value with the check's limit. A line marks the limit. */
 function BudgetMeter({ budgetUse, outcome }: BudgetMeterProps) {
   const observed = budgetUse.observed ?? Infinity;
   const isOverLimit = observed > budgetUse.allowed;

@@ -196,7 +196,7 @@ function ForwardingTableRows({
 interface PhaseBarProps {
   readonly phases: readonly ReportPhase[];
   readonly endMs: number;
-  /** The longest time of the event, which fills the column. */
+  /** The time that corresponds to the full column width. It is the longest convergence time of the event. */
   readonly scaleMs: number;
 }
 

@@ -10,8 +10,8 @@ export interface EventLineFilter {
 }
 
 /**
- * Returns true if a kind of event is shown before the reader changes the filter. The list starts with steps and state
- * changes. Daemon logs appear once the reader narrows the list, and control packets once a time is selected.
+ * Returns true if a kind of event is shown before the reader changes the checkboxes. Steps and state changes are always
+ * shown. Control packets appear when a time is selected. Daemon logs appear when a time is selected or a filter is set.
  */
 export function isShownByDefault(
   kind: PageLine['kind'],

@@ -220,7 +220,7 @@ function EventRows({ before, after, cursorTimeMs }: EventRowsProps) {
   );
 }
 
-/** Moves the cursor to the end of the picked item. */
+/** A button that moves the cursor to the end of the selected timeline item, such as a fault or a violation. */
 function GoToEndButton({ ms }: { readonly ms: number }) {
   return (
     <button

@@ -75,7 +75,7 @@ function renderFaultRows(fault: ReportFault) {
       )}
       {measurement === undefined ? (
         <td colSpan={6}>
-          {/* The measured text of a node fault already names the node. */}
+          {/* Name the target only for 'not injected' and 'not measured'. The other texts already name the node. */}
           {fault.measured.startsWith('not ') ? `${fault.target}: ` : ''}
           {fault.measured}
         </td>

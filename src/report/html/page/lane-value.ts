@@ -7,11 +7,11 @@ export type LaneValue = PageLane['steps'][number];
 /** A period in which a signal has one value. */
 export interface LaneEpisode extends ReportSpan {
   readonly value: LaneValue;
-  /** Set on an episode with mixed values if one of them is bad. */
+  /** Set if the episode was merged from several short episodes and at least one had a bad value. */
   readonly includesBad?: boolean;
 }
 
-/** Returns the episodes of a lane, clipped to a span. */
+/** Returns the episodes of a lane (a signal's row in the timeline), clipped to a span. */
 export function getEpisodesInSpan(
   { steps }: PageLane,
   { fromMs, toMs }: ReportSpan,
@@ -30,8 +30,8 @@ export function getEpisodesInSpan(
 }
 
 /**
- * Returns the episodes to draw. Adjacent episodes that are narrower than a column are merged into one with mixed
- * values. A single short episode is always kept.
+ * Returns the episodes to draw. Adjacent episodes that are narrower than one pixel column are merged into one episode
+ * with the value `MIXED_VALUE`. A single short episode is always kept.
  */
 export function mergeThinEpisodes(
   lane: PageLane,
@@ -63,7 +63,8 @@ export function isBadEpisode(
   { value, includesBad }: LaneEpisode,
 ): boolean {
   if (value !== MIXED_VALUE) return badValues.includes(value);
-  // The report does not store the values in a bucket, but a boolean signal has only two.
+  // The original values of a downsampled bucket are not stored. A boolean that changed must have had both values,
+  // including the bad one.
   return includesBad ?? (type === 'boolean' && badValues.length > 0);
 }
 
@@ -98,7 +99,10 @@ function getStepEndMs(steps: PageLane['steps'], stepIndex: number): number {
   return stepIndex + 2 < steps.length ? Number(steps[stepIndex + 2]) : data.span.toMs;
 }
 
-/** Returns the index of the last step at or before a time, or -2 if there is none. */
+/**
+ * Returns the array index of the last time/value pair at or before `ms`. Returns -2 if there is none, because each pair
+ * takes two elements.
+ */
 function findStepIndex(steps: PageLane['steps'], ms: number): number {
   let [low, high] = [0, steps.length / 2];
   while (low < high) {

@@ -16,7 +16,7 @@ import { toEpisodeItem } from './timeline-items.ts';
 import { formatTickLabel, YAxis } from './y-axis.tsx';
 import { isPrinting } from './printing.ts';
 
-/** The distance above and below the viewport, large enough that scrolling never reveals an undrawn element. */
+/** Lanes within this distance of the viewport are drawn in advance, so that scrolling does not reveal an empty lane. */
 const VIEWPORT_MARGIN = '900px';
 
 /**
@@ -48,7 +48,7 @@ interface SignalLaneProps {
   readonly isFirstOfOwner: boolean;
 }
 
-/** With more lanes, each is drawn only when it comes near the viewport. */
+/** If a page has more lanes than this, each lane is drawn only when it comes near the viewport. */
 const MAX_EAGER_LANES = 40;
 const BOOLEAN_PX = 24;
 const STATE_PX = 26;
@@ -59,7 +59,10 @@ const MAX_LABELS = 80;
 /** Even the shortest outage is drawn this wide. */
 const MIN_OUTAGE_PX = 2;
 
-/** Shows one signal over time. */
+/**
+ * Shows one signal over time, as a row (lane) of the timeline. An episode is a period in which the signal has one
+ * value.
+ */
 export function SignalLane({ lane, width, isFirstOfOwner }: SignalLaneProps) {
   const height = { boolean: BOOLEAN_PX, state: STATE_PX, count: COUNT_PX }[lane.type];
   const chart = useRef<SVGSVGElement>(null);

@@ -1,7 +1,7 @@
 import type { PageLane } from '../page-data.ts';
 import { data } from './state.ts';
 
-/** The class of the sample in styles/legend.css, its meaning, and whether this report uses the mark. */
+/** The CSS class of the swatch in styles/legend.css, its label, and whether this report uses that symbol. */
 type LegendEntry = readonly [sample: string, text: string, isUsed: boolean];
 
 function LegendList({

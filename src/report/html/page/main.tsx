@@ -48,6 +48,6 @@ if (root !== null) {
   render(<ReportPage />, root);
   installShortcuts();
   followSectionLinks();
-  // The URL links to a specific time.
+  // If the URL selects a time or a zoom range, show the timeline.
   if (isZoomed.peek() || cursorMs.peek() !== null) showTimeline();
 }

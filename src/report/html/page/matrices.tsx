@@ -9,7 +9,7 @@ import { DiagramTimeLabel } from './topology-section.tsx';
 import { data } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
-/** With more columns, a cell has space only for its mark. */
+/** If a matrix has more columns than this, a cell shows only its symbol and not the outage time. */
 const MAX_WIDE_COLUMNS = 10;
 
 /** Shows the reachability between nodes at the cursor's time. */
@@ -28,7 +28,7 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
   const id = `matrix-${probe}`;
   const rows = groupBy(pairs, ({ from }) => from);
   const receivers = new Set(pairs.map(({ to }) => to));
-  // Use the order of the rows, so that each node meets itself on the diagonal.
+  // Order the columns like the rows, so that the cells from a node to itself are on the diagonal.
   const columns = [...new Set([...rows.keys(), ...receivers])].filter((node) =>
     receivers.has(node),
   );

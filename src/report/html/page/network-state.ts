@@ -8,7 +8,7 @@ import { MIXED_VALUE } from '../page-data.ts';
 /** The state of one part of the topology at the diagram's time. */
 export interface ActiveOverlayState extends DiagramSignalState {
   readonly overlay: PageOverlay;
-  /** True if the state should be unique, but another node has it too. */
+  /** True if only one node should have this state, such as master, but another node has it too. */
   readonly isConflict: boolean;
 }
 
@@ -23,7 +23,7 @@ const RAPIDLY_CHANGING_STATE: DiagramSignalState = { say: 'changing rapidly', lo
 
 const overlayTracks: ReadonlySignal<readonly OverlayTrack[]> = computed(() => {
   const { network, lanes } = data;
-  // Steps are unpacked on first access, so read only the lanes that the diagram shows.
+  // A lane's values are unpacked on first access, so read only the lanes that the diagram needs.
   const lanesByName = new Map(lanes.map((lane) => [lane.name, lane]));
   return network.overlays.map((overlay) => {
     const stateTable = network.states[overlay.as] ?? {};
@@ -70,7 +70,10 @@ interface DiagramTime {
   readonly reason: string;
 }
 
-/** The time that the diagram shows: the cursor's time, or else an interesting default. */
+/**
+ * The time that the diagram shows. It is the cursor's time. Without a cursor, it is the middle of the first violation
+ * or of the first fault, or else the end of the run.
+ */
 export const diagramTime: ReadonlySignal<DiagramTime> = computed(() => {
   const timeMs = readoutMs.value;
   return timeMs === null ? defaultTime.value : { ms: timeMs, reason: '' };
@@ -92,7 +95,9 @@ const defaultTime: ReadonlySignal<DiagramTime> = computed(() => {
     : { ms: (first.fromMs + first.toMs) / 2, reason: `during step “${step.id}”` };
 });
 
-/** The index of the last change before the diagram's time. The diagram is redrawn only when it changes. */
+/**
+ * The index of the last change at or before the diagram's time. The diagram is redrawn only when this index changes.
+ */
 const latestChangeIndex: ReadonlySignal<number> = computed(() =>
   findLastIndexAtOrBefore(changeTimesMs.value, diagramTime.value.ms),
 );

@@ -3,8 +3,8 @@ import { changeTimesMs, findLastIndexAtOrBefore, diagramTime } from './network-s
 import { prefersReducedMotion, cursorMs, visibleSpan } from './state.ts';
 
 /**
- * The maximum and minimum time in ms for which each state is displayed. With many changes, the minimum shrinks so that
- * playback fits into `totalMs`.
+ * For each playback speed, the maximum and minimum time in ms for which one state of the topology diagram is shown. If
+ * a run has many changes, the minimum shrinks so that they fit into `totalMs`.
  */
 const DISPLAY_TIMES_BY_SPEED = {
   slow: { maxMs: 2400, minMs: 900, totalMs: 180_000 },
@@ -64,7 +64,10 @@ export function stepToChange(direction: 1 | -1): void {
   if (at !== undefined) cursorMs.value = at;
 }
 
-/** Returns the lab time per unit of real time. Idle periods pass quickly, and changes are slow enough to see. */
+/**
+ * Returns the playback rate at a time, in ms of lab time per ms of real time. Idle periods pass quickly, and changes
+ * are slow enough to see.
+ */
 function getPlaybackRate(ms: number): number {
   if (playbackSpeed.value === 'real time') return 1;
   const { toMs } = visibleSpan.value;
@@ -86,7 +89,9 @@ function getDisplayDurationMs(gapMs: number): number {
   );
 }
 
-/** With reduced motion, playback jumps from one change to the next. */
+/**
+ * Returns the next cursor time for readers who prefer reduced motion. Playback then jumps from one change to the next.
+ */
 function nextTimeWithoutMotion(from: number, waitedMs: number): number {
   const next =
     changeTimesMs.value[findLastIndexAtOrBefore(changeTimesMs.value, from) + 1] ??

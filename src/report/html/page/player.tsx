@@ -9,8 +9,8 @@ import {
 import { changeTimesMs, findLastIndexAtOrBefore, diagramTime } from './network-state.ts';
 
 /**
- * Plays the run in the diagram, or steps through its changes. While it has the focus, the arrow keys step and the space
- * bar plays.
+ * Shows the buttons that replay the run in the topology diagram or step through its changes. While they have the focus,
+ * the arrow keys go to the previous or next change.
  */
 export function PlaybackControls() {
   const changes = changeTimesMs.value;

@@ -99,8 +99,8 @@ function valueAt({ fromMs, value, toMs }: PageSeries, ms: number): number | null
 }
 
 /**
- * Computes the top of the axis. A few outliers would flatten all other values, so they are clipped, and a note next to
- * the plot gives the peak.
+ * Computes the upper limit of the y axis. A few outliers would flatten all other values, so they are clipped. In that
+ * case the result also has the peak value, which is shown next to the plot.
  */
 function computeAxisTop(plot: PagePlot): { readonly top: number; readonly highest: number | null } {
   const lineValues = plot.series.flatMap(({ value }) => value.filter((v) => v !== null));

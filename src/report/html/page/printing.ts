@@ -1,6 +1,9 @@
 import { signal, type Signal } from '@preact/signals';
 
-/** True while the page is being printed. Everything is then drawn, at the width of the paper. */
+/**
+ * True while the page is being printed. Parts that are normally drawn lazily are then all drawn, at the width of the
+ * paper.
+ */
 export const isPrinting: Signal<boolean> = signal(false);
 
 /** The collapsed sections that were opened for printing. They are closed again afterwards. */

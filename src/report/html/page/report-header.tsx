@@ -7,7 +7,7 @@ import { formatResultLabel } from '../result-label.ts';
 import { data } from './state.ts';
 import { VERIFICATION_LABELS, withNonBreakingUnits } from './labels.ts';
 
-/** Shows the result as a sentence, and the four parts that it consists of. */
+/** Shows the run's result as a sentence, followed by four tiles: checks, fault verification, host and cleanup. */
 export function ReportHeader() {
   const { report } = data;
   const { run, verdict } = report;
@@ -81,8 +81,8 @@ function ResultTiles() {
 }
 
 /**
- * Shows the answer to the scenario's question, the writes that database clients lost, and the check results, without
- * repetition.
+ * Shows the scenario's `answer`, the summary of lost database writes, and the reason for the result. Omits database
+ * sentences that the answer already contains.
  */
 function ResultSummary() {
   const { verdict } = data.report;

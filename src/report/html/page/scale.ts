@@ -9,7 +9,7 @@ export function createTimeScale({ fromMs, toMs }: ReportSpan, width: number): Ti
   return (ms) => (ms - fromMs) * factor;
 }
 
-/** Returns round times in ms that are about 90 px apart. */
+/** Returns the times in ms for the ticks of the time axis. They are round numbers and at least 90 px apart. */
 export function computeTimeTicks({ fromMs, toMs }: ReportSpan, width: number): readonly number[] {
   const targetStep = ((toMs - fromMs) / Math.max(1, width)) * 90;
   const power = 10 ** Math.floor(Math.log10(targetStep));

@@ -6,7 +6,10 @@ interface SectionLink {
   readonly title: string;
 }
 
-/** Links to the sections of the report. They are read from the page, because each section decides whether it is shown. */
+/**
+ * Shows a navigation bar with a link to each section. The list is read from the DOM, because each section component
+ * decides for itself whether it renders.
+ */
 export function SectionLinks() {
   const links = useSignal<readonly SectionLink[]>([]);
   useLayoutEffect(() => {
@@ -17,7 +20,7 @@ export function SectionLinks() {
       if (JSON.stringify(sections) !== JSON.stringify(links.peek())) links.value = sections;
     };
     update();
-    // A run in progress gains sections.
+    // New sections can appear while a run is in progress.
     const observer = new MutationObserver(update);
     observer.observe(main, { childList: true });
     return () => observer.disconnect();
@@ -44,7 +47,10 @@ function findSections(main: Element): readonly SectionLink[] {
   }));
 }
 
-/** The URL fragment holds the zoom and the cursor, so following the link itself would reset them. */
+/**
+ * Scrolls to a section without changing the URL. The URL fragment stores the zoom and the cursor, and normal navigation
+ * would reset them.
+ */
 function jumpTo(id: string, event: MouseEvent): void {
   if (event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
@@ -69,7 +75,7 @@ function showSection(id: string): void {
   if (heading === null) return;
   const details = heading.closest('details');
   if (details !== null) details.open = true;
-  // The summary of a collapsed section takes the focus itself, so that Enter closes the section again.
+  // For a collapsible section, focus its `summary` element, so that Enter closes the section again.
   const target = heading.closest('summary') ?? heading;
   if (target === heading) heading.tabIndex = -1;
   target.focus({ preventScroll: true });

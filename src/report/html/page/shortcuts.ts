@@ -100,7 +100,7 @@ export const KEYBOARD_SHORTCUTS: readonly KeyboardShortcut[] = [
   },
 ];
 
-/** Handles the keys that no element on the page uses. */
+/** Installs the global key handler. It ignores keys that the focused element handles itself. */
 export function installShortcuts(): void {
   document.addEventListener('keydown', (event) => {
     if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;

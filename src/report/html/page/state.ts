@@ -16,8 +16,8 @@ function parseEmbeddedData(): PageData {
 }
 
 /**
- * The embedded run. Read its members in components, not at module load, so that they are redrawn when a live run
- * updates.
+ * The run data that is embedded in the page. Read its properties inside components and not at module load, so that the
+ * components re-render when a live run updates.
  */
 export const data: PageData = new Proxy({} as PageData, {
   get: (_, member) => embeddedData.value[member as keyof PageData],
@@ -36,23 +36,26 @@ export const zoomedSpan: ReadonlySignal<ReportSpan | null> = zoomState;
 export const cursorMs: Signal<number | null> = signal(null);
 /** The time under the pointer. */
 export const hoverMs: Signal<number | null> = signal(null);
-/** The time whose values appear next to the signal names. */
+/** The time for which signal values are shown next to the signal names: the hover time, or else the cursor time. */
 export const readoutMs: ReadonlySignal<number | null> = computed(
   () => hoverMs.value ?? cursorMs.value,
 );
 const lastPick: Signal<{ readonly atMs: number; readonly item: TimelineItem } | null> =
   signal(null);
-/** The item that was picked in the timeline, as long as the cursor stays there. */
+/** The timeline item that the reader selected ("picked"). It becomes null when the cursor moves away. */
 export const pickedItem: ReadonlySignal<TimelineItem | null> = computed(() => {
   const pick = lastPick.value;
   return pick !== null && pick.atMs === cursorMs.value ? pick.item : null;
 });
 /** True while the panel with the events around the cursor is pinned on screen. */
 export const isEventPanelOpen: Signal<boolean> = signal(false);
-/** The number of picks so far. Each pick creates an entry in the browser's history. */
+/**
+ * The number of times that the reader has selected a time or an item. Each selection creates an entry in the browser's
+ * history.
+ */
 export const pickCount: Signal<number> = signal(0);
 
-/** An item in the timeline, such as an episode, a frame or a step. */
+/** An item in the timeline, such as a period with one signal value, a packet or a step. */
 export interface TimelineItem extends ReportSpan {
   readonly text: string;
 }

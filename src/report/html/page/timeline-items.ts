@@ -12,7 +12,10 @@ const CLICK_TOLERANCE_PX = 5;
  */
 const LONG_ITEM_FRACTION = 0.15;
 
-/** Returns the item at a time in a timeline row, and the cursor position for picking it. */
+/**
+ * Finds the item that a click hit in a timeline row. Returns the item, or null, and the time to which the cursor should
+ * move.
+ */
 export function hitTestTimeline(
   rowKey: string | undefined,
   ms: number,
@@ -42,7 +45,10 @@ function findItem(
   return step === undefined ? null : toStepItem(step);
 }
 
-/** Returns the shortest episode near the pointer, because longer ones are easy to hit elsewhere. */
+/**
+ * Returns the shortest episode (a period with one signal value) near the pointer. A longer episode is easy to click
+ * somewhere else.
+ */
 function findLaneItem(lane: PageLane, ms: number, toleranceMs: number): TimelineItem | null {
   const nearbyEpisodes = getEpisodesInSpan(lane, {
     fromMs: ms - toleranceMs,

@@ -102,7 +102,10 @@ function CursorTime() {
   );
 }
 
-/** Groups the lanes by observer or probe. Lanes that the scenario does not reference are collapsed. */
+/**
+ * Shows the signal rows (lanes), grouped by observer or probe. Lanes that the scenario does not reference are
+ * collapsed.
+ */
 function Lanes({ width }: { readonly width: number }) {
   const owners = [...new Set(data.lanes.map(({ owner }) => owner))];
   return (
@@ -160,7 +163,8 @@ const PRINT_WIDTH_PX = 676;
 /** Returns the width of an element in px. It updates when the window is resized or the page is printed. */
 function useWidth(ref: { readonly current: HTMLElement | null }): number {
   const [width, setWidth] = useState(0);
-  // Measured before the first paint, so that the sections below are in place when a link scrolls to one.
+  // Measure before the first paint. The sections below then have their final position when a link scrolls to one of
+  // them.
   useLayoutEffect(() => {
     const element = ref.current;
     if (element === null) return undefined;

@@ -6,11 +6,14 @@ import { describeLinkDirection } from './topology-state-list.tsx';
 import { data } from './state.ts';
 
 const CARD_HEIGHT = 38;
-/** The approximate width on the page. A large lab is scaled down to it, so its text is scaled up to stay readable. */
+/**
+ * The approximate width of the diagram on the page. The diagram of a large lab is scaled down to this width, so its
+ * text is enlarged to stay readable.
+ */
 const DISPLAY_WIDTH_PX = 760;
 /** The line height of a link label. */
 const LINE_HEIGHT_PX = 13;
-/** The distance between the edge of a card and a port mark. */
+/** The distance between a node's box (its "card") and the symbol for the state of a port. */
 const PORT_MARK_OFFSET_PX = 11;
 
 /** Draws the topology. The changing states are drawn over the static parts. */
@@ -216,7 +219,7 @@ function LinkStates({ network, currentStates }: CurrentStateProps) {
 
 interface LinkStateGroup {
   readonly link: PageLink;
-  /** The states of the direction that starts at each end. */
+  /** The states of the direction from end `a` to end `b`. The next field has those of the opposite direction. */
   readonly a: readonly ActiveOverlayState[];
   readonly b: readonly ActiveOverlayState[];
   /** The states of the link as a whole. */
@@ -293,7 +296,8 @@ function LinkLabels({ network, currentStates }: CurrentStateProps) {
               { x: middle.x, y: middle.y - height / 2 - 6 },
               { x: middle.x, y: middle.y + height / 2 + 6 },
             ];
-        // A label on another link would be misread, so fall back to the middle of this link.
+        // A label that covers another link could be mistaken for a label of that link. The last resort is the middle of
+        // this link.
         const others = network.links.filter((other) => other !== link);
         const position = [...candidates, middle].find(({ x, y }) => {
           const box = boxAround(x, y, width, height);
@@ -441,7 +445,7 @@ function NeighborLines({ network, currentStates }: CurrentStateProps) {
   );
 }
 
-/** More labels would hide the diagram. */
+/** The maximum number of labels in a large lab. More would hide the diagram. */
 const MAX_DOT_LABELS = 16;
 
 /** Draws a large lab as dots. Only nodes with a state get a color, and a label if there is space. */

@@ -79,7 +79,7 @@ function toListItem(
         source: cause,
       };
     }
-    // There is one neighbor pair per link, so list only those with a problem.
+    // List routing neighbors only if their session has a problem. Healthy pairs would add a line for every link.
     case 'neighbours': {
       const pair = [at.from, at.to].sort().join(' and ');
       return look === 'good'

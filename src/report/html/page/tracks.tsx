@@ -4,12 +4,12 @@ import { createTimeScale, type TimeScale } from './scale.ts';
 import { data, visibleSpan } from './state.ts';
 
 const TRACK_HEIGHT_PX = 22;
-/** The first tracks are the most relevant. The others are collapsed. */
+/** The number of rows that are shown initially. The rows are sorted by relevance, and the others are collapsed. */
 const INITIAL_TRACKS = 3;
 
 /**
- * Shows the control frames on links with faults. A short tick is a delivered frame, a tall tick a dropped one, and a
- * tick at the top an unknown delivery.
+ * Shows the control-plane frames on links with faults, with one row (track) per protocol and direction. A short tick is
+ * a delivered frame. A tall tick is a dropped frame. A tick at the top means that delivery is unknown.
  */
 export function FrameTracks({ width }: { readonly width: number }) {
   const { tracks } = data;

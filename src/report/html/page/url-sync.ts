@@ -17,8 +17,8 @@ const DEBOUNCE_MS = 300;
 export const invalidFragment: Signal<string> = signal('');
 
 /**
- * Keeps the cursor and the zoom in the URL. Each pick creates a history entry, so Back and Forward step through the
- * picks. Other cursor moves replace the current entry.
+ * Keeps the cursor and the zoom in the URL fragment. Selecting a time or an item creates a browser history entry, so
+ * Back and Forward step through the selections. Other cursor moves replace the current entry.
  */
 export function syncViewWithUrl(): void {
   applyUrl();
@@ -64,7 +64,9 @@ function applyUrl(): void {
   });
 }
 
-/** Returns false for other fragments, such as a link to a heading. */
+/**
+ * Returns true if the fragment describes a valid timeline view. Returns false for others, such as a link to a heading.
+ */
 function isViewFragment(hash: string): boolean {
   return typeof parseViewFragment(hash, data.span) === 'object';
 }

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { visibleSpan, hoverMs, pickTime, showWholeRun, showSpan, zoom } from './state.ts';
 import { hitTestTimeline } from './timeline-items.ts';
 
-/** The selected range, in px along the ruler. */
+/** The range that the reader is dragging over, in px from the left edge of the timeline's drawing area. */
 export interface DragSelection {
   readonly from: number;
   readonly to: number;
@@ -17,7 +17,10 @@ const MIN_DRAG_PX = 6;
 
 interface DragStart {
   readonly px: number;
-  /** The key of the row under the pointer. Events no longer report it once the pointer is captured. */
+  /**
+   * The key of the row in which the drag started. It is saved because pointer capture changes the target of later
+   * events.
+   */
   readonly rowKey: string | undefined;
 }
 

@@ -22,8 +22,8 @@ export function formatViewFragment({ atMs, span }: TimelineView): string {
 }
 
 /**
- * Parses a URL fragment. Returns undefined if it does not describe a view, and 'wrong' if its times are not in this
- * run.
+ * Parses a URL fragment. Returns undefined if it does not describe a timeline view. Returns 'wrong' if its times are
+ * invalid or outside this run.
  */
 export function parseViewFragment(
   hash: string,

@@ -3,7 +3,10 @@ import { fileURLToPath } from 'node:url';
 import type { MeasuredScenario } from '../measured-scenario.ts';
 import type { RunEvents } from '../run-events.ts';
 
-/** The words by which tcpdump names the frames of each class. LACP is last, because the bond goes down without it. */
+/**
+ * For each protocol, the strings that identify its frames in tcpdump's output. LACP is tested last, because the bond
+ * goes down without it.
+ */
 export const PROTOCOL_WORDS = {
   isis: ['IS-IS'],
   esp: ['ESP(spi=0x00000041', 'ESP(spi=0x00000061'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 
-/** The evidence about a neighbor in the frames at a router's interface. All values are times in seconds. */
+/** The neighbor states that the frames at a router's interface prove or allow. All values are times in seconds. */
 interface NeighborFrameEvidence {
   /** The only times at which the neighbor can come up, or go down. */
   readonly mayRise: number[];
@@ -31,8 +31,8 @@ const filterByType = (frames, ...wantedTypes) =>
   frames.filter(({ types }) => types.some((type) => wantedTypes.includes(type)));
 
 /**
- * Returns the expiry times of a timer that each frame restarts. `slack` decides the cases in which a frame arrives just
- * at the expiry.
+ * Returns the times at which a hold timer expires, if each frame restarts it. `slack` decides whether a frame that
+ * arrives almost exactly at the expiry counts as in time.
  */
 function getExpiries(frames, hold, slack) {
   return getTimes(frames)
@@ -40,7 +40,10 @@ function getExpiries(frames, hold, slack) {
     .filter((at, i) => at + slack < (frames[i + 1]?.at ?? Infinity));
 }
 
-/** A neighbor is Full once both databases are described and the last request is answered (RFC 2328 10.3). */
+/**
+ * Returns when the OSPF database exchange ended, or an empty list if it did not. A neighbor is Full once both databases
+ * are described and the last request is answered (RFC 2328 10.3).
+ */
 function getExchangeEnd(frames): number[] {
   const last = filterByType(frames, OSPF_PACKET_TYPE.description).filter(
     ({ descriptionFlags }) => !(descriptionFlags & DB_DESCRIPTION_FLAG.more),
@@ -135,8 +138,8 @@ const EVIDENCE_READERS = {
 };
 
 /**
- * Asserts that each transition of an initially up neighbor has a cause in the frames, and that no frame contradicts
- * them.
+ * Asserts that each observed state change of a neighbor has a cause in the frames, and that no frame contradicts the
+ * observed states. The neighbor must be up at the start.
  */
 export function assertMatchesFrames(transitions, frames, { protocol, end, isInRun }): void {
   const { mayRise, mayFall, up, down } = EVIDENCE_READERS[protocol](

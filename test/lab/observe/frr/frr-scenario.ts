@@ -17,7 +17,10 @@ function runChaos(...args) {
   assert.equal(status, 0, stdout + stderr);
 }
 
-/** A run of a scenario in this folder, with the warp clock. Times are in seconds since ready. */
+/**
+ * Runs a scenario from this folder in virtual time, and gives access to its events and frames. Times are in seconds
+ * since the lab became ready.
+ */
 export class FrrScenarioRun {
   readonly events;
   readonly #out;

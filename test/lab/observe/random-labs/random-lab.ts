@@ -1,6 +1,9 @@
 import { createRandomStream, uniform } from '../../../../src/fault/random.ts';
 
-/** The addresses that the two hosts of every lab answer for. Labs are not connected, so they can share them. */
+/**
+ * The IPv4 and IPv6 address of the left host and of the right host. The random labs are not connected to each other, so
+ * they all use the same addresses.
+ */
 export const SERVICE_ADDRESSES = [
   ['192.0.2.1', '2001:db8:a::1'],
   ['198.51.100.1', '2001:db8:b::1'],
@@ -24,14 +27,14 @@ const STP_ENV = { STP: 'on', HELLO_TIME: '1', MAX_AGE: '6', FORWARD_DELAY: '2' }
 export class RandomLab {
   nodes = {};
   links = [];
-  /** Lines for `ip -batch`, and further commands, by node. */
+  /** The lines for `ip -batch`, by node. */
   batches = {};
   /** Each is `{ kind, ends: [{ node, device, addresses }], links: [{ name, endpoints }], switches }`. */
   segments = [];
   /** Each is `{ node, side, texts }`, with the arguments of `ip route add` for each family. */
   routes = [];
   vrfs = new Set();
-  /** Routers whose link to the host is outside their VRF. Routes lead from one table to the other. */
+  /** Routers whose link to the host is outside their VRF. They leak routes between the VRF and the main table. */
   leaks = new Set();
   #portCounts = {};
   #random;
@@ -209,7 +212,7 @@ export class RandomLab {
     return segment;
   }
 
-  /** Returns the interfaces of both nodes. */
+  /** Connects two nodes directly, or through switches or bonds. Returns the interface name at each node. */
   #addUnderlay(segment, a, b) {
     const addLink = (from, to) => {
       const devices = [from, to].map(

@@ -9,7 +9,10 @@ export interface FakeIo {
   readonly screenLines: () => readonly string[];
 }
 
-/** @param size the terminal size, or undefined for no terminal */
+/**
+ * Creates an `Io` that records its output.
+ * @param size the terminal size, or undefined for no terminal
+ */
 export function createFakeIo(size?: { columns: number; rows: number }, env = {}): FakeIo {
   let output = '';
   const write = (text: string | Uint8Array): boolean => {

@@ -95,8 +95,8 @@ function createLocalRouteChanges({ devices }, route) {
 }
 
 /**
- * Creates a lab in which client-a sends across both switches to fw-b, then r2, then r1, which has the destination
- * address.
+ * Creates a `RoutesReducer` with a simulated lab, and helpers that change the lab and read the signals. Packets from
+ * client-a cross both switches to fw-b, then r2, then r1, which has the destination address.
  */
 export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['client-a', 'r2'] }) {
   const board = new SignalRecorder(routes.signals('fib', params, lab));

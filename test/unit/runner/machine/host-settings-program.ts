@@ -4,7 +4,10 @@ import {
   readHostSettings,
 } from '../../../../src/runner/machine/host-settings.ts';
 
-/** Changes the network namespace that it runs in, and prints the differences that were detected for each command. */
+/**
+ * A test program that runs these commands in its network namespace. It prints the differences that `diffHostSettings`
+ * detects after each one.
+ */
 const commands = [
   'ip link set e0 up',
   'ip link set e0 mtu 1400',
