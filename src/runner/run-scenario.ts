@@ -91,8 +91,11 @@ export async function run(scenario: string | URL, options: RunOptions = {}): Pro
   }
 }
 
-function loadScenario(input: string | URL, log: RunOptions['log']): Scenario {
-  if (typeof input !== 'string') return readScenarioFile(fileURLToPath(input));
+function loadScenario(input: unknown, log: RunOptions['log']): Scenario {
+  if (input instanceof URL) return readScenarioFile(fileURLToPath(input));
+  if (typeof input !== 'string') {
+    throw new ChaosError('usage', 'run() needs a scenario: a path, a file URL or YAML text');
+  }
   if (input.includes('\n')) return readScenario(input, '-');
   if (input !== '-') return readScenarioFile(findScenarioFile(input, { log }));
   throw new ChaosError('usage', 'run() does not read scenarios from standard input', {

@@ -14,7 +14,7 @@ export const command = defineCommand({
   examples: [['chaos lab exec fw-a -- ip -br address', 'show the addresses of the node fw-a']],
   labHostMode: 'parts',
   async run({ node, lab, rest }, io, host) {
-    if (rest.length === 0) {
+    if (rest.length === 0 || rest[0] === '') {
       throw new ChaosError('usage', 'no command was given', {
         hint: `chaos lab exec ${node} -- COMMAND`,
       });

@@ -32,7 +32,7 @@ export const runOptions = {
     choices: ['real', 'warp', 'auto'],
     default: 'auto',
   },
-  tag: { type: 'list', value: 'TAG', about: 'run only scenarios with this tag' },
+  tag: { type: 'list', value: 'TAG', about: 'run only scenarios that have all of the given tags' },
   'no-faults': { type: 'boolean', about: 'do not inject faults (a control run)' },
   'pause-at': {
     type: 'string',

@@ -4,6 +4,7 @@ import { run } from '../../../src/runner/run-scenario.ts';
 describe('run() rejects with a complete message', () => {
   const invalidCalls: readonly [string, string, object, string, RegExp][] = [
     ['for a misspelled scenario name', 'two-node', {}, 'not-found', /did you mean two-nodes\?/],
+    ['without a scenario', undefined, {}, 'usage', /needs a scenario/],
     ['for standard input', '-', {}, 'usage', /run\(TEXT\)/],
     ['for invalid scenario text', 'name: x\nlabb: y\n', {}, 'invalid', /-:2:1: .*\n[^]*did you mean: lab\?/],
     ['for a misspelled option', 'two-nodes', { seeds: 1 }, 'usage', /no option 'seeds'\nhint: did you mean seed\?/],

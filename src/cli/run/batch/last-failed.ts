@@ -64,6 +64,18 @@ export async function planLastFailed(
       }),
   ];
   const { reruns: selectedReruns, unreadable } = selectReruns(reruns, settings, io);
+  if (
+    settings['no-faults'] &&
+    selectedReruns.some((rerun) => rerun.originalSettings?.noFaults === false)
+  ) {
+    throw new ChaosError(
+      'usage',
+      '--no-faults cannot be used with --last-failed, which repeats the original faults',
+      {
+        hint: 'for a control run, use chaos run FILE --seed N --no-faults',
+      },
+    );
+  }
   if (!settings.quiet && unreadable.length === 0) {
     io.err(
       selectedReruns.length === 0
@@ -108,7 +120,13 @@ function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
 }
 
 function rejectConflictingOptions(settings: RunSettings): void {
-  const { seed, seeds, set, image } = settings;
+  const { seed, seeds, set, image, tag, file } = settings;
+  if (tag.length > 0 && file.length === 0) {
+    throw new ChaosError(
+      'usage',
+      '--tag needs a FILE argument: the scenarios or the directory to select from',
+    );
+  }
   const options = { seed, seeds, set: set[0], image: image[0] };
   const [name] = Object.entries(options).find(([, value]) => value !== undefined) ?? [];
   if (name === undefined) return;

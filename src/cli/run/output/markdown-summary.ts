@@ -1,5 +1,6 @@
 import { appendFileSync, statSync, writeFileSync } from 'node:fs';
-import { replaceControlCharacters } from '../../../errors/chaos-error.ts';
+import { resolve } from 'node:path';
+import { ChaosError, replaceControlCharacters } from '../../../errors/chaos-error.ts';
 import { renderBatchMarkdown, type BatchSummaryEntry } from '../../../report/batch-markdown.ts';
 import { MAX_SUMMARY_BYTES } from '../../../report/summary-markdown.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
@@ -11,9 +12,13 @@ import type { RunSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
 
 /** Checks that `--summary FILE` is writable before the first run starts. */
-export function prepareSummary({ summary: path }: RunSettings, io: Io): void {
+export function prepareSummary({ summary: path, junit }: RunSettings, io: Io): void {
   if (path === undefined) return;
   const stats = checkWritable('--summary', path, 'summary.md');
+  // Both reports can go to one device, such as /dev/stdout, but in a file the second would replace the first.
+  if (junit !== undefined && resolve(junit) === resolve(path) && stats?.isFile() !== false) {
+    throw new ChaosError('usage', '--junit and --summary cannot write to the same file');
+  }
   // If this command is killed, an old summary must not be mistaken for its result.
   if (stats?.isFile() === true && !isGithubStepSummary(path, io)) writeFileSync(path, '');
 }

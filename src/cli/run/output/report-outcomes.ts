@@ -49,7 +49,8 @@ export function reportOutcomes(
   io: Io,
 ): void {
   const finished = outcomes.flatMap((outcome) => outcome.finished ?? []);
-  if (settings.json && (outcomes.length > 1 || finished.length > 0)) {
+  const isEmptyBatch = outcomes.length + rejected.length === 0;
+  if (settings.json && (outcomes.length > 1 || finished.length > 0 || isEmptyBatch)) {
     const reports = finished.map((item) => item.report);
     io.out(toSafeJson(outcomes.length === 1 ? reports[0] : reports));
   }

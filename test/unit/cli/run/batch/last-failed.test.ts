@@ -121,6 +121,21 @@ describe('--last-failed', () => {
     assert.deepEqual(rejected.map((one) => one.file), ['scenarios/two-nodes.yml']); // prettier-ignore
   });
 
+  it('rejects --no-faults unless the failed runs were control runs', async () => {
+    writeRun('a', 1, { outcome: 'fail', place: { noFaults: true } });
+    assert.equal((await planLastFailed(settings({ 'no-faults': true }), io)).plannedRuns.length, 1);
+    writeRun('b', 2, { outcome: 'fail', seed: 2, place: { noFaults: false } });
+    await assert.rejects(
+      planLastFailed(settings({ 'no-faults': true }), io),
+      /--no-faults cannot be used/u,
+    );
+  });
+
+  it('rejects --tag without files instead of ignoring it', async () => {
+    writeRun('a', 1, { outcome: 'fail' });
+    await assert.rejects(planLastFailed(settings({ tag: ['nightly'] }), io), /--tag needs a FILE/u);
+  });
+
   it('narrows the selection to the given files, and rejects --seeds', async () => {
     writeRun('a', 1, { outcome: 'fail' });
     const other = await planLastFailed(settings({ file: ['scenarios/flaky-wan.yml'] }), io);
