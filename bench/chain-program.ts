@@ -62,9 +62,7 @@ function measureIproute(n: number): ChainTimes {
   const before = readKernelMemoryKb();
   const started = performance.now();
   runIpBatch(nodes.map((i) => `netns add n${i}`));
-  runIpBatch(
-    nodes.slice(1).map((i) => `link add eth2 netns n${i - 1} type veth peer name eth1 netns n${i}`),
-  );
+  runIpBatch(nodes.slice(1).map((i) => `link add eth2 netns n${i - 1} type veth peer name eth1 netns n${i}`));
   for (const i of nodes) {
     const ends = [...(i > 0 ? ['eth1'] : []), ...(i < n - 1 ? ['eth2'] : [])];
     runIpBatch(

@@ -54,11 +54,7 @@ async function routerLayers(runDirectory: string): Promise<readonly string[]> {
   return prepareLabImages(chainTopology(1, 'frr'), runDirectory);
 }
 
-export async function measureChain(
-  program: string,
-  kind: ChainKind,
-  n: number,
-): Promise<ChainResult> {
+export async function measureChain(program: string, kind: ChainKind, n: number): Promise<ChainResult> {
   const runDirectory = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
     const sandbox = await startSandbox({
@@ -73,8 +69,7 @@ export async function measureChain(
       measured = (JSON.parse(line) as { result: ChainResult }).result;
     });
     await sandbox.exited;
-    if (measured === undefined)
-      throw new Error(`chain of ${n}, ${kind}: ${sandbox.getRecentOutput()}`);
+    if (measured === undefined) throw new Error(`chain of ${n}, ${kind}: ${sandbox.getRecentOutput()}`);
     return measured;
   } finally {
     rmSync(runDirectory, { recursive: true, force: true });
@@ -92,13 +87,7 @@ async function benchmarkChain(program: string, n: number): Promise<Measurement[]
   const baselineName = `ip -batch, chain of ${n}`;
   return [
     ...compare(rounds, 'net', `chain of ${n} bare nodes`, baselineName, n),
-    ...compare(
-      rounds,
-      'init',
-      `chain of ${n} nodes with their own root filesystems`,
-      baselineName,
-      n,
-    ),
+    ...compare(rounds, 'init', `chain of ${n} nodes with their own root filesystems`, baselineName, n),
   ];
 }
 
@@ -112,11 +101,7 @@ function compare(
 ): Measurement[] {
   const totalMs = ({ upMs, downMs }: ChainResult): number => upMs + downMs;
   const kbPerNode = ({ kilobytes }: ChainResult): number => kilobytes / n;
-  const measure = (
-    metric: string,
-    unit: string,
-    select: (measured: ChainResult) => number,
-  ): Measurement => {
+  const measure = (metric: string, unit: string, select: (measured: ChainResult) => number): Measurement => {
     const against = { name: baselineName, value: median(rounds.map(({ ip }) => select(ip))) };
     const value = median(rounds.map((round) => select(round[kind])));
     const ratio = median(rounds.map((round) => select(round[kind]) / select(round.ip)));

@@ -46,10 +46,8 @@ async function measureDriver(driver: string, programs: string, disk: string): Pr
 export const driversBenchmark: Benchmark = {
   name: 'drivers',
   skip() {
-    if (listBuiltKernels('full').length === 0)
-      return 'the embedded kernel is not built: chaos kernel build';
-    if (findContainerlab(process.env) === undefined)
-      return 'containerlab is not built: chaos lab containerlab';
+    if (listBuiltKernels('full').length === 0) return 'the embedded kernel is not built: chaos kernel build';
+    if (findContainerlab(process.env) === undefined) return 'containerlab is not built: chaos lab containerlab';
     return findContainerImages(process.env) === undefined
       ? 'the container images are not built: chaos lab images build'
       : undefined;

@@ -3,12 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import {
-  createMeasurement,
-  skipWithoutKernel,
-  type Benchmark,
-  type Measurement,
-} from './benchmark.ts';
+import { createMeasurement, skipWithoutKernel, type Benchmark, type Measurement } from './benchmark.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -43,16 +38,7 @@ function measureFaultTiming(kernel: string, clock: string): Measurement[] {
   try {
     const file = join(out, 'fault-timing.yml');
     writeFileSync(file, JSON.stringify(SCENARIO));
-    const options = [
-      '--kernel',
-      kernel,
-      '--clock',
-      clock,
-      '--seed',
-      '1',
-      '--out',
-      join(out, 'run'),
-    ];
+    const options = ['--kernel', kernel, '--clock', clock, '--seed', '1', '--out', join(out, 'run')];
     const argv = [join(root, 'dist/cli/main.js'), 'run', file, '--quiet', ...options];
     spawnSync(process.execPath, argv);
     const lines = readFileSync(join(out, 'run/events.ndjson'), 'utf8').trimEnd().split('\n');
@@ -62,11 +48,8 @@ function measureFaultTiming(kernel: string, clock: string): Measurement[] {
     // The change happens between the two times. Packets sent before `from` are not affected, and packets sent after
     // `to` are.
     return (['from', 'to'] as const).flatMap((end) => {
-      const delaysUs = boundaries
-        .map((event) => (event[end] - event.scheduled) / 1e3)
-        .sort((a, b) => a - b);
-      const percentile = (ratio: number): number =>
-        delaysUs[Math.floor(ratio * (delaysUs.length - 1))] ?? NaN;
+      const delaysUs = boundaries.map((event) => (event[end] - event.scheduled) / 1e3).sort((a, b) => a - b);
+      const percentile = (ratio: number): number => delaysUs[Math.floor(ratio * (delaysUs.length - 1))] ?? NaN;
       const label = `fault timing, ${kernel} kernel, ${clock} clock: delay until the change ${end === 'from' ? 'begins' : 'is complete'}`;
       return [
         createMeasurement(`${label}, p50 of ${delaysUs.length} samples`, percentile(0.5), 'us'),
@@ -83,9 +66,5 @@ function measureFaultTiming(kernel: string, clock: string): Measurement[] {
 export const faultTimingBenchmark: Benchmark = {
   name: 'fault-timing',
   skip: () => (process.getuid?.() === 0 ? skipWithoutKernel() : 'the host kernel needs root'),
-  run: () =>
-    Promise.resolve([
-      ...measureFaultTiming('host', 'real'),
-      ...measureFaultTiming('embedded', 'warp'),
-    ]),
+  run: () => Promise.resolve([...measureFaultTiming('host', 'real'), ...measureFaultTiming('embedded', 'warp')]),
 };

@@ -32,9 +32,7 @@ const argv = process.argv.slice(2);
 const names = argv.filter((word) => word !== '--json');
 const unknown = names.find((name) => !benchmarks.some((benchmark) => benchmark.name === name));
 if (unknown !== undefined) {
-  console.error(
-    `bench: unknown benchmark '${unknown}'; available: ${benchmarks.map(({ name }) => name).join(', ')}`,
-  );
+  console.error(`bench: unknown benchmark '${unknown}'; available: ${benchmarks.map(({ name }) => name).join(', ')}`);
   process.exit(64);
 }
 
@@ -48,8 +46,7 @@ for (const benchmark of benchmarks) {
 if (argv.includes('--json')) console.log(JSON.stringify(measurements, null, 2));
 else {
   for (const { name, value, unit, against, ratio } of measurements) {
-    const compared =
-      against === null ? '' : `  ${against.name} ${against.value} ${unit}: ${String(ratio)}x`;
+    const compared = against === null ? '' : `  ${against.name} ${against.value} ${unit}: ${String(ratio)}x`;
     console.log(`${name}  ${value} ${unit}${compared}`);
   }
 }

@@ -15,22 +15,11 @@ export const mininetBenchmark: Benchmark = {
   async run() {
     const measurements = await chainBenchmark.run();
     return SIZES.flatMap((n): Measurement[] => {
-      const chaosResult = measurements.find(
-        ({ name }) => name === `chain of ${n} bare nodes, up and down`,
-      );
+      const chaosResult = measurements.find(({ name }) => name === `chain of ${n} bare nodes, up and down`);
       if (chaosResult === undefined) return [];
       const times = Array.from({ length: ROUNDS }, () => {
         const started = performance.now();
-        const argv = [
-          '--topo',
-          `linear,${n}`,
-          '--switch',
-          'lxbr',
-          '--controller',
-          'none',
-          '--test',
-          'none',
-        ];
+        const argv = ['--topo', `linear,${n}`, '--switch', 'lxbr', '--controller', 'none', '--test', 'none'];
         const { status, stderr } = spawnSync('mn', argv, { encoding: 'utf8' });
         if (status !== 0) throw new Error(`mn: ${stderr}`);
         return performance.now() - started;

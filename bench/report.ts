@@ -20,10 +20,7 @@ const SECONDS = 3600;
  */
 export function createLargeRun(): ReturnType<typeof makeRun> {
   const changes = (EVENTS * 0.8) / SIGNALS;
-  const names = Array.from(
-    { length: SIGNALS },
-    (_, i) => `node-${String(i % 50)}.signal-${String(i)}`,
-  );
+  const names = Array.from({ length: SIGNALS }, (_, i) => `node-${String(i % 50)}.signal-${String(i)}`);
   const types = ['boolean', 'count', 'state'] as const;
   const valueByType = {
     boolean: (n: number) => n % 2 === 0,
@@ -46,10 +43,7 @@ export function createLargeRun(): ReturnType<typeof makeRun> {
       direction: 'a>b',
       summary,
     } as const;
-    return [
-      { ...frame, t, stage: 'in' },
-      ...(n % 5 === 0 ? [] : [{ ...frame, t: t + 20e6, stage: 'out' } as const]),
-    ];
+    return [{ ...frame, t, stage: 'in' }, ...(n % 5 === 0 ? [] : [{ ...frame, t: t + 20e6, stage: 'out' } as const])];
   });
   const conditionByType = { boolean: '', count: ' > 1', state: ' == s1' };
   const { run, events } = makeRun({
@@ -63,9 +57,7 @@ export function createLargeRun(): ReturnType<typeof makeRun> {
     steps: { cut: [600, 1200], again: [2000, 2300] },
     endS: SECONDS,
     checks: names
-      .flatMap((name, i) =>
-        i % 3 === 1 ? [{ ...always(`${name} <= 1`, { total: 5000 }), name }] : [],
-      )
+      .flatMap((name, i) => (i % 3 === 1 ? [{ ...always(`${name} <= 1`, { total: 5000 }), name }] : []))
       .slice(0, 20),
   });
   return { run, events: [...events, ...frames.flat()].sort((a, b) => a.t - b.t) };
@@ -82,18 +74,11 @@ export const reportBenchmark: Benchmark = {
       const lines = events.map((event) => JSON.stringify(event)).join('\n');
       writeFileSync(join(directory, 'events.ndjson'), `${lines}\n`);
       writeFileSync(join(directory, 'host.ndjson'), '');
-      const printMaxRss =
-        'process.on("exit",()=>console.error("maxRSS",process.resourceUsage().maxRSS))';
+      const printMaxRss = 'process.on("exit",()=>console.error("maxRSS",process.resourceUsage().maxRSS))';
       const began = performance.now();
       const { stderr } = spawnSync(
         process.execPath,
-        [
-          '--import',
-          `data:text/javascript,${printMaxRss}`,
-          join(root, 'dist/cli/main.js'),
-          'report',
-          directory,
-        ],
+        ['--import', `data:text/javascript,${printMaxRss}`, join(root, 'dist/cli/main.js'), 'report', directory],
         { encoding: 'utf8' },
       );
       const tookS = (performance.now() - began) / 1e3;

@@ -14,9 +14,7 @@ const FRR_CONF = [
  */
 export function writeRing(directory: string, routers: number, changes: object = {}): string {
   const inRing = Math.ceil(routers / 4);
-  const exec = Array.from({ length: routers }, (_, i) => [
-    `ip address add ${loopback(i)}/32 dev lo`,
-  ]);
+  const exec = Array.from({ length: routers }, (_, i) => [`ip address add ${loopback(i)}/32 dev lo`]);
   const links = exec.map((_, i) => ({
     endpoints: [i, (i + 1) % inRing].map((router, side) => {
       const commands = exec[router] ?? [];

@@ -5,23 +5,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Report } from '../src/report/report.ts';
-import {
-  createMeasurement,
-  skipWithoutKernel,
-  type Benchmark,
-  type Measurement,
-} from './benchmark.ts';
+import { createMeasurement, skipWithoutKernel, type Benchmark, type Measurement } from './benchmark.ts';
 import { writeRing } from './ring-of-routers.ts';
 
 const main = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
 
 /** Runs the ring scenario, and calls `sample` with the run directory every second. */
-async function runRing(
-  count: number,
-  changes: object,
-  kernel: string,
-  sample: (out: string) => void,
-): Promise<Report> {
+async function runRing(count: number, changes: object, kernel: string, sample: (out: string) => void): Promise<Report> {
   const directory = mkdtempSync(join(tmpdir(), 'bench-'));
   const out = join(directory, 'run');
   const timer = setInterval(sample, 1000, out);
@@ -37,10 +27,7 @@ async function runRing(
 
 function readMegabytes(path: string, ...names: readonly string[]): number {
   const text = readFileSync(path, 'utf8');
-  return names.reduce(
-    (sum, name) => sum + Number(new RegExp(`^${name}:\\s*(\\d+)`, 'm').exec(text)?.[1]) / 1024,
-    0,
-  );
+  return names.reduce((sum, name) => sum + Number(new RegExp(`^${name}:\\s*(\\d+)`, 'm').exec(text)?.[1]) / 1024, 0);
 }
 
 /**
@@ -87,11 +74,7 @@ async function measureEngineCost(changes: object): Promise<{ percent: number; me
   let pid: string | undefined;
   await runRing(50, rest, 'host', (out) => {
     // Events are written from ready on, and the lab stops after 56 s.
-    if (
-      !statSync(join(out, 'events.ndjson'), { throwIfNoEntry: false })?.size ||
-      samples.length > 50
-    )
-      return;
+    if (!statSync(join(out, 'events.ndjson'), { throwIfNoEntry: false })?.size || samples.length > 50) return;
     pid ??= execFileSync('pgrep', ['-nf', `engine.*${out}`], { encoding: 'utf8' }).trim();
     const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ').slice(13);
     const megabytes = readMegabytes(`/proc/${pid}/status`, 'VmHWM');

@@ -37,8 +37,6 @@ export const throughputBenchmark: Benchmark = {
     const sequential = runsPerHour(RUNS_PER_CORE, '--jobs', '1');
     const parallel = runsPerHour(RUNS_PER_CORE * cores);
     const against = { name: 'one at a time', value: sequential };
-    return Promise.resolve([
-      createMeasurement(`VRRP pair on ${String(cores)} cores`, parallel, 'runs/h', against),
-    ]);
+    return Promise.resolve([createMeasurement(`VRRP pair on ${String(cores)} cores`, parallel, 'runs/h', against)]);
   },
 };

@@ -43,12 +43,7 @@ export const underLoadBenchmark: Benchmark = {
     }
     const ip = { name: 'ip -batch under the same load', value: median(times.ip) };
     return [
-      createMeasurement(
-        `${String(NODES)} bare nodes while other labs start and stop`,
-        median(times.net),
-        'ms',
-        ip,
-      ),
+      createMeasurement(`${String(NODES)} bare nodes while other labs start and stop`, median(times.net), 'ms', ip),
     ];
   },
 };

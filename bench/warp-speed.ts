@@ -3,12 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import {
-  createMeasurement,
-  skipWithoutKernel,
-  type Benchmark,
-  type Measurement,
-} from './benchmark.ts';
+import { createMeasurement, skipWithoutKernel, type Benchmark, type Measurement } from './benchmark.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -20,12 +15,7 @@ function measureSpeed(label: string, scenario: string): Measurement[] {
   const out = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
     const started = performance.now();
-    const argv = [
-      join(root, 'dist/cli/main.js'),
-      'run',
-      join(root, 'scenarios', scenario),
-      '--json',
-    ];
+    const argv = [join(root, 'dist/cli/main.js'), 'run', join(root, 'scenarios', scenario), '--json'];
     const { stdout, stderr } = spawnSync(
       process.execPath,
       [...argv, '--quiet', '--kernel', 'embedded', '--clock', 'warp', '--out', join(out, 'run')],
@@ -37,12 +27,7 @@ function measureSpeed(label: string, scenario: string): Measurement[] {
     const speed = run.durationMs / wallMs;
     const real = { name: 'real time', value: 1 };
     return [
-      createMeasurement(
-        `${label}: lab seconds per real second, including startup and evaluation`,
-        speed,
-        's/s',
-        real,
-      ),
+      createMeasurement(`${label}: lab seconds per real second, including startup and evaluation`, speed, 's/s', real),
       createMeasurement(`${label}: total run time`, wallMs / 1000, 's', {
         name: 'lab time',
         value: run.durationMs / 1000,
@@ -58,10 +43,7 @@ export const warpSpeedBenchmark: Benchmark = {
   name: 'warp-speed',
   skip: skipWithoutKernel,
   run: () =>
-    Promise.resolve([
-      ...measureSpeed('flaky-wan', 'flaky-wan.yml'),
-      ...measureSpeed('VRRP pair', 'vrrp-loss.yml'),
-    ]),
+    Promise.resolve([...measureSpeed('flaky-wan', 'flaky-wan.yml'), ...measureSpeed('VRRP pair', 'vrrp-loss.yml')]),
 };
 
 /** Measures the same for clusters, whose daemons and clients do more work. */

@@ -5,16 +5,7 @@
 // `--unless-built` does nothing if dist/ was built from the same sources and tools.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import {
-  chmodSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -30,8 +21,7 @@ const require = createRequire(import.meta.url);
 
 /** To install from a Git URL, npm builds in a separate clone, outside the user's project (npm_config_local_prefix). */
 const isForPackage =
-  process.env.npm_lifecycle_event === 'prepare' &&
-  ![undefined, root].includes(process.env.npm_config_local_prefix);
+  process.env.npm_lifecycle_event === 'prepare' && ![undefined, root].includes(process.env.npm_config_local_prefix);
 const withTypes = process.argv.includes('--types') || isForPackage;
 
 /** Records the inputs and outputs of the last build. It is not part of the package. */
@@ -175,9 +165,7 @@ async function bundleCommands(directory, names) {
     external: ['koffi', 'dockerode', 'execa', 'yargs', 'log-update'],
     plugins: [
       externalRuntimeParts(directory),
-      transformPlugin((text, path) =>
-        rewriteImportMetaUrl(makeZodTreeShakeable(text), path, directory),
-      ),
+      transformPlugin((text, path) => rewriteImportMetaUrl(makeZodTreeShakeable(text), path, directory)),
     ],
   });
   return Object.keys(metafile.outputs).map((path) => relative(dist, join(process.cwd(), path)));
@@ -193,10 +181,7 @@ function makeZodTreeShakeable(text) {
 /** Makes `import.meta.url` point to the module's unbundled location, so that it still finds the files next to it. */
 function rewriteImportMetaUrl(text, path, directory) {
   const modulePath = relative(directory, relative(src, path)).replace(/\.ts$/, '.js');
-  return text.replaceAll(
-    'import.meta.url',
-    `new URL(${JSON.stringify(modulePath)}, import.meta.url).href`,
-  );
+  return text.replaceAll('import.meta.url', `new URL(${JSON.stringify(modulePath)}, import.meta.url).href`);
 }
 
 /** Returns an esbuild plug-in that passes each source file through `transform`. */
@@ -260,15 +245,9 @@ function removeStale(outputFiles) {
  */
 function buildId() {
   const hash = createHash('sha256');
-  const files = [
-    'package-lock.json',
-    'tsconfig.json',
-    'scripts/build.mjs',
-    'scripts/bundle-page.mjs',
-  ];
+  const files = ['package-lock.json', 'tsconfig.json', 'scripts/build.mjs', 'scripts/bundle-page.mjs'];
   const sources = globSync('src/**/*', { cwd: root, dot: true }).sort();
-  for (const file of [...files, ...sources])
-    hash.update(`${file}\0`).update(readFileSync(join(root, file)));
+  for (const file of [...files, ...sources]) hash.update(`${file}\0`).update(readFileSync(join(root, file)));
   return hash.digest('hex').slice(0, 16);
 }
 
@@ -297,9 +276,7 @@ if (process.argv.includes('--unless-built') && isBuilt(inputsKey)) process.exit(
 const { build, transform } = await import('esbuild').catch((error) => {
   // With `npm ci --omit=dev`, print a notice and let the installation succeed.
   if (process.env.npm_lifecycle_event !== 'prepare') throw error;
-  console.error(
-    'build: esbuild is not installed, so dist/ was not built; run npm ci to install it',
-  );
+  console.error('build: esbuild is not installed, so dist/ was not built; run npm ci to install it');
   process.exit();
 });
 rmSync(stamp, { force: true });
@@ -324,8 +301,7 @@ removeStale([...assets, ...bundled, ...programs, ...commands, 'build-id']);
 writeFileSync(join(dist, 'build-id'), id);
 const main = join(dist, 'cli', 'main.js');
 if (existsSync(main)) {
-  if (!readFileSync(main, 'utf8').startsWith('#!'))
-    console.error('build: dist/cli/main.js has no #! line');
+  if (!readFileSync(main, 'utf8').startsWith('#!')) console.error('build: dist/cli/main.js has no #! line');
   chmodSync(main, 0o755);
 }
 writeFileSync(stamp, JSON.stringify({ inputs: inputsKey, withTypes, outputs: listOutputs() }));

@@ -21,8 +21,7 @@ export async function bundlePage(directory) {
     legalComments: 'none',
     write: false,
   });
-  const outputText = (suffix) =>
-    result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? '';
+  const outputText = (suffix) => result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? '';
   // Names are shortened in a second pass, because in the first one their choice would depend on the comments.
   const { code } = await transform(outputText('main.js'), { minify: true, target: 'es2022' });
   return { script: code, style: outputText('page.css') };

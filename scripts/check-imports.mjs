@@ -216,15 +216,11 @@ function checkImport(path, specifier, layer) {
   }
   if (specifier.startsWith('node:')) {
     const builtin = specifier.slice('node:'.length);
-    return listContains(layer.node, builtin)
-      ? undefined
-      : `${path}: ${layer.name} may not import ${specifier}`;
+    return listContains(layer.node, builtin) ? undefined : `${path}: ${layer.name} may not import ${specifier}`;
   }
   const parts = specifier.split('/');
   const name = specifier.startsWith('@') ? parts.slice(0, 2).join('/') : parts[0];
-  return listContains(layer.packages, name)
-    ? undefined
-    : `${path}: ${layer.name} may not import the package ${name}`;
+  return listContains(layer.packages, name) ? undefined : `${path}: ${layer.name} may not import the package ${name}`;
 }
 
 /** Returns one import cycle as a list of files, or undefined. */
@@ -279,14 +275,10 @@ export function checkImports(files) {
 function main() {
   const src = join(dirname(fileURLToPath(import.meta.url)), '..', 'src');
   const paths = globSync('**/*.{ts,tsx}', { cwd: src }).sort();
-  const files = new Map(
-    paths.map((path) => [path.split(sep).join('/'), readFileSync(join(src, path), 'utf8')]),
-  );
+  const files = new Map(paths.map((path) => [path.split(sep).join('/'), readFileSync(join(src, path), 'utf8')]));
   const problems = checkImports(files);
   for (const problem of problems) console.error(`src/${problem}`);
-  console.log(
-    `${files.size} files in ${relative(process.cwd(), src)}, ${problems.length} problems`,
-  );
+  console.log(`${files.size} files in ${relative(process.cwd(), src)}, ${problems.length} problems`);
   process.exitCode = problems.length === 0 ? 0 : 1;
 }
 

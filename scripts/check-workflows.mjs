@@ -13,15 +13,12 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const directory = join(root, 'node_modules/.cache', `actionlint-${VERSION}`);
 const actionlint = join(directory, 'actionlint');
 
-if (isInstalled('shellcheck', 'Run ./setup --tests.'))
-  run('shellcheck', globSync('.ci/*', { cwd: root }));
+if (isInstalled('shellcheck', 'Run ./setup --tests.')) run('shellcheck', globSync('.ci/*', { cwd: root }));
 
 if (existsSync(actionlint) || buildActionlint()) {
   run(actionlint, globSync('.github/workflows/*.yml', { cwd: root }));
   const page = readFileSync(join(root, 'docs/guides/ci.md'), 'utf8');
-  const examples = [...page.matchAll(/^```yaml\n([^]*?)^```/gmu)].filter(([, text]) =>
-    /^jobs:/mu.test(text),
-  );
+  const examples = [...page.matchAll(/^```yaml\n([^]*?)^```/gmu)].filter(([, text]) => /^jobs:/mu.test(text));
   if (examples.length === 0) fail('Found no workflow example in docs/guides/ci.md.');
   for (const { 1: text, index } of examples) {
     // Pad with empty lines, so that actionlint reports the line numbers of the page.

@@ -32,19 +32,13 @@ async function startApt(directory, release, { packages }) {
 async function lockShared(release, directory) {
   const shared = Object.keys(RECIPES).filter((name) => !hasSeparateLock(name));
   const emptyLock = { release, architecture, packages: {} };
-  return writeLock(
-    lockFileName(release),
-    await resolvePackages(release, directory, emptyLock, shared),
-  );
+  return writeLock(lockFileName(release), await resolvePackages(release, directory, emptyLock, shared));
 }
 
 /** Writes the lock of one image. The shared versions do not change. */
 async function lockSeparately(release, directory, name) {
   const shared = JSON.parse(readFileSync(join(images, lockFileName(release)), 'utf8'));
-  const { packages, ...rest } = await resolvePackages(release, directory, shared, [
-    BASE_IMAGE,
-    name,
-  ]);
+  const { packages, ...rest } = await resolvePackages(release, directory, shared, [BASE_IMAGE, name]);
   const extraPackages = Object.entries(packages).filter(
     ([packageName]) => !Object.hasOwn(shared.packages, packageName),
   );
@@ -59,9 +53,7 @@ async function resolvePackages(release, directory, locked, names) {
   const apt = await startApt(directory, release, locked);
   const requested = names.flatMap((name) => RECIPES[name].packages);
   const text = await runApt(apt, ['install', '--simulate', '?essential', ...new Set(requested)]);
-  const chosen = [...text.matchAll(/^Inst (\S+) \((\S+) /gm)].map(
-    ([, name, version]) => `${name}=${version}`,
-  );
+  const chosen = [...text.matchAll(/^Inst (\S+) \((\S+) /gm)].map(([, name, version]) => `${name}=${version}`);
   const { stdout } = await execa('apt-cache', ['show', ...chosen], {
     env: { APT_CONFIG: apt.config },
   });
@@ -121,11 +113,8 @@ if (invalid !== undefined)
 const releases = requested.filter((name) => RELEASES.includes(name));
 const separateImages = requested.filter((name) => !RELEASES.includes(name));
 for (const release of releases.length === 0 ? RELEASES : releases) {
-  if (separateImages.length === 0)
-    await inTempDirectory((directory) => lockShared(release, directory));
-  for (const name of separateImages.length === 0
-    ? Object.keys(RECIPES).filter(hasSeparateLock)
-    : separateImages) {
+  if (separateImages.length === 0) await inTempDirectory((directory) => lockShared(release, directory));
+  for (const name of separateImages.length === 0 ? Object.keys(RECIPES).filter(hasSeparateLock) : separateImages) {
     await inTempDirectory((directory) => lockSeparately(release, directory, name));
   }
 }

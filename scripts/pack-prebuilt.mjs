@@ -78,8 +78,7 @@ function packKernel(from, out) {
     );
   const info = JSON.parse(readFileSync(join(built, 'info.json'), 'utf8'));
   const sum = sha256(join(built, 'linux'));
-  if (!sum.startsWith(info.binary))
-    fail(`${join(built, 'linux')} does not match the checksum in info.json`);
+  if (!sum.startsWith(info.binary)) fail(`${join(built, 'linux')} does not match the checksum in info.json`);
   const source = { path: join(built, 'source.tar.xz') };
   const copying = execFileSync('tar', ['-xJOf', source.path, './COPYING'], { encoding: 'utf8' });
   const sourceName = 'chaos-orchestrator-kernel-source';
@@ -165,8 +164,7 @@ function addDependencies(out) {
   const names = readdirSync(out)
     .filter((name) => name.endsWith(`-${platform}-${rootManifest.version}.tgz`))
     .map((name) => name.slice(0, -`-${rootManifest.version}.tgz`.length));
-  if (names.length === 0)
-    fail(`${out} contains no package of version ${rootManifest.version} for ${platform}`);
+  if (names.length === 0) fail(`${out} contains no package of version ${rootManifest.version} for ${platform}`);
   const optionalDependencies = {
     ...rootManifest.optionalDependencies,
     ...Object.fromEntries(names.map((name) => [name, rootManifest.version])),
@@ -182,9 +180,7 @@ function writeSums(out) {
   writeFileSync(join(out, 'SHA256SUMS'), lines.join(''));
 }
 
-const [command, ...paths] = process.argv
-  .slice(2)
-  .map((word, i) => (i === 0 ? word : resolve(word)));
+const [command, ...paths] = process.argv.slice(2).map((word, i) => (i === 0 ? word : resolve(word)));
 const [from, out] = paths;
 if (command === 'depend' && paths.length === 1) {
   addDependencies(from);

@@ -6,8 +6,7 @@ import { relative } from 'node:path';
 import Mocha from 'mocha';
 
 const { Base } = Mocha.reporters;
-const { EVENT_HOOK_END, EVENT_SUITE_END, EVENT_TEST_END, EVENT_TEST_FAIL, EVENT_TEST_PENDING } =
-  Mocha.Runner.constants;
+const { EVENT_HOOK_END, EVENT_SUITE_END, EVENT_TEST_END, EVENT_TEST_FAIL, EVENT_TEST_PENDING } = Mocha.Runner.constants;
 
 export class ReportByFile extends Base {
   static #reports = [];
@@ -30,8 +29,7 @@ export class ReportByFile extends Base {
     runner.on(EVENT_TEST_PENDING, () => file.skipped++);
     runner.on(EVENT_TEST_FAIL, (test) => {
       // The failure is not from a test or hook: the file did not load, or its process died.
-      if (test.type === undefined)
-        test.title = `${relative(process.cwd(), test.file)}: ${test.title}`;
+      if (test.type === undefined) test.title = `${relative(process.cwd(), test.file)}: ${test.title}`;
       file.path ||= test.file;
       file.failures.push(test);
     });

@@ -128,14 +128,8 @@ export function getSuite(file) {
  * @param except suites, groups or files to exclude
  * @param all every test file of the repository
  */
-export function selectTests(
-  names,
-  except = [],
-  all = globSync('test/**/*.test.ts', { cwd: root }),
-) {
-  const stale = [...QUICK, ...WARP, ...EXTENDED, ...LONG]
-    .map(labFile)
-    .filter((file) => !all.includes(file));
+export function selectTests(names, except = [], all = globSync('test/**/*.test.ts', { cwd: root })) {
+  const stale = [...QUICK, ...WARP, ...EXTENDED, ...LONG].map(labFile).filter((file) => !all.includes(file));
   if (stale.length > 0) {
     throw new SelectionError(`scripts/test-suites.mjs lists missing files: ${stale.join(', ')}`);
   }
@@ -147,9 +141,7 @@ export function selectTests(
     throw new SelectionError(`"${name}" is not a test file or a suite. Suites: ${expected}.`);
   };
   const excluded = new Set(except.flatMap(expandName));
-  const files = [...new Set(names.flatMap(expandName))]
-    .filter((file) => !excluded.has(file))
-    .sort();
+  const files = [...new Set(names.flatMap(expandName))].filter((file) => !excluded.has(file)).sort();
   if (files.length === 0) throw new SelectionError('No test file is selected.');
   const first = LONG.map(labFile).filter((file) => files.includes(file));
   return [...new Set([...first, ...files])];

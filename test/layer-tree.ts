@@ -34,9 +34,7 @@ const isRoot = process.getuid?.() === 0;
  * Generates the files of a container image layer, with arbitrary modes and owners, and names that are hard to quote. If
  * the tests do not run as root, all files belong to the current user and are readable.
  */
-export function arbitraryFileTree(
-  types: readonly RandomFile['type'][],
-): fc.Arbitrary<RandomFileTree> {
+export function arbitraryFileTree(types: readonly RandomFile['type'][]): fc.Arbitrary<RandomFileTree> {
   const id = isRoot ? fc.constantFrom(0, 0, 42, 103, 65_534) : fc.constant(process.getuid?.() ?? 0);
   const file = fc.record({
     parentIndex: fc.nat(),

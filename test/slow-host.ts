@@ -42,8 +42,7 @@ export function openTally(): { close(): TallyResult } {
 /** Counts a run whose test accepts both outcomes. */
 export function countRun(outcome: TallyOutcome): void {
   const file = process.env[TALLY_FILE_VARIABLE];
-  if (file === undefined)
-    throw new Error('No tally is open. Run this test with mocha or an npm script.');
+  if (file === undefined) throw new Error('No tally is open. Run this test with mocha or an npm script.');
   appendFileSync(file, `${outcome}\n`);
 }
 

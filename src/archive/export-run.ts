@@ -86,11 +86,7 @@ const RUN_FILES = ['run.json', 'engine.json', ...RUN_REPORT_FILES, ...RECORD_FIL
  * left unchanged.
  * @throws ChaosError 'usage' for a run that cannot be repeated, 'cannot-run-here' if a part is missing or has changed
  */
-export async function exportRun(
-  directory: string,
-  file: string,
-  caller: Caller,
-): Promise<ExportedRun> {
+export async function exportRun(directory: string, file: string, caller: Caller): Promise<ExportedRun> {
   const { signal } = caller.interrupts;
   const { run, images, digest } = await readExportableRun(directory);
   using partial = new PartialFile(file);
@@ -104,9 +100,7 @@ export async function exportRun(
   caller.log(`Writing ${file}...`);
   const metadata = { run: { id: run.id, digest }, build: run.build, nodeLayer: layers.node };
   const chunks = packArchive({ schema: ARCHIVE_SCHEMA, platform: currentPlatform(), ...metadata }, [
-    ...RUN_FILES.flatMap((name) => [
-      ...listArchiveMembers(join(directory, name), join(ARCHIVE_PATHS.run, name)),
-    ]),
+    ...RUN_FILES.flatMap((name) => [...listArchiveMembers(join(directory, name), join(ARCHIVE_PATHS.run, name))]),
     ...listBuildArchiveMembers(ARCHIVE_PATHS.program),
     { name: join(ARCHIVE_PATHS.program, ARCHIVED_MARKER), text: '' },
     ...kernelSources(kernel, run),
@@ -162,9 +156,7 @@ function layerSources({ base, node, directories }: RecordedLayers): readonly Arc
   return [
     toManifestSource(BASE_IMAGE, base),
     toManifestSource(ENGINE_IMAGE, node),
-    ...[...directories].flatMap(([digest, path]) => [
-      ...listArchiveMembers(path, join(ARCHIVE_PATHS.layers, digest)),
-    ]),
+    ...[...directories].flatMap(([digest, path]) => [...listArchiveMembers(path, join(ARCHIVE_PATHS.layers, digest))]),
   ];
 }
 
@@ -174,17 +166,13 @@ function layerSources({ base, node, directories }: RecordedLayers): readonly Arc
  */
 async function verifyByReplay(file: string, caller: Caller): Promise<void> {
   const { signal } = caller.interrupts;
-  caller.log(
-    'This run was made by another build of chaos with the same engine. Replaying the archive to verify it...',
-  );
+  caller.log('This run was made by another build of chaos with the same engine. Replaying the archive to verify it...');
   using archive = await UnpackedArchive.open(file, signal);
   const replay = await replayArchive(archive, archive.temporaryPath('replay'), ['--quiet'], caller);
   signal.throwIfAborted();
   if ('differences' in replay && replay.differences.length === 0) return;
   const problem = 'differences' in replay ? 'gives a different run' : 'failed';
-  throw new ChaosError(
-    'cannot-run-here',
-    `cannot export the run: a replay with this build of chaos ${problem}`,
-    { hint: 'install or check out the version of chaos that made the run, and export with it' },
-  );
+  throw new ChaosError('cannot-run-here', `cannot export the run: a replay with this build of chaos ${problem}`, {
+    hint: 'install or check out the version of chaos that made the run, and export with it',
+  });
 }

@@ -80,10 +80,7 @@ function textEntry(name: string, text: string): TarEntry {
   };
 }
 
-function diskEntry(
-  { path, name, stats }: ArchiveMember,
-  nameByInode: Map<string, string>,
-): TarEntry {
+function diskEntry({ path, name, stats }: ArchiveMember, nameByInode: Map<string, string>): TarEntry {
   const { size, mtime } = stats;
   const header = { name, mode: stats.mode & 0o7777, mtime };
   if (stats.isSymbolicLink()) {
@@ -91,12 +88,10 @@ function diskEntry(
   }
   if (isWhiteout(stats)) return { header: { ...header, type: 'character-device' } };
   const type = stats.isDirectory() ? 'directory' : 'file';
-  if ((header.mode & ~allowedModeBits(type)) !== 0)
-    throw unsupportedFileError(path, 'is setuid or setgid');
+  if ((header.mode & ~allowedModeBits(type)) !== 0) throw unsupportedFileError(path, 'is setuid or setgid');
   if (type === 'directory') return { header: { ...header, type } };
   if (!stats.isFile()) throw unsupportedFileError(path, 'is a device');
-  if (size > MAX_FILE_BYTES)
-    throw unsupportedFileError(path, `exceeds ${formatArchiveSize(MAX_FILE_BYTES)}`);
+  if (size > MAX_FILE_BYTES) throw unsupportedFileError(path, `exceeds ${formatArchiveSize(MAX_FILE_BYTES)}`);
   if (stats.nlink > 1) {
     const inode = `${String(stats.dev)}:${String(stats.ino)}`;
     const linkname = nameByInode.get(inode);
@@ -116,8 +111,7 @@ function* readChunks(path: string, size: number): Generator<Buffer, void> {
     for (let remaining = size; remaining > 0;) {
       const chunk = Buffer.allocUnsafe(Math.min(remaining, READ_BYTES));
       const length = readSync(file, chunk);
-      if (length === 0)
-        throw new ChaosError('cannot-run-here', `${path} changed during the export`);
+      if (length === 0) throw new ChaosError('cannot-run-here', `${path} changed during the export`);
       remaining -= length;
       yield chunk.subarray(0, length);
     }
@@ -143,10 +137,7 @@ async function* writeTar(entries: readonly TarEntry[]): AsyncGenerator<Buffer, v
 /**
  * Adds an entry and yields the resulting tar bytes. Returns the SHA-256 of the content if the entry is a regular file.
  */
-async function* addEntry(
-  tar: Pack,
-  { header, content }: TarEntry,
-): AsyncGenerator<Buffer, string | undefined> {
+async function* addEntry(tar: Pack, { header, content }: TarEntry): AsyncGenerator<Buffer, string | undefined> {
   if (content === undefined) {
     tar.entry(header);
     yield* drain(tar);

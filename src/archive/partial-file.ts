@@ -36,22 +36,15 @@ export class PartialFile implements Disposable {
       });
     }
     const existing = lstatSync(target, { throwIfNoEntry: false });
-    if (
-      existing !== undefined &&
-      (!existing.isFile() || detectArchiveEncoding(target) === undefined)
-    ) {
-      const problem = existing.isDirectory()
-        ? 'is a directory'
-        : 'exists and is not an exported run';
+    if (existing !== undefined && (!existing.isFile() || detectArchiveEncoding(target) === undefined)) {
+      const problem = existing.isDirectory() ? 'is a directory' : 'exists and is not an exported run';
       throw new ChaosError('usage', `${target} ${problem}`, {
         hint: 'choose another file with --out',
       });
     }
     this.#target = target;
     this.path = `${target}.partial`;
-    this.#fd = this.#withFileErrors(() =>
-      openOwnedFile(this.path, constants.O_WRONLY | constants.O_CREAT),
-    );
+    this.#fd = this.#withFileErrors(() => openOwnedFile(this.path, constants.O_WRONLY | constants.O_CREAT));
     if (tryLock(this.#fd) === 'busy') {
       closeSync(this.#fd);
       throw new ChaosError('usage', `another export is writing ${target}`);

@@ -3,11 +3,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
-import {
-  cacheDirectory,
-  userCacheDirectory,
-  SHARED_CACHE,
-} from '../linux/paths/cache-directory.ts';
+import { cacheDirectory, userCacheDirectory, SHARED_CACHE } from '../linux/paths/cache-directory.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
 import { layerDigest } from '../image/layer-digest.ts';
 import { ATTRIBUTES_FILE } from '../image/layer-files.ts';
@@ -84,11 +80,7 @@ export async function findRecordedLayers(
   environment: Environment,
   signal: AbortSignal,
 ): Promise<RecordedLayers> {
-  const caches = new Set([
-    cacheDirectory(environment),
-    userCacheDirectory(environment),
-    SHARED_CACHE,
-  ]);
+  const caches = new Set([cacheDirectory(environment), userCacheDirectory(environment), SHARED_CACHE]);
   const stores = [...caches].map((cache) => join(cache, 'trees', 'layers'));
   const directories = new Map<string, string>();
   const add = async (digest: string, image: string): Promise<void> => {
@@ -119,9 +111,7 @@ function findEngineLayers(
   const computeDigest = createLayersHasher();
   for (const base of availableLayers) {
     const layers = orderLayers([base], images);
-    const node = availableLayers.find(
-      (layer) => computeDigest([...layers, layer]) === recordedDigest,
-    );
+    const node = availableLayers.find((layer) => computeDigest([...layers, layer]) === recordedDigest);
     if (node !== undefined) return { base, node };
   }
   throw new ChaosError(
@@ -152,10 +142,7 @@ function isIntact(layer: string, digest: string): boolean {
 }
 
 function unavailableError(part: string, changedCopy: string | undefined): ChaosError {
-  const problem =
-    changedCopy === undefined
-      ? 'is not in any cache'
-      : `has changed since the run (${changedCopy})`;
+  const problem = changedCopy === undefined ? 'is not in any cache' : `has changed since the run (${changedCopy})`;
   return new ChaosError('cannot-run-here', `cannot export the run: its ${part} ${problem}`, {
     hint: IMAGES_HINT,
   });

@@ -43,15 +43,13 @@ export class SafeExtractor implements Disposable {
       name.split('/').every((part) => !['', '.', '..'].includes(part)) &&
       this.#directories.has(dirname(name));
     if (!isInside) throw invalidMemberError(name, 'is not in a directory of the archive');
-    if ((mode & ~allowedModeBits(type ?? '')) !== 0)
-      throw invalidMemberError(name, 'is setuid or setgid');
+    if ((mode & ~allowedModeBits(type ?? '')) !== 0) throw invalidMemberError(name, 'is setuid or setgid');
     try {
       this.#create(header);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'EEXIST') throw invalidMemberError(name, 'occurs twice');
-      if (code === 'ENAMETOOLONG')
-        throw invalidMemberError(name.slice(0, 200), 'has a name that is too long');
+      if (code === 'ENAMETOOLONG') throw invalidMemberError(name.slice(0, 200), 'has a name that is too long');
       throw error;
     }
   }

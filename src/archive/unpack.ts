@@ -3,11 +3,7 @@ import { statfsSync } from 'node:fs';
 import type { Headers } from 'tar-stream';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
-import {
-  ARCHIVE_ROOT,
-  detectArchiveEncoding,
-  MANIFEST_MEMBER,
-} from '../runner/archive-signature.ts';
+import { ARCHIVE_ROOT, detectArchiveEncoding, MANIFEST_MEMBER } from '../runner/archive-signature.ts';
 import {
   formatChecksumLine,
   describeExceededLimit,
@@ -45,11 +41,7 @@ export function requireArchive(file: string): 'gzip' | 'tar' {
  * caller must remove the partial output.
  * @throws ChaosError 'invalid' for a file that is not a complete archive of this format version
  */
-export async function unpackArchive(
-  file: string,
-  parent: string,
-  signal: AbortSignal,
-): Promise<ArchiveManifest> {
+export async function unpackArchive(file: string, parent: string, signal: AbortSignal): Promise<ArchiveManifest> {
   const encoding = requireArchive(file);
   using extractor = new SafeExtractor(parent);
   const verifier = new ArchiveVerifier(file, parent);
@@ -80,8 +72,7 @@ function toUnpackError(cause: unknown, file: string, parent: string): ChaosError
   if (cause instanceof ChaosError) return cause;
   const { syscall, code } = cause as NodeJS.ErrnoException;
   const path = syscall === 'read' ? file : parent;
-  const systemError =
-    code === 'ENOENT' ? undefined : toFileError(cause, { operation: 'write', path });
+  const systemError = code === 'ENOENT' ? undefined : toFileError(cause, { operation: 'write', path });
   if (systemError !== undefined) return systemError;
   const isTruncated = /unexpected end of (?:file|data)/i.test(errorMessage(cause));
   const problem = isTruncated ? 'is truncated' : `is damaged: ${errorMessage(cause)}`;
@@ -125,10 +116,8 @@ class ArchiveVerifier {
   }
 
   finish(): ArchiveManifest {
-    if (this.#manifest === undefined || !this.#isComplete)
-      throw new Error('unexpected end of file');
-    if (this.#memberCount < this.#manifest.members)
-      throw new Error('some of its members are missing');
+    if (this.#manifest === undefined || !this.#isComplete) throw new Error('unexpected end of file');
+    if (this.#memberCount < this.#manifest.members) throw new Error('some of its members are missing');
     return this.#manifest;
   }
 

@@ -63,14 +63,8 @@ export class UnpackedArchive implements Disposable {
     stdout: 'inherit' | 'ignore',
     { environment, interrupts }: Caller,
   ): Promise<number> {
-    const env = Object.fromEntries(
-      Object.entries(environment).filter(([name]) => !EXCLUDED_ENV_VARIABLES.test(name)),
-    );
-    const [program, ...args] = dieWithParent([
-      this.#selectNodeBinary(),
-      join(this.#root, ARCHIVE_PATHS.main),
-      ...argv,
-    ]);
+    const env = Object.fromEntries(Object.entries(environment).filter(([name]) => !EXCLUDED_ENV_VARIABLES.test(name)));
+    const [program, ...args] = dieWithParent([this.#selectNodeBinary(), join(this.#root, ARCHIVE_PATHS.main), ...argv]);
     // In a separate session, the child receives each Ctrl-C exactly once, forwarded by this process.
     const child = spawn(program, args, {
       cwd: this.#root,
@@ -108,9 +102,7 @@ export class UnpackedArchive implements Disposable {
   }
 
   #checkRunnable(file: string): void {
-    const needed = [ARCHIVE_PATHS.main, `${ARCHIVE_PATHS.run}/run.json`].map((name) =>
-      join(this.#root, name),
-    );
+    const needed = [ARCHIVE_PATHS.main, `${ARCHIVE_PATHS.run}/run.json`].map((name) => join(this.#root, name));
     const missing = [...needed, this.#archivedNode].find((path) => !isFile(path));
     if (missing !== undefined) {
       const name = missing.slice(this.#root.length + 1);

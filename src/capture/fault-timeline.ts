@@ -63,9 +63,7 @@ export class WireFaultTimeline {
   getActiveFaults(link: string, direction: Direction, tNs: number): ActiveWireFaults {
     const timeline = this.#timelines.get(`${link} ${direction}`);
     if (timeline === undefined) return NO_FAULTS;
-    return (
-      timeline.faults[partitionPoint(timeline.timesNs, (timeNs) => timeNs > tNs) - 1] ?? NO_FAULTS
-    );
+    return timeline.faults[partitionPoint(timeline.timesNs, (timeNs) => timeNs > tNs) - 1] ?? NO_FAULTS;
   }
 }
 

@@ -19,9 +19,7 @@ class FrameComments {
   set(index: number, text: string, delayNs = 0): void {
     const textId = this.#textIds.get(text) ?? this.#texts.push(text) - 1;
     this.#textIds.set(text, textId);
-    const chunk = (this.#chunks[Math.floor(index / CHUNK_FRAMES)] ??= new Uint32Array(
-      2 * CHUNK_FRAMES,
-    ));
+    const chunk = (this.#chunks[Math.floor(index / CHUNK_FRAMES)] ??= new Uint32Array(2 * CHUNK_FRAMES));
     chunk.set([textId, Math.round(delayNs / 1e3)], 2 * (index % CHUNK_FRAMES));
   }
 
@@ -131,8 +129,7 @@ export class FrameOutcomes {
     const name = `${link} ${direction}`;
     const tracker = this.#trackers.get(name) ?? new DirectionTracker();
     this.#trackers.set(name, tracker);
-    if (this.#count % EXPIRY_SWEEP.everyFrames === 0)
-      this.#expireLost(tNs - EXPIRY_SWEEP.overdueNs);
+    if (this.#count % EXPIRY_SWEEP.everyFrames === 0) this.#expireLost(tNs - EXPIRY_SWEEP.overdueNs);
     // An oversized packet may be segmented on the wire, so it cannot be matched with the frames that leave.
     if (bytes.length > this.#getMtu(link) + MAX_FRAME_OVERHEAD_BYTES) return;
     const frame = {
@@ -150,16 +147,11 @@ export class FrameOutcomes {
     this.#gaps.push({ fromNs: this.#lastNs, toNs: tNs });
   }
 
-  #handleDeparture(
-    tracker: DirectionTracker,
-    { index, tNs, key, faults }: EnteredFrame,
-    bytes: Uint8Array,
-  ): void {
+  #handleDeparture(tracker: DirectionTracker, { index, tNs, key, faults }: EnteredFrame, bytes: Uint8Array): void {
     const { inFlight } = tracker;
     // Among identical frames, pick the one whose delay is closest to the typical delay.
     const expectedEntryNs = tNs - (tracker.typicalDelayNs(faults) ?? 0);
-    const distanceNs = (frame?: EnteredFrame): number =>
-      Math.abs((frame?.tNs ?? Infinity) - expectedEntryNs);
+    const distanceNs = (frame?: EnteredFrame): number => Math.abs((frame?.tNs ?? Infinity) - expectedEntryNs);
     const identicalFrame = inFlight.findNearest(key, expectedEntryNs);
     const original = tracker.takeOriginal(key);
     if (original !== undefined && distanceNs(original) < distanceNs(identicalFrame)) {
@@ -168,8 +160,7 @@ export class FrameOutcomes {
     }
     const entered = identicalFrame ?? inFlight.findCorruptedOriginal(bytes, expectedEntryNs);
     if (entered === undefined) {
-      if (faults.sending.length > 0)
-        this.#comments.set(index, `injected by ${joinWithOr(faults.sending)}`);
+      if (faults.sending.length > 0) this.#comments.set(index, `injected by ${joinWithOr(faults.sending)}`);
       return;
     }
     inFlight.remove(entered);
@@ -177,8 +168,7 @@ export class FrameOutcomes {
     const delayNs = tNs - entered.tNs;
     if (!inFlight.has(entered.key)) tracker.recordDelay(entered.faults, delayNs);
     if (duplicating.length > 0) tracker.rememberOriginal(entered);
-    if (identicalFrame === undefined)
-      this.#comments.set(index, `corrupted by ${joinWithOr(corrupting)}`);
+    if (identicalFrame === undefined) this.#comments.set(index, `corrupted by ${joinWithOr(corrupting)}`);
     else if (delaying.length > 0 && delayNs >= MIN_FAULT_DELAY_NS) {
       const isKnown = tracker.typicalDelayNs(entered.faults) !== undefined;
       this.#comments.set(index, `delayed by ${joinWithOr(delaying)}`, isKnown ? delayNs : 0);
@@ -188,16 +178,11 @@ export class FrameOutcomes {
   /** Marks frames as lost if they should have left their link by `byNs`. */
   #expireLost(byNs: number): void {
     for (const tracker of this.#trackers.values()) {
-      for (const { index, tNs, faults } of tracker.inFlight.takeBefore(
-        byNs - tracker.lossTimeoutNs,
-      )) {
-        const hasUnmeasuredDelay =
-          faults.delaying.length > 0 && tracker.typicalDelayNs(faults) === undefined;
-        const dueNs =
-          tNs + Math.max(tracker.lossTimeoutNs, hasUnmeasuredDelay ? EXPIRY_SWEEP.overdueNs : 0);
+      for (const { index, tNs, faults } of tracker.inFlight.takeBefore(byNs - tracker.lossTimeoutNs)) {
+        const hasUnmeasuredDelay = faults.delaying.length > 0 && tracker.typicalDelayNs(faults) === undefined;
+        const dueNs = tNs + Math.max(tracker.lossTimeoutNs, hasUnmeasuredDelay ? EXPIRY_SWEEP.overdueNs : 0);
         const gap = this.#gaps[partitionPoint(this.#gaps, ({ toNs }) => toNs >= tNs)];
-        if (dueNs < (gap?.fromNs ?? this.#lastNs))
-          this.#comments.set(index, formatLossComment(faults));
+        if (dueNs < (gap?.fromNs ?? this.#lastNs)) this.#comments.set(index, formatLossComment(faults));
       }
     }
   }

@@ -28,8 +28,7 @@ export class InFlightFrames {
     const identical = this.#framesByHash.get(entered.key);
     if (identical === undefined) this.#framesByHash.set(entered.key, [entered]);
     else identical.push(entered);
-    if (entered.faults.corrupting.length > 0)
-      this.#corruptible.push({ ...entered, bytes: Uint8Array.from(bytes) });
+    if (entered.faults.corrupting.length > 0) this.#corruptible.push({ ...entered, bytes: Uint8Array.from(bytes) });
   }
 
   has(key: number): boolean {
@@ -52,16 +51,10 @@ export class InFlightFrames {
   findCorruptedOriginal(bytes: Uint8Array, tNs: number): EnteredFrame | undefined {
     const position = partitionPoint(this.#corruptible, (entered) => entered.tNs > tNs);
     return this.#corruptible
-      .slice(
-        Math.max(0, position - MAX_CORRUPTION_CANDIDATES / 2),
-        position + MAX_CORRUPTION_CANDIDATES / 2,
-      )
+      .slice(Math.max(0, position - MAX_CORRUPTION_CANDIDATES / 2), position + MAX_CORRUPTION_CANDIDATES / 2)
       .map((entered) => ({ entered, words: countCorruptedWords(entered.bytes, bytes) }))
       .filter(({ words }) => words !== Infinity)
-      .sort(
-        (a, b) =>
-          a.words - b.words || Math.abs(a.entered.tNs - tNs) - Math.abs(b.entered.tNs - tNs),
-      )[0]?.entered;
+      .sort((a, b) => a.words - b.words || Math.abs(a.entered.tNs - tNs) - Math.abs(b.entered.tNs - tNs))[0]?.entered;
   }
 
   remove({ key, index }: EnteredFrame): void {

@@ -25,13 +25,8 @@ function paddedLength(bytes: number): number {
   return (bytes + 3) & ~3;
 }
 
-function encodeBlock(
-  type: number,
-  body: readonly Uint8Array[],
-  options: readonly BlockOption[],
-): Buffer {
-  const terminated =
-    options.length === 0 ? [] : [...options, [OPTION.END, Buffer.alloc(0)] as const];
+function encodeBlock(type: number, body: readonly Uint8Array[], options: readonly BlockOption[]): Buffer {
+  const terminated = options.length === 0 ? [] : [...options, [OPTION.END, Buffer.alloc(0)] as const];
   const bodyBytes = body.reduce((sum, { length }) => sum + paddedLength(length), 0);
   const optionBytes = terminated.reduce((sum, [, { length }]) => sum + 4 + paddedLength(length), 0);
   const buffer = Buffer.alloc(12 + bodyBytes + optionBytes);
@@ -52,10 +47,7 @@ function encodeBlock(
   return buffer;
 }
 
-export function encodeSectionBlock(info: {
-  readonly program: string;
-  readonly comment: string;
-}): Buffer {
+export function encodeSectionBlock(info: { readonly program: string; readonly comment: string }): Buffer {
   const body = Buffer.alloc(16);
   body.writeUInt32LE(0x1a2b3c4d, 0);
   body.writeUInt16LE(1, 4);
@@ -72,10 +64,7 @@ export function encodeSectionBlock(info: {
 }
 
 /** Interfaces are numbered from 0, in the order in which their blocks are written. */
-export function encodeInterfaceBlock(info: {
-  readonly name: string;
-  readonly description: string;
-}): Buffer {
+export function encodeInterfaceBlock(info: { readonly name: string; readonly description: string }): Buffer {
   const body = Buffer.alloc(8);
   body.writeUInt16LE(LINKTYPE_ETHERNET, 0);
   const offset = Buffer.alloc(8);
@@ -122,7 +111,6 @@ export function encodeFrameBlock(info: PcapFrameInfo, bytes: Uint8Array): Buffer
   head.writeUInt32LE(bytes.length, 16);
   const flags = Buffer.alloc(4);
   flags.writeUInt32LE(info.direction === 'received' ? 1 : 2);
-  const comment: BlockOption[] =
-    info.comment === undefined ? [] : [[OPTION.COMMENT, utf8(info.comment)]];
+  const comment: BlockOption[] = info.comment === undefined ? [] : [[OPTION.COMMENT, utf8(info.comment)]];
   return encodeBlock(BLOCK.FRAME, [head, bytes], [...comment, [FRAME_FLAGS_OPTION, flags]]);
 }

@@ -46,11 +46,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
   const violatingValue = check.form === 'never';
   const { endNs } = context.times;
   const resolutionNs = getResolutionNs(check.expression, context.histories);
-  const valueBeforeWindow = evaluateExpressionAt(
-    check.expression,
-    context.histories,
-    span.fromNs - 1,
-  );
+  const valueBeforeWindow = evaluateExpressionAt(check.expression, context.histories, span.fromNs - 1);
   const intervals = getExpressionIntervals(check.expression, context.histories, {
     ...span,
     endNs,
@@ -82,9 +78,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
     resolutionNs,
     unknownNs,
   };
-  const results = hasBudget(budget)
-    ? evaluateBudget(budget, stats)
-    : [evaluateWithoutBudget(stats)];
+  const results = hasBudget(budget) ? evaluateBudget(budget, stats) : [evaluateWithoutBudget(stats)];
   const notes = results.flatMap(({ note }) => (note === undefined ? [] : [note]));
   const unobserved = describeUnobservedTime(span, context);
   if (unobserved !== '') notes.push(unobserved);
@@ -197,11 +191,7 @@ function maxHiddenEpisodes({ unknown, unknownNs, resolutionNs }: ViolationStats)
  * Evaluates one limit of a budget.
  * @param worstCaseValue The observed value if all unknown time counts as violated.
  */
-function evaluateLimit(
-  usage: BudgetUsage,
-  worstCaseValue: number,
-  stats: ViolationStats,
-): LimitResult {
+function evaluateLimit(usage: BudgetUsage, worstCaseValue: number, stats: ViolationStats): LimitResult {
   const observed = usage.observed ?? 0;
   const margin = usage.allowed - observed;
   const isTooClose = observed > 0 && isWithinResolution(margin, usage.resolution);
@@ -238,14 +228,9 @@ function narrowestMargin(usages: readonly BudgetUsage[]): Margin | null {
 }
 
 /** Formats the observation, for example 'gw.masters <= 1 was false for 5.74 s in 7 episodes, longest 2.39 s'. */
-function formatObserved(
-  check: AlwaysCheck,
-  violations: readonly TimeSpan[],
-  hasGaps: boolean,
-): string {
+function formatObserved(check: AlwaysCheck, violations: readonly TimeSpan[], hasGaps: boolean): string {
   const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
-  const [good, bad] =
-    check.form === 'always' ? [valueWhenMet, valueWhenUnmet] : [valueWhenUnmet, valueWhenMet];
+  const [good, bad] = check.form === 'always' ? [valueWhenMet, valueWhenUnmet] : [valueWhenUnmet, valueWhenMet];
   if (violations.length === 0) {
     return check.form === 'never' && !hasGaps
       ? `${text} was never ${bad}`

@@ -47,8 +47,7 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
   const boundary = resolveBoundary(check.of, context.times);
   if (!boundary.found) return inconclusiveFinding(boundary.reason);
   const { endNs } = context.times;
-  if (boundary.atNs >= endNs)
-    return inconclusiveFinding('the run ended before this check could start');
+  if (boundary.atNs >= endNs) return inconclusiveFinding('the run ended before this check could start');
   const deadlineNs = boundary.atNs + check.withinNs;
   const nextBoundary = findNextFaultBoundary(context.times, deadlineNs);
   const toNs = Math.min(nextBoundary?.atNs ?? Infinity, endNs);
@@ -78,18 +77,12 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
     resolution: getResolutionNs(check.expression, context.histories),
   };
   const conclusion = decideOutcome(check, usage, observation);
-  const unobserved = describeUnobservedTime(
-    { fromNs: boundary.atNs, toNs: deadlineNs + check.holdNs },
-    context,
-  );
+  const unobserved = describeUnobservedTime({ fromNs: boundary.atNs, toNs: deadlineNs + check.holdNs }, context);
   const needsNote = conclusion.outcome === 'inconclusive' && unobserved !== '';
   return {
     ...conclusion,
     notes: needsNote ? [...conclusion.notes, unobserved] : conclusion.notes,
-    margin:
-      usage.observed === null
-        ? null
-        : { of: 'within', unit: 'ns', value: check.withinNs - usage.observed },
+    margin: usage.observed === null ? null : { of: 'within', unit: 'ns', value: check.withinNs - usage.observed },
     window,
     violations: conclusion.outcome === 'fail' ? observation.outages : [],
     unknownNs: totalNs(observation.unknownSpans),
@@ -122,22 +115,18 @@ function decideOutcome(
     lastOutage === undefined
       ? describeConstantCondition(text, valueWhenMet, totalNs(unknownSpans) > resolution)
       : `recovered after ${formatNs(recoveredNs - boundaryNs)}`;
-  const inconclusive = (note: string) =>
-    ({ outcome: 'inconclusive', observed: description, notes: [note] }) as const;
+  const inconclusive = (note: string) => ({ outcome: 'inconclusive', observed: description, notes: [note] }) as const;
   const margin = deadlineNs - recoveredNs;
   if (lastOutage !== undefined && isWithinResolution(margin, resolution)) {
     return inconclusive(formatTooCloseNote(margin, resolution));
   }
   if (margin < 0) return { outcome: 'fail', observed: description, notes: [] };
   const unknownNs = totalNs(unknownSpans.filter((span) => span.toNs > deadlineNs));
-  if (unknownNs > resolution)
-    return inconclusive(`no data for ${formatNs(unknownNs)} after the time limit`);
+  if (unknownNs > resolution) return inconclusive(`no data for ${formatNs(unknownNs)} after the time limit`);
   const stableNs = toNs - recoveredNs;
   if (toNs < deadlineNs || stableNs < minStableNs) {
     const needed =
-      stableNs < minStableNs
-        ? `it must last at least ${formatNs(minStableNs)}`
-        : 'it must last until the time limit';
+      stableNs < minStableNs ? `it must last at least ${formatNs(minStableNs)}` : 'it must last until the time limit';
     return inconclusive(
       `the recovery was observed for only ${formatNs(stableNs)} before ${endDescription}, but ${needed}`,
     );

@@ -11,11 +11,7 @@ const MAX_VIOLATIONS = 200;
  * Returns the signals that caused a check's violations. If only one of several conditions failed, the signals of the
  * other conditions are left out.
  */
-export function findBlamedSignals(
-  check: CheckResult,
-  plan: Plan,
-  histories: SignalHistories,
-): readonly string[] {
+export function findBlamedSignals(check: CheckResult, plan: Plan, histories: SignalHistories): readonly string[] {
   // Built-in checks such as `no crashes` read no signals.
   if (check.signals.length === 0) return [];
   const expressions =

@@ -2,12 +2,7 @@ import type { PlannedCheck } from '../plan/plan.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
 import type { ProbeLog } from './probe-log.ts';
-import {
-  getSignalValueAt,
-  wasEverKnown,
-  formatUnknownSignals,
-  type SignalHistories,
-} from './signal-history.ts';
+import { getSignalValueAt, wasEverKnown, formatUnknownSignals, type SignalHistories } from './signal-history.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 import { formatList, formatNs } from './format.ts';
@@ -50,10 +45,7 @@ export function inconclusiveFinding(reason: string, window: TimeSpan | null = nu
  * Returns how long an expression may still show its old value after a change, such as the start of a fault. This is one
  * sampling interval, or the window of a probe's `ok` signal if that is longer.
  */
-export function getStalenessNs(
-  expression: PlannedCheck['expression'],
-  { histories, lags }: CheckContext,
-): number {
+export function getStalenessNs(expression: PlannedCheck['expression'], { histories, lags }: CheckContext): number {
   const lagging = getSignalPaths(expression).map((path) => lags.get(path) ?? 0);
   return Math.max(getResolutionNs(expression, histories), ...lagging);
 }
@@ -81,9 +73,7 @@ export function explainMissingValue(
   { histories }: CheckContext,
   atNs: number,
 ): string {
-  const missing = getSignalPaths(expression).filter(
-    (path) => getSignalValueAt(histories.get(path), atNs) === null,
-  );
+  const missing = getSignalPaths(expression).filter((path) => getSignalValueAt(histories.get(path), atNs) === null);
   return `${formatList(missing)} had no value at this time`;
 }
 

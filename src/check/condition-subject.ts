@@ -13,16 +13,12 @@ export interface ConditionSubject {
  * Avoids double negatives and ambiguous sentences: `not ping.ok` is described as "ping.ok was false", and other conditions
  * with `not`, `and` or `or` get parentheses.
  */
-export function toConditionSubject({
-  text,
-  expression,
-}: Pick<PlannedCheck, 'text' | 'expression'>): ConditionSubject {
+export function toConditionSubject({ text, expression }: Pick<PlannedCheck, 'text' | 'expression'>): ConditionSubject {
   if (expression.type === 'not' && expression.of.type === 'signal') {
     return { text: expression.of.path, valueWhenMet: 'false', valueWhenUnmet: 'true' };
   }
   const isCompound =
-    expression.type === 'not' ||
-    (expression.type === 'binary' && ['and', 'or'].includes(expression.operator));
+    expression.type === 'not' || (expression.type === 'binary' && ['and', 'or'].includes(expression.operator));
   return { text: isCompound ? `(${text})` : text, valueWhenMet: 'true', valueWhenUnmet: 'false' };
 }
 
@@ -30,10 +26,6 @@ export function toConditionSubject({
  * Describes a condition that had one value throughout.
  * @param hasGaps Whether the condition had no value for part of the window, so that "always" would claim too much.
  */
-export function describeConstantCondition(
-  text: string,
-  value: 'true' | 'false',
-  hasGaps: boolean,
-): string {
+export function describeConstantCondition(text: string, value: 'true' | 'false', hasGaps: boolean): string {
   return hasGaps ? `${text} was ${value} whenever it had a value` : `${text} was always ${value}`;
 }

@@ -20,11 +20,7 @@ type CrashPlan = Pick<Plan, 'steps' | 'allowedExits'>;
  * scenario allows the exit with `may-exit`. Returns an empty list if there is nothing to report and the scenario has no
  * `may-exit`.
  */
-export function evaluateCrashes(
-  plan: CrashPlan,
-  events: readonly RunEvent[],
-  times: RunTimes,
-): readonly CheckResult[] {
+export function evaluateCrashes(plan: CrashPlan, events: readonly RunEvent[], times: RunTimes): readonly CheckResult[] {
   const { allowedExits = [] } = plan;
   const exits: ProgramExit[] = [];
   const probableCauseNotes: string[] = [];
@@ -33,17 +29,12 @@ export function evaluateCrashes(
     const cause = exit.t > 0 ? findExitCause(exit, plan.steps, events) : undefined;
     if (cause === undefined) exits.push(exit);
     else if (!cause.isKnownToStopPrograms) {
-      probableCauseNotes.push(
-        `probably caused by step '${cause.step}', based on its timing: ${formatExits([exit])}`,
-      );
+      probableCauseNotes.push(`probably caused by step '${cause.step}', based on its timing: ${formatExits([exit])}`);
     }
   }
-  const allowed = exits.filter((exit) =>
-    allowedExits.some((rule) => isExitAllowed(rule, exit, times)),
-  );
+  const allowed = exits.filter((exit) => allowedExits.some((rule) => isExitAllowed(rule, exit, times)));
   const unexpected = exits.filter((exit) => !allowed.includes(exit));
-  if (unexpected.length === 0 && allowedExits.length === 0 && probableCauseNotes.length === 0)
-    return [];
+  if (unexpected.length === 0 && allowedExits.length === 0 && probableCauseNotes.length === 0) return [];
   const crashes = unexpected.filter((exit) => exit.t > 0 && hasStatus(exit));
   const outcome = crashes.length > 0 ? 'fail' : unexpected.length > 0 ? 'inconclusive' : 'pass';
   const violations = crashes.map(({ t }) => ({ fromNs: t, toNs: t }));
@@ -54,8 +45,7 @@ export function evaluateCrashes(
       form: 'settled',
       outcome,
       expected: 'no program crashes or exits with an error, unless a fault kills it',
-      observed:
-        outcome === 'pass' ? 'no unexpected exit' : formatExits([...crashes, ...inconclusiveExits]),
+      observed: outcome === 'pass' ? 'no unexpected exit' : formatExits([...crashes, ...inconclusiveExits]),
       margin: null,
       notes: [
         ...inconclusiveExits.slice(0, MAX_LISTED_EXITS).map(explainInconclusiveExit),
@@ -100,10 +90,7 @@ function isExitAllowed(rule: AllowedExit, exit: ProgramExit, times: RunTimes): b
 function formatExits(exits: readonly ProgramExit[]): string {
   const texts = exits
     .slice(0, MAX_LISTED_EXITS)
-    .map(
-      (exit) =>
-        `${exit.t > 0 ? `at ${formatNs(exit.t)}` : 'during setup'}, ${formatProgramExit(exit)}`,
-    );
+    .map((exit) => `${exit.t > 0 ? `at ${formatNs(exit.t)}` : 'during setup'}, ${formatProgramExit(exit)}`);
   const more = exits.length - texts.length;
   return [...texts, ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
 }

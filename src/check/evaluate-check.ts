@@ -34,8 +34,7 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
     ...(check.formerly !== undefined && { formerly: check.formerly }),
     form: check.form,
     ...finding,
-    outcome:
-      expectedFailureReason !== null && finding.outcome === 'fail' ? 'known' : finding.outcome,
+    outcome: expectedFailureReason !== null && finding.outcome === 'fail' ? 'known' : finding.outcome,
     expected: formatExpected(check),
     notes,
     known: expectedFailureReason,
@@ -54,13 +53,9 @@ function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFindin
 }
 
 function evaluateByForm(check: PlannedCheck, context: CheckContext): CheckFinding {
-  const undeclared = getSignalPaths(check.expression).filter(
-    (path) => context.histories.get(path)?.declared === null,
-  );
+  const undeclared = getSignalPaths(check.expression).filter((path) => context.histories.get(path)?.declared === null);
   if (undeclared.length > 0) {
-    return inconclusiveFinding(
-      `the log does not record the resolution of ${formatList(undeclared)}`,
-    );
+    return inconclusiveFinding(`the log does not record the resolution of ${formatList(undeclared)}`);
   }
   switch (check.form) {
     case 'always':
@@ -91,8 +86,7 @@ function formatExpected(check: PlannedCheck): string {
     case 'back':
     case 'eventually': {
       const change = check.form === 'back' ? `be ${valueWhenMet} again` : `become ${valueWhenMet}`;
-      const hold =
-        check.holdNs > 0 ? `, and to stay ${valueWhenMet} for ${formatNs(check.holdNs)}` : '';
+      const hold = check.holdNs > 0 ? `, and to stay ${valueWhenMet} for ${formatNs(check.holdNs)}` : '';
       return `${text} to ${change} within ${formatNs(check.withinNs)} of ${formatWindowBoundary(check.of, formatNs)}${hold}`;
     }
     case 'that':

@@ -27,11 +27,9 @@ function findLabStorm(run: RunFile, events: readonly RunEvent[], atNs: number): 
     if (event.type === 'edge' && stormSteps.has(event.step)) {
       if (event.edge === 'on') activeSteps.add(event.step);
       // The storm's frames stay in the queues for a while after it ends.
-      if (event.edge === 'end' && event.t < atNs - STORM_LOOKBACK_NS)
-        activeSteps.delete(event.step);
+      if (event.edge === 'end' && event.t < atNs - STORM_LOOKBACK_NS) activeSteps.delete(event.step);
     }
-    if (event.type === 'frames-left-out' && event.t >= atNs - STORM_LOOKBACK_NS)
-      floodedLink = event.link;
+    if (event.type === 'frames-left-out' && event.t >= atNs - STORM_LOOKBACK_NS) floodedLink = event.link;
   }
   const [step] = activeSteps;
   if (step !== undefined) return `the storm from step '${step}'`;
@@ -121,8 +119,7 @@ function describeEngineStall(
   { run, events }: HostEvaluationInput,
 ): ScheduleDelay {
   const storm = findLabStorm(run, events, t);
-  const reason =
-    storm === undefined ? 'it was suspended or got no CPU time' : `overloaded by ${storm}`;
+  const reason = storm === undefined ? 'it was suspended or got no CPU time' : `overloaded by ${storm}`;
   const text = `the engine stalled for ${formatNs(ms * 1e6)}, until ${formatNs(t)} (${reason})`;
   return { ms, text, isCausedByLab: storm !== undefined };
 }
@@ -166,9 +163,7 @@ export function evaluateCleanup(
 ): CleanupAxis {
   const leftovers = [
     ...(labOutlivesRun(run)
-      ? events.flatMap((event) =>
-          event.type === 'not-undone' || event.type === 'not-back' ? event.what : [],
-        )
+      ? events.flatMap((event) => (event.type === 'not-undone' || event.type === 'not-back' ? event.what : []))
       : []),
     ...hostEvents.flatMap((event) => (event.type === 'left-behind' ? event.what : [])),
     ...(hostEvents.findLast((event) => event.type === 'undone')?.failures ?? []),

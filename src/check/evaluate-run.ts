@@ -8,11 +8,7 @@ import { RoutingLog } from './convergence/routing-log.ts';
 import { evaluateCrashes } from './crashes.ts';
 import { verifyFaults } from './verify-faults.ts';
 import { evaluateCleanup, evaluateHost } from './evaluate-host.ts';
-import {
-  findManualChanges,
-  withManualChanges,
-  invalidateShiftedMeasures,
-} from './manual-changes.ts';
+import { findManualChanges, withManualChanges, invalidateShiftedMeasures } from './manual-changes.ts';
 import { evaluateMeasure } from './measures.ts';
 import { buildProbeLog } from './probe-log.ts';
 import type { RunResult } from './result.ts';
@@ -57,8 +53,7 @@ export function evaluateRun(
   existingContext?: CheckContext,
   state: LogState = inferLogState(host),
 ): RunResult {
-  const context =
-    existingContext ?? createCheckContext(run, events, explainUnloggedEnd(host, state));
+  const context = existingContext ?? createCheckContext(run, events, explainUnloggedEnd(host, state));
   const { times } = context;
   const settled = evaluateSettled(run, events, context);
   const restartFailure = evaluateRestarts(events, times);
@@ -90,9 +85,7 @@ export function evaluateRun(
       : (manualChangeReason ?? findInstantlyEndedStep(run.plan, events, times));
   const axes = {
     verdict:
-      inconclusiveReason === undefined
-        ? verdict
-        : ({ outcome: 'inconclusive', reason: inconclusiveReason } as const),
+      inconclusiveReason === undefined ? verdict : ({ outcome: 'inconclusive', reason: inconclusiveReason } as const),
     dose: verifyFaults(run, events, context),
     host: evaluateHost({ run, events, host, checks, isUnknown }),
     clean: evaluateCleanup(run, host, events, missingEvidence.axes.has('clean')),
@@ -120,20 +113,12 @@ function getDetailLines({ message }: RunTimes): readonly string[] {
 }
 
 /** Builds the signal histories and times of a run. Reports use the same context. */
-export function createCheckContext(
-  run: RunFile,
-  events: readonly RunEvent[],
-  unloggedEnd?: UnloggedEnd,
-): CheckContext {
+export function createCheckContext(run: RunFile, events: readonly RunEvent[], unloggedEnd?: UnloggedEnd): CheckContext {
   const observers = new Set(run.plan.observers.map((observer) => observer.id));
   const times = computeRunTimes(run, events, unloggedEnd);
   let routing: RoutingLog | undefined;
   return {
-    histories: buildSignalHistories(
-      events,
-      observers,
-      findPendingResultGaps(run.plan.probes, events, times),
-    ),
+    histories: buildSignalHistories(events, observers, findPendingResultGaps(run.plan.probes, events, times)),
     times,
     probes: buildProbeLog(events),
     routing: () => (routing ??= new RoutingLog(run.plan, events, times.endNs)),

@@ -60,9 +60,7 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
     endNs,
   });
   const trueSpans = spansWhere(intervals, (value) => value === true);
-  const carriedOverSpan = trueSpans.find(
-    (span) => span.fromNs === previousSampleNs && span.toNs > fromNs,
-  );
+  const carriedOverSpan = trueSpans.find((span) => span.fromNs === previousSampleNs && span.toNs > fromNs);
   const stalenessNs = getStalenessNs(check.expression, context);
   const neededNs = Math.max(check.withinNs, check.holdNs, stalenessNs);
   const isStale = carriedOverSpan !== undefined && carriedOverSpan.toNs - fromNs < neededNs;
@@ -81,23 +79,12 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
     resolution: resolutionNs,
   };
   const stale = isStale ? toStaleValue(carriedOverSpan, check, context, fromNs) : undefined;
-  const finding = decideOutcome(
-    check,
-    usage,
-    possibleAtNs === null ? null : possibleAtNs - fromNs,
-    stale,
-  );
-  const unobserved = describeUnobservedTime(
-    { fromNs, toNs: deadline.toNs + check.holdNs },
-    context,
-  );
+  const finding = decideOutcome(check, usage, possibleAtNs === null ? null : possibleAtNs - fromNs, stale);
+  const unobserved = describeUnobservedTime({ fromNs, toNs: deadline.toNs + check.holdNs }, context);
   const violationSpan = { fromNs: afterNs, toNs: Math.min(becameTrueNs ?? deadline.toNs, endNs) };
   return {
     ...finding,
-    notes:
-      finding.outcome === 'inconclusive' && unobserved !== ''
-        ? [...finding.notes, unobserved]
-        : finding.notes,
+    notes: finding.outcome === 'inconclusive' && unobserved !== '' ? [...finding.notes, unobserved] : finding.notes,
     window: observedWindow,
     violations: finding.outcome === 'fail' ? [violationSpan] : [],
     unknownNs: 0,
@@ -124,9 +111,7 @@ function toStaleValue(
   const hasOtherBoundary = next !== undefined && next.atNs <= carriedOverSpan.toNs;
   return {
     lastedNs,
-    inconclusiveReason: hasOtherBoundary
-      ? `${lasted}, but ${next.text} during that time`
-      : undefined,
+    inconclusiveReason: hasOtherBoundary ? `${lasted}, but ${next.text} during that time` : undefined,
   };
 }
 
@@ -169,9 +154,7 @@ function formatObserved(
 ): string {
   const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
   const never =
-    check.holdNs > 0
-      ? `never stayed ${valueWhenMet} for ${formatNs(check.holdNs)}`
-      : `never became ${valueWhenMet}`;
+    check.holdNs > 0 ? `never stayed ${valueWhenMet} for ${formatNs(check.holdNs)}` : `never became ${valueWhenMet}`;
   const caveat = hasGaps ? ' while it had a value' : '';
   if (stale !== undefined) {
     const first = `${text} was still ${valueWhenMet} for the first ${formatNs(stale.lastedNs)}, then ${valueWhenUnmet}, and`;
@@ -186,11 +169,7 @@ function formatObserved(
 }
 
 /** Returns the start of the first span after `afterNs` that lasts at least `holdNs`. */
-function findFirstLongSpan(
-  spans: readonly TimeSpan[],
-  afterNs: number,
-  holdNs: number,
-): number | null {
+function findFirstLongSpan(spans: readonly TimeSpan[], afterNs: number, holdNs: number): number | null {
   for (const span of spans) {
     const fromNs = Math.max(span.fromNs, afterNs);
     if (span.toNs > fromNs && span.toNs - fromNs >= holdNs) return fromNs;

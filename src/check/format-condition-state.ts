@@ -6,19 +6,14 @@ import { formatSignalValue } from '../scenario/format-signal-value.ts';
  */
 export function formatConditionState(condition: ConditionState): string {
   const reasons = condition.because === undefined ? '' : `: ${condition.because.join('; ')}`;
-  const negatedSignal = Object.keys(condition.signals).find(
-    (path) => condition.text === `not ${path}`,
-  );
+  const negatedSignal = Object.keys(condition.signals).find((path) => condition.text === `not ${path}`);
   if (negatedSignal !== undefined) {
     return `${negatedSignal} is ${condition.value === null ? 'unknown' : String(condition.value === false)}${reasons}`;
   }
   // A condition that is a single signal already states that signal's value.
   const signals = Object.entries(condition.signals)
     .filter(([path]) => path !== condition.text)
-    .map(
-      ([path, value]) =>
-        `${path} = ${condition.shown?.[path] ?? formatSignalValue(value, undefined)}`,
-    );
+    .map(([path, value]) => `${path} = ${condition.shown?.[path] ?? formatSignalValue(value, undefined)}`);
   const state = condition.value === null ? 'unknown' : String(condition.value);
   const values = signals.length === 0 ? '' : ` (${signals.join(', ')})`;
   return `${condition.text} is ${state}${values}${reasons}`;

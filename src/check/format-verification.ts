@@ -16,11 +16,7 @@ export function formatVerificationValue(quantity: string, value: number | null):
 }
 
 /** Formats one direction of a link, for example 'fw-a:eth1 -> fw-b:eth1'. */
-export function formatLinkDirection(
-  link: string,
-  direction: Direction,
-  topology: Topology,
-): string {
+export function formatLinkDirection(link: string, direction: Direction, topology: Topology): string {
   const found = topology.links.find(({ id }) => id === link);
   if (found === undefined) return `${link} ${direction}`;
   const [a, b] = [endpointName(found.a), endpointName(found.b)];

@@ -47,15 +47,10 @@ const KNOWN_OPENINGS =
 
 /** Capitalizes a text only if it starts with a known phrase, so that a name never changes. */
 export function capitalizeMessage(text: string): string {
-  return text.replace(
-    KNOWN_OPENINGS,
-    (opening) => opening.charAt(0).toUpperCase() + opening.slice(1),
-  );
+  return text.replace(KNOWN_OPENINGS, (opening) => opening.charAt(0).toUpperCase() + opening.slice(1));
 }
 
 /** Turns a message into a sentence with final punctuation. A name at its start keeps its case. */
 export function toSentence(text: string): string {
-  return text === '' || /[.?!…]$/u.test(text)
-    ? capitalizeMessage(text)
-    : `${capitalizeMessage(text)}.`;
+  return text === '' || /[.?!…]$/u.test(text) ? capitalizeMessage(text) : `${capitalizeMessage(text)}.`;
 }

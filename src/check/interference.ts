@@ -8,23 +8,17 @@ import { formatNs } from './format.ts';
  * step) that triggered. A guard is ignored if a check reads its signal, because the scenario then expects it.
  */
 export function findInterferences(run: RunFile, events: readonly RunEvent[]): readonly string[] {
-  const checkedSignals = new Set(
-    run.plan.checks.flatMap(({ expression }) => getSignalPaths(expression)),
-  );
+  const checkedSignals = new Set(run.plan.checks.flatMap(({ expression }) => getSignalPaths(expression)));
   return events.flatMap((event) => {
     if (event.type === 'guard' && !checkedSignals.has(`guard.${event.guard}`)) {
       const effect = event.then === 'stop' ? 'stopped the timeline' : `ended step '${event.step}'`;
-      return [
-        `guard '${event.guard}' ${effect} at ${formatNs(event.t)}, because its condition was met: ${event.text}`,
-      ];
+      return [`guard '${event.guard}' ${effect} at ${formatNs(event.t)}, because its condition was met: ${event.text}`];
     }
     if (event.type === 'act' && event.rc !== event.expected) {
       const exitCodeMismatch = `exit code ${String(event.rc)} (expected ${String(event.expected)})`;
       const lastLine = event.output.trim().split('\n').at(-1) ?? '';
       const suffix = lastLine === '' ? '' : `: ${lastLine}`;
-      return [
-        `action '${event.step}' on ${event.node}: ${event.problem ?? exitCodeMismatch}${suffix}`,
-      ];
+      return [`action '${event.step}' on ${event.node}: ${event.problem ?? exitCodeMismatch}${suffix}`];
     }
     return [];
   });

@@ -10,10 +10,7 @@ import { getSignalOwner } from './signal-history.ts';
 import { spansWhere, getSignalIntervals, totalNs, type TimeSpan } from './value-intervals.ts';
 import { formatList, formatNs } from './format.ts';
 
-type LatencyValue = Pick<
-  MeasureResult,
-  'value' | 'status' | 'answered' | 'unit' | 'resolution' | 'n' | 'notes'
->;
+type LatencyValue = Pick<MeasureResult, 'value' | 'status' | 'answered' | 'unit' | 'resolution' | 'n' | 'notes'>;
 
 const QUANTILES: Partial<Record<PlannedMeasure['form'], number>> = {
   min: 0,
@@ -56,8 +53,7 @@ export function measureLatency(
   const { counts, lostCount, excludedSlotNs } = collectSamples(signal.buckets, window);
   const evaluateDelay = (delayNs: number): number => {
     const value = evaluate(planned.expression, () => delayNs);
-    if (typeof value !== 'number')
-      throw new Error(`the expression has no value for a latency of ${formatNs(delayNs)}`);
+    if (typeof value !== 'number') throw new Error(`the expression has no value for a latency of ${formatNs(delayNs)}`);
     return value;
   };
   const sorted = [...counts]
@@ -75,19 +71,14 @@ export function measureLatency(
   }
   const { factor, unit } = getExpressionUnit(planned.expression, context.histories);
   const error = Math.abs(
-    evaluateDelay(quantileSample.delayNs + delayErrorNs(quantileSample.delayNs)) -
-      quantileSample.value,
+    evaluateDelay(quantileSample.delayNs + delayErrorNs(quantileSample.delayNs)) - quantileSample.value,
   );
   const notes: string[] = [];
   if (lostCount > 0) {
-    notes.push(
-      `${signal.path} excludes ${lostCount} of ${n + lostCount} samples that failed or timed out`,
-    );
+    notes.push(`${signal.path} excludes ${lostCount} of ${n + lostCount} samples that failed or timed out`);
   }
   if (excludedSlotNs > 0) {
-    notes.push(
-      `${signal.path} excludes up to ${formatNs(excludedSlotNs)} at each end of the window`,
-    );
+    notes.push(`${signal.path} excludes up to ${formatNs(excludedSlotNs)} at each end of the window`);
   }
   const status = isFullyObserved(signal.path, window, context) ? 'exact' : 'partial';
   const answered = n / (n + lostCount);
@@ -105,10 +96,7 @@ export function measureLatency(
 /** Returns whether the probe of a latency signal had a result for the whole window. A lost packet is a result. */
 function isFullyObserved(path: string, window: TimeSpan, { histories }: CheckContext): boolean {
   const answered = `${getSignalOwner(path)}.answered`;
-  const unknown = spansWhere(
-    getSignalIntervals(answered, histories, window),
-    (value) => value === null,
-  );
+  const unknown = spansWhere(getSignalIntervals(answered, histories, window), (value) => value === null);
   return totalNs(unknown) <= (histories.get(answered)?.declared?.resolutionNs ?? 0);
 }
 
@@ -116,18 +104,10 @@ function isFullyObserved(path: string, window: TimeSpan, { histories }: CheckCon
  * Returns the fraction of a latency measure's window in which its probe got replies. With several probes, returns the
  * lowest fraction. A per-second signal describes the previous second, so the window starts one second earlier.
  */
-export function getAnsweredRatio(
-  planned: PlannedMeasure,
-  window: TimeSpan,
-  context: CheckContext,
-): number | undefined {
+export function getAnsweredRatio(planned: PlannedMeasure, window: TimeSpan, context: CheckContext): number | undefined {
   const span = { ...window, fromNs: window.fromNs - NS_PER_S };
   const ratios = findLatencySignals(planned, context).map(({ path }) => {
-    const intervals = getSignalIntervals(
-      `${getSignalOwner(path)}.answered`,
-      context.histories,
-      span,
-    );
+    const intervals = getSignalIntervals(`${getSignalOwner(path)}.answered`, context.histories, span);
     return totalNs(spansWhere(intervals, (value) => value === true)) / (span.toNs - span.fromNs);
   });
   return ratios.length === 0 ? undefined : Math.min(...ratios);
@@ -137,37 +117,24 @@ export function getAnsweredRatio(
  * Returns a note for a `min`, `p50`, `p99` or `max` that is computed from per-second latency values instead of
  * individual packets.
  */
-export function getPerSecondNotes(
-  planned: PlannedMeasure,
-  context: CheckContext,
-): readonly string[] {
+export function getPerSecondNotes(planned: PlannedMeasure, context: CheckContext): readonly string[] {
   const signals = findLatencySignals(planned, context);
   const reason = signals[0] && explainPerSecondFallback(planned, signals[0]);
   if (QUANTILES[planned.form] === undefined || reason === undefined) return [];
   // The maximum of the maxima is exact.
-  if (
-    planned.form === 'max' &&
-    planned.expression.type === 'signal' &&
-    signals[0]?.isMax === true
-  ) {
+  if (planned.form === 'max' && planned.expression.type === 'signal' && signals[0]?.isMax === true) {
     return [];
   }
-  const sources = signals.map(
-    ({ path, isMax }) => `the one-second ${isMax ? 'maxima' : 'means'} in ${path}`,
-  );
-  return [
-    `${planned.form} of ${formatList(sources)}, not of individual packets or requests: ${reason}`,
-  ];
+  const sources = signals.map(({ path, isMax }) => `the one-second ${isMax ? 'maxima' : 'means'} in ${path}`);
+  return [`${planned.form} of ${formatList(sources)}, not of individual packets or requests: ${reason}`];
 }
 
 function explainPerSecondFallback(
   { form, expression }: PlannedMeasure,
   { path, buckets, isMax }: LatencySignal,
 ): string | undefined {
-  if (new Set(getSignalPaths(expression)).size > 1)
-    return 'the expression combines several signals';
-  if (buckets.some(({ delays }) => delays === undefined))
-    return 'this run did not record individual latencies';
+  if (new Set(getSignalPaths(expression)).size > 1) return 'the expression combines several signals';
+  if (buckets.some(({ delays }) => delays === undefined)) return 'this run did not record individual latencies';
   if (isMax && (form !== 'max' || expression.type !== 'signal')) {
     return `use ${path.replace(/-max$/, '')} for individual latencies`;
   }
@@ -186,10 +153,7 @@ export function findLatencySignals(
   });
 }
 
-function collectSamples(
-  buckets: readonly ProbeSecond[],
-  { fromNs, toNs }: TimeSpan,
-): LatencySamples {
+function collectSamples(buckets: readonly ProbeSecond[], { fromNs, toNs }: TimeSpan): LatencySamples {
   const samples: LatencySamples = { counts: new Map(), lostCount: 0, excludedSlotNs: 0 };
   for (const bucket of buckets) {
     const { since, delays = '', delaySlotNs = 0 } = bucket;

@@ -1,11 +1,5 @@
 import { findPauseTimeNs } from '../plan/pause-time.ts';
-import type {
-  Plan,
-  PlannedCheck,
-  PlannedStep,
-  PlannedWindow,
-  WindowBoundary,
-} from '../plan/plan.ts';
+import type { Plan, PlannedCheck, PlannedStep, PlannedWindow, WindowBoundary } from '../plan/plan.ts';
 import type { HostEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { CheckResult, MeasureResult } from './result.ts';
@@ -65,36 +59,26 @@ export function invalidateShiftedMeasures(
   const affectedNames = new Set(earlyPause && findShiftedMeasures(earlyPause));
   const notes = ["the pause changed this measure's window"];
   return measures.map((measure) =>
-    affectedNames.has(measure.name)
-      ? { ...measure, value: null, status: 'unknown', notes }
-      : measure,
+    affectedNames.has(measure.name) ? { ...measure, value: null, status: 'unknown', notes } : measure,
   );
 }
 
 function findShiftedChecks(pause: EarlyPause): readonly string[] {
-  return pause.plan.checks
-    .filter((check) => !isCheckUnaffected(check, pause))
-    .map(({ name }) => name);
+  return pause.plan.checks.filter((check) => !isCheckUnaffected(check, pause)).map(({ name }) => name);
 }
 
 function findShiftedMeasures(pause: EarlyPause): readonly string[] {
-  return pause.plan.measures
-    .filter(({ window }) => !isWindowUnaffected(window, pause))
-    .map(({ name }) => name);
+  return pause.plan.measures.filter(({ window }) => !isWindowUnaffected(window, pause)).map(({ name }) => name);
 }
 
 /** Returns undefined for a pause after the first step has started, or at an unknown time. */
 function findEarlyPause({ plan, pauseAt }: RunFile): EarlyPause | undefined {
   const pauseNs = findPauseTimeNs(plan.steps, pauseAt ?? '');
-  if (pauseNs === undefined || plan.steps.some(({ startNs }) => startNs < pauseNs))
-    return undefined;
+  if (pauseNs === undefined || plan.steps.some(({ startNs }) => startNs < pauseNs)) return undefined;
   return { plan, pauseNs };
 }
 
-function describePauseEffect(
-  { plan, pauseAt }: RunFile,
-  pause: EarlyPause | undefined,
-): string | undefined {
+function describePauseEffect({ plan, pauseAt }: RunFile, pause: EarlyPause | undefined): string | undefined {
   if (pause === undefined) {
     return findPauseTimeNs(plan.steps, pauseAt ?? '') === undefined
       ? 'and the time of the pause is unknown'
@@ -153,8 +137,7 @@ function isBoundaryUnaffected(
   const getEarliestNs = (step: PlannedStep): number =>
     edge === 'start' || step.act !== undefined ? step.startNs : step.endNs;
   const step = plan.steps.find(({ id }) => id === of);
-  let earliestNs =
-    step === undefined ? Math.max(...plan.steps.map(getEarliestNs)) : getEarliestNs(step);
+  let earliestNs = step === undefined ? Math.max(...plan.steps.map(getEarliestNs)) : getEarliestNs(step);
   if (of === 'baseline') earliestNs = Math.min(...plan.steps.map(({ startNs }) => startNs));
   return earliestNs + offsetNs >= pauseNs;
 }

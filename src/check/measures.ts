@@ -27,10 +27,7 @@ import { resolveBoundary, resolveWindow } from './windows.ts';
 import { formatNs } from './format.ts';
 import { explainMissingData, explainMissingValue } from './check-context.ts';
 
-type MeasuredValue = Pick<
-  MeasureResult,
-  'value' | 'unit' | 'resolution' | 'n' | 'notes' | 'window'
-> &
+type MeasuredValue = Pick<MeasureResult, 'value' | 'unit' | 'resolution' | 'n' | 'notes' | 'window'> &
   Partial<Pick<MeasureResult, 'unknownNs' | 'status' | 'answered'>>;
 
 export const WARP_CLOCK_NOTE = 'warp clock: this value excludes CPU and disk time';
@@ -39,11 +36,7 @@ export const WARP_CLOCK_NOTE = 'warp clock: this value excludes CPU and disk tim
  * Evaluates one measure, a metric that the scenario defines under `measure:`. The result has no pass or fail, but
  * states its resolution, sample count and missing data.
  */
-export function evaluateMeasure(
-  planned: PlannedMeasure,
-  context: CheckContext,
-  clock: ClockName,
-): MeasureResult {
+export function evaluateMeasure(planned: PlannedMeasure, context: CheckContext, clock: ClockName): MeasureResult {
   const base = {
     name: planned.name,
     form: planned.form,
@@ -55,11 +48,8 @@ export function evaluateMeasure(
   try {
     const measured = computeValue(planned, context, clock);
     const { window, notes } = measured;
-    const missing =
-      window === null ? [] : getInconclusiveRequestNotes(planned.expression, window, context);
-    const answered =
-      measured.answered ??
-      (window === null ? undefined : getAnsweredRatio(planned, window, context));
+    const missing = window === null ? [] : getInconclusiveRequestNotes(planned.expression, window, context);
+    const answered = measured.answered ?? (window === null ? undefined : getAnsweredRatio(planned, window, context));
     const isPartial = measured.value !== null && missing.length > 0;
     return {
       ...base,
@@ -79,11 +69,7 @@ export function evaluateMeasure(
   }
 }
 
-function computeValue(
-  planned: PlannedMeasure,
-  context: CheckContext,
-  clock: ClockName,
-): MeasuredValue {
+function computeValue(planned: PlannedMeasure, context: CheckContext, clock: ClockName): MeasuredValue {
   if (planned.form === 'value') return measurePointValue(planned, context, clock);
   if (planned.form === 'convergence') return measureConvergence(planned, context, clock);
   const window = resolveWindow(planned.window, context.times);
@@ -91,8 +77,7 @@ function computeValue(
   const { endNs } = context.times;
   const span = { fromNs: window.fromNs, toNs: Math.min(window.toNs, endNs) };
   const latency = measureLatency(planned, span, context);
-  const noDataReason =
-    latency === undefined ? explainMissingData(planned.expression, context, span) : undefined;
+  const noDataReason = latency === undefined ? explainMissingData(planned.expression, context, span) : undefined;
   if (noDataReason !== undefined) return createUnknownValue(noDataReason, span);
   const intervals = getExpressionIntervals(planned.expression, context.histories, {
     ...span,
@@ -167,8 +152,7 @@ function measureStatistic(
   const numbers = intervals.flatMap(({ value, fromNs, toNs }) =>
     typeof value === 'number' ? [{ value, weightNs: toNs - fromNs }] : [],
   );
-  if (numbers.length === 0)
-    return createUnknownValue('the expression had no numeric value in this window', null);
+  if (numbers.length === 0) return createUnknownValue('the expression had no numeric value in this window', null);
   const value = computeStatistic(planned.form, numbers);
   return {
     value: value * unit.factor,
@@ -186,10 +170,7 @@ interface TimeWeightedValue {
 }
 
 /** Quantiles are time-weighted: the signal was at or below the result for that fraction of the known time. */
-function computeStatistic(
-  form: PlannedMeasure['form'],
-  numbers: readonly TimeWeightedValue[],
-): number {
+function computeStatistic(form: PlannedMeasure['form'], numbers: readonly TimeWeightedValue[]): number {
   const sorted = [...numbers].sort((a, b) => a.value - b.value);
   switch (form) {
     case 'min':
@@ -222,19 +203,14 @@ function quantile(sorted: readonly TimeWeightedValue[], fraction: number): numbe
 }
 
 /** Computes `value` at the end of its window. With `at`, the window is a single point in time. */
-function measurePointValue(
-  planned: PlannedMeasure,
-  context: CheckContext,
-  clock: ClockName,
-): MeasuredValue {
+function measurePointValue(planned: PlannedMeasure, context: CheckContext, clock: ClockName): MeasuredValue {
   const boundary = resolveBoundary(planned.window.to, context.times);
   if (!boundary.found) return createUnknownValue(boundary.reason, null);
   const atNs = boundary.atNs;
   const window = { fromNs: atNs, toNs: atNs };
   if (atNs > context.times.endNs) return createUnknownValue('the run ended before this time', null);
   const value = evaluateExpressionAt(planned.expression, context.histories, atNs);
-  if (value === null)
-    return createUnknownValue(explainMissingValue(planned.expression, context, atNs), window);
+  if (value === null) return createUnknownValue(explainMissingValue(planned.expression, context, atNs), window);
   const unit = getExpressionUnit(planned.expression, context.histories);
   return {
     value: toDisplayValue(value, unit),
@@ -272,14 +248,11 @@ function measureConvergence(
   if (event === undefined || boundary.atNs === Infinity)
     return createUnknownValue(`no fault or action started or ended at ${window.text}`, null);
   const span = { fromNs: event.fromNs, toNs: event.toNs };
-  const computeConvergence = context.histories.has(`${id}.way`)
-    ? computeFlowConvergence
-    : computeTableConvergence;
+  const computeConvergence = context.histories.has(`${id}.way`) ? computeFlowConvergence : computeTableConvergence;
   const { outcome, fullNs, resolutionNs } = computeConvergence(id, event, context);
   if (fullNs === null) {
     const period = `the ${formatNs(span.toNs - span.fromNs)} from ${window.text} to the next event or the end of the run`;
-    if (outcome === 'unknown')
-      return createUnknownValue(`${id} has incomplete data for ${period}`, span);
+    if (outcome === 'unknown') return createUnknownValue(`${id} has incomplete data for ${period}`, span);
     const status = STATUS_BY_OUTCOME[outcome] ?? 'unknown';
     return { ...createUnknownValue(explainMissingConvergence(id, outcome, period), span), status };
   }
@@ -294,10 +267,7 @@ function measureConvergence(
   };
 }
 
-function toDisplayValue(
-  value: NonNullable<SignalValue>,
-  unit: DisplayUnit,
-): number | boolean | string {
+function toDisplayValue(value: NonNullable<SignalValue>, unit: DisplayUnit): number | boolean | string {
   return typeof value === 'number' ? value * unit.factor : value;
 }
 

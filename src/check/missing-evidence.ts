@@ -40,8 +40,7 @@ const REQUIREMENTS: readonly EvidenceRequirement[] = [
     axis: 'log',
     question: 'whether the event log is complete',
     findMissingReason({ run, events, host, state }) {
-      const count = (type: RunEvent['type']): number =>
-        events.filter((event) => event.type === type).length;
+      const count = (type: RunEvent['type']): number => events.filter((event) => event.type === type).length;
       // A log without an end is already reported as truncated.
       if (count('run-ended') === 0) return undefined;
       if (state.damage !== undefined) return state.damage;
@@ -66,18 +65,14 @@ const REQUIREMENTS: readonly EvidenceRequirement[] = [
       const fileProblem = findHostFileProblem(logs);
       if (fileProblem !== undefined) return fileProblem;
       const isMeasured = run.clock === 'warp' || host.some(({ type }) => type === 'late');
-      return isMeasured || !runDeclaresRecord(run, 'pace')
-        ? undefined
-        : 'the engine recorded no timing data';
+      return isMeasured || !runDeclaresRecord(run, 'pace') ? undefined : 'the engine recorded no timing data';
     },
   },
   {
     axis: 'clean',
     question: 'whether cleanup succeeded',
     findMissingReason(logs) {
-      const when = new Set(
-        logs.host.flatMap((event) => (event.type === 'fingerprint' ? [event.when] : [])),
-      );
+      const when = new Set(logs.host.flatMap((event) => (event.type === 'fingerprint' ? [event.when] : [])));
       if (when.has('before') && when.has('after')) return findHostFileProblem(logs);
       return findHostFileProblem(logs) ?? 'the state of the host was not recorded';
     },

@@ -14,17 +14,12 @@ interface StepRecords {
 }
 
 /** Reports steps that ran but lack a mandatory log record, so that their effect is unknown. */
-export function findMissingStepRecords(
-  run: RunFile,
-  events: readonly RunEvent[],
-  times: RunTimes,
-): readonly string[] {
+export function findMissingStepRecords(run: RunFile, events: readonly RunEvent[], times: RunTimes): readonly string[] {
   const records = groupRecordsByStep(events);
   return run.plan.steps.flatMap((step) => {
     const stepTimes = times.steps.get(step.id);
     // A run that ended early may have ended during this step.
-    if (stepTimes === undefined || (stepTimes.endNs === null && times.reason !== 'completed'))
-      return [];
+    if (stepTimes === undefined || (stepTimes.endNs === null && times.reason !== 'completed')) return [];
     return listMissingRecords(step, records.get(step.id) ?? emptyRecords()).map((record) => {
       return `the log does not record ${record} of step '${step.id}'`;
     });
@@ -33,13 +28,11 @@ export function findMissingStepRecords(
 
 function listMissingRecords(step: PlannedStep, records: StepRecords): readonly string[] {
   const missing: string[] = [];
-  if (!records.boundaries.has('start') || !records.boundaries.has('end'))
-    missing.push('the start or end');
+  if (!records.boundaries.has('start') || !records.boundaries.has('end')) missing.push('the start or end');
   if (step.act !== undefined) return records.hasActionResult ? missing : [...missing, 'the result'];
   // `chaos why` removed the faults of this step.
   if (step.faults.length === 0) return missing;
-  if (!records.boundaries.has('on') || !records.boundaries.has('off'))
-    missing.push('the active period');
+  if (!records.boundaries.has('on') || !records.boundaries.has('off')) missing.push('the active period');
   for (const [index, { target, live: signalSelector }] of step.faults.entries()) {
     if (signalSelector !== undefined && !records.targets.has(index)) missing.push('the target');
     const isInNodes = target.endpoints.length > 0 || target.nodes !== undefined;

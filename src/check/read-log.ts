@@ -62,12 +62,10 @@ export class LogReader<T> {
       this.#partialLine = '';
       start = end + 1;
       this.#lineNumber += 1;
-      if (raw.trim() !== '' && !this.#parseLine(raw))
-        throw invalidLineError(this.#file, this.#lineNumber);
+      if (raw.trim() !== '' && !this.#parseLine(raw)) throw invalidLineError(this.#file, this.#lineNumber);
     }
     this.#partialLine += chunk.slice(start);
-    if (this.#partialLine.length > MAX_LINE_LENGTH)
-      throw invalidLineError(this.#file, this.#lineNumber + 1);
+    if (this.#partialLine.length > MAX_LINE_LENGTH) throw invalidLineError(this.#file, this.#lineNumber + 1);
   }
 
   /** Returns the records that were read before the input turned out to be damaged. */
@@ -91,8 +89,7 @@ export class LogReader<T> {
     const record = parseRecord(raw, this.#timeKey);
     if (record === undefined) return false;
     const mismatch = findShapeMismatch(record, this.#shapes);
-    if (mismatch !== undefined)
-      throw invalidFieldError(this.#file, { line: this.#lineNumber, raw, record, mismatch });
+    if (mismatch !== undefined) throw invalidFieldError(this.#file, { line: this.#lineNumber, raw, record, mismatch });
     for (const key in record) {
       const value = record[key];
       if (typeof value === 'string') record[key] = this.#intern(value);
@@ -120,9 +117,7 @@ function parseRecord(raw: string, timeKey: string): Record<string, unknown> | un
     const value: unknown = JSON.parse(raw);
     if (typeof value !== 'object' || value === null) return undefined;
     const record = value as Record<string, unknown>;
-    return typeof record[timeKey] === 'number' && typeof record['type'] === 'string'
-      ? record
-      : undefined;
+    return typeof record[timeKey] === 'number' && typeof record['type'] === 'string' ? record : undefined;
   } catch {
     return undefined;
   }
@@ -135,10 +130,7 @@ interface InvalidFieldInfo {
   readonly mismatch: ShapeMismatch;
 }
 
-function invalidFieldError(
-  file: string,
-  { line, raw, record, mismatch }: InvalidFieldInfo,
-): ChaosError {
+function invalidFieldError(file: string, { line, raw, record, mismatch }: InvalidFieldInfo): ChaosError {
   const { key, expected } = mismatch;
   const json = JSON.stringify(record[key]) as string | undefined;
   const excerpt = json !== undefined && json.length > 60 ? `${json.slice(0, 60)}...` : json;

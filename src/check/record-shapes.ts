@@ -64,8 +64,7 @@ function mapOf({ isValid, expected }: FieldValidator): FieldValidator {
 function objectWith(shapes: Readonly<Record<string, FieldValidator>>): FieldValidator {
   const entries = Object.entries(shapes);
   return {
-    isValid: (input) =>
-      isMap(input) && entries.every(([name, { isValid }]) => isValid(input[name])),
+    isValid: (input) => isMap(input) && entries.every(([name, { isValid }]) => isValid(input[name])),
     expected: `a map with ${entries.map(([name, { expected }]) => `${name} (${expected})`).join(', ')}`,
   };
 }
@@ -229,20 +228,13 @@ const HOST_EVENT_SHAPES: ShapesByRecordType<HostEvent> = {
 };
 
 /** The field validators for each record type. Records of other types are not validated. */
-export type RecordShapes = ReadonlyMap<
-  unknown,
-  readonly (readonly [key: string, shape: FieldValidator])[]
->;
+export type RecordShapes = ReadonlyMap<unknown, readonly (readonly [key: string, shape: FieldValidator])[]>;
 
 export const eventShapes: RecordShapes = toRecordShapes(EVENT_SHAPES);
 export const hostEventShapes: RecordShapes = toRecordShapes(HOST_EVENT_SHAPES);
 
-function toRecordShapes(
-  all: Readonly<Record<string, Readonly<Record<string, FieldValidator>>>>,
-): RecordShapes {
-  return new Map(
-    Object.entries(all).map(([type, fieldShapes]) => [type, Object.entries(fieldShapes)]),
-  );
+function toRecordShapes(all: Readonly<Record<string, Readonly<Record<string, FieldValidator>>>>): RecordShapes {
+  return new Map(Object.entries(all).map(([type, fieldShapes]) => [type, Object.entries(fieldShapes)]));
 }
 
 /** The first invalid field of a record. */

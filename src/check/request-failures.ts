@@ -11,11 +11,7 @@ import type { TimeSpan } from './value-intervals.ts';
  * Adds the exit codes and output of failed probe requests to a check's finding. Changes a pass to inconclusive if a
  * relevant request could not be evaluated.
  */
-export function withRequestFailures(
-  check: PlannedCheck,
-  finding: CheckFinding,
-  context: CheckContext,
-): CheckFinding {
+export function withRequestFailures(check: PlannedCheck, finding: CheckFinding, context: CheckContext): CheckFinding {
   const { outcome, window, violations, notes } = finding;
   if (window === null) return finding;
   if (outcome === 'pass') {
@@ -68,11 +64,8 @@ function findInconclusiveRequest(
       if (!isInconclusiveProblem(problem)) return false;
       // The `problem` signal has a value even for an inconclusive request. Without this rule,
       // `never: db.problem == "exit"` would pass although the program never ran.
-      const readsProblemSignal =
-        check.form !== 'eventually' && signals.includes(`${probe}.problem`);
-      return (
-        (readsProblemSignal && !check.text.includes(problem)) || (hasZeroBudget && unknownNs > 0)
-      );
+      const readsProblemSignal = check.form !== 'eventually' && signals.includes(`${probe}.problem`);
+      return (readsProblemSignal && !check.text.includes(problem)) || (hasZeroBudget && unknownNs > 0);
     });
 }
 

@@ -16,10 +16,7 @@ export function withResolvedTargets(run: RunFile, events: readonly RunEvent[]): 
   return { ...run, plan: { ...run.plan, steps } };
 }
 
-function resolveStepTargets(
-  step: PlannedStep,
-  targets: ReadonlyMap<string, TargetResolvedEvent>,
-): PlannedStep {
+function resolveStepTargets(step: PlannedStep, targets: ReadonlyMap<string, TargetResolvedEvent>): PlannedStep {
   const faults = step.faults.map((fault, index) => {
     const found = targets.get(`${step.id} ${String(index)}`);
     if (found === undefined || fault.live === undefined) return fault;

@@ -93,14 +93,7 @@ export interface Margin {
  * - unknown: there is no value.
  * - no-change, no-reroute, not-converged: a convergence measure has no value for this reason.
  */
-export const MEASURE_STATUSES = [
-  'exact',
-  'partial',
-  'unknown',
-  'no-change',
-  'no-reroute',
-  'not-converged',
-] as const;
+export const MEASURE_STATUSES = ['exact', 'partial', 'unknown', 'no-change', 'no-reroute', 'not-converged'] as const;
 export type MeasureStatus = (typeof MEASURE_STATUSES)[number];
 
 /** The value of one metric that the scenario defines under `measure:`. */

@@ -71,9 +71,7 @@ export function computeRunTimes(
     reason: ended?.reason ?? unloggedEnd.reason,
     message: ended === null ? unloggedEnd.message : (ended.message ?? null),
     skipped: run.noFaults ? findTriggeredSteps(run) : findSkippedSteps(events),
-    steps: run.noFaults
-      ? getPlannedStepTimes(run, endNs, ready)
-      : getActualStepTimes(events, endNs),
+    steps: run.noFaults ? getPlannedStepTimes(run, endNs, ready) : getActualStepTimes(events, endNs),
   };
 }
 
@@ -88,10 +86,7 @@ interface MutableStepTimes {
  * Reads the step times from the step boundary ('edge') events. A step covers all the time in which its faults may have
  * acted: from just before the first was applied until just after the last was removed.
  */
-function getActualStepTimes(
-  events: readonly RunEvent[],
-  endNs: number,
-): ReadonlyMap<string, StepTimes> {
+function getActualStepTimes(events: readonly RunEvent[], endNs: number): ReadonlyMap<string, StepTimes> {
   const inProgress = new Map<string, MutableStepTimes>();
   for (const event of events) {
     if (event.type !== 'edge' || event.edge === 'row') continue;
@@ -126,10 +121,7 @@ function findSkippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, stri
     events.flatMap((event) => {
       if (event.type !== 'skipped') return [];
       const unmet = (event.conditions ?? []).filter((condition) => condition.value !== true);
-      const suffix =
-        unmet.length === 0
-          ? ''
-          : `; when the wait ended: ${unmet.map(formatConditionState).join('; ')}`;
+      const suffix = unmet.length === 0 ? '' : `; when the wait ended: ${unmet.map(formatConditionState).join('; ')}`;
       return [[event.step, `${event.reason}${suffix}`] as const];
     }),
   );
@@ -141,14 +133,8 @@ function findTriggeredSteps(run: RunFile): ReadonlyMap<string, string> {
   return new Map(triggered.map(({ id }) => [id, 'triggers do not fire with --no-faults'] as const));
 }
 
-function getPlannedStepTimes(
-  run: RunFile,
-  endNs: number,
-  ready: boolean,
-): ReadonlyMap<string, StepTimes> {
-  const started = run.plan.steps.filter(
-    (step) => ready && step.starts === undefined && step.startNs <= endNs,
-  );
+function getPlannedStepTimes(run: RunFile, endNs: number, ready: boolean): ReadonlyMap<string, StepTimes> {
+  const started = run.plan.steps.filter((step) => ready && step.starts === undefined && step.startNs <= endNs);
   return new Map(started.map((step) => [step.id, toPlannedTimes(step, endNs)]));
 }
 
@@ -174,7 +160,5 @@ export function findNextFaultBoundary(
           { atNs: endNs ?? Infinity, text: `step '${id}' ended` },
         ],
   );
-  return boundaries
-    .filter(({ atNs }) => atNs > afterNs && atNs !== Infinity)
-    .sort((a, b) => a.atNs - b.atNs)[0];
+  return boundaries.filter(({ atNs }) => atNs > afterNs && atNs !== Infinity).sort((a, b) => a.atNs - b.atNs)[0];
 }

@@ -13,11 +13,7 @@ import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
  * Evaluates the built-in check `settled`: the conditions that must be true at the end of the run. An unmet condition
  * fails the check. If the run ended early, the check is inconclusive.
  */
-export function evaluateSettled(
-  run: RunFile,
-  events: readonly RunEvent[],
-  context: CheckContext,
-): CheckResult | null {
+export function evaluateSettled(run: RunFile, events: readonly RunEvent[], context: CheckContext): CheckResult | null {
   const { times } = context;
   const { settled, recovery } = run.plan;
   if (settled.length === 0) return null;
@@ -37,11 +33,7 @@ export function evaluateSettled(
       ...base,
       outcome: 'inconclusive',
       observed: 'not known',
-      notes: [
-        times.ready
-          ? `${describeRunEnd(times)} before this check was evaluated`
-          : explainNotReady(times),
-      ],
+      notes: [times.ready ? `${describeRunEnd(times)} before this check was evaluated` : explainNotReady(times)],
       window: null,
       violations: [],
     };
@@ -49,9 +41,7 @@ export function evaluateSettled(
   const window = { fromNs: settledEvent.t, toNs: settledEvent.t };
   if (settledEvent.holds) {
     const afterNs = settledEvent.t - getLastFaultEndNs(times);
-    const neededNs = Math.max(
-      ...settled.map((condition) => getStalenessNs(condition.expression, context)),
-    );
+    const neededNs = Math.max(...settled.map((condition) => getStalenessNs(condition.expression, context)));
     const isStale = afterNs < neededNs;
     const note = `evaluated only ${formatNs(afterNs)} after the last fault, but its signals lag by up to ${formatNs(neededNs)}: make 'recovery' longer`;
     return {

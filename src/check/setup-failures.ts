@@ -45,8 +45,7 @@ interface CommandFailure {
  * each command follows its error lines.
  */
 function parseFailures(message: string): readonly CommandFailure[] {
-  const [, command, output = ''] =
-    /^(.*?): (?:exit code \d+|SIG[A-Z]+)(?:: (.*))?$/s.exec(message) ?? [];
+  const [, command, output = ''] = /^(.*?): (?:exit code \d+|SIG[A-Z]+)(?:: (.*))?$/s.exec(message) ?? [];
   if (command !== undefined) return [{ text: message, command, output }];
   const failures: CommandFailure[] = [];
   let errorLines: string[] = [];

@@ -47,18 +47,13 @@ export function buildSignalHistories(
     if (event.type === 'signal-declared') {
       getOrCreateHistory(histories, event.signal).declared = event;
     } else if (event.type === 'signal') {
-      setValueFrom(
-        getOrCreateHistory(histories, event.signal),
-        event.since ?? event.t,
-        event.value,
-      );
+      setValueFrom(getOrCreateHistory(histories, event.signal), event.since ?? event.t, event.value);
     } else if (event.type === 'gap') {
       gaps.push({ source: event.source, fromNs: event.since, toNs: event.t });
     }
   }
   for (const gap of gaps) {
-    for (const history of findDependentSignals(histories, gap.source, observers))
-      markUnknown(history, gap);
+    for (const history of findDependentSignals(histories, gap.source, observers)) markUnknown(history, gap);
   }
   return histories;
 }
@@ -71,11 +66,7 @@ export function getSignalValueAt(history: SignalHistory | undefined, atNs: numbe
 }
 
 /** Returns whether the signal had a value at any time in the span. */
-export function wasEverKnown(
-  history: SignalHistory | undefined,
-  fromNs: number,
-  toNs: number,
-): boolean {
+export function wasEverKnown(history: SignalHistory | undefined, fromNs: number, toNs: number): boolean {
   if (history === undefined) return false;
   const first = Math.max(0, findLastChangeIndex(history.fromNs, fromNs));
   for (let i = first; i < history.fromNs.length; i += 1) {
@@ -89,18 +80,12 @@ export function wasEverKnown(
  * Lists signals that had no value, for example 'web.latency (the last request of web failed: refused)'. A probe whose
  * requests all fail has no latency, but it reports the reason.
  */
-export function formatUnknownSignals(
-  paths: readonly string[],
-  histories: SignalHistories,
-  toNs: number,
-): string {
+export function formatUnknownSignals(paths: readonly string[], histories: SignalHistories, toNs: number): string {
   const texts = paths.map((path) => {
     const [source = ''] = path.split('.');
     const problem = getSignalValueAt(histories.get(`${source}.problem`), toNs);
     const hasProblem = typeof problem === 'string' && problem !== 'none';
-    return hasProblem
-      ? `${path} (the last request of ${source} ${formatRequestFailure({ problem })})`
-      : path;
+    return hasProblem ? `${path} (the last request of ${source} ${formatRequestFailure({ problem })})` : path;
   });
   return formatList(texts);
 }
@@ -110,10 +95,7 @@ export function findLastChangeIndex(fromNs: readonly number[], atNs: number): nu
   return partitionPoint(fromNs, (stepNs) => stepNs > atNs) - 1;
 }
 
-function getOrCreateHistory(
-  histories: Map<string, MutableSignalHistory>,
-  name: string,
-): MutableSignalHistory {
+function getOrCreateHistory(histories: Map<string, MutableSignalHistory>, name: string): MutableSignalHistory {
   const existing = histories.get(name);
   if (existing !== undefined) return existing;
   const created: MutableSignalHistory = { name, declared: null, fromNs: [], values: [] };

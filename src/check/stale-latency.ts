@@ -35,9 +35,7 @@ export function rejectStaleLatencyPass(
     .filter((path) => wasNeverAnswered(getSignalOwner(path), span, context.histories));
   if (staleSignals.length === 0) return finding;
   // The other signals may decide the condition, as in `not ping.answered or ping.rtt < 1ms`.
-  const otherHistories = new Map(
-    [...context.histories].filter(([path]) => !staleSignals.includes(path)),
-  );
+  const otherHistories = new Map([...context.histories].filter(([path]) => !staleSignals.includes(path)));
   const intervalNs = Math.max(
     ...staleSignals.map((path) => getProbeIntervalNs(getSignalOwner(path), context.histories)),
   );
@@ -70,9 +68,7 @@ function passesWithSignals(
 }
 
 function getProbeIntervalNs(probe: string, histories: SignalHistories): number {
-  return (
-    (histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0) * INTERVAL_TOLERANCE_FACTOR
-  );
+  return (histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0) * INTERVAL_TOLERANCE_FACTOR;
 }
 
 function wasNeverAnswered(probe: string, span: TimeSpan, histories: SignalHistories): boolean {
@@ -81,9 +77,6 @@ function wasNeverAnswered(probe: string, span: TimeSpan, histories: SignalHistor
   const firstSentNs = span.fromNs + getProbeIntervalNs(probe, histories);
   return (
     intervals.some(({ value }) => value === false) &&
-    intervals.every(
-      ({ value, fromNs, toNs }) =>
-        value !== true || (fromNs === span.fromNs && toNs <= firstSentNs),
-    )
+    intervals.every(({ value, fromNs, toNs }) => value !== true || (fromNs === span.fromNs && toNs <= firstSentNs))
   );
 }

@@ -19,10 +19,7 @@ export interface ScheduleDelay {
 }
 
 /** Returns the largest delay of any step start or end ('edge' events) that has a fixed time in the plan. */
-export function findMostDelayedBoundary(
-  run: RunFile,
-  events: readonly RunEvent[],
-): ScheduleDelay | undefined {
+export function findMostDelayedBoundary(run: RunFile, events: readonly RunEvent[]): ScheduleDelay | undefined {
   const steps = new Map(run.plan.steps.map((step) => [step.id, step]));
   let worst: StepBoundaryEvent | undefined;
   for (const event of events) {

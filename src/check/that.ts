@@ -9,11 +9,7 @@ import {
   type CheckFinding,
 } from './check-context.ts';
 import { getSignalValueAt } from './signal-history.ts';
-import {
-  evaluateExpressionAt,
-  getResolutionNs,
-  getExpressionIntervals,
-} from './value-intervals.ts';
+import { evaluateExpressionAt, getResolutionNs, getExpressionIntervals } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatNs } from './format.ts';
 
@@ -39,9 +35,7 @@ export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFind
   const stalenessNs = getStalenessNs(check.expression, context);
   const nearbySpan = { fromNs: atNs - resolutionNs, toNs: atNs + stalenessNs, endNs: times.endNs };
   const nearbyIntervals = getExpressionIntervals(check.expression, histories, nearbySpan);
-  const isSteady = nearbyIntervals.every(
-    (interval) => interval.value === value || interval.value === null,
-  );
+  const isSteady = nearbyIntervals.every((interval) => interval.value === value || interval.value === null);
   const values = paths.map((path) => {
     const history = histories.get(path);
     return `${path} = ${formatSignalValue(getSignalValueAt(history, atNs), history?.declared?.valueType)}`;
@@ -52,9 +46,7 @@ export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFind
     margin: null,
     notes: isSteady
       ? []
-      : [
-          `the condition changed too close to this time, within the signal's resolution (${formatNs(stalenessNs)})`,
-        ],
+      : [`the condition changed too close to this time, within the signal's resolution (${formatNs(stalenessNs)})`],
     window,
     violations: isSteady && value !== true ? [window] : [],
     unknownNs: 0,

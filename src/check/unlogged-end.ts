@@ -18,9 +18,7 @@ export function isExternalSignal(signal: string | null): boolean {
 /** Describes which memory ran out, and how to increase it. */
 export function formatOutOfMemory({ guestMemoryMb, killed }: OutOfMemory): string {
   const killedSuffix =
-    killed.length === 0
-      ? ''
-      : `, and ${formatList(killed)} ${killed.length === 1 ? 'was' : 'were'} killed`;
+    killed.length === 0 ? '' : `, and ${formatList(killed)} ${killed.length === 1 ? 'was' : 'were'} killed`;
   if (guestMemoryMb === null) return `out of memory: the host has no free memory${killedSuffix}`;
   const suggestion = `needs: {memory: ${String(Math.round(guestMemoryMb / 512))}GB}`;
   return `out of memory: the lab needs more than the embedded kernel's ${String(guestMemoryMb)} MB${killedSuffix} (add '${suggestion}' to the scenario)`;
@@ -35,16 +33,12 @@ export function explainUnloggedEnd(
   const logFailure = host.find((event) => event.type === 'log-failed');
   if (logFailure !== undefined) return { reason: 'lab-failed', message: logFailure.message };
   const outOfMemory = host.find((event) => event.type === 'out-of-memory');
-  if (outOfMemory !== undefined)
-    return { reason: 'lab-failed', message: formatOutOfMemory(outOfMemory) };
+  if (outOfMemory !== undefined) return { reason: 'lab-failed', message: formatOutOfMemory(outOfMemory) };
   const killed = host.find((event) => event.type === 'killed');
-  if (killed !== undefined)
-    return { reason: 'truncated', message: `the run was killed: ${killed.reason}` };
+  if (killed !== undefined) return { reason: 'truncated', message: `the run was killed: ${killed.reason}` };
   const ended = host.findLast((event) => event.type === 'engine-ended');
   if (ended === undefined) {
-    const message = isGoingOn
-      ? 'the run is still in progress'
-      : 'the log is truncated: the run was killed';
+    const message = isGoingOn ? 'the run is still in progress' : 'the log is truncated: the run was killed';
     return { reason: 'truncated', message };
   }
   if (host.some((event) => event.type === 'stall')) {

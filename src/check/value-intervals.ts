@@ -1,11 +1,6 @@
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
-import {
-  findLastChangeIndex,
-  getSignalValueAt,
-  type SignalHistories,
-  type SignalHistory,
-} from './signal-history.ts';
+import { findLastChangeIndex, getSignalValueAt, type SignalHistories, type SignalHistory } from './signal-history.ts';
 
 /** A period in which an expression has one value. Null means unknown. */
 export interface ValueInterval {
@@ -52,29 +47,19 @@ export function getExpressionIntervals(
 }
 
 /** Returns the values of one signal in a span that was observed to its end. */
-export function getSignalIntervals(
-  path: string,
-  histories: SignalHistories,
-  span: TimeSpan,
-): readonly ValueInterval[] {
+export function getSignalIntervals(path: string, histories: SignalHistories, span: TimeSpan): readonly ValueInterval[] {
   const signal: Expression = { type: 'signal', path, offset: 0, length: 0 };
   return getExpressionIntervals(signal, histories, { ...span, endNs: span.toNs });
 }
 
 /** Returns the value of an expression at a given time. */
-export function evaluateExpressionAt(
-  expression: Expression,
-  histories: SignalHistories,
-  atNs: number,
-): SignalValue {
+export function evaluateExpressionAt(expression: Expression, histories: SignalHistories, atNs: number): SignalValue {
   return evaluate(expression, (path) => getSignalValueAt(histories.get(path), atNs));
 }
 
 /** Returns the coarsest resolution among an expression's signals, which is the timing precision of its changes. */
 export function getResolutionNs(expression: Expression, histories: SignalHistories): number {
-  const resolutions = getSignalPaths(expression).map(
-    (path) => histories.get(path)?.declared?.resolutionNs,
-  );
+  const resolutions = getSignalPaths(expression).map((path) => histories.get(path)?.declared?.resolutionNs);
   return Math.max(0, ...resolutions.map((resolutionNs) => resolutionNs ?? 0));
 }
 
@@ -118,19 +103,11 @@ function append(intervals: ValueInterval[], next: ValueInterval): void {
 }
 
 /** Returns the start of the span, and every time inside it at which one of the signals changes. */
-function getChangeTimes(
-  histories: readonly SignalHistory[],
-  fromNs: number,
-  toNs: number,
-): readonly number[] {
+function getChangeTimes(histories: readonly SignalHistory[], fromNs: number, toNs: number): readonly number[] {
   const times = new Set<number>();
   if (toNs > fromNs) times.add(fromNs);
   for (const history of histories) {
-    for (
-      let i = findLastChangeIndex(history.fromNs, fromNs) + 1;
-      i < history.fromNs.length;
-      i += 1
-    ) {
+    for (let i = findLastChangeIndex(history.fromNs, fromNs) + 1; i < history.fromNs.length; i += 1) {
       const at = history.fromNs[i] ?? Infinity;
       if (at >= toNs) break;
       times.add(at);

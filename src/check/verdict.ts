@@ -22,12 +22,9 @@ export function evaluateVerdict(
   times: RunTimes,
 ): VerdictAxis {
   const [setupFailure] = findSetupFailures(events);
-  const setupProblem =
-    setupFailure === undefined ? '' : `the lab setup was incomplete: ${setupFailure}`;
+  const setupProblem = setupFailure === undefined ? '' : `the lab setup was incomplete: ${setupFailure}`;
   if (!times.ready) {
-    const reason = [explainNeverReady(events, times), setupProblem]
-      .filter((text) => text !== '')
-      .join('; ');
+    const reason = [explainNeverReady(events, times), setupProblem].filter((text) => text !== '').join('; ');
     return { outcome: 'inconclusive', reason };
   }
   // A check that fails in an incomplete lab may pass in the intended one.
@@ -107,16 +104,13 @@ export function combineOutcomes({
   }
   // Missing evidence prevents a pass if it could hide a problem.
   const [verificationProblem] = dose.outcome === 'unknown' ? dose.problems : [];
-  const missingEvidence =
-    verificationProblem ?? (unknown.text === '' ? '' : `it is not known ${unknown.text}`);
-  if (missingEvidence !== '')
-    return { outcome: 'inconclusive', reason: `${verdict.reason}, but ${missingEvidence}` };
+  const missingEvidence = verificationProblem ?? (unknown.text === '' ? '' : `it is not known ${unknown.text}`);
+  if (missingEvidence !== '') return { outcome: 'inconclusive', reason: `${verdict.reason}, but ${missingEvidence}` };
   return { outcome: 'pass', reason: verdict.reason + describeIdleFaults(dose) };
 }
 
 /** Matches host problems that are not about its speed. */
-const NON_SPEED_PROBLEM_PATTERN =
-  /^(?:out of memory|the run was killed|the system clock|lab time stalled)/u;
+const NON_SPEED_PROBLEM_PATTERN = /^(?:out of memory|the run was killed|the system clock|lab time stalled)/u;
 
 function formatHostReason({ problems: [problem = ''], byLab }: HostAxis): string {
   if (NON_SPEED_PROBLEM_PATTERN.test(problem)) return problem;
@@ -137,8 +131,7 @@ function formatVerificationReason({ problems: [problem = ''] }: VerificationAxis
  * rate limit.
  */
 function describeIdleFaults({ idle, faults }: VerificationAxis): string {
-  const formatSteps = (steps: readonly string[]): string =>
-    formatList([...new Set(steps)].map((step) => `'${step}'`));
+  const formatSteps = (steps: readonly string[]): string => formatList([...new Set(steps)].map((step) => `'${step}'`));
   const belowLimit = faults.filter(
     ({ step, doses }) =>
       !idle.includes(step) &&
@@ -149,9 +142,7 @@ function describeIdleFaults({ idle, faults }: VerificationAxis): string {
     ...(idle.length === 0 ? [] : [`; no traffic hit the fault in ${formatSteps(idle)}`]),
     ...(belowLimit.length === 0
       ? []
-      : [
-          `; traffic stayed below the rate limit in ${formatSteps(belowLimit.map(({ step }) => step))}`,
-        ]),
+      : [`; traffic stayed below the rate limit in ${formatSteps(belowLimit.map(({ step }) => step))}`]),
   ].join('');
 }
 
@@ -192,16 +183,13 @@ function formatPassReason(checks: readonly CheckResult[]): string {
   if (checks.length === 0) return 'the scenario has no checks';
   const expectedFailures = checks.filter((check) => check.outcome === 'known');
   const total = formatCount(checks.length, 'check');
-  if (expectedFailures.length === 0)
-    return `${[total, 'both checks'][checks.length - 1] ?? `all ${total}`} passed`;
+  if (expectedFailures.length === 0) return `${[total, 'both checks'][checks.length - 1] ?? `all ${total}`} passed`;
   const passed = `${String(checks.length - expectedFailures.length)} of ${total} passed`;
   return `${passed}, ${formatCount(expectedFailures.length, 'expected failure')}${formatExpectedFailures(expectedFailures)}`;
 }
 
 /** Formats the part of a passing result that names its expected failures: `: "a" and "b"`. */
-export function formatExpectedFailures(
-  checks: readonly Pick<CheckResult, 'name' | 'outcome'>[],
-): string {
+export function formatExpectedFailures(checks: readonly Pick<CheckResult, 'name' | 'outcome'>[]): string {
   const names = checks.filter(({ outcome }) => outcome === 'known').map(({ name }) => `"${name}"`);
   return names.length === 0 ? '' : `: ${formatList(names)}`;
 }

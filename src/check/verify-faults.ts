@@ -27,9 +27,7 @@ function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): read
         getExpressionIntervals(expression, histories, range).every(({ value }) => value === null),
       );
       if (unevaluated === undefined) return [];
-      const reason =
-        explainMissingData(unevaluated.expression, context, span) ??
-        `${unevaluated.text} was unknown`;
+      const reason = explainMissingData(unevaluated.expression, context, span) ?? `${unevaluated.text} was unknown`;
       return [`${label} could not be evaluated: ${reason}`];
     });
   });
@@ -42,9 +40,7 @@ interface StepEndCondition {
 
 function getEndConditions({ id, guard, ends }: PlannedStep): readonly StepEndCondition[] {
   return [
-    ...(guard === undefined
-      ? []
-      : [{ label: `guard '${guard.name}' of step '${id}'`, conditions: guard.conditions }]),
+    ...(guard === undefined ? [] : [{ label: `guard '${guard.name}' of step '${id}'`, conditions: guard.conditions }]),
     ...(ends?.type === 'condition'
       ? [{ label: `the end condition of step '${id}'`, conditions: ends.conditions }]
       : []),
@@ -55,11 +51,7 @@ function getEndConditions({ id, guard, ends }: PlannedStep): readonly StepEndCon
  * Verifies that every fault had its configured effect, using the measurements in the `dose` events. A fault that was
  * not injected, or whose measured effect is wrong, makes the run inconclusive.
  */
-export function verifyFaults(
-  run: RunFile,
-  events: readonly RunEvent[],
-  context: CheckContext,
-): VerificationAxis {
+export function verifyFaults(run: RunFile, events: readonly RunEvent[], context: CheckContext): VerificationAxis {
   const { times } = context;
   const measurements = events.filter((event) => event.type === 'dose');
   const nodeFaultEvents = events.filter((event) => event.type === 'node-fault');
@@ -68,9 +60,7 @@ export function verifyFaults(
       const faultMeasurements = measurements.filter(
         (measurement) => measurement.step === step.id && measurement.fault === index,
       );
-      const nodeEvents = nodeFaultEvents.filter(
-        (event) => event.step === step.id && event.fault === index,
-      );
+      const nodeEvents = nodeFaultEvents.filter((event) => event.step === step.id && event.fault === index);
       return toFaultResult({
         step,
         fault,
@@ -97,21 +87,12 @@ export function verifyFaults(
     return { outcome: 'not-delivered', problems: [...problems, ...noEffect], idle, faults };
   }
   const uncertainties = times.hasEnd
-    ? [
-        ...findMissingStepRecords(run, events, times),
-        ...findUnevaluatedEndConditions(run, context),
-        ...noEffect,
-      ]
+    ? [...findMissingStepRecords(run, events, times), ...findUnevaluatedEndConditions(run, context), ...noEffect]
     : [];
-  if (uncertainties.length > 0)
-    return { outcome: 'unknown', problems: uncertainties, idle, faults };
+  if (uncertainties.length > 0) return { outcome: 'unknown', problems: uncertainties, idle, faults };
   if (faults.length === 0) return { outcome: 'not-asked', problems, idle, faults };
-  const isMeasured = faults.some((fault) =>
-    fault.doses.some((measurement) => measurement.judged === 'as-asked'),
-  );
-  const expected = faults.filter(
-    (fault) => fault.window !== null || !times.skipped.has(fault.step),
-  );
+  const isMeasured = faults.some((fault) => fault.doses.some((measurement) => measurement.judged === 'as-asked'));
+  const expected = faults.filter((fault) => fault.window !== null || !times.skipped.has(fault.step));
   const isApplied = expected.every((fault) => fault.window !== null);
   return { outcome: isMeasured || isApplied ? 'delivered' : 'unknown', problems, idle, faults };
 }
@@ -137,9 +118,7 @@ function sawNoTraffic({ doses }: FaultResult): boolean {
  */
 function findNoEffectReasons(nodeEvents: readonly NodeFaultEvent[]): readonly string[] {
   const [first, ...others] = nodeEvents.filter(({ edge }) => edge === 'off');
-  return (first?.unheeded ?? []).filter((reason) =>
-    others.every(({ unheeded = [] }) => unheeded.includes(reason)),
-  );
+  return (first?.unheeded ?? []).filter((reason) => others.every(({ unheeded = [] }) => unheeded.includes(reason)));
 }
 
 type PlannedStepFault = PlannedStep['faults'][number];
@@ -154,15 +133,7 @@ interface FaultResultInput {
   readonly times: RunTimes;
 }
 
-function toFaultResult({
-  step,
-  fault,
-  index,
-  measurements,
-  nodeEvents,
-  run,
-  times,
-}: FaultResultInput): FaultResult {
+function toFaultResult({ step, fault, index, measurements, nodeEvents, run, times }: FaultResultInput): FaultResult {
   const stepTimes = run.noFaults ? undefined : times.steps.get(step.id);
   const { topology } = run.plan;
   const activeNs = totalNs(stepTimes?.active ?? []);
@@ -172,19 +143,13 @@ function toFaultResult({
     kind: fault.kind,
     describe: step.describeEach?.[index] ?? step.describe,
     target: formatTarget(fault, topology),
-    window:
-      stepTimes === undefined
-        ? null
-        : { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs },
-    doses: measurements.map((measurement) =>
-      verifyMeasurement(measurement, activeNs, measurements, run),
-    ),
+    window: stepTimes === undefined ? null : { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs },
+    doses: measurements.map((measurement) => verifyMeasurement(measurement, activeNs, measurements, run)),
     acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
     failures: nodeEvents.flatMap(({ problems }) => problems),
     unheeded: findNoEffectReasons(nodeEvents),
     needsFrames:
-      faultKinds[fault.kind]?.ofClass?.(fault.params) === true &&
-      measurements.every(({ near = 0 }) => near === 0),
+      faultKinds[fault.kind]?.ofClass?.(fault.params) === true && measurements.every(({ near = 0 }) => near === 0),
   };
 }
 
@@ -224,9 +189,7 @@ function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[]
     const [first] = repetitions;
     if (first === undefined) return [];
     const { step, describe } = first;
-    const noEffect = first.unheeded.filter((reason) =>
-      repetitions.every(({ unheeded }) => unheeded.includes(reason)),
-    );
+    const noEffect = first.unheeded.filter((reason) => repetitions.every(({ unheeded }) => unheeded.includes(reason)));
     return [
       // No frame matched the fault's filter.
       ...(repetitions.every((fault) => fault.needsFrames && sawNoTraffic(fault))

@@ -52,9 +52,7 @@ export function verifyMeasurement(
  * The systematic error allowed for values derived from timestamps, which reflects the accuracy of timers and
  * timestamps. It has a part relative to the configured value, and an absolute part.
  */
-const TOLERANCES: Readonly<
-  Record<string, { readonly ratio: number; readonly slackFactor: 0 | 1 }>
-> = {
+const TOLERANCES: Readonly<Record<string, { readonly ratio: number; readonly slackFactor: 0 | 1 }>> = {
   delay: { ratio: 0.01, slackFactor: 1 },
   jitter: { ratio: 0.05, slackFactor: 1 },
   rate: { ratio: 0.02, slackFactor: 0 },
@@ -72,17 +70,11 @@ function verifyTimedQuantity(
 ): VerificationResult['judged'] {
   const { asked: configured, measured, interval, quantity, seen: frameCount } = measurement;
   const tolerance = TOLERANCES[quantity];
-  if (
-    configured === null ||
-    measured === null ||
-    interval === undefined ||
-    tolerance === undefined
-  ) {
+  if (configured === null || measured === null || interval === undefined || tolerance === undefined) {
     const sameDirection = allMeasurements.filter((other) => isSameDirection(other, measurement));
     // This quantity is measured on a sample of frames, which may be empty. So also check the other measurements, whose
     // nftables counters see every frame.
-    if (frameCount === 0 && sameDirection.every((other) => other.seen === 0))
-      return 'nothing-met-it';
+    if (frameCount === 0 && sameDirection.every((other) => other.seen === 0)) return 'nothing-met-it';
     return quantity === 'rate' ? 'not-reached' : 'not-counted';
   }
   const allowed = configured * tolerance.ratio + tolerance.slackFactor * TIMER_SLACK_NS[clock];
@@ -91,10 +83,7 @@ function verifyTimedQuantity(
 }
 
 /** Returns whether frames that should have been rejected were dropped without notifying the sender. */
-function wasDroppedSilently(
-  rejectMeasurement: FaultVerificationEvent,
-  other: FaultVerificationEvent,
-): boolean {
+function wasDroppedSilently(rejectMeasurement: FaultVerificationEvent, other: FaultVerificationEvent): boolean {
   return isSameDirection(rejectMeasurement, other) && other.quantity === 'loss' && other.hit > 0;
 }
 
@@ -110,28 +99,22 @@ function isSameDirection(a: FaultVerificationEvent, b: FaultVerificationEvent): 
  * - half a percentage point
  * The standard error is that of the configured ratio, so it is zero for a ratio of 0 or 1.
  */
-function verifyCountedQuantity(
-  measurement: FaultVerificationEvent,
-  activeNs: number,
-): VerificationResult['judged'] {
+function verifyCountedQuantity(measurement: FaultVerificationEvent, activeNs: number): VerificationResult['judged'] {
   const { asked: configured, measured, seen: frameCount, quantity, dependence } = measurement;
   // A carrier loss cannot be verified by counting frames, because usually none are sent. The log records the link state
   // that was read back instead.
   if (quantity === 'carrier') return 'not-counted';
   // 'heeded' is the fraction of notified senders that reacted. Only a few are notified, so all of them must react.
   if (quantity === 'heeded') return measured === 1 ? 'as-asked' : 'off';
-  if (configured === null || measured === null)
-    return frameCount === 0 ? 'nothing-met-it' : 'not-counted';
+  if (configured === null || measured === null) return frameCount === 0 ? 'nothing-met-it' : 'not-counted';
   if (frameCount === 0) return 'nothing-met-it';
   const deviation = Math.abs(measured - configured);
   // 'sent' is the rate of injected frames, which is exact to one frame. A deviation means that a thread was late or a
   // storm was stopped.
-  if (quantity === 'sent')
-    return deviation <= configured / 100 + 1e9 / activeNs ? 'as-asked' : 'off';
+  if (quantity === 'sent') return deviation <= configured / 100 + 1e9 / activeNs ? 'as-asked' : 'off';
   const n = effectiveSampleSize(frameCount, dependence, activeNs);
   const samplingError = 4 * Math.sqrt((configured * (1 - configured)) / n);
-  const allowed =
-    Math.min(configured, 1 - configured) / 10 + samplingError + 1 / frameCount + 0.005;
+  const allowed = Math.min(configured, 1 - configured) / 10 + samplingError + 1 / frameCount + 0.005;
   return deviation <= allowed ? 'as-asked' : 'off';
 }
 

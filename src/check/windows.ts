@@ -7,8 +7,7 @@ import type { RunTimes } from './run-times.ts';
  * was observed.
  */
 export type ResolvedBoundary =
-  | { readonly found: true; readonly atNs: number }
-  | { readonly found: false; readonly reason: string };
+  { readonly found: true; readonly atNs: number } | { readonly found: false; readonly reason: string };
 
 export type ResolvedWindow =
   | { readonly found: true; readonly fromNs: number; readonly toNs: number }
@@ -36,9 +35,7 @@ export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedW
 
 /** Explains a run that never reached the ready state. If the log is incomplete, the lab may have become ready later. */
 export function explainNotReady({ hasEnd }: RunTimes): string {
-  return hasEnd
-    ? 'the lab never became ready'
-    : 'the log ends before it shows that the lab was ready';
+  return hasEnd ? 'the lab never became ready' : 'the log ends before it shows that the lab was ready';
 }
 
 /** Resolves a window boundary to lab time, or explains why it does not exist in this run. */

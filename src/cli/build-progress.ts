@@ -21,9 +21,7 @@ async function createProgressBar(io: Io): Promise<BuildListener & Disposable> {
       io.err(`kernel: ${line}\n`);
     },
     onProgress: (completedFraction, remainingMs) =>
-      liveLine(
-        `kernel: ${formatBar(completedFraction)} ${formatBuildProgress(completedFraction, remainingMs)}`,
-      ),
+      liveLine(`kernel: ${formatBar(completedFraction)} ${formatBuildProgress(completedFraction, remainingMs)}`),
     [Symbol.dispose]: () => liveLine.clear(),
   };
 }

@@ -26,12 +26,7 @@ export function checkOptionWords(command: CommandSyntax, argv: readonly string[]
       throw new ChaosError('usage', `${flag} does not take a value`, { hint: `use ${flag} alone` });
     }
     const next = argv[index + 1];
-    if (
-      type !== 'boolean' &&
-      value === undefined &&
-      next !== undefined &&
-      DASHED_VALUE.test(next)
-    ) {
+    if (type !== 'boolean' && value === undefined && next !== undefined && DASHED_VALUE.test(next)) {
       words.push(`${flag}=${next}`);
       index++;
     } else words.push(word);
@@ -48,7 +43,6 @@ function findOption(command: CommandSyntax, flag: string): OptionSpec {
   if (flag === '--help') throw new ChaosError('usage', '--help does not take a value');
   const names = [...Object.keys(command.options), 'help'];
   throw new ChaosError('usage', `unknown option ${flag}`, {
-    hint:
-      topologyOptionHint(flag, command) ?? didYouMean(flag.replace(/^-+/u, ''), names, formatFlag),
+    hint: topologyOptionHint(flag, command) ?? didYouMean(flag.replace(/^-+/u, ''), names, formatFlag),
   });
 }

@@ -1,11 +1,5 @@
 import type { LabHost } from '../remote/client/lab-host.ts';
-import type {
-  CommandSyntax,
-  OptionSpecs,
-  OptionValues,
-  PositionalSpec,
-  PositionalValues,
-} from './arguments.ts';
+import type { CommandSyntax, OptionSpecs, OptionValues, PositionalSpec, PositionalValues } from './arguments.ts';
 import type { Io } from './io.ts';
 import { labHostOptionSpecs, type LabHostSupport } from './lab-host-options.ts';
 
@@ -28,15 +22,9 @@ export interface Command<A = unknown> extends CommandSyntax, LabHostSupport {
  * Defines a command, and infers the type of its parsed arguments from their declarations. The return type omits the
  * argument type, so that all commands fit into one table.
  */
-export function defineCommand<
-  const P extends readonly PositionalSpec[],
-  const O extends OptionSpecs,
->(
+export function defineCommand<const P extends readonly PositionalSpec[], const O extends OptionSpecs>(
   command: CommandSyntax<P, O> &
-    Omit<
-      Command<PositionalValues<P> & OptionValues<O> & { readonly rest: readonly string[] }>,
-      keyof CommandSyntax
-    >,
+    Omit<Command<PositionalValues<P> & OptionValues<O> & { readonly rest: readonly string[] }>, keyof CommandSyntax>,
 ): Command {
   return { ...command, options: { ...command.options, ...labHostOptionSpecs(command) } };
 }

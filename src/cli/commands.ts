@@ -2,8 +2,7 @@ import type { CommandEntry } from './command.ts';
 
 const LAB_COMMANDS: CommandEntry = {
   name: 'lab',
-  about:
-    'manage labs manually: up, down, graph, exec, shell, list, import, lock, containerlab, images',
+  about: 'manage labs manually: up, down, graph, exec, shell, list, import, lock, containerlab, images',
   commands: [
     {
       name: 'up',
@@ -225,7 +224,6 @@ export const commands: readonly CommandEntry[] = [
   {
     name: 'completion',
     about: 'print a completion script for bash, zsh or fish',
-    load: async () =>
-      (await import('./command/completion.ts')).createCompletionCommand(() => commands),
+    load: async () => (await import('./command/completion.ts')).createCompletionCommand(() => commands),
   },
 ];

@@ -93,10 +93,7 @@ export const nodeArgument = {
 } as const satisfies PositionalSpec;
 
 /** Parses `--set a=1 --set b=2` into a map. A repeated name is an error. */
-export function parseAssignments(
-  assignments: readonly string[],
-  option = '--set',
-): Readonly<Record<string, string>> {
+export function parseAssignments(assignments: readonly string[], option = '--set'): Readonly<Record<string, string>> {
   const values = new Map<string, string>();
   for (const text of assignments) {
     const separator = text.indexOf('=');

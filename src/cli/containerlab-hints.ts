@@ -29,13 +29,9 @@ const EQUIVALENT_COMMANDS: readonly (readonly [verbs: readonly string[], hint: H
   [['version'], () => 'chaos --version'],
   [
     ['start', 'stop', 'restart'],
-    (args) =>
-      `${formatUpHint(args)} and ${formatDownHint(args)} for a lab, or the node-stop fault for a node`,
+    (args) => `${formatUpHint(args)} and ${formatDownHint(args)} for a lab, or the node-stop fault for a node`,
   ],
-  [
-    ['tools', 'netem'],
-    () => 'the impair fault in a scenario instead of tools netem (see chaos list faults)',
-  ],
+  [['tools', 'netem'], () => 'the impair fault in a scenario instead of tools netem (see chaos list faults)'],
 ];
 
 /**
@@ -58,14 +54,10 @@ export function containerlabHint(verb: string, argv: readonly string[]): string 
 }
 
 /** Returns a hint for containerlab's -t option on a chaos command, or undefined for any other option. */
-export function topologyOptionHint(
-  flag: string,
-  { positionals, options }: CommandSyntax,
-): string | undefined {
+export function topologyOptionHint(flag: string, { positionals, options }: CommandSyntax): string | undefined {
   if (!TOPOLOGY_OPTIONS.includes(flag)) return undefined;
   if (positionals.some(({ name }) => name === 'file')) return `give the file without ${flag}`;
   const listHint = 'chaos lab list shows the names of running labs';
-  if (positionals.some(({ name }) => name === 'lab'))
-    return `give the lab's name instead of its file (${listHint})`;
+  if (positionals.some(({ name }) => name === 'lab')) return `give the lab's name instead of its file (${listHint})`;
   return Object.hasOwn(options, 'lab') ? `select the lab with --lab NAME (${listHint})` : undefined;
 }

@@ -8,20 +8,14 @@ const MAX_EVENT_DELAY_NS = 500e6;
 const MAX_EVENT_LENGTH = 300;
 
 /** Formats the moment at which the replay stops: '41 s, near the end of step "deaf"'. */
-export function formatDebugMoment({
-  moment: { atNs, description, isBeforeReady },
-}: DebugTarget): string {
+export function formatDebugMoment({ moment: { atNs, description, isBeforeReady } }: DebugTarget): string {
   if (isBeforeReady) return description;
   return description === '' ? formatNs(atNs) : `${formatNs(atNs)}, ${description}`;
 }
 
 /** Returns the lines that `chaos debug` prints before the shell opens. */
 export function formatDebugSummary(target: DebugTarget, replay: PausedReplay): readonly string[] {
-  return [
-    formatStopLine(target, replay),
-    ...formatActiveFaults(replay),
-    ...formatComparison(target, replay),
-  ];
+  return [formatStopLine(target, replay), ...formatActiveFaults(replay), ...formatComparison(target, replay)];
 }
 
 function formatStopLine(target: DebugTarget, { isReady }: PausedReplay): string {
@@ -51,9 +45,7 @@ function formatComparison(target: DebugTarget, replay: PausedReplay): readonly s
   }
   const { equalCount, difference } = replay.comparison;
   if (difference === undefined) {
-    return [
-      `Events match the stored run: all ${formatCount(equalCount, 'event')} up to this moment.`,
-    ];
+    return [`Events match the stored run: all ${formatCount(equalCount, 'event')} up to this moment.`];
   }
   const { atNs, stored, replayed } = difference;
   return [
@@ -64,11 +56,7 @@ function formatComparison(target: DebugTarget, replay: PausedReplay): readonly s
   ];
 }
 
-function explainDifference(
-  target: DebugTarget,
-  replay: PausedReplay,
-  atNs: number,
-): readonly string[] {
+function explainDifference(target: DebugTarget, replay: PausedReplay, atNs: number): readonly string[] {
   const { repeats } = target.rerun;
   const changes = describeBuildDifferences(repeats, replay.run);
   if (changes.length > 0) return ['The build has changed since the stored run:', ...changes];

@@ -26,12 +26,7 @@ async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
     io.err(formatMainHelp());
     return EXIT.usage;
   }
-  const entry = findEntry(
-    name,
-    commands,
-    'command',
-    containerlabHint(name, rest) ?? getSubcommandHint(name),
-  );
+  const entry = findEntry(name, commands, 'command', containerlabHint(name, rest) ?? getSubcommandHint(name));
   if (!('commands' in entry)) return runCommand(entry.name, await entry.load(), rest, io);
   const [subcommand, ...subcommandArgs] = rest;
   if (subcommand === undefined || subcommand === '--help' || subcommand === '-h') {
@@ -39,12 +34,7 @@ async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
     return subcommand === undefined ? EXIT.usage : EXIT.pass;
   }
   const hint = entry.name === 'lab' ? containerlabHint(subcommand, subcommandArgs) : undefined;
-  const leaf: CommandLeaf = findEntry(
-    subcommand,
-    entry.commands,
-    `"chaos ${entry.name}" command`,
-    hint,
-  );
+  const leaf: CommandLeaf = findEntry(subcommand, entry.commands, `"chaos ${entry.name}" command`, hint);
   return runCommand(`${entry.name} ${leaf.name}`, await leaf.load(), subcommandArgs, io);
 }
 
@@ -71,12 +61,7 @@ function findEntry<E extends CommandEntry>(
   });
 }
 
-async function runCommand(
-  path: string,
-  command: Command,
-  argv: readonly string[],
-  io: Io,
-): Promise<number> {
+async function runCommand(path: string, command: Command, argv: readonly string[], io: Io): Promise<number> {
   const { ownArgs } = splitRest(command, argv);
   if (ownArgs.includes('--help') || ownArgs.includes('-h')) {
     io.out(formatCommandHelp(path, command));

@@ -54,10 +54,7 @@ export function exitCodeForError(code: ErrorCode): number {
   }
 }
 
-export function exitCodeForOutcome(
-  outcome: Outcome,
-  options: { readonly allowInconclusive: boolean },
-): number {
+export function exitCodeForOutcome(outcome: Outcome, options: { readonly allowInconclusive: boolean }): number {
   switch (outcome) {
     case 'pass':
       return EXIT.pass;

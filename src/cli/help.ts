@@ -40,11 +40,7 @@ export function formatCommandHelp(path: string, command: Command): string {
   const lines = [command.about, '', `Usage: ${usage}${rest}`];
   if (command.positionals.length > 0) {
     lines.push('', 'Arguments:');
-    lines.push(
-      ...formatColumns(
-        command.positionals.map((p) => [p.name.toUpperCase(), describePositional(p)]),
-      ),
-    );
+    lines.push(...formatColumns(command.positionals.map((p) => [p.name.toUpperCase(), describePositional(p)])));
   }
   lines.push('', 'Options:', ...formatColumns(options));
   if (command.examples.length > 0) {
@@ -75,8 +71,6 @@ function describePositional(spec: PositionalSpec): string {
 function formatColumns(rows: readonly (readonly string[])[]): string[] {
   const width = Math.min(30, Math.max(...rows.map(([left = '']) => left.length)));
   return rows.map(([left = '', right = '']) =>
-    left.length > width
-      ? `  ${left}\n  ${' '.repeat(width)}  ${right}`
-      : `  ${left.padEnd(width)}  ${right}`,
+    left.length > width ? `  ${left}\n  ${' '.repeat(width)}  ${right}` : `  ${left.padEnd(width)}  ${right}`,
   );
 }

@@ -28,10 +28,8 @@ export function isLiveTerminal({ errIsTty, env }: Io): boolean {
 
 export function createProcessIo(): Io {
   return {
-    out: (text) =>
-      void process.stdout.write(formatForStream(replaceControlCharacters(text), process.stdout)),
-    err: (text) =>
-      void process.stderr.write(formatForStream(replaceControlCharacters(text), process.stderr)),
+    out: (text) => void process.stdout.write(formatForStream(replaceControlCharacters(text), process.stdout)),
+    err: (text) => void process.stderr.write(formatForStream(replaceControlCharacters(text), process.stderr)),
     writeRaw: (text) => void process.stdout.write(formatForStream(text, process.stdout)),
     outIsTty: process.stdout.isTTY,
     errIsTty: process.stderr.isTTY,
@@ -67,7 +65,5 @@ function formatForStream(text: string, { isTTY, columns }: NodeJS.WriteStream): 
  * and `##[name]` anywhere. The escapes do not change the meaning of JSON output.
  */
 function escapeWorkflowCommands(text: string): string {
-  return text
-    .replaceAll(/^([^\S\n]*)::(?=[a-z].*::)/gimu, '$1\\u003a:')
-    .replaceAll('##[', '##\\u005b');
+  return text.replaceAll(/^([^\S\n]*)::(?=[a-z].*::)/gimu, '$1\\u003a:').replaceAll('##[', '##\\u005b');
 }

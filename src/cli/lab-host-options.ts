@@ -39,8 +39,7 @@ const CONNECTION_OPTIONS = {
   heartbeat: {
     type: 'string',
     value: 'DURATION',
-    about:
-      'with --on: treat the connection as lost if no heartbeat arrives in this time (default: 30s)',
+    about: 'with --on: treat the connection as lost if no heartbeat arrives in this time (default: 30s)',
     schema: duration({ min: 2 * NS_PER_S, max: 3600 * NS_PER_S }),
   },
 } as const satisfies OptionSpecs;
@@ -77,9 +76,9 @@ export function splitLabHostOptions(
   } = parsed;
   if (name === undefined) {
     if (command.requiresLabHost) throw new ChaosError('usage', '--on: a lab host is required');
-    const option = (
-      ['install', 'detach', 'ssh-config', 'heartbeat', 'remote-reports'] as const
-    ).find((key) => parsed[key] !== undefined && parsed[key] !== false);
+    const option = (['install', 'detach', 'ssh-config', 'heartbeat', 'remote-reports'] as const).find(
+      (key) => parsed[key] !== undefined && parsed[key] !== false,
+    );
     if (option === undefined) return { args, labHost: undefined };
     throw new ChaosError('usage', `--${option} requires a lab host`, {
       hint: 'add --on USER@HOST',

@@ -1,21 +1,12 @@
 import yargs from 'yargs';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
-import {
-  formatFlag,
-  type CommandSyntax,
-  type OptionSpec,
-  type OptionSpecs,
-  type OptionValues,
-} from './arguments.ts';
+import { formatFlag, type CommandSyntax, type OptionSpec, type OptionSpecs, type OptionValues } from './arguments.ts';
 import { checkOptionWords } from './check-option-words.ts';
 import { USER_ERROR_MESSAGES } from '../scenario/issue-messages.ts';
 
 /** Parses and validates the arguments of a command. yargs alone would accept `--seed` without a value, or twice. */
-export function parseArgv(
-  command: CommandSyntax,
-  argv: readonly string[],
-): Record<string, unknown> {
+export function parseArgv(command: CommandSyntax, argv: readonly string[]): Record<string, unknown> {
   const { ownArgs, rest } = splitRest(command, argv);
   const options = readOptions(command, ownArgs);
   return {
@@ -33,8 +24,7 @@ export function readOptionValues<O extends OptionSpecs>(
   const values: Record<string, unknown> = {};
   for (const [name, spec] of Object.entries(specs)) {
     const defaultValue = { boolean: false, list: [], string: spec.default }[spec.type];
-    const value =
-      options[name] === undefined ? defaultValue : parseOptionValue(name, spec, options[name]);
+    const value = options[name] === undefined ? defaultValue : parseOptionValue(name, spec, options[name]);
     if (value !== undefined) values[name] = value;
   }
   return values as OptionValues<O>;
@@ -55,14 +45,10 @@ export function splitRest(
     if (word === '--') return { ownArgs: argv.slice(0, index), rest: argv.slice(index + 1) };
     const [flag = '', value] = word.split('=', 2);
     const name = /^--?(.+)$/u.exec(flag)?.[1];
-    const option =
-      name !== undefined && Object.hasOwn(command.options, name)
-        ? command.options[name]
-        : undefined;
+    const option = name !== undefined && Object.hasOwn(command.options, name) ? command.options[name] : undefined;
     if (option !== undefined) {
       if (option.type !== 'boolean' && value === undefined) index += 1;
-    } else if (missingPositionals === 0)
-      return { ownArgs: argv.slice(0, index), rest: argv.slice(index) };
+    } else if (missingPositionals === 0) return { ownArgs: argv.slice(0, index), rest: argv.slice(index) };
     else if (name === undefined) missingPositionals -= 1;
   }
   return { ownArgs: argv, rest: [] };
@@ -114,10 +100,8 @@ function parseOptionValue(name: string, spec: OptionSpec, value: unknown): unkno
   if (spec.type === 'boolean') return value;
   if (values.length === 0) throw new ChaosError('usage', `${flag} needs a value`);
   const parsed = values.map((text) => {
-    if (typeof text !== 'string' || text === '')
-      throw new ChaosError('usage', `${flag} needs a value`);
-    if (spec.choices !== undefined && !spec.choices.includes(text))
-      throw invalidChoiceError(flag, text, spec.choices);
+    if (typeof text !== 'string' || text === '') throw new ChaosError('usage', `${flag} needs a value`);
+    if (spec.choices !== undefined && !spec.choices.includes(text)) throw invalidChoiceError(flag, text, spec.choices);
     if (spec.schema === undefined) return text;
     const result = spec.schema.safeParse(text, USER_ERROR_MESSAGES);
     if (result.success) return result.data;
@@ -126,20 +110,15 @@ function parseOptionValue(name: string, spec: OptionSpec, value: unknown): unkno
   return spec.type === 'list' ? parsed : parsed[0];
 }
 
-function readPositionals(
-  command: CommandSyntax,
-  words: readonly string[],
-): Record<string, unknown> {
+function readPositionals(command: CommandSyntax, words: readonly string[]): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   let index = 0;
   for (const spec of command.positionals) {
     const consumed = spec.many === true ? words.slice(index) : words.slice(index, index + 1);
     index += consumed.length;
-    if (consumed.includes(''))
-      throw new ChaosError('usage', `the argument ${spec.name.toUpperCase()} is empty`);
+    if (consumed.includes('')) throw new ChaosError('usage', `the argument ${spec.name.toUpperCase()} is empty`);
     if (consumed.length === 0 && spec.required) {
-      const expected =
-        spec.choices === undefined ? spec.about : `one of ${spec.choices.join(', ')}`;
+      const expected = spec.choices === undefined ? spec.about : `one of ${spec.choices.join(', ')}`;
       throw new ChaosError('usage', `missing argument ${spec.name.toUpperCase()}: ${expected}`);
     }
     for (const word of consumed) {
@@ -151,19 +130,12 @@ function readPositionals(
     else if (consumed.length > 0) values[spec.name] = consumed[0];
     else if (spec.default !== undefined) values[spec.name] = spec.default;
   }
-  if (index < words.length)
-    throw new ChaosError('usage', `unexpected argument: ${words[index] ?? ''}`);
+  if (index < words.length) throw new ChaosError('usage', `unexpected argument: ${words[index] ?? ''}`);
   return values;
 }
 
-function invalidChoiceError(
-  subject: string,
-  value: string,
-  choices: readonly string[],
-): ChaosError {
-  return new ChaosError(
-    'usage',
-    `${subject}: ${JSON.stringify(value)} is not one of ${choices.join(', ')}`,
-    { hint: didYouMean(value, choices) },
-  );
+function invalidChoiceError(subject: string, value: string, choices: readonly string[]): ChaosError {
+  return new ChaosError('usage', `${subject}: ${JSON.stringify(value)} is not one of ${choices.join(', ')}`, {
+    hint: didYouMean(value, choices),
+  });
 }

@@ -21,16 +21,11 @@ const io: Io = {
 };
 
 async function run(remoteCommand: RemoteCommandRequest): Promise<number> {
-  if (remoteCommand.type === 'doctor')
-    return (await import('./run-doctor.ts')).runDoctor(remoteCommand, io);
-  if (remoteCommand.type === 'lab-up')
-    return (await import('./lab/run-lab-up.ts')).runLabUp(remoteCommand, io);
+  if (remoteCommand.type === 'doctor') return (await import('./run-doctor.ts')).runDoctor(remoteCommand, io);
+  if (remoteCommand.type === 'lab-up') return (await import('./lab/run-lab-up.ts')).runLabUp(remoteCommand, io);
   const [commandName, subcommandName] = remoteCommand.path.split(' ');
   const entry = commands.find(({ name }) => name === commandName);
-  const leaf =
-    entry && 'commands' in entry
-      ? entry.commands.find(({ name }) => name === subcommandName)
-      : entry;
+  const leaf = entry && 'commands' in entry ? entry.commands.find(({ name }) => name === subcommandName) : entry;
   assert(leaf !== undefined);
   return (await leaf.load()).run(remoteCommand.args, io);
 }

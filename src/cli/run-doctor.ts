@@ -1,20 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { toSafeJson } from '../errors/chaos-error.ts';
-import {
-  checkMachine,
-  collectFixCommands,
-  type DoctorCheck,
-  type DoctorReport,
-} from '../kernel/doctor.ts';
+import { checkMachine, collectFixCommands, type DoctorCheck, type DoctorReport } from '../kernel/doctor.ts';
 import { listUsableImages } from '../image/store.ts';
 import { findContainerlab } from '../lab/containerlab/binary.ts';
 import type { DockerLocationName } from '../lab/containerlab/docker-location.ts';
-import {
-  imageSetBuildCommand,
-  listContainerImages,
-  getImageBuildArguments,
-} from '../lab/containerlab/image-sets.ts';
+import { imageSetBuildCommand, listContainerImages, getImageBuildArguments } from '../lab/containerlab/image-sets.ts';
 import { alignColumns } from '../report/columns.ts';
 import { formatShellCommand } from '../report/format-values.ts';
 import { findContainerImages } from '../runner/docker/container-images.ts';
@@ -47,16 +38,9 @@ export interface DoctorRequest {
 }
 
 /** Runs `chaos doctor` on the machine that will run the labs. Returns the exit code. */
-export async function runDoctor(
-  { plans, driver, fix, json, connection }: DoctorRequest,
-  io: Io,
-): Promise<number> {
-  const faultKindNames = plans
-    ?.flatMap(({ steps }) => steps.flatMap((step) => step.faults))
-    .map(({ kind }) => kind);
-  const faults = listFaultRequirements().filter(
-    ({ fault }) => faultKindNames?.includes(fault) !== false,
-  );
+export async function runDoctor({ plans, driver, fix, json, connection }: DoctorRequest, io: Io): Promise<number> {
+  const faultKindNames = plans?.flatMap(({ steps }) => steps.flatMap((step) => step.faults)).map(({ kind }) => kind);
+  const faults = listFaultRequirements().filter(({ fault }) => faultKindNames?.includes(fault) !== false);
   const installationCheck = connection
     ? { name: 'lab host', ok: true, optional: false, detail: connection.about }
     : checkChaosOnPath();
@@ -68,19 +52,13 @@ export async function runDoctor(
       driver === 'netns' ? checkImageBuildTools(io.env) : undefined,
     ]);
     const images = build
-      ? [
-          ...checkBuiltInImages(plans, listUsableImages(io.env), build.builder),
-          build.check,
-          checkImagePullTools(),
-        ]
+      ? [...checkBuiltInImages(plans, listUsableImages(io.env), build.builder), build.check, checkImagePullTools()]
       : [];
     return checkMachine({
       faultPrograms: faults,
       additionalChecks: [installationCheck, checkCache(io.env), archive, ...images, ...containers],
       labSize: maxLabSize((plans ?? []).map(estimateLabSize)),
-      tryStartNode:
-        build &&
-        ((location) => testNodeStartup(location, plans, build.check.ok && archive.ok, io.env)),
+      tryStartNode: build && ((location) => testNodeStartup(location, plans, build.check.ok && archive.ok, io.env)),
     });
   };
   const getPendingFixes = (): readonly (readonly string[])[] => [
@@ -99,11 +77,7 @@ export async function runDoctor(
  * host's daemon, a private daemon, and a private daemon in the embedded kernel.
  */
 async function runContainerChecks(plans: readonly Plan[]): Promise<readonly DoctorCheck[]> {
-  const installedCheck = (
-    name: string,
-    path: string | undefined,
-    fix: readonly string[],
-  ): DoctorCheck => ({
+  const installedCheck = (name: string, path: string | undefined, fix: readonly string[]): DoctorCheck => ({
     ...{ name, ok: path !== undefined, optional: true, onlyFor: CONTAINERLAB_DRIVER_FLAG },
     detail: path ?? `not found (only ${CONTAINERLAB_DRIVER_FLAG} needs it)`,
     ...(path === undefined && { fix }),
@@ -123,16 +97,11 @@ async function runContainerChecks(plans: readonly Plan[]): Promise<readonly Doct
     disk: findContainerImages(process.env, names)?.disk,
   }));
   const imageSet = sets.find(({ disk }) => disk === undefined) ?? sets[0];
-  const availability = await checkDockerAvailability(
-    { netem: false },
-    imageSet?.names ?? [],
-    process.env,
-  );
+  const availability = await checkDockerAvailability({ netem: false }, imageSet?.names ?? [], process.env);
   const dockerChecks = Object.entries(DOCKER_LABELS).map(([location, name]) => {
     const { works, detail } = availability[location as DockerLocationName];
     // Starting a Docker daemon takes too long for a check, so the output says that only the prerequisites were checked.
-    const caveat =
-      works && location !== 'host' ? ' (prerequisites only: Docker was not started)' : '';
+    const caveat = works && location !== 'host' ? ' (prerequisites only: Docker was not started)' : '';
     return {
       name,
       ok: works,
@@ -142,17 +111,8 @@ async function runContainerChecks(plans: readonly Plan[]): Promise<readonly Doct
     };
   });
   return [
-    executableCheck('dockerd', findProgram('dockerd'), '--version', [
-      'apt-get',
-      'install',
-      '-y',
-      'docker.io',
-    ]),
-    executableCheck('stock containerlab', findContainerlab(process.env), '--help', [
-      'chaos',
-      'lab',
-      'containerlab',
-    ]),
+    executableCheck('dockerd', findProgram('dockerd'), '--version', ['apt-get', 'install', '-y', 'docker.io']),
+    executableCheck('stock containerlab', findContainerlab(process.env), '--help', ['chaos', 'lab', 'containerlab']),
     ...sets.map(({ names, disk }) => {
       const suffix = names.length === 0 ? '' : `: ${names.join(', ')}`;
       return installedCheck(`images of containers${suffix}`, disk, imageSetBuildCommand(names));
@@ -190,8 +150,7 @@ function printDoctorReport(
   io.out(
     `\nTo install the missing requirements${commandSuffix === '' ? '' : ' on the lab host'}, run chaos doctor --fix${commandSuffix}, or:\n`,
   );
-  for (const argv of commands)
-    io.out(`  ${formatShellCommand(argv)}${argv[0] === 'chaos' ? commandSuffix : ''}\n`);
+  for (const argv of commands) io.out(`  ${formatShellCommand(argv)}${argv[0] === 'chaos' ? commandSuffix : ''}\n`);
 }
 
 /** Runs the commands until one fails. Returns true if there was at least one command. */

@@ -30,44 +30,27 @@ export function selectRuns(selector: string): RunSet {
   // A directory without `@BATCH` selects only its current runs. It excludes history entries of runs that a later run
   // replaced.
   const replacedRuns = new Set(
-    history.expectedLines.flatMap(({ run, isKept }) =>
-      run.isGone === true && isKept !== true ? [run] : [],
-    ),
+    history.expectedLines.flatMap(({ run, isKept }) => (run.isGone === true && isKept !== true ? [run] : [])),
   );
-  const isSelected = ({ invokedAt }: { invokedAt: string }): boolean =>
-    invocationTimes.has(invokedAt);
-  const selectedRuns = runs.filter(
-    (run) => isSelected(run) && (batch !== undefined || !replacedRuns.has(run)),
-  );
+  const isSelected = ({ invokedAt }: { invokedAt: string }): boolean => invocationTimes.has(invokedAt);
+  const selectedRuns = runs.filter((run) => isSelected(run) && (batch !== undefined || !replacedRuns.has(run)));
   const newestBatch = selected.at(-1) === batches.at(-1) ? batches.at(-1) : undefined;
   return {
     runs: selectedRuns,
     notRun: selectLatestResults({ runs: selectedRuns, notRun: notRun.filter(isSelected) }).notRun,
-    unreadable:
-      newestBatch === undefined ? [] : describeUnreadableRecords(directory, history, newestBatch),
+    unreadable: newestBatch === undefined ? [] : describeUnreadableRecords(directory, history, newestBatch),
   };
 }
 
-function missingBatchError(
-  directory: string,
-  name: string,
-  batches: readonly RunBatch[],
-): ChaosError {
+function missingBatchError(directory: string, name: string, batches: readonly RunBatch[]): ChaosError {
   if (name === 'previous' || name === 'earlier') {
-    return new ChaosError(
-      'usage',
-      `${directory} has only one batch, so there is no earlier batch to compare with`,
-      {
-        hint: 'commands less than an hour apart form one batch, unless they repeat a run; to compare runs of one batch, give their run directories',
-      },
-    );
+    return new ChaosError('usage', `${directory} has only one batch, so there is no earlier batch to compare with`, {
+      hint: 'commands less than an hour apart form one batch, unless they repeat a run; to compare runs of one batch, give their run directories',
+    });
   }
   const starts = batches.slice(-5).map(({ startedAt }) => startedAt);
   const minutes = starts.map((startedAt) => startedAt.slice(0, 16));
-  const times =
-    new Set(minutes).size === minutes.length
-      ? minutes
-      : starts.map((startedAt) => startedAt.slice(0, 19));
+  const times = new Set(minutes).size === minutes.length ? minutes : starts.map((startedAt) => startedAt.slice(0, 19));
   const names = new Set(['last', ...(batches.length > 1 ? ['previous', 'earlier'] : []), ...times]);
   return new ChaosError('usage', `${directory} has no batch '${name}'`, {
     hint: `after the @, use one of ${[...names].join(', ')}`,
@@ -75,25 +58,16 @@ function missingBatchError(
 }
 
 /** Describes the damaged records that may belong to the newest batch or to a newer one. */
-function describeUnreadableRecords(
-  directory: string,
-  history: FoundHistory,
-  newestBatch: RunBatch,
-): readonly string[] {
+function describeUnreadableRecords(directory: string, history: FoundHistory, newestBatch: RunBatch): readonly string[] {
   const lines = history.storedLines.unreadable
-    .filter(
-      ({ nextInvokedAt }) =>
-        nextInvokedAt === undefined || newestBatch.commandStartTimes.includes(nextInvokedAt),
-    )
+    .filter(({ nextInvokedAt }) => nextInvokedAt === undefined || newestBatch.commandStartTimes.includes(nextInvokedAt))
     .map(({ lineNumber }) => `${join(directory, HISTORY_FILE)}:${String(lineNumber)}`);
   const [lineNumber] = lines;
   const more = lines.length > 1 ? ` (and ${String(lines.length - 1)} more lines)` : '';
   return [
     ...(lineNumber === undefined
       ? []
-      : [
-          `${lineNumber}${more} is damaged or was written by a newer version, so a run may be missing`,
-        ]),
+      : [`${lineNumber}${more} is damaged or was written by a newer version, so a run may be missing`]),
     ...history.unreadableDirectories.map(
       (relativePath) => `${join(directory, relativePath)} has no readable report.json or run.json`,
     ),

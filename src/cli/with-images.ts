@@ -3,10 +3,7 @@ import type { Io } from './io.ts';
 import { ProcessSignals } from './process-signals.ts';
 
 /** Runs an image store operation and prints its progress. Ctrl-C aborts it without leaving partial results. */
-export async function runImageOperation<T>(
-  io: Io,
-  action: (options: StoreOptions) => Promise<T>,
-): Promise<T> {
+export async function runImageOperation<T>(io: Io, action: (options: StoreOptions) => Promise<T>): Promise<T> {
   using signals = new ProcessSignals();
   return await action({
     ...{ environment: io.env, signal: signals.signal },

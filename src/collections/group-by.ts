@@ -1,8 +1,5 @@
 /** Groups items by key, preserving the order of keys and items. */
-export function groupBy<Item, Key>(
-  items: Iterable<Item>,
-  getKey: (item: Item) => Key,
-): Map<Key, Item[]> {
+export function groupBy<Item, Key>(items: Iterable<Item>, getKey: (item: Item) => Key): Map<Key, Item[]> {
   const groups = new Map<Key, Item[]>();
   for (const item of items) {
     const key = getKey(item);

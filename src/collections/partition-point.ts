@@ -2,10 +2,7 @@
  * Returns the index of the first item that satisfies `predicate`, or the length if there is none. It uses binary
  * search, so all later items must satisfy the predicate too.
  */
-export function partitionPoint<Item>(
-  sorted: ArrayLike<Item>,
-  predicate: (item: Item) => boolean,
-): number {
+export function partitionPoint<Item>(sorted: ArrayLike<Item>, predicate: (item: Item) => boolean): number {
   let low = 0;
   let high = sorted.length;
   while (low < high) {

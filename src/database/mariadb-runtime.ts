@@ -3,11 +3,7 @@ import { createConnection, type Connection, type RowDataPacket } from 'mysql2/pr
 import type { DatabaseAdapter, StoredRecord, DatabaseSession } from './database.ts';
 
 /** After these errors, the statement may still have been committed. All other errors abort it. */
-const MAYBE_COMMITTED_CODES = [
-  'ER_SERVER_SHUTDOWN',
-  'ER_QUERY_INTERRUPTED',
-  'ER_ERROR_DURING_COMMIT',
-];
+const MAYBE_COMMITTED_CODES = ['ER_SERVER_SHUTDOWN', 'ER_QUERY_INTERRUPTED', 'ER_ERROR_DURING_COMMIT'];
 const MISSING_TABLE_CODES = ['ER_BAD_DB_ERROR', 'ER_NO_SUCH_TABLE'];
 
 /** Every table needs a primary key, because Galera replicates rows by it. */

@@ -128,10 +128,7 @@ class PostgresLedgerSession implements DatabaseSession {
   }
 
   /** Returns no rows if the table is missing, because nothing has been written yet. */
-  async #queryRows<Row extends pg.QueryResultRow>(
-    sql: string,
-    values: readonly unknown[],
-  ): Promise<readonly Row[]> {
+  async #queryRows<Row extends pg.QueryResultRow>(sql: string, values: readonly unknown[]): Promise<readonly Row[]> {
     try {
       return (await this.#client.query<Row>(sql, [this.#ledger, ...values])).rows;
     } catch (error) {

@@ -29,14 +29,10 @@ import type { Impairment, DesiredEffect } from './desired-effect.ts';
  */
 
 /** Returns the desired state of every direction that has an effect, keyed and sorted by `directionKey`. */
-export function composeStates(
-  effects: readonly DesiredEffect[],
-): ReadonlyMap<string, DirectionState> {
+export function composeStates(effects: readonly DesiredEffect[]): ReadonlyMap<string, DirectionState> {
   const byDirection = groupBy(effects, directionKey);
   return new Map(
-    [...byDirection]
-      .sort(([a], [b]) => compareText(a, b))
-      .map(([key, group]) => [key, composeCached(group)]),
+    [...byDirection].sort(([a], [b]) => compareText(a, b)).map(([key, group]) => [key, composeCached(group)]),
   );
 }
 
@@ -60,8 +56,7 @@ function composeCached(effects: readonly DesiredEffect[]): DirectionState {
 
 function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
   const [first] = effects;
-  if (first === undefined)
-    throw new Error('cannot compose the state of a link direction from an empty list');
+  if (first === undefined) throw new Error('cannot compose the state of a link direction from an empty list');
   const impairs = effects.filter((effect) => effect.kind === 'impair');
   const drops: DropRule[] = effects.filter((effect) => effect.kind === 'drop').map(toDropRule);
   const duplicates: DropRule[] = [];
@@ -75,9 +70,7 @@ function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
     if (hasQdiscImpairment(impairment)) netemRules.push({ fault, match, impairment: rest });
   }
   const rules = sortRules(netemRules);
-  const wholeLinkImpairments = rules
-    .filter((rule) => matchesAllFrames(rule))
-    .map((rule) => rule.impairment);
+  const wholeLinkImpairments = rules.filter((rule) => matchesAllFrames(rule)).map((rule) => rule.impairment);
   return {
     ...neutralState(first.link, first.direction),
     carrier: faultsOfKind(effects, 'carrier'),
@@ -115,13 +108,8 @@ function sortByFault<R extends { readonly fault: string }>(rules: readonly R[]):
     .map(({ rule }) => rule);
 }
 
-function faultsOfKind(
-  effects: readonly DesiredEffect[],
-  kind: DesiredEffect['kind'],
-): readonly string[] {
-  return [
-    ...new Set(effects.filter((effect) => effect.kind === kind).map((effect) => effect.fault)),
-  ].sort(compareText);
+function faultsOfKind(effects: readonly DesiredEffect[], kind: DesiredEffect['kind']): readonly string[] {
+  return [...new Set(effects.filter((effect) => effect.kind === kind).map((effect) => effect.fault))].sort(compareText);
 }
 
 export function matchesAllFrames(rule: { readonly match: ImpairRule['match'] }): boolean {
@@ -129,16 +117,11 @@ export function matchesAllFrames(rule: { readonly match: ImpairRule['match'] }):
 }
 
 /** The impairment fields that nftables rules implement, without a qdisc. */
-const NFTABLES_FIELDS: ReadonlySet<string> = new Set([
-  'lossRatio',
-  'duplicateRatio',
-] satisfies (keyof Impairment)[]);
+const NFTABLES_FIELDS: ReadonlySet<string> = new Set(['lossRatio', 'duplicateRatio'] satisfies (keyof Impairment)[]);
 
 /** Returns true if the impairment needs more than nftables rules. */
 export function hasQdiscImpairment(impairment: Impairment): boolean {
-  return Object.entries(impairment).some(
-    ([name, value]) => value !== undefined && !NFTABLES_FIELDS.has(name),
-  );
+  return Object.entries(impairment).some(([name, value]) => value !== undefined && !NFTABLES_FIELDS.has(name));
 }
 
 /** Returns true if the effect needs netem. The rate and queue limit of a whole link do not. */
@@ -219,8 +202,7 @@ function minPositive(values: readonly (number | undefined)[]): number {
 function sortRules<R extends { readonly fault: string; readonly match: ImpairRule['match'] }>(
   rules: readonly R[],
 ): readonly R[] {
-  const key = (rule: R): string =>
-    `${rule.fault}\0${frameClassKey(rule.match)}\0${canonicalJson(rule)}`;
+  const key = (rule: R): string => `${rule.fault}\0${frameClassKey(rule.match)}\0${canonicalJson(rule)}`;
   return rules
     .map((rule) => ({ rule, key: key(rule) }))
     .sort((a, b) => compareText(a.key, b.key))

@@ -40,11 +40,7 @@ function quantile(distribution: DelayDistribution, k: number): number {
     case 'pareto':
       return (((TABLE_LENGTH - k) / TABLE_LENGTH) ** (-1 / 3) - 1.5) * (4 / 3);
     case 'paretonormal':
-      return (
-        (quantile('normal', k) +
-          3 * Math.min(quantile('pareto', k), MAX_TABLE_VALUE / TABLE_SCALE)) /
-        4
-      );
+      return (quantile('normal', k) + 3 * Math.min(quantile('pareto', k), MAX_TABLE_VALUE / TABLE_SCALE)) / 4;
     default:
       return distribution satisfies never;
   }
@@ -80,10 +76,7 @@ export function buildDelayTable(parts: readonly JitterPart[]): DelayTable {
   if (firstPart === undefined) return { jitterNs: 0, table: new Int16Array(0) };
   const deviations = effective.length === 1 ? scaledTable(firstPart) : convolve(effective);
   // A table spans ±4 jitters, but the sum of two clamped tails can reach further. The jitter is then scaled up.
-  const widest = Math.max(
-    -(deviations[0] ?? 0) / -MIN_TABLE_VALUE,
-    (deviations.at(-1) ?? 0) / MAX_TABLE_VALUE,
-  );
+  const widest = Math.max(-(deviations[0] ?? 0) / -MIN_TABLE_VALUE, (deviations.at(-1) ?? 0) / MAX_TABLE_VALUE);
   const rootSumOfSquares = Math.sqrt(effective.reduce((sum, part) => sum + part.jitterNs ** 2, 0));
   const jitterNs = Math.ceil(Math.max(rootSumOfSquares, widest * TABLE_SCALE));
   return {
@@ -112,9 +105,7 @@ function convolve(parts: readonly JitterPart[]): Float64Array {
     const next = new Float64Array(GRID_CELLS);
     for (let s = 0; s < CONVOLUTION_STEPS; s++) {
       const offset =
-        (interpolate(table, ((s + 0.5) * TABLE_LENGTH) / CONVOLUTION_STEPS - 0.5) -
-          (table[0] ?? 0)) /
-        cellWidthNs;
+        (interpolate(table, ((s + 0.5) * TABLE_LENGTH) / CONVOLUTION_STEPS - 0.5) - (table[0] ?? 0)) / cellWidthNs;
       const whole = Math.floor(offset);
       const part = offset - whole;
       for (let i = 0; i < density.length; i++) {
@@ -173,12 +164,7 @@ function inverseNormal(p: number): number {
   return q < 0 ? -tail : tail;
 }
 
-function evaluateRational(
-  x: number,
-  numerator: readonly number[],
-  denominator: readonly number[],
-): number {
-  const value = (factors: readonly number[]): number =>
-    factors.reduceRight((sum, factor) => sum * x + factor, 0);
+function evaluateRational(x: number, numerator: readonly number[], denominator: readonly number[]): number {
+  const value = (factors: readonly number[]): number => factors.reduceRight((sum, factor) => sum * x + factor, 0);
   return value(numerator) / value(denominator);
 }

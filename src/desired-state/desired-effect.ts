@@ -56,12 +56,7 @@ export const PROTOCOL_CLASSES = [
 ] as const;
 export type ProtocolClass = (typeof PROTOCOL_CLASSES)[number];
 
-const ARP_CLASSES: readonly (ProtocolClass | undefined)[] = [
-  'arp',
-  'arp-request',
-  'arp-reply',
-  'garp',
-];
+const ARP_CLASSES: readonly (ProtocolClass | undefined)[] = ['arp', 'arp-request', 'arp-reply', 'garp'];
 
 /** Returns true for the ARP classes, whose frames contain addresses but are not IP packets. */
 export function isArp(protocol: ProtocolClass | undefined): boolean {

@@ -100,10 +100,7 @@ export const NEUTRAL_NETEM: NetemSettings = {
 };
 
 /** Returns `<link> <direction>`, the key of a direction in maps of states. */
-export function directionKey(wireDirection: {
-  readonly link: string;
-  readonly direction: Direction;
-}): string {
+export function directionKey(wireDirection: { readonly link: string; readonly direction: Direction }): string {
   return `${wireDirection.link} ${wireDirection.direction}`;
 }
 

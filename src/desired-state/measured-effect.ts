@@ -34,11 +34,9 @@ export function computeMeasuredEffect(
     return { asked: ratio, measured: perSecond, interval: null };
   }
   // The worker measures delay, jitter and rate itself, and sends the values in its verification report.
-  const isTiming =
-    expected !== undefined && ['delay', 'jitter', 'rate'].includes(expected.quantity);
+  const isTiming = expected !== undefined && ['delay', 'jitter', 'rate'].includes(expected.quantity);
   if (seen === 0 || isTiming) return { asked: ratio, measured: null, interval: null };
-  const dependence =
-    expected !== undefined && 'dependence' in expected ? expected.dependence : undefined;
+  const dependence = expected !== undefined && 'dependence' in expected ? expected.dependence : undefined;
   const n = effectiveSampleSize(seen, dependence, activeNs);
   return { asked: ratio, measured: hit / seen, interval: wilsonInterval(hit / seen, n) };
 }
@@ -71,11 +69,7 @@ function expectedValue(expected: ExpectedEffect): number | null {
  * Returns the number of independent frames whose mean has the same variance. Frames in one burst are correlated (Bayley
  * and Hammersley 1946).
  */
-export function effectiveSampleSize(
-  seen: number,
-  dependence: LossDependence | undefined,
-  activeNs: number,
-): number {
+export function effectiveSampleSize(seen: number, dependence: LossDependence | undefined, activeNs: number): number {
   if (dependence === undefined) return seen;
   if (dependence.per === 'frame') {
     return Math.max(1, (seen * (1 - dependence.correlation)) / (1 + dependence.correlation));
@@ -91,7 +85,6 @@ export function effectiveSampleSize(
 function wilsonInterval(ratio: number, n: number): readonly [number, number] {
   const center = (ratio + Z_99_9 ** 2 / (2 * n)) / (1 + Z_99_9 ** 2 / n);
   const halfWidth =
-    (Z_99_9 / (1 + Z_99_9 ** 2 / n)) *
-    Math.sqrt((ratio * (1 - ratio)) / n + Z_99_9 ** 2 / (4 * n ** 2));
+    (Z_99_9 / (1 + Z_99_9 ** 2 / n)) * Math.sqrt((ratio * (1 - ratio)) / n + Z_99_9 ** 2 / (4 * n ** 2));
   return [Math.max(0, center - halfWidth), Math.min(1, center + halfWidth)];
 }

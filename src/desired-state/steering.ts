@@ -40,8 +40,7 @@ export function assignClassBits(
     else assigned.set(existing.bit, { ...desired, bit: existing.bit });
   }
   for (const old of previousClasses) {
-    if (!assigned.has(old.bit) && !isDrained(old.bit))
-      assigned.set(old.bit, { ...old, impairments: [] });
+    if (!assigned.has(old.bit) && !isDrained(old.bit)) assigned.set(old.bit, { ...old, impairments: [] });
   }
   for (const desired of newClasses) {
     const bit = findFreeBit(assigned);
@@ -54,28 +53,20 @@ export function assignClassBits(
 /** Returns an unused bit, or else the lowest bit whose class is no longer impaired. */
 function findFreeBit(assigned: ReadonlyMap<number, MarkedTrafficClass>): number | undefined {
   const bits = Array.from({ length: MAX_CLASSES }, (_, bit) => bit);
-  return (
-    bits.find((bit) => !assigned.has(bit)) ??
-    bits.find((bit) => assigned.get(bit)?.impairments.length === 0)
-  );
+  return bits.find((bit) => !assigned.has(bit)) ?? bits.find((bit) => assigned.get(bit)?.impairments.length === 0);
 }
 
 /**
  * Returns the netem of each band that frames can be steered to. The key is the minor class number from 2 to 16
  * (`ca05:2` to `ca05:10` in tc's hexadecimal). Band 1 is never included.
  */
-export function bandNetems(
-  classes: readonly MarkedTrafficClass[],
-): ReadonlyMap<number, NetemSettings> {
+export function bandNetems(classes: readonly MarkedTrafficClass[]): ReadonlyMap<number, NetemSettings> {
   const netems = new Map<number, NetemSettings>();
   for (let mark = 1; mark <= BAND_MASK; mark++) {
     const members = classes.filter(({ bit }) => (mark & (1 << bit)) !== 0);
     if (members.reduce((bits, { bit }) => bits | (1 << bit), 0) !== mark) continue;
     const impairments = members.flatMap((each) => each.impairments);
-    netems.set(
-      markToBand(mark),
-      impairments.length === 0 ? NEUTRAL_NETEM : composeNetem(impairments),
-    );
+    netems.set(markToBand(mark), impairments.length === 0 ? NEUTRAL_NETEM : composeNetem(impairments));
   }
   return netems;
 }

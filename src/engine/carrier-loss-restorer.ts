@@ -50,17 +50,14 @@ export class CarrierLossRestorer {
       if (snapshot !== undefined && snapshot.nextHops.length + snapshot.proxyNeighbors.length > 0) {
         // The report of a carrier loss may not have arrived yet.
         for (const link of socket.dump(dumpLinks(), decodeLink)) {
-          if ((link.adminUp || isLinkFault) && !link.carrier)
-            recordCarrierLoss(snapshot, link.index);
+          if ((link.adminUp || isLinkFault) && !link.carrier) recordCarrierLoss(snapshot, link.index);
         }
       }
       const nextHops = listNextHops(socket)
         .filter(isStaticNextHop)
         .map((nextHop) => withLostMembers(nextHop, snapshot));
       const all = nextHops.length === 0 ? [] : listRoutes(socket);
-      const routes = all.filter(
-        (route) => route.nextHopId !== 0 && isStaticProtocol(route.protocol),
-      );
+      const routes = all.filter((route) => route.nextHopId !== 0 && isStaticProtocol(route.protocol));
       this.#snapshots.set(name, {
         nextHops,
         routes,
@@ -79,12 +76,8 @@ export class CarrierLossRestorer {
     if (gone || isPoweredOff(this.#lab.node(name))) {
       // A node that reboots runs its setup commands again.
       snapshot.deletedConfig.delete(ifindex);
-      snapshot.nextHops = snapshot.nextHops.filter(
-        ({ interfaceIndex }) => interfaceIndex !== ifindex,
-      );
-      snapshot.proxyNeighbors = snapshot.proxyNeighbors.filter(
-        (body) => getNeighborInterfaceIndex(body) !== ifindex,
-      );
+      snapshot.nextHops = snapshot.nextHops.filter(({ interfaceIndex }) => interfaceIndex !== ifindex);
+      snapshot.proxyNeighbors = snapshot.proxyNeighbors.filter((body) => getNeighborInterfaceIndex(body) !== ifindex);
     } else if (carrier && deletedConfig !== undefined) {
       snapshot.deletedConfig.delete(ifindex);
       this.#restore(name, ifindex, report.interface, deletedConfig);
@@ -106,8 +99,7 @@ export class CarrierLossRestorer {
       .catch((error: unknown) => {
         // If the link has lost carrier again, this is not a failure. The configuration is restored when carrier
         // returns.
-        if (isPoweredOff(node) || this.#snapshots.get(name)?.deletedConfig.has(index) === true)
-          return;
+        if (isPoweredOff(node) || this.#snapshots.get(name)?.deletedConfig.has(index) === true) return;
         this.#failures.push(`${name}:${device}: ${errorMessage(error)}`);
       });
     this.#restoring = Promise.all([this.#restoring, restored]);
@@ -116,13 +108,9 @@ export class CarrierLossRestorer {
 
 function recordCarrierLoss(snapshot: NodeNetworkSnapshot, index: number): void {
   const nextHops = findNextHopsOn(snapshot.nextHops, new Set([index]));
-  const proxies = snapshot.proxyNeighbors.filter(
-    (body) => getNeighborInterfaceIndex(body) === index,
-  );
+  const proxies = snapshot.proxyNeighbors.filter((body) => getNeighborInterfaceIndex(body) === index);
   if (nextHops.length + proxies.length === 0 || snapshot.deletedConfig.has(index)) return;
-  const routes = snapshot.routes.filter((route) =>
-    nextHops.some(({ id }) => id === route.nextHopId),
-  );
+  const routes = snapshot.routes.filter((route) => nextHops.some(({ id }) => id === route.nextHopId));
   snapshot.deletedConfig.set(index, {
     ...saveRoutes(routes, nextHops),
     neighbors: proxies.map((body) => body.toString('base64')),
@@ -133,10 +121,7 @@ function recordCarrierLoss(snapshot: NodeNetworkSnapshot, index: number): void {
  * Returns the earlier snapshot of a next-hop group while some of its members are missing. The earlier snapshot has the
  * full member list in the original order.
  */
-function withLostMembers(
-  nextHop: NextHopObject,
-  snapshot: NodeNetworkSnapshot | undefined,
-): NextHopObject {
+function withLostMembers(nextHop: NextHopObject, snapshot: NodeNetworkSnapshot | undefined): NextHopObject {
   if (snapshot === undefined || snapshot.deletedConfig.size === 0) return nextHop;
   const earlier = snapshot.nextHops.find(({ id }) => id === nextHop.id);
   return earlier !== undefined && earlier.members.size > nextHop.members.size ? earlier : nextHop;

@@ -4,13 +4,8 @@ import type { ConditionState } from '../events/events.ts';
 import type { SignalBoard } from './signal-board.ts';
 
 /** Returns whether all conditions are true now. Unknown counts as false. */
-export function areAllConditionsTrue(
-  conditions: readonly PlannedCondition[],
-  board: SignalBoard,
-): boolean {
-  return conditions.every(
-    (condition) => evaluate(condition.expression, (path) => board.get(path)) === true,
-  );
+export function areAllConditionsTrue(conditions: readonly PlannedCondition[], board: SignalBoard): boolean {
+  return conditions.every((condition) => evaluate(condition.expression, (path) => board.get(path)) === true);
 }
 
 /** Returns each condition with its value and the latest values of its signals, to show the user why it is not met. */
@@ -27,9 +22,7 @@ export function getConditionStates(
       text: condition.text,
       value,
       signals: Object.fromEntries(paths.map((path) => [path, board.get(path)])),
-      shown: Object.fromEntries(
-        paths.map((path) => [path, board.formatValue(path, board.get(path))]),
-      ),
+      shown: Object.fromEntries(paths.map((path) => [path, board.formatValue(path, board.get(path))])),
       ...(reasons.length > 0 && { because: reasons }),
     };
   });
@@ -85,8 +78,7 @@ export async function waitForConditions(options: ConditionWaitOptions): Promise<
               isConfirming = false;
               check();
             },
-            (error: unknown) =>
-              finish(() => reject(error instanceof Error ? error : new Error(String(error)))),
+            (error: unknown) => finish(() => reject(error instanceof Error ? error : new Error(String(error)))),
           );
           waitForPendingValues = undefined;
         }
@@ -100,9 +92,7 @@ export async function waitForConditions(options: ConditionWaitOptions): Promise<
           resolve(null);
         });
       } else {
-        scheduleCheck(
-          Math.min(deadlineNs, trueSinceNs === null ? deadlineNs : trueSinceNs + holdNs),
-        );
+        scheduleCheck(Math.min(deadlineNs, trueSinceNs === null ? deadlineNs : trueSinceNs + holdNs));
       }
     };
     signal.addEventListener(

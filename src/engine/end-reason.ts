@@ -19,15 +19,10 @@ export function toLinkNamespaceError(
 }
 
 /** Returns the end reason and the user message for a run that failed or was interrupted. */
-export function getEndReason(
-  error: unknown,
-  signal: AbortSignal,
-): { reason: RunEndReason; message: string } {
+export function getEndReason(error: unknown, signal: AbortSignal): { reason: RunEndReason; message: string } {
   const original: unknown = signal.aborted ? signal.reason : error;
   // A resource limit of the user or the machine is not an internal error.
-  const resourceError = isResourceExhausted(original)
-    ? toFileError(original, { operation: 'read' })
-    : undefined;
+  const resourceError = isResourceExhausted(original) ? toFileError(original, { operation: 'read' }) : undefined;
   const cause =
     resourceError === undefined
       ? original

@@ -6,11 +6,7 @@ import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
 import type { ControlFrame } from '../observe/decode/frame.ts';
 import { listSignals } from '../observe/signals.ts';
-import type {
-  LinkNamespace,
-  LinkNamespaceOptions,
-  LinkNamespaceReport,
-} from '../wire/link-namespace.ts';
+import type { LinkNamespace, LinkNamespaceOptions, LinkNamespaceReport } from '../wire/link-namespace.ts';
 import { getConditionStates, waitForConditions } from './conditions.ts';
 import { EventLog } from './event-log.ts';
 import type { RunEndReason, RunEvent } from '../events/events.ts';
@@ -66,11 +62,7 @@ interface EngineRun extends LabResources {
 }
 
 /** Executes a run inside its sandbox, from creating the link namespace to closing events.ndjson. */
-export async function executeRunInEngine(
-  file: EngineFile,
-  directory: string,
-  runner: RunnerChannel,
-): Promise<void> {
+export async function executeRunInEngine(file: EngineFile, directory: string, runner: RunnerChannel): Promise<void> {
   const resources = openLabResources(directory, {
     sendAhead: file.kernel === 'embedded',
     frames: chooseFrameWriter(file, directory),
@@ -79,8 +71,7 @@ export async function executeRunInEngine(
   const isLiveEvent = createLiveEventFilter(file.plan);
   const log = new EventLog(join(directory, 'events.ndjson'), (event: RunEvent) => {
     if (!isLiveEvent(event)) return;
-    const formattedValue =
-      event.type === 'signal' ? run.signalBoard.formatValue(event.signal, event.value) : undefined;
+    const formattedValue = event.type === 'signal' ? run.signalBoard.formatValue(event.signal, event.value) : undefined;
     runner.send({
       type: 'event',
       event,
@@ -114,10 +105,7 @@ export async function executeRunInEngine(
   runner.send({ type: 'done', reason, digest: checksum });
 }
 
-function chooseFrameWriter(
-  { clock }: EngineFile,
-  directory: string,
-): LinkNamespaceOptions['frames'] {
+function chooseFrameWriter({ clock }: EngineFile, directory: string): LinkNamespaceOptions['frames'] {
   // With the warp clock, the kernel writes the captured frames. Even checking whether the file exists would change the
   // timing of the run.
   if (clock === 'warp') return { by: 'kernel' };
@@ -125,12 +113,7 @@ function chooseFrameWriter(
   return existsSync(path) ? { by: 'worker', path } : undefined;
 }
 
-function createRun(
-  file: EngineFile,
-  resources: LabResources,
-  runner: RunnerChannel,
-  log: EventLog,
-): EngineRun {
+function createRun(file: EngineFile, resources: LabResources, runner: RunnerChannel, log: EventLog): EngineRun {
   const { linkNamespace, journal, undoContext } = resources;
   const abort = new AbortController();
   const { plan } = file;
@@ -153,9 +136,7 @@ function createRun(
     onFailure,
   });
   const nodeFaults = new NodeFaultInjector({ linkNamespace, log, journal, undoContext });
-  const programs = new ProgramWatch(resources.directory, (event) =>
-    log.add(linkNamespace.now(), event),
-  );
+  const programs = new ProgramWatch(resources.directory, (event) => log.add(linkNamespace.now(), event));
   const timeline = new TimelinePlayer({ file, linkNamespace, log, board, nodeFaults });
   const pace = file.clock === 'real' ? createPaceMonitor(linkNamespace, runner) : undefined;
   const hold = new LabHold({
@@ -278,9 +259,7 @@ async function waitUntilReady(run: EngineRun, lab: StartedLab): Promise<boolean>
     signal: abortController.signal,
   });
   const originNs =
-    readySinceNs === null
-      ? linkNamespace.now()
-      : await run.watchManager.prepare(readySinceNs + ready.holdNs);
+    readySinceNs === null ? linkNamespace.now() : await run.watchManager.prepare(readySinceNs + ready.holdNs);
   for (const event of collectServiceNotices(lab)) eventLog.add(originNs, event);
   if (readySinceNs === null) {
     eventLog.add(originNs, {
@@ -321,11 +300,7 @@ async function observeRecovery(run: EngineRun): Promise<void> {
   });
   if (sinceNs !== null) eventLog.add(linkNamespace.now(), { type: 'recovered', since: sinceNs });
   else {
-    const conditions = getConditionStates(
-      recovery.conditions,
-      signalBoard,
-      run.watchManager.explain,
-    );
+    const conditions = getConditionStates(recovery.conditions, signalBoard, run.watchManager.explain);
     eventLog.add(linkNamespace.now(), { type: 'not-recovered', conditions });
   }
 }
@@ -355,9 +330,7 @@ function startHeartbeat(run: EngineRun): () => void {
     const { eventLog, linkNamespace, abortController } = run;
     eventLog.flush(linkNamespace.now());
     if (eventLog.failure === null || abortController.signal.aborted) return;
-    abortController.abort(
-      new ChaosError('lab-failed', `events.ndjson: ${eventLog.failure.message}`),
-    );
+    abortController.abort(new ChaosError('lab-failed', `events.ndjson: ${eventLog.failure.message}`));
   }, FLUSH_INTERVAL_MS[clock]);
   const heartbeatTimer = setInterval(() => {
     run.paceMonitor?.flush();

@@ -61,12 +61,7 @@ export class FrameLog {
     rateWindow.omittedCount += report.count;
   }
 
-  #getWindow({
-    tNs,
-    link,
-    direction,
-    stage,
-  }: FrameCapturePoint): FrameRateWindow & FrameCapturePoint {
+  #getWindow({ tNs, link, direction, stage }: FrameCapturePoint): FrameRateWindow & FrameCapturePoint {
     const key = `${link} ${direction} ${stage}`;
     const second = Math.floor(tNs / 1e9);
     let rateWindow = this.#windows.get(key);

@@ -98,12 +98,7 @@ export class LabHold {
     await this.#released;
   }
 
-  #scheduleDebugHold(
-    lab: StartedLab,
-    sinceOriginNs: number,
-    delayNs: number | undefined,
-    cause: HoldCause,
-  ): void {
+  #scheduleDebugHold(lab: StartedLab, sinceOriginNs: number, delayNs: number | undefined, cause: HoldCause): void {
     const hold = (): void => {
       this.#released ??= this.#holdForDebug(lab, cause).then(() => this.#end(), this.#context.end);
     };

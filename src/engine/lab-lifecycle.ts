@@ -91,12 +91,8 @@ export async function startLabWithDriver(
  * Returns a function with which a lab driver writes undo actions to the journal. The function changes nothing; the
  * driver makes the changes itself.
  */
-export function createLabJournal(
-  journal: UndoJournal,
-  signal: AbortSignal,
-): NonNullable<LabContext['journal']> {
-  return (about, undo) =>
-    journal.scope(LAB_JOURNAL_OWNER, signal).step({ about, undo, apply: () => undefined });
+export function createLabJournal(journal: UndoJournal, signal: AbortSignal): NonNullable<LabContext['journal']> {
+  return (about, undo) => journal.scope(LAB_JOURNAL_OWNER, signal).step({ about, undo, apply: () => undefined });
 }
 
 /**

@@ -8,12 +8,7 @@ import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
 import { serveLab, serveLabViaRunner } from './lab-server.ts';
 import { createRunnerChannel } from './runner-channel.ts';
-import {
-  tearDownLab,
-  locateImageLayers,
-  openLabResources,
-  startLabWithDriver,
-} from './lab-lifecycle.ts';
+import { tearDownLab, locateImageLayers, openLabResources, startLabWithDriver } from './lab-lifecycle.ts';
 import type { RunFile } from '../events/run-file.ts';
 
 /**
@@ -34,9 +29,7 @@ async function main(): Promise<void> {
   const { topology } = file.plan;
   const resources = openLabResources(directory, { sendAhead: false });
   const abort = new AbortController();
-  for (const { node, key, message } of mergeEqualNotices(
-    getSettingsIgnoredBy(topology, file.driver),
-  )) {
+  for (const { node, key, message } of mergeEqualNotices(getSettingsIgnoredBy(topology, file.driver))) {
     runner.send({ type: 'progress', text: `${node ?? 'lab'}: ${key}: ${message}` });
   }
   let lab: StartedLab | undefined;
@@ -55,12 +48,9 @@ async function main(): Promise<void> {
     else stopAndExit();
   });
   const reportEvent = (event: LabEvent): void => {
-    if (event.type === 'node-up' || event.type === 'node-down' || event.type === 'program-exited')
-      return;
+    if (event.type === 'node-up' || event.type === 'node-down' || event.type === 'program-exited') return;
     const description =
-      event.type === 'notice'
-        ? event.message
-        : `${event.service} ${event.type.replace('service-', '')}`;
+      event.type === 'notice' ? event.message : `${event.service} ${event.type.replace('service-', '')}`;
     runner.send({ type: 'progress', text: `${event.node ?? 'lab'}: ${description}` });
   };
   try {
@@ -100,8 +90,6 @@ main().catch(exitWithError);
 
 function exitWithError(error: unknown): void {
   const parts = error instanceof ChaosError ? [error.message, error.hint].filter(Boolean) : [error];
-  process.stderr.write(
-    `${parts.map((part) => (part instanceof Error ? part.stack : String(part))).join('\n')}\n`,
-  );
+  process.stderr.write(`${parts.map((part) => (part instanceof Error ? part.stack : String(part))).join('\n')}\n`);
   process.exit(error instanceof ChaosError ? 69 : 70);
 }

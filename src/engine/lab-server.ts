@@ -17,11 +17,7 @@ const execFileAsync = promisify(execFile);
  * Serves `chaos lab exec|shell|list|down` on a Unix socket. Resolves when it is listening, with a function that closes
  * the server.
  */
-export async function serveLab(
-  lab: StartedLab,
-  socketPath: string,
-  onDown: () => void,
-): Promise<() => void> {
+export async function serveLab(lab: StartedLab, socketPath: string, onDown: () => void): Promise<() => void> {
   rmSync(socketPath, { force: true });
   const server = createServer((connection) => {
     handleConnection(lab, connection, onDown);
@@ -69,10 +65,7 @@ export function serveLabViaRunner(
   };
 }
 
-function createRelayedConnection(
-  connectionId: number,
-  runner: Pick<RunnerChannel, 'send'>,
-): Duplex {
+function createRelayedConnection(connectionId: number, runner: Pick<RunnerChannel, 'send'>): Duplex {
   const send = (base64: string | null): void => {
     runner.send({ type: 'talk', conversation: connectionId, base64 });
   };
@@ -164,19 +157,15 @@ function handleExecRequest(
   child.stdin?.on('error', () => undefined);
   child.once('error', (error) => {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const shellHint =
-      request.argv[0]?.includes(' ') === true ? ". For a command line, use sh -c '...'" : '';
-    const reason = isMissing
-      ? `command not found in node ${request.node}${shellHint}`
-      : error.message;
+    const shellHint = request.argv[0]?.includes(' ') === true ? ". For a command line, use sh -c '...'" : '';
+    const reason = isMissing ? `command not found in node ${request.node}${shellHint}` : error.message;
     reply({ type: 'error', message: `${request.argv[0] ?? ''}: ${reason}` });
     connection.end();
   });
   child.once('exit', (code, signal) => {
     void waitForOutput(child).then(() => {
       // As with `docker exec`, background processes keep running and their output is discarded.
-      for (const stream of [child.stdout, child.stderr])
-        stream?.removeAllListeners('data').resume();
+      for (const stream of [child.stdout, child.stderr]) stream?.removeAllListeners('data').resume();
       reply({ type: 'exit', code, signal });
       connection.end();
     });

@@ -14,9 +14,7 @@ export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean 
   ]);
   const { ready, settled, measures, checks } = plan;
   const conditions = [...ready.that, ...settled, ...measures, ...checks, ...triggers];
-  const usedSignals = new Set(
-    conditions.flatMap((condition) => getSignalPaths(condition.expression)),
-  );
+  const usedSignals = new Set(conditions.flatMap((condition) => getSignalPaths(condition.expression)));
   return (event) => {
     switch (event.type) {
       case 'signal':

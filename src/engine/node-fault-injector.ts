@@ -19,10 +19,7 @@ export interface NodeFaultInjectorContext {
   readonly linkNamespace: LinkNamespace;
   readonly log: EventLog;
   readonly journal: UndoJournal;
-  readonly undoContext: Pick<
-    EngineUndoContext,
-    'findExitedRestarts' | 'findRestartDifferences' | 'lab'
-  >;
+  readonly undoContext: Pick<EngineUndoContext, 'findExitedRestarts' | 'findRestartDifferences' | 'lab'>;
 }
 
 /**
@@ -96,12 +93,7 @@ export class NodeFaultInjector {
     const { failures, notRecovered, notReady } = await journal.undoAll(LAB_JOURNAL_OWNER);
     const differences = await undoContext.findRestartDifferences();
     this.#logNotRecovered([...notRecovered, ...(await undoContext.findExitedRestarts())]);
-    const problems = [
-      ...failures,
-      ...notReady,
-      ...differences,
-      ...((await this.#carrierRestorer?.failures()) ?? []),
-    ];
+    const problems = [...failures, ...notReady, ...differences, ...((await this.#carrierRestorer?.failures()) ?? [])];
     if (problems.length > 0) log.add(linkNamespace.now(), { type: 'not-undone', what: problems });
   }
 
@@ -196,11 +188,7 @@ export class NodeFaultInjector {
     );
   }
 
-  #log(
-    { faultName, on }: NodeChange,
-    scheduledNs: number,
-    results: readonly NodeFaultPartResult[],
-  ): void {
+  #log({ faultName, on }: NodeChange, scheduledNs: number, results: readonly NodeFaultPartResult[]): void {
     const { linkNamespace, log } = this.#context;
     const nowNs = linkNamespace.now();
     const { step, index } = parseFaultName(faultName);

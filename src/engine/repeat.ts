@@ -13,14 +13,7 @@ export interface RepeatOptions {
 /**
  * Calls `body` at a fixed period on the lab clock. If a call is slow, the missed calls are skipped instead of queued.
  */
-export function repeat({
-  linkNamespace,
-  signal,
-  periodNs,
-  firstNs,
-  body,
-  onFailure,
-}: RepeatOptions): void {
+export function repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailure }: RepeatOptions): void {
   let dueNs = firstNs;
   const scheduleNext = (): void => {
     if (signal.aborted) return;

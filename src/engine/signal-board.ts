@@ -43,8 +43,7 @@ export class SignalBoard {
 
   set(path: string, value: SignalValue, atNs: number, sinceNs?: number): void {
     const fromNs = sinceNs ?? atNs;
-    const isUnknownSinceEarlier =
-      value === null && fromNs < (this.#valueSinceNs.get(path) ?? -Infinity);
+    const isUnknownSinceEarlier = value === null && fromNs < (this.#valueSinceNs.get(path) ?? -Infinity);
     if (this.#values.get(path) === value && !isUnknownSinceEarlier) return;
     if (!this.#specs.has(path)) throw new Error(`signal '${path}' was never declared`);
     // Changes with the same timestamp are reported to the listeners together, so that they never see an intermediate

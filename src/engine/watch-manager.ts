@@ -82,8 +82,7 @@ export class WatchManager {
   }
 
   #add(id: string, watch: Watch | undefined): void {
-    if (watch === undefined)
-      throw new ChaosError('bug', `no observer or probe was created for '${id}'`);
+    if (watch === undefined) throw new ChaosError('bug', `no observer or probe was created for '${id}'`);
     this.#watches.push(watch);
     this.#watchesById.set(id, watch);
   }
@@ -101,12 +100,8 @@ export class WatchManager {
 
   /** Like `waitUntilKnown`, but waits only for the probes that provide these signals. */
   async waitUntilProbesKnown(paths: readonly string[], toNs: number): Promise<void> {
-    const probes = this.#context.plan.probes.filter(({ id }) =>
-      paths.some((path) => path.startsWith(`${id}.`)),
-    );
-    await Promise.all(
-      probes.flatMap(({ id }) => this.#watchesById.get(id)?.waitUntilKnown?.(toNs) ?? []),
-    );
+    const probes = this.#context.plan.probes.filter(({ id }) => paths.some((path) => path.startsWith(`${id}.`)));
+    await Promise.all(probes.flatMap(({ id }) => this.#watchesById.get(id)?.waitUntilKnown?.(toNs) ?? []));
   }
 
   async stop(): Promise<void> {
@@ -142,8 +137,7 @@ export class WatchManager {
       },
       beforeTimeline: (body) => this.#beforeTimelineHooks.push(body),
       onLabEvent: (listener) => this.#labListeners.push(listener),
-      limitResolution: (resolutionNs) =>
-        board.limitResolution(id, resolutionNs, linkNamespace.now()),
+      limitResolution: (resolutionNs) => board.limitResolution(id, resolutionNs, linkNamespace.now()),
       journal: (step) => journal.scope(`watch ${id}`, signal).step(step),
       every: (periodNs, body, firstNs = linkNamespace.now() + periodNs) => {
         repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailure });

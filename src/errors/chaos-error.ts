@@ -84,8 +84,7 @@ export function errorMessage(error: unknown): string {
  * Matches control characters that are unsafe in a terminal: they can move the cursor, change colors or reverse the text
  * direction.
  */
-const CONTROL_CHARACTERS =
-  /[\0-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu;
+const CONTROL_CHARACTERS = /[\0-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu;
 
 /**
  * Makes user-provided text safe to print, by replacing control characters with U+FFFD. Line feeds and tabs are kept.

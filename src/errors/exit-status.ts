@@ -36,9 +36,6 @@ export function findStopSignal(status: ExitStatus): string | undefined {
 }
 
 /** A shell reports a signal as 128 plus its number. */
-function findSignal(
-  signals: Readonly<Record<string, number>>,
-  { code, signal }: ExitStatus,
-): string | undefined {
+function findSignal(signals: Readonly<Record<string, number>>, { code, signal }: ExitStatus): string | undefined {
   return Object.entries(signals).find(([name, n]) => name === signal || 128 + n === code)?.[0];
 }

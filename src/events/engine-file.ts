@@ -34,9 +34,7 @@ export function serializeEngineFile(run: RunFile): string {
     // run's timing.
     ...(clock === 'real' && holdAtNs !== undefined && { holdAtNs }),
   };
-  const text = JSON.stringify(file, (_key, value: unknown) =>
-    isPosition(value) ? EMPTY_POSITION : value,
-  );
+  const text = JSON.stringify(file, (_key, value: unknown) => (isPosition(value) ? EMPTY_POSITION : value));
   const bytes = Buffer.byteLength(text);
   return text + ' '.repeat(Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES - bytes);
 }

@@ -1,18 +1,8 @@
 import type { Dimension } from '../scenario/quantity.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { LabEvent } from './lab-events.ts';
-import type {
-  DatabaseClosedEvent,
-  DatabaseContentEvent,
-  DatabaseRequestEvent,
-} from './ledger-events.ts';
-import type {
-  FlowDisordered,
-  FlowStarted,
-  RoutesChanged,
-  RoutingStep,
-  RoutingTimers,
-} from './routing-events.ts';
+import type { DatabaseClosedEvent, DatabaseContentEvent, DatabaseRequestEvent } from './ledger-events.ts';
+import type { FlowDisordered, FlowStarted, RoutesChanged, RoutingStep, RoutingTimers } from './routing-events.ts';
 import type {
   ActionFinishedEvent,
   ConditionState,
@@ -23,13 +13,7 @@ import type {
   TargetResolvedEvent,
 } from './step-events.ts';
 
-import type {
-  FrameEvent,
-  FramesOmittedEvent,
-  ProbeSecond,
-  RequestFailed,
-  StormAborted,
-} from './wire-events.ts';
+import type { FrameEvent, FramesOmittedEvent, ProbeSecond, RequestFailed, StormAborted } from './wire-events.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 
 export type { ConditionState, TargetResolvedEvent } from './step-events.ts';
@@ -97,8 +81,7 @@ export type RunEventBody =
     }
   | { readonly type: 'run-ended'; readonly reason: RunEndReason; readonly message?: string };
 
-export type RunEndReason =
-  'completed' | 'never-ready' | 'interrupted' | 'lab-failed' | 'stalled' | 'bug';
+export type RunEndReason = 'completed' | 'never-ready' | 'interrupted' | 'lab-failed' | 'stalled' | 'bug';
 
 /** Declares a signal before its first value. `about` is its description. */
 export interface SignalDeclared {

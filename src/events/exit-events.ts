@@ -23,14 +23,7 @@ export interface ProgramExited {
 }
 
 /** Returns a message such as 'a: cmd exited with code 3. Last output: fatal'. */
-export function formatProgramExit({
-  node,
-  program,
-  role,
-  code,
-  signal,
-  output,
-}: ProgramExited): string {
+export function formatProgramExit({ node, program, role, code, signal, output }: ProgramExited): string {
   const kind = { service: '', background: 'background program ', child: 'child process ' }[role];
   return `${node}: ${kind}${program} ${formatStatus({ code, signal })}${formatOutput(output)}`;
 }

@@ -3,17 +3,9 @@ import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import type { StartReactionCheck } from './reaction.ts';
 import type { InjectNodeFault } from './inject.ts';
 import type { Topology } from '../lab/topology.ts';
-import type {
-  ParamRejection,
-  ParamRejectionInput,
-  ParamRejectionDetails,
-} from '../scenario/rejection.ts';
+import type { ParamRejection, ParamRejectionInput, ParamRejectionDetails } from '../scenario/rejection.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
-import type {
-  ExpectedEffect,
-  WireDirection,
-  DesiredEffect,
-} from '../desired-state/desired-effect.ts';
+import type { ExpectedEffect, WireDirection, DesiredEffect } from '../desired-state/desired-effect.ts';
 
 /**
  * The lab information and helpers that a fault kind uses to resolve its parameters, such as node names and file paths,
@@ -40,10 +32,7 @@ export interface FaultResolveContext {
 export interface ReferencedFile {
   readonly text: string;
   /** Reports a validation error at a position in the file. Line and column are 1-based. */
-  refuse(
-    at: { readonly line: number; readonly column: number },
-    rejection: Omit<ParamRejection, 'path'>,
-  ): void;
+  refuse(at: { readonly line: number; readonly column: number }, rejection: Omit<ParamRejection, 'path'>): void;
 }
 
 /** The maximum time for which a fault can be active. */
@@ -99,10 +88,7 @@ interface FaultKindBase<P> {
    * Resolves the parameters that refer to nodes, ports or files. The planner calls it. Returns the resolved parameters
    * or a validation error. Returns undefined if an error was already reported through `lab`.
    */
-  inLab?(
-    params: P,
-    lab: FaultResolveContext,
-  ): ResolvedFaultParams<P> | ParamRejectionDetails | undefined;
+  inLab?(params: P, lab: FaultResolveContext): ResolvedFaultParams<P> | ParamRejectionDetails | undefined;
   /**
    * True if the fault kind selects its own target: `inLab` returns the affected link directions. Such a kind accepts
    * none of the target keys link, end, toward and direction.

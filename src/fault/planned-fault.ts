@@ -40,10 +40,7 @@ export interface LiveTarget {
 }
 
 /** Returns every target that a fault may have, including all choices of a live target. */
-export function getPossibleTargets({
-  target,
-  live,
-}: Pick<PlannedFault, 'target' | 'live'>): readonly FaultTarget[] {
+export function getPossibleTargets({ target, live }: Pick<PlannedFault, 'target' | 'live'>): readonly FaultTarget[] {
   return [target, ...Object.values(live?.choices ?? {})];
 }
 

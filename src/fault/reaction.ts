@@ -22,9 +22,7 @@ export type ReactionListener = Pick<Watch, 'onFrame' | 'onReport'> & {
  * Returns the single instance of a listener class. All faults of a run share that instance, which starts listening
  * before the lab starts.
  */
-export type GetReactionListener = <L extends ReactionListener>(
-  listenerClass: new (topology: Topology) => L,
-) => L;
+export type GetReactionListener = <L extends ReactionListener>(listenerClass: new (topology: Topology) => L) => L;
 
 /**
  * Measures how the nodes reacted. It is called when the fault ends, with the fault's active period in lab time. Returns

@@ -25,10 +25,7 @@ type BatchMember = Pick<NotRun, 'scenario' | 'file' | 'variant' | 'seed' | 'invo
  * Returns the batches, oldest first. A command joins the previous batch if that batch was active within the last hour
  * and the command repeats none of its runs.
  */
-export function groupIntoBatches(
-  runs: readonly RunEntry[],
-  notRun: readonly NotRun[] = [],
-): readonly RunBatch[] {
+export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly NotRun[] = []): readonly RunBatch[] {
   const commands = new Map<string, { readonly keys: Set<string>; endMs: number }>();
   const addToCommand = (member: BatchMember, endMs: number): void => {
     const { invokedAt } = member;

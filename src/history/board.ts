@@ -71,14 +71,12 @@ export function buildDashboardGrid(
   const toKey = (row: number, batch: number): string => `${String(batch)} ${String(row)}`;
   const runsByKey = groupBy(runs, ({ row, batch }) => toKey(row, batch));
   const notRunByKey = groupBy(notRun, ([row, batch]) => toKey(row, batch));
-  const cells = [...new Set([...runsByKey.keys(), ...notRunByKey.keys()])].map(
-    (key): DashboardCell => {
-      const [batch = -1, row = -1] = key.split(' ').map(Number);
-      const lastRunBySeed = new Map((runsByKey.get(key) ?? []).map((run) => [run.seed, run]));
-      const reasons = (notRunByKey.get(key) ?? []).map(([, , reason]) => texts[reason] ?? '');
-      return createDashboardCell(row, batch, [...lastRunBySeed.values()], reasons);
-    },
-  );
+  const cells = [...new Set([...runsByKey.keys(), ...notRunByKey.keys()])].map((key): DashboardCell => {
+    const [batch = -1, row = -1] = key.split(' ').map(Number);
+    const lastRunBySeed = new Map((runsByKey.get(key) ?? []).map((run) => [run.seed, run]));
+    const reasons = (notRunByKey.get(key) ?? []).map(([, , reason]) => texts[reason] ?? '');
+    return createDashboardCell(row, batch, [...lastRunBySeed.values()], reasons);
+  });
   return groupBy(
     cells.sort((a, b) => a.batch - b.batch),
     ({ row }) => row,
@@ -103,15 +101,10 @@ export interface RowStatus {
  * Returns the status of a row in a batch, or undefined if the row is not in that batch.
  * @param cells the cells of one row
  */
-export function getRowStatus(
-  cells: readonly DashboardCell[],
-  batch: number,
-): RowStatus | undefined {
+export function getRowStatus(cells: readonly DashboardCell[], batch: number): RowStatus | undefined {
   const cell = cells.findLast((candidate) => candidate.batch === batch);
   if (cell === undefined) return undefined;
-  const earlierCells = cells.filter(
-    (candidate) => candidate.batch < batch && isConclusiveState(candidate.state),
-  );
+  const earlierCells = cells.filter((candidate) => candidate.batch < batch && isConclusiveState(candidate.state));
   const previousCell = earlierCells.at(-1);
   if (!isConclusiveState(cell.state)) return { kind: 'unknown', cell, sinceBatch: batch };
   const wasFailing = previousCell !== undefined && isFailingState(previousCell.state);

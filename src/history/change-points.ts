@@ -42,10 +42,7 @@ function findExactLevels(values: readonly number[]): readonly number[] | undefin
   const starts = values.flatMap((value, i) => (i > 0 && value !== values[i - 1] ? [i] : []));
   const boundaries = [0, ...starts, values.length];
   const isStable = starts.every((start, i) => {
-    return (
-      start - (boundaries[i] ?? 0) >= MIN_LEVEL_LENGTH &&
-      (boundaries[i + 2] ?? 0) - start >= MIN_LEVEL_LENGTH
-    );
+    return start - (boundaries[i] ?? 0) >= MIN_LEVEL_LENGTH && (boundaries[i + 2] ?? 0) - start >= MIN_LEVEL_LENGTH;
   });
   return isStable ? starts : undefined;
 }
@@ -59,10 +56,7 @@ function normalizeRobustly(values: readonly number[]): Float64Array {
   const medianDeviation = median(values.map((value) => Math.abs(value - medianValue)));
   const clamped = Float64Array.from(values, (value) => {
     if (value === medianValue) return 0;
-    return Math.max(
-      -OUTLIER_LIMIT,
-      Math.min((value - medianValue) / medianDeviation, OUTLIER_LIMIT),
-    );
+    return Math.max(-OUTLIER_LIMIT, Math.min((value - medianValue) / medianDeviation, OUTLIER_LIMIT));
   });
   const mean = clamped.reduce((sum, value) => sum + value, 0) / values.length;
   return clamped.map((value) => value - mean);

@@ -15,13 +15,8 @@ const UNEXPLAINED_FAILURE_CHECK = 'the run fails only by its checks';
  * Computes the failure rate of every check in the earlier and in the later runs. `testSignificance` evaluates the
  * differences afterward.
  */
-export function compareChecks(
-  before: readonly RunEntry[],
-  after: readonly RunEntry[],
-): readonly ComparedCheck[] {
-  const [earlier = [], later = []] = [before, after].map((runs) =>
-    runs.filter(isConclusive).map(getDecidedOutcomes),
-  );
+export function compareChecks(before: readonly RunEntry[], after: readonly RunEntry[]): readonly ComparedCheck[] {
+  const [earlier = [], later = []] = [before, after].map((runs) => runs.filter(isConclusive).map(getDecidedOutcomes));
   const names = new Set([...after, ...before].flatMap(({ checks }) => checks.map((c) => c.name)));
   for (const outcomes of [...later, ...earlier]) {
     for (const [name, outcome] of outcomes) if (outcome === 'fail') names.add(name);
@@ -52,8 +47,7 @@ export function compareChecks(
  * configured, its passed checks are omitted.
  */
 export function getDecidedOutcomes(run: RunEntry): ReadonlyMap<string, DecidedCheckOutcome> {
-  const isUnexplained =
-    run.outcome === 'fail' && !run.checks.some(({ outcome }) => outcome === 'fail');
+  const isUnexplained = run.outcome === 'fail' && !run.checks.some(({ outcome }) => outcome === 'fail');
   const outcomes = new Map<string, DecidedCheckOutcome>([
     [UNEXPLAINED_FAILURE_CHECK, isUnexplained ? 'fail' : 'pass'],
     [CLEANUP_CHECK, run.outcome === 'not-clean' ? 'fail' : 'pass'],
@@ -72,8 +66,7 @@ export function getDecidedOutcomes(run: RunEntry): ReadonlyMap<string, DecidedCh
 }
 
 function countOutcomes(outcomes: readonly DecidedCheckOutcome[]): CheckCount {
-  const count = (expected: DecidedCheckOutcome): number =>
-    outcomes.filter((one) => one === expected).length;
+  const count = (expected: DecidedCheckOutcome): number => outcomes.filter((one) => one === expected).length;
   return { held: count('pass'), failed: count('fail'), known: count('known') };
 }
 

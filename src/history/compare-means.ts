@@ -63,8 +63,7 @@ export function compareMeans(from: readonly number[], to: readonly number[]): Me
   const tailCount = Math.floor(((1 - CONFIDENCE) / 2) * permutations) - unchanged;
   const sorted = Float64Array.from(shifts).sort();
   const sampledPValue = Math.min(1, (2 * (countExtreme() + 1)) / permutations);
-  const pValueBound =
-    exactPValue === undefined && countExtreme() === 0 ? chernoffBound(from, to) : 1;
+  const pValueBound = exactPValue === undefined && countExtreme() === 0 ? chernoffBound(from, to) : 1;
   return {
     difference: mean([...to]) - mean([...from]),
     low: tailCount < 1 ? -Infinity : (sorted[tailCount - 1] ?? -Infinity),

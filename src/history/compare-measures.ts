@@ -8,13 +8,8 @@ import { isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
  * Collects the values of every measure in the earlier and in the later runs, and computes the difference of the means.
  * `testSignificance` evaluates the differences afterward.
  */
-export function compareMeasures(
-  before: readonly RunEntry[],
-  after: readonly RunEntry[],
-): readonly ComparedMeasure[] {
-  const [earlier, later] = [before, after].map((runs) =>
-    groupMeasuresByName(runs.filter(isConclusive)),
-  );
+export function compareMeasures(before: readonly RunEntry[], after: readonly RunEntry[]): readonly ComparedMeasure[] {
+  const [earlier, later] = [before, after].map((runs) => groupMeasuresByName(runs.filter(isConclusive)));
   // Put the newest run first, so that its unit and its preferred direction are used.
   const all = groupMeasuresByName([...before, ...after].reverse());
   return [...all].map(([name, measures]) => {
@@ -64,9 +59,7 @@ export function isOrdered({ before, after }: MeasureSamples): boolean {
 export function toNumericSamples(samples: MeasureSamples): [number[], number[]] {
   const { before, after } = samples;
   if (isOrdered(samples)) return [before.map(Number), after.map(Number)];
-  const [mostCommon] = [...groupBy(before, (value) => value)].sort(
-    ([, a], [, b]) => b.length - a.length,
-  );
+  const [mostCommon] = [...groupBy(before, (value) => value)].sort(([, a], [, b]) => b.length - a.length);
   const isMostCommon = (value: ComparedValue): number => Number(value === mostCommon?.[0]);
   return [before.map(isMostCommon), after.map(isMostCommon)];
 }

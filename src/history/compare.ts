@@ -16,11 +16,7 @@ export interface CompareOptions {
 }
 
 /** Compares two sets of runs, scenario by scenario. Both are ordered oldest first. */
-export function compareRuns(
-  before: RunEntries,
-  after: RunEntries,
-  { tolerance }: CompareOptions,
-): RunComparison {
+export function compareRuns(before: RunEntries, after: RunEntries, { tolerance }: CompareOptions): RunComparison {
   const applyCheckRenames = createCheckRenamer([...before, ...after]);
   const [earlierGroups, laterGroups] = [
     groupRunsByScenario(before.map(applyCheckRenames)),
@@ -48,8 +44,7 @@ export function compareRuns(
 
 /** Groups runs by scenario and variant. An inconclusive attempt is omitted if the same command retried it. */
 export function groupRunsByScenario(runs: RunEntries): ReadonlyMap<string, RunEntries> {
-  const attemptKey = (run: RunEntry): string =>
-    JSON.stringify([getVariantKey(run), run.seed, run.invokedAt]);
+  const attemptKey = (run: RunEntry): string => JSON.stringify([getVariantKey(run), run.seed, run.invokedAt]);
   const lastAttempts = new Map(runs.map((run) => [attemptKey(run), run]));
   return groupBy(
     runs.filter((run) => isConclusive(run) || lastAttempts.get(attemptKey(run)) === run),
@@ -57,11 +52,7 @@ export function groupRunsByScenario(runs: RunEntries): ReadonlyMap<string, RunEn
   );
 }
 
-function compareScenario(
-  before: RunEntries,
-  after: RunEntries,
-  tolerance: number,
-): ComparedScenario {
+function compareScenario(before: RunEntries, after: RunEntries, tolerance: number): ComparedScenario {
   const [first] = after;
   const [earlier, later] = [deduplicateRuns(before), deduplicateRuns(after)];
   const earlierResultKeys = new Set(earlier.map(getResultKey));
@@ -71,8 +62,7 @@ function compareScenario(
     variant: first?.variant ?? [],
     before: summarizeSide(before),
     after: summarizeSide(after),
-    repeated: after.filter((run) => run.digest !== '' && earlierResultKeys.has(getResultKey(run)))
-      .length,
+    repeated: after.filter((run) => run.digest !== '' && earlierResultKeys.has(getResultKey(run))).length,
     changed: diffRunInputs(before.at(-1)?.madeOf ?? {}, after.at(-1)?.madeOf ?? {}),
     unrepeatable: [...findUnrepeatableRuns([...before, ...after])]
       .filter(([run]) => laterRuns.has(run))

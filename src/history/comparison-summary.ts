@@ -27,10 +27,7 @@ export function formatRename(rename: RenamedCheck): string {
  */
 export function formatRenameLines(renamed: readonly RenamedCheck[]): readonly string[] {
   if (renamed.length === 0) return [];
-  return [
-    "checks matched through 'formerly':",
-    ...renamed.map((rename) => `  ${formatRename(rename)}`),
-  ];
+  return ["checks matched through 'formerly':", ...renamed.map((rename) => `  ${formatRename(rename)}`)];
 }
 
 export const RESULT_LABELS: Readonly<Record<string, string>> = {
@@ -53,17 +50,11 @@ export function formatMeanOrCounts(values: readonly ComparedValue[], unit: strin
   const numbers = values.filter((value) => typeof value === 'number');
   if (numbers.length === values.length) return formatMeasure({ value: mean(numbers), unit });
   const counts = [...groupBy(values, String)].sort(([, a], [, b]) => b.length - a.length);
-  return counts
-    .map(([value, group]) => `${value} in ${String(group.length)} of ${String(values.length)}`)
-    .join(', ');
+  return counts.map(([value, group]) => `${value} in ${String(group.length)} of ${String(values.length)}`).join(', ');
 }
 
 /** Returns, for example, '1.91 s → 3.4 s'. */
-export function formatBeforeAfter({
-  before,
-  after,
-  unit,
-}: Pick<ComparedMeasure, 'before' | 'after' | 'unit'>): string {
+export function formatBeforeAfter({ before, after, unit }: Pick<ComparedMeasure, 'before' | 'after' | 'unit'>): string {
   return `${formatMeanOrCounts(before, unit)} → ${formatMeanOrCounts(after, unit)}`;
 }
 
@@ -75,9 +66,7 @@ function formatSigned(value: number, unit: string): string {
 export function formatSignedDifference(measure: ComparedMeasure): string {
   const delta = measure.difference?.difference;
   if (delta === undefined) return '';
-  return isNumeric(measure)
-    ? formatSigned(delta, measure.unit)
-    : `${delta > 0 ? '+' : ''}${formatPercent(delta)}`;
+  return isNumeric(measure) ? formatSigned(delta, measure.unit) : `${delta > 0 ? '+' : ''}${formatPercent(delta)}`;
 }
 
 /** Formats the 95 % confidence interval of the difference, such as '+0.8 to +2.2 s'. Returns '' if there is none. */
@@ -105,8 +94,7 @@ function formatCheckCount({ held: passed, failed, known }: CheckCount): string {
   const total = passed + failed + known;
   if (total === 0) return 'no result';
   const count = failed + known;
-  const runs = (n: number): string =>
-    total === 1 ? '1 run' : `${String(n)} of ${String(total)} runs`;
+  const runs = (n: number): string => (total === 1 ? '1 run' : `${String(n)} of ${String(total)} runs`);
   if (count === 0) return `passed in ${runs(total)}`;
   return `${failed === 0 ? 'failed as expected' : 'failed'} in ${runs(count)}`;
 }
@@ -126,13 +114,9 @@ export type ChangeDirection = 'worse' | 'better' | 'moved';
 /**
  * Returns the direction of a change that is significant and exceeds the tolerance, or undefined for any other change.
  */
-export function classifyMeasureChange(
-  measure: ComparedMeasure,
-  tolerance: number,
-): ChangeDirection | undefined {
+export function classifyMeasureChange(measure: ComparedMeasure, tolerance: number): ChangeDirection | undefined {
   const delta = measure.difference?.difference ?? 0;
-  if (measure.judged !== 'moved' || Math.abs(delta) <= toAbsoluteTolerance(measure, tolerance))
-    return undefined;
+  if (measure.judged !== 'moved' || Math.abs(delta) <= toAbsoluteTolerance(measure, tolerance)) return undefined;
   const { better } = measure;
   if (better === null || better === 'neither' || !isOrdered(measure)) return 'moved';
   return delta > 0 === (better === 'lower') ? 'worse' : 'better';
@@ -151,8 +135,7 @@ export function classifyCheckChange({
   const failures = [before, after].map(({ failed, known }) => failed + known);
   const [failuresBefore = 0, failuresAfter = 0] = failures;
   if (before.held > 0 && failuresBefore === 0 && failuresAfter > 0) return 'worse';
-  if (before.held === 0 && failuresBefore > 0 && failuresAfter === 0 && after.held > 0)
-    return 'better';
+  if (before.held === 0 && failuresBefore > 0 && failuresAfter === 0 && after.held > 0) return 'better';
   if (significance !== 'moved') return undefined;
   return (difference?.difference ?? 0) > 0 ? 'worse' : 'better';
 }
@@ -181,12 +164,8 @@ export interface ClassifiedResults {
 const DIRECTIONS_WORST_FIRST: readonly ChangeDirection[] = ['worse', 'moved', 'better'];
 
 export function classifyResults(scenario: ComparedScenario, tolerance: number): ClassifiedResults {
-  const sortByDirection = <T extends { direction: ChangeDirection }>(
-    all: readonly T[],
-  ): readonly T[] =>
-    DIRECTIONS_WORST_FIRST.flatMap((direction) =>
-      all.filter((each) => each.direction === direction),
-    );
+  const sortByDirection = <T extends { direction: ChangeDirection }>(all: readonly T[]): readonly T[] =>
+    DIRECTIONS_WORST_FIRST.flatMap((direction) => all.filter((each) => each.direction === direction));
   const checks = scenario.checks.flatMap((check) => {
     const direction = classifyCheckChange(check);
     return direction === undefined ? [] : [{ check, direction }];
@@ -199,26 +178,19 @@ export function classifyResults(scenario: ComparedScenario, tolerance: number): 
     ...checks.map(({ check }) => check),
     ...measures.map(({ measure }) => measure),
   ]);
-  const remainingItems = [...scenario.checks, ...scenario.measures].filter(
-    (item) => !changedItems.has(item),
-  );
+  const remainingItems = [...scenario.checks, ...scenario.measures].filter((item) => !changedItems.has(item));
   const isDifferent = (item: (typeof remainingItems)[number]): boolean =>
     item.seedsNeeded !== undefined &&
     ('unit' in item
       ? Math.abs(item.difference?.difference ?? 0) > toAbsoluteTolerance(item, tolerance)
       : (item.difference?.difference ?? 0) > 0);
   const count = (significance: readonly string[]): number =>
-    remainingItems.filter((item) => significance.includes(item.judged) && !isDifferent(item))
-      .length;
+    remainingItems.filter((item) => significance.includes(item.judged) && !isDifferent(item)).length;
   return {
     checks: sortByDirection(checks),
     measures: sortByDirection(measures),
-    possiblyChangedMeasures: scenario.measures.filter(
-      (measure) => !changedItems.has(measure) && isDifferent(measure),
-    ),
-    possiblyWorseChecks: scenario.checks.filter(
-      (check) => !changedItems.has(check) && isDifferent(check),
-    ),
+    possiblyChangedMeasures: scenario.measures.filter((measure) => !changedItems.has(measure) && isDifferent(measure)),
+    possiblyWorseChecks: scenario.checks.filter((check) => !changedItems.has(check) && isDifferent(check)),
     withinToleranceCount: count(['steady', 'moved']),
     tooFewRunsCount: count(['too-few']),
     notSignificantCount: count(['open']),
@@ -226,10 +198,7 @@ export function classifyResults(scenario: ComparedScenario, tolerance: number): 
   };
 }
 
-export function hasNothingToReport(
-  scenario: ComparedScenario,
-  classified: ClassifiedResults,
-): boolean {
+export function hasNothingToReport(scenario: ComparedScenario, classified: ClassifiedResults): boolean {
   const { checks, measures, possiblyChangedMeasures, possiblyWorseChecks, unknown } = classified;
   const lists = [
     scenario.unrepeatable,
@@ -239,8 +208,7 @@ export function hasNothingToReport(
     possiblyChangedMeasures,
     possiblyWorseChecks,
   ];
-  const hasNewInputs =
-    (scenario.inputs?.files.length ?? 0) + (scenario.inputs?.parameters.length ?? 0) > 0;
+  const hasNewInputs = (scenario.inputs?.files.length ?? 0) + (scenario.inputs?.parameters.length ?? 0) > 0;
   return unknown === 0 && !hasNewInputs && lists.every((list) => list.length === 0);
 }
 
@@ -253,12 +221,9 @@ export function formatSeedsNeeded(...items: readonly ComparedItem[]): string {
 /** Returns, for example, '2 regressions and 1 improvement in 14 scenarios'. */
 export function formatComparisonHeadline(comparison: RunComparison): string {
   const { scenarios, onlyBefore, absent = [] } = comparison;
-  const isIncomplete =
-    absent.length + onlyBefore.length > 0 || scenarios.some(({ missing }) => missing.length > 0);
+  const isIncomplete = absent.length + onlyBefore.length > 0 || scenarios.some(({ missing }) => missing.length > 0);
   if (scenarios.length === 0) {
-    return absent.length > 0
-      ? 'Nothing can be compared: results are missing'
-      : 'These runs have no scenario in common';
+    return absent.length > 0 ? 'Nothing can be compared: results are missing' : 'These runs have no scenario in common';
   }
   return `${formatChangeCounts(comparison)}${isIncomplete ? '; some results are missing' : ''}`;
 }
@@ -270,8 +235,7 @@ function formatChangeCounts({ scenarios, tolerance }: RunComparison): string {
   );
   const counts = DIRECTIONS_WORST_FIRST.flatMap((direction) => {
     const count = directions.filter((each) => each === direction).length;
-    const noun =
-      direction === 'moved' && count < directions.length ? 'other change' : CHANGE_NOUNS[direction];
+    const noun = direction === 'moved' && count < directions.length ? 'other change' : CHANGE_NOUNS[direction];
     return count === 0 ? [] : [formatCount(count, noun)];
   });
   const possibleChangeCount = classified.reduce(
@@ -280,8 +244,7 @@ function formatChangeCounts({ scenarios, tolerance }: RunComparison): string {
   );
   const scenarioCount = formatCount(scenarios.length, 'scenario');
   if (counts.length > 0) return `${formatList(counts)} in ${scenarioCount}`;
-  if (possibleChangeCount > 0)
-    return `Results differ in ${scenarioCount}, but more runs are needed to rule out chance`;
+  if (possibleChangeCount > 0) return `Results differ in ${scenarioCount}, but more runs are needed to rule out chance`;
   return scenarios.every(({ repeated, after }) => repeated === after.runs.length)
     ? `The runs are identical in ${scenarioCount}`
     : `No significant change in ${scenarioCount}`;
@@ -303,9 +266,7 @@ export function formatUnchangedCounts(
       ? [`${String(withinToleranceCount)} within the ${formatPercent(tolerance)} tolerance`]
       : []),
     ...(tooFewRunsCount > 0 ? [`${String(tooFewRunsCount)} with too few runs to tell`] : []),
-    ...(notSignificantCount > 0
-      ? [`${String(notSignificantCount)} with no significant change`]
-      : []),
+    ...(notSignificantCount > 0 ? [`${String(notSignificantCount)} with no significant change`] : []),
     ...(unknown > 0 ? [`${String(unknown)} with no result before or after`] : []),
   ];
   return parts.length === 0 ? '' : `other checks and measures: ${parts.join(', ')}`;

@@ -27,15 +27,12 @@ export function buildDashboardData(data: HistoryData, latest: LatestResults): Da
   const runs = limitRuns(data.runs, new Set([...latest.runs, ...latest.running]));
   const packed = packHistory({ ...data, runs });
   const indexes = new Map(runs.map((run, i) => [run, i]));
-  const toIndexes = (selected: readonly RunEntry[]): number[] =>
-    selected.flatMap((run) => indexes.get(run) ?? []);
+  const toIndexes = (selected: readonly RunEntry[]): number[] => selected.flatMap((run) => indexes.get(run) ?? []);
 
   const rows = new Map(packed.rows.map((row, i) => [JSON.stringify([row.scenario, row.variant]), i])); // prettier-ignore
   const batches = groupIntoBatches(runs, data.notRun);
   const notRun = latest.notRun.map(({ scenario, variant, invokedAt, reason }): PackedNotRun => {
-    const row = rows.get(
-      JSON.stringify([replaceControlCharacters(scenario), variant.map(replaceControlCharacters)]),
-    );
+    const row = rows.get(JSON.stringify([replaceControlCharacters(scenario), variant.map(replaceControlCharacters)]));
     const batch = batches.find(({ commandStartTimes }) => commandStartTimes.includes(invokedAt));
     return [
       row ?? -1,

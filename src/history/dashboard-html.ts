@@ -14,10 +14,7 @@ export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): stri
   const title = `chaos: ${formatCount(data.runs.length, 'run')}`;
   const latest = selectLatestResults(data);
   const plain = renderNoscriptList(data, latest, title);
-  return renderHtmlPage(
-    { title, data: buildDashboardData(data, latest), noscriptHtml: plain },
-    assets,
-  );
+  return renderHtmlPage({ title, data: buildDashboardData(data, latest), noscriptHtml: plain }, assets);
 }
 
 /**
@@ -44,21 +41,11 @@ ${items.map((run) => `<li>${renderNoscriptItem(run)}</li>`).join('\n')}
 </ul>`;
 }
 
-function renderNoscriptItem({
-  directory,
-  report,
-  scenario,
-  variant,
-  seed,
-  outcome,
-  reason,
-}: RunEntry): string {
+function renderNoscriptItem({ directory, report, scenario, variant, seed, outcome, reason }: RunEntry): string {
   const escape = (text: string): string => escapeMarkupAndQuotes(replaceControlCharacters(text));
   const name = escape([scenario, ...variant, `seed ${String(seed)}`].join(' '));
   const link =
-    report === null
-      ? name
-      : `<a href="${escapeMarkupAndQuotes(encodePathAsUrl(directory, report))}">${name}</a>`;
+    report === null ? name : `<a href="${escapeMarkupAndQuotes(encodePathAsUrl(directory, report))}">${name}</a>`;
   const label = outcome === 'unfinished' ? 'Unfinished' : OUTCOME_LABELS[outcome];
   return `${label}: ${link}: ${escape(reason)}`;
 }

@@ -41,34 +41,22 @@ export function renderComparisonText(
     scenario,
     classified: classifyResults(scenario, tolerance),
   }));
-  const shown = all.filter(
-    ({ scenario, classified }) => isVerbose || !hasNothingToReport(scenario, classified),
-  );
+  const shown = all.filter(({ scenario, classified }) => isVerbose || !hasNothingToReport(scenario, classified));
   const hasRegression = ({ classified }: (typeof all)[number]): boolean =>
     [...classified.checks, ...classified.measures].some(({ direction }) => direction === 'worse');
-  const blocks = [
-    ...shown.filter(hasRegression),
-    ...shown.filter((each) => !hasRegression(each)),
-  ].map((each) => formatScenarioLines(each.scenario, each.classified, { tolerance, isVerbose }));
+  const blocks = [...shown.filter(hasRegression), ...shown.filter((each) => !hasRegression(each))].map((each) =>
+    formatScenarioLines(each.scenario, each.classified, { tolerance, isVerbose }),
+  );
   const unchangedNames = all
     .filter((each) => !shown.includes(each))
     .map(({ scenario }) => formatScenarioName(scenario));
   const footerLines = [
     ...absent.map(({ scenario, what, why }) => `? ${scenario === '' ? what : scenario}: ${why}`),
     ...(unchangedNames.length > 0 ? [`no significant change: ${unchangedNames.join(', ')}`] : []),
-    ...(onlyBefore.length > 0
-      ? [`only in the earlier runs: ${onlyBefore.map(formatScenarioName).join(', ')}`]
-      : []),
-    ...(onlyAfter.length > 0
-      ? [`only in the later runs: ${onlyAfter.map(formatScenarioName).join(', ')}`]
-      : []),
+    ...(onlyBefore.length > 0 ? [`only in the earlier runs: ${onlyBefore.map(formatScenarioName).join(', ')}`] : []),
+    ...(onlyAfter.length > 0 ? [`only in the later runs: ${onlyAfter.map(formatScenarioName).join(', ')}`] : []),
   ];
-  return joinLineBlocks([
-    [formatComparisonHeadline(comparison)],
-    ...blocks,
-    footerLines,
-    formatRenameLines(renamed),
-  ]);
+  return joinLineBlocks([[formatComparisonHeadline(comparison)], ...blocks, footerLines, formatRenameLines(renamed)]);
 }
 
 interface ComparisonTextOptions {
@@ -103,9 +91,7 @@ function formatScenarioLines(
     ]),
     ...formatMeasureLines(scenario, classified, options),
     ...(unchangedSummary === '' || options.isVerbose ? [] : [`  ${unchangedSummary}`]),
-    ...(scenario.inputs?.files ?? []).flatMap(({ diff }) =>
-      diff === undefined ? [] : ['', diff.trimEnd()],
-    ),
+    ...(scenario.inputs?.files ?? []).flatMap(({ diff }) => (diff === undefined ? [] : ['', diff.trimEnd()])),
   ];
 }
 
@@ -119,12 +105,7 @@ function formatIndentedRows(rows: readonly (readonly [string, string])[]): reado
   return alignColumns(rows, ['left']).map((line) => `  ${line}`);
 }
 
-export function formatChangedInputs({
-  changed,
-  inputs,
-  repeated,
-  after,
-}: ComparedScenario): string {
+export function formatChangedInputs({ changed, inputs, repeated, after }: ComparedScenario): string {
   const parts = [...formatInputChanges(changed, inputs)];
   if (repeated === after.runs.length) {
     return parts.length === 0
@@ -132,8 +113,7 @@ export function formatChangedInputs({
       : `${parts.join(', ')}; the runs have the same events as earlier ones`;
   }
   const unknown = changed.unknown.map(getInputLabel);
-  const unknownLabels =
-    unknown.length > 3 ? [...unknown.slice(0, 2), `${String(unknown.length - 2)} others`] : unknown;
+  const unknownLabels = unknown.length > 3 ? [...unknown.slice(0, 2), `${String(unknown.length - 2)} others`] : unknown;
   if (unknownLabels.length > 0) parts.push(`not recorded: ${formatList(unknownLabels)}`);
   return parts.length === 0 ? 'nothing, except possibly the seeds' : parts.join(', ');
 }
@@ -148,9 +128,7 @@ function formatMeasureLines(
     : classified.measures;
   const rows = listed.map(({ measure, direction }) => [
     ...formatMeasureCells(direction === undefined ? ' ' : DIRECTION_SYMBOLS[direction], measure),
-    isVerbose && direction === undefined
-      ? SIGNIFICANCE_LABELS[measure.judged]
-      : formatConfidenceInterval(measure),
+    isVerbose && direction === undefined ? SIGNIFICANCE_LABELS[measure.judged] : formatConfidenceInterval(measure),
   ]);
   const differing = isVerbose
     ? []
@@ -158,10 +136,7 @@ function formatMeasureLines(
   return [
     ...(rows.length === 0
       ? []
-      : renderTable([
-          [...TABLE_HEADER, isVerbose ? 'result / 95 % confidence' : '95 % confidence'],
-          ...rows,
-        ])),
+      : renderTable([[...TABLE_HEADER, isVerbose ? 'result / 95 % confidence' : '95 % confidence'], ...rows])),
     ...(differing.length === 0
       ? []
       : [

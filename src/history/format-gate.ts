@@ -1,13 +1,7 @@
 import { formatCount } from '../check/format.ts';
 import { sanitizeStrings } from '../report/sanitize-strings.ts';
 import { formatRenameLines } from './comparison-summary.ts';
-import {
-  countSharedRuns,
-  excludeCandidateRuns,
-  type GateFinding,
-  type GateResult,
-  type RunSet,
-} from './gate.ts';
+import { countSharedRuns, excludeCandidateRuns, type GateFinding, type GateResult, type RunSet } from './gate.ts';
 import { joinLineBlocks } from '../report/paint.ts';
 
 const HEADLINES: Readonly<Record<GateResult['outcome'], string>> = {
@@ -29,12 +23,8 @@ export function formatComparedSets(baseline: RunSet, candidate: RunSet): string 
   const excludedCount = baseline.runs.length - effectiveBaseline.runs.length;
   const sharedCount = countSharedRuns(effectiveBaseline, candidate);
   const notes = [
-    ...(excludedCount > 0
-      ? [`${formatCount(excludedCount, 'run')} from the tested commands left out`]
-      : []),
-    ...(sharedCount > 0
-      ? [`includes ${formatCount(sharedCount, 'tested run')} with no other baseline`]
-      : []),
+    ...(excludedCount > 0 ? [`${formatCount(excludedCount, 'run')} from the tested commands left out`] : []),
+    ...(sharedCount > 0 ? [`includes ${formatCount(sharedCount, 'tested run')} with no other baseline`] : []),
   ];
   const note = notes.length === 0 ? '' : ` (${notes.join('; ')})`;
   return `tested    ${describeRunSet(candidate)}\nbaseline  ${describeRunSet(effectiveBaseline)}${note}\n`;
@@ -72,9 +62,7 @@ function formatAcceptedFailures({ stillFailing, expectedFailures }: GateResult):
   const failing = formatCount(stillFailing.length, 'check still fails', 'checks still fail');
   const parts = [
     ...(stillFailing.length > 0 ? [`${failing}, as in the baseline`] : []),
-    ...(expectedFailures.length > 0
-      ? [formatCount(expectedFailures.length, 'expected failure')]
-      : []),
+    ...(expectedFailures.length > 0 ? [formatCount(expectedFailures.length, 'expected failure')] : []),
   ];
   return parts.length === 0 ? '' : ` (${parts.join('; ')})`;
 }

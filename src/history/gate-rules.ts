@@ -1,9 +1,5 @@
 import { formatCount, formatList, formatPercent } from '../check/format.ts';
-import {
-  formatDifferenceWithInterval,
-  formatBeforeAfter,
-  formatSeedsNeeded,
-} from './comparison-summary.ts';
+import { formatDifferenceWithInterval, formatBeforeAfter, formatSeedsNeeded } from './comparison-summary.ts';
 import { countCheckRuns } from './compare-checks.ts';
 import { isOrdered, toAbsoluteTolerance } from './compare-measures.ts';
 import type { ComparedCheck, ComparedMeasure } from './comparison.ts';
@@ -48,16 +44,11 @@ export function findCheckObjection(check: ComparedCheck): GateObjection | undefi
  */
 const MARGIN_IN_TOLERANCES = 2;
 
-export function findMeasureObjection(
-  measure: ComparedMeasure,
-  tolerance: number,
-): GateObjection | undefined {
+export function findMeasureObjection(measure: ComparedMeasure, tolerance: number): GateObjection | undefined {
   const { better, before, after, difference, judged } = measure;
   // A measure without values is reported elsewhere, by `findMissingEvidence`.
   if (better === 'neither' || difference === null) return undefined;
-  const newValues = new Set(
-    after.filter((value) => typeof value === 'string' && !before.includes(value)),
-  );
+  const newValues = new Set(after.filter((value) => typeof value === 'string' && !before.includes(value)));
   if (newValues.size > 0) {
     const values = formatList([...newValues].map((value) => `'${String(value)}'`));
     return {
@@ -86,8 +77,7 @@ export function findMeasureObjection(
     return { kind: 'suspect', why };
   }
   const worstCaseRegression = Math.max(toRegression(difference.low), toRegression(difference.high));
-  if (judged === 'moved' || worstCaseRegression <= MARGIN_IN_TOLERANCES * allowedChange)
-    return undefined;
+  if (judged === 'moved' || worstCaseRegression <= MARGIN_IN_TOLERANCES * allowedChange) return undefined;
   const runs = `${String(before.length)} before, ${String(after.length)} now`;
   const margin = formatPercent(MARGIN_IN_TOLERANCES * tolerance);
   const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin} (twice the tolerance); ${formatSeedsNeeded(measure)}`;

@@ -2,12 +2,7 @@ import { formatCount } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { compareRuns, groupRunsByScenario, type CompareOptions } from './compare.ts';
 import { formatCheckChange } from './comparison-summary.ts';
-import {
-  formatScenarioName,
-  type CheckCount,
-  type RunComparison,
-  type RenamedCheck,
-} from './comparison.ts';
+import { formatScenarioName, type CheckCount, type RunComparison, type RenamedCheck } from './comparison.ts';
 import { findCheckObjection, findMeasureObjection, type GateObjection } from './gate-rules.ts';
 import { findLastingRegressions } from './lasting-regressions.ts';
 import { getVariantKey } from './latest-results.ts';
@@ -55,11 +50,7 @@ export interface RunSet {
 type ClassifiedFinding = GateFinding & Pick<GateObjection, 'kind'>;
 
 /** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */
-export function evaluateGate(
-  givenBaseline: RunSet,
-  givenCandidate: RunSet,
-  options: CompareOptions,
-): GateResult {
+export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, options: CompareOptions): GateResult {
   const filteredBaseline = excludeCandidateRuns(givenBaseline, givenCandidate);
   // Renames are resolved over all runs, because the rules below also compare single batches.
   const allRuns = [...filteredBaseline.runs, ...givenCandidate.runs];
@@ -89,9 +80,7 @@ export function evaluateGate(
     ...selectFindings(false),
   ];
   const reported = new Set(objections.map(getFindingKey));
-  const selectAcceptedChecks = (
-    predicate: (after: CheckCount) => boolean,
-  ): readonly GateFinding[] =>
+  const selectAcceptedChecks = (predicate: (after: CheckCount) => boolean): readonly GateFinding[] =>
     selectChecks(comparison, predicate).filter((finding) => !reported.has(getFindingKey(finding)));
   const details = {
     worse,
@@ -105,10 +94,7 @@ export function evaluateGate(
 }
 
 /** Selects checks by their results in the tested runs. */
-function selectChecks(
-  { scenarios }: RunComparison,
-  predicate: (after: CheckCount) => boolean,
-): readonly GateFinding[] {
+function selectChecks({ scenarios }: RunComparison, predicate: (after: CheckCount) => boolean): readonly GateFinding[] {
   return scenarios.flatMap((compared) =>
     compared.checks
       .filter(({ after }) => predicate(after))
@@ -131,9 +117,7 @@ export function excludeCandidateRuns(baseline: RunSet, candidate: RunSet): RunSe
     const shared = group.filter(isTested);
     const commands = new Set(shared.map(({ invokedAt }) => invokedAt));
     const others = group.filter(({ invokedAt }) => !commands.has(invokedAt));
-    return others.length === 0 && shared.every(({ outcome }) => outcome === 'pass')
-      ? group
-      : others;
+    return others.length === 0 && shared.every(({ outcome }) => outcome === 'pass') ? group : others;
   });
   return { ...baseline, runs };
 }
@@ -174,13 +158,9 @@ function findObjections({ scenarios, tolerance }: RunComparison): readonly Class
   return scenarios.flatMap((compared) =>
     [
       ...compared.checks.map((check) => [check.name, findCheckObjection(check)] as const),
-      ...compared.measures.map(
-        (measure) => [measure.name, findMeasureObjection(measure, tolerance)] as const,
-      ),
+      ...compared.measures.map((measure) => [measure.name, findMeasureObjection(measure, tolerance)] as const),
     ].flatMap(([what, objection]) =>
-      objection === undefined
-        ? []
-        : [{ scenario: formatScenarioName(compared), what, ...objection }],
+      objection === undefined ? [] : [{ scenario: formatScenarioName(compared), what, ...objection }],
     ),
   );
 }
@@ -302,8 +282,9 @@ function findNewScenarioProblems(
 function findIncompleteScenarios({ scenarios }: RunComparison): readonly GateFinding[] {
   const why = 'the same scenario, seed and build gave a different run: this is a bug in chaos';
   return scenarios.flatMap((compared) =>
-    [...compared.missing, ...(compared.unrepeatable.length > 0 ? [{ what: 'runs', why }] : [])].map(
-      (missing) => ({ scenario: formatScenarioName(compared), ...missing }),
-    ),
+    [...compared.missing, ...(compared.unrepeatable.length > 0 ? [{ what: 'runs', why }] : [])].map((missing) => ({
+      scenario: formatScenarioName(compared),
+      ...missing,
+    })),
   );
 }

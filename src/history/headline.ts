@@ -34,8 +34,7 @@ export function buildDashboardHeadline(
   const scenarios = [...groupBy(results, ({ scenario }) => scenario).values()];
   const runningCount = new Set(running).size;
   if (scenarios.length === 0) {
-    const text =
-      runningCount === 0 ? 'No runs' : `${formatCount(runningCount, 'scenario')} running`;
+    const text = runningCount === 0 ? 'No runs' : `${formatCount(runningCount, 'scenario')} running`;
     return { text, outcome: '' };
   }
   const worstProblems = scenarios.map((states) =>
@@ -43,14 +42,11 @@ export function buildDashboardHeadline(
   );
   const total = formatCount(scenarios.length, 'scenario');
   const noun = scenarios.length === 1 ? 'scenario ' : `of ${total} `;
-  const problems = PROBLEM_CATEGORIES.filter((problem) => worstProblems.includes(problem)).map(
-    (problem, i) => {
-      const count = worstProblems.filter((candidate) => candidate === problem).length;
-      return `${String(count)} ${i === 0 ? noun : ''}${problem.label}`;
-    },
-  );
-  const allPassText =
-    ['The scenario passes', 'Both scenarios pass'][scenarios.length - 1] ?? `All ${total} pass`;
+  const problems = PROBLEM_CATEGORIES.filter((problem) => worstProblems.includes(problem)).map((problem, i) => {
+    const count = worstProblems.filter((candidate) => candidate === problem).length;
+    return `${String(count)} ${i === 0 ? noun : ''}${problem.label}`;
+  });
+  const allPassText = ['The scenario passes', 'Both scenarios pass'][scenarios.length - 1] ?? `All ${total} pass`;
   const parts = problems.length > 0 ? problems : [allPassText];
   const isFailing = results.some(({ state }) => isFailingState(state));
   return {

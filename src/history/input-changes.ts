@@ -49,18 +49,13 @@ const FILE_CHECKSUM_INPUTS: readonly string[] = ['scenario', 'lab', 'files of th
  * Formats each change as a short text. If `inputs` lists changed files, their names replace the general entries for the
  * scenario and the lab.
  */
-export function formatInputChanges(
-  { changes }: InputChanges,
-  inputs?: ChangedInputs,
-): readonly string[] {
+export function formatInputChanges({ changes }: InputChanges, inputs?: ChangedInputs): readonly string[] {
   if (inputs === undefined || inputs.files.length === 0) {
     return [...(inputs?.parameters ?? []).map(formatChange), ...changes.map(formatInputChange)];
   }
   return [
     ...inputs.parameters.map(formatChange),
-    ...inputs.files.map(({ name, change }) =>
-      change === 'changed' ? name : `${name} (${change})`,
-    ),
+    ...inputs.files.map(({ name, change }) => (change === 'changed' ? name : `${name} (${change})`)),
     ...changes.filter(({ name }) => !FILE_CHECKSUM_INPUTS.includes(name)).map(formatInputChange),
   ];
 }

@@ -31,10 +31,9 @@ export function findLastingRegressions(
     .toReversed()
     .flatMap((batch) => {
       const prefix = `compared with the batch of ${batch[0]?.invokedAt.slice(0, 16) ?? ''}`;
-      return [
-        ...findBrokenChecks(batch, newest),
-        ...findWorseMeasures(batch, newest, tolerance),
-      ].map(({ what: name, why }) => ({ what: name, why: `${prefix}: ${why}` }));
+      return [...findBrokenChecks(batch, newest), ...findWorseMeasures(batch, newest, tolerance)].map(
+        ({ what: name, why }) => ({ what: name, why: `${prefix}: ${why}` }),
+      );
     });
 }
 
@@ -46,11 +45,7 @@ function findBrokenChecks(before: RunEntries, after: RunEntries): readonly Missi
     .map((name) => ({ what: name, why: 'passed in every run then, and fails in every run now' }));
 }
 
-function findWorseMeasures(
-  before: RunEntries,
-  after: RunEntries,
-  tolerance: number,
-): readonly MissingEvidence[] {
+function findWorseMeasures(before: RunEntries, after: RunEntries, tolerance: number): readonly MissingEvidence[] {
   const earlier = groupMeasuresByName(before);
   return [...groupMeasuresByName(after)].flatMap(([name, measures]) => {
     const { better, unit = '' } = measures.at(-1) ?? {};

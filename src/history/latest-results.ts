@@ -65,16 +65,12 @@ export function selectLatestResults(history: LiveHistory): LatestResults {
 
 export function findRunningEntries({ runs, running = [] }: LiveHistory): readonly RunEntry[] {
   return runs.filter(
-    ({ directory, outcome, isGone }) =>
-      outcome === 'unfinished' && isGone !== true && running.includes(directory),
+    ({ directory, outcome, isGone }) => outcome === 'unfinished' && isGone !== true && running.includes(directory),
   );
 }
 
 /** Identifies a scenario with its parameters. The order of `--set` options does not matter. */
-export function getVariantKey({
-  scenario,
-  variant,
-}: Pick<RunAttempt, 'scenario' | 'variant'>): string {
+export function getVariantKey({ scenario, variant }: Pick<RunAttempt, 'scenario' | 'variant'>): string {
   return JSON.stringify([scenario, variant.toSorted()]);
 }
 
@@ -97,9 +93,7 @@ function createNewestBatchTest(
   unstarted: readonly NotRun[],
 ): (attempt: RunAttempt) => boolean {
   const batches = new Map(
-    groupIntoBatches(runs, unstarted).flatMap(({ commandStartTimes }, i) =>
-      commandStartTimes.map((at) => [at, i]),
-    ),
+    groupIntoBatches(runs, unstarted).flatMap(({ commandStartTimes }, i) => commandStartTimes.map((at) => [at, i])),
   );
   const getBatchIndex = ({ invokedAt }: RunAttempt): number => batches.get(invokedAt) ?? -1;
   const newest = new Map(
@@ -119,8 +113,7 @@ function findLatestByKey<T extends RunAttempt>(
   for (const attempt of attempts) {
     const key = getKey(attempt);
     const before = last.get(key);
-    if (before === undefined || getAttemptTime(before) <= getAttemptTime(attempt))
-      last.set(key, attempt);
+    if (before === undefined || getAttemptTime(before) <= getAttemptTime(attempt)) last.set(key, attempt);
   }
   return last;
 }

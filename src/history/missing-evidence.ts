@@ -36,9 +36,7 @@ export function findMissingEvidence(
 
 /** Removes a measure from the earlier runs if the later runs define it with a different expression or window. */
 export function excludeRedefinedMeasures(before: RunEntries, after: RunEntries): RunEntries {
-  const current = new Map(
-    after.flatMap(({ measures }) => measures.map((item) => [item.name, item.definition])),
-  );
+  const current = new Map(after.flatMap(({ measures }) => measures.map((item) => [item.name, item.definition])));
   const isCurrent = ({ name, definition }: EntryMeasure): boolean =>
     definition === undefined || (current.get(name) ?? definition) === definition;
   return before.map((run) =>
@@ -81,14 +79,11 @@ function findSeedShortfall(before: RunEntries, after: RunEntries): readonly Miss
 }
 
 function findMissingChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
-  const hasCheck = (name: string) => (run: RunEntry) =>
-    run.checks.some((item) => item.name === name);
+  const hasCheck = (name: string) => (run: RunEntry) => run.checks.some((item) => item.name === name);
   const names = new Set([...before, ...after].flatMap(({ checks }) => checks.map((c) => c.name)));
   const decided = new Map(after.map((run) => [run, getDecidedOutcomes(run)]));
   return [...names].flatMap((what) => {
-    const undecided = after
-      .filter(hasCheck(what))
-      .filter((run) => decided.get(run)?.has(what) !== true);
+    const undecided = after.filter(hasCheck(what)).filter((run) => decided.get(run)?.has(what) !== true);
     if (undecided.length > 0) {
       const why = `inconclusive in ${String(undecided.length)} of ${formatCount(after.length, 'run')}`;
       return [{ what, why }];
@@ -107,11 +102,8 @@ const RENAME_HINT = "If you renamed the check, put its old name under 'formerly'
  */
 function mayBeRenamed(name: string, before: RunEntries, after: RunEntries): boolean {
   const currentChecks = after.flatMap(({ checks }) => checks);
-  if (currentChecks.some((check) => check.name === name || check.formerly?.includes(name) === true))
-    return false;
-  const lastRunWithCheck = before.findLast(({ checks }) =>
-    checks.some((check) => check.name === name),
-  );
+  if (currentChecks.some((check) => check.name === name || check.formerly?.includes(name) === true)) return false;
+  const lastRunWithCheck = before.findLast(({ checks }) => checks.some((check) => check.name === name));
   const earlier = new Set(lastRunWithCheck?.checks.map((check) => check.name));
   return currentChecks.some((check) => !earlier.has(check.name));
 }
@@ -130,11 +122,7 @@ function explainAbsence(
   return `missing in ${String(after.length - laterCount)} of ${formatCount(after.length, 'run')}, although the baseline has it`;
 }
 
-function findMissingMeasures(
-  before: RunEntries,
-  after: RunEntries,
-  tolerance: number,
-): readonly MissingEvidence[] {
+function findMissingMeasures(before: RunEntries, after: RunEntries, tolerance: number): readonly MissingEvidence[] {
   const [earlier, later] = [groupMeasuresByName(before), groupMeasuresByName(after)];
   return [...new Set([...earlier.keys(), ...later.keys()])].flatMap((what) => {
     const [from, to] = [earlier.get(what) ?? [], later.get(what) ?? []];
@@ -153,25 +141,16 @@ type EntryMeasureList = readonly EntryMeasure[];
 /** "Not converged" and "no reroute" are results too, although they have no value. */
 function hasResult(measure: EntryMeasure): boolean {
   const { status } = measure;
-  return (
-    getComparableValue(measure) !== undefined ||
-    status === 'not-converged' ||
-    status === 'no-reroute'
-  );
+  return getComparableValue(measure) !== undefined || status === 'not-converged' || status === 'no-reroute';
 }
 
 function explainInexact(before: EntryMeasureList, after: EntryMeasureList): string | undefined {
-  const [earlierCount, laterCount] = [
-    before.filter(hasResult).length,
-    after.filter(hasResult).length,
-  ];
+  const [earlierCount, laterCount] = [before.filter(hasResult).length, after.filter(hasResult).length];
   if (laterCount === after.length && (earlierCount > 0 || before.length === 0)) return undefined;
   const partial = after.filter(({ status }) => status === 'partial').length;
   return [
     `has a value in ${String(earlierCount)} of ${formatCount(before.length, 'run')} before, and in ${String(laterCount)} of ${String(after.length)} now`,
-    ...(partial > 0
-      ? [`part of its window was not observed in ${formatCount(partial, 'run')}`]
-      : []),
+    ...(partial > 0 ? [`part of its window was not observed in ${formatCount(partial, 'run')}`] : []),
   ].join('; ');
 }
 
@@ -179,10 +158,7 @@ function explainInexact(before: EntryMeasureList, after: EntryMeasureList): stri
  * Returns an explanation if the fraction of runs in which traffic was not rerouted has changed. Such runs have no
  * convergence time, so they cannot be compared with the other runs.
  */
-function explainRerouteChange(
-  before: EntryMeasureList,
-  after: EntryMeasureList,
-): string | undefined {
+function explainRerouteChange(before: EntryMeasureList, after: EntryMeasureList): string | undefined {
   const [earlierCount = 0, laterCount = 0] = [before, after].map(
     (side) => side.filter(({ status }) => status === 'no-reroute').length,
   );
@@ -190,11 +166,7 @@ function explainRerouteChange(
   return `traffic was lost without a reroute in ${String(earlierCount)} of ${formatCount(before.length, 'run')} before, and in ${String(laterCount)} of ${String(after.length)} now`;
 }
 
-function explainIncomparable(
-  before: EntryMeasureList,
-  after: EntryMeasureList,
-  tolerance: number,
-): string | undefined {
+function explainIncomparable(before: EntryMeasureList, after: EntryMeasureList, tolerance: number): string | undefined {
   const numeric = [...before, ...after].filter(({ value }) => typeof value === 'number');
   const units = [...new Set(numeric.map(({ unit }) => `'${unit}'`))];
   if (units.length > 1) return `its values have different units: ${formatList(units)}`;

@@ -40,24 +40,19 @@ const BASE_UNITS: Readonly<Record<string, readonly [unit: string, factor: number
 export function renderOpenMetrics(history: LiveHistory): string {
   const batch = groupIntoBatches(history.runs, history.notRun).at(-1);
   const { runs, notRun, running } = selectLatestResults(history);
-  const runsByVariant = [
-    ...groupBy(runs.map(createCheckRenamer(history.runs)), getVariantKey).values(),
-  ];
+  const runsByVariant = [...groupBy(runs.map(createCheckRenamer(history.runs)), getVariantKey).values()];
   const results: readonly VariantResult[] = [
     ...runs.map((attempt) => ({ of: attempt, outcome: attempt.outcome })),
     ...notRun.map((attempt) => ({ of: attempt, outcome: 'not-run' as const })),
     ...running.map((attempt) => ({ of: attempt, outcome: 'running' as const })),
   ];
-  const resultsByVariant = [
-    ...groupBy(results, ({ of: attempt }) => getVariantKey(attempt)).values(),
-  ];
+  const resultsByVariant = [...groupBy(results, ({ of: attempt }) => getVariantKey(attempt)).values()];
   const families: readonly MetricFamily[] = [
     {
       name: 'chaos_night_start_time_seconds',
       unit: 'seconds',
       help: 'Start time of the latest batch of runs, in seconds since the Unix epoch.',
-      samples:
-        batch === undefined ? [] : [{ labels: {}, value: Date.parse(batch.startedAt) / 1000 }],
+      samples: batch === undefined ? [] : [{ labels: {}, value: Date.parse(batch.startedAt) / 1000 }],
     },
     {
       name: 'chaos_result_time_seconds',
@@ -89,15 +84,7 @@ export function renderOpenMetrics(history: LiveHistory): string {
 }
 
 /** Every outcome gets a sample even if its count is 0, because a missing series is not the same as zero. */
-const OUTCOMES = [
-  'pass',
-  'fail',
-  'inconclusive',
-  'not-clean',
-  'unfinished',
-  'not-run',
-  'running',
-] as const;
+const OUTCOMES = ['pass', 'fail', 'inconclusive', 'not-clean', 'unfinished', 'not-run', 'running'] as const;
 const CHECK_OUTCOMES = ['pass', 'fail', 'inconclusive', 'known'] as const;
 
 interface VariantResult {
@@ -118,9 +105,7 @@ function buildOutcomeSamples(results: readonly VariantResult[]): readonly Metric
 }
 
 function buildResultTimeSamples(results: readonly VariantResult[]): readonly MetricSample[] {
-  const ended = results
-    .filter(({ outcome }) => outcome !== 'running')
-    .map(({ of: attempt }) => attempt);
+  const ended = results.filter(({ outcome }) => outcome !== 'running').map(({ of: attempt }) => attempt);
   if (ended.length === 0) return [];
   const value = max(ended.map(({ invokedAt }) => Date.parse(invokedAt))) / 1000;
   return [{ labels: getVariantLabels(ended), value }];
@@ -184,9 +169,7 @@ function formatFamily({ name, unit, help, samples }: MetricFamily): readonly str
     ...(unit === '' ? [] : [`# UNIT ${name} ${unit}`]),
     `# HELP ${name} ${help}`,
     ...samples.map(({ labels, value }) => {
-      const pairs = Object.entries(labels).map(
-        ([label, text]) => `${label}="${escapeLabelValue(text)}"`,
-      );
+      const pairs = Object.entries(labels).map(([label, text]) => `${label}="${escapeLabelValue(text)}"`);
       return `${name}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${String(value)}`;
     }),
   ];

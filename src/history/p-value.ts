@@ -14,8 +14,7 @@ export function computeMinPValue(firstSize: number, secondSize: number): number 
 export function fisherPValue(from: readonly number[], to: readonly number[]): number | undefined {
   const all = [...from, ...to];
   if (new Set(all).size > 2) return undefined;
-  const count = (values: readonly number[]): number =>
-    values.filter((value) => value === all[0]).length;
+  const count = (values: readonly number[]): number => values.filter((value) => value === all[0]).length;
   const [firstValueCount, observed] = [count(all), count(to)];
   const otherValueCount = all.length - firstValueCount;
   const minCount = Math.max(0, to.length - otherValueCount);

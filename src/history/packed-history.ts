@@ -89,8 +89,7 @@ export function packHistory(data: HistoryData): PackedHistory {
   const texts = new InternTable<string>();
   const madeOf = new InternTable<RunEntry['madeOf']>();
   const rows = new InternTable<MutableDashboardRow>();
-  const internText = (text: string): number =>
-    text === '' ? -1 : texts.add(replaceControlCharacters(text));
+  const internText = (text: string): number => (text === '' ? -1 : texts.add(replaceControlCharacters(text)));
   const internRow = (scenario: string, variant: readonly string[], about: string): number => {
     const printableVariant = variant.map(replaceControlCharacters);
     const indexes = new Map<string, number>();
@@ -105,9 +104,7 @@ export function packHistory(data: HistoryData): PackedHistory {
   };
   const batches = groupIntoBatches(runs, notRun);
   const batchIndexes = new Map(
-    batches.flatMap(({ commandStartTimes }, i) =>
-      commandStartTimes.map((startedAt) => [startedAt, i]),
-    ),
+    batches.flatMap(({ commandStartTimes }, i) => commandStartTimes.map((startedAt) => [startedAt, i])),
   );
   const indexes = new Map(runs.map((run, i) => [run, i]));
   const unrepeatableRuns = findUnrepeatableRuns(runs);
@@ -136,15 +133,9 @@ export function packHistory(data: HistoryData): PackedHistory {
     ];
   });
   // A scenario's description may change, so use the newest one.
-  const descriptionByScenario = new Map(
-    runs.map(({ scenario, about }) => [replaceControlCharacters(scenario), about]),
-  );
+  const descriptionByScenario = new Map(runs.map(({ scenario, about }) => [replaceControlCharacters(scenario), about]));
   const packedNotRun = notRun.map(({ scenario, variant, invokedAt, reason }): PackedNotRun => {
-    return [
-      internRow(scenario, variant, ''),
-      batchIndexes.get(invokedAt) ?? -1,
-      internText(reason),
-    ];
+    return [internRow(scenario, variant, ''), batchIndexes.get(invokedAt) ?? -1, internText(reason)];
   });
   return {
     rows: rows.items.map(({ measureIndexes: _, ...row }) => {
@@ -269,8 +260,7 @@ const LONE_SURROGATE = /\p{Surrogate}/gu;
 
 /** Joins a path and encodes it as a URL. Directory names may contain '#', '?' and '%'. */
 export function encodePathAsUrl(...path: readonly string[]): string {
-  if (path.every((part) => URL_SAFE_PATH.test(part)))
-    return path.filter((part) => part !== '').join('/');
+  if (path.every((part) => URL_SAFE_PATH.test(part))) return path.filter((part) => part !== '').join('/');
   const names = path.flatMap((part) => part.split('/')).filter((name) => name !== '');
   return names.map((name) => encodeURIComponent(name.replace(LONE_SURROGATE, '\ufffd'))).join('/');
 }

@@ -28,9 +28,7 @@ export function createCheckRenamer(runs: RunEntries): (run: RunEntry) => RunEntr
     [...groupBy(runs, getVariantKey)].map(([key, group]) => {
       const pairs = groupRenames(group)
         .filter(({ ambiguousNames }) => ambiguousNames.length === 0)
-        .flatMap(({ names, currentName }) =>
-          [...names].map((name) => [name, currentName] as const),
-        );
+        .flatMap(({ names, currentName }) => [...names].map((name) => [name, currentName] as const));
       return [key, new Map(pairs)];
     }),
   );
@@ -80,15 +78,11 @@ function groupRenames(runs: RunEntries): readonly CheckRenameGroup[] {
   const groups = new Map<string, ReadonlySet<string>>();
   for (const { name, formerly = [] } of runs.flatMap(({ checks }) => checks)) {
     if (formerly.every((former) => groups.get(name)?.has(former) === true)) continue;
-    const merged = new Set(
-      [name, ...formerly].flatMap((alias) => [...(groups.get(alias) ?? [alias])]),
-    );
+    const merged = new Set([name, ...formerly].flatMap((alias) => [...(groups.get(alias) ?? [alias])]));
     for (const alias of merged) groups.set(alias, merged);
   }
   return [...new Set(groups.values())].map((names) => {
-    const usedNames = runs.map(({ checks }) =>
-      checks.map(({ name }) => name).filter((name) => names.has(name)),
-    );
+    const usedNames = runs.map(({ checks }) => checks.map(({ name }) => name).filter((name) => names.has(name)));
     return {
       names,
       currentName: usedNames.flat().at(-1) ?? '',

@@ -84,11 +84,7 @@ export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
 }
 
 /** Creates an entry from a report of this version or an older one. */
-export function toRunEntry(
-  report: Report,
-  directory: string,
-  reportFileName: string | null,
-): RunEntry {
+export function toRunEntry(report: Report, directory: string, reportFileName: string | null): RunEntry {
   const { run, verdict } = report;
   const isMeasured = ranAsConfigured(report);
   return {
@@ -130,9 +126,7 @@ export function toRunEntry(
 function inferStatusFromNotes({ value, notes }: ReportMeasure): MeasureStatus {
   const hasNote = (phrase: string): boolean => notes.some((note) => note.includes(phrase));
   if (value !== null) {
-    return hasNote('which is left out') || hasNote('before the end of the window')
-      ? 'partial'
-      : 'exact';
+    return hasNote('which is left out') || hasNote('before the end of the window') ? 'partial' : 'exact';
   }
   if (hasNote(' saw no change in ')) return 'no-change';
   return hasNote(' did not converge ') ? 'not-converged' : 'unknown';
@@ -152,13 +146,7 @@ interface RunInputSources extends Pick<Report['run'], 'driver' | 'clock'> {
 }
 
 /** Collects the inputs under readable names, which are displayed when a measure changes. */
-function collectInputs({
-  build,
-  versions,
-  driver,
-  clock,
-  sources,
-}: RunInputSources): RunEntry['madeOf'] {
+function collectInputs({ build, versions, driver, clock, sources }: RunInputSources): RunEntry['madeOf'] {
   const { kernel, ...others } = versions;
   const inputs = {
     ...{ scenario: sources?.scenario, lab: sources?.lab, 'files of the lab': sources?.files },
@@ -166,9 +154,7 @@ function collectInputs({
     ...{ images: build['root'], driver, clock, kernel },
     ...others,
   };
-  return Object.fromEntries(
-    Object.entries(inputs).filter((part): part is [string, string] => (part[1] ?? '') !== ''),
-  );
+  return Object.fromEntries(Object.entries(inputs).filter((part): part is [string, string] => (part[1] ?? '') !== ''));
 }
 
 /**

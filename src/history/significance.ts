@@ -31,29 +31,18 @@ export function testSignificance(
   );
   const significant = new Set(tested.filter((_, i) => significantIndexes.has(i)));
 
-  const classify = (
-    item: TestedItem,
-    allowedChange: number,
-    areRunsIdentical: boolean,
-  ): SignificanceResult => {
+  const classify = (item: TestedItem, allowedChange: number, areRunsIdentical: boolean): SignificanceResult => {
     const { difference } = item;
     if (difference === null) return 'unknown';
     if (areRunsIdentical && Math.abs(difference.difference) <= allowedChange) return 'steady';
     if (significant.has(item)) return 'moved';
-    if ('unit' in item && isOrdered(item) && isDeterministicChange(...toNumericSamples(item)))
-      return 'moved';
+    if ('unit' in item && isOrdered(item) && isDeterministicChange(...toNumericSamples(item))) return 'moved';
     if (Math.max(-difference.low, difference.high) <= allowedChange) return 'steady';
-    return getMinPValue(item) * Math.max(1, tested.length) > FALSE_DISCOVERY_RATE
-      ? 'too-few'
-      : 'open';
+    return getMinPValue(item) * Math.max(1, tested.length) > FALSE_DISCOVERY_RATE ? 'too-few' : 'open';
   };
   return scenarios.map((scenario) => {
     const withResult = <F extends TestedItem>(item: F, allowedChange: number): F => {
-      const result = classify(
-        item,
-        allowedChange,
-        scenario.repeated === scenario.after.runs.length,
-      );
+      const result = classify(item, allowedChange, scenario.repeated === scenario.after.runs.length);
       const isUndecided = result === 'open' || result === 'too-few';
       return {
         ...item,
@@ -66,9 +55,7 @@ export function testSignificance(
     return {
       ...scenario,
       checks: scenario.checks.map((check) => withResult(check, 0)),
-      measures: scenario.measures.map((measure) =>
-        withResult(measure, toAbsoluteTolerance(measure, tolerance)),
-      ),
+      measures: scenario.measures.map((measure) => withResult(measure, toAbsoluteTolerance(measure, tolerance))),
     };
   });
 }
@@ -99,16 +86,10 @@ function estimateSeedsNeeded(item: TestedItem, allowedChange: number, itemCount:
   const [from, to] = toSamples(item);
   const change = Math.abs(mean(to) - mean(from));
   const getRequiredRuns = (standardErrors: number, distance: number): number =>
-    distance === 0
-      ? 0
-      : Math.ceil((variance(from) + variance(to)) * (standardErrors / distance) ** 2);
+    distance === 0 ? 0 : Math.ceil((variance(from) + variance(to)) * (standardErrors / distance) ** 2);
   const minNextRunCount = Math.min(from.length, to.length) + 1;
   if (change <= allowedChange) {
-    return Math.max(
-      minNextRunCount,
-      MIN_RUNS_FOR_INTERVAL,
-      getRequiredRuns(STANDARD_ERRORS_TO_BOUND, allowedChange),
-    );
+    return Math.max(minNextRunCount, MIN_RUNS_FOR_INTERVAL, getRequiredRuns(STANDARD_ERRORS_TO_BOUND, allowedChange));
   }
   let minRuns = MIN_RUNS_FOR_INTERVAL;
   while (computeMinPValue(minRuns, minRuns) * itemCount > FALSE_DISCOVERY_RATE) minRuns++;
@@ -118,9 +99,7 @@ function estimateSeedsNeeded(item: TestedItem, allowedChange: number, itemCount:
 function toSamples(item: TestedItem): [number[], number[]] {
   const toFailureIndicators = (count: CheckCount): number[] =>
     Array.from({ length: countCheckRuns(count) }, (_, i) => Number(i >= count.held));
-  return 'unit' in item
-    ? toNumericSamples(item)
-    : [toFailureIndicators(item.before), toFailureIndicators(item.after)];
+  return 'unit' in item ? toNumericSamples(item) : [toFailureIndicators(item.before), toFailureIndicators(item.after)];
 }
 
 function getMinPValue(item: TestedItem): number {

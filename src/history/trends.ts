@@ -19,16 +19,11 @@ export interface TrendPoint {
  * Builds the trend of a measure. Batches without a numeric value get no point.
  * @param runs the runs of one row
  */
-export function buildTrend(
-  runs: readonly DashboardRun[],
-  measureIndex: number,
-): readonly TrendPoint[] {
+export function buildTrend(runs: readonly DashboardRun[], measureIndex: number): readonly TrendPoint[] {
   const batches = [...groupBy(runs, ({ batch }) => batch)].sort(([a], [b]) => a - b);
   return batches.flatMap(([batch, batchRuns]) => {
     const runsWithValue = batchRuns.filter((run) => typeof run.values[measureIndex] === 'number');
-    const values = runsWithValue
-      .map((run) => run.values[measureIndex] as number)
-      .sort((a, b) => a - b);
+    const values = runsWithValue.map((run) => run.values[measureIndex] as number).sort((a, b) => a - b);
     const [first] = runsWithValue;
     if (first === undefined) return [];
     const [min = NaN, max = NaN] = [values[0], values.at(-1)];

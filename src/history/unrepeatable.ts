@@ -7,9 +7,7 @@ import type { RunEntry } from './run-entry.ts';
  * from each such run to the earlier run. Runs with unknown inputs are skipped.
  */
 export function findUnrepeatableRuns(runs: readonly RunEntry[]): ReadonlyMap<RunEntry, RunEntry> {
-  const comparable = runs.filter(
-    (run) => run.clock === 'warp' && run.isAsAsked && hasKnownInputs(run),
-  );
+  const comparable = runs.filter((run) => run.clock === 'warp' && run.isAsAsked && hasKnownInputs(run));
   const originalByRun = new Map<RunEntry, RunEntry>();
   for (const [first, ...later] of groupBy(comparable, getInputKey).values()) {
     for (const run of later) {
@@ -22,11 +20,7 @@ export function findUnrepeatableRuns(runs: readonly RunEntry[]): ReadonlyMap<Run
 const REQUIRED_INPUTS = ['files of the lab', 'engine', 'images', 'kernel build'];
 
 function hasKnownInputs({ digest, plan, madeOf }: RunEntry): boolean {
-  return (
-    digest !== '' &&
-    plan !== undefined &&
-    REQUIRED_INPUTS.every((inputName) => madeOf[inputName] !== undefined)
-  );
+  return digest !== '' && plan !== undefined && REQUIRED_INPUTS.every((inputName) => madeOf[inputName] !== undefined);
 }
 
 function getInputKey({ plan = '', madeOf }: RunEntry): string {

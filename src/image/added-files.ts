@@ -10,19 +10,7 @@ export interface AddedFiles {
 
 /** BusyBox applets that scripts written for Alpine call, and that no base package provides. */
 const BUSYBOX_APPLETS = [
-  ...[
-    'ash',
-    'bc',
-    'dc',
-    'dos2unix',
-    'ftpget',
-    'ftpput',
-    'httpd',
-    'ipcalc',
-    'less',
-    'telnet',
-    'tftp',
-  ],
+  ...['ash', 'bc', 'dc', 'dos2unix', 'ftpget', 'ftpput', 'httpd', 'ipcalc', 'less', 'telnet', 'tftp'],
   ...['time', 'ts', 'udhcpc', 'udhcpd', 'unix2dos', 'unzip', 'vi', 'xxd'],
 ];
 
@@ -52,9 +40,7 @@ exec /usr/lib/frr/watchfrr $(daemon_list)
 
 /** Adds the extra files for packages that are installed in `root`. */
 export function addPackageFiles(root: string, packages: readonly string[]): void {
-  for (const { symlinks = {}, scripts = {} } of packages.flatMap(
-    (name) => ADDED_FILES[name] ?? [],
-  )) {
+  for (const { symlinks = {}, scripts = {} } of packages.flatMap((name) => ADDED_FILES[name] ?? [])) {
     for (const [name, target] of Object.entries(symlinks)) {
       if (entryExists(join(root, name))) continue;
       mkdirSync(dirname(join(root, name)), { recursive: true });

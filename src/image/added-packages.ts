@@ -47,10 +47,7 @@ export function matchesAddedPackages(
   locked: LockedPackages,
 ): boolean {
   if (added === undefined || release !== request.below.release) return false;
-  return (
-    recipe === extendedImageRecipeDigest(request, added) &&
-    findLockDifferences(added, locked).length === 0
-  );
+  return recipe === extendedImageRecipeDigest(request, added) && findLockDifferences(added, locked).length === 0;
 }
 
 /** A package whose version or checksum in the archive differs from the lock. */
@@ -61,10 +58,7 @@ export interface PackageDifference {
 }
 
 /** Returns the packages whose version or checksum differs from the lock. Packages that are not locked are skipped. */
-export function findLockDifferences(
-  found: LockedPackages,
-  locked: LockedPackages,
-): readonly PackageDifference[] {
+export function findLockDifferences(found: LockedPackages, locked: LockedPackages): readonly PackageDifference[] {
   return Object.entries(found).flatMap(([name, actual]) => {
     const expected = Object.hasOwn(locked, name) ? locked[name] : undefined;
     if (expected === undefined) return [];
@@ -75,7 +69,5 @@ export function findLockDifferences(
 
 /** Returns the lock entries that must be installed in exactly the locked version. */
 export function selectMandatoryPackages(locked: LockedPackages): LockedPackages {
-  return Object.fromEntries(
-    Object.entries(locked).filter(([, entry]) => entry.isReplaceable !== true),
-  );
+  return Object.fromEntries(Object.entries(locked).filter(([, entry]) => entry.isReplaceable !== true));
 }

@@ -2,11 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { createTrustedKeysDirectory } from '../linux/debian/debian-keyring.ts';
-import {
-  resolveDebianMirror,
-  formatAptSource,
-  type DebianMirror,
-} from '../linux/debian/debian-mirror.ts';
+import { resolveDebianMirror, formatAptSource, type DebianMirror } from '../linux/debian/debian-mirror.ts';
 import type { DebianRelease } from '../service/release.ts';
 import { INSTALL_ENVIRONMENT } from './build-environment.ts';
 import { architecture } from './package-lock.ts';
@@ -15,11 +11,7 @@ import { architecture } from './package-lock.ts';
 export const DPKG_UNSAFE_IO = 'force-unsafe-io';
 
 /** Returns the sources.list lines for a release, from the mirror or from the snapshot at `time`. */
-export function formatReleaseSources(
-  mirror: DebianMirror,
-  release: DebianRelease,
-  time?: string,
-): readonly string[] {
+export function formatReleaseSources(mirror: DebianMirror, release: DebianRelease, time?: string): readonly string[] {
   const suites = [release, `${release}-updates`, `${release}-security`];
   return suites.map((suite) => formatAptSource(mirror, suite, time));
 }
@@ -39,22 +31,14 @@ export interface AptSetup {
 }
 
 /** Sets up apt in a directory, initially without sources. */
-export async function createApt(
-  directory: string,
-  environment: NodeJS.ProcessEnv,
-): Promise<AptSetup> {
+export async function createApt(directory: string, environment: NodeJS.ProcessEnv): Promise<AptSetup> {
   const mirror = resolveDebianMirror(environment);
   const pathTo = (...names: string[]): string => join(directory, ...names);
   const lists = pathTo('state', 'lists');
   const archives = pathTo('archives');
   const preferences = pathTo('etc', 'preferences.d', 'locked');
   // Without a cache directory, every apt-get call reads all lists again.
-  for (const path of [
-    join(lists, 'partial'),
-    join(archives, 'partial'),
-    pathTo('cache'),
-    pathTo('log'),
-  ]) {
+  for (const path of [join(lists, 'partial'), join(archives, 'partial'), pathTo('cache'), pathTo('log')]) {
     mkdirSync(path, { recursive: true });
   }
   for (const name of ['apt.conf.d', 'preferences.d', 'sources.list.d']) {

@@ -13,13 +13,7 @@ import {
 import { dirname, join } from 'node:path';
 import { setXattr } from '../linux/fs/extended-attributes.ts';
 import { libc } from '../linux/syscall/libc.ts';
-import {
-  ATTRIBUTES_FILE,
-  readAttributes,
-  FILE_TYPE_MASK,
-  getFileType,
-  type FileAttributes,
-} from './layer-files.ts';
+import { ATTRIBUTES_FILE, readAttributes, FILE_TYPE_MASK, getFileType, type FileAttributes } from './layer-files.ts';
 
 /**
  * How the files of an attribute layer get their contents. With `metacopy`, overlayfs reads them from the layer below,
@@ -52,11 +46,7 @@ export function detectAttributeLayerMode(directory: string): AttributeLayerMode 
  * their real modes, owners and capabilities, and the attribute layer restores them. Returns false, and creates nothing,
  * if the layer's files already have their real attributes.
  */
-export function createAttributeLayer(
-  layer: string,
-  target: string,
-  layerMode: AttributeLayerMode,
-): boolean {
+export function createAttributeLayer(layer: string, target: string, layerMode: AttributeLayerMode): boolean {
   const attributesByPath = readAttributes(layer);
   if (attributesByPath === undefined) return false;
   const directories = new Map<string, FileAttributes>();
@@ -90,12 +80,7 @@ function parentPath(name: string): string {
   return parent === '.' ? '' : parent;
 }
 
-function makeFile(
-  from: string,
-  to: string,
-  attributes: FileAttributes,
-  layerMode: AttributeLayerMode,
-): void {
+function makeFile(from: string, to: string, attributes: FileAttributes, layerMode: AttributeLayerMode): void {
   switch (getFileType(attributes)) {
     case 'link':
       symlinkSync(readlinkSync(from), to);
@@ -117,11 +102,7 @@ function makeFile(
 }
 
 /** The order matters, because chown clears setuid bits and capabilities. */
-function applyAttributes(
-  from: string,
-  to: string,
-  { mode, uid, gid, capability }: FileAttributes,
-): void {
+function applyAttributes(from: string, to: string, { mode, uid, gid, capability }: FileAttributes): void {
   lchownSync(to, uid, gid);
   if (getFileType({ mode }) !== 'link') chmodSync(to, mode & 0o7777);
   if (capability !== undefined) {

@@ -84,18 +84,10 @@ async function buildEngine(
 ): Promise<void> {
   report(`${release}: ${ENGINE_IMAGE}: node ${ENGINE_NODEJS.version}`);
   const startedMs = Date.now();
-  const layer = await finishAndStoreLayer(
-    workspace,
-    await fetchEngineNodejs(workspace.work),
-    startedMs,
-  );
+  const layer = await finishAndStoreLayer(workspace, await fetchEngineNodejs(workspace.work), startedMs);
   const recipe = imageRecipeDigest({ name: ENGINE_IMAGE, release });
   const packages = { [ENGINE_NODEJS.package]: ENGINE_NODEJS.version };
-  storeManifest(
-    workspace,
-    { name: ENGINE_IMAGE, layers: [layer], release, recipe, packages, config: {} },
-    report,
-  );
+  storeManifest(workspace, { name: ENGINE_IMAGE, layers: [layer], release, recipe, packages, config: {} }, report);
 }
 
 async function buildBase(
@@ -106,13 +98,9 @@ async function buildBase(
 ): Promise<ImageManifest> {
   const packages = RECIPES[BASE_IMAGE]?.packages ?? [];
   const builtInLock = getPackageLock(release).packages;
-  await downloadPackages(
-    apt,
-    { packages: ['?essential', ...packages], layers: [], builtInLock },
-    (line) => {
-      report(`${release}: ${BASE_IMAGE}: ${line}`);
-    },
-  );
+  await downloadPackages(apt, { packages: ['?essential', ...packages], layers: [], builtInLock }, (line) => {
+    report(`${release}: ${BASE_IMAGE}: ${line}`);
+  });
   const root = join(workspace.work, BASE_IMAGE);
   const startedMs = Date.now();
   await bootstrapRoot(root, apt, packages);
@@ -168,11 +156,7 @@ export async function buildLayer(
   return finishAndStoreLayer(workspace, pathTo('upper'), startedMs);
 }
 
-async function finishAndStoreLayer(
-  workspace: StoreWorkspace,
-  root: string,
-  startedMs: number,
-): Promise<string> {
+async function finishAndStoreLayer(workspace: StoreWorkspace, root: string, startedMs: number): Promise<string> {
   normalizeLayer(root, startedMs);
   const digest = layerDigest(root);
   await storeLayer(workspace, root, digest);

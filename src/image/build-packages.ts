@@ -53,12 +53,7 @@ export async function buildPackages(
     ...readLockTimes(release, [baseImage.name]),
   ];
   const locks = [lock, { packages: locked }];
-  const apt = await loadPackageLists(
-    join(workspace.work, 'apt'),
-    release,
-    { locks, times },
-    reportStep,
-  );
+  const apt = await loadPackageLists(join(workspace.work, 'apt'), release, { locks, times }, reportStep);
   const names = listPackageNames(apt);
   savePackageNames(workspace, names, release);
   const notLocked = packages.filter((packageName) => !Object.hasOwn(locked, packageName));
@@ -85,10 +80,7 @@ export async function buildPackages(
   const reportedPackages = [...Object.keys(baseImage.packages), ...packages];
   const manifest = {
     ...{ name, layers: [...baseImage.layers, layer], release, recipe, added, config: {} },
-    packages: readPackageVersions(
-      join(workspace.layers, layer, DPKG_STATUS_PATH),
-      reportedPackages,
-    ),
+    packages: readPackageVersions(join(workspace.layers, layer, DPKG_STATUS_PATH), reportedPackages),
   };
   storeManifest(workspace, manifest, report);
 }
@@ -105,10 +97,7 @@ async function copyLowerLayer(workspace: StoreWorkspace, directory: string): Pro
 }
 
 /** @throws ChaosError 'cannot-run-here' if the archive no longer has a locked package file */
-function requireLockedVersions(
-  added: LockedPackages,
-  { locked, ...request }: AddPackagesCommand,
-): void {
+function requireLockedVersions(added: LockedPackages, { locked, ...request }: AddPackagesCommand): void {
   const [first, ...more] = findLockDifferences(added, selectMandatoryPackages(locked));
   if (first === undefined) return;
   const others = more.length === 0 ? '' : ` (and ${String(more.length)} more)`;

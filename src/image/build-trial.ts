@@ -47,11 +47,7 @@ export async function runTrialBuild(workspace: StoreWorkspace): Promise<void> {
   mountChrootFileSystems(pathTo('merged'), { archives: pathTo('archives') });
 }
 
-async function tryStep(
-  failureMessage: string,
-  hint: string,
-  action: () => void | Promise<void>,
-): Promise<void> {
+async function tryStep(failureMessage: string, hint: string, action: () => void | Promise<void>): Promise<void> {
   try {
     await action();
   } catch (error) {

@@ -4,11 +4,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import type { LockedPackages } from './added-packages.ts';
 import { runApt, type AptSetup } from './apt.ts';
 import { readInstalledVersions } from './dpkg-status.ts';
-import {
-  findUnavailablePackages,
-  addSameSourcePackages,
-  type PackageVersions,
-} from './package-lists.ts';
+import { findUnavailablePackages, addSameSourcePackages, type PackageVersions } from './package-lists.ts';
 import { formatAptPreferences } from './package-lock.ts';
 import { getFailureOutput } from './explain-failure.ts';
 
@@ -32,19 +28,11 @@ export interface AptSolution {
  * the pins that produce the returned solution.
  * @throws ChaosError 'cannot-run-here' if apt finds no solution, or if a locked version is missing in snapshot mode
  */
-export async function chooseVersions(
-  apt: AptSetup,
-  installation: AptInstallRequest,
-): Promise<AptSolution> {
+export async function chooseVersions(apt: AptSetup, installation: AptInstallRequest): Promise<AptSolution> {
   const builtInVersions = toVersions(installation.builtInLock);
   const labVersions = addSameSourcePackages(apt, toVersions(installation.labLock ?? {}));
   if (apt.mirror.snapshot !== undefined) {
-    return chooseLockedVersionsOnly(
-      apt,
-      installation,
-      { ...builtInVersions, ...labVersions },
-      builtInVersions,
-    );
+    return chooseLockedVersionsOnly(apt, installation, { ...builtInVersions, ...labVersions }, builtInVersions);
   }
   // A pin on an installed package prevents its upgrade. But after a security update, a new package may need the updated
   // version of an installed package. So try fewer and fewer pins, until apt finds a solution that removes no package.
@@ -137,20 +125,12 @@ async function simulateInstall(
   };
 }
 
-function unresolvedError(
-  { packages }: AptInstallRequest,
-  explanation: string,
-  hint: string,
-): ChaosError {
+function unresolvedError({ packages }: AptInstallRequest, explanation: string, hint: string): ChaosError {
   const lines = explanation.trim().split('\n').slice(0, MAX_LISTED);
   const text = lines.map((line) => `\n  ${line.trim()}`).join('');
-  return new ChaosError(
-    'cannot-run-here',
-    `apt cannot install ${formatShortList(packages)}:${text}`,
-    {
-      hint,
-    },
-  );
+  return new ChaosError('cannot-run-here', `apt cannot install ${formatShortList(packages)}:${text}`, {
+    hint,
+  });
 }
 
 const MAX_LISTED = 12;

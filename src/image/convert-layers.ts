@@ -81,11 +81,7 @@ function swapDirectories(copy: string, directory: string): void {
   }
 }
 
-function removeModifiedLayer(
-  { layers, images }: StoreWorkspace,
-  digest: string,
-  report: StoreProgressCallback,
-): void {
+function removeModifiedLayer({ layers, images }: StoreWorkspace, digest: string, report: StoreProgressCallback): void {
   const affected = readManifests(images).filter(({ manifest }) => manifest.layers.includes(digest));
   const names = affected.map(({ manifest }) => formatImageName(manifest)).join(', ');
   report(`removing layer ${digest} because it was modified; affected images: ${names || 'none'}`);

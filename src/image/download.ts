@@ -48,9 +48,7 @@ export async function downloadPackages(
     packages: locked,
   });
   if (checksumMismatches.length > 0) {
-    throw new Error(
-      `downloaded packages do not match their locked checksums:\n${checksumMismatches.join('\n')}`,
-    );
+    throw new Error(`downloaded packages do not match their locked checksums:\n${checksumMismatches.join('\n')}`);
   }
   if (versionMismatches.length > 0) {
     const snapshotHint =

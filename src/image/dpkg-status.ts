@@ -25,10 +25,7 @@ export function readInstalledVersions(statusFile: string): ReadonlyMap<string, s
 }
 
 /** Returns the versions of the given packages, skipping those that are not installed. */
-export function readPackageVersions(
-  statusFile: string,
-  packages: readonly string[],
-): Readonly<Record<string, string>> {
+export function readPackageVersions(statusFile: string, packages: readonly string[]): Readonly<Record<string, string>> {
   const installed = readInstalledVersions(statusFile);
   return Object.fromEntries(
     packages.flatMap((name) => {

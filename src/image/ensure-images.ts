@@ -7,12 +7,7 @@ import { hasLegacyLayers, updateStore, type StoreOptions } from './update-store.
 import { imageRecipeDigest } from './recipe-digest.ts';
 import { BASE_IMAGE, parseBuiltInName, RECIPES, type BuiltInImageName } from './recipes.ts';
 import type { DebianRelease } from '../service/release.ts';
-import {
-  ARCHIVE_INDEX_FILE,
-  userStorePath,
-  listUsableImages,
-  listUsableImagesIn,
-} from './store.ts';
+import { ARCHIVE_INDEX_FILE, userStorePath, listUsableImages, listUsableImagesIn } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
 /**
@@ -27,29 +22,19 @@ export async function ensureBuiltInImages(
   const requested = names.map(requireBuiltInName);
   if (hasLegacyLayers(options)) await updateStore(options, () => undefined);
   for (const release of new Set(requested.map((image) => image.release))) {
-    const images = [
-      ...new Set(requested.filter((image) => image.release === release).map((image) => image.name)),
-    ];
+    const images = [...new Set(requested.filter((image) => image.release === release).map((image) => image.name))];
     await buildMissing(images, release, options);
   }
   return requested.map((image) => {
     const manifest = findCurrentBuild(image, options) ?? findAnyBuild(image, options);
     if (manifest !== undefined) return manifest;
-    throw new ChaosError(
-      'cannot-run-here',
-      `the image ${image.name} was removed right after it was built`,
-      {
-        hint: 'chaos images list',
-      },
-    );
+    throw new ChaosError('cannot-run-here', `the image ${image.name} was removed right after it was built`, {
+      hint: 'chaos images list',
+    });
   });
 }
 
-async function buildMissing(
-  images: readonly string[],
-  release: DebianRelease,
-  options: StoreOptions,
-): Promise<void> {
+async function buildMissing(images: readonly string[], release: DebianRelease, options: StoreOptions): Promise<void> {
   const listMissing = (): readonly string[] =>
     images.filter((name) => findCurrentBuild({ name, release }, options) === undefined);
   const isDone = (): boolean => listMissing().length === 0;
@@ -66,11 +51,8 @@ async function buildMissing(
   try {
     await updateStore(options, chooseCommand, isDone);
   } catch (error) {
-    const hasOlderBuilds = listMissing().every(
-      (name) => findAnyBuild({ name, release }, options) !== undefined,
-    );
-    if (!(error instanceof ChaosError) || error.code === 'interrupted' || !hasOlderBuilds)
-      throw error;
+    const hasOlderBuilds = listMissing().every((name) => findAnyBuild({ name, release }, options) !== undefined);
+    if (!(error instanceof ChaosError) || error.code === 'interrupted' || !hasOlderBuilds) throw error;
     options.progress(`${error.message}; using images built by another version of chaos`);
   }
 }
@@ -87,14 +69,11 @@ async function importPrebuilt(
     const indexFile = join(directory, ARCHIVE_INDEX_FILE);
     if (!existsSync(indexFile)) continue;
     const manifests = JSON.parse(readFileSync(indexFile, 'utf8')) as readonly ImageManifest[];
-    const hasPrebuilt = (name: string): boolean =>
-      manifests.some(matchesCurrentRecipe({ name, release }));
+    const hasPrebuilt = (name: string): boolean => manifests.some(matchesCurrentRecipe({ name, release }));
     if (!listMissing().some(hasPrebuilt)) continue;
     options.progress(`unpacking prebuilt images from ${directory}`);
     const file = join(directory, 'images.tar');
-    await updateStore(options, () =>
-      listMissing().some(hasPrebuilt) ? { action: 'import', file } : undefined,
-    );
+    await updateStore(options, () => (listMissing().some(hasPrebuilt) ? { action: 'import', file } : undefined));
   }
 }
 
@@ -107,10 +86,7 @@ function requireBuiltInName(text: string): BuiltInImageName {
 }
 
 /** Finds the stored image whose recipe digest matches this version of chaos. */
-function findCurrentBuild(
-  name: BuiltInImageName,
-  { environment, kernel }: StoreOptions,
-): ImageManifest | undefined {
+function findCurrentBuild(name: BuiltInImageName, { environment, kernel }: StoreOptions): ImageManifest | undefined {
   return listUsableImages(environment, kernel).find(matchesCurrentRecipe(name));
 }
 
@@ -119,10 +95,7 @@ function matchesCurrentRecipe(name: BuiltInImageName): (manifest: ImageManifest)
   return (manifest) => isBuildOf(manifest, name) && manifest.recipe === recipe;
 }
 
-function findAnyBuild(
-  name: BuiltInImageName,
-  { environment, kernel }: StoreOptions,
-): ImageManifest | undefined {
+function findAnyBuild(name: BuiltInImageName, { environment, kernel }: StoreOptions): ImageManifest | undefined {
   return listUsableImages(environment, kernel).find((manifest) => isBuildOf(manifest, name));
 }
 

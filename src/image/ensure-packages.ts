@@ -14,13 +14,7 @@ import type { AddPackagesCommand } from './build-packages.ts';
 import { updateStore, type StoreOptions } from './update-store.ts';
 import { getPackageLock } from './package-lock.ts';
 import { parseBuiltInName } from './recipes.ts';
-import {
-  manifestFileName,
-  layerDirectory,
-  formatImageName,
-  readManifests,
-  imageStorePaths,
-} from './store.ts';
+import { manifestFileName, layerDirectory, formatImageName, readManifests, imageStorePaths } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
 /**
@@ -42,9 +36,7 @@ export async function ensureImageWithPackages(
   const isDone = (): boolean => !refresh && find() !== undefined;
   const chooseCommand = (): AddPackagesCommand | undefined => {
     if (isDone()) return undefined;
-    const directories = request.below.layers.flatMap(
-      (digest) => layerDirectory(digest, options.environment) ?? [],
-    );
+    const directories = request.below.layers.flatMap((digest) => layerDirectory(digest, options.environment) ?? []);
     return { action: 'packages', ...request, directories, locked };
   };
   await updateStore(options, chooseCommand, isDone);
@@ -65,13 +57,11 @@ function findLatestBuild(
   locked: LockedPackages,
   { environment, kernel }: StoreOptions,
 ): ImageManifest | undefined {
-  const hasLayer = (digest: string): boolean =>
-    layerDirectory(digest, environment, kernel) !== undefined;
+  const hasLayer = (digest: string): boolean => layerDirectory(digest, environment, kernel) !== undefined;
   const isSnapshotMode = snapshotServer(environment) !== undefined;
   const matches = (manifest: ImageManifest): boolean =>
     isSnapshotMode
-      ? matchesAddedPackages(manifest, request, locked) &&
-        respectsBuiltInLock(manifest, request, locked)
+      ? matchesAddedPackages(manifest, request, locked) && respectsBuiltInLock(manifest, request, locked)
       : matchesAddedPackages(manifest, request, selectMandatoryPackages(locked));
   const found = imageStorePaths(environment, kernel).flatMap((store) => {
     const images = join(store, 'images');
@@ -82,13 +72,8 @@ function findLatestBuild(
         modifiedMs: modifiedAtMs(join(images, file)),
       }));
   });
-  const newestFirst = found
-    .sort((a, b) => b.modifiedMs - a.modifiedMs)
-    .map(({ manifest }) => manifest);
-  return (
-    newestFirst.find((manifest) => matchesAddedPackages(manifest, request, locked)) ??
-    newestFirst[0]
-  );
+  const newestFirst = found.sort((a, b) => b.modifiedMs - a.modifiedMs).map(({ manifest }) => manifest);
+  return newestFirst.find((manifest) => matchesAddedPackages(manifest, request, locked)) ?? newestFirst[0];
 }
 
 /**
@@ -101,17 +86,13 @@ function respectsBuiltInLock(
   locked: LockedPackages,
 ): boolean {
   const builtInName = parseBuiltInName(formatImageName(baseImage));
-  const builtIn =
-    builtInName === undefined ? {} : getPackageLock(builtInName.release, builtInName.name).packages;
+  const builtIn = builtInName === undefined ? {} : getPackageLock(builtInName.release, builtInName.name).packages;
   const labVersions = new Set(Object.values(locked).map(({ version }) => version));
   return findLockDifferences(added, builtIn).every(({ actual }) => labVersions.has(actual.version));
 }
 
 /** Returns when the image was stored on this machine, or the current time if it is not here. */
-export function getStoredTimeMs(
-  manifest: ImageManifest,
-  environment: StoreOptions['environment'],
-): number {
+export function getStoredTimeMs(manifest: ImageManifest, environment: StoreOptions['environment']): number {
   const times = imageStorePaths(environment).map((store) =>
     modifiedAtMs(join(store, 'images', manifestFileName(manifest))),
   );

@@ -23,9 +23,7 @@ function extractDpkgErrors(output: string): readonly string[] {
     const details = end === -1 ? following : following.slice(0, end);
     if (details.some((detail) => DPKG_DEPENDENCY_ERROR.test(detail))) return [];
     const preceding = lines.slice(0, index);
-    const start = preceding.findLastIndex(
-      (other) => DPKG_PROGRESS.test(other) || DPKG_ERROR.test(other),
-    );
+    const start = preceding.findLastIndex((other) => DPKG_PROGRESS.test(other) || DPKG_ERROR.test(other));
     return [...preceding.slice(start + 1).slice(-MAX_SCRIPT_LINES), line, ...details];
   });
   return [...new Set(errors)].slice(0, MAX_DPKG_LINES);
@@ -47,10 +45,7 @@ const PACKAGE_BY_PROGRAM: Readonly<Record<string, string>> = {
 /** Hints for the error messages of apt, skopeo and umoci. */
 const HINTS: readonly (readonly [RegExp, string])[] = [
   [/NO_PUBKEY|EXPKEYSIG|Missing key|no keyring is specified/, NEWER_KEYS_HINT],
-  [
-    /no space left/i,
-    'free some disk space, or choose another disk: XDG_CACHE_HOME=/DIRECTORY chaos …',
-  ],
+  [/no space left/i, 'free some disk space, or choose another disk: XDG_CACHE_HOME=/DIRECTORY chaos …'],
   [
     /does not have a Release file|Release file for .* is expired/,
     'check CHAOS_DEBIAN_MIRROR and CHAOS_DEBIAN_SECURITY_MIRROR; if Debian has retired the release, set CHAOS_DEBIAN_SNAPSHOT=1',
@@ -69,10 +64,7 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
     'check the image name, and log in with skopeo login REGISTRY',
   ],
   [/manifest unknown|name unknown/i, 'check the image name and tag'],
-  [
-    /http response to https/i,
-    'chaos uses plain HTTP only for registries on localhost; other registries need HTTPS',
-  ],
+  [/http response to https/i, 'chaos uses plain HTTP only for registries on localhost; other registries need HTTPS'],
   [
     /no such host|could not resolve|temporary failure|connection (?:refused|reset|timed out)|timeout|unreachable/i,
     'to work offline, run chaos images export on a machine that has the image, then chaos images import here',
@@ -86,32 +78,22 @@ const MAX_LINES = 12;
 
 /** Returns the error output of a failed program, or the message of any other error. */
 export function getFailureOutput(error: unknown): string {
-  const { stdout, stderr, message } = error as Partial<
-    Record<'stdout' | 'stderr' | 'message', string>
-  >;
+  const { stdout, stderr, message } = error as Partial<Record<'stdout' | 'stderr' | 'message', string>>;
   if (stderr === undefined || stderr === '') return message ?? String(error);
   // The errors of dpkg are in the standard output of apt-get. They come last, because only the end of the text is
   // shown.
-  return [stderr.trimEnd(), ...extractDpkgErrors(typeof stdout === 'string' ? stdout : '')].join(
-    '\n',
-  );
+  return [stderr.trimEnd(), ...extractDpkgErrors(typeof stdout === 'string' ? stdout : '')].join('\n');
 }
 
 /** Derives a reason and a hint from a program's standard error. */
 export function explainImageFailure(stderr: string): ImageFailure {
   const [, program] = /spawn (\S+) ENOENT/.exec(stderr) ?? [];
   if (program !== undefined) {
-    if (program.startsWith('apt-'))
-      return { reason: `${program} is not installed`, hint: NOT_DEBIAN_HINT };
+    if (program.startsWith('apt-')) return { reason: `${program} is not installed`, hint: NOT_DEBIAN_HINT };
     const install = `apt-get install --no-install-recommends ${PACKAGE_BY_PROGRAM[program] ?? program}`;
     return { reason: `${program} is not installed`, hint: install };
   }
-  const lines = stderr
-    .trimEnd()
-    .split('\n')
-    .filter(isRelevant)
-    .map(extractLogMessage)
-    .slice(-MAX_LINES);
+  const lines = stderr.trimEnd().split('\n').filter(isRelevant).map(extractLogMessage).slice(-MAX_LINES);
   const reason = lines.join('\n  ');
   const hint = HINTS.find(([pattern]) => pattern.test(reason))?.[1];
   return { reason, ...(hint !== undefined && { hint }) };

@@ -22,9 +22,7 @@ const imageManifestSchema: z.ZodType<ImageManifest> = z.strictObject({
   release: z.string().regex(/^[a-z]*$/),
   packages: stringMap,
   recipe: z.string().exactOptional(),
-  added: z
-    .record(z.string(), z.strictObject({ version: z.string(), sha256: z.string() }))
-    .exactOptional(),
+  added: z.record(z.string(), z.strictObject({ version: z.string(), sha256: z.string() })).exactOptional(),
   config: z.strictObject({
     entrypoint: stringList.exactOptional(),
     cmd: stringList.exactOptional(),
@@ -49,12 +47,7 @@ export interface ImportImagesCommand {
  * Keeps numeric owners and file capabilities, which layers from earlier versions of chaos have on disk. Without
  * --force-local, tar would treat an archive name with a colon as a remote file.
  */
-const TAR_OPTIONS = [
-  '--force-local',
-  '--numeric-owner',
-  '--xattrs',
-  '--xattrs-include=security.capability',
-];
+const TAR_OPTIONS = ['--force-local', '--numeric-owner', '--xattrs', '--xattrs-include=security.capability'];
 
 /**
  * In the current "plain" layer format, all files on disk belong to the store's owner. They are archived as owned by
@@ -67,10 +60,7 @@ export async function writeExportArchive(
   workspace: StoreWorkspace,
   { file, manifests }: ExportImagesCommand,
 ): Promise<void> {
-  writeFileSync(
-    join(workspace.work, ARCHIVE_INDEX_FILE),
-    `${JSON.stringify(manifests, null, 2)}\n`,
-  );
+  writeFileSync(join(workspace.work, ARCHIVE_INDEX_FILE), `${JSON.stringify(manifests, null, 2)}\n`);
   const layers = listLayers(manifests);
   const legacyLayers = layers.filter((digest) => !isPlain(join(workspace.layers, digest)));
   // An export does not change the store, so old-format layers are converted in temporary copies. That needs root
@@ -83,10 +73,7 @@ export async function writeExportArchive(
     ...['--create', '--auto-compress', '--file', temporaryFile, '--sort=name', ...TAR_OPTIONS],
     ...(copied.length === legacyLayers.length ? ROOT_OWNER_OPTIONS : []),
     ...['-C', workspace.work, ARCHIVE_INDEX_FILE],
-    ...layers.flatMap((digest) => [
-      ...['-C', copied.includes(digest) ? workspace.work : workspace.layers],
-      digest,
-    ]),
+    ...layers.flatMap((digest) => [...['-C', copied.includes(digest) ? workspace.work : workspace.layers], digest]),
   ]);
   renameSync(temporaryFile, file);
 }
@@ -107,15 +94,7 @@ export async function importExportArchive(
   { file }: ImportImagesCommand,
   report: StoreProgressCallback,
 ): Promise<void> {
-  await runTar([
-    '--extract',
-    '--file',
-    file,
-    '-C',
-    workspace.work,
-    '--same-permissions',
-    ...TAR_OPTIONS,
-  ]);
+  await runTar(['--extract', '--file', file, '-C', workspace.work, '--same-permissions', ...TAR_OPTIONS]);
   let manifests: readonly ImageManifest[];
   try {
     manifests = readArchiveIndex(join(workspace.work, ARCHIVE_INDEX_FILE));
@@ -124,8 +103,7 @@ export async function importExportArchive(
     if (error instanceof ChaosError) throw error;
     throw new ChaosError('invalid', `${file}: ${errorMessage(error)}`);
   }
-  for (const digest of listLayers(manifests))
-    await storeLayer(workspace, join(workspace.work, digest), digest);
+  for (const digest of listLayers(manifests)) await storeLayer(workspace, join(workspace.work, digest), digest);
   for (const manifest of manifests) storeManifest(workspace, manifest, report);
 }
 
@@ -165,6 +143,5 @@ function checkLayer({ canChown }: StoreWorkspace, directory: string): void {
     });
   }
   const actual = layerDigest(directory);
-  if (actual !== digest)
-    throw new Error(`layer ${digest} was modified: its digest is now ${actual}`);
+  if (actual !== digest) throw new Error(`layer ${digest} was modified: its digest is now ${actual}`);
 }

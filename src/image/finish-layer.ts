@@ -78,8 +78,7 @@ export function normalizeLayer(root: string, startedMs: number): void {
   }
   for (const name of DIRECTORIES_WITHOUT_FILES) {
     if (!existsSync(join(root, name))) continue;
-    for (const [path, stats] of walkDirectory(join(root, name)))
-      if (!stats.isDirectory()) rmSync(path);
+    for (const [path, stats] of walkDirectory(join(root, name))) if (!stats.isDirectory()) rmSync(path);
   }
   for (const name of REMOVED_FILES) rmSync(join(root, name), { force: true });
   removeDanglingLinks(join(root, 'etc', 'ssl', 'certs'));
@@ -110,8 +109,7 @@ function removeDanglingLinks(directory: string): void {
 }
 
 function makeReadable(path: string, stats: Stats): void {
-  const readableMode =
-    stats.mode | (stats.isDirectory() || (stats.mode & 0o111) !== 0 ? 0o555 : 0o444);
+  const readableMode = stats.mode | (stats.isDirectory() || (stats.mode & 0o111) !== 0 ? 0o555 : 0o444);
   if (stats.isCharacterDevice() || readableMode === stats.mode) return;
   chmodSync(path, readableMode & 0o7777);
 }

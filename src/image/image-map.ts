@@ -31,16 +31,14 @@ export class ImageMap {
     const unused = [...this.#mappings.keys()].find((from) => !this.#usedMappings.has(from));
     if (unused === undefined) return;
     throw new ChaosError('usage', `no node in ${file} uses the image '${unused}'`, {
-      hint:
-        didYouMean(unused, this.#labImages) ?? `the lab uses ${[...this.#labImages].join(', ')}`,
+      hint: didYouMean(unused, this.#labImages) ?? `the lab uses ${[...this.#labImages].join(', ')}`,
     });
   }
 }
 
 /** A name without a tag matches every tag. */
 function matchesImage(from: string, image: string): boolean {
-  if (from === image || normalizeImageReference(from) === normalizeImageReference(image))
-    return true;
+  if (from === image || normalizeImageReference(from) === normalizeImageReference(image)) return true;
   const [a, b] = [parseImageReference(from), parseImageReference(image)];
   const hasNoTag = !/[:@]/.test(from.split('/').at(-1) ?? '');
   return hasNoTag && a.registry === b.registry && a.repository === b.repository;

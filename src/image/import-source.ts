@@ -44,10 +44,7 @@ export async function createImportCommand(
   if (first !== undefined && others.every(({ source }) => source === first.source)) {
     return { action: 'pull', images: [{ ...first, name }] };
   }
-  const contents =
-    images === 'exported'
-      ? 'images exported by chaos'
-      : images.map((image) => image.name).join(', ');
+  const contents = images === 'exported' ? 'images exported by chaos' : images.map((image) => image.name).join(', ');
   throw new ChaosError('usage', `--as needs a single image, but ${path} contains ${contents}`, {
     hint: `chaos images import ${path}`,
   });
@@ -64,9 +61,7 @@ async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 
   // Without --force-local, a colon in the name would mean a remote file.
   const archive = ['--force-local', '--file', path];
   const { stdout, exitCode } = await execa('tar', ['--list', ...archive], { reject: false });
-  const members = new Map(
-    stdout.split('\n').map((member) => [member.replace(/^\.\//, ''), member] as const),
-  );
+  const members = new Map(stdout.split('\n').map((member) => [member.replace(/^\.\//, ''), member] as const));
   if (exitCode !== 0) throw noImagesError(path);
   if (members.has(ARCHIVE_INDEX_FILE)) return 'exported';
   const read = async (member: string): Promise<string> => {
@@ -74,19 +69,13 @@ async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 
     return (await execa('tar', argv)).stdout;
   };
   if (members.has('manifest.json')) {
-    return parseDockerArchive(
-      path,
-      JSON.parse(await read('manifest.json')) as readonly DockerSaveEntry[],
-    );
+    return parseDockerArchive(path, JSON.parse(await read('manifest.json')) as readonly DockerSaveEntry[]);
   }
   if (!members.has('index.json')) throw noImagesError(path);
   return parseOciLayout({ transport: 'oci-archive', path }, await read('index.json'));
 }
 
-function parseDockerArchive(
-  path: string,
-  saved: readonly DockerSaveEntry[],
-): readonly ImageToPull[] {
+function parseDockerArchive(path: string, saved: readonly DockerSaveEntry[]): readonly ImageToPull[] {
   return saved.flatMap(({ RepoTags }, index) => {
     const source: ImageFileSource = {
       transport: 'docker-archive',
@@ -103,8 +92,7 @@ function parseOciLayout(source: ImageFileSource, text: string): readonly ImageTo
   if (manifests.length === 0) throw noImagesError(source.path);
   return manifests.map(({ annotations = {} }) => {
     const reference = annotations[REFERENCE_ANNOTATION];
-    const fullName =
-      annotations[FULL_NAME_ANNOTATION] ?? (reference?.includes('/') ? reference : undefined);
+    const fullName = annotations[FULL_NAME_ANNOTATION] ?? (reference?.includes('/') ? reference : undefined);
     return {
       name: fullName ?? `${imageNameFromPath(source.path)}:${reference ?? 'latest'}`,
       source: { ...source, ...(reference !== undefined && { selector: reference }) },

@@ -11,16 +11,9 @@ import { architecture } from './package-lock.ts';
 const APT_ARCHIVES_PATH = 'var/cache/apt/archives';
 
 /** Images contain no documentation or translations. */
-const EXCLUDED_PATHS = [
-  'doc',
-  'doc-base',
-  'groff',
-  'info',
-  'linda',
-  'lintian',
-  'locale',
-  'man',
-].map((name) => `/usr/share/${name}/*`);
+const EXCLUDED_PATHS = ['doc', 'doc-base', 'groff', 'info', 'linda', 'lintian', 'locale', 'man'].map(
+  (name) => `/usr/share/${name}/*`,
+);
 
 /** The dpkg options of every image. License files are kept. */
 const DPKG_OPTIONS = [
@@ -41,11 +34,7 @@ const REQUIRED_DIRECTORIES = [
 /**
  * Creates a root file system from Debian's essential packages and `packages`. All of them must already be downloaded.
  */
-export async function bootstrapRoot(
-  root: string,
-  apt: AptSetup,
-  packages: readonly string[],
-): Promise<void> {
+export async function bootstrapRoot(root: string, apt: AptSetup, packages: readonly string[]): Promise<void> {
   const pathTo = (...names: string[]): string => join(root, ...names);
   for (const name of REQUIRED_DIRECTORIES) mkdirSync(pathTo(name), { recursive: true });
   writeFileSync(pathTo(DPKG_STATUS_PATH), '');
@@ -91,11 +80,7 @@ async function listEssentialFiles(apt: AptSetup): Promise<readonly string[]> {
 }
 
 /** Installs downloaded packages in a mounted root. */
-export async function installPackages(
-  root: string,
-  apt: AptSetup,
-  packages: readonly string[],
-): Promise<void> {
+export async function installPackages(root: string, apt: AptSetup, packages: readonly string[]): Promise<void> {
   mountChrootFileSystems(root, apt);
   await runAptInRoot(root, apt, packages);
 }
@@ -119,11 +104,7 @@ export function mountChrootFileSystems(root: string, apt: Pick<AptSetup, 'archiv
   writeFileSync(pathTo('usr', 'sbin', 'policy-rc.d'), '#!/bin/sh\nexit 101\n', { mode: 0o755 });
 }
 
-async function runAptInRoot(
-  root: string,
-  apt: AptSetup,
-  packages: readonly string[],
-): Promise<void> {
+async function runAptInRoot(root: string, apt: AptSetup, packages: readonly string[]): Promise<void> {
   const options = [
     `Dir::State::status=${join(root, DPKG_STATUS_PATH)}`,
     `Dir::Cache::archives=${join(root, APT_ARCHIVES_PATH)}`,

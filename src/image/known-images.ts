@@ -9,19 +9,14 @@ import type { ImageManifest } from './manifest.ts';
 /**
  * Returns a function that checks whether a third-party image is among `manifests`, in any spelling of its reference.
  */
-export function createPulledImageCheck(
-  manifests: readonly ImageManifest[],
-): (image: string) => boolean {
+export function createPulledImageCheck(manifests: readonly ImageManifest[]): (image: string) => boolean {
   const pulled = manifests.filter(({ release }) => release === '');
   const names = new Set(pulled.map(({ name }) => normalizeImageReference(name)));
   return (image) => names.has(normalizeImageReference(image));
 }
 
 /** Finds a stored third-party image by any spelling of its reference. */
-export function findPulledImage(
-  image: string,
-  environment: Environment,
-): ImageManifest | undefined {
+export function findPulledImage(image: string, environment: Environment): ImageManifest | undefined {
   const reference = normalizeImageReference(image);
   return listUsableImages(environment).find(
     ({ name, release }) => release === '' && normalizeImageReference(name) === reference,
@@ -31,7 +26,6 @@ export function findPulledImage(
 /** Returns the locked version of a built-in image's main program. */
 export function builtInImageVersion({ name, release }: BuiltInImageName): string | undefined {
   const program = getMainPackage(name);
-  const locked =
-    program === undefined ? undefined : getPackageLock(release, name).packages[program];
+  const locked = program === undefined ? undefined : getPackageLock(release, name).packages[program];
   return locked && upstreamVersion(locked.version);
 }

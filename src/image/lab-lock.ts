@@ -30,15 +30,10 @@ const schema = z.strictObject({
       z.strictObject({
         // See deb-version(7).
         version: z.string().regex(/^[A-Za-z\d.+:~-]+$/, 'expected a Debian package version'),
-        sha256: z
-          .string()
-          .regex(/^[\da-f]{64}$/, 'expected a SHA-256 digest of 64 hexadecimal digits'),
+        sha256: z.string().regex(/^[\da-f]{64}$/, 'expected a SHA-256 digest of 64 hexadecimal digits'),
         lockedAt: z
           .string()
-          .refine(
-            (time) => !Number.isNaN(parseSnapshotTime(time)),
-            'expected a time such as 20261201T000000Z',
-          )
+          .refine((time) => !Number.isNaN(parseSnapshotTime(time)), 'expected a time such as 20261201T000000Z')
           .exactOptional(),
       }),
     ),
@@ -83,8 +78,7 @@ function mapPackages(
  * these times.
  */
 export function withEstimatedLockTimes(lock: LabLock): LabLock {
-  const stats =
-    lock.file === undefined ? undefined : statSync(lock.file, { throwIfNoEntry: false });
+  const stats = lock.file === undefined ? undefined : statSync(lock.file, { throwIfNoEntry: false });
   if (stats === undefined) return lock;
   const lockedAt = formatSnapshotTime(stats.mtimeMs);
   return { ...lock, packages: mapPackages(lock.packages, (entry) => ({ lockedAt, ...entry })) };
@@ -124,18 +118,12 @@ export function getLockedPackages({ packages }: LabLock, release: string): Locke
  * Adds the packages of an image that are not locked yet. Returns the same object if there are none.
  * @param builtMs When the image was built.
  */
-export function addToLabLock(
-  lock: LabLock,
-  { release, added = {} }: ImageManifest,
-  builtMs?: number,
-): LabLock {
+export function addToLabLock(lock: LabLock, { release, added = {} }: ImageManifest, builtMs?: number): LabLock {
   const existing = getLockedPackages(lock, release);
   const newEntries = Object.entries(added).filter(([name]) => !Object.hasOwn(existing, name));
   if (newEntries.length === 0) return lock;
   const time = builtMs === undefined ? {} : { lockedAt: formatSnapshotTime(builtMs) };
-  const entriesWithTime = Object.fromEntries(
-    newEntries.map(([name, entry]) => [name, { ...entry, ...time }]),
-  );
+  const entriesWithTime = Object.fromEntries(newEntries.map(([name, entry]) => [name, { ...entry, ...time }]));
   return {
     ...lock,
     packages: { ...lock.packages, [lockKey(release)]: { ...existing, ...entriesWithTime } },
@@ -151,22 +139,13 @@ function lockKey(release: string): string {
  * reported, so that a lab in a read-only directory can still run.
  * @throws ChaosError 'cannot-run-here' if the file cannot be written and `isRequired` is set
  */
-export function writeLabLock(
-  { file, packages }: LabLock,
-  report: (line: string) => void,
-  isRequired = false,
-): void {
+export function writeLabLock({ file, packages }: LabLock, report: (line: string) => void, isRequired = false): void {
   if (file === undefined) return;
   const temporary = `${file}.${String(process.pid)}`;
   try {
-    writeFileSync(
-      temporary,
-      `${JSON.stringify({ format: FORMAT, packages: sortPackages(packages) }, null, 2)}\n`,
-    );
+    writeFileSync(temporary, `${JSON.stringify({ format: FORMAT, packages: sortPackages(packages) }, null, 2)}\n`);
     renameSync(temporary, file);
-    report(
-      `locked the package versions in ${file}; commit it so that every machine uses the same versions`,
-    );
+    report(`locked the package versions in ${file}; commit it so that every machine uses the same versions`);
   } catch (error) {
     if (exists(temporary)) rmSync(temporary);
     const failure = `cannot write ${file} (${(error as NodeJS.ErrnoException).code ?? errorMessage(error)})`;
@@ -182,7 +161,5 @@ export function writeLabLock(
 function sortPackages(packages: LabLock['packages']): LabLock['packages'] {
   const byName = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)));
-  return byName(
-    Object.fromEntries(Object.entries(packages).map(([key, each]) => [key, byName(each)])),
-  );
+  return byName(Object.fromEntries(Object.entries(packages).map(([key, each]) => [key, byName(each)])));
 }

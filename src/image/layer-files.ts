@@ -49,9 +49,7 @@ export function isWhiteout(stats: Stats): boolean {
 }
 
 /** Yields a directory and all paths below it. Each directory comes before its contents. */
-export function* walkDirectory(
-  directory: string,
-): Generator<readonly [path: string, stats: Stats]> {
+export function* walkDirectory(directory: string): Generator<readonly [path: string, stats: Stats]> {
   yield [directory, lstatSync(directory)];
   for (const name of readdirSync(directory).sort()) {
     const path = join(directory, name);
@@ -74,9 +72,7 @@ export function* listLayerFiles(root: string): Generator<LayerFile> {
         : (attributesByPath.get(name) ?? { mode: stats.mode, uid: 0, gid: 0 });
     const type = getFileType(attributes);
     if (type !== getFileType(stats) && !(type === 'special' && stats.isFile())) {
-      throw new Error(
-        `${ATTRIBUTES_FILE}: ${JSON.stringify(name)} has a different file type on disk`,
-      );
+      throw new Error(`${ATTRIBUTES_FILE}: ${JSON.stringify(name)} has a different file type on disk`);
     }
     yield { path, relativePath: name, stats, attributes };
   }

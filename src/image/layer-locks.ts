@@ -17,8 +17,7 @@ export function lockLayersForUse(directories: readonly string[]): Disposable {
   for (const directory of directories) {
     const fd = openIfExists(directory);
     if (fd !== undefined) fds.push(fd);
-    if (fd !== undefined && trySharedLock(fd) !== 'busy' && isSameDirectory(directory, fd))
-      continue;
+    if (fd !== undefined && trySharedLock(fd) !== 'busy' && isSameDirectory(directory, fd)) continue;
     release();
     throw new ChaosError('cannot-run-here', 'an image that the lab needs is being removed', {
       hint: 'try again when the removal has finished; built-in images are rebuilt automatically',
@@ -52,10 +51,7 @@ export interface LockedLayers {
  * @param optional Layers that are skipped if they are in use.
  * @throws ChaosError 'cannot-run-here' with the processes that use any of `directories`
  */
-export function lockUnusedLayers(
-  directories: readonly string[],
-  optional: readonly string[],
-): LockedLayers {
+export function lockUnusedLayers(directories: readonly string[], optional: readonly string[]): LockedLayers {
   const opened = [...directories, ...optional].map((directory) => ({
     directory,
     fd: openSync(directory, 'r'),
@@ -63,16 +59,12 @@ export function lockUnusedLayers(
   const release = (): void => {
     for (const { fd } of opened) closeSync(fd);
   };
-  const busyDirectories = opened
-    .filter(({ fd }) => tryLock(fd) === 'busy')
-    .map((each) => each.directory);
+  const busyDirectories = opened.filter(({ fd }) => tryLock(fd) === 'busy').map((each) => each.directory);
   const lockHolders = new Set(
     busyDirectories.filter((path) => directories.includes(path)).flatMap(describeLockHolders),
   );
   if (!busyDirectories.some((path) => directories.includes(path))) {
-    const unused = opened
-      .map((each) => each.directory)
-      .filter((path) => !busyDirectories.includes(path));
+    const unused = opened.map((each) => each.directory).filter((path) => !busyDirectories.includes(path));
     return { directories: unused, release };
   }
   release();

@@ -24,13 +24,8 @@ const LD_CONFIG_PATH = 'etc/ld.so.conf.d/chaos.conf';
  * Library lookup then works the same on every CPU (see `removeRunpath`). `root` is the writable root file system that
  * contains the files.
  */
-export async function moveRunpathsToLdConfig(
-  root: string,
-  newFilesDirectory: string,
-): Promise<void> {
-  const files = [...walkDirectory(newFilesDirectory)].filter(
-    ([path, stats]) => stats.isFile() && isElf(path),
-  );
+export async function moveRunpathsToLdConfig(root: string, newFilesDirectory: string): Promise<void> {
+  const files = [...walkDirectory(newFilesDirectory)].filter(([path, stats]) => stats.isFile() && isElf(path));
   const paths = files.map(([path]) => join(root, relative(newFilesDirectory, path)));
   const directories = new Set(paths.flatMap((path) => removeRunpath(path) ?? []));
   if (directories.size === 0) return;
@@ -88,8 +83,7 @@ function findRunpath(
   const readValue = (position: number): number => Number(file.readBigUInt64LE(position + 8));
   const table = readValue(strings);
   const segment = segments.find(
-    ({ type, address, bytes }) =>
-      type === SEGMENT_TYPE.load && address <= table && table < address + bytes,
+    ({ type, address, bytes }) => type === SEGMENT_TYPE.load && address <= table && table < address + bytes,
   );
   if (segment === undefined) return undefined;
   const start = table - segment.address + segment.offset + readValue(entry);

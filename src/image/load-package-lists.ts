@@ -49,9 +49,7 @@ export async function loadPackageLists(
     const { length } = findUnavailablePackages(apt, listLockedPackageIds(locks));
     if (length === 0) break;
     report(`reading the snapshot of ${time} (locked versions still missing: ${String(length)})`);
-    const lines = formatReleaseSources(apt.mirror, release, time).filter(
-      (line) => !sources.includes(line),
-    );
+    const lines = formatReleaseSources(apt.mirror, release, time).filter((line) => !sources.includes(line));
     sources.push(...lines);
     writeSources(apt, lines);
     await tryUpdate(apt, `the snapshot of ${time}`, report);
@@ -64,11 +62,7 @@ export async function loadPackageLists(
  * Updates the package lists, and only reports a failure. That is safe, because apt keeps no list whose signature it
  * cannot verify.
  */
-async function tryUpdate(
-  apt: AptSetup,
-  source: string,
-  report: StoreProgressCallback,
-): Promise<void> {
+async function tryUpdate(apt: AptSetup, source: string, report: StoreProgressCallback): Promise<void> {
   try {
     await runApt(apt, UPDATE_ARGS);
   } catch (error) {

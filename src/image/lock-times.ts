@@ -17,10 +17,7 @@ export function parseSnapshotTime(time: string): number {
  * Returns when the built-in locks of these images were written, the shared lock first. The times are in a separate
  * file, because the content of a lock is part of the recipe digest.
  */
-export function readLockTimes(
-  release: DebianRelease,
-  images: readonly string[],
-): readonly string[] {
+export function readLockTimes(release: DebianRelease, images: readonly string[]): readonly string[] {
   const text = readFileSync(new URL('lock-times.json', import.meta.url), 'utf8');
   const times = JSON.parse(text) as Readonly<Record<string, string>>;
   return [undefined, ...images].flatMap((image) => times[lockFileName(release, image)] ?? []);

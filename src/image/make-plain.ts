@@ -27,8 +27,7 @@ export function convertToPlainLayer(root: string, canChown: boolean): void {
   const attributesByPath = new Map<string, FileAttributes>();
   for (const file of files) {
     const mode = plainMode(file);
-    if (!matchesDisk(file.attributes, mode))
-      attributesByPath.set(file.relativePath, file.attributes);
+    if (!matchesDisk(file.attributes, mode)) attributesByPath.set(file.relativePath, file.attributes);
     makeFilePlain(file, mode, canChown);
   }
   const attributesPath = join(root, ATTRIBUTES_FILE);
@@ -36,8 +35,7 @@ export function convertToPlainLayer(root: string, canChown: boolean): void {
   writeFileSync(attributesPath, formatAttributes(attributesByPath));
   chmodSync(attributesPath, 0o644);
   const [rootEntry] = files;
-  if (rootEntry !== undefined)
-    lutimesSync(attributesPath, rootEntry.stats.atime, rootEntry.stats.mtime);
+  if (rootEntry !== undefined) lutimesSync(attributesPath, rootEntry.stats.atime, rootEntry.stats.mtime);
   for (const { path, stats } of files) {
     if (stats.isDirectory()) lutimesSync(path, stats.atime, stats.mtime);
   }

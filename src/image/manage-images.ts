@@ -32,20 +32,15 @@ export function listStoredImages(environment: Environment): readonly StoredImage
   );
   return all.filter(
     ({ manifest }, index) =>
-      all.findIndex((entry) => formatImageName(entry.manifest) === formatImageName(manifest)) ===
-      index,
+      all.findIndex((entry) => formatImageName(entry.manifest) === formatImageName(manifest)) === index,
   );
 }
 
 /** @throws ChaosError 'not-found' with the most similar name */
-export function findStoredImages(
-  names: readonly string[],
-  stored: readonly StoredImage[],
-): readonly StoredImage[] {
+export function findStoredImages(names: readonly string[], stored: readonly StoredImage[]): readonly StoredImage[] {
   return names.map((name) => {
     const builtIn = parseBuiltInName(name);
-    const canonicalName =
-      builtIn === undefined ? normalizeImageReference(name) : formatImageName(builtIn);
+    const canonicalName = builtIn === undefined ? normalizeImageReference(name) : formatImageName(builtIn);
     // An image with added packages has a name such as 'keepalived+haproxy'.
     const builtInNames = [canonicalName, name, formatImageName({ name, release: DEFAULT_RELEASE })];
     const found = stored.find(({ manifest }) =>
@@ -62,10 +57,7 @@ export function findStoredImages(
 }
 
 /** Pulls third-party images from their registries, or from a source in containers-transports(5) syntax. */
-export async function pullImages(
-  references: readonly string[],
-  options: StoreOptions,
-): Promise<void> {
+export async function pullImages(references: readonly string[], options: StoreOptions): Promise<void> {
   const images = references.map(parsePullReference);
   await updateStore(options, () => ({ action: 'pull', images }));
   await removeOrphanedLayers(options);
@@ -83,9 +75,7 @@ function parsePullReference(reference: string): ImageToPull {
   }
   const [transport, path = ''] = reference.split(/:(.*)/s);
   throw new ChaosError('usage', `'${reference}' is not a registry image reference`, {
-    hint: FILE_TRANSPORTS.includes(transport ?? '')
-      ? `chaos images import ${path}`
-      : hintForInvalidName(name),
+    hint: FILE_TRANSPORTS.includes(transport ?? '') ? `chaos images import ${path}` : hintForInvalidName(name),
   });
 }
 
@@ -103,22 +93,14 @@ function hintForInvalidName(name: string): string {
 }
 
 /** Imports built-in or foreign images from an archive or an OCI layout. */
-export async function importImages(
-  path: string,
-  name: string | undefined,
-  options: StoreOptions,
-): Promise<void> {
+export async function importImages(path: string, name: string | undefined, options: StoreOptions): Promise<void> {
   const command = await createImportCommand(resolve(path), name);
   await updateStore(options, () => command);
   await removeOrphanedLayers(options);
 }
 
 /** Writes images to one archive, for an offline machine or a CI cache. */
-export async function exportImages(
-  path: string,
-  names: readonly string[],
-  options: StoreOptions,
-): Promise<void> {
+export async function exportImages(path: string, names: readonly string[], options: StoreOptions): Promise<void> {
   const all = listStoredImages(options.environment);
   const chosen = names.length === 0 ? all : findStoredImages(names, all);
   if (chosen.length === 0) {
@@ -126,13 +108,9 @@ export async function exportImages(
   }
   const [store = '', secondStore] = new Set(chosen.map((entry) => entry.store));
   if (secondStore !== undefined) {
-    throw new ChaosError(
-      'usage',
-      `cannot export from two image stores at once: ${store} and ${secondStore}`,
-      {
-        hint: 'name images from one store only; see chaos images list',
-      },
-    );
+    throw new ChaosError('usage', `cannot export from two image stores at once: ${store} and ${secondStore}`, {
+      hint: 'name images from one store only; see chaos images list',
+    });
   }
   const file = resolve(path);
   if (!existsSync(dirname(file))) {
@@ -145,18 +123,16 @@ export async function exportImages(
 /** Removes images from this user's store. */
 export async function removeImages(names: readonly string[], options: StoreOptions): Promise<void> {
   const userStore = userStorePath(options.environment);
-  const manifests = findStoredImages(names, listStoredImages(options.environment)).map(
-    ({ manifest, store }) => {
-      if (store === userStore) return manifest;
-      throw new ChaosError(
-        'cannot-run-here',
-        `cannot remove ${formatImageName(manifest)}: it is in the system-wide cache ${dirname(store)}`,
-        {
-          hint: `sudo chaos images remove ${formatImageName(manifest)}`,
-        },
-      );
-    },
-  );
+  const manifests = findStoredImages(names, listStoredImages(options.environment)).map(({ manifest, store }) => {
+    if (store === userStore) return manifest;
+    throw new ChaosError(
+      'cannot-run-here',
+      `cannot remove ${formatImageName(manifest)}: it is in the system-wide cache ${dirname(store)}`,
+      {
+        hint: `sudo chaos images remove ${formatImageName(manifest)}`,
+      },
+    );
+  });
   await removeManifests(manifests, options);
 }
 
@@ -169,10 +145,7 @@ function removeOrphanedLayers(options: StoreOptions): Promise<void> {
 }
 
 /** Removes the images, and also all layers that belong to no image and are not in use. */
-async function removeManifests(
-  manifests: readonly ImageManifest[],
-  options: StoreOptions,
-): Promise<void> {
+async function removeManifests(manifests: readonly ImageManifest[], options: StoreOptions): Promise<void> {
   const userStore = userStorePath(options.environment);
   const layers = join(userStore, 'layers');
   let release = (): void => undefined;
@@ -180,10 +153,7 @@ async function removeManifests(
     await updateStore(options, () => {
       const removal = planRemoval({ layers, images: join(userStore, 'images') }, manifests);
       const layerPath = (digest: string): string => join(layers, digest);
-      const unused = lockUnusedLayers(
-        removal.layers.map(layerPath),
-        removal.orphanedLayers.map(layerPath),
-      );
+      const unused = lockUnusedLayers(removal.layers.map(layerPath), removal.orphanedLayers.map(layerPath));
       release = unused.release;
       const digests = unused.directories.map((path) => basename(path));
       if (removal.manifestFiles.length + digests.length === 0) return undefined;

@@ -9,9 +9,7 @@ type AptLists = Pick<AptSetup, 'lists'>;
 export type PackageVersions = Readonly<Record<string, string>>;
 
 /** Yields apt's package lists as deb822(5) paragraphs, each starting with the package name. */
-function* readPackageLists({
-  lists,
-}: AptLists): Generator<readonly [file: string, paragraphs: string[]]> {
+function* readPackageLists({ lists }: AptLists): Generator<readonly [file: string, paragraphs: string[]]> {
   for (const name of readdirSync(lists).filter((entry) => entry.endsWith('_Packages'))) {
     const file = join(lists, name);
     const paragraphs = readFileSync(file, 'utf8').split('\n\n');
@@ -42,9 +40,7 @@ export function listPackageNames(apt: AptLists): ReadonlySet<string> {
 }
 
 /** Returns each package of these locks as 'name version'. */
-export function listLockedPackageIds(
-  locks: readonly Pick<PackageLock, 'packages'>[],
-): readonly string[] {
+export function listLockedPackageIds(locks: readonly Pick<PackageLock, 'packages'>[]): readonly string[] {
   const ids = locks.flatMap(({ packages }) =>
     Object.entries(packages).map(([name, { version }]) => `${name} ${version}`),
   );
@@ -66,9 +62,7 @@ export function addSameSourcePackages(apt: AptLists, versions: PackageVersions):
   const sourceId = (paragraph: string): string =>
     `${/\nSource: (\S+)/.exec(paragraph)?.[1] ?? parseName(paragraph)} ${parseVersion(paragraph)}`;
   const all = readParagraphs(apt);
-  const sourceIds = new Set(
-    all.filter((entry) => versions[parseName(entry)] === parseVersion(entry)).map(sourceId),
-  );
+  const sourceIds = new Set(all.filter((entry) => versions[parseName(entry)] === parseVersion(entry)).map(sourceId));
   const related = all.filter((entry) => sourceIds.has(sourceId(entry)));
   return {
     ...Object.fromEntries(related.map((entry) => [parseName(entry), parseVersion(entry)])),
@@ -83,8 +77,7 @@ export function addSameSourcePackages(apt: AptLists, versions: PackageVersions):
 export function pruneListsToLocked(apt: AptLists, locks: readonly PackageLock[]): void {
   const locked = new Set(listLockedPackageIds(locks));
   const kept = [...readPackageLists(apt)].map(
-    ([file, paragraphs]) =>
-      [file, paragraphs.filter((entry) => locked.has(parseId(entry)))] as const,
+    ([file, paragraphs]) => [file, paragraphs.filter((entry) => locked.has(parseId(entry)))] as const,
   );
   const found = new Set(kept.flatMap(([, paragraphs]) => paragraphs.map(parseId)));
   if (locked.size === 0 || found.size < locked.size) return;

@@ -93,10 +93,7 @@ export interface LockComparison {
 }
 
 /** Compares downloaded packages with the lock. */
-export function compareWithLock(
-  files: readonly PackageFile[],
-  lock: Pick<PackageLock, 'packages'>,
-): LockComparison {
+export function compareWithLock(files: readonly PackageFile[], lock: Pick<PackageLock, 'packages'>): LockComparison {
   const versionMismatches: string[] = [];
   const checksumMismatches: string[] = [];
   // There is no lock for this architecture.

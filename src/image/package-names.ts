@@ -11,10 +11,7 @@ import { imageStorePaths } from './store.ts';
  * Returns the package names of a release as of the last image build, or undefined if there was none. A stable release
  * gets no new packages.
  */
-export function readPackageNames(
-  release: DebianRelease,
-  environment: Environment,
-): ReadonlySet<string> | undefined {
+export function readPackageNames(release: DebianRelease, environment: Environment): ReadonlySet<string> | undefined {
   const file = imageStorePaths(environment)
     .map((store) => join(store, namesFileName(release)))
     .find((path) => existsSync(path));
@@ -39,11 +36,7 @@ export function savePackageNames(
 }
 
 /** @throws ChaosError 'invalid' for a package that is not in the archive */
-export function requirePackages(
-  packages: readonly string[],
-  names: ReadonlySet<string>,
-  release: DebianRelease,
-): void {
+export function requirePackages(packages: readonly string[], names: ReadonlySet<string>, release: DebianRelease): void {
   const unknown = packages.find((name) => !names.has(name));
   if (unknown === undefined) return;
   throw new ChaosError('invalid', `Debian ${release} has no package '${unknown}'`, {

@@ -1,12 +1,4 @@
-import {
-  closeSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  readSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync, readSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { storeLayer, storeManifest } from './write-store.ts';
@@ -63,19 +55,14 @@ export async function fetchForeignImages(
         // umoci reads zstd only since 0.5. Layers that are already gzip stay unchanged.
         ...['--dest-compress-format', 'gzip'],
         ...(image.isLocal === true ? ['--src-tls-verify=false'] : []),
-        ...[
-          await toSkopeoSource(image.source, pathTo('source')),
-          `oci:${pathTo('oci')}:${LAYOUT_TAG}`,
-        ],
+        ...[await toSkopeoSource(image.source, pathTo('source')), `oci:${pathTo('oci')}:${LAYOUT_TAG}`],
       ],
       { stdin: 'ignore' },
     );
     const config = readConfig(pathTo('oci'));
     const platform = `${config.os ?? 'linux'}/${config.architecture ?? architecture}`;
     if (platform !== `linux/${architecture}`) {
-      throw new Error(
-        `${image.name} is built for ${platform}, but this machine is linux/${architecture}`,
-      );
+      throw new Error(`${image.name} is built for ${platform}, but this machine is linux/${architecture}`);
     }
     report(`${image.name}: unpacking`);
     await unpack(pathTo('oci'), pathTo('bundle'));
@@ -145,8 +132,7 @@ interface OciDescriptor {
 
 /** Reads the image configuration from a layout with a single image. */
 function readConfig(layout: string): OciConfig {
-  const read = (...names: string[]): unknown =>
-    JSON.parse(readFileSync(join(layout, ...names), 'utf8'));
+  const read = (...names: string[]): unknown => JSON.parse(readFileSync(join(layout, ...names), 'utf8'));
   const readBlob = ({ digest }: OciDescriptor): unknown => read('blobs', ...digest.split(':'));
   const [manifest] = (read('index.json') as { manifests: readonly OciDescriptor[] }).manifests;
   if (manifest === undefined) throw new Error('the image has no manifest');

@@ -80,8 +80,7 @@ export interface BuiltInImageName {
 /** Returns undefined if the text does not name a built-in image. */
 export function parseBuiltInName(text: string): BuiltInImageName | undefined {
   const [name = '', release = DEFAULT_RELEASE, ...rest] = text.split('@');
-  const isRelease = (value: string): value is DebianRelease =>
-    RELEASES.some((known) => known === value);
+  const isRelease = (value: string): value is DebianRelease => RELEASES.some((known) => known === value);
   if (!Object.hasOwn(RECIPES, name) || !isRelease(release) || rest.length > 0) return undefined;
   return { name, release };
 }

@@ -26,9 +26,7 @@ export function resolveBuiltInImage(
   const others = RELEASES.filter((release) => release !== DEFAULT_RELEASE);
   return [DEFAULT_RELEASE, ...others]
     .map((release) => ({ name, release }))
-    .reduce((best, next) =>
-      isCloser(requested, lookUpVersion(next), lookUpVersion(best)) ? next : best,
-    );
+    .reduce((best, next) => (isCloser(requested, lookUpVersion(next), lookUpVersion(best)) ? next : best));
 }
 
 /**
@@ -55,14 +53,9 @@ export function upstreamVersion(version: string): string {
     .replace(/[+~].*$/, '');
 }
 
-function isCloser(
-  requested: string,
-  candidate: string | undefined,
-  other: string | undefined,
-): boolean {
+function isCloser(requested: string, candidate: string | undefined, other: string | undefined): boolean {
   if (candidate === undefined || other === undefined) return false;
-  const distance = (version: string): number =>
-    Math.abs(versionToNumber(version) - versionToNumber(requested));
+  const distance = (version: string): number => Math.abs(versionToNumber(version) - versionToNumber(requested));
   return distance(candidate) < distance(other);
 }
 

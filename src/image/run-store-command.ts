@@ -4,11 +4,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import { createBuildEnvironment } from './build-environment.ts';
-import {
-  CHAOS_ERROR_EXIT_CODE,
-  type StoreCommand,
-  type StoreCommandError,
-} from './store-command.ts';
+import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from './store-command.ts';
 import type { StoreWorkspace } from './store-workspace.ts';
 import type { ImageKernel } from './store.ts';
 import { explainImageFailure } from './explain-failure.ts';
@@ -62,9 +58,7 @@ export async function runStoreCommand(
   if (isCanceled) throw imageInterruptedError();
   if (exitCode === 0) return;
   if (exitCode === CHAOS_ERROR_EXIT_CODE) {
-    const { code, message, hint } = JSON.parse(
-      stderr.split('\n').at(-1) ?? '',
-    ) as StoreCommandError;
+    const { code, message, hint } = JSON.parse(stderr.split('\n').at(-1) ?? '') as StoreCommandError;
     throw new ChaosError(code, `${FAILURE_MESSAGES[command.action]}: ${message}`, { hint });
   }
   const { reason, hint } = explainImageFailure(stderr);

@@ -3,11 +3,7 @@ import { buildLayers } from './build-layers.ts';
 import { buildPackages } from './build-packages.ts';
 import { runTrialBuild } from './build-trial.ts';
 import { writeExportArchive, importExportArchive } from './export-import.ts';
-import {
-  CHAOS_ERROR_EXIT_CODE,
-  type StoreCommand,
-  type StoreCommandError,
-} from './store-command.ts';
+import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from './store-command.ts';
 import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
 import { fetchForeignImages } from './pull.ts';
 import { removeFromStore } from './remove.ts';
@@ -43,20 +39,18 @@ async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<v
 // The user's umask must not affect installed files or the access to a shared store.
 process.umask(0o022);
 const [workspaceJson = '', commandJson = ''] = process.argv.slice(2);
-main(JSON.parse(workspaceJson) as StoreWorkspace, JSON.parse(commandJson) as StoreCommand).catch(
-  (error: unknown) => {
-    if (error instanceof ChaosError) {
-      const { code, message, hint } = error;
-      const commandError: StoreCommandError = {
-        code,
-        message,
-        ...(hint !== undefined && { hint }),
-      };
-      process.stderr.write(`${JSON.stringify(commandError)}\n`);
-      process.exitCode = CHAOS_ERROR_EXIT_CODE;
-      return;
-    }
-    process.stderr.write(`${getFailureOutput(error)}\n`);
-    process.exitCode = 1;
-  },
-);
+main(JSON.parse(workspaceJson) as StoreWorkspace, JSON.parse(commandJson) as StoreCommand).catch((error: unknown) => {
+  if (error instanceof ChaosError) {
+    const { code, message, hint } = error;
+    const commandError: StoreCommandError = {
+      code,
+      message,
+      ...(hint !== undefined && { hint }),
+    };
+    process.stderr.write(`${JSON.stringify(commandError)}\n`);
+    process.exitCode = CHAOS_ERROR_EXIT_CODE;
+    return;
+  }
+  process.stderr.write(`${getFailureOutput(error)}\n`);
+  process.exitCode = 1;
+});

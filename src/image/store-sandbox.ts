@@ -18,12 +18,7 @@ export const BUILD_ELSEWHERE_HINT =
  * These commands unpack files that belong to several users, so they need a range of user IDs. The other commands work
  * with a single user.
  */
-const MULTI_USER_COMMANDS: readonly StoreCommand['action'][] = [
-  'build',
-  'packages',
-  'pull',
-  'trial',
-];
+const MULTI_USER_COMMANDS: readonly StoreCommand['action'][] = ['build', 'packages', 'pull', 'trial'];
 
 function unshareArgs(): readonly string[] {
   const users = process.getuid?.() === 0 ? [] : USER_NAMESPACE_ARGS;
@@ -41,10 +36,7 @@ export function findStoreSandboxProblem(): string | undefined {
  * needs. The prefix is empty if no sandbox is available and the command does not need one.
  * @throws ChaosError 'cannot-run-here' if the command needs an unavailable sandbox
  */
-export function storeSandboxArgv(
-  commandName: StoreCommand['action'],
-  kernel?: ImageKernel,
-): readonly string[] {
+export function storeSandboxArgv(commandName: StoreCommand['action'], kernel?: ImageKernel): readonly string[] {
   const problem = findStoreSandboxProblem();
   if (problem === undefined) return ['unshare', ...unshareArgs()];
   if (process.getuid?.() === 0) {
@@ -55,14 +47,10 @@ export function storeSandboxArgv(
     });
   }
   if (!MULTI_USER_COMMANDS.includes(commandName)) return [];
-  throw new ChaosError(
-    'cannot-run-here',
-    `this user lacks the privileges to build images (${problem})`,
-    {
-      hint:
-        kernel === 'host'
-          ? 'chaos run --kernel embedded, or give this user subordinate UIDs and GIDs: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER'
-          : 'all users can use images that root builds, pulls or imports: sudo env "PATH=$PATH" npx chaos images build',
-    },
-  );
+  throw new ChaosError('cannot-run-here', `this user lacks the privileges to build images (${problem})`, {
+    hint:
+      kernel === 'host'
+        ? 'chaos run --kernel embedded, or give this user subordinate UIDs and GIDs: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER'
+        : 'all users can use images that root builds, pulls or imports: sudo env "PATH=$PATH" npx chaos images build',
+  });
 }

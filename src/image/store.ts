@@ -56,40 +56,27 @@ export type ImageKernel = 'host' | 'embedded' | undefined;
  */
 export function imageStorePaths(environment: Environment, kernel?: ImageKernel): readonly string[] {
   const userStore = userStorePath(environment);
-  if (process.getuid?.() === 0 || kernel === undefined)
-    return [...new Set([userStore, SHARED_STORE])];
+  if (process.getuid?.() === 0 || kernel === undefined) return [...new Set([userStore, SHARED_STORE])];
   return kernel === 'host' ? [userStore] : [SHARED_STORE, userStore];
 }
 
 /** Returns the directory of a layer, or undefined if no store has it. */
-export function layerDirectory(
-  digest: string,
-  environment: Environment,
-  kernel?: ImageKernel,
-): string | undefined {
+export function layerDirectory(digest: string, environment: Environment, kernel?: ImageKernel): string | undefined {
   return imageStorePaths(environment, kernel)
     .map((store) => join(store, 'layers', digest))
     .find((path) => existsSync(path));
 }
 
 /** Returns every image that a run may use, starting with this user's. */
-export function listUsableImages(
-  environment: Environment,
-  kernel?: ImageKernel,
-): readonly ImageManifest[] {
-  return imageStorePaths(environment, kernel).flatMap((store) =>
-    listUsableImagesIn(store, environment),
-  );
+export function listUsableImages(environment: Environment, kernel?: ImageKernel): readonly ImageManifest[] {
+  return imageStorePaths(environment, kernel).flatMap((store) => listUsableImagesIn(store, environment));
 }
 
 /**
  * Returns the usable images in one store. If CHAOS_DEBIAN_SNAPSHOT is set, built-in images with versions that differ
  * from the lock are left out.
  */
-export function listUsableImagesIn(
-  store: string,
-  environment: Environment,
-): readonly ImageManifest[] {
+export function listUsableImagesIn(store: string, environment: Environment): readonly ImageManifest[] {
   if (snapshotServer(environment) === undefined) return listImagesIn(store);
   return listImagesIn(store).filter((manifest) => matchesLock(manifest, store));
 }
@@ -100,10 +87,9 @@ export function listUsableImagesIn(
  */
 export function listImagesIn(store: string): readonly ImageManifest[] {
   const manifests = readManifests(join(store, 'images')).map(({ manifest }) => manifest);
-  return [
-    ...manifests.filter(isCurrentVersion),
-    ...manifests.filter((manifest) => !isCurrentVersion(manifest)),
-  ].filter(({ layers }) => layers.every((digest) => existsSync(join(store, 'layers', digest))));
+  return [...manifests.filter(isCurrentVersion), ...manifests.filter((manifest) => !isCurrentVersion(manifest))].filter(
+    ({ layers }) => layers.every((digest) => existsSync(join(store, 'layers', digest))),
+  );
 }
 
 function isCurrentVersion({ name, release, recipe }: ImageManifest): boolean {
@@ -146,9 +132,6 @@ export function manifestFileName({
 }
 
 /** Returns the name that users write: 'frr@trixie' or 'quay.io/frrouting/frr:10.5.1'. */
-export function formatImageName({
-  name,
-  release,
-}: Pick<ImageManifest, 'name' | 'release'>): string {
+export function formatImageName({ name, release }: Pick<ImageManifest, 'name' | 'release'>): string {
   return release === '' ? name : `${name}@${release}`;
 }

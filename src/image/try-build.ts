@@ -7,9 +7,7 @@ import type { ImageFailure } from './explain-failure.ts';
  * mounts on the cache's file system. It uses no network and leaves nothing behind.
  * @returns Why this user cannot build images, or undefined if the trial succeeded.
  */
-export async function tryImageBuild(
-  environment: StoreOptions['environment'],
-): Promise<ImageFailure | undefined> {
+export async function tryImageBuild(environment: StoreOptions['environment']): Promise<ImageFailure | undefined> {
   try {
     await runOnStoreFileSystem({ action: 'trial' }, { environment, progress: () => undefined });
     return undefined;

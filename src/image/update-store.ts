@@ -48,8 +48,7 @@ export async function updateStore(
   try {
     // These work directories were left by killed processes. A live process would still hold the lock.
     const staleDirectories = readdirSync(store).filter((name) => name.startsWith(WORK_PREFIX));
-    if (staleDirectories.length > 0)
-      await removeAll(storeSandboxArgv('remove'), store, staleDirectories);
+    if (staleDirectories.length > 0) await removeAll(storeSandboxArgv('remove'), store, staleDirectories);
     await convertLegacyLayers(store, options);
     const command = chooseCommand();
     if (command !== undefined) await runInStore(store, command, options);
@@ -91,9 +90,7 @@ async function convertLegacyLayers(store: string, options: StoreOptions): Promis
   );
   try {
     if (directories.length === 0) return;
-    options.progress(
-      'converting layers from an earlier version so that all users can use them safely',
-    );
+    options.progress('converting layers from an earlier version so that all users can use them safely');
     const digests = directories.map((path) => basename(path));
     await runInStore(store, { action: 'convert', layers: digests }, options);
   } catch (error) {
@@ -104,11 +101,7 @@ async function convertLegacyLayers(store: string, options: StoreOptions): Promis
   }
 }
 
-async function runInStore(
-  store: string,
-  command: StoreCommand,
-  options: StoreOptions,
-): Promise<void> {
+async function runInStore(store: string, command: StoreCommand, options: StoreOptions): Promise<void> {
   const sandboxArgv = storeSandboxArgv(command.action, options.kernel);
   const work = mkdtempSync(join(store, WORK_PREFIX));
   try {
@@ -119,10 +112,7 @@ async function runInStore(
 }
 
 /** Runs a command on the file system of this user's store. The store is not created, locked or changed. */
-export async function runOnStoreFileSystem(
-  command: StoreCommand,
-  options: StoreOptions,
-): Promise<void> {
+export async function runOnStoreFileSystem(command: StoreCommand, options: StoreOptions): Promise<void> {
   const store = userStorePath(options.environment);
   let parent = store;
   while (!existsSync(parent)) parent = dirname(parent);
@@ -140,11 +130,7 @@ export async function runOnStoreFileSystem(
   }
 }
 
-function createWorkspace(
-  store: string,
-  work: string,
-  sandboxArgv: readonly string[],
-): StoreWorkspace {
+function createWorkspace(store: string, work: string, sandboxArgv: readonly string[]): StoreWorkspace {
   const isRoot = process.getuid?.() === 0;
   return {
     ...{ work, layers: join(store, 'layers'), images: join(store, 'images') },
@@ -203,11 +189,7 @@ async function lockStore(
 }
 
 /** Runs in the sandbox, because the files may belong to users that exist only there. */
-async function removeAll(
-  sandboxArgv: readonly string[],
-  store: string,
-  names: readonly string[],
-): Promise<void> {
+async function removeAll(sandboxArgv: readonly string[], store: string, names: readonly string[]): Promise<void> {
   if (names.length === 0) return;
   const { execa } = await import('execa');
   const [program, ...argv] = [...sandboxArgv, 'rm', '-rf', '--', ...names];

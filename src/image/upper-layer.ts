@@ -9,22 +9,16 @@ import { walkDirectory } from './layer-files.ts';
  * extended attributes, which other tools' archives lose and the embedded kernel's hostfs does not show. Whiteouts are
  * device files, so they survive.
  */
-export async function removeOverlayAttributes(
-  upper: string,
-  lower: readonly string[],
-): Promise<void> {
+export async function removeOverlayAttributes(upper: string, lower: readonly string[]): Promise<void> {
   for (const [path, stats] of [...walkDirectory(upper)]) {
-    const overlayAttributes = listXattrs(path).filter((name) =>
-      /^(?:trusted|user)\.overlay\./.test(name),
-    );
+    const overlayAttributes = listXattrs(path).filter((name) => /^(?:trusted|user)\.overlay\./.test(name));
     const opaque = overlayAttributes.find((name) => name.endsWith('.opaque'));
     if (opaque !== undefined && getXattr(path, opaque)?.toString() === 'y') {
       for (const name of listHiddenNames(path, relative(upper, path), lower)) {
         await execa('mknod', [join(path, name), 'c', '0', '0']);
       }
     }
-    if (stats.isDirectory() || stats.isFile())
-      for (const name of overlayAttributes) removeXattr(path, name);
+    if (stats.isDirectory() || stats.isFile()) for (const name of overlayAttributes) removeXattr(path, name);
   }
 }
 

@@ -10,11 +10,7 @@ import type { ImageManifest } from './manifest.ts';
  * Converts a directory to the plain layer format (see `ATTRIBUTES_FILE`) and moves it into the store under the name
  * `digest`.
  */
-export async function storeLayer(
-  { layers, canChown }: StoreWorkspace,
-  root: string,
-  digest: string,
-): Promise<void> {
+export async function storeLayer({ layers, canChown }: StoreWorkspace, root: string, digest: string): Promise<void> {
   const directory = join(layers, digest);
   if (existsSync(directory)) {
     rmSync(root, { recursive: true });
@@ -33,14 +29,10 @@ export function storeManifest(
   report: StoreProgressCallback,
 ): void {
   const file = join(images, manifestFileName(manifest));
-  const previous = existsSync(file)
-    ? (JSON.parse(readFileSync(file, 'utf8')) as ImageManifest)
-    : manifest;
+  const previous = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as ImageManifest) : manifest;
   writeFileSync(join(work, 'tree.json'), `${JSON.stringify(manifest, null, 2)}\n`);
   renameSync(join(work, 'tree.json'), file);
   const replaced = previous.layers.at(-1) ?? '';
   const isReplacement = previous.layers.join() !== manifest.layers.join();
-  report(
-    `${formatImageName(manifest)} is ready${isReplacement ? ` and replaces ${replaced}` : ''}`,
-  );
+  report(`${formatImageName(manifest)} is ready${isReplacement ? ` and replaces ${replaced}` : ''}`);
 }

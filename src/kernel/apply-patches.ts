@@ -40,10 +40,7 @@ export function applyPatches(sourceTree: string, patches: readonly string[]): re
       throwIfInterrupted(status, signal);
       if (status !== 0) {
         const output = error?.message ?? `${stdout}${stderr}`.trimEnd();
-        throw new ChaosError(
-          'cannot-run-here',
-          `${basename(path)} does not apply to ${file}\n${output}`,
-        );
+        throw new ChaosError('cannot-run-here', `${basename(path)} does not apply to ${file}\n${output}`);
       }
       if (stdout.includes(' with fuzz ')) fuzzyChanges.push(`${basename(path)} (${file})`);
     }

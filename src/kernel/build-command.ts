@@ -46,9 +46,7 @@ export async function runBuildCommand(
  * @throws ChaosError 'interrupted' if SIGINT, SIGTERM or SIGHUP stopped the command or the shell around it
  */
 export function throwIfInterrupted(code: number | null, signal: NodeJS.Signals | null): void {
-  const interruptSignal = INTERRUPTS.find(
-    (name) => name === signal || code === 128 + signals[name],
-  );
+  const interruptSignal = INTERRUPTS.find((name) => name === signal || code === 128 + signals[name]);
   if (interruptSignal === undefined) return;
   throw new ChaosError('interrupted', `the kernel build was interrupted by ${interruptSignal}`, {
     hint: 'run the same command again to continue the build',

@@ -28,17 +28,14 @@ export class BuildTimeEstimator {
     // The fraction drops when the build restarts with another kernel version or other compiler flags.
     if (sample.fraction < (this.#recentSamples.at(-1)?.fraction ?? 0)) this.#firstSample = sample;
     this.#firstSample ??= sample;
-    this.#recentSamples = [...this.#recentSamples, sample].filter(
-      ({ atMs }) => atMs >= sample.atMs - SPEED_WINDOW_MS,
-    );
+    this.#recentSamples = [...this.#recentSamples, sample].filter(({ atMs }) => atMs >= sample.atMs - SPEED_WINDOW_MS);
   }
 
   /** Undefined if there is too little progress for an estimate. */
   get remainingMs(): number | undefined {
     const [oldest] = this.#recentSamples;
     const newest = this.#recentSamples.at(-1);
-    if (this.#firstSample === undefined || oldest === undefined || newest === undefined)
-      return undefined;
+    if (this.#firstSample === undefined || oldest === undefined || newest === undefined) return undefined;
     const fraction = newest.fraction - this.#firstSample.fraction;
     const cpuPerMs = (newest.cpuMs - oldest.cpuMs) / (newest.atMs - oldest.atMs);
     if (fraction < MIN_FRACTION || !(cpuPerMs > 0)) return undefined;

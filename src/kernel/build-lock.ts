@@ -22,13 +22,9 @@ export async function lockDirectory(
     const code = await flock(fd);
     if (code !== 0) {
       closeSync(fd);
-      throw new ChaosError(
-        'cannot-run-here',
-        `cannot lock ${path} (flock exited with code ${code})`,
-        {
-          hint: 'apt-get install util-linux',
-        },
-      );
+      throw new ChaosError('cannot-run-here', `cannot lock ${path} (flock exited with code ${code})`, {
+        hint: 'apt-get install util-linux',
+      });
     }
   }
   writeFileSync(path, `${process.pid}\n`);

@@ -128,11 +128,7 @@ export function findRunningBuild(config?: KernelConfig): RunningBuild | undefine
 }
 
 /** Forwards the progress of any build in this cache, until `signal` is aborted. */
-export async function followBuilds(
-  cache: string,
-  listener: BuildListener,
-  signal: AbortSignal,
-): Promise<void> {
+export async function followBuilds(cache: string, listener: BuildListener, signal: AbortSignal): Promise<void> {
   const report = createProgressForwarder(listener);
   while (!signal.aborted) {
     report(readBuildProgress(cache));
@@ -141,10 +137,7 @@ export async function followBuilds(
 }
 
 /** Forwards the progress of the running build until it ends. Returns 'silent' if it reports nothing for a minute. */
-export async function waitForBuild(
-  cache: string,
-  listener: BuildListener,
-): Promise<'ended' | 'silent'> {
+export async function waitForBuild(cache: string, listener: BuildListener): Promise<'ended' | 'silent'> {
   const report = createProgressForwarder(listener);
   let lastHeartbeat = -1;
   for (let missed = 0; missed < MAX_MISSED_HEARTBEATS; missed++) {
@@ -158,10 +151,7 @@ export async function waitForBuild(
   return 'silent';
 }
 
-function createProgressForwarder({
-  onStep,
-  onProgress,
-}: BuildListener): (current: BuildProgress | undefined) => void {
+function createProgressForwarder({ onStep, onProgress }: BuildListener): (current: BuildProgress | undefined) => void {
   let doing = '';
   return (current) => {
     if (current === undefined) return;

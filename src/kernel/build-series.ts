@@ -4,12 +4,7 @@ import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
 import type { BuildListener } from './build-progress.ts';
-import {
-  summarizeSeriesFailure,
-  noKernelError,
-  type BuildStage,
-  type SeriesFailure,
-} from './series-failure.ts';
+import { summarizeSeriesFailure, noKernelError, type BuildStage, type SeriesFailure } from './series-failure.ts';
 import type { KernelSeries } from './series.ts';
 
 /** The files for building one kernel series (a Linux release such as 6.12). All paths are inside `directory`. */
@@ -80,8 +75,7 @@ export async function buildFirstWorkingSeries<T>(
     build.onStep(`${prefix}${summarizeSeriesFailure(failure)}`);
     build.onStep(`trying Linux ${next.name} instead`);
   }
-  for (const series of candidates)
-    rmSync(seriesDirectory(series), { recursive: true, force: true });
+  for (const series of candidates) rmSync(seriesDirectory(series), { recursive: true, force: true });
   if (listDirectory(root).length === 0) rmSync(root, { recursive: true, force: true });
   throw noKernelError(failures);
 }
@@ -98,10 +92,7 @@ function toWorkspace(directory: string, series: KernelSeries): SeriesWorkspace {
 }
 
 /** Returns the source version if the kernel boots. */
-async function trySeries(
-  workspace: SeriesWorkspace,
-  steps: BuildSteps,
-): Promise<string | SeriesFailure> {
+async function trySeries(workspace: SeriesWorkspace, steps: BuildSteps): Promise<string | SeriesFailure> {
   // This file exists once the tree is fully patched.
   const versionFile = join(workspace.directory, 'version');
   let stage: BuildStage = 'download';
@@ -132,11 +123,7 @@ async function trySeries(
  * Removes the files of a failed series. Saves a compile or boot failure, so that a build that is interrupted and
  * restarted does not try this series again.
  */
-function discardFailedSeries(
-  workspace: SeriesWorkspace,
-  failure: SeriesFailure,
-  keptLog: string,
-): SeriesFailure {
+function discardFailedSeries(workspace: SeriesWorkspace, failure: SeriesFailure, keptLog: string): SeriesFailure {
   const hasLog = existsSync(workspace.logPath);
   if (hasLog) renameSync(workspace.logPath, keptLog);
   // The version file goes first: a half-removed tree must not look complete after an interruption.
@@ -155,10 +142,7 @@ function failureFile({ directory }: SeriesWorkspace): string {
 }
 
 function readFailure(workspace: SeriesWorkspace): SeriesFailure | undefined {
-  return readOrDefault(
-    undefined,
-    () => JSON.parse(readFileSync(failureFile(workspace), 'utf8')) as SeriesFailure,
-  );
+  return readOrDefault(undefined, () => JSON.parse(readFileSync(failureFile(workspace), 'utf8')) as SeriesFailure);
 }
 
 function writeAtomically(path: string, text: string): void {

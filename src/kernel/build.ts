@@ -1,13 +1,5 @@
 import { createHash } from 'node:crypto';
-import {
-  chmodSync,
-  copyFileSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { makeCacheDirectory } from '../linux/paths/cache-directory.ts';
@@ -135,16 +127,7 @@ function buildWhileLocked(
       options.onStep('packing the source');
       const archive = join(directory, SOURCE_ARCHIVE);
       await runBuildCommand(
-        [
-          'tar',
-          '--force-local',
-          ...REPRODUCIBLE_TAR_OPTIONS,
-          '-cf',
-          archive,
-          '-C',
-          workspace.sourceTree,
-          '.',
-        ],
+        ['tar', '--force-local', ...REPRODUCIBLE_TAR_OPTIONS, '-cf', archive, '-C', workspace.sourceTree, '.'],
         getCommandOptions(workspace),
       );
     }
@@ -174,8 +157,7 @@ function createBuildSteps(
       for (const change of applyPatches(sourceTree, listRecipePatches(series.name)))
         onStep(`warning: Debian's source has changed near ${change}; applied with fuzz`);
     },
-    compile: (workspace) =>
-      compileKernel(workspace.sourceTree, workspace.out, getCommandOptions(workspace), options),
+    compile: (workspace) => compileKernel(workspace.sourceTree, workspace.out, getCommandOptions(workspace), options),
     async boot({ sourceTree, out }) {
       const { problem } = await checkKernelBoots(join(out, STRIPPED_KERNEL), {
         // Boot in the same modes as a run.

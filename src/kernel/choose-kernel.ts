@@ -77,13 +77,10 @@ export async function chooseKernel(
 ): Promise<KernelChoice> {
   const available = availability ?? (await detectKernelAvailability(requirements));
   if (requested.kernel === 'host') return chooseHost(requirements, requested, available);
-  if (requested.clock === 'warp')
-    return chooseEmbedded('warp', requirements, available, WARP_REASON);
+  if (requested.clock === 'warp') return chooseEmbedded('warp', requirements, available, WARP_REASON);
   const realTimeReason = explainNoWarp(requirements, requested, available);
-  if (realTimeReason === undefined)
-    return chooseEmbedded('warp', requirements, available, WARP_REASON);
-  if (requested.kernel === 'embedded')
-    return chooseEmbedded('real', requirements, available, realTimeReason);
+  if (realTimeReason === undefined) return chooseEmbedded('warp', requirements, available, WARP_REASON);
+  if (requested.kernel === 'embedded') return chooseEmbedded('real', requirements, available, realTimeReason);
   const missing = findMissingHostFeatures(requirements, available.host);
   if (missing.length === 0) {
     rejectShortages(available.shortages?.host ?? []);
@@ -96,10 +93,9 @@ export async function chooseKernel(
       'cannot-run-here',
       `${why}, and ${guestMemoryShortage?.message ?? 'no embedded kernel is installed'}`,
       {
-        hint: [
-          guestMemoryShortage?.fix ?? kernelBuildHint(requirements.config),
-          ...missing.map(getFixHint),
-        ].join('\n  or: '),
+        hint: [guestMemoryShortage?.fix ?? kernelBuildHint(requirements.config), ...missing.map(getFixHint)].join(
+          '\n  or: ',
+        ),
       },
     );
   return chooseEmbedded('real', requirements, available, `${why}; ${realTimeReason}`);
@@ -113,9 +109,7 @@ function getFixHint({ fix }: MissingHostFeature | ResourceShortage): string {
  * Detects which kernels this machine offers. The host kernel's features are tested only on first use, because that test
  * is slow.
  */
-export async function detectKernelAvailability(
-  requirements: KernelRequirements,
-): Promise<KernelAvailability> {
+export async function detectKernelAvailability(requirements: KernelRequirements): Promise<KernelAvailability> {
   const kernel = await findKernel(requirements.config);
   const size = requirements.size ?? DEFAULT_LAB_SIZE;
   const limits = readResourceLimits();
@@ -140,8 +134,7 @@ function explainNoWarp(
   requested: KernelRequest,
   { embedded: kernel, guestMemoryShortage, buildProgress }: KernelAvailability,
 ): string | undefined {
-  if (requested.clock === 'real')
-    return 'requested with --clock real; the warp clock would skip idle time';
+  if (requested.clock === 'real') return 'requested with --clock real; the warp clock would skip idle time';
   const build = `to skip idle time, run ${kernelBuildHint(requirements.config)} once`;
   if (kernel?.warp !== true && buildProgress !== undefined)
     return `the embedded kernel is still being built (${formatBuildProgress(buildProgress.share ?? 0, buildProgress.leftMs)})`;
@@ -217,19 +210,12 @@ function chooseHost(
     });
   const missing = findMissingHostFeatures(requirements, available.host);
   if (missing.length > 0)
-    throw new ChaosError(
-      'cannot-run-here',
-      `the host kernel has no ${formatFeatureNames(missing)}`,
-      {
-        hint: [...missing.map(getFixHint), '--kernel embedded'].join('\n  or: '),
-      },
-    );
+    throw new ChaosError('cannot-run-here', `the host kernel has no ${formatFeatureNames(missing)}`, {
+      hint: [...missing.map(getFixHint), '--kernel embedded'].join('\n  or: '),
+    });
   rejectShortages(available.shortages?.host ?? []);
-  const isWarpAvailable =
-    explainNoWarp(requirements, { ...requested, clock: 'auto' }, available) === undefined;
-  const why = isWarpAvailable
-    ? 'as requested; the embedded kernel would skip idle time'
-    : 'as requested';
+  const isWarpAvailable = explainNoWarp(requirements, { ...requested, clock: 'auto' }, available) === undefined;
+  const why = isWarpAvailable ? 'as requested; the embedded kernel would skip idle time' : 'as requested';
   return { kernel: 'host', clock: 'real', why };
 }
 
@@ -246,8 +232,7 @@ function chooseEmbedded(
   why: string,
 ): KernelChoice {
   const fix = { hint: kernelBuildHint(config) };
-  if (kernel === undefined)
-    throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', fix);
+  if (kernel === undefined) throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', fix);
   if (!kernel.wires)
     throw new ChaosError(
       'cannot-run-here',

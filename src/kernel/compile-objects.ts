@@ -83,9 +83,7 @@ export function definesHeaderMacro(headers: ReadonlySet<string>, source: string)
   const includes = [...source.matchAll(/^[ \t]*#[ \t]*include\b/gm)];
   const before = source.slice(0, includes.at(-1)?.index ?? 0);
   const defines = before.matchAll(/^[ \t]*#[ \t]*(?:define|undef)[ \t]+(\w+)/gm);
-  return [...defines].some(
-    ([, name = '']) => headers.has(name) && !MESSAGE_PREFIX_MACROS.has(name),
-  );
+  return [...defines].some(([, name = '']) => headers.has(name) && !MESSAGE_PREFIX_MACROS.has(name));
 }
 
 /** Returns the text of all headers that `header` includes, as the compiler finds them in `cwd`. */
@@ -131,9 +129,7 @@ export function writeObjectMakefile(
       writeFileSync(definesHeader, defines);
       const sharedFlags = allFlags.replace(PER_FILE_DEFINES, '').replace(FORCED_INCLUDES, '');
       const includeFlags = ` -include ${sharedHeader} -include ${definesHeader}`;
-      rules.push(
-        formatRule(target, ` ${sharedHeader}.gch`, `${includeFlags}${sharedFlags} -c`, source),
-      );
+      rules.push(formatRule(target, ` ${sharedHeader}.gch`, `${includeFlags}${sharedFlags} -c`, source));
     }
   }
   writeFileSync(path, rules.join(''));

@@ -5,12 +5,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { runBuildCommand, tryBuildCommand, type BuildCommandOptions } from './build-command.ts';
 import type { BuildListener } from './build-progress.ts';
 import { parseObjectCommands, writeObjectMakefile } from './compile-objects.ts';
-import {
-  COMPILER_FLAGS,
-  readRecipeConfig,
-  readRecipeHeaders,
-  type KernelConfig,
-} from './recipe.ts';
+import { COMPILER_FLAGS, readRecipeConfig, readRecipeHeaders, type KernelConfig } from './recipe.ts';
 
 export interface CompileOptions extends BuildListener {
   readonly config: KernelConfig;
@@ -90,10 +85,7 @@ async function configure(
   const result = readFileSync(join(out, '.config'), 'utf8');
   const missing = REQUIRED_OPTIONS.filter((name) => !result.includes(`\nCONFIG_${name}=y\n`));
   if (missing.length > 0)
-    throw new ChaosError(
-      'cannot-run-here',
-      `this kernel source lacks required options: ${missing.join(', ')}`,
-    );
+    throw new ChaosError('cannot-run-here', `this kernel source lacks required options: ${missing.join(', ')}`);
 }
 
 async function compileWith(

@@ -1,11 +1,4 @@
-import {
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { errorMessage } from '../errors/chaos-error.ts';
@@ -39,10 +32,7 @@ export interface ProgramFailure {
 const TIMEOUT_MS = 60_000;
 
 /** Runs a program once. Returns undefined if it exits with code 0. */
-function tryProgram(
-  [program, ...args]: Argv,
-  { path, cwd }: ProgramTestOptions = {},
-): ProgramFailure | undefined {
+function tryProgram([program, ...args]: Argv, { path, cwd }: ProgramTestOptions = {}): ProgramFailure | undefined {
   const { error, status, signal, stderr } = spawnSync(program, args, {
     ...{ cwd, encoding: 'utf8', stdio: ['ignore', 'ignore', 'pipe'] },
     ...{ timeout: TIMEOUT_MS, killSignal: 'SIGKILL' },
@@ -100,9 +90,7 @@ export function checkPrograms(name: string, tests: readonly ProgramTest[]): Doct
   if (failures.length === 0) {
     return { ...check, ok: true, detail: `ran ${tests.map(({ argv }) => argv[0]).join(', ')}` };
   }
-  const packages = new Set(
-    failures.filter((failure) => failure.isMissing).map((failure) => failure.package),
-  );
+  const packages = new Set(failures.filter((failure) => failure.isMissing).map((failure) => failure.package));
   return {
     ...check,
     ok: false,
@@ -116,11 +104,7 @@ export function checkPrograms(name: string, tests: readonly ProgramTest[]): Doct
  * system PATH, because it uses them inside its sandbox.
  */
 export function checkBasicTools(): DoctorCheck[] {
-  const checkPackage = (
-    name: string,
-    commands: readonly Argv[],
-    options?: ProgramTestOptions,
-  ): DoctorCheck => {
+  const checkPackage = (name: string, commands: readonly Argv[], options?: ProgramTestOptions): DoctorCheck => {
     const tests = commands.map((argv) => ({ argv, package: name, ...options }));
     return { ...checkPrograms(name, tests), optional: false };
   };
@@ -188,9 +172,7 @@ export function checkBuildTools(): DoctorCheck[] {
 /** Checks that a program can be written and run where kernels and images are built. It does not create the cache. */
 export function checkCache(environment: NodeJS.ProcessEnv): DoctorCheck {
   const directory = cacheDirectory(environment);
-  const directories = new Set(
-    ['kernel', 'trees'].map((name) => nearestExisting(join(directory, name))),
-  );
+  const directories = new Set(['kernel', 'trees'].map((name) => nearestExisting(join(directory, name))));
   const problem = [...directories].map(tryWriteAndRun).find((failure) => failure !== undefined);
   const check = { name: 'cache', optional: true };
   if (problem === undefined) return { ...check, ok: true, detail: `${directory} is writable` };
@@ -259,8 +241,7 @@ export function checkAslrCanBeDisabled(): DoctorCheck {
 export function checkGuestMemory({ guestMemoryMb }: LabSize): DoctorCheck {
   const check = { name: 'guest memory', optional: true };
   const shortage = findGuestMemoryShortage(guestMemoryMb);
-  if (shortage !== undefined)
-    return { ...check, ok: false, detail: `${shortage.message}: ${shortage.fix}` };
+  if (shortage !== undefined) return { ...check, ok: false, detail: `${shortage.message}: ${shortage.fix}` };
   const directory = requireMemoryDirectory(guestMemoryMb);
   const problem = tryWriteAndRun(directory);
   if (problem !== undefined) return { ...check, ok: false, detail: problem };

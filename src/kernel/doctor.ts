@@ -45,10 +45,7 @@ export async function checkMachine({
   labSize,
   tryStartNode,
 }: DoctorOptions): Promise<DoctorReport> {
-  const addNodeStartCheck = async (
-    result: KernelCheckResult,
-    kernel: KernelName,
-  ): Promise<KernelCheckResult> => {
+  const addNodeStartCheck = async (result: KernelCheckResult, kernel: KernelName): Promise<KernelCheckResult> => {
     if (!result.ok || tryStartNode === undefined) return result;
     const { clock } = result;
     const { outcome, detail } = await tryStartNode({
@@ -56,8 +53,7 @@ export async function checkMachine({
       clock,
       memoryMb: labSize.guestMemoryMb,
     });
-    const name =
-      kernel === 'host' ? "a node on the host's kernel" : 'a node in the embedded kernel';
+    const name = kernel === 'host' ? "a node on the host's kernel" : 'a node in the embedded kernel';
     const check = { name, ok: outcome === 'passed', optional: true, detail };
     return { clock, ok: outcome !== 'failed', checks: [...result.checks, check] };
   };
@@ -88,21 +84,16 @@ export async function checkMachine({
  * where needed. With `onlyFor`, it returns only the fixes for that option. Otherwise, it returns those for ordinary
  * runs.
  */
-export function collectFixCommands(
-  report: DoctorReport,
-  onlyFor?: string,
-): readonly (readonly string[])[] {
+export function collectFixCommands(report: DoctorReport, onlyFor?: string): readonly (readonly string[])[] {
   const fixes = report.checks.flatMap((check) =>
     check.ok || check.fix === undefined || check.onlyFor !== onlyFor ? [] : [check.fix],
   );
   const install = ['apt-get', 'install', '-y'];
-  const isInstall = (fix: readonly string[]): boolean =>
-    install.every((word, i) => fix[i] === word);
+  const isInstall = (fix: readonly string[]): boolean => install.every((word, i) => fix[i] === word);
   const packages = new Set(fixes.filter(isInstall).flatMap((fix) => fix.slice(install.length)));
   const others = fixes.filter((fix) => !isInstall(fix));
   const unique = [...new Map(others.map((fix) => [fix.join(' '), fix])).values()];
-  const commands =
-    packages.size === 0 ? unique : [[...install, ...[...packages].sort()], ...unique];
+  const commands = packages.size === 0 ? unique : [[...install, ...[...packages].sort()], ...unique];
   const asRoot = (argv: readonly string[]): readonly string[] =>
     process.getuid?.() === 0 || argv[0] === 'chaos' ? argv : ['sudo', ...argv];
   return commands.map(asRoot);
@@ -124,10 +115,7 @@ function checkHostKernel(size: LabSize): KernelCheckResult {
       name: 'namespaces',
       ok: host.namespaces !== null,
       optional: true,
-      detail:
-        host.namespaces === null
-          ? 'not permitted for this user'
-          : `available as ${host.namespaces}`,
+      detail: host.namespaces === null ? 'not permitted for this user' : `available as ${host.namespaces}`,
     },
     ...(['veth', 'bridge', 'nftNetdev'] as const).map((name) => ({
       name: name === 'nftNetdev' ? 'nftables netdev forwarding' : name,
@@ -152,8 +140,7 @@ async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
   const kernel = await findKernel('lab');
   const build = ['chaos', 'kernel', 'build'];
   if (kernel === undefined) {
-    const detail =
-      'not built: runs use real time, and can only use netem if the host kernel has it';
+    const detail = 'not built: runs use real time, and can only use netem if the host kernel has it';
     const check = { name: 'embedded kernel', ok: false, optional: true, detail, fix: build };
     if (process.arch !== 'x64') {
       const { name, optional } = check;
@@ -177,10 +164,7 @@ async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
   const boots = booted.problem === undefined;
   const detail = `${kernel.version}, ${kernel.warp ? 'real time and warp clock' : 'real time only'}`;
   const check = { name: 'embedded kernel', ok: boots, optional: true };
-  const resourceChecks = [
-    doctorChecks.checkGuestMemory(size),
-    doctorChecks.checkLimits(size, 'embedded'),
-  ];
+  const resourceChecks = [doctorChecks.checkGuestMemory(size), doctorChecks.checkLimits(size, 'embedded')];
   return {
     clock: kernel.warp ? 'warp' : 'real',
     ok: boots && resourceChecks.every(({ ok }) => ok),

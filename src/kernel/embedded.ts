@@ -5,12 +5,7 @@ import type { Duplex } from 'node:stream';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
 import { buildConfinementRules } from './confinement.ts';
-import {
-  kernelBuildHint,
-  findKernel,
-  findKernelByDigest,
-  type EmbeddedKernel,
-} from './find-kernel.ts';
+import { kernelBuildHint, findKernel, findKernelByDigest, type EmbeddedKernel } from './find-kernel.ts';
 import { GUEST_FD, buildKernelArguments, buildKernelEnvironment } from './guest-command.ts';
 import { canDisableAslr } from './host-features.ts';
 import { requireMemoryDirectory } from './memory-directory.ts';
@@ -34,9 +29,7 @@ const ROUTINE_OUTPUT =
 export async function startEmbeddedSandbox(options: SandboxOptions): Promise<Sandbox> {
   const config = options.docker === undefined ? 'lab' : 'full';
   const kernel =
-    options.kernelDigest === undefined
-      ? await findKernel(config)
-      : findKernelByDigest(options.kernelDigest);
+    options.kernelDigest === undefined ? await findKernel(config) : findKernelByDigest(options.kernelDigest);
   if (kernel === undefined)
     throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', {
       hint: kernelBuildHint(config),

@@ -76,9 +76,7 @@ export function findKernel(
 
 /** Returns the built kernel that runs use by default, for each configuration. */
 export function listDefaultKernels(): readonly EmbeddedKernel[] {
-  return [listBuiltKernels('lab'), listBuiltKernels('full')].flatMap((kernels) =>
-    kernels.slice(0, 1),
-  );
+  return [listBuiltKernels('lab'), listBuiltKernels('full')].flatMap((kernels) => kernels.slice(0, 1));
 }
 
 /** Finds the kernel with the digest that a run has recorded. */

@@ -11,9 +11,7 @@ export function findProgram(
   name: string,
   path: string = `${process.env['PATH'] ?? ''}:${SYSTEM_PATH}`,
 ): string | undefined {
-  const candidates = name.includes('/')
-    ? [name]
-    : path.split(':').map((directory) => join(directory, name));
+  const candidates = name.includes('/') ? [name] : path.split(':').map((directory) => join(directory, name));
   return candidates.find((candidate) => isExecutable(candidate));
 }
 

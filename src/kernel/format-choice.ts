@@ -5,10 +5,6 @@ export function formatClockName(clock: RunFile['clock']): string {
 }
 
 /** Formats the choice, as in 'embedded kernel, warp clock: idle time is skipped'. */
-export function formatKernelChoice({
-  kernel,
-  clock,
-  why,
-}: Pick<RunFile, 'kernel' | 'clock' | 'why'>): string {
+export function formatKernelChoice({ kernel, clock, why }: Pick<RunFile, 'kernel' | 'clock' | 'why'>): string {
   return `${kernel} kernel, ${formatClockName(clock)}: ${why}`;
 }

@@ -38,9 +38,7 @@ export const DEFAULT_LAB_DATE = '2023-11-14T22:13:20Z';
  */
 const WARP_NODE_FLAGS = [
   '--predictable',
-  ...['avx', 'avx2', 'fma3', 'bmi1', 'bmi2', 'lzcnt', 'popcnt'].map(
-    (name) => `--no-enable-${name}`,
-  ),
+  ...['avx', 'avx2', 'fma3', 'bmi1', 'bmi2', 'lzcnt', 'popcnt'].map((name) => `--no-enable-${name}`),
   '--mcpu=any',
 ];
 
@@ -65,8 +63,7 @@ export interface GuestOptions {
  */
 export function buildKernelArguments(options: GuestOptions): readonly string[] {
   const { kernel, clock, memoryMb, engine, docker, layers = [] } = options;
-  for (const word of engine)
-    assert.match(word, /^[\w./:=,@+-]+$/, 'cannot be quoted for the kernel');
+  for (const word of engine) assert.match(word, /^[\w./:=,@+-]+$/, 'cannot be quoted for the kernel');
   const startNs = BigInt(Date.parse(options.labDate ?? DEFAULT_LAB_DATE)) * 1_000_000n;
   const timeTravelArguments = [`time-travel-start=${String(startNs)}`, 'time-travel=inf-cpu'];
   const toFdPath = (number: number): string => `/proc/self/fd/${number}/.`;
@@ -89,9 +86,7 @@ export function buildKernelArguments(options: GuestOptions): readonly string[] {
     `con1=fd:${GUEST_FD.console}`,
     ...(clock === 'warp' ? [...timeTravelArguments, `af_packet.host_fd=${GUEST_FD.frames}`] : []),
     ...(docker === undefined ? [] : [`ubd0r=/proc/self/fd/${GUEST_FD.disk}`, 'chaos_docker=1']),
-    ...(layers.length === 0
-      ? []
-      : [`chaos_layers=${layers.map((path) => basename(path)).join(':')}`]),
+    ...(layers.length === 0 ? [] : [`chaos_layers=${layers.map((path) => basename(path)).join(':')}`]),
     ...(kernel.seccomp ? ['seccomp=on'] : []),
     ...(kernel.source === 'packaged' ? [`chaos_modules=${PACKAGED_MODULES}`] : []),
     // The machine's mount(8) may be 2.39 or later, whose new system calls cannot pass a path to hostfs.

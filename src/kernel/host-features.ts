@@ -53,14 +53,7 @@ const REQUIRED_ARGUMENTS: Readonly<Record<string, string>> = {
 };
 
 /** Device types that need a parent device. */
-const STACKED_DEVICES: readonly string[] = [
-  'vlan',
-  'macvlan',
-  'macvtap',
-  'ipvlan',
-  'ipvtap',
-  'macsec',
-];
+const STACKED_DEVICES: readonly string[] = ['vlan', 'macvlan', 'macvtap', 'ipvlan', 'ipvtap', 'macsec'];
 
 /** Matches the errors for an unsupported feature. An error about missing arguments means that the feature exists. */
 const UNSUPPORTED_ERROR =
@@ -69,11 +62,8 @@ const UNSUPPORTED_ERROR =
 /** Tests the host kernel's features. This takes about 30 ms. */
 export function detectHostFeatures(features: readonly KernelFeature[] = []): HostFeatures {
   const isolation = detectHostIsolation();
-  const results =
-    isolation === undefined ? new Map<string, string>() : runFeatureTests(isolation, features);
-  const lacking = features.filter((feature) =>
-    UNSUPPORTED_ERROR.test(results.get(featureKey(feature)) ?? ''),
-  );
+  const results = isolation === undefined ? new Map<string, string>() : runFeatureTests(isolation, features);
+  const lacking = features.filter((feature) => UNSUPPORTED_ERROR.test(results.get(featureKey(feature)) ?? ''));
   const works = (name: string): boolean => results.get(name) === 'yes';
   const errors = BASIC_FEATURES.filter((name) => !works(name)).map((name) => {
     const result = results.get(name) ?? 'not tested: cannot create a namespace';
@@ -114,10 +104,7 @@ function toAttemptArguments(feature: KernelFeature, index: number): string {
   return `${featureKey(feature)} ${command}`;
 }
 
-function runFeatureTests(
-  isolation: HostIsolation,
-  features: readonly KernelFeature[],
-): Map<string, string> {
+function runFeatureTests(isolation: HostIsolation, features: readonly KernelFeature[]): Map<string, string> {
   const [program, ...argv] = isolation.prefix;
   const result = spawnSync(
     program,

@@ -88,10 +88,7 @@ class PrivateApt {
       'Acquire::Retries': '3',
     };
     const lines = Object.entries(settings).map(([name, value]) => `${name} "${value}";\n`);
-    writeFileSync(
-      resolveName('apt.conf'),
-      [...lines, ...readHostProxySettings().map((l) => `${l}\n`)].join(''),
-    );
+    writeFileSync(resolveName('apt.conf'), [...lines, ...readHostProxySettings().map((l) => `${l}\n`)].join(''));
     this.command = {
       ...command,
       cwd: this.directory,
@@ -136,8 +133,7 @@ class PrivateApt {
     await runBuildCommand(['apt-get', 'download', '-q', `${pkg}=${version}`], this.command);
     // An interrupted build may have left the file of an older version.
     const deb = readdirSync(this.directory).find((name) => name.startsWith(`${pkg}_${version}_`));
-    if (deb === undefined)
-      throw new ChaosError('cannot-run-here', `apt-get download did not produce ${pkg}*.deb`);
+    if (deb === undefined) throw new ChaosError('cannot-run-here', `apt-get download did not produce ${pkg}*.deb`);
     return join(this.directory, deb);
   }
 }
@@ -147,9 +143,7 @@ function readHostProxySettings(): readonly string[] {
   const dump = spawnSync('apt-config', ['dump'], { encoding: 'utf8' });
   return dump.stdout
     .split('\n')
-    .filter((line) =>
-      /^Acquire::(https?::)?(Proxy|Proxy-Auto-Detect|CaInfo)\b.*"[^"]+";$/.test(line),
-    );
+    .filter((line) => /^Acquire::(https?::)?(Proxy|Proxy-Auto-Detect|CaInfo)\b.*"[^"]+";$/.test(line));
 }
 
 /**
@@ -193,17 +187,7 @@ export async function unpackKernelSource(
     files?.map((file) => `${source.package}/${file}`) ??
     EXCLUDED_PATHS.map((pattern) => `--exclude=${source.package}/${pattern}`);
   // Decompress the blocks in parallel.
-  const tar = [
-    'tar',
-    '--force-local',
-    '-I',
-    'xz -dT0',
-    '-xf',
-    archive,
-    '--strip-components=1',
-    '-C',
-    tree,
-  ] as const;
+  const tar = ['tar', '--force-local', '-I', 'xz -dT0', '-xf', archive, '--strip-components=1', '-C', tree] as const;
   await runBuildCommand([...tar, ...selection], command);
   rmSync(scratch, { recursive: true, force: true });
 }

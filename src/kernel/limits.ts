@@ -67,9 +67,7 @@ export function findResourceShortages(
 ): readonly ResourceShortage[] {
   const isGuest = kernel === 'embedded';
   const { guestMemoryMb, memoryMb, processes, openFiles } = size;
-  const addressSpaceMb = isGuest
-    ? guestMemoryMb + KERNEL_ADDRESS_SPACE_MB
-    : ENGINE_ADDRESS_SPACE_MB;
+  const addressSpaceMb = isGuest ? guestMemoryMb + KERNEL_ADDRESS_SPACE_MB : ENGINE_ADDRESS_SPACE_MB;
   const files = isGuest ? KERNEL_OPEN_FILES + 2 * processes : openFiles;
   const kB = (megabytes: number): number => megabytes * 1024;
   const all: readonly (ResourceShortage & {
@@ -136,8 +134,7 @@ function raiseLimitHint(flag: string, resource: string, to: number | 'unlimited'
 export function readResourceLimits(): ResourceLimits {
   const processLimits = readFileSync('/proc/self/limits', 'utf8');
   const memory = readFileSync('/proc/meminfo', 'utf8');
-  const kB = (name: string): number =>
-    Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(memory)?.[1] ?? 0);
+  const kB = (name: string): number => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(memory)?.[1] ?? 0);
   return {
     addressSpaceMb: parseLimit(processLimits, 'Max address space').soft / MEGABYTE,
     fileMb: parseLimit(processLimits, 'Max file size').soft / MEGABYTE,

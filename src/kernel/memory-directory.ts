@@ -21,9 +21,7 @@ export function requireMemoryDirectory(memoryMb: number): string {
 /** Returns the problem if no directory can hold the guest's memory. */
 export function findGuestMemoryShortage(memoryMb: number): ResourceShortage | undefined {
   if (findDirectoryWithSpace(memoryMb) !== undefined) return undefined;
-  const details = candidateDirectories().map(
-    (path) => `${path} has ${String(Math.floor(freeMb(path)))} MB`,
-  );
+  const details = candidateDirectories().map((path) => `${path} has ${String(Math.floor(freeMb(path)))} MB`);
   return {
     message: `no directory has room for ${String(memoryMb)} MB of guest memory (${details.join(', ')})`,
     fix: `one of these directories needs that much free space and must not be mounted noexec, for example: mount -o remount,size=${String(memoryMb + 64)}M,exec /dev/shm`,
@@ -37,9 +35,7 @@ function candidateDirectories(): readonly string[] {
 
 function findDirectoryWithSpace(memoryMb: number): string | undefined {
   const mounts = readFileSync('/proc/self/mounts', 'utf8');
-  return candidateDirectories().find(
-    (directory) => !isNoExec(mounts, directory) && freeMb(directory) >= memoryMb,
-  );
+  return candidateDirectories().find((directory) => !isNoExec(mounts, directory) && freeMb(directory) >= memoryMb);
 }
 
 function freeMb(directory: string): number {

@@ -2,11 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../errors/chaos-error.ts';
-import {
-  cacheDirectory,
-  userCacheDirectory,
-  SHARED_CACHE,
-} from '../linux/paths/cache-directory.ts';
+import { cacheDirectory, userCacheDirectory, SHARED_CACHE } from '../linux/paths/cache-directory.ts';
 
 /** The root directory of the chaos package. Both src/kernel and dist/kernel are two levels below it. */
 export const packageRoot: string = join(dirname(fileURLToPath(import.meta.url)), '..', '..');

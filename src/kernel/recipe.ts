@@ -46,9 +46,7 @@ export function readRecipeHeaders(): string {
 export function listRecipePatches(series: string): readonly string[] {
   const names = readdirSync(recipeDirectory).filter((name) => name.endsWith('.patch'));
   return [...groupBy(names.sort(), (name) => name.slice(0, 4))].flatMap(([number, variants]) => {
-    const chosen = variants.filter(
-      (name) => (PATCH_SERIES_SUFFIX.exec(name)?.[1] ?? series) === series,
-    );
+    const chosen = variants.filter((name) => (PATCH_SERIES_SUFFIX.exec(name)?.[1] ?? series) === series);
     const isOptional = variants.every((name) => name.includes('.only-'));
     assert.ok(
       chosen.length === 1 || (isOptional && chosen.length === 0),

@@ -100,10 +100,7 @@ interface CpuLock {
   readonly server: Server;
 }
 
-async function lockFirstFreeCpu(
-  cpus: readonly number[],
-  lockNamespace: string,
-): Promise<CpuLock | undefined> {
+async function lockFirstFreeCpu(cpus: readonly number[], lockNamespace: string): Promise<CpuLock | undefined> {
   for (const cpu of cpus) {
     const server = await bindAbstractSocket(`${lockNamespace} on CPU ${String(cpu)} `);
     if (server !== undefined) return { cpu, server };
@@ -133,8 +130,7 @@ function bindAbstractSocket(name: string): Promise<Server | undefined> {
 /** Pins the kernel and its guest processes to a CPU. Later processes inherit the affinity. */
 function pinProcessTree(pid: number, cpu: number): void {
   const pids = descendants(pid, listProcesses()).map((child) => String(child.pid));
-  const script =
-    'cpu=$1; shift; for pid; do taskset --all-tasks --cpu-list --pid "$cpu" "$pid"; done';
+  const script = 'cpu=$1; shift; for pid; do taskset --all-tasks --cpu-list --pid "$cpu" "$pid"; done';
   const argv = ['-c', script, 'sh', String(cpu), ...pids];
   spawn('sh', argv, { stdio: 'ignore' }).on('error', noop);
 }

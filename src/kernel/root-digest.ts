@@ -29,8 +29,7 @@ export function computeRootFilesystemDigest(): string {
 /** Returns a digest of the files that set up a guest. */
 export function computeGuestSetupDigest(): string {
   const hash = createHash('sha256');
-  for (const name of ['guest-init.sh', 'guest.fstab'])
-    hash.update(readFileSync(join(kernelFilesDirectory, name)));
+  for (const name of ['guest-init.sh', 'guest.fstab']) hash.update(readFileSync(join(kernelFilesDirectory, name)));
   return hash.digest('hex');
 }
 

@@ -62,8 +62,7 @@ export class SandboxProcess implements Sandbox {
     this.input.on('error', () => undefined);
     onEachLine(streams.messages, (line) => this.handleLine(line));
     this.ignoredLines = streams.ignoredLines ?? /^$/;
-    for (const stream of streams.diagnostics)
-      onEachLine(stream, (line) => this.handleDiagnostic(line));
+    for (const stream of streams.diagnostics) onEachLine(stream, (line) => this.handleDiagnostic(line));
     this.exited = new Promise((resolve) => {
       child.once('close', (code, signal) => resolve(this.toExit(code, signal)));
     });

@@ -15,9 +15,7 @@ export interface SeriesFailure {
   readonly log?: string;
 }
 
-const STAGE_MESSAGES: Readonly<
-  Record<BuildStage, { readonly failed: string; readonly hint: string }>
-> = {
+const STAGE_MESSAGES: Readonly<Record<BuildStage, { readonly failed: string; readonly hint: string }>> = {
   download: {
     failed: 'could not be downloaded',
     hint: 'check the network and the free disk space, or set CHAOS_DEBIAN_MIRROR to another mirror',
@@ -63,9 +61,7 @@ export function noKernelError(failures: readonly SeriesFailure[]): ChaosError {
   const getHint = ({ hint, stage }: SeriesFailure): string => hint ?? STAGE_MESSAGES[stage].hint;
   const hints = new Set(failures.map(getHint));
   const hint = hints.size === 1 ? [...hints] : failures.map((f) => `${f.series}: ${getHint(f)}`);
-  return new ChaosError(
-    'cannot-run-here',
-    ['cannot build the embedded kernel', ...lines].join('\n  '),
-    { hint: hint.join('\n        ') },
-  );
+  return new ChaosError('cannot-run-here', ['cannot build the embedded kernel', ...lines].join('\n  '), {
+    hint: hint.join('\n        '),
+  });
 }

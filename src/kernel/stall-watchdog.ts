@@ -84,10 +84,7 @@ export function isStarved(
  * Samples the kernel's status. On SIGUSR2, the kernel prints the running process, its code location, the clock and the
  * receive counters of all devices to standard error. This works even while it holds locks (kernel patch 0004).
  */
-async function sampleKernelStatus(
-  sandbox: SandboxProcess,
-  samples: number,
-): Promise<KernelStatusSamples> {
+async function sampleKernelStatus(sandbox: SandboxProcess, samples: number): Promise<KernelStatusSamples> {
   const status = new KernelStatusSamples();
   const stopListening = sandbox.onDiagnostic((line) => status.addLine(line));
   for (let sample = 0; sample < samples; sample++) {
@@ -144,8 +141,7 @@ export class KernelStatusSamples {
     const names = [...this.#processCounts]
       .sort((a, b) => b[1] - a[1])
       .map(([name, n]) => `${name} (${n} of ${SAMPLE_COUNT})`);
-    if (names.length === 0)
-      return { culprit: 'the guest did not respond, so the kernel itself is stuck', busiest: [] };
+    if (names.length === 0) return { culprit: 'the guest did not respond, so the kernel itself is stuck', busiest: [] };
     const stack = this.#stack.slice(0, MAX_STACK_LINES).join(' < ');
     return {
       culprit: `${names.join(', ')}; ${this.#location}; stack: ${stack}`,

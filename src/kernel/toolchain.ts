@@ -30,19 +30,12 @@ export function missingBuildPackages(): readonly string[] {
 /** Throws if the build cannot work, before anything is downloaded. */
 export function requireToolchain(): void {
   if (process.arch !== 'x64')
-    throw new ChaosError(
-      'cannot-run-here',
-      `the embedded kernel needs x86-64, not ${process.arch}`,
-    );
+    throw new ChaosError('cannot-run-here', `the embedded kernel needs x86-64, not ${process.arch}`);
   const missing = missingBuildPackages();
   if (missing.length > 0)
-    throw new ChaosError(
-      'cannot-run-here',
-      `cannot build the kernel: missing ${missing.join(', ')}`,
-      {
-        hint: `${process.getuid?.() === 0 ? '' : 'sudo '}apt-get install -y ${missing.join(' ')}`,
-      },
-    );
+    throw new ChaosError('cannot-run-here', `cannot build the kernel: missing ${missing.join(', ')}`, {
+      hint: `${process.getuid?.() === 0 ? '' : 'sudo '}apt-get install -y ${missing.join(' ')}`,
+    });
 }
 
 /**

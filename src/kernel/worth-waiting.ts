@@ -37,9 +37,7 @@ export async function shouldWaitForKernelBuild(
   if (choiceAfterBuild.kernel === 'host') return false;
   try {
     const choice = await chooseKernel(requirements, requested, current);
-    return (
-      choice.kernel === 'embedded' || labMs > (current.buildProgress?.leftMs ?? DEFAULT_BUILD_MS)
-    );
+    return choice.kernel === 'embedded' || labMs > (current.buildProgress?.leftMs ?? DEFAULT_BUILD_MS);
   } catch (error) {
     if (error instanceof ChaosError) return true;
     throw error;

@@ -10,8 +10,7 @@ export function diagnoseStartFailure(initPid: number | null, program: string): s
   const stats = statSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return undefined;
   if (stats.isDirectory()) return `${program} is a directory`;
-  if (!isExecutable(file))
-    return `${program} is not executable: run chmod +x on the source file of the bind`;
+  if (!isExecutable(file)) return `${program} is not executable: run chmod +x on the source file of the bind`;
   const [, interpreter] = /^#!\s*(\/\S+)/.exec(readFirstLine(file)) ?? [];
   if (interpreter === undefined) return undefined;
   return statSync(`${root}${interpreter}`, { throwIfNoEntry: false }) === undefined

@@ -67,11 +67,7 @@ export async function runExecLines(node: ExecNode, context: LabContext): Promise
 /**
  * Appends a line's output to logs/<node>/exec.log and passes it to `onExecOutput`. containerlab also shows this output.
  */
-function logOutput(
-  node: ExecNode,
-  { argv, stdout, stderr }: CommandResult,
-  context: LabContext,
-): void {
+function logOutput(node: ExecNode, { argv, stdout, stderr }: CommandResult, context: LabContext): void {
   if (stdout === '' && stderr === '') return;
   const text = `$ ${argv.join(' ')}\n${[stdout, stderr].map(ensureNewline).join('')}`;
   appendFileSync(execLogPath(context.runDirectory, node.name), text);
@@ -106,18 +102,11 @@ async function runGroup(
   }
   if (result.code === 0) return undefined;
   // `ip -batch` prints the number of each failed line after its error message.
-  const output = result.stderr.replace(
-    /^Command failed -:(\d+)$/gm,
-    (_, n) => lines[Number(n) - 1]?.join(' ') ?? '',
-  );
+  const output = result.stderr.replace(/^Command failed -:(\d+)$/gm, (_, n) => lines[Number(n) - 1]?.join(' ') ?? '');
   return output.trim();
 }
 
-async function runLine(
-  node: ExecNode,
-  line: readonly string[],
-  context: LabContext,
-): Promise<string | undefined> {
+async function runLine(node: ExecNode, line: readonly string[], context: LabContext): Promise<string | undefined> {
   let result: CommandResult;
   const startMs = performance.now();
   try {
@@ -144,8 +133,7 @@ async function runLine(
     return undefined;
   }
   // Allow a margin of 1 s when checking for a timeout, because timers can fire slightly early.
-  if (performance.now() < startMs + EXEC_TIMEOUT_MIN * 60_000 - 1000)
-    return formatCommandFailure(result);
+  if (performance.now() < startMs + EXEC_TIMEOUT_MIN * 60_000 - 1000) return formatCommandFailure(result);
   return `${line.join(' ')}: did not exit within ${EXEC_TIMEOUT_MIN} min; start long-running commands in the background: sh -c '... &'`;
 }
 
@@ -155,19 +143,12 @@ function userOption({ topology }: ExecNode): Pick<NodeExecOptions, 'user'> {
 }
 
 /** Groups consecutive lines that can share a process. Every other line forms a group by itself. */
-export function groupExecLines(
-  lines: readonly (readonly string[])[],
-): readonly (readonly (readonly string[])[])[] {
+export function groupExecLines(lines: readonly (readonly string[])[]): readonly (readonly (readonly string[])[])[] {
   const groups: (readonly string[])[][] = [];
   for (const line of lines) {
     const last = groups.at(-1);
     const previous = last?.at(-1);
-    if (
-      last !== undefined &&
-      previous !== undefined &&
-      isBatchable(previous) &&
-      isBatchable(line)
-    ) {
+    if (last !== undefined && previous !== undefined && isBatchable(previous) && isBatchable(line)) {
       last.push(line);
     } else groups.push([line]);
   }
@@ -181,9 +162,7 @@ export function groupExecLines(
 function isBatchable(line: readonly string[]): boolean {
   const [program, object, ...words] = line;
   return (
-    program === 'ip' &&
-    object !== undefined &&
-    [object, ...words].every((w) => /^[^-\s"'\\#][^\s"'\\#]*$/.test(w))
+    program === 'ip' && object !== undefined && [object, ...words].every((w) => /^[^-\s"'\\#][^\s"'\\#]*$/.test(w))
   );
 }
 

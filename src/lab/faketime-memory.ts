@@ -11,12 +11,8 @@ const MEMORY_BYTES = 4096;
  * node. libfaketime would create them with access for one user only, and would then abort any program that runs as
  * another user. The libfaketime in Debian 12 cannot work without them.
  */
-export function createFaketimeSharedMemory(
-  initPid: number | null,
-  env: Readonly<Record<string, string>>,
-): void {
-  const [, semaphoreName, memoryName] =
-    /^\/(\S+) \/(\S+)$/u.exec(env['FAKETIME_SHARED'] ?? '') ?? [];
+export function createFaketimeSharedMemory(initPid: number | null, env: Readonly<Record<string, string>>): void {
+  const [, semaphoreName, memoryName] = /^\/(\S+) \/(\S+)$/u.exec(env['FAKETIME_SHARED'] ?? '') ?? [];
   if (initPid === null || semaphoreName === undefined || memoryName === undefined) return;
   const semaphore = Buffer.alloc(SEMAPHORE_BYTES);
   semaphore.writeUInt32LE(1, 0);

@@ -25,10 +25,7 @@ function getEngineNetnsFd(): number {
  * Creates an interface that is up but leads nowhere, and returns its index. It is a dummy device. If the kernel has no
  * dummy driver, it is a veth pair whose peer is in the engine's namespace.
  */
-function createUnconnectedInterface(
-  { interface: name, mac, mtu }: UnconnectedInterface,
-  netnsFd: number,
-): number {
+function createUnconnectedInterface({ interface: name, mac, mtu }: UnconnectedInterface, netnsFd: number): number {
   const index = nextIndex++;
   const end = { name, index, mac, mtu, netnsFd };
   try {
@@ -58,19 +55,13 @@ function createManagementInterface({ address, mac }: ManagementInterface, netnsF
   const bytes = Uint8Array.from(text.split('.').map(Number));
   inNetns(netnsFd, () => {
     withNetlink((socket) => {
-      socket.request([
-        addAddressRequest(index, bytes, Number(length)),
-        addThrowDefaultRoute(LAST_RESORT_METRIC),
-      ]);
+      socket.request([addAddressRequest(index, bytes, Number(length)), addThrowDefaultRoute(LAST_RESORT_METRIC)]);
     });
   });
 }
 
 /** Creates a node's management interface and other unconnected interfaces. They must not exist yet in the namespace. */
-export function createUnconnectedInterfaces(
-  { management, looseEnds = [] }: TopologyNode,
-  netnsFd: number,
-): void {
+export function createUnconnectedInterfaces({ management, looseEnds = [] }: TopologyNode, netnsFd: number): void {
   if (management !== undefined) createManagementInterface(management, netnsFd);
   for (const end of looseEnds) createUnconnectedInterface(end, netnsFd);
 }

@@ -15,9 +15,7 @@ export const COMMAND_SERVICE = 'cmd';
  */
 const shellWarningPatterns: WarningPatterns = {
   stamp: /^(?=\S+: (?:line )?\d+: )/,
-  messages: [
-    [/: (?:not found|command not found|No such file or directory|Permission denied)$/, 'other-lab'],
-  ],
+  messages: [[/: (?:not found|command not found|No such file or directory|Permission denied)$/, 'other-lab']],
 };
 
 /**

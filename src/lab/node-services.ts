@@ -1,23 +1,9 @@
-import {
-  closeSync,
-  existsSync,
-  fstatSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  readSync,
-  rmSync,
-} from 'node:fs';
+import { closeSync, existsSync, fstatSync, mkdirSync, openSync, readFileSync, readSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { findCrashSignal, findStopSignal } from '../errors/exit-status.ts';
-import {
-  isListening,
-  processesInNetns,
-  readProcess,
-  type ProcessInfo,
-} from '../linux/process/processes.ts';
+import { isListening, processesInNetns, readProcess, type ProcessInfo } from '../linux/process/processes.ts';
 import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.ts';
 import type { ImageStartPlan, ServiceSpec } from '../service/service.ts';
 import { formatCommandFailure, runExecLinesWithServices } from './exec-lines.ts';
@@ -36,10 +22,7 @@ const START_FAILURE_CODES = [126, 127];
 const MAX_LOG_BYTES = 2 ** 20;
 
 /** The parts of a node that are needed to start its services. */
-export interface ServiceNode extends Pick<
-  StartedNode,
-  'name' | 'topology' | 'initPid' | 'netnsFd' | 'exec'
-> {
+export interface ServiceNode extends Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'netnsFd' | 'exec'> {
   services: readonly NodeService[];
   /** Starts a daemon that logs to a file. The callback is called once, when the daemon's main process exits. */
   startDaemon(
@@ -71,20 +54,14 @@ export type DaemonExit =
  * Starts a node's services in the order that `ImageStartPlan` defines, and waits until they are ready. The node's files
  * must already be written.
  */
-export async function startServices(
-  node: ServiceNode,
-  startPlan: ImageStartPlan,
-  context: LabContext,
-): Promise<void> {
+export async function startServices(node: ServiceNode, startPlan: ImageStartPlan, context: LabContext): Promise<void> {
   const services = startPlan.services
     .filter((spec) => canStart(node, spec, context))
     .map((spec) => new RunningService(node, spec, context));
   node.services = services;
   for (const argv of startPlan.setUp) await execOrThrow(node, argv, 'set-up');
-  for (const service of services.filter(({ spec }) => spec.afterExec !== true))
-    await service.launch(context.signal);
-  for (const argv of startPlan.configure)
-    await runConfigureCommand(node, argv, context, startPlan.configureSays);
+  for (const service of services.filter(({ spec }) => spec.afterExec !== true)) await service.launch(context.signal);
+  for (const argv of startPlan.configure) await runConfigureCommand(node, argv, context, startPlan.configureSays);
   await runExecLinesWithServices(node, services, context);
 }
 
@@ -132,23 +109,19 @@ class RunningService implements NodeService {
   async start(): Promise<void> {
     if (this.#daemon !== null) return;
     // Remove the old readiness file. If a killed daemon left it behind, the new daemon would look ready immediately.
-    if (this.spec.readyPath !== null)
-      rmSync(this.#toHostPath(this.spec.readyPath), { force: true });
+    if (this.spec.readyPath !== null) rmSync(this.#toHostPath(this.spec.readyPath), { force: true });
     // Undoing a fault must restart the daemon even after the run has ended.
     await this.launch(new AbortController().signal);
     const { reconfigure } = this.spec;
-    if (reconfigure !== undefined)
-      await runConfigureCommand(this.#node, reconfigure, this.#context);
+    if (reconfigure !== undefined) await runConfigureCommand(this.#node, reconfigure, this.#context);
   }
 
   getWarnings(): readonly ServiceWarning[] {
     const { name, complaints: patterns } = this.spec;
     const log = readLogStart(this.logPath);
-    return [...findLogWarnings(log, patterns), ...this.#unexpectedExitWarnings(log)].map(
-      (warning) => {
-        return { ...warning, message: `${name}: ${warning.message}` };
-      },
-    );
+    return [...findLogWarnings(log, patterns), ...this.#unexpectedExitWarnings(log)].map((warning) => {
+      return { ...warning, message: `${name}: ${warning.message}` };
+    });
   }
 
   /** Reports a daemon that failed after it was ready, or a node's `cmd` that has exited. */
@@ -158,9 +131,7 @@ class RunningService implements NodeService {
     if (this.#daemon !== null || exit === undefined || 'error' in exit) return [];
     const { code, signal } = exit;
     const hasFailed =
-      signal === null
-        ? code !== 0 && findStopSignal(exit) === undefined
-        : findCrashSignal(exit) !== undefined;
+      signal === null ? code !== 0 && findStopSignal(exit) === undefined : findCrashSignal(exit) !== undefined;
     if (!hasFailed && (name !== COMMAND_SERVICE || code !== 0)) return [];
     // Do not warn if a command in the lab has started another process with the same name.
     if (processesInNetns(this.#node.netnsFd).some(({ command }) => command === name)) return [];
@@ -197,12 +168,8 @@ class RunningService implements NodeService {
         this.#daemon = null;
         this.#lastExit = exit;
         if ('code' in exit) code = exit.code;
-        const diagnose = (): string | undefined =>
-          diagnoseStartFailure(this.#node.initPid, argv[0] ?? '');
-        exitReason =
-          'error' in exit
-            ? (diagnose() ?? exit.error)
-            : (exit.signal ?? `exit code ${String(exit.code)}`);
+        const diagnose = (): string | undefined => diagnoseStartFailure(this.#node.initPid, argv[0] ?? '');
+        exitReason = 'error' in exit ? (diagnose() ?? exit.error) : (exit.signal ?? `exit code ${String(exit.code)}`);
         if ('error' in exit || context.signal.aborted) return;
         context.onEvent({ type: 'service-exited', node: this.#node.name, service: name, ...exit });
       },
@@ -212,33 +179,24 @@ class RunningService implements NodeService {
     if (this.spec.readyPath === null && this.spec.readyPort === undefined) {
       await sleep(MIN_UPTIME_MS);
       // A node's `cmd` may exit right away, but a built-in daemon may not.
-      const mayExit =
-        name === COMMAND_SERVICE && code !== null && !START_FAILURE_CODES.includes(code);
+      const mayExit = name === COMMAND_SERVICE && code !== null && !START_FAILURE_CODES.includes(code);
       if (mayExit) exitReason = undefined;
     }
     await this.#waitUntilReady(() => exitReason, logPath, signal);
     context.onEvent({ type: 'service-started', node: this.#node.name, service: name });
   }
 
-  async #waitUntilReady(
-    exitReason: () => string | undefined,
-    logPath: string,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #waitUntilReady(exitReason: () => string | undefined, logPath: string, signal: AbortSignal): Promise<void> {
     const { readyPath, readyPort, readyWithinS = READY_TIMEOUT_S } = this.spec;
     const attempts = (readyWithinS * 1000) / READY_POLL_MS;
     for (let attempt = 0; attempt < attempts; attempt++) {
       const exit = exitReason();
-      if (exit !== undefined)
-        throw notReadyError(this.#node, this.spec, `exited (${exit})`, logPath);
+      if (exit !== undefined) throw notReadyError(this.#node, this.spec, `exited (${exit})`, logPath);
       signal.throwIfAborted();
       if (this.#isReady()) return;
       await sleep(READY_POLL_MS);
     }
-    const missing =
-      readyPort === undefined
-        ? `has not created ${readyPath}`
-        : `is not listening on port ${readyPort}`;
+    const missing = readyPort === undefined ? `has not created ${readyPath}` : `is not listening on port ${readyPort}`;
     const hasReadyFile = readyPath !== null && existsSync(this.#toHostPath(readyPath));
     const description = `${hasReadyFile ? 'is not ready' : missing} after ${readyWithinS} s`;
     throw notReadyError(this.#node, this.spec, description, logPath);
@@ -283,20 +241,11 @@ function tryReadFile(path: string): string | undefined {
   }
 }
 
-function notReadyError(
-  node: ServiceNode,
-  service: ServiceSpec,
-  description: string,
-  logPath: string,
-): ChaosError {
+function notReadyError(node: ServiceNode, service: ServiceSpec, description: string, logPath: string): ChaosError {
   const tail = readFileSync(logPath, 'utf8').trimEnd().split('\n').slice(-10).join('\n');
-  return new ChaosError(
-    'lab-failed',
-    `node '${node.name}': service '${service.name}' ${description}`,
-    {
-      hint: tail === '' ? 'its log is empty' : `last lines of its log:\n${tail}`,
-    },
-  );
+  return new ChaosError('lab-failed', `node '${node.name}': service '${service.name}' ${description}`, {
+    hint: tail === '' ? 'its log is empty' : `last lines of its log:\n${tail}`,
+  });
 }
 
 /**
@@ -328,16 +277,9 @@ function dedupeLines(text: string): string {
   return [...new Set(text.split('\n').filter((line) => line.trim() !== ''))].join('\n');
 }
 
-async function execOrThrow(
-  node: ServiceNode,
-  argv: readonly string[],
-  description: string,
-): Promise<void> {
+async function execOrThrow(node: ServiceNode, argv: readonly string[], description: string): Promise<void> {
   const result = await node.exec(argv);
   if (result.code !== 0) {
-    throw new ChaosError(
-      'lab-failed',
-      `node '${node.name}': ${description} failed: ${formatCommandFailure(result)}`,
-    );
+    throw new ChaosError('lab-failed', `node '${node.name}': ${description} failed: ${formatCommandFailure(result)}`);
   }
 }

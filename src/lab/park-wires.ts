@@ -15,9 +15,7 @@ import { decodeLink, deleteLink, dumpLinks, moveLink, setLinkUp } from '../linux
  * node can change them.
  */
 export function readInitialLinks(interfaceNames: readonly string[]): readonly LinkSettings[] {
-  return withNetlink(readLinkSettings).filter(
-    ({ name }) => name === 'lo' || interfaceNames.includes(name),
-  );
+  return withNetlink(readLinkSettings).filter(({ name }) => name === 'lo' || interfaceNames.includes(name));
 }
 
 /** Returns the original names of the interfaces that are no longer in the current network namespace. */
@@ -42,20 +40,13 @@ export function resetLinks(initialSettings: readonly LinkSettings[]): void {
  * namespace under their original names, which removes their addresses and routes. Other interfaces, nftables rules and
  * conntrack entries are deleted.
  */
-export function clearNetworkNamespace(
-  parkingNetnsFd: number,
-  initialSettings: readonly LinkSettings[],
-): void {
+export function clearNetworkNamespace(parkingNetnsFd: number, initialSettings: readonly LinkSettings[]): void {
   const missing = findMissingLinks(initialSettings);
-  const linkInterfaces = initialSettings.filter(
-    ({ name }) => name !== 'lo' && !missing.includes(name),
-  );
+  const linkInterfaces = initialSettings.filter(({ name }) => name !== 'lo' && !missing.includes(name));
   withNetlink((socket) => {
     deleteAutojoinAddresses(socket);
     // Move them by index, because the node may have renamed them.
-    socket.request(
-      linkInterfaces.map(({ index, name }) => moveLinkAsRequest(index, name, parkingNetnsFd)),
-    );
+    socket.request(linkInterfaces.map(({ index, name }) => moveLinkAsRequest(index, name, parkingNetnsFd)));
     const others = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => name !== 'lo');
     for (const { index, name } of others) {
       try {
@@ -80,18 +71,14 @@ export function clearNetworkNamespace(
 /** Moves the named interfaces to another network namespace. They stay connected to their veth peers. */
 export function moveInterfaces(toNetnsFd: number, interfaceNames: readonly string[]): void {
   withNetlink((socket) => {
-    const links = socket
-      .dump(dumpLinks(), decodeLink)
-      .filter(({ name }) => interfaceNames.includes(name));
+    const links = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => interfaceNames.includes(name));
     socket.request(links.map(({ index, name }) => moveLink(index, toNetnsFd, name)));
   });
 }
 
 export function setInterfacesUp(interfaceNames: readonly string[]): void {
   withNetlink((socket) => {
-    const links = socket
-      .dump(dumpLinks(), decodeLink)
-      .filter(({ name }) => interfaceNames.includes(name));
+    const links = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => interfaceNames.includes(name));
     socket.request(links.map(({ index, name }) => setLinkUp(index, true, name)));
   });
 }

@@ -13,10 +13,7 @@ type PowerAction = (power: NodePower, node: string, requester: string) => Promis
  * Lets fencing daemons turn nodes off and on. It opens a socket in the network namespace of each node whose image
  * supports fencing. The socket carries only power commands and states, so it cannot bypass a partition.
  */
-export function openPowerSwitches(
-  lab: StartedLab,
-  context: Pick<LabContext, 'onEvent'>,
-): { close(): void } {
+export function openPowerSwitches(lab: StartedLab, context: Pick<LabContext, 'onEvent'>): { close(): void } {
   const notify = (node: string, message: string): void => {
     context.onEvent({ type: 'notice', node, key: 'power', message });
   };
@@ -66,10 +63,7 @@ export function openPowerSwitches(
   };
 }
 
-function servePowerSocket(
-  node: StartedNode,
-  handleLine: (line: string) => Promise<string>,
-): { close(): void } {
+function servePowerSocket(node: StartedNode, handleLine: (line: string) => Promise<string>): { close(): void } {
   const sockets = new Set<Socket>();
   // The client closes its half after sending the request.
   const server = createServer({ allowHalfOpen: true }, (socket) => {

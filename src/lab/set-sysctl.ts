@@ -13,10 +13,7 @@ export interface SysctlNode {
 }
 
 /** Returns a node's sysctls: the baseline, overridden by the image, overridden by the node. */
-export function mergeSysctls(
-  node: TopologyNode,
-  image: ImageDefinition | undefined,
-): Readonly<Record<string, string>> {
+export function mergeSysctls(node: TopologyNode, image: ImageDefinition | undefined): Readonly<Record<string, string>> {
   return { ...sysctlBaseline, ...image?.sysctls, ...node.sysctls };
 }
 
@@ -48,9 +45,7 @@ export function setSysctl(
     });
   };
   if (!isNetworkSysctl(key)) {
-    reportSkipped(
-      'skipped, because only net.* sysctls are per node; this one would affect the whole machine',
-    );
+    reportSkipped('skipped, because only net.* sysctls are per node; this one would affect the whole machine');
     return;
   }
   try {
@@ -84,8 +79,7 @@ export function setInitialSysctls(
   const defaults = new Set<string>();
   for (const [key, value] of Object.entries(sysctls)) {
     if (knownDefaults?.has(key) === true) continue;
-    if (knownDefaults === undefined && isNetworkSysctl(key) && hasSysctlValue(key, value))
-      defaults.add(key);
+    if (knownDefaults === undefined && isNetworkSysctl(key) && hasSysctlValue(key, value)) defaults.add(key);
     else setSysctl(key, value, node, context);
   }
   if (knownDefaults === undefined) unchangedKeysCache.set(list, defaults);

@@ -121,11 +121,7 @@ async function waitUntilHealthy(
 }
 
 /** Returns the failure, or undefined if the node is healthy. */
-async function checkHealth(
-  node: ServiceNode,
-  argv: readonly string[],
-  timeoutS: number,
-): Promise<string | undefined> {
+async function checkHealth(node: ServiceNode, argv: readonly string[], timeoutS: number): Promise<string | undefined> {
   try {
     const result = await node.exec(argv, { timeoutMs: timeoutS * 1000 });
     return result.code === 0 ? undefined : formatCommandFailure(result);

@@ -204,18 +204,13 @@ export interface TopologyEndpoint {
   readonly mac: string;
 }
 
-export function getSettingsIgnoredBy(
-  topology: Topology,
-  driver: string,
-): readonly IgnoredSetting[] {
+export function getSettingsIgnoredBy(topology: Topology, driver: string): readonly IgnoredSetting[] {
   return topology.notHonoured.filter((each) => each.driver === undefined || each.driver === driver);
 }
 
 /** Merges equal notices from several nodes into one lab-wide notice: 'no such file (a, b and 10 more)'. */
 export function mergeEqualNotices(notices: readonly IgnoredSetting[]): readonly IgnoredSetting[] {
-  const groups = groupBy(notices, ({ key, message, driver }) =>
-    JSON.stringify([key, message, driver]),
-  );
+  const groups = groupBy(notices, ({ key, message, driver }) => JSON.stringify([key, message, driver]));
   return [...groups.values()].flatMap((equalNotices) => {
     const names = [...new Set(equalNotices.flatMap(({ node }) => node ?? []))];
     const [first] = equalNotices;
@@ -234,9 +229,7 @@ const MAX_LISTED_NODES = 5;
 export function isBridge(node: TopologyNode): boolean {
   if (node.kind === 'bridge' || node.kind === 'ovs-bridge') return true;
   if (node.mappedImage === 'bridge' || node.mappedImage === 'openvswitch') return true;
-  return node.exec.some((argv) =>
-    argv.some((word, i) => word === 'type' && argv[i + 1] === 'bridge'),
-  );
+  return node.exec.some((argv) => argv.some((word, i) => word === 'type' && argv[i + 1] === 'bridge'));
 }
 
 /** Checks whether `text` names this endpoint. It may use the interface name from the lab file. */
@@ -258,12 +251,7 @@ export function endpointName(endpoint: Pick<TopologyEndpoint, 'node' | 'interfac
 export function findLinksByName(text: string, { links }: Topology): readonly TopologyLink[] {
   const exact = links.find((link) => link.id === text);
   return exact === undefined
-    ? links.filter(
-        (link) =>
-          listLinkNames(link).includes(text) ||
-          isEndpoint(text, link.a) ||
-          isEndpoint(text, link.b),
-      )
+    ? links.filter((link) => listLinkNames(link).includes(text) || isEndpoint(text, link.a) || isEndpoint(text, link.b))
     : [exact];
 }
 

@@ -26,15 +26,9 @@ export function extractLedgerLogs(events: readonly RunEvent[]): readonly LedgerL
     { requests: LedgerRequestEvent[]; contents: LedgerContentEvent[]; closedNs: number | null }
   >();
   for (const event of events) {
-    if (
-      event.type !== 'store-request' &&
-      event.type !== 'store-content' &&
-      event.type !== 'store-closed'
-    )
-      continue;
+    if (event.type !== 'store-request' && event.type !== 'store-content' && event.type !== 'store-closed') continue;
     let log = logs.get(event.ledger);
-    if (log === undefined)
-      logs.set(event.ledger, (log = { requests: [], contents: [], closedNs: null }));
+    if (log === undefined) logs.set(event.ledger, (log = { requests: [], contents: [], closedNs: null }));
     if (event.type === 'store-request') log.requests.push(event);
     else if (event.type === 'store-content') log.contents.push(event);
     else log.closedNs = event.t;

@@ -9,11 +9,7 @@ import {
   type RecordClass,
   type RecordOutcome,
 } from './record-outcomes.ts';
-import {
-  findServingPeriods,
-  groupByServingPeriod,
-  type AcknowledgedRecords,
-} from './serving-periods.ts';
+import { findServingPeriods, groupByServingPeriod, type AcknowledgedRecords } from './serving-periods.ts';
 import { computeRegisterStats, type RegisterStats } from './registers.ts';
 
 /** Members whose first acknowledgments are closer than this count as starting together. */
@@ -131,9 +127,7 @@ export function computeLedgerStats(
     members: log.contents.map(({ member, records, problem }) => ({
       member,
       isRead: records !== null,
-      missing: outcomes.filter(
-        ({ told, missingOn }) => told === 'acked' && missingOn.includes(member),
-      ).length,
+      missing: outcomes.filter(({ told, missingOn }) => told === 'acked' && missingOn.includes(member)).length,
       ...(problem !== undefined && { problem }),
     })),
     lost: summarizeLostRecords(outcomes, log.contents, readContents.length),
@@ -143,19 +137,14 @@ export function computeLedgerStats(
   };
 }
 
-function countResponses(
-  outcomes: readonly RecordOutcome[],
-): Readonly<Record<DatabaseRequestOutcome, number>> {
+function countResponses(outcomes: readonly RecordOutcome[]): Readonly<Record<DatabaseRequestOutcome, number>> {
   return countByKey(
     ['acked', 'failed', 'unknown'],
     outcomes.map(({ told }) => told),
   );
 }
 
-function countByKey<K extends string>(
-  keys: readonly K[],
-  values: readonly K[],
-): Readonly<Record<K, number>> {
+function countByKey<K extends string>(keys: readonly K[], values: readonly K[]): Readonly<Record<K, number>> {
   const counts = Object.fromEntries(keys.map((key) => [key, 0])) as Record<K, number>;
   for (const value of values) counts[value] += 1;
   return counts;
@@ -166,16 +155,12 @@ function summarizeLostRecords(
   contents: LedgerLog['contents'],
   readMemberCount: number,
 ): LostRecords | null {
-  const lost = outcomes
-    .filter((outcome) => outcome.class === 'lost')
-    .sort((a, b) => a.completedNs - b.completedNs);
+  const lost = outcomes.filter((outcome) => outcome.class === 'lost').sort((a, b) => a.completedNs - b.completedNs);
   const [first, last] = [lost[0], lost.at(-1)];
   if (first === undefined || last === undefined) return null;
   // If the clients connect through a proxy, their targets are not database members, so it is unknown which member
   // acknowledged a record.
-  const areMembersKnown = contents.some(({ member }) =>
-    outcomes.some((outcome) => outcome.member === member),
-  );
+  const areMembersKnown = contents.some(({ member }) => outcomes.some((outcome) => outcome.member === member));
   return {
     count: lost.length,
     fromNs: first.completedNs,
@@ -190,10 +175,7 @@ function summarizeLostRecords(
  * Detects a split brain: another member sent its first acknowledgment while the member that acknowledged the last lost
  * record was still serving clients.
  */
-function findSplitBrain(
-  outcomes: readonly RecordOutcome[],
-  lastLost: RecordOutcome,
-): SplitBrain | null {
+function findSplitBrain(outcomes: readonly RecordOutcome[], lastLost: RecordOutcome): SplitBrain | null {
   const firstAckNs = new Map<string, number>();
   for (const { told, member, completedNs } of outcomes) {
     if (told !== 'acked') continue;
@@ -229,14 +211,9 @@ export function findReorderedRecords(
   return byMember.sort((a, b) => b.length - a.length)[0] ?? [];
 }
 
-function findReorderedOnMember(
-  { order }: MemberContent,
-  outcomes: readonly RecordOutcome[],
-): readonly RecordOutcome[] {
+function findReorderedOnMember({ order }: MemberContent, outcomes: readonly RecordOutcome[]): readonly RecordOutcome[] {
   const acked = new Map(
-    outcomes
-      .filter(({ told }) => told === 'acked')
-      .map((outcome) => [`${outcome.record} ${outcome.client}`, outcome]),
+    outcomes.filter(({ told }) => told === 'acked').map((outcome) => [`${outcome.record} ${outcome.client}`, outcome]),
   );
   const reordered: RecordOutcome[] = [];
   for (const [client, numbers] of order) {

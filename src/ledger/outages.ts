@@ -24,9 +24,7 @@ export function findLongestOutage(
   requests: readonly LedgerRequestEvent[],
   { fromNs, toNs }: { readonly fromNs: number; readonly toNs: number },
 ): ClientOutage {
-  const relevantRequests = hasOnlyReads(requests)
-    ? requests
-    : requests.filter(({ does }) => does !== 'read');
+  const relevantRequests = hasOnlyReads(requests) ? requests : requests.filter(({ does }) => does !== 'read');
   const ackTimesNs = relevantRequests
     .filter(({ told, t }) => told === 'acked' && t > fromNs && t <= toNs)
     .map(({ t }) => t)

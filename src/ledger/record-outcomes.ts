@@ -12,14 +12,7 @@ import { parseNumberRanges } from './number-ranges.ts';
  * - recovered: It was not acknowledged, but it is stored.
  * - duplicated: It is stored more than once.
  */
-export const RECORD_CLASSES = [
-  'acked',
-  'failed',
-  'unknown',
-  'lost',
-  'recovered',
-  'duplicated',
-] as const;
+export const RECORD_CLASSES = ['acked', 'failed', 'unknown', 'lost', 'recovered', 'duplicated'] as const;
 export type RecordClass = (typeof RECORD_CLASSES)[number];
 
 /**
@@ -54,9 +47,7 @@ export function parseMemberContents({ contents }: LedgerLog): readonly MemberCon
   return contents.flatMap(({ member, records }) => {
     if (records === null) return [];
     const order = new Map(
-      Object.entries(records).map(
-        ([client, ranges]) => [client, parseNumberRanges(ranges)] as const,
-      ),
+      Object.entries(records).map(([client, ranges]) => [client, parseNumberRanges(ranges)] as const),
     );
     return [
       {

@@ -30,9 +30,7 @@ export function computeRegisterStats(log: LedgerLog): RegisterStats | null {
   // prove a stale read.
   const [first] = stale;
   const proof = findSmallestProof(operations) ?? (first && [first.newer, first.read]);
-  return proof === undefined
-    ? { ...counts, linearizable: 'yes', proof: [] }
-    : { ...counts, linearizable: 'no', proof };
+  return proof === undefined ? { ...counts, linearizable: 'yes', proof: [] } : { ...counts, linearizable: 'no', proof };
 }
 
 export function extractRegisterOperations({ requests }: LedgerLog): readonly RegisterOperation[] {

@@ -26,17 +26,10 @@ export function groupByServingPeriod(
   return findServingPeriods(outcomes)
     .flatMap(({ member, fromNs, toNs }) => {
       const times = records
-        .filter(
-          (outcome) =>
-            outcome.member === member &&
-            outcome.completedNs >= fromNs &&
-            outcome.completedNs <= toNs,
-        )
+        .filter((outcome) => outcome.member === member && outcome.completedNs >= fromNs && outcome.completedNs <= toNs)
         .map(({ completedNs }) => completedNs);
       if (times.length === 0) return [];
-      return [
-        { member, count: times.length, fromNs: Math.min(...times), toNs: Math.max(...times) },
-      ];
+      return [{ member, count: times.length, fromNs: Math.min(...times), toNs: Math.max(...times) }];
     })
     .sort((a, b) => a.fromNs - b.fromNs);
 }
@@ -63,16 +56,13 @@ export function findServingPeriods(outcomes: readonly RecordOutcome[]): readonly
 function findClientServingPeriods(outcomes: readonly RecordOutcome[]): readonly ServingPeriod[] {
   const periods: ServingPeriod[] = [];
   let isInterrupted = false;
-  for (const { told, member, completedNs } of outcomes.toSorted(
-    (a, b) => a.completedNs - b.completedNs,
-  )) {
+  for (const { told, member, completedNs } of outcomes.toSorted((a, b) => a.completedNs - b.completedNs)) {
     if (told !== 'acked') {
       isInterrupted = true;
       continue;
     }
     const last = periods.at(-1);
-    const isSamePeriod =
-      last?.member === member && (!isInterrupted || completedNs - last.toNs < MIN_GAP_NS);
+    const isSamePeriod = last?.member === member && (!isInterrupted || completedNs - last.toNs < MIN_GAP_NS);
     if (isSamePeriod) last.toNs = completedNs;
     else periods.push({ member, fromNs: completedNs, toNs: completedNs });
     isInterrupted = false;

@@ -8,9 +8,7 @@ import type { RegisterOperation, RegisterValue } from './register-operation.ts';
  * each other if an operation on A completed before one on B began, and an operation on B completed before one on A
  * began. Without such a contradiction, a valid order exists.
  */
-export function findSmallestProof(
-  operations: readonly RegisterOperation[],
-): readonly RegisterOperation[] | undefined {
+export function findSmallestProof(operations: readonly RegisterOperation[]): readonly RegisterOperation[] | undefined {
   let smallest: readonly RegisterOperation[] | undefined;
   for (const registerOperations of groupBy(operations, ({ register }) => register).values()) {
     const proof = findRegisterProof(registerOperations, smallest?.length ?? Infinity);
@@ -75,8 +73,7 @@ function findRegisterProof(
         if (!isSmaller(candidateA.operations.length + candidatesB[0]!.operations.length)) break;
         for (const candidateB of candidatesB) {
           if (!isSmaller(candidateA.operations.length + candidateB.operations.length)) break;
-          if (contradicts(candidateA, candidateB))
-            smallest = [...candidateA.operations, ...candidateB.operations];
+          if (contradicts(candidateA, candidateB)) smallest = [...candidateA.operations, ...candidateB.operations];
         }
       }
     }
@@ -89,10 +86,7 @@ function contradicts(a: ValueGroupBounds, b: ValueGroupBounds): boolean {
 }
 
 function groupByValue(operations: readonly RegisterOperation[]): readonly ValueGroup[] {
-  const groups = new Map<
-    RegisterValue,
-    { write?: RegisterOperation; reads: RegisterOperation[] }
-  >();
+  const groups = new Map<RegisterValue, { write?: RegisterOperation; reads: RegisterOperation[] }>();
   for (const operation of operations) {
     const { type, value } = operation.action;
     let group = groups.get(value);
@@ -111,8 +105,7 @@ function listProofCandidates(group: ValueGroup): readonly ProofCandidate[] {
   const { write, reads } = group;
   const writes = write === undefined ? [] : [write];
   const first = reads.reduce<RegisterOperation | undefined>(
-    (earliest, read) =>
-      earliest !== undefined && earliest.completedNs <= read.completedNs ? earliest : read,
+    (earliest, read) => (earliest !== undefined && earliest.completedNs <= read.completedNs ? earliest : read),
     undefined,
   );
   const last = reads.reduce<RegisterOperation | undefined>(
@@ -129,10 +122,7 @@ function listProofCandidates(group: ValueGroup): readonly ProofCandidate[] {
 }
 
 /** Returns the bounds of the group's write and the given reads. */
-function computeBounds(
-  { value, write }: ValueGroup,
-  reads: readonly RegisterOperation[],
-): ValueGroupBounds {
+function computeBounds({ value, write }: ValueGroup, reads: readonly RegisterOperation[]): ValueGroupBounds {
   // The initial null value precedes all operations.
   let firstEndNs = value === null ? -Infinity : (write?.completedNs ?? Infinity);
   let lastStartNs = write?.invokedNs ?? -Infinity;

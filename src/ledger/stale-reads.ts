@@ -24,9 +24,7 @@ function findStaleReadsInRegister(operations: readonly RegisterOperation[]): rea
   const completed = operations
     .filter(({ completedNs }) => completedNs !== Infinity)
     .sort((a, b) => a.completedNs - b.completedNs);
-  const reads = completed
-    .filter(({ action }) => action.type === 'read')
-    .sort((a, b) => a.invokedNs - b.invokedNs);
+  const reads = completed.filter(({ action }) => action.type === 'read').sort((a, b) => a.invokedNs - b.invokedNs);
   const past = new CompletedOperations(operations.filter(({ action }) => action.type === 'write'));
   let next = 0;
   return reads.flatMap((read) => {
@@ -45,8 +43,7 @@ class CompletedOperations {
   /** The stored value whose write began last, with the operation that wrote or returned it. */
   #newestValue: { readonly writeBeganNs: number; readonly shownBy: RegisterOperation } | undefined;
   /** A monotonic stack: each entry has a higher revision than all operations that completed after it. */
-  readonly #revisionStack: { readonly revision: number; readonly operation: RegisterOperation }[] =
-    [];
+  readonly #revisionStack: { readonly revision: number; readonly operation: RegisterOperation }[] = [];
 
   constructor(writes: readonly RegisterOperation[]) {
     this.#writes = new Map(writes.map((write) => [write.action.value, write]));
@@ -54,15 +51,13 @@ class CompletedOperations {
 
   add(operation: RegisterOperation): void {
     const { action, completedNs, revision } = operation;
-    if (!this.#storedNsByValue.has(action.value))
-      this.#storedNsByValue.set(action.value, completedNs);
+    if (!this.#storedNsByValue.has(action.value)) this.#storedNsByValue.set(action.value, completedNs);
     const writeBeganNs = this.#writeBeganNs(action.value);
     if (writeBeganNs > (this.#newestValue?.writeBeganNs ?? -Infinity)) {
       this.#newestValue = { writeBeganNs, shownBy: operation };
     }
     if (revision === undefined) return;
-    while ((this.#revisionStack.at(-1)?.revision ?? Infinity) <= revision)
-      this.#revisionStack.pop();
+    while ((this.#revisionStack.at(-1)?.revision ?? Infinity) <= revision) this.#revisionStack.pop();
     this.#revisionStack.push({ revision, operation });
   }
 
@@ -79,9 +74,7 @@ class CompletedOperations {
     const newer = this.#revisionStack[higher - 1]?.operation;
     // Revisions restart when a database is restored from a backup. A write that began later is newer, regardless of its
     // revision.
-    return newer !== undefined && newer.completedNs >= this.#writeBeganNs(action.value)
-      ? newer
-      : undefined;
+    return newer !== undefined && newer.completedNs >= this.#writeBeganNs(action.value) ? newer : undefined;
   }
 
   #writeBeganNs(value: RegisterValue): number {

@@ -1,18 +1,13 @@
 import { addressBytes, canonicalAddress, getIpFamily } from './ip-address.ts';
 
 /** Returns the network in canonical form: '10.0.0.0/24' for '10.0.0.7/24', and '10.0.0.7/32' for '10.0.0.7'. */
-export function toNetworkPrefix(
-  address: string,
-  length: number = getPrefixLength(address),
-): string {
+export function toNetworkPrefix(address: string, length: number = getPrefixLength(address)): string {
   const bytes = addressBytes(toHostAddress(address));
   for (const [i, byte] of bytes.entries()) {
     bytes[i] = byte & (0xff00 >> Math.min(8, Math.max(0, length - 8 * i)));
   }
   const text =
-    bytes.length === 4
-      ? bytes.join('.')
-      : canonicalAddress(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'));
+    bytes.length === 4 ? bytes.join('.') : canonicalAddress(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'));
   return `${text}/${length}`;
 }
 
@@ -23,10 +18,7 @@ export function toHostAddress(address: string): string {
 
 /** True for '10.0.0.7/24', false for '10.0.0.0/24' and '10.0.0.7'. */
 export function hasHostBits(prefix: string): boolean {
-  return (
-    toNetworkPrefix(toHostAddress(prefix)) !==
-    toNetworkPrefix(toHostAddress(toNetworkPrefix(prefix)))
-  );
+  return toNetworkPrefix(toHostAddress(prefix)) !== toNetworkPrefix(toHostAddress(toNetworkPrefix(prefix)));
 }
 
 export function isInPrefix(address: string, prefix: string): boolean {

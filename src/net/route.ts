@@ -9,8 +9,7 @@ export interface Route {
    * `deny` occurs only in `ROUTE_TABLE.RULES`, for a routing rule that discards packets. `other` is any route whose
    * effect chaos cannot predict.
    */
-  readonly action:
-    'forward' | 'local' | 'broadcast' | 'anycast' | 'discard' | 'deny' | 'throw' | 'other';
+  readonly action: 'forward' | 'local' | 'broadcast' | 'anycast' | 'discard' | 'deny' | 'throw' | 'other';
   /** The next hops that the kernel uses. Dead next hops are omitted. */
   readonly hops: readonly NextHop[];
   /** If the action is `other`, the name of the unsupported feature. */

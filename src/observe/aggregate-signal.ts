@@ -33,9 +33,7 @@ export class AggregateSignal {
       0,
       this.#changes.findLastIndex(({ fromNs }) => fromNs <= sinceNs),
     );
-    const firstUncertain = this.#changes
-      .slice(activeIndex)
-      .findIndex(({ value }) => value !== null && value !== false);
+    const firstUncertain = this.#changes.slice(activeIndex).findIndex(({ value }) => value !== null && value !== false);
     if (firstUncertain < 0) return;
     const later = this.#changes.splice(activeIndex + firstUncertain + 1);
     this.set(null, atNs, sinceNs);

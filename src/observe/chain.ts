@@ -45,10 +45,7 @@ export interface ChainLog {
    * Returns the changes of `<id>.<name>` and of all its instances.
    * @param describe returns the text for a change, or undefined to skip it
    */
-  changes(
-    name: string,
-    describe: (change: SignalChange) => string | undefined,
-  ): readonly ChainEvent[];
+  changes(name: string, describe: (change: SignalChange) => string | undefined): readonly ChainEvent[];
   /**
    * Returns one event for each series of consecutive control frames that a link dropped.
    * @param name maps a frame summary to a plural name for such frames, or to undefined if the frame is not relevant to

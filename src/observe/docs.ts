@@ -81,17 +81,13 @@ function toSentence(text: string): string {
   return `${text[0]?.toUpperCase() ?? ''}${text.slice(1)}.`;
 }
 
-function formatPreference(
-  preference: SignalPreference | undefined,
-  { valueType }: SignalSpec,
-): string {
+function formatPreference(preference: SignalPreference | undefined, { valueType }: SignalSpec): string {
   if (preference === undefined || preference === 'depends') return 'depends';
   if (preference === 'one') return 'exactly 1';
   if (typeof preference === 'string') {
     return valueType === 'boolean' ? `\`${String(preference === 'higher')}\`` : preference;
   }
-  const quoted = (states: readonly string[]): string =>
-    states.map((state) => `\`${state}\``).join(' ');
+  const quoted = (states: readonly string[]): string => states.map((state) => `\`${state}\``).join(' ');
   return 'good' in preference ? quoted(preference.good) : `not ${quoted(preference.bad)}`;
 }
 

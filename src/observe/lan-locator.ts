@@ -63,9 +63,7 @@ export class LanLocator {
   }
 
   locateNode(node: string): readonly LanLocation[] {
-    return [...(this.#interfaces.get(node)?.keys() ?? [])].flatMap((name) =>
-      this.locateInterface(node, name),
-    );
+    return [...(this.#interfaces.get(node)?.keys() ?? [])].flatMap((name) => this.locateInterface(node, name));
   }
 
   getUnderlyingPorts(node: string, name: string): readonly UnderlyingPort[] {
@@ -81,21 +79,14 @@ export class LanLocator {
     return interfaces.filter(([, each]) => each.master === master).map(([name]) => name);
   }
 
-  #findPortsBelow(
-    node: string,
-    name: string,
-    vlans: readonly number[],
-    depth: number,
-  ): readonly UnderlyingPort[] {
+  #findPortsBelow(node: string, name: string, vlans: readonly number[], depth: number): readonly UnderlyingPort[] {
     const lan = this.#lanByEndpoint.get(`${node}:${name}`);
     if (lan !== undefined) return [{ interface: name, location: formatLocation(lan, vlans) }];
     const interfaces = this.#interfaces.get(node);
     const stackEntry = interfaces?.get(name);
     if (interfaces === undefined || stackEntry === undefined || depth === 0) return [];
     const lowerInterfaces = [...interfaces].filter(([, each]) =>
-      stackEntry.lowerIfindex === 0
-        ? each.master === name
-        : each.ifindex === stackEntry.lowerIfindex,
+      stackEntry.lowerIfindex === 0 ? each.master === name : each.ifindex === stackEntry.lowerIfindex,
     );
     const tags = stackEntry.vlan === null ? vlans : [stackEntry.vlan, ...vlans];
     return lowerInterfaces.flatMap(([each]) => this.#findPortsBelow(node, each, tags, depth - 1));

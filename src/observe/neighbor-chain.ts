@@ -5,11 +5,7 @@ import type { ChainEvent, ChainLog } from './chain.ts';
  * signals `state["a","b"]` and skips changes between intermediate states.
  * @param relation for example 'BGP session'
  */
-export function neighborChain(
-  log: ChainLog,
-  relation: string,
-  upState: string,
-): readonly ChainEvent[] {
+export function neighborChain(log: ChainLog, relation: string, upState: string): readonly ChainEvent[] {
   return log.changes('state', ({ keys: [node, neighbor], from, to }) => {
     if (from === upState) return `${node} lost its ${relation} with ${neighbor}`;
     return to === upState ? `${node} established its ${relation} with ${neighbor}` : undefined;

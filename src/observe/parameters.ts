@@ -4,10 +4,7 @@ import { count, duration } from '../scenario/units.ts';
 /** Parameter schemas that several kinds share. */
 
 /** An optional list of nodes or links. Without it, a kind observes all that apply. */
-export const nameListParam: z.ZodOptional<z.ZodArray<z.ZodString>> = z
-  .array(z.string())
-  .min(1)
-  .optional();
+export const nameListParam: z.ZodOptional<z.ZodArray<z.ZodString>> = z.array(z.string()).min(1).optional();
 
 export const DEFAULT_POLL_NS = 1_000_000_000;
 

@@ -15,9 +15,7 @@ export function getSessionPairs(
   topology: Topology,
 ): readonly (readonly [string, string])[] {
   if (!hasExplicitNodeList) return findConnectedPairs(nodes, topology);
-  return nodes.flatMap((from) =>
-    nodes.filter((to) => to !== from).map((to) => [from, to] as const),
-  );
+  return nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => [from, to] as const));
 }
 
 export const DEFAULT_VRF_NAME = 'default';
@@ -108,14 +106,9 @@ export class PeerResolver {
     ]);
   }
 
-  #getInterfacesToNeighbor(
-    from: string,
-    { interface: name = '', vrf }: NeighborRef,
-  ): readonly string[] {
+  #getInterfacesToNeighbor(from: string, { interface: name = '', vrf }: NeighborRef): readonly string[] {
     if (name !== '') return [name];
-    return vrf === undefined
-      ? []
-      : this.#locator.listByMaster(from, vrf === DEFAULT_VRF_NAME ? null : vrf);
+    return vrf === undefined ? [] : this.#locator.listByMaster(from, vrf === DEFAULT_VRF_NAME ? null : vrf);
   }
 
   #getLocations(node: string, interfaces: Iterable<string>): readonly LanLocation[] {
@@ -147,8 +140,7 @@ function narrowCandidates(
   tests: readonly ((node: string) => boolean)[],
 ): readonly string[] {
   return tests.reduce(
-    (remaining, test) =>
-      remaining.length > 1 && remaining.some(test) ? remaining.filter(test) : remaining,
+    (remaining, test) => (remaining.length > 1 && remaining.some(test) ? remaining.filter(test) : remaining),
     candidates,
   );
 }

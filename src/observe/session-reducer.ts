@@ -74,10 +74,7 @@ interface RouterSessionState<Row> {
   /** The last row of each session that has been up and that the daemon may delete from its table. */
   readonly everUpSessions: Map<string, Row>;
   /** The number of flaps and the last drop, by peer. Null means unknown. */
-  readonly flaps: Map<
-    string | undefined,
-    { readonly count: number | null; readonly last: SessionDrop<Row> | null }
-  >;
+  readonly flaps: Map<string | undefined, { readonly count: number | null; readonly last: SessionDrop<Row> | null }>;
 }
 
 const getTarget = ({ target, name }: RoutingSession): string => target ?? name;
@@ -86,10 +83,7 @@ const getTarget = ({ target, name }: RoutingSession): string => target ?? name;
  * Returns whether one of two sessions with the same target can be a replacement of the other, judging by their
  * interfaces.
  */
-function canReplace(
-  { interface: a = '' }: RoutingSession,
-  { interface: b = '' }: RoutingSession,
-): boolean {
+function canReplace({ interface: a = '' }: RoutingSession, { interface: b = '' }: RoutingSession): boolean {
   return a === '' || b === '' || a === b;
 }
 
@@ -128,11 +122,7 @@ export class SessionReducer<Row extends RoutingSession> {
     this.#setSignal = withMonotonicTime(set);
     this.#pairsByNode = groupBy(protocol.pairs, ([from]) => from);
     const { count, all } = protocol.totalSignalNames;
-    this.#tally = new SessionTally(
-      protocol.nodes,
-      { countSignal: `${id}.${count}`, allUpSignal: `${id}.${all}` },
-      set,
-    );
+    this.#tally = new SessionTally(protocol.nodes, { countSignal: `${id}.${count}`, allUpSignal: `${id}.${all}` }, set);
     for (const node of protocol.nodes) {
       this.#routers.set(node, {
         isKnown: false,
@@ -151,12 +141,7 @@ export class SessionReducer<Row extends RoutingSession> {
    * Handles a router's session table.
    * @param sinceNs the time since which the table has had this content, or has been unknown
    */
-  onResponse(
-    node: string,
-    response: DaemonResponse<readonly Row[]>,
-    tNs: number,
-    sinceNs: number = tNs,
-  ): void {
+  onResponse(node: string, response: DaemonResponse<readonly Row[]>, tNs: number, sinceNs: number = tNs): void {
     const router = this.#routers.get(node);
     if (router === undefined) return;
     const { rowsByPeer: before, isKnown: wasKnown, ambiguousPeers: wereAmbiguous } = router;
@@ -167,8 +152,7 @@ export class SessionReducer<Row extends RoutingSession> {
       const [oldIds, newIds] = [before, router.rowsByPeer].map((rows) =>
         this.#getUpSessionIds(node, peer, rows.get(peer)).join(),
       );
-      if (peer !== undefined && (oldIds !== newIds || wasKnown !== router.isKnown))
-        this.#updateTally(peer);
+      if (peer !== undefined && (oldIds !== newIds || wasKnown !== router.isKnown)) this.#updateTally(peer);
     }
     for (const peer of [...wereAmbiguous, ...router.ambiguousPeers]) this.#updateTally(peer);
     this.#publishPairs(node, router, tNs, sinceNs);
@@ -211,11 +195,7 @@ export class SessionReducer<Row extends RoutingSession> {
     });
   }
 
-  #applyTable(
-    node: string,
-    router: RouterSessionState<Row>,
-    response: readonly Row[] | 'down',
-  ): void {
+  #applyTable(node: string, router: RouterSessionState<Row>, response: readonly Row[] | 'down'): void {
     const isDaemonDown = response === 'down';
     const reported = new Map((isDaemonDown ? [] : response).map((row) => [row.name, row]));
     if (router.hasGap) this.#closeGap(node, router, reported);
@@ -229,16 +209,11 @@ export class SessionReducer<Row extends RoutingSession> {
   }
 
   /** Returns the sessions that the router should have but does not list. */
-  #findMissing(
-    { rows, everUpSessions }: RouterSessionState<Row>,
-    reported: ReadonlyMap<string, Row>,
-  ): readonly Row[] {
-    const isTransient = (row: Row): boolean =>
-      !this.#protocol.listsConfiguredSessions || row.isDynamic === true;
+  #findMissing({ rows, everUpSessions }: RouterSessionState<Row>, reported: ReadonlyMap<string, Row>): readonly Row[] {
+    const isTransient = (row: Row): boolean => !this.#protocol.listsConfiguredSessions || row.isDynamic === true;
     for (const row of reported.values()) {
       const key = `${getTarget(row)} ${row.interface ?? ''}`;
-      if (isTransient(row) && (this.#isUp(row) || everUpSessions.has(key)))
-        everUpSessions.set(key, row);
+      if (isTransient(row) && (this.#isUp(row) || everUpSessions.has(key))) everUpSessions.set(key, row);
     }
     const byTarget = groupBy([...reported.values()], getTarget);
     const deleted = [...everUpSessions.values()].filter(
@@ -275,11 +250,7 @@ export class SessionReducer<Row extends RoutingSession> {
    * Ends a period in which changes may have been missed. A flap count stays known only if the daemon's counters cover
    * that period.
    */
-  #closeGap(
-    node: string,
-    router: RouterSessionState<Row>,
-    reported: ReadonlyMap<string, Row>,
-  ): void {
+  #closeGap(node: string, router: RouterSessionState<Row>, reported: ReadonlyMap<string, Row>): void {
     router.hasGap = false;
     const isCounted = ({ name, dropCount = Infinity }: Row): boolean =>
       (reported.get(name)?.dropCount ?? -1) >= dropCount;
@@ -294,19 +265,12 @@ export class SessionReducer<Row extends RoutingSession> {
     }
   }
 
-  #countDrops(
-    router: RouterSessionState<Row>,
-    reported: ReadonlyMap<string, Row>,
-    isDaemonDown: boolean,
-  ): void {
+  #countDrops(router: RouterSessionState<Row>, reported: ReadonlyMap<string, Row>, isDaemonDown: boolean): void {
     for (const [peer, rows] of router.rowsByPeer) {
       for (const before of rows) {
         const row = reported.get(before.name);
         const observedDrops = this.#isUp(before) && !this.#isUp(row) ? 1 : 0;
-        const drops = Math.max(
-          observedDrops,
-          (row?.dropCount ?? 0) - (before.dropCount ?? Infinity),
-        );
+        const drops = Math.max(observedDrops, (row?.dropCount ?? 0) - (before.dropCount ?? Infinity));
         if (drops > 0) addDrops(router, peer, drops, { row, isDaemonDown });
       }
     }
@@ -330,17 +294,12 @@ export class SessionReducer<Row extends RoutingSession> {
     const isComplete = up.length === router.rows.length;
     // If a session's peer is ambiguous, it cannot be matched with the other end, so the total is unknown.
     const isCountable =
-      router.ambiguousPeers.size === 0 ||
-      !router.rowsByPeer.get(undefined)?.some((row) => this.#isUp(row));
+      router.ambiguousPeers.size === 0 || !router.rowsByPeer.get(undefined)?.some((row) => this.#isUp(row));
     this.#tally.set(node, router.isKnown && isCountable ? { upSessions: up, isComplete } : null);
   }
 
   /** Returns the IDs of the sessions that are up. Indistinguishable sessions are numbered. */
-  #getUpSessionIds(
-    node: string,
-    peer: string | undefined,
-    rows: readonly Row[] = [],
-  ): readonly string[] {
+  #getUpSessionIds(node: string, peer: string | undefined, rows: readonly Row[] = []): readonly string[] {
     const rowsById = groupBy(
       rows.filter((row) => this.#isUp(row)),
       (row) => this.#protocol.getSharedId(node, row, peer),
@@ -352,20 +311,12 @@ export class SessionReducer<Row extends RoutingSession> {
     for (const [, to] of this.#pairsByNode.get(node) ?? []) {
       for (const [name, value] of this.#getPairSignals(router, to)) {
         const path = instancePath(`${this.#id}.${name}`, node, to);
-        this.#setSignal(
-          path,
-          router.isKnown && !router.ambiguousPeers.has(to) ? value : null,
-          tNs,
-          sinceNs,
-        );
+        this.#setSignal(path, router.isKnown && !router.ambiguousPeers.has(to) ? value : null, tNs, sinceNs);
       }
     }
   }
 
-  #getPairSignals(
-    router: RouterSessionState<Row>,
-    peer: string,
-  ): readonly (readonly [string, SignalValue])[] {
+  #getPairSignals(router: RouterSessionState<Row>, peer: string): readonly (readonly [string, SignalValue])[] {
     const { states, extraPairSignals = {} } = this.#protocol;
     const rows = router.rowsByPeer.get(peer) ?? [];
     const up = rows.filter((row) => this.#isUp(row));
@@ -373,9 +324,7 @@ export class SessionReducer<Row extends RoutingSession> {
     return [
       ['state', states.findLast((state) => rows.some((row) => row.state === state)) ?? 'none'],
       ['flaps', flaps === undefined ? 0 : flaps.count],
-      ...Object.entries(extraPairSignals).map(
-        ([name, getValue]) => [name, getValue(up, flaps?.last)] as const,
-      ),
+      ...Object.entries(extraPairSignals).map(([name, getValue]) => [name, getValue(up, flaps?.last)] as const),
     ];
   }
 

@@ -8,12 +8,7 @@
  * - 'depends': it depends on the scenario, as for the router that holds an address.
  */
 export type SignalPreference =
-  | 'lower'
-  | 'higher'
-  | 'one'
-  | 'depends'
-  | { readonly good: readonly string[] }
-  | { readonly bad: readonly string[] };
+  'lower' | 'higher' | 'one' | 'depends' | { readonly good: readonly string[] } | { readonly bad: readonly string[] };
 
 /** The preferences for a kind's signals, keyed by `getSignalName`. */
 export type SignalPreferences = Readonly<Record<string, SignalPreference>>;

@@ -29,21 +29,15 @@ export interface SignalProducer {
 export function listSignals(producers: SignalProducers): readonly SignalSpec[] {
   const { topology, observers, probes, steps = [] } = producers;
   return [
-    ...observers.flatMap(
-      ({ id, kind, params }) => findObserverKind(kind)?.signals(id, params, topology) ?? [],
-    ),
-    ...probes.flatMap(
-      ({ id, kind, params }) => findProbeKind(kind)?.signals(id, params, topology) ?? [],
-    ),
+    ...observers.flatMap(({ id, kind, params }) => findObserverKind(kind)?.signals(id, params, topology) ?? []),
+    ...probes.flatMap(({ id, kind, params }) => findProbeKind(kind)?.signals(id, params, topology) ?? []),
     ...buildGuardSignals(steps),
   ];
 }
 
 /** Returns one `guard.<name>` signal per guard, even if its step is repeated. */
 export function buildGuardSignals(steps: readonly GuardedStep[]): readonly SignalSpec[] {
-  const names = new Map(
-    steps.flatMap(({ id, guard }) => (guard ? [[guard.name, id] as const] : [])),
-  );
+  const names = new Map(steps.flatMap(({ id, guard }) => (guard ? [[guard.name, id] as const] : [])));
   return [...names].map(([name, id]) => ({
     path: `guard.${name}`,
     about: `the guard of step ${id} has tripped`,

@@ -69,8 +69,7 @@ export function validateLinkNames(
     const found = findLinksByName(name, topology);
     if (found.length === 1) return undefined;
     const ids = links.map(({ id }) => id);
-    if (found.length === 0)
-      return rejectUnknownName('link', name, links.flatMap(listLinkNames), ids);
+    if (found.length === 0) return rejectUnknownName('link', name, links.flatMap(listLinkNames), ids);
     const message = `'${name}' is ambiguous: it matches ${String(found.length)} links`;
     return { message, expected: `one of ${found.map(formatLinkWithEnds).join(', ')}` };
   });
@@ -118,8 +117,7 @@ export function findConnectedPairs(
   const segmentsByNode = new Map<string, ReadonlySet<string>[]>();
   for (const ends of findLayer2Segments(topology)) {
     const members = new Set(ends.map((end) => end.node));
-    for (const node of members)
-      segmentsByNode.set(node, [...(segmentsByNode.get(node) ?? []), members]);
+    for (const node of members) segmentsByNode.set(node, [...(segmentsByNode.get(node) ?? []), members]);
   }
   return nodes.flatMap((from) =>
     nodes
@@ -148,8 +146,7 @@ export function getLanIndexByLink(topology: Topology): ReadonlyMap<string, numbe
 /** Returns a function that maps an endpoint to a name that all endpoints of its LAN share. */
 function createLanLookup(topology: Topology): (end: TopologyEndpoint) => string {
   const bridges = new Set(getBridgeNames(topology));
-  const getKey = (end: TopologyEndpoint): string =>
-    bridges.has(end.node) ? end.node : endpointName(end);
+  const getKey = (end: TopologyEndpoint): string => (bridges.has(end.node) ? end.node : endpointName(end));
   const findRoot = buildUnionFind(topology.links.map(({ a, b }) => [getKey(a), getKey(b)]));
   return (end) => findRoot(getKey(end));
 }

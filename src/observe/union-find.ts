@@ -9,8 +9,7 @@ export function buildUnionFind<Key>(sets: Iterable<readonly Key[]>): (key: Key) 
   const parents = new Map<Key, Key>();
   const findRoot = (key: Key): Key => {
     let root = key;
-    for (let parent = parents.get(root); parent !== undefined; parent = parents.get(root))
-      root = parent;
+    for (let parent = parents.get(root); parent !== undefined; parent = parents.get(root)) root = parent;
     return root;
   };
   for (const [first, ...others] of sets) {

@@ -13,18 +13,13 @@ const PLACEHOLDER = /\{([^{}]*)\}/gu;
  * Plans the `answer:` section: sentences with placeholders for measure values. They are type-checked like any
  * expression.
  */
-export function planAnswers(
-  context: SignalPlanContext,
-  measures: readonly PlannedMeasure[],
-): readonly PlannedAnswer[] {
+export function planAnswers(context: SignalPlanContext, measures: readonly PlannedMeasure[]): readonly PlannedAnswer[] {
   const { answer = [] } = context.scenario.data;
   const scope = { params: context.params, signals: toMeasureSignals(context, measures) };
   return answer.flatMap(({ when, say: template }, index): readonly PlannedAnswer[] => {
     const path = ['answer', index];
     const isMap = context.scenario.document.has([...path, 'say']);
-    const parts = parseTemplate(context, isMap ? [...path, 'say'] : path, template, [
-      ...scope.signals.keys(),
-    ]);
+    const parts = parseTemplate(context, isMap ? [...path, 'say'] : path, template, [...scope.signals.keys()]);
     if (when === undefined) return [{ when: null, parts }];
     const condition = context.problems.attempt([...path, 'when'], () =>
       checkExpressionAs(parseExpression(when), scope, 'boolean'),
@@ -46,8 +41,7 @@ function parseTemplate(
     const suggestion = suggestName(measure, names);
     problems.add(path, `unknown measure '${text}'`, {
       ...(suggestion !== undefined && { near: suggestion }),
-      expected:
-        names.length === 0 ? "a measure defined under 'measure'" : `one of ${names.join(', ')}`,
+      expected: names.length === 0 ? "a measure defined under 'measure'" : `one of ${names.join(', ')}`,
     });
     return [];
   });

@@ -42,10 +42,7 @@ export function getConditionStalenessNs(
 ): number {
   const paths = conditions.flatMap(({ expression }) => getSignalPaths(expression));
   const usedSignals = paths.map((path) => signals.get(path));
-  return Math.max(
-    0,
-    ...usedSignals.flatMap((signal) => [signal?.resolutionNs ?? 0, signal?.lagNs ?? 0]),
-  );
+  return Math.max(0, ...usedSignals.flatMap((signal) => [signal?.resolutionNs ?? 0, signal?.lagNs ?? 0]));
 }
 
 /** Plans `ready: {within, hold, that}`. Without this section, the lab is ready once it has started. */
@@ -58,17 +55,13 @@ export function planReady(context: SignalPlanContext): PlannedReady {
         fallbackNs: READY_WITHIN_NS,
         positive: true,
       }) ?? 0,
-    holdNs:
-      parseDurationAt(context, ['ready', 'hold'], ready.hold, { fallbackNs: READY_HOLD_NS }) ?? 0,
+    holdNs: parseDurationAt(context, ['ready', 'hold'], ready.hold, { fallbackNs: READY_HOLD_NS }) ?? 0,
     that: parseConditionsAt(context, ['ready', 'that'], ready.that) ?? [],
   };
 }
 
 /** Plans the conditions that must be true at the end. They default to those of `ready`. */
-export function planSettled(
-  context: SignalPlanContext,
-  ready: PlannedReady,
-): readonly PlannedCondition[] {
+export function planSettled(context: SignalPlanContext, ready: PlannedReady): readonly PlannedCondition[] {
   const { settled } = context.scenario.data;
   if (settled === undefined) return ready.that;
   return parseConditionsAt(context, ['settled'], settled, ready.that) ?? [];
@@ -92,13 +85,9 @@ export function planRecovery(context: SignalPlanContext, ready: PlannedReady): P
     return { type: 'time', forNs: parseDurationAt(context, ['recovery'], recovery) ?? 0 };
   }
   if (context.scenario.data.ready === undefined && recovery.until.includes('ready')) {
-    context.problems.add(
-      ['recovery', 'until'],
-      "cannot wait for 'ready': the scenario has no 'ready' section",
-      {
-        expected: "a condition, or a 'ready' section in the scenario",
-      },
-    );
+    context.problems.add(['recovery', 'until'], "cannot wait for 'ready': the scenario has no 'ready' section", {
+      expected: "a condition, or a 'ready' section in the scenario",
+    });
   }
   const conditions = parseConditionsAt(context, ['recovery', 'until'], recovery.until, ready.that);
   const wait = parseWait(context, ['recovery'], recovery, { holdNs: ready.holdNs });
@@ -151,9 +140,7 @@ export function parseConditionsAt(
   ready?: readonly PlannedCondition[],
 ): readonly PlannedCondition[] | undefined {
   const parsed = texts.map((text, index) =>
-    ready !== undefined && text.trim() === 'ready'
-      ? ready
-      : parseConditionAt(context, [...path, index], text),
+    ready !== undefined && text.trim() === 'ready' ? ready : parseConditionAt(context, [...path, index], text),
   );
   const valid = parsed.filter((condition) => condition !== undefined);
   return valid.length < parsed.length ? undefined : valid.flat();

@@ -41,13 +41,8 @@ export function withFormerNames(
         .find((message) => message !== undefined);
       if (conflict !== undefined) {
         const key: YamlPath = ['expect', entry, 'formerly'];
-        const ownerEntry = [...names]
-          .map((name) => entryByCurrentName.get(name))
-          .find((item) => item !== undefined);
-        const isUnnamed =
-          ownerEntry !== undefined &&
-          ownerEntry !== entry &&
-          entries[ownerEntry]?.name === undefined;
+        const ownerEntry = [...names].map((name) => entryByCurrentName.get(name)).find((item) => item !== undefined);
+        const isUnnamed = ownerEntry !== undefined && ownerEntry !== entry && entries[ownerEntry]?.name === undefined;
         problems.add(scenario.document.has([...key, index]) ? [...key, index] : key, conflict, {
           hint: isUnnamed
             ? `the other check has no 'name', so it now gets this default name; name it too, and give it its old name under 'formerly', such as '${former} (2)'`

@@ -42,10 +42,7 @@ export interface PlanOptions {
 export function makePlan(scenario: Scenario, topology: Topology, options: PlanOptions): Plan {
   const { seed, set = {}, kinds = allKinds, files = noFiles } = options;
   if (!Number.isSafeInteger(seed) || seed < 0) {
-    throw new ChaosError(
-      'usage',
-      `${String(seed)} is not a valid seed; expected an integer from 0 to 2^53 - 1`,
-    );
+    throw new ChaosError('usage', `${String(seed)} is not a valid seed; expected an integer from 0 to 2^53 - 1`);
   }
   rejectUnsupportedFeatures(scenario);
   const params = resolveParams(scenario, set);
@@ -105,9 +102,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: PlanOp
     ...(allowedExits.length > 0 && { allowedExits }),
     ...(answers.length > 0 && { answers }),
     needs: {
-      netem:
-        data.needs?.netem === true ||
-        steps.some((step) => getStepImpairments(context, step).some(needsNetem)),
+      netem: data.needs?.netem === true || steps.some((step) => getStepImpairments(context, step).some(needsNetem)),
       ...(data.needs?.memory !== undefined && { memoryBytes: data.needs.memory }),
     },
     wallLimitNs: wallLimitNs ?? null,

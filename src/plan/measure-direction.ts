@@ -50,18 +50,12 @@ function getSign(expression: Expression, sources: SignalSources): BetterSign {
 }
 
 /** Returns which values of this signal are better, as declared by its observer, probe or guard. */
-export function getSignalDirection(
-  path: string,
-  { observers, probes }: SignalSources,
-): SignalPreference {
+export function getSignalDirection(path: string, { observers, probes }: SignalSources): SignalPreference {
   const id = path.slice(0, path.indexOf('.'));
-  const [observer, probe] = [observers, probes].map((all) =>
-    all.find((source) => source.id === id),
-  );
+  const [observer, probe] = [observers, probes].map((all) => all.find((source) => source.id === id));
   // A guard's signal is true once the guard has tripped.
   if (id === 'guard' && (observer ?? probe) === undefined) return 'lower';
-  const kind =
-    observer === undefined ? findProbeKind(probe?.kind ?? '') : findObserverKind(observer.kind);
+  const kind = observer === undefined ? findProbeKind(probe?.kind ?? '') : findObserverKind(observer.kind);
   return kind?.better[getSignalName(path)] ?? 'depends';
 }
 
@@ -103,15 +97,10 @@ function binarySign(expression: BinaryExpression, sources: SignalSources): Bette
 }
 
 /** For a signal that should be exactly 1, an inequality is good if the value 1 satisfies it. */
-function exactlyOneSign(
-  { operator, left, right }: BinaryExpression,
-  sources: SignalSources,
-): BetterSign {
+function exactlyOneSign({ operator, left, right }: BinaryExpression, sources: SignalSources): BetterSign {
   const [a, b] = [left, right].map((side) => {
     if (side.type === 'quantity') return side.value;
-    return side.type === 'signal' && getSignalDirection(side.path, sources) === 'one'
-      ? 1
-      : undefined;
+    return side.type === 'signal' && getSignalDirection(side.path, sources) === 'one' ? 1 : undefined;
   });
   if (a === undefined || b === undefined || left.type === right.type) return 0;
   const isSatisfied = a === b ? operator.endsWith('=') : a < b === operator.startsWith('<');
@@ -119,11 +108,7 @@ function exactlyOneSign(
 }
 
 /** Returns whether it is good that `subject` equals a literal, or one of a list of literals. */
-function equalitySign(
-  subject: Expression,
-  literal: Expression,
-  sources: SignalSources,
-): BetterSign {
+function equalitySign(subject: Expression, literal: Expression, sources: SignalSources): BetterSign {
   if (literal.type === 'list') {
     const signs = new Set(literal.items.map((item) => equalitySign(subject, item, sources)));
     return signs.size === 1 ? ([...signs][0] ?? 0) : 0;

@@ -13,20 +13,14 @@ export class NodeGroups {
   readonly #declaredGroups = new Map<string, readonly string[]>();
   readonly #usedSelectors = new Map<string, readonly string[]>();
 
-  constructor(
-    topology: Topology,
-    declared: Readonly<Record<string, readonly string[]>>,
-    problems: ProblemCollector,
-  ) {
+  constructor(topology: Topology, declared: Readonly<Record<string, readonly string[]>>, problems: ProblemCollector) {
     this.#topology = topology;
     for (const [name, members] of Object.entries(declared)) {
       const path = ['groups', name];
       if (topology.nodes.some((node) => node.name === name)) {
         problems.addAtKey(path, `group '${name}' has the same name as a node in the lab`);
       }
-      const nodes = members.flatMap(
-        (text, index) => this.find(text, problems, [...path, index]) ?? [],
-      );
+      const nodes = members.flatMap((text, index) => this.find(text, problems, [...path, index]) ?? []);
       this.#declaredGroups.set(name, this.#inLabOrder(nodes));
     }
   }
@@ -39,10 +33,7 @@ export class NodeGroups {
     if (declared !== undefined) return declared;
     if (this.#topology.nodes.some((node) => node.name === text)) return [text];
     if (text.includes('=')) return this.#select(text, problems, path);
-    const known = [
-      ...this.#declaredGroups.keys(),
-      ...this.#topology.nodes.map((node) => node.name),
-    ];
+    const known = [...this.#declaredGroups.keys(), ...this.#topology.nodes.map((node) => node.name)];
     problems.addRejection(path, rejectUnknownName('node or group', text, known));
     return undefined;
   }
@@ -86,12 +77,7 @@ export class NodeGroups {
     return nodes;
   }
 
-  #reportEmptySelection(
-    key: string,
-    value: string,
-    problems: ProblemCollector,
-    path: YamlPath,
-  ): void {
+  #reportEmptySelection(key: string, value: string, problems: ProblemCollector, path: YamlPath): void {
     const labels = this.#topology.nodes.flatMap((node) => Object.keys(node.labels));
     const values = this.#topology.nodes.flatMap((node) => node.labels[key] ?? []);
     const message = `no node in the lab has the label ${key}=${value}`;

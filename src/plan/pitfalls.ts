@@ -25,9 +25,7 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
   const faultSteps = new Set(steps.filter(({ act }) => act === undefined).map(({ id }) => id));
   // If an earlier step exists, a time shortly before this fault is a valid test of the recovery from that step.
   const isFaultStart = ({ of, edge, offsetNs }: WindowBoundary): boolean =>
-    faultSteps.has(of) &&
-    edge === 'start' &&
-    (offsetNs === 0 || (offsetNs < 0 && !followsStep(steps, of, offsetNs)));
+    faultSteps.has(of) && edge === 'start' && (offsetNs === 0 || (offsetNs < 0 && !followsStep(steps, of, offsetNs)));
   const formatReason = (id: string, offsetNs: number): string =>
     followsStep(steps, id, offsetNs)
       ? 'before this fault has any effect, so it is probably true already'
@@ -47,8 +45,7 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
   const pitfalls: ScenarioPitfall[] = [];
   for (const check of checks) {
     const { position, text, expression } = check;
-    const from =
-      check.form === 'eventually' ? check.of : check.form === 'that' ? check.at : undefined;
+    const from = check.form === 'eventually' ? check.of : check.form === 'that' ? check.at : undefined;
     if (from === undefined || !isFaultStart(from) || !isTrueAtReady(expression)) continue;
     pitfalls.push({
       position,
@@ -98,9 +95,5 @@ function splitConjunction(expression: Expression): readonly string[] {
     return [...splitConjunction(expression.left), ...splitConjunction(expression.right)];
   }
   const positionKeys = new Set(['offset', 'length']);
-  return [
-    JSON.stringify(expression, (key, value: unknown) =>
-      positionKeys.has(key) ? undefined : value,
-    ),
-  ];
+  return [JSON.stringify(expression, (key, value: unknown) => (positionKeys.has(key) ? undefined : value))];
 }

@@ -2,12 +2,7 @@ import { checkExpression, evaluateParamExpression } from '../scenario/expression
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getShortTypeName } from '../scenario/expression/dimensions.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
-import {
-  expectForms,
-  measureForms,
-  type ExpectData,
-  type MeasureData,
-} from '../scenario/schema-check.ts';
+import { expectForms, measureForms, type ExpectData, type MeasureData } from '../scenario/schema-check.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import { parseConditionAt } from './conditions.ts';
 import { withFormerNames, type CheckWithOrigin } from './former-names.ts';
@@ -56,38 +51,33 @@ function planConvergenceMeasure(
 }
 
 /** Plans the `measure:` section, with one measure per window. */
-export function planMeasures(
-  context: SignalPlanContext,
-  windows: WindowResolver,
-): readonly PlannedMeasure[] {
-  return Object.entries(context.scenario.data.measure ?? {}).flatMap(
-    ([name, measure]): PlannedMeasure[] => {
-      const path = ['measure', name];
-      const form = measureForms.find((key) => measure[key] !== undefined);
-      if (form === undefined || !isIncluded(context, [...path, 'only'], measure.only)) return [];
-      const text = measure[form] ?? '';
-      const position = context.scenario.document.positionOf(path, 'key');
-      const commonFields = {
-        ...(measure.better !== undefined && { better: measure.better }),
-        position,
-      };
-      if (form === 'convergence') {
-        const planned = planConvergenceMeasure(context, windows, path, measure);
-        return planned === undefined ? [] : [{ name, form, text, ...planned, ...commonFields }];
-      }
-      const expression = parseMeasureExpression(context, [...path, form], form, text);
-      const found = resolveMeasureWindows(path, measure, windows);
-      if (expression === undefined) return [];
-      return found.map(({ window, step }) => ({
-        name: withStepSuffix(name, step),
-        form,
-        text,
-        expression,
-        window,
-        ...commonFields,
-      }));
-    },
-  );
+export function planMeasures(context: SignalPlanContext, windows: WindowResolver): readonly PlannedMeasure[] {
+  return Object.entries(context.scenario.data.measure ?? {}).flatMap(([name, measure]): PlannedMeasure[] => {
+    const path = ['measure', name];
+    const form = measureForms.find((key) => measure[key] !== undefined);
+    if (form === undefined || !isIncluded(context, [...path, 'only'], measure.only)) return [];
+    const text = measure[form] ?? '';
+    const position = context.scenario.document.positionOf(path, 'key');
+    const commonFields = {
+      ...(measure.better !== undefined && { better: measure.better }),
+      position,
+    };
+    if (form === 'convergence') {
+      const planned = planConvergenceMeasure(context, windows, path, measure);
+      return planned === undefined ? [] : [{ name, form, text, ...planned, ...commonFields }];
+    }
+    const expression = parseMeasureExpression(context, [...path, form], form, text);
+    const found = resolveMeasureWindows(path, measure, windows);
+    if (expression === undefined) return [];
+    return found.map(({ window, step }) => ({
+      name: withStepSuffix(name, step),
+      form,
+      text,
+      expression,
+      window,
+      ...commonFields,
+    }));
+  });
 }
 
 function resolveMeasureWindows(
@@ -95,12 +85,9 @@ function resolveMeasureWindows(
   measure: MeasureData,
   windows: WindowResolver,
 ): readonly ExpandedWindow[] {
-  if (measure.at === undefined)
-    return windows.parseDuring([...path, 'during'], measure.during ?? 'run');
+  if (measure.at === undefined) return windows.parseDuring([...path, 'during'], measure.during ?? 'run');
   const boundary = windows.parseTimePoint([...path, 'at'], measure.at);
-  return boundary === undefined
-    ? []
-    : [{ step: null, window: { text: measure.at, from: boundary, to: boundary } }];
+  return boundary === undefined ? [] : [{ step: null, window: { text: measure.at, from: boundary, to: boundary } }];
 }
 
 /** `time` and `longest` need a condition, `count` and `value` accept any type, and the other forms need a number. */
@@ -110,27 +97,18 @@ function parseMeasureExpression(
   form: MeasureForm,
   text: string,
 ): Expression | undefined {
-  if (form === 'time' || form === 'longest')
-    return parseConditionAt(context, path, text)?.expression;
-  const typed = context.problems.attempt(path, () =>
-    checkExpression(parseExpression(text), context),
-  );
+  if (form === 'time' || form === 'longest') return parseConditionAt(context, path, text)?.expression;
+  const typed = context.problems.attempt(path, () => checkExpression(parseExpression(text), context));
   if (typed === undefined || form === 'count' || form === 'value') return typed?.expression;
   if (typed.type === 'boolean' || typed.type === 'state') {
-    context.problems.add(
-      path,
-      `'${form}' needs a numeric value, but ${text} is ${getShortTypeName(typed.type)}`,
-    );
+    context.problems.add(path, `'${form}' needs a numeric value, but ${text} is ${getShortTypeName(typed.type)}`);
     return undefined;
   }
   return typed.expression;
 }
 
 /** Plans the `expect:` section, with one check per window. */
-export function planChecks(
-  context: SignalPlanContext,
-  windows: WindowResolver,
-): readonly PlannedCheck[] {
+export function planChecks(context: SignalPlanContext, windows: WindowResolver): readonly PlannedCheck[] {
   const checks = (context.scenario.data.expect ?? []).flatMap((expect, index) => {
     const path = ['expect', index];
     const form = expectForms.find((key) => expect[key] !== undefined);
@@ -203,20 +181,14 @@ function planCheck(
     }
     case 'that': {
       const at = windows.parseTimePoint([...path, 'at'], expect.at ?? '');
-      return at === undefined
-        ? []
-        : [{ step: null, check: { ...commonCheckFields(null), form, at } }];
+      return at === undefined ? [] : [{ step: null, check: { ...commonCheckFields(null), form, at } }];
     }
     default:
       return form satisfies never;
   }
 }
 
-function planBudget(
-  context: SignalPlanContext,
-  path: YamlPath,
-  { budget }: ExpectData,
-): PlannedBudget {
+function planBudget(context: SignalPlanContext, path: YamlPath, { budget }: ExpectData): PlannedBudget {
   if (budget === undefined) return {};
   const { problems, params } = context;
   const longestNs = parseDurationAt(context, [...path, 'longest'], budget.longest);
@@ -225,11 +197,8 @@ function planBudget(
   const count =
     episodes === undefined
       ? undefined
-      : problems.attempt([...path, 'episodes'], () =>
-          evaluateParamExpression(parseExpression(episodes), params),
-        );
-  const isCount =
-    typeof count === 'object' && count.dimension === 'count' && Number.isInteger(count.value);
+      : problems.attempt([...path, 'episodes'], () => evaluateParamExpression(parseExpression(episodes), params));
+  const isCount = typeof count === 'object' && count.dimension === 'count' && Number.isInteger(count.value);
   if (count !== undefined && !isCount) {
     problems.add([...path, 'episodes'], `'${episodes ?? ''}' is not a valid number of episodes`, {
       expected: 'a whole number such as 5',

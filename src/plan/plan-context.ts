@@ -55,17 +55,10 @@ export function parseDurationAt(
 }
 
 /** Evaluates an `only:` condition. An entry without one is included. */
-export function isIncluded(
-  { problems, params }: PlanContext,
-  path: YamlPath,
-  only: string | undefined,
-): boolean {
+export function isIncluded({ problems, params }: PlanContext, path: YamlPath, only: string | undefined): boolean {
   if (only === undefined) return true;
-  const value = problems.attempt(path, () =>
-    evaluateParamExpression(parseExpression(only), params),
-  );
+  const value = problems.attempt(path, () => evaluateParamExpression(parseExpression(only), params));
   if (typeof value === 'boolean') return value;
-  if (value !== undefined)
-    problems.add(path, `'${only}' is not a condition`, { expected: '$loss > 10%' });
+  if (value !== undefined) problems.add(path, `'${only}' is not a condition`, { expected: '$loss > 10%' });
   return true;
 }

@@ -138,8 +138,7 @@ export interface PlannedGuard {
   readonly then: 'heal' | 'stop';
 }
 
-export type PlannedStart =
-  ({ readonly type: 'when' } & PlannedTrigger) | ({ readonly type: 'edge' } & WindowBoundary);
+export type PlannedStart = ({ readonly type: 'when' } & PlannedTrigger) | ({ readonly type: 'edge' } & WindowBoundary);
 
 /** The trigger of a step. The step starts when the conditions have been true for `holdNs`. */
 export interface PlannedTrigger {
@@ -206,8 +205,7 @@ export interface AllowedExit {
   readonly during?: PlannedWindow;
 }
 
-export type MeasureForm =
-  'time' | 'count' | 'longest' | 'value' | 'p50' | 'p99' | 'min' | 'max' | 'convergence';
+export type MeasureForm = 'time' | 'count' | 'longest' | 'value' | 'p50' | 'p99' | 'min' | 'max' | 'convergence';
 
 /** A metric that is computed from a signal expression over one time window. */
 export interface PlannedMeasure {

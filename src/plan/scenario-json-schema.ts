@@ -14,9 +14,7 @@ export function scenarioJsonSchema(kinds: PluginKinds = allKinds): JsonSchemaObj
   const properties = asJson(schema['properties']);
   // All fault kinds share the target keys, so they are defined once.
   const targets = asJson(toJsonSchema(targetInputSchema)['properties']);
-  const target = Object.fromEntries(
-    Object.keys(targets).map((key) => [key, { $ref: `#/$defs/${key}` }]),
-  );
+  const target = Object.fromEntries(Object.keys(targets).map((key) => [key, { $ref: `#/$defs/${key}` }]));
   const fault = kindProperties(kinds.faults, (kindSchema, { saysWhere: definesOwnTarget }) =>
     definesOwnTarget === true ? kindSchema : withProperties(kindSchema, target),
   );

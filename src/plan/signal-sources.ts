@@ -34,9 +34,7 @@ export function planSignalSources(context: PlanContext): PlannedSignalSources {
     const [name = ''] = Object.keys(entry);
     const { ok: okData, ...params } = asMap(entry[name]);
     const ok = planProbeOk(context, ['probes', id, name, 'ok'], okData);
-    const planned = planSource(context, ['probes', id], { [name]: params }, kinds.probes, specs, [
-      'ok',
-    ]);
+    const planned = planSource(context, ['probes', id], { [name]: params }, kinds.probes, specs, ['ok']);
     if (planned !== undefined && ok !== undefined) probes.push({ id, ...planned, ok });
   }
   const lags = getProbeLags(probes);
@@ -52,9 +50,7 @@ export function planSignalSources(context: PlanContext): PlannedSignalSources {
  * Returns the lag of each probe's `ok` signal. The signal is computed over a trailing window, so it can be stale for
  * the length of that window.
  */
-export function getProbeLags(
-  probes: readonly Pick<PlannedProbe, 'id' | 'ok'>[],
-): ReadonlyMap<string, number> {
+export function getProbeLags(probes: readonly Pick<PlannedProbe, 'id' | 'ok'>[]): ReadonlyMap<string, number> {
   return new Map(probes.map(({ id, ok }) => [`${id}.ok`, ok.windowNs]));
 }
 
@@ -99,18 +95,12 @@ function planSource(
 export const okSchema: z.ZodType<{ readonly loss: string; readonly over?: string | undefined }> = z
   .strictObject({
     loss: z.string().describe('a limit such as "< 5%"'),
-    over: durationField
-      .optional()
-      .describe('the sliding window for the loss; default: each packet counts by itself'),
+    over: durationField.optional().describe('the sliding window for the loss; default: each packet counts by itself'),
   })
   .describe('the probe is ok while its loss is below a limit');
 
 /** Plans `ok: {loss: "< 5%", over: 1s}`. Without it, each packet decides whether the probe is ok. */
-function planProbeOk(
-  context: PlanContext,
-  path: YamlPath,
-  okData: unknown,
-): PlannedProbeOk | undefined {
+function planProbeOk(context: PlanContext, path: YamlPath, okData: unknown): PlannedProbeOk | undefined {
   const { problems, params } = context;
   if (okData === undefined) return { lossBelow: 1, windowNs: 0 };
   const result = okSchema.safeParse(okData, USER_ERROR_MESSAGES);
@@ -125,16 +115,9 @@ function planProbeOk(
     problems.add(lossPath, `'${loss}' is not an upper limit`, { expected: '"< 5%"' });
     return undefined;
   }
-  const ratio = problems.attempt(lossPath, () =>
-    evaluateParamExpression(parseExpression(limit), params),
-  );
+  const ratio = problems.attempt(lossPath, () => evaluateParamExpression(parseExpression(limit), params));
   if (ratio === undefined) return undefined;
-  if (
-    typeof ratio !== 'object' ||
-    ratio.dimension !== 'ratio' ||
-    !(ratio.value > 0) ||
-    ratio.value > 1
-  ) {
+  if (typeof ratio !== 'object' || ratio.dimension !== 'ratio' || !(ratio.value > 0) || ratio.value > 1) {
     problems.add(lossPath, `'${limit}' is not a valid loss limit`, {
       expected: 'a percentage above 0%, such as < 5%',
     });
@@ -142,9 +125,7 @@ function planProbeOk(
   }
   const overPath = [...path, 'over'];
   const windowNs =
-    over === undefined
-      ? 0
-      : problems.attempt(overPath, () => evaluateDuration(parseExpression(over), params));
+    over === undefined ? 0 : problems.attempt(overPath, () => evaluateDuration(parseExpression(over), params));
   return windowNs === undefined ? undefined : { lossBelow: ratio.value, windowNs };
 }
 

@@ -16,10 +16,7 @@ export interface TimeReference {
  * Parses `41s`, `STEP`, `STEP+1s`, `STEP.end` or `STEP.end+1s`, for `--pause-at` and `chaos debug --at`.
  * @returns undefined for any other text, and for an unknown step
  */
-export function parseTimeReference(
-  text: string,
-  steps: readonly string[],
-): TimeReference | undefined {
+export function parseTimeReference(text: string, steps: readonly string[]): TimeReference | undefined {
   const bareBoundary = parseBoundary(text, steps);
   if (bareBoundary !== undefined) return { ...bareBoundary, offsetNs: 0 };
   const plusIndex = text.lastIndexOf('+');
@@ -37,10 +34,7 @@ export function getTimeReferenceHint(text: string, steps: readonly string[]): st
 
 const READY_ORIGIN = { step: undefined, edge: 'start' } as const;
 
-function parseBoundary(
-  text: string,
-  steps: readonly string[],
-): Omit<TimeReference, 'offsetNs'> | undefined {
+function parseBoundary(text: string, steps: readonly string[]): Omit<TimeReference, 'offsetNs'> | undefined {
   if (steps.includes(text)) return { step: text, edge: 'start' };
   const step = text.replace(/\.(?:start|end)$/u, '');
   return steps.includes(step) ? { step, edge: text.endsWith('.end') ? 'end' : 'start' } : undefined;

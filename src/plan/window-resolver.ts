@@ -50,13 +50,9 @@ export class WindowResolver {
     return this.#context.problems.attempt(path, () => {
       const value = evaluateTime(parseExpression(text), this.#scope());
       if (value.type !== 'span') return this.#toBoundary(value, 'start');
-      throw new ExpressionError(
-        text.indexOf(value.of),
-        `specify the start or the end of '${value.of}'`,
-        {
-          expected: `${value.of}.start or ${value.of}.end`,
-        },
-      );
+      throw new ExpressionError(text.indexOf(value.of), `specify the start or the end of '${value.of}'`, {
+        expected: `${value.of}.start or ${value.of}.end`,
+      });
     });
   }
 
@@ -75,8 +71,7 @@ export class WindowResolver {
   #parse(text: string): readonly ExpandedWindow[] {
     const parsed = parseWindow(text);
     if (parsed.type === 'each-step') {
-      if (this.#faultSteps.length === 0)
-        throw new ExpressionError(0, 'the timeline has no step with a fault');
+      if (this.#faultSteps.length === 0) throw new ExpressionError(0, 'the timeline has no step with a fault');
       const { offset } = parsed;
       const extraNs = offset === null ? 0 : evaluateDuration(offset, this.#context.params);
       return this.#faultSteps.map(({ id }) => ({
@@ -95,8 +90,7 @@ export class WindowResolver {
     }
     const value = evaluateTime(parsed.of, this.#scope());
     if (value.type !== 'span') {
-      const id =
-        value.type === 'edge' && value.of !== 'ready' ? value.of : (this.#steps[0]?.id ?? 'run');
+      const id = value.type === 'edge' && value.of !== 'ready' ? value.of : (this.#steps[0]?.id ?? 'run');
       const found = value.type === 'edge' ? 'a point in time' : 'a duration';
       throw new ExpressionError(0, `'${text}' is ${found}, not a window`, {
         expected: `a window such as ${id}, ${id} + 10s, ${id}.start .. ${id}.start + 5s, or each step`,
@@ -153,9 +147,7 @@ export class WindowResolver {
    */
   getKnownTimeNs(edge: WindowBoundary): number | undefined {
     if (edge.of === 'recovery' && edge.edge === 'start') {
-      return this.#steps.some(isRuntimeTimed)
-        ? undefined
-        : getLastStepEndNs(this.#steps) + edge.offsetNs;
+      return this.#steps.some(isRuntimeTimed) ? undefined : getLastStepEndNs(this.#steps) + edge.offsetNs;
     }
     const span = findStepSpan(edge.of, this.#steps);
     if (span?.starts !== undefined) return undefined;

@@ -1,11 +1,7 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 import { decodeAddress, dumpAddressesRequest } from '../linux/rtnetlink/address.ts';
 import { decodeLink, dumpLinks } from '../linux/rtnetlink/link.ts';
-import {
-  toSocketAddress,
-  type SocketAddress,
-  type SocketEndpoints,
-} from '../linux/socket/socket-address.ts';
+import { toSocketAddress, type SocketAddress, type SocketEndpoints } from '../linux/socket/socket-address.ts';
 import { getIpFamily, type IpFamily } from '../net/ip-address.ts';
 import { toHostAddress, toNetworkPrefix } from '../net/ip-prefix.ts';
 import type { StartedLab } from '../lab/lab.ts';
@@ -29,37 +25,24 @@ export function resolveTargetAddress(lab: StartedLab, endpoints: ProbeEndpoints)
     listNodeAddresses(lab, endpoints.from),
   ];
   const requestedFamily = getRequestedFamily(endpoints);
-  const families: readonly IpFamily[] =
-    requestedFamily === undefined ? ['ipv4', 'ipv6'] : [requestedFamily];
+  const families: readonly IpFamily[] = requestedFamily === undefined ? ['ipv4', 'ipv6'] : [requestedFamily];
   const family =
-    families.find(
-      (candidate) => hasFamily(targetAddresses, candidate) && hasFamily(senderAddresses, candidate),
-    ) ?? families.find((candidate) => hasFamily(targetAddresses, candidate));
+    families.find((candidate) => hasFamily(targetAddresses, candidate) && hasFamily(senderAddresses, candidate)) ??
+    families.find((candidate) => hasFamily(targetAddresses, candidate));
   const usable = targetAddresses.filter((address) => getIpFamily(address) === family);
   const networks = new Set(senderAddresses.map((address) => toNetworkPrefix(address)));
   const chosen = usable.find((address) => networks.has(toNetworkPrefix(address))) ?? usable[0];
   if (chosen !== undefined) return toNodeSocketAddress(lab, endpoints.from, toHostAddress(chosen));
-  const missing =
-    requestedFamily === undefined ? 'IP' : requestedFamily === 'ipv4' ? 'IPv4' : 'IPv6';
-  throw new ChaosError(
-    'lab-failed',
-    `node '${endpoints.to}' has no ${missing} address to send to`,
-    {
-      hint: `add an address to the node in the lab file, or set 'address' in the probe`,
-    },
-  );
+  const missing = requestedFamily === undefined ? 'IP' : requestedFamily === 'ipv4' ? 'IPv4' : 'IPv6';
+  throw new ChaosError('lab-failed', `node '${endpoints.to}' has no ${missing} address to send to`, {
+    hint: `add an address to the node in the lab file, or set 'address' in the probe`,
+  });
 }
 
 /** Resolves a probe's endpoints to the destination address, source address and port for its socket. */
-export function resolveSocketPath(
-  lab: StartedLab,
-  endpoints: ProbeEndpoints,
-  port: number,
-): SocketEndpoints {
+export function resolveSocketPath(lab: StartedLab, endpoints: ProbeEndpoints, port: number): SocketEndpoints {
   const source =
-    endpoints.source === undefined
-      ? undefined
-      : toNodeSocketAddress(lab, endpoints.from, endpoints.source);
+    endpoints.source === undefined ? undefined : toNodeSocketAddress(lab, endpoints.from, endpoints.source);
   return { target: resolveTargetAddress(lab, endpoints), source, port };
 }
 
@@ -69,13 +52,9 @@ function toNodeSocketAddress(lab: StartedLab, node: string, text: string): Socke
   const links = withNodeNetlink(lab.node(node), (socket) => socket.dump(dumpLinks(), decodeLink));
   const found = links.find(({ name }) => name === zone);
   if (found !== undefined) return toSocketAddress(address, found.index);
-  throw new ChaosError(
-    'lab-failed',
-    `node '${node}' has no interface '${zone}' (used in ${text})`,
-    {
-      hint: `its interfaces are ${links.map(({ name }) => name).join(', ')}`,
-    },
-  );
+  throw new ChaosError('lab-failed', `node '${node}' has no interface '${zone}' (used in ${text})`, {
+    hint: `its interfaces are ${links.map(({ name }) => name).join(', ')}`,
+  });
 }
 
 function hasFamily(addresses: readonly CidrAddress[], family: IpFamily): boolean {
@@ -89,22 +68,16 @@ function listNodeAddresses(lab: StartedLab, name: string): readonly CidrAddress[
     addresses: socket.dump(dumpAddressesRequest(), decodeAddress),
   }));
   const linkInterfaces = getNodeEndpoints(lab.topology, name).map((end) => end.interface);
-  const linkOrderByInterface = new Map(
-    links.map((link) => [link.index, linkInterfaces.indexOf(link.name)]),
-  );
+  const linkOrderByInterface = new Map(links.map((link) => [link.index, linkInterfaces.indexOf(link.name)]));
   const position = (index: number): number => {
     const linkIndex = linkOrderByInterface.get(index) ?? -1;
     return linkIndex < 0 ? Infinity : linkIndex;
   };
   // Skip eth0 if it is a management interface. In containerlab, its traffic bypasses every fault. In a lab that chaos
   // starts, it is not connected.
-  const eth0 = linkInterfaces.includes('eth0')
-    ? undefined
-    : links.find((link) => link.name === 'eth0');
+  const eth0 = linkInterfaces.includes('eth0') ? undefined : links.find((link) => link.name === 'eth0');
   const withoutEth0 = addresses.filter(({ index }) => index !== eth0?.index);
-  const hasManagementInterface = lab.topology.nodes.some(
-    (node) => node.name === name && node.management,
-  );
+  const hasManagementInterface = lab.topology.nodes.some((node) => node.name === name && node.management);
   return (hasManagementInterface || withoutEth0.some(isUsable) ? withoutEth0 : addresses)
     .filter(isUsable)
     .map(({ index, address }) => ({ position: position(index), address }))

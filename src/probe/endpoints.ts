@@ -39,9 +39,7 @@ export const probeAddressSchema: z.ZodType<string> = z
 export const endpointsShape = {
   from: z.string().describe('source node'),
   to: z.string().describe('destination node or IP address'),
-  address: probeAddressSchema
-    .optional()
-    .describe('destination address, if the destination node has several'),
+  address: probeAddressSchema.optional().describe('destination address, if the destination node has several'),
   family: z
     .enum(['ipv4', 'ipv6'])
     .optional()
@@ -52,10 +50,7 @@ export const endpointsShape = {
 };
 
 /** Checks that a probe's nodes exist and that its addresses are consistent. Returns the first error, if any. */
-export function validateEndpoints(
-  endpoints: ProbeEndpoints,
-  topology: Topology,
-): ParamRejection | undefined {
+export function validateEndpoints(endpoints: ProbeEndpoints, topology: Topology): ParamRejection | undefined {
   const { from, to, address: explicitAddress, family, source } = endpoints;
   const unknownNodeError =
     validateNodeNames(from, topology, ['from']) ??

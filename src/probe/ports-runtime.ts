@@ -15,11 +15,7 @@ export function listCandidatePorts(hash: number, { first, count }: PortRange): r
 }
 
 /** Calls `bind` with each port until one is free in `node`, and returns its result. */
-export function bindFreePort<T>(
-  node: string,
-  ports: readonly number[],
-  bind: (port: number) => T,
-): T {
+export function bindFreePort<T>(node: string, ports: readonly number[], bind: (port: number) => T): T {
   for (const port of ports) {
     try {
       return bind(port);
@@ -27,11 +23,7 @@ export function bindFreePort<T>(
       if (!(error instanceof SystemCallError) || error.code !== 'EADDRINUSE') throw error;
     }
   }
-  throw new ChaosError(
-    'lab-failed',
-    `a probe needs port ${ports[0]!} on ${node}, but the port is in use`,
-    {
-      hint: 'set a different port in the probe',
-    },
-  );
+  throw new ChaosError('lab-failed', `a probe needs port ${ports[0]!} on ${node}, but the port is in use`, {
+    hint: 'set a different port in the probe',
+  });
 }

@@ -45,8 +45,7 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
 
   /** Waits until the other side has caught up, for backpressure. Returns whether the channel is still open. */
   async drained(): Promise<boolean> {
-    while (this.isOpen && this.#inFlightSize > FLOW_CONTROL_WINDOW)
-      await once(this.#stateChanges, 'change');
+    while (this.isOpen && this.#inFlightSize > FLOW_CONTROL_WINDOW) await once(this.#stateChanges, 'change');
     return this.isOpen;
   }
 

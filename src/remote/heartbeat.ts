@@ -37,8 +37,7 @@ export function relayWithHeartbeat(
     worker.input.on('data', (chunk: Buffer) => {
       if (connection.output.writable) connection.output.write(chunk);
     });
-    for (const eventName of ['end', 'close', 'error'])
-      connection.input.on(eventName, () => resolve('closed'));
+    for (const eventName of ['end', 'close', 'error']) connection.input.on(eventName, () => resolve('closed'));
     for (const stream of [connection.output, worker.input, worker.output]) {
       // Ignore stream errors. If a process exits, that is detected by the end of its output.
       stream.on('error', () => undefined);

@@ -1,7 +1,5 @@
 /** Yields complete lines. Some versions of readline also split at U+2028, which JSON does not escape. */
-export async function* splitStreamLines(
-  chunks: AsyncIterable<Buffer>,
-): AsyncGenerator<string, void> {
+export async function* splitStreamLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
   let partial: Buffer[] = [];
   for await (const chunk of chunks) {
     let from = 0;

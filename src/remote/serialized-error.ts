@@ -7,19 +7,11 @@ export type SerializedError = Pick<ChaosError, 'code' | 'message' | 'hint' | 'pr
 };
 
 export function serializeError(error: unknown): SerializedError {
-  const chaosError =
-    error instanceof ChaosError ? error : toFileError(error, { operation: 'write' });
-  const { code, message, hint, problems } =
-    chaosError ?? new ChaosError('bug', errorMessage(error));
+  const chaosError = error instanceof ChaosError ? error : toFileError(error, { operation: 'write' });
+  const { code, message, hint, problems } = chaosError ?? new ChaosError('bug', errorMessage(error));
   return { code, message, hint, problems, stack: error instanceof Error ? error.stack : undefined };
 }
 
-export function deserializeError({
-  code,
-  message,
-  hint,
-  problems,
-  stack,
-}: SerializedError): ChaosError {
+export function deserializeError({ code, message, hint, problems, stack }: SerializedError): ChaosError {
   return new ChaosError(code, message, { hint, problems, cause: stack });
 }

@@ -117,8 +117,7 @@ export async function receiveArchive(
     const isInside =
       name.split('/').every((part) => !['', '.', '..'].includes(part)) &&
       (dirname(name) === '.' || directories.has(dirname(name)));
-    if (!isInside || !isExpected(name, type === 'symlink'))
-      throw new Error(`unexpected entry ${name}`);
+    if (!isInside || !isExpected(name, type === 'symlink')) throw new Error(`unexpected entry ${name}`);
     const path = join(directory, name);
     const mode = (header.mode ?? 0) & modeMask;
     if (type === 'directory') {
@@ -147,22 +146,16 @@ export async function receiveArchive(
     if (cause instanceof ChaosError) throw cause;
     throw (
       failure ??
-      new ChaosError(
-        'cannot-run-here',
-        `the transferred files are damaged: ${errorMessage(cause)}`,
-        {
-          cause,
-        },
-      )
+      new ChaosError('cannot-run-here', `the transferred files are damaged: ${errorMessage(cause)}`, {
+        cause,
+      })
     );
   }
   // Start with the innermost directories, because some modes deny access.
   for (const [name, mode] of [...directories].reverse()) chmodSync(join(directory, name), mode);
 }
 
-async function* decodeChunks(
-  channel: Pick<Channel<never, ArchiveChunk>, 'next'>,
-): AsyncGenerator<Buffer, void> {
+async function* decodeChunks(channel: Pick<Channel<never, ArchiveChunk>, 'next'>): AsyncGenerator<Buffer, void> {
   for (let chunk = await channel.next(); chunk !== null; chunk = await channel.next()) {
     yield Buffer.from(chunk, 'base64');
   }

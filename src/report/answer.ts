@@ -35,10 +35,7 @@ export function selectAnswer(
  * Evaluates the condition twice: with the lower bounds and with the upper bounds of the measures. The bounds differ if
  * a measure's signal was unknown for some time. Returns null if the two results differ.
  */
-function evaluateAnswerCondition(
-  { when }: PlannedAnswer,
-  measures: MeasuresByPath,
-): boolean | null {
+function evaluateAnswerCondition({ when }: PlannedAnswer, measures: MeasuresByPath): boolean | null {
   if (when === null) return true;
   const atLowerBound = evaluate(when, (path) => toExpressionValue(measures.get(path), 'lower'));
   const atUpperBound = evaluate(when, (path) => toExpressionValue(measures.get(path), 'upper'));
@@ -69,11 +66,7 @@ function formatAnswerValue(measure: AnswerMeasure): string {
 }
 
 function isPhysicalUnit(unit: string): boolean {
-  return (
-    unit === 's' ||
-    unit.includes('/') ||
-    Object.values(DISPLAY_UNITS).some((each) => each?.unit === unit)
-  );
+  return unit === 's' || unit.includes('/') || Object.values(DISPLAY_UNITS).some((each) => each?.unit === unit);
 }
 
 /** Returns true if the measure covers a window with unknown periods, so that the true value may be higher. */
@@ -82,10 +75,7 @@ function isLowerBound({ form, unknownNs }: AnswerMeasure): boolean {
 }
 
 /** Converts a measure to the units of expressions: durations in ns, and ratios as fractions of 1. */
-function toExpressionValue(
-  measure: AnswerMeasure | undefined,
-  bound: 'lower' | 'upper',
-): SignalValue {
+function toExpressionValue(measure: AnswerMeasure | undefined, bound: 'lower' | 'upper'): SignalValue {
   if (measure === undefined || typeof measure.value !== 'number') return measure?.value ?? null;
   const { value, unit, form, unknownNs } = measure;
   const addUnknown = bound === 'upper' && isLowerBound(measure);

@@ -1,11 +1,5 @@
 import { formatCount, formatList } from '../check/format.ts';
-import {
-  renderCodeBlock,
-  joinBlocks,
-  renderMarkdownTable,
-  escapeParagraph,
-  type MarkdownBlock,
-} from './markdown.ts';
+import { renderCodeBlock, joinBlocks, renderMarkdownTable, escapeParagraph, type MarkdownBlock } from './markdown.ts';
 import type { Report } from './report.ts';
 import { OUTCOME_ICONS, MAX_SUMMARY_BYTES } from './summary-markdown.ts';
 
@@ -47,9 +41,7 @@ export function renderBatchMarkdown(
   ).filter(([, , count]) => count > 0);
   const worst = counts[0]?.[0] ?? 'not run';
   const countLabels = counts.map(([, label, count]) => `${String(count)} ${label}`);
-  const notPassed = OUTCOMES_BY_PRIORITY.flatMap(([kind]) =>
-    kind === 'pass' ? [] : entriesWithOutcome(kind),
-  );
+  const notPassed = OUTCOMES_BY_PRIORITY.flatMap(([kind]) => (kind === 'pass' ? [] : entriesWithOutcome(kind)));
   const blocks: readonly MarkdownBlock[] = [
     {
       text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}`,

@@ -182,11 +182,7 @@ function toChainField(check: CheckResult, source: ReportSource): Pick<ReportChec
   return chain === undefined ? {} : { chain };
 }
 
-function buildCheckExcerpt(
-  check: CheckResult,
-  source: ReportSource,
-  histories: SignalHistories,
-): string[] {
+function buildCheckExcerpt(check: CheckResult, source: ReportSource, histories: SignalHistories): string[] {
   const firstViolation = check.violations[0];
   if (firstViolation === undefined) return [];
   const violation = findRelevantSpan(firstViolation, check, source);
@@ -249,8 +245,7 @@ const EARLY_PAUSE_NOTE =
 
 function getManualChangeNotes({ run, hostEvents, result }: ReportSource): string[] {
   const wasPaused = hostEvents.some(({ type }) => type === 'paused');
-  const text =
-    findManualChanges(run, hostEvents).reason ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
+  const text = findManualChanges(run, hostEvents).reason ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
   if (text === undefined || result.reason.includes(text)) return [];
   return [toSentence(text)];
 }
@@ -261,16 +256,10 @@ function getUnknownDataNotes({ unknown, reason }: RunResult): string[] {
   return [toSentence(unknown)];
 }
 
-function collectNotes(
-  run: RunFile,
-  events: readonly RunEvent[],
-  skipped: ReadonlyMap<string, string>,
-): string[] {
+function collectNotes(run: RunFile, events: readonly RunEvent[], skipped: ReadonlyMap<string, string>): string[] {
   const notes: string[] = [];
   if (run.clock === 'warp') {
-    notes.push(
-      'Warp clock: delays and latencies exclude CPU and disk time. Protocol timers are exact.',
-    );
+    notes.push('Warp clock: delays and latencies exclude CPU and disk time. Protocol timers are exact.');
   }
   const attachedLabNotes = describeAttachedLab(run.plan.topology);
   notes.push(...attachedLabNotes.map(toSentence));
@@ -287,9 +276,7 @@ function collectNotes(
   const gaps = events.filter((event) => event.type === 'gap');
   for (const gap of gaps) {
     const period = `${String(toMs(gap.since))} to ${String(toMs(gap.t))} ms`;
-    notes.push(
-      `Lost ${formatCount(gap.lost, 'record')} from ${gap.source} in the period from ${period}.`,
-    );
+    notes.push(`Lost ${formatCount(gap.lost, 'record')} from ${gap.source} in the period from ${period}.`);
   }
   return [...new Set(notes)];
 }

@@ -26,14 +26,9 @@ export function buildConvergenceReport(
   context: CheckContext,
 ): ReportConvergence | undefined {
   const { histories, routing } = context;
-  const flowProbeIds = plan.probes
-    .map(({ id }) => id)
-    .filter((id) => histories.has(`${id}.answered`));
-  const routeObserverIds = plan.observers
-    .map(({ id }) => id)
-    .filter((id) => histories.has(`${id}.black-holes`));
-  if (routeObserverIds.length === 0 && !flowProbeIds.some((id) => histories.has(`${id}.way`)))
-    return undefined;
+  const flowProbeIds = plan.probes.map(({ id }) => id).filter((id) => histories.has(`${id}.answered`));
+  const routeObserverIds = plan.observers.map(({ id }) => id).filter((id) => histories.has(`${id}.black-holes`));
+  if (routeObserverIds.length === 0 && !flowProbeIds.some((id) => histories.has(`${id}.way`))) return undefined;
   const allEvents = routing().events;
   if (allEvents.length === 0) return undefined;
   const longestEvents = allEvents
@@ -69,11 +64,7 @@ function toReportFlow(name: string, event: TimeSpan, context: CheckContext): Rep
   };
 }
 
-function toReportTables(
-  name: string,
-  event: ConvergenceEvent,
-  context: CheckContext,
-): ReportTables {
+function toReportTables(name: string, event: ConvergenceEvent, context: CheckContext): ReportTables {
   const tables = computeTableConvergence(name, event, context);
   return {
     ...{ name, outcome: tables.outcome, resolutionMs: toMs(tables.resolutionNs) },
@@ -94,15 +85,10 @@ function toReportTables(
  */
 function collectTimers(events: readonly RunEvent[]): ReportConvergence['timers'] {
   const timerEvents = events.filter((event) => event.type === 'routing-timers');
-  const activeTimers = [
-    ...groupBy(timerEvents, ({ node, protocol }) => `${node} ${protocol}`).values(),
-  ]
+  const activeTimers = [...groupBy(timerEvents, ({ node, protocol }) => `${node} ${protocol}`).values()]
     .flatMap((nodeEvents) => nodeEvents.filter((_, i) => (nodeEvents[i + 1]?.t ?? Infinity) > 0))
     .flatMap(({ node, protocol, timers }) => timers.map((timer) => ({ node, protocol, ...timer })));
-  const groups = groupBy(
-    activeTimers,
-    ({ protocol, name, valueNs }) => `${protocol} ${name} ${valueNs}`,
-  );
+  const groups = groupBy(activeTimers, ({ protocol, name, valueNs }) => `${protocol} ${name} ${valueNs}`);
   return [...groups.values()].map((group) => {
     const { protocol, name, valueNs } = group[0]!;
     const nodes = [...new Set(group.map(({ node }) => node))];

@@ -22,10 +22,7 @@ export interface DaemonLogChunk {
  * Converts the log file sizes that were sampled during a run to chunks. Each increase in size is one chunk.
  * @param startedNs the time of the `run-started` event, relative to the time at which the lab became ready
  */
-export function toLogChunks(
-  times: Iterable<LogTime>,
-  startedNs: number,
-): readonly DaemonLogChunk[] {
+export function toLogChunks(times: Iterable<LogTime>, startedNs: number): readonly DaemonLogChunk[] {
   const chunks: DaemonLogChunk[] = [];
   const sizeByLog = new Map<string, number>();
   let originNs = 0;
@@ -98,10 +95,7 @@ export function toDaemonPageLines(
   maskSecrets: (line: string) => string,
 ): readonly PageLine[] {
   /** For each log, the incomplete last line of the previous chunk and the byte offset at which it ends. */
-  const partialLines = new Map<
-    string,
-    { readonly at: number; readonly tMs: number; readonly text: string }
-  >();
+  const partialLines = new Map<string, { readonly at: number; readonly tMs: number; readonly text: string }>();
   const lines: PageLine[] = [];
   const addLine = ({ log, tMs }: Pick<DaemonLogChunk, 'log' | 'tMs'>, line: string): void => {
     const text = Buffer.from(line, 'latin1').toString('utf8');
@@ -109,16 +103,14 @@ export function toDaemonPageLines(
     if (message === '') return;
     const [node = '', ...file] = log.split('/');
     const service = file.join('/').replace(/\.log$/u, '');
-    const truncated =
-      message.length <= MAX_LINE_LENGTH ? message : `${message.slice(0, MAX_LINE_LENGTH)} ...`;
+    const truncated = message.length <= MAX_LINE_LENGTH ? message : `${message.slice(0, MAX_LINE_LENGTH)} ...`;
     lines.push({ t: tMs, kind: 'daemon', node, text: `${node} ${service}: ${truncated}` });
   };
   for (const chunk of chunks) {
     const { log, tMs, fromByte, toByte } = chunk;
     const partialLine = partialLines.get(log);
     const isContiguous = partialLine?.at === fromByte;
-    if (partialLine !== undefined && !isContiguous)
-      addLine({ log, tMs: partialLine.tMs }, partialLine.text);
+    if (partialLine !== undefined && !isContiguous) addLine({ log, tMs: partialLine.tMs }, partialLine.text);
     const completeLines = `${isContiguous ? partialLine.text : ''}${readChunk(chunk)}`.split('\n');
     const text = completeLines.pop() ?? '';
     for (const line of completeLines) addLine(chunk, line);

@@ -4,12 +4,7 @@ import type { TimeSpan } from '../check/value-intervals.ts';
 import { formatCount, formatNs } from '../check/format.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
-import {
-  findFaultedLinks,
-  formatFrameOutcome,
-  formatFrame,
-  type FrameTransit,
-} from './frame-transits.ts';
+import { findFaultedLinks, formatFrameOutcome, formatFrame, type FrameTransit } from './frame-transits.ts';
 import { formatHistoryValue } from './signal-summary.ts';
 import type { StepBoundaryEvent } from '../events/step-events.ts';
 
@@ -92,11 +87,7 @@ export function buildExcerpt(source: ExcerptSource): string[] {
  * Describes the faults that were active when the violation began. If none was active, describes the fault that was
  * cleared last. Example: 'cut: black-hole to-r2, active since 5 s (3.6 s earlier)'.
  */
-function describePrecedingFaults({
-  violation: { fromNs: at },
-  plan,
-  times,
-}: ExcerptSource): readonly string[] {
+function describePrecedingFaults({ violation: { fromNs: at }, plan, times }: ExcerptSource): readonly string[] {
   const startedFaults = plan.steps.flatMap((step) => {
     const span = times.steps.get(step.id)?.active.findLast(({ fromNs }) => fromNs <= at);
     return span === undefined ? [] : [{ step, ...span }];
@@ -113,18 +104,11 @@ function describePrecedingFaults({
     }),
   ];
   const omittedCount = lines.length - MAX_FAULTS;
-  return omittedCount <= 0
-    ? lines
-    : [...lines.slice(0, MAX_FAULTS), `and ${formatCount(omittedCount, 'more fault')}`];
+  return omittedCount <= 0 ? lines : [...lines.slice(0, MAX_FAULTS), `and ${formatCount(omittedCount, 'more fault')}`];
 }
 
 /** Returns a short description of a step's faults, without their parameters: 'cut: black-hole to-r2'. */
-export function formatStepSummary({
-  id,
-  describe,
-  describeEach = [describe],
-  faults,
-}: PlannedStep): string {
+export function formatStepSummary({ id, describe, describeEach = [describe], faults }: PlannedStep): string {
   const summaries = describeEach.map((text, i) => {
     // Remove the link endpoints in parentheses. Keep them for a one-way fault, where an arrow shows the direction.
     const name = (text.split(': ')[0] ?? '').replaceAll(/ \([^)→]*\)/gu, '');
@@ -146,9 +130,7 @@ function formatTime(t: number): string {
 
 function buildEventLines(source: ExcerptSource): readonly ExcerptLine[] {
   const lastValueBySignal = new Map<string, string>();
-  const actions = new Set(
-    source.plan.steps.filter(({ act }) => act !== undefined).map(({ id }) => id),
-  );
+  const actions = new Set(source.plan.steps.filter(({ act }) => act !== undefined).map(({ id }) => id));
   return source.events.flatMap((event): ExcerptLine[] => {
     if (event.type === 'signal') return buildSignalLines(event, lastValueBySignal, source);
     const text = describeEvent(event, actions);
@@ -168,9 +150,7 @@ function buildSignalLines(
   if (value === previousValue) return [];
   lastValueBySignal.set(signal, value);
   const text = `signal ${signal}: ${previousValue === undefined ? '' : `${previousValue} -> `}${value}`;
-  return [
-    { t: event.since ?? event.t, dropPriority: signals.includes(signal) ? 0 : 2, signal, text },
-  ];
+  return [{ t: event.since ?? event.t, dropPriority: signals.includes(signal) ? 0 : 2, signal, text }];
 }
 
 function describeEvent(event: RunEvent, actions: ReadonlySet<string>): string | undefined {
@@ -225,11 +205,7 @@ function buildFrameLines(
  * Returns true if a line belongs in the excerpt. A signal change belongs there if the check reads the signal, or if the
  * signal is a state, count or boolean that changes rarely.
  */
-function isRelevant(
-  line: ExcerptLine,
-  all: readonly ExcerptLine[],
-  source: ExcerptSource,
-): boolean {
+function isRelevant(line: ExcerptLine, all: readonly ExcerptLine[], source: ExcerptSource): boolean {
   const { signal } = line;
   if (signal === undefined || source.signals.includes(signal)) return true;
   const type = source.histories.get(signal)?.declared?.valueType;
@@ -240,9 +216,7 @@ function isRelevant(
 function limitLines(lines: readonly ExcerptLine[], startNs: number): readonly ExcerptLine[] {
   if (lines.length <= MAX_LINES) return lines;
   const distance = (line: ExcerptLine): number => Math.abs(line.t - startNs);
-  const ranked = [...lines].sort(
-    (a, b) => a.dropPriority - b.dropPriority || distance(a) - distance(b),
-  );
+  const ranked = [...lines].sort((a, b) => a.dropPriority - b.dropPriority || distance(a) - distance(b));
   const kept = new Set(ranked.slice(0, MAX_LINES));
   return lines.filter((line) => kept.has(line));
 }

@@ -83,9 +83,7 @@ export function getPhaseDurations(
 export function formatPhases(phases: readonly ReportPhase[], endMs: number | null): string {
   if (phases.length === 0) return '';
   return getPhaseDurations(phases, endMs ?? 0)
-    .map(
-      ({ stage, lengthMs }, i) => `${STAGE_LABELS[stage]} ${i > 0 ? '+' : ''}${formatMs(lengthMs)}`,
-    )
+    .map(({ stage, lengthMs }, i) => `${STAGE_LABELS[stage]} ${i > 0 ? '+' : ''}${formatMs(lengthMs)}`)
     .join(', ');
 }
 
@@ -100,14 +98,10 @@ function suggestRemedies(events: readonly ReportConvergenceEvent[]): readonly st
   const requirement = 'A convergence time needs 5 s without loss or route changes.';
   return [
     ...(tooShortEvents.some(({ isLast }) => isLast !== true)
-      ? [
-          `The next event came too early. ${requirement} Make the step longer, or start the next step later.`,
-        ]
+      ? [`The next event came too early. ${requirement} Make the step longer, or start the next step later.`]
       : []),
     ...(tooShortEvents.some(({ isLast }) => isLast === true)
-      ? [
-          `The run ended too early. ${requirement} Extend "recovery" in the scenario, for example to a fixed 30s.`,
-        ]
+      ? [`The run ended too early. ${requirement} Extend "recovery" in the scenario, for example to a fixed 30s.`]
       : []),
   ];
 }
@@ -115,21 +109,15 @@ function suggestRemedies(events: readonly ReportConvergenceEvent[]): readonly st
 /**
  * Returns the notes under the convergence table: advice, the timers of each protocol, and the number of omitted events.
  */
-export function getConvergenceNotes({
-  events,
-  timers,
-  leftOut,
-}: ReportConvergence): readonly string[] {
-  const lines = [...groupBy(timers, ({ protocol }) => protocol)].map(
-    ([protocol, protocolTimers]) => {
-      const nodeCount = new Set(protocolTimers.flatMap(({ nodes }) => nodes)).size;
-      const texts = protocolTimers.map(({ name, valueMs, nodes }) => {
-        const nodeList = nodes.length > 3 ? formatCount(nodes.length, 'node') : formatList(nodes);
-        return `${name} ${formatMs(valueMs)}${nodes.length < nodeCount ? ` (${nodeList})` : ''}`;
-      });
-      return `${PROTOCOL_NAMES[protocol] ?? protocol} timers: ${texts.join(', ')}`;
-    },
-  );
+export function getConvergenceNotes({ events, timers, leftOut }: ReportConvergence): readonly string[] {
+  const lines = [...groupBy(timers, ({ protocol }) => protocol)].map(([protocol, protocolTimers]) => {
+    const nodeCount = new Set(protocolTimers.flatMap(({ nodes }) => nodes)).size;
+    const texts = protocolTimers.map(({ name, valueMs, nodes }) => {
+      const nodeList = nodes.length > 3 ? formatCount(nodes.length, 'node') : formatList(nodes);
+      return `${name} ${formatMs(valueMs)}${nodes.length < nodeCount ? ` (${nodeList})` : ''}`;
+    });
+    return `${PROTOCOL_NAMES[protocol] ?? protocol} timers: ${texts.join(', ')}`;
+  });
   const omittedNote = `Not shown: ${formatCount(leftOut, 'event')} with the shortest time until the next event`;
   return [...suggestRemedies(events), ...lines, ...(leftOut === 0 ? [] : [omittedNote])];
 }
@@ -150,11 +138,7 @@ export const CONVERGENCE_HEADER: readonly string[] = [
 /** Returns one row for each combination of an event and a flow or route observer. */
 export function getConvergenceRows({ convergence }: Report): readonly (readonly string[])[] {
   return (convergence?.events ?? []).flatMap((event) => {
-    const row = (
-      source: ReportFlow | ReportTables,
-      loss: string,
-      phases: readonly ReportPhase[],
-    ): string[] => [
+    const row = (source: ReportFlow | ReportTables, loss: string, phases: readonly ReportPhase[]): string[] => [
       ...[formatConvergenceEvent(event), source.name, loss],
       ...[
         formatFirstRouteTime(source),
@@ -164,9 +148,7 @@ export function getConvergenceRows({ convergence }: Report): readonly (readonly 
     ];
     return [
       ...event.flows.map((flow) => row(flow, formatFlowLoss(flow), flow.phases)),
-      ...event.tables.map((tables) =>
-        row(tables, formatRoutingImpact(tables), tables.nodes[0]?.phases ?? []),
-      ),
+      ...event.tables.map((tables) => row(tables, formatRoutingImpact(tables), tables.nodes[0]?.phases ?? [])),
     ];
   });
 }

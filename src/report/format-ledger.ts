@@ -40,9 +40,7 @@ function describeLoss(stats: LedgerStats): string[] {
     `${prefix}${formatThousands(lost.count)} of ${total} acknowledged ${records} ${verb} lost${formatAcceptingMembers(lost)}.`,
   ];
   if (lost.onOtherMembers > 0) {
-    const membersWithRecords = members.filter(
-      (member) => member.isRead && member.missing < lost.count,
-    );
+    const membersWithRecords = members.filter((member) => member.isRead && member.missing < lost.count);
     sentences.push(
       `${formatThousands(lost.onOtherMembers)} of them ${lost.onOtherMembers === 1 ? 'is' : 'are'} still on ${formatList(membersWithRecords.map(({ member }) => member))}.`,
     );
@@ -58,8 +56,7 @@ const MAX_ACCEPTED_PERIODS = 5;
  * 35 s), db-1 accepted 302 (45 s to 105 s)'.
  */
 function formatAcceptingMembers({ acknowledgedBy, splitBrain }: LostRecords): string {
-  const shown =
-    acknowledgedBy.length > MAX_ACCEPTED_PERIODS ? sumByMember(acknowledgedBy) : acknowledgedBy;
+  const shown = acknowledgedBy.length > MAX_ACCEPTED_PERIODS ? sumByMember(acknowledgedBy) : acknowledgedBy;
   const [first, ...others] = shown;
   if (first === undefined) return '';
   const counts = shown.map(({ count }) => formatThousands(count));
@@ -78,9 +75,7 @@ interface AcceptedWritesSummary extends AcknowledgedRecords {
   readonly periodCount?: number;
 }
 
-function sumByMember(
-  acknowledgedBy: readonly AcknowledgedRecords[],
-): readonly AcceptedWritesSummary[] {
+function sumByMember(acknowledgedBy: readonly AcknowledgedRecords[]): readonly AcceptedWritesSummary[] {
   return [...new Set(acknowledgedBy.map(({ member }) => member))].map((member) => {
     const periods = acknowledgedBy.filter((period) => period.member === member);
     return {
@@ -112,10 +107,7 @@ function getRecordNoun({ ledger }: LedgerStats): string {
 }
 
 function describeOutages({ clients, readers }: LedgerStats): string[] {
-  return [
-    ...clients.map((each) => ({ ...each, verb: 'write' })),
-    ...readers.map((each) => ({ ...each, verb: 'read' })),
-  ]
+  return [...clients.map((each) => ({ ...each, verb: 'write' })), ...readers.map((each) => ({ ...each, verb: 'read' }))]
     .filter(({ outage }) => outage.toNs - outage.fromNs >= MIN_OUTAGE_NS)
     .map(({ client, outage, verb }) => {
       const span = formatSeconds(outage.toNs - outage.fromNs);
@@ -130,9 +122,7 @@ function describeRegisters({ registers, readers }: LedgerStats): string[] {
     .filter(({ isAnswered }) => !isAnswered)
     .map(({ client }) => `No read by ${client} was answered, so stale reads cannot be ruled out.`);
   if (stale > 0) {
-    sentences.push(
-      `${formatThousands(stale)} of ${formatThousands(reads)} reads returned a stale value.`,
-    );
+    sentences.push(`${formatThousands(stale)} of ${formatThousands(reads)} reads returned a stale value.`);
   }
   if (linearizable === 'no') {
     sentences.push(`The history is not linearizable: ${formatProof(proof)}.`);

@@ -35,9 +35,7 @@ export function formatMargin(margin: ReportCheck['margin']): string {
 /** Formats a span, for example '61.2 s to 69.3 s'. */
 export function formatSpanMs({ fromMs, toMs }: ReportSpan): string {
   const formatTime = (ms: number): string => `${formatDecimal(ms / 1e3, 2)} s`;
-  return formatTime(fromMs) === formatTime(toMs)
-    ? formatTime(fromMs)
-    : `${formatTime(fromMs)} to ${formatTime(toMs)}`;
+  return formatTime(fromMs) === formatTime(toMs) ? formatTime(fromMs) : `${formatTime(fromMs)} to ${formatTime(toMs)}`;
 }
 
 /** Lists the first few violations and counts the rest. */
@@ -68,8 +66,7 @@ export function formatValueWithLimit(
   { unit, observed, allowed }: ReportCheck['budget'][number],
   missingLabel = 'not reached',
 ): string {
-  if (unit === 'episodes')
-    return `${formatCount(observed ?? 0, 'episode')} (limit ${String(allowed)})`;
+  if (unit === 'episodes') return `${formatCount(observed ?? 0, 'episode')} (limit ${String(allowed)})`;
   return `${observed === null ? missingLabel : formatMs(observed)} (limit ${formatMs(allowed)})`;
 }
 
@@ -85,9 +82,7 @@ export function formatMeasure({ value, unit }: Pick<ReportMeasure, 'value' | 'un
 /** Formats a resolution as '± 10 ms'. Returns '' if the value is exact or the resolution is unknown. */
 export function formatResolution({ resolution, unit }: ReportMeasure): string {
   if (resolution === null || resolution === 0) return '';
-  return unit === 's'
-    ? `± ${formatNs(resolution * 1e9)}`
-    : `± ${formatDecimal(resolution, 3)} ${unit}`;
+  return unit === 's' ? `± ${formatNs(resolution * 1e9)}` : `± ${formatDecimal(resolution, 3)} ${unit}`;
 }
 
 /** Returns, for example, 'host kernel, real time' or 'embedded kernel, warp clock'. */
@@ -106,14 +101,10 @@ export function formatRunSpeed({ durationMs, wallMs }: ReportRun): string {
 
 /** Joins the arguments of a command, quoted for a shell. */
 export function formatShellCommand(command: readonly string[]): string {
-  return command
-    .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))
-    .join(' ');
+  return command.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
 }
 
-export const OUTCOME_LABELS: Readonly<
-  Record<'pass' | 'fail' | 'inconclusive' | 'not-clean' | 'known', string>
-> = {
+export const OUTCOME_LABELS: Readonly<Record<'pass' | 'fail' | 'inconclusive' | 'not-clean' | 'known', string>> = {
   pass: 'Pass',
   fail: 'Fail',
   inconclusive: 'Inconclusive',

@@ -72,8 +72,7 @@ export function matchFrameTransits(events: readonly RunEvent[]): readonly FrameT
     return (
       t > endNs - faults.getMaxTransitNs(directionKey) ||
       captureGaps.some(
-        ({ directionKey: at, fromNs, toNs }) =>
-          t > fromNs && t <= toNs && (at === undefined || at === directionKey),
+        ({ directionKey: at, fromNs, toNs }) => t > fromNs && t <= toNs && (at === undefined || at === directionKey),
       )
     );
   };
@@ -104,21 +103,15 @@ class LinkFaultHistory {
     }
     if (event.type !== 'dose') return;
     const directionKey = `${event.link} ${event.direction}`;
-    if (!NON_DELAYING_QUANTITIES.includes(event.quantity))
-      this.#delayedDirections.add(directionKey);
+    if (!NON_DELAYING_QUANTITIES.includes(event.quantity)) this.#delayedDirections.add(directionKey);
     if (event.quantity === 'cut' && event.hit === event.seen) {
-      this.#cutStepsByDirection.set(directionKey, [
-        ...(this.#cutStepsByDirection.get(directionKey) ?? []),
-        event.step,
-      ]);
+      this.#cutStepsByDirection.set(directionKey, [...(this.#cutStepsByDirection.get(directionKey) ?? []), event.step]);
     }
   }
 
   isCut(directionKey: string, t: number): boolean {
     const steps = this.#cutStepsByDirection.get(directionKey) ?? [];
-    return steps.some((step) =>
-      this.#activeSpans.get(step)?.some(([fromNs, toNs]) => t > fromNs && t < toNs),
-    );
+    return steps.some((step) => this.#activeSpans.get(step)?.some(([fromNs, toNs]) => t > fromNs && t < toNs));
   }
 
   getMaxTransitNs(directionKey: string): number {
@@ -156,10 +149,7 @@ export function formatFrameOutcome({ t, deliveredNs }: FrameTransit): string {
 }
 
 /** Formats a frame, for example 'sw-a:eth3 -> sw-b:eth3 VRRPv2 vrid 51 prio 150 from 10.0.0.2'. */
-export function formatFrame(
-  { link, direction, summary }: FrameTransit,
-  topology: Topology,
-): string {
+export function formatFrame({ link, direction, summary }: FrameTransit, topology: Topology): string {
   return `${formatLinkDirection(link, direction, topology)}  ${summary}`;
 }
 

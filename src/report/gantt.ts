@@ -37,9 +37,7 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
   ];
   if (steps.size === 0) return '';
   const shownRows = rows.slice(0, LIMITS.rows);
-  const characters = Math.max(
-    ...shownRows.map(({ name }) => Math.min(name.length, LIMITS.characters)),
-  );
+  const characters = Math.max(...shownRows.map(({ name }) => Math.min(name.length, LIMITS.characters)));
   return [
     '```mermaid',
     '---',
@@ -75,10 +73,7 @@ function renderRowLines({ name, spans, style }: GanttRow, durationMs: number): r
     `  section ${escapeLabel(name)}`,
     ...mergeSpans(widened)
       .slice(0, LIMITS.bars)
-      .map(
-        ({ fromMs, toMs }) =>
-          `  \u200b :${style}, ${formatTimestamp(fromMs)}, ${formatTimestamp(toMs)}`,
-      ),
+      .map(({ fromMs, toMs }) => `  \u200b :${style}, ${formatTimestamp(fromMs)}, ${formatTimestamp(toMs)}`),
   ];
 }
 
@@ -96,9 +91,7 @@ function escapeLabel(name: string): string {
     .replaceAll(/\s+/gu, ' ')
     .replaceAll(/%%+|[:;#<>"`{}\\]/gu, (found) => LOOKALIKE_CHARACTERS[found.slice(0, 2)] ?? '');
   const characters = Array.from(text);
-  return characters.length <= LIMITS.characters
-    ? text
-    : `${characters.slice(0, LIMITS.characters - 1).join('')}…`;
+  return characters.length <= LIMITS.characters ? text : `${characters.slice(0, LIMITS.characters - 1).join('')}…`;
 }
 
 /** Uses a date without a daylight saving change, because Mermaid parses and shows local time. */

@@ -102,22 +102,12 @@ function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
   const { answer } = report.verdict;
   const context: JunitCaseContext = {
     answerLines: answer === undefined ? [] : [answer],
-    locationLines: [
-      ...(kept === undefined ? [] : [kept]),
-      `run: ${location.directory}`,
-      `report: ${location.report}`,
-    ],
-    attachment:
-      location.artifact === undefined
-        ? ''
-        : `\n${renderSystemOut([`[[ATTACHMENT|${location.artifact}]]`])}`,
+    locationLines: [...(kept === undefined ? [] : [kept]), `run: ${location.directory}`, `report: ${location.report}`],
+    attachment: location.artifact === undefined ? '' : `\n${renderSystemOut([`[[ATTACHMENT|${location.artifact}]]`])}`,
   };
   const suffix = namesSeed ? formatSeedSuffix(run.seed) : '';
   const seconds = (run.wallMs ?? 0) / 1e3;
-  const cases = [
-    toRunCase(report, seconds, context),
-    ...report.checks.map((check) => toCheckCase(check, context)),
-  ];
+  const cases = [toRunCase(report, seconds, context), ...report.checks.map((check) => toCheckCase(check, context))];
   return {
     name: formatClassName(run.scenario, run.variant),
     seconds,
@@ -189,28 +179,21 @@ class UniqueCaseNames {
 }
 
 function formatCounts(cases: readonly JunitCase[]): string {
-  const count = (result: JunitCase['result']): string =>
-    String(cases.filter((each) => each.result === result).length);
+  const count = (result: JunitCase['result']): string => String(cases.filter((each) => each.result === result).length);
   return `tests="${String(cases.length)}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"`;
 }
 
 function renderSuiteLines(suite: JunitSuite, uniqueNames: UniqueCaseNames): readonly string[] {
   const { name, attributes, properties, file, cases } = suite;
   const classname = escapeAttribute(name);
-  const fileAttribute = isProjectPath(file)
-    ? ` file="${escapeAttribute(file.replace(/^(?:\.\/)+/u, ''))}"`
-    : '';
-  const extraAttributes = Object.entries(attributes).map(
-    ([key, value]) => ` ${key}="${escapeAttribute(value)}"`,
-  );
+  const fileAttribute = isProjectPath(file) ? ` file="${escapeAttribute(file.replace(/^(?:\.\/)+/u, ''))}"` : '';
+  const extraAttributes = Object.entries(attributes).map(([key, value]) => ` ${key}="${escapeAttribute(value)}"`);
   const propertyLines = Object.entries(properties).map(
     ([key, value]) => `      <property name="${key}" value="${escapeAttribute(value)}"/>`,
   );
   return [
     `  <testsuite name="${classname}" ${formatCounts(cases)} time="${suite.seconds.toFixed(3)}"${extraAttributes.join('')}>`,
-    ...(propertyLines.length === 0
-      ? []
-      : ['    <properties>', ...propertyLines, '    </properties>']),
+    ...(propertyLines.length === 0 ? [] : ['    <properties>', ...propertyLines, '    </properties>']),
     ...cases.map(({ name: caseName, seconds, body }) => {
       const uniqueName = escapeAttribute(uniqueNames.reserve(name, caseName));
       const head = `    <testcase classname="${classname}" name="${uniqueName}"${fileAttribute} time="${seconds.toFixed(3)}"`;
@@ -248,15 +231,11 @@ function toRunCase(report: Report, seconds: number, context: JunitCaseContext): 
     ...report.clean.left,
     ...context.locationLines,
   ];
-  const body =
-    renderResultElement('error', outcome, reason, detailLines.join('\n')) + context.attachment;
+  const body = renderResultElement('error', outcome, reason, detailLines.join('\n')) + context.attachment;
   return { name: 'run', seconds, result: 'error', body };
 }
 
-function toCheckCase(
-  check: ReportCheck,
-  { answerLines, locationLines, attachment }: JunitCaseContext,
-): JunitCase {
+function toCheckCase(check: ReportCheck, { answerLines, locationLines, attachment }: JunitCaseContext): JunitCase {
   const base = { name: check.name, seconds: 0 };
   const details = [...describeCheck(check), ...locationLines].join('\n');
   switch (check.outcome) {
@@ -268,21 +247,13 @@ function toCheckCase(
       };
     case 'fail': {
       const body =
-        renderResultElement(
-          'failure',
-          'fail',
-          toSentence(formatFailureSentence(check)),
-          details,
-          answerLines,
-        ) + attachment;
+        renderResultElement('failure', 'fail', toSentence(formatFailureSentence(check)), details, answerLines) +
+        attachment;
       return { ...base, result: 'failure', body };
     }
     case 'inconclusive': {
-      const message = toSentence(
-        `could not evaluate "${check.name}": ${check.notes[0] ?? check.observed}`,
-      );
-      const body =
-        renderResultElement('error', 'inconclusive', message, details, answerLines) + attachment;
+      const message = toSentence(`could not evaluate "${check.name}": ${check.notes[0] ?? check.observed}`);
+      const body = renderResultElement('error', 'inconclusive', message, details, answerLines) + attachment;
       return { ...base, result: 'error', body };
     }
     case 'known': {
@@ -302,11 +273,9 @@ function toCheckCase(
 function describeCheck(check: ReportCheck): readonly string[] {
   const lines = [`expected: ${check.expected}`, `observed: ${check.observed}`];
   if (check.margin !== null) lines.push(`margin: ${formatMargin(check.margin)}`);
-  if (check.violations.length > 0)
-    lines.push(`when: ${formatViolationTimes(check.violations, 10)}`);
+  if (check.violations.length > 0) lines.push(`when: ${formatViolationTimes(check.violations, 10)}`);
   lines.push(...check.notes.map((note) => `note: ${note}`));
-  if (check.chain !== undefined)
-    lines.push('', 'chain of events:', ...formatChainLines(check.chain));
+  if (check.chain !== undefined) lines.push('', 'chain of events:', ...formatChainLines(check.chain));
   if (check.excerpt.length > 0) lines.push('', ...check.excerpt, '');
   return lines;
 }
@@ -319,9 +288,7 @@ function renderResultElement(
   answer: readonly string[] = [],
 ): string {
   const startsWithMessage = details.split('\n')[0] === message;
-  const text = [...answer, ...(startsWithMessage ? [] : [message]), details]
-    .filter((part) => part !== '')
-    .join('\n');
+  const text = [...answer, ...(startsWithMessage ? [] : [message]), details].filter((part) => part !== '').join('\n');
   return `      <${tag} type="${type}" message="${escapeAttribute(message)}">${escapeText(text)}</${tag}>`;
 }
 

@@ -10,13 +10,8 @@ import type { ReportLedger } from './report.ts';
  * Computes the statistics of each ledger probe in a run. A ledger probe writes to a database and later checks which
  * writes survived. Outages are counted from the time at which the lab became ready.
  */
-export function computeRunLedgerStats(
-  events: readonly RunEvent[],
-  { endNs }: RunTimes,
-): readonly LedgerStats[] {
-  return extractLedgerLogs(events).map((log) =>
-    computeLedgerStats(log, { fromNs: 0, toNs: endNs }),
-  );
+export function computeRunLedgerStats(events: readonly RunEvent[], { endNs }: RunTimes): readonly LedgerStats[] {
+  return extractLedgerLogs(events).map((log) => computeLedgerStats(log, { fromNs: 0, toNs: endNs }));
 }
 
 export function toReportLedger(stats: LedgerStats): ReportLedger {
@@ -41,9 +36,6 @@ export function toReportLedger(stats: LedgerStats): ReportLedger {
     })),
     records: { ...classes, reordered },
     lost: lost === null ? null : { fromMs: lost.fromNs / 1e6, toMs: lost.toNs / 1e6 },
-    registers:
-      registers === null
-        ? null
-        : { ...registers, proof: registers.proof.map(formatRegisterOperation) },
+    registers: registers === null ? null : { ...registers, proof: registers.proof.map(formatRegisterOperation) },
   };
 }

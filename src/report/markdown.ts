@@ -42,11 +42,7 @@ export function joinBlocks(
 /** With less space than this, the remaining blocks are omitted. */
 const MIN_BLOCK_BYTES = 4096;
 
-function truncateBlock(
-  { text, head = 0, end = 0 }: MarkdownBlock,
-  maxBytes: number,
-  rest: string,
-): string {
+function truncateBlock({ text, head = 0, end = 0 }: MarkdownBlock, maxBytes: number, rest: string): string {
   if (Buffer.byteLength(text) <= maxBytes) return text;
   const lines = text.split('\n');
   const tailStart = lines.length - end;
@@ -58,28 +54,18 @@ function truncateBlock(
     if (size > maxBytes) break;
     cutIndex += 1;
   }
-  const kept =
-    cutIndex === head && size > maxBytes
-      ? []
-      : [...lines.slice(0, cutIndex), ...lines.slice(tailStart)];
+  const kept = cutIndex === head && size > maxBytes ? [] : [...lines.slice(0, cutIndex), ...lines.slice(tailStart)];
   const note = `_${formatCount(tailStart - cutIndex, 'more line')}: ${rest}_`;
   return [...kept, ...(kept.length === 0 ? [] : ['']), note].join('\n');
 }
 
 /** Renders a table without its empty columns. Returns '' if there are no rows. */
-export function renderMarkdownTable(
-  head: readonly string[],
-  rows: readonly (readonly string[])[],
-): string {
+export function renderMarkdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return '';
   const isColumnUsed = head.map((_, i) => rows.some((row) => (row[i] ?? '') !== ''));
   const line = (cells: readonly string[]): string =>
     `| ${cells.filter((_, i) => isColumnUsed[i] === true).join(' | ')} |`;
-  return [
-    line(head),
-    line(head.map(() => '---')),
-    ...rows.map((row) => line(row.map(escapeMarkdown))),
-  ].join('\n');
+  return [line(head), line(head.map(() => '---')), ...rows.map((row) => line(row.map(escapeMarkdown)))].join('\n');
 }
 
 export function renderBulletList(lines: readonly string[]): string {
@@ -88,10 +74,7 @@ export function renderBulletList(lines: readonly string[]): string {
 
 /** Wraps lines in a code fence that is longer than any run of backticks in them. */
 export function renderCodeBlock(lines: readonly string[], language = 'text'): string {
-  const longest = Math.max(
-    3,
-    ...lines.flatMap((line) => line.match(/`+/gu) ?? []).map(({ length }) => length),
-  );
+  const longest = Math.max(3, ...lines.flatMap((line) => line.match(/`+/gu) ?? []).map(({ length }) => length));
   const fence = '`'.repeat(longest + 1);
   return [`${fence}${language}`, ...lines, fence].join('\n');
 }

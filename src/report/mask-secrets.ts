@@ -36,8 +36,7 @@ export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): rea
   const values = nodes
     .flatMap(({ env }) => Object.entries(env))
     .filter(
-      ([name, value]) =>
-        SECRET_NAME_PATTERN.test(name) || !(HARMLESS_VALUE_PATTERN.test(value) || names.has(value)),
+      ([name, value]) => SECRET_NAME_PATTERN.test(name) || !(HARMLESS_VALUE_PATTERN.test(value) || names.has(value)),
     )
     .map(([, value]) => value);
   return [...values, ...findPasswords(labText), ...findPasswords(scenarioText)];
@@ -57,10 +56,7 @@ export function createSecretMasker(secrets: Iterable<string>): (line: string) =>
   const pattern =
     texts.length === 0
       ? undefined
-      : new RegExp(
-          `(?<![\\p{L}\\p{N}])(?:${texts.map(escapeRegExp).join('|')})(?![\\p{L}\\p{N}])`,
-          'gu',
-        );
+      : new RegExp(`(?<![\\p{L}\\p{N}])(?:${texts.map(escapeRegExp).join('|')})(?![\\p{L}\\p{N}])`, 'gu');
   return (line) => {
     let masked = pattern === undefined ? line : line.replace(pattern, MASK);
     for (const password of findPasswords(masked)) masked = masked.replaceAll(password, MASK);

@@ -25,12 +25,8 @@ export function buildMeasureGrid(measures: readonly ReportMeasure[]): MeasureGri
   const isRow = (base: string | undefined): base is string =>
     base !== undefined && parsedMeasures.filter((item) => item.base === base).length > 1;
   const gridMeasures = parsedMeasures.filter(({ base }) => isRow(base));
-  const steps = [
-    ...new Set(gridMeasures.flatMap(({ step }) => (step === undefined ? [] : [step]))),
-  ];
-  const rowNames = [
-    ...new Set(gridMeasures.flatMap(({ base }) => (base === undefined ? [] : [base]))),
-  ];
+  const steps = [...new Set(gridMeasures.flatMap(({ step }) => (step === undefined ? [] : [step])))];
+  const rowNames = [...new Set(gridMeasures.flatMap(({ base }) => (base === undefined ? [] : [base])))];
   const rows = rowNames.flatMap((name) => {
     const rowMeasures = gridMeasures.filter(({ base }) => base === name);
     const [first] = rowMeasures;

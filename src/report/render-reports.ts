@@ -68,10 +68,7 @@ export function renderReports({ run, events, host, page }: RunText): RenderedRep
     digest: computeLogChecksum(events),
     host: host === '' ? undefined : host,
   });
-  const files = Object.entries(createReportRenderers(evaluated, page)).map(([name, render]) => [
-    name,
-    render(),
-  ]);
+  const files = Object.entries(createReportRenderers(evaluated, page)).map(([name, render]) => [name, render()]);
   return {
     files: Object.fromEntries(files) as Record<string, string>,
     report: evaluated.report,
@@ -110,8 +107,7 @@ export function createReportRenderers(
     'junit.xml': () => renderRunJunit(report),
     'summary.md': () => renderSummaryMarkdown(sanitized),
     ...(page !== undefined && {
-      'report.html': () =>
-        renderReportHtml(sanitizeStrings(buildPageData(reportSource, report)), page),
+      'report.html': () => renderReportHtml(sanitizeStrings(buildPageData(reportSource, report)), page),
     }),
   };
 }

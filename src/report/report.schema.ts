@@ -39,10 +39,7 @@ const run: z.ZodType<ReportRun> = z.strictObject({
     .optional()
     .describe('When the command that includes this run started, in real time (ISO 8601).'),
   durationMs: z.number().describe('Lab time from ready to the end of the run.'),
-  wallMs: z
-    .number()
-    .nullable()
-    .describe('Real time that the run took, including setup and cleanup.'),
+  wallMs: z.number().nullable().describe('Real time that the run took, including setup and cleanup.'),
   endReason: z.string(),
   noFaults: z.boolean(),
   command: z.array(z.string()).describe('The command that reproduces this run.'),
@@ -62,9 +59,7 @@ const run: z.ZodType<ReportRun> = z.strictObject({
       scenario: z.string(),
       lab: z.string(),
       files: z.string().optional().describe('Checksum of the files that the lab bind-mounts.'),
-      plan: z
-        .string()
-        .describe('Checksum of the plan made from the scenario, lab, seed and parameters.'),
+      plan: z.string().describe('Checksum of the plan made from the scenario, lab, seed and parameters.'),
     })
     .optional()
     .describe('Checksums of the input files.'),
@@ -114,9 +109,7 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
           text: z.string(),
         }),
       ),
-      omitted: z
-        .number()
-        .describe('The number of further events in this period that are not listed.'),
+      omitted: z.number().describe('The number of further events in this period that are not listed.'),
     })
     .optional()
     .describe('The chain of events before and during a violation. Only for failed checks.'),
@@ -141,9 +134,7 @@ const measure: z.ZodType<ReportMeasure> = z.strictObject({
   better: z
     .enum(['lower', 'higher', 'neither'])
     .optional()
-    .describe(
-      'Which direction is an improvement. Absent if neither the scenario nor the signals declare it.',
-    ),
+    .describe('Which direction is an improvement. Absent if neither the scenario nor the signals declare it.'),
   resolution: z
     .number()
     .nullable()
@@ -211,15 +202,7 @@ const phases = z.array(
 );
 const convergenceFields = {
   name: z.string(),
-  outcome: z.enum([
-    'converged',
-    'restored',
-    'unaffected',
-    'no-reroute',
-    'too-early',
-    'unsettled',
-    'unknown',
-  ]),
+  outcome: z.enum(['converged', 'restored', 'unaffected', 'no-reroute', 'too-early', 'unsettled', 'unknown']),
   firstMs: msSinceEvent,
   fullMs: msSinceEvent,
   resolutionMs: z.number(),
@@ -269,9 +252,7 @@ const convergence: z.ZodType<ReportConvergence> = z.strictObject({
 
 const ledger: z.ZodType<ReportLedger> = z.strictObject({
   name: z.string(),
-  sentences: z
-    .array(z.string())
-    .describe('A readable summary of data loss, outages and stale reads.'),
+  sentences: z.array(z.string()).describe('A readable summary of data loss, outages and stale reads.'),
   clients: z.array(
     z.strictObject({
       name: z.string(),
@@ -291,9 +272,7 @@ const ledger: z.ZodType<ReportLedger> = z.strictObject({
       name: z.string(),
       missing: recordCount
         .nullable()
-        .describe(
-          'Acknowledged records that this member lacks. null if the member could not be read.',
-        ),
+        .describe('Acknowledged records that this member lacks. null if the member could not be read.'),
       problem: z.string(),
     }),
   ),
@@ -314,9 +293,7 @@ const ledger: z.ZodType<ReportLedger> = z.strictObject({
       reads: recordCount,
       stale: recordCount.describe('Reads that returned an overwritten value.'),
       linearizable: z.enum(['yes', 'no', 'not-decided']),
-      proof: z
-        .array(z.string())
-        .describe('If `linearizable` is `no`: a minimal set of operations that proves it.'),
+      proof: z.array(z.string()).describe('If `linearizable` is `no`: a minimal set of operations that proves it.'),
     })
     .nullable(),
 });
@@ -330,17 +307,10 @@ export const reportSchema: z.ZodType<Report> = z
     run,
     verdict: z.strictObject({
       outcome: z.enum(['pass', 'fail', 'inconclusive', 'not-clean']),
-      reason: z
-        .string()
-        .describe('The result as text: `answer`, if there is one, followed by `judgement`.'),
-      answer: z
-        .string()
-        .optional()
-        .describe("The scenario's `answer` text, with the measured values filled in."),
+      reason: z.string().describe('The result as text: `answer`, if there is one, followed by `judgement`.'),
+      answer: z.string().optional().describe("The scenario's `answer` text, with the measured values filled in."),
       judgement: z.string().describe('Why the run has this outcome.'),
-      details: z
-        .array(z.string())
-        .describe('Further details, such as the end of a daemon log, one line per item.'),
+      details: z.array(z.string()).describe('Further details, such as the end of a daemon log, one line per item.'),
       checks: z
         .enum(['pass', 'fail', 'inconclusive'])
         .describe('The result of the checks alone, without fault verification, host and cleanup.'),
@@ -367,10 +337,7 @@ export const reportSchema: z.ZodType<Report> = z
     convergence: convergence
       .optional()
       .describe('Convergence times. Present if the run observed routes or the path of a flow.'),
-    ledgers: z
-      .array(ledger)
-      .optional()
-      .describe('The results of the ledger probes, if there are any.'),
+    ledgers: z.array(ledger).optional().describe('The results of the ledger probes, if there are any.'),
     notes: z.array(z.string()).describe('Caveats that apply to the whole run.'),
     digest: z.string().describe('The run checksum: the SHA-256 of events.ndjson.'),
   })

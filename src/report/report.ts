@@ -220,10 +220,7 @@ export interface ReportLedger {
     missing: number | null;
     problem: string;
   }[];
-  records: Record<
-    'acked' | 'failed' | 'unknown' | 'lost' | 'recovered' | 'duplicated' | 'reordered',
-    number
-  >;
+  records: Record<'acked' | 'failed' | 'unknown' | 'lost' | 'recovered' | 'duplicated' | 'reordered', number>;
   /** The period from the first to the last lost acknowledged record. */
   lost: ReportSpan | null;
   registers: {
@@ -268,8 +265,7 @@ export interface ReportConvergenceEvent {
 interface ConvergenceFields {
   /** The name of the probe or observer. */
   name: string;
-  outcome:
-    'converged' | 'restored' | 'unaffected' | 'no-reroute' | 'too-early' | 'unsettled' | 'unknown';
+  outcome: 'converged' | 'restored' | 'unaffected' | 'no-reroute' | 'too-early' | 'unsettled' | 'unknown';
   firstMs: number | null;
   fullMs: number | null;
   resolutionMs: number;

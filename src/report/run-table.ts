@@ -91,29 +91,16 @@ function toRow(report: Report, link: string | null, measures: RunTable['measures
  * Returns false if the run ended early, the host was too slow, or a fault did not have its configured effect. The
  * values of such a run would distort the minimum or maximum.
  */
-export function ranAsConfigured({
-  run,
-  host,
-  dose,
-}: Pick<Report, 'run' | 'host' | 'dose'>): boolean {
-  return (
-    run.endReason === 'completed' && host.outcome !== 'spoiled' && dose.outcome !== 'not-delivered'
-  );
+export function ranAsConfigured({ run, host, dose }: Pick<Report, 'run' | 'host' | 'dose'>): boolean {
+  return run.endReason === 'completed' && host.outcome !== 'spoiled' && dose.outcome !== 'not-delivered';
 }
 
-function computeStatistics(
-  measure: string,
-  unit: string,
-  numbers: readonly number[],
-): RunTableSpread {
+function computeStatistics(measure: string, unit: string, numbers: readonly number[]): RunTableSpread {
   const sorted = [...numbers].sort((a, b) => a - b);
   const n = sorted.length;
   const mean = sorted.reduce((sum, value) => sum + value, 0) / n;
   const sumOfSquares = sorted.reduce((sum, value) => sum + (value - mean) ** 2, 0);
-  const [low, high] = [
-    sorted[Math.floor((n - 1) / 2)] ?? NaN,
-    sorted[Math.ceil((n - 1) / 2)] ?? NaN,
-  ];
+  const [low, high] = [sorted[Math.floor((n - 1) / 2)] ?? NaN, sorted[Math.ceil((n - 1) / 2)] ?? NaN];
   return {
     measure,
     unit,
@@ -126,12 +113,7 @@ function computeStatistics(
   };
 }
 
-const OUTCOMES_WORST_FIRST: readonly RunTableRow['outcome'][] = [
-  'not-clean',
-  'fail',
-  'inconclusive',
-  'pass',
-];
+const OUTCOMES_WORST_FIRST: readonly RunTableRow['outcome'][] = ['not-clean', 'fail', 'inconclusive', 'pass'];
 
 function sortWorstFirst(rows: readonly RunTableRow[]): readonly RunTableRow[] {
   return OUTCOMES_WORST_FIRST.flatMap((outcome) => rows.filter((row) => row.outcome === outcome));
@@ -177,17 +159,11 @@ function buildVariantRows({ rows, measures }: RunTable): readonly (readonly stri
     ...mapVariants((runs) => {
       const values = runs.map((run) => run.values[i]).filter((value) => value !== null);
       const numbers = values.filter((value) => typeof value === 'number');
-      if (numbers.length > 0)
-        return formatCell(computeStatistics(name, unit, numbers).median, unit);
+      if (numbers.length > 0) return formatCell(computeStatistics(name, unit, numbers).median, unit);
       return values.length === 0 ? '-' : [...new Set(values)].map(String).join(', ');
     }),
   ]);
-  return [
-    ['', ...groups.keys()],
-    ['runs', ...mapVariants(formatOutcomeCounts)],
-    ...versionRows,
-    ...medians,
-  ];
+  return [['', ...groups.keys()], ['runs', ...mapVariants(formatOutcomeCounts)], ...versionRows, ...medians];
 }
 
 const STATISTICS_HEADER = ['measure', 'min', 'median', 'max', 'mean', 'std dev', 'n'] as const;
@@ -205,15 +181,7 @@ function buildStatisticsCells(table: RunTable, index: number): readonly string[]
   const counts = [...new Set(values)].map((value) => {
     return `${String(value)} ${String(values.filter((each) => each === value).length)}x`;
   });
-  return [
-    name,
-    counts.length === 0 ? '-' : counts.join(', '),
-    '',
-    '',
-    '',
-    '',
-    String(values.length),
-  ];
+  return [name, counts.length === 0 ? '-' : counts.join(', '), '', '', '', '', String(values.length)];
 }
 
 function formatCell(value: ReportMeasure['value'], unit: string): string {
@@ -244,8 +212,7 @@ export function renderRunTableText(rawTable: RunTable, width = 80): string {
     if (lines.every((line) => line.length <= width)) break;
   }
   const variantComparison = alignColumns(buildVariantRows(table), ['left', 'right']);
-  const fitsWidth =
-    variantComparison.length > 0 && variantComparison.every((line) => line.length <= width);
+  const fitsWidth = variantComparison.length > 0 && variantComparison.every((line) => line.length <= width);
   const formatted = identicalMeasures.map(({ name, unit }) => {
     const index = table.measures.findIndex((measure) => measure.name === name);
     return `${name} ${formatCell(table.rows[0]?.values[index] ?? null, unit)}`;
@@ -282,23 +249,14 @@ function wrapWords(text: string, width: number): readonly string[] {
   return lines;
 }
 
-function formatMeasureLines(
-  rows: readonly (readonly string[])[],
-  visibleColumnNames: readonly string[],
-): string[] {
+function formatMeasureLines(rows: readonly (readonly string[])[], visibleColumnNames: readonly string[]): string[] {
   const selectColumns = (cells: readonly string[]): string[] =>
-    STATISTICS_HEADER.flatMap((name, i) =>
-      visibleColumnNames.includes(name) ? [cells[i] ?? ''] : [],
-    );
+    STATISTICS_HEADER.flatMap((name, i) => (visibleColumnNames.includes(name) ? [cells[i] ?? ''] : []));
   const isNumber = (cells: readonly string[]): boolean => cells[2] !== '';
   const numbers = rows.filter(isNumber).map(selectColumns);
-  const others = rows
-    .filter((cells) => !isNumber(cells))
-    .map(([name = '', counts = '']) => [name, counts]);
+  const others = rows.filter((cells) => !isNumber(cells)).map(([name = '', counts = '']) => [name, counts]);
   return [
-    ...(numbers.length === 0
-      ? []
-      : alignColumns([selectColumns(STATISTICS_HEADER), ...numbers], ['left', 'right'])),
+    ...(numbers.length === 0 ? [] : alignColumns([selectColumns(STATISTICS_HEADER), ...numbers], ['left', 'right'])),
     ...alignColumns(others, ['left']),
   ];
 }
@@ -306,10 +264,7 @@ function formatMeasureLines(
 export function renderRunTableMarkdown(rawTable: RunTable): string {
   const table = sanitizeStrings(rawTable);
   const runs = sortWorstFirst(table.rows).map(({ label, outcome, reason, report }) => {
-    const name =
-      report === null
-        ? escapeMarkdown(label)
-        : `[${escapeMarkdown(label)}](<${encodeURI(report)}>)`;
+    const name = report === null ? escapeMarkdown(label) : `[${escapeMarkdown(label)}](<${encodeURI(report)}>)`;
     return `- ${OUTCOME_LABELS[outcome].toLowerCase()}: ${name}: ${escapeMarkdown(reason)}`;
   });
   const measures = renderMarkdownTable(
@@ -318,12 +273,7 @@ export function renderRunTableMarkdown(rawTable: RunTable): string {
   );
   const [head = [], ...variantComparison] = buildVariantRows(table);
   const variants = renderMarkdownTable(head, variantComparison);
-  const blocks = [
-    `## ${escapeMarkdown(formatHeadline(table))}`,
-    runs.join('\n'),
-    variants,
-    measures,
-  ];
+  const blocks = [`## ${escapeMarkdown(formatHeadline(table))}`, runs.join('\n'), variants, measures];
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
@@ -342,9 +292,7 @@ export function renderRunTableHtml(rawTable: RunTable, style: string): string {
   const measures = table.measures.map(({ name, unit }, i) => {
     const [, ...spread] = buildStatisticsCells(table, i);
     const values = rows.map((row) => formatCell(row.values[i] ?? null, unit));
-    const cells = [...spread, ...values].map(
-      (cell) => `<td class="num">${escapeMarkupAndQuotes(cell)}</td>`,
-    );
+    const cells = [...spread, ...values].map((cell) => `<td class="num">${escapeMarkupAndQuotes(cell)}</td>`);
     return `<tr><th scope="row">${escapeMarkupAndQuotes(name)}</th>${cells.join('')}</tr>`;
   });
   const [, ...spreadHead] = STATISTICS_HEADER;

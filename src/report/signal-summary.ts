@@ -31,8 +31,7 @@ export function getSignalDisplayUnit({ declared }: SignalHistory): {
 }
 
 function summarize(history: SignalHistory, factor: number, endNs: number): ReportSignal['summary'] {
-  const scale = (value: SignalValue): SignalValue =>
-    typeof value === 'number' ? value * factor : value;
+  const scale = (value: SignalValue): SignalValue => (typeof value === 'number' ? value * factor : value);
   let changes = 0;
   let unknownNs = Math.max(0, Math.min(endNs, history.fromNs[0] ?? endNs));
   let [min, max] = [Infinity, -Infinity];
@@ -61,12 +60,9 @@ function formatSummary(
   changes: number,
 ): string {
   if (lastValue === null && changes === 0) return 'no data';
-  const endText =
-    lastValue === null ? 'unknown at the end' : `${formatScaledValue(lastValue)} at the end`;
+  const endText = lastValue === null ? 'unknown at the end' : `${formatScaledValue(lastValue)} at the end`;
   const rangeText =
-    min === null || max === null || min === max
-      ? ''
-      : `range ${formatScaledValue(min)} to ${formatScaledValue(max)}, `;
+    min === null || max === null || min === max ? '' : `range ${formatScaledValue(min)} to ${formatScaledValue(max)}, `;
   return changes === 0
     ? `always ${formatScaledValue(lastValue)}`
     : `${rangeText}${formatCount(changes, 'change')}, ${endText}`;

@@ -11,16 +11,8 @@ import {
   formatResolution,
   formatViolationTimes,
 } from './format-values.ts';
-import {
-  CONVERGENCE_HEADER,
-  getConvergenceNotes,
-  getConvergenceRows,
-} from './format-convergence.ts';
-import {
-  getRelevantMeasurements,
-  getSampleFrameCount,
-  formatMeasuredEffect,
-} from './fault-measurements.ts';
+import { CONVERGENCE_HEADER, getConvergenceNotes, getConvergenceRows } from './format-convergence.ts';
+import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from './fault-measurements.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import { renderGanttChart } from './gantt.ts';
 import {
@@ -70,10 +62,7 @@ function buildSummaryBlocks(report: Report): readonly MarkdownBlock[] {
     },
     ...(answer === undefined
       ? [{ text: escapeParagraph(toSentence(reason)) }]
-      : [
-          { text: `**${escapeMarkdown(toSentence(answer))}**` },
-          { text: escapeParagraph(toSentence(judgement)) },
-        ]),
+      : [{ text: `**${escapeMarkdown(toSentence(answer))}**` }, { text: escapeParagraph(toSentence(judgement)) }]),
     { text: getLedgerSentences(report).map(escapeMarkdown).join(' ') },
     {
       text: verdict.details.length > 0 ? renderCodeBlock(verdict.details) : '',
@@ -107,11 +96,7 @@ function buildSummaryBlocks(report: Report): readonly MarkdownBlock[] {
     { text: renderBulletList(report.convergence ? getConvergenceNotes(report.convergence) : []) },
     { text: renderVerificationTable(report), ...tableLayout },
     {
-      text: renderBulletList([
-        ...report.dose.problems,
-        ...report.host.problems,
-        ...report.clean.left,
-      ]),
+      text: renderBulletList([...report.dose.problems, ...report.host.problems, ...report.clean.left]),
     },
     { text: renderBulletList(report.notes) },
     { text: renderCodeBlock([formatShellCommand(run.command)], 'sh'), ...codeFenceLayout },
@@ -148,9 +133,7 @@ function renderExcerpt(report: Report): string {
 function renderMeasureTables({ measures }: Report): string[] {
   const { steps, rows, ungroupedMeasures } = buildMeasureGrid(measures);
   const formatCell = (measure: ReportMeasure | undefined): string =>
-    measure === undefined
-      ? ''
-      : `${formatMeasure(measure)} ${formatResolution(measure)} (n = ${String(measure.n)})`;
+    measure === undefined ? '' : `${formatMeasure(measure)} ${formatResolution(measure)} (n = ${String(measure.n)})`;
   return [
     renderMarkdownTable(
       ['measure per step', ...steps],
@@ -158,12 +141,7 @@ function renderMeasureTables({ measures }: Report): string[] {
     ),
     renderMarkdownTable(
       ['measure', 'value', 'during', 'notes'],
-      ungroupedMeasures.map((measure) => [
-        measure.name,
-        formatCell(measure),
-        measure.window,
-        measure.notes.join('; '),
-      ]),
+      ungroupedMeasures.map((measure) => [measure.name, formatCell(measure), measure.window, measure.notes.join('; ')]),
     ),
   ];
 }

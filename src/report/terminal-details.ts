@@ -25,16 +25,8 @@ import {
 import { formatProblemLines } from './problem-lines.ts';
 import type { Report, ReportCheck, ReportMeasure } from './report.ts';
 import { alignColumns } from './columns.ts';
-import {
-  CONVERGENCE_HEADER,
-  getConvergenceNotes,
-  getConvergenceRows,
-} from './format-convergence.ts';
-import {
-  getRelevantMeasurements,
-  getSampleFrameCount,
-  formatMeasuredEffect,
-} from './fault-measurements.ts';
+import { CONVERGENCE_HEADER, getConvergenceNotes, getConvergenceRows } from './format-convergence.ts';
+import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from './fault-measurements.ts';
 import { buildMeasureGrid } from './measure-grid.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import type { TerminalOptions } from './terminal-summary.ts';
@@ -62,10 +54,7 @@ export function renderTerminalDetails(rawReport: Report, options: TerminalOption
       ...report.notes.map((note) => paint('dim', `note: ${toPrintableLine(note)}`)),
     ],
     [
-      formatLabeledLine(
-        'run',
-        `${formatRunSpeed(run)}, ${formatKernelAndClock(run)}, seed ${String(run.seed)}`,
-      ),
+      formatLabeledLine('run', `${formatRunSpeed(run)}, ${formatKernelAndClock(run)}, seed ${String(run.seed)}`),
       formatLabeledLine('checksum', report.digest),
       formatLabeledLine('reproduce', paint('bold', formatShellCommand(run.command))),
       formatLabeledLine('report', paint('bold', options.reportPath)),
@@ -80,9 +69,7 @@ export function renderTerminalDetails(rawReport: Report, options: TerminalOption
  */
 export function renderFailureSummary(rawReport: Report, reportPath: string): string {
   const report = sanitizeStrings(rawReport);
-  const problemChecks = report.checks.filter(
-    ({ outcome }) => outcome !== 'pass' && outcome !== 'known',
-  );
+  const problemChecks = report.checks.filter(({ outcome }) => outcome !== 'pass' && outcome !== 'known');
   const { file, command } = report.run;
   const blocks = [
     formatHeaderLines(report, unpainted),
@@ -112,9 +99,7 @@ function formatHeaderLines(report: Report, paint: Paint): string[] {
 function formatAllChecks(checks: readonly ReportCheck[], paint: Paint): string[] {
   const reasons = new Set(checks.map((check) => check.notes[0] ?? ''));
   const [reason = ''] = reasons;
-  const isNoneEvaluated = checks.every(
-    (check) => check.outcome === 'inconclusive' && check.window === null,
-  );
+  const isNoneEvaluated = checks.every((check) => check.outcome === 'inconclusive' && check.window === null);
   if (!isNoneEvaluated || reasons.size > 1 || checks.length < 2) {
     return checks.flatMap((check) => formatCheckLines(check, paint));
   }
@@ -137,8 +122,7 @@ function formatCheckLines(check: ReportCheck, paint: Paint): string[] {
   }
   addRow('when', formatViolationTimes(check.violations));
   for (const note of check.notes) addRow('note', note);
-  for (const [i, line] of formatChainLines(check.chain).entries())
-    addRow(i === 0 ? 'events' : '', line);
+  for (const [i, line] of formatChainLines(check.chain).entries()) addRow(i === 0 ? 'events' : '', line);
   return lines;
 }
 
@@ -183,9 +167,7 @@ function formatConvergenceLines(report: Report): string[] {
     const phases = rows[i - 1]?.at(-1) ?? '';
     return phases === '' ? [line] : [line, `    ${phases}`];
   });
-  return [...lines, ...getConvergenceNotes(report.convergence)].map(
-    (line) => `  ${toPrintableLine(line)}`,
-  );
+  return [...lines, ...getConvergenceNotes(report.convergence)].map((line) => `  ${toPrintableLine(line)}`);
 }
 
 function formatVerificationLines(report: Report): string[] {

@@ -45,23 +45,16 @@ export function renderTerminalSummary(rawReport: Report, options: TerminalOption
   const directory = options.reportPath.replace(/\/[^/]*$/u, '');
   // `chaos replay` cannot reproduce a real-time run or a paused run. For those, show the original command.
   const canReplay = report.run.clock === 'warp' && !wasPaused(report.run);
-  const reproduceCommand = canReplay
-    ? ['chaos', 'replay', directory, ...remoteHostOptions]
-    : report.run.command;
+  const reproduceCommand = canReplay ? ['chaos', 'replay', directory, ...remoteHostOptions] : report.run.command;
   return joinLineBlocks([
     formatHeaderLines(report, paint),
     ...formatProblemChecks(report.checks, paint),
     [...formatPassedCheckLines(report), ...formatExpectedFailureLines(report.checks, paint)],
-    [
-      ...formatProblemLines(report, paint),
-      ...getImportantNotes(report).map((note) => `note: ${note}`),
-    ],
+    [...formatProblemLines(report, paint), ...getImportantNotes(report).map((note) => `note: ${note}`)],
     [
       formatLabeledLine('report', paint('bold', toPrintableLine(options.reportPath))),
       formatLabeledLine('reproduce', formatShellCommand(reproduceCommand)),
-      ...(canDebug(report)
-        ? [formatLabeledLine('debug', formatShellCommand(['chaos', 'debug', directory]))]
-        : []),
+      ...(canDebug(report) ? [formatLabeledLine('debug', formatShellCommand(['chaos', 'debug', directory]))] : []),
       formatLabeledLine('checksum', report.digest),
     ],
   ]);
@@ -74,9 +67,7 @@ function wasPaused({ variant }: Report['run']): boolean {
 /** Returns true if `chaos debug` can start the lab again and has a default time to stop at. */
 function canDebug({ run, checks }: Report): boolean {
   if (run.driver === 'attach' || wasPaused(run)) return false;
-  const isViolated = checks.some(
-    (check) => check.outcome === 'fail' && check.violations.length > 0,
-  );
+  const isViolated = checks.some((check) => check.outcome === 'fail' && check.violations.length > 0);
   return isViolated || run.endReason === 'never-ready';
 }
 
@@ -94,8 +85,7 @@ export function renderTerminalHeader(report: Report): string {
 function formatHeaderLines(report: Report, paint: Paint): string[] {
   const { outcome, details } = report.verdict;
   // Show the database (ledger) findings even if the run neither passed nor failed, because they are still true.
-  const ledgerSentences =
-    outcome === 'pass' || outcome === 'fail' ? [] : getLedgerSentences(report);
+  const ledgerSentences = outcome === 'pass' || outcome === 'fail' ? [] : getLedgerSentences(report);
   const label = paint(OUTCOME_STYLES[outcome], OUTCOME_LABELS[outcome].toUpperCase());
   return [
     `${label}  ${toPrintableLine(toSentence(formatRunHeadline(report)))}`,
@@ -145,17 +135,10 @@ function formatExpectedFailureLines(checks: readonly ReportCheck[], paint: Paint
   return checks.flatMap(({ name, outcome, known, budget, notes, chain }) => {
     if (known === null) return [];
     if (outcome === 'pass') {
-      return [
-        paint(
-          'unsure',
-          `!  ${toPrintableLine(`${name}: ${notes.at(-1) ?? 'this check now passes'}`)}`,
-        ),
-      ];
+      return [paint('unsure', `!  ${toPrintableLine(`${name}: ${notes.at(-1) ?? 'this check now passes'}`)}`)];
     }
     if (outcome !== 'known') return [];
-    const exceeded = budget.filter(
-      ({ observed, allowed }) => observed === null || observed > allowed,
-    );
+    const exceeded = budget.filter(({ observed, allowed }) => observed === null || observed > allowed);
     const limitText = exceeded.length === 0 ? '' : `, ${formatExceededLimit(exceeded)}`;
     return [
       `${OUTCOME_MARKS.known}  ${toPrintableLine(`expected failure: "${name}"${limitText}. Reason: ${known}`)}`,
@@ -167,8 +150,7 @@ function formatExpectedFailureLines(checks: readonly ReportCheck[], paint: Paint
 /** Returns, for example, '35 s (limit 5 s)'. */
 function formatExceededLimit([exceeded]: ReportCheck['budget']): string {
   if (exceeded === undefined) return '';
-  const isTimeWithoutLimit =
-    exceeded.allowed === 0 && exceeded.unit === 'ms' && exceeded.observed !== null;
+  const isTimeWithoutLimit = exceeded.allowed === 0 && exceeded.unit === 'ms' && exceeded.observed !== null;
   if (isTimeWithoutLimit) return `violated for ${formatMs(exceeded.observed ?? 0)}`;
   const label = {
     longest: 'longest violation ',
@@ -186,8 +168,7 @@ function formatExceededLimit([exceeded]: ReportCheck['budget']): string {
 function formatProblemChecks(checks: readonly ReportCheck[], paint: Paint): string[][] {
   const inconclusive = checks.filter(({ outcome }) => outcome === 'inconclusive');
   const failed = checks.filter(({ outcome }) => outcome === 'fail');
-  if (inconclusive.length < 2)
-    return [...failed, ...inconclusive].map((check) => formatProblemCheck(check, paint));
+  if (inconclusive.length < 2) return [...failed, ...inconclusive].map((check) => formatProblemCheck(check, paint));
   const byReason = groupBy(inconclusive, (check) => check.notes[0] ?? check.observed);
   const isNoneEvaluated = byReason.size === 1 && inconclusive.length === checks.length;
   const lines = [...byReason].map(([reason, group]) => {
@@ -195,10 +176,7 @@ function formatProblemChecks(checks: readonly ReportCheck[], paint: Paint): stri
     const subject = isNoneEvaluated
       ? `none of the ${formatCount(inconclusive.length, 'check')} could be evaluated`
       : `could not evaluate ${names}`;
-    return paint(
-      'unsure',
-      `${OUTCOME_MARKS.inconclusive}  ${toPrintableLine(`${subject}: ${reason}`)}`,
-    );
+    return paint('unsure', `${OUTCOME_MARKS.inconclusive}  ${toPrintableLine(`${subject}: ${reason}`)}`);
   });
   return [...failed.map((check) => formatProblemCheck(check, paint)), lines];
 }
@@ -213,9 +191,7 @@ function formatProblemCheck(check: ReportCheck, paint: Paint): string[] {
   ].filter(([, text]) => text !== '');
   return [
     paint(OUTCOME_STYLES[outcome], `${OUTCOME_MARKS[outcome]}  ${toPrintableLine(name)}`),
-    ...rows.map(
-      ([label = '', text = '']) => `   ${paint('dim', label.padEnd(8))}  ${toPrintableLine(text)}`,
-    ),
+    ...rows.map(([label = '', text = '']) => `   ${paint('dim', label.padEnd(8))}  ${toPrintableLine(text)}`),
     ...formatIndentedChain(chain),
   ];
 }

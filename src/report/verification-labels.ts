@@ -25,9 +25,6 @@ export function formatEffectName({ quantity }: Pick<ReportDose, 'quantity'>): st
   return EFFECT_LABELS[quantity] ?? quantity;
 }
 
-export function formatVerificationResult({
-  quantity,
-  judged,
-}: Pick<ReportDose, 'quantity' | 'judged'>): string {
+export function formatVerificationResult({ quantity, judged }: Pick<ReportDose, 'quantity' | 'judged'>): string {
   return quantity === 'carrier' ? 'no packets to measure' : VERIFICATION_RESULT_LABELS[judged];
 }

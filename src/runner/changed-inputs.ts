@@ -24,20 +24,10 @@ interface InputFile {
  * Lists the parameters and files that differ between two run directories. Secrets are masked, as in reports.
  * @throws if a directory cannot be read, for example because it belongs to another user
  */
-export function findChangedInputs(
-  before: string,
-  after: string,
-  withDiffs: boolean,
-): ChangedInputs {
+export function findChangedInputs(before: string, after: string, withDiffs: boolean): ChangedInputs {
   const [beforeRun, afterRun] = [readRunFile(before), readRunFile(after)];
-  const mask = createSecretMasker([
-    ...collectRunSecrets(beforeRun),
-    ...collectRunSecrets(afterRun),
-  ]);
-  const [beforeFiles, afterFiles] = [
-    readInputFiles(beforeRun, before),
-    readInputFiles(afterRun, after),
-  ];
+  const mask = createSecretMasker([...collectRunSecrets(beforeRun), ...collectRunSecrets(afterRun)]);
+  const [beforeFiles, afterFiles] = [readInputFiles(beforeRun, before), readInputFiles(afterRun, after)];
   const files = new Map<string, ChangedFile>();
   for (const key of new Set([...afterFiles.keys(), ...beforeFiles.keys()])) {
     const [previous, current] = [beforeFiles.get(key), afterFiles.get(key)];
@@ -51,11 +41,8 @@ export function findChangedInputs(
   const parameters = [...names].flatMap((name) => {
     const [previous, current] = [formatParameter(beforeRun, name), formatParameter(afterRun, name)];
     // The masker needs the name to recognize the value as a password.
-    const maskValue = (value: string): string =>
-      value === '' ? '' : mask(`${name}=${value}`).replace(/^[^=]*=/u, '');
-    return previous === current
-      ? []
-      : [{ name, from: maskValue(previous), to: maskValue(current) }];
+    const maskValue = (value: string): string => (value === '' ? '' : mask(`${name}=${value}`).replace(/^[^=]*=/u, ''));
+    return previous === current ? [] : [{ name, from: maskValue(previous), to: maskValue(current) }];
   });
   return { parameters, files: [...files.values()] };
 }
@@ -110,14 +97,7 @@ function createDiff(name: string, before?: InputFile, after?: InputFile): string
   if (`${from}${to}`.includes('PRIVATE KEY-----')) return `${name}: contains a private key\n`;
   const options = { context: 3, maxEditLength: MAX_DIFF_LINES, headerOptions: FILE_HEADERS_ONLY };
   return (
-    createTwoFilesPatch(
-      `before/${name}`,
-      `after/${name}`,
-      from,
-      to,
-      undefined,
-      undefined,
-      options,
-    ) ?? `${name}: more than ${String(MAX_DIFF_LINES)} lines differ\n`
+    createTwoFilesPatch(`before/${name}`, `after/${name}`, from, to, undefined, undefined, options) ??
+    `${name}: more than ${String(MAX_DIFF_LINES)} lines differ\n`
   );
 }

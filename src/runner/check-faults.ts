@@ -45,8 +45,7 @@ export function checkFaultServices(plan: Plan): void {
         return {
           position: step.position,
           message: `step '${step.id}' (${kind.name}): node '${name}' has no service '${service}'`,
-          expected:
-            services.length === 0 ? 'a node that runs daemons' : `one of ${services.join(', ')}`,
+          expected: services.length === 0 ? 'a node that runs daemons' : `one of ${services.join(', ')}`,
           ...(suggestion !== undefined && { near: suggestion }),
         };
       });

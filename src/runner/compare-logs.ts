@@ -17,18 +17,13 @@ export interface LogDifference {
 }
 
 /** Compares events.ndjson of two run directories. Returns undefined if the logs are identical. */
-export async function findFirstDifference(
-  stored: string,
-  replayed: string,
-): Promise<LogDifference | undefined> {
+export async function findFirstDifference(stored: string, replayed: string): Promise<LogDifference | undefined> {
   const [storedLines, replayedLines] = [readEventLines(stored), readEventLines(replayed)];
   try {
     for (let line = 1; ; line++) {
       const [a, b] = await Promise.all([storedLines.next(), replayedLines.next()]);
       if (a.done === true && b.done === true) return undefined;
-      const [previous, current] = [a, b].map(({ done, value }) =>
-        done === true ? undefined : value,
-      );
+      const [previous, current] = [a, b].map(({ done, value }) => (done === true ? undefined : value));
       if (previous !== current) return { line, stored: previous, replayed: current };
     }
   } finally {
@@ -65,10 +60,7 @@ function streamText(path: string): AsyncIterable<string> {
  * Describes how a replay differs from the original run, including changes in the build. Returns no lines if the logs
  * are identical.
  */
-export async function describeReplayDifferences(
-  original: string,
-  replayed: string,
-): Promise<readonly string[]> {
+export async function describeReplayDifferences(original: string, replayed: string): Promise<readonly string[]> {
   const difference = await findFirstDifference(original, replayed);
   if (difference === undefined) return [];
   const stored = readRunFile(original);
@@ -82,19 +74,14 @@ export async function describeReplayDifferences(
     `  stored  ${difference.stored ?? '(end of log)'}`,
     `  replay  ${difference.replayed ?? '(end of log)'}`,
     ...explanations.map((part) => `  ${part}`),
-    ...(explanations.length === 0
-      ? ['  the inputs and the build are the same, so this is a bug in chaos']
-      : []),
+    ...(explanations.length === 0 ? ['  the inputs and the build are the same, so this is a bug in chaos'] : []),
   ];
 }
 
 type BuildInfo = Pick<RunFile, 'build' | 'versions' | 'images'>;
 
 /** Returns one line for each build component that differs. */
-export function describeBuildDifferences(
-  stored: BuildInfo,
-  replayed: BuildInfo,
-): readonly string[] {
+export function describeBuildDifferences(stored: BuildInfo, replayed: BuildInfo): readonly string[] {
   const components = [
     ['kernel', stored.build.kernel, replayed.build.kernel],
     ['engine', stored.build.engine, replayed.build.engine],
@@ -106,7 +93,5 @@ export function describeBuildDifferences(
     .map((name) => [name, stored.versions[name], replayed.versions[name]] as const);
   return [...components, ...packages]
     .filter(([, previous, current]) => previous !== current)
-    .map(
-      ([name, previous, current]) => `${name}: was ${previous ?? 'none'}, now ${current ?? 'none'}`,
-    );
+    .map(([name, previous, current]) => `${name}: was ${previous ?? 'none'}, now ${current ?? 'none'}`);
 }

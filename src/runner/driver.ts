@@ -19,11 +19,9 @@ export async function checkDriver({ driver, docker = 'auto' }: DriverRequest): P
   const { drivers } = await import('../lab/registry.ts');
   if (!Object.hasOwn(drivers, driver)) {
     const names = Object.keys(drivers);
-    throw new ChaosError(
-      'usage',
-      `--driver: ${JSON.stringify(driver)} is not one of ${names.join(', ')}`,
-      { hint: didYouMean(driver, names) },
-    );
+    throw new ChaosError('usage', `--driver: ${JSON.stringify(driver)} is not one of ${names.join(', ')}`, {
+      hint: didYouMean(driver, names),
+    });
   }
   if (docker !== 'auto' && driver !== 'containerlab') {
     throw new ChaosError('usage', `--docker ${docker} needs --driver containerlab`);

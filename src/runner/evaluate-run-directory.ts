@@ -5,11 +5,7 @@ import { computeLogChecksum } from '../check/log-state.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
 import type { PageAssets } from '../report/html/html-page.ts';
-import {
-  createReportRenderers,
-  evaluateLogs,
-  type EvaluatedRun,
-} from '../report/render-reports.ts';
+import { createReportRenderers, evaluateLogs, type EvaluatedRun } from '../report/render-reports.ts';
 import { readDaemonLines } from './daemon-logs.ts';
 import { withDashboardLink } from './link-dashboard.ts';
 import { isRunDirectoryLocked, readRunFile } from './run-directory.ts';
@@ -26,18 +22,14 @@ export interface EvaluateDirectoryOptions {
 }
 
 /** Evaluates a run directory from run.json, events.ndjson and host.ndjson. Writes nothing. */
-export function evaluateRunDirectory(
-  runDirectory: string,
-  options: EvaluateDirectoryOptions = {},
-): EvaluatedRun {
+export function evaluateRunDirectory(runDirectory: string, options: EvaluateDirectoryOptions = {}): EvaluatedRun {
   const run = readRunFile(runDirectory);
   const eventsPath = findEventsFile(runDirectory);
   const hostLogPath = join(runDirectory, 'host.ndjson');
   if (eventsPath === undefined && !exists(hostLogPath)) {
     throw new ChaosError('not-found', `the run in ${runDirectory} never started`);
   }
-  const { records, ...log }: EventsFile =
-    eventsPath === undefined ? NO_EVENTS : readEventsFile(eventsPath);
+  const { records, ...log }: EventsFile = eventsPath === undefined ? NO_EVENTS : readEventsFile(eventsPath);
   return evaluateLogs({
     run,
     events: records,
@@ -56,8 +48,7 @@ const NO_EVENTS = { records: [], cut: false, digest: computeLogChecksum('') };
  * In that case, no report.html is written.
  */
 export function readPageAssets(folder = 'report/html'): PageAssets | undefined {
-  const assetPath = (name: string): string =>
-    fileURLToPath(new URL(`../${folder}/${name}`, import.meta.url));
+  const assetPath = (name: string): string => fileURLToPath(new URL(`../${folder}/${name}`, import.meta.url));
   if (!exists(assetPath('page.js'))) return undefined;
   return { script: readText(assetPath('page.js')), style: readText(assetPath('page.css')) };
 }
@@ -71,19 +62,17 @@ function readText(path: string): string {
  * @returns their paths
  */
 export function writeReports(directory: string, evaluated: EvaluatedRun): readonly string[] {
-  return Object.entries(createReportRenderers(evaluated, readPageAssets())).map(
-    ([name, render]) => {
-      const path = join(directory, name);
-      const text = name === 'report.html' ? withDashboardLink(render(), directory) : render();
-      try {
-        writeFileSync(`${path}.new`, text);
-        renameSync(`${path}.new`, path);
-        return path;
-      } catch (error) {
-        rmSync(`${path}.new`, { force: true });
-        // An error from an open file descriptor does not include the path.
-        throw error instanceof Error ? Object.assign(error, { path }) : error;
-      }
-    },
-  );
+  return Object.entries(createReportRenderers(evaluated, readPageAssets())).map(([name, render]) => {
+    const path = join(directory, name);
+    const text = name === 'report.html' ? withDashboardLink(render(), directory) : render();
+    try {
+      writeFileSync(`${path}.new`, text);
+      renameSync(`${path}.new`, path);
+      return path;
+    } catch (error) {
+      rmSync(`${path}.new`, { force: true });
+      // An error from an open file descriptor does not include the path.
+      throw error instanceof Error ? Object.assign(error, { path }) : error;
+    }
+  });
 }

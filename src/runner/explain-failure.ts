@@ -43,10 +43,7 @@ export async function explainFailure(
   const finding: CauseFinding =
     repeat.outcome === 'fails'
       ? await findCauses(pinnedPlan.steps, tries, async (omittedSteps, attempt) =>
-          recordSample(
-            formatTrialName(omittedSteps, pinnedPlan),
-            await runs.runWithout(omittedSteps, attempt),
-          ),
+          recordSample(formatTrialName(omittedSteps, pinnedPlan), await runs.runWithout(omittedSteps, attempt)),
         )
       : { answer: repeat.outcome === 'holds' ? 'not-repeated' : 'unknown', causes: [], trials: [] };
   const caveats = repeat.sameBytes ? [] : [formatNotIdenticalCaveat(failure, rerun)];
@@ -54,16 +51,11 @@ export async function explainFailure(
   return { schema: 'chaos.why/1', check, sentences, repeat, ...finding };
 }
 
-function formatNotIdenticalCaveat(
-  { rerunRequest: { repeats } }: StoredFailure,
-  { directory }: FinishedRun,
-): string {
+function formatNotIdenticalCaveat({ rerunRequest: { repeats } }: StoredFailure, { directory }: FinishedRun): string {
   const buildDifferences = describeBuildDifferences(repeats, readRunFile(directory));
   const reasons = [
     ...(repeats.clock === 'real' ? ['runs in real time are never identical'] : []),
-    ...(buildDifferences.length > 0
-      ? [`the build has changed (${buildDifferences.join('; ')})`]
-      : []),
+    ...(buildDifferences.length > 0 ? [`the build has changed (${buildDifferences.join('; ')})`] : []),
   ];
   return `This result applies to the new runs, not to the stored run: ${reasons.join(', and ') || 'its events were not reproduced'}.`;
 }

@@ -24,9 +24,7 @@ export function matchesPlan(directory: string, run: RunFile, plan: Plan): boolea
 
 function toComparablePlan(plan: Plan): unknown {
   const ignoredKeys = ['file', 'position', 'notHonoured', 'drawing'];
-  return JSON.parse(
-    JSON.stringify(plan, (key, value: unknown) => (ignoredKeys.includes(key) ? undefined : value)),
-  );
+  return JSON.parse(JSON.stringify(plan, (key, value: unknown) => (ignoredKeys.includes(key) ? undefined : value)));
 }
 
 /** A run whose directory has been written. */

@@ -1,14 +1,5 @@
 import { createHash } from 'node:crypto';
-import {
-  appendFileSync,
-  closeSync,
-  fstatSync,
-  openSync,
-  readFileSync,
-  readSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { appendFileSync, closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NotRun } from '../history/history-data.ts';
 import type { EntryMeasure, RunEntry } from '../history/run-entry.ts';
@@ -59,10 +50,7 @@ export interface UnreadableLine {
 /**
  * The fields that many runs share, called a `kind` in the file. Storing them once makes the file five times smaller.
  */
-type SharedRunFields = Pick<
-  RunEntry,
-  'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf'
-> & {
+type SharedRunFields = Pick<RunEntry, 'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf'> & {
   readonly checks: readonly string[];
   /** The former names of each check, by index. Absent if no check was renamed. */
   readonly formerly?: readonly (readonly string[])[];
@@ -113,8 +101,7 @@ export function readHistoryLines(directory: string): HistoryLines {
     // Ignore an older run. Its line was appended again when its directory was removed.
     if (invokedAt < newestInvokedAt) return;
     newestInvokedAt = invokedAt;
-    for (const line of pendingLineNumbers)
-      unreadable.push({ lineNumber: line, nextInvokedAt: invokedAt });
+    for (const line of pendingLineNumbers) unreadable.push({ lineNumber: line, nextInvokedAt: invokedAt });
     pendingLineNumbers = [];
   };
   let count = 0;
@@ -150,10 +137,7 @@ export function readHistoryLines(directory: string): HistoryLines {
   };
 }
 
-function toRunEntry(
-  perRun: PerRunFields | undefined,
-  kind: SharedRunFields | undefined,
-): RunEntry | undefined {
+function toRunEntry(perRun: PerRunFields | undefined, kind: SharedRunFields | undefined): RunEntry | undefined {
   const lists = [perRun?.outcomes, perRun?.values, kind?.checks, kind?.measures, kind?.variant];
   if (perRun === undefined || kind === undefined || !lists.every(Array.isArray)) return undefined;
   const { outcomes, values, details, ...rest } = perRun;
@@ -190,9 +174,7 @@ function toRunEntry(
 const CHECK_OUTCOMES = ['pass', 'fail', 'known'] as const;
 
 function isNameList(names: unknown): names is readonly string[] {
-  return (
-    Array.isArray(names) && names.length > 0 && names.every((item) => typeof item === 'string')
-  );
+  return Array.isArray(names) && names.length > 0 && names.every((item) => typeof item === 'string');
 }
 
 function isNotRun(entry: Partial<NotRun> | null | undefined): entry is NotRun {
@@ -209,13 +191,7 @@ function parseLine(line: string): StoredHistoryLine | undefined {
 }
 
 /** Checks the fields that the dashboard requires, because the file may have been edited. */
-function hasRequiredFields({
-  id,
-  directory,
-  scenario,
-  startedAt,
-  invokedAt,
-}: Partial<RunEntry>): boolean {
+function hasRequiredFields({ id, directory, scenario, startedAt, invokedAt }: Partial<RunEntry>): boolean {
   const texts = [id, directory, scenario, startedAt, invokedAt];
   return texts.every((text) => typeof text === 'string');
 }
@@ -224,10 +200,7 @@ function hasRequiredFields({
  * Returns the history lines for a run: its shared record, if that is new, and the run line.
  * @param writtenRecordIds the IDs of the shared records that are already written. A new ID is added to this set.
  */
-export function serializeRun(
-  { run, ...line }: HistoryRunLine,
-  writtenRecordIds: Set<string>,
-): readonly string[] {
+export function serializeRun({ run, ...line }: HistoryRunLine, writtenRecordIds: Set<string>): readonly string[] {
   const { scenario, file, about, variant, clock, madeOf, checks, measures, ...perRun } = run;
   const kind: SharedRunFields = {
     ...{ scenario, about, variant, clock, madeOf },
@@ -236,12 +209,7 @@ export function serializeRun(
     ...(checks.some(({ formerly }) => formerly !== undefined) && {
       formerly: checks.map(({ formerly = [] }) => formerly),
     }),
-    measures: measures.map(({ name, unit, better, definition = null }) => [
-      name,
-      unit,
-      better,
-      definition,
-    ]),
+    measures: measures.map(({ name, unit, better, definition = null }) => [name, unit, better, definition]),
   };
   const details = measures.map(({ status, answered }) => ({
     ...(status !== undefined && { status }),

@@ -33,9 +33,7 @@ export function findKernelRequirements(
  * systems.
  */
 export function chooseKernelConfig(topology: Topology, docker?: RunFile['docker']): KernelConfig {
-  const needsFullKernel = topology.nodes.some((node) =>
-    listNodeCommands(node).some(usesBpfOrDiskTools),
-  );
+  const needsFullKernel = topology.nodes.some((node) => listNodeCommands(node).some(usesBpfOrDiskTools));
   return docker?.place === 'guest' || needsFullKernel ? 'full' : 'lab';
 }
 
@@ -50,12 +48,8 @@ function usesBpfOrDiskTools(words: readonly string[]): boolean {
 
 /** Returns the distinct device types and qdiscs that the lab's commands create in its nodes. */
 export function findLabKernelFeatures(topology: Topology): readonly KernelFeature[] {
-  const features = topology.nodes.flatMap((node) =>
-    listNodeCommands(node).flatMap(parseKernelFeatures),
-  );
-  return [
-    ...new Map(features.map((feature) => [`${feature.type} ${feature.name}`, feature])).values(),
-  ];
+  const features = topology.nodes.flatMap((node) => listNodeCommands(node).flatMap(parseKernelFeatures));
+  return [...new Map(features.map((feature) => [`${feature.type} ${feature.name}`, feature])).values()];
 }
 
 /**
@@ -63,10 +57,7 @@ export function findLabKernelFeatures(topology: Topology): readonly KernelFeatur
  * arguments, and the commands in mounted scripts that they run.
  */
 function listNodeCommands(node: TopologyNode): readonly (readonly string[])[] {
-  const texts = node.exec.flatMap((argv) => [
-    argv.join(' '),
-    ...argv.map((w) => readBoundScript(node, w)),
-  ]);
+  const texts = node.exec.flatMap((argv) => [argv.join(' '), ...argv.map((w) => readBoundScript(node, w))]);
   return texts.flatMap((text) => text.split(/[;&|\n]+/).map((line) => line.trim().split(/\s+/)));
 }
 
@@ -77,9 +68,7 @@ function readBoundScript(node: TopologyNode, word: string): string {
 
 function parseKernelFeatures(words: readonly string[]): readonly KernelFeature[] {
   const programIndex = words.findIndex((word) => /^(.*\/)?(ip|tc)$/.test(word));
-  const verbIndex = words.findIndex(
-    (word, i) => i > programIndex + 1 && /^(a|ad|add|replace)$/.test(word),
-  );
+  const verbIndex = words.findIndex((word, i) => i > programIndex + 1 && /^(a|ad|add|replace)$/.test(word));
   if (programIndex === -1 || verbIndex === -1) return [];
   const name = parseCreatedKind(words[verbIndex - 1] ?? '', words.slice(verbIndex + 1));
   const type = words[programIndex]?.endsWith('tc') === true ? 'qdisc' : 'link';
@@ -90,10 +79,8 @@ function parseKernelFeatures(words: readonly string[]): readonly KernelFeature[]
 function parseCreatedKind(object: string, rest: readonly string[]): string | undefined {
   // Both ip(8) and tc(8) accept any prefix of a keyword.
   const abbreviates = (keyword: string): boolean => object !== '' && keyword.startsWith(object);
-  if (abbreviates('link'))
-    return rest.includes('type') ? rest[rest.indexOf('type') + 1] : undefined;
-  if (abbreviates('tunnel'))
-    return rest.includes('mode') ? rest[rest.indexOf('mode') + 1] : undefined;
+  if (abbreviates('link')) return rest.includes('type') ? rest[rest.indexOf('type') + 1] : undefined;
+  if (abbreviates('tunnel')) return rest.includes('mode') ? rest[rest.indexOf('mode') + 1] : undefined;
   if (!abbreviates('qdisc')) return undefined;
   return rest.find((word, i) => word !== 'root' && ![word, rest[i - 1]].some(isKeyWithValue));
 }

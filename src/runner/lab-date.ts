@@ -27,11 +27,9 @@ export function resolveLabDate(
     return { plan: withNotices(plan, notices), ...(labDate !== undefined && { labDate }) };
   }
   if (plan.date !== undefined && plan.date !== LAB_DATE_NOW) {
-    throw new ChaosError(
-      'cannot-run-here',
-      `cannot start the lab at ${plan.date}: this run uses real time (${why})`,
-      { hint: `use --clock warp, or write "date: ${LAB_DATE_NOW}" in the scenario` },
-    );
+    throw new ChaosError('cannot-run-here', `cannot start the lab at ${plan.date}: this run uses real time (${why})`, {
+      hint: `use --clock warp, or write "date: ${LAB_DATE_NOW}" in the scenario`,
+    });
   }
   return { plan: withNotices(plan, getCertificateNotices(plan, formatIsoSeconds(nowMs))) };
 }
@@ -68,23 +66,21 @@ function getCertificateNotices({ topology }: Plan, labDate?: string): readonly I
     const invalidCertificates = readBoundCertificates(node).filter(
       (certificate) => isNotYetValid(certificate) || certificate.validToMs < dateMs,
     );
-    return [...groupBy(invalidCertificates, ({ path }) => path).values()].flatMap(
-      (certificatesInFile) => {
-        const first = certificatesInFile.find(isNotYetValid) ?? certificatesInFile[0];
-        if (first === undefined) return [];
-        const problem = isNotYetValid(first)
-          ? `is not yet valid at the lab's date, ${date} (valid from ${formatIsoSeconds(first.validFromMs)})`
-          : `has expired at the lab's date, ${date} (valid until ${formatIsoSeconds(first.validToMs)})`;
-        const countSuffix =
-          certificatesInFile.length > 1
-            ? `; ${String(certificatesInFile.length)} certificates in the file are invalid`
-            : '';
-        const message = `the certificate ${first.path} (${first.subject}) ${problem}${countSuffix}`;
-        const notice = { node: node.name, key: NOTICE_KEY, message, position: node.position };
-        if (labDate !== undefined || !isNotYetValid(first)) return [notice];
-        const advice = `The warp clock starts at this date by default. Add "date: ${LAB_DATE_NOW}" or a fixed date to the scenario`;
-        return [{ ...notice, message: `${message}. ${advice}`, otherLab: true as const }];
-      },
-    );
+    return [...groupBy(invalidCertificates, ({ path }) => path).values()].flatMap((certificatesInFile) => {
+      const first = certificatesInFile.find(isNotYetValid) ?? certificatesInFile[0];
+      if (first === undefined) return [];
+      const problem = isNotYetValid(first)
+        ? `is not yet valid at the lab's date, ${date} (valid from ${formatIsoSeconds(first.validFromMs)})`
+        : `has expired at the lab's date, ${date} (valid until ${formatIsoSeconds(first.validToMs)})`;
+      const countSuffix =
+        certificatesInFile.length > 1
+          ? `; ${String(certificatesInFile.length)} certificates in the file are invalid`
+          : '';
+      const message = `the certificate ${first.path} (${first.subject}) ${problem}${countSuffix}`;
+      const notice = { node: node.name, key: NOTICE_KEY, message, position: node.position };
+      if (labDate !== undefined || !isNotYetValid(first)) return [notice];
+      const advice = `The warp clock starts at this date by default. Add "date: ${LAB_DATE_NOW}" or a fixed date to the scenario`;
+      return [{ ...notice, message: `${message}. ${advice}`, otherLab: true as const }];
+    });
   });
 }

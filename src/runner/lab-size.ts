@@ -32,15 +32,12 @@ export function estimateLabSize({ topology, needs }: Pick<Plan, 'topology' | 'ne
   const sum = (select: (node: NodeFootprint) => number): number =>
     nodes.reduce((total, node) => total + select(node), 0);
   const requestedMb = Math.ceil((needs.memoryBytes ?? 0) / MEGABYTE);
-  const memoryMb =
-    ENGINE_USAGE.memoryMb + Math.max(requestedMb, Math.ceil(sum((node) => node.memoryMb)));
+  const memoryMb = ENGINE_USAGE.memoryMb + Math.max(requestedMb, Math.ceil(sum((node) => node.memoryMb)));
   return {
     memoryMb,
     guestMemoryMb: GUEST_MEMORY_STEP_MB * Math.ceil(memoryMb / GUEST_MEMORY_STEP_MB),
     processes: ENGINE_USAGE.processes + sum((node) => node.processes),
-    openFiles:
-      ENGINE_OPEN_FILES +
-      sum((node) => (node === BARE_NODE_USAGE ? BARE_NODE_OPEN_FILES : NODE_OPEN_FILES)),
+    openFiles: ENGINE_OPEN_FILES + sum((node) => (node === BARE_NODE_USAGE ? BARE_NODE_OPEN_FILES : NODE_OPEN_FILES)),
   };
 }
 

@@ -27,20 +27,14 @@ export async function choosePlacement(
   const driver = resolveDriver(plan.topology, request);
   const requirements = findKernelRequirements(plan, { driver, noFaults });
   if (driver === 'attach') {
-    const hostKernel = await chooseKernel(
-      { netem: requirements.netem },
-      { kernel: 'host', clock: 'real' },
-    );
+    const hostKernel = await chooseKernel({ netem: requirements.netem }, { kernel: 'host', clock: 'real' });
     return { ...hostKernel, why: 'the existing lab runs on this kernel', driver, docker: null };
   }
   if (driver !== 'containerlab') {
     return { ...(await chooseKernel(requirements, request)), driver, docker: null };
   }
   const images = listContainerImages(plan.topology);
-  const docker = chooseDocker(
-    request,
-    await checkDockerAvailability(requirements, images, environment),
-  );
+  const docker = chooseDocker(request, await checkDockerAvailability(requirements, images, environment));
   // The location of the Docker daemon determines the kernel of its containers.
   const kernel = docker.place === 'guest' ? 'embedded' : 'host';
   const kernelChoice = await chooseKernel(requirements, { kernel, clock: 'real' });

@@ -36,9 +36,7 @@ export async function readProvenance(
   const preferredKernels = originalRun ? [originalRun.build.kernel] : client?.kernels;
   const [git, embeddedKernel] = await Promise.all([
     client ? client.git : readGitState(process.cwd()),
-    kernel === 'embedded'
-      ? findKernel(chooseKernelConfig(topology, docker), preferredKernels)
-      : undefined,
+    kernel === 'embedded' ? findKernel(chooseKernelConfig(topology, docker), preferredKernels) : undefined,
   ]);
   // The images in the host's Docker daemon are not recorded, because they may come from another chaos version.
   const usesOwnImages = docker && docker.place !== 'host';
@@ -91,10 +89,7 @@ export function engineDigest(): string {
  * system.
  */
 function imagesDigest(images: LabImages, environment: Environment): string {
-  const paths = [
-    ...layerDirectories(images, environment),
-    dirname(findEngineNodeDirectory(environment) ?? '/'),
-  ];
+  const paths = [...layerDirectories(images, environment), dirname(findEngineNodeDirectory(environment) ?? '/')];
   return createLayersHasher()(paths.map((path) => basename(path)));
 }
 
@@ -103,8 +98,7 @@ function imagesDigest(images: LabImages, environment: Environment): string {
  */
 export function createLayersHasher(): (layers: readonly string[]) => string {
   const guest = computeGuestSetupDigest();
-  return (layers) =>
-    createHash('sha256').update(guest).update(layers.join(' ')).digest('hex').slice(0, 16);
+  return (layers) => createHash('sha256').update(guest).update(layers.join(' ')).digest('hex').slice(0, 16);
 }
 
 /** Returns the package versions of the daemons that the nodes run. */

@@ -8,12 +8,7 @@ import type { RunEntry } from '../history/run-entry.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import { isRunDirectory } from './bound/bound-entries.ts';
 import { findHistory, toLiveHistory } from './read-history.ts';
-import {
-  isRunDirectoryLocked,
-  removeIfEmpty,
-  removeRun,
-  listPendingUndoDirectories,
-} from './run-directory.ts';
+import { isRunDirectoryLocked, removeIfEmpty, removeRun, listPendingUndoDirectories } from './run-directory.ts';
 import { retainInHistory } from './write-dashboard.ts';
 
 export interface PruneResult {
@@ -42,19 +37,13 @@ export function pruneBatches(
   });
   const runsByInvocation = groupBy(runs, ({ invokedAt }) => invokedAt);
   const expiredRuns = groupIntoBatches(history.runs, history.notRun)
-    .map(({ commandStartTimes }) =>
-      commandStartTimes.flatMap((command) => runsByInvocation.get(command) ?? []),
-    )
+    .map(({ commandStartTimes }) => commandStartTimes.flatMap((command) => runsByInvocation.get(command) ?? []))
     .filter((batch) => batch.length > 0)
     .reverse()
     .slice(keepCount)
     .flat();
-  const lastFailures = new Map(
-    runs.filter(({ outcome }) => outcome === 'fail').map((run) => [run.scenario, run]),
-  );
-  const latestNotPassed = new Set(
-    selectLatestResults(history).runs.filter(({ outcome }) => outcome !== 'pass'),
-  );
+  const lastFailures = new Map(runs.filter(({ outcome }) => outcome === 'fail').map((run) => [run.scenario, run]));
+  const latestNotPassed = new Set(selectLatestResults(history).runs.filter(({ outcome }) => outcome !== 'pass'));
   const pendingUndoDirectories = new Set(listPendingUndoDirectories(environment));
   const retained: { directory: string; reason: string }[] = [];
   const toRemove = expiredRuns.filter((run) => {
@@ -87,13 +76,9 @@ export function pruneBatches(
   return { removed: removed.map(({ directory }) => directory), retained };
 }
 
-function findReasonToKeep(
-  path: string,
-  pendingUndoDirectories: ReadonlySet<string>,
-): string | undefined {
+function findReasonToKeep(path: string, pendingUndoDirectories: ReadonlySet<string>): string | undefined {
   if (lstatSync(path).uid !== process.geteuid?.()) return 'it belongs to another user';
-  if (pendingUndoDirectories.has(path))
-    return 'its changes have not been undone yet (run chaos cleanup)';
+  if (pendingUndoDirectories.has(path)) return 'its changes have not been undone yet (run chaos cleanup)';
   return isRunDirectoryLocked(path) ? 'another process is writing to it' : undefined;
 }
 

@@ -50,15 +50,12 @@ export function findHistory(
 ): FoundHistory {
   const cachedByDirectory = new Map<string, HistoryRunLine>();
   for (const line of [...storedLines.runs.values(), ...cachedLines])
-    if (line.run.isGone !== true && line.isKept !== true)
-      cachedByDirectory.set(line.run.directory, line);
+    if (line.run.isGone !== true && line.isKept !== true) cachedByDirectory.set(line.run.directory, line);
   const { runs, tables } = scanDirectory(directory, cachedByDirectory);
   const foundLines = runs.flatMap(
     (relativePath) => readRun(directory, relativePath, cachedByDirectory.get(relativePath)) ?? [],
   );
-  const lines = [...foundLines, ...findRetainedLines(directory, storedLines, foundLines)].sort(
-    byStart,
-  );
+  const lines = [...foundLines, ...findRetainedLines(directory, storedLines, foundLines)].sort(byStart);
   const data = { runs: lines.map(({ run }) => run), notRun: storedLines.notRun, tables };
   const readDirectories = new Set(foundLines.map(({ run }) => run.directory));
   return {
@@ -102,11 +99,7 @@ function findRetainedLines(
       const id = runIdentity(run);
       if (seenIds.has(id)) return false;
       seenIds.add(id);
-      return (
-        isKept === true ||
-        hasOnlyHistory ||
-        exists(join(directory, originalDirectory(run.directory)))
-      );
+      return isKept === true || hasOnlyHistory || exists(join(directory, originalDirectory(run.directory)));
     })
     .map((line) => {
       return {
@@ -147,9 +140,7 @@ function readRun(
       failure = `its report cannot be read: ${errorMessage(error)}`;
     }
   }
-  return readOrDefault(undefined, () =>
-    readUnevaluatedRun(directory, relativePath, { stamp, failure }),
-  );
+  return readOrDefault(undefined, () => readUnevaluatedRun(directory, relativePath, { stamp, failure }));
 }
 
 function readUnevaluatedRun(
@@ -158,9 +149,7 @@ function readUnevaluatedRun(
   { stamp, failure }: { readonly stamp: string; readonly failure: string },
 ): HistoryRunLine | undefined {
   const isInProgress = isRunDirectoryLocked(directory);
-  const reason = isInProgress
-    ? 'the run was still in progress when this page was written'
-    : failure;
+  const reason = isInProgress ? 'the run was still in progress when this page was written' : failure;
   try {
     const run = toUnfinishedEntry(readRunFile(directory), relativePath, reason);
     return { run, stamp: isInProgress ? '' : stamp };
@@ -194,9 +183,7 @@ function withMeasureDirections(report: Report, directory: string): Report {
     // Only the owner of a run can read run.json. For other users, the directions stay unknown.
     return report;
   }
-  const directions = new Map(
-    plan.measures.map((measure) => [measure.name, inferMeasureDirection(measure, plan)]),
-  );
+  const directions = new Map(plan.measures.map((measure) => [measure.name, inferMeasureDirection(measure, plan)]));
   const measures = report.measures.map((measure) => ({
     ...measure,
     better: directions.get(measure.name),
@@ -224,9 +211,7 @@ function scanDirectory(
   const tables: string[] = [];
   const visit = (relativePath: string, depth: number): void => {
     const path = join(root, relativePath);
-    const isRun = cachedByDirectory.has(relativePath)
-      ? exists(join(path, 'run.json'))
-      : isRunDirectory(path);
+    const isRun = cachedByDirectory.has(relativePath) ? exists(join(path, 'run.json')) : isRunDirectory(path);
     if (isRun) runs.push(relativePath);
     else if (depth <= MAX_DEPTH) {
       for (const entry of readEntries(root, relativePath)) {

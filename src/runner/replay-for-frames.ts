@@ -21,13 +21,9 @@ export async function replayForFrames(
   createProgress: (run: RunFile) => Promise<RunProgress>,
 ): Promise<readonly string[]> {
   if (readRunFile(directory).clock === 'real') {
-    throw new ChaosError(
-      'usage',
-      `${directory} has no packet capture, and a run in real time cannot be replayed`,
-      {
-        hint: 'run the scenario again with chaos run --frames',
-      },
-    );
+    throw new ChaosError('usage', `${directory} has no packet capture, and a run in real time cannot be replayed`, {
+      hint: 'run the scenario again with chaos run --frames',
+    });
   }
   const request = { ...readReplayRequest(directory), keepsFrames: true };
   using _lock = lockRunDirectory(directory);
@@ -37,15 +33,11 @@ export async function replayForFrames(
   try {
     const { result } = await executeRun(request, caller, replayDirectory, createProgress);
     const differences = await describeReplayDifferences(directory, replayDirectory);
-    if (differences.length === 0)
-      renameSync(join(replayDirectory, FRAMES_FILE), join(directory, FRAMES_FILE));
+    if (differences.length === 0) renameSync(join(replayDirectory, FRAMES_FILE), join(directory, FRAMES_FILE));
     else if (result.endReason === 'lab-failed' || result.host.outcome === 'spoiled') {
       // A failure such as a full disk does not show whether the run is repeatable.
       caller.interrupts.signal.throwIfAborted();
-      throw new ChaosError(
-        'cannot-run-here',
-        `the replay of ${directory} failed: ${result.reason}`,
-      );
+      throw new ChaosError('cannot-run-here', `the replay of ${directory} failed: ${result.reason}`);
     }
     return differences;
   } finally {

@@ -1,13 +1,4 @@
-import {
-  closeSync,
-  constants,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  rmdirSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { closeSync, constants, mkdirSync, openSync, readdirSync, rmdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
@@ -71,12 +62,7 @@ export const RECORD_FILES: readonly string[] = [
   'host.ndjson',
 ];
 
-export const RUN_REPORT_FILES: readonly string[] = [
-  'report.json',
-  'report.html',
-  'junit.xml',
-  'summary.md',
-];
+export const RUN_REPORT_FILES: readonly string[] = ['report.json', 'report.html', 'junit.xml', 'summary.md'];
 
 /** The files that a run writes into its directory. No other file in it is ever removed. */
 const RUN_FILES = [
@@ -298,17 +284,13 @@ function missingRunError(path: string): ChaosError {
 function rejectArchive(path: string): void {
   if (readOrDefault(undefined, () => detectArchiveEncoding(path)) === undefined) return;
   const tar = formatShellCommand(['tar', '-xf', path]);
-  throw new ChaosError(
-    'usage',
-    `${path} is an exported run, but this command needs a run directory`,
-    {
-      hint: [
-        `to replay it: ${formatShellCommand(['chaos', 'replay', path, '--trust'])}`,
-        `to read it (check, report): ${tar} ${ARCHIVE_ROOT}/run`,
-        `to run its own code (why, pcap, debug): ${tar}, then ${ARCHIVE_ROOT}/program/dist/cli/main.js COMMAND ${ARCHIVE_ROOT}/run`,
-      ].join('\n        '),
-    },
-  );
+  throw new ChaosError('usage', `${path} is an exported run, but this command needs a run directory`, {
+    hint: [
+      `to replay it: ${formatShellCommand(['chaos', 'replay', path, '--trust'])}`,
+      `to read it (check, report): ${tar} ${ARCHIVE_ROOT}/run`,
+      `to run its own code (why, pcap, debug): ${tar}, then ${ARCHIVE_ROOT}/program/dist/cli/main.js COMMAND ${ARCHIVE_ROOT}/run`,
+    ].join('\n        '),
+  });
 }
 
 /** @throws ChaosError 'not-found' that names the owner of the run */

@@ -58,9 +58,7 @@ const optionsSchema = z.strictObject({
       'expected an AbortSignal',
     )
     .optional(),
-  log: z
-    .custom<(line: string) => void>((input) => typeof input === 'function', 'expected a function')
-    .optional(),
+  log: z.custom<(line: string) => void>((input) => typeof input === 'function', 'expected a function').optional(),
 });
 
 const scheduler = new Scheduler();
@@ -109,10 +107,7 @@ function parseOptions(options: RunOptions): z.output<typeof optionsSchema> {
   const [issue] = error.issues;
   if (issue?.code !== 'unrecognized_keys') {
     const name = issue?.path.join('.') ?? '';
-    throw new ChaosError(
-      'usage',
-      `invalid option ${name} for run(): ${issue?.message ?? 'invalid value'}`,
-    );
+    throw new ChaosError('usage', `invalid option ${name} for run(): ${issue?.message ?? 'invalid value'}`);
   }
   const [key = ''] = issue.keys;
   const names = Object.keys(optionsSchema.shape);
@@ -121,17 +116,12 @@ function parseOptions(options: RunOptions): z.output<typeof optionsSchema> {
   });
 }
 
-async function runOnce(
-  scenario: Scenario,
-  options: z.output<typeof optionsSchema>,
-): Promise<ScenarioRun> {
+async function runOnce(scenario: Scenario, options: z.output<typeof optionsSchema>): Promise<ScenarioRun> {
   const { seed, noFaults, out, signal, log = () => undefined } = options;
   const { driver, kernel, clock, docker } = options;
   const placement = { driver, kernel, clock, docker };
   await checkDriver(placement);
-  const set = Object.fromEntries(
-    Object.entries(options.set).map(([name, value]) => [name, String(value)]),
-  );
+  const set = Object.fromEntries(Object.entries(options.set).map(([name, value]) => [name, String(value)]));
   const values = resolveParams(scenario, set);
   const plannedRun = await planRun(scenario, { params: set, values, seed }, { driver });
   const interrupts = new Interrupts();

@@ -16,11 +16,7 @@ import { resolveLabDate } from './lab-date.ts';
 import { startLeftoverCheck } from './machine/leftover-check.ts';
 import { choosePlacement, type RunPlacement } from './placement.ts';
 import { readProvenance } from './provenance.ts';
-import {
-  requestFrameCapture,
-  acquireRunDirectory,
-  formatDirectoryTimestamp,
-} from './run-directory.ts';
+import { requestFrameCapture, acquireRunDirectory, formatDirectoryTimestamp } from './run-directory.ts';
 import { readMachineCapacity, type MachineCapacity } from './scheduler.ts';
 
 /** A request to run a plan, or to repeat an earlier run. */
@@ -180,10 +176,7 @@ export function isInvalidatedByHost({ result: { outcome, host } }: FinishedRun):
 }
 
 /** Writes the reports. A write error is returned instead of thrown. */
-export function finishWithReports(
-  directory: string,
-  evaluated: EvaluatedRun,
-): Omit<FinishedRun, 'bug'> {
+export function finishWithReports(directory: string, evaluated: EvaluatedRun): Omit<FinishedRun, 'bug'> {
   const finished = { directory, report: evaluated.report, result: evaluated.result };
   try {
     writeReports(directory, evaluated);

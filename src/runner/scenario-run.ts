@@ -38,11 +38,7 @@ export function toScenarioRun(
   const { verdict, checks, measures } = report;
   const reportPath = findReportPath(directory);
   const summary = renderFailureSummary(report, shortenPath(reportPath, cwd));
-  const findByName = <T extends { readonly name: string }>(
-    noun: string,
-    name: string,
-    items: readonly T[],
-  ): T => {
+  const findByName = <T extends { readonly name: string }>(noun: string, name: string, items: readonly T[]): T => {
     const found = items.find((item) => item.name === name);
     if (found === undefined) throw unknownNameError(noun, name, items);
     if (verdict.outcome === 'pass' || verdict.outcome === 'fail') return found;
@@ -53,26 +49,18 @@ export function toScenarioRun(
     check: (name) => findByName('check', name, checks),
     measure: (name) => {
       const measure = findByName('measure', name, measures);
-      const isPartlyUnknown = result.measures.some(
-        (item) => item.name === name && item.unknownNs > 0,
-      );
+      const isPartlyUnknown = result.measures.some((item) => item.name === name && item.unknownNs > 0);
       return toNumericValue(measure, isPartlyUnknown);
     },
   };
 }
 
-function unknownNameError(
-  noun: string,
-  name: string,
-  items: readonly { readonly name: string }[],
-): ChaosError {
+function unknownNameError(noun: string, name: string, items: readonly { readonly name: string }[]): ChaosError {
   const names = items.map((item) => item.name);
   const quote = (text: string): string => `'${text}'`;
   const hint =
     didYouMean(name, names, quote) ??
-    (names.length === 0
-      ? `it has no ${noun}s`
-      : `available ${noun}s: ${names.map(quote).join(', ')}`);
+    (names.length === 0 ? `it has no ${noun}s` : `available ${noun}s: ${names.map(quote).join(', ')}`);
   return new ChaosError('not-found', `the scenario has no ${noun} '${name}'; ${hint}`, { hint });
 }
 
@@ -82,17 +70,10 @@ function unknownNameError(
  */
 function toNumericValue({ name, value, notes }: ReportMeasure, isPartlyUnknown: boolean): number {
   if (value === null || isPartlyUnknown) {
-    throw new ChaosError(
-      'not-found',
-      `the value of the measure '${name}' is unknown: ${notes.join('; ')}`,
-    );
+    throw new ChaosError('not-found', `the value of the measure '${name}' is unknown: ${notes.join('; ')}`);
   }
   if (typeof value === 'number') return value;
-  throw new ChaosError(
-    'usage',
-    `the measure '${name}' is not a number: its value is ${String(value)}`,
-    {
-      hint: 'read it from `measures` in the result',
-    },
-  );
+  throw new ChaosError('usage', `the measure '${name}' is not a number: its value is ${String(value)}`, {
+    hint: 'read it from `measures` in the result',
+  });
 }

@@ -14,10 +14,7 @@ import { hashRunSources } from './run-sources.ts';
  * Checks whether a stored run was modified after it ended. Describes the first part that differs from its recorded
  * checksum, or returns undefined.
  */
-export async function findStoredRunChange(
-  directory: string,
-  run: RunFile,
-): Promise<string | undefined> {
+export async function findStoredRunChange(directory: string, run: RunFile): Promise<string | undefined> {
   if (await hasChangedLog(directory)) return 'its event log has changed';
   if (run.sources === undefined) return undefined;
   const current = hashRunSources(run, join(directory, 'lab'));
@@ -25,8 +22,7 @@ export async function findStoredRunChange(
   if (run.sources.executables !== undefined && current.executables !== run.sources.executables) {
     return 'the execute permissions in its directory lab/ have changed (zip files and CI artifacts drop them)';
   }
-  if (current.plan !== run.sources.plan)
-    return 'its run.json has changed, or another version of chaos wrote it';
+  if (current.plan !== run.sources.plan) return 'its run.json has changed, or another version of chaos wrote it';
   return undefined;
 }
 
@@ -38,13 +34,8 @@ export function readStoredHostEvents(directory: string): readonly HostEvent[] {
 
 /** Returns true if the event log differs from its recorded checksum, and false if the run recorded none. */
 export async function hasChangedLog(directory: string): Promise<boolean> {
-  const recordedChecksum = readStoredHostEvents(directory).find(
-    (event) => event.type === 'ended',
-  )?.events;
-  return (
-    typeof recordedChecksum === 'string' &&
-    (await computeEventsChecksum(directory)) !== recordedChecksum
-  );
+  const recordedChecksum = readStoredHostEvents(directory).find((event) => event.type === 'ended')?.events;
+  return typeof recordedChecksum === 'string' && (await computeEventsChecksum(directory)) !== recordedChecksum;
 }
 
 /** Returns undefined for a missing log, and for a compressed log that is damaged. */

@@ -42,23 +42,15 @@ export class TrialRuns implements Disposable {
     this.directory = directory;
     makeDirectory(directory);
     if (isRunDirectoryLocked(directory)) {
-      throw new ChaosError(
-        'usage',
-        `another 'chaos why' command is running in ${failure.directory}`,
-        {
-          hint: 'wait for it to finish',
-        },
-      );
+      throw new ChaosError('usage', `another 'chaos why' command is running in ${failure.directory}`, {
+        hint: 'wait for it to finish',
+      });
     }
     const pending = listPendingUndoDirectories(caller.environment);
     if (pending.some((path) => dirname(path) === resolve(directory))) {
-      throw new ChaosError(
-        'usage',
-        `${directory} contains a run whose changes have not been undone yet`,
-        {
-          hint: 'chaos cleanup',
-        },
-      );
+      throw new ChaosError('usage', `${directory} contains a run whose changes have not been undone yet`, {
+        hint: 'chaos cleanup',
+      });
     }
     this.#lock = lockRunDirectory(directory);
     for (const name of readdirSync(directory).filter((entry) => /^\d+$/u.test(entry))) {
@@ -91,9 +83,7 @@ export class TrialRuns implements Disposable {
       isTrial: true,
     };
     const out = join(this.directory, String(++this.#trialCount));
-    const finished = await this.#runner.run(request, this.#caller, out, () =>
-      Promise.resolve(silentProgress),
-    );
+    const finished = await this.#runner.run(request, this.#caller, out, () => Promise.resolve(silentProgress));
     // A CI job that collects every junit.xml below reports/ would treat this one as a result.
     rmSync(join(out, 'junit.xml'), { force: true });
     this.#caller.interrupts.signal.throwIfAborted();

@@ -26,10 +26,7 @@ export const DASHBOARD_FILE = 'index.html';
  * @returns its path, or undefined if there is no page because chaos runs from source
  * @throws ChaosError 'usage' if an index.html exists that chaos did not create
  */
-export function writeDashboard(
-  directory: string,
-  notRun: readonly NotRun[] = [],
-): string | undefined {
+export function writeDashboard(directory: string, notRun: readonly NotRun[] = []): string | undefined {
   const path = join(directory, DASHBOARD_FILE);
   checkCreatedByChaos(path);
   using _lock = lockHistory(directory);
@@ -52,9 +49,7 @@ export function retainInHistory(directory: string, runs: readonly string[]): voi
   using _lock = lockHistory(directory);
   const { expectedLines, storedLines } = findHistory(directory);
   const sharedRecordIds = new Set(storedLines.sharedRecordIds);
-  const removed = expectedLines.filter(
-    ({ run }) => run.isGone !== true && runs.includes(run.directory),
-  );
+  const removed = expectedLines.filter(({ run }) => run.isGone !== true && runs.includes(run.directory));
   appendHistoryLines(
     directory,
     removed.flatMap((line) => serializeRun({ ...line, isKept: true }, sharedRecordIds)),
@@ -67,21 +62,15 @@ function updateHistoryFile(
   { expectedLines, storedLines }: FoundHistory,
   notRun: readonly NotRun[],
 ): void {
-  const added = expectedLines.filter(
-    (line) => !isAlreadyStored(line, storedLines.runs.get(historyKey(line.run))),
-  );
+  const added = expectedLines.filter((line) => !isAlreadyStored(line, storedLines.runs.get(historyKey(line.run))));
   const notRunLines = notRun.map(serializeNotRun);
-  const currentLineCount =
-    expectedLines.length + storedLines.notRun.length + storedLines.otherVersionLines.length;
+  const currentLineCount = expectedLines.length + storedLines.notRun.length + storedLines.otherVersionLines.length;
   const isMostlyOutdated = storedLines.lineCount + added.length > 3 * currentLineCount + 20;
   const keys = new Set(expectedLines.map(({ run }) => historyKey(run)));
   const hasRemovedRuns = [...storedLines.runs.keys()].some((key) => !keys.has(key));
   if (!isMostlyOutdated && !hasRemovedRuns) {
     const sharedRecordIds = new Set(storedLines.sharedRecordIds);
-    appendHistoryLines(directory, [
-      ...added.flatMap((line) => serializeRun(line, sharedRecordIds)),
-      ...notRunLines,
-    ]);
+    appendHistoryLines(directory, [...added.flatMap((line) => serializeRun(line, sharedRecordIds)), ...notRunLines]);
     return;
   }
   const storedNotRunLines = storedLines.notRun.map(serializeNotRun);

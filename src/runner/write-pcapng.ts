@@ -48,19 +48,12 @@ export interface CapturedRun {
  * delivered, and the second pass writes the frames. They may not all fit in memory.
  * @param path the output file, or `-` for standard output
  */
-export function writePcapng(
-  capturedRun: CapturedRun,
-  request: PcapRequest,
-  path: string,
-): PcapSummary {
+export function writePcapng(capturedRun: CapturedRun, request: PcapRequest, path: string): PcapSummary {
   const { run, directory, events } = capturedRun;
   const { topology } = run.plan;
   const originNs = findOriginNs(directory, events);
   const linksById = new Map(topology.links.map((link) => [link.id, link]));
-  const outcomes = new FrameOutcomes(
-    new WireFaultTimeline(events),
-    (id) => linksById.get(id)?.mtu ?? Infinity,
-  );
+  const outcomes = new FrameOutcomes(new WireFaultTimeline(events), (id) => linksById.get(id)?.mtu ?? Infinity);
   const names = new AddressNames(topology);
   const fromNs = request.fromNs ?? (events.some(({ type }) => type === 'ready') ? 0 : -Infinity);
   const source = join(directory, FRAMES_FILE);
@@ -106,17 +99,13 @@ export function writePcapng(
       if (firstInterface === undefined || tNs < fromNs || tNs > request.toNs) continue;
       frames++;
       const [effect] = (comment ?? '').split(':');
-      if (effect !== undefined && effect !== '')
-        affected.set(effect, (affected.get(effect) ?? 0) + 1);
+      if (effect !== undefined && effect !== '') affected.set(effect, (affected.get(effect) ?? 0) + 1);
       // Each frame is recorded when it enters the link and again if it leaves it. A frame from a to b enters at a and
       // leaves at b.
       const isAtB = (record.direction === 'a>b') === record.isLeaving;
       const direction = record.isLeaving ? 'received' : 'sent';
       file.add(
-        encodeFrameBlock(
-          { interface: firstInterface + (isAtB ? 1 : 0), tNs, direction, comment },
-          record.bytes,
-        ),
+        encodeFrameBlock({ interface: firstInterface + (isAtB ? 1 : 0), tNs, direction, comment }, record.bytes),
       );
     }
     return { frameCount: frames, countsByEffect: affected, lost, isComplete: endNs !== undefined };
@@ -162,8 +151,7 @@ class AddressNames {
     if (bytes[12] !== 0x08 || bytes[13] !== 0x06) return;
     const node = this.#nodesByMac.get(Buffer.from(bytes.subarray(22, 28)).toString('hex'));
     const address = bytes.subarray(28, 32).join('.');
-    if (node === undefined || address === '0.0.0.0' || this.#ambiguousAddresses.has(address))
-      return;
+    if (node === undefined || address === '0.0.0.0' || this.#ambiguousAddresses.has(address)) return;
     const knownNode = this.nodesByAddress.get(address);
     if (knownNode === undefined) this.nodesByAddress.set(address, node);
     else if (knownNode !== node) {

@@ -62,8 +62,7 @@ function findFormat(
   const candidates = FORMATS.filter(({ key }) => new RegExp(`\\b${key}["']?\\s*:`, 'u').test(text));
   if (candidates.length === 0 || /^["']?(?:lab|topology)["']?\s*:/mu.test(text)) return undefined;
   const document = readIfYaml(firstDocument(text), file);
-  if (document === undefined || document.has(['topology']) || document.has(['lab']))
-    return undefined;
+  if (document === undefined || document.has(['topology']) || document.has(['lab'])) return undefined;
   const { value } = document;
   const format = candidates.find(({ key, matches }) => isMap(value) && matches(value[key]));
   return format && { format, document };

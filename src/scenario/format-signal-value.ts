@@ -1,9 +1,7 @@
 import type { SignalValue } from './expression/ast.ts';
 
 /** The display units of signals that are stored in another unit (ns, ratios, bit/s). */
-export const DISPLAY_UNITS: Readonly<
-  Record<string, { readonly factor: number; readonly unit: string } | undefined>
-> = {
+export const DISPLAY_UNITS: Readonly<Record<string, { readonly factor: number; readonly unit: string } | undefined>> = {
   duration: { factor: 1e-6, unit: 'ms' },
   ratio: { factor: 100, unit: '%' },
   'bit-rate': { factor: 1e-3, unit: 'kbit/s' },

@@ -33,17 +33,13 @@ export function toYamlTypeName(expected: string): string {
  * Describes the values that a union accepts, such as 'a string or a list'. Returns undefined if any branch failed for a
  * reason other than a wrong type or a wrong address format.
  */
-export function describeAlternatives(
-  branches: readonly (readonly z.core.$ZodIssue[])[],
-): string | undefined {
+export function describeAlternatives(branches: readonly (readonly z.core.$ZodIssue[])[]): string | undefined {
   const names = branches.flat().map((issue) => {
     if (issue.path.length > 0) return undefined;
     if (issue.code === 'invalid_type') return toYamlTypeName(issue.expected);
     return issue.code === 'invalid_format' ? FORMAT_NAMES[issue.format] : undefined;
   });
-  return names.length === 0 || names.includes(undefined)
-    ? undefined
-    : [...new Set(names)].join(' or ');
+  return names.length === 0 || names.includes(undefined) ? undefined : [...new Set(names)].join(' or ');
 }
 
 function formatIssue(issue: RawIssue): string {

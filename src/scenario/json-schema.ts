@@ -18,27 +18,18 @@ export function toJsonSchema(schema: z.ZodType): Record<string, unknown> {
 
 /** Returns the valid keys of the map at `path`, for suggestions. The list is empty if any key is allowed. */
 export function getKeysAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly string[] {
-  return [
-    ...new Set(
-      getSchemasAt(schema, path).flatMap((candidate) => Object.keys(candidate.properties ?? {})),
-    ),
-  ];
+  return [...new Set(getSchemasAt(schema, path).flatMap((candidate) => Object.keys(candidate.properties ?? {})))];
 }
 
 /** Returns the documentation of the key at `path`, if the schema has any. */
-export function getDescriptionAt(
-  schema: z.ZodType,
-  path: readonly PropertyKey[],
-): string | undefined {
-  return getSchemasAt(schema, path).find((candidate) => candidate.description !== undefined)
-    ?.description;
+export function getDescriptionAt(schema: z.ZodType, path: readonly PropertyKey[]): string | undefined {
+  return getSchemasAt(schema, path).find((candidate) => candidate.description !== undefined)?.description;
 }
 
 function getSchemasAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly JsonSchemaNode[] {
   const root = toJsonSchema(schema) as JsonSchemaNode;
   let candidates = flattenBranches(root);
-  for (const segment of path)
-    candidates = candidates.flatMap((candidate) => getChildSchemas(candidate, segment));
+  for (const segment of path) candidates = candidates.flatMap((candidate) => getChildSchemas(candidate, segment));
   return candidates;
 }
 

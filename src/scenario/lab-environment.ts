@@ -11,22 +11,15 @@ import type { Scenario } from './read-scenario.ts';
  * must be read with these variables before the plan is made.
  * @throws ChaosError 'invalid', or 'usage' for an invalid `set`
  */
-export function labEnvironment(
-  scenario: Scenario,
-  set: ParamOverrides = {},
-): Record<string, string> {
+export function labEnvironment(scenario: Scenario, set: ParamOverrides = {}): Record<string, string> {
   return renderLabSection(scenario, 'env', set, (text, params) => {
     if (!text.includes('$')) return text;
     const value = evaluateParamText(text, params);
     if (typeof value !== 'object') return String(value);
     if (value.dimension === 'count') return String(value.value);
-    throw new ExpressionError(
-      0,
-      'a lab variable must be a plain number, so this value needs a target unit',
-      {
-        hint: `for example, write '${text} in s'`,
-      },
-    );
+    throw new ExpressionError(0, 'a lab variable must be a plain number, so this value needs a target unit', {
+      hint: `for example, write '${text} in s'`,
+    });
   });
 }
 
@@ -35,10 +28,7 @@ export function labEnvironment(
  * that a version can be swept like any other value.
  * @throws ChaosError 'invalid', or 'usage' for an invalid `set`
  */
-export function resolveLabImages(
-  scenario: Scenario,
-  set: ParamOverrides = {},
-): Record<string, string> {
+export function resolveLabImages(scenario: Scenario, set: ParamOverrides = {}): Record<string, string> {
   return renderLabSection(scenario, 'images', set, (template, params) =>
     template.replaceAll(/\$([A-Za-z_][\w-]*)/g, (match, name: string, offset: number) => {
       const value = params.get(name);

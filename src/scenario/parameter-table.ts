@@ -11,10 +11,7 @@ export function formatParameterTable(schema: z.ZodType): readonly string[] {
   );
 }
 
-export function formatMarkdownRows(
-  head: readonly string[],
-  rows: readonly (readonly string[])[],
-): readonly string[] {
+export function formatMarkdownRows(head: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
   const line = (cells: readonly string[]): string =>
     `| ${cells.map((text) => text.replaceAll('|', '\\|')).join(' | ')} |`;
   return [line(head), line(head.map(() => '---')), ...rows.map(line)];
@@ -45,16 +42,9 @@ function listParameters(schema: unknown, prefix = ''): readonly ParameterRow[] {
     const name = prefix + key;
     const about = property.description ?? '';
     if (property.not !== undefined) return [{ name, value: 'not allowed', about }];
-    const maps = [property, ...(property.anyOf ?? [])].filter(
-      (item) => item.properties !== undefined,
-    );
-    const value = [...new Set([property, ...(property.anyOf ?? [])].map(describeValue))].filter(
-      (text) => text !== '',
-    );
-    return [
-      { name, value: value.join(' or '), about },
-      ...maps.flatMap((map) => listParameters(map, `${name}.`)),
-    ];
+    const maps = [property, ...(property.anyOf ?? [])].filter((item) => item.properties !== undefined);
+    const value = [...new Set([property, ...(property.anyOf ?? [])].map(describeValue))].filter((text) => text !== '');
+    return [{ name, value: value.join(' or '), about }, ...maps.flatMap((map) => listParameters(map, `${name}.`))];
   });
 }
 

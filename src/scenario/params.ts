@@ -5,12 +5,7 @@ import { parseExpression } from './expression/parse.ts';
 import type { ParamValue } from './expression/scope.ts';
 import { didYouMean, suggestName } from './suggest-name.ts';
 import { ProblemCollector } from './problem-collector.ts';
-import {
-  dimensionExamples,
-  formatQuantity,
-  convertToUnit,
-  parseQuantity,
-} from './quantity-format.ts';
+import { dimensionExamples, formatQuantity, convertToUnit, parseQuantity } from './quantity-format.ts';
 import type { Scenario } from './read-scenario.ts';
 import type { ParamData } from './schema.ts';
 import type { YamlDocument, YamlPath } from './yaml.ts';
@@ -79,16 +74,9 @@ const ESCAPED_DOLLAR = /\$\$(?=[\w{(?#@])/g;
  * Substitutes parameters in the value at `path`. Every string that contains `$name` is evaluated as an expression. `$$`
  * is a literal dollar sign, for example for a shell variable.
  */
-export function substituteParams(
-  problems: ProblemCollector,
-  path: YamlPath,
-  value: unknown,
-  params: Params,
-): unknown {
+export function substituteParams(problems: ProblemCollector, path: YamlPath, value: unknown, params: Params): unknown {
   if (typeof value === 'string') {
-    const bracedMatch = [...value.matchAll(BRACED_REFERENCE)].find(([, name = '']) =>
-      params.has(name),
-    );
+    const bracedMatch = [...value.matchAll(BRACED_REFERENCE)].find(([, name = '']) => params.has(name));
     if (bracedMatch !== undefined) {
       const [text, name = ''] = bracedMatch;
       const hint = `write $${name} for the parameter, or $${text} for a shell variable`;
@@ -103,10 +91,7 @@ export function substituteParams(
   }
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [
-      key,
-      substituteParams(problems, [...path, key], item, params),
-    ]),
+    Object.entries(value).map(([key, item]) => [key, substituteParams(problems, [...path, key], item, params)]),
   );
 }
 
@@ -153,11 +138,7 @@ function evaluateWithHints(text: string, params: Params): ParamValue {
   }
 }
 
-function parseDefault(
-  problems: ProblemCollector,
-  path: YamlPath,
-  data: ParamData,
-): ParamValue | undefined {
+function parseDefault(problems: ProblemCollector, path: YamlPath, data: ParamData): ParamValue | undefined {
   const hasDefaultKey = problems.document.has([...path, 'default']);
   const valuePath = hasDefaultKey ? [...path, 'default'] : path;
   const value = problems.attempt(valuePath, () =>
@@ -172,20 +153,12 @@ function parseDefault(
     const hasNoUnit = typeof value === 'object' && value.dimension === 'count';
     if (hasNoUnit && typeof limit === 'object' && limit.dimension !== 'count') {
       const expected = dimensionExamples[limit.dimension];
-      problems.add(
-        valuePath,
-        `the default ${data.default} needs a unit, because '${bound}' has one`,
-        {
-          expected,
-        },
-      );
+      problems.add(valuePath, `the default ${data.default} needs a unit, because '${bound}' has one`, {
+        expected,
+      });
       return undefined;
     }
-    if (
-      typeof value !== 'object' ||
-      typeof limit !== 'object' ||
-      limit.dimension !== value.dimension
-    ) {
+    if (typeof value !== 'object' || typeof limit !== 'object' || limit.dimension !== value.dimension) {
       const expected = typeof value === 'object' ? dimensionExamples[value.dimension] : undefined;
       problems.add([...path, bound], `'${bound}' must have the same type as the default`, {
         expected,
@@ -219,29 +192,20 @@ function validateParam(data: ParamData, value: ParamValue): string | undefined {
   }
   const defaultValue = parseValue(data.default);
   if (typeof defaultValue !== 'object' || typeof value !== 'object') {
-    if (typeof defaultValue === typeof value || (mayBeVersion(defaultValue) && mayBeVersion(value)))
-      return undefined;
-    if (typeof defaultValue === 'object')
-      return `expected ${dimensionExamples[defaultValue.dimension]}`;
+    if (typeof defaultValue === typeof value || (mayBeVersion(defaultValue) && mayBeVersion(value))) return undefined;
+    if (typeof defaultValue === 'object') return `expected ${dimensionExamples[defaultValue.dimension]}`;
     return typeof defaultValue === 'boolean' ? 'expected true or false' : 'expected a string';
   }
-  if (defaultValue.dimension !== value.dimension)
-    return `expected ${dimensionExamples[defaultValue.dimension]}`;
-  const [min, max] = [data.min, data.max].map((text) =>
-    text === undefined ? undefined : parseValue(text),
-  );
-  if (typeof min === 'object' && value.value < min.value)
-    return `must be at least ${formatQuantity(min)}`;
-  if (typeof max === 'object' && value.value > max.value)
-    return `must be at most ${formatQuantity(max)}`;
+  if (defaultValue.dimension !== value.dimension) return `expected ${dimensionExamples[defaultValue.dimension]}`;
+  const [min, max] = [data.min, data.max].map((text) => (text === undefined ? undefined : parseValue(text)));
+  if (typeof min === 'object' && value.value < min.value) return `must be at least ${formatQuantity(min)}`;
+  if (typeof max === 'object' && value.value > max.value) return `must be at most ${formatQuantity(max)}`;
   return undefined;
 }
 
 function unknownParamError(name: string, known: readonly string[]): ChaosError {
   const hint =
     didYouMean(name, known) ??
-    (known.length > 0
-      ? `available parameters: ${known.join(', ')}`
-      : 'this scenario declares no parameters');
+    (known.length > 0 ? `available parameters: ${known.join(', ')}` : 'this scenario declares no parameters');
   return new ChaosError('usage', `the scenario has no parameter '${name}'`, { hint });
 }

@@ -64,11 +64,7 @@ export class ProblemCollector {
       return body();
     } catch (error) {
       if (error instanceof ExpressionError) this.addExpressionError(path, error);
-      else if (
-        error instanceof ChaosError &&
-        error.code === 'invalid' &&
-        error.problems.length === 0
-      ) {
+      else if (error instanceof ChaosError && error.code === 'invalid' && error.problems.length === 0) {
         this.add(path, error.message, { hint: error.hint });
       } else throw error;
       return undefined;

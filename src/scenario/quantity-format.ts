@@ -127,8 +127,7 @@ const durationParts = /(\d+(?:\.\d+)?)(ns|us|ms|s|m|h|d)/gy;
 export function parseQuantity(text: string): Quantity {
   const parts = numberWithSuffix.exec(text);
   if (/^\.\d/u.test(text)) throw invalidQuantityError(text, `write 0${text}`);
-  if (parts === null)
-    throw invalidQuantityError(text, 'expected a number with a unit, such as 20ms or 30%');
+  if (parts === null) throw invalidQuantityError(text, 'expected a number with a unit, such as 20ms or 30%');
   const [, digits = '', suffix = ''] = parts;
   if (suffix === '%') return toQuantity(text, 'ratio', Number(`${digits}e-2`));
   const unitDefinition = Object.hasOwn(units, suffix) ? units[suffix] : undefined;
@@ -140,33 +139,20 @@ export function parseQuantity(text: string): Quantity {
   const comma = /^,(\d+)\s*(.*)$/su.exec(suffix);
   if (comma !== null) {
     const [, decimals = '', rest = ''] = comma;
-    throw invalidQuantityError(
-      text,
-      getDecimalCommaHint(digits, decimals, findCanonicalUnit(rest) ?? rest),
-    );
+    throw invalidQuantityError(text, getDecimalCommaHint(digits, decimals, findCanonicalUnit(rest) ?? rest));
   }
   const spacedUnit = /^\s/u.test(suffix) ? findCanonicalUnit(suffix.trim()) : undefined;
   if (spacedUnit !== undefined) {
-    throw invalidQuantityError(
-      text,
-      `no space is allowed between a number and its unit; write ${digits}${spacedUnit}`,
-    );
+    throw invalidQuantityError(text, `no space is allowed between a number and its unit; write ${digits}${spacedUnit}`);
   }
   const withoutSpaces = text.replaceAll(/\s/gu, '');
   if (withoutSpaces !== text && parseCompoundDuration(withoutSpaces) !== undefined) {
-    throw invalidQuantityError(
-      text,
-      `no space is allowed inside a quantity; write ${withoutSpaces}`,
-    );
+    throw invalidQuantityError(text, `no space is allowed inside a quantity; write ${withoutSpaces}`);
   }
   if (suffix.startsWith(':')) throw invalidQuantityError(text, CLOCK_FORMAT_HINT);
   const reason = `'${suffix}' is not a unit`;
-  if (canonical !== undefined)
-    throw invalidQuantityError(text, `${reason}; write ${digits}${canonical}`);
-  throw invalidQuantityError(
-    text,
-    `${reason}; valid units: ns us ms s m h d, %, bit kbit mbit gbit, /s k/s, B kB KiB`,
-  );
+  if (canonical !== undefined) throw invalidQuantityError(text, `${reason}; write ${digits}${canonical}`);
+  throw invalidQuantityError(text, `${reason}; valid units: ns us ms s m h d, %, bit kbit mbit gbit, /s k/s, B kB KiB`);
 }
 
 /** The hint for a duration in clock format, such as `1:30`, which could mean minutes or hours. */
@@ -189,10 +175,7 @@ function parseCompoundDuration(text: string): number | undefined {
   for (const match of text.matchAll(durationParts)) {
     const factor = units[match[2] ?? '']?.factor ?? 0;
     if (factor >= lastFactor) {
-      throw invalidQuantityError(
-        text,
-        'order the units from largest to smallest and use each only once, as in 1m30s',
-      );
+      throw invalidQuantityError(text, 'order the units from largest to smallest and use each only once, as in 1m30s');
     }
     lastFactor = factor;
     sum += parseScaled(match[1] ?? '0', factor);
@@ -204,8 +187,7 @@ function parseCompoundDuration(text: string): number | undefined {
 /** Durations, sizes and bit rates must be integers in their canonical unit. All values must be below 2^53. */
 function toQuantity(text: string, dimension: Dimension, value: number): Quantity {
   if (value > Number.MAX_SAFE_INTEGER) throw invalidQuantityError(text, 'the value is too large');
-  const mustBeInteger =
-    dimension === 'duration' || dimension === 'size' || dimension === 'bit-rate';
+  const mustBeInteger = dimension === 'duration' || dimension === 'size' || dimension === 'bit-rate';
   if (!mustBeInteger) return { dimension, value, text };
   const rounded = Math.round(value);
   // Allow the floating-point error of 0.1ms * 1e6, but not a real fraction such as 0.5ns.
@@ -224,24 +206,14 @@ function invalidQuantityError(text: string, reason: string): ChaosError {
  * Converts a quantity to a plain number in `unitName` (`s`, `ms`, `%`, `kbit`, ...).
  * @throws ChaosError 'invalid'
  */
-export function convertToUnit(
-  quantity: Pick<Quantity, 'dimension' | 'value'>,
-  unitName: string,
-): number {
+export function convertToUnit(quantity: Pick<Quantity, 'dimension' | 'value'>, unitName: string): number {
   const unitDefinition =
-    unitName === '%'
-      ? unit('ratio', 0.01)
-      : Object.hasOwn(units, unitName)
-        ? units[unitName]
-        : undefined;
+    unitName === '%' ? unit('ratio', 0.01) : Object.hasOwn(units, unitName) ? units[unitName] : undefined;
   if (unitDefinition === undefined || unitName === '') {
     throw invalidQuantityError(unitName, 'unknown unit');
   }
   if (unitDefinition.dimension !== quantity.dimension) {
-    throw invalidQuantityError(
-      unitName,
-      `this unit does not apply to ${dimensionExamples[quantity.dimension]}`,
-    );
+    throw invalidQuantityError(unitName, `this unit does not apply to ${dimensionExamples[quantity.dimension]}`);
   }
   return Number(formatScaled(quantity.value, unitDefinition.factor));
 }

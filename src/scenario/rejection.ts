@@ -18,8 +18,7 @@ export interface ParamRejection {
  * A rejection as returned by a fault, observer or probe plug-in. Third-party plug-ins may use `refusal` instead of
  * `message`.
  */
-export type ParamRejectionDetails =
-  ParamRejection | (Omit<ParamRejection, 'message'> & { readonly refusal: string });
+export type ParamRejectionDetails = ParamRejection | (Omit<ParamRejection, 'message'> & { readonly refusal: string });
 /** A plain string is a message about all parameters. */
 export type ParamRejectionInput = ParamRejectionDetails | string;
 

@@ -26,12 +26,7 @@ function findIntendedStepKey(key: string): string | undefined {
 export function checkScenarioRules(data: ScenarioData, problems: ProblemCollector): void {
   for (const section of ['observe', 'probes'] as const) {
     for (const [id, kinds] of Object.entries(data[section] ?? {})) {
-      requireOneKind(
-        problems,
-        [section, id],
-        Object.keys(kinds),
-        section === 'observe' ? 'observer' : 'probe',
-      );
+      requireOneKind(problems, [section, id], Object.keys(kinds), section === 'observe' ? 'observer' : 'probe');
     }
   }
   for (const id of Object.keys(data.probes ?? {})) {
@@ -60,10 +55,7 @@ export function checkScenarioRules(data: ScenarioData, problems: ProblemCollecto
   }
   for (const section of ['observe', 'probes'] as const) {
     if (guards.size === 0 || data[section]?.['guard'] === undefined) continue;
-    problems.addAtKey(
-      [section, 'guard'],
-      "the name 'guard' is reserved for guard signals (guard.NAME)",
-    );
+    problems.addAtKey([section, 'guard'], "the name 'guard' is reserved for guard signals (guard.NAME)");
   }
   const names = new Set<string>();
   for (const [index, expect] of (data.expect ?? []).entries()) {
@@ -93,8 +85,7 @@ function checkStep(problems: ProblemCollector, path: YamlPath, rawStep: StepData
   for (const [index, fault] of (step.faults ?? []).entries()) {
     requireOneKind(problems, [...path, 'faults', index], Object.keys(fault), 'fault');
   }
-  if (step.act === undefined)
-    requireExactlyOne(problems, path, step, ['for', 'until'], 'the step has no duration');
+  if (step.act === undefined) requireExactlyOne(problems, path, step, ['for', 'until'], 'the step has no duration');
   else
     forbidKeys(
       problems,
@@ -118,11 +109,7 @@ function checkStep(problems: ProblemCollector, path: YamlPath, rawStep: StepData
  * Reports a step that has more than one fault or action.
  * @param presentKeys The step's fault and action keys.
  */
-export function rejectMultipleFaults(
-  problems: ProblemCollector,
-  path: YamlPath,
-  presentKeys: readonly string[],
-): void {
+export function rejectMultipleFaults(problems: ProblemCollector, path: YamlPath, presentKeys: readonly string[]): void {
   const [first = '', second] = presentKeys;
   if (second === undefined) return;
   problems.addAtKey([...path, second], `a step cannot have both '${first}' and '${second}'`, {
@@ -141,20 +128,13 @@ function checkMeasure(problems: ProblemCollector, path: YamlPath, measure: Measu
       });
     }
   } else if (measure.value === undefined) {
-    forbidKeys(
-      problems,
-      path,
-      measure,
-      ['at'],
-      "only 'value' uses 'at'; other measures use 'during'",
-    );
+    forbidKeys(problems, path, measure, ['at'], "only 'value' uses 'at'; other measures use 'during'");
   } else if (measure.at === undefined && measure.of === undefined) {
     problems.add(path, "'value' needs 'at' with a point in time", {
       expected: 'at: STEP.end or at: run.end',
     });
   }
-  if (measure.value !== undefined)
-    forbidKeys(problems, path, measure, ['during'], "'value' uses 'at'");
+  if (measure.value !== undefined) forbidKeys(problems, path, measure, ['during'], "'value' uses 'at'");
 }
 
 function checkExpectation(problems: ProblemCollector, path: YamlPath, expect: ExpectData): void {
@@ -173,26 +153,16 @@ function checkExpectation(problems: ProblemCollector, path: YamlPath, expect: Ex
     .filter((key) => !allowedKeys.includes(key));
   forbidKeys(problems, path, expect, forbiddenKeys, `'${form}' accepts ${allowedKeys.join(', ')}`);
   const requiredKeys =
-    form === 'eventually' || form === 'back'
-      ? (['of', 'within'] as const)
-      : form === 'that'
-        ? (['at'] as const)
-        : [];
+    form === 'eventually' || form === 'back' ? (['of', 'within'] as const) : form === 'that' ? (['at'] as const) : [];
   for (const key of requiredKeys) {
     if (expect[key] === undefined) {
-      const expected =
-        key === 'within' ? 'a duration such as 5s' : 'a point in time such as STEP.end';
+      const expected = key === 'within' ? 'a duration such as 5s' : 'a point in time such as STEP.end';
       problems.add([...path, form], `'${form}' needs '${key}'`, { expected });
     }
   }
 }
 
-function requireOneKind(
-  problems: ProblemCollector,
-  path: YamlPath,
-  keys: readonly string[],
-  noun: string,
-): void {
+function requireOneKind(problems: ProblemCollector, path: YamlPath, keys: readonly string[], noun: string): void {
   const second = keys[1];
   if (keys.length === 0) problems.add(path, `the ${noun} kind is missing`);
   if (second !== undefined) {
@@ -215,11 +185,7 @@ function requireExactlyOne<K extends string>(
   const expected = `exactly one of ${keys.join(', ')}`;
   if (first === undefined) problems.add(path, missingMessage, { expected });
   if (second !== undefined) {
-    problems.addAtKey(
-      [...path, second],
-      `'${String(first)}' and '${second}' cannot be used together`,
-      { expected },
-    );
+    problems.addAtKey([...path, second], `'${String(first)}' and '${second}' cannot be used together`, { expected });
   }
   return first;
 }

@@ -10,17 +10,7 @@ import {
   windowField,
 } from './schema-fields.ts';
 
-export const measureForms = [
-  'time',
-  'count',
-  'longest',
-  'value',
-  'p50',
-  'p99',
-  'min',
-  'max',
-  'convergence',
-] as const;
+export const measureForms = ['time', 'count', 'longest', 'value', 'p50', 'p99', 'min', 'max', 'convergence'] as const;
 export const expectForms = ['always', 'back', 'eventually', 'never', 'that'] as const;
 
 /** The direction in which a measure improves. `chaos gate` needs it if it cannot be derived from the measure. */
@@ -75,38 +65,23 @@ export interface ExpectData {
 export const measureSchema: z.ZodType<MeasureData> = z
   .strictObject({
     time: conditionField.optional().describe('the total time for which the condition was true'),
-    count: valueField
-      .optional()
-      .describe('how often the condition became true, or how often the value changed'),
-    longest: conditionField
-      .optional()
-      .describe('the longest period for which the condition was true'),
+    count: valueField.optional().describe('how often the condition became true, or how often the value changed'),
+    longest: conditionField.optional().describe('the longest period for which the condition was true'),
     value: valueField.optional().describe("the value of the expression at the time given by 'at'"),
-    p50: valueField
-      .optional()
-      .describe("the median over time; for a probe's latency, over its packets or requests"),
+    p50: valueField.optional().describe("the median over time; for a probe's latency, over its packets or requests"),
     p99: valueField
       .optional()
-      .describe(
-        "the 99th percentile over time; for a probe's latency, over its packets or requests",
-      ),
+      .describe("the 99th percentile over time; for a probe's latency, over its packets or requests"),
     min: valueField.optional().describe('the lowest value'),
     max: valueField.optional().describe('the highest value'),
-    convergence: z
-      .string()
-      .optional()
-      .describe('the convergence time, as seen by this path probe or routes observer'),
+    convergence: z.string().optional().describe('the convergence time, as seen by this path probe or routes observer'),
     during: windowField.optional().describe('the time window to measure; default: run'),
     at: timePointField.optional().describe('for value: when to read it'),
-    of: timePointField
-      .optional()
-      .describe('for convergence: the start or end of a step, such as cut.start'),
+    of: timePointField.optional().describe('for convergence: the start or end of a step, such as cut.start'),
     better: z
       .enum(betterDirections)
       .optional()
-      .describe(
-        'which direction is an improvement, for compare and gate; default: derived from the signals',
-      ),
+      .describe('which direction is an improvement, for compare and gate; default: derived from the signals'),
     about: z.string().optional(),
     only: onlyField.optional(),
   })
@@ -114,16 +89,10 @@ export const measureSchema: z.ZodType<MeasureData> = z
 
 export const expectSchema: z.ZodType<ExpectData> = z
   .strictObject({
-    name: z
-      .string()
-      .min(1)
-      .optional()
-      .describe('the name of the check in reports; default: its form and condition'),
+    name: z.string().min(1).optional().describe('the name of the check in reports; default: its form and condition'),
     formerly: oneOrMore(z.string().min(1, 'a former name must not be empty'))
       .optional()
-      .describe(
-        'earlier names of this check, so that runs stored under these names still match it',
-      ),
+      .describe('earlier names of this check, so that runs stored under these names still match it'),
     always: conditionField
       .optional()
       .describe('the condition must be true throughout the window, except as the budget allows'),
@@ -134,16 +103,10 @@ export const expectSchema: z.ZodType<ExpectData> = z
       ),
     eventually: conditionField
       .optional()
-      .describe(
-        'the condition must become true in time (see of and within), and stay true for the hold time',
-      ),
+      .describe('the condition must become true in time (see of and within), and stay true for the hold time'),
     never: conditionField.optional().describe('the condition must be false throughout the window'),
-    that: conditionField
-      .optional()
-      .describe('the condition must be true at one point in time (see at)'),
-    during: windowField
-      .optional()
-      .describe('for always and never: the time window to check; default: run'),
+    that: conditionField.optional().describe('the condition must be true at one point in time (see at)'),
+    during: windowField.optional().describe('for always and never: the time window to check; default: run'),
     budget: z
       .strictObject({
         longest: durationField.optional(),
@@ -158,11 +121,7 @@ export const expectSchema: z.ZodType<ExpectData> = z
       .optional()
       .describe('for back (default: 1s) and eventually: how long the condition must stay true'),
     at: timePointField.optional().describe('for that: when to check the condition'),
-    known: z
-      .string()
-      .min(1)
-      .optional()
-      .describe('marks the check as an expected failure, and gives the reason'),
+    known: z.string().min(1).optional().describe('marks the check as an expected failure, and gives the reason'),
     only: onlyField.optional(),
   })
   .describe('exactly one of always, back, eventually, never, that');

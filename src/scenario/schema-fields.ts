@@ -6,11 +6,7 @@ import { USER_ERROR_MESSAGES } from './issue-messages.ts';
  * Adds an "expected ..." issue for an invalid or missing `input`. For a missing input, the code that reports the issue
  * adds the key name.
  */
-export function addExpectedValueIssue(
-  context: z.RefinementCtx,
-  input: unknown,
-  expected: string,
-): void {
+export function addExpectedValueIssue(context: z.RefinementCtx, input: unknown, expected: string): void {
   const message = `expected ${expected}`;
   context.addIssue(
     input === undefined
@@ -41,30 +37,15 @@ function expressionField(description: string, example: string): z.ZodType<string
 /** For example `gw.masters <= 1 and not users-a.ok`. */
 export const conditionField: z.ZodType<string> = expressionField('a condition', 'gw.masters <= 1');
 /** The expression of a measure that reads a value. */
-export const valueField: z.ZodType<string> = expressionField(
-  'an expression over signals',
-  'gw.masters',
-);
+export const valueField: z.ZodType<string> = expressionField('an expression over signals', 'gw.masters');
 /** For example `bursts + 20s`. */
-export const timePointField: z.ZodType<string> = expressionField(
-  'a point in time',
-  'STEP + 20s, STEP.start, 20s',
-);
+export const timePointField: z.ZodType<string> = expressionField('a point in time', 'STEP + 20s, STEP.start, 20s');
 /** For example `4 * $advert`. */
-export const durationField: z.ZodType<string> = expressionField(
-  'a duration',
-  '20ms or 4 * $advert',
-);
+export const durationField: z.ZodType<string> = expressionField('a duration', '20ms or 4 * $advert');
 /** For example `bursts + 10s` or `each step`. */
-export const windowField: z.ZodType<string> = expressionField(
-  'a window',
-  'run, STEP + 10s, each step',
-);
+export const windowField: z.ZodType<string> = expressionField('a window', 'run, STEP + 10s, each step');
 /** For example `lossy` (a variant) or `$loss > 10%`. */
-export const onlyField: z.ZodType<string> = expressionField(
-  'a variant name or a condition',
-  '$loss > 10%',
-);
+export const onlyField: z.ZodType<string> = expressionField('a variant name or a condition', '$loss > 10%');
 /** A plain number, or an expression of parameters that yields one. */
 export const countField: z.ZodType<string> = expressionField('a plain number', '5 or $n');
 
@@ -88,11 +69,9 @@ export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]>
 }
 
 /** A name that can be used in expressions: a letter or `_`, followed by letters, digits, `_` and `-`. */
-export const identifierField: z.ZodType<string> = z
-  .string()
-  .regex(/^[A-Za-z_][A-Za-z0-9_]*(?:-[A-Za-z0-9_]+)*$/, {
-    error: "a name must start with a letter or '_', and contain only letters, digits, '_' and '-'",
-  });
+export const identifierField: z.ZodType<string> = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*(?:-[A-Za-z0-9_]+)*$/, {
+  error: "a name must start with a letter or '_', and contain only letters, digits, '_' and '-'",
+});
 
 /** Accepts any YAML scalar as a parameter value, and yields its text. */
 export const paramValueField: z.ZodType<string> = z

@@ -40,8 +40,7 @@ export function addUnknownKey(
     return;
   }
   problems.addAtKey(path, `unknown key '${key}'`, {
-    expected:
-      validKeys.length > 0 && validKeys.length <= 24 ? `one of ${validKeys.join(', ')}` : undefined,
+    expected: validKeys.length > 0 && validKeys.length <= 24 ? `one of ${validKeys.join(', ')}` : undefined,
     hint,
     ...suggestKey(key, validKeys),
   });
@@ -58,12 +57,7 @@ class IssueReporter {
   readonly #schema: z.ZodType;
   readonly #extraKeys: readonly string[];
 
-  constructor(
-    problems: ProblemCollector,
-    base: YamlPath,
-    schema: z.ZodType,
-    extraKeys: readonly string[],
-  ) {
+  constructor(problems: ProblemCollector, base: YamlPath, schema: z.ZodType, extraKeys: readonly string[]) {
     this.#problems = problems;
     this.#basePath = base;
     this.#schema = schema;
@@ -71,12 +65,9 @@ class IssueReporter {
   }
 
   addAll(issues: readonly SchemaIssue[], subPath: readonly PropertyKey[]): void {
-    const toPathKey = (path: readonly PropertyKey[]): string =>
-      JSON.stringify(path.map(normalizeKey));
+    const toPathKey = (path: readonly PropertyKey[]): string => JSON.stringify(path.map(normalizeKey));
     const unknownKeyPaths = issues.flatMap((issue) =>
-      issue.code === 'unrecognized_keys'
-        ? issue.keys.map((key) => toPathKey([...issue.path, key]))
-        : [],
+      issue.code === 'unrecognized_keys' ? issue.keys.map((key) => toPathKey([...issue.path, key])) : [],
     );
     for (const issue of issues) {
       // A key that is misspelled as `At-Most` or `at_most` is not also reported as missing.
@@ -133,10 +124,7 @@ class IssueReporter {
    * Reports the issues of the union branch that the author most likely meant. That is the first branch with an issue
    * inside the value, or else the first branch that accepted the value's type.
    */
-  #addUnionIssue(
-    issue: Extract<SchemaIssue, { code: 'invalid_union' }>,
-    subPath: readonly PropertyKey[],
-  ): void {
+  #addUnionIssue(issue: Extract<SchemaIssue, { code: 'invalid_union' }>, subPath: readonly PropertyKey[]): void {
     const isAddress = issue.errors.flat().every(({ code }) => code === 'invalid_format');
     const formats = isAddress ? describeAlternatives(issue.errors) : undefined;
     if (formats !== undefined) {
@@ -156,9 +144,7 @@ class IssueReporter {
     }
     const types = issue.errors
       .flat()
-      .flatMap((branchIssue) =>
-        'expected' in branchIssue ? [toYamlTypeName(branchIssue.expected)] : [],
-      );
+      .flatMap((branchIssue) => ('expected' in branchIssue ? [toYamlTypeName(branchIssue.expected)] : []));
     this.#addTypeProblem([...this.#basePath, ...subPath], [...new Set(types)]);
   }
 

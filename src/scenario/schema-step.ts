@@ -129,12 +129,8 @@ const stepShape = {
   flap: z
     .strictObject({ on: durationField, off: durationField })
     .optional()
-    .describe(
-      "repeatedly activate the fault for 'on' and clear it for 'off'; it is cleared at the end",
-    ),
-  times: countField
-    .optional()
-    .describe('the number of repetitions; their windows are id[1], id[2], ...'),
+    .describe("repeatedly activate the fault for 'on' and clear it for 'off'; it is cleared at the end"),
+  times: countField.optional().describe('the number of repetitions; their windows are id[1], id[2], ...'),
   every: durationField.optional().describe('the interval between the starts of two repetitions'),
   faults: z
     .array(z.record(z.string(), z.unknown()))
@@ -143,30 +139,21 @@ const stepShape = {
     .describe('several faults that start and end together'),
   act: z
     .strictObject({
-      argv: z
-        .array(z.string())
-        .min(1)
-        .describe('the program and its arguments, run without a shell'),
+      argv: z.array(z.string()).min(1).describe('the program and its arguments, run without a shell'),
       as: z.string().describe('the node that runs the command'),
       rc: z.int().min(0).max(255).optional().describe('the expected exit code (default 0)'),
       within: durationField
         .optional()
-        .describe(
-          'the timeout, after which the command is killed and the action fails (default 1m)',
-        ),
+        .describe('the timeout, after which the command is killed and the action fails (default 1m)'),
     })
     .optional()
     .describe('an operator action: runs a command, which chaos does not undo'),
   guard: z
     .strictObject({
-      name: identifierField
-        .optional()
-        .describe('the name in the signal guard.<name> (default: the step id)'),
+      name: identifierField.optional().describe('the name in the signal guard.<name> (default: the step id)'),
       when: oneOrMore(conditionField),
       for: durationField.optional().describe('how long the condition must stay true'),
-      then: z
-        .enum(['heal', 'stop'])
-        .describe('heal: end this step; stop: end all steps and start no more'),
+      then: z.enum(['heal', 'stop']).describe('heal: end this step; stop: end all steps and start no more'),
     })
     .optional()
     .describe('a safety limit that ends the step early when a condition is true'),

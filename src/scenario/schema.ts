@@ -165,9 +165,7 @@ const answerSchema: z.ZodType<readonly AnswerData[]> = z
       "the answer to the question in 'about': a sentence with {measure} placeholders, or a list in which the first entry with a true 'when' is used",
   })
   .transform((input): unknown =>
-    (Array.isArray(input) ? (input as unknown[]) : [input]).map((item) =>
-      isMap(item) ? item : { say: item },
-    ),
+    (Array.isArray(input) ? (input as unknown[]) : [input]).map((item) => (isMap(item) ? item : { say: item })),
   )
   .pipe(z.array(answerMapSchema).min(1));
 
@@ -187,12 +185,8 @@ const labSchema: z.ZodType<string | LabData | AttachData> = z
     'the path of the lab file (a containerlab topology), relative to this file; or {attach: NAME} for an existing containerlab lab',
   );
 
-const kindEntrySchema: z.ZodType<Readonly<Record<string, unknown>>> = z.record(
-  z.string(),
-  z.unknown(),
-);
-const namedMap = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> =>
-  z.record(identifierField, value);
+const kindEntrySchema: z.ZodType<Readonly<Record<string, unknown>>> = z.record(z.string(), z.unknown());
+const namedMap = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> => z.record(identifierField, value);
 
 /**
  * The schema of a scenario file. The parameters of faults, observers and probes are validated later, when the plan is
@@ -205,10 +199,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
       error:
         "a scenario name may contain only letters, digits, '.', '_' and '-', because it is used in directory names",
     })
-    .max(
-      100,
-      'a scenario name may have at most 100 characters, because it is used in directory names',
-    )
+    .max(100, 'a scenario name may have at most 100 characters, because it is used in directory names')
     .describe('the scenario name, used for runs and test cases'),
   about: z.string().optional().describe('the question that this scenario answers'),
   lab: labSchema,
@@ -232,9 +223,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
       that: oneOrMore(conditionField),
     })
     .optional()
-    .describe(
-      'conditions that must be true before the first fault; t = 0 is when the lab is ready',
-    ),
+    .describe('conditions that must be true before the first fault; t = 0 is when the lab is ready'),
   timeline: z.array(stepSchema).optional().describe('the steps that inject faults or run actions'),
   recovery: z
     .union([
@@ -246,20 +235,13 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
       }),
     ])
     .optional()
-    .describe(
-      'how long to keep observing after the last fault: a duration, or {until: ready, at-most: 90s}',
-    ),
+    .describe('how long to keep observing after the last fault: a duration, or {until: ready, at-most: 90s}'),
   settled: oneOrMore(conditionField)
     .optional()
     .describe('conditions that must be true at the end of the run (default: the ready conditions)'),
   answer: answerSchema.optional(),
-  measure: namedMap(measureSchema)
-    .optional()
-    .describe('values to measure and report; they do not pass or fail'),
-  expect: z
-    .array(expectSchema)
-    .optional()
-    .describe('the checks; each one passes, fails or is inconclusive'),
+  measure: namedMap(measureSchema).optional().describe('values to measure and report; they do not pass or fail'),
+  expect: z.array(expectSchema).optional().describe('the checks; each one passes, fails or is inconclusive'),
   'may-exit': mayExitSchema.optional(),
   variants: namedMap(
     z.strictObject({
@@ -271,9 +253,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   sweep: z
     .record(z.string(), z.unknown())
     .optional()
-    .describe(
-      'a list or range of values per parameter, and seeds: 1..20; every combination is run',
-    ),
+    .describe('a list or range of values per parameter, and seeds: 1..20; every combination is run'),
   compare: z.unknown().optional(),
   tags: z.array(z.string()).optional(),
   needs: z
@@ -281,9 +261,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
       netem: z.boolean().optional(),
       memory: size({ min: MEGABYTE, max: MAX_MEMORY_BYTES })
         .optional()
-        .describe(
-          'the total memory that the nodes need, if it exceeds the estimate for their images',
-        ),
+        .describe('the total memory that the nodes need, if it exceeds the estimate for their images'),
       images: z.array(z.string()).optional(),
     })
     .optional(),

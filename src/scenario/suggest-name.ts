@@ -8,9 +8,7 @@ export function suggestName(word: string, candidates: Iterable<string>): string 
     const maxDistance = Math.max(1, Math.floor(Math.max(input.length, name.length) / 3));
     // An abbreviation (`carrier` for `carrier-loss`) is closer than its edit distance suggests.
     const distance =
-      input.length >= 3 && (name.startsWith(input) || input.startsWith(name))
-        ? 0.5
-        : editDistance(input, name);
+      input.length >= 3 && (name.startsWith(input) || input.startsWith(name)) ? 0.5 : editDistance(input, name);
     if (distance <= maxDistance && distance < bestDistance) {
       best = candidate;
       bestDistance = distance;
@@ -37,9 +35,7 @@ function editDistance(a: string, b: string): number {
     const row = [i];
     for (let j = 1; j <= b.length; j++) {
       const same = a[i - 1] === b[j - 1];
-      const edit =
-        1 +
-        Math.min(previousRow[j] ?? 0, row[j - 1] ?? 0, (previousRow[j - 1] ?? 0) - (same ? 1 : 0));
+      const edit = 1 + Math.min(previousRow[j] ?? 0, row[j - 1] ?? 0, (previousRow[j - 1] ?? 0) - (same ? 1 : 0));
       const swapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
       row.push(swapped ? Math.min(edit, (rowBeforePrevious[j - 2] ?? 0) + 1) : edit);
     }

@@ -3,13 +3,7 @@ import { parseRange } from './expression/parse.ts';
 import { ExpressionError } from './expression/expression-error.ts';
 import type { ParamValue } from './expression/scope.ts';
 import { suggestName } from './suggest-name.ts';
-import {
-  getSourceText,
-  formatParamValue,
-  readParam,
-  resolveParams,
-  type Params,
-} from './params.ts';
+import { getSourceText, formatParamValue, readParam, resolveParams, type Params } from './params.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import { formatQuantity } from './quantity-format.ts';
 import type { Scenario } from './read-scenario.ts';
@@ -57,10 +51,7 @@ export function expandSweep(scenario: Scenario, options: SweepOptions = {}): rea
   const seeds = options.seeds === undefined ? fileSeeds : parseSeeds(options.seeds, 'usage');
   const size = axes.reduce((product, [, axisValues]) => product * axisValues.length, seeds.length);
   if (size > MAX_SWEEP_RUNS) {
-    throw new ChaosError(
-      'usage',
-      `the sweep has too many runs: ${String(size)} (limit ${String(MAX_SWEEP_RUNS)})`,
-    );
+    throw new ChaosError('usage', `the sweep has too many runs: ${String(size)} (limit ${String(MAX_SWEEP_RUNS)})`);
   }
   let points: Omit<SweepCell, 'seed'>[] = [{ params: { ...set }, values }];
   for (const [name, axisValues] of axes) {
@@ -84,10 +75,7 @@ export function parseSeeds(text: string, code: 'invalid' | 'usage' = 'invalid'):
     const from = Number(match?.[1]);
     const to = Number(match?.[2] ?? match?.[1]);
     if (match === null || !Number.isSafeInteger(from) || !Number.isSafeInteger(to) || to < from) {
-      throw new ChaosError(
-        code,
-        `invalid seeds '${text}'; expected 1..20, 1,5,9 or 7, with each seed below 2^53`,
-      );
+      throw new ChaosError(code, `invalid seeds '${text}'; expected 1..20, 1,5,9 or 7, with each seed below 2^53`);
     }
     if (to - from >= MAX_SWEEP_RUNS) throw new ChaosError(code, `'${part}': too many seeds`);
     return Array.from({ length: to - from + 1 }, (_, i) => from + i);
@@ -167,20 +155,12 @@ interface SweepRange {
   readonly step: string;
 }
 
-function readRange(
-  problems: ProblemCollector,
-  path: YamlPath,
-  input: unknown,
-): SweepRange | undefined {
+function readRange(problems: ProblemCollector, path: YamlPath, input: unknown): SweepRange | undefined {
   const expected = 'a list [10%, 30%], a range 1..5, or {from: 10%, to: 50%, step: 10%}';
   if (typeof input === 'string') {
     const range = problems.attempt(path, () => parseRange(input));
     if (range === undefined) return undefined;
-    if (
-      range.from.type !== 'quantity' ||
-      range.to.type !== 'quantity' ||
-      range.from.dimension !== 'count'
-    ) {
+    if (range.from.type !== 'quantity' || range.to.type !== 'quantity' || range.from.dimension !== 'count') {
       problems.addExpressionError(
         path,
         new ExpressionError(0, 'a range of values with units needs a step', { expected }),

@@ -1,12 +1,7 @@
 import { z } from 'zod';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Dimension, Quantity } from './quantity.ts';
-import {
-  dimensionExamples,
-  formatDuration,
-  formatQuantity,
-  parseQuantity,
-} from './quantity-format.ts';
+import { dimensionExamples, formatDuration, formatQuantity, parseQuantity } from './quantity-format.ts';
 import { addExpectedValueIssue } from './schema-fields.ts';
 
 export { formatDuration, formatQuantity, parseQuantity };
@@ -59,8 +54,7 @@ export function count(bounds: QuantityBounds = {}): z.ZodType<number> {
     .transform((input, context) => {
       const value = resolveQuantity(input, 'count', context);
       if (value === undefined) return z.NEVER;
-      if (!Number.isInteger(value))
-        return addError(context, `${String(value)} is not a whole number`);
+      if (!Number.isInteger(value)) return addError(context, `${String(value)} is not a whole number`);
       return checkBounds(value, 'count', bounds, context);
     });
 }
@@ -98,11 +92,7 @@ const EDITOR_PATTERNS: Readonly<Record<Dimension, string>> = {
   count: '^\\d+(\\.\\d+)?$|\\$',
 };
 
-function resolveQuantity(
-  input: unknown,
-  dimension: Dimension,
-  context: z.RefinementCtx,
-): number | undefined {
+function resolveQuantity(input: unknown, dimension: Dimension, context: z.RefinementCtx): number | undefined {
   const expected = dimensionExamples[dimension];
   const found = readInput(input, context, expected);
   if (found === undefined) return undefined;
@@ -116,11 +106,7 @@ function resolveQuantity(
 }
 
 /** Accepts a YAML string, a bare number, or a quantity that the plan computed from parameters. */
-function readInput(
-  input: unknown,
-  context: z.RefinementCtx,
-  expected: string,
-): Quantity | undefined {
+function readInput(input: unknown, context: z.RefinementCtx, expected: string): Quantity | undefined {
   if (typeof input === 'number') return { dimension: 'count', value: input, text: String(input) };
   if (isQuantity(input)) return input;
   if (typeof input !== 'string') {
@@ -147,18 +133,11 @@ function describeInput(input: unknown): string {
   return typeof input === 'boolean' ? String(input) : 'a map';
 }
 
-function checkBounds(
-  value: number,
-  dimension: Dimension,
-  bounds: QuantityBounds,
-  context: z.RefinementCtx,
-): number {
+function checkBounds(value: number, dimension: Dimension, bounds: QuantityBounds, context: z.RefinementCtx): number {
   const { min = 0, max = Infinity } = bounds;
   const format = (n: number): string => formatQuantity({ dimension, value: n });
-  if (value < min)
-    return addError(context, `${format(value)} is too small (minimum ${format(min)})`);
-  if (value > max)
-    return addError(context, `${format(value)} is too large (maximum ${format(max)})`);
+  if (value < min) return addError(context, `${format(value)} is too small (minimum ${format(min)})`);
+  if (value > max) return addError(context, `${format(value)} is too large (maximum ${format(max)})`);
   return value;
 }
 

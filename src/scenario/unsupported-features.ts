@@ -18,8 +18,7 @@ export function rejectUnsupportedFeatures(scenario: Scenario): void {
   for (const [name, measure] of Object.entries(data.measure ?? {})) {
     if (measure.of !== undefined && measure.convergence === undefined)
       report(['measure', name, 'of'], "'of' in a measure other than 'convergence'");
-    if (isVariantName(measure.only))
-      report(['measure', name, 'only'], "'only' with a variant name");
+    if (isVariantName(measure.only)) report(['measure', name, 'only'], "'only' with a variant name");
   }
   for (const [index, expect] of (data.expect ?? []).entries()) {
     if (isVariantName(expect.only)) report(['expect', index, 'only'], "'only' with a variant name");
@@ -35,7 +34,5 @@ export function rejectUnsupportedFeatures(scenario: Scenario): void {
  * such as `$loss > 10%`.
  */
 function isVariantName(only: string | undefined): boolean {
-  return (
-    only !== undefined && /^[A-Za-z_][\w-]*$/.test(only.trim()) && !/^(?:true|false)$/.test(only)
-  );
+  return only !== undefined && /^[A-Za-z_][\w-]*$/.test(only.trim()) && !/^(?:true|false)$/.test(only);
 }

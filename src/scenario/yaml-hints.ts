@@ -12,19 +12,14 @@ const QUOTE_HINT = 'put the whole value in quotes';
  * Rewrites an error from the YAML library as a message that names the likely mistake, such as an expression that needs
  * quotes.
  */
-export function explainSyntaxError(
-  text: string,
-  offset: number,
-  reason: string,
-): YamlErrorExplanation {
+export function explainSyntaxError(text: string, offset: number, reason: string): YamlErrorExplanation {
   const character = text[offset] ?? '';
   const lineStart = text.lastIndexOf('\n', offset - 1) + 1;
   const textBeforeError = text.slice(lineStart, offset);
   const dashProblem = explainDashWithoutSpace(text, lineStart);
   if (dashProblem !== undefined) return dashProblem;
   if (/^unexpected end of the stream|^deficient indentation/.test(reason)) {
-    const openOffset =
-      findUnclosedQuote(text.slice(0, offset)) ?? findUnclosedBracket(text.slice(0, offset));
+    const openOffset = findUnclosedQuote(text.slice(0, offset)) ?? findUnclosedBracket(text.slice(0, offset));
     if (openOffset !== undefined) {
       return { offset: openOffset, message: `this '${text[openOffset] ?? ''}' is never closed` };
     }
@@ -47,10 +42,7 @@ export function explainSyntaxError(
     const word = /[^\s,[\]{}:]*$/.exec(textBeforeError)?.[0] ?? '';
     const colonProblem = explainColonWithoutSpace(text, lineStart);
     if (colonProblem !== undefined) return colonProblem;
-    if (
-      findUnclosedBracket(text.slice(0, offset)) !== undefined &&
-      /\S\s+\S+$/.test(textBeforeError.slice(-200))
-    ) {
+    if (findUnclosedBracket(text.slice(0, offset)) !== undefined && /\S\s+\S+$/.test(textBeforeError.slice(-200))) {
       return {
         offset: offset - word.length,
         message: `YAML reads '${word}' as a key, but the comma before it is missing`,
@@ -91,15 +83,10 @@ export function explainSyntaxError(
 }
 
 /** YAML reads `-id: a` as a key instead of a list item. Checks this line and the previous one. */
-function explainDashWithoutSpace(
-  text: string,
-  lineStart: number,
-): YamlErrorExplanation | undefined {
+function explainDashWithoutSpace(text: string, lineStart: number): YamlErrorExplanation | undefined {
   const previousLineStart = text.lastIndexOf('\n', lineStart - 2) + 1;
   for (const start of [lineStart, previousLineStart]) {
-    const match = /^([ \t]*)-([A-Za-z_][\w-]*:(?:[ \t][^\r\n]*)?)(?=[\r\n]|$)/u.exec(
-      text.slice(start),
-    );
+    const match = /^([ \t]*)-([A-Za-z_][\w-]*:(?:[ \t][^\r\n]*)?)(?=[\r\n]|$)/u.exec(text.slice(start));
     if (match === null) continue;
     const [, indent = '', entry = ''] = match;
     return {
@@ -112,10 +99,7 @@ function explainDashWithoutSpace(
 }
 
 /** YAML reads `name:two-nodes` on the previous line as a string that continues on this line. */
-function explainColonWithoutSpace(
-  text: string,
-  lineStart: number,
-): YamlErrorExplanation | undefined {
+function explainColonWithoutSpace(text: string, lineStart: number): YamlErrorExplanation | undefined {
   const precedingText = text.slice(0, Math.max(0, lineStart - 1));
   const start = precedingText.lastIndexOf('\n') + 1;
   const match = /^(\s*(?:- +)?)([A-Za-z_][\w-]*)(?::(?=[^ \t/])|([：﹕]))(.*)$/u.exec(
@@ -173,8 +157,7 @@ export function explainValue(text: string, node: YamlNode): string | undefined {
 export function explainKey(text: string, key: string, keyOffset: number): string | undefined {
   const after = text.slice(keyOffset + key.length);
   if (!/^\s*[,}\]]/.test(after) || !text.startsWith(key, keyOffset)) return undefined;
-  if (/^[^:]*:\S/.test(key))
-    return `a key needs a space after its colon: '${key.replace(':', ': ')}'`;
+  if (/^[^:]*:\S/.test(key)) return `a key needs a space after its colon: '${key.replace(':', ': ')}'`;
   return `inside { }, a comma ends an unquoted value, so YAML reads '${key}' as a separate key; ${QUOTE_HINT}`;
 }
 

@@ -50,10 +50,7 @@ const INTEGER_PATTERN = /^[-+]?\d+$|^0o[0-7]+$|^0x[\da-fA-F]+$/;
 const FLOAT_PATTERN = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
 
 /** Applies the core schema of YAML 1.2.2 (§10.3.2): null, booleans and numbers. Anything else is a string. */
-export function resolvePlainScalar(
-  text: string,
-  yaml11Booleans: boolean,
-): string | number | boolean | null {
+export function resolvePlainScalar(text: string, yaml11Booleans: boolean): string | number | boolean | null {
   if (/^(?:|~|null|Null|NULL)$/.test(text)) return null;
   if (/^(?:true|True|TRUE)$/.test(text)) return true;
   if (/^(?:false|False|FALSE)$/.test(text)) return false;

@@ -62,10 +62,7 @@ class YamlTreeBuilder {
     if (this.#eventIndex < this.#events.length) {
       this.#eventIndex += 1;
       const { offset } = this.#readNode(false, 0);
-      throw new YamlParseError(
-        offset,
-        'a second YAML document starts here, but a file may contain only one',
-      );
+      throw new YamlParseError(offset, 'a second YAML document starts here, but a file may contain only one');
     }
     return root;
   }
@@ -128,10 +125,7 @@ class YamlTreeBuilder {
       const existing = mapping.entries.get(name);
       if (existing !== undefined && !existing.merged) {
         const line = this.#text.slice(0, existing.keyOffset).split(/\r\n|\n|\r/u).length;
-        throw new YamlParseError(
-          key.offset,
-          `duplicate key '${name}' (first used on line ${String(line)})`,
-        );
+        throw new YamlParseError(key.offset, `duplicate key '${name}' (first used on line ${String(line)})`);
       }
       mapping.entries.set(name, { ...value, keyOffset: key.offset, merged: false });
     }
@@ -180,8 +174,7 @@ class YamlTreeBuilder {
     const offset = start - 1;
     const anchor = this.#anchors.get(name);
     if (anchor === undefined) {
-      const hint =
-        "quote a value that starts with *, or define the anchor '&name' before the alias";
+      const hint = "quote a value that starts with *, or define the anchor '&name' before the alias";
       throw new YamlParseError(
         offset,
         `YAML reads '*${name}' as an alias, but the anchor '${name}' is not defined`,
@@ -189,10 +182,7 @@ class YamlTreeBuilder {
       );
     }
     if (anchor.node === undefined) {
-      throw new YamlParseError(
-        offset,
-        `circular alias: '*${name}' is used inside the value that it refers to`,
-      );
+      throw new YamlParseError(offset, `circular alias: '*${name}' is used inside the value that it refers to`);
     }
     this.#countExpansion(this.#sizeOf(anchor.node), offset);
     return { offset, node: anchor.node };
@@ -211,16 +201,13 @@ class YamlTreeBuilder {
     const empty = event.valueStart < 0;
     const text = empty ? '' : getScalarValue(this.#text, event);
     const plain = event.style === SCALAR_STYLE.PLAIN;
-    const quoted =
-      event.style === SCALAR_STYLE.SINGLE_QUOTED || event.style === SCALAR_STYLE.DOUBLE_QUOTED;
+    const quoted = event.style === SCALAR_STYLE.SINGLE_QUOTED || event.style === SCALAR_STYLE.DOUBLE_QUOTED;
     const offset = empty ? fallbackOffset : event.valueStart - (quoted ? 1 : 0);
     // The operating system ends commands, names, paths and variables at a NUL character, so the rest of the string
     // would be silently lost.
-    if (text.includes('\0'))
-      throw new YamlParseError(offset, 'a string cannot contain a NUL character');
+    if (text.includes('\0')) throw new YamlParseError(offset, 'a string cannot contain a NUL character');
     const tag = this.#checkTag(event, ['!!str', '!!int', '!!float', '!!bool', '!!null']);
-    const resolved =
-      plain && tag !== '!!str' ? resolvePlainScalar(text, this.#options.yaml11Booleans) : text;
+    const resolved = plain && tag !== '!!str' ? resolvePlainScalar(text, this.#options.yaml11Booleans) : text;
     const { valueStart, valueEnd } = event;
     const node: YamlScalar = {
       type: 'scalar',
@@ -234,23 +221,14 @@ class YamlTreeBuilder {
     return this.#finishNode(node, offset, anchor, 1, false);
   }
 
-  #registerAnchor(event: {
-    readonly anchorStart: number;
-    readonly anchorEnd: number;
-  }): YamlAnchor | undefined {
+  #registerAnchor(event: { readonly anchorStart: number; readonly anchorEnd: number }): YamlAnchor | undefined {
     if (event.anchorStart < 0) return undefined;
     const anchor: YamlAnchor = { node: undefined };
     this.#anchors.set(this.#text.slice(event.anchorStart, event.anchorEnd), anchor);
     return anchor;
   }
 
-  #finishNode(
-    node: YamlNode,
-    offset: number,
-    anchor: YamlAnchor | undefined,
-    size: number,
-    pop = true,
-  ): YamlNodeRef {
+  #finishNode(node: YamlNode, offset: number, anchor: YamlAnchor | undefined, size: number, pop = true): YamlNodeRef {
     if (pop) this.#eventIndex += 1;
     if (anchor !== undefined) anchor.node = node;
     this.#nodeCounts.set(node, size);

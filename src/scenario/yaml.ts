@@ -55,12 +55,7 @@ export interface YamlDocument {
  * @throws ChaosError 'invalid' with a position
  */
 export function readYaml(text: string, file: string, options: YamlOptions = {}): YamlDocument {
-  const {
-    maxBytes = 16 * 2 ** 20,
-    maxExpansion = 500_000,
-    yaml11Booleans = false,
-    merge,
-  } = options;
+  const { maxBytes = 16 * 2 ** 20, maxExpansion = 500_000, yaml11Booleans = false, merge } = options;
   const source = text.startsWith('\uFEFF') ? text.slice(1) : text;
   const lines = new LineIndex(source, file);
   if (source.length > maxBytes) {
@@ -74,14 +69,9 @@ export function readYaml(text: string, file: string, options: YamlOptions = {}):
     const root = parseYamlTree(source, { maxExpansion, yaml11Booleans, keepMerges });
     return new TreeDocument(lines, merge === undefined ? root : merge(root));
   } catch (error) {
-    if (error instanceof YamlParseError)
-      throw yamlError(lines.getPosition(error.offset), error.message, error.hint);
+    if (error instanceof YamlParseError) throw yamlError(lines.getPosition(error.offset), error.message, error.hint);
     if (!(error instanceof YAMLException)) throw error;
-    const { offset, message, hint } = explainSyntaxError(
-      source,
-      error.mark?.position ?? 0,
-      error.reason,
-    );
+    const { offset, message, hint } = explainSyntaxError(source, error.mark?.position ?? 0, error.reason);
     throw yamlError(lines.getPosition(offset), message, hint);
   }
 }
@@ -197,9 +187,7 @@ function toValue(node: YamlNode, cache: Map<YamlNode, unknown>): unknown {
   const value =
     node.type === 'sequence'
       ? node.items.map((item) => toValue(item.node, cache))
-      : Object.fromEntries(
-          [...node.entries].map(([key, entry]) => [key, toValue(entry.node, cache)]),
-        );
+      : Object.fromEntries([...node.entries].map(([key, entry]) => [key, toValue(entry.node, cache)]));
   cache.set(node, value);
   return value;
 }

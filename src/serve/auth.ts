@@ -18,10 +18,7 @@ export function tokensEqual(candidate: string, token: string): boolean {
  * attacker's page resolves its own domain to this server and so becomes same-origin with it. An IP address cannot be
  * rebound.
  */
-export function isAllowedHostHeader(
-  host: string | undefined,
-  allowedHostNames: readonly string[],
-): boolean {
+export function isAllowedHostHeader(host: string | undefined, allowedHostNames: readonly string[]): boolean {
   const name = /^(\[[^\]]+\]|[^:]+)(?::\d*)?$/u.exec(host ?? '')?.[1]?.toLowerCase();
   if (name === undefined) return false;
   return isIP(name.replace(/^\[(.*)\]$/u, '$1')) !== 0 || allowedHostNames.includes(name);

@@ -5,12 +5,7 @@ export const POLICY_SEARCH_BYTES = 4096;
 const HASH_SOURCE_PATTERN = /'sha256-[A-Za-z0-9+/]{43}='/gu;
 
 /** Denies everything that is not explicitly allowed, and forbids framing. */
-const DENY_ALL = [
-  "default-src 'none'",
-  "base-uri 'none'",
-  "form-action 'none'",
-  "frame-ancestors 'none'",
-];
+const DENY_ALL = ["default-src 'none'", "base-uri 'none'", "form-action 'none'", "frame-ancestors 'none'"];
 
 /** The policy for text and data files. */
 export const DATA_FILE_POLICY = [...DENY_ALL, 'sandbox'].join('; ');
@@ -31,9 +26,7 @@ export function buildRenderedPagePolicy(head: string): string {
 }
 
 function getInlineSourceDirectives(head: string): readonly string[] {
-  const declaredPolicy = /<meta http-equiv="Content-Security-Policy" content="([^"]*)">/u.exec(
-    head,
-  )?.[1];
+  const declaredPolicy = /<meta http-equiv="Content-Security-Policy" content="([^"]*)">/u.exec(head)?.[1];
   const findHashes = (directive: string): readonly string[] => {
     const part = declaredPolicy?.split(';').find((text) => text.trim().startsWith(`${directive} `));
     return part?.match(HASH_SOURCE_PATTERN) ?? [];

@@ -7,10 +7,7 @@ const REASON = 'the run is still in progress';
  * Adapts a report for a run in progress. A check that passes so far may still fail, and a slow host or an ineffective
  * fault may still invalidate the run. The report therefore shows no pass and no answer.
  */
-export function toInProgressReport(
-  report: Report,
-  { unknown }: Pick<RunResult, 'unknown'>,
-): Report {
+export function toInProgressReport(report: Report, { unknown }: Pick<RunResult, 'unknown'>): Report {
   return {
     ...report,
     verdict: {

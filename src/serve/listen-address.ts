@@ -19,18 +19,11 @@ const LOOPBACK = ['127.0.0.1', '::1'];
  * @param listen ADDRESS[:PORT]. An IPv6 address with a port is in brackets.
  * @throws ChaosError 'usage'
  */
-export function parseServeListenAddress(
-  listen: string | undefined,
-  port: string | undefined,
-): ServeListenAddress {
-  if (listen === undefined)
-    return { hosts: LOOPBACK, port: parsePort(port, '--port'), isPublic: false };
+export function parseServeListenAddress(listen: string | undefined, port: string | undefined): ServeListenAddress {
+  if (listen === undefined) return { hosts: LOOPBACK, port: parsePort(port, '--port'), isPublic: false };
   const { host, portText } = splitAddress(listen);
   if (portText !== undefined && port !== undefined) {
-    throw new ChaosError(
-      'usage',
-      `--listen ${listen} already has a port, so --port cannot be used`,
-    );
+    throw new ChaosError('usage', `--listen ${listen} already has a port, so --port cannot be used`);
   }
   const portNumber = parsePort(portText ?? port, portText === undefined ? '--port' : '--listen');
   const hosts = host === 'localhost' ? LOOPBACK : [host];
@@ -39,8 +32,7 @@ export function parseServeListenAddress(
 
 function splitAddress(listen: string): { readonly host: string; readonly portText?: string } {
   if (isIP(listen) !== 0) return { host: listen };
-  const [, inBrackets, name, portText] =
-    /^(?:\[([^\]]+)\]|([A-Za-z0-9._-]+))(?::([^:/]*))?$/u.exec(listen) ?? [];
+  const [, inBrackets, name, portText] = /^(?:\[([^\]]+)\]|([A-Za-z0-9._-]+))(?::([^:/]*))?$/u.exec(listen) ?? [];
   const host = inBrackets ?? name;
   const isPort = name !== undefined && /^\d+$/u.test(name);
   if (host === undefined || isPort || (inBrackets !== undefined && isIP(inBrackets) !== 6)) {

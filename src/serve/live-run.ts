@@ -55,9 +55,7 @@ export class LiveRun {
   }
 
   #readNewEvents(): void {
-    const file = readOrDefault(undefined, () =>
-      openSync(join(this.#directory, 'events.ndjson'), 'r'),
-    );
+    const file = readOrDefault(undefined, () => openSync(join(this.#directory, 'events.ndjson'), 'r'));
     // The log does not exist until the lab is ready.
     if (file === undefined) return;
     try {

@@ -7,10 +7,7 @@ import { join } from 'node:path';
  * open file, so a link that is created concurrently is caught too.
  * @returns undefined if the file does not exist or may not be read
  */
-export async function openFileWithin(
-  root: string,
-  pathSegments: readonly string[],
-): Promise<FileHandle | undefined> {
+export async function openFileWithin(root: string, pathSegments: readonly string[]): Promise<FileHandle | undefined> {
   const path = join(realpathSync(root), ...pathSegments);
   let file: FileHandle;
   try {

@@ -24,8 +24,7 @@ export class ServedPageCache {
 
   /** Returns the newest available page, or undefined if the first render is still in progress. */
   async get(): Promise<ServedPage | undefined> {
-    if (this.#cachedPage !== undefined && performance.now() < this.#nextRefreshMs)
-      return this.#cachedPage;
+    if (this.#cachedPage !== undefined && performance.now() < this.#nextRefreshMs) return this.#cachedPage;
     this.#pendingRender ??= this.#refresh().finally(() => {
       this.#pendingRender = undefined;
     });
@@ -37,8 +36,7 @@ export class ServedPageCache {
     const startMs = performance.now();
     const rendered = await this.#render(this.#cachedPage?.version ?? null);
     const endMs = performance.now();
-    this.#nextRefreshMs =
-      endMs + Math.max(MIN_REFRESH_INTERVAL_MS, PAUSE_TO_WORK_RATIO * (endMs - startMs));
+    this.#nextRefreshMs = endMs + Math.max(MIN_REFRESH_INTERVAL_MS, PAUSE_TO_WORK_RATIO * (endMs - startMs));
     this.#cachedPage = rendered ?? this.#cachedPage;
     if (this.#cachedPage === undefined) throw new Error('no page was rendered');
     return this.#cachedPage;

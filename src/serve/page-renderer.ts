@@ -9,12 +9,7 @@ import { renderHtmlPage, type PageAssets } from '../report/html/html-page.ts';
 import { formatMs } from '../report/format-values.ts';
 import { createReportRenderers, type EvaluatedRun } from '../report/render-reports.ts';
 import { isRunDirectory } from '../runner/bound/bound-entries.ts';
-import {
-  HISTORY_FILE,
-  readHistoryLines,
-  type HistoryLines,
-  type HistoryRunLine,
-} from '../runner/history-file.ts';
+import { HISTORY_FILE, readHistoryLines, type HistoryLines, type HistoryRunLine } from '../runner/history-file.ts';
 import { evaluateRunDirectory, readPageAssets } from '../runner/evaluate-run-directory.ts';
 import { findHistory, toLiveHistory } from '../runner/read-history.ts';
 import { isRunDirectoryLocked } from '../runner/run-directory.ts';
@@ -107,16 +102,14 @@ export class ServedPageRenderer {
 
   #getLiveRun(relativePath: string): LiveRun {
     const cached = this.#liveRuns.get(relativePath);
-    const run =
-      cached?.run.isSameRun() === true ? cached.run : new LiveRun(join(this.#root, relativePath));
+    const run = cached?.run.isSameRun() === true ? cached.run : new LiveRun(join(this.#root, relativePath));
     this.#liveRuns.set(relativePath, { run, seenMs: performance.now() });
     return run;
   }
 
   #evictIdleRuns(): void {
     const cutoffMs = performance.now() - EVICT_AFTER_MS;
-    for (const [relativePath, { seenMs }] of this.#liveRuns)
-      if (seenMs < cutoffMs) this.#liveRuns.delete(relativePath);
+    for (const [relativePath, { seenMs }] of this.#liveRuns) if (seenMs < cutoffMs) this.#liveRuns.delete(relativePath);
   }
 }
 
@@ -127,17 +120,10 @@ export class ServedPageRenderer {
  */
 function readPreviousDashboard(root: string): ServedPage | undefined {
   const page = readPageAssets('history');
-  const text = readOrDefault(undefined, () =>
-    readFileSync(join(root, SERVED_PAGE_FILES.index), 'utf8'),
-  );
+  const text = readOrDefault(undefined, () => readFileSync(join(root, SERVED_PAGE_FILES.index), 'utf8'));
   if (text === undefined || page === undefined || !text.includes(page.script)) return undefined;
-  const data: unknown = JSON.parse(
-    new TextDecoder().decode(extractEmbeddedData(new TextEncoder().encode(text))),
-  );
-  const html = renderHtmlPage(
-    { title: 'chaos', data, noscriptHtml: '' },
-    loadLiveAssets('history'),
-  );
+  const data: unknown = JSON.parse(new TextDecoder().decode(extractEmbeddedData(new TextEncoder().encode(text))));
+  const html = renderHtmlPage({ title: 'chaos', data, noscriptHtml: '' }, loadLiveAssets('history'));
   return createServedPage(html, {
     version: 'earlier',
     isLive: true,
@@ -160,15 +146,11 @@ function hashVersion(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
-type ServedPageMetadata = Omit<ServedPage, 'html' | 'running'> &
-  Partial<Pick<ServedPage, 'running'>>;
+type ServedPageMetadata = Omit<ServedPage, 'html' | 'running'> & Partial<Pick<ServedPage, 'running'>>;
 
 function createServedPage(html: string, metadata: ServedPageMetadata): ServedPage {
   // Embed the version, so that the page does not fetch the same data again.
-  const versionedHtml = html.replace(
-    '<html lang="en">',
-    `<html lang="en" data-version="${metadata.version}">`,
-  );
+  const versionedHtml = html.replace('<html lang="en">', `<html lang="en" data-version="${metadata.version}">`);
   return { running: [], ...metadata, html: new TextEncoder().encode(versionedHtml) };
 }
 

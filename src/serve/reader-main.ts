@@ -9,8 +9,7 @@ const renderer = new ServedPageRenderer(workerData as string);
 
 function handleRequest({ id, run, version }: RenderRequest): RenderResponse {
   try {
-    const renderedPage =
-      run === null ? renderer.renderDashboard(version) : renderer.renderRun(run, version);
+    const renderedPage = run === null ? renderer.renderDashboard(version) : renderer.renderRun(run, version);
     return { id, document: renderedPage ?? null };
   } catch (error) {
     const code = error instanceof ChaosError ? error.code : 'bug';

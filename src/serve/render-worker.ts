@@ -38,8 +38,7 @@ export class RenderWorker implements AsyncDisposable {
       const pending = this.#pending.get(response.id);
       this.#pending.delete(response.id);
       if ('document' in response) pending?.resolve(response.document);
-      else
-        pending?.reject(new ChaosError(response.error.code as ErrorCode, response.error.message));
+      else pending?.reject(new ChaosError(response.error.code as ErrorCode, response.error.message));
     });
     const failPending = (error: Error): void => {
       if (this.#worker === worker) this.#worker = undefined;

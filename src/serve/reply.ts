@@ -73,8 +73,7 @@ export function sendNotice(
 ): void {
   const body = renderHtmlDocument({
     title: text,
-    style:
-      'body{font:1rem/1.5 system-ui,sans-serif;max-width:40rem;margin:20vh auto;padding:0 1.5rem}',
+    style: 'body{font:1rem/1.5 system-ui,sans-serif;max-width:40rem;margin:20vh auto;padding:0 1.5rem}',
     body: `<main><h1>${escapeMarkupAndQuotes(text)}</h1><p>${escapeMarkupAndQuotes(hint)}</p></main>`,
   });
   const policy = DATA_FILE_POLICY.replace("default-src 'none'", "default-src 'none'; style-src 'unsafe-inline'"); // prettier-ignore

@@ -35,10 +35,7 @@ export function toUrlPath(segments: readonly string[]): string {
  * @param relativePath the run directory, relative to the served directory
  */
 export function getReportUrlPath(relativePath: string): string {
-  return toUrlPath([
-    ...relativePath.split('/').filter((name) => name !== ''),
-    SERVED_PAGE_FILES.page,
-  ]);
+  return toUrlPath([...relativePath.split('/').filter((name) => name !== ''), SERVED_PAGE_FILES.page]);
 }
 
 function splitOnce(text: string, separator: string): readonly string[] {

@@ -1,11 +1,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import {
-  POLICY_SEARCH_BYTES,
-  buildStoredPagePolicy,
-  DATA_FILE_POLICY,
-} from './content-security-policy.ts';
+import { POLICY_SEARCH_BYTES, buildStoredPagePolicy, DATA_FILE_POLICY } from './content-security-policy.ts';
 import { writeResponseHead } from './reply.ts';
 
 /** Streams a file from a run directory, with backpressure. Supports ETag validation and HEAD requests. */
@@ -22,9 +18,7 @@ export async function sendRunFile(
     response.end();
     return;
   }
-  const policy = type.startsWith('text/html')
-    ? buildStoredPagePolicy(await readHead(file))
-    : DATA_FILE_POLICY;
+  const policy = type.startsWith('text/html') ? buildStoredPagePolicy(await readHead(file)) : DATA_FILE_POLICY;
   writeResponseHead(response, { contentType: type, contentSecurityPolicy: policy, headers }, size);
   if (request.method === 'HEAD' || size === 0) {
     response.end();
@@ -35,11 +29,6 @@ export async function sendRunFile(
 }
 
 async function readHead(file: FileHandle): Promise<string> {
-  const { buffer, bytesRead } = await file.read(
-    Buffer.alloc(POLICY_SEARCH_BYTES),
-    0,
-    POLICY_SEARCH_BYTES,
-    0,
-  );
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(POLICY_SEARCH_BYTES), 0, POLICY_SEARCH_BYTES, 0);
   return buffer.subarray(0, bytesRead).toString('utf8');
 }

@@ -7,13 +7,7 @@ import { RenderWorker } from './render-worker.ts';
 import { sendNotice, sendRedirect } from './reply.ts';
 import { parseRequestTarget } from './run-url.ts';
 import { RunSite } from './site.ts';
-import {
-  getBearerToken,
-  getTokenCookieName,
-  getCookie,
-  isAllowedHostHeader,
-  tokensEqual,
-} from './auth.ts';
+import { getBearerToken, getTokenCookieName, getCookie, isAllowedHostHeader, tokensEqual } from './auth.ts';
 
 /** A connection that is idle for this long is closed. */
 const IDLE_TIMEOUT_MS = 60_000;
@@ -46,11 +40,7 @@ export interface ServedRuns extends AsyncDisposable {
 export async function serveRuns({ directory, address, token }: ServeOptions): Promise<ServedRuns> {
   const worker = new RenderWorker(directory);
   const site = new RunSite(directory, worker);
-  const allowedHostNames = [
-    'localhost',
-    hostname().toLowerCase(),
-    ...address.hosts.map((host) => host.toLowerCase()),
-  ];
+  const allowedHostNames = ['localhost', hostname().toLowerCase(), ...address.hosts.map((host) => host.toLowerCase())];
   const servers = await listen(address, (request, response) => {
     void handleRequest(request, response, { site, allowedHostNames, token });
   });
@@ -98,13 +88,10 @@ async function handleRequest(
     }
     const target = parseRequestTarget(url);
     const cookieName = getTokenCookieName(request.socket.localPort ?? 0);
-    const isValidToken = (given: string): boolean =>
-      token !== undefined && tokensEqual(given, token);
+    const isValidToken = (given: string): boolean => token !== undefined && tokensEqual(given, token);
     const hasUrlToken = isValidToken(new URLSearchParams(target?.query).get('token') ?? '');
     const hasToken =
-      hasUrlToken ||
-      isValidToken(getBearerToken(headers)) ||
-      isValidToken(getCookie(headers, cookieName));
+      hasUrlToken || isValidToken(getBearerToken(headers)) || isValidToken(getCookie(headers, cookieName));
     // A client with the token may use any host name. A DNS rebinding attack has neither the token nor the cookie.
     if (!hasToken && !isAllowedHostHeader(headers.host, allowedHostNames)) {
       const hint =
@@ -119,11 +106,7 @@ async function handleRequest(
       return;
     }
     if (token !== undefined && !hasToken) {
-      reject(
-        403,
-        'Token required',
-        'Open the full URL that chaos serve printed, including its token.',
-      );
+      reject(403, 'Token required', 'Open the full URL that chaos serve printed, including its token.');
       return;
     }
     if (hasUrlToken && !DATA_FILE_PATTERN.test(target.file)) {
@@ -143,10 +126,7 @@ async function handleRequest(
 type HttpRequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /** Listens on the same port on every address. */
-async function listen(
-  address: ServeListenAddress,
-  listener: HttpRequestHandler,
-): Promise<readonly Server[]> {
+async function listen(address: ServeListenAddress, listener: HttpRequestHandler): Promise<readonly Server[]> {
   for (let attempt = 1; ; attempt++) {
     const servers: Server[] = [];
     try {
@@ -156,10 +136,7 @@ async function listen(
         if (server !== undefined) servers.push(server);
       }
       if (servers.length > 0) return servers;
-      throw new ChaosError(
-        'cannot-run-here',
-        `this machine has no address ${address.hosts.join(', ')}`,
-      );
+      throw new ChaosError('cannot-run-here', `this machine has no address ${address.hosts.join(', ')}`);
     } catch (error) {
       for (const server of servers) server.close();
       const isInUse = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
@@ -177,19 +154,14 @@ function createPortInUseError({ port }: ServeListenAddress, cause: unknown): Cha
 }
 
 /** Resolves to undefined if the machine lacks the address, such as ::1 when IPv6 is disabled. */
-function listenOn(
-  host: string,
-  port: number,
-  listener: HttpRequestHandler,
-): Promise<Server | undefined> {
+function listenOn(host: string, port: number, listener: HttpRequestHandler): Promise<Server | undefined> {
   const server = createServer({ maxHeaderSize: 16_384 }, listener);
   server.timeout = IDLE_TIMEOUT_MS;
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'EADDRNOTAVAIL' || error.code === 'EAFNOSUPPORT') resolve(undefined);
       else if (error.code === 'EACCES') reject(createPortForbiddenError(port, error));
-      else if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN')
-        reject(createUnknownHostError(host, error));
+      else if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN') reject(createUnknownHostError(host, error));
       else reject(error);
     });
     server.listen({ host, port, ipv6Only: host === '::1' }, () => {
@@ -199,14 +171,10 @@ function listenOn(
 }
 
 function createPortForbiddenError(port: number, cause: unknown): ChaosError {
-  return new ChaosError(
-    'cannot-run-here',
-    `you are not permitted to listen on port ${String(port)}`,
-    {
-      hint: 'ports below 1024 require root; use --port 8642',
-      cause,
-    },
-  );
+  return new ChaosError('cannot-run-here', `you are not permitted to listen on port ${String(port)}`, {
+    hint: 'ports below 1024 require root; use --port 8642',
+    cause,
+  });
 }
 
 function createUnknownHostError(host: string, cause: unknown): ChaosError {

@@ -32,11 +32,7 @@ export class RunSite {
     this.#dashboardCache.get().catch(() => undefined);
   }
 
-  async handle(
-    request: IncomingMessage,
-    response: ServerResponse,
-    target: RequestTarget,
-  ): Promise<void> {
+  async handle(request: IncomingMessage, response: ServerResponse, target: RequestTarget): Promise<void> {
     const { directory, file } = target;
     const segments = file === '' ? directory : [...directory, file];
     const isIndex = directory.length === 0 && (file === '' || file === SERVED_PAGE_FILES.index);

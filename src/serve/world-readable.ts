@@ -11,7 +11,6 @@ export function isWorldReadableDirectory(directory: string): boolean {
   const hasMode = (path: string, bits: number): boolean => (statSync(path).mode & bits) === bits;
   let path = realpathSync(directory);
   if (!hasMode(path, OTHERS_MODE.read)) return false;
-  for (; path !== dirname(path); path = dirname(path))
-    if (!hasMode(path, OTHERS_MODE.enter)) return false;
+  for (; path !== dirname(path); path = dirname(path)) if (!hasMode(path, OTHERS_MODE.enter)) return false;
   return hasMode(path, OTHERS_MODE.enter);
 }

@@ -41,10 +41,7 @@ const DAEMONS: readonly AddedDaemon[] = [
   }),
 ];
 
-function defineDaemon(
-  image: ImageDefinition | undefined,
-  daemon: Omit<AddedDaemon, 'image'>,
-): AddedDaemon {
+function defineDaemon(image: ImageDefinition | undefined, daemon: Omit<AddedDaemon, 'image'>): AddedDaemon {
   if (image === undefined) throw new RangeError(`no image starts ${daemon.packages.join()}`);
   return { image, ...daemon };
 }
@@ -62,10 +59,7 @@ export function getNodeImageDefinition({
 }
 
 /** Extends a built-in image with the daemons of added Debian packages. */
-export function withAddedDaemons(
-  image: ImageDefinition,
-  packages: readonly string[] = [],
-): ImageDefinition {
+export function withAddedDaemons(image: ImageDefinition, packages: readonly string[] = []): ImageDefinition {
   const added = findAddedDaemons(image, packages);
   if (added.length === 0) return image;
   const addedImages = added.map((daemon) => daemon.image);
@@ -74,19 +68,12 @@ export function withAddedDaemons(
     ...image,
     level: 'pid',
     takes: {
-      memoryMb: sum(
-        [image, ...addedImages].map(({ takes }) => takes?.memoryMb ?? DEFAULT_FOOTPRINT.memoryMb),
-      ),
-      processes: sum(
-        [image, ...addedImages].map(({ takes }) => takes?.processes ?? DEFAULT_FOOTPRINT.processes),
-      ),
+      memoryMb: sum([image, ...addedImages].map(({ takes }) => takes?.memoryMb ?? DEFAULT_FOOTPRINT.memoryMb)),
+      processes: sum([image, ...addedImages].map(({ takes }) => takes?.processes ?? DEFAULT_FOOTPRINT.processes)),
     },
     programs: [image, ...addedImages].flatMap((each) => each.programs),
     privateDirectories: [...new Map(directories.map((each) => [each.path, each])).values()],
-    sysctls: Object.assign({}, ...addedImages.map((each) => each.sysctls), image.sysctls) as Record<
-      string,
-      string
-    >,
+    sysctls: Object.assign({}, ...addedImages.map((each) => each.sysctls), image.sysctls) as Record<string, string>,
     start: (node, links, files) => {
       const imageStart = image.start(node, links, files);
       const daemonStarts = added
@@ -110,13 +97,8 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((a, b) => a + b, 0);
 }
 
-function findAddedDaemons(
-  image: ImageDefinition,
-  packages: readonly string[],
-): readonly AddedDaemon[] {
-  return DAEMONS.filter(
-    (daemon) => daemon.image !== image && daemon.packages.some((name) => packages.includes(name)),
-  );
+function findAddedDaemons(image: ImageDefinition, packages: readonly string[]): readonly AddedDaemon[] {
+  return DAEMONS.filter((daemon) => daemon.image !== image && daemon.packages.some((name) => packages.includes(name)));
 }
 
 function isConfigured(
@@ -180,10 +162,7 @@ export function findMissingDaemons(
 }
 
 /** Checks whether `target` is a configuration file or directory of the daemon. */
-function isConfigurationOf(
-  { image, configFiles, configDirectory }: AddedDaemon,
-  target: string,
-): boolean {
+function isConfigurationOf({ image, configFiles, configDirectory }: AddedDaemon, target: string): boolean {
   const path = target.replace(/\/$/, '');
   if (configFiles.includes(path) || path === `/etc/${image.name}`) return true;
   return configDirectory !== undefined && isWithin(configDirectory, path);
@@ -192,10 +171,7 @@ function isConfigurationOf(
 /** Merges start plans. If several plans write the same file, the first plan wins. */
 function mergeStartPlans(startPlans: readonly ImageStartPlan[]): ImageStartPlan {
   return {
-    files: Object.assign({}, ...startPlans.toReversed().map(({ files }) => files)) as Record<
-      string,
-      string
-    >,
+    files: Object.assign({}, ...startPlans.toReversed().map(({ files }) => files)) as Record<string, string>,
     setUp: startPlans.flatMap(({ setUp }) => setUp),
     services: startPlans.flatMap(({ services }) => services),
     configure: startPlans.flatMap(({ configure }) => configure),

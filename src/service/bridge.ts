@@ -22,8 +22,7 @@ export const bridge: ImageDefinition = {
     MAX_AGE: 'seconds until a received BPDU expires, 6..40 (default 20)',
     FORWARD_DELAY: 'seconds in each of the listening and learning states, 2..30 (default 15)',
     AGEING_TIME: 'seconds until a learned MAC address expires (default 300)',
-    'PORT_COST_<if>':
-      'STP path cost of a port, 1..65535 (default 2, because a veth reports 10 Gbit/s)',
+    'PORT_COST_<if>': 'STP path cost of a port, 1..65535 (default 2, because a veth reports 10 Gbit/s)',
     'PORT_PRIORITY_<if>': 'STP priority of a port, 0..63 (default 32)',
   },
   sysctls: {
@@ -47,10 +46,7 @@ const RANGES: Readonly<Record<string, readonly [number, number]>> = {
 };
 const INTEGER_VARIABLES = ['BRIDGE_PRIORITY', 'PORT_COST', 'PORT_PRIORITY'];
 
-function validateEnvironment(
-  node: TopologyNode,
-  links: readonly TopologyLink[],
-): readonly EnvironmentProblem[] {
+function validateEnvironment(node: TopologyNode, links: readonly TopologyLink[]): readonly EnvironmentProblem[] {
   const ports = listBridgePorts(node, links).map((port) => port.interface);
   const problems = Object.entries(node.env).flatMap(([variable, value]) => {
     if (variable === 'STP') {
@@ -98,11 +94,7 @@ function getMinimumMaxAge(helloTime: number): number {
   return 2 * (helloTime + 1);
 }
 
-function inRange(
-  value: string,
-  [min, max]: readonly [number, number],
-  isInteger: boolean,
-): boolean {
+function inRange(value: string, [min, max]: readonly [number, number], isInteger: boolean): boolean {
   const pattern = isInteger ? /^\d+$/ : /^\d+(?:\.\d{1,2})?$/;
   return pattern.test(value) && Number(value) >= min && Number(value) <= max;
 }
@@ -127,10 +119,7 @@ function startBridge(node: TopologyNode, links: readonly TopologyLink[]): ImageS
   };
 }
 
-export function listBridgePorts(
-  node: TopologyNode,
-  links: readonly TopologyLink[],
-): readonly SwitchPort[] {
+export function listBridgePorts(node: TopologyNode, links: readonly TopologyLink[]): readonly SwitchPort[] {
   return links
     .flatMap((link) => [link.a, link.b])
     .filter((end) => end.node === node.name)
@@ -138,14 +127,10 @@ export function listBridgePorts(
 }
 
 /** Returns the ip-link(8) commands for `bridge` and `bridge_slave`. Their times are in hundredths of a second. */
-function buildBatchCommands(
-  env: Readonly<Record<string, string>>,
-  ports: readonly SwitchPort[],
-): readonly string[] {
+function buildBatchCommands(env: Readonly<Record<string, string>>, ports: readonly SwitchPort[]): readonly string[] {
   const stp = env['STP'] === 'on';
   const helloTime = env['HELLO_TIME'] ?? String(DEFAULT_TIMERS.hello);
-  const maxAge =
-    env['MAX_AGE'] ?? String(Math.max(DEFAULT_TIMERS.maxAge, getMinimumMaxAge(Number(helloTime))));
+  const maxAge = env['MAX_AGE'] ?? String(Math.max(DEFAULT_TIMERS.maxAge, getMinimumMaxAge(Number(helloTime))));
   return [
     // Multicast snooping is off, because pruning would hide advertisements from the lab's nodes.
     `link add name br0 address ${getBridgeMacAddress(ports)} type bridge mcast_snooping 0` +

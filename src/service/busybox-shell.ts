@@ -14,8 +14,5 @@ export function hasBusyboxShell(reference: string): boolean {
   if (reference === '') return false;
   const name = getRepository(reference);
   if (/alpine/.test(`${name}:${parseImageReference(reference).tag}`)) return true;
-  return (
-    BUSYBOX_REPOSITORIES.includes(name) ||
-    BUSYBOX_REPOSITORIES.includes(name.split('/').at(-1) ?? '')
-  );
+  return BUSYBOX_REPOSITORIES.includes(name) || BUSYBOX_REPOSITORIES.includes(name.split('/').at(-1) ?? '');
 }

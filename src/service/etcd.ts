@@ -1,11 +1,6 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { startBeforeFirstClient } from './first-client-line.ts';
-import type {
-  BoundFileReader,
-  EnvironmentProblem,
-  ImageDefinition,
-  ImageStartPlan,
-} from './service.ts';
+import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
 
 const PEER_PORT = 2380;
 const CLIENT_PORT = 2379;
@@ -26,8 +21,7 @@ export const etcdImage: ImageDefinition = {
   environment: {
     [CLUSTER_VARIABLE]:
       'the cluster members, such as n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380 (default: only this node)',
-    'ETCD_<option>':
-      'any etcd option, such as ETCD_HEARTBEAT_INTERVAL or ETCD_ELECTION_TIMEOUT (both in ms)',
+    'ETCD_<option>': 'any etcd option, such as ETCD_HEARTBEAT_INTERVAL or ETCD_ELECTION_TIMEOUT (both in ms)',
   },
   sysctls: {},
   refuse: validateCluster,
@@ -64,9 +58,7 @@ function validateCluster(node: TopologyNode): readonly EnvironmentProblem[] {
   const nodeMemberName = memberName(node);
   if (members.some(({ name }) => name === nodeMemberName)) return [];
   const message = `${CLUSTER_VARIABLE} has no member '${nodeMemberName}'`;
-  return [
-    { variable: CLUSTER_VARIABLE, message, expected: members.map(({ name }) => name).join(', ') },
-  ];
+  return [{ variable: CLUSTER_VARIABLE, message, expected: members.map(({ name }) => name).join(', ') }];
 }
 
 function isPeerUrl(text: string): boolean {

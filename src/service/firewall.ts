@@ -18,8 +18,7 @@ const CONNTRACKD_CONFIG_PATH = '/etc/conntrackd/conntrackd.conf';
  */
 export const firewall: ImageDefinition = {
   name: 'firewall',
-  about:
-    'a firewall that runs each of nftables, conntrackd, FRRouting and keepalived whose configuration is bound',
+  about: 'a firewall that runs each of nftables, conntrackd, FRRouting and keepalived whose configuration is bound',
   standsFor: [],
   level: 'pid',
   takes: { memoryMb: 25, processes: 6 },
@@ -57,11 +56,7 @@ const conntrackdService: ServiceSpec = {
   afterExec: true,
 };
 
-function startFirewall(
-  node: TopologyNode,
-  _links: unknown,
-  files: BoundFileReader,
-): ImageStartPlan {
+function startFirewall(node: TopologyNode, _links: unknown, files: BoundFileReader): ImageStartPlan {
   const isBound = (path: string): boolean => files(path) !== undefined;
   const frrPlan = isBound(FRR_DAEMONS_PATH) || isBound(FRR) ? planFrrStart(node, files) : undefined;
   return {

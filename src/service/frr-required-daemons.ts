@@ -54,7 +54,5 @@ const MANUAL_START_PATTERN = new RegExp(
 
 /** Checks whether a command in the lab file controls which daemons run. */
 export function startsDaemonsManually({ exec, settings }: TopologyNode): boolean {
-  return [...exec, settings?.command ?? []].some((argv) =>
-    MANUAL_START_PATTERN.test(argv.join(' ')),
-  );
+  return [...exec, settings?.command ?? []].some((argv) => MANUAL_START_PATTERN.test(argv.join(' ')));
 }

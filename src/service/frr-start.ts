@@ -99,16 +99,14 @@ export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageS
   const config = files(FRR_CONFIG_PATH);
   const defaultDaemonsFile = generateDaemonsFile(node, files);
   const settings = parseDaemonsFile(files(FRR_DAEMONS_PATH) ?? defaultDaemonsFile);
-  const services = DAEMONS.filter((daemon) => shouldStart(daemon, settings, config ?? '')).map(
-    (daemon) => ({
-      ...createFrrService(daemon, settings),
-      complaints: USES_MPLS.test(config ?? '') ? mplsWarningPatterns : daemonWarningPatterns,
-      ...(daemon === 'mgmtd'
-        ? { ifPresent: true as const }
-        : daemon !== 'zebra' && { lostWithout: 'its configuration has no effect' }),
-      reconfigure: buildReloadCommand(daemon, config !== undefined),
-    }),
-  );
+  const services = DAEMONS.filter((daemon) => shouldStart(daemon, settings, config ?? '')).map((daemon) => ({
+    ...createFrrService(daemon, settings),
+    complaints: USES_MPLS.test(config ?? '') ? mplsWarningPatterns : daemonWarningPatterns,
+    ...(daemon === 'mgmtd'
+      ? { ifPresent: true as const }
+      : daemon !== 'zebra' && { lostWithout: 'its configuration has no effect' }),
+    reconfigure: buildReloadCommand(daemon, config !== undefined),
+  }));
   return {
     // Without vtysh.conf, vtysh prints a warning on every call.
     files: {
@@ -142,9 +140,7 @@ export function getFrrNotices(node: TopologyNode, files: BoundFileReader): reado
   if (startsDaemonsManually(node)) return [];
   const daemons = files(FRR_DAEMONS_PATH);
   const settings = parseDaemonsFile(daemons ?? '');
-  const disabled = findRequiredDaemons(files).filter((daemon) =>
-    OFF_VALUES.includes(settings.get(daemon) ?? ''),
-  );
+  const disabled = findRequiredDaemons(files).filter((daemon) => OFF_VALUES.includes(settings.get(daemon) ?? ''));
   if (disabled.length === 0) return [];
   const lines = disabled.map((daemon) => `${daemon}=yes`).join(', ');
   const prefix = `the FRR configuration needs ${disabled.join(', ')}`;
@@ -160,25 +156,16 @@ export function getFrrNotices(node: TopologyNode, files: BoundFileReader): reado
  * addresses and static routes, which vtysh silently skips without it. Unlike in frrcommon.sh, staticd starts only if
  * there are static routes, because an idle process costs up to half a second of wall time in the embedded kernel.
  */
-function shouldStart(
-  daemon: string,
-  settings: ReadonlyMap<string, string>,
-  config: string,
-): boolean {
+function shouldStart(daemon: string, settings: ReadonlyMap<string, string>, config: string): boolean {
   if (daemon === 'zebra' || daemon === 'mgmtd') return true;
   if (!OFF_VALUES.includes(settings.get(daemon) ?? '')) return true;
   return daemon === 'staticd' && /^\s*ip(?:v6)? route\s/m.test(config);
 }
 
 function createFrrService(daemon: string, settings: ReadonlyMap<string, string>): ServiceSpec {
-  const options =
-    settings.get(`${daemon}_options`) ?? `-A ${daemon.endsWith('6d') ? '::1' : '127.0.0.1'}`;
+  const options = settings.get(`${daemon}_options`) ?? `-A ${daemon.endsWith('6d') ? '::1' : '127.0.0.1'}`;
   const profile = settings.get('frr_profile') ?? '';
-  const optionStrings = [
-    settings.get('frr_global_options') ?? '',
-    profile && `-F ${profile}`,
-    options,
-  ];
+  const optionStrings = [settings.get('frr_global_options') ?? '', profile && `-F ${profile}`, options];
   // The init script adds -d. Here the daemon must stay in the foreground, so that its output is logged.
   const args = optionStrings
     .join(' ')

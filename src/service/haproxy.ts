@@ -9,8 +9,7 @@ const PID_FILE = '/run/haproxy.pid';
 
 export const haproxy: ImageDefinition = {
   name: 'haproxy',
-  about:
-    'an HAProxy load balancer, configured by a bind to haproxy.cfg in /usr/local/etc/haproxy or /etc/haproxy',
+  about: 'an HAProxy load balancer, configured by a bind to haproxy.cfg in /usr/local/etc/haproxy or /etc/haproxy',
   standsFor: ['haproxytech/haproxy-debian', 'haproxytech/haproxy-alpine', 'bitnami/haproxy'],
   level: 'pid',
   packages: ['haproxy'],

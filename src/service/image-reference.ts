@@ -14,8 +14,7 @@ const REGISTRY_HOST_PATTERN = /[.:]|^localhost$/;
 export function parseImageReference(text: string): ImageReference {
   const [name = '', digest] = text.split('@');
   const parts = name.split('/');
-  const registry =
-    parts.length > 1 && REGISTRY_HOST_PATTERN.test(parts[0] ?? '') ? parts.shift() : undefined;
+  const registry = parts.length > 1 && REGISTRY_HOST_PATTERN.test(parts[0] ?? '') ? parts.shift() : undefined;
   const path = parts.join('/');
   const [, repository = path, tag] = /^(.*?)(?::([^:/]*))?$/.exec(path) ?? [];
   const isLibrary = (registry ?? 'docker.io') === 'docker.io' && !repository.includes('/');
@@ -43,9 +42,7 @@ export function dropTagIfDigest(text: string): string {
 
 /** Checks for a registry on this machine, which may use plain HTTP, as in Docker. */
 export function isLoopbackRegistry(text: string): boolean {
-  return /^(?:localhost|127\.\d+\.\d+\.\d+|\[::1\])(?::\d+)?$/.test(
-    parseImageReference(text).registry,
-  );
+  return /^(?:localhost|127\.\d+\.\d+\.\d+|\[::1\])(?::\d+)?$/.test(parseImageReference(text).registry);
 }
 
 const PATH_COMPONENT = '[a-z\\d]+(?:(?:\\.|__?|-+)[a-z\\d]+)*';

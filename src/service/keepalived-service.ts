@@ -35,8 +35,7 @@ const warningPatterns: WarningPatterns = {
  */
 export function createKeepalivedService(files: BoundFileReader): ServiceSpec {
   const config = files(KEEPALIVED_CONFIG_PATH) ?? '';
-  const isBalancerOnly =
-    /^[ \t]*virtual_server\s/m.test(config) && !/^[ \t]*vrrp_instance\s/m.test(config);
+  const isBalancerOnly = /^[ \t]*virtual_server\s/m.test(config) && !/^[ \t]*vrrp_instance\s/m.test(config);
   return {
     name: 'keepalived',
     argv: ['/usr/sbin/keepalived', '-n', '-l', '-G', '-D', '-f', KEEPALIVED_CONFIG_PATH],

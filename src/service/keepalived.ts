@@ -1,8 +1,4 @@
-import {
-  createKeepalivedFiles,
-  keepalivedPrograms,
-  createKeepalivedService,
-} from './keepalived-service.ts';
+import { createKeepalivedFiles, keepalivedPrograms, createKeepalivedService } from './keepalived-service.ts';
 import type { ImageDefinition } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 

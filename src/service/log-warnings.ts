@@ -24,10 +24,7 @@ export interface WarningPatterns {
 const MAX_WARNINGS = 5;
 
 /** Returns the distinct warnings in a log. Those that make the run inconclusive come first. */
-export function findLogWarnings(
-  log: string,
-  patterns: WarningPatterns | undefined,
-): readonly ServiceWarning[] {
+export function findLogWarnings(log: string, patterns: WarningPatterns | undefined): readonly ServiceWarning[] {
   if (patterns === undefined) return [];
   const byMessage = new Map<string, ServiceWarning>();
   for (const line of log.split('\n')) {
@@ -35,8 +32,7 @@ export function findLogWarnings(
     if (prefix === undefined) continue;
     const message = line.slice(prefix.length).trim();
     const [, severity = 'nothing'] = patterns.messages.find(([text]) => text.test(message)) ?? [];
-    if (severity !== 'nothing')
-      byMessage.set(message, { message, makesRunInconclusive: severity === 'other-lab' });
+    if (severity !== 'nothing') byMessage.set(message, { message, makesRunInconclusive: severity === 'other-lab' });
   }
   const warnings = [...byMessage.values()].sort(
     (a, b) => Number(b.makesRunInconclusive) - Number(a.makesRunInconclusive),

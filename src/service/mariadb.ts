@@ -1,12 +1,6 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { startBeforeFirstClient } from './first-client-line.ts';
-import type {
-  BoundFileReader,
-  EnvironmentProblem,
-  ImageDefinition,
-  ImageStartPlan,
-  ServiceSpec,
-} from './service.ts';
+import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 import { splitVariableList } from './variable-list.ts';
 
 const SCRIPT_PATH = '/usr/local/lib/mariadb-node';
@@ -30,14 +24,11 @@ export const mariadbImage: ImageDefinition = {
     { path: '/run/mysqld', mode: 0o755, user: 'mysql', group: 'mysql' },
   ],
   environment: {
-    GALERA_MEMBERS:
-      'the addresses of all members, such as 10.0.0.1,10.0.0.2; the first one bootstraps the cluster',
+    GALERA_MEMBERS: 'the addresses of all members, such as 10.0.0.1,10.0.0.2; the first one bootstraps the cluster',
     GALERA_ADDRESS: 'the address of this node in GALERA_MEMBERS',
     GALERA_ARBITRATOR: "'on' runs garbd, which votes but stores no data",
-    MARIADB_SETTINGS:
-      'extra my.cnf settings, separated by semicolons: innodb_flush_log_at_trx_commit=2',
-    MARIADB_RESTART:
-      'restart the server this many seconds after it aborts (systemd uses 5; default: no restart)',
+    MARIADB_SETTINGS: 'extra my.cnf settings, separated by semicolons: innodb_flush_log_at_trx_commit=2',
+    MARIADB_RESTART: 'restart the server this many seconds after it aborts (systemd uses 5; default: no restart)',
   },
   sysctls: {},
   refuse: validateEnvironment,
@@ -66,8 +57,7 @@ function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem
     return [{ variable: 'GALERA_ARBITRATOR', message, expected: 'GALERA_MEMBERS to be set' }];
   }
   if (members.length === 0 || (address !== undefined && members.includes(address))) return [];
-  const message =
-    address === undefined ? 'GALERA_ADDRESS is not set' : `'${address}' is not in GALERA_MEMBERS`;
+  const message = address === undefined ? 'GALERA_ADDRESS is not set' : `'${address}' is not in GALERA_MEMBERS`;
   return [{ variable: 'GALERA_ADDRESS', message, expected: `one of ${members.join(', ')}` }];
 }
 

@@ -80,9 +80,7 @@ function formatPackageAdvice(name: string): string {
 export function getMissingProgramAdvice(program: string): string | undefined {
   if (PACKAGE_MANAGERS.includes(program))
     return `nodes cannot install packages at run time; ${formatPackageAdvice('NAME')}`;
-  const packageName = Object.hasOwn(PACKAGE_BY_PROGRAM, program)
-    ? PACKAGE_BY_PROGRAM[program]
-    : undefined;
+  const packageName = Object.hasOwn(PACKAGE_BY_PROGRAM, program) ? PACKAGE_BY_PROGRAM[program] : undefined;
   if (packageName === undefined) return undefined;
   const image = Object.values(images).find(({ packages }) => packages.includes(packageName));
   if (NOT_IN_DEBIAN.includes(packageName)) return PULL_ADVICE;

@@ -11,10 +11,7 @@ export const nginxPrograms: readonly string[] = ['/usr/sbin/nginx'];
  * the public image is used: it includes /etc/nginx/conf.d and logs to standard output. The PID file signals readiness,
  * because nginx writes it after it starts listening.
  */
-export function planNginxStart(
-  files: BoundFileReader,
-  extraFiles: Readonly<Record<string, string>>,
-): ImageStartPlan {
+export function planNginxStart(files: BoundFileReader, extraFiles: Readonly<Record<string, string>>): ImageStartPlan {
   const configText = files(CONFIG_PATH) ?? '';
   const [, pidFile = PID_FILE] = /^\s*pid\s+([^\s;]+)\s*;/m.exec(configText) ?? [];
   const [, user] = /^\s*user\s+([^\s;]+)/m.exec(configText) ?? [];
@@ -42,8 +39,7 @@ export function planNginxStart(
  */
 function buildAddUserCommand(name: string): readonly string[] {
   const entry = `${name}:x:101:101::/nonexistent:/usr/sbin/nologin`;
-  const add =
-    'grep -q "^$0:" /etc/passwd || { echo "$1" >>/etc/passwd; echo "$0:x:101:" >>/etc/group; }';
+  const add = 'grep -q "^$0:" /etc/passwd || { echo "$1" >>/etc/passwd; echo "$0:x:101:" >>/etc/group; }';
   return ['sh', '-c', add, name, entry];
 }
 

@@ -10,13 +10,7 @@ export const nginx: ImageDefinition = {
   name: 'nginx',
   about:
     'an nginx web server, configured by a bind to /etc/nginx/nginx.conf or conf.d; serves a page on port 80 by default',
-  standsFor: [
-    'nginxinc/nginx-unprivileged',
-    'nginxdemos/hello',
-    'bitnami/nginx',
-    'linuxserver/nginx',
-    'nginx-light',
-  ],
+  standsFor: ['nginxinc/nginx-unprivileged', 'nginxdemos/hello', 'bitnami/nginx', 'linuxserver/nginx', 'nginx-light'],
   level: 'pid',
   packages: ['nginx-light'],
   programs: nginxPrograms,

@@ -49,13 +49,7 @@ function startSwitch(node: TopologyNode, links: readonly TopologyLink[]): ImageS
   const commands = [
     ['init'],
     ['add-br', 'br0'],
-    [
-      'set',
-      'bridge',
-      'br0',
-      'rstp_enable=true',
-      `other_config:hwaddr=${getBridgeMacAddress(ports)}`,
-    ],
+    ['set', 'bridge', 'br0', 'rstp_enable=true', `other_config:hwaddr=${getBridgeMacAddress(ports)}`],
     ...ports.map((port) => ['add-port', 'br0', port.interface]),
   ];
   return {

@@ -1,17 +1,11 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { startBeforeFirstClient } from './first-client-line.ts';
 import { OPERATOR_SCRIPT, POSTMASTER_FILE, SERVER_SCRIPT } from './postgres-scripts.ts';
-import type {
-  BoundFileReader,
-  EnvironmentProblem,
-  ImageDefinition,
-  ImageStartPlan,
-} from './service.ts';
+import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
 import { splitVariableList } from './variable-list.ts';
 
 const SERVER_SCRIPT_PATH = '/usr/local/lib/postgres-node';
-const CLIENT_PROGRAM_PATTERN =
-  /^(?:psql|pgbench|pg-node|pg_(?:dump|isready|restore)|(?:create|drop)(?:db|user))$/;
+const CLIENT_PROGRAM_PATTERN = /^(?:psql|pgbench|pg-node|pg_(?:dump|isready|restore)|(?:create|drop)(?:db|user))$/;
 
 export const postgresImage: ImageDefinition = {
   name: 'postgres',
@@ -32,8 +26,7 @@ export const postgresImage: ImageDefinition = {
       'the address of the server to replicate from, which makes this node a standby (default: a primary)',
     POSTGRES_SYNCHRONOUS:
       "the standbys that a commit waits for, in synchronous_standby_names syntax, such as 'pg-b' (default: none)",
-    POSTGRES_SETTINGS:
-      'extra postgresql.conf settings, separated by semicolons: wal_receiver_timeout=5s; work_mem=8MB',
+    POSTGRES_SETTINGS: 'extra postgresql.conf settings, separated by semicolons: wal_receiver_timeout=5s; work_mem=8MB',
     POSTGRES_USER: 'a superuser to create in addition to postgres; passwords are not checked',
     POSTGRES_DB: 'a database to create in addition to postgres',
   },
@@ -131,7 +124,5 @@ function renderConfig(env: TopologyNode['env']): string {
 
 /** Double-quotes standby names such as pg-b, which are not valid identifiers in `synchronous_standby_names`. */
 function quoteNames(list: string): string {
-  return list.replaceAll(/"[^"]*"|\w+(?:-\w+)+/g, (name) =>
-    name.startsWith('"') ? name : `"${name}"`,
-  );
+  return list.replaceAll(/"[^"]*"|\w+(?:-\w+)+/g, (name) => (name.startsWith('"') ? name : `"${name}"`));
 }

@@ -22,8 +22,7 @@ export const PUBLIC_IMAGE_CONVENTIONS: Readonly<Record<string, PublicImageConven
     entrypointVariables: /^(?:REDIS|SENTINEL)_/,
     harmlessSettings: /^REDIS_(?:REPLICATION_MODE=master|PORT_NUMBER=6379|(?:MASTER_)?PASSWORD=)$/,
     daemonVariables: /^REDISCLI_/,
-    unsupportedPaths:
-      /^\/(?:usr\/local\/etc\/redis\/|data\/(?:dump\.rdb|appendonly)|redis-stack\.conf)/,
+    unsupportedPaths: /^\/(?:usr\/local\/etc\/redis\/|data\/(?:dump\.rdb|appendonly)|redis-stack\.conf)/,
   },
   mariadb: {
     entrypointVariables: /^(?:MARIADB|MYSQL|GALERA)_/,
@@ -78,8 +77,7 @@ export const ENTRYPOINT_DIRECTORIES: RegExp =
   /^\/(?:docker-entrypoint[^/]*\.d|opt\/bitnami|bitnami|container|custom-(?:cont-init|services)\.d|etc\/(?:cont-init|services)\.d)\//;
 
 /** A file that is bound here replaces the entrypoint of many images. */
-export const ENTRYPOINT_SCRIPT: RegExp =
-  /^\/(?:usr\/local\/bin\/|docker\/)?(?:docker-)?entrypoint\.sh$/;
+export const ENTRYPOINT_SCRIPT: RegExp = /^\/(?:usr\/local\/bin\/|docker\/)?(?:docker-)?entrypoint\.sh$/;
 
 /** Docker's official images that have the name of a built-in image. */
 export const OFFICIAL_IMAGES_WITH_BUILT_IN_NAME: readonly string[] = [

@@ -1,12 +1,6 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { startBeforeFirstClient } from './first-client-line.ts';
-import type {
-  BoundFileReader,
-  EnvironmentProblem,
-  ImageDefinition,
-  ImageStartPlan,
-  ServiceSpec,
-} from './service.ts';
+import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 import { splitVariableList } from './variable-list.ts';
 
 const SCRIPT_PATH = '/usr/local/lib/redis-node';
@@ -26,14 +20,10 @@ export const redisImage: ImageDefinition = {
   programs: ['/usr/bin/redis-server', '/usr/bin/redis-cli'],
   // Servers and sentinels rewrite their configuration files when roles change, so those files are also kept in this
   // persistent directory.
-  privateDirectories: [
-    { path: '/var/lib/redis', mode: 0o750, user: 'redis', group: 'redis', outlivesPower: true },
-  ],
+  privateDirectories: [{ path: '/var/lib/redis', mode: 0o750, user: 'redis', group: 'redis', outlivesPower: true }],
   environment: {
-    REDIS_FOLLOWS:
-      'the address of the initial master, which makes this node a replica (default: a master)',
-    REDIS_SETTINGS:
-      'extra redis.conf settings, separated by semicolons: min-replicas-to-write 1; maxmemory 64mb',
+    REDIS_FOLLOWS: 'the address of the initial master, which makes this node a replica (default: a master)',
+    REDIS_SETTINGS: 'extra redis.conf settings, separated by semicolons: min-replicas-to-write 1; maxmemory 64mb',
     REDIS_SERVER: "'off' runs only the sentinel",
     SENTINEL_WATCHES: 'the address of the initial master; starts a sentinel that monitors it',
     SENTINEL_QUORUM: 'the number of sentinels that must agree that the master is down (default 2)',
@@ -103,9 +93,7 @@ function startRedis(node: TopologyNode, files: BoundFileReader): ImageStartPlan 
     setUp: [],
     services: [
       ...(hasServer ? [createService('redis', [], SERVER_PORT)] : []),
-      ...(monitoredMaster === undefined
-        ? []
-        : [createService('sentinel', ['--sentinel'], SENTINEL_PORT)]),
+      ...(monitoredMaster === undefined ? [] : [createService('sentinel', ['--sentinel'], SENTINEL_PORT)]),
     ].map((service) => ({
       ...service,
       ...startBeforeFirstClient(node, files, CLIENT_PROGRAM_PATTERN),

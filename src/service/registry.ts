@@ -69,9 +69,7 @@ export interface ImageMatch {
  */
 export function findBuiltInImage(reference: string): ImageMatch | undefined {
   const name = getRepository(reference);
-  const exactMatch = Object.entries(images).find(
-    ([key]) => name === key || name === `${BUILT_IN_NAMESPACE}/${key}`,
-  );
+  const exactMatch = Object.entries(images).find(([key]) => name === key || name === `${BUILT_IN_NAMESPACE}/${key}`);
   if (exactMatch !== undefined) return { image: exactMatch[1], isExact: true };
   // An alias (`standsFor`) without a slash matches in any namespace, such as acme/netshoot.
   const baseName = name.split('/').at(-1) ?? '';
@@ -79,9 +77,7 @@ export function findBuiltInImage(reference: string): ImageMatch | undefined {
   const image =
     candidates.find(({ standsFor }) => standsFor.includes(name)) ??
     candidates.find((candidate) => candidate.standsFor.includes(baseName)) ??
-    candidates.find(
-      (candidate) => candidate.name === baseName && NAMES_IN_ANY_NAMESPACE.includes(baseName),
-    );
+    candidates.find((candidate) => candidate.name === baseName && NAMES_IN_ANY_NAMESPACE.includes(baseName));
   return image && { image, isExact: false };
 }
 

@@ -47,9 +47,7 @@ function analyzeRedisCommand(
   const readsVariables = GENERATED_REDIS_FILES.some(
     (path) => !boundFiles.has(path) && texts.some((text) => text.includes(path)),
   );
-  const isConfigured = texts.some((text) =>
-    /(?:^\s*|--)(?:protected-mode|requirepass)\s|--sentinel\b/m.test(text),
-  );
+  const isConfigured = texts.some((text) => /(?:^\s*|--)(?:protected-mode|requirepass)\s|--sentinel\b/m.test(text));
   return { usesGeneratedConfig: readsVariables, isProtectedMode: !readsVariables && !isConfigured };
 }
 
@@ -95,12 +93,11 @@ export function findImageReplacementNotices(
   const replacement = {
     ...{ node, builtInImage: builtIn, publicImage, readBoundFiles },
     isEntrypointUnknown:
-      publicImage !== undefined &&
-      !IMAGES_WITH_KNOWN_ENTRYPOINT.includes(getRepository(publicImage)),
+      publicImage !== undefined && !IMAGES_WITH_KNOWN_ENTRYPOINT.includes(getRepository(publicImage)),
     hasOwnCommand: command !== undefined && !isDefaultCommand(builtIn.name, command),
   };
-  return [findIgnoredVariables, findIgnoredFiles, findIgnoredDaemon, findRedisDifferences].flatMap(
-    (find) => find(replacement),
+  return [findIgnoredVariables, findIgnoredFiles, findIgnoredDaemon, findRedisDifferences].flatMap((find) =>
+    find(replacement),
   );
 }
 
@@ -134,9 +131,7 @@ function findIgnoredVariables(replacement: ImageReplacement): readonly ImageRepl
   const others = names.filter((name) => !isHarmless(name));
   const supported = Object.keys(builtInImage.environment).filter((name) => name !== '<any>');
   const advice =
-    supported.length === 0
-      ? 'Bind a configuration file'
-      : `Use its own variables (${supported.join(', ')})`;
+    supported.length === 0 ? 'Bind a configuration file' : `Use its own variables (${supported.join(', ')})`;
   const message = `${describeReplacement(replacement)} does not need ${harmless.join(', ')}`;
   return [
     ...createNotices(replacement, 'env', others, advice),
@@ -146,8 +141,7 @@ function findIgnoredVariables(replacement: ImageReplacement): readonly ImageRepl
 
 function isVariableIgnored(name: string, replacement: ImageReplacement): boolean {
   const { builtInImage, publicImage, isEntrypointUnknown, hasOwnCommand } = replacement;
-  const { entrypointVariables, daemonVariables } =
-    PUBLIC_IMAGE_CONVENTIONS[builtInImage.name] ?? {};
+  const { entrypointVariables, daemonVariables } = PUBLIC_IMAGE_CONVENTIONS[builtInImage.name] ?? {};
   if (Object.hasOwn(builtInImage.environment, name)) return false;
   if (GENERAL_VARIABLES.test(name) || daemonVariables?.test(name) === true) return false;
   const isForEntrypoint = entrypointVariables?.test(name) === true;
@@ -155,23 +149,19 @@ function isVariableIgnored(name: string, replacement: ImageReplacement): boolean
   const takesAnyVariable = Object.hasOwn(builtInImage.environment, '<any>');
   // The public image's entrypoint would use this variable to configure the daemon. So it counts as ignored even if a
   // lab script also reads it.
-  if (isForEntrypoint && publicImage !== undefined && !hasOwnCommand && !takesAnyVariable)
-    return true;
+  if (isForEntrypoint && publicImage !== undefined && !hasOwnCommand && !takesAnyVariable) return true;
   return !collectAllTexts(replacement).some((text) => text.split(/\W+/).includes(name));
 }
 
 function findIgnoredFiles(replacement: ImageReplacement): readonly ImageReplacementNotice[] {
-  const { node, builtInImage, publicImage, isEntrypointUnknown, hasOwnCommand, readBoundFiles } =
-    replacement;
+  const { node, builtInImage, publicImage, isEntrypointUnknown, hasOwnCommand, readBoundFiles } = replacement;
   const conventions = PUBLIC_IMAGE_CONVENTIONS[builtInImage.name];
   if (node.binds.length === 0 || (conventions === undefined && !isEntrypointUnknown)) return [];
   const directory = findIgnoredDataDirectory(replacement);
-  const isIgnoredData = (path: string): boolean =>
-    directory !== undefined && path.startsWith(`${directory}/`);
+  const isIgnoredData = (path: string): boolean => directory !== undefined && path.startsWith(`${directory}/`);
   const paths = [...readBoundFiles().keys()].filter((path) => {
     const isForEntrypoint =
-      ENTRYPOINT_DIRECTORIES.test(path) ||
-      (publicImage !== undefined && ENTRYPOINT_SCRIPT.test(path));
+      ENTRYPOINT_DIRECTORIES.test(path) || (publicImage !== undefined && ENTRYPOINT_SCRIPT.test(path));
     const isForDaemon = !hasOwnCommand && conventions?.unsupportedPaths?.test(path) === true;
     const isReadByPublicImage = isForEntrypoint || isForDaemon || isIgnoredData(path);
     return isReadByPublicImage && !isFileUsed(path, replacement);
@@ -194,9 +184,7 @@ function findIgnoredDataDirectory(replacement: ImageReplacement): string | undef
   const isRedis = builtInImage.name === 'redis';
   // Without a `cmd`, `PUBLIC_IMAGE_CONVENTIONS` lists the files that Redis reads there.
   if (isRedis ? findRedisCommand(replacement) === undefined : hasOwnCommand) return undefined;
-  const files = [...readBoundFiles()].flatMap(([path, text]) =>
-    path.startsWith(`${directory}/`) ? [] : [text],
-  );
+  const files = [...readBoundFiles()].flatMap(([path, text]) => (path.startsWith(`${directory}/`) ? [] : [text]));
   const reference = new RegExp(`(?<![\\w./])${directory}/?(?![\\w./-])`);
   const texts = isRedis ? collectStartupTexts(replacement) : [...listCommands(node), ...files];
   return texts.some((text) => reference.test(text)) ? undefined : directory;
@@ -215,10 +203,7 @@ function findRedisDifferences(replacement: ImageReplacement): readonly ImageRepl
   if (command === undefined) return [];
   const words = collectStartupTexts(replacement).flatMap((text) => text.split(/\W+/));
   const ignoredVariables = Object.keys(node.env).filter(
-    (name) =>
-      !command.usesGeneratedConfig &&
-      Object.hasOwn(builtInImage.environment, name) &&
-      !words.includes(name),
+    (name) => !command.usesGeneratedConfig && Object.hasOwn(builtInImage.environment, name) && !words.includes(name),
   );
   const variables = createNotices(replacement, 'env', ignoredVariables, 'Move the settings to cmd');
   // Docker's official image is compiled with protected mode off.
@@ -242,9 +227,7 @@ function isFileUsed(path: string, { node, readBoundFiles }: ImageReplacement): b
 function findIgnoredDaemon(replacement: ImageReplacement): readonly ImageReplacementNotice[] {
   const { node, publicImage, hasOwnCommand } = replacement;
   if (publicImage === undefined || hasOwnCommand) return [];
-  const daemon = DEFAULT_DAEMONS.find((each) =>
-    each.repositoryPattern.test(getRepository(publicImage)),
-  );
+  const daemon = DEFAULT_DAEMONS.find((each) => each.repositoryPattern.test(getRepository(publicImage)));
   if (daemon === undefined) return [];
   const { name, enablingVariable } = daemon;
   if (enablingVariable !== undefined && node.env[enablingVariable] !== undefined) return [];
@@ -265,25 +248,19 @@ function createNotices(
   const harmful = ignored.filter((name) => !accepted.includes(name));
   const maxNames = key === 'binds' ? MAX_LISTED_PATHS : Infinity;
   const formatIgnored = (names: readonly string[]): string => {
-    const more =
-      names.length > maxNames ? ` and ${String(names.length - maxNames)} more files` : '';
+    const more = names.length > maxNames ? ` and ${String(names.length - maxNames)} more files` : '';
     return `${describeReplacement(replacement)} ignores ${names.slice(0, maxNames).join(', ')}${more}`;
   };
   const others = describeAlternatives(replacement.node, harmful.slice(0, maxNames));
   const message = `${formatIgnored(harmful)}. ${advice}, or ${others}`;
   return [
     ...(harmful.length === 0 ? [] : [{ key, message, otherLab: true as const }]),
-    ...(accepted.length === 0
-      ? []
-      : [{ key, message: `${formatIgnored(accepted)} (${IGNORE_LABEL})` }]),
+    ...(accepted.length === 0 ? [] : [{ key, message: `${formatIgnored(accepted)} (${IGNORE_LABEL})` }]),
   ];
 }
 
 function describeReplacement({ builtInImage, publicImage }: ImageReplacement): string {
-  const replaces =
-    publicImage === undefined || publicImage === builtInImage.name
-      ? ''
-      : ` replaces ${publicImage} and`;
+  const replaces = publicImage === undefined || publicImage === builtInImage.name ? '' : ` replaces ${publicImage} and`;
   return `the built-in image "${builtInImage.name}"${replaces}`;
 }
 
@@ -312,9 +289,7 @@ function listCommands({ exec, settings }: TopologyNode): readonly string[] {
  */
 function collectStartupTexts({ node, readBoundFiles }: ImageReplacement): readonly string[] {
   const readFilesNamedIn = (texts: readonly string[]): readonly string[] =>
-    [...readBoundFiles()].flatMap(([path, text]) =>
-      texts.some((each) => each.includes(path)) ? [text] : [],
-    );
+    [...readBoundFiles()].flatMap(([path, text]) => (texts.some((each) => each.includes(path)) ? [text] : []));
   const commands = listCommands(node);
   return [...commands, ...readFilesNamedIn([...commands, ...readFilesNamedIn(commands)])];
 }

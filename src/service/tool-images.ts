@@ -1,11 +1,6 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { nginxPrograms, planNginxStart } from './nginx-start.ts';
-import type {
-  BoundFileReader,
-  EnvironmentProblem,
-  ImageDefinition,
-  ImageStartPlan,
-} from './service.ts';
+import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
 
 export const toolsImage: ImageDefinition = {
   name: 'tools',
@@ -107,11 +102,7 @@ export const multitool: ImageDefinition = {
 function validatePorts({ env }: TopologyNode): readonly EnvironmentProblem[] {
   return Object.keys(DEFAULT_PORTS).flatMap((variable) => {
     const value = env[variable];
-    if (
-      value === undefined ||
-      (/^\d{1,5}$/.test(value) && Number(value) > 0 && Number(value) < 65_536)
-    )
-      return [];
+    if (value === undefined || (/^\d{1,5}$/.test(value) && Number(value) > 0 && Number(value) < 65_536)) return [];
     return [
       {
         variable,
@@ -122,10 +113,7 @@ function validatePorts({ env }: TopologyNode): readonly EnvironmentProblem[] {
   });
 }
 
-function startMultitool(
-  { name, env, settings }: TopologyNode,
-  files: BoundFileReader,
-): ImageStartPlan {
+function startMultitool({ name, env, settings }: TopologyNode, files: BoundFileReader): ImageStartPlan {
   const { HTTP_PORT: http, HTTPS_PORT: https } = { ...DEFAULT_PORTS, ...env };
   const startPlan = planNginxStart(files, {
     '/etc/nginx/conf.d/default.conf': `server {
@@ -144,23 +132,10 @@ function startMultitool(
   });
   const createCertificateCommand = [
     ...['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'],
-    ...[
-      '-nodes',
-      '-days',
-      '3650',
-      '-subj',
-      '/CN=localhost',
-      '-keyout',
-      TLS_KEY_PATH,
-      '-out',
-      TLS_CERTIFICATE_PATH,
-    ],
+    ...['-nodes', '-days', '3650', '-subj', '/CN=localhost', '-keyout', TLS_KEY_PATH, '-out', TLS_CERTIFICATE_PATH],
   ];
   return {
     ...startPlan,
-    setUp: [
-      ...startPlan.setUp,
-      ...(files(TLS_KEY_PATH) === undefined ? [createCertificateCommand] : []),
-    ],
+    setUp: [...startPlan.setUp, ...(files(TLS_KEY_PATH) === undefined ? [createCertificateCommand] : [])],
   };
 }

@@ -51,10 +51,7 @@ function appendLine(path: string, line: string): void {
   }
 }
 
-async function stopEngineAndReplay(
-  runDirectory: string,
-  engine: ActiveRun['engine'],
-): Promise<JournalReplayResult> {
+async function stopEngineAndReplay(runDirectory: string, engine: ActiveRun['engine']): Promise<JournalReplayResult> {
   try {
     if (engine !== null) await endEngineSession(engine);
     return await replayJournal(join(runDirectory, UNDO_JOURNAL_FILE));

@@ -48,10 +48,7 @@ export async function restoreContainerState(action: UndoActionOf<'container'>): 
 const RECHECK_DELAY_MS = 500;
 
 /** Removes the containers with a label, and then their networks. Docker removes only empty networks. */
-export async function removeContainers({
-  docker: address,
-  label,
-}: UndoActionOf<'remove-containers'>): Promise<string> {
+export async function removeContainers({ docker: address, label }: UndoActionOf<'remove-containers'>): Promise<string> {
   const docker = await createDockerClient(address);
   const filters = JSON.stringify({ label: [label] });
   const removed = new Set<string>();
@@ -61,9 +58,7 @@ export async function removeContainers({
       const containers = await docker.listContainers({ all: true, filters });
       if (containers.length === 0) break;
       await Promise.all(
-        containers.map(({ Id }) =>
-          nullIfGone(docker.getContainer(Id).remove({ force: true, v: true })),
-        ),
+        containers.map(({ Id }) => nullIfGone(docker.getContainer(Id).remove({ force: true, v: true }))),
       );
       for (const { Id } of containers) removed.add(Id);
     }

@@ -1,10 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import {
-  isAlive,
-  listProcesses,
-  sendSignal,
-  type ProcessInfo,
-} from '../linux/process/processes.ts';
+import { isAlive, listProcesses, sendSignal, type ProcessInfo } from '../linux/process/processes.ts';
 import { formatProcessName } from './processes.ts';
 import type { ProcessRef } from './undo-action.ts';
 

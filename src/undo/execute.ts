@@ -19,16 +19,9 @@ export async function executeUndo(action: UndoAction, context: UndoContext): Pro
     case 'run':
       return withNode(action.node, context, (node) => runUndoCommand(action, node));
     case 'file':
-      return withNode(
-        action.node,
-        context,
-        (node) => restoreFile(action, node, context.engine),
-        true,
-      );
+      return withNode(action.node, context, (node) => restoreFile(action, node, context.engine), true);
     case 'size':
-      return withNode(action.node, context, (node) =>
-        restoreTmpfsSize(action, node, context.engine),
-      );
+      return withNode(action.node, context, (node) => restoreTmpfsSize(action, node, context.engine));
     case 'interface-up':
       return withNode(action.node, context, (node) => restoreInterface(action, node));
     case 'restore-routes':
@@ -74,14 +67,11 @@ async function withNode(
   const node = await context.node(nodeRef);
   if (node.absent !== true) return body(node);
   const text = `${nodeRef.name}: ${node.reason}`;
-  if (restoresFile && node.keepsFiles)
-    throw new Error(`${text}, so its file could not be restored`);
+  if (restoresFile && node.keepsFiles) throw new Error(`${text}, so its file could not be restored`);
   return text;
 }
 
 function requireEngine({ engine }: UndoContext, action: UndoAction): EngineUndo {
   if (engine !== null) return engine;
-  throw new Error(
-    `${action.do}: only the original engine process could undo this, and it has exited`,
-  );
+  throw new Error(`${action.do}: only the original engine process could undo this, and it has exited`);
 }

@@ -19,9 +19,7 @@ export class ExternalUndoContext implements UndoContext {
   async node(nodeRef: NodeRef): Promise<UndoNode | AbsentNode> {
     const init = await findInitProcess(nodeRef);
     if ('absent' in init) return init;
-    const cached = this.#nodes.find(
-      ({ name, initPid }) => name === nodeRef.name && initPid === init.pid,
-    );
+    const cached = this.#nodes.find(({ name, initPid }) => name === nodeRef.name && initPid === init.pid);
     if (cached !== undefined && isAlive(init)) return cached;
     try {
       const node = new ExternalUndoNode(nodeRef.name, init);
@@ -63,9 +61,7 @@ class ExternalUndoNode implements UndoNode {
     this.initPid = pid;
     this.#env = readEnvironment(pid);
     const open = (kind: string): number => openSync(`/proc/${pid}/ns/${kind}`, 'r');
-    const privateKinds = NAMESPACE_KINDS.filter(
-      (kind) => readNamespaceId(pid, kind) !== readNamespaceId('self', kind),
-    );
+    const privateKinds = NAMESPACE_KINDS.filter((kind) => readNamespaceId(pid, kind) !== readNamespaceId('self', kind));
     this.#fds = {
       net: open('net'),
       ...Object.fromEntries(privateKinds.map((kind) => [kind, open(kind)])),
@@ -76,10 +72,7 @@ class ExternalUndoNode implements UndoNode {
     return inNetns(this.#fds.net, body);
   }
 
-  exec(
-    argv: readonly string[],
-    options: { readonly timeoutMs: number },
-  ): ReturnType<UndoNode['exec']> {
+  exec(argv: readonly string[], options: { readonly timeoutMs: number }): ReturnType<UndoNode['exec']> {
     return collectCommandResult(spawnInNamespaces(this.#fds, this.#env, argv), argv, options);
   }
 

@@ -1,12 +1,4 @@
-import {
-  closeSync,
-  constants,
-  fsyncSync,
-  ftruncateSync,
-  openSync,
-  readFileSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, constants, fsyncSync, ftruncateSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { tryLock } from '../linux/fs/file-lock.ts';
 import { openOwnedFile } from '../linux/fs/ownership.ts';
 import type { JournalEntry, JournalFile } from './journal.ts';

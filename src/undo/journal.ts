@@ -129,9 +129,7 @@ export class UndoJournal {
 
   /** Undoes an owner's steps in reverse order. It is idempotent. */
   undo(owner: string): Promise<UndoResult> {
-    return this.#mutex.runExclusive([owner], () =>
-      this.#undo((pending) => pending.owner === owner),
-    );
+    return this.#mutex.runExclusive([owner], () => this.#undo((pending) => pending.owner === owner));
   }
 
   /** Undoes all remaining steps, except those of one owner. */
@@ -155,18 +153,14 @@ export class UndoJournal {
       // If this is the last entry of a step, a later reader cannot know how far the undo got.
       this.#write(pending, 'undoing');
       try {
-        const message = await withUndoTimeout(
-          () => this.#undoStep(pending.step),
-          this.#stepTimeoutMs,
-        );
+        const message = await withUndoTimeout(() => this.#undoStep(pending.step), this.#stepTimeoutMs);
         if (message !== '') messages.push(message);
         this.#pendingSteps = this.#pendingSteps.filter((each) => each !== pending);
         this.#write(pending, 'undone');
       } catch (error) {
         this.#write(pending, 'undo-failed', error);
         const category = isRestartAction(pending.step.undo) ? notRecovered : failures;
-        const list =
-          category === notRecovered && error instanceof UndoTimeoutError ? notReady : category;
+        const list = category === notRecovered && error instanceof UndoTimeoutError ? notReady : category;
         list.push(`${pending.step.about}: ${errorMessage(error)}`);
       }
     }
@@ -191,11 +185,7 @@ export class UndoJournal {
     return step.describeUndo === undefined ? message : step.describeUndo();
   }
 
-  #write(
-    { id, owner, step }: PendingUndoStep,
-    state: JournalEntry['state'],
-    error?: unknown,
-  ): void {
+  #write({ id, owner, step }: PendingUndoStep, state: JournalEntry['state'], error?: unknown): void {
     this.#file.write({
       id,
       owner,

@@ -29,10 +29,7 @@ export function runNft(node: NodeNetworkAccess, commands: string): void {
 }
 
 /** Brings an interface up again, and restores the configuration that the kernel deleted while it was down. */
-export async function restoreInterface(
-  action: UndoActionOf<'interface-up'>,
-  node: UndoNode,
-): Promise<string> {
+export async function restoreInterface(action: UndoActionOf<'interface-up'>, node: UndoNode): Promise<string> {
   const name = `${node.name}:${action.interface}`;
   if (!action.wasUp) return `${name} was already down before the fault`;
   const exists = withNodeNetlink(node, (socket) => {
@@ -50,10 +47,7 @@ export async function restoreInterface(
   return `${name} up`;
 }
 
-export async function restoreRoutes(
-  action: UndoActionOf<'restore-routes'>,
-  node: UndoNode,
-): Promise<string> {
+export async function restoreRoutes(action: UndoActionOf<'restore-routes'>, node: UndoNode): Promise<string> {
   await restoreNetwork(node, action);
   return `${node.name}: restored the routes to ${action.prefix}`;
 }

@@ -54,8 +54,7 @@ export async function runUndoCommand(
     const output = result === undefined ? '' : summarizeOutput(result);
     return successMessage ?? `${node.name}: ${argv.join(' ')}${output === '' ? '' : `: ${output}`}`;
   };
-  if (snapshot !== undefined && (await diffAgainstSnapshot(snapshot, node)) === '')
-    return formatMessage();
+  if (snapshot !== undefined && (await diffAgainstSnapshot(snapshot, node)) === '') return formatMessage();
   if (snapshot?.of === undefined) return formatMessage(await execOrThrow(node, argv, rc));
   const result = await node.exec(argv, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
   let difference = await diffAgainstSnapshot(snapshot, node);
@@ -65,9 +64,7 @@ export async function runUndoCommand(
   }
   if (difference === '') return formatMessage(result);
   const details = result.code === rc ? summarizeOutput(result) : describeFailure(result);
-  throw new Error(
-    `${snapshot.of} was not restored: ${difference}${details === '' ? '' : ` (${details})`}`,
-  );
+  throw new Error(`${snapshot.of} was not restored: ${difference}${details === '' ? '' : ` (${details})`}`);
 }
 
 /** Reruns a snapshot command and returns the changes in its output, as '+ line, - line'. */

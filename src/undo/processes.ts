@@ -1,13 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import {
-  closeSync,
-  existsSync,
-  openSync,
-  readFileSync,
-  rmdirSync,
-  writeFileSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, rmdirSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
@@ -58,9 +50,7 @@ export function moveToCgroup(directory: string, pid: number): void {
 
 export async function detachTracers({ processes }: UndoActionOf<'untrace'>): Promise<string> {
   for (let waitedMs = 0; ; waitedMs += POLL_INTERVAL_MS) {
-    const tracers = [...new Set(processes.filter(isAlive).map(readTracerPid))].filter(
-      isChaosTracer,
-    );
+    const tracers = [...new Set(processes.filter(isAlive).map(readTracerPid))].filter(isChaosTracer);
     if (tracers.length === 0) break;
     if (waitedMs >= DETACH_TIMEOUT_MS) throw new Error('strace did not detach');
     // strace detaches from its tracees on SIGTERM.
@@ -85,11 +75,7 @@ export function readTracerPid({ pid }: Pick<ProcessRef, 'pid'>): number {
   return Number(/^TracerPid:\s*(\d+)$/mu.exec(status)?.[1] ?? 0);
 }
 
-export function restoreAddressSpaceLimit({
-  node,
-  process: target,
-  limit,
-}: UndoActionOf<'address-space'>): string {
+export function restoreAddressSpaceLimit({ node, process: target, limit }: UndoActionOf<'address-space'>): string {
   if (!isAlive(target)) return `${node}: ${formatProcessName(target)} has exited`;
   setSoftLimit(target, limit);
   return `${node}: ${formatProcessName(target)}: address space limit ${readSoftLimit(target)}`;
@@ -105,8 +91,7 @@ export function setSoftLimit({ pid }: Pick<ProcessRef, 'pid'>, value: string): v
   const asRoot = spawnSync('prlimit', argv, { encoding: 'utf8' });
   if (asRoot.status === 0) return;
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  const id = (key: string): number =>
-    Number(new RegExp(`^${key}:\\s+(\\d+)`, 'mu').exec(status)?.[1]);
+  const id = (key: string): number => Number(new RegExp(`^${key}:\\s+(\\d+)`, 'mu').exec(status)?.[1]);
   const user = { uid: id('Uid'), gid: id('Gid') };
   const asUser = spawnSync('prlimit', argv, { encoding: 'utf8', ...user });
   if (asUser.status === 0) return;

@@ -87,16 +87,8 @@ async function killSiblings({ siblings = [] }: SavedProgram): Promise<void> {
  * Waits briefly for a service's main process to exit, and returns whether it did. A wrapper script exits shortly after
  * its program is killed, and a short fault may end before that.
  */
-async function waitForWrapperExit(
-  engine: EngineUndo,
-  node: UndoNode,
-  service: string,
-): Promise<boolean> {
-  for (
-    let waitedMs = 0;
-    engine.getServicePid(node.name, service) !== null;
-    waitedMs += POLL_INTERVAL_MS
-  ) {
+async function waitForWrapperExit(engine: EngineUndo, node: UndoNode, service: string): Promise<boolean> {
+  for (let waitedMs = 0; engine.getServicePid(node.name, service) !== null; waitedMs += POLL_INTERVAL_MS) {
     if (waitedMs >= WRAPPER_EXIT_TIMEOUT_MS) return false;
     await wait(POLL_INTERVAL_MS);
   }
@@ -107,10 +99,7 @@ async function waitForWrapperExit(
  * Returns the command that starts a saved program in the background.
  * @param otherOutput the path for streams that cannot be reopened; '' keeps the streams of the command
  */
-export function buildProgramStartCommand(
-  program: SavedProgram,
-  otherOutput = '/dev/null',
-): readonly string[] {
+export function buildProgramStartCommand(program: SavedProgram, otherOutput = '/dev/null'): readonly string[] {
   const { env, directory, user, output = [] } = program;
   const paths = [output[0] ?? otherOutput, output[1] ?? otherOutput];
   const argv = ['env', '-i', ...env, ...getOriginalArgv(program)];
@@ -122,18 +111,11 @@ export function buildProgramStartCommand(
 }
 
 /** Returns the message for a program that cannot be started as it was originally. */
-export function formatCannotRestart({
-  command,
-  unknown: cannotRestartReason = '',
-}: SavedProgram): string {
+export function formatCannotRestart({ command, unknown: cannotRestartReason = '' }: SavedProgram): string {
   return `cannot restart ${command}: ${cannotRestartReason}. Run it as the node's cmd, or set restart: false.`;
 }
 
-async function launchProgram(
-  program: SavedProgram,
-  node: UndoNode,
-  engine: EngineUndo | null,
-): Promise<void> {
+async function launchProgram(program: SavedProgram, node: UndoNode, engine: EngineUndo | null): Promise<void> {
   if (engine?.runWithLog(node.name, buildProgramStartCommand(program, '')) === true) return;
   await execOrThrow(node, buildProgramStartCommand(program));
 }
@@ -174,17 +156,12 @@ async function ensureRunning(
     }
     stablePolls = found !== undefined && found.pid === previousInstance?.pid ? stablePolls + 1 : 0;
     previousInstance = found;
-    if (
-      found !== undefined &&
-      stablePolls > 0 &&
-      (found.state === 'S' || stablePolls > MAX_BUSY_POLLS)
-    ) {
+    if (found !== undefined && stablePolls > 0 && (found.state === 'S' || stablePolls > MAX_BUSY_POLLS)) {
       return found;
     }
     await wait(POLL_INTERVAL_MS);
   }
-  if (program.unknown !== undefined)
-    throw new Error(`${node.name}: ${formatCannotRestart(program)}`);
+  if (program.unknown !== undefined) throw new Error(`${node.name}: ${formatCannotRestart(program)}`);
   throw new Error(`${node.name}: ${program.argv.join(' ')} failed to restart`);
 }
 
@@ -210,16 +187,11 @@ function findRunningInstance(
 }
 
 /** Returns the running processes with the name and arguments of a program. */
-export function findProgramInstances(
-  { command, argv }: ProgramRef,
-  node: UndoNode,
-): readonly ProcessInfo[] {
+export function findProgramInstances({ command, argv }: ProgramRef, node: UndoNode): readonly ProcessInfo[] {
   const commandLine = argv.join('\0');
   return listNodeProcesses(node).filter(
     (candidate) =>
-      candidate.command === command &&
-      candidate.state !== 'Z' &&
-      readArgv(candidate.pid).join('\0') === commandLine,
+      candidate.command === command && candidate.state !== 'Z' && readArgv(candidate.pid).join('\0') === commandLine,
   );
 }
 

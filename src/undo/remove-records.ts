@@ -26,10 +26,7 @@ type RecordRemovalStatus = 'none' | 'held' | { readonly problem: string };
  * members delete the records, and replicas receive the deletion through replication.
  * @throws if records remain, or no member could be queried
  */
-export async function removeRecords(
-  action: RemoveRecordsUndo,
-  context: UndoContext,
-): Promise<string> {
+export async function removeRecords(action: RemoveRecordsUndo, context: UndoContext): Promise<string> {
   const adapter = await databaseKinds[action.store].load();
   const deadlineMs = performance.now() + TOTAL_TIMEOUT_MS;
   for (;;) {
@@ -39,18 +36,14 @@ export async function removeRecords(
       const node = await context.node(nodeRef);
       statuses.set(
         nodeRef.name,
-        node.absent === true
-          ? { problem: node.reason }
-          : await removeFromNode(node, addresses, action, adapter),
+        node.absent === true ? { problem: node.reason } : await removeFromNode(node, addresses, action, adapter),
       );
     }
     const all = [...statuses.values()];
     const isGone = all.includes('none') && !all.includes('held');
     if (isGone) return `${[...statuses.keys()].join(', ')}: records of ${action.ledger} removed`;
     if (performance.now() > deadlineMs)
-      throw new Error(
-        `could not remove the records of ${action.ledger}: ${formatStatuses(statuses)}`,
-      );
+      throw new Error(`could not remove the records of ${action.ledger}: ${formatStatuses(statuses)}`);
     await sleep(RETRY_INTERVAL_MS);
   }
 }
@@ -73,10 +66,7 @@ async function removeFromNode(
   let problem = 'it has no address';
   for (const address of addresses) {
     let socket: Socket | undefined;
-    const timeout = setTimeout(
-      () => socket?.destroy(new Error('no response')),
-      RESPONSE_TIMEOUT_MS,
-    );
+    const timeout = setTimeout(() => socket?.destroy(new Error('no response')), RESPONSE_TIMEOUT_MS);
     try {
       socket = connectTcpFrom(node, { target: toSocketAddress(address), port });
       await waitUntilConnected(socket);
@@ -92,10 +82,7 @@ async function removeFromNode(
   return { problem };
 }
 
-async function removeInSession(
-  session: DatabaseSession,
-  adapter: DatabaseAdapter,
-): Promise<RecordRemovalStatus> {
+async function removeInSession(session: DatabaseSession, adapter: DatabaseAdapter): Promise<RecordRemovalStatus> {
   try {
     await session.removeData();
   } catch (error) {

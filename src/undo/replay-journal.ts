@@ -35,21 +35,13 @@ export interface JournalReplayResult {
  * @throws JournalBusyError if the wait times out, for example because the engine is alive; or if another user wrote the
  * journal
  */
-export async function replayJournal(
-  path: string,
-  options: JournalReplayOptions = {},
-): Promise<JournalReplayResult> {
+export async function replayJournal(path: string, options: JournalReplayOptions = {}): Promise<JournalReplayResult> {
   if (!existsSync(path)) return { undone: [], failures: [] };
   const deadlineMs = performance.now() + (options.totalTimeoutMs ?? TOTAL_TIMEOUT_MS);
   const { file, text } = await acquireJournal(path, deadlineMs);
   const nodes = new ExternalUndoContext();
   try {
-    const replay = new JournalReplay(
-      file,
-      nodes,
-      deadlineMs,
-      options.stepTimeoutMs ?? UNDO_STEP_TIMEOUT_MS,
-    );
+    const replay = new JournalReplay(file, nodes, deadlineMs, options.stepTimeoutMs ?? UNDO_STEP_TIMEOUT_MS);
     for (const step of parseRemainingSteps(text)) await replay.undo(step);
     const { undone, failures } = replay;
     return { undone, failures };
@@ -64,10 +56,7 @@ export function readRemainingSteps(path: string): readonly RemainingUndoStep[] {
   return existsSync(path) ? parseRemainingSteps(readJournal(path)) : [];
 }
 
-async function acquireJournal(
-  path: string,
-  deadlineMs: number,
-): Promise<ReturnType<typeof openJournal>> {
+async function acquireJournal(path: string, deadlineMs: number): Promise<ReturnType<typeof openJournal>> {
   for (;;) {
     try {
       return openJournal(path);
@@ -123,9 +112,7 @@ class JournalReplay {
   #handleFailure(step: RemainingUndoStep, message: string): void {
     const { undo, isFullyApplied, about } = step;
     if (!isFullyApplied && undo.do === 'run' && undo.look === undefined) {
-      this.undone.push(
-        `${about}: the engine died during this step, and the undo command reported: ${message}`,
-      );
+      this.undone.push(`${about}: the engine died during this step, and the undo command reported: ${message}`);
       this.#write(step, 'undone', message);
       return;
     }
@@ -133,11 +120,7 @@ class JournalReplay {
     this.#write(step, 'undo-failed', message);
   }
 
-  #write(
-    { id, owner, about }: RemainingUndoStep,
-    state: JournalEntry['state'],
-    message?: string,
-  ): void {
+  #write({ id, owner, about }: RemainingUndoStep, state: JournalEntry['state'], message?: string): void {
     this.#file.write({ id, owner, state, about, ...(message !== undefined && { message }) });
   }
 }

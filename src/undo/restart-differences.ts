@@ -23,20 +23,14 @@ export function readProcessAttributes(pid: number): Readonly<Record<string, stri
  * of instances.
  * @param originals the killed processes, which all had the same command line
  */
-export function describeRestartDifference(
-  originals: readonly SavedProgram[],
-  node: UndoNode,
-): string | undefined {
+export function describeRestartDifference(originals: readonly SavedProgram[], node: UndoNode): string | undefined {
   const [program] = originals;
   if (program?.attributes === undefined) return undefined;
   const all = findProgramInstances(program, node);
   // Count only top-level processes, because workers and subshells have the same command line as their parent.
   const instances = all.filter(({ parent }) => all.every(({ pid }) => pid !== parent));
   const name = `${node.name}: ${program.command}`;
-  if (
-    instances.length > originals.length &&
-    new Set(instances.map(({ parent }) => parent)).size > 1
-  ) {
+  if (instances.length > originals.length && new Set(instances.map(({ parent }) => parent)).size > 1) {
     return `${name} runs ${instances.length} times, because both chaos and a supervisor restarted it. Set restart: false to leave the restart to the supervisor.`;
   }
   for (const instance of instances) {

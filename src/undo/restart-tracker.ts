@@ -45,14 +45,12 @@ export class RestartTracker {
 
   /** Records an undo action that has just been executed. */
   async track(action: UndoAction): Promise<void> {
-    if (action.do === 'nothing')
-      for (const killed of action.ended ?? []) this.#programs.delete(getKey(killed));
+    if (action.do === 'nothing') for (const killed of action.ended ?? []) this.#programs.delete(getKey(killed));
     // The node has rebooted, so manually started programs are gone.
     if (action.do === 'turn-on') this.#forgetNode(action.node);
     for (const restarted of this.#listRestartedBy(action)) {
       // A node that is powered off starts the program when it boots.
-      if ((await this.#hasExited(restarted)) !== null)
-        this.#programs.set(getKey(restarted), restarted);
+      if ((await this.#hasExited(restarted)) !== null) this.#programs.set(getKey(restarted), restarted);
       this.#lastRestartMs = performance.now();
     }
   }
@@ -99,8 +97,7 @@ export class RestartTracker {
   }
 
   #forgetNode(node: string): void {
-    for (const [key, restarted] of this.#programs)
-      if (restarted.node.name === node) this.#programs.delete(key);
+    for (const [key, restarted] of this.#programs) if (restarted.node.name === node) this.#programs.delete(key);
   }
 
   #listRestartedBy(action: UndoAction): readonly RestartedProgram[] {
@@ -129,9 +126,7 @@ export class RestartTracker {
       case 'start-service':
         return [toRestartedDaemon(action.node, action.service)];
       case 'turn-on':
-        return (engine?.listDaemons(action.node) ?? []).map((service) =>
-          toRestartedDaemon(action.node, service),
-        );
+        return (engine?.listDaemons(action.node) ?? []).map((service) => toRestartedDaemon(action.node, service));
       default:
         return [];
     }

@@ -2,18 +2,8 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } fro
 import { posix } from 'node:path';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { resolveInRoot } from '../linux/fs/resolve-in-root.ts';
-import {
-  readProcFile,
-  readProcLink,
-  readStatField,
-  readStatusField,
-} from '../linux/process/process-details.ts';
-import {
-  listAncestors,
-  readArgv,
-  processesSharingNetns,
-  type ProcessInfo,
-} from '../linux/process/processes.ts';
+import { readProcFile, readProcLink, readStatField, readStatusField } from '../linux/process/process-details.ts';
+import { listAncestors, readArgv, processesSharingNetns, type ProcessInfo } from '../linux/process/processes.ts';
 import type { ProgramRef } from './undo-action.ts';
 
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
@@ -85,18 +75,12 @@ function ignoresHangup(pid: number): boolean {
  * the PWD variable still has the original. If the arguments name a file that exists only under the current directory,
  * PWD is considered stale.
  */
-function findStartDirectory(
-  pid: number,
-  argv: readonly string[],
-  env: readonly string[],
-  root: string,
-): string {
+function findStartDirectory(pid: number, argv: readonly string[], env: readonly string[], root: string): string {
   const current = readProcLink(pid, 'cwd');
   const pwd = getVariable(env, 'PWD');
   if (pwd?.startsWith('/') !== true || !existsInRoot(root, pwd)) return current;
   const isOnlyInCurrent = (word: string): boolean =>
-    existsInRoot(root, posix.resolve(current, word)) &&
-    !existsInRoot(root, posix.resolve(pwd, word));
+    existsInRoot(root, posix.resolve(current, word)) && !existsInRoot(root, posix.resolve(pwd, word));
   return argv.some(isOnlyInCurrent) ? current : pwd;
 }
 
@@ -116,9 +100,7 @@ function findStartUser(pid: number, initPid: number): ProgramUser | undefined {
   const groups = uid === currentUid ? readStatusField(pid, 'Groups').map(Number) : [];
   const defaultGroups = [gid, ...readStatusField(initPid, 'Groups').map(Number)];
   const isDefault =
-    uid === process.getuid?.() &&
-    gid === process.getgid?.() &&
-    groups.every((group) => defaultGroups.includes(group));
+    uid === process.getuid?.() && gid === process.getgid?.() && groups.every((group) => defaultGroups.includes(group));
   return isDefault ? undefined : { uid, gid, groups };
 }
 
@@ -132,8 +114,7 @@ function findOutputPath(processInfo: ProcessInfo, fd: number, root: string): str
   if (target === '' || target.startsWith('socket:')) return null;
   const namespace = readProcLink(processInfo.pid, 'ns/pid');
   const ancestorWithStream = listAncestors(processInfo).findLast(
-    ({ pid }) =>
-      readProcLink(pid, 'ns/pid') === namespace && readProcLink(pid, `fd/${fd}`) === target,
+    ({ pid }) => readProcLink(pid, 'ns/pid') === namespace && readProcLink(pid, `fd/${fd}`) === target,
   );
   const pidInNode = ancestorWithStream && readStatusField(ancestorWithStream.pid, 'NSpid').at(-1);
   return pidInNode === undefined ? null : `/proc/${pidInNode}/fd/${fd}`;
@@ -184,9 +165,7 @@ function argv0ResolvesToExecutable(
   executable: string,
   root: string,
 ): boolean {
-  const directories = name.includes('/')
-    ? ['.']
-    : (getVariable(env, 'PATH') ?? DEFAULT_PATH).split(':');
+  const directories = name.includes('/') ? ['.'] : (getVariable(env, 'PATH') ?? DEFAULT_PATH).split(':');
   return directories
     .map((each) => posix.resolve(directory, each, name))
     .some((path) => existsInRoot(root, path) && resolveInRoot(root, path) === root + executable);

@@ -297,7 +297,4 @@ interface RemoveRecordsAction {
   readonly members: readonly { readonly node: NodeRef; readonly addresses: readonly string[] }[];
 }
 
-export type UndoActionOf<Name extends UndoAction['do']> = Extract<
-  UndoAction,
-  { readonly do: Name }
->;
+export type UndoActionOf<Name extends UndoAction['do']> = Extract<UndoAction, { readonly do: Name }>;

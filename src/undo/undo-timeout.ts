@@ -10,10 +10,7 @@ export class UndoTimeoutError extends Error {
  * Runs `body` with a timeout.
  * @throws UndoTimeoutError if `body` does not finish in time
  */
-export async function withUndoTimeout<T>(
-  body: () => Promise<T>,
-  timeoutMs: number = UNDO_STEP_TIMEOUT_MS,
-): Promise<T> {
+export async function withUndoTimeout<T>(body: () => Promise<T>, timeoutMs: number = UNDO_STEP_TIMEOUT_MS): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {

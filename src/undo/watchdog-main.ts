@@ -8,8 +8,7 @@ import { cleanUpAbandonedRun } from './clean-up-abandoned.ts';
  */
 async function main(): Promise<void> {
   const [, , file = ''] = process.argv;
-  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const)
-    process.on(signal, () => undefined);
+  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.on(signal, () => undefined);
   // Ignore write errors, because the parent process may be gone.
   process.stdout.on('error', () => undefined);
   const stdinClosed = new Promise<void>((resolve) => {

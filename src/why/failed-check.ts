@@ -18,17 +18,13 @@ export function findFailedCheck({ checks }: RunResult, name: string | undefined)
   ]
     .map((group) => ({
       ...group,
-      names: failed
-        .filter(({ outcome }) => outcome === group.outcome)
-        .map((check) => JSON.stringify(check.name)),
+      names: failed.filter(({ outcome }) => outcome === group.outcome).map((check) => JSON.stringify(check.name)),
     }))
     .filter(({ names }) => names.length > 0);
   const hint = groups.map(({ many, names }) => `${many}: ${names.join(', ')}`).join('; ');
   if (name === undefined) {
     if (failed.length === 1) return first;
-    const counts = formatList(
-      groups.map(({ one, many, names }) => formatCount(names.length, one, many)),
-    );
+    const counts = formatList(groups.map(({ one, many, names }) => formatCount(names.length, one, many)));
     throw new ChaosError('usage', `this run has ${counts}; specify which check to explain`, {
       hint,
     });

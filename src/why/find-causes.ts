@@ -14,8 +14,7 @@ export interface CauseFinding {
    * - unknown: the deciding runs were inconclusive.
    * - not-repeated: the run did not fail again.
    */
-  readonly answer:
-    'needed' | 'sufficient' | 'combined' | 'no-fault' | 'luck' | 'unknown' | 'not-repeated';
+  readonly answer: 'needed' | 'sufficient' | 'combined' | 'no-fault' | 'luck' | 'unknown' | 'not-repeated';
   readonly causes: readonly string[];
   readonly trials: readonly Trial[];
 }
@@ -32,38 +31,27 @@ type CauseConclusion = Omit<CauseFinding, 'trials'>;
  * if it is absent in all `tries` runs, and occurs often enough in the same number of control runs (with nothing
  * removed).
  */
-export async function findCauses(
-  steps: readonly CandidateStep[],
-  tries: number,
-  run: RunTrial,
-): Promise<CauseFinding> {
+export async function findCauses(steps: readonly CandidateStep[], tries: number, run: RunTrial): Promise<CauseFinding> {
   const trials = new TrialRunner(tries, run);
   const conclusion = await searchForCauses(steps, trials);
   return { ...conclusion, trials: trials.all };
 }
 
-async function searchForCauses(
-  steps: readonly CandidateStep[],
-  trials: TrialRunner,
-): Promise<CauseConclusion> {
+async function searchForCauses(steps: readonly CandidateStep[], trials: TrialRunner): Promise<CauseConclusion> {
   const ids = steps.map(({ id }) => id);
   if (ids.length === 0) return { answer: 'no-fault', causes: [] };
   const needed: CandidateStep[] = [];
   for (const step of steps) if ((await trials.runWithout([step.id])) === 'holds') needed.push(step);
   if (needed.length === 0) {
     const withoutAll = await trials.runWithout(ids);
-    if (withoutAll !== 'holds')
-      return { answer: withoutAll === 'fails' ? 'no-fault' : 'unknown', causes: [] };
+    if (withoutAll !== 'holds') return { answer: withoutAll === 'fails' ? 'no-fault' : 'unknown', causes: [] };
   }
   const control = await trials.runControl();
   if (control !== 'fails') return { answer: control, causes: [] };
   return needed.length > 0 ? narrowToFaults(needed, trials) : tryEachStepAlone(ids, trials);
 }
 
-async function narrowToFaults(
-  needed: readonly CandidateStep[],
-  trials: TrialRunner,
-): Promise<CauseConclusion> {
+async function narrowToFaults(needed: readonly CandidateStep[], trials: TrialRunner): Promise<CauseConclusion> {
   const causes: string[] = [];
   for (const step of needed) {
     const faults: string[] = [];
@@ -75,10 +63,7 @@ async function narrowToFaults(
   return { answer: 'needed', causes };
 }
 
-async function tryEachStepAlone(
-  ids: readonly string[],
-  trials: TrialRunner,
-): Promise<CauseConclusion> {
+async function tryEachStepAlone(ids: readonly string[], trials: TrialRunner): Promise<CauseConclusion> {
   // A step with an inconclusive trial may still be needed.
   if (trials.hasUnknown()) return { answer: 'unknown', causes: [] };
   const causes: string[] = [];
@@ -124,10 +109,7 @@ class TrialRunner {
     return countSamples(trial, 'holds') > 0 ? 'luck' : 'unknown';
   }
 
-  async #getOrRun(
-    without: readonly string[],
-    isDecisive: (sample: TrialSample) => boolean,
-  ): Promise<Trial> {
+  async #getOrRun(without: readonly string[], isDecisive: (sample: TrialSample) => boolean): Promise<Trial> {
     const key = without.join(' ');
     const cached = this.#cache.get(key);
     if (cached !== undefined) return cached;

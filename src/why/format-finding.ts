@@ -31,8 +31,7 @@ export function describeFinding(finding: CauseFinding, plan: Plan): readonly str
   return [
     describeAnswer(finding, plan),
     ...inconclusiveTrials.map(
-      ({ without }) =>
-        `A run ${formatTrialName(without, plan)} was inconclusive, so it gives no evidence.`,
+      ({ without }) => `A run ${formatTrialName(without, plan)} was inconclusive, so it gives no evidence.`,
     ),
   ];
 }

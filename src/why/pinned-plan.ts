@@ -35,28 +35,20 @@ export function toPinnedPlan(
     ...plan,
     steps: steps.sort((a, b) => a.startNs - b.startNs),
     recovery: { type: 'time', forNs: times.endNs - (times.recoveryFromNs ?? 0) },
-    checks: plan.checks
-      .filter(({ name }) => name === check.name)
-      .map((planned) => ({ ...planned, known: null })),
+    checks: plan.checks.filter(({ name }) => name === check.name).map((planned) => ({ ...planned, known: null })),
     settled: check.form === 'settled' ? plan.settled : [],
     measures: [],
     answers: [],
   };
 }
 
-function toPinnedStep(
-  step: PlannedStep,
-  boundaries: readonly StepBoundaryEvent[],
-  seed: number,
-): PlannedStep {
+function toPinnedStep(step: PlannedStep, boundaries: readonly StepBoundaryEvent[], seed: number): PlannedStep {
   const { starts, ends, latest: _latest, guard: _guard, ...rest } = step;
   const hasTriggers = starts !== undefined || ends !== undefined;
   const getTimes = (kind: StepBoundaryEvent['edge']): readonly number[] =>
     boundaries
       .filter(({ edge }) => edge === kind)
-      .map(({ scheduled, from }) =>
-        hasTriggers && from - scheduled > MAX_SCHEDULING_DELAY_NS ? from : scheduled,
-      );
+      .map(({ scheduled, from }) => (hasTriggers && from - scheduled > MAX_SCHEDULING_DELAY_NS ? from : scheduled));
   const [startNs = step.startNs] = getTimes('start');
   const [endNs = step.endNs] = getTimes('end');
   const offTimes = getTimes('off');

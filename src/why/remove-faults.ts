@@ -7,9 +7,7 @@ import type { Plan, PlannedStep } from '../plan/plan.ts';
  */
 export function removeFaults(plan: Plan, names: readonly string[]): Plan {
   const removed = new Set(names);
-  const steps = plan.steps.map((step) =>
-    removed.has(step.id) ? toEmptyStep(step) : withoutFaults(step, removed),
-  );
+  const steps = plan.steps.map((step) => (removed.has(step.id) ? toEmptyStep(step) : withoutFaults(step, removed)));
   return { ...plan, steps };
 }
 

@@ -37,17 +37,12 @@ export function toTrialSample(result: RunResult, name: string, directory: string
   }
   // If another check failed, the run's result is 'fail' even if the run would otherwise be inconclusive. So test those
   // conditions here.
-  const hasCompleteEvidence =
-    result.endReason === 'completed' && dose.outcome !== 'unknown' && result.unknown === '';
-  if (
-    check.outcome === 'pass' &&
-    (outcome === 'pass' || (outcome === 'fail' && hasCompleteEvidence))
-  ) {
+  const hasCompleteEvidence = result.endReason === 'completed' && dose.outcome !== 'unknown' && result.unknown === '';
+  if (check.outcome === 'pass' && (outcome === 'pass' || (outcome === 'fail' && hasCompleteEvidence))) {
     return { outcome: 'holds', observed, directory };
   }
   if (check.outcome === 'pass' && outcome === 'fail') {
-    const reason =
-      dose.problems[0] ?? (result.unknown === '' ? 'the run ended early' : result.unknown);
+    const reason = dose.problems[0] ?? (result.unknown === '' ? 'the run ended early' : result.unknown);
     return {
       outcome: 'unknown',
       observed: `the check passed, but the run does not count: ${reason}`,

@@ -1,11 +1,6 @@
 import type { RoutesReport } from '../net/route.ts';
 import type { Obstacle } from '../desired-state/obstacle.ts';
-import type {
-  ExpectedEffect,
-  Direction,
-  WireDirection,
-  DesiredEffect,
-} from '../desired-state/desired-effect.ts';
+import type { ExpectedEffect, Direction, WireDirection, DesiredEffect } from '../desired-state/desired-effect.ts';
 
 /**
  * The main thread's interface to the link namespace, the network namespace that lies between the nodes and impairs
@@ -95,8 +90,7 @@ export interface LinkNamespaceOptions {
    * export the frames, and the runner outside decides whether they are written. Capturing therefore does not change the
    * run.
    */
-  readonly frames?:
-    { readonly by: 'kernel' } | { readonly by: 'worker'; readonly path: string } | undefined;
+  readonly frames?: { readonly by: 'kernel' } | { readonly by: 'worker'; readonly path: string } | undefined;
 }
 
 /**

@@ -39,7 +39,4 @@ export async function waitUntil<Argument>(
 export const OPEN_SECTIONS_SCRIPT: string = `document.querySelectorAll('details.print-open').forEach((details) => { details.open = true; })`;
 
 /** The source of axe, the accessibility checker. */
-export const AXE_SCRIPT: string = readFileSync(
-  createRequire(import.meta.url).resolve('axe-core/axe.min.js'),
-  'utf8',
-);
+export const AXE_SCRIPT: string = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');

@@ -20,8 +20,7 @@ describe('the comparison page in a browser', function () {
       this.skip();
     }
     const { runs } = makeSampleHistory();
-    const runsOnDay = (day: string): RunEntry[] =>
-      runs.filter(({ invokedAt }) => invokedAt.startsWith(day));
+    const runsOnDay = (day: string): RunEntry[] => runs.filter(({ invokedAt }) => invokedAt.startsWith(day));
     html = renderComparisonHtml({
       comparison: compareRuns(runsOnDay('2026-12-10'), runsOnDay('2026-12-21'), { tolerance: 0.1 }),
       before: { name: 'reports@2026-12-10', path: '' },
@@ -38,10 +37,7 @@ describe('the comparison page in a browser', function () {
     it(`has no axe violation and cuts nothing off at ${String(width)} px`, async () => {
       const page = await browser.newPage({ viewport: { width, height: 900 } });
       await page.setContent(html.replaceAll('<details>', '<details open>'));
-      assert.match(
-        await page.locator('h1').innerText(),
-        /^2 regressions and 1 other change in 7 scenarios/,
-      );
+      assert.match(await page.locator('h1').innerText(), /^2 regressions and 1 other change in 7 scenarios/);
       assert.deepEqual(await findOverflowingElements(page), []);
       const { violations } = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
       assert.deepEqual(

@@ -32,10 +32,7 @@ describe('convergence in report.html', () => {
 
   it('draws the phases of a flow to scale', async () => {
     const bar = first.locator('.phase-bar').first();
-    const [whole, detected] = [
-      await bar.boundingBox(),
-      await bar.locator('.phase-detected').boundingBox(),
-    ];
+    const [whole, detected] = [await bar.boundingBox(), await bar.locator('.phase-detected').boundingBox()];
     assert.ok(Math.abs(detected.width / whole.width - 3 / 4) < 0.02);
   });
 

@@ -135,14 +135,8 @@ describe('index.html in a browser', function () {
 
   it('shows new failures first, and lists failing scenarios at the top', async () => {
     const { page } = await open('usual.html');
-    assert.equal(
-      await page.locator('h1').innerText(),
-      '2 of 8 scenarios failing, 1 could not run, 2 inconclusive',
-    );
-    assert.match(
-      await page.locator('.status-list').first().innerText(),
-      /^New failures\s+stp-silent-cut/,
-    );
+    assert.equal(await page.locator('h1').innerText(), '2 of 8 scenarios failing, 1 could not run, 2 inconclusive');
+    assert.match(await page.locator('.status-list').first().innerText(), /^New failures\s+stp-silent-cut/);
     assert.match(await page.locator('.unrepeatable-runs').innerText(), /stp-carrier-cut/);
     assert.deepEqual((await rowNames(page)).slice(0, 2), ['redis-two-masters', 'stp-silent-cut']);
     await page.context().close();
@@ -150,10 +144,7 @@ describe('index.html in a browser', function () {
 
   it('stays red after passing seeds were rerun, and counts a run in progress', async () => {
     const { page } = await open('rerun.html');
-    assert.equal(
-      await page.locator('.hero.fail h1').innerText(),
-      '1 of 2 scenarios failing, 1 running',
-    );
+    assert.equal(await page.locator('.hero.fail h1').innerText(), '1 of 2 scenarios failing, 1 running');
     assert.match(await page.locator('.status-list').innerText(), /broken/);
     assert.deepEqual(await page.locator('.board-row .badge').allTextContents(), ['Fail', 'Pass']);
     await page.context().close();
@@ -246,14 +237,8 @@ describe('index.html in a browser', function () {
     const [zero, sixty] = [await centerY(labels.first()), await centerY(labels.last())];
     const drawn = (60 * (zero - (await centerY(measure.locator('.dot').first())))) / (zero - sixty);
     assert.ok(Math.abs(drawn - 42) < 1.5, `the first batch is drawn at ${String(drawn)} s`);
-    assert.match(
-      await page.locator('#measures + .legend').innerText(),
-      /Median[^]*Lowest to highest[^]*Step change/,
-    );
-    assert.match(
-      await page.locator('#scenarios + .legend').innerText(),
-      /one batch[^]*Fail[^]*Pass/,
-    );
+    assert.match(await page.locator('#measures + .legend').innerText(), /Median[^]*Lowest to highest[^]*Step change/);
+    assert.match(await page.locator('#scenarios + .legend').innerText(), /one batch[^]*Fail[^]*Pass/);
     await page.context().close();
   });
 

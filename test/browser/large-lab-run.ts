@@ -10,10 +10,7 @@ export function largeLabRun(): SyntheticRunFiles {
   assert.ok(host && link);
   const names = Array.from({ length: 300 }, (_, i) => `host-${String(i)}`);
   const nodes = [...topology.nodes, ...names.map((name) => ({ ...host, name }))];
-  const links = [
-    ...topology.links,
-    ...names.map((name) => ({ ...link, id: name, a: { ...link.a, node: name } })),
-  ];
+  const links = [...topology.links, ...names.map((name) => ({ ...link, id: name, a: { ...link.a, node: name } }))];
   const plan = { ...run.plan, topology: { ...topology, nodes, links } };
   return { ...logs, run: { ...run, plan } };
 }

@@ -7,8 +7,7 @@ export function findOverflowingElements(page: Page): Promise<string[]> {
       .filter((element) => {
         const { left, right, width } = element.getBoundingClientRect();
         const isOutside = left < 0 || right > document.documentElement.clientWidth;
-        const scrolls =
-          element.matches('html, .scroll') && element.scrollWidth > element.clientWidth;
+        const scrolls = element.matches('html, .scroll') && element.scrollWidth > element.clientWidth;
         return width > 0 && (isOutside || scrolls);
       })
       .map(({ outerHTML }) => outerHTML.slice(0, outerHTML.indexOf('>') + 1)),

@@ -43,9 +43,7 @@ describe('the layout of report.html', function () {
     const assets = await bundlePage('src/report/html/page');
     const renderHtml = ({ run, events }: ReturnType<typeof makeRun>): string => {
       const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
-      return (
-        renderReports({ run, events: lines, host: '', page: assets }).files['report.html'] ?? ''
-      );
+      return renderReports({ run, events: lines, host: '', page: assets }).files['report.html'] ?? '';
     };
     const failing = renderReports({ ...flakyWanRun(1), page: assets }).files['report.html'] ?? '';
     const linked = withDashboardPath(failing, ['reports', 'batch #1', 'run']);
@@ -76,8 +74,7 @@ describe('the layout of report.html', function () {
     await page.waitForSelector('.tl-axis');
   }
 
-  const openSections = (): Promise<string[]> =>
-    page.locator('.collapsed > details[open] h2').allTextContents();
+  const openSections = (): Promise<string[]> => page.locator('.collapsed > details[open] h2').allTextContents();
   const link = (name: string) => page.getByRole('link', { name, exact: true });
 
   it('shows failed checks, then the timeline, then the collapsed sections', async () => {
@@ -100,10 +97,7 @@ describe('the layout of report.html', function () {
 
   it('opens the section in the URL fragment, and scrolls to it', async () => {
     await open('failing.html', { hash: '#measures' });
-    await waitUntil(
-      page,
-      `Math.abs(document.getElementById('measures').getBoundingClientRect().top) < 50`,
-    );
+    await waitUntil(page, `Math.abs(document.getElementById('measures').getBoundingClientRect().top) < 50`);
     assert.deepEqual(await openSections(), ['Measures']);
     await page.evaluate(`location.hash = '#dose'`);
     await page.locator('.dose table').waitFor();
@@ -134,9 +128,7 @@ describe('the layout of report.html', function () {
   for (const name of ['failing.html', 'convergence.html', 'ledger.html']) {
     it(`cuts nothing off at 400 px (${name})`, async () => {
       await open(name, { width: 400 });
-      await page.evaluate(
-        `document.querySelectorAll('details').forEach((details) => { details.open = true; })`,
-      );
+      await page.evaluate(`document.querySelectorAll('details').forEach((details) => { details.open = true; })`);
       await page.evaluate(
         `document.querySelectorAll('.more button, .tick input:not(:checked)').forEach((control) => control.click())`,
       );

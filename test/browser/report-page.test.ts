@@ -7,11 +7,7 @@ import { computeLogChecksum } from '../../src/check/log-state.ts';
 import { readEvents } from '../../src/check/read-log.ts';
 import type { PageAssets } from '../../src/report/html/html-page.ts';
 import type { PageLine } from '../../src/report/html/page-data.ts';
-import {
-  createReportRenderers,
-  evaluateLogs,
-  renderReports,
-} from '../../src/report/render-reports.ts';
+import { createReportRenderers, evaluateLogs, renderReports } from '../../src/report/render-reports.ts';
 import { renderRunTableHtml, buildRunTable } from '../../src/report/run-table.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { always, makeRun } from '../unit/check/make-run.ts';
@@ -50,17 +46,11 @@ describe('report.html in a browser', function () {
     };
     const usual = renderReports({ ...flakyWanRun(1), page });
     write('usual.html', usual.files['report.html']);
-    write(
-      'table.html',
-      renderRunTableHtml(buildRunTable([usual.report, usual.report]), page.style),
-    );
+    write('table.html', renderRunTableHtml(buildRunTable([usual.report, usual.report]), page.style));
     write('empty.html', renderReports({ ...flakyWanRun(1), events: '', host: '', page }).files['report.html']); // prettier-ignore
     const { run, events } = makeRun({ more: splitBrainEvents() });
     const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
-    write(
-      'ledger.html',
-      renderReports({ run, events: lines, host: '', page }).files['report.html'],
-    );
+    write('ledger.html', renderReports({ run, events: lines, host: '', page }).files['report.html']);
     write('large.html', renderReports({ ...largeRun(), host: '', page }).files['report.html']);
     write('daemons.html', daemonsPage(page));
     write('lab.html', renderReports({ ...largeLabRun(), page }).files['report.html']);
@@ -94,14 +84,7 @@ describe('report.html in a browser', function () {
     return { page, problems };
   }
 
-  for (const name of [
-    'usual.html',
-    'empty.html',
-    'ledger.html',
-    'large.html',
-    'lab.html',
-    'table.html',
-  ]) {
+  for (const name of ['usual.html', 'empty.html', 'ledger.html', 'large.html', 'lab.html', 'table.html']) {
     for (const scheme of ['light', 'dark'] as const) {
       for (const width of [375, 1440]) {
         // Test the special pages in only two combinations: one narrow and one wide.
@@ -127,10 +110,7 @@ describe('report.html in a browser', function () {
 
   it('shows the result, with the failed check first', async () => {
     const { page } = await open('usual.html');
-    assert.match(
-      await page.locator('.answer').innerText(),
-      /^Failed: "dual master stays within budget"/,
-    );
+    assert.match(await page.locator('.answer').innerText(), /^Failed: "dual master stays within budget"/);
     assert.match(await page.locator('.check').first().innerText(), /dual master/);
     assert.equal(await page.locator('.pill').innerText(), 'Fail');
     await page.context().close();
@@ -196,9 +176,7 @@ describe('report.html in a browser', function () {
     const reached = new Set<string>();
     for (let i = 0; i < Number(all) + 5; i += 1) {
       await page.keyboard.press('Tab');
-      const at = await page.evaluate(
-        `[...document.querySelectorAll('*')].indexOf(document.activeElement).toString()`,
-      );
+      const at = await page.evaluate(`[...document.querySelectorAll('*')].indexOf(document.activeElement).toString()`);
       reached.add(String(at));
     }
     assert.ok(reached.size >= Number(all), `${String(reached.size)} of ${String(all)}`);
@@ -221,10 +199,7 @@ describe('report.html in a browser', function () {
     // There are two masters from 212.939 s to 214.33 s.
     await page.mouse.click(...(await screenPosition(page, 'lane gw.masters', 213_500)));
     const here = page.locator('.log tr.here');
-    assert.match(
-      await here.innerText(),
-      /212\.939 s\s+gw\.masters = 2 for 1\.39\ss, a violation of/,
-    );
+    assert.match(await here.innerText(), /212\.939 s\s+gw\.masters = 2 for 1\.39\ss, a violation of/);
     assert.equal(await here.isVisible(), true);
     const next = await here.locator('xpath=following-sibling::tr[1]').innerText();
     assert.match(next, /212\.939 s\s+signal\s+gw\.masters = 2/);
@@ -242,10 +217,7 @@ describe('report.html in a browser', function () {
     const { page } = await open('usual.html');
     const shown = page.locator('.log tr.here');
     await page.mouse.click(...(await screenPosition(page, 'track vrrp, sw-a to sw-b', 30_310)));
-    assert.match(
-      await shown.innerText(),
-      /30\.31 s\s+control packet \(vrrp, sw-a to sw-b\): dropped/,
-    );
+    assert.match(await shown.innerText(), /30\.31 s\s+control packet \(vrrp, sw-a to sw-b\): dropped/);
     await page.locator('.step-bar', { hasText: 'flapping' }).click();
     assert.match(await shown.innerText(), /340 s\s+step flapping: /);
     await page.getByRole('button', { name: 'Close the event panel' }).click();
@@ -285,10 +257,7 @@ describe('report.html in a browser', function () {
     assert.ok((await page.evaluate<number>('scrollY')) > 300);
     for (const wrong of ['#t=9000s', '#t=%3Cimg%20src=x%3E', '#t=1s&from=9s&to=3s']) {
       const other = await open(`usual.html${wrong}`);
-      assert.match(
-        await other.page.locator('.tools .at').innerText(),
-        /time “t=.*” is not in this run/,
-      );
+      assert.match(await other.page.locator('.tools .at').innerText(), /time “t=.*” is not in this run/);
       assert.equal(await other.page.locator('.events.open').count(), 0);
       assert.deepEqual(other.problems, []);
       await other.page.context().close();
@@ -332,10 +301,7 @@ describe('report.html in a browser', function () {
     // On a signal name, the arrow keys move from change to change.
     await page.getByRole('button', { name: 'gw.masters' }).focus();
     await page.keyboard.press('ArrowRight');
-    assert.match(
-      await page.locator('.log tr.here').innerText(),
-      /31\.939 s\s+gw\.masters = 2 for 391\sms/,
-    );
+    assert.match(await page.locator('.log tr.here').innerText(), /31\.939 s\s+gw\.masters = 2 for 391\sms/);
     await page.keyboard.press('ArrowRight');
     assert.match(await page.locator('.log tr.here').innerText(), /32\.33 s\s+gw\.masters = 1/);
     await page.keyboard.press('ArrowLeft');

@@ -60,9 +60,7 @@ describe('chaos serve in a browser', function () {
   });
 
   it('follows a run from its start to its report without disturbing the view', async () => {
-    const page = await (
-      await browser.newContext({ viewport: { width: 1280, height: 700 } })
-    ).newPage();
+    const page = await (await browser.newContext({ viewport: { width: 1280, height: 700 } })).newPage();
     const problems: string[] = [];
     page.on('console', (message) => {
       if (message.type() === 'error' || message.type() === 'warning') problems.push(message.text());
@@ -113,11 +111,7 @@ describe('chaos serve in a browser', function () {
     const timelineTop = async () => (await page.locator('#timeline').boundingBox()).y;
     const topBefore = await timelineTop();
     writeUntil(0.8);
-    await waitUntil(
-      page,
-      (old) => !document.querySelector('.live').textContent.includes(old),
-      before,
-    );
+    await waitUntil(page, (old) => !document.querySelector('.live').textContent.includes(old), before);
     // The status bar updates before the page does.
     await page.waitForSelector(`.hero:has-text("${await labTime()}")`);
     assert.equal(await page.evaluate('document.body.dataset.mark'), 'same');
@@ -133,11 +127,7 @@ describe('chaos serve in a browser', function () {
     await other.waitForSelector('.tl-axis');
     for (const one of [page, other]) await one.evaluate(OPEN_SECTIONS_SCRIPT);
     for (const selector of ['.hero', '.checks', '.steps', '.log']) {
-      assert.equal(
-        await normalizedText(page, selector),
-        await normalizedText(other, selector),
-        selector,
-      );
+      assert.equal(await normalizedText(page, selector), await normalizedText(other, selector), selector);
     }
     await other.close();
 

@@ -40,10 +40,7 @@ describe('the topology in report.html', function () {
     if ((directory as string | undefined) !== undefined) rmSync(directory, { recursive: true });
   });
 
-  async function open(
-    name: string,
-    reducedMotion: 'reduce' | 'no-preference' = 'reduce',
-  ): Promise<Page> {
+  async function open(name: string, reducedMotion: 'reduce' | 'no-preference' = 'reduce'): Promise<Page> {
     const context = await browser.newContext({
       viewport: { width: 1440, height: 900 },
       reducedMotion,
@@ -54,17 +51,13 @@ describe('the topology in report.html', function () {
     return page;
   }
 
-  const stateList = (page: Page): Promise<string[]> =>
-    page.locator('.net-states li').allInnerTexts();
+  const stateList = (page: Page): Promise<string[]> => page.locator('.net-states li').allInnerTexts();
   const shownTime = (page: Page): Promise<string> => page.locator('.net-time b').innerText();
 
   it('starts at an interesting time and says why', async () => {
     const page = await open('small.html');
     assert.match(await page.locator('.net-time').innerText(), /^at 15 s, during step “cut”$/);
-    assert.deepEqual(await stateList(page), [
-      'dci: cut, from sw-a to sw-b (step cut)',
-      'fw-a: master',
-    ]);
+    assert.deepEqual(await stateList(page), ['dci: cut, from sw-a to sw-b (step cut)', 'fw-a: master']);
     await page.context().close();
   });
 
@@ -72,10 +65,7 @@ describe('the topology in report.html', function () {
     const page = await open('small.html');
     await page.getByRole('button', { name: 'Next change' }).click();
     assert.equal(await shownTime(page), '20 s');
-    assert.deepEqual(await page.locator('.card.look-bad .card-name').allTextContents(), [
-      'fw-a',
-      'fw-b',
-    ]);
+    assert.deepEqual(await page.locator('.card.look-bad .card-name').allTextContents(), ['fw-a', 'fw-b']);
     await page.getByRole('button', { name: 'Next change' }).press('ArrowRight');
     assert.equal(await shownTime(page), '30 s');
     assert.deepEqual(await stateList(page), ['fw-b: master']);
@@ -103,9 +93,7 @@ describe('the topology in report.html', function () {
       await page.getByRole('button', { name: 'Play' }).click();
       await page.getByRole('button', { name: 'Pause' }).click();
       const stopped = await shownTime(page);
-      await page.evaluate(
-        'new Promise((next) => requestAnimationFrame(() => requestAnimationFrame(next)))',
-      );
+      await page.evaluate('new Promise((next) => requestAnimationFrame(() => requestAnimationFrame(next)))');
       assert.equal(await shownTime(page), stopped);
       assert.notEqual(stopped, '50 s');
       await page.context().close();

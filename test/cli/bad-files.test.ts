@@ -18,23 +18,11 @@ interface BadFileCase {
   readonly near?: string;
 }
 
-const scenario = (
-  from: string,
-  to: string,
-  at: string,
-  message: RegExp,
-  near?: string,
-): BadFileCase => ({
+const scenario = (from: string, to: string, at: string, message: RegExp, near?: string): BadFileCase => ({
   ...{ file: SCENARIO, from, to, at, message },
   ...(near !== undefined && { near }),
 });
-const lab = (
-  from: string,
-  to: string,
-  at: string,
-  message: RegExp,
-  near?: string,
-): BadFileCase => ({
+const lab = (from: string, to: string, at: string, message: RegExp, near?: string): BadFileCase => ({
   ...scenario(from, to, at, message, near),
   file: LAB,
 });
@@ -44,18 +32,8 @@ const HOLE = 'black-hole: { link: wire }';
 const cases: readonly BadFileCase[] = [
   scenario('name: two-nodes', `name: ${'x'.repeat(101)}`, 'xxx', /at most 100 characters/),
   scenario('lab: two-nodes.clab.yml', 'topology: {}', 'topology', /a lab file, not a scenario/),
-  scenario(
-    'lab: two',
-    'lab: { attach: x, file: y }\nx: two',
-    'attach',
-    /'attach' cannot be combined/,
-  ),
-  scenario(
-    'name: two-nodes',
-    'name: two nodes',
-    'two nodes',
-    /a scenario name may contain only letters/,
-  ),
+  scenario('lab: two', 'lab: { attach: x, file: y }\nx: two', 'attach', /'attach' cannot be combined/),
+  scenario('name: two-nodes', 'name: two nodes', 'two nodes', /a scenario name may contain only letters/),
   scenario('name: two-nodes\n', '', 'about:', /'name' is missing/),
   scenario('lab: two', 'lab: no-such', 'no-such-nodes', /the lab file no-such-\S+ does not exist/),
   scenario('lab: two', 'labs: two', 'labs:', /unknown key 'labs'/, 'lab'),
@@ -72,38 +50,17 @@ const cases: readonly BadFileCase[] = [
   scenario('[ping.ok]', '[ping.ok and]', '] } # the timeline', /unexpected end of the expression/),
   scenario(HOLE, 'black-hole: { link: wrie }', 'wrie', /the lab has no link 'wrie'/, 'wire'),
   scenario(HOLE, 'blackhole: { link: wire }', 'blackhole', /unknown key 'blackhole'/, 'black-hole'),
-  scenario(
-    HOLE,
-    'impair: { link: wire, loss: 130% }',
-    '130%',
-    /130% is too large \(maximum 100%\)/,
-  ),
+  scenario(HOLE, 'impair: { link: wire, loss: 130% }', '130%', /130% is too large \(maximum 100%\)/),
   scenario(HOLE, 'impair: { link: wire, delay: 20 }', '20 }', /a duration such as 20ms; 20 has no/),
-  scenario(
-    HOLE,
-    'impair: { link: wire, limit: 5, delya: 1ms }',
-    'delya',
-    /unknown key 'delya'/,
-    'delay',
-  ),
+  scenario(HOLE, 'impair: { link: wire, limit: 5, delya: 1ms }', 'delya', /unknown key 'delya'/, 'delay'),
   scenario(HOLE, 'black-hole: { link: wire, toward: me }', 'me }', /no node or group 'me'/),
   scenario(HOLE, 'disk-full: { node: left, path: /a/../b }', '/a/..', /an absolute path/),
   scenario(HOLE, 'disk-full: { node: left, path: /.. }', '/.. }', /an absolute path/),
-  scenario(
-    HOLE,
-    'exec: { node: left, argv: [], undo: [] }',
-    '[], undo',
-    /the list must not be empty/,
-  ),
+  scenario(HOLE, 'exec: { node: left, argv: [], undo: [] }', '[], undo', /the list must not be empty/),
   scenario(HOLE, 'route: { node: left, withdraw: 10.0.3.0/33 }', '10.0.3.0', /expected a prefix/),
   scenario(HOLE, 'drop: { link: wire, protocol: vrpp }', 'vrpp', /vrpp|expected/),
   scenario('    for: 2s\n', '', 'id: hole', /the step has no duration/),
-  scenario(
-    'at: 2s',
-    'at: 2s\n    after: hole',
-    'after: hole',
-    /'at' and 'after' cannot be used together/,
-  ),
+  scenario('at: 2s', 'at: 2s\n    after: hole', 'after: hole', /'at' and 'after' cannot be used together/),
   scenario('for: 2s', 'for: 0s', '0s\n', /the duration is zero/),
   scenario('at: 2s', 'after: hoel', 'hoel', /unknown step 'hoel'/, 'hole'),
   scenario('of: hole.start', 'of: hoel.start', 'hoel', /unknown step 'hoel'/, 'hole'),
@@ -149,10 +106,7 @@ describe('a bad scenario or lab file', () => {
       const wrong = source.replace(from, () => to);
       writeFileSync(path, wrong);
       // An editor jumps to the position that follows the file name.
-      const { code, stdout, stderr } = await runInProcess(
-        ['run', SCENARIO, '--quiet'],
-        directory.path(),
-      );
+      const { code, stdout, stderr } = await runInProcess(['run', SCENARIO, '--quiet'], directory.path());
       assert.equal(code, 64, stderr);
       assert.equal(stdout, '');
       const location = `${file}:${findPosition(at, wrong)}: `;
@@ -167,10 +121,7 @@ describe('a bad scenario or lab file', () => {
   it('does not prevent other files from being checked', async () => {
     await runInProcess(['init'], directory.path());
     writeFileSync(join(directory.path(), 'bad.yml'), 'name: bad\n');
-    const { code, stdout, stderr } = await runInProcess(
-      ['validate', 'bad.yml', SCENARIO],
-      directory.path(),
-    );
+    const { code, stdout, stderr } = await runInProcess(['validate', 'bad.yml', SCENARIO], directory.path());
     assert.equal(code, 64);
     assert.equal(stdout, `${SCENARIO}: valid\n`);
     assert.match(stderr, /^bad\.yml:1:1: 'lab' is missing/m);
@@ -178,9 +129,7 @@ describe('a bad scenario or lab file', () => {
 
   it('is rejected immediately if it is an alias bomb', async () => {
     const levels = Array.from({ length: 9 }, (_, i) =>
-      i === 0
-        ? 'a0: &a0 [x, x, x, x, x, x, x, x, x, x]'
-        : `a${i}: &a${i} [${`*a${i - 1}, `.repeat(9)}*a${i - 1}]`,
+      i === 0 ? 'a0: &a0 [x, x, x, x, x, x, x, x, x, x]' : `a${i}: &a${i} [${`*a${i - 1}, `.repeat(9)}*a${i - 1}]`,
     );
     writeFileSync(join(directory.path(), 'bomb.yml'), `${levels.join('\n')}\n`);
     const { code, stderr } = await runInProcess(['validate', 'bomb.yml'], directory.path());

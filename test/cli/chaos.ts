@@ -39,10 +39,7 @@ export function chaos(
 type Dispatch = (argv: readonly string[], io: Io) => Promise<number>;
 
 /** Runs a built command in this process, in the same way as main.js. */
-export async function runInProcess(
-  argv: readonly string[],
-  cwd: string = tmpdir(),
-): Promise<CliResult> {
+export async function runInProcess(argv: readonly string[], cwd: string = tmpdir()): Promise<CliResult> {
   const built = new URL('../../dist/cli/dispatch.js', import.meta.url).href;
   const { dispatch } = (await import(built)) as { dispatch: Dispatch };
   const output = { stdout: '', stderr: '' };

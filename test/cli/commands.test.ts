@@ -20,9 +20,9 @@ describe('chaos', () => {
   const directory = useTempDirectory();
 
   it('--version prints the version of package.json and nothing else', () => {
-    const { version } = JSON.parse(
-      readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
-    ) as { version: string };
+    const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
+      version: string;
+    };
     assert.deepEqual(chaos(['--version']), { code: 0, stdout: `${version}\n`, stderr: '' });
   });
 
@@ -65,8 +65,7 @@ recovery: 1s
   });
 
   for (const entry of commands) {
-    const leaves =
-      'commands' in entry ? entry.commands.map((leaf) => [entry.name, leaf.name]) : [[entry.name]];
+    const leaves = 'commands' in entry ? entry.commands.map((leaf) => [entry.name, leaf.name]) : [[entry.name]];
     for (const path of leaves) {
       it(`${path.join(' ')} --help prints the usage`, async () => {
         const { code, stdout, stderr } = await runInProcess([...path, '--help']);
@@ -110,15 +109,7 @@ recovery: 1s
     });
   }
 
-  for (const category of [
-    'faults',
-    'observers',
-    'probes',
-    'services',
-    'drivers',
-    'profiles',
-    'scenarios',
-  ]) {
+  for (const category of ['faults', 'observers', 'probes', 'services', 'drivers', 'profiles', 'scenarios']) {
     it(`list ${category} --json is an array of {name, description, ...}`, async () => {
       const { code, stdout } = await runInProcess(['list', category, '--json']);
       assert.equal(code, 0);
@@ -141,8 +132,7 @@ recovery: 1s
       items.map((item) => item.name),
       Object.keys(faultKinds),
     );
-    for (const { parameters } of items)
-      new Ajv2020({ strict: false, validateFormats: false }).compile(parameters);
+    for (const { parameters } of items) new Ajv2020({ strict: false, validateFormats: false }).compile(parameters);
   });
 
   it('resolves the lab path relative to the scenario, or as an absolute path', async () => {
@@ -164,13 +154,8 @@ recovery: 1s
       stdout: 'two-nodes.yml: valid\n',
       stderr: '',
     });
-    assert.match(
-      (await runInProcess(['plan', 'two-nodes.yml'], directory.path())).stdout,
-      /black-hole wire/,
-    );
-    const listed = (
-      await runInProcess(['list', 'signals', 'two-nodes.yml', '--json'], directory.path())
-    ).stdout;
+    assert.match((await runInProcess(['plan', 'two-nodes.yml'], directory.path())).stdout, /black-hole wire/);
+    const listed = (await runInProcess(['list', 'signals', 'two-nodes.yml', '--json'], directory.path())).stdout;
     const signals = JSON.parse(listed) as { name: string; type: string; resolution: string }[];
     assert(signals.some(({ name, type }) => name === 'ping.ok' && type === 'boolean'));
   });
@@ -216,12 +201,7 @@ recovery: 1s
   it('lab graph prints the same topology as text, Mermaid, Graphviz and JSON', async () => {
     await runInProcess(['init'], directory.path());
     const graph = async (format: string): Promise<string> =>
-      (
-        await runInProcess(
-          ['lab', 'graph', 'two-nodes.clab.yml', '--format', format],
-          directory.path(),
-        )
-      ).stdout;
+      (await runInProcess(['lab', 'graph', 'two-nodes.clab.yml', '--format', format], directory.path())).stdout;
     assert.match(await graph('text'), /left:eth1 -- right:eth1/);
     assert.match(await graph('mermaid'), /^graph LR\n/);
     assert.match(await graph('dot'), /"left" -- "right"/);
@@ -273,8 +253,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
 
   it('reports a removed working directory and incomplete output', () => {
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
-    const sh = (script: string) =>
-      spawnSync('sh', ['-c', script, 'sh', process.execPath, main], { encoding: 'utf8' });
+    const sh = (script: string) => spawnSync('sh', ['-c', script, 'sh', process.execPath, main], { encoding: 'utf8' });
     const gone = sh('d=$(mktemp -d); cd "$d"; rmdir "$d"; "$1" "$2" validate x.yml');
     assert.deepEqual([gone.status, gone.stdout], [69, '']);
     assert.match(gone.stderr, /working directory no longer exists/);
@@ -298,10 +277,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
       const command = `ulimit -n ${open + more}; exec "$0" "$1" validate "$2"`;
       const { status, stderr } = bash(command, [process.execPath, main, scenario]);
       assert.equal(status, 69, `${open} open files and ${more} more allowed`);
-      assert.match(
-        stderr,
-        /^chaos: .*too many (?:open files|files are open).*\n {2}hint: .*ulimit -n 4096/,
-      );
+      assert.match(stderr, /^chaos: .*too many (?:open files|files are open).*\n {2}hint: .*ulimit -n 4096/);
     }
   });
 

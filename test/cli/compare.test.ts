@@ -1,13 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  appendFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInProcess } from './chaos.ts';
@@ -62,16 +54,8 @@ describe('chaos compare, gate and metrics', () => {
     assert.equal(code, 0);
     assert.match(stdout, /^1 regression in 1 scenario/);
     assert.match(stdout, /✗ <b>two +5.55 s +9.55 s +\+4 s/);
-    const { stdout: json } = await chaos(
-      'compare',
-      'reports@2026-12-21',
-      'reports@2026-12-20',
-      '--json',
-    );
-    assert.equal(
-      JSON.parse(json).scenarios[0].measures[0].difference.difference.toFixed(6),
-      '-4.000000',
-    );
+    const { stdout: json } = await chaos('compare', 'reports@2026-12-21', 'reports@2026-12-20', '--json');
+    assert.equal(JSON.parse(json).scenarios[0].measures[0].difference.difference.toFixed(6), '-4.000000');
   });
 
   it('compare writes a page without scripts, with report links and escaped names', async () => {
@@ -137,8 +121,7 @@ describe('chaos compare, gate and metrics', () => {
 
     it('gate is unknown when a run directory cannot be read', async () => {
       mkdirSync(join(project, 'reports/broken'));
-      for (const name of ['run.json', 'engine.json'])
-        writeFileSync(join(project, 'reports/broken', name), '{');
+      for (const name of ['run.json', 'engine.json']) writeFileSync(join(project, 'reports/broken', name), '{');
       const { code, stdout } = await gate();
       assert.equal(code, 2);
       assert.match(stdout, /broken has no readable report.json or run.json/);

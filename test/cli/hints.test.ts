@@ -90,47 +90,28 @@ describe('hints for new users', () => {
   });
 
   it('recognizes a Chaos Toolkit experiment', async () => {
-    writeFileSync(
-      at('experiment.json'),
-      JSON.stringify({ title: 'x', method: [{ type: 'action' }] }),
-    );
-    assert.match(
-      await runForError('run', 'experiment.json'),
-      /^experiment\.json:1:\d+: this is a Chaos Toolkit/,
-    );
+    writeFileSync(at('experiment.json'), JSON.stringify({ title: 'x', method: [{ type: 'action' }] }));
+    assert.match(await runForError('run', 'experiment.json'), /^experiment\.json:1:\d+: this is a Chaos Toolkit/);
   });
 
   it('recognizes several manifests in one file, and leaves them out of a directory', async () => {
     await runInProcess(['init'], directory.path());
     writeFileSync(at('mesh.yml'), '---\napiVersion: v1\nkind: Pod\n'.repeat(2));
-    assert.match(
-      await runForError('run', 'mesh.yml'),
-      /^mesh\.yml:2:1: this is a Kubernetes manifest/,
-    );
+    assert.match(await runForError('run', 'mesh.yml'), /^mesh\.yml:2:1: this is a Kubernetes manifest/);
     const { code, stderr } = await runInProcess(['validate', '.'], directory.path());
     assert.equal(code, 0, stderr);
   });
 
   it('reports that a run does not exist, or that a file is not a run directory', async () => {
-    assert.match(
-      await runForError('replay', 'missing.tar.gz', '--trust'),
-      /missing\.tar\.gz does not exist/,
-    );
+    assert.match(await runForError('replay', 'missing.tar.gz', '--trust'), /missing\.tar\.gz does not exist/);
     writeFileSync(at('run.zip'), 'PK');
-    assert.match(
-      await runForError('check', 'run.zip'),
-      /is a file, not a run directory\n.*extract/,
-    );
+    assert.match(await runForError('check', 'run.zip'), /is a file, not a run directory\n.*extract/);
   });
 
   it('recognizes a Chaos Mesh experiment', async () => {
-    const manifest =
-      'apiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\nspec: { action: delay }\n';
+    const manifest = 'apiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\nspec: { action: delay }\n';
     writeFileSync(at('mesh.yml'), manifest);
-    assert.match(
-      await runForError('run', 'mesh.yml'),
-      /^mesh\.yml:1:1: this is a Kubernetes manifest/,
-    );
+    assert.match(await runForError('run', 'mesh.yml'), /^mesh\.yml:1:1: this is a Kubernetes manifest/);
   });
 
   it('does not mistake a scenario with a stray services key for a Compose file', async () => {
@@ -140,14 +121,8 @@ describe('hints for new users', () => {
 
   for (const verb of ['plan', 'validate', 'list signals', 'lab graph']) {
     it(`chaos ${verb} prints one notice that it uses a bundled scenario`, async () => {
-      const { code, stderr } = await runInProcess(
-        [...verb.split(' '), 'two-nodes.yml'],
-        directory.path(),
-      );
-      assert.deepEqual(
-        [code, stderr],
-        [0, 'Using the bundled scenario two-nodes (there is no file two-nodes.yml).\n'],
-      );
+      const { code, stderr } = await runInProcess([...verb.split(' '), 'two-nodes.yml'], directory.path());
+      assert.deepEqual([code, stderr], [0, 'Using the bundled scenario two-nodes (there is no file two-nodes.yml).\n']);
     });
   }
 });

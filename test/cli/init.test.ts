@@ -1,14 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { writeTemplate } from '../../src/cli/init/template.ts';
 import { packageRoot } from '../../src/kernel/package-paths.ts';
@@ -30,13 +22,10 @@ describe('chaos init', () => {
   async function readComparablePlan(file, root) {
     const { code, stdout, stderr } = await runInProcess(['plan', file, '--json'], root);
     assert.equal(code, 0, stderr);
-    return JSON.parse(
-      stdout.replaceAll(join(root, '/'), '').replaceAll('"scenarios/', '"'),
-      (key, value) => {
-        const isPosition = value?.line !== undefined && value.file?.startsWith('labs/') === false;
-        return isPosition || key === 'formerly' ? undefined : value;
-      },
-    );
+    return JSON.parse(stdout.replaceAll(join(root, '/'), '').replaceAll('"scenarios/', '"'), (key, value) => {
+      const isPosition = value?.line !== undefined && value.file?.startsWith('labs/') === false;
+      return isPosition || key === 'formerly' ? undefined : value;
+    });
   }
 
   for (const [name, file] of listBundledScenarios()) {
@@ -68,10 +57,7 @@ describe('chaos init', () => {
   it('writes the schema that the starter scenario refers to', async () => {
     await init();
     assert.match(readFileSync(at('two-nodes.yml'), 'utf8'), /\$schema=\.\/chaos\.schema\.json\n/);
-    assert.equal(
-      readFileSync(at('chaos.schema.json'), 'utf8'),
-      (await runInProcess(['schema'])).stdout,
-    );
+    assert.equal(readFileSync(at('chaos.schema.json'), 'utf8'), (await runInProcess(['schema'])).stdout);
   });
 
   it('keeps an existing schema and explains how to update it', async () => {
@@ -85,10 +71,7 @@ describe('chaos init', () => {
   it('selects the copy when the scenario is named afterwards', async () => {
     await init('scenarios/vrrp-loss.yml');
     for (const name of ['vrrp-loss', 'vrrp-loss.yml']) {
-      assert.equal(
-        (await runInProcess(['validate', name], directory.path())).stdout,
-        'vrrp-loss.yml: valid\n',
-      );
+      assert.equal((await runInProcess(['validate', name], directory.path())).stdout, 'vrrp-loss.yml: valid\n');
     }
   });
 

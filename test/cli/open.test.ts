@@ -22,10 +22,7 @@ describe('chaos open', () => {
     writeFileSync(at(name, 'run.json'), JSON.stringify({ ...run, ...times }));
     writeFileSync(at(name, 'engine.json'), '{}');
     if (!isFinished) return;
-    writeFileSync(
-      at(name, 'report.json'),
-      JSON.stringify({ ...report, run: { ...report.run, ...times } }),
-    );
+    writeFileSync(at(name, 'report.json'), JSON.stringify({ ...report, run: { ...report.run, ...times } }));
     writeFileSync(at(name, 'report.html'), '');
   }
 

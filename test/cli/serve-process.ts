@@ -17,10 +17,7 @@ export async function writeRun(directory: string, seed = 1): Promise<void> {
 }
 
 /** Writes a finished run without reports. */
-export function writeLogs(
-  directory: string,
-  { run, events, host }: ReturnType<typeof flakyWanRun>,
-): void {
+export function writeLogs(directory: string, { run, events, host }: ReturnType<typeof flakyWanRun>): void {
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, 'run.json'), JSON.stringify(run));
   writeFileSync(join(directory, 'engine.json'), '{}');
@@ -59,17 +56,14 @@ export class ServeProcess {
   get(path: string, headers: OutgoingHttpHeaders = {}, method = 'GET'): Promise<ServeResponse> {
     const { hostname, port } = this.url;
     return new Promise((resolve, reject) => {
-      const outgoing = request(
-        { hostname, port, path, headers, method, agent: false },
-        (response) => {
-          let body = '';
-          response.setEncoding('utf8');
-          response.on('data', (chunk: string) => (body += chunk));
-          response.on('end', () => {
-            resolve({ status: response.statusCode, headers: response.headers, body });
-          });
-        },
-      );
+      const outgoing = request({ hostname, port, path, headers, method, agent: false }, (response) => {
+        let body = '';
+        response.setEncoding('utf8');
+        response.on('data', (chunk: string) => (body += chunk));
+        response.on('end', () => {
+          resolve({ status: response.statusCode, headers: response.headers, body });
+        });
+      });
       outgoing.on('error', reject);
       outgoing.end();
     });

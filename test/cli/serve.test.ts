@@ -1,13 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  chmodSync,
-  mkdirSync,
-  mkdtempSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -54,23 +46,11 @@ describe('chaos serve', function () {
   });
 
   it('sends security headers with every response', async () => {
-    for (const path of [
-      '/',
-      '/?live',
-      '/?data',
-      '/batch/one/report.html',
-      '/batch/one/report.json',
-      '/x',
-      '/%zz',
-    ]) {
+    for (const path of ['/', '/?live', '/?data', '/batch/one/report.html', '/batch/one/report.json', '/x', '/%zz']) {
       const { headers } = await server.get(path);
       assert.equal(headers['x-content-type-options'], 'nosniff', path);
       assert.equal(headers['referrer-policy'], 'no-referrer', path);
-      assert.match(
-        headers['content-security-policy'] ?? '',
-        /default-src 'none'.*frame-ancestors 'none'/,
-        path,
-      );
+      assert.match(headers['content-security-policy'] ?? '', /default-src 'none'.*frame-ancestors 'none'/, path);
       assert.equal(headers['access-control-allow-origin'], undefined, path);
     }
   });
@@ -135,13 +115,8 @@ describe('chaos serve', function () {
   });
 
   it('handles many concurrent requests', async () => {
-    const requests = Array.from({ length: 100 }, (_, i) =>
-      server.get(i % 2 === 0 ? '/' : '/batch/one/report.html'),
-    );
-    assert.deepEqual(
-      [...new Set((await Promise.all(requests)).map(({ status }) => status))],
-      [200],
-    );
+    const requests = Array.from({ length: 100 }, (_, i) => server.get(i % 2 === 0 ? '/' : '/batch/one/report.html'));
+    assert.deepEqual([...new Set((await Promise.all(requests)).map(({ status }) => status))], [200]);
   });
 
   it('with --token, requires the token in the URL and then sets a cookie', async () => {
@@ -150,13 +125,7 @@ describe('chaos serve', function () {
       const { searchParams, pathname } = protectedServer.url;
       const token = searchParams.get('token') ?? '';
       assert.match(token, /^[\w-]{43}$/);
-      for (const path of [
-        '/',
-        '/?live',
-        '/batch/one/report.html',
-        '/?token=',
-        `/?token=${token.slice(1)}`,
-      ]) {
+      for (const path of ['/', '/?live', '/batch/one/report.html', '/?token=', `/?token=${token.slice(1)}`]) {
         const { status, body } = await protectedServer.get(path);
         assert.equal(status, 403, path);
         assert.doesNotMatch(body, /flaky-wan/);
@@ -224,10 +193,7 @@ describe('chaos serve', function () {
     // Empty gzip members make the file large without changing its content.
     const emptyMember = gzipSync('');
     const padding = Buffer.alloc(emptyMember.length * 250_000, emptyMember);
-    writeFileSync(
-      join(directory, 'events.ndjson.gz'),
-      Buffer.concat([gzipSync(run.events), padding]),
-    );
+    writeFileSync(join(directory, 'events.ndjson.gz'), Buffer.concat([gzipSync(run.events), padding]));
     const other = await ServeProcess.start(join(root, 'large'));
     try {
       await other.waitUntilLoaded('/one/report.html');
@@ -246,11 +212,7 @@ describe('chaos serve', function () {
   });
 
   it('reports an invalid directory or port', async () => {
-    const assertRejected = async (
-      argv: readonly string[],
-      code: number,
-      message: RegExp,
-    ): Promise<void> => {
+    const assertRejected = async (argv: readonly string[], code: number, message: RegExp): Promise<void> => {
       const ended = await runInProcess(['serve', ...argv], root);
       assert.equal(ended.code, code, ended.stderr);
       assert.match(ended.stderr, message);

@@ -45,10 +45,7 @@ topology:
       .replace('recovery:', 'params: { t: 2s }\nsweep: { t: [1s, 0s] }\nrecovery:');
     write('swept.yml', wrong);
     write('seeds.yml', text.replace('recovery:', 'sweep: { seeds: 1..100000000 }\nrecovery:'));
-    const { code, stderr } = await runInProcess(
-      ['validate', 'swept.yml', 'seeds.yml'],
-      directory.path(),
-    );
+    const { code, stderr } = await runInProcess(['validate', 'swept.yml', 'seeds.yml'], directory.path());
     assert.equal(code, 64);
     assert.match(stderr, /^swept\.yml:\d+:\d+: the duration is zero/m);
     assert.match(stderr, /^seeds\.yml:\d+:\d+: .*too many seeds/m);
@@ -66,11 +63,7 @@ topology:
       ['plan', 'esc.yml', '--set', '\u001b[1m=1'],
     ]) {
       const { stdout, stderr } = chaos(argv, directory.path());
-      assert.doesNotMatch(
-        stdout + stderr,
-        /[\0-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e]/,
-        argv.join(' '),
-      );
+      assert.doesNotMatch(stdout + stderr, /[\0-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e]/, argv.join(' '));
     }
     // JSON output keeps the original text.
     const { stdout } = await runInProcess(['plan', 'esc.yml', '--json'], directory.path());

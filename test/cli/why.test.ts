@@ -37,19 +37,13 @@ describe('chaos why', () => {
   it('rejects runs that cannot be repeated', async () => {
     assert.match(await errorFor([failed], { driver: 'attach' }), /it used an existing lab/);
     assert.match(await errorFor([failed], { pauseAt: 'deaf' }), /changed manually/);
-    assert.match(
-      await errorFor([failed], { events: stored.events.slice(0, 50_000) }),
-      /did not complete/,
-    );
+    assert.match(await errorFor([failed], { events: stored.events.slice(0, 50_000) }), /did not complete/);
   });
 
   it('rejects a check that reads a guard', async () => {
     const renamed = (text) => text.replaceAll('tree.roots', 'guard.roots');
     const plan = JSON.parse(renamed(JSON.stringify(stored.run.plan)));
-    assert.match(
-      await errorFor([failed], { plan, events: renamed(stored.events) }),
-      /the check reads guard\.roots/,
-    );
+    assert.match(await errorFor([failed], { plan, events: renamed(stored.events) }), /the check reads guard\.roots/);
   });
 
   it('does not touch the runs of another chaos why', async () => {

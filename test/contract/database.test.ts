@@ -12,9 +12,7 @@ describe(`the database adapter in ${PAGE}`, () => {
 
   before(async () => {
     const [path = ''] = [...readDocExamples()].find(([, { page }]) => page === PAGE) ?? [];
-    const { linesAdapter } = await importWithExamples<{ linesAdapter: DatabaseAdapter }>(
-      `export * from '${path}'`,
-    );
+    const { linesAdapter } = await importWithExamples<{ linesAdapter: DatabaseAdapter }>(`export * from '${path}'`);
     adapter = linesAdapter;
     await new Promise<void>((resolve) => database.server.listen(0, '127.0.0.1', resolve));
   });

@@ -46,9 +46,7 @@ function resolveParams(kind: FaultKind<unknown>, params: unknown): ResolvedFault
     groups[name] ?? (topology.nodes.some((node) => node.name === name) ? [name] : undefined);
   const random = xoroshiro128plus(1);
   const found =
-    kind.inLab === undefined
-      ? { params }
-      : kind.inLab(params, { topology, nodes, random, read: () => undefined });
+    kind.inLab === undefined ? { params } : kind.inLab(params, { topology, nodes, random, read: () => undefined });
   assert.ok(found !== undefined && 'params' in found, JSON.stringify(found));
   return found;
 }
@@ -56,10 +54,8 @@ function resolveParams(kind: FaultKind<unknown>, params: unknown): ResolvedFault
 /** Defines the contract tests that every fault kind must pass. */
 export function defineFaultTests(kind: FaultKind<unknown>): void {
   describe(`fault ${kind.name}`, () => {
-    const params = (): unknown =>
-      resolveParams(kind, kind.schema.parse(parseExample(kind).input)).params;
-    const targetDirection = (): WireDirection =>
-      resolveParams(kind, params()).directions?.[0] ?? defaultDirection;
+    const params = (): unknown => resolveParams(kind, kind.schema.parse(parseExample(kind).input)).params;
+    const targetDirection = (): WireDirection => resolveParams(kind, params()).directions?.[0] ?? defaultDirection;
 
     it('describes itself', () => {
       assert.match(kind.about, /^[A-Z].{20,}\.$/);
@@ -68,8 +64,7 @@ export function defineFaultTests(kind: FaultKind<unknown>): void {
     });
 
     it('has an example with a target', () => {
-      if (kind.saysWhere === true)
-        assert.ok((resolveParams(kind, params()).directions ?? []).length > 0);
+      if (kind.saysWhere === true) assert.ok((resolveParams(kind, params()).directions ?? []).length > 0);
       else assert.ok(parseExample(kind).target.length > 0);
     });
 
@@ -88,8 +83,7 @@ export function defineFaultTests(kind: FaultKind<unknown>): void {
 
     it('expects ratios between 0 and 1', () => {
       for (const effect of kind.asks?.(params()) ?? []) {
-        if ('ratio' in effect && effect.ratio !== null)
-          assert.ok(effect.ratio >= 0 && effect.ratio <= 1);
+        if ('ratio' in effect && effect.ratio !== null) assert.ok(effect.ratio >= 0 && effect.ratio <= 1);
       }
     });
 
@@ -100,10 +94,7 @@ export function defineFaultTests(kind: FaultKind<unknown>): void {
       const states = kind.wants(params(), { link, direction }, 'step#1');
       assert.ok(states.length > 0);
       for (const desired of states) {
-        assert.deepEqual(
-          [desired.link, desired.direction, desired.fault],
-          [link, direction, 'step#1'],
-        );
+        assert.deepEqual([desired.link, desired.direction, desired.fault], [link, direction, 'step#1']);
       }
       assert.deepEqual(JSON.parse(JSON.stringify(states)), states);
       assert.equal(composeStates(states).size, 1);
@@ -114,16 +105,8 @@ export function defineFaultTests(kind: FaultKind<unknown>): void {
         kind.phases?.(params(), targetDirection(), 'step', span, xoroshiro128plus(seed));
       assert.deepEqual(phases(1), phases(1));
       let previousEndNs = span.fromNs;
-      for (const phase of kind.phases?.(
-        params(),
-        targetDirection(),
-        'step',
-        span,
-        xoroshiro128plus(1),
-      ) ?? []) {
-        assert.ok(
-          phase.fromNs >= previousEndNs && phase.toNs > phase.fromNs && phase.toNs <= span.toNs,
-        );
+      for (const phase of kind.phases?.(params(), targetDirection(), 'step', span, xoroshiro128plus(1)) ?? []) {
+        assert.ok(phase.fromNs >= previousEndNs && phase.toNs > phase.fromNs && phase.toNs <= span.toNs);
         previousEndNs = phase.toNs;
         for (const desired of phase.wants) assert.equal(desired.fault, 'step');
       }

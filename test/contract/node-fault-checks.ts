@@ -5,13 +5,10 @@ export const NODE_FAULT_CHECKS = {
   changesNode: 'changes the node',
   undone: 'restores the node',
   idempotent: 'is undone only once',
-  replayed:
-    'can be undone from its journal by another process, unless it restarts a daemon or node',
+  replayed: 'can be undone from its journal by another process, unless it restarts a daemon or node',
   survivesFailure: 'continues after failed undo steps, and is undone by the next attempt',
 } as const;
 
 export type NodeFaultCheckName = keyof typeof NODE_FAULT_CHECKS;
 
-export type NodeFaultCheckResult = Readonly<
-  Record<NodeFaultCheckName | 'kind' | 'failed', string | undefined>
->;
+export type NodeFaultCheckResult = Readonly<Record<NodeFaultCheckName | 'kind' | 'failed', string | undefined>>;

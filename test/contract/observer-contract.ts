@@ -55,11 +55,7 @@ export function defineObserverTests(kind: ObserverKind<unknown>): void {
     });
 
     it('shows only valid signal values and existing nodes and links in the diagram', () => {
-      assertValidDiagramSignals(
-        kind.shows?.(id, kind.schema.parse(params), lab) ?? [],
-        signals(),
-        lab,
-      );
+      assertValidDiagramSignals(kind.shows?.(id, kind.schema.parse(params), lab) ?? [], signals(), lab);
     });
 
     for (const [key, name] of Object.entries(UNKNOWN_NAMES)) {

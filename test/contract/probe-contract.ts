@@ -34,8 +34,7 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
   describe(`probe ${kind.name}`, () => {
     const { id, params } = parseExample(kind);
     const parsed = kind.schema.parse(params);
-    const accepts = (overrides: object): boolean =>
-      kind.schema.safeParse({ ...params, ...overrides }).success;
+    const accepts = (overrides: object): boolean => kind.schema.safeParse({ ...params, ...overrides }).success;
 
     it('has a runtime part', async () => {
       assert.equal(typeof (await kind.load()), 'function');
@@ -65,9 +64,8 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
     if (accepts({ rate: '8/s' })) {
       it('derives the resolution of `ok` from its rate', () => {
         const getResolutionNs = (rate: string): number | undefined =>
-          kind
-            .signals(id, kind.schema.parse({ ...params, rate }), probeLab)
-            .find((spec) => spec.path === `${id}.ok`)?.resolutionNs;
+          kind.signals(id, kind.schema.parse({ ...params, rate }), probeLab).find((spec) => spec.path === `${id}.ok`)
+            ?.resolutionNs;
         assert.equal(getResolutionNs('100/s'), 10_000_000);
         assert.equal(getResolutionNs('8/s'), 125_000_000);
       });
@@ -95,22 +93,12 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
 
     if (accepts({ source: '10.0.0.1' })) {
       it('rejects impossible source and destination addresses', () => {
-        const getError = (overrides: object): string =>
-          getProbeError(kind, { ...params, ...overrides });
+        const getError = (overrides: object): string => getProbeError(kind, { ...params, ...overrides });
         assert.equal(getError({ address: '2001:db8::1', source: 'fd00::1' }), '');
         assert.equal(getError({ address: 'fe80::1%eth1' }), '');
-        assert.match(
-          getError({ address: 'fe80::1' }),
-          /add an interface of client-a, for example fe80::1%eth1/,
-        );
-        assert.match(
-          getError({ address: '10.0.0.1', source: 'fd00::1' }),
-          /use the same address family/,
-        );
-        assert.match(
-          getError({ address: '10.0.0.1', family: 'ipv6' }),
-          /'10.0.0.1' is not an ipv6 address/,
-        );
+        assert.match(getError({ address: 'fe80::1' }), /add an interface of client-a, for example fe80::1%eth1/);
+        assert.match(getError({ address: '10.0.0.1', source: 'fd00::1' }), /use the same address family/);
+        assert.match(getError({ address: '10.0.0.1', family: 'ipv6' }), /'10.0.0.1' is not an ipv6 address/);
       });
     }
 

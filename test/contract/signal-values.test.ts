@@ -15,9 +15,7 @@ describe('state signal values', () => {
 
   it('accepts every cut that a matrix of three nodes can report', () => {
     const nodes = ['n1', 'n10', 'N1'];
-    const pairs = nodes.flatMap((from) =>
-      nodes.filter((to) => to !== from).map((to) => ({ from, to })),
-    );
+    const pairs = nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
     for (let mask = 0; mask < 2 ** pairs.length; mask += 1) {
       const text = formatCut(pairs.filter((_, i) => mask & (1 << i)));
       assert.equal(createCutFormat(pairs).problemOf(text), undefined, text);

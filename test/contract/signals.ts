@@ -24,8 +24,7 @@ export function assertValidSignals(id: string, specs: readonly SignalSpec[]): vo
     assert.ok(spec.about.length > 5, `${spec.path} has a description`);
     assert.ok(Number.isInteger(spec.resolutionNs) && spec.resolutionNs > 0, spec.path);
     const allowed = UNITS_BY_VALUE_TYPE[spec.valueType];
-    if (Array.isArray(allowed))
-      assert.ok(allowed.includes(spec.unit), `${spec.path}: ${spec.unit}`);
+    if (Array.isArray(allowed)) assert.ok(allowed.includes(spec.unit), `${spec.path}: ${spec.unit}`);
     else assert.match(spec.unit, allowed as RegExp, spec.path);
     assertDeclaredValues(spec);
   }
@@ -37,10 +36,7 @@ export function assertValidSignals(id: string, specs: readonly SignalSpec[]): vo
  */
 export function assertDeclaredValues({ path, valueType, states, format, range }: SignalSpec): void {
   if (range !== undefined) {
-    assert.ok(
-      valueType !== 'state' && valueType !== 'boolean',
-      `${path} has a range but is not numeric`,
-    );
+    assert.ok(valueType !== 'state' && valueType !== 'boolean', `${path} has a range but is not numeric`);
     assert.ok(range.min <= (range.max ?? Infinity), `${path} has an empty range`);
   }
   const declared = [states, format].filter((each) => each !== undefined).length;
@@ -48,19 +44,12 @@ export function assertDeclaredValues({ path, valueType, states, format, range }:
     assert.equal(declared, 0, `${path} is not a state signal`);
     return;
   }
-  assert.equal(
-    declared,
-    1,
-    `${path} must declare either 'states' or 'format' (which may be 'free-text')`,
-  );
+  assert.equal(declared, 1, `${path} must declare either 'states' or 'format' (which may be 'free-text')`);
   if (states !== undefined) {
     assert.ok(states.length > 1, `${path} lists its states`);
     assert.deepEqual(states, [...new Set(states)]);
   } else if (typeof format === 'object') {
-    assert.ok(
-      format.problemOf('?!'),
-      `the format of ${path} accepts anything: declare 'free-text'`,
-    );
+    assert.ok(format.problemOf('?!'), `the format of ${path} accepts anything: declare 'free-text'`);
   }
 }
 

@@ -1,10 +1,5 @@
 import { parseExpression } from '../../src/scenario/expression/parse.ts';
-import type {
-  PlannedCheck,
-  PlannedMeasure,
-  PlannedStep,
-  PlannedWindow,
-} from '../../src/plan/plan.ts';
+import type { PlannedCheck, PlannedMeasure, PlannedStep, PlannedWindow } from '../../src/plan/plan.ts';
 import type { HostEvent, RunEvent, RunEventBody, SignalType } from '../../src/events/events.ts';
 import type { RunFile } from '../../src/events/run-file.ts';
 import type { SignalValue } from '../../src/scenario/expression/ast.ts';
@@ -112,23 +107,13 @@ function steps(): PlannedStep[] {
   const bursts = 'delay 20ms ±5ms, loss 30% in bursts of 200ms';
   return [
     step('bursts', [20, 320], { kind: 'impair', describe: bursts }, bothDirections),
-    step(
-      'flapping',
-      [340, 400],
-      { kind: 'black-hole', describe: 'black-hole, 2s of every 6s' },
-      bothDirections,
-    ),
+    step('flapping', [340, 400], { kind: 'black-hole', describe: 'black-hole, 2s of every 6s' }, bothDirections),
     step('deaf', [430, 475], { kind: 'black-hole', describe: 'black-hole' }, [bothDirections[0]]),
   ];
 }
 
 function measures(): PlannedMeasure[] {
-  const createMeasure = (
-    name: string,
-    form: PlannedMeasure['form'],
-    text: string,
-    w: PlannedWindow,
-  ) => ({
+  const createMeasure = (name: string, form: PlannedMeasure['form'], text: string, w: PlannedWindow) => ({
     name,
     form,
     text,
@@ -138,12 +123,8 @@ function measures(): PlannedMeasure[] {
   });
   const stepIds = ['bursts', 'flapping', 'deaf'];
   return [
-    ...stepIds.map((id) =>
-      createMeasure(`dual-master[${id}]`, 'time', 'gw.masters > 1', stepWindow(id, id)),
-    ),
-    ...stepIds.map((id) =>
-      createMeasure(`blackout-b[${id}]`, 'time', 'not users-b.ok', stepWindow(id, id)),
-    ),
+    ...stepIds.map((id) => createMeasure(`dual-master[${id}]`, 'time', 'gw.masters > 1', stepWindow(id, id))),
+    ...stepIds.map((id) => createMeasure(`blackout-b[${id}]`, 'time', 'not users-b.ok', stepWindow(id, id))),
     createMeasure('dual episodes', 'count', 'gw.masters > 1', stepWindow('run', 'run')),
     createMeasure('rtt a, p50', 'p50', 'users-a.rtt', stepWindow('bursts', 'bursts')),
     createMeasure('rtt b, p99', 'p99', 'users-b.rtt', stepWindow('bursts', 'bursts')),
@@ -515,9 +496,7 @@ class FlakyWanModel {
    * site B is also VRRP master, and shortly afterward.
    */
   #isAnswered(t: number, site: 0 | 1): boolean {
-    const isRoutedViaSiteB = this.#dualMasterPeriods.some(
-      (d) => t >= d.fromNs && t < d.toNs + 0.4 * S,
-    );
+    const isRoutedViaSiteB = this.#dualMasterPeriods.some((d) => t >= d.fromNs && t < d.toNs + 0.4 * S);
     if (site === 0 && !isRoutedViaSiteB) return true;
     return this.#isDelivered(t, 1) && this.#isDelivered(t + 20 * MS, 0);
   }

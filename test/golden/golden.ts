@@ -17,9 +17,5 @@ export function assertGolden(name: string, text: string): void {
     return;
   }
   assert.ok(existsSync(path), `${name} does not exist. Set UPDATE_GOLDEN=1 to create it.`);
-  assert.equal(
-    text,
-    readFileSync(path, 'utf8'),
-    `${name} differs. Set UPDATE_GOLDEN=1 if the change is intended.`,
-  );
+  assert.equal(text, readFileSync(path, 'utf8'), `${name} differs. Set UPDATE_GOLDEN=1 if the change is intended.`);
 }

@@ -61,8 +61,7 @@ describe('the public API', () => {
         const found = problems.map(({ message, position }) => [message, position.line]);
         const findLine = (text: string): number => read(file).split(text)[0]!.split('\n').length;
         return found.some(
-          ([message, line]) =>
-            message === 'not this link' && line === findLine('black-hole: { link: dci }'),
+          ([message, line]) => message === 'not this link' && line === findLine('black-hole: { link: dci }'),
         );
       },
     );

@@ -24,14 +24,7 @@ describe('a lab with twice as many nodes', () => {
     [once, twice] = JSON.parse(text) as [typeof once, typeof twice];
   });
 
-  for (const phase of [
-    'planning',
-    'describing',
-    'observing',
-    'evaluating',
-    'layout',
-    'documents',
-  ]) {
+  for (const phase of ['planning', 'describing', 'observing', 'evaluating', 'layout', 'documents']) {
     it(`needs little more than twice the work: ${phase}`, () => {
       const [one, two] = [once[phase]?.steps ?? NaN, twice[phase]?.steps ?? NaN];
       // Quadratic work would give a factor of 4, and n log n gives 2.3 here.

@@ -34,9 +34,7 @@ export function findConvergenceEvents(
 ): readonly ConvergenceEvent[] {
   const boundaries = events
     .filter((event) => event.type === 'edge')
-    .filter(({ step, edge }) =>
-      actionStepIds.has(step) ? edge === 'start' : edge === 'on' || edge === 'off',
-    )
+    .filter(({ step, edge }) => (actionStepIds.has(step) ? edge === 'start' : edge === 'on' || edge === 'off'))
     .filter(({ from }) => from < endNs);
   const moments = [...groupBy(boundaries, ({ scheduled }) => scheduled).values()]
     .map((simultaneous) => ({

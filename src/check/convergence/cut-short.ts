@@ -16,11 +16,7 @@ const MIN_STABLE_BEFORE_EVENT_NS = 2e9;
  * @param changesNs The times of the changes, in order. A problem that lasts to the end of the window counts as a change
  * at its end.
  */
-export function isConvergenceCutShort(
-  changesNs: readonly number[],
-  window: TimeSpan,
-  endNs: number,
-): boolean {
+export function isConvergenceCutShort(changesNs: readonly number[], window: TimeSpan, endNs: number): boolean {
   const lastNs = changesNs.at(-1);
   if (lastNs === undefined) return false;
   const settlingSinceNs = changesNs.findLast(

@@ -4,12 +4,7 @@ import { getSignalValueAt } from '../signal-history.ts';
 import { spansWhere, getSignalIntervals, type TimeSpan } from '../value-intervals.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 import { isConvergenceCutShort } from './cut-short.ts';
-import {
-  formatRoutes,
-  type ConvergenceMilestone,
-  type RoutesChangedEvent,
-  type RoutingLog,
-} from './routing-log.ts';
+import { formatRoutes, type ConvergenceMilestone, type RoutesChangedEvent, type RoutingLog } from './routing-log.ts';
 import { isBriefLoss, isScatteredLoss } from './scattered-loss.ts';
 
 /**
@@ -26,11 +21,7 @@ export type ConvergenceOutcome =
  * Explains a missing convergence time.
  * @param window For example "the 20 s from cut.start to the next event or the end".
  */
-export function explainMissingConvergence(
-  id: string,
-  outcome: ConvergenceOutcome,
-  window: string,
-): string {
+export function explainMissingConvergence(id: string, outcome: ConvergenceOutcome, window: string): string {
   if (outcome === 'unaffected') return `${id} saw no change in ${window}`;
   if (outcome === 'no-reroute') return `${id} was not rerouted in ${window}`;
   if (outcome !== 'too-early') return `${id} did not converge and stay stable for 5 s in ${window}`;
@@ -61,11 +52,7 @@ const TRANSIT_MARGIN_NS = 1e6;
  * Measures how long a probe's packet flow took to recover from one event, such as the start of a fault. The `way`
  * signal, if the probe has one, is the path of its packets.
  */
-export function computeFlowConvergence(
-  probe: string,
-  event: TimeSpan,
-  context: CheckContext,
-): FlowConvergence {
+export function computeFlowConvergence(probe: string, event: TimeSpan, context: CheckContext): FlowConvergence {
   const { histories, routing } = context;
   // A packet that is in flight when an event happens belongs to that event, unless packets were already being lost.
   const getCutoffNs = (atNs: number): number => {
@@ -84,13 +71,9 @@ export function computeFlowConvergence(
   const losses = spansWhere(answered, (value) => value === false);
   const hasPathSignal = histories.has(`${probe}.way`);
   const pathsTaken = hasPathSignal ? getSignalIntervals(`${probe}.way`, histories, span) : [];
-  if (pathsTaken.some(({ value }) => value === null))
-    return { ...defaults, outcome: 'unknown', losses };
+  if (pathsTaken.some(({ value }) => value === null)) return { ...defaults, outcome: 'unknown', losses };
 
-  const transitionsNs = [
-    ...losses.map(({ toNs }) => toNs),
-    ...pathsTaken.slice(1).map(({ fromNs }) => fromNs),
-  ];
+  const transitionsNs = [...losses.map(({ toNs }) => toNs), ...pathsTaken.slice(1).map(({ fromNs }) => fromNs)];
   transitionsNs.sort((a, b) => a - b);
   const disorder = routing()
     .disorders.get(probe)
@@ -99,8 +82,7 @@ export function computeFlowConvergence(
   if (stableFromNs === -Infinity) return { ...defaults, outcome: 'unaffected', losses };
 
   // The flow must be stable for at least five packets and five seconds.
-  const isSustained =
-    span.toNs - stableFromNs >= Math.max(MIN_SUSTAINED_CONVERGENCE_NS, 5 * resolutionNs);
+  const isSustained = span.toNs - stableFromNs >= Math.max(MIN_SUSTAINED_CONVERGENCE_NS, 5 * resolutionNs);
   const paths = hasPathSignal
     ? { before: String(pathsTaken[0]?.value), after: String(pathsTaken.at(-1)?.value) }
     : null;
@@ -111,8 +93,7 @@ export function computeFlowConvergence(
   const isLossWithoutOutage =
     isScatteredLoss(losses, span, resolutionNs) &&
     (!isSustained || losses.every((loss) => isBriefLoss(loss, resolutionNs)));
-  if (keptRoute && isLossWithoutOutage)
-    return { ...defaults, outcome: 'no-reroute', losses, ways: paths };
+  if (keptRoute && isLossWithoutOutage) return { ...defaults, outcome: 'no-reroute', losses, ways: paths };
 
   const sinceEvent = (ns: number): number => Math.max(0, ns - event.fromNs);
   const [firstTransitionNs = Infinity] = transitionsNs;
@@ -156,11 +137,7 @@ function areTablesUnchanged(span: TimeSpan, { histories, routing }: CheckContext
 }
 
 /** Returns the route changes for the flow's destination, each reduced to the prefixes that cover it. */
-function findRouteChanges(
-  probe: string,
-  span: TimeSpan,
-  log: RoutingLog,
-): readonly RoutesChangedEvent[] {
+function findRouteChanges(probe: string, span: TimeSpan, log: RoutingLog): readonly RoutesChangedEvent[] {
   const address = log.addresses.get(probe);
   if (address === undefined) return [];
   const covering = new Set(coveringPrefixes(address));
@@ -183,10 +160,6 @@ function findMilestones(
   log: RoutingLog,
 ): readonly ConvergenceMilestone[] {
   const nodes = flowPath === undefined ? undefined : log.nodesOn(flowPath);
-  const change = findRouteChanges(probe, span, log).findLast(
-    ({ node }) => nodes?.has(node) !== false,
-  );
-  return change === undefined
-    ? []
-    : log.milestones(change, formatRoutes(change.routes), span.fromNs);
+  const change = findRouteChanges(probe, span, log).findLast(({ node }) => nodes?.has(node) !== false);
+  return change === undefined ? [] : log.milestones(change, formatRoutes(change.routes), span.fromNs);
 }

@@ -42,9 +42,7 @@ export class RoutingLog {
       events.filter((event): event is RoutingLogEvent<T> => event.type === type);
     const actions = new Set(steps.filter(({ act }) => act !== undefined).map(({ id }) => id));
     this.events = findConvergenceEvents(events, actions, endNs);
-    this.addresses = new Map(
-      eventsOfType('flow-started').map(({ probe, address }) => [probe, address]),
-    );
+    this.addresses = new Map(eventsOfType('flow-started').map(({ probe, address }) => [probe, address]));
     this.disorders = groupBy(eventsOfType('flow-disordered'), ({ probe }) => probe);
     this.#changes = eventsOfType('routes-changed');
     this.#steps = groupBy(
@@ -68,14 +66,8 @@ export class RoutingLog {
    * Walks backward from a route change, and returns for each stage the last step before the next stage. Stages without
    * a step are left out.
    */
-  milestones(
-    { node, t }: RoutesChangedEvent,
-    description: string,
-    eventNs: number,
-  ): readonly ConvergenceMilestone[] {
-    const found: ConvergenceMilestone[] = [
-      { stage: 'in-fib', node, what: description, afterNs: t - eventNs },
-    ];
+  milestones({ node, t }: RoutesChangedEvent, description: string, eventNs: number): readonly ConvergenceMilestone[] {
+    const found: ConvergenceMilestone[] = [{ stage: 'in-fib', node, what: description, afterNs: t - eventNs }];
     let beforeNs: number | undefined;
     for (const stage of STAGES_IN_REVERSE) {
       const steps = this.#steps.get(toStepKey(stage, node)) ?? [];

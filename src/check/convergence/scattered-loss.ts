@@ -9,11 +9,7 @@ const MAX_LOSS_RATIO = 0.9;
  * of the window.
  * @param packetGapNs The time between two packets.
  */
-export function isScatteredLoss(
-  losses: readonly TimeSpan[],
-  window: TimeSpan,
-  packetGapNs: number,
-): boolean {
+export function isScatteredLoss(losses: readonly TimeSpan[], window: TimeSpan, packetGapNs: number): boolean {
   const [firstLoss, secondLoss] = losses;
   if (firstLoss === undefined) return true;
   if (totalNs(losses) > MAX_LOSS_RATIO * (window.toNs - window.fromNs)) return false;
@@ -31,8 +27,7 @@ export function isScatteredLoss(
   // A loss that continues to the end of the window may be random, but only if it is not much longer than the earlier
   // losses.
   return (
-    isBriefLoss(ongoingLoss, packetGapNs) &&
-    ongoingLoss.toNs - ongoingLoss.fromNs <= longestRecoveredNs + fewPacketsNs
+    isBriefLoss(ongoingLoss, packetGapNs) && ongoingLoss.toNs - ongoingLoss.fromNs <= longestRecoveredNs + fewPacketsNs
   );
 }
 

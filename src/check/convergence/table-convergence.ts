@@ -48,23 +48,17 @@ export function computeTableConvergence(
     .changesIn(event)
     .filter((change) => change.observer === observer);
   const timeToFirstRouteNs = (tableChanges: readonly RoutesChangedEvent[]): number | null => {
-    const first = tableChanges.find(({ routes }) =>
-      routes.some(({ via }) => !NON_FORWARDING_NEXT_HOPS.includes(via)),
-    );
+    const first = tableChanges.find(({ routes }) => routes.some(({ via }) => !NON_FORWARDING_NEXT_HOPS.includes(via)));
     return first === undefined ? null : first.t - event.fromNs;
   };
-  const nodes = [...groupBy(changes, ({ node }) => node)].map(
-    ([node, tableChanges]): NodeConvergence => {
-      const last = tableChanges.at(-1)!;
-      return {
-        ...{ node, firstNs: timeToFirstRouteNs(tableChanges), lastNs: last.t - event.fromNs },
-        changes: tableChanges
-          .flatMap(({ routes }) => routes)
-          .reduce((n, { prefixes }) => n + prefixes.length, 0),
-        milestones: routing().milestones(last, formatRoutes(last.routes), event.fromNs),
-      };
-    },
-  );
+  const nodes = [...groupBy(changes, ({ node }) => node)].map(([node, tableChanges]): NodeConvergence => {
+    const last = tableChanges.at(-1)!;
+    return {
+      ...{ node, firstNs: timeToFirstRouteNs(tableChanges), lastNs: last.t - event.fromNs },
+      changes: tableChanges.flatMap(({ routes }) => routes).reduce((n, { prefixes }) => n + prefixes.length, 0),
+      milestones: routing().milestones(last, formatRoutes(last.routes), event.fromNs),
+    };
+  });
   nodes.sort((a, b) => b.lastNs - a.lastNs);
 
   const findSpansWorseThanAtReady = (name: string): readonly TimeSpan[] | null => {
@@ -73,10 +67,7 @@ export function computeTableConvergence(
     if (intervals.some(({ value }) => value === null)) return null;
     return spansWhere(intervals, (value) => Number(value) > Number(valueAtReady));
   };
-  const [unreachable, loops] = [
-    findSpansWorseThanAtReady('unreachable'),
-    findSpansWorseThanAtReady('loops'),
-  ];
+  const [unreachable, loops] = [findSpansWorseThanAtReady('unreachable'), findSpansWorseThanAtReady('loops')];
   const endsNs = [changes.at(-1)?.t, unreachable?.at(-1)?.toNs, loops?.at(-1)?.toNs];
   const stableFromNs = Math.max(...endsNs.map((ns) => ns ?? -Infinity));
   // Routes that have disappeared from all nodes do not count as unreachable. Only the observer's `complete` signal
@@ -91,10 +82,7 @@ export function computeTableConvergence(
   if (unreachable === null || loops === null) outcome = 'unknown';
   else if (isNotHealed) outcome = 'unsettled';
   else if (event.toNs - stableFromNs < MIN_SUSTAINED_CONVERGENCE_NS) {
-    const changesNs = [
-      ...changes.map(({ t }) => t),
-      ...[...unreachable, ...loops].map(({ toNs }) => toNs),
-    ];
+    const changesNs = [...changes.map(({ t }) => t), ...[...unreachable, ...loops].map(({ toNs }) => toNs)];
     changesNs.sort((a, b) => a - b);
     // A longer recovery would not help a run that was interrupted.
     const wasInterrupted = times.reason !== 'completed' && event.toNs >= times.endNs;

@@ -12,11 +12,7 @@ import type { OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import { readOptionValues } from '../parse-argv.ts';
-import {
-  RESULT_OPTIONS,
-  type PlannedRunMetadata,
-  type StoredRejectedScenario,
-} from '../run/batch/detach.ts';
+import { RESULT_OPTIONS, type PlannedRunMetadata, type StoredRejectedScenario } from '../run/batch/detach.ts';
 import { removeStaleJunit, runBatch } from '../run/batch/run-batch.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/output/markdown-summary.ts';
@@ -44,12 +40,7 @@ export const command = defineCommand({
     },
   ],
   options,
-  examples: [
-    [
-      'chaos attach --on user@labhost',
-      'get the progress, reports and exit code of the detached runs',
-    ],
-  ],
+  examples: [['chaos attach --on user@labhost', 'get the progress, reports and exit code of the detached runs']],
   labHostMode: 'parts',
   requiresLabHost: true,
   prepare(settings, io) {
@@ -97,8 +88,7 @@ async function attach(
     const exitCode = await runBatch({ plannedRuns, rejected, settings }, detachedJob, io);
     // A connection failure at this point must not change the result.
     const isJobRemoved = await connection.call('removeJob', id).catch(() => false);
-    if (!isJobRemoved)
-      io.err(`some results were not downloaded. To get them: ${reconnectCommand}\n`);
+    if (!isJobRemoved) io.err(`some results were not downloaded. To get them: ${reconnectCommand}\n`);
     return exitCode;
   } catch (error) {
     if (!(error instanceof ChaosError) || error !== connection.disconnectSignal.reason) throw error;
@@ -118,8 +108,7 @@ function installSignalHandlers(connection: LabHostConnection, id: string): Dispo
   const send = (): void => void connection.call('stop', id).catch(() => undefined);
   const interruptForwarding = connection.forwardInterrupts(interrupts, { send });
   const stop = (): void => interrupts.interrupt('SIGINT');
-  const disconnect = (): void =>
-    connection.disconnect(new ChaosError('interrupted', `detached from ${id}`));
+  const disconnect = (): void => connection.disconnect(new ChaosError('interrupted', `detached from ${id}`));
   const handlers = Object.entries({
     SIGINT: stop,
     SIGQUIT: disconnect,
@@ -135,10 +124,7 @@ function installSignalHandlers(connection: LabHostConnection, id: string): Dispo
   };
 }
 
-function toPlannedRun({
-  asked: { name, plan, scenarioText, labText },
-  note,
-}: JobRunSpec): PlannedRun {
+function toPlannedRun({ asked: { name, plan, scenarioText, labText }, note }: JobRunSpec): PlannedRun {
   const scenario = { file: plan.file, text: scenarioText };
   return { ...(note as PlannedRunMetadata), name, inputs: { plan, labText, scenario } };
 }

@@ -1,11 +1,7 @@
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { isLocked } from '../../linux/fs/file-lock.ts';
-import {
-  scratchLockPath,
-  listScratchDirectories,
-  removeUnusedScratchDirectories,
-} from '../../remote/scratch.ts';
+import { scratchLockPath, listScratchDirectories, removeUnusedScratchDirectories } from '../../remote/scratch.ts';
 import { listBackgroundLabs, removeStaleLab } from '../../runner/held-lab/lab-directory.ts';
 import { findDeadRuns, undoDeadRun, describePendingUndo } from '../lab/undo-dead-runs.ts';
 
@@ -29,15 +25,11 @@ export const command = defineCommand({
       if (dryRun) io.out(`would remove ${directory}\n`);
       else if (removeStaleLab(directory)) io.out(`removed ${directory}\n`);
     }
-    const archives = listScratchDirectories('archives').filter(
-      (path) => !isLocked(scratchLockPath(path)),
-    );
+    const archives = listScratchDirectories('archives').filter((path) => !isLocked(scratchLockPath(path)));
     if (!dryRun) removeUnusedScratchDirectories('archives');
     for (const path of archives) io.out(`${dryRun ? 'would remove' : 'removed'} ${path}\n`);
     if (staleLabs.length + runs.length + archives.length === 0) {
-      io.out(
-        'nothing to clean up: namespaces, interfaces and processes are removed with their sandbox\n',
-      );
+      io.out('nothing to clean up: namespaces, interfaces and processes are removed with their sandbox\n');
     }
     return failures.length === 0 ? EXIT.pass : EXIT.notClean;
   },

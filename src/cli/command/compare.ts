@@ -7,10 +7,7 @@ import { findAbsentRuns, type RunSet } from '../../history/gate.ts';
 import { getVariantKey } from '../../history/latest-results.ts';
 import { findChangedInputs } from '../../runner/changed-inputs.ts';
 import { renderComparisonText } from '../../history/format-comparison.ts';
-import {
-  renderComparisonHtml,
-  type ComparedLocation,
-} from '../../history/comparison-page/comparison-html.ts';
+import { renderComparisonHtml, type ComparedLocation } from '../../history/comparison-page/comparison-html.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
 import { defineCommand } from '../command.ts';
@@ -22,8 +19,7 @@ export const command = defineCommand({
   positionals: [
     {
       name: 'before',
-      about:
-        'a run directory or a directory of runs; add @last, @previous or @2026-12-20 to select a batch',
+      about: 'a run directory or a directory of runs; add @last, @previous or @2026-12-20 to select a batch',
       required: true,
       file: true,
     },
@@ -49,21 +45,13 @@ export const command = defineCommand({
     },
   },
   examples: [
-    [
-      'chaos compare reports',
-      'compare the last two batches (usually the last two chaos run commands)',
-    ],
-    [
-      'chaos compare reports@2026-12-01 reports@last',
-      'compare the runs of one day with the last batch',
-    ],
+    ['chaos compare reports', 'compare the last two batches (usually the last two chaos run commands)'],
+    ['chaos compare reports@2026-12-01 reports@last', 'compare the runs of one day with the last batch'],
   ],
   run(args, io) {
     const tolerance = parseTolerance(args.tolerance);
     const [before, after] =
-      args.after === undefined
-        ? [`${args.before}@previous`, `${args.before}@last`]
-        : [args.before, args.after];
+      args.after === undefined ? [`${args.before}@previous`, `${args.before}@last`] : [args.before, args.after];
     const [beforeSet, afterSet] = [loadRunSet(before), loadRunSet(after)];
     const baseComparison = compareRuns(beforeSet.runs, afterSet.runs, { tolerance });
     const comparison = {
@@ -73,11 +61,7 @@ export const command = defineCommand({
       ),
       absent: findAbsentRuns(beforeSet, afterSet),
     };
-    io.out(
-      args.json
-        ? toSafeJson(comparison)
-        : renderComparisonText(comparison, { isVerbose: args.verbose }),
-    );
+    io.out(args.json ? toSafeJson(comparison) : renderComparisonText(comparison, { isVerbose: args.verbose }));
     if (args.html !== undefined) {
       writeComparisonPage(args.html, { comparison, before, after });
       io.err(`page  ${args.html}\n`);
@@ -102,9 +86,7 @@ function withChangedInputs(
 ): ComparedScenario {
   const [before, after] = runSets.map(({ runs, directory }) => {
     const lastRun = runs.findLast((run) => getVariantKey(run) === getVariantKey(scenario));
-    return lastRun === undefined || lastRun.isGone === true
-      ? undefined
-      : join(directory, lastRun.directory);
+    return lastRun === undefined || lastRun.isGone === true ? undefined : join(directory, lastRun.directory);
   });
   if (before === undefined || after === undefined) return scenario;
   try {
@@ -121,19 +103,12 @@ interface ComparisonPageInput {
   readonly after: string;
 }
 
-function writeComparisonPage(
-  file: string,
-  { comparison, before, after }: ComparisonPageInput,
-): void {
+function writeComparisonPage(file: string, { comparison, before, after }: ComparisonPageInput): void {
   const assets = readPageAssets('history/comparison-page');
   if (assets === undefined) {
-    throw new ChaosError(
-      'cannot-run-here',
-      'cannot write the HTML page: chaos has not been built',
-      {
-        hint: 'npm run build',
-      },
-    );
+    throw new ChaosError('cannot-run-here', 'cannot write the HTML page: chaos has not been built', {
+      hint: 'npm run build',
+    });
   }
   const pageDirectory = dirname(resolve(file));
   const toComparedLocation = (name: string): ComparedLocation => ({

@@ -10,10 +10,7 @@ export const createCompletionCommand = (commands: () => readonly CommandEntry[])
     options: {},
     examples: [
       ['source <(chaos completion bash)', 'enable completion in the current shell'],
-      [
-        'chaos completion fish > ~/.config/fish/completions/chaos.fish',
-        'enable completion permanently in fish',
-      ],
+      ['chaos completion fish > ~/.config/fish/completions/chaos.fish', 'enable completion permanently in fish'],
     ],
     async run({ shell }, io) {
       io.out(await generateCompletionScript(shell, commands()));

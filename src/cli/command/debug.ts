@@ -30,14 +30,8 @@ export const command = defineCommand({
   rest: '[COMMAND [ARGUMENTS]]',
   examples: [
     ['chaos debug reports/fw', 'open a shell at the first violation'],
-    [
-      'chaos debug reports/fw fw-b --at deaf',
-      'open a shell in fw-b while the step "deaf" is active',
-    ],
-    [
-      'chaos debug reports/fw fw-a --at 41s -- ip route',
-      'run one command and return its exit code',
-    ],
+    ['chaos debug reports/fw fw-b --at deaf', 'open a shell in fw-b while the step "deaf" is active'],
+    ['chaos debug reports/fw fw-a --at 41s -- ip route', 'run one command and return its exit code'],
   ],
   async run({ run, node: requestedNode, at, rest }, io) {
     const directory = findRun(run);

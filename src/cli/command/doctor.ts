@@ -31,17 +31,13 @@ export const command = defineCommand({
     fix: { type: 'boolean', about: 'print and run the commands that install missing requirements' },
     json: { type: 'boolean', about: 'print the result as JSON' },
   },
-  examples: [
-    ['chaos doctor --fix scenarios/flaky-wan.yml', 'install the requirements of this scenario'],
-  ],
+  examples: [['chaos doctor --fix scenarios/flaky-wan.yml', 'install the requirements of this scenario']],
   labHostMode: 'parts',
   async run({ file, driver, fix, json }, io, host) {
     const plans = file.length === 0 ? undefined : await loadPlans(file, { driver, host }, io);
     if (host === undefined) return runDoctor({ plans, driver, fix, json }, io);
     for (const { topology } of plans ?? []) {
-      await withCaller(io, (caller) =>
-        host.installImages(topology, { driver, kernel: 'embedded' }, caller),
-      );
+      await withCaller(io, (caller) => host.installImages(topology, { driver, kernel: 'embedded' }, caller));
     }
     const { description, commandSuffix } = host.connection;
     return runRemoteCommand(

@@ -9,9 +9,7 @@ import { selectRuns, parseTolerance } from '../select-runs.ts';
 export const command = defineCommand({
   name: 'gate',
   about: 'check runs for regressions in CI (exit code 0: none, 1: regression, 2: inconclusive)',
-  positionals: [
-    { name: 'runs', about: 'a run directory, or a directory of runs', required: true, file: true },
-  ],
+  positionals: [{ name: 'runs', about: 'a run directory, or a directory of runs', required: true, file: true }],
   options: {
     baseline: { type: 'string', value: 'RUNS', about: 'the runs to compare against (required)' },
     tolerance: {
@@ -24,14 +22,8 @@ export const command = defineCommand({
     json: { type: 'boolean', about: 'print the findings as JSON' },
   },
   examples: [
-    [
-      'chaos gate reports@last --baseline reports@earlier',
-      'compare the last batch with all earlier batches',
-    ],
-    [
-      'chaos gate reports@last --baseline runs-of-the-release',
-      'compare the last batch with a fixed baseline',
-    ],
+    ['chaos gate reports@last --baseline reports@earlier', 'compare the last batch with all earlier batches'],
+    ['chaos gate reports@last --baseline runs-of-the-release', 'compare the last batch with a fixed baseline'],
   ],
   run(args, io) {
     if (args.baseline === undefined) {
@@ -42,11 +34,7 @@ export const command = defineCommand({
     const tolerance = parseTolerance(args.tolerance);
     const [baseline, candidate] = [selectRuns(args.baseline), selectRuns(args.runs)];
     const gate = evaluateGate(baseline, candidate, { tolerance });
-    io.out(
-      args.json
-        ? toSafeJson(gate)
-        : `${renderGateText(gate)}\n${formatComparedSets(baseline, candidate)}`,
-    );
+    io.out(args.json ? toSafeJson(gate) : `${renderGateText(gate)}\n${formatComparedSets(baseline, candidate)}`);
     return Promise.resolve(gateExitCode(gate, args['allow-inconclusive']));
   },
 });

@@ -28,20 +28,13 @@ export const command = defineCommand({
   },
   examples: [
     ['sudo chaos images build', 'build the images for all users of this machine'],
-    [
-      'chaos images build frr --release trixie',
-      'build FRRouting 10, and keep FRRouting 8 from bookworm',
-    ],
+    ['chaos images build frr --release trixie', 'build FRRouting 10, and keep FRRouting 8 from bookworm'],
   ],
   labHostMode: 'whole',
   async run({ names, release }, io) {
     const { ensureBuiltInImages } = await import('../../image/ensure-images.ts');
-    const imageNames = (names.length === 0 ? BUILT_IN_IMAGE_NAMES : names).map(
-      (name) => `${name}@${release}`,
-    );
-    const images = await runImageOperation(io, (options) =>
-      ensureBuiltInImages(imageNames, options),
-    );
+    const imageNames = (names.length === 0 ? BUILT_IN_IMAGE_NAMES : names).map((name) => `${name}@${release}`);
+    const images = await runImageOperation(io, (options) => ensureBuiltInImages(imageNames, options));
     for (const { name, layers } of images) io.out(`${name}@${release}  ${layers.at(-1) ?? ''}\n`);
     return 0;
   },

@@ -14,12 +14,7 @@ export const command = defineCommand({
     { name: 'names', about: 'the images to export (default: all)', required: false, many: true },
   ],
   options: {},
-  examples: [
-    [
-      'chaos images export images.tar.gz frr frr@trixie',
-      'export two images; shared layers are stored once',
-    ],
-  ],
+  examples: [['chaos images export images.tar.gz frr frr@trixie', 'export two images; shared layers are stored once']],
   async run({ file, names }, io) {
     const { exportImages } = await import('../../image/manage-images.ts');
     await runImageOperation(io, (options) => exportImages(file, names, options));

@@ -3,8 +3,7 @@ import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({
   name: 'import',
-  about:
-    'import images from a `chaos images export` or `docker save` archive, or from an OCI layout',
+  about: 'import images from a `chaos images export` or `docker save` archive, or from an OCI layout',
   positionals: [
     {
       name: 'file',
@@ -22,10 +21,7 @@ export const command = defineCommand({
   },
   examples: [
     ['chaos images import images.tar.gz', 'import exported images on an offline machine'],
-    [
-      'chaos images import router.tar --as acme/router:7',
-      'import and rename the output of docker save',
-    ],
+    ['chaos images import router.tar --as acme/router:7', 'import and rename the output of docker save'],
   ],
   async run({ file, as }, io) {
     const { importImages } = await import('../../image/manage-images.ts');

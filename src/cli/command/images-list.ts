@@ -19,12 +19,9 @@ export const command = defineCommand({
       io.err('no images are installed. To build them: chaos images build\n');
     } else {
       const rows = images.map(({ manifest, store }) => {
-        const versions = Object.entries(manifest.packages).map(
-          ([name, version]) => `${name} ${version}`,
-        );
+        const versions = Object.entries(manifest.packages).map(([name, version]) => `${name} ${version}`);
         // Some images have dozens of packages, which would not fit into the table.
-        const summary =
-          versions.length > 4 ? `${versions.length.toString()} packages` : versions.join(', ');
+        const summary = versions.length > 4 ? `${versions.length.toString()} packages` : versions.join(', ');
         return [formatImageName(manifest), manifest.layers.at(-1) ?? '', store, summary];
       });
       io.out(`${alignColumns([['IMAGE', 'DIGEST', 'STORE', 'VERSIONS'], ...rows]).join('\n')}\n`);

@@ -7,18 +7,14 @@ export const command = defineCommand({
   positionals: [
     {
       name: 'references',
-      about:
-        'a registry reference, as in `image:` of a lab, or docker-daemon:NAME for a local Docker image',
+      about: 'a registry reference, as in `image:` of a lab, or docker-daemon:NAME for a local Docker image',
       required: true,
       many: true,
     },
   ],
   options: {},
   examples: [
-    [
-      'chaos images pull quay.io/frrouting/frr:10.2.1',
-      'pull from a registry (needs skopeo and umoci)',
-    ],
+    ['chaos images pull quay.io/frrouting/frr:10.2.1', 'pull from a registry (needs skopeo and umoci)'],
     ['chaos images pull docker-daemon:acme/router:7', 'copy from the local Docker daemon'],
   ],
   labHostMode: 'whole',

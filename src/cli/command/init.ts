@@ -3,11 +3,7 @@ import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
-import {
-  listBundledScenarios,
-  hasYamlExtension,
-  parseScenarioName,
-} from '../../runner/read/named-scenarios.ts';
+import { listBundledScenarios, hasYamlExtension, parseScenarioName } from '../../runner/read/named-scenarios.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
@@ -42,21 +38,15 @@ export const command = defineCommand({
   async run(args, io) {
     const { bundledScenarioFile, directory, note } = parseInitRequest(args);
     const template =
-      bundledScenarioFile === undefined
-        ? STARTER_TEMPLATE
-        : await loadBundledTemplate(bundledScenarioFile);
+      bundledScenarioFile === undefined ? STARTER_TEMPLATE : await loadBundledTemplate(bundledScenarioFile);
     const { writtenPaths, outdatedSchema } = writeTemplate(template, directory);
     for (const path of writtenPaths) io.out(`wrote ${path}\n`);
     if (outdatedSchema !== undefined) {
       const update = `chaos schema > ${formatShellCommand([outdatedSchema])}`;
-      io.err(
-        `note: kept ${outdatedSchema}, which differs from this version's schema. To update it: ${update}\n`,
-      );
+      io.err(`note: kept ${outdatedSchema}, which differs from this version's schema. To update it: ${update}\n`);
     }
     if (note !== undefined) io.err(`note: ${note}\n`);
-    io.err(
-      `next: ${formatShellCommand(['chaos', 'run', join(directory, template.scenario.path)])}\n`,
-    );
+    io.err(`next: ${formatShellCommand(['chaos', 'run', join(directory, template.scenario.path)])}\n`);
     return EXIT.pass;
   },
 });
@@ -90,10 +80,7 @@ function parseInitRequest({
   if (bundled !== undefined && (directory !== undefined || !meansDirectory)) {
     return { bundledScenarioFile: bundled, directory: directory ?? '.' };
   }
-  if (
-    directory !== undefined ||
-    (hasYamlExtension(argument) && suggestion !== undefined && !isDirectory)
-  ) {
+  if (directory !== undefined || (hasYamlExtension(argument) && suggestion !== undefined && !isDirectory)) {
     throw new ChaosError('not-found', `there is no bundled scenario ${argument}`, {
       hint: suggestion === undefined ? 'chaos list scenarios' : `did you mean ${suggestion}?`,
     });

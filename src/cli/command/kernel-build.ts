@@ -32,18 +32,13 @@ export const command = defineCommand({
       about: 'build from scratch into DIR and include the source, for publishing',
     },
   },
-  examples: [
-    ['chaos kernel build --series 6.12', 'to use this kernel, set CHAOS_KERNEL_SERIES=6.12'],
-  ],
+  examples: [['chaos kernel build --series 6.12', 'to use this kernel, set CHAOS_KERNEL_SERIES=6.12']],
   labHostMode: 'whole',
   async run({ jobs, into, full, series: name }, io) {
     const series = name === undefined ? undefined : requireSeries(name, '--series');
     const { buildKernel } = await import('../../kernel/build.ts');
     if (process.arch !== 'x64') {
-      throw new ChaosError(
-        'cannot-run-here',
-        `the embedded kernel needs x86-64, not ${process.arch}`,
-      );
+      throw new ChaosError('cannot-run-here', `the embedded kernel needs x86-64, not ${process.arch}`);
     }
     const startMs = performance.now();
     const progressDisplay = await createBuildProgress(io);
@@ -55,9 +50,7 @@ export const command = defineCommand({
       ...(into !== undefined && { into: resolve(io.cwd, into) }),
     }).finally(() => progressDisplay[Symbol.dispose]());
     const seconds = Math.round((performance.now() - startMs) / 1000);
-    io.out(
-      `${formatEmbeddedKernel(kernel)}${seconds > 1 ? `, built in ${seconds.toString()} s` : ''}\n`,
-    );
+    io.out(`${formatEmbeddedKernel(kernel)}${seconds > 1 ? `, built in ${seconds.toString()} s` : ''}\n`);
     io.err(formatFallbackNotice(kernel));
     return 0;
   },

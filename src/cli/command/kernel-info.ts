@@ -21,11 +21,7 @@ export const command = defineCommand({
         hint: kernelBuildHint(config),
       });
     }
-    io.out(
-      json
-        ? toSafeJson(kernel)
-        : `${formatEmbeddedKernel(kernel)}\n${formatFallbackNotice(kernel)}`,
-    );
+    io.out(json ? toSafeJson(kernel) : `${formatEmbeddedKernel(kernel)}\n${formatFallbackNotice(kernel)}`);
     return 0;
   },
 });

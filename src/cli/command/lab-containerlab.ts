@@ -5,12 +5,7 @@ export const command = defineCommand({
   about: 'build unmodified containerlab (needs Go 1.26; the result is cached) and print its path',
   positionals: [],
   options: {},
-  examples: [
-    [
-      '$(chaos lab containerlab) validate -t LAB.clab.yml',
-      'validate a lab with containerlab itself',
-    ],
-  ],
+  examples: [['$(chaos lab containerlab) validate -t LAB.clab.yml', 'validate a lab with containerlab itself']],
   labHostMode: 'whole',
   async run(_args, io) {
     const { buildContainerlab } = await import('../../lab/containerlab/binary.ts');

@@ -17,9 +17,7 @@ const STOP_TIMEOUT_MS = 90_000;
 export const command = defineCommand({
   name: 'down',
   about: 'stop a lab that is running in the background',
-  positionals: [
-    { name: 'lab', about: 'the lab name (default: the only running lab)', required: false },
-  ],
+  positionals: [{ name: 'lab', about: 'the lab name (default: the only running lab)', required: false }],
   options: {},
   examples: [],
   labHostMode: 'whole',
@@ -37,11 +35,7 @@ export const command = defineCommand({
       });
     }
     const deadline = performance.now() + STOP_TIMEOUT_MS;
-    while (
-      listBackgroundLabs(io.env).some(
-        (candidate) => candidate.name === lab.name && candidate.isHeld,
-      )
-    ) {
+    while (listBackgroundLabs(io.env).some((candidate) => candidate.name === lab.name && candidate.isHeld)) {
       if (performance.now() > deadline) {
         throw new ChaosError('lab-failed', `timed out waiting for the lab ${lab.name} to stop`, {
           hint: `kill ${lab.pid?.toString() ?? ''}`,
@@ -60,13 +54,9 @@ export const command = defineCommand({
  */
 function removeDeadLab({ name, directory }: BackgroundLab, io: Io): boolean {
   if (findDeadRuns(io).some(({ run }) => run.runDirectory === directory)) {
-    throw new ChaosError(
-      'cannot-run-here',
-      `${name} has crashed, and its changes have not been undone`,
-      {
-        hint: 'chaos cleanup',
-      },
-    );
+    throw new ChaosError('cannot-run-here', `${name} has crashed, and its changes have not been undone`, {
+      hint: 'chaos cleanup',
+    });
   }
   if (!removeStaleLab(directory)) return false;
   io.err(`${name} was no longer running; removed its logs\n`);

@@ -16,9 +16,7 @@ export const command = defineCommand({
       choices: GRAPH_FORMATS,
     },
   },
-  examples: [
-    ['chaos lab graph LAB.clab.yml --format dot | dot -Tsvg', 'draw the topology with Graphviz'],
-  ],
+  examples: [['chaos lab graph LAB.clab.yml --format dot | dot -Tsvg', 'draw the topology with Graphviz']],
   async run({ file, format }, io) {
     const { topology } = await readLabOrScenario(file, io);
     io.out(formatGraph(topology, format));

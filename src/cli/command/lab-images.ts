@@ -45,8 +45,7 @@ export const command = defineCommand({
     });
     if (docker === 'host') {
       const { loadIntoHostDocker } = await import('../../lab/containerlab/load-images.ts');
-      for (const name of await loadIntoHostDocker(process.env, imageSet))
-        io.err(`loaded into Docker: ${name}\n`);
+      for (const name of await loadIntoHostDocker(process.env, imageSet)) io.err(`loaded into Docker: ${name}\n`);
     }
     io.out(`${imageSet.disk}\n`);
     return 0;

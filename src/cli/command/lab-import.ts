@@ -9,11 +9,8 @@ import { readTemplateVariables } from '../../runner/read/template-variables.ts';
 
 export const command = defineCommand({
   name: 'import',
-  about:
-    'convert a containerlab template or netlab output to a plain lab file, and list unsupported keys',
-  positionals: [
-    { name: 'file', about: 'a containerlab topology file', required: true, file: true },
-  ],
+  about: 'convert a containerlab template or netlab output to a plain lab file, and list unsupported keys',
+  positionals: [{ name: 'file', about: 'a containerlab topology file', required: true, file: true }],
   options: {
     to: {
       type: 'string',
@@ -21,9 +18,7 @@ export const command = defineCommand({
       about: 'the file to write, in the directory of the original (default: standard output)',
     },
   },
-  examples: [
-    ['chaos lab import clab.yml --to mine.clab.yml', 'convert the output of netlab create'],
-  ],
+  examples: [['chaos lab import clab.yml --to mine.clab.yml', 'convert the output of netlab create']],
   run({ file, to }, io) {
     // Relative paths in the lab file must stay valid, so the output must be in the same directory.
     if (to !== undefined && resolve(dirname(to)) !== resolve(dirname(file))) {
@@ -38,9 +33,7 @@ export const command = defineCommand({
     const { topology } = readLab(file, {}, 'containerlab');
     const unsupported = topology.notHonoured.filter(({ key }) => key !== 'image');
     const options = { environment: getLabVariables({}), variables: readTemplateVariables(file) };
-    const text = serializeLabDocument(
-      readDocument(readUserFile(file, 'the lab file'), file, options),
-    );
+    const text = serializeLabDocument(readDocument(readUserFile(file, 'the lab file'), file, options));
     for (const { node, key, message, position } of unsupported) {
       const location = node === undefined ? key : `${node}: ${key}`;
       io.err(`${position.file}:${position.line}:${position.column}: ${location}: ${message}\n`);

@@ -17,13 +17,11 @@ export const command = defineCommand({
         hint: 'to add a package, set config: {vars: {chaos: {packages: [haproxy]}}} on a node',
       });
     }
-    const [{ packageLockPathFor }, { withAddedPackages }, { ensureNodeImages }] = await Promise.all(
-      [
-        import('../../image/lab-lock.ts'),
-        import('../../runner/images/added-packages.ts'),
-        import('../../runner/images/lab-images.ts'),
-      ],
-    );
+    const [{ packageLockPathFor }, { withAddedPackages }, { ensureNodeImages }] = await Promise.all([
+      import('../../image/lab-lock.ts'),
+      import('../../runner/images/added-packages.ts'),
+      import('../../runner/images/lab-images.ts'),
+    ]);
     const lock = { file: packageLockPathFor(topology.file), packages: {} };
     const nodes = await runImageOperation(io, async (options) =>
       withAddedPackages(await ensureNodeImages(topology, options), lock, options, true),

@@ -29,10 +29,7 @@ export const command = defineCommand({
       about: 'the name to use with exec, shell and down (default: the name in the lab file)',
       schema: z
         .string()
-        .regex(
-          /^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$/,
-          'use only letters, digits and . _ - (at most 41 characters)',
-        ),
+        .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$/, 'use only letters, digits and . _ - (at most 41 characters)'),
     },
     image: imageOption,
     driver: driverOption,
@@ -61,10 +58,6 @@ export const command = defineCommand({
     if (host === undefined) return runLabUp({ request, isBackground, commandSuffix: '' }, io);
     const sentRequest = await withCaller(io, (caller) => host.uploadRunFiles(request, caller));
     const { commandSuffix } = host.connection;
-    return runRemoteCommand(
-      host,
-      { type: 'lab-up', request: sentRequest, isBackground, commandSuffix },
-      io,
-    );
+    return runRemoteCommand(host, { type: 'lab-up', request: sentRequest, isBackground, commandSuffix }, io);
   },
 });

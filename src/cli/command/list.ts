@@ -39,11 +39,7 @@ export const command = defineCommand({
   },
 });
 
-async function listItems(
-  category: ListCategory,
-  file: string | undefined,
-  io: Io,
-): Promise<ListItem[]> {
+async function listItems(category: ListCategory, file: string | undefined, io: Io): Promise<ListItem[]> {
   const kinds = await import('../list/kinds.ts');
   switch (category) {
     case 'faults':
@@ -64,10 +60,7 @@ async function listItems(
         .map((scenario) => ({ ...scenario }));
     case 'signals':
       if (file === undefined) {
-        throw new ChaosError(
-          'usage',
-          'missing argument FILE: the scenario whose signals you want to list',
-        );
+        throw new ChaosError('usage', 'missing argument FILE: the scenario whose signals you want to list');
       }
       return (await import('../list/signals.ts')).listScenarioSignals(file, io);
     default:
@@ -78,14 +71,10 @@ async function listItems(
 function printItems(category: ListCategory, items: readonly ListItem[], io: Io): void {
   if (items.length === 0) io.err(`there are no ${category}\n`);
   const rows = items.map((item) => {
-    const unit =
-      typeof item['unit'] === 'string' ? [item['type'], item['unit'], item['resolution']] : [];
+    const unit = typeof item['unit'] === 'string' ? [item['type'], item['unit'], item['resolution']] : [];
     return [item.name, ...unit.map(String), item.description];
   });
-  const header =
-    category === 'signals' && rows.length > 0
-      ? [['signal', 'type', 'unit', 'resolution', 'meaning']]
-      : [];
+  const header = category === 'signals' && rows.length > 0 ? [['signal', 'type', 'unit', 'resolution', 'meaning']] : [];
   for (const line of alignColumns([...header, ...rows])) io.out(`${line}\n`);
   const examples = items.filter((item) => typeof item['example'] === 'string');
   if (examples.length > 0) io.out('\nexamples\n');

@@ -43,8 +43,7 @@ type PcapArgs = OptionValues<typeof options> & { readonly run: string };
 
 export const command = defineCommand({
   name: 'pcap',
-  about:
-    "write a run's packets to a pcapng file for Wireshark, annotated with the effect of each fault",
+  about: "write a run's packets to a pcapng file for Wireshark, annotated with the effect of each fault",
   positionals: [runArgument],
   options,
   examples: [
@@ -77,8 +76,7 @@ function toPcapRequest({ run, link, from, to, around }: PcapArgs, { plan }: RunF
   if (around === undefined) {
     const fromNs = parseTimeOption(from, '--from');
     const toNs = parseTimeOption(to, '--to') ?? Infinity;
-    if (fromNs !== undefined && fromNs > toNs)
-      throw new ChaosError('usage', '--from must not be later than --to');
+    if (fromNs !== undefined && fromNs > toNs) throw new ChaosError('usage', '--from must not be later than --to');
     return { links: link, fromNs, toNs };
   }
   if (from !== undefined || to !== undefined) {
@@ -137,8 +135,7 @@ function writeCapture(directory: string, request: PcapRequest, path: string, io:
     print(
       `${String(lost)} packets are missing: the capture buffer overflowed, or the capture reached its size limit\n`,
     );
-  if (!isComplete)
-    print('the last packets are missing: the run was killed, or the disk was full\n');
+  if (!isComplete) print('the last packets are missing: the run was killed, or the disk was full\n');
   for (const [label, count] of countsByEffect) print(`${String(count).padStart(9)}  ${label}\n`);
   print(`${String(frameCount).padStart(9)}  packets in ${path === '-' ? 'total' : path}\n`);
   return EXIT.pass;
@@ -148,10 +145,7 @@ function writeCapture(directory: string, request: PcapRequest, path: string, io:
  * Replays a run that stored no packets, in order to capture them. The capture is used only if the replay is identical
  * to the original run. Returns the exit code.
  */
-async function captureByReplay(
-  { run: directory, out: path, quiet }: PcapArgs,
-  io: Io,
-): Promise<number> {
+async function captureByReplay({ run: directory, out: path, quiet }: PcapArgs, io: Io): Promise<number> {
   using signals = new ProcessSignals();
   const differences = await replayForFrames(directory, createCaller(io, signals), (prepared) => {
     if (!quiet) io.err(`replaying ${directory} to capture its packets\n`);
@@ -162,9 +156,7 @@ async function captureByReplay(
   if (differences.length > 0) {
     io.err(`${differences.join('\n')}\n`);
     io.err(`no file was written: the replay differs from ${directory}\n`);
-    io.err(
-      `  hint: create a run with this build (chaos replay ${directory}), then use chaos pcap on the new run\n`,
-    );
+    io.err(`  hint: create a run with this build (chaos replay ${directory}), then use chaos pcap on the new run\n`);
     return EXIT.fail;
   }
   if (!quiet) io.err('the replay is identical, so these are the packets of the original run\n');

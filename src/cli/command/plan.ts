@@ -1,12 +1,6 @@
 import { toSafeJson } from '../../errors/chaos-error.ts';
 import { describePlan } from '../../plan/describe/describe-plan.ts';
-import {
-  driverOption,
-  imageOption,
-  parseAssignments,
-  seedOption,
-  setOption,
-} from '../common-arguments.ts';
+import { driverOption, imageOption, parseAssignments, seedOption, setOption } from '../common-arguments.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { defineCommand } from '../command.ts';
 import { readPlan } from '../../runner/read/read-plan.ts';
@@ -41,10 +35,7 @@ export const command = defineCommand({
     });
     resolveDriver(plan.topology, { driver });
     if (json) io.out(toSafeJson(plan));
-    else
-      io.out(
-        `${describePlan(plan).trimEnd()}\n${formatSweepLine(Object.keys(scenario.data.sweep ?? {}))}`,
-      );
+    else io.out(`${describePlan(plan).trimEnd()}\n${formatSweepLine(Object.keys(scenario.data.sweep ?? {}))}`);
     return 0;
   },
 });

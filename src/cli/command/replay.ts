@@ -59,22 +59,14 @@ export const command = defineCommand({
     const request = readReplayRequest(directory);
     checkOutputDirectory(directory, out);
     using signals = new ProcessSignals();
-    const createProgress = (runFile: RunFile): Promise<RunProgress> =>
-      startProgress(runFile, io, { quiet, verbose });
-    const replay = await (host ?? localRunner).run(
-      request,
-      createCaller(io, signals),
-      out,
-      createProgress,
-    );
+    const createProgress = (runFile: RunFile): Promise<RunProgress> => startProgress(runFile, io, { quiet, verbose });
+    const replay = await (host ?? localRunner).run(request, createCaller(io, signals), out, createProgress);
     updateDashboard({ out, isBatch: false }, [], io);
     if (signals.exitCode !== undefined) return signals.exitCode;
     const differences = await describeReplayDifferences(directory, replay.directory);
     const exitCode = printReplayResult(directory, replay.directory, differences, io);
     if (exitCode === EXIT.fail) {
-      io.out(
-        'To repeat a run after an upgrade or on another machine, save it first with "chaos export RUN".\n',
-      );
+      io.out('To repeat a run after an upgrade or on another machine, save it first with "chaos export RUN".\n');
     }
     return exitCode;
   },

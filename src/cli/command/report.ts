@@ -9,19 +9,13 @@ import { readHistory } from '../../runner/read-history.ts';
 import { writeDashboard } from '../../runner/write-dashboard.ts';
 
 function isDirectoryOfRuns(directory: string): boolean {
-  return (
-    !exists(join(directory, 'run.json')) && exists(directory) && readHistory(directory).length > 0
-  );
+  return !exists(join(directory, 'run.json')) && exists(directory) && readHistory(directory).length > 0;
 }
 
 function dashboardOutError(directory: string): ChaosError {
-  return new ChaosError(
-    'usage',
-    `--out cannot be used for a dashboard: it is always written to ${directory}`,
-    {
-      hint: `chaos report ${directory}`,
-    },
-  );
+  return new ChaosError('usage', `--out cannot be used for a dashboard: it is always written to ${directory}`, {
+    hint: `chaos report ${directory}`,
+  });
 }
 
 export const command = defineCommand({

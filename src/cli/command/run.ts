@@ -41,20 +41,14 @@ export const command = defineCommand({
 
 async function prepare(settings: RunSettings, io: Io): Promise<void> {
   if (settings.file.length === 0 && !settings['last-failed']) {
-    throw new ChaosError(
-      'usage',
-      'missing argument FILE: give a scenario file or a directory of scenarios',
-    );
+    throw new ChaosError('usage', 'missing argument FILE: give a scenario file or a directory of scenarios');
   }
   await checkDriver(settings);
   if (settings.seed !== undefined && settings.seeds !== undefined) {
     throw new ChaosError('usage', '--seed and --seeds cannot be used together');
   }
   if (settings['pause-at'] !== undefined && !process.stdin.isTTY) {
-    throw new ChaosError(
-      'usage',
-      '--pause-at waits for Enter, but standard input is not a terminal',
-    );
+    throw new ChaosError('usage', '--pause-at waits for Enter, but standard input is not a terminal');
   }
   checkHoldOptions(settings, settings.detach);
   if (settings.detach) checkDetachOptions(settings);

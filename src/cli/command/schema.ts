@@ -15,9 +15,7 @@ export const command = defineCommand({
     },
   ],
   options: {},
-  examples: [
-    ['chaos schema > chaos.schema.json', 'enable YAML completion and validation in your editor'],
-  ],
+  examples: [['chaos schema > chaos.schema.json', 'enable YAML completion and validation in your editor']],
   async run({ of }, io) {
     io.out(toSafeJson(await loadJsonSchema(of)));
     return 0;

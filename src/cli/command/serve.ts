@@ -31,8 +31,7 @@ export const command = defineCommand({
     listen: {
       type: 'string',
       value: 'ADDRESS[:PORT]',
-      about:
-        'listen on this address; remote clients need the token in the URL (default: localhost)',
+      about: 'listen on this address; remote clients need the token in the URL (default: localhost)',
     },
     token: { type: 'boolean', about: 'require the token on localhost too' },
   },

@@ -49,9 +49,7 @@ export const command = defineCommand({
     );
     const scenarioPaths = file.filter((path) => !labPaths.includes(path));
     const { scenarios, rejected } =
-      scenarioPaths.length === 0
-        ? { scenarios: [], rejected: [] }
-        : findScenarios(scenarioPaths, [], io);
+      scenarioPaths.length === 0 ? { scenarios: [], rejected: [] } : findScenarios(scenarioPaths, [], io);
     const exitCodes = [...(await Promise.all(labExitCodes)), ...rejected.map(({ code }) => code)];
     for (const scenario of scenarios) {
       const code = await runAndReportError(io, async () => {
@@ -84,9 +82,7 @@ async function planVariants(
   scenario: Scenario,
   { set, ...inputs }: Pick<SweepOptions, 'set'> & LabInputs,
 ): Promise<Plan[]> {
-  const variants = new Map(
-    expandSweep(scenario, { set }).map((variant) => [JSON.stringify(variant.params), variant]),
-  );
+  const variants = new Map(expandSweep(scenario, { set }).map((variant) => [JSON.stringify(variant.params), variant]));
   const plans: Plan[] = [];
   for (const { values, seed } of [...variants.values()].slice(0, MAX_PLANS)) {
     plans.push((await planScenario(scenario, { ...inputs, set: values, seed })).plan);

@@ -7,11 +7,7 @@ import { explainFailure, type FailureExplanation } from '../../runner/explain-fa
 import { readFailure, type StoredFailure } from '../../runner/read/stored-failure.ts';
 import { localRunner } from '../../runner/run.ts';
 import { TrialCleanupError, TrialRuns } from '../../runner/trial-runs.ts';
-import {
-  TRIAL_OUTCOME_LABELS,
-  formatTrialTally,
-  formatTrialName,
-} from '../../why/format-finding.ts';
+import { TRIAL_OUTCOME_LABELS, formatTrialTally, formatTrialName } from '../../why/format-finding.ts';
 import { findWorstSample, type TrialSample } from '../../why/trial.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption, runArgument, wholeNumber } from '../common-arguments.ts';
@@ -74,14 +70,9 @@ export const command = defineCommand({
     };
     print(`why did ${JSON.stringify(failure.check)} fail? Writing runs to ${runs.directory}`);
     try {
-      const explanation = await explainFailure(
-        failure,
-        runs,
-        tries,
-        (trial, { directory, outcome }) => {
-          print(`  run ${basename(directory)}, ${trial}: ${TRIAL_OUTCOME_LABELS[outcome]}`);
-        },
-      );
+      const explanation = await explainFailure(failure, runs, tries, (trial, { directory, outcome }) => {
+        print(`  run ${basename(directory)}, ${trial}: ${TRIAL_OUTCOME_LABELS[outcome]}`);
+      });
       io.out(json ? toSafeJson(explanation) : formatExplanation(explanation, failure));
       return EXIT_CODES[explanation.answer];
     } catch (error) {
@@ -96,10 +87,7 @@ export const command = defineCommand({
   },
 });
 
-function formatExplanation(
-  { sentences, repeat, trials }: FailureExplanation,
-  { pinnedPlan }: StoredFailure,
-): string {
+function formatExplanation({ sentences, repeat, trials }: FailureExplanation, { pinnedPlan }: StoredFailure): string {
   const formatEvidenceColumns = ({ directory, observed }: TrialSample): readonly string[] => [
     `run ${basename(directory)}`,
     // The description of a crash ends with the daemon's last output, which is too long for a table.

@@ -46,19 +46,13 @@ export interface WrittenTemplate {
  * either, because no run depends on it.
  * @throws ChaosError 'usage' if any other file already exists
  */
-export function writeTemplate(
-  { scenario, files }: ScenarioTemplate,
-  directory: string,
-): WrittenTemplate {
+export function writeTemplate({ scenario, files }: ScenarioTemplate, directory: string): WrittenTemplate {
   const inDirectory = (file: TemplateFile): TemplateFile => ({
     ...file,
     path: join(directory, file.path),
   });
   const schema = inDirectory({ path: SCHEMA_FILE, content: toSafeJson(scenarioJsonSchema()) });
-  const filesToWrite = [
-    ...files.map(inDirectory).filter((file) => !matchesFileOnDisk(file)),
-    inDirectory(scenario),
-  ];
+  const filesToWrite = [...files.map(inDirectory).filter((file) => !matchesFileOnDisk(file)), inDirectory(scenario)];
   const conflicts = filesToWrite.map(({ path }) => path).filter(pathExists);
   if (conflicts.length > 0) {
     const verb = conflicts.length === 1 ? 'exists' : 'exist';
@@ -81,10 +75,7 @@ function pathExists(path: string): boolean {
 }
 
 function matchesFileOnDisk({ path, content }: TemplateFile): boolean {
-  return readOrDefault(
-    false,
-    () => statSync(path).isFile() && readFileSync(path).equals(Buffer.from(content)),
-  );
+  return readOrDefault(false, () => statSync(path).isFile() && readFileSync(path).equals(Buffer.from(content)));
 }
 
 /** Writes the files. If a write fails, removes the new files and directories. */
@@ -109,7 +100,5 @@ function writeAll(files: readonly TemplateFile[]): void {
 
 /** Returns the directory and its parents that do not exist yet, outermost first. */
 function missingDirectories(path: string): string[] {
-  return path === dirname(path) || pathExists(path)
-    ? []
-    : [...missingDirectories(dirname(path)), path];
+  return path === dirname(path) || pathExists(path) ? [] : [...missingDirectories(dirname(path)), path];
 }

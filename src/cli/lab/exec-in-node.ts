@@ -18,13 +18,8 @@ export interface ExecInNodeOptions {
  * Runs a command in a node, connected to the standard streams of this process. Returns its exit code, or 128 plus the
  * signal number.
  */
-export async function execInNode(
-  { lab, ...command }: ExecInNodeOptions,
-  io: Io,
-  host?: LabHost,
-): Promise<number> {
-  const connection =
-    host?.connectToLab(lab) ?? (await connectToLab(findBackgroundLab(io.env, lab)));
+export async function execInNode({ lab, ...command }: ExecInNodeOptions, io: Io, host?: LabHost): Promise<number> {
+  const connection = host?.connectToLab(lab) ?? (await connectToLab(findBackgroundLab(io.env, lab)));
   const argv = command.terminal ? withTerminalSize(command.argv) : command.argv;
   connection.send({ type: 'exec', ...command, argv });
   const useRawMode = command.terminal && process.stdin.isTTY;
@@ -59,9 +54,7 @@ async function copyReplies(connection: LabConnection): Promise<number> {
     switch (reply.type) {
       case 'output': {
         const stream = reply.stream === 'stdout' ? process.stdout : process.stderr;
-        const error = await new Promise((resolve) =>
-          stream.write(Buffer.from(reply.base64, 'base64'), resolve),
-        );
+        const error = await new Promise((resolve) => stream.write(Buffer.from(reply.base64, 'base64'), resolve));
         // The process that reads the output has exited, as in `tcpdump | head`. Closing the connection stops the
         // command in the node.
         if (error instanceof Error) return 128 + constants.signals.SIGPIPE;

@@ -32,9 +32,7 @@ function formatTextGraph(topology: Topology): string {
     `${formatMegabits(link.rateBitPerSec)} Mbit/s`,
     `MTU ${link.mtu.toString()}`,
   ]);
-  return [topology.name, 'nodes', ...alignColumns(nodes), 'links', ...alignColumns(links), ''].join(
-    '\n',
-  );
+  return [topology.name, 'nodes', ...alignColumns(nodes), 'links', ...alignColumns(links), ''].join('\n');
 }
 
 const formatMegabits = (bitPerSec: number): string => (bitPerSec / 1e6).toString();
@@ -47,8 +45,7 @@ function formatMermaidGraph(topology: Topology): string {
     (node) => `  ${ids.get(node.name) ?? ''}[${quote(`${node.name}<br>${node.mappedImage}`)}]`,
   );
   const links = topology.links.map(
-    (link) =>
-      `  ${ids.get(link.a.node) ?? ''} ---|${quote(link.id)}| ${ids.get(link.b.node) ?? ''}`,
+    (link) => `  ${ids.get(link.a.node) ?? ''} ---|${quote(link.id)}| ${ids.get(link.b.node) ?? ''}`,
   );
   return ['graph LR', ...nodes, ...links, ''].join('\n');
 }

@@ -7,11 +7,7 @@ import { readYaml } from '../../scenario/yaml.ts';
 import { readScenarioLab, readScenarioFile, type LabInputs } from '../../runner/read/read-plan.ts';
 
 /** Reads a lab file, or the lab of a scenario. */
-export async function readLabOrScenario(
-  path: string,
-  io: Io,
-  inputs: LabInputs = {},
-): Promise<LoadedLab> {
+export async function readLabOrScenario(path: string, io: Io, inputs: LabInputs = {}): Promise<LoadedLab> {
   return isLabFile(path)
     ? readLab(path, {}, inputs.driver, inputs.images, inputs.host)
     : readScenarioLab(readScenarioFile(resolveScenario(path, io)), inputs);

@@ -13,10 +13,7 @@ export interface LabUpRequest {
 }
 
 /** Runs `chaos lab up` on the machine that will run the lab. Returns the exit code. */
-export async function runLabUp(
-  { request, isBackground, commandSuffix }: LabUpRequest,
-  io: Io,
-): Promise<number> {
+export async function runLabUp({ request, isBackground, commandSuffix }: LabUpRequest, io: Io): Promise<number> {
   const preparedLab = await withCaller(io, (caller) => prepareLab(request, caller));
   if (isBackground) return startInBackground(preparedLab, io, commandSuffix);
   return runLabInForeground(preparedLab.directory, io, () => {

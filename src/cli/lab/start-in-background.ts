@@ -13,11 +13,7 @@ import type { PreparedLab } from '../../runner/held-lab/prepare-lab.ts';
  * failed.
  * @param commandSuffix the `--on` suffix for suggested commands
  */
-export async function startInBackground(
-  lab: PreparedLab,
-  io: Io,
-  commandSuffix: string,
-): Promise<number> {
+export async function startInBackground(lab: PreparedLab, io: Io, commandSuffix: string): Promise<number> {
   const { id: name } = lab.run;
   const logPath = join(lab.directory, 'holder.log');
   const log = openSync(logPath, 'a');
@@ -37,16 +33,11 @@ export async function startInBackground(
   io.err(readFileSync(logPath, 'utf8'));
   if (typeof exitStatus === 'number') return exitStatus;
   if (exitStatus !== undefined) {
-    throw new ChaosError(
-      'lab-failed',
-      `the lab failed to start: its background process was killed by ${exitStatus}`,
-    );
+    throw new ChaosError('lab-failed', `the lab failed to start: its background process was killed by ${exitStatus}`);
   }
   child.disconnect();
   child.unref();
   io.out(`${name} is up (pid ${String(child.pid)})\n`);
-  io.err(
-    `  chaos lab shell NODE --lab ${name}${commandSuffix}\n  chaos lab down ${name}${commandSuffix}\n`,
-  );
+  io.err(`  chaos lab shell NODE --lab ${name}${commandSuffix}\n  chaos lab down ${name}${commandSuffix}\n`);
   return EXIT.pass;
 }

@@ -39,8 +39,7 @@ export async function openInBrowser(url: string, env: Environment): Promise<Brow
     if (problem === undefined) return { isOpen: true, problems };
     problems.push(`${program} ${problem}`);
   }
-  if (openers.length === 0)
-    problems.push(hasDisplay ? 'xdg-open is not installed' : 'there is no display');
+  if (openers.length === 0) problems.push(hasDisplay ? 'xdg-open is not installed' : 'there is no display');
   return { isOpen: false, problems };
 }
 
@@ -53,8 +52,7 @@ function parseBrowserVariable(variable: string, url: string, env: Environment): 
     .split(/:(?!\/\/|\d)/u)
     .filter((command) => command.trim() !== '')
     .map((command) => {
-      const words =
-        findProgram(command, env['PATH']) === undefined ? splitWords(command) : [command];
+      const words = findProgram(command, env['PATH']) === undefined ? splitWords(command) : [command];
       if (!words.some((word) => word.includes('%s'))) return [...words, url];
       return words.map((word) => word.replaceAll('%s', () => url));
     });
@@ -67,11 +65,7 @@ function splitWords(command: string): string[] {
 }
 
 /** @returns why the program failed, or undefined if it started */
-async function startBrowser(
-  program: string,
-  args: readonly string[],
-  env: Environment,
-): Promise<string | undefined> {
+async function startBrowser(program: string, args: readonly string[], env: Environment): Promise<string | undefined> {
   if (program === '') return 'is an empty command';
   if (TEXT_BROWSERS.includes(basename(program))) {
     return waitForFailure(spawn(program, args, { env, stdio: 'inherit' }));

@@ -30,17 +30,12 @@ export interface FoundReport {
 export function findReport(target: string | undefined): FoundReport {
   if (target === undefined) {
     const reports = exists(DEFAULT_DIRECTORY) ? [DEFAULT_DIRECTORY] : [];
-    return findLatestReport(
-      [...reports, ...findRunDirectories('.', SEARCH_DEPTH)],
-      'the working directory',
-    );
+    return findLatestReport([...reports, ...findRunDirectories('.', SEARCH_DEPTH)], 'the working directory');
   }
   if (!exists(target)) {
     const inReports = join(DEFAULT_DIRECTORY, target);
     throw new ChaosError('not-found', `${target} does not exist`, {
-      hint: exists(inReports)
-        ? `did you mean ${inReports}?`
-        : 'without an argument, chaos open shows the latest run',
+      hint: exists(inReports) ? `did you mean ${inReports}?` : 'without an argument, chaos open shows the latest run',
     });
   }
   if (statSync(target).isDirectory()) {
@@ -61,17 +56,14 @@ export function findReport(target: string | undefined): FoundReport {
  */
 export function findRun(target: string | undefined): string {
   if (target !== undefined && (!exists(target) || isRunDirectory(target))) return target;
-  if (target === undefined || statSync(target).isDirectory())
-    return dirname(findReport(target).path);
+  if (target === undefined || statSync(target).isDirectory()) return dirname(findReport(target).path);
   return basename(target) === REPORT_FILE ? dirname(target) : target;
 }
 
 function findLatestReport(directories: readonly string[], location: string): FoundReport {
   const histories = directories.map((root) => ({ root, ...findHistory(root) }));
   const [latest, ...older] = histories
-    .flatMap(({ root, data }) =>
-      data.runs.map((run) => ({ ...run, directory: join(root, run.directory) })),
-    )
+    .flatMap(({ root, data }) => data.runs.map((run) => ({ ...run, directory: join(root, run.directory) })))
     .filter(({ isGone }) => isGone !== true)
     .reverse()
     .sort((a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt));
@@ -84,8 +76,7 @@ function findLatestReport(directories: readonly string[], location: string): Fou
     (run) => run !== undefined && exists(join(run.directory, REPORT_FILE)),
   );
   if (unreadable !== undefined) return { path: requireReport(unreadable, previous?.directory) };
-  if (latest !== undefined)
-    return { path: requireReport(latest.directory, previous?.directory), latestRun: latest };
+  if (latest !== undefined) return { path: requireReport(latest.directory, previous?.directory), latestRun: latest };
   throw new ChaosError('not-found', `there are no runs in ${location}`, {
     hint: 'start one with chaos run flaky-wan.yml. For a run that was written with --out DIR, give DIR as the argument',
   });
@@ -99,17 +90,11 @@ function requireReport(run: string, previous?: string): string {
   const path = join(run, REPORT_FILE);
   if (exists(path)) return path;
   const alternative =
-    previous === undefined
-      ? ''
-      : `. To open an earlier run: ${formatShellCommand(['chaos', 'open', previous])}`;
+    previous === undefined ? '' : `. To open an earlier run: ${formatShellCommand(['chaos', 'open', previous])}`;
   if (isRunDirectoryLocked(run)) {
-    throw new ChaosError(
-      'not-found',
-      `the run in ${run} is still in progress and has no report yet`,
-      {
-        hint: `to watch it: ${formatShellCommand(['chaos', 'serve', run])}${alternative}`,
-      },
-    );
+    throw new ChaosError('not-found', `the run in ${run} is still in progress and has no report yet`, {
+      hint: `to watch it: ${formatShellCommand(['chaos', 'serve', run])}${alternative}`,
+    });
   }
   const reason = exists(join(run, 'report.json')) ? '' : ' did not finish and';
   throw new ChaosError('not-found', `the run in ${run}${reason} has no ${REPORT_FILE}`, {

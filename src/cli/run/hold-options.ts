@@ -26,23 +26,16 @@ export function checkHoldOptions(settings: RunSettings, isOnLabHost: boolean): v
     throw new ChaosError('usage', '--pause-at and --no-faults cannot be used together');
   }
   if (mayPauseOrKeepLab(settings) && (settings.jobs ?? 1) > 1) {
-    throw new ChaosError(
-      'usage',
-      '--pause-at and --keep-on-failure cannot be used with parallel runs',
-      {
-        hint: 'remove --jobs',
-      },
-    );
+    throw new ChaosError('usage', '--pause-at and --keep-on-failure cannot be used with parallel runs', {
+      hint: 'remove --jobs',
+    });
   }
 }
 
 /** @throws ChaosError 'usage' if this scenario does not support the given `--pause-at` or `--keep-on-failure` */
 export function checkPlanSupportsHold(plan: Plan, settings: HoldSettings): void {
   if (settings['keep-on-failure'] === true && plan.topology.attached !== undefined) {
-    throw new ChaosError(
-      'usage',
-      `--keep-on-failure: ${plan.file} uses an existing lab, which stays up anyway`,
-    );
+    throw new ChaosError('usage', `--keep-on-failure: ${plan.file} uses an existing lab, which stays up anyway`);
   }
   if (settings['pause-at'] !== undefined) checkPauseTarget(plan, settings['pause-at']);
 }

@@ -51,12 +51,7 @@ export async function replayExportedRun(
     using archive = await UnpackedArchive.open(file, signals.signal);
     const directory = out ?? createReplayDirectory(archive);
     const flags = [...(quiet ? ['--quiet'] : []), ...(verbose ? ['--verbose'] : [])];
-    const replay = await replayArchive(
-      archive,
-      directory,
-      flags,
-      createCaller(io, signals),
-    ).finally(() => {
+    const replay = await replayArchive(archive, directory, flags, createCaller(io, signals)).finally(() => {
       if (out === undefined) removeIfEmpty(directory);
     });
     updateDashboard({ out, isBatch: false }, [], io);
@@ -80,12 +75,7 @@ function createReplayDirectory(archive: UnpackedArchive): string {
 }
 
 /** Prints the result of any replay, and returns its exit code. */
-export function printReplayResult(
-  original: string,
-  replay: string,
-  differences: readonly string[],
-  io: Io,
-): number {
+export function printReplayResult(original: string, replay: string, differences: readonly string[], io: Io): number {
   for (const line of differences) io.out(`${line}\n`);
   if (differences.length > 0) return EXIT.fail;
   io.out(`identical: ${original} and ${replay}\n`);

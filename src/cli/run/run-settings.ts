@@ -74,8 +74,7 @@ export const runOptions = {
   'retry-stalled': {
     type: 'string',
     value: 'N',
-    about:
-      'retry a run up to N times if a host problem made it invalid (a failed run is never retried)',
+    about: 'retry a run up to N times if a host problem made it invalid (a failed run is never retried)',
     schema: wholeNumber,
     default: 0,
   },

@@ -20,11 +20,7 @@ export function logFileSource(path: string): OutputSource {
  * Finds out where a running process writes its stdout and stderr, so that they can be read after it has exited.
  * @param logs the node's log files in the run directory
  */
-export function findOutputSources(
-  pid: number,
-  initPid: number,
-  logPaths: readonly string[],
-): readonly OutputSource[] {
+export function findOutputSources(pid: number, initPid: number, logPaths: readonly string[]): readonly OutputSource[] {
   const targets = new Map([1, 2].map((fd) => [readProcLink(pid, `fd/${fd}`), fd]));
   return [...targets].map(([target, fd]): OutputSource => {
     if (!target.startsWith('/')) return () => getBackgroundOutput(target);
@@ -35,8 +31,7 @@ export function findOutputSources(
       return status?.ino === file.ino && status.dev === file.dev;
     });
     if (log !== undefined) return logFileSource(log);
-    return () =>
-      readOrDefault(undefined, () => readTail(resolveInRoot(`/proc/${initPid}/root`, target)));
+    return () => readOrDefault(undefined, () => readTail(resolveInRoot(`/proc/${initPid}/root`, target)));
   });
 }
 

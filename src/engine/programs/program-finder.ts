@@ -1,10 +1,5 @@
 import { join } from 'node:path';
-import {
-  isShell,
-  readProcLink,
-  readStatField,
-  readStatusField,
-} from '../../linux/process/process-details.ts';
+import { isShell, readProcLink, readStatField, readStatusField } from '../../linux/process/process-details.ts';
 import {
   isAlive,
   lastPid,
@@ -79,17 +74,9 @@ export class ProgramFinder {
     const nodeByRootPid = this.#getRootProcesses();
     const unassignedProcesses: ProcessInfo[] = [];
     // Parents come before their children.
-    for (const process of candidates.toSorted(
-      (a, b) => Number(a.startTicks) - Number(b.startTicks),
-    )) {
-      if (
-        process.state === 'Z' ||
-        nodeByRootPid.has(process.pid) ||
-        this.#programsByPid.has(process.pid)
-      )
-        continue;
-      const node =
-        nodeByRootPid.get(process.parent) ?? this.#programsByPid.get(process.parent)?.node;
+    for (const process of candidates.toSorted((a, b) => Number(a.startTicks) - Number(b.startTicks))) {
+      if (process.state === 'Z' || nodeByRootPid.has(process.pid) || this.#programsByPid.has(process.pid)) continue;
+      const node = nodeByRootPid.get(process.parent) ?? this.#programsByPid.get(process.parent)?.node;
       const program = node && this.#toFoundProgram(node, process, isFromSetup);
       if (program === undefined) unassignedProcesses.push(process);
       else {
@@ -123,24 +110,17 @@ export class ProgramFinder {
     this.#lastPid = currentPid;
     if (previousPid === undefined) return listProcesses();
     const earlier = this.#commandProcesses.flatMap(({ pid }) => readProcess(pid) ?? []);
-    return currentPid === previousPid
-      ? earlier
-      : [...earlier, ...processesBetween(previousPid, currentPid)];
+    return currentPid === previousPid ? earlier : [...earlier, ...processesBetween(previousPid, currentPid)];
   }
 
-  #toFoundProgram(
-    node: StartedNode,
-    candidate: ProcessInfo,
-    isFromSetup: boolean,
-  ): FoundProgram | undefined {
+  #toFoundProgram(node: StartedNode, candidate: ProcessInfo, isFromSetup: boolean): FoundProgram | undefined {
     const init = node.initPid === null ? undefined : readProcess(node.initPid);
     if (init === undefined || !isAlive(init)) return undefined;
     const logs = [
       join(this.#logDirectory, node.name, 'exec.log'),
       ...node.services.flatMap(({ logPath }) => logPath ?? []),
     ];
-    const isBackground =
-      candidate.parent === init.pid ? isOrphan(node, init, candidate) : isShellJob(candidate);
+    const isBackground = candidate.parent === init.pid ? isOrphan(node, init, candidate) : isShellJob(candidate);
     const output = findOutputSources(candidate.pid, init.pid, logs);
     const mayBeHelper = !isFromSetup && node.services.some(({ name }) => name !== COMMAND_SERVICE);
     const helperUntilMs = mayBeHelper ? performance.now() + HELPER_LIFETIME_MS : 0;
@@ -156,10 +136,7 @@ export class ProgramFinder {
 function isOrphan(node: StartedNode, init: ProcessInfo, child: ProcessInfo): boolean {
   if (node.container === undefined || init.command === 'sleep') return true;
   if (isShellJob(child)) return true;
-  return (
-    child.sessionId !== init.sessionId &&
-    readProcLink(child.pid, 'exe') !== readProcLink(init.pid, 'exe')
-  );
+  return child.sessionId !== init.sessionId && readProcLink(child.pid, 'exe') !== readProcLink(init.pid, 'exe');
 }
 
 /**
@@ -176,9 +153,7 @@ function isShellJob({ pid, parent }: ProcessInfo): boolean {
   if (!isShell(parent) && (ignoredSignals(parent) !== 0n || isForkOf(parent, pid))) return false;
   // Accept SIGQUIT alone, because a server may have installed a SIGINT handler. This does not apply to shells, because
   // bash always ignores SIGQUIT.
-  return (
-    ignoredSignals(pid) === KEYBOARD_SIGNALS || (ignoredSignals(pid) === SIGQUIT && !isShell(pid))
-  );
+  return ignoredSignals(pid) === KEYBOARD_SIGNALS || (ignoredSignals(pid) === SIGQUIT && !isShell(pid));
 }
 
 function isForkOf(parent: number, pid: number): boolean {

@@ -2,12 +2,7 @@ import { join } from 'node:path';
 import { findCrashSignal, type ExitStatus } from '../../errors/exit-status.ts';
 import { ExitMonitor, type MonitoredExit } from '../../linux/process/exit-monitor.ts';
 import { wasKilled } from '../../linux/process/kill-tree.ts';
-import {
-  isAlive,
-  isExiting,
-  readProcess,
-  type ProcessInfo,
-} from '../../linux/process/processes.ts';
+import { isAlive, isExiting, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { LabEvent, StartedLab, StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
 import { formatProgramExit, type ProgramExited } from '../../events/exit-events.ts';
@@ -69,8 +64,7 @@ export class ProgramWatch {
     if (node === undefined) return;
     if (event.type === 'node-up') this.#rememberInit(node);
     else if (event.type === 'service-exited') this.#serviceExited(node, event.service, event);
-    else if (event.type === 'node-down' && event.end !== undefined)
-      this.#initExited(node, event.end);
+    else if (event.type === 'node-down' && event.end !== undefined) this.#initExited(node, event.end);
   }
 
   #rememberInit({ name, initPid }: StartedNode): void {
@@ -88,13 +82,7 @@ export class ProgramWatch {
     if (process !== undefined && wasKilled(process, status)) return;
     const init = node.initPid === null ? undefined : readProcess(node.initPid);
     if (endedWithNode(init, status)) return;
-    this.#report(
-      node,
-      name,
-      'service',
-      status,
-      logPath === undefined ? [] : [logFileSource(logPath)],
-    );
+    this.#report(node, name, 'service', status, logPath === undefined ? [] : [logFileSource(logPath)]);
   }
 
   /**
@@ -118,8 +106,7 @@ export class ProgramWatch {
     if (status.code === 0 || wasKilled(process, status) || endedWithNode(init, status)) return;
     // Report a child process only if it crashed with a signal. Its parent handles any other exit status; for example, a
     // failed health check is not a crash.
-    if (role === 'child' && (status.signal === null || findCrashSignal(status) === undefined))
-      return;
+    if (role === 'child' && (status.signal === null || findCrashSignal(status) === undefined)) return;
     this.#report(node, process.command, role, status, outputSources);
   }
 

@@ -54,12 +54,7 @@ export class ActionRunner {
     await this.#agenda.run((step, atNs) => this.#runStep(step, atNs, lab, signal), signal);
   }
 
-  async #runStep(
-    { id, act }: PlannedStep,
-    atNs: number,
-    lab: StartedLab,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #runStep({ id, act }: PlannedStep, atNs: number, lab: StartedLab, signal: AbortSignal): Promise<void> {
     if (act === undefined) return;
     const { linkNamespace, log, toLabNs, onStepStart, onStepEnd } = this.#context;
     const scheduledNs = toLabNs(atNs);

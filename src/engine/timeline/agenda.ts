@@ -29,9 +29,7 @@ export class Agenda<T> {
 
   /** Whether all scheduled tasks have finished. */
   get isDone(): boolean {
-    return (
-      this.#runningTasks.size === 0 && this.#items.every(({ key }) => this.#startedKeys.has(key))
-    );
+    return this.#runningTasks.size === 0 && this.#items.every(({ key }) => this.#startedKeys.has(key));
   }
 
   /** Replaces the schedule. Items must be sorted by time. Items that have already started do not run again. */

@@ -47,10 +47,7 @@ export interface NodeChange {
  * Returns all boundaries of a timeline, sorted by time. A boundary without step changes belongs to a fault that changes
  * while it is active, such as the start or end of a burst.
  */
-export function computeBoundaries(
-  steps: readonly PlacedStep[],
-  seed: number,
-): readonly TimelineBoundary[] {
+export function computeBoundaries(steps: readonly PlacedStep[], seed: number): readonly TimelineBoundary[] {
   const builder = new BoundaryBuilder();
   for (const step of steps) {
     builder.addStepChange(step.startNs, { step: step.id, edge: 'start', placed: step });
@@ -123,8 +120,7 @@ function fillGaps(
   const parts: FaultPhase[] = [];
   let cursorNs = span.fromNs;
   for (const phase of phases) {
-    if (phase.fromNs > cursorNs)
-      parts.push({ fromNs: cursorNs, toNs: phase.fromNs, wants: gapStates });
+    if (phase.fromNs > cursorNs) parts.push({ fromNs: cursorNs, toNs: phase.fromNs, wants: gapStates });
     parts.push(phase);
     cursorNs = phase.toNs;
   }
@@ -176,9 +172,7 @@ class BoundaryBuilder {
       boundaries.push({
         atNs,
         effects: [...activePhases].flatMap((phase) => phase.wants),
-        stepChanges: stepChanges.sort(
-          (a, b) => CHANGE_ORDER.indexOf(a.edge) - CHANGE_ORDER.indexOf(b.edge),
-        ),
+        stepChanges: stepChanges.sort((a, b) => CHANGE_ORDER.indexOf(a.edge) - CHANGE_ORDER.indexOf(b.edge)),
         nodeChanges: nodeChanges.sort((a, b) => Number(a.on) - Number(b.on)),
       });
     }

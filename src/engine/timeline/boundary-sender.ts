@@ -1,9 +1,5 @@
 import type { TimelineBoundary } from './boundaries.ts';
-import type {
-  BoundaryReport,
-  LinkNamespace,
-  ScheduledBoundary,
-} from '../../wire/link-namespace.ts';
+import type { BoundaryReport, LinkNamespace, ScheduledBoundary } from '../../wire/link-namespace.ts';
 
 /**
  * The maximum number of future boundaries that are queued in the link namespace. The limit keeps rescheduling cheap,
@@ -97,10 +93,7 @@ function getBoundaryKey({ atNs, stepChanges }: TimelineBoundary): string {
  * Prepares desired states in advance. A delay distribution table takes up to 50 ms to build, and rules take 0.5 ms,
  * which is too slow at a boundary.
  */
-export function warmUpDesiredStates(
-  linkNamespace: LinkNamespace,
-  boundaries: readonly TimelineBoundary[],
-): void {
+export function warmUpDesiredStates(linkNamespace: LinkNamespace, boundaries: readonly TimelineBoundary[]): void {
   const distinct = new Map(boundaries.map(({ effects }) => [JSON.stringify(effects), effects]));
   // A trace can have more states than this limit. The remaining states are prepared when their boundaries are sent.
   for (const each of [...distinct.values()].slice(0, MAX_SCHEDULED_AHEAD))

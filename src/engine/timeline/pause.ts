@@ -11,10 +11,7 @@ export interface TimelinePause {
  * Delays an item by the length of the pause, so that steps keep their spacing. While the run is still paused, returns
  * an empty list for an item at or after the start of the pause.
  */
-export function shiftByPause<T extends { readonly atNs: number }>(
-  item: T,
-  pause: TimelinePause | null,
-): readonly T[] {
+export function shiftByPause<T extends { readonly atNs: number }>(item: T, pause: TimelinePause | null): readonly T[] {
   if (pause?.durationNs === null && item.atNs >= pause.fromNs) return [];
   return [{ ...item, atNs: toActualNs(item.atNs, pause) }];
 }

@@ -72,16 +72,12 @@ export const MIN_STEP_NS = 1000;
 /**
  * Computes the start and end times of all steps. It is a pure function, and is called again whenever an input changes.
  */
-export function placeSteps(
-  steps: readonly PlannedStep[],
-  inputs: StepPlacementInputs,
-): TimelinePlacement {
+export function placeSteps(steps: readonly PlannedStep[], inputs: StepPlacementInputs): TimelinePlacement {
   return new StepPlacer(steps, inputs).placeAll();
 }
 
 type ResolvedStepTime =
-  | { readonly type: 'at'; readonly ns: number }
-  | Exclude<StepPlacement, { readonly type: 'placed' }>;
+  { readonly type: 'at'; readonly ns: number } | Exclude<StepPlacement, { readonly type: 'placed' }>;
 
 class StepPlacer {
   readonly #steps: ReadonlyMap<string, PlannedStep>;
@@ -111,8 +107,7 @@ class StepPlacer {
     const existing = skipped.get(step.id);
     if (existing !== undefined) return { type: 'skipped', ...existing };
     const startedNs = startTimesNs.get(step.id);
-    const start: ResolvedStepTime =
-      startedNs === undefined ? this.#findStart(step) : { type: 'at', ns: startedNs };
+    const start: ResolvedStepTime = startedNs === undefined ? this.#findStart(step) : { type: 'at', ns: startedNs };
     if (startedNs === undefined && stop !== null) {
       const from = start.type === 'at' ? start.ns : Infinity;
       // Wait without a deadline. The guard either trips or its condition becomes false, and both cause a new placement.
@@ -147,8 +142,7 @@ class StepPlacer {
     if (armed.type !== 'at') return armed;
     const deadlineNs = armed.ns + starts.atMostNs;
     const firesNs = this.#inputs.getTriggerTimeNs(step, armed.ns);
-    if (firesNs !== undefined && firesNs <= deadlineNs)
-      return { type: 'at', ns: firesNs + startNs };
+    if (firesNs !== undefined && firesNs <= deadlineNs) return { type: 'at', ns: firesNs + startNs };
     if (this.#inputs.nowNs <= deadlineNs) return { type: 'waiting', untilNs: deadlineNs };
     return this.#skip('its trigger did not fire in time');
   }

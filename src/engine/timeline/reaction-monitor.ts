@@ -1,11 +1,6 @@
 import { formatFaultName } from '../../fault/fault-name.ts';
 import type { FaultSpan } from '../../fault/fault.ts';
-import type {
-  GetReactionListener,
-  ReactionCounts,
-  ReactionListener,
-  MeasureReaction,
-} from '../../fault/reaction.ts';
+import type { GetReactionListener, ReactionCounts, ReactionListener, MeasureReaction } from '../../fault/reaction.ts';
 import { getPossibleTargets } from '../../fault/planned-fault.ts';
 import { faultKinds } from '../../fault/registry.ts';
 import type { StartedLab } from '../../lab/lab.ts';
@@ -28,8 +23,7 @@ export class ReactionMonitor {
     const getListener: GetReactionListener = <L extends ReactionListener>(
       ListenerClass: new (topology: Topology) => L,
     ): L => {
-      const listener =
-        (this.#listeners.get(ListenerClass) as L | undefined) ?? new ListenerClass(topology);
+      const listener = (this.#listeners.get(ListenerClass) as L | undefined) ?? new ListenerClass(topology);
       this.#listeners.set(ListenerClass, listener);
       return listener;
     };

@@ -77,13 +77,9 @@ export class StepTracker {
     this.#board = board;
     this.#liveTargetSteps = steps.filter(hasLiveTarget);
     for (const { id, starts, ends, guard } of steps) {
-      if (guard)
-        this.#guards.set(id, { ...watchConditions(guard.conditions, guard.holdNs), guard });
+      if (guard) this.#guards.set(id, { ...watchConditions(guard.conditions, guard.holdNs), guard });
       if (starts?.type === 'when') {
-        this.#startTriggers.set(
-          id,
-          watchConditions(starts.conditions, starts.holdNs, starts.leftoverNs),
-        );
+        this.#startTriggers.set(id, watchConditions(starts.conditions, starts.holdNs, starts.leftoverNs));
       }
       if (ends?.type === 'condition') {
         this.#endTriggers.set(id, watchConditions(ends.conditions, ends.holdNs, ends.leftoverNs));
@@ -98,9 +94,7 @@ export class StepTracker {
 
   /** Reads the signal values that apply from `atNs` on. Returns whether a trigger or a target has changed. */
   updateFromSignals(atNs: number): boolean {
-    const signals = this.#liveTargetSteps.flatMap(({ faults }) =>
-      faults.map(({ live }) => live?.signal ?? ''),
-    );
+    const signals = this.#liveTargetSteps.flatMap(({ faults }) => faults.map(({ live }) => live?.signal ?? ''));
     const targetValues = signals.map((signal) => String(this.#board.get(signal))).join(' ');
     let hasChanged = targetValues !== this.#lastTargetValues;
     this.#lastTargetValues = targetValues;
@@ -143,10 +137,7 @@ export class StepTracker {
    */
   checkGuardTrip(step: string, atNs: number): GuardTrip | undefined {
     const entry = this.#guards.get(step);
-    if (
-      entry === undefined ||
-      getConditionEndNs(entry, this.#startTimesNs.get(step) ?? 0) !== atNs
-    ) {
+    if (entry === undefined || getConditionEndNs(entry, this.#startTimesNs.get(step) ?? 0) !== atNs) {
       return undefined;
     }
     const { guard, watch, conditions } = entry;
@@ -164,9 +155,7 @@ export class StepTracker {
 
   /** Returns a boundary's node changes, without the injections of steps that were skipped for lack of a target. */
   selectNodeChanges({ nodeChanges }: TimelineBoundary): readonly NodeChange[] {
-    return nodeChanges.filter(
-      ({ faultName, on }) => !on || this.isInjected(parseFaultName(faultName).step),
-    );
+    return nodeChanges.filter(({ faultName, on }) => !on || this.isInjected(parseFaultName(faultName).step));
   }
 
   /** Returns the condition that starts or ends a step at this time, or undefined if it is a fixed time. */
@@ -177,8 +166,7 @@ export class StepTracker {
   ): { readonly text: string; readonly sinceNs: number } | undefined {
     const entry = (edge === 'start' ? this.#startTriggers : this.#endTriggers).get(step);
     if (entry === undefined) return undefined;
-    if (edge === 'end' && getConditionEndNs(entry, this.#startTimesNs.get(step) ?? 0) !== atNs)
-      return undefined;
+    if (edge === 'end' && getConditionEndNs(entry, this.#startTimesNs.get(step) ?? 0) !== atNs) return undefined;
     return {
       text: joinConditionTexts(entry.conditions),
       sinceNs: entry.watch.getHoldStartNs(atNs),
@@ -194,12 +182,9 @@ export class StepTracker {
   #place(nowNs: number, stop: GuardStop | null): TimelinePlacement {
     return placeSteps(this.#steps, {
       nowNs,
-      getTriggerTimeNs: ({ id }, armedNs) =>
-        this.#startTriggers.get(id)?.watch.getFireTimeNs(armedNs),
+      getTriggerTimeNs: ({ id }, armedNs) => this.#startTriggers.get(id)?.watch.getFireTimeNs(armedNs),
       getEarlyEndNs: ({ id }, startNs) => {
-        const ends = [this.#endTriggers, this.#guards].map((all) =>
-          getConditionEndNs(all.get(id), startNs),
-        );
+        const ends = [this.#endTriggers, this.#guards].map((all) => getConditionEndNs(all.get(id), startNs));
         const known = ends.filter((ns) => ns !== undefined);
         return known.length === 0 ? undefined : Math.min(...known);
       },
@@ -220,18 +205,13 @@ export class StepTracker {
       if (guard.then !== 'stop' || placed?.type !== 'placed' || this.#endTimesNs.has(id)) continue;
       const atNs = getConditionEndNs(entry, placed.step.startNs);
       if (atNs === undefined || atNs > placed.step.endNs) continue;
-      if (first === null || atNs < first.atNs)
-        first = { atNs, guard: guard.name, hasTripped: false };
+      if (first === null || atNs < first.atNs) first = { atNs, guard: guard.name, hasTripped: false };
     }
     return first;
   }
 
   #allWatches(): readonly WatchedConditions[] {
-    return [
-      ...this.#startTriggers.values(),
-      ...this.#endTriggers.values(),
-      ...this.#guards.values(),
-    ];
+    return [...this.#startTriggers.values(), ...this.#endTriggers.values(), ...this.#guards.values()];
   }
 }
 
@@ -246,18 +226,11 @@ function joinConditionTexts(conditions: readonly PlannedCondition[]): string {
 }
 
 /** Returns when a condition ends a step. If it is already true at the start, the step gets the minimum length. */
-function getConditionEndNs(
-  entry: WatchedConditions | undefined,
-  startNs: number,
-): number | undefined {
+function getConditionEndNs(entry: WatchedConditions | undefined, startNs: number): number | undefined {
   const firesNs = entry?.watch.getFireTimeNs(startNs);
   return firesNs === undefined ? undefined : Math.max(firesNs, startNs + MIN_STEP_NS);
 }
 
-function watchConditions(
-  conditions: readonly PlannedCondition[],
-  holdNs: number,
-  leftoverNs = 0,
-): WatchedConditions {
+function watchConditions(conditions: readonly PlannedCondition[], holdNs: number, leftoverNs = 0): WatchedConditions {
   return { watch: new ConditionWatch(holdNs, leftoverNs), conditions };
 }

@@ -107,10 +107,7 @@ export class TimelinePlayer {
     this.#recorder.originNs = originNs;
     this.#sender = new BoundarySender(linkNamespace, originNs);
     log.add(originNs, { type: 'phase', phase: 'timeline' });
-    warmUpDesiredStates(
-      linkNamespace,
-      computeBoundaries(this.#steps, this.#context.file.plan.seed),
-    );
+    warmUpDesiredStates(linkNamespace, computeBoundaries(this.#steps, this.#context.file.plan.seed));
     for (const { path } of buildGuardSignals(this.#context.file.plan.steps)) {
       this.#context.board.set(path, false, originNs);
     }
@@ -140,10 +137,7 @@ export class TimelinePlayer {
     if (pauseNs !== undefined) await this.#pauseAt(pauseNs, pause, signal);
     await Promise.race([this.#waitUntilAllApplied(signal), actionsDone, nodeFailure]);
     this.#actionRunner.finish();
-    await Promise.race([
-      Promise.all([actionsDone, this.#nodeChangeRunner.waitForPending()]),
-      nodeFailure,
-    ]);
+    await Promise.race([Promise.all([actionsDone, this.#nodeChangeRunner.waitForPending()]), nodeFailure]);
     await this.sleepUntil(this.#lastEndNs(), signal);
   }
 
@@ -169,15 +163,11 @@ export class TimelinePlayer {
     let matchesSchedule = applied.isExpected;
     const atNs = toPlannedNs(applied.boundary.atNs, this.#pause);
     for (const { step, edge, placed } of applied.boundary.stepChanges) {
-      if (edge === 'end' && this.#handleGuardTrip(step, atNs, report.fromNs))
-        matchesSchedule = false;
+      if (edge === 'end' && this.#handleGuardTrip(step, atNs, report.fromNs)) matchesSchedule = false;
       if (edge === 'end') this.#tracker.markEnded(step, atNs);
       if (placed !== undefined && !this.#tracker.markStarted(placed)) matchesSchedule = false;
     }
-    this.#nodeChangeRunner.apply(
-      this.#tracker.selectNodeChanges(applied.boundary),
-      report.scheduledNs,
-    );
+    this.#nodeChangeRunner.apply(this.#tracker.selectNodeChanges(applied.boundary), report.scheduledNs);
     this.#recorder.logBoundary(applied.boundary, report, (step) =>
       (this.#getPlacedStep(step)?.active ?? []).map(({ fromNs, toNs }) => ({
         fromNs: toActualNs(fromNs, this.#pause),
@@ -273,9 +263,7 @@ export class TimelinePlayer {
       const waiting = [...this.#placement.values()].filter(({ type }) => type === 'waiting');
       const isDone = this.#sender?.isDone === true && this.#actionRunner.isDone;
       if (waiting.length === 0 && isDone) return;
-      const untilNs = Math.min(
-        ...waiting.map((each) => (each.type === 'waiting' ? each.untilNs : Infinity)),
-      );
+      const untilNs = Math.min(...waiting.map((each) => (each.type === 'waiting' ? each.untilNs : Infinity)));
       if (untilNs < this.#nowNs()) {
         this.#refresh();
         continue;

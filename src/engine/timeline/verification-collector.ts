@@ -37,10 +37,7 @@ export class VerificationCollector {
    * Returns the fault verification events of a step.
    * @param activePeriods the periods in which the step's faults were active, as absolute lab times
    */
-  getStepEvents(
-    step: string,
-    activePeriods: readonly FaultSpan[],
-  ): readonly FaultVerificationEvent[] {
+  getStepEvents(step: string, activePeriods: readonly FaultSpan[]): readonly FaultVerificationEvent[] {
     const activeNs = activePeriods.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
     const lastPeriod = activePeriods.at(-1);
     return [...this.#reports.values()]
@@ -70,24 +67,10 @@ export class VerificationCollector {
   }
 
   #toVerificationEvent(report: VerificationReport, activeNs: number): FaultVerificationEvent {
-    const {
-      fault,
-      link,
-      direction,
-      quantity,
-      seen: seenCount,
-      hit: affectedCount,
-      near: nearLimitCount,
-    } = report;
+    const { fault, link, direction, quantity, seen: seenCount, hit: affectedCount, near: nearLimitCount } = report;
     const { step, index } = parseFaultName(fault);
-    const expectedEffect = this.#expectedEffects
-      .get(fault)
-      ?.find((effect) => effect.quantity === quantity);
-    const estimate = computeMeasuredEffect(
-      expectedEffect,
-      { seen: seenCount, hit: affectedCount },
-      activeNs,
-    );
+    const expectedEffect = this.#expectedEffects.get(fault)?.find((effect) => effect.quantity === quantity);
+    const estimate = computeMeasuredEffect(expectedEffect, { seen: seenCount, hit: affectedCount }, activeNs);
     const measured = report.measured === undefined ? estimate.measured : report.measured;
     const interval = report.interval ?? estimate.interval;
     return {
@@ -103,8 +86,7 @@ export class VerificationCollector {
       seen: seenCount,
       hit: affectedCount,
       ...(nearLimitCount !== undefined && { near: nearLimitCount }),
-      ...(expectedEffect !== undefined &&
-        'dependence' in expectedEffect && { dependence: expectedEffect.dependence }),
+      ...(expectedEffect !== undefined && 'dependence' in expectedEffect && { dependence: expectedEffect.dependence }),
     };
   }
 }

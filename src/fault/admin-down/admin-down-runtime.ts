@@ -44,21 +44,15 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
   const wasEndpointOrPeerDown = (endpoint: string): boolean =>
     alreadyDown.some((down) => down === endpoint || areLinked(lab, down, endpoint));
   if (alreadyDown.length > 0 && endpoints.every(wasEndpointOrPeerDown)) {
-    verifyEffect(
-      () => `${alreadyDown.join(', ')} ${alreadyDown.length > 1 ? 'were' : 'was'} already down`,
-    );
+    verifyEffect(() => `${alreadyDown.join(', ')} ${alreadyDown.length > 1 ? 'were' : 'was'} already down`);
   }
   return endpoints.map((endpoint) => `${endpoint} down`).join(', ');
 };
 
 function areLinked({ topology }: StartedLab, ...endpoints: readonly string[]): boolean {
-  return topology.links.some(({ a, b }) =>
-    [a, b].every((end) => endpoints.includes(`${end.node}:${end.interface}`)),
-  );
+  return topology.links.some(({ a, b }) => [a, b].every((end) => endpoints.includes(`${end.node}:${end.interface}`)));
 }
 
 function findLink(node: StartedNode, name: string): LinkMessage | undefined {
-  return withNodeNetlink(node, (socket) => socket.dump(dumpLinks(), decodeLink)).find(
-    (link) => link.name === name,
-  );
+  return withNodeNetlink(node, (socket) => socket.dump(dumpLinks(), decodeLink)).find((link) => link.name === name);
 }

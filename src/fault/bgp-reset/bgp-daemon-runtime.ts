@@ -43,19 +43,12 @@ const frrNeighborSchema = z.object({
   connectionsDropped: z.number(),
 });
 /** In FRR's output, each VRF object holds its ID and name (a number and a string) as well as its neighbors. */
-const frrVrfsSchema = z.record(
-  z.string(),
-  z.record(z.string(), z.union([frrNeighborSchema, z.string(), z.number()])),
-);
+const frrVrfsSchema = z.record(z.string(), z.record(z.string(), z.union([frrNeighborSchema, z.string(), z.number()])));
 
 function createFrrDaemon(node: StartedNode): BgpDaemon {
   return {
     async listSessions() {
-      const { stdout } = await execOrThrow(node, [
-        ...VTYSH,
-        '-c',
-        'show bgp vrf all neighbors json',
-      ]);
+      const { stdout } = await execOrThrow(node, [...VTYSH, '-c', 'show bgp vrf all neighbors json']);
       const vrfs = frrVrfsSchema.safeParse(JSON.parse(stdout)).data;
       if (vrfs === undefined) throw new Error(`${node.name}: cannot parse bgpd's neighbor list`);
       return Object.entries(vrfs).flatMap(([vrf, neighbors]) =>
@@ -73,13 +66,8 @@ function createFrrDaemon(node: StartedNode): BgpDaemon {
       );
     },
     async reset(sessions, resetAllNeighbors) {
-      const commands = sessions.map(
-        ({ vrf, name }) => `clear bgp vrf ${vrf} ${resetAllNeighbors ? '*' : name}`,
-      );
-      await execOrThrow(node, [
-        ...VTYSH,
-        ...[...new Set(commands)].flatMap((each) => ['-c', each]),
-      ]);
+      const commands = sessions.map(({ vrf, name }) => `clear bgp vrf ${vrf} ${resetAllNeighbors ? '*' : name}`);
+      await execOrThrow(node, [...VTYSH, ...[...new Set(commands)].flatMap((each) => ['-c', each])]);
     },
     isSameConnection: (a, b) => a === b,
   };

@@ -23,8 +23,7 @@ export const injectBgpReset: InjectNodeFault = injectInEachNode(async (node, con
     throw new Error(`${node.name} has no BGP neighbor${resetAllNeighbors ? '' : ` ${neighbor}`}`);
   }
   const sessions = matching.filter(({ isEstablished }) => isEstablished);
-  if (sessions.length === 0)
-    throw new Error(`${node.name} has no established BGP session to reset`);
+  if (sessions.length === 0) throw new Error(`${node.name} has no established BGP session to reset`);
   await context.undo.step({
     about: `${node.name}: nothing to undo (the sessions reconnect automatically)`,
     apply: () => daemon.reset(sessions, resetAllNeighbors),
@@ -32,9 +31,7 @@ export const injectBgpReset: InjectNodeFault = injectInEachNode(async (node, con
   });
   const survivors = await findSurvivingSessions(daemon, sessions, context.signal);
   if (survivors.length > 0) {
-    throw new Error(
-      `${node.name}: the reset did not end the ${survivors.map(formatSession).join(', ')}`,
-    );
+    throw new Error(`${node.name}: the reset did not end the ${survivors.map(formatSession).join(', ')}`);
   }
   return sessions.map((session) => `${node.name}: ${formatSession(session)} dropped`).join('; ');
 });

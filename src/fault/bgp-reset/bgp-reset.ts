@@ -6,9 +6,7 @@ const schema = z.strictObject({
     .string()
     .regex(/^(\*|[0-9a-fA-F.:]+)$/u, "expected an IP address or '*'")
     .default('*')
-    .describe(
-      'address of the neighbor to reset (default: all neighbors in all VRFs, including dynamic neighbors)',
-    ),
+    .describe('address of the neighbor to reset (default: all neighbors in all VRFs, including dynamic neighbors)'),
 });
 
 export type BgpResetParams = Readonly<z.output<typeof schema>>;

@@ -7,8 +7,7 @@ const schema: z.ZodType<Record<string, never>> = z.strictObject({});
 export const blackHole: WireFaultKind<Record<string, never>> = {
   name: 'black-hole',
   acts: 'wire',
-  about:
-    'Silently drops every packet on a link. Both ends keep carrier, so the nodes get no link-down event.',
+  about: 'Silently drops every packet on a link. Both ends keep carrier, so the nodes get no link-down event.',
   schema,
   example: 'black-hole: { link: dci, toward: west }',
   knownBy: 'chaos counts the dropped packets',

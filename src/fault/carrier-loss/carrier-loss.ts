@@ -12,8 +12,7 @@ export const carrierLoss: WireFaultKind<Record<string, never>> = {
   schema,
   takesCarrier: true,
   example: 'carrier-loss: { link: dci }',
-  knownBy:
-    'chaos takes the peer interface down outside the node, so the node cannot keep its carrier',
+  knownBy: 'chaos takes the peer interface down outside the node, so the node cannot keep its carrier',
   describe: () => 'no carrier',
   asks: () => [{ quantity: 'carrier' }],
   wants: (_, { link, direction }, fault) => [{ kind: 'carrier', link, direction, fault }],

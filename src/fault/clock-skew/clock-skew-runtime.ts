@@ -2,12 +2,7 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { toNodeRef } from '../../undo/refs.ts';
 import { formatProcessName } from '../../undo/processes.ts';
-import {
-  SKEW_CACHE_MS,
-  skewFilePath,
-  faketimeLibraryPath,
-  type ClockSkewParams,
-} from './clock-skew.ts';
+import { SKEW_CACHE_MS, skewFilePath, faketimeLibraryPath, type ClockSkewParams } from './clock-skew.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { resolveNodePath } from '../../linux/fs/node-path.ts';
@@ -20,9 +15,7 @@ export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, co
   const { service, ahead, behind } = fault.params as ClockSkewParams;
   const [process] = findMainProcesses(node, { service });
   if (process === undefined) throw new Error(`${node.name}: ${service} is not running`);
-  const hasLibfaketime = readFileSync(`/proc/${process.pid}/maps`, 'utf8').includes(
-    faketimeLibraryPath(),
-  );
+  const hasLibfaketime = readFileSync(`/proc/${process.pid}/maps`, 'utf8').includes(faketimeLibraryPath());
   if (!hasLibfaketime) throw new Error(`${node.name}: ${service} was started without libfaketime`);
   const path = resolveNodePath(node, skewFilePath(service));
   let wasOffsetFileRead: (() => boolean) | undefined;
@@ -48,9 +41,7 @@ export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, co
     },
   });
   verifyEffect(() =>
-    wasOffsetFileRead?.() === false
-      ? `${service} on ${node.name} did not read the clock during the fault`
-      : undefined,
+    wasOffsetFileRead?.() === false ? `${service} on ${node.name} did not read the clock during the fault` : undefined,
   );
   return `${node.name}: libfaketime shifts the clock of ${formatProcessName(process)} by ${offsetSeconds < 0 ? '' : '+'}${offsetSeconds} s`;
 });

@@ -34,16 +34,10 @@ const INTERFACE_LINE = /^\s*int(?:e|er|erf|erfa|erfac|erface)?[ \t]+(\S+)/gmu;
  * Reports the fault as having no effect if a configured interface is missing at both its start and its end. FRR accepts
  * commands for a missing interface without an error.
  */
-function verifyInterfacesExist(
-  node: StartedNode,
-  lines: readonly string[],
-  { verifyEffect }: NodeFaultContext,
-): void {
+function verifyInterfacesExist(node: StartedNode, lines: readonly string[], { verifyEffect }: NodeFaultContext): void {
   const exists = (name: string): boolean =>
     !isPoweredOff(node) &&
-    withNodeNetlink(node, (socket) => socket.dump(dumpLinks(), decodeLink)).some(
-      (link) => link.name === name,
-    );
+    withNodeNetlink(node, (socket) => socket.dump(dumpLinks(), decodeLink)).some((link) => link.name === name);
   const names = [...lines.join('\n').matchAll(INTERFACE_LINE)].map(([, name = '']) => name);
   for (const name of new Set(names)) {
     if (exists(name)) continue;
@@ -123,19 +117,12 @@ function hasProcesses({ netnsFd, initPid, container }: StartedNode): boolean {
 /** Returns the parent directories of a file that do not exist, innermost first. */
 function findMissingDirectories(node: StartedNode, file: string): readonly string[] {
   const missing: string[] = [];
-  for (
-    let directory = dirname(file);
-    !existsSync(resolveNodePath(node, directory));
-    directory = dirname(directory)
-  )
+  for (let directory = dirname(file); !existsSync(resolveNodePath(node, directory)); directory = dirname(directory))
     missing.push(directory);
   return missing;
 }
 
-function getReloadTarget(
-  node: StartedNode,
-  service: string,
-): NonNullable<UndoActionOf<'file'>['reload']> {
+function getReloadTarget(node: StartedNode, service: string): NonNullable<UndoActionOf<'file'>['reload']> {
   const { pid } = getNodeService(node, service);
   const daemon = pid === null ? undefined : readProcess(pid);
   return { service, process: daemon === undefined ? null : toProcessRef(daemon) };

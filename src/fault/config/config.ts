@@ -6,16 +6,12 @@ import { nodePathSchema } from '../node/node-path-schema.ts';
 const schema = z.strictObject({
   file: nodePathSchema
     .optional()
-    .describe(
-      'path of the file to replace in the node; the original is restored when the fault ends',
-    ),
+    .describe('path of the file to replace in the node; the original is restored when the fault ends'),
   text: z.string().optional().describe('complete new content of `file`'),
   reload: z
     .string()
     .optional()
-    .describe(
-      'daemon that receives SIGHUP after `file` is replaced, and again after it is restored',
-    ),
+    .describe('daemon that receives SIGHUP after `file` is replaced, and again after it is restored'),
   vtysh: z
     .array(z.string())
     .min(1)
@@ -32,13 +28,7 @@ const schema = z.strictObject({
 
 export type ConfigParams = Readonly<z.output<typeof schema>>;
 
-function validateParams({
-  file,
-  text,
-  reload,
-  vtysh,
-  undo,
-}: ConfigParams): ParamRejection | undefined {
+function validateParams({ file, text, reload, vtysh, undo }: ConfigParams): ParamRejection | undefined {
   if ((file === undefined) === (vtysh === undefined)) {
     return { message: "config needs either 'file' with 'text', or 'vtysh' with 'undo'" };
   }
@@ -47,8 +37,7 @@ function validateParams({
     const message = "'undo' applies only to 'vtysh'; a file is restored automatically";
     return undo === undefined ? undefined : { message, path: ['undo'] };
   }
-  if (undo === undefined)
-    return { message: "'vtysh' needs 'undo', the commands that revert the change" };
+  if (undo === undefined) return { message: "'vtysh' needs 'undo', the commands that revert the change" };
   return text === undefined && reload === undefined
     ? undefined
     : {

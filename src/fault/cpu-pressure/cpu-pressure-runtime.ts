@@ -7,26 +7,23 @@ import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { findProcessTrees } from '../node/process-runtime.ts';
 
 /** Simulates a CPU quota by repeatedly freezing and thawing the target processes. */
-export const injectCpuPressure: InjectNodeFault = injectInEachNode(
-  async (node, { fault, undo, now }) => {
-    const { service, share: runFraction, period } = fault.params as CpuPressureParams;
-    const processes =
-      service === undefined ? processesInNetns(node.netnsFd) : findProcessTrees(node, { service });
-    const [first] = processes;
-    if (first === undefined) throw new Error(`${node.name} has no processes`);
-    const freezer = createFreezer(`cpu-${node.name}-${first.pid}`, processes);
-    const throttle = new CpuThrottle(freezer, runFraction, period, now);
-    await undo.step({
-      about: `${node.name}: stop throttling ${processes.length} processes`,
-      apply: () => throttle.start(),
-      undo: freezer.undoAction,
-      release: () => throttle.stop(),
-      describeUndo: () =>
-        `${node.name}: throttled for ${throttle.frozenPercent.toFixed(1)} % of the time, in ${throttle.periodCount} periods`,
-    });
-    return `${node.name}: ${processes.length} processes are throttled (${freezer.method})`;
-  },
-);
+export const injectCpuPressure: InjectNodeFault = injectInEachNode(async (node, { fault, undo, now }) => {
+  const { service, share: runFraction, period } = fault.params as CpuPressureParams;
+  const processes = service === undefined ? processesInNetns(node.netnsFd) : findProcessTrees(node, { service });
+  const [first] = processes;
+  if (first === undefined) throw new Error(`${node.name} has no processes`);
+  const freezer = createFreezer(`cpu-${node.name}-${first.pid}`, processes);
+  const throttle = new CpuThrottle(freezer, runFraction, period, now);
+  await undo.step({
+    about: `${node.name}: stop throttling ${processes.length} processes`,
+    apply: () => throttle.start(),
+    undo: freezer.undoAction,
+    release: () => throttle.stop(),
+    describeUndo: () =>
+      `${node.name}: throttled for ${throttle.frozenPercent.toFixed(1)} % of the time, in ${throttle.periodCount} periods`,
+  });
+  return `${node.name}: ${processes.length} processes are throttled (${freezer.method})`;
+});
 
 /** Freezes processes for the first part of each period. It uses absolute times, so the periods do not drift. */
 class CpuThrottle {

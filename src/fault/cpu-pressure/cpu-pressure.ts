@@ -3,13 +3,8 @@ import { duration, formatDuration, formatQuantity, ratio } from '../../scenario/
 import type { NodeFaultKind } from '../fault.ts';
 
 const schema = z.strictObject({
-  service: z
-    .string()
-    .optional()
-    .describe('name of the daemon to throttle (default: all processes of the node)'),
-  share: ratio({ min: 0.01, max: 0.99 }).describe(
-    'percentage of each period in which the processes may run',
-  ),
+  service: z.string().optional().describe('name of the daemon to throttle (default: all processes of the node)'),
+  share: ratio({ min: 0.01, max: 0.99 }).describe('percentage of each period in which the processes may run'),
   period: duration({ min: 10e6, max: 10e9 })
     .default(100e6)
     .describe('length of one period, as in a CFS quota (default 100ms)'),

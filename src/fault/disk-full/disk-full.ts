@@ -4,12 +4,8 @@ import type { NodeFaultKind } from '../fault.ts';
 import { nodePathSchema } from '../node/node-path-schema.ts';
 
 const schema = z.strictObject({
-  path: nodePathSchema.describe(
-    'a directory in the node; the fault affects the whole filesystem that contains it',
-  ),
-  free: size({ min: 0 })
-    .default(0)
-    .describe('free space to leave, rounded up to whole pages (default 0B)'),
+  path: nodePathSchema.describe('a directory in the node; the fault affects the whole filesystem that contains it'),
+  free: size({ min: 0 }).default(0).describe('free space to leave, rounded up to whole pages (default 0B)'),
 });
 
 export type DiskFullParams = Readonly<z.output<typeof schema>>;

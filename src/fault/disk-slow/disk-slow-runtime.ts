@@ -46,18 +46,8 @@ class SyncDelayTracer {
   constructor(processes: readonly ProcessInfo[], delayUs: number) {
     this.#tracedProcesses = processes;
     const pidArguments = processes.flatMap(({ pid }) => ['-p', pid.toString()]);
-    const expressions = [
-      `trace=${TRACED_CALLS}`,
-      `inject=${TRACED_CALLS}:delay_exit=${delayUs}`,
-      'signal=none',
-    ];
-    const strace = [
-      'strace',
-      '-f',
-      '-qqq',
-      ...expressions.flatMap((each) => ['-e', each]),
-      ...pidArguments,
-    ];
+    const expressions = [`trace=${TRACED_CALLS}`, `inject=${TRACED_CALLS}:delay_exit=${delayUs}`, 'signal=none'];
+    const strace = ['strace', '-f', '-qqq', ...expressions.flatMap((each) => ['-e', each]), ...pidArguments];
     // strace exits and detaches when the engine dies.
     const [program, ...argv] = dieWithParent(strace);
     this.#straceProcess = spawn(program, argv, { stdio: ['ignore', 'ignore', 'pipe'] });

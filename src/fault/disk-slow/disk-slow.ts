@@ -1,11 +1,7 @@
 import { z } from 'zod';
 import { duration, formatDuration } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import {
-  processTargetKeys,
-  formatProcessTarget,
-  validateProcessTarget,
-} from '../node/process-target.ts';
+import { processTargetKeys, formatProcessTarget, validateProcessTarget } from '../node/process-target.ts';
 
 const schema = z.strictObject({
   ...processTargetKeys,
@@ -25,12 +21,9 @@ export const diskSlow: NodeFaultKind<DiskSlowParams> = {
   schema,
   example: 'disk-slow: { node: db1, process: etcd, delay: 50ms }',
   knownBy: 'chaos counts the delayed calls. If there were none, the run is inconclusive',
-  describe: (params) =>
-    `${formatProcessTarget(params)}: sync calls take ${formatDuration(params.delay)} longer`,
+  describe: (params) => `${formatProcessTarget(params)}: sync calls take ${formatDuration(params.delay)} longer`,
   refuse: validateProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
-  needs: () => [
-    { path: '/usr/bin/strace', package: 'strace', trialArguments: ['-o', '/dev/null', 'true'] },
-  ],
+  needs: () => [{ path: '/usr/bin/strace', package: 'strace', trialArguments: ['-o', '/dev/null', 'true'] }],
   load: async () => (await import('./disk-slow-runtime.ts')).injectDiskSlow,
 };

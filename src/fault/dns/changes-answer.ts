@@ -10,10 +10,7 @@ import {
 import type { DnsFaultParams } from './dns.ts';
 
 /** Returns whether the fault's answer differs from the daemon's `reply` to the same query. */
-export function changesAnswer(
-  { answer, address = '', ttl }: DnsFaultParams,
-  reply: Buffer,
-): boolean {
+export function changesAnswer({ answer, address = '', ttl }: DnsFaultParams, reply: Buffer): boolean {
   const header = readHeader(reply);
   if (header === undefined) return false;
   const ttlS = ttl === undefined ? undefined : Math.round(ttl / 1e9);

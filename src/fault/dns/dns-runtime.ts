@@ -34,61 +34,55 @@ const DRAIN_POLL_MS = 5;
 const VERIFY_TIMEOUT_MS = 100;
 
 /** Redirects a node's incoming UDP DNS queries to a proxy, which changes the answers. */
-export const injectDns: InjectNodeFault = injectInEachNode(
-  async (node, { fault, undo, verifyEffect, notice }) => {
-    const configured = fault.params as DnsFaultParams;
-    const sockets = node.inNet(() => readFileSync('/proc/thread-self/net/udp', 'utf8'));
-    const params = { ...configured, resolver: findDnsDaemonAddress(configured.resolver, sockets) };
-    const { clientsFd, daemonFd, port } = bindProxySockets(node);
-    const table = `inet chaos-dns-${port}`;
-    const proxy = new DnsFaultProxy(params, clientsFd, daemonFd, () => {
-      notice?.(
-        node.name,
-        "during the fault, the name server sees the proxy's address instead of the client's. Answers that depend on the client address (GeoDNS, views, ACLs) can change for any name.",
-      );
-    });
-    const redirectRules = `table ${table} { chain in { type nat hook prerouting priority -110; udp dport ${DNS_PORT} fib daddr type local redirect to :${port}; }; }`;
-    await undo.step({
-      about: `${node.name}: nft delete table ${table}`,
-      apply: () => {
-        runNft(node, redirectRules);
-      },
-      undo: { do: 'remove-table', node: toNodeRef(node), table },
-      release: async () => {
-        try {
-          if (isPoweredOff(node)) return;
-          // Remove the redirect, so that new queries reach the daemon again. Pending answers still need NAT, so keep
-          // the chain and add a `ct` rule, which keeps connection tracking enabled.
-          runNft(
-            node,
-            `table ${table} { chain in {}; }; flush table ${table}; add rule ${table} in ct state new`,
-          );
-          await proxy.drain();
-          // Delete the conntrack entries of the redirect. If the node has other NAT rules, a client that reuses its
-          // source port would otherwise stay redirected.
-          node.inNet(() => {
-            deleteRedirectedUdp(port);
-          });
-        } finally {
-          proxy.close();
-        }
-      },
-      describeUndo: () =>
-        `${node.name}: the fault changed the answer to ${proxy.changedAnswerCount} of ${proxy.queryCount} queries`,
-    });
-    verifyEffect(async () => {
-      if (proxy.changedAnswerCount === 0) await proxy.awaitReplies(VERIFY_TIMEOUT_MS);
-      if (proxy.changedAnswerCount > 0) return undefined;
-      if (proxy.queryCount > 0 && proxy.daemonReplyCount === 0) {
-        return `the name server of ${node.name} did not answer at ${params.resolver}:${DNS_PORT}; set 'resolver' to an address that it listens on`;
+export const injectDns: InjectNodeFault = injectInEachNode(async (node, { fault, undo, verifyEffect, notice }) => {
+  const configured = fault.params as DnsFaultParams;
+  const sockets = node.inNet(() => readFileSync('/proc/thread-self/net/udp', 'utf8'));
+  const params = { ...configured, resolver: findDnsDaemonAddress(configured.resolver, sockets) };
+  const { clientsFd, daemonFd, port } = bindProxySockets(node);
+  const table = `inet chaos-dns-${port}`;
+  const proxy = new DnsFaultProxy(params, clientsFd, daemonFd, () => {
+    notice?.(
+      node.name,
+      "during the fault, the name server sees the proxy's address instead of the client's. Answers that depend on the client address (GeoDNS, views, ACLs) can change for any name.",
+    );
+  });
+  const redirectRules = `table ${table} { chain in { type nat hook prerouting priority -110; udp dport ${DNS_PORT} fib daddr type local redirect to :${port}; }; }`;
+  await undo.step({
+    about: `${node.name}: nft delete table ${table}`,
+    apply: () => {
+      runNft(node, redirectRules);
+    },
+    undo: { do: 'remove-table', node: toNodeRef(node), table },
+    release: async () => {
+      try {
+        if (isPoweredOff(node)) return;
+        // Remove the redirect, so that new queries reach the daemon again. Pending answers still need NAT, so keep
+        // the chain and add a `ct` rule, which keeps connection tracking enabled.
+        runNft(node, `table ${table} { chain in {}; }; flush table ${table}; add rule ${table} in ct state new`);
+        await proxy.drain();
+        // Delete the conntrack entries of the redirect. If the node has other NAT rules, a client that reuses its
+        // source port would otherwise stay redirected.
+        node.inNet(() => {
+          deleteRedirectedUdp(port);
+        });
+      } finally {
+        proxy.close();
       }
-      if (proxy.affectedQueryCount > 0)
-        return `no answer from ${node.name} differed from the real answer`;
-      return `no other node sent ${node.name} a UDP query for ${params.name ?? 'any name'}`;
-    });
-    return `${node.name}: queries are redirected to a proxy on port ${port}, which forwards them to ${params.resolver}`;
-  },
-);
+    },
+    describeUndo: () =>
+      `${node.name}: the fault changed the answer to ${proxy.changedAnswerCount} of ${proxy.queryCount} queries`,
+  });
+  verifyEffect(async () => {
+    if (proxy.changedAnswerCount === 0) await proxy.awaitReplies(VERIFY_TIMEOUT_MS);
+    if (proxy.changedAnswerCount > 0) return undefined;
+    if (proxy.queryCount > 0 && proxy.daemonReplyCount === 0) {
+      return `the name server of ${node.name} did not answer at ${params.resolver}:${DNS_PORT}; set 'resolver' to an address that it listens on`;
+    }
+    if (proxy.affectedQueryCount > 0) return `no answer from ${node.name} differed from the real answer`;
+    return `no other node sent ${node.name} a UDP query for ${params.name ?? 'any name'}`;
+  });
+  return `${node.name}: queries are redirected to a proxy on port ${port}, which forwards them to ${params.resolver}`;
+});
 
 /** Binds the proxy's two sockets. `port` belongs to the socket that clients are redirected to. */
 function bindProxySockets(node: StartedNode): {
@@ -152,12 +146,7 @@ class DnsFaultProxy {
   daemonReplyCount = 0;
   changedAnswerCount = 0;
 
-  constructor(
-    params: DnsFaultParams,
-    clientsFd: number,
-    daemonFd: number,
-    onFirstRelay: () => void,
-  ) {
+  constructor(params: DnsFaultParams, clientsFd: number, daemonFd: number, onFirstRelay: () => void) {
     this.#onFirstRelay = onFirstRelay;
     this.#params = params;
     this.#clientSocket = createUdpSocket(clientsFd);
@@ -182,11 +171,7 @@ class DnsFaultProxy {
   }
 
   async awaitReplies(timeoutMs: number): Promise<void> {
-    for (
-      let waitedMs = 0;
-      waitedMs < timeoutMs && this.#pendingQueries.size > 0;
-      waitedMs += DRAIN_POLL_MS
-    ) {
+    for (let waitedMs = 0; waitedMs < timeoutMs && this.#pendingQueries.size > 0; waitedMs += DRAIN_POLL_MS) {
       await wait(DRAIN_POLL_MS);
     }
   }
@@ -255,8 +240,7 @@ class DnsFaultProxy {
     this.#onFirstRelay?.();
     this.#onFirstRelay = undefined;
     const { answer: kind, delay = 0, ttl = 0 } = this.#params;
-    const reply =
-      pending.isAffected && kind === 'ttl' ? withTtl(message, Math.round(ttl / 1e9)) : message;
+    const reply = pending.isAffected && kind === 'ttl' ? withTtl(message, Math.round(ttl / 1e9)) : message;
     const response = Buffer.from(reply);
     response.writeUInt16BE(pending.question.id, 0);
     const { port, address } = pending.client;

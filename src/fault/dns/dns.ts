@@ -11,14 +11,8 @@ const schema = z.strictObject({
     .describe(
       'how to change the answer: `wrong` returns another address, `slow` delays it, `servfail` and `nxdomain` return that error (RFC 1035, 4.1.1), and `ttl` changes the TTL',
     ),
-  name: z
-    .string()
-    .optional()
-    .describe('affect only this name and its subdomains (default: all names)'),
-  address: z
-    .union([z.ipv4(), z.ipv6()])
-    .optional()
-    .describe('address to return; required with `answer: wrong`'),
+  name: z.string().optional().describe('affect only this name and its subdomains (default: all names)'),
+  address: z.union([z.ipv4(), z.ipv6()]).optional().describe('address to return; required with `answer: wrong`'),
   delay: duration({ min: 1e6, max: 60e9 })
     .optional()
     .describe(
@@ -26,9 +20,7 @@ const schema = z.strictObject({
     ),
   ttl: duration({ min: 0, max: 2_147_483_647e9 })
     .optional()
-    .describe(
-      'TTL of the answers; required with `answer: ttl`, and optional with `answer: wrong` (default 60s)',
-    ),
+    .describe('TTL of the answers; required with `answer: ttl`, and optional with `answer: wrong` (default 60s)'),
   resolver: z
     .ipv4()
     .default('127.0.0.1')
@@ -39,14 +31,8 @@ const schema = z.strictObject({
 
 export type DnsFaultParams = Readonly<z.output<typeof schema>>;
 
-function validateParams({
-  answer,
-  address,
-  delay,
-  ttl,
-}: DnsFaultParams): ParamRejection | undefined {
-  if (answer === 'wrong' && address === undefined)
-    return { message: "'answer: wrong' needs 'address'" };
+function validateParams({ answer, address, delay, ttl }: DnsFaultParams): ParamRejection | undefined {
+  if (answer === 'wrong' && address === undefined) return { message: "'answer: wrong' needs 'address'" };
   if (answer === 'slow' && delay === undefined) return { message: "'answer: slow' needs 'delay'" };
   if (answer === 'ttl' && ttl === undefined) return { message: "'answer: ttl' needs 'ttl'" };
   if (answer !== 'wrong' && address !== undefined) {

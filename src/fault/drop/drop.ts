@@ -22,9 +22,7 @@ export interface DropParams {
 const schema: z.ZodType<DropParams> = z
   .strictObject({
     ...frameClassKeys,
-    ratio: ratio()
-      .default(1)
-      .describe('probability that a matching packet is dropped (default 100%)'),
+    ratio: ratio().default(1).describe('probability that a matching packet is dropped (default 100%)'),
   })
   .transform((input): DropParams => ({ match: toFrameClass(input), ratio: input.ratio }));
 
@@ -50,8 +48,7 @@ export const drop: WireFaultKind<DropParams> = {
   knownBy:
     'chaos counts the dropped packets. If no packet matched, the run is inconclusive, unless the senders reduced their packet size to fit `larger-than`',
   describe({ match, ratio: dropRatio }) {
-    const ratioPrefix =
-      dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
+    const ratioPrefix = dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
     const packets = describeFrameClass(match).replace(/^larger than/u, 'packets larger than');
     return `drop ${ratioPrefix}${packets}`;
   },

@@ -18,12 +18,8 @@ const schema = z
     address: z
       .union([z.ipv4(), z.ipv6()], 'expected an IP address such as 10.0.0.1 or 2001:db8::1')
       .describe('IP address to claim, which belongs to another host'),
-    mac: senderMacSchema()
-      .default(ROGUE_MAC)
-      .describe(`MAC address of the rogue host (default ${ROGUE_MAC})`),
-    every: duration({ min: 1e6 })
-      .default(1e9)
-      .describe('interval between announcements (default 1s)'),
+    mac: senderMacSchema().default(ROGUE_MAC).describe(`MAC address of the rogue host (default ${ROGUE_MAC})`),
+    every: duration({ min: 1e6 }).default(1e9).describe('interval between announcements (default 1s)'),
   })
   .transform(({ address, mac, every }) => ({
     address,
@@ -45,8 +41,7 @@ export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
   schema,
   example: 'duplicate-ip: { link: dci, toward: sw-b, address: 10.0.0.1, every: 1s }',
   knownBy: 'the rogue MAC address must appear in the ARP or neighbor cache of a node',
-  describe: ({ address, mac, everyNs }) =>
-    `${address} is at ${mac}, announced ${formatSendInterval(everyNs)}`,
+  describe: ({ address, mac, everyNs }) => `${address} is at ${mac}, announced ${formatSendInterval(everyNs)}`,
   heeded: {
     ignored:
       'no node accepted the announcement: no other node has the address in its ARP cache, or the entry is static',
@@ -55,17 +50,12 @@ export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
   asks: (params) => expectedSendRate(params.everyNs / buildFrames(params).length),
   wants: (params, direction, fault) => {
     const frames = buildFrames(params);
-    return [
-      toSendDesiredState({ frames, everyNs: params.everyNs / frames.length }, direction, fault),
-    ];
+    return [toSendDesiredState({ frames, everyNs: params.everyNs / frames.length }, direction, fault)];
   },
 };
 
 function buildFrames({ address, mac }: DuplicateIpParams): readonly CraftedFrame[] {
   if (address.includes(':')) return [buildNeighborAdvert({ mac, address })];
   const fields = { senderMac: mac, senderIp: address, targetIp: address };
-  return [
-    buildArpFrame({ operation: 'request', ...fields }),
-    buildArpFrame({ operation: 'reply', ...fields }),
-  ];
+  return [buildArpFrame({ operation: 'request', ...fields }), buildArpFrame({ operation: 'reply', ...fields })];
 }

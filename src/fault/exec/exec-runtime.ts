@@ -13,8 +13,7 @@ export const injectExec: InjectNodeFault = injectInEachNode(async (node, context
     apply: async () => {
       output = summarizeOutput(await execOrThrow(node, argv, rc, context.signal));
     },
-    undo:
-      undo.length === 0 ? { do: 'nothing' } : { do: 'run', node: toNodeRef(node), argv: undo, rc },
+    undo: undo.length === 0 ? { do: 'nothing' } : { do: 'run', node: toNodeRef(node), argv: undo, rc },
   });
   return `${node.name}: ${argv.join(' ')}${output === '' ? '' : `: ${output}`}`;
 });

@@ -4,12 +4,8 @@ import type { NodeFaultKind } from '../fault.ts';
 
 const schema = z.strictObject({
   argv: commandLine().describe('command and arguments, run without a shell'),
-  undo: commandArgvSchema.describe(
-    'command to run when the fault ends; use `[]` if there is nothing to undo',
-  ),
-  rc: count({ min: 0, max: 255 })
-    .default(0)
-    .describe('expected exit code of both commands (default 0)'),
+  undo: commandArgvSchema.describe('command to run when the fault ends; use `[]` if there is nothing to undo'),
+  rc: count({ min: 0, max: 255 }).default(0).describe('expected exit code of both commands (default 0)'),
 });
 
 export type ExecParams = Readonly<z.output<typeof schema>>;

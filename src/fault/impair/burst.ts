@@ -25,10 +25,7 @@ export function generateBursts(
   let startNs = fromNs;
   let isInBurst = uniform(random) < meanLossRatio;
   while (startNs < toNs) {
-    const length = Math.max(
-      MIN_LENGTH_NS,
-      Math.round(exponential(random, isInBurst ? lengthNs : gapNs)),
-    );
+    const length = Math.max(MIN_LENGTH_NS, Math.round(exponential(random, isInBurst ? lengthNs : gapNs)));
     const end = Math.min(toNs, startNs + length);
     if (isInBurst) bursts.push({ fromNs: startNs, toNs: end });
     startNs = end;

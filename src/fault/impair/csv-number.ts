@@ -12,8 +12,7 @@ interface CsvNumberParts {
 }
 
 /** Digits may be grouped: 1,234.5, 1.234,5, 1 234,5 or 1'234.5. */
-const NUMBER_PATTERN =
-  /^(\d(?:[\d.,'’\s]*\d)?|[.,]\d+)(?:[eE]([-+]?\d{1,3})(?![A-Za-z\d]))?\s*([^\d\s].*)?$/su;
+const NUMBER_PATTERN = /^(\d(?:[\d.,'’\s]*\d)?|[.,]\d+)(?:[eE]([-+]?\d{1,3})(?![A-Za-z\d]))?\s*([^\d\s].*)?$/su;
 
 function splitNumber(text: string): CsvNumberParts | undefined {
   const match = NUMBER_PATTERN.exec(text);
@@ -66,10 +65,7 @@ export interface CsvNumber {
  * Parses a cell as a number with an optional unit. Returns 'ambiguous' if a separator could mark either thousands or
  * decimals.
  */
-export function parseCsvNumber(
-  text: string,
-  mark: DecimalMark,
-): CsvNumber | 'ambiguous' | undefined {
+export function parseCsvNumber(text: string, mark: DecimalMark): CsvNumber | 'ambiguous' | undefined {
   const found = splitNumber(text);
   if (found === undefined) return undefined;
   const { digits, exponent, suffix: unit } = found;

@@ -63,11 +63,7 @@ interface ParsedCsvRecord {
   readonly raw: string;
 }
 
-function parseRows(
-  text: string,
-  start: number,
-  separator: string,
-): readonly (readonly CsvCell[])[] {
+function parseRows(text: string, start: number, separator: string): readonly (readonly CsvCell[])[] {
   const options: Options = {
     ...{ delimiter: separator, comment: '#', comment_no_infix: true, record_delimiter: '\n' },
     ...{ relax_column_count: true, skip_empty_lines: true, trim: true, info: true, raw: true },
@@ -108,11 +104,7 @@ class CsvCellLocator {
     let line = this.#line;
     const cells = record.map((source): CsvCell => {
       const text = source.replace(HASH_PLACEHOLDER, '#');
-      while (
-        offset < end &&
-        this.#text[offset] !== separator &&
-        /[^\S\n]/u.test(this.#text[offset] ?? '')
-      ) {
+      while (offset < end && this.#text[offset] !== separator && /[^\S\n]/u.test(this.#text[offset] ?? '')) {
         offset += 1;
       }
       const isQuoted = this.#text[offset] === '"';

@@ -53,9 +53,7 @@ const inputSchema = z.strictObject({
     .describe(
       'CSV file with a time column and any of delay, jitter, loss and rate, with units in the header; time 0 is the start of the fault',
     ),
-  match: frameMatchSchema
-    .optional()
-    .describe('impair only the packets that match this traffic class or filter'),
+  match: frameMatchSchema.optional().describe('impair only the packets that match this traffic class or filter'),
   delay: duration({ max: 3600e9 }).optional().describe('one-way delay added to each packet'),
   jitter: duration({ max: MAX_JITTER_NS })
     .optional()
@@ -68,18 +66,12 @@ const inputSchema = z.strictObject({
     ),
   loss: lossSchema
     .optional()
-    .describe(
-      'percentage of packets to drop at random, or a loss model: `burst`, `gemodel` or `state`',
-    ),
+    .describe('percentage of packets to drop at random, or a loss model: `burst`, `gemodel` or `state`'),
   duplicate: ratio().optional().describe('percentage of packets to duplicate'),
   corrupt: ratio()
     .optional()
-    .describe(
-      'percentage of packets with one flipped bit; most of them fail a checksum and are lost',
-    ),
-  reorder: ratio()
-    .optional()
-    .describe('percentage of packets that skip the delay and overtake other packets'),
+    .describe('percentage of packets with one flipped bit; most of them fail a checksum and are lost'),
+  reorder: ratio().optional().describe('percentage of packets that skip the delay and overtake other packets'),
   gap: count({ min: 1 })
     .optional()
     .describe('with `reorder`: only every nth packet can be reordered (1 means any packet)'),
@@ -91,9 +83,7 @@ const inputSchema = z.strictObject({
     .describe('queue length of the link, in packets; packets that do not fit are dropped'),
   slot: slot
     .optional()
-    .describe(
-      'deliver packets in time slots, as on Wi-Fi or DOCSIS; the time between slots, or a range `{min, max}`',
-    ),
+    .describe('deliver packets in time slots, as on Wi-Fi or DOCSIS; the time between slots, or a range `{min, max}`'),
   correlation: unsupportedKey(
     'delay correlation is not supported, because it has no effect in netem (90% configured, 0.6% measured: netem uses only the low bits of its correlated random number); remove this key',
   ),
@@ -141,19 +131,13 @@ function findProblems(input: ImpairInput): readonly (readonly [key: string, mess
     problems.push(['distribution', "applies to 'jitter', which is not set"]);
   }
   if (input.reorder !== undefined && delay === 0) {
-    problems.push([
-      'reorder',
-      "needs 'delay', because packets are reordered by skipping the delay",
-    ]);
+    problems.push(['reorder', "needs 'delay', because packets are reordered by skipping the delay"]);
   }
   if (input.gap !== undefined && input.reorder === undefined) {
     problems.push(['gap', "applies to 'reorder', which is not set"]);
   }
   if (input.limit !== undefined && input.match !== undefined) {
-    problems.push([
-      'limit',
-      "cannot be combined with 'match', because it sets the queue length of the whole link",
-    ]);
+    problems.push(['limit', "cannot be combined with 'match', because it sets the queue length of the whole link"]);
   }
   return problems;
 }

@@ -1,9 +1,5 @@
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import type {
-  ExpectedEffect,
-  WireDirection,
-  DesiredEffect,
-} from '../../desired-state/desired-effect.ts';
+import type { ExpectedEffect, WireDirection, DesiredEffect } from '../../desired-state/desired-effect.ts';
 import type { FaultPhase, FaultSpan, ResolvedFaultParams, FaultResolveContext } from '../fault.ts';
 import type { ImpairParams } from './impair-schema.ts';
 import {
@@ -56,9 +52,7 @@ export function traceDesiredStates(
     const values = trace.rows.map((row) => row[column] ?? 0);
     return [column, column === 'rateBitPerSec' ? Math.min(...values) : Math.max(...values)];
   });
-  return [
-    rowDesiredState(params, { atNs: 0, ...Object.fromEntries(worstValues) }, direction, fault),
-  ];
+  return [rowDesiredState(params, { atNs: 0, ...Object.fromEntries(worstValues) }, direction, fault)];
 }
 
 /** Returns one phase for each trace row that applies during the fault. */

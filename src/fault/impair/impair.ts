@@ -1,11 +1,6 @@
 import { formatDuration, formatQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
-import type {
-  ExpectedEffect,
-  Impairment,
-  WireDirection,
-  DesiredEffect,
-} from '../../desired-state/desired-effect.ts';
+import type { ExpectedEffect, Impairment, WireDirection, DesiredEffect } from '../../desired-state/desired-effect.ts';
 import { generateBursts } from './burst.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import type { ExpandedFaultInput, WireFaultKind } from '../fault.ts';
@@ -13,12 +8,7 @@ import { describeFrameClass, isEmptyFrameClass } from '../wire/frame-class.ts';
 import { impairSchema, type ImpairParams } from './impair-schema.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { impairProfiles } from './profiles.ts';
-import {
-  traceExpectedEffects,
-  tracePhases,
-  traceDesiredStates,
-  loadTrace,
-} from './impair-trace.ts';
+import { traceExpectedEffects, tracePhases, traceDesiredStates, loadTrace } from './impair-trace.ts';
 import { describeLoss, lossDependence, meanLoss } from './loss.ts';
 import { describeTrace, maxTraceDurationNs } from './trace.ts';
 
@@ -30,8 +20,7 @@ export const impair: WireFaultKind<ImpairParams> = {
   name: 'impair',
   acts: 'wire',
   ofClass: ({ match }) => !isEmptyFrameClass(match),
-  about:
-    'Degrades a link with delay, jitter, loss, duplication, corruption, reordering or a bandwidth limit.',
+  about: 'Degrades a link with delay, jitter, loss, duplication, corruption, reordering or a bandwidth limit.',
   schema: impairSchema,
   unfold: expandProfile,
   example: `impair:
@@ -42,8 +31,7 @@ export const impair: WireFaultKind<ImpairParams> = {
   knownBy: 'chaos counts lost packets, and measures delay and rate on the existing traffic',
   describe,
   asks: getExpectedEffects,
-  inLab: (params, lab) =>
-    params.trace === undefined ? { params } : loadTrace(params, params.trace, lab, ['trace']),
+  inLab: (params, lab) => (params.trace === undefined ? { params } : loadTrace(params, params.trace, lab, ['trace'])),
   longest: ({ trace }) => ({
     ns: trace === undefined ? Infinity : maxTraceDurationNs(trace),
     hint: (duration) =>
@@ -53,10 +41,7 @@ export const impair: WireFaultKind<ImpairParams> = {
   }),
   wants: (params, direction, fault) =>
     params.trace === undefined
-      ? [
-          ...constantDesiredStates(params, direction, fault),
-          ...burstDesiredStates(params, direction, fault, 0),
-        ]
+      ? [...constantDesiredStates(params, direction, fault), ...burstDesiredStates(params, direction, fault, 0)]
       : traceDesiredStates(params, params.trace, direction, fault),
   phases(params, direction, fault, span, random) {
     const { loss, trace } = params;
@@ -71,9 +56,7 @@ export const impair: WireFaultKind<ImpairParams> = {
 };
 
 /** Expands a profile name to its parameters. Explicit parameters override them. */
-function expandProfile(
-  input: Readonly<Record<string, unknown>>,
-): ExpandedFaultInput | ParamRejection {
+function expandProfile(input: Readonly<Record<string, unknown>>): ExpandedFaultInput | ParamRejection {
   const { profile } = input;
   if (typeof profile !== 'string') return { written: input };
   const preset = Object.hasOwn(impairProfiles, profile) ? impairProfiles[profile] : undefined;
@@ -139,23 +122,16 @@ function getExpectedEffects({ loss, trace, impairment }: ImpairParams): readonly
   return effects;
 }
 
-function getTimingEffects({
-  delayNs,
-  jitterNs,
-  rateBitPerSec,
-}: Impairment): readonly ExpectedEffect[] {
+function getTimingEffects({ delayNs, jitterNs, rateBitPerSec }: Impairment): readonly ExpectedEffect[] {
   return [
     ...(delayNs === undefined ? [] : [{ quantity: 'delay', ns: delayNs } as const]),
     ...(jitterNs === undefined ? [] : [{ quantity: 'jitter', ns: jitterNs } as const]),
-    ...(rateBitPerSec === undefined
-      ? []
-      : [{ quantity: 'rate', bitPerSec: rateBitPerSec } as const]),
+    ...(rateBitPerSec === undefined ? [] : [{ quantity: 'rate', bitPerSec: rateBitPerSec } as const]),
   ];
 }
 
 function describe({ match, loss, profile, trace, impairment }: ImpairParams): string {
-  const format = (dimension: Dimension, value: number): string =>
-    formatQuantity({ dimension, value });
+  const format = (dimension: Dimension, value: number): string => formatQuantity({ dimension, value });
   const parts: string[] = [];
   const {
     delayNs,
@@ -187,9 +163,7 @@ function describe({ match, loss, profile, trace, impairment }: ImpairParams): st
   if (limitPackets !== undefined) parts.push(`queue of ${limitPackets} packets`);
   if (slotMinNs !== undefined && slotMaxNs !== undefined) {
     const same = slotMinNs === slotMaxNs;
-    parts.push(
-      `slots of ${same ? '' : `${formatDuration(slotMinNs)} to `}${formatDuration(slotMaxNs)}`,
-    );
+    parts.push(`slots of ${same ? '' : `${formatDuration(slotMinNs)} to `}${formatDuration(slotMaxNs)}`);
   }
   const filterLabel = isEmptyFrameClass(match) ? '' : ` (${describeFrameClass(match)} only)`;
   const name = profile === undefined ? '' : `${profile}: `;

@@ -1,10 +1,6 @@
 import { z } from 'zod';
 import { duration, formatDuration, formatQuantity, ratio } from '../../scenario/units.ts';
-import type {
-  FourStateLoss,
-  GilbertElliott,
-  LossDependence,
-} from '../../desired-state/desired-effect.ts';
+import type { FourStateLoss, GilbertElliott, LossDependence } from '../../desired-state/desired-effect.ts';
 import { textOrMap } from '../wire/text-or-map.ts';
 
 export type ImpairLoss =
@@ -79,9 +75,7 @@ const models = z
     }
   })
   .transform((input, context): ImpairLoss => {
-    const selectedModels = [input.burst, input.gemodel, input.state].filter(
-      (each) => each !== undefined,
-    );
+    const selectedModels = [input.burst, input.gemodel, input.state].filter((each) => each !== undefined);
     if (selectedModels.length !== 1) {
       context.addIssue({
         code: 'custom',
@@ -100,8 +94,8 @@ const models = z
     return z.NEVER;
   });
 
-export const lossSchema: z.ZodType<ImpairLoss> = textOrMap(ratio(), models).transform(
-  (input): ImpairLoss => (typeof input === 'number' ? { type: 'random', ratio: input } : input),
+export const lossSchema: z.ZodType<ImpairLoss> = textOrMap(ratio(), models).transform((input): ImpairLoss =>
+  typeof input === 'number' ? { type: 'random', ratio: input } : input,
 );
 
 /** Returns the long-term fraction of lost frames. */
@@ -121,8 +115,7 @@ export function meanLoss(loss: ImpairLoss): number {
       // isolated loss.
       const isolated = p14;
       const lostInBurst = p13 === 0 ? 0 : p31 > 0 ? p13 / p31 : Infinity;
-      const goodInBurst =
-        p32 === 0 || lostInBurst === 0 ? 0 : p23 > 0 ? (lostInBurst * p32) / p23 : Infinity;
+      const goodInBurst = p32 === 0 || lostInBurst === 0 ? 0 : p23 > 0 ? (lostInBurst * p32) / p23 : Infinity;
       if (lostInBurst === Infinity) return p23 / (p23 + p32);
       return (isolated + lostInBurst) / (1 + isolated + lostInBurst + goodInBurst);
     }

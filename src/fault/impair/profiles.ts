@@ -18,8 +18,7 @@ export const impairProfiles: Readonly<Record<string, ImpairProfile>> = {
     impair: { delay: '300ms' },
   },
   'lte-moving': {
-    about:
-      'LTE in a moving vehicle: moderate delay, high jitter, and a 50 ms outage at each handover',
+    about: 'LTE in a moving vehicle: moderate delay, high jitter, and a 50 ms outage at each handover',
     source:
       'delay, jitter and rate are from the Loadero preset "4G" (wiki.loadero.com, network conditions). The 50 ms handover outage every 10 s is an assumption; ITU-R M.2134 allows 27.5 ms for an intra-frequency handover (as quoted by 4G Americas)',
     impair: {
@@ -32,14 +31,12 @@ export const impairProfiles: Readonly<Record<string, ImpairProfile>> = {
   },
   hspa: {
     about: '3G mobile network (HSPA)',
-    source:
-      'the slower direction of the Loadero preset "3.5G/HSDPA" (wiki.loadero.com, network conditions)',
+    source: 'the slower direction of the Loadero preset "3.5G/HSDPA" (wiki.loadero.com, network conditions)',
     impair: { delay: '150ms', jitter: '10ms', rate: '10mbit', loss: '0.5%' },
   },
   edge: {
     about: '2G mobile network (EDGE)',
-    source:
-      'the slower direction of the Loadero preset "Edge" (wiki.loadero.com, network conditions)',
+    source: 'the slower direction of the Loadero preset "Edge" (wiki.loadero.com, network conditions)',
     impair: { delay: '650ms', jitter: '100ms', rate: '200kbit', loss: '1%' },
   },
   'flaky-dci': {

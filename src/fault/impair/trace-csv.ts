@@ -206,9 +206,7 @@ class TraceReader {
     };
     const explicitUnit = parseHeaderUnit(cell.text, name);
     const [errorCell, text] =
-      explicitUnit === '' && unitCell !== undefined
-        ? ([unitCell, unitCell.text] as const)
-        : [cell, explicitUnit];
+      explicitUnit === '' && unitCell !== undefined ? ([unitCell, unitCell.text] as const) : [cell, explicitUnit];
     if (text === '') {
       const haveUnits = body.every((row) => hasUnit(row[index]?.text ?? ''));
       if (!haveUnits || body.length === 0) return report(cell, `'${name}' has no unit`);
@@ -251,8 +249,7 @@ class TraceReader {
       cells[columns.find((column) => column.name === name)?.index ?? 0] ?? first;
     this.#checkTime(row.atNs ?? 0, lastNs, findCell('time'));
     if ((row.jitterNs ?? 0) > (row.delayNs ?? 0)) {
-      const message =
-        'the jitter is larger than the delay, so a packet would have to arrive before it was sent';
+      const message = 'the jitter is larger than the delay, so a packet would have to arrive before it was sent';
       this.#report(findCell('jitter'), message);
     }
     // Use a fixed key order, so that the plan does not depend on the column order in the file.
@@ -294,35 +291,25 @@ class TraceReader {
     const clockDuration = dimension === 'duration' ? parseClockDuration(cell.text) : undefined;
     const parsed = clockDuration ?? parseCsvNumber(cell.text, this.#decimalMark);
     if (parsed === undefined) {
-      return report(
-        cell.text === '' ? `'${name}' is empty` : `'${cell.text}' is not a valid number`,
-      );
+      return report(cell.text === '' ? `'${name}' is empty` : `'${cell.text}' is not a valid number`);
     }
     if (parsed === 'ambiguous') {
       const [whole = '', rest = ''] = cell.text.split(/[.,]/u);
-      return report(
-        `'${cell.text}' is ambiguous: the separator could be a thousands separator or a decimal mark`,
-        {
-          expected: `${whole}${rest} or ${whole}.${rest.slice(0, 2)} (no other number in the file shows the decimal mark)`,
-        },
-      );
+      return report(`'${cell.text}' is ambiguous: the separator could be a thousands separator or a decimal mark`, {
+        expected: `${whole}${rest} or ${whole}.${rest.slice(0, 2)} (no other number in the file shows the decimal mark)`,
+      });
     }
     const explicitUnit = parsed.unit === '' ? unit : findCanonicalUnit(parsed.unit);
-    if (explicitUnit === undefined)
-      return report(`unknown unit '${parsed.unit}' in '${cell.text}'`);
+    if (explicitUnit === undefined) return report(`unknown unit '${parsed.unit}' in '${cell.text}'`);
     try {
       const { value, dimension: found } = parseQuantity(parsed.decimalText + explicitUnit);
       if (found !== dimension) return report(`'${parsed.unit}' is not a valid unit for '${name}'`);
       if (value >= min && value <= max) return value;
       const format = (bound: number): string => formatQuantity({ dimension, value: bound });
-      return report(
-        `${parsed.decimalText + explicitUnit} is too ${value < min ? 'small' : 'large'}`,
-        {
-          expected: value < min ? `at least ${format(min)}` : `at most ${format(max)}`,
-          ...(name === 'rate' &&
-            value < min && { hint: 'to block all traffic, set the loss to 100%' }),
-        },
-      );
+      return report(`${parsed.decimalText + explicitUnit} is too ${value < min ? 'small' : 'large'}`, {
+        expected: value < min ? `at least ${format(min)}` : `at most ${format(max)}`,
+        ...(name === 'rate' && value < min && { hint: 'to block all traffic, set the loss to 100%' }),
+      });
     } catch (error) {
       if (!(error instanceof ChaosError)) throw error;
       return report(error.message, {});
@@ -355,9 +342,7 @@ function skipTitleRows(rows: CsvTable['rows']): CsvTable['rows'] {
 /** Returns the column for a header such as `Delay (ms)`, `delay_ms` or `DELAY in ms`. */
 function parseColumnName(header: string): string | undefined {
   const text = header.toLowerCase();
-  return Object.keys(COLUMNS).find(
-    (name) => text.startsWith(name) && !/^\p{L}/u.test(text.slice(name.length)),
-  );
+  return Object.keys(COLUMNS).find((name) => text.startsWith(name) && !/^\p{L}/u.test(text.slice(name.length)));
 }
 
 function parseHeaderUnit(header: string, name: string): string {

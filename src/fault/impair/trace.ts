@@ -64,9 +64,7 @@ export function traceLengthNs({ rows }: ImpairTrace): number {
 export function maxTraceDurationNs(trace: ImpairTrace): number {
   if (trace.atEnd === 'hold') return Infinity;
   const lengthNs = traceLengthNs(trace);
-  return trace.atEnd === null
-    ? lengthNs
-    : lengthNs * Math.max(1, Math.floor(MAX_ROW_CHANGES / trace.rows.length));
+  return trace.atEnd === null ? lengthNs : lengthNs * Math.max(1, Math.floor(MAX_ROW_CHANGES / trace.rows.length));
 }
 
 export interface TraceSegment extends FaultSpan {
@@ -76,10 +74,7 @@ export interface TraceSegment extends FaultSpan {
 }
 
 /** Returns the time interval in which each row applies during a fault. The first row starts when the fault starts. */
-export function getTraceSegments(
-  trace: ImpairTrace,
-  { fromNs, toNs }: FaultSpan,
-): readonly TraceSegment[] {
+export function getTraceSegments(trace: ImpairTrace, { fromNs, toNs }: FaultSpan): readonly TraceSegment[] {
   const { rows, atEnd } = trace;
   const loopLengthNs = atEnd === 'loop' ? traceLengthNs(trace) : Infinity;
   const segments: TraceSegment[] = [];
@@ -124,13 +119,12 @@ export function rowToImpairment(row: TraceRow): Impairment {
   };
 }
 
-const COLUMN_LABELS: Readonly<Record<TraceColumn, readonly [name: string, dimension: Dimension]>> =
-  {
-    delayNs: ['delay', 'duration'],
-    jitterNs: ['jitter', 'duration'],
-    lossRatio: ['loss', 'ratio'],
-    rateBitPerSec: ['rate', 'bit-rate'],
-  };
+const COLUMN_LABELS: Readonly<Record<TraceColumn, readonly [name: string, dimension: Dimension]>> = {
+  delayNs: ['delay', 'duration'],
+  jitterNs: ['jitter', 'duration'],
+  lossRatio: ['loss', 'ratio'],
+  rateBitPerSec: ['rate', 'bit-rate'],
+};
 
 /** Returns a summary such as 'trace lte-drive.csv (60 rows, 1m, then repeats): delay 40ms to 100ms'. */
 export function describeTrace(trace: ImpairTrace): string {
@@ -142,9 +136,7 @@ export function describeTrace(trace: ImpairTrace): string {
   const ranges = getTraceColumns(trace).map((column) => {
     const [label, dimension] = COLUMN_LABELS[column];
     const values = rows.map((row) => row[column] ?? 0);
-    const [min, max] = [Math.min(...values), Math.max(...values)].map((value) =>
-      formatQuantity({ dimension, value }),
-    );
+    const [min, max] = [Math.min(...values), Math.max(...values)].map((value) => formatQuantity({ dimension, value }));
     return min === max ? `${label} ${min}` : `${label} ${min} to ${max}`;
   });
   const count = `${String(rows.length)} row${rows.length === 1 ? '' : 's'}`;

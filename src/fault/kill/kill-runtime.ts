@@ -18,15 +18,7 @@ import {
 import { buildRestartActions } from './restart-actions-runtime.ts';
 
 /** Signals after which a daemon is expected to exit, even if it has a handler. */
-const TERMINATING_SIGNALS: readonly string[] = [
-  'KILL',
-  'TERM',
-  'INT',
-  'QUIT',
-  'ABRT',
-  'SEGV',
-  'BUS',
-];
+const TERMINATING_SIGNALS: readonly string[] = ['KILL', 'TERM', 'INT', 'QUIT', 'ABRT', 'SEGV', 'BUS'];
 
 /**
  * Sends a signal to the target processes. If they exit and `restart` is set, they are restarted when the fault ends.
@@ -42,16 +34,10 @@ export const injectKill: InjectNodeFault = injectInEachNode(async (node, context
   const shouldRestart = params.restart && terminates;
   const programName = service?.name ?? params.process ?? '';
   const actions = shouldRestart ? buildUndoActions(node, service, params) : [];
-  const [
-    undo = { do: 'nothing', ended: listTerminatedPrograms(node, terminating) },
-    ...otherActions
-  ] = actions;
-  const about = shouldRestart
-    ? `${node.name}: start ${programName}`
-    : `${node.name}: nothing to undo`;
+  const [undo = { do: 'nothing', ended: listTerminatedPrograms(node, terminating) }, ...otherActions] = actions;
+  const about = shouldRestart ? `${node.name}: start ${programName}` : `${node.name}: nothing to undo`;
   // Write every restart action to the undo journal before sending the first signal.
-  for (const each of otherActions)
-    await context.undo.step({ about, apply: () => undefined, undo: each });
+  for (const each of otherActions) await context.undo.step({ about, apply: () => undefined, undo: each });
   await context.undo.step({
     about,
     apply: () => signalProcesses(node, processes, terminating, params, context),
@@ -84,10 +70,7 @@ function findProcessesThatWillExit(
 }
 
 /** Returns the command names of the processes, and the service names of those that are daemons. */
-function listTerminatedPrograms(
-  node: StartedNode,
-  processes: readonly ProcessInfo[],
-): readonly TerminatedProgram[] {
+function listTerminatedPrograms(node: StartedNode, processes: readonly ProcessInfo[]): readonly TerminatedProgram[] {
   const pids = processes.map(({ pid }) => pid);
   const daemons = node.services.filter(({ pid }) => pid !== null && pids.includes(pid));
   const names = [...daemons.map(({ name }) => name), ...processes.map(({ command }) => command)];
@@ -111,9 +94,7 @@ async function signalProcesses(
   { signal: name }: KillParams,
   { signal }: NodeFaultContext,
 ): Promise<void> {
-  const services = node.services.filter((service) =>
-    terminating.some(({ pid }) => pid === service.pid),
-  );
+  const services = node.services.filter((service) => terminating.some(({ pid }) => pid === service.pid));
   markExpectedExits(node, terminating, `SIG${name}`);
   // Stop all processes first, so that none can react to the exit of another.
   if (processes.length > 1) for (const target of processes) sendSignal(target, 'SIGSTOP');

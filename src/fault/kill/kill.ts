@@ -1,35 +1,16 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
-import {
-  processTargetKeys,
-  formatProcessTarget,
-  validateProcessTarget,
-} from '../node/process-target.ts';
+import { processTargetKeys, formatProcessTarget, validateProcessTarget } from '../node/process-target.ts';
 
 /** The signals that a process may plausibly receive from outside. See signal(7). */
-const SIGNALS = [
-  'KILL',
-  'TERM',
-  'INT',
-  'QUIT',
-  'ABRT',
-  'SEGV',
-  'BUS',
-  'HUP',
-  'USR1',
-  'USR2',
-  'PIPE',
-  'ALRM',
-] as const;
+const SIGNALS = ['KILL', 'TERM', 'INT', 'QUIT', 'ABRT', 'SEGV', 'BUS', 'HUP', 'USR1', 'USR2', 'PIPE', 'ALRM'] as const;
 
 const schema = z.strictObject({
   ...processTargetKeys,
   signal: z
     .enum(SIGNALS)
     .default('KILL')
-    .describe(
-      'signal to send, see signal(7). `KILL` (default) also kills all child processes at the same time',
-    ),
+    .describe('signal to send, see signal(7). `KILL` (default) also kills all child processes at the same time'),
   restart: z
     .boolean()
     .default(true)
@@ -48,10 +29,8 @@ export const kill: NodeFaultKind<KillParams> = {
     'Sends a signal (SIGKILL by default) to a daemon or another process. If the process exits, it stays down until the fault ends.',
   schema,
   example: 'kill: { node: r1, service: keepalived }',
-  knownBy:
-    'the process must exit or have a handler for the signal. If it ignores the signal, the run is inconclusive',
-  describe: (params) =>
-    `SIG${params.signal} to ${formatProcessTarget(params)}${params.restart ? '' : ', no restart'}`,
+  knownBy: 'the process must exit or have a handler for the signal. If it ignores the signal, the run is inconclusive',
+  describe: (params) => `SIG${params.signal} to ${formatProcessTarget(params)}${params.restart ? '' : ', no restart'}`,
   refuse: validateProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
   load: async () => (await import('./kill-runtime.ts')).injectKill,

@@ -1,10 +1,5 @@
 import { basename } from 'node:path';
-import {
-  listAncestors,
-  descendants,
-  listProcesses,
-  type ProcessInfo,
-} from '../../linux/process/processes.ts';
+import { listAncestors, descendants, listProcesses, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { NodeService, StartedNode } from '../../lab/lab.ts';
 import { COMM_CHARS } from '../../undo/programs.ts';
 import { toNodeRef } from '../../undo/refs.ts';
@@ -18,10 +13,7 @@ import { buildServiceRestartAction } from '../node/process-runtime.ts';
  * that service. A process is skipped if one of its ancestors is also killed, because the restarted ancestor starts it
  * again.
  */
-export function buildRestartActions(
-  node: StartedNode,
-  targets: readonly ProcessInfo[],
-): readonly UndoAction[] {
+export function buildRestartActions(node: StartedNode, targets: readonly ProcessInfo[]): readonly UndoAction[] {
   const pids = new Set(targets.map(({ pid }) => pid));
   const actions: UndoAction[] = [];
   const programs: SavedProgram[] = [];
@@ -56,15 +48,11 @@ export function buildRestartActions(
         starts: program.command,
       });
   }
-  return programs.length === 0
-    ? actions
-    : [...actions, { do: 'start-programs', node: toNodeRef(node), programs }];
+  return programs.length === 0 ? actions : [...actions, { do: 'start-programs', node: toNodeRef(node), programs }];
 }
 
 /** Returns the descendants of a service, and the orphans that are still in its session. */
-function listServiceProcesses({
-  pid: mainPid,
-}: NodeService): NonNullable<SavedProgram['siblings']> {
+function listServiceProcesses({ pid: mainPid }: NodeService): NonNullable<SavedProgram['siblings']> {
   const all = listProcesses();
   const members = all
     .filter(({ pid, sessionId }) => pid === mainPid || sessionId === mainPid)
@@ -76,10 +64,7 @@ function listServiceProcesses({
  * Returns the service whose main process is among `processes`. Only services that chaos started count, because in an
  * existing lab every process name is listed as a service.
  */
-function findServiceAmong(
-  node: StartedNode,
-  processes: readonly ProcessInfo[],
-): NodeService | undefined {
+function findServiceAmong(node: StartedNode, processes: readonly ProcessInfo[]): NodeService | undefined {
   return node.services.find(
     (service) => service.logPath !== undefined && processes.some(({ pid }) => pid === service.pid),
   );
@@ -89,13 +74,8 @@ function findServiceAmong(
  * Returns the command in the node's `exec` list that started a program. This is needed for daemons that overwrite their
  * command line, such as nginx. Returns undefined unless exactly one command runs that program.
  */
-function findExecCommand(
-  { topology }: StartedNode,
-  { command, unknown }: SavedProgram,
-): readonly string[] | undefined {
+function findExecCommand({ topology }: StartedNode, { command, unknown }: SavedProgram): readonly string[] | undefined {
   if (unknown === undefined || topology.settings?.user !== undefined) return undefined;
-  const lines = topology.exec.filter(
-    ([name = '']) => basename(name).slice(0, COMM_CHARS) === command,
-  );
+  const lines = topology.exec.filter(([name = '']) => basename(name).slice(0, COMM_CHARS) === command);
   return lines.length === 1 ? lines[0] : undefined;
 }

@@ -34,9 +34,7 @@ const schema: z.ZodType<LoopParams> = z
       ),
     deaf: port
       .optional()
-      .describe(
-        'a switch port that stops receiving BPDUs; if the port is blocking, it starts to forward',
-      ),
+      .describe('a switch port that stops receiving BPDUs; if the port is blocking, it starts to forward'),
   })
   .superRefine((input, context) => {
     if ((input.join === undefined) === (input.deaf === undefined)) {
@@ -68,23 +66,16 @@ export const loop: WireFaultKind<LoopParams> = {
   storms: true,
   ofClass: ({ deaf }) => deaf !== undefined,
   describe: ({ join, deaf }) =>
-    join === undefined
-      ? `${deaf ?? ''} receives no BPDUs`
-      : `a cable between ${join.join(' and ')}`,
+    join === undefined ? `${deaf ?? ''} receives no BPDUs` : `a cable between ${join.join(' and ')}`,
   inLab: (params, { topology }) => resolveLoop(params, topology),
-  asks: ({ join }) =>
-    join === undefined ? [{ quantity: 'loss', ratio: 1 }] : [{ quantity: 'joined' }],
+  asks: ({ join }) => (join === undefined ? [{ quantity: 'loss', ratio: 1 }] : [{ quantity: 'joined' }]),
   wants({ inLab: resolvedLoop }, wireDirection, fault) {
     const { link, direction } = wireDirection;
     if (resolvedLoop?.type === 'deaf') {
       return [{ kind: 'drop', link, direction, fault, match: { protocol: 'bpdu' }, ratio: 1 }];
     }
-    const connection = resolvedLoop?.cable.find(
-      ([from]) => from.link === link && from.direction === direction,
-    );
-    return connection === undefined
-      ? []
-      : [{ kind: 'join', link, direction, fault, to: connection[1] }];
+    const connection = resolvedLoop?.cable.find(([from]) => from.link === link && from.direction === direction);
+    return connection === undefined ? [] : [{ kind: 'join', link, direction, fault, to: connection[1] }];
   },
 };
 
@@ -96,10 +87,7 @@ interface LoopPort {
   readonly receiveDirection: WireDirection;
 }
 
-function resolveLoop(
-  params: LoopParams,
-  topology: Topology,
-): ResolvedFaultParams<LoopParams> | ParamRejection {
+function resolveLoop(params: LoopParams, topology: Topology): ResolvedFaultParams<LoopParams> | ParamRejection {
   const { join, deaf } = params;
   if (join === undefined) {
     const deafPort = resolvePort(deaf ?? '', ['deaf'], topology);
@@ -131,11 +119,7 @@ function resolveLoop(
   };
 }
 
-function resolvePort(
-  text: string,
-  path: YamlPath,
-  { links, nodes }: Topology,
-): LoopPort | ParamRejection {
+function resolvePort(text: string, path: YamlPath, { links, nodes }: Topology): LoopPort | ParamRejection {
   const link = links.find(({ a, b }) => endpointName(a) === text || endpointName(b) === text);
   if (link === undefined) {
     const ports = links.flatMap(({ a, b }) => [endpointName(a), endpointName(b)]);

@@ -7,11 +7,7 @@ import type { MacFlappingParams } from './mac-flapping.ts';
  * Verifies the `mac-flapping` fault: the switch that receives the spoofed frames must learn their source MAC address on
  * the receiving port.
  */
-export const verifyMacFlapping: StartReactionCheck<MacFlappingParams> = (
-  { of: mac },
-  direction,
-  getListener,
-) => {
+export const verifyMacFlapping: StartReactionCheck<MacFlappingParams> = ({ of: mac }, direction, getListener) => {
   const [neighbors, switches] = [getListener(NeighborTracker), getListener(SwitchTracker)];
   return ({ fromNs }) => {
     const port = switches.findIngressPort(direction);

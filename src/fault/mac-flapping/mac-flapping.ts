@@ -18,12 +18,8 @@ export interface MacFlappingParams {
 
 const schema: z.ZodType<MacFlappingParams> = z
   .strictObject({
-    of: z
-      .string()
-      .describe('MAC address to spoof, or an endpoint such as `h1:eth1` to use its MAC address'),
-    every: duration({ min: 1e6 })
-      .default(100e6)
-      .describe('interval between frames (default 100ms)'),
+    of: z.string().describe('MAC address to spoof, or an endpoint such as `h1:eth1` to use its MAC address'),
+    every: duration({ min: 1e6 }).default(100e6).describe('interval between frames (default 100ms)'),
   })
   .transform(({ of, every }) => ({ of, everyNs: every }));
 

@@ -8,32 +8,30 @@ import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { findProcessTrees } from '../node/process-runtime.ts';
 
 /** Limits the address space (RLIMIT_AS) of each target process to its current size plus `headroom`. */
-export const injectMemoryPressure: InjectNodeFault = injectInEachNode(
-  async (node, { fault, undo }) => {
-    const { headroom, ...target } = fault.params as MemoryPressureParams;
-    const messages: string[] = [];
-    for (const targetProcess of findProcessTrees(node, target)) {
-      const originalLimit = readSoftLimit(targetProcess);
-      const usedBytes = readVirtualSizeBytes(targetProcess);
-      await undo.step({
-        about: `${node.name}: restore the address space limit of ${formatProcessName(targetProcess)} to ${originalLimit}`,
-        apply: () => {
-          setSoftLimit(targetProcess, (usedBytes + headroom).toString());
-        },
-        undo: {
-          do: 'address-space',
-          node: node.name,
-          process: toProcessRef(targetProcess),
-          limit: originalLimit,
-        },
-      });
-      messages.push(
-        `${formatProcessName(targetProcess)}: uses ${usedBytes} bytes, limit ${readSoftLimit(targetProcess)}`,
-      );
-    }
-    return `${node.name}: ${messages.join(', ')}`;
-  },
-);
+export const injectMemoryPressure: InjectNodeFault = injectInEachNode(async (node, { fault, undo }) => {
+  const { headroom, ...target } = fault.params as MemoryPressureParams;
+  const messages: string[] = [];
+  for (const targetProcess of findProcessTrees(node, target)) {
+    const originalLimit = readSoftLimit(targetProcess);
+    const usedBytes = readVirtualSizeBytes(targetProcess);
+    await undo.step({
+      about: `${node.name}: restore the address space limit of ${formatProcessName(targetProcess)} to ${originalLimit}`,
+      apply: () => {
+        setSoftLimit(targetProcess, (usedBytes + headroom).toString());
+      },
+      undo: {
+        do: 'address-space',
+        node: node.name,
+        process: toProcessRef(targetProcess),
+        limit: originalLimit,
+      },
+    });
+    messages.push(
+      `${formatProcessName(targetProcess)}: uses ${usedBytes} bytes, limit ${readSoftLimit(targetProcess)}`,
+    );
+  }
+  return `${node.name}: ${messages.join(', ')}`;
+});
 
 /** Returns the size that RLIMIT_AS limits: VmSize in /proc/<pid>/status, converted from kB. */
 function readVirtualSizeBytes({ pid }: ProcessInfo): number {

@@ -1,19 +1,13 @@
 import { z } from 'zod';
 import { formatQuantity, size } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import {
-  processTargetKeys,
-  formatProcessTarget,
-  validateProcessTarget,
-} from '../node/process-target.ts';
+import { processTargetKeys, formatProcessTarget, validateProcessTarget } from '../node/process-target.ts';
 
 const schema = z.strictObject({
   ...processTargetKeys,
   headroom: size({ min: 0 })
     .default(0)
-    .describe(
-      'how much more memory each process may allocate (default 0B); new child processes inherit the limit',
-    ),
+    .describe('how much more memory each process may allocate (default 0B); new child processes inherit the limit'),
 });
 
 export type MemoryPressureParams = Readonly<z.output<typeof schema>>;
@@ -26,8 +20,7 @@ export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
     'Limits a daemon to the memory that it already uses. Further allocations fail with ENOMEM. chaos sets RLIMIT_AS for that daemon only, so the fault uses no memory on the host.',
   schema,
   example: 'memory-pressure: { node: r1, service: bgpd, headroom: 1MiB }',
-  knownBy:
-    'chaos reads back the limit. It does not detect whether the daemon tried to allocate more',
+  knownBy: 'chaos reads back the limit. It does not detect whether the daemon tried to allocate more',
   describe: (params) =>
     `${formatProcessTarget(params)}: allocations fail after ${formatQuantity({ dimension: 'size', value: params.headroom })} more`,
   refuse: validateProcessTarget,

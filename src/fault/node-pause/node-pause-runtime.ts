@@ -13,8 +13,7 @@ import { freezeProcesses } from '../node/freezer-runtime.ts';
 export const injectNodePause: InjectNodeFault = injectInEachNode(async (node, context) => {
   if (node.container !== undefined) return pauseContainer(node, node.container, context);
   const processes = processesInNetns(node.netnsFd);
-  if (processes.length === 0)
-    return `${node.name}: no processes to pause; its links drop all packets`;
+  if (processes.length === 0) return `${node.name}: no processes to pause; its links drop all packets`;
   return freezeProcesses(node, processes, context);
 });
 

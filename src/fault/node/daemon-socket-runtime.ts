@@ -8,9 +8,7 @@ import { parseListeningPaths } from '../../observe/clients/listening-sockets-run
  * detects a daemon regardless of how it was started.
  */
 export function findSocketInNode({ initPid }: StartedNode, pattern: RegExp): string | undefined {
-  const sockets = readOrDefault('', () =>
-    readFileSync(`/proc/${String(initPid)}/net/unix`, 'utf8'),
-  );
+  const sockets = readOrDefault('', () => readFileSync(`/proc/${String(initPid)}/net/unix`, 'utf8'));
   return parseListeningPaths(sockets)
     .filter((path) => pattern.test(path))
     .sort()[0];

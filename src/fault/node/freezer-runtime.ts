@@ -30,9 +30,7 @@ export interface Freezer {
  * cgroup would be left behind if the sandbox were killed.
  */
 export function createFreezer(name: string, processes: readonly ProcessInfo[]): Freezer {
-  return runsInEmbeddedKernel()
-    ? new CgroupFreezer(name, processes)
-    : new SigstopFreezer(processes);
+  return runsInEmbeddedKernel() ? new CgroupFreezer(name, processes) : new SigstopFreezer(processes);
 }
 
 /** Freezes processes of a node until the fault ends, and then reports how long they were frozen. */
@@ -58,9 +56,7 @@ export async function freezeProcesses(
 let isEmbeddedCached: boolean | undefined;
 
 export function runsInEmbeddedKernel(): boolean {
-  isEmbeddedCached ??= /^vendor_id\s*:\s*User Mode Linux$/mu.test(
-    readFileSync('/proc/cpuinfo', 'utf8'),
-  );
+  isEmbeddedCached ??= /^vendor_id\s*:\s*User Mode Linux$/mu.test(readFileSync('/proc/cpuinfo', 'utf8'));
   return isEmbeddedCached;
 }
 
@@ -83,8 +79,7 @@ class CgroupFreezer implements Freezer {
     for (const [pid] of originalCgroups) moveToCgroup(directory, pid);
     this.setFrozen(true);
     for (let waitedMs = 0; !this.#isFrozen(); waitedMs += POLL_INTERVAL_MS) {
-      if (waitedMs >= FREEZE_TIMEOUT_MS)
-        throw new Error(`cgroup ${directory} did not freeze in time`);
+      if (waitedMs >= FREEZE_TIMEOUT_MS) throw new Error(`cgroup ${directory} did not freeze in time`);
       await wait(POLL_INTERVAL_MS);
     }
   }
@@ -123,8 +118,7 @@ class SigstopFreezer implements Freezer {
   async freeze(): Promise<void> {
     this.setFrozen(true);
     for (let waitedMs = 0; this.#processes.some(isRunning); waitedMs += POLL_INTERVAL_MS) {
-      if (waitedMs >= FREEZE_TIMEOUT_MS)
-        throw new Error('the processes did not stop after SIGSTOP');
+      if (waitedMs >= FREEZE_TIMEOUT_MS) throw new Error('the processes did not stop after SIGSTOP');
       await wait(POLL_INTERVAL_MS);
     }
   }

@@ -88,8 +88,7 @@ export async function changeFrrConfig(
     },
   });
   const change = diffConfig(before, after);
-  if (change === '')
-    throw new Error(`${node.name}: ${lines.join(' / ')} does not change the configuration`);
+  if (change === '') throw new Error(`${node.name}: ${lines.join(' / ')} does not change the configuration`);
   return `${node.name}: ${change}`;
 }
 
@@ -107,10 +106,7 @@ const INTERACTIVE_ONLY = /^\s*(do|conf\w*)\s/u;
  * interactive mode.
  * @throws if FRR does not recognize one of the lines
  */
-export async function validateFrrCommands(
-  node: StartedNode,
-  commands: readonly string[],
-): Promise<void> {
+export async function validateFrrCommands(node: StartedNode, commands: readonly string[]): Promise<void> {
   const lines = commands.flatMap((each) => each.split('\n'));
   if (lines.some((line) => INTERACTIVE_ONLY.test(line))) return;
   const argv = ['sh', '-c', DRY_RUN_SCRIPT, 'sh', ...lines];
@@ -141,31 +137,21 @@ async function applyCommands(node: StartedNode, lines: readonly string[]): Promi
   }
   if (result.code === 0) return;
   const reason = result.stderr.trim().split('\n').at(-1) ?? '';
-  throw new Error(
-    formatRejection(
-      node,
-      lastCommand,
-      reason === '' ? (result.signal ?? 'no reason given') : reason,
-    ),
-  );
+  throw new Error(formatRejection(node, lastCommand, reason === '' ? (result.signal ?? 'no reason given') : reason));
 }
 
 function formatRejection(node: StartedNode, line: string, reason: string): string {
   return `${node.name}: vtysh rejected '${line}': ${reason.replace(/^% /u, '').trim()}`;
 }
 
-function buildVtyshArgv(
-  lines: readonly string[],
-  ...options: readonly string[]
-): readonly string[] {
+function buildVtyshArgv(lines: readonly string[], ...options: readonly string[]): readonly string[] {
   const commands = ['configure terminal', ...lines].flatMap((line) => ['-c', line]);
   return [...VTYSH, ...options, ...commands];
 }
 
 /** Returns the added and removed lines, such as '+ router bgp 1 > network 10.9.0.0/24'. */
 function diffConfig(before: readonly FrrConfigLine[], after: readonly FrrConfigLine[]): string {
-  const formatLine = ({ parentBlocks, text }: FrrConfigLine): string =>
-    [...parentBlocks, text].join(' > ');
+  const formatLine = ({ parentBlocks, text }: FrrConfigLine): string => [...parentBlocks, text].join(' > ');
   const [oldLines, newLines] = [before.map(formatLine), after.map(formatLine)];
   return [
     ...newLines.filter((line) => !oldLines.includes(line)).map((line) => `+ ${line}`),

@@ -69,8 +69,7 @@ function runsInPidNamespace({ initPid }: StartedNode, comm: string): boolean {
   const namespace = initPid === null ? undefined : readNamespaceId(initPid, 'pid');
   if (namespace === undefined || namespace === readNamespaceId('self', 'pid')) return false;
   return listProcesses().some(
-    ({ pid, command, state }) =>
-      command === comm && state !== 'Z' && readNamespaceId(pid, 'pid') === namespace,
+    ({ pid, command, state }) => command === comm && state !== 'Z' && readNamespaceId(pid, 'pid') === namespace,
   );
 }
 
@@ -88,11 +87,7 @@ const WRAPPERS = /^(?:tini|dumb-init|docker-init|timeout|time|flock|su|sudo|runu
  * Records that a fault is about to terminate these processes, so that their exits are attributed to the fault. This
  * includes their descendants and their wrapper processes, which may exit with them.
  */
-export function markExpectedExits(
-  node: StartedNode,
-  targets: readonly ProcessInfo[],
-  signal: string,
-): void {
+export function markExpectedExits(node: StartedNode, targets: readonly ProcessInfo[], signal: string): void {
   const all = listProcesses();
   markKilled(
     targets.flatMap(({ pid }) => descendants(pid, all)),
@@ -137,8 +132,7 @@ export async function waitForServiceExit(
 ): Promise<void> {
   const hasNoticedExit = (): boolean => killed.every(({ pid }) => pid !== service.pid);
   for (let waitedMs = 0; !hasNoticedExit(); waitedMs += POLL_INTERVAL_MS) {
-    if (waitedMs >= PROCESS_EXIT_TIMEOUT_MS)
-      throw new Error(`${service.name} did not exit in time`);
+    if (waitedMs >= PROCESS_EXIT_TIMEOUT_MS) throw new Error(`${service.name} did not exit in time`);
     await wait(POLL_INTERVAL_MS, undefined, { signal });
   }
 }

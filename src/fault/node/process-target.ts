@@ -9,27 +9,18 @@ export interface ProcessTarget {
 
 /** The schema keys that select the target of a process fault. */
 export const processTargetKeys = {
-  service: z
-    .string()
-    .optional()
-    .describe('name of a daemon in the image of the node, such as `zebra` or `keepalived`'),
+  service: z.string().optional().describe('name of a daemon in the image of the node, such as `zebra` or `keepalived`'),
   process: z
     .string()
     .optional()
-    .describe(
-      'alternative to `service`: all processes in the node with this name (`comm` in proc(5))',
-    ),
+    .describe('alternative to `service`: all processes in the node with this name (`comm` in proc(5))'),
 };
 
 /** Requires exactly one of `service` and `process`. */
-export function validateProcessTarget({
-  service,
-  process,
-}: ProcessTarget): ParamRejection | undefined {
+export function validateProcessTarget({ service, process }: ProcessTarget): ParamRejection | undefined {
   if (service === undefined && process === undefined) {
     return {
-      message:
-        "this fault needs 'service' or 'process', for example service: zebra or process: sleep",
+      message: "this fault needs 'service' or 'process', for example service: zebra or process: sleep",
     };
   }
   return service !== undefined && process !== undefined

@@ -32,20 +32,14 @@ export function findPartitionCuts(
   const cuts: PartitionCut[] = [];
   for (const [receiver, blockedSenders] of blocked) {
     if (blockedSenders.size === 0) continue;
-    for (const { link, peer, direction } of getTopologyIndex(topology).portsByNode.get(receiver) ??
-      []) {
+    for (const { link, peer, direction } of getTopologyIndex(topology).portsByNode.get(receiver) ?? []) {
       if (blockedSenders.has(peer)) {
         cuts.push({ link: link.id, direction, from: null });
         continue;
       }
       if (members.includes(peer)) continue;
       const sourceMacs: string[] = [];
-      for (const reached of findMembersBehind(
-        receiver,
-        { node: peer, viaLink: link },
-        members,
-        topology,
-      )) {
+      for (const reached of findMembersBehind(receiver, { node: peer, viaLink: link }, members, topology)) {
         if (!blockedSenders.has(reached.node)) continue;
         if (reached.router !== null) {
           return { receiver, sender: reached.node, router: reached.router };
@@ -156,12 +150,8 @@ const ADDRESS_COMMAND = /\baddr(?:ess)?\s+(?:add|replace)\s+(\d+\.\d+\.\d+)\.\d+
 
 /** Returns whether a node's commands configure VLANs or several subnets, so that it may route on a single link. */
 function isRouterOnAStick(name: string, { nodes }: Topology): boolean {
-  const text = (nodes.find((node) => node.name === name)?.exec ?? [])
-    .map((argv) => argv.join(' '))
-    .join('\n');
+  const text = (nodes.find((node) => node.name === name)?.exec ?? []).map((argv) => argv.join(' ')).join('\n');
   if (/\bvlan\b|\bvconfig\b/u.test(text)) return true;
-  const addresses = [...text.matchAll(ADDRESS_COMMAND)].filter(
-    ([command]) => !/\bdev\s+lo\b/u.test(command),
-  );
+  const addresses = [...text.matchAll(ADDRESS_COMMAND)].filter(([command]) => !/\bdev\s+lo\b/u.test(command));
   return new Set(addresses.map(([, network]) => network)).size > 1;
 }

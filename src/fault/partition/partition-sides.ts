@@ -26,10 +26,7 @@ export function isolateSides(sides: readonly (readonly string[])[]): BlockedSend
 }
 
 /** Makes a partition one-way, by keeping only the blocks toward these nodes. */
-export function restrictToReceivers(
-  blocked: BlockedSenders,
-  receivers: readonly string[],
-): BlockedSenders {
+export function restrictToReceivers(blocked: BlockedSenders, receivers: readonly string[]): BlockedSenders {
   return new Map([...blocked].filter(([receiver]) => receivers.includes(receiver)));
 }
 
@@ -41,11 +38,7 @@ export function restrictToReceivers(
  * - ring: each node reaches just enough neighbors for a majority, and no two nodes see the same majority.
  * - singles: every node is isolated.
  */
-export function divideNodes(
-  nodes: readonly string[],
-  shape: PartitionShape,
-  middle?: string,
-): BlockedSenders {
+export function divideNodes(nodes: readonly string[], shape: PartitionShape, middle?: string): BlockedSenders {
   const n = nodes.length;
   switch (shape) {
     case 'halves':
@@ -91,10 +84,5 @@ function buildBlockedSenders(
   nodes: readonly string[],
   isBlocked: (receiver: string, sender: string) => boolean,
 ): BlockedSenders {
-  return new Map(
-    nodes.map((receiver) => [
-      receiver,
-      new Set(nodes.filter((sender) => isBlocked(receiver, sender))),
-    ]),
-  );
+  return new Map(nodes.map((receiver) => [receiver, new Set(nodes.filter((sender) => isBlocked(receiver, sender)))]));
 }

@@ -1,10 +1,6 @@
 import { z } from 'zod';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import type {
-  ExpectedEffect,
-  WireDirection,
-  DesiredEffect,
-} from '../../desired-state/desired-effect.ts';
+import type { ExpectedEffect, WireDirection, DesiredEffect } from '../../desired-state/desired-effect.ts';
 import type { ResolvedFaultParams, FaultResolveContext, WireFaultKind } from '../fault.ts';
 import {
   isolateSides,
@@ -48,29 +44,20 @@ const schema: z.ZodType<PartitionParams> = z
       .array(nodeNamesSchema)
       .min(2, 'a partition needs at least two groups')
       .optional()
-      .describe(
-        'the sides of the partition; each is a node, a group, a selector, or a list of them',
-      ),
-    of: nodeNamesSchema
-      .optional()
-      .describe('alternative to `groups`: the nodes to divide with `into`, in this order'),
+      .describe('the sides of the partition; each is a node, a group, a selector, or a list of them'),
+    of: nodeNamesSchema.optional().describe('alternative to `groups`: the nodes to divide with `into`, in this order'),
     into: z
       .enum(PARTITION_SHAPES)
       .optional()
       .describe(
         'how to divide `of`. `halves`: two halves. `majority`: a majority and the largest possible minority. `bridge`: two halves and one node that reaches both. `ring`: each node reaches a different majority. `singles`: every node is isolated',
       ),
-    middle: z
-      .string()
-      .optional()
-      .describe('with `into: bridge`: the node that reaches both halves'),
+    middle: z.string().optional().describe('with `into: bridge`: the node that reaches both halves'),
     shuffle: z.boolean().optional().describe('shuffle `of` with the seed before dividing it'),
     toward: z
       .string()
       .optional()
-      .describe(
-        'one-way partition: drop only the traffic toward these nodes (a node, a group or a selector)',
-      ),
+      .describe('one-way partition: drop only the traffic toward these nodes (a node, a group or a selector)'),
   })
   .superRefine((input, context) => {
     const reject = (path: string[], message: string): void => {
@@ -114,9 +101,7 @@ export const partition: WireFaultKind<PartitionParams> = {
   inLab: resolvePartition,
   asks: getExpectedEffects,
   wants: ({ inLab: resolved }, { link, direction }, fault) => {
-    const cut = resolved?.silences.find(
-      (candidate) => candidate.link === link && candidate.direction === direction,
-    );
+    const cut = resolved?.silences.find((candidate) => candidate.link === link && candidate.direction === direction);
     return cut === undefined ? [] : [toDesiredState(cut, fault)];
   },
 };
@@ -138,8 +123,7 @@ function resolvePartition(
   params: PartitionParams,
   lab: FaultResolveContext,
 ): ResolvedFaultParams<PartitionParams> | ParamRejection | undefined {
-  const blocked =
-    params.groups === undefined ? resolveShape(params, lab) : resolveGroups(params.groups, lab);
+  const blocked = params.groups === undefined ? resolveShape(params, lab) : resolveGroups(params.groups, lab);
   if (blocked === undefined || 'message' in blocked) return blocked;
   const members = [...blocked.keys()];
   let blockedPairs: BlockedSenders = blocked;
@@ -221,13 +205,10 @@ function resolveMembers(
 
 function describe({ groups, of = [], into, toward, inLab: resolved }: PartitionParams): string {
   const directionLabel = toward === undefined ? '' : `, only toward ${toward}`;
-  if (groups !== undefined)
-    return groups.map((side) => side.join(' ')).join(' | ') + directionLabel;
+  if (groups !== undefined) return groups.map((side) => side.join(' ')).join(' | ') + directionLabel;
   const nodeList = of.join(' ');
   const blockedPairs =
-    resolved?.deaf.map(
-      ([receiver, blockedSenders]) => `${receiver} ✗ ${blockedSenders.join(' ')}`,
-    ) ?? [];
+    resolved?.deaf.map(([receiver, blockedSenders]) => `${receiver} ✗ ${blockedSenders.join(' ')}`) ?? [];
   const detail = blockedPairs.length === 0 ? '' : ` (${blockedPairs.join(', ')})`;
   return `${nodeList} into ${into ?? 'halves'}${detail}${directionLabel}`;
 }

@@ -1,10 +1,6 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
-import {
-  processTargetKeys,
-  formatProcessTarget,
-  validateProcessTarget,
-} from '../node/process-target.ts';
+import { processTargetKeys, formatProcessTarget, validateProcessTarget } from '../node/process-target.ts';
 import type { ProcessTarget } from '../node/process-target.ts';
 
 const schema: z.ZodType<ProcessTarget> = z.strictObject(processTargetKeys);

@@ -18,23 +18,12 @@ export interface RefuseParams {
 }
 
 /** The unicast protocols. Only for these can a device on the path send a reset or an ICMP error back to the sender. */
-const REJECTABLE_PROTOCOLS: readonly ProtocolClass[] = [
-  'tcp',
-  'udp',
-  'icmp',
-  'bgp',
-  'bfd',
-  'dns',
-  'corosync',
-  'vxlan',
-];
+const REJECTABLE_PROTOCOLS: readonly ProtocolClass[] = ['tcp', 'udp', 'icmp', 'bgp', 'bfd', 'dns', 'corosync', 'vxlan'];
 
 const schema: z.ZodType<RefuseParams> = z
   .strictObject({
     ...frameClassKeys,
-    ratio: ratio()
-      .default(1)
-      .describe('probability that a matching packet is rejected (default 100%)'),
+    ratio: ratio().default(1).describe('probability that a matching packet is rejected (default 100%)'),
     with: z
       .enum(REJECT_REPLIES)
       .default('reset')
@@ -60,17 +49,14 @@ export const refuse: WireFaultKind<RefuseParams> = {
   link: dci
   flow: { protocol: tcp, destination-port: 5432 }
   connections: new`,
-  knownBy:
-    'chaos counts the rejected packets and the replies. If either count is zero, the run is inconclusive',
+  knownBy: 'chaos counts the rejected packets and the replies. If either count is zero, the run is inconclusive',
   describe({ match, ratio: dropRatio, answer }) {
-    const ratioPrefix =
-      dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
+    const ratioPrefix = dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
     return `refuse ${ratioPrefix}${describeFrameClass(match)} (${answer})`;
   },
   refuse({ match }) {
     const { protocol } = match;
-    if (protocol === undefined || REJECTABLE_PROTOCOLS.includes(protocol))
-      return validateFrameClass(match);
+    if (protocol === undefined || REJECTABLE_PROTOCOLS.includes(protocol)) return validateFrameClass(match);
     const message = `${protocol} cannot be rejected with a TCP reset or an ICMP error; use drop instead`;
     return { message, path: ['protocol'] };
   },

@@ -41,9 +41,7 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
   const label = `${node.name}: ${oldProcesses.map(formatProcessName).join(', ')}`;
   const [startError] = startErrors;
   if (startError === undefined) return `${label} restarted ${formatServicePid(service)}`;
-  context.reportNotRecovered(
-    `${node.name}: ${name} is not running after the restart: ${startError}`,
-  );
+  context.reportNotRecovered(`${node.name}: ${name} is not running after the restart: ${startError}`);
   return `${label} exited and failed to restart`;
 });
 

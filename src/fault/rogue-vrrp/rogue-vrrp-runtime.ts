@@ -73,8 +73,7 @@ class VrrpRouterTracker implements ReactionListener {
     const addressChanges: VirtualAddressChanges = [];
     const recordChange: SetSignal = (path, value, tNs) => {
       const [, node] = /^x\.holds\["(.*)"\]$/.exec(path) ?? [];
-      if (node !== undefined && typeof value === 'boolean')
-        addressChanges.push({ tNs, node, holds: value });
+      if (node !== undefined && typeof value === 'boolean') addressChanges.push({ tNs, node, holds: value });
     };
     const reducer = new VrrpReducer('x', { group, family, on: link }, this.#topology, recordChange);
     this.#groups.set(key, { reducer, addressChanges });

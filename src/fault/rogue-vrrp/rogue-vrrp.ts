@@ -23,9 +23,7 @@ const schema: z.ZodType<VrrpAdvert> = z
       .describe(
         'advertised priority. 255 (default) is the priority of the address owner, and 0 means that the master resigns',
       ),
-    source: address.describe(
-      'source address of the rogue router, not a virtual address; IPv6 needs `version: 3`',
-    ),
+    source: address.describe('source address of the rogue router, not a virtual address; IPv6 needs `version: 3`'),
     addresses: z
       .union([address.transform((entry) => [entry]), z.array(address).min(1).max(20)])
       .describe(
@@ -100,26 +98,19 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   heeded: {
     ignored:
       'the VRRP master did not step down: it discards advertisements with a different version, interval, authentication or address list',
-    unheard:
-      'no VRRP router with this VRID was seen on the LAN: check the VRID, the link and the IP version',
+    unheard: 'no VRRP router with this VRID was seen on the LAN: check the VRID, the link and the IP version',
     load: async () => (await import('./rogue-vrrp-runtime.ts')).verifyRogueVrrp,
   },
   asks: ({ intervalNs }) => expectedSendRate(intervalNs),
   wants: (params, direction, fault) => [
-    toSendDesiredState(
-      { frames: [buildVrrpAdvert(params)], everyNs: params.intervalNs },
-      direction,
-      fault,
-    ),
+    toSendDesiredState({ frames: [buildVrrpAdvert(params)], everyNs: params.intervalNs }, direction, fault),
   ],
   phases(params, direction, fault, span) {
     if (params.isSigned !== true) return undefined;
     // Each advertisement has a new sequence number. A later step starts above all numbers of an earlier step.
     const firstSequence = FIRST_AH_SEQUENCE + Math.floor(span.fromNs / 1e6);
     const count = Math.ceil((span.toNs - span.fromNs) / params.intervalNs) + 1;
-    const frames = Array.from({ length: count }, (_, k) =>
-      buildVrrpAdvert(params, firstSequence + k),
-    );
+    const frames = Array.from({ length: count }, (_, k) => buildVrrpAdvert(params, firstSequence + k));
     return [
       {
         ...span,

@@ -49,9 +49,7 @@ export function prependExportRules(config: string, rules: string): string {
     if (keyword?.text !== 'filter') return undefined;
     if (rest.length > 1) return withRules(rest);
     // One filter cannot call another, so a named filter is copied.
-    const namedFilter = blocks.find(
-      ([word, name]) => word?.text === 'filter' && name?.text === rest[0]?.text,
-    );
+    const namedFilter = blocks.find(([word, name]) => word?.text === 'filter' && name?.text === rest[0]?.text);
     return namedFilter && withRules(namedFilter.slice(2));
   };
   const edits = blocks.filter(isAnnouncingProtocol).flatMap((block) =>
@@ -71,9 +69,7 @@ function tokenize(config: string): readonly BirdConfigToken[] {
     .map(({ 0: text, index }) => ({ text, start: index, end: index + text.length }));
 }
 
-function splitStatements(
-  tokens: readonly BirdConfigToken[],
-): readonly (readonly BirdConfigToken[])[] {
+function splitStatements(tokens: readonly BirdConfigToken[]): readonly (readonly BirdConfigToken[])[] {
   const statements: (readonly BirdConfigToken[])[] = [];
   for (let position = 0; position < tokens.length;) {
     // Filters and functions may declare variables between their name and their block.
@@ -86,11 +82,7 @@ function splitStatements(
 }
 
 /** Returns the position of the semicolon or closing brace that ends the statement. */
-function findStatementEnd(
-  tokens: readonly BirdConfigToken[],
-  from: number,
-  needsBlock: boolean,
-): number {
+function findStatementEnd(tokens: readonly BirdConfigToken[], from: number, needsBlock: boolean): number {
   let depth = 0;
   for (let position = from; position < tokens.length; position++) {
     const text = tokens[position]?.text;
@@ -107,18 +99,12 @@ function isAnnouncingProtocol([keyword, type]: readonly BirdConfigToken[]): bool
 }
 
 /** Returns the tokens after `export`, without the final semicolon. */
-function readExportFilter(
-  tokens: readonly BirdConfigToken[],
-  from: number,
-): readonly BirdConfigToken[] {
+function readExportFilter(tokens: readonly BirdConfigToken[], from: number): readonly BirdConfigToken[] {
   const isInline = tokens[from]?.text === 'filter' && tokens[from + 2]?.text !== ';';
   const end = findStatementEnd(tokens, from, isInline);
   return tokens.slice(from, isInline ? end + 1 : end);
 }
 
 function applyEdits(config: string, edits: readonly BirdConfigEdit[]): string {
-  return edits.reduceRight(
-    (result, { start, end, text }) => result.slice(0, start) + text + result.slice(end),
-    config,
-  );
+  return edits.reduceRight((result, { start, end, text }) => result.slice(0, start) + text + result.slice(end), config);
 }

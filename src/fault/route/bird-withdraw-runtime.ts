@@ -36,10 +36,7 @@ done
 [ -n "$copy" ] || rm -r ${WITHDRAW_DIRECTORY}`;
 
 /** Returns the names of the protocols to which BIRD exports the prefix, in any table or VRF. */
-export async function listBirdExports(
-  node: StartedNode,
-  prefix: string,
-): Promise<readonly string[]> {
+export async function listBirdExports(node: StartedNode, prefix: string): Promise<readonly string[]> {
   const names: string[] = [];
   for (const { name, type, text } of await listBirdInstances(node)) {
     const isUp = text.split(/\s+/u)[3] === 'up';
@@ -74,13 +71,10 @@ export async function withdrawFromBird(
       const modifiedConfig = prependExportRules(config, `include "${WITHDRAW_DIRECTORY}/*.rule";`);
       writeFileSync(`${directory}/bird.conf`, modifiedConfig);
       writeFileSync(`${directory}/${ruleFileName}`, `if net = ${prefix} then reject;\n`);
-      for (const name of ['.', 'bird.conf', ruleFileName])
-        chownSync(`${directory}/${name}`, uid, gid);
+      for (const name of ['.', 'bird.conf', ruleFileName]) chownSync(`${directory}/${name}`, uid, gid);
       const result = await node.exec(reconfigure, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
       if (result.code === 0) return;
-      throw new Error(
-        `${node.name}: BIRD did not load the export rule: ${summarizeOutput(result)}`,
-      );
+      throw new Error(`${node.name}: BIRD did not load the export rule: ${summarizeOutput(result)}`);
     },
     undo: {
       ...{ do: 'run', node: toNodeRef(node), argv: [...reconfigure, ruleFileName], rc: 0 },
@@ -93,9 +87,7 @@ async function findConfigPath(node: StartedNode): Promise<string> {
   const answer = await queryBirdOrThrow(node, 'configure check');
   const path = /^Reading configuration from (\/.*)$/mu.exec(answer)?.[1];
   if (path !== undefined) return path;
-  throw new Error(
-    `${node.name}: cannot find BIRD's configuration. Start BIRD with an absolute path.`,
-  );
+  throw new Error(`${node.name}: cannot find BIRD's configuration. Start BIRD with an absolute path.`);
 }
 
 /** Reads a file with all its includes. BIRD has just checked it, so the includes have no cycle. */

@@ -57,9 +57,7 @@ export async function queryBgpAnnouncements(
     announcements.push({
       ...{ routerBlock: router, advertisedTo: [...new Set(neighbors)] },
       isLocallyOriginated: localPaths.some(({ bestpath }) => bestpath?.overall === true),
-      isRedistributed: localPaths.some(
-        ({ local, importedFrom }) => !local && importedFrom === undefined,
-      ),
+      isRedistributed: localPaths.some(({ local, importedFrom }) => !local && importedFrom === undefined),
     });
   }
   return announcements;
@@ -69,10 +67,7 @@ export async function queryBgpAnnouncements(
  * Returns the lines that originate exactly this prefix: `network` statements of any protocol, aggregates and static
  * routes.
  */
-export function findOriginatingLines(
-  config: readonly FrrConfigLine[],
-  prefix: string,
-): readonly FrrConfigLine[] {
+export function findOriginatingLines(config: readonly FrrConfigLine[], prefix: string): readonly FrrConfigLine[] {
   return config.filter((line) => {
     const [word, second, third] = line.text.split(/\s+/u);
     if (word === 'network' || word === 'aggregate-address') return second === prefix;
@@ -85,15 +80,11 @@ export function isStaticRoute({ text }: FrrConfigLine): boolean {
 }
 
 /** Returns the `neighbor X default-originate` lines that announce this prefix. */
-export function findDefaultOriginateLines(
-  config: readonly FrrConfigLine[],
-  prefix: string,
-): readonly FrrConfigLine[] {
+export function findDefaultOriginateLines(config: readonly FrrConfigLine[], prefix: string): readonly FrrConfigLine[] {
   if (!prefix.endsWith('/0')) return [];
   const family = `address-family ${getIpFamily(prefix)} unicast`;
   return config.filter(
-    ({ parentBlocks, text }) =>
-      parentBlocks[1] === family && /^neighbor \S+ default-originate\b/u.test(text),
+    ({ parentBlocks, text }) => parentBlocks[1] === family && /^neighbor \S+ default-originate\b/u.test(text),
   );
 }
 

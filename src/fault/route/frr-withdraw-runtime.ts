@@ -1,12 +1,7 @@
 import { getIpFamily } from '../../net/ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { NodeFaultContext } from '../inject.ts';
-import {
-  changeFrrConfig,
-  toVtyshCommands,
-  negateConfigLine,
-  type FrrConfigLine,
-} from '../node/frr-config-runtime.ts';
+import { changeFrrConfig, toVtyshCommands, negateConfigLine, type FrrConfigLine } from '../node/frr-config-runtime.ts';
 
 /**
  * Makes FRR withdraw a prefix until the fault ends. It removes `lines`, which originate the prefix, from the running
@@ -27,11 +22,7 @@ export function withdrawFromFrr(
   }));
   const ifSuppressing = (...commands: readonly string[]): readonly string[] =>
     suppressLines.length === 0 ? [] : commands;
-  const routeMap = [
-    `route-map ${routeMapName} permit 1`,
-    'set community no-advertise',
-    'set weight 65535',
-  ];
+  const routeMap = [`route-map ${routeMapName} permit 1`, 'set community no-advertise', 'set weight 65535'];
   return changeFrrConfig(
     node,
     context,

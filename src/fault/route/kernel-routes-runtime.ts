@@ -30,8 +30,7 @@ export function findLocalOnlyAddresses(node: StartedNode, prefix: string): reado
   const localPrefixes = routes
     .filter(({ type, table }) => type === RTN.LOCAL && table === LOCAL_TABLE)
     .map((route) => route.prefix);
-  if (coveringPrefixes(prefix).some((each) => localPrefixes.includes(each)))
-    return [toHostAddress(prefix)];
+  if (coveringPrefixes(prefix).some((each) => localPrefixes.includes(each))) return [toHostAddress(prefix)];
   const isInside = (other: string): boolean => coveringPrefixes(other).includes(prefix);
   const forwards = (route: RouteMessage): boolean =>
     route.type === RTN.UNICAST &&
@@ -43,9 +42,7 @@ export function findLocalOnlyAddresses(node: StartedNode, prefix: string): reado
 
 /** Returns the node's routes for exactly this prefix, in all tables. */
 export function listRoutesTo(node: StartedNode, prefix: string): readonly RouteMessage[] {
-  return withNodeNetlink(node, listRoutes).filter(
-    (route) => route.prefix === prefix && !route.isForOwnAddress,
-  );
+  return withNodeNetlink(node, listRoutes).filter((route) => route.prefix === prefix && !route.isForOwnAddress);
 }
 
 /** Returns whether a routing protocol, such as BGP or OSPF, installed the route. */
@@ -82,21 +79,12 @@ export async function deleteRoutes(
 }
 
 /** Returns the neighbors whose routing daemons route the prefix through this node. */
-export function findNeighborsRoutingVia(
-  lab: StartedLab,
-  node: StartedNode,
-  prefix: string,
-): readonly string[] {
-  const addresses = withNodeNetlink(node, (socket) =>
-    socket.dump(dumpAddressesRequest(), decodeAddress),
-  );
+export function findNeighborsRoutingVia(lab: StartedLab, node: StartedNode, prefix: string): readonly string[] {
+  const addresses = withNodeNetlink(node, (socket) => socket.dump(dumpAddressesRequest(), decodeAddress));
   const nodeAddresses = new Set(addresses.map(({ address }) => address.split('/')[0]));
   const isViaNode = (route: RouteMessage): boolean =>
-    isLearnedRoute(route) &&
-    route.hops.some(({ gateway }) => gateway !== null && nodeAddresses.has(gateway));
-  return findNeighborNodes(lab, node.name).filter((name) =>
-    listRoutesTo(lab.node(name), prefix).some(isViaNode),
-  );
+    isLearnedRoute(route) && route.hops.some(({ gateway }) => gateway !== null && nodeAddresses.has(gateway));
+  return findNeighborNodes(lab, node.name).filter((name) => listRoutesTo(lab.node(name), prefix).some(isViaNode));
 }
 
 /** Returns the running nodes that are linked to a node, directly or through switches. */

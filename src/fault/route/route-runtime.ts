@@ -12,11 +12,7 @@ import {
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { runsFrrDaemon } from '../node/daemon-socket-runtime.ts';
-import {
-  queryBgpAnnouncements,
-  listBgpRouters,
-  findOriginatingLines,
-} from './frr-announcements-runtime.ts';
+import { queryBgpAnnouncements, listBgpRouters, findOriginatingLines } from './frr-announcements-runtime.ts';
 import { findLocalOnlyAddresses } from './kernel-routes-runtime.ts';
 import type { RouteParams } from './route.ts';
 import { withdrawPrefix } from './withdraw-runtime.ts';
@@ -43,14 +39,12 @@ async function blackHolePrefix(
 ): Promise<string> {
   const rule = ['pref', RULE_PREFERENCE, 'to', prefix, 'blackhole'];
   const showRulesArgv = [...ipCommand(prefix), 'rule', 'show', 'to', prefix];
-  const showRules = async (): Promise<string> =>
-    summarizeOutput(await execOrThrow(node, showRulesArgv));
+  const showRules = async (): Promise<string> => summarizeOutput(await execOrThrow(node, showRulesArgv));
   if ((await showRules()) !== '')
     throw new Error(`${node.name} already has an ip rule for ${prefix}: ${await showRules()}`);
   await undo.step({
     about: `${node.name}: ip rule del ${rule.join(' ')}`,
-    apply: () =>
-      execOrThrow(node, [...ipCommand(prefix), 'rule', 'add', ...rule]).then(() => undefined),
+    apply: () => execOrThrow(node, [...ipCommand(prefix), 'rule', 'add', ...rule]).then(() => undefined),
     undo: {
       do: 'run',
       node: toNodeRef(node),
@@ -65,10 +59,7 @@ async function blackHolePrefix(
   return `${node.name}: ${await showRules()}`;
 }
 
-async function explainIneffectiveBlackHole(
-  node: StartedNode,
-  prefix: string,
-): Promise<string | undefined> {
+async function explainIneffectiveBlackHole(node: StartedNode, prefix: string): Promise<string | undefined> {
   const localAddresses = findLocalOnlyAddresses(node, prefix);
   if (localAddresses.length === 0) return undefined;
   // Labs with VRFs often move the local table after the other rules.
@@ -77,11 +68,7 @@ async function explainIneffectiveBlackHole(
   return `a black hole drops only routed packets, and ${node.name} receives ${localAddresses.join(', ')} locally. Put the black hole on a router in front of ${node.name}`;
 }
 
-async function leakPrefix(
-  node: StartedNode,
-  prefix: string,
-  context: NodeFaultContext,
-): Promise<string> {
+async function leakPrefix(node: StartedNode, prefix: string, context: NodeFaultContext): Promise<string> {
   const config = await readRunningConfig(node);
   const routers = listBgpRouters(config);
   const router = routers.find((each) => !/ (?:vrf|view) /u.test(each)) ?? routers[0];
@@ -89,9 +76,7 @@ async function leakPrefix(
   const family = `address-family ${getIpFamily(prefix)} unicast`;
   const network: FrrConfigLine = { parentBlocks: [router, family], text: `network ${prefix}` };
   const isAnnounced = async (): Promise<boolean> => {
-    const announcements = runsFrrDaemon(node, 'bgpd')
-      ? await queryBgpAnnouncements(node, [router], prefix)
-      : [];
+    const announcements = runsFrrDaemon(node, 'bgpd') ? await queryBgpAnnouncements(node, [router], prefix) : [];
     return announcements.some(
       ({ isLocallyOriginated, advertisedTo }) => isLocallyOriginated && advertisedTo.length > 0,
     );

@@ -7,10 +7,7 @@ const anyPrefix = z.union([z.cidrv4(), z.cidrv6()]);
 
 const prefix = z
   .string()
-  .refine(
-    (text) => anyPrefix.safeParse(text).success,
-    'expected a prefix such as 10.0.3.0/24 or 2001:db8::/32',
-  );
+  .refine((text) => anyPrefix.safeParse(text).success, 'expected a prefix such as 10.0.3.0/24 or 2001:db8::/32');
 
 const schema = z.strictObject({
   withdraw: prefix
@@ -29,9 +26,7 @@ const schema = z.strictObject({
 export type RouteParams = Readonly<z.output<typeof schema>>;
 
 function validateParams(params: RouteParams): ParamRejection | undefined {
-  const keys = (['withdraw', 'leak', 'black-hole'] as const).filter(
-    (key) => params[key] !== undefined,
-  );
+  const keys = (['withdraw', 'leak', 'black-hole'] as const).filter((key) => params[key] !== undefined);
   const [key] = keys;
   if (key === undefined || keys.length > 1) {
     return { message: "route needs exactly one of 'withdraw', 'leak' and 'black-hole'" };

@@ -9,20 +9,11 @@ import { findBirdSocket } from '../node/bird-runtime.ts';
 import { runsFrrDaemon } from '../node/daemon-socket-runtime.ts';
 import { readRunningConfig, type FrrConfigLine } from '../node/frr-config-runtime.ts';
 import { listBirdExports, withdrawFromBird } from './bird-withdraw-runtime.ts';
-import {
-  queryBgpAnnouncements,
-  listBgpRouters,
-  isStaticRoute,
-} from './frr-announcements-runtime.ts';
+import { queryBgpAnnouncements, listBgpRouters, isStaticRoute } from './frr-announcements-runtime.ts';
 import { findDefaultOriginateLines, mayAnnounceStaticRoute } from './frr-announcements-runtime.ts';
 import { findOriginatingLines, type BgpAnnouncement } from './frr-announcements-runtime.ts';
 import { withdrawFromFrr } from './frr-withdraw-runtime.ts';
-import {
-  deleteRoutes,
-  isLearnedRoute,
-  findNeighborsRoutingVia,
-  listRoutesTo,
-} from './kernel-routes-runtime.ts';
+import { deleteRoutes, isLearnedRoute, findNeighborsRoutingVia, listRoutesTo } from './kernel-routes-runtime.ts';
 
 /** Matches a row of /proc/net/tcp with port 179 on either side, in state ESTABLISHED. */
 const BGP_CONNECTION = /^ *\d+: (?:\w+:00B3 \w+:\w+|\w+:\w+ \w+:00B3) 01 /mu;
@@ -34,11 +25,7 @@ interface PrefixSnapshot {
 }
 
 /** Withdraws the prefix in every VRF, at its source: BIRD's export filters, FRR's configuration, or the kernel's tables. */
-export async function withdrawPrefix(
-  node: StartedNode,
-  prefix: string,
-  context: NodeFaultContext,
-): Promise<string> {
+export async function withdrawPrefix(node: StartedNode, prefix: string, context: NodeFaultContext): Promise<string> {
   const config = runsFrrDaemon(node, 'zebra') ? await readRunningConfig(node) : [];
   // With a route map, `default-originate` depends on other routes, so withdrawing a route may still remove the default
   // route.
@@ -76,10 +63,7 @@ export async function withdrawPrefix(
       isStaticRoute(line)
         ? snapshot.bgpAnnouncements.length > 0 && !mayAnnounceStaticRoute(config, prefix)
         : line.parentBlocks[0]?.startsWith('router bgp ') === true;
-    if (
-      lines.every(isBgpOnly) &&
-      snapshot.bgpAnnouncements.every(({ advertisedTo }) => advertisedTo.length === 0)
-    ) {
+    if (lines.every(isBgpOnly) && snapshot.bgpAnnouncements.every(({ advertisedTo }) => advertisedTo.length === 0)) {
       context.verifyEffect(() => `${node.name} was not announcing ${prefix} to any BGP neighbor`);
     }
     return withdrawFromFrr(node, prefix, { lines, redistributing }, context);
@@ -92,8 +76,7 @@ export async function withdrawPrefix(
     throw new Error(`${node.name} does not announce ${prefix} and has no route to it`);
   }
   context.verifyEffect(() => {
-    const hasReappeared = (route: RouteMessage): boolean =>
-      snapshot.routes.some((each) => isSameRoute(each, route));
+    const hasReappeared = (route: RouteMessage): boolean => snapshot.routes.some((each) => isSameRoute(each, route));
     if (isPoweredOff(node) || !listRoutesTo(node, prefix).some(hasReappeared)) return undefined;
     return `the route to ${prefix} reappeared in ${node.name} before the fault ended`;
   });
@@ -137,8 +120,7 @@ async function explainFailedWithdrawal(
     return `${formatStillAnnounced(advertisedTo)} from another source`;
   if (advertised.length > 0) {
     // With anycast, a router that has withdrawn its own path passes on the path of another site.
-    if (snapshot.bgpAnnouncements.some(({ isLocallyOriginated }) => isLocallyOriginated))
-      return undefined;
+    if (snapshot.bgpAnnouncements.some(({ isLocallyOriginated }) => isLocallyOriginated)) return undefined;
     return `${formatStillAnnounced(advertisedTo)}: it learned the prefix by BGP. Withdraw it where it originates`;
   }
 
@@ -155,9 +137,7 @@ async function explainFailedWithdrawal(
 function hasBgpConnection(node: StartedNode): boolean {
   return node.inNet(() =>
     ['tcp', 'tcp6'].some((table) =>
-      BGP_CONNECTION.test(
-        readOrDefault('', () => readFileSync(`/proc/thread-self/net/${table}`, 'utf8')),
-      ),
+      BGP_CONNECTION.test(readOrDefault('', () => readFileSync(`/proc/thread-self/net/${table}`, 'utf8'))),
     ),
   );
 }

@@ -1,10 +1,6 @@
 import type { StartReactionCheck } from '../reaction.ts';
 import type { ConfigBpdu } from '../wire/frames/bpdu.ts';
-import {
-  NO_STP_SWITCH,
-  MAX_REPORT_DELAY_NS,
-  SwitchTracker,
-} from '../wire/switch-tracker-runtime.ts';
+import { NO_STP_SWITCH, MAX_REPORT_DELAY_NS, SwitchTracker } from '../wire/switch-tracker-runtime.ts';
 
 const REACTION_TIME_NS = 0.2e9;
 /**
@@ -17,11 +13,7 @@ const SILENT_INTERVALS = 1.5;
  * Verifies the `superior-bpdu` fault: the switch must accept the rogue bridge as root. The receiving port then becomes
  * the root port, so the switch stops sending BPDUs on it.
  */
-export const verifySuperiorBpdu: StartReactionCheck<ConfigBpdu> = (
-  { priority, mac },
-  direction,
-  getListener,
-) => {
+export const verifySuperiorBpdu: StartReactionCheck<ConfigBpdu> = ({ priority, mac }, direction, getListener) => {
   const switches = getListener(SwitchTracker);
   const rogueRootId = `${priority.toString(16).padStart(4, '0')}.${mac.replaceAll(':', '')}`;
   return ({ fromNs, toNs }) => {

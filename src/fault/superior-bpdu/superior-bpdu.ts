@@ -22,9 +22,7 @@ const schema: z.ZodType<ConfigBpdu> = z
       .describe('bridge priority of the rogue root; 0 (default) is the best priority'),
     mac: senderMacSchema()
       .default(ROGUE_MAC)
-      .describe(
-        `MAC address of the rogue root; with equal priorities, the lower address wins (default ${ROGUE_MAC})`,
-      ),
+      .describe(`MAC address of the rogue root; with equal priorities, the lower address wins (default ${ROGUE_MAC})`),
     version: z
       .enum(['stp', 'rstp'])
       .default('stp')
@@ -37,25 +35,19 @@ const schema: z.ZodType<ConfigBpdu> = z
       ),
     'forward-delay': duration({ min: 4e9, max: 30e9 })
       .default(15e9)
-      .describe(
-        'advertised forward delay, which all bridges use while the rogue is root (default 15s)',
-      ),
+      .describe('advertised forward delay, which all bridges use while the rogue is root (default 15s)'),
   })
   .transform((input, context) => {
     // IEEE 802.1D-1998 8.10.2. Outside these limits, the root expires between two hellos, or ports open before the tree
     // has converged.
     const lowerLimit = 2 * (input.hello + 1e9);
     const upperLimit = 2 * (input['forward-delay'] - 1e9);
-    const maxAge =
-      input['max-age'] ?? Math.max(lowerLimit, Math.min(upperLimit, DEFAULT_MAX_AGE_NS));
+    const maxAge = input['max-age'] ?? Math.max(lowerLimit, Math.min(upperLimit, DEFAULT_MAX_AGE_NS));
     const reject = (path: string, message: string): void => {
       context.addIssue({ code: 'custom', path: [path], message });
     };
     if (maxAge < lowerLimit)
-      reject(
-        'max-age',
-        `'max-age' must be at least ${formatDuration(lowerLimit)} with this 'hello'`,
-      );
+      reject('max-age', `'max-age' must be at least ${formatDuration(lowerLimit)} with this 'hello'`);
     else if (maxAge > upperLimit) {
       reject(
         'forward-delay',
@@ -86,17 +78,12 @@ export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
   describe: ({ priority, mac, version, helloNs }) =>
     `${version} root ${priority.toString(16).padStart(4, '0')}.${mac}, ${formatSendInterval(helloNs)}`,
   heeded: {
-    ignored:
-      'the switch kept its root bridge: that root has a better bridge ID, or the port has a guard enabled',
+    ignored: 'the switch kept its root bridge: that root has a better bridge ID, or the port has a guard enabled',
     unheard: 'no switch in the lab runs spanning tree',
     load: async () => (await import('./superior-bpdu-runtime.ts')).verifySuperiorBpdu,
   },
   asks: ({ helloNs }) => expectedSendRate(helloNs),
   wants: (params, direction, fault) => [
-    toSendDesiredState(
-      { frames: [buildConfigBpdu(params)], everyNs: params.helloNs },
-      direction,
-      fault,
-    ),
+    toSendDesiredState({ frames: [buildConfigBpdu(params)], everyNs: params.helloNs }, direction, fault),
   ],
 };

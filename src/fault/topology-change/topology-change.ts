@@ -2,18 +2,11 @@ import { z } from 'zod';
 import { duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildTopologyChangeBpdu } from '../wire/frames/bpdu.ts';
-import {
-  formatSendInterval,
-  ROGUE_MAC,
-  toSendDesiredState,
-  expectedSendRate,
-} from '../wire/sent-frames.ts';
+import { formatSendInterval, ROGUE_MAC, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
 
 const schema = z
   .strictObject({
-    every: duration({ min: 1e6 })
-      .default(1e9)
-      .describe('interval between notifications (default 1s)'),
+    every: duration({ min: 1e6 }).default(1e9).describe('interval between notifications (default 1s)'),
   })
   .transform(({ every }) => ({ everyNs: every }));
 

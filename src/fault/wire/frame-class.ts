@@ -24,24 +24,17 @@ const address = z
   )
   .describe('an IP address or prefix');
 
-const port = count({ min: 0, max: 65535 }).describe(
-  'port number of TCP, UDP or another protocol with ports',
-);
+const port = count({ min: 0, max: 65535 }).describe('port number of TCP, UDP or another protocol with ports');
 
 const flow = z
   .strictObject({
     source: address.optional(),
     destination: address.optional(),
-    protocol: z
-      .enum(['tcp', 'udp', 'icmp'])
-      .optional()
-      .describe('IP protocol; `icmp` matches both ICMP and ICMPv6'),
+    protocol: z.enum(['tcp', 'udp', 'icmp']).optional().describe('IP protocol; `icmp` matches both ICMP and ICMPv6'),
     'source-port': port.optional(),
     'destination-port': port.optional(),
   })
-  .describe(
-    'match packets by address, protocol and port, in one direction only; the replies are a separate flow',
-  )
+  .describe('match packets by address, protocol and port, in one direction only; the replies are a separate flow')
   .transform((input): FlowClass => ({
     ...(input.source !== undefined && { source: input.source }),
     ...(input.destination !== undefined && { destination: input.destination }),
@@ -61,15 +54,11 @@ export const frameClassKeys = {
   flow: flow.optional(),
   'larger-than': size({ min: 0, max: 65535 })
     .optional()
-    .describe(
-      'match IP packets larger than this size, including the IP header but not the Ethernet header',
-    ),
+    .describe('match IP packets larger than this size, including the IP header but not the Ethernet header'),
   connections: z
     .enum(['new'])
     .optional()
-    .describe(
-      '`new` matches only TCP connection requests (SYN without ACK), so existing connections are not affected',
-    ),
+    .describe('`new` matches only TCP connection requests (SYN without ACK), so existing connections are not affected'),
 };
 
 export interface FrameClassKeys {
@@ -94,20 +83,19 @@ export function isEmptyFrameClass(match: FrameClass): boolean {
 }
 
 /** Parses `match: vrrp` or `match: {protocol: udp, flow: {...}, larger-than: 1400B}`. */
-export const frameMatchSchema: z.ZodType<FrameClass> = textOrMap(
-  protocol,
-  z.strictObject(frameClassKeys),
-).transform((input, context) => {
-  const match = typeof input === 'string' ? { protocol: input } : toFrameClass(input);
-  const rejection = isEmptyFrameClass(match)
-    ? { message: "'match' is empty; set protocol, flow, larger-than or connections" }
-    : validateFrameClass(match);
-  if (rejection !== undefined) {
-    const { message, path = [] } = rejection;
-    context.addIssue({ code: 'custom', message, path: [...path] });
-  }
-  return match;
-});
+export const frameMatchSchema: z.ZodType<FrameClass> = textOrMap(protocol, z.strictObject(frameClassKeys)).transform(
+  (input, context) => {
+    const match = typeof input === 'string' ? { protocol: input } : toFrameClass(input);
+    const rejection = isEmptyFrameClass(match)
+      ? { message: "'match' is empty; set protocol, flow, larger-than or connections" }
+      : validateFrameClass(match);
+    if (rejection !== undefined) {
+      const { message, path = [] } = rejection;
+      context.addIssue({ code: 'custom', message, path: [...path] });
+    }
+    return match;
+  },
+);
 
 /** Returns a label such as 'vrrp, larger than 1400B'. */
 export function describeFrameClass(match: FrameClass): string {
@@ -153,8 +141,7 @@ const overIp = (...transports: readonly FlowTransport[]): Omit<FrameClassInfo, '
 export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
   bpdu: {
     ...NON_IP,
-    about:
-      'spanning tree BPDUs of customer and provider bridges, and PVST+; not LLDP, which can use the same address',
+    about: 'spanning tree BPDUs of customer and provider bridges, and PVST+; not LLDP, which can use the same address',
   },
   lacp: { ...NON_IP, about: 'LACP (EtherType 0x8809, subtype 1)' },
   vrrp: {
@@ -179,8 +166,7 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
   ndp: { ...overIp(), version: 'IPv6', about: 'IPv6 neighbor discovery (ICMPv6 types 133 to 137)' },
   corosync: {
     ...overIp('udp'),
-    about:
-      'UDP ports 5404 to 5412, which cover all eight knet links and the udp and udpu transports',
+    about: 'UDP ports 5404 to 5412, which cover all eight knet links and the udp and udpu transports',
   },
   icmp: {
     ...overIp('icmp'),
@@ -200,8 +186,7 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
   },
   esp: {
     ...overIp('udp'),
-    about:
-      'IPsec ESP: IP protocol 50, also behind an authentication header or in UDP port 4500; not IKE',
+    about: 'IPsec ESP: IP protocol 50, also behind an authentication header or in UDP port 4500; not IKE',
   },
   tcp: { ...overIp('tcp'), about: 'TCP' },
   udp: { ...overIp('udp'), about: 'UDP' },
@@ -217,11 +202,7 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
  */
 export function validateFrameClass(match: FrameClass): ParamRejection | undefined {
   const { protocol: protocolClass, flow: flowClass, largerThanBytes } = match;
-  if (
-    protocolClass !== undefined &&
-    !FRAME_CLASSES[protocolClass].isIp &&
-    largerThanBytes !== undefined
-  ) {
+  if (protocolClass !== undefined && !FRAME_CLASSES[protocolClass].isIp && largerThanBytes !== undefined) {
     const message = `'larger-than' applies only to IP packets, not to ${protocolClass} frames`;
     return { message, path: ['larger-than'] };
   }
@@ -242,10 +223,7 @@ function includesTcp({ protocol: protocolClass, flow: flowClass }: FrameClass): 
   return isIp && (transports === undefined || transports.includes('tcp'));
 }
 
-function validateFlow(
-  protocolClass: ProtocolClass | undefined,
-  flowClass: FlowClass,
-): string | undefined {
+function validateFlow(protocolClass: ProtocolClass | undefined, flowClass: FlowClass): string | undefined {
   const { ipProtocol, source, destination, sourcePort, destinationPort } = flowClass;
   if (Object.keys(flowClass).length === 0) return "'flow' is empty";
   const hasPorts = sourcePort !== undefined || destinationPort !== undefined;
@@ -268,8 +246,7 @@ function validateFlow(
     return `${protocolClass} has no ${addresses} addresses`;
   }
   if (transports === undefined) return undefined;
-  if (hasPorts && !transports.some((each) => each !== 'icmp'))
-    return `${protocolClass} has no ports`;
+  if (hasPorts && !transports.some((each) => each !== 'icmp')) return `${protocolClass} has no ports`;
   if (ipProtocol === undefined || transports.includes(ipProtocol)) return undefined;
   return `${protocolClass} does not run over ${ipProtocol}`;
 }

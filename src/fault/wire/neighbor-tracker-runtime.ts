@@ -64,10 +64,7 @@ export class NeighborTracker implements ReactionListener {
    */
   measureReaction(
     fromNs: number,
-    hasReacted: (
-      changes: readonly NeighborChange[],
-      present: readonly NodeNeighborEntry[],
-    ) => boolean,
+    hasReacted: (changes: readonly NeighborChange[], present: readonly NodeNeighborEntry[]) => boolean,
   ): ReactionCounts | null {
     if (this.#listeners.size === 0) return null;
     this.#read();

@@ -1,12 +1,7 @@
 import { z } from 'zod';
 import { macToBytes, normalizeMac } from '../../net/mac-address.ts';
 import { formatDuration } from '../../scenario/units.ts';
-import type {
-  ExpectedEffect,
-  CraftedFrame,
-  WireDirection,
-  DesiredEffect,
-} from '../../desired-state/desired-effect.ts';
+import type { ExpectedEffect, CraftedFrame, WireDirection, DesiredEffect } from '../../desired-state/desired-effect.ts';
 
 /** The frames that a fault sends repeatedly, and the interval between two frames. */
 export interface RepeatedFrames {
@@ -53,14 +48,8 @@ export function formatSendInterval(everyNs: number): string {
 export function senderMacSchema(): z.ZodType<string, string> {
   return z
     .string()
-    .refine(
-      (text) => normalizeMac(text) !== undefined,
-      'expected a MAC address such as 02:ca:06:00:00:01',
-    )
-    .refine(
-      (text) => !isGroupAddress(text),
-      'a multicast or broadcast MAC address cannot be a source address',
-    );
+    .refine((text) => normalizeMac(text) !== undefined, 'expected a MAC address such as 02:ca:06:00:00:01')
+    .refine((text) => !isGroupAddress(text), 'a multicast or broadcast MAC address cannot be a source address');
 }
 
 function isGroupAddress(text: string): boolean {

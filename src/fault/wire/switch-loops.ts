@@ -11,17 +11,14 @@ const MAX_LOOP_BIT_PER_SEC = 10e6;
 /** Returns the links that are part of a ring of switches. Frames could loop on them if spanning tree failed. */
 export function findRingLinks(topology: Topology): readonly TopologyLink[] {
   const switches = new Set(topology.nodes.filter(isBridge).map(({ name }) => name));
-  const switchLinks = topology.links.filter(
-    ({ a, b }) => switches.has(a.node) && switches.has(b.node),
-  );
+  const switchLinks = topology.links.filter(({ a, b }) => switches.has(a.node) && switches.has(b.node));
   return switchLinks.filter((link) => {
     const reached = new Set([link.a.node]);
     const stack = [link.a.node];
     for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
       for (const other of switchLinks) {
         if (other === link) continue;
-        const peer =
-          other.a.node === node ? other.b.node : other.b.node === node ? other.a.node : node;
+        const peer = other.a.node === node ? other.b.node : other.b.node === node ? other.a.node : node;
         if (reached.has(peer)) continue;
         reached.add(peer);
         stack.push(peer);

@@ -48,9 +48,7 @@ export class SwitchTracker implements ReactionListener {
     if (stage !== 'in' || vlans.length > 0) return;
     if (body.protocol !== 'bpdu' || body.bpduType === 'tcn') return;
     const key = `${link} ${direction}`;
-    const acknowledgedNs = body.topologyChangeAck
-      ? tNs
-      : (this.#bpduSenders.get(key)?.acknowledgedNs ?? -Infinity);
+    const acknowledgedNs = body.topologyChangeAck ? tNs : (this.#bpduSenders.get(key)?.acknowledgedNs ?? -Infinity);
     this.#bpduSenders.set(key, { lastSentNs: tNs, lastBpdu: body, acknowledgedNs });
   }
 
@@ -80,9 +78,7 @@ export class SwitchTracker implements ReactionListener {
    * the lab starts. Always returns false for an existing lab, whose start was not observed.
    */
   hasNoSpanningTree(rogueBridgeId = ''): boolean {
-    const realBridges = [...this.#bpduSenders.values()].filter(
-      ({ lastBpdu }) => lastBpdu.bridgeId !== rogueBridgeId,
-    );
+    const realBridges = [...this.#bpduSenders.values()].filter(({ lastBpdu }) => lastBpdu.bridgeId !== rogueBridgeId);
     return realBridges.length === 0 && this.#topology.attached === undefined;
   }
 }

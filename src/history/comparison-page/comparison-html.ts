@@ -52,20 +52,14 @@ export function renderComparisonHtml(page: ComparisonPage): string {
     classified: classifyResults(compared, tolerance),
   }));
   const countRegressions = ({ classified }: (typeof all)[number]): number =>
-    [...classified.checks, ...classified.measures].filter(({ direction }) => direction === 'worse')
-      .length;
+    [...classified.checks, ...classified.measures].filter(({ direction }) => direction === 'worse').length;
   const changedScenarios = all
     .filter(({ compared, classified }) => !hasNothingToReport(compared, classified))
     .sort((a, b) => countRegressions(b) - countRegressions(a));
-  const unchangedScenarios = all.filter(({ compared, classified }) =>
-    hasNothingToReport(compared, classified),
-  );
+  const unchangedScenarios = all.filter(({ compared, classified }) => hasNothingToReport(compared, classified));
   const title = formatComparisonHeadline(comparison);
   const footerSections = [
-    [
-      'No result',
-      absent.map(({ scenario, what, why }) => `${scenario === '' ? what : scenario}: ${why}`),
-    ],
+    ['No result', absent.map(({ scenario, what, why }) => `${scenario === '' ? what : scenario}: ${why}`)],
     ['Only in the earlier runs', onlyBefore.map(formatScenarioName)],
     ['Only in the later runs', onlyAfter.map(formatScenarioName)],
     ['Checks matched through “formerly”', renamed.map(formatRename)],
@@ -103,42 +97,23 @@ const DIRECTION_LABELS: Readonly<Record<ChangeDirection, string>> = {
   moved: 'changed',
 };
 
-function renderScenario(
-  compared: ComparedScenario,
-  classified: ClassifiedResults,
-  page: ComparisonPage,
-): string {
+function renderScenario(compared: ComparedScenario, classified: ClassifiedResults, page: ComparisonPage): string {
   const { tolerance } = page.comparison;
   const name = text(formatScenarioName(compared));
   const variant =
-    compared.variant.length === 0
-      ? ''
-      : ` <span class="variant">${text(compared.variant.join(', '))}</span>`;
-  const renderItem = (
-    direction: ChangeDirection,
-    label: string,
-    what: string,
-    details: string,
-  ): string =>
+    compared.variant.length === 0 ? '' : ` <span class="variant">${text(compared.variant.join(', '))}</span>`;
+  const renderItem = (direction: ChangeDirection, label: string, what: string, details: string): string =>
     `<li><span class="direction ${direction}">${label}</span>${text(what)} <span class="counts">${text(details)}</span></li>`;
   const checks = [
     ...classified.checks.map(({ check, direction }) =>
       renderItem(direction, DIRECTION_LABELS[direction], check.name, formatCheckChange(check)),
     ),
     ...classified.possiblyWorseChecks.map((check) =>
-      renderItem(
-        'moved',
-        'unknown',
-        check.name,
-        `${formatCheckChange(check)}; ${formatSeedsNeeded(check)}`,
-      ),
+      renderItem('moved', 'unknown', check.name, `${formatCheckChange(check)}; ${formatSeedsNeeded(check)}`),
     ),
     ...compared.missing.map(({ what, why }) => renderItem('moved', 'unknown', what, why)),
   ];
-  const changedMeasures = [
-    ...classified.measures.map(({ measure }) => measure),
-    ...classified.possiblyChangedMeasures,
-  ];
+  const changedMeasures = [...classified.measures.map(({ measure }) => measure), ...classified.possiblyChangedMeasures];
   const others = compared.measures.filter((measure) => !changedMeasures.includes(measure));
   const renderTable = (measures: readonly ComparedMeasure[], label: string): string =>
     measures.length === 0 ? '' : renderMeasureTable(measures, `${label} of ${name}`, tolerance);
@@ -162,8 +137,7 @@ function renderRunLinks({ runs }: ComparedRuns, { path }: ComparedLocation): str
   const links = runs.map(({ seed, outcome, directory, report }) => {
     const name = `seed ${String(seed)}: ${RESULT_LABELS[outcome] ?? outcome}`;
     const label = `class="${outcome}" title="${name}" aria-label="${name}"`;
-    if (report === null)
-      return `<li><span class="${outcome}" title="${name}">${String(seed)}</span></li>`;
+    if (report === null) return `<li><span class="${outcome}" title="${name}">${String(seed)}</span></li>`;
     const target = [path, directory, report].filter((part) => part !== '').join('/');
     const href = target.split('/').map(encodeURIComponent).join('/');
     return `<li><a ${label} href="${text(href)}">${String(seed)}</a></li>`;
@@ -173,11 +147,7 @@ function renderRunLinks({ runs }: ComparedRuns, { path }: ComparedLocation): str
 
 const VALUE_COLUMNS = ['before', 'after', 'change', '95 % confidence interval'];
 
-function renderMeasureTable(
-  measures: readonly ComparedMeasure[],
-  label: string,
-  tolerance: number,
-): string {
+function renderMeasureTable(measures: readonly ComparedMeasure[], label: string, tolerance: number): string {
   const rows = measures.map((measure) => {
     const { name, before, after, unit } = measure;
     const direction = classifyMeasureChange(measure, tolerance);

@@ -10,9 +10,7 @@ const MAX_DOTS = 120;
  * Returns '' for non-numeric values.
  */
 export function renderDotPlot({ before, after }: ComparedMeasure): string {
-  const samples = [before, after].map((values) =>
-    values.filter((value) => typeof value === 'number'),
-  );
+  const samples = [before, after].map((values) => values.filter((value) => typeof value === 'number'));
   const all = samples.flat();
   if (all.length === 0 || all.length < before.length + after.length) return '';
   const [low, high] = [min(all), max(all)];
@@ -22,15 +20,11 @@ export function renderDotPlot({ before, after }: ComparedMeasure): string {
   };
   const rows = samples.map((values, i) => {
     const y = i === 0 ? HEIGHT / 4 : (3 * HEIGHT) / 4;
-    const dots = downsample(values).map(
-      (value) => `<circle cx="${x(value)}" cy="${String(y)}" r="3.5"/>`,
-    );
+    const dots = downsample(values).map((value) => `<circle cx="${x(value)}" cy="${String(y)}" r="3.5"/>`);
     const meanX = values.length === 0 ? undefined : x(mean(values));
     const [top, bottom] = [String(y - 8), String(y + 8)];
     const meanLine =
-      meanX === undefined
-        ? ''
-        : `<line class="mean" x1="${meanX}" x2="${meanX}" y1="${top}" y2="${bottom}"/>`;
+      meanX === undefined ? '' : `<line class="mean" x1="${meanX}" x2="${meanX}" y1="${top}" y2="${bottom}"/>`;
     const axis = `<line x1="0" x2="${String(WIDTH)}" y1="${String(y)}" y2="${String(y)}"/>`;
     return `<g class="${i === 0 ? 'before' : 'after'}">${axis}${dots.join('')}${meanLine}</g>`;
   });

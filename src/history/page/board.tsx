@@ -139,9 +139,7 @@ function BatchTile({ cell, row, isTabStop }: BatchTileProps) {
   const batchStart = dashboard.value.batches[batch] ?? '';
   const { scenario, variant } = { ...currentFilter.value, scenario: row.scenario };
   const runListHref = formatFilterHash({ scenario, variant: variant === '' ? (row.variant[0] ?? '') : variant, batchStart }); // prettier-ignore
-  const counts = [...groupBy(runs, getRunState)].map(
-    ([state, { length }]) => [state, length] as const,
-  );
+  const counts = [...groupBy(runs, getRunState)].map(([state, { length }]) => [state, length] as const);
   const stateCounts = notRun.length > 0 ? [...counts, ['not-run', notRun.length] as const] : counts;
   const labels = stateCounts.map(([state, n]) => {
     const stateLabel = STATE_LABELS[state].toLowerCase();
@@ -183,8 +181,5 @@ function moveFocus(event: KeyboardEvent & { readonly currentTarget: HTMLElement 
   const cells = [...(next?.querySelectorAll<HTMLElement>('a.cell') ?? [])];
   const batch = Number(cell.dataset['batch']);
   if (columnDelta !== 0) cells[cells.indexOf(cell) + columnDelta]?.focus();
-  else
-    (
-      cells.find((candidate) => Number(candidate.dataset['batch']) >= batch) ?? cells.at(-1)
-    )?.focus();
+  else (cells.find((candidate) => Number(candidate.dataset['batch']) >= batch) ?? cells.at(-1))?.focus();
 }

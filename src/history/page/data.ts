@@ -22,12 +22,10 @@ function parseEmbeddedData(): DashboardData {
 }
 
 export const dashboard: ReadonlySignal<DashboardData> = embeddedData;
-export const dashboardRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() =>
-  unpackRuns(embeddedData.value),
-);
+export const dashboardRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() => unpackRuns(embeddedData.value));
 /** The grid cells of each row (scenario variant), oldest batch first. */
-export const cellsByRow: ReadonlySignal<ReadonlyMap<number, readonly DashboardCell[]>> = computed(
-  () => buildDashboardGrid(dashboardRuns.value, embeddedData.value),
+export const cellsByRow: ReadonlySignal<ReadonlyMap<number, readonly DashboardCell[]>> = computed(() =>
+  buildDashboardGrid(dashboardRuns.value, embeddedData.value),
 );
 /** Maps each row to its latest results. */
 export const latestCellByRow: ReadonlySignal<ReadonlyMap<number, DashboardCell>> = computed(() =>
@@ -39,6 +37,6 @@ export const presentStates: ReadonlySignal<readonly DashboardCellState[]> = comp
   if (embeddedData.value.notRun.length > 0) states.add('not-run');
   return CELL_STATES_BY_SEVERITY.filter((state) => states.has(state));
 });
-export const runsByRow: ReadonlySignal<ReadonlyMap<number, readonly DashboardRun[]>> = computed(
-  () => groupBy(dashboardRuns.value, ({ row }) => row),
+export const runsByRow: ReadonlySignal<ReadonlyMap<number, readonly DashboardRun[]>> = computed(() =>
+  groupBy(dashboardRuns.value, ({ row }) => row),
 );

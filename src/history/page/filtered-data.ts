@@ -8,8 +8,7 @@ import { cellsByRow, dashboard, latestCellByRow, dashboardRuns } from './data.ts
 export const visibleBatches: ReadonlySignal<readonly number[]> = computed(() => {
   const { batchStart, last } = currentFilter.value;
   const all = dashboard.value.batches.map((_, index) => index);
-  if (batchStart !== '')
-    return all.filter((index) => dashboard.value.batches[index] === batchStart);
+  if (batchStart !== '') return all.filter((index) => dashboard.value.batches[index] === batchStart);
   return last === 0 ? all : all.slice(-last);
 });
 
@@ -26,8 +25,7 @@ export const visibleRows: ReadonlySignal<readonly VisibleRow[]> = computed(() =>
     if (!rowMatchesFilter(row, currentFilter.value)) return [];
     const rowCells = cellsByRow.value.get(index) ?? [];
     const cells = rowCells.filter(({ batch }) => batch >= firstBatch && batch <= last);
-    const current =
-      currentFilter.value.batchStart === '' ? latestCellByRow.value.get(index) : undefined;
+    const current = currentFilter.value.batchStart === '' ? latestCellByRow.value.get(index) : undefined;
     const newest = current ?? cells.at(-1);
     if (cells.length === 0 || newest === undefined || !cellMatchesFilter(newest, row)) return [];
     return [{ ...row, index, cells, newest }];
@@ -46,21 +44,12 @@ function rowMatchesFilter({ scenario, variant }: DashboardRow, filter: Dashboard
   return filter.variant === '' || variant.includes(filter.variant);
 }
 
-function cellMatchesFilter(
-  { state, runs: cellRuns, notRun }: DashboardCell,
-  row: DashboardRow,
-): boolean {
+function cellMatchesFilter({ state, runs: cellRuns, notRun }: DashboardCell, row: DashboardRow): boolean {
   const { states, text } = currentFilter.value;
-  if (
-    states.length > 0 &&
-    !states.includes(state) &&
-    !cellRuns.some((run) => states.includes(getRunState(run)))
-  )
+  if (states.length > 0 && !states.includes(state) && !cellRuns.some((run) => states.includes(getRunState(run))))
     return false;
   return (
-    text === '' ||
-    matchesSearch([row.about, ...notRun], row) ||
-    cellRuns.some((run) => runMatchesSearch(run, row))
+    text === '' || matchesSearch([row.about, ...notRun], row) || cellRuns.some((run) => runMatchesSearch(run, row))
   );
 }
 
@@ -72,10 +61,7 @@ function matchesSearch(texts: readonly string[], { scenario, variant }: Dashboar
     .every((word) => all.includes(word));
 }
 
-function runMatchesSearch(
-  { seed, answer, judgement, failedChecks }: DashboardRun,
-  row: DashboardRow,
-): boolean {
+function runMatchesSearch({ seed, answer, judgement, failedChecks }: DashboardRun, row: DashboardRow): boolean {
   return matchesSearch([`seed ${String(seed)}`, answer, judgement, failedChecks], row);
 }
 
@@ -93,9 +79,6 @@ export const visibleRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() 
   });
   return matching.sort(
     (a, b) =>
-      b.batch - a.batch ||
-      compareBySeverity(getRunState(a), getRunState(b)) ||
-      a.row - b.row ||
-      a.seed - b.seed,
+      b.batch - a.batch || compareBySeverity(getRunState(a), getRunState(b)) || a.row - b.row || a.seed - b.seed,
   );
 });

@@ -67,9 +67,7 @@ export function FilterBar() {
           ...BATCH_COUNT_OPTIONS.filter((last) => last < batches.length).map(
             (last) => [String(last), `Last ${String(last)} batches`] as const,
           ),
-          ...(selectedBatch < 0
-            ? []
-            : [[filter.batchStart, `Batch of ${formatBatchName(selectedBatch)}`] as const]),
+          ...(selectedBatch < 0 ? [] : [[filter.batchStart, `Batch of ${formatBatchName(selectedBatch)}`] as const]),
         ]}
         onSelect={(last) => {
           applyFilter({ last: Number(last), batchStart: '' });

@@ -29,9 +29,7 @@ export function formatBatchDay(batch: number): string {
 export function formatBatchName(batch: number): string {
   const { batches } = dashboard.value;
   const day = formatBatchDay(batch);
-  const isSameDayAsNeighbor = [batch - 1, batch + 1].some(
-    (other) => other in batches && formatBatchDay(other) === day,
-  );
+  const isSameDayAsNeighbor = [batch - 1, batch + 1].some((other) => other in batches && formatBatchDay(other) === day);
   return isSameDayAsNeighbor ? formatDate(SHORT_DATE_TIME_FORMAT, batches[batch]) : day;
 }
 

@@ -9,12 +9,7 @@ import { DashboardLegend } from './legend.tsx';
 import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
 import { getRowHref } from './summary.tsx';
 import { SeedSpread, TrendChart } from './trend-chart.tsx';
-import {
-  detectedChanges,
-  getTrendKey,
-  buildRowTrends,
-  type MeasureTrend,
-} from './visible-trends.ts';
+import { detectedChanges, getTrendKey, buildRowTrends, type MeasureTrend } from './visible-trends.ts';
 import { formatBatchName } from './labels.ts';
 import { formatScenarioName } from '../comparison.ts';
 
@@ -99,8 +94,7 @@ export function TrendsSection() {
             rowLimit.value += ROWS_PER_PAGE;
           }}
         >
-          Show more (
-          {formatCount(rowsWithMeasures.length - rowLimit.value, 'parameter combination')} hidden)
+          Show more ({formatCount(rowsWithMeasures.length - rowLimit.value, 'parameter combination')} hidden)
         </button>
       )}
     </section>
@@ -118,14 +112,9 @@ function RecentChanges() {
     .map(({ trend, changes }) => {
       return { trend, batch: trend.points[changes.at(-1)?.index ?? -1]?.batch ?? -1 };
     })
-    .filter(
-      ({ trend, batch }) =>
-        batch >= 0 && batch > recentAfterBatch && visibleRowIndexes.has(trend.row.index),
-    )
+    .filter(({ trend, batch }) => batch >= 0 && batch > recentAfterBatch && visibleRowIndexes.has(trend.row.index))
     .sort((a, b) => b.batch - a.batch);
-  const changeByMeasure = new Map(
-    recent.map((item) => [`${String(item.trend.row.index)} ${item.trend.name}`, item]),
-  );
+  const changeByMeasure = new Map(recent.map((item) => [`${String(item.trend.row.index)} ${item.trend.name}`, item]));
   if (changeByMeasure.size === 0) return null;
   return (
     <section aria-labelledby="moved">
@@ -138,8 +127,8 @@ function RecentChanges() {
       </ul>
       {changeByMeasure.size > MAX_RECENT_CHANGES && (
         <p class="hint">
-          {formatCount(changeByMeasure.size - MAX_RECENT_CHANGES, 'more measure')} changed. Choose a
-          scenario to see all of its measures.
+          {formatCount(changeByMeasure.size - MAX_RECENT_CHANGES, 'more measure')} changed. Choose a scenario to see all
+          of its measures.
         </p>
       )}
     </section>
@@ -168,17 +157,10 @@ function RowMeasures({ row, isNamed }: { readonly row: VisibleRow; readonly isNa
       {constant.length > 0 && (
         <p class="hint">
           Same value in every run:{' '}
-          {formatList(
-            constant.map(
-              ({ name, unit, points }) => `${name} = ${formatValue(points[0]?.median, unit)}`,
-            ),
-          )}
-          .
+          {formatList(constant.map(({ name, unit, points }) => `${name} = ${formatValue(points[0]?.median, unit)}`))}.
         </p>
       )}
-      {unknown.length > 0 && (
-        <p class="hint">No numeric value: {formatList(unknown.map(({ name }) => name))}.</p>
-      )}
+      {unknown.length > 0 && <p class="hint">No numeric value: {formatList(unknown.map(({ name }) => name))}.</p>}
     </>
   );
 }
@@ -222,9 +204,7 @@ function TrendCard({ trend, showScenarioName = false }: TrendCardProps) {
             {formatValue(newest.min, unit)} to {formatValue(newest.max, unit)}
           </span>
         )}
-        {previous !== undefined && (
-          <span class="dim previous">previous {formatValue(previous.median, unit)}</span>
-        )}
+        {previous !== undefined && <span class="dim previous">previous {formatValue(previous.median, unit)}</span>}
       </p>
       <TrendChart trend={trend} changes={changes} />
       <SeedSpread point={newest} points={points} />
@@ -235,8 +215,7 @@ function TrendCard({ trend, showScenarioName = false }: TrendCardProps) {
             .reverse()
             .map(({ change, mark }) => (
               <li key={mark}>
-                <span class="mark-number">{mark}</span>{' '}
-                {formatBatchName(points[change.index]?.batch ?? -1)}:{' '}
+                <span class="mark-number">{mark}</span> {formatBatchName(points[change.index]?.batch ?? -1)}:{' '}
                 {formatValue(change.from, unit)} → {formatValue(change.to, unit)}.{' '}
                 {describeChangedInputs(change.inputs)}
               </li>
@@ -253,7 +232,5 @@ function describeChangedInputs({ changes, unknown }: TrendChange['inputs']): str
     changes.length === 0
       ? 'No recorded input changed at that time.'
       : `Changed at the same time: ${formatList(changes.map(formatInputChange))}.`;
-  return unknown.length === 0
-    ? changed
-    : `${changed} Not recorded: ${formatList(unknown.map(getInputLabel))}.`;
+  return unknown.length === 0 ? changed : `${changed} Not recorded: ${formatList(unknown.map(getInputLabel))}.`;
 }

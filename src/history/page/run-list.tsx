@@ -64,9 +64,7 @@ export function RunList() {
         </button>
       )}
       {dashboard.value.leftOut > 0 && (
-        <p class="hint">
-          This page leaves out {formatCount(dashboard.value.leftOut, 'older run')}.
-        </p>
+        <p class="hint">This page leaves out {formatCount(dashboard.value.leftOut, 'older run')}.</p>
       )}
     </section>
   );
@@ -92,9 +90,7 @@ function RunGroupRow({ group }: RunGroupProps) {
         <GroupSummary group={group} />
         {first.differsFrom >= 0 && <UnrepeatableNote index={first.differsFrom} />}
       </td>
-      <td class="num">
-        {formatShortDateTime(Math.min(...group.map(({ startedMs }) => startedMs)))}
-      </td>
+      <td class="num">{formatShortDateTime(Math.min(...group.map(({ startedMs }) => startedMs)))}</td>
       <td class="num lab-time">{first.outcome === 'unfinished' ? '' : formatLabTime(group)}</td>
     </tr>
   );
@@ -149,12 +145,10 @@ function SeedLink({ run, name }: { readonly run: DashboardRun; readonly name: st
  */
 function GroupSummary({ group }: RunGroupProps) {
   const isOpen = useSignal(false);
-  const [first = '', ...others] = [...groupBy(group, describeDashboardRun)].map(
-    ([text, matching]) => {
-      if (matching.length === group.length) return text;
-      return `${matching.length === 1 ? 'Seed' : 'Seeds'} ${matching.map(({ seed }) => seed).join(', ')}: ${text}`;
-    },
-  );
+  const [first = '', ...others] = [...groupBy(group, describeDashboardRun)].map(([text, matching]) => {
+    if (matching.length === group.length) return text;
+    return `${matching.length === 1 ? 'Seed' : 'Seeds'} ${matching.map(({ seed }) => seed).join(', ')}: ${text}`;
+  });
   return (
     <>
       {first}
@@ -178,9 +172,8 @@ function UnrepeatableNote({ index }: { readonly index: number }) {
   const batchName = formatBatchName(original.batch);
   return (
     <span class="differs">
-      This run differs from the run of{' '}
-      {original.href === null ? batchName : <a href={original.href}>{batchName}</a>}, which had the
-      same seed and build. This is a bug in chaos.
+      This run differs from the run of {original.href === null ? batchName : <a href={original.href}>{batchName}</a>},
+      which had the same seed and build. This is a bug in chaos.
     </span>
   );
 }
@@ -197,10 +190,7 @@ function RunTableLink() {
   );
   const tablePath = dashboard.value.tables.find((table) => {
     const path = encodePathAsUrl(table).split('/');
-    return (
-      directories.has(path.slice(0, -1).join('/')) &&
-      path.at(-1) === encodePathAsUrl(`table-${scenario}.html`)
-    );
+    return directories.has(path.slice(0, -1).join('/')) && path.at(-1) === encodePathAsUrl(`table-${scenario}.html`);
   });
   if (tablePath === undefined) return null;
   return (

@@ -1,11 +1,5 @@
 import { formatCount, formatList, toSentence } from '../../check/format.ts';
-import {
-  getRowStatus,
-  getRunState,
-  type DashboardCell,
-  type RowStatus,
-  type RowStatusKind,
-} from '../board.ts';
+import { getRowStatus, getRunState, type DashboardCell, type RowStatus, type RowStatusKind } from '../board.ts';
 import { buildDashboardHeadline } from '../headline.ts';
 import type { DashboardRun, DashboardRow } from '../packed-history.ts';
 import { currentFilter, formatFilterHash, NO_PARAMETERS } from './filter-state.ts';
@@ -41,9 +35,7 @@ function BatchSummary() {
         <div class="hero-in">
           <DashboardBreadcrumb />
           <h1>No runs</h1>
-          {currentFilter.value.batchStart !== '' && (
-            <p class="when">The batch in the URL does not exist.</p>
-          )}
+          {currentFilter.value.batchStart !== '' && <p class="when">The batch in the URL does not exist.</p>}
         </div>
       </header>
     );
@@ -78,9 +70,7 @@ function BatchSummary() {
             key={kind}
             title={title}
             // Unrepeatable runs have a separate section.
-            statuses={statuses.filter(
-              (status) => status.kind === kind && status.cell.state !== 'not-repeatable',
-            )}
+            statuses={statuses.filter((status) => status.kind === kind && status.cell.state !== 'not-repeatable')}
           />
         ))}
         <UnrepeatableRuns runs={runs} />
@@ -110,22 +100,14 @@ function getLatestStatuses(newestBatch: number): readonly RowStatus[] {
     const status = getRowStatus([...earlier, cell], cell.batch);
     if (status === undefined) return [];
     // A row is listed as fixed only if it was fixed in the newest batch.
-    return status.kind === 'fixed' && cell.batch < newestBatch
-      ? { ...status, kind: 'good' }
-      : status;
+    return status.kind === 'fixed' && cell.batch < newestBatch ? { ...status, kind: 'good' } : status;
   });
 }
 
 /** The maximum length of a status list. The scenario grid below shows all rows. */
 const MAX_STATUS_ITEMS = 8;
 
-function StatusList({
-  title,
-  statuses,
-}: {
-  readonly title: string;
-  readonly statuses: readonly RowStatus[];
-}) {
+function StatusList({ title, statuses }: { readonly title: string; readonly statuses: readonly RowStatus[] }) {
   if (statuses.length === 0) return null;
   const omittedCount = statuses.length - MAX_STATUS_ITEMS;
   return (
@@ -216,10 +198,10 @@ function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) 
     <section class="unrepeatable-runs" aria-label="Not repeatable">
       <h2>Not repeatable</h2>
       <p>
-        {formatCount(unrepeatable.length, 'run')} of {formatList(names)} differed from an earlier
-        run with the same seed, scenario and build (<RunLinks runs={unrepeatable} />
-        ). This is a bug in chaos, not a problem in your scenario or network. Run{' '}
-        <code>chaos replay</code> to find the first difference.
+        {formatCount(unrepeatable.length, 'run')} of {formatList(names)} differed from an earlier run with the same
+        seed, scenario and build (<RunLinks runs={unrepeatable} />
+        ). This is a bug in chaos, not a problem in your scenario or network. Run <code>chaos replay</code> to find the
+        first difference.
       </p>
     </section>
   );
@@ -235,9 +217,7 @@ function ScenarioSummary({ name }: { readonly name: string }) {
         <DashboardBreadcrumb />
         <div class="title">
           <h1>{name}</h1>
-          {newest !== undefined && (
-            <span class={`pill ${newest.state}`}>{STATE_LABELS[newest.state]}</span>
-          )}
+          {newest !== undefined && <span class={`pill ${newest.state}`}>{STATE_LABELS[newest.state]}</span>}
         </div>
         {about !== '' && <p class="about">{about}</p>}
         {newest === undefined ? (

@@ -16,10 +16,7 @@ interface TrendAxis {
 }
 
 function createAxis(points: readonly TrendPoint[]): TrendAxis {
-  const ticks = computeAxisTicks(
-    Math.min(...points.map(({ min }) => min)),
-    Math.max(...points.map(({ max }) => max)),
-  );
+  const ticks = computeAxisTicks(Math.min(...points.map(({ min }) => min)), Math.max(...points.map(({ max }) => max)));
   const [low = 0, high = 0] = [ticks[0], ticks.at(-1)];
   const fraction = (value: number): number => (high === low ? 0.5 : (value - low) / (high - low));
   return { ticks, y: (value) => HEIGHT - PADDING - fraction(value) * (HEIGHT - 2 * PADDING) };
@@ -36,12 +33,10 @@ export function TrendChart({ trend, changes }: TrendChartProps) {
   if (points.length < 2) return <p class="no-trend dim">A trend needs at least two batches.</p>;
   const { ticks, y } = createAxis(points);
   const x = (i: number): number => PADDING + (i / (points.length - 1)) * (WIDTH - 2 * PADDING);
-  const formatPoint = (i: number, value: number): string =>
-    `${x(i).toFixed(1)},${y(value).toFixed(1)}`;
+  const formatPoint = (i: number, value: number): string => `${x(i).toFixed(1)},${y(value).toFixed(1)}`;
   const upper = points.map(({ max }, i) => formatPoint(i, max));
   const lower = points.map(({ min }, i) => formatPoint(i, min)).reverse();
-  const formatValue = (value: number | undefined): string =>
-    formatMeasure({ value: value ?? null, unit });
+  const formatValue = (value: number | undefined): string => formatMeasure({ value: value ?? null, unit });
   const describePoint = (point: TrendPoint | undefined): string =>
     `${formatValue(point?.median)} on ${formatBatchName(point?.batch ?? -1)}`;
   const [first, last] = [points[0], points.at(-1)];
@@ -67,19 +62,9 @@ export function TrendChart({ trend, changes }: TrendChartProps) {
           ))}
           <polygon class="band" points={[...upper, ...lower].join(' ')} />
           {changes.map(({ index }) => (
-            <line
-              key={index}
-              class="change"
-              x1={x(index - 0.5)}
-              x2={x(index - 0.5)}
-              y1={0}
-              y2={HEIGHT}
-            />
+            <line key={index} class="change" x1={x(index - 0.5)} x2={x(index - 0.5)} y1={0} y2={HEIGHT} />
           ))}
-          <polyline
-            class="median"
-            points={points.map(({ median }, i) => formatPoint(i, median)).join(' ')}
-          />
+          <polyline class="median" points={points.map(({ median }, i) => formatPoint(i, median)).join(' ')} />
           {points.length <= MAX_DOTS &&
             points.map((point, i) => (
               // A line of length 0 with round caps stays a circle when the chart is stretched.
@@ -90,11 +75,7 @@ export function TrendChart({ trend, changes }: TrendChartProps) {
         </svg>
         <div class="marks" aria-hidden="true">
           {changes.map(({ index }, i) => (
-            <span
-              key={index}
-              class="mark-number"
-              style={{ left: `${((x(index - 0.5) / WIDTH) * 100).toFixed(2)}%` }}
-            >
+            <span key={index} class="mark-number" style={{ left: `${((x(index - 0.5) / WIDTH) * 100).toFixed(2)}%` }}>
               {i + 1}
             </span>
           ))}

@@ -30,8 +30,7 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
   const nodes = new Map<string, ContainerNode>();
   for (const { name, container } of attached.nodes) {
     const topologyNode = topology.nodes.find((each) => each.name === name);
-    if (topologyNode === undefined)
-      throw new ChaosError('bug', `attached to unknown node '${name}'`);
+    if (topologyNode === undefined) throw new ChaosError('bug', `attached to unknown node '${name}'`);
     const node = await ContainerNode.open(topologyNode, container, { docker, address, events });
     node.services = findRunningServices(node);
     nodes.set(name, node);
@@ -42,8 +41,7 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
     topology,
     node(name: string): StartedNode {
       const node = nodes.get(name);
-      if (node === undefined)
-        throw new ChaosError('lab-failed', `node '${name}' is not a container in the lab`);
+      if (node === undefined) throw new ChaosError('lab-failed', `node '${name}' is not a container in the lab`);
       return node;
     },
     stop(): Promise<void> {
@@ -111,24 +109,15 @@ async function connectAttachedNodes(
       onStart: () => undefined,
     });
   }
-  const blockedEndpoints = new Set(
-    limits.flatMap(({ end, bars }) => (bars === 'all' ? [end] : [])),
-  );
+  const blockedEndpoints = new Set(limits.flatMap(({ end, bars }) => (bars === 'all' ? [end] : [])));
   const links = topology.links
-    .filter(
-      ({ a, b }) =>
-        !blockedEndpoints.has(endpointName(a)) && !blockedEndpoints.has(endpointName(b)),
-    )
+    .filter(({ a, b }) => !blockedEndpoints.has(endpointName(a)) && !blockedEndpoints.has(endpointName(b)))
     .map((link) => ({ ...link, rateBitPerSec: UNLIMITED_BIT_PER_SEC }));
   for (const node of nodes.values()) {
-    const nodeEndpoints = links
-      .flatMap(({ a, b }) => [a, b])
-      .filter((end) => end.node === node.name);
+    const nodeEndpoints = links.flatMap(({ a, b }) => [a, b]).filter((end) => end.node === node.name);
     const interfaces = nodeEndpoints.map((end) => end.interface);
     await journalQdiscRemoval(node, interfaces, context);
   }
   const netnsFds = new Map([...nodes.values()].map((node) => [node.name, node.netnsFd]));
-  await context.linkNamespace.addWires(
-    toWireSpecs({ ...topology, links }, { netnsFds, isDirect: true }),
-  );
+  await context.linkNamespace.addWires(toWireSpecs({ ...topology, links }, { netnsFds, isDirect: true }));
 }

@@ -51,28 +51,16 @@ export function selectLabContainers(
     }))
     .sort((a, b) => (a.node < b.node ? -1 : 1));
   if (found.length === 0) {
-    if (
-      backgroundLabFile !== undefined ||
-      all.some((container) => isStartedByChaos(container, lab))
-    )
+    if (backgroundLabFile !== undefined || all.some((container) => isStartedByChaos(container, lab)))
       throw labStartedByChaosError(lab, backgroundLabFile);
-    throw labNotFoundError(
-      lab,
-      [...new Set(externalContainers.map(({ Labels }) => Labels[LABEL.lab] ?? ''))].sort(),
-    );
+    throw labNotFoundError(lab, [...new Set(externalContainers.map(({ Labels }) => Labels[LABEL.lab] ?? ''))].sort());
   }
   const stoppedContainers = found.filter(({ state }) => state !== 'running');
   if (stoppedContainers.length === 0) return found;
   const list = stoppedContainers.map(({ name, state }) => `${name} (${state})`).join(', ');
-  throw new ChaosError(
-    'cannot-run-here',
-    `some containers of lab '${lab}' are not running: ${list}`,
-    {
-      hint: stoppedContainers
-        .map(({ name, state }) => formatRestartHint(name, state))
-        .join('\n  or: '),
-    },
-  );
+  throw new ChaosError('cannot-run-here', `some containers of lab '${lab}' are not running: ${list}`, {
+    hint: stoppedContainers.map(({ name, state }) => formatRestartHint(name, state)).join('\n  or: '),
+  });
 }
 
 /** Checks whether a run or `chaos lab up` started the container. Such a lab is deployed as 'chaos-<lab>-<run>'. */
@@ -94,14 +82,11 @@ export function labStartedByChaosError(lab: string, file = 'LAB.clab.yml'): Chao
 
 /** Suggests a redeployment instead of a restart, because a restarted containerlab container loses its links. */
 function formatRestartHint(container: string, state: string): string {
-  return state === 'paused'
-    ? `docker unpause ${container}`
-    : 'containerlab deploy --reconfigure --topo LAB.clab.yml';
+  return state === 'paused' ? `docker unpause ${container}` : 'containerlab deploy --reconfigure --topo LAB.clab.yml';
 }
 
 function labNotFoundError(lab: string, labs: readonly string[]): ChaosError {
-  const others =
-    labs.length === 0 ? 'no containerlab lab is running' : `running labs: ${labs.join(', ')}`;
+  const others = labs.length === 0 ? 'no containerlab lab is running' : `running labs: ${labs.join(', ')}`;
   return new ChaosError('cannot-run-here', `lab '${lab}' was not found; ${others}`, {
     hint:
       labs.length === 0

@@ -6,12 +6,7 @@ import { TC_ROOT, decodeQdisc, dumpQdiscs, type QdiscState } from '../../linux/r
 import { decodeVeth, dumpLinks, type VethInfo } from '../../linux/rtnetlink/link.ts';
 import { lookUpNsid } from '../../linux/rtnetlink/nsid.ts';
 import { NODE_RULES } from '../../wire/rules/rule-location.ts';
-import {
-  endpointName,
-  type EndpointFaultRestriction,
-  type Topology,
-  type TopologyLink,
-} from '../topology.ts';
+import { endpointName, type EndpointFaultRestriction, type Topology, type TopologyLink } from '../topology.ts';
 
 /** The PID of each container's init process, by node name. Other nodes, such as host bridges, are not included. */
 export type NodePids = ReadonlyMap<string, number>;
@@ -27,10 +22,7 @@ interface NetworkSnapshot {
  * Checks that each link is a veth pair between its two nodes. Returns the link endpoints on which some or all faults
  * cannot be injected. This function only reads, but it needs CAP_SYS_ADMIN for the namespaces of the containers.
  */
-export function inspectLinks(
-  { links }: Topology,
-  pids: NodePids,
-): readonly EndpointFaultRestriction[] {
+export function inspectLinks({ links }: Topology, pids: NodePids): readonly EndpointFaultRestriction[] {
   const nodes = new Map([...pids].map(([name, pid]) => [name, new ContainerNetwork(pid)]));
   try {
     return links.flatMap((link) => findEndpointRestrictions(link, nodes));
@@ -84,9 +76,7 @@ function findVethPairProblem(
     endB?.peerIndex === endA?.index &&
     nodeA.isConnectedTo(a.interface, nodeB) &&
     nodeB.isConnectedTo(b.interface, nodeA);
-  return isPair
-    ? undefined
-    : `${endpointName(a)} and ${endpointName(b)} are not connected to each other`;
+  return isPair ? undefined : `${endpointName(a)} and ${endpointName(b)} are not connected to each other`;
 }
 
 /** The network namespace of a container. */
@@ -102,10 +92,7 @@ class ContainerNetwork {
     this.snapshot = {
       links: this.#socket.dump(dumpLinks(), decodeVeth),
       qdiscs: this.#socket.dump(dumpQdiscs(), decodeQdisc),
-      hasAttachedRun: nft
-        .run('list tables')
-        .split('\n')
-        .includes(`table netdev ${NODE_RULES.table}`),
+      hasAttachedRun: nft.run('list tables').split('\n').includes(`table netdev ${NODE_RULES.table}`),
     };
     nft.close();
   }
@@ -124,8 +111,7 @@ class ContainerNetwork {
   findRootQdisc(name: string): QdiscState | undefined {
     const index = this.findInterface(name)?.index;
     return this.snapshot.qdiscs.find(
-      ({ location }) =>
-        location.ifindex === index && location.parent === TC_ROOT && location.handle !== 0,
+      ({ location }) => location.ifindex === index && location.parent === TC_ROOT && location.handle !== 0,
     );
   }
 

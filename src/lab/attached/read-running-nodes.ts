@@ -6,12 +6,7 @@ import type { LabContainer } from './find-lab-containers.ts';
 import { inspectLinks } from './inspect-links.ts';
 
 /** The node kinds for which containerlab creates no container. */
-const KINDS_WITHOUT_CONTAINER: readonly string[] = [
-  'bridge',
-  'ovs-bridge',
-  'host',
-  'ext-container',
-];
+const KINDS_WITHOUT_CONTAINER: readonly string[] = ['bridge', 'ovs-bridge', 'host', 'ext-container'];
 
 /** A lab that containerlab has deployed, with the Docker connection to reach it. */
 export interface RunningLab {

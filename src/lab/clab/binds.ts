@@ -14,15 +14,7 @@ export interface BindContext {
 }
 
 /** Host system directories. A namespace node already has them, and a run must not copy them. */
-const HOST_SYSTEM_PATHS = [
-  '/dev',
-  '/proc',
-  '/sys',
-  '/lib/modules',
-  '/usr/lib/modules',
-  '/run',
-  '/var/run',
-];
+const HOST_SYSTEM_PATHS = ['/dev', '/proc', '/sys', '/lib/modules', '/usr/lib/modules', '/run', '/var/run'];
 
 /**
  * Returns a node's bind mounts, sorted by target path. If two entries have the same target, the more specific
@@ -42,9 +34,7 @@ export function readNodeBinds(
   }
   const validBinds: TopologyBind[] = [];
   for (const [, { bind, from: entry }] of [...binds].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const systemPath = HOST_SYSTEM_PATHS.find(
-      (path) => bind.source === path || bind.source.startsWith(`${path}/`),
-    );
+    const systemPath = HOST_SYSTEM_PATHS.find((path) => bind.source === path || bind.source.startsWith(`${path}/`));
     if (systemPath !== undefined) {
       reportIgnored(
         entry,
@@ -77,11 +67,7 @@ function isGenerated(source: string, { expand }: BindContext): boolean {
   return GENERATED_FILES.some((name) => resolve(expand('__clabDir__'), name) === source);
 }
 
-function readBind(
-  file: LabFile,
-  entry: LocatedString,
-  context: BindContext,
-): TopologyBind | undefined {
+function readBind(file: LabFile, entry: LocatedString, context: BindContext): TopologyBind | undefined {
   const [rawSource = '', target, options, ...rest] = entry.text.split(':');
   const source = context.expand(rawSource);
   const reject = (message: string): undefined => {

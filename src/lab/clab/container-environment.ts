@@ -7,9 +7,7 @@ const NO_PROXY_HOSTS = ['localhost', '127.0.0.1', '::1', '*.local'];
  * environment has `env`, the labels as CLAB_LABEL_<KEY>, the number of interfaces to wait for, and all nodes in
  * NO_PROXY. Values that differ between machines (paths, owners, commits) are omitted.
  */
-export function createEnvironmentBuilder(
-  topology: Topology,
-): (node: TopologyNode) => Readonly<Record<string, string>> {
+export function createEnvironmentBuilder(topology: Topology): (node: TopologyNode) => Readonly<Record<string, string>> {
   const names = topology.nodes.map(({ name }) => name).sort();
   const allNodeNames = names.join(',');
   const interfaceCounts = new Map<string, number>();
@@ -21,10 +19,7 @@ export function createEnvironmentBuilder(
     const noProxyHosts =
       configuredNoProxy === undefined
         ? NO_PROXY_HOSTS
-        : [
-            configuredNoProxy,
-            ...NO_PROXY_HOSTS.filter((host) => !configuredNoProxy.includes(host)),
-          ];
+        : [configuredNoProxy, ...NO_PROXY_HOSTS.filter((host) => !configuredNoProxy.includes(host))];
     const noProxy = [...noProxyHosts, allNodeNames].join(',');
     const allLabels = {
       ...labels,
@@ -33,10 +28,7 @@ export function createEnvironmentBuilder(
       'clab-node-longname': `clab-${topology.name}-${name}`,
       'clab-node-kind': kind,
     };
-    const labelVariables = Object.entries(allLabels).map(([key, value]) => [
-      `CLAB_LABEL_${toEnvKey(key)}`,
-      value,
-    ]);
+    const labelVariables = Object.entries(allLabels).map(([key, value]) => [`CLAB_LABEL_${toEnvKey(key)}`, value]);
     return {
       ...env,
       ...(Object.fromEntries(labelVariables) as Record<string, string>),

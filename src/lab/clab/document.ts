@@ -48,9 +48,7 @@ function toDocumentValue(node: YamlNode, shape: ValueShape): DocumentValue {
       const fields = getShapeFields(shape, type?.type === 'scalar' ? type.text : undefined);
       if (fields !== undefined) return toStructValue(node, fields);
       const element = getElementShape(shape);
-      return Object.fromEntries(
-        [...node.entries].map(([key, entry]) => [key, toDocumentValue(entry.node, element)]),
-      );
+      return Object.fromEntries([...node.entries].map(([key, entry]) => [key, toDocumentValue(entry.node, element)]));
     }
     default:
       return node satisfies never;
@@ -97,7 +95,5 @@ function toUntypedScalar(node: YamlScalar): DocumentValue {
     const isNumber = node.plain && (parseGoInteger(text) ?? parseGoNumber(text)) !== undefined;
     return isNumber ? new NumberLiteral(text) : text;
   }
-  return (
-    parseGoBoolean(text) ?? (parseGoNumber(text) === undefined ? text : new NumberLiteral(text))
-  );
+  return parseGoBoolean(text) ?? (parseGoNumber(text) === undefined ? text : new NumberLiteral(text));
 }

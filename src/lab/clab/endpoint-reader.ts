@@ -66,13 +66,7 @@ export class EndpointReader {
       if (text === '') this.#file.reportProblem(path, { message: `the endpoint has no ${key}` });
     }
     if (node === '' || name === '') return undefined;
-    return this.#readEndpoint(
-      [...path, 'node'],
-      [...path, 'interface'],
-      node,
-      name,
-      this.#readMac([...path, 'mac']),
-    );
+    return this.#readEndpoint([...path, 'node'], [...path, 'interface'], node, name, this.#readMac([...path, 'mac']));
   }
 
   #readEndpoint(

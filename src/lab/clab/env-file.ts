@@ -41,18 +41,12 @@ export function parseEnvFile(source: string): EnvFile {
     STATEMENT.lastIndex = offset;
     const statement = STATEMENT.exec(text);
     if (statement?.[1] === undefined) {
-      return reject(
-        offset,
-        'this line is not a variable assignment',
-        'NAME=value, or a comment that starts with #',
-      );
+      return reject(offset, 'this line is not a variable assignment', 'NAME=value, or a comment that starts with #');
     }
     offset += statement[0].length;
     const quote = text[offset];
     const isQuoted = quote === '"' || quote === "'";
-    const end = isQuoted
-      ? findClosingQuote(text, offset)
-      : offset + matchAt(TO_END_OF_LINE, text, offset).length;
+    const end = isQuoted ? findClosingQuote(text, offset) : offset + matchAt(TO_END_OF_LINE, text, offset).length;
     if (end === undefined) return reject(offset, `this ${quote ?? ''} is never closed`);
     const value = isQuoted
       ? unquote(text.slice(offset, end), quote, variables)
@@ -92,19 +86,14 @@ function unquote(text: string, quote: string, variables: ReadonlyMap<string, str
   const inner = text.replace(new RegExp(`^${quote}+|${quote}+$`, 'gu'), '');
   if (quote === "'") return inner;
   const lineBreaks: Readonly<Record<string, string>> = { '\\n': '\n', '\\r': '\r' };
-  const escaped = inner
-    .replaceAll(/\\./gu, (pair) => lineBreaks[pair] ?? pair)
-    .replaceAll(/\\([^$])/gu, '$1');
+  const escaped = inner.replaceAll(/\\./gu, (pair) => lineBreaks[pair] ?? pair).replaceAll(/\\([^$])/gu, '$1');
   return expandVariables(escaped, variables);
 }
 
 /** Expands uppercase `$NAME` and `${NAME}`. An unset variable is empty, and a backslash escapes the dollar sign. */
 function expandVariables(text: string, variables: ReadonlyMap<string, string>): string {
-  return text.replaceAll(
-    /(\\)?\$\(?\{?([A-Z0-9_]+)?\}?/gu,
-    (all: string, backslash?: string, name?: string) => {
-      if (backslash !== undefined) return all.slice(1);
-      return name === undefined ? all : (variables.get(name) ?? '');
-    },
-  );
+  return text.replaceAll(/(\\)?\$\(?\{?([A-Z0-9_]+)?\}?/gu, (all: string, backslash?: string, name?: string) => {
+    if (backslash !== undefined) return all.slice(1);
+    return name === undefined ? all : (variables.get(name) ?? '');
+  });
 }

@@ -52,28 +52,18 @@ export function readExec(
       return [];
     }
   };
-  const stageCommands = (
-    phases: typeof STAGES_BEFORE_EXEC | typeof STAGES_AFTER_EXEC,
-  ): readonly LocatedString[] =>
+  const stageCommands = (phases: typeof STAGES_BEFORE_EXEC | typeof STAGES_AFTER_EXEC): readonly LocatedString[] =>
     phases.flatMap(([stage, phase]) => readStageCommands(file, node, stage, phase));
   reportUnsupportedStages(file, node, reportIgnored);
-  return [
-    ...stageCommands(STAGES_BEFORE_EXEC),
-    ...node.getList('exec'),
-    ...stageCommands(STAGES_AFTER_EXEC),
-  ].flatMap(splitLine);
+  return [...stageCommands(STAGES_BEFORE_EXEC), ...node.getList('exec'), ...stageCommands(STAGES_AFTER_EXEC)].flatMap(
+    splitLine,
+  );
 }
 
-function readStageCommands(
-  file: LabFile,
-  node: InheritedNode,
-  stage: string,
-  phase: string,
-): readonly LocatedString[] {
+function readStageCommands(file: LabFile, node: InheritedNode, stage: string, phase: string): readonly LocatedString[] {
   return listStageEntries(file, node, stage, 'exec').flatMap((path) => {
     const text = (key: string): string => file.textAt([...path, key]) ?? '';
-    const isMatch =
-      (text('phase') || 'on-enter') === phase && (text('target') || 'container') === 'container';
+    const isMatch = (text('phase') || 'on-enter') === phase && (text('target') || 'container') === 'container';
     return isMatch ? [{ text: text('command'), path: [...path, 'command'] }] : [];
   });
 }
@@ -99,22 +89,13 @@ function isBeforeLinks(stage: string, phase = 'on-enter'): boolean {
   return stage === 'create' ? phase === 'on-exit' : stage === 'create-links' && phase !== 'on-exit';
 }
 
-function reportUnsupportedStages(
-  file: LabFile,
-  node: InheritedNode,
-  reportIgnored: ReportIgnoredKey,
-): void {
-  const [wait] = ['healthy', 'exit'].flatMap((stage) =>
-    listStageEntries(file, node, stage, 'wait-for'),
-  );
+function reportUnsupportedStages(file: LabFile, node: InheritedNode, reportIgnored: ReportIgnoredKey): void {
+  const [wait] = ['healthy', 'exit'].flatMap((stage) => listStageEntries(file, node, stage, 'wait-for'));
   if (wait !== undefined) {
-    const message =
-      'wait-for is ignored in the healthy and exit stages; move it to create, create-links or configure';
+    const message = 'wait-for is ignored in the healthy and exit stages; move it to create, create-links or configure';
     reportIgnored('stages', { text: '', path: wait }, message);
   }
-  const all = STAGES.flatMap((stage) =>
-    listStageEntries(file, node, stage, 'exec').map((path) => ({ stage, path })),
-  );
+  const all = STAGES.flatMap((stage) => listStageEntries(file, node, stage, 'exec').map((path) => ({ stage, path })));
   for (const { stage, path } of all) {
     if (file.textAt([...path, 'target']) === 'host') {
       const message =
@@ -124,10 +105,7 @@ function reportUnsupportedStages(
       const message =
         'this command runs after the links are created, because chaos creates all links first; containerlab would run it before that';
       reportIgnored('stages', { text: '', path }, message);
-    } else if (
-      stage === 'exit' ||
-      (stage === 'create' && file.textAt([...path, 'phase']) !== 'on-exit')
-    ) {
+    } else if (stage === 'exit' || (stage === 'create' && file.textAt([...path, 'phase']) !== 'on-exit')) {
       reportIgnored(
         'stages',
         { text: '', path },

@@ -5,8 +5,7 @@
 export function parseGoInteger(text: string): bigint | undefined {
   const plain = text.replaceAll('_', '');
   const [, sign = '', digits = ''] = /^([-+]?)(\w+)$/.exec(plain) ?? [];
-  const isInteger =
-    /^(?:0|[1-9]\d*)$/.test(digits) || /^0(?:[xX][\da-fA-F]+|[bB][01]+|[oO]?[0-7]+)$/.test(digits);
+  const isInteger = /^(?:0|[1-9]\d*)$/.test(digits) || /^0(?:[xX][\da-fA-F]+|[bB][01]+|[oO]?[0-7]+)$/.test(digits);
   if (!isInteger) return undefined;
   const value = BigInt(/^0[0-7]+$/.test(digits) ? `0o${digits.slice(1)}` : digits);
   const signed = sign === '-' ? -value : value;

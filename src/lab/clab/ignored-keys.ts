@@ -19,8 +19,7 @@ export function findIgnoredKeys(file: LabFile, node: InheritedNode): readonly Ig
       const support = keySupport[driver];
       if (!('ignoredNote' in support)) return [];
       const isSupportedValue =
-        support.supportedValue !== undefined &&
-        support.supportedValue === definition.getString(key)?.text;
+        support.supportedValue !== undefined && support.supportedValue === definition.getString(key)?.text;
       return isSupportedValue ? [] : [{ driver, message: support.ignoredNote }];
     });
     const position = file.positionOf([...definition.path, key], 'key');

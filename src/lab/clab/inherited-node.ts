@@ -18,8 +18,7 @@ export class InheritedNode {
 
   constructor(file: LabFile, name: string) {
     this.name = name;
-    const definitionAt = (...path: string[]): NodeDefinition =>
-      new NodeDefinition(file, ['topology', ...path]);
+    const definitionAt = (...path: string[]): NodeDefinition => new NodeDefinition(file, ['topology', ...path]);
     const node = definitionAt('nodes', name);
     this.#isEmpty = file.valueAt(node.path) === null;
     const defaults = definitionAt('defaults');

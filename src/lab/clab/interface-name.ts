@@ -47,20 +47,14 @@ function hasNonBreakingSpaceByte(name: string): boolean {
  * replaced by a generated name. The original name becomes the alternative name, with hyphens in place of spaces and
  * slashes.
  */
-export function resolveInterfaceName(
-  node: string,
-  name: string,
-): Pick<TopologyEndpoint, 'interface' | 'altName'> {
+export function resolveInterfaceName(node: string, name: string): Pick<TopologyEndpoint, 'interface' | 'altName'> {
   if (Buffer.byteLength(name) <= MAX_NAME_BYTES && !/[ /]/u.test(name)) return { interface: name };
   const digest = createHash('sha256').update(`${node}:${name}`).digest('hex');
   return { interface: `clab-${digest.slice(0, 8)}`, altName: name.replaceAll(/[ /]/gu, '-') };
 }
 
 /** Returns the commands that set an interface's alternative name. */
-export function buildAltNameCommands({
-  interface: device,
-  altName,
-}: TopologyEndpoint): readonly (readonly string[])[] {
+export function buildAltNameCommands({ interface: device, altName }: TopologyEndpoint): readonly (readonly string[])[] {
   if (altName === undefined) return [];
   return [['ip', 'link', 'property', 'add', 'dev', device, 'altname', altName]];
 }

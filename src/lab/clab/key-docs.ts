@@ -24,9 +24,7 @@ const linkTypeDescriptions: Readonly<Record<LinkType, string>> = {
 /** Generates docs/reference/lab-keys.md from the tables of node keys and link types. */
 export function renderLabKeyDocs(): string {
   const rows = Object.entries(nodeKeys).map(([key, support]) => {
-    const [netns = '', containers = ''] = LAB_FILE_DRIVERS.map((driver) =>
-      formatKeySupport(support[driver]),
-    );
+    const [netns = '', containers = ''] = LAB_FILE_DRIVERS.map((driver) => formatKeySupport(support[driver]));
     return `| \`${key}\` | ${netns} | ${containers === netns ? 'same as netns' : containers} |`;
   });
   return [
@@ -52,9 +50,7 @@ export function renderLabKeyDocs(): string {
     '',
     '| type | behavior |',
     '| --- | --- |',
-    ...Object.entries(linkTypeDescriptions).map(
-      ([type, support]) => `| \`${type}\` | ${support} |`,
-    ),
+    ...Object.entries(linkTypeDescriptions).map(([type, support]) => `| \`${type}\` | ${support} |`),
     '',
   ].join('\n');
 }
@@ -62,9 +58,7 @@ export function renderLabKeyDocs(): string {
 function formatKeySupport(support: KeySupport): string {
   if ('behavior' in support) return support.behavior;
   const supportedValueNote =
-    support.supportedValue === undefined
-      ? ''
-      : ` (\`${support.supportedValue}\` works as expected)`;
+    support.supportedValue === undefined ? '' : ` (\`${support.supportedValue}\` works as expected)`;
   const exception = support.exception === undefined ? '' : `. Exception: ${support.exception}`;
   return `**ignored**: ${support.ignoredNote}${supportedValueNote}${exception}`;
 }

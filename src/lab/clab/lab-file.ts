@@ -56,14 +56,11 @@ export class LabFile {
     const originalLines = new TextLines(original, file);
     const positionInFile = (offset: number): SourcePosition =>
       originalLines.positionAt(rendered.originalOffset(offset));
-    const substituted = withSourcePositions(
-      new TextLines(rendered.text, file),
-      positionInFile,
-      () => substitute(rendered.text, options.environment, file),
+    const substituted = withSourcePositions(new TextLines(rendered.text, file), positionInFile, () =>
+      substitute(rendered.text, options.environment, file),
     );
     const lines = new TextLines(substituted.text, file);
-    const positionFromYaml = (offset: number): SourcePosition =>
-      positionInFile(substituted.originalOffset(offset));
+    const positionFromYaml = (offset: number): SourcePosition => positionInFile(substituted.originalOffset(offset));
     return withSourcePositions(lines, positionFromYaml, () => {
       const document = readYaml(substituted.text, file, {
         yaml11Booleans: true,
@@ -74,8 +71,7 @@ export class LabFile {
         message: `containerlab uses only the variable name in '${text}' and drops the rest`,
         hint: 'write $$ to pass a dollar sign to a shell',
       }));
-      const scalars =
-        substituted.unsetVariables.length === 0 ? [] : findScalarsOutsideCommands(document.root);
+      const scalars = substituted.unsetVariables.length === 0 ? [] : findScalarsOutsideCommands(document.root);
       const unsetVariableWarnings = substituted.unsetVariables
         .filter(({ offset }) => scalars.some(({ start, end }) => start <= offset && offset < end))
         .map(({ offset, name }) => ({
@@ -84,8 +80,7 @@ export class LabFile {
           hint: `set ${name} in the environment or under lab.env in the scenario, or write $$ for a literal dollar sign`,
         }));
       const warnings = [...droppedTextWarnings, ...unsetVariableWarnings];
-      const toSourcePosition = (position: SourcePosition): SourcePosition =>
-        positionFromYaml(lines.offsetOf(position));
+      const toSourcePosition = (position: SourcePosition): SourcePosition => positionFromYaml(lines.offsetOf(position));
       return new LabFile({ document, toSourcePosition, warnings });
     });
   }
@@ -102,8 +97,7 @@ export class LabFile {
   valueAt(path: YamlPath): unknown {
     let value: unknown = this.#document.value;
     for (const step of path) {
-      if (typeof value !== 'object' || value === null || !Object.hasOwn(value, step))
-        return undefined;
+      if (typeof value !== 'object' || value === null || !Object.hasOwn(value, step)) return undefined;
       value = (value as Record<PropertyKey, unknown>)[step];
     }
     return value;
@@ -130,10 +124,7 @@ export class LabFile {
 
   reportProblem(path: YamlPath, problem: LabFileProblem, part: 'key' | 'value' = 'value'): void {
     const hint = problem.hint ?? this.#document.hintFor(path, part);
-    this.#addProblem(
-      this.positionOf(path, part),
-      hint === undefined ? problem : { ...problem, hint },
-    );
+    this.#addProblem(this.positionOf(path, part), hint === undefined ? problem : { ...problem, hint });
   }
 
   /** Reports a problem at character `index` of the string at `path`. */
@@ -164,11 +155,7 @@ export class LabFile {
 
   reportUnknownKey(path: YamlPath, known: readonly string[], context: string): void {
     const key = String(path.at(-1));
-    this.reportProblem(
-      path,
-      { message: `unknown key '${key}' in ${context}`, ...suggestKey(key, known) },
-      'key',
-    );
+    this.reportProblem(path, { message: `unknown key '${key}' in ${context}`, ...suggestKey(key, known) }, 'key');
   }
 
   #addProblem(position: SourcePosition, problem: LabFileProblem): void {
@@ -182,9 +169,7 @@ export class LabFile {
     const unique = new Map(this.#problems.map((problem) => [JSON.stringify(problem), problem]));
     const problems = [...unique.values()].sort(
       ({ position: a }, { position: b }) =>
-        Number(a.file !== this.file) - Number(b.file !== this.file) ||
-        a.line - b.line ||
-        a.column - b.column,
+        Number(a.file !== this.file) - Number(b.file !== this.file) || a.line - b.line || a.column - b.column,
     );
     const count = problems.length === 1 ? '1 problem' : `${String(problems.length)} problems`;
     throw new ChaosError('invalid', `the lab file ${this.file} has ${count}`, { problems });
@@ -214,11 +199,7 @@ function findScalarsOutsideCommands({ node }: YamlNodeRef): readonly YamlScalar[
 }
 
 /** Runs `body` and maps the positions of the problems that it throws to the original file. */
-function withSourcePositions<T>(
-  lines: TextLines,
-  mapOffset: (offset: number) => SourcePosition,
-  body: () => T,
-): T {
+function withSourcePositions<T>(lines: TextLines, mapOffset: (offset: number) => SourcePosition, body: () => T): T {
   try {
     return body();
   } catch (error) {

@@ -23,13 +23,11 @@ export function createLanSwitch(
     ...{ env: {}, labels: {}, position },
     sysctls: findBuiltInImage('bridge')?.image.sysctls ?? {},
   };
-  const links = ends.map(
-    ({ endpoint, path, mtu, rateBitPerSec, queueLimitPackets, name: linkName }, n) => {
-      const port = `port${String(n + 1)}`;
-      const b = { node: name, interface: port, mac: deriveMac(name, port) };
-      const vars = { mtu, rateBitPerSec, queueLimitPackets };
-      return { ...vars, name: linkName, path, a: endpoint, b, position: file.positionOf(path) };
-    },
-  );
+  const links = ends.map(({ endpoint, path, mtu, rateBitPerSec, queueLimitPackets, name: linkName }, n) => {
+    const port = `port${String(n + 1)}`;
+    const b = { node: name, interface: port, mac: deriveMac(name, port) };
+    const vars = { mtu, rateBitPerSec, queueLimitPackets };
+    return { ...vars, name: linkName, path, a: endpoint, b, position: file.positionOf(path) };
+  });
   return { node, links };
 }

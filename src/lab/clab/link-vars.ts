@@ -40,12 +40,9 @@ export function readChaosVars(file: LabFile, path: YamlPath): ChaosVars {
   }
   const keys = file.keysAt(chaosPath);
   for (const key of keys) {
-    if (!Object.hasOwn(schemas, key))
-      file.reportUnknownKey([...chaosPath, key], Object.keys(schemas), 'chaos vars');
+    if (!Object.hasOwn(schemas, key)) file.reportUnknownKey([...chaosPath, key], Object.keys(schemas), 'chaos vars');
   }
-  const read = <K extends keyof typeof schemas>(
-    key: K,
-  ): z.infer<(typeof schemas)[K]> | undefined => {
+  const read = <K extends keyof typeof schemas>(key: K): z.infer<(typeof schemas)[K]> | undefined => {
     if (!keys.includes(key)) return undefined;
     const result = schemas[key].safeParse(file.valueAt([...chaosPath, key]), USER_ERROR_MESSAGES);
     if (result.success) return result.data as z.infer<(typeof schemas)[K]>;

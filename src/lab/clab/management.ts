@@ -17,17 +17,11 @@ export function assignManagementAddresses(
 ): ReadonlyMap<string, ManagementInterface> {
   const configuredSubnet = lab.textAt(['mgmt', 'ipv4-subnet']) ?? '';
   // Docker has already accepted the settings of a running lab.
-  const subnet =
-    isRunning || ['', 'auto'].includes(configuredSubnet) ? DEFAULT_SUBNET : configuredSubnet;
+  const subnet = isRunning || ['', 'auto'].includes(configuredSubnet) ? DEFAULT_SUBNET : configuredSubnet;
   const [base = '', prefix = ''] = subnet.split('/');
   const networkAddress = parseIpv4(base);
   const prefixLength = Number(prefix);
-  if (
-    networkAddress === undefined ||
-    !Number.isInteger(prefixLength) ||
-    prefixLength < 1 ||
-    prefixLength > 30
-  ) {
+  if (networkAddress === undefined || !Number.isInteger(prefixLength) || prefixLength < 1 || prefixLength > 30) {
     const message = `'${subnet}' is not a valid IPv4 subnet`;
     lab.reportProblem(['mgmt', 'ipv4-subnet'], { message, expected: DEFAULT_SUBNET });
     return new Map();

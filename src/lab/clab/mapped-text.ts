@@ -42,8 +42,7 @@ export class MappedTextBuilder {
 }
 
 function originalOffset(segments: readonly TextSegment[], offset: number): number {
-  const segment =
-    segments[Math.max(partitionPoint(segments, ({ start }) => start > offset) - 1, 0)];
+  const segment = segments[Math.max(partitionPoint(segments, ({ start }) => start > offset) - 1, 0)];
   if (segment === undefined) return 0;
   return segment.isVerbatim ? segment.sourceStart + offset - segment.start : segment.sourceStart;
 }

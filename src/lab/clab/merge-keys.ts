@@ -37,11 +37,7 @@ function decodeRef(target: YamlNode | undefined, ref: YamlNodeRef, shape: ValueS
   return { ...ref, node: decode(target, ref.node, shape) };
 }
 
-function decodeMapping(
-  target: YamlNode | undefined,
-  node: YamlMapping,
-  shape: ValueShape,
-): YamlMapping {
+function decodeMapping(target: YamlNode | undefined, node: YamlMapping, shape: ValueShape): YamlMapping {
   const fields = shape === 'link' ? allLinkFields : getShapeFields(shape);
   const element = getElementShape(shape);
   let entries = new Map(target?.type === 'mapping' ? target.entries : []);
@@ -81,9 +77,6 @@ function markMerged(
   before: ReadonlyMap<string, YamlEntry>,
 ): Map<string, YamlEntry> {
   return new Map(
-    [...entries].map(([name, entry]) => [
-      name,
-      before.get(name) === entry ? entry : { ...entry, merged: true },
-    ]),
+    [...entries].map(([name, entry]) => [name, before.get(name) === entry ? entry : { ...entry, merged: true }]),
   );
 }

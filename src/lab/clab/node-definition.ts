@@ -19,9 +19,7 @@ export class NodeDefinition {
 
   /** Returns the keys that have a value. Go treats null as unset. */
   keys(): readonly string[] {
-    return this.#file
-      .keysAt(this.path)
-      .filter((key) => this.#file.valueAt([...this.path, key]) !== null);
+    return this.#file.keysAt(this.path).filter((key) => this.#file.valueAt([...this.path, key]) !== null);
   }
 
   /** Returns undefined if the value is absent or empty. containerlab treats both the same. */

@@ -39,26 +39,20 @@ const perDriver = (shape: ValueShape, netns: KeySupport, containerlab: KeySuppor
 const NO_MANAGEMENT_NETWORK_NOTE =
   'the management network is not connected, because traffic on it would bypass every fault; add links between nodes that need to communicate';
 const RESOURCE_LIMIT_UNSUPPORTED = {
-  ignoredNote:
-    'the netns driver does not support per-node resource limits; use --driver containerlab',
+  ignoredNote: 'the netns driver does not support per-node resource limits; use --driver containerlab',
 };
-const VENDOR_ONLY_NOTE =
-  'this key applies only to vendor kinds; configure Linux nodes with binds and exec';
+const VENDOR_ONLY_NOTE = 'this key applies only to vendor kinds; configure Linux nodes with binds and exec';
 const NO_EFFECT = 'no effect on a running lab';
 const SAME_AS_DOCKER = { behavior: 'same as in Docker' };
 
 /** All keys that containerlab 0.79 accepts in a node, a kind, a group and `defaults` (types/node_definition.go). */
 export const nodeKeys: Readonly<Record<string, NodeKey>> = {
-  kind: supported(
-    'text',
-    '`linux`, `bridge` or `ovs-bridge`; other kinds are rejected with an error',
-  ),
+  kind: supported('text', '`linux`, `bridge` or `ovs-bridge`; other kinds are rejected with an error'),
   group: supported('text', 'the node inherits the settings of the group'),
   image: perDriver(
     'text',
     {
-      behavior:
-        'a pulled image, or the built-in image that replaces it; chaos reports an error if neither exists',
+      behavior: 'a pulled image, or the built-in image that replaces it; chaos reports an error if neither exists',
     },
     {
       behavior:
@@ -94,27 +88,12 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     },
     { behavior: "set before interfaces are created, overriding the image's defaults" },
   ),
-  'network-mode': supported(
-    'text',
-    'with `none`, the node has no eth0; `host` and `container:` are not supported',
-  ),
+  'network-mode': supported('text', 'with `none`, the node has no eth0; `host` and `container:` are not supported'),
   hostname: supported('text', 'the hostname (default: the node name)'),
-  user: supported(
-    'text',
-    'the user for `cmd` and `exec` lines; it does not affect the daemons of built-in images',
-  ),
-  entrypoint: supported(
-    'text',
-    "runs together with `cmd` as the node's only program, instead of the image's daemons",
-  ),
-  cmd: supported(
-    'text',
-    "runs instead of the image's daemons; the output goes to `logs/<node>/cmd.log`",
-  ),
-  'startup-delay': supported(
-    'unsigned',
-    "delays the node's daemons and `exec` lines by this many seconds",
-  ),
+  user: supported('text', 'the user for `cmd` and `exec` lines; it does not affect the daemons of built-in images'),
+  entrypoint: supported('text', "runs together with `cmd` as the node's only program, instead of the image's daemons"),
+  cmd: supported('text', "runs instead of the image's daemons; the output goes to `logs/<node>/cmd.log`"),
+  'startup-delay': supported('unsigned', "delays the node's daemons and `exec` lines by this many seconds"),
   stages: supported(
     nestedShapes.stages,
     '`wait-for` in `create`, `create-links` and `configure` delays daemons and `exec` lines until the other node reaches the given stage; `exec` commands for the container run in stage order',
@@ -124,10 +103,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     "the node is up when the test succeeds, and the lab fails if the node is unhealthy by Docker's rules; the first test runs immediately instead of after one interval",
   ),
   dns: supported(nestedShapes.dns, 'written to /etc/resolv.conf'),
-  tmpfs: supported(
-    textMap,
-    'in-memory file systems; set `size=` so that the `disk-full` fault can fill one',
-  ),
+  tmpfs: supported(textMap, 'in-memory file systems; set `size=` so that the `disk-full` fault can fill one'),
   'shm-size': supported('text', 'the size of /dev/shm'),
   memory: perDriver('text', RESOURCE_LIMIT_UNSUPPORTED, SAME_AS_DOCKER),
   cpu: perDriver('number', RESOURCE_LIMIT_UNSUPPORTED, SAME_AS_DOCKER),
@@ -142,27 +118,14 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   privileged: perDriver(
     'flag',
     {
-      ignoredNote:
-        'with the netns driver, nodes have all capabilities of the sandbox; use --driver containerlab',
+      ignoredNote: 'with the netns driver, nodes have all capabilities of the sandbox; use --driver containerlab',
       supportedValue: 'true',
     },
     SAME_AS_DOCKER,
   ),
-  'security-opts': perDriver(
-    textList,
-    { behavior: 'no effect: nodes have no security profile' },
-    SAME_AS_DOCKER,
-  ),
-  'cgroupns-mode': perDriver(
-    'text',
-    { behavior: "no effect: nodes see only the sandbox's cgroups" },
-    SAME_AS_DOCKER,
-  ),
-  devices: perDriver(
-    textList,
-    { behavior: 'not needed: nodes see all devices of the sandbox' },
-    SAME_AS_DOCKER,
-  ),
+  'security-opts': perDriver(textList, { behavior: 'no effect: nodes have no security profile' }, SAME_AS_DOCKER),
+  'cgroupns-mode': perDriver('text', { behavior: "no effect: nodes see only the sandbox's cgroups" }, SAME_AS_DOCKER),
+  devices: perDriver(textList, { behavior: 'not needed: nodes see all devices of the sandbox' }, SAME_AS_DOCKER),
   type: supported('text', NO_EFFECT),
   position: supported('text', NO_EFFECT),
   'image-pull-policy': supported(
@@ -188,10 +151,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     'ports are not published, because traffic from outside the lab would bypass every fault; use `chaos lab exec` to reach a port from a node',
   ),
   volumes: ignored(textList, 'nodes keep no data between runs; bind a directory or use tmpfs'),
-  'pid-mode': ignored(
-    'text',
-    'nodes cannot share a PID namespace; move the exec lines to the other node',
-  ),
+  'pid-mode': ignored('text', 'nodes cannot share a PID namespace; move the exec lines to the other node'),
   'cgroup-parent': ignored('text', 'each run creates and removes its own cgroups; remove this key'),
   'startup-config': ignored('text', VENDOR_ONLY_NOTE),
   'enforce-startup-config': ignored('flag', VENDOR_ONLY_NOTE),

@@ -1,7 +1,5 @@
 /** How each node kind is implemented, or why it is rejected. The other containerlab kinds are in `vendorKinds`. */
-export const nodeKinds: Readonly<
-  Record<string, 'image' | 'bridge' | { readonly unsupportedReason: string }>
-> = {
+export const nodeKinds: Readonly<Record<string, 'image' | 'bridge' | { readonly unsupportedReason: string }>> = {
   linux: 'image',
   bridge: 'bridge',
   'ovs-bridge': 'bridge',
@@ -12,8 +10,7 @@ export const nodeKinds: Readonly<
     unsupportedReason: 'a lab cannot include an existing container; define it as a node instead',
   },
   'k8s-kind': {
-    unsupportedReason:
-      'a Kubernetes cluster needs Docker; remove it, or use a node of kind linux instead',
+    unsupportedReason: 'a Kubernetes cluster needs Docker; remove it, or use a node of kind linux instead',
   },
 };
 

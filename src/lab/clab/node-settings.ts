@@ -154,32 +154,22 @@ class NodeSettingsReader {
     const mounts = [...this.#node.getMap('tmpfs')].flatMap(([path, entry]) => {
       if (/^\/./.test(path)) return [[path, entry.text] as const];
       const message = `the mount point '${path}' is not an absolute path`;
-      this.#file.reportProblem(
-        entry.path,
-        { message, expected: 'tmpfs: { /data: size=64m }' },
-        'key',
-      );
+      this.#file.reportProblem(entry.path, { message, expected: 'tmpfs: { /data: size=64m }' }, 'key');
       return [];
     });
     return Object.fromEntries(mounts);
   }
 
   #readContainerOptions(): NonNullable<NodeSettings['container']> {
-    const texts = CONTAINER_STRING_KEYS.map(
-      (key) => [key, this.#node.getString(key)?.text] as const,
-    );
-    const lists = CONTAINER_LIST_KEYS.map(
-      (key) => [key, this.#node.getList(key).map(({ text }) => text)] as const,
-    );
+    const texts = CONTAINER_STRING_KEYS.map((key) => [key, this.#node.getString(key)?.text] as const);
+    const lists = CONTAINER_LIST_KEYS.map((key) => [key, this.#node.getList(key).map(({ text }) => text)] as const);
     const all = [
       ...texts,
       ...lists.filter(([, list]) => list.length > 0),
       ['cpu', this.#node.getNumber('cpu')] as const,
       ['privileged', this.#node.getBoolean('privileged')] as const,
     ];
-    return Object.fromEntries(
-      all.flatMap(([key, value]) => (value === undefined ? [] : [[key, value] as const])),
-    );
+    return Object.fromEntries(all.flatMap(([key, value]) => (value === undefined ? [] : [[key, value] as const])));
   }
 
   #readWaitFor(): readonly WaitFor[] {
@@ -187,9 +177,7 @@ class NodeSettingsReader {
       this.#node.levels.toReversed().flatMap(({ path }) => {
         const keyPath = [...path, 'stages', stage, 'wait-for'];
         const list = this.#file.valueAt(keyPath);
-        return Array.isArray(list)
-          ? list.map((_, index) => ({ at: [...keyPath, index], before }))
-          : [];
+        return Array.isArray(list) ? list.map((_, index) => ({ at: [...keyPath, index], before })) : [];
       }),
     );
     const seen = new Set<string>();
@@ -199,10 +187,7 @@ class NodeSettingsReader {
       if (seen.has(`${node} ${stage}`)) return [];
       seen.add(`${node} ${stage}`);
       const until = STATE_AFTER_STAGE[stage];
-      if (
-        this.#file.valueAt(['topology', 'nodes', node]) === undefined ||
-        node === this.#node.name
-      ) {
+      if (this.#file.valueAt(['topology', 'nodes', node]) === undefined || node === this.#node.name) {
         this.#file.reportProblem(keyPath, {
           message: `'${this.#node.name}' cannot wait for '${node}': wait-for must name another node in the lab`,
         });

@@ -96,8 +96,7 @@ export class OneEndedLinks {
       }
       const endpoint = this.#endpointReader.readBrief([...path, 'endpoints', 1 - index]);
       const lan = getSharedLanName(type, hostInterface.join(':'), '');
-      if (endpoint !== undefined)
-        this.#entries.push({ ...link, path: keyPath, type, endpoint, lan });
+      if (endpoint !== undefined) this.#entries.push({ ...link, path: keyPath, type, endpoint, lan });
       return true;
     }
     return false;
@@ -143,25 +142,16 @@ export class OneEndedLinks {
       this.#file.reportProblem(keyPath, { message, expected });
     };
     if (['host', 'mgmt-net', 'macvlan'].includes(type) && text('host-interface') === '') {
-      reject(
-        'host-interface',
-        `a link of type '${type}' needs 'host-interface'`,
-        'an interface name',
-      );
+      reject('host-interface', `a link of type '${type}' needs 'host-interface'`, 'an interface name');
     }
     if (type === 'macvlan' && text('mode') !== '' && !MACVLAN_MODES.includes(text('mode'))) {
       reject('mode', `unknown macvlan mode '${text('mode')}'`, MACVLAN_MODES.join(', '));
     }
     if (type !== 'vxlan' && type !== 'vxlan-stitch') return;
-    if (text('remote') === '')
-      reject('remote', `a link of type '${type}' needs 'remote'`, 'an address');
+    if (text('remote') === '') reject('remote', `a link of type '${type}' needs 'remote'`, 'an address');
     const vni = this.#file.valueAt([...path, 'vni']);
     if (typeof vni !== 'number' || vni < 1 || vni >= 2 ** 24) {
-      reject(
-        'vni',
-        `a link of type '${type}' needs a valid 'vni'`,
-        'a whole number from 1 to 16777215',
-      );
+      reject('vni', `a link of type '${type}' needs a valid 'vni'`, 'a whole number from 1 to 16777215');
     }
   }
 }
@@ -170,11 +160,7 @@ export class OneEndedLinks {
  * Returns the name of the network that an endpoint shares with other nodes, if any. Bridge-mode macvlan interfaces with
  * the same parent reach each other (ip-link(8)). So do interfaces on containerlab's management bridge.
  */
-function getSharedLanName(
-  type: OneEndedType,
-  hostInterface: string,
-  mode: string,
-): string | undefined {
+function getSharedLanName(type: OneEndedType, hostInterface: string, mode: string): string | undefined {
   if (type === 'mgmt-net') return 'mgmt-lan';
   const isShared = type === 'macvlan' && (mode === '' || mode === 'bridge');
   return isShared ? `macvlan-${hostInterface.replaceAll(/[^\w.-]/g, '-')}` : undefined;

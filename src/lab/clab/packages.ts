@@ -21,9 +21,7 @@ function findChaosVarsPaths(file: LabFile, node: InheritedNode): readonly YamlPa
 
 /** Checks whether `config` has settings for a vendor kind. */
 export function hasVendorConfig(file: LabFile, node: InheritedNode): boolean {
-  return node.levels.some(({ path }) =>
-    file.keysAt([...path, 'config', 'vars']).some((name) => name !== 'chaos'),
-  );
+  return node.levels.some(({ path }) => file.keysAt([...path, 'config', 'vars']).some((name) => name !== 'chaos'));
 }
 
 /**
@@ -38,9 +36,7 @@ export function readPackages(
 ): { readonly names: readonly string[]; readonly keyPath: YamlPath } | undefined {
   const vars = findChaosVarsPaths(file, node);
   for (const path of vars) checkVars(file, path);
-  const keyPath = vars
-    .map((path) => [...path, 'packages'])
-    .find((path) => file.valueAt(path) !== undefined);
+  const keyPath = vars.map((path) => [...path, 'packages']).find((path) => file.valueAt(path) !== undefined);
   if (keyPath === undefined) return undefined;
   const list = file.valueAt(keyPath) ?? [];
   if (!Array.isArray(list)) {
@@ -65,17 +61,12 @@ function checkVars(file: LabFile, path: YamlPath): void {
     file.reportProblem(path, { message: "'chaos' must be a map", expected: PACKAGES_EXAMPLE });
   }
   for (const key of file.keysAt(path)) {
-    if (!CHAOS_VAR_KEYS.includes(key))
-      file.reportUnknownKey([...path, key], CHAOS_VAR_KEYS, 'chaos vars');
+    if (!CHAOS_VAR_KEYS.includes(key)) file.reportUnknownKey([...path, key], CHAOS_VAR_KEYS, 'chaos vars');
   }
 }
 
 /** Reports packages that are not in the Debian archive. */
-export function checkPackageNames(
-  file: LabFile,
-  keyPath: YamlPath,
-  knownPackages: PackageNames,
-): void {
+export function checkPackageNames(file: LabFile, keyPath: YamlPath, knownPackages: PackageNames): void {
   const list = file.valueAt(keyPath);
   if (knownPackages === undefined || !Array.isArray(list)) return;
   list.forEach((_, index) => {

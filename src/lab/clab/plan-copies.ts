@@ -15,8 +15,7 @@ export interface PlannedCopies {
 export function planCopies(topology: Topology): PlannedCopies {
   const destinations = new Map<string, string>();
   for (const { source } of topology.nodes.flatMap((node) => node.binds)) {
-    if (!destinations.has(source))
-      destinations.set(source, `lab/${String(destinations.size)}/${basename(source)}`);
+    if (!destinations.has(source)) destinations.set(source, `lab/${String(destinations.size)}/${basename(source)}`);
   }
   return {
     topology: mapBindSources(topology, (source) => destinations.get(source) ?? source),
@@ -24,10 +23,7 @@ export function planCopies(topology: Topology): PlannedCopies {
   };
 }
 
-export function mapBindSources(
-  topology: Topology,
-  mapSource: (source: string) => string,
-): Topology {
+export function mapBindSources(topology: Topology, mapSource: (source: string) => string): Topology {
   const nodes = topology.nodes.map((node) => ({
     ...node,
     binds: node.binds.map((bind) => ({ ...bind, source: mapSource(bind.source) })),

@@ -12,11 +12,7 @@ export function annotationsPath(labFile: string): string {
  * Reads the node positions saved by an editor, skipping unknown nodes and invalid positions. An unreadable file results
  * in a `problem` instead of an error, because a lab works without positions.
  */
-export function readNodePositions(
-  text: string,
-  file: string,
-  nodes: readonly string[],
-): LabDrawing {
+export function readNodePositions(text: string, file: string, nodes: readonly string[]): LabDrawing {
   const names = new Set(nodes);
   let annotations: unknown;
   try {

@@ -1,10 +1,6 @@
 import { isMap } from '../../scenario/is-map.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
-import {
-  findUnconfiguredDaemons,
-  withAddedDaemons,
-  findMissingDaemons,
-} from '../../service/added-daemons.ts';
+import { findUnconfiguredDaemons, withAddedDaemons, findMissingDaemons } from '../../service/added-daemons.ts';
 import { foreignImage, findBuiltInImage, images } from '../../service/registry.ts';
 import type { ImageDefinition } from '../../service/service.ts';
 import type { IgnoredSetting, TopologyNode, ForeignImageSettings } from '../topology.ts';
@@ -45,9 +41,7 @@ export interface ReadNodeContext extends Omit<BindContext, 'expand'> {
   readonly allowsForeignImages: boolean;
   readonly mapImage: (image: string) => string;
   readonly isPulled: (image: string) => boolean;
-  readonly getAvailablePackages: (
-    node: Pick<TopologyNode, 'image' | 'mappedImage'>,
-  ) => PackageNames;
+  readonly getAvailablePackages: (node: Pick<TopologyNode, 'image' | 'mappedImage'>) => PackageNames;
   /** The unknown images that were already reported. Each image is reported once, even if several nodes use it. */
   readonly reportedUnknownImages: Set<string>;
 }
@@ -60,11 +54,7 @@ export interface ParsedNode {
 
 const IMAGE_LABEL = 'chaos.image';
 /** Reads a node with its inherited settings. If it cannot be started, reports the problems and returns undefined. */
-export function readNode(
-  file: LabFile,
-  name: string,
-  context: ReadNodeContext,
-): ParsedNode | undefined {
+export function readNode(file: LabFile, name: string, context: ReadNodeContext): ParsedNode | undefined {
   const value = file.valueAt(['topology', 'nodes', name]);
   // An empty node (`r1:`) inherits everything. Any other value that is not a map has already been reported.
   if (value !== null && !isMap(value)) return undefined;
@@ -102,14 +92,9 @@ class NodeReader {
         this.#reportIgnored('binds', bind, message);
       },
     );
-    const exec = readExec(
-      this.#file,
-      this.#node,
-      this.#expandMagicVariables,
-      (key, at, message) => {
-        this.#reportIgnored(key, at, message);
-      },
-    );
+    const exec = readExec(this.#file, this.#node, this.#expandMagicVariables, (key, at, message) => {
+      this.#reportIgnored(key, at, message);
+    });
     const env = this.#readEnvironment();
     const settings = readNodeSettings(this.#file, this.#node, baseImage === foreignImage);
     if (kind === undefined || image === undefined) return undefined;
@@ -131,8 +116,7 @@ class NodeReader {
       ...(settings !== undefined && { settings }),
       position: this.#file.positionOf(this.#path, 'key'),
     };
-    if (baseImage !== undefined && baseImage !== foreignImage)
-      this.#reportUnstartedDaemons(baseImage, node);
+    if (baseImage !== undefined && baseImage !== foreignImage) this.#reportUnstartedDaemons(baseImage, node);
     return { node, image, ignoredSettings: this.#ignoredSettings };
   }
 
@@ -164,10 +148,7 @@ class NodeReader {
   }
 
   /** Reports daemons that have a package but no configuration, or a configuration but no package. */
-  #reportUnstartedDaemons(
-    image: ImageDefinition,
-    { packages = [], binds, exec, settings }: TopologyNode,
-  ): void {
+  #reportUnstartedDaemons(image: ImageDefinition, { packages = [], binds, exec, settings }: TopologyNode): void {
     if (this.#context.isRunning) return;
     const position = this.#file.positionOf(this.#path, 'key');
     const report = (key: string, message: string): void => {
@@ -176,10 +157,7 @@ class NodeReader {
     const commandText = [...exec.flat(), ...(settings?.command ?? [])].join(' ');
     for (const { name, configFile } of findUnconfiguredDaemons(image, packages, binds)) {
       if (commandText.includes(name)) continue;
-      report(
-        'packages',
-        `${name} is installed but not started: bind ${configFile}, or start it in exec`,
-      );
+      report('packages', `${name} is installed but not started: bind ${configFile}, or start it in exec`);
     }
     for (const missing of findMissingDaemons(image, packages, binds)) {
       const remedy = `add it with config: {vars: {chaos: {packages: [${missing.package}]}}}`;
@@ -295,12 +273,7 @@ class NodeReader {
   #checkNetworkMode(): void {
     const mode = this.#node.getString('network-mode');
     // `none` needs no handling, because no node is connected to a management network.
-    if (
-      this.#context.isRunning ||
-      mode === undefined ||
-      ['none', 'bridge', 'default'].includes(mode.text)
-    )
-      return;
+    if (this.#context.isRunning || mode === undefined || ['none', 'bridge', 'default'].includes(mode.text)) return;
     const message = `network-mode '${mode.text}' is not supported: every node has a separate network namespace`;
     const hint = mode.text.startsWith('container:')
       ? `move the exec lines and link endpoints of '${this.#node.name}' to the node whose network it shares`
@@ -326,13 +299,10 @@ class NodeReader {
     const env = this.#node.getMap('env');
     const imported = env.get('__IMPORT_ENVS');
     if (imported?.text === 'true') {
-      const message =
-        'host environment variables are not imported, because runs would then differ between machines';
+      const message = 'host environment variables are not imported, because runs would then differ between machines';
       this.#reportIgnored('env', imported, message);
     }
-    const entries = Object.entries(toStringRecord(env)).filter(
-      ([name]) => name !== '__IMPORT_ENVS',
-    );
+    const entries = Object.entries(toStringRecord(env)).filter(([name]) => name !== '__IMPORT_ENVS');
     return { ...variables, ...Object.fromEntries(entries) };
   }
 

@@ -77,10 +77,7 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
   const isRunning = options.isRunning === true;
   const lans = isRunning ? [] : parsedLinks.externalLans;
   const switches = lans.map((lan) => createLanSwitch(lab, lan, names));
-  const links = assignLinkIds(lab, [
-    ...parsedLinks.links,
-    ...switches.flatMap((each) => each.links),
-  ]);
+  const links = assignLinkIds(lab, [...parsedLinks.links, ...switches.flatMap((each) => each.links)]);
   if (!isRunning) {
     checkImageEnvironments(lab, nodes, links);
     checkWaitForDependencies(lab, nodes);
@@ -181,8 +178,7 @@ function withExtraInterfaces(
 function readName(lab: LabFile): string {
   const name = lab.textAt(['name']);
   const expected = "a name with only letters, digits, '.', '_' and '-'";
-  if (name === undefined || name === '')
-    lab.reportProblem([], { message: 'the lab has no name', expected });
+  if (name === undefined || name === '') lab.reportProblem([], { message: 'the lab has no name', expected });
   else if (/__git(?:Branch|Hash)__/.test(name)) {
     lab.reportProblem(['name'], {
       message: "__gitBranch__ and __gitHash__ are not supported: a lab's name must not change",
@@ -210,10 +206,7 @@ function checkNodes(lab: LabFile): void {
 function assignLinkIds(lab: LabFile, links: ParsedLinks['links']): readonly TopologyLink[] {
   const linkCountByNodePair = new Map<string, number>();
   for (const link of links)
-    linkCountByNodePair.set(
-      nodePairKey(link),
-      (linkCountByNodePair.get(nodePairKey(link)) ?? 0) + 1,
-    );
+    linkCountByNodePair.set(nodePairKey(link), (linkCountByNodePair.get(nodePairKey(link)) ?? 0) + 1);
   const firstLineByName = new Map<string, number>();
   return links.map(({ name, path, ...link }) => {
     const firstLine = firstLineByName.get(name ?? '');
@@ -221,12 +214,9 @@ function assignLinkIds(lab: LabFile, links: ParsedLinks['links']): readonly Topo
       const message = `duplicate link name '${name}' (first used on line ${String(firstLine)})`;
       lab.reportProblem([...path, 'vars', 'chaos', 'name'], { message });
     }
-    if (name !== undefined && firstLine === undefined)
-      firstLineByName.set(name, link.position.line);
+    if (name !== undefined && firstLine === undefined) firstLineByName.set(name, link.position.line);
     const isOnlyLinkBetweenNodes = linkCountByNodePair.get(nodePairKey(link)) === 1;
-    const ends = isOnlyLinkBetweenNodes
-      ? [link.a.node, link.b.node]
-      : [endpointName(link.a), endpointName(link.b)];
+    const ends = isOnlyLinkBetweenNodes ? [link.a.node, link.b.node] : [endpointName(link.a), endpointName(link.b)];
     return { id: name ?? ends.join('~'), ...link };
   });
 }
@@ -236,15 +226,9 @@ function nodePairKey(link: Pick<TopologyLink, 'a' | 'b'>): string {
 }
 
 /** Lets each node's image validate the node's environment variables. */
-function checkImageEnvironments(
-  lab: LabFile,
-  nodes: readonly ParsedNode[],
-  links: readonly TopologyLink[],
-): void {
+function checkImageEnvironments(lab: LabFile, nodes: readonly ParsedNode[], links: readonly TopologyLink[]): void {
   const linksByNode = groupBy(
-    links.flatMap((link) =>
-      [...new Set([link.a.node, link.b.node])].map((node) => ({ node, link })),
-    ),
+    links.flatMap((link) => [...new Set([link.a.node, link.b.node])].map((node) => ({ node, link }))),
     ({ node }) => node,
   );
   for (const { node, image } of nodes) {
@@ -264,9 +248,7 @@ function checkWaitForDependencies(lab: LabFile, nodes: readonly ParsedNode[]): v
     const reached = new Set<string>();
     const pending = [name];
     for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
-      const next = (waits.get(current) ?? [])
-        .map(({ node }) => node)
-        .filter((target) => !reached.has(target));
+      const next = (waits.get(current) ?? []).map(({ node }) => node).filter((target) => !reached.has(target));
       for (const target of next) reached.add(target);
       pending.push(...next);
     }
@@ -275,9 +257,7 @@ function checkWaitForDependencies(lab: LabFile, nodes: readonly ParsedNode[]): v
     lab.reportProblem(['topology', 'nodes', name], { message }, 'key');
     return;
   }
-  const nodesWithCommand = new Set(
-    nodes.flatMap(({ node }) => (node.settings?.command ? node.name : [])),
-  );
+  const nodesWithCommand = new Set(nodes.flatMap(({ node }) => (node.settings?.command ? node.name : [])));
   for (const [name, list] of waits) {
     for (const { node, until } of list) {
       if (until !== 'exited' || nodesWithCommand.has(node)) continue;

@@ -36,9 +36,7 @@ function toTemplateValue(node: YamlNode): TemplateValue {
     case 'sequence':
       return node.items.map((item) => toTemplateValue(item.node));
     case 'mapping':
-      return Object.fromEntries(
-        [...node.entries].map(([key, entry]) => [key, toTemplateValue(entry.node)]),
-      );
+      return Object.fromEntries([...node.entries].map(([key, entry]) => [key, toTemplateValue(entry.node)]));
     default:
       return node satisfies never;
   }

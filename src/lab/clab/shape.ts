@@ -31,15 +31,7 @@ const stageExec: ValueShape = {
 const stage: ValueShape = { fields: { 'wait-for': waitFor, exec: stageExec } };
 const mda: ValueShape = { list: { fields: { slot: 'integer', type: 'text' } } };
 
-type NestedKey =
-  | 'stages'
-  | 'healthcheck'
-  | 'dns'
-  | 'certificate'
-  | 'credentials'
-  | 'config'
-  | 'extras'
-  | 'components';
+type NestedKey = 'stages' | 'healthcheck' | 'dns' | 'certificate' | 'credentials' | 'config' | 'extras' | 'components';
 
 /**
  * The schemas of the node keys that have nested fields. See containerlab's types/types.go, types/stages.go and
@@ -127,15 +119,7 @@ const vxlan: FieldShapes = {
 };
 
 export type LinkType =
-  | 'brief'
-  | 'veth'
-  | 'veth-stitch'
-  | 'mgmt-net'
-  | 'host'
-  | 'macvlan'
-  | 'vxlan'
-  | 'vxlan-stitch'
-  | 'dummy';
+  'brief' | 'veth' | 'veth-stitch' | 'mgmt-net' | 'host' | 'macvlan' | 'vxlan' | 'vxlan-stitch' | 'dummy';
 
 /** The fields of each link type (links/*.go). A link without a type is `brief`. */
 export const linkTypes: Readonly<Record<LinkType, FieldShapes>> = {

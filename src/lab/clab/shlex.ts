@@ -12,8 +12,7 @@ export function splitCommand(command: string): readonly string[] {
     const character = command.charAt(i);
     if (quote !== undefined) {
       if (character === quote.mark) quote = undefined;
-      else if (character === '\\' && quote.mark === '"')
-        word = (word ?? '') + readEscapedCharacter(command, (i += 1));
+      else if (character === '\\' && quote.mark === '"') word = (word ?? '') + readEscapedCharacter(command, (i += 1));
       else word = (word ?? '') + character;
     } else if (character === '"' || character === "'") {
       quote = { mark: character, index: i };
@@ -28,8 +27,7 @@ export function splitCommand(command: string): readonly string[] {
       i = end < 0 ? command.length : end;
     } else word = (word ?? '') + character;
   }
-  if (quote !== undefined)
-    throw new UnclosedQuoteError(`${quote.mark} is never closed`, quote.index);
+  if (quote !== undefined) throw new UnclosedQuoteError(`${quote.mark} is never closed`, quote.index);
   if (word !== undefined) words.push(word);
   return words;
 }
@@ -45,7 +43,6 @@ export class UnclosedQuoteError extends SyntaxError {
 }
 
 function readEscapedCharacter(command: string, index: number): string {
-  if (index >= command.length)
-    throw new UnclosedQuoteError('the command ends with an unescaped backslash', index - 1);
+  if (index >= command.length) throw new UnclosedQuoteError('the command ends with an unescaped backslash', index - 1);
   return command.charAt(index);
 }

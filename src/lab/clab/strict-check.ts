@@ -11,17 +11,11 @@ import type { FieldShapes, ValueShape } from './shape.ts';
  * values of the wrong type. As in Go, null is valid anywhere.
  * @param subject The name of the value in messages, such as "node 'a'".
  */
-export function checkStrictly(
-  file: LabFile,
-  path: YamlPath,
-  shape: ValueShape,
-  subject: string,
-): void {
+export function checkStrictly(file: LabFile, path: YamlPath, shape: ValueShape, subject: string): void {
   const value = file.valueAt(path);
   if (value === null || value === undefined || shape === 'any') return;
   const reportWrongType = (expected: string): void => {
-    const isLikelyUnquotedString =
-      shape === 'text' && isMap(value) && Object.keys(value).length === 1;
+    const isLikelyUnquotedString = shape === 'text' && isMap(value) && Object.keys(value).length === 1;
     const hint =
       "YAML reads a value with an unquoted ': ' as a map; quote the value, or remove the space after the colon";
     const message = `${subject} cannot be ${describeType(value)}`;
@@ -29,8 +23,7 @@ export function checkStrictly(
   };
   const fields = getShapeFields(shape, file.textAt([...path, 'type']));
   if (fields !== undefined) {
-    if (isMap(value))
-      checkFields(file, path, fields, subject, shape === 'link' ? ENDPOINT_KEYS : []);
+    if (isMap(value)) checkFields(file, path, fields, subject, shape === 'link' ? ENDPOINT_KEYS : []);
     else file.reportProblem(path, { message: `${subject} must be a map`, expected: 'key: value' });
     return;
   }
@@ -101,8 +94,7 @@ function checkFields(
     const field = Object.hasOwn(fields, key) ? fields[key] : undefined;
     const keyPath = [...path, key];
     if (field === undefined) file.reportUnknownKey(keyPath, Object.keys(fields), subject);
-    else if (!skippedKeys.includes(key))
-      checkStrictly(file, keyPath, field, `'${key}' of ${subject}`);
+    else if (!skippedKeys.includes(key)) checkStrictly(file, keyPath, field, `'${key}' of ${subject}`);
   }
 }
 

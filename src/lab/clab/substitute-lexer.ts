@@ -9,8 +9,7 @@ export interface SubstitutionToken {
   readonly text: string;
 }
 
-export type SubstitutionTokenType =
-  'text' | 'variable' | 'left' | 'right' | SubstitutionOperator | 'unclosed' | 'end';
+export type SubstitutionTokenType = 'text' | 'variable' | 'left' | 'right' | SubstitutionOperator | 'unclosed' | 'end';
 export type SubstitutionOperator = '+' | '-' | '=' | ':=' | ':-' | ':+';
 
 type SubstitutionLexerState = 'text' | 'variable' | 'substitution' | 'done';
@@ -37,12 +36,7 @@ class SubstitutionLexer {
   run(): readonly SubstitutionToken[] {
     let state: SubstitutionLexerState = 'text';
     while (state !== 'done') {
-      state =
-        state === 'text'
-          ? this.#lexText()
-          : state === 'variable'
-            ? this.#lexVariable()
-            : this.#lexSubstitution();
+      state = state === 'text' ? this.#lexText() : state === 'variable' ? this.#lexVariable() : this.#lexSubstitution();
     }
     return this.#tokens;
   }

@@ -1,11 +1,7 @@
 import { ChaosError, type SourcePosition } from '../../errors/chaos-error.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { TextLines, MappedTextBuilder, type MappedText } from './mapped-text.ts';
-import {
-  lexVariables,
-  type SubstitutionToken,
-  type SubstitutionOperator,
-} from './substitute-lexer.ts';
+import { lexVariables, type SubstitutionToken, type SubstitutionOperator } from './substitute-lexer.ts';
 
 export interface SubstitutedText extends MappedText {
   /** Shell operators that containerlab does not know and silently drops, such as `%.*` in `${x%.*}`. */
@@ -21,15 +17,9 @@ export interface SubstitutedText extends MappedText {
  * unchanged.
  * @throws ChaosError 'invalid' if a closing brace is missing
  */
-export function substitute(
-  source: string,
-  environment: Environment,
-  file: string,
-): SubstitutedText {
+export function substitute(source: string, environment: Environment, file: string): SubstitutedText {
   const lines = new TextLines(source, file);
-  return new SubstitutionParser(lexVariables(source), environment, (offset) =>
-    lines.positionAt(offset),
-  ).run();
+  return new SubstitutionParser(lexVariables(source), environment, (offset) => lines.positionAt(offset)).run();
 }
 
 class SubstitutionParser {

@@ -1,11 +1,6 @@
 /** A value in a template. Undefined represents Go's nil, the value of a variable that no file defines. */
 export type TemplateValue =
-  | string
-  | number
-  | boolean
-  | undefined
-  | readonly TemplateValue[]
-  | { readonly [key: string]: TemplateValue };
+  string | number | boolean | undefined | readonly TemplateValue[] | { readonly [key: string]: TemplateValue };
 
 /** @throws RangeError if the arguments are invalid */
 type TemplateFunction = (...values: readonly TemplateValue[]) => TemplateValue;
@@ -85,9 +80,7 @@ function sequence(values: readonly number[]): readonly number[] {
   const signed = end < start ? -Math.abs(step) : Math.abs(step);
   const count = Math.floor((end - start) / signed) + 1;
   if (count > MAX_SEQUENCE_LENGTH)
-    throw new RangeError(
-      `seq: too many numbers: ${String(count)} (limit ${String(MAX_SEQUENCE_LENGTH)})`,
-    );
+    throw new RangeError(`seq: too many numbers: ${String(count)} (limit ${String(MAX_SEQUENCE_LENGTH)})`);
   return Array.from({ length: count }, (_, index) => start + index * signed);
 }
 
@@ -95,8 +88,7 @@ const TYPE_MISMATCH_MESSAGE = 'cannot compare these types; compare two numbers o
 
 /** Go rejects comparisons between different types, such as a number and a string. */
 function isEqual(a: TemplateValue, b: TemplateValue): boolean {
-  if (a !== undefined && b !== undefined && typeof a !== typeof b)
-    throw new RangeError(TYPE_MISMATCH_MESSAGE);
+  if (a !== undefined && b !== undefined && typeof a !== typeof b) throw new RangeError(TYPE_MISMATCH_MESSAGE);
   return a === b;
 }
 
@@ -115,8 +107,7 @@ function getLength(value: TemplateValue): number {
 
 function getElement(value: TemplateValue, key: TemplateValue): TemplateValue {
   if (typeof value !== 'object') throw new RangeError('only lists and maps can be indexed');
-  if (typeof key !== 'string' && typeof key !== 'number')
-    throw new RangeError('an index must be a number or a string');
+  if (typeof key !== 'string' && typeof key !== 'number') throw new RangeError('an index must be a number or a string');
   if (Array.isArray(value) && (typeof key !== 'number' || key < 0 || key >= value.length)) {
     throw new RangeError(`the list has no index ${String(key)}`);
   }
@@ -137,8 +128,7 @@ function sprintf(format: string, values: readonly TemplateValue[]): string {
       return formatted.padStart(size, flags.includes('0') ? '0' : ' ');
     },
   );
-  if (next !== values.length)
-    throw new RangeError('printf: the number of values does not match the format');
+  if (next !== values.length) throw new RangeError('printf: the number of values does not match the format');
   return text;
 }
 

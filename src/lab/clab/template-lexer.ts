@@ -28,9 +28,7 @@ export function lexTemplate(source: string): readonly TemplateChunk[] {
   let trimsNextText = false;
   const addText = (end: number, trimEnd: boolean): void => {
     let text = source.slice(position, end);
-    const start = trimsNextText
-      ? position + text.length - text.replace(/^[ \t\r\n]+/, '').length
-      : position;
+    const start = trimsNextText ? position + text.length - text.replace(/^[ \t\r\n]+/, '').length : position;
     text = source.slice(start, end);
     if (trimEnd) text = text.replace(/[ \t\r\n]+$/, '');
     if (text !== '') chunks.push({ type: 'text', offset: start, text });
@@ -41,10 +39,7 @@ export function lexTemplate(source: string): readonly TemplateChunk[] {
     const trimsPreviousText = /^-[ \t\r\n]/.test(source.slice(open + 2, open + 4));
     addText(open, trimsPreviousText);
     const comment = /^\{\{(?:-\s)?\s*\/\*[\s\S]*?\*\/(?:\s*\}\}|\s+-\}\})/.exec(source.slice(open));
-    const end =
-      comment === null
-        ? readAction(source, open, trimsPreviousText, chunks)
-        : open + comment[0].length;
+    const end = comment === null ? readAction(source, open, trimsPreviousText, chunks) : open + comment[0].length;
     trimsNextText = /\s-$/.test(source.slice(open + 2, end - 2));
     position = end;
   }
@@ -56,12 +51,7 @@ const TOKEN_PATTERN =
   /(?<variable>\$\w*)|(?<field>\.[\p{L}_][\p{L}\p{Nd}_]*)|(?<number>[-+]?(?:0[xXbBoO][\da-fA-F_]+|\d[\d_]*(?:\.\d*)?(?:[eE][-+]?\d+)?|\.\d+))|(?<name>[\p{L}_][\p{L}\p{Nd}_]*)|(?<quoted>"(?:[^"\\\n]|\\.)*")|(?<raw>`[^`]*`)|(?<mark>:=|[|(),=.])/uy;
 
 /** Reads one action and returns the offset after its `}}`. */
-function readAction(
-  source: string,
-  open: number,
-  trimsPreviousText: boolean,
-  chunks: TemplateChunk[],
-): number {
+function readAction(source: string, open: number, trimsPreviousText: boolean, chunks: TemplateChunk[]): number {
   const tokens: TemplateToken[] = [];
   let position = open + (trimsPreviousText ? 3 : 2);
   for (;;) {
@@ -86,23 +76,14 @@ function readAction(
   }
 }
 
-function toToken(
-  groups: Readonly<Record<string, string | undefined>>,
-  offset: number,
-  spaced: boolean,
-): TemplateToken {
+function toToken(groups: Readonly<Record<string, string | undefined>>, offset: number, spaced: boolean): TemplateToken {
   const { variable, field, number, name, quoted, raw, mark = '' } = groups;
-  if (variable !== undefined)
-    return { type: 'variable', offset, text: variable.slice(1), hasLeadingSpace: spaced };
-  if (field !== undefined)
-    return { type: 'field', offset, text: field.slice(1), hasLeadingSpace: spaced };
-  if (number !== undefined)
-    return { type: 'number', offset, text: number, hasLeadingSpace: spaced };
+  if (variable !== undefined) return { type: 'variable', offset, text: variable.slice(1), hasLeadingSpace: spaced };
+  if (field !== undefined) return { type: 'field', offset, text: field.slice(1), hasLeadingSpace: spaced };
+  if (number !== undefined) return { type: 'number', offset, text: number, hasLeadingSpace: spaced };
   if (name !== undefined) return { type: 'name', offset, text: name, hasLeadingSpace: spaced };
-  if (quoted !== undefined)
-    return { type: 'text', offset, text: unquote(quoted), hasLeadingSpace: spaced };
-  if (raw !== undefined)
-    return { type: 'text', offset, text: raw.slice(1, -1), hasLeadingSpace: spaced };
+  if (quoted !== undefined) return { type: 'text', offset, text: unquote(quoted), hasLeadingSpace: spaced };
+  if (raw !== undefined) return { type: 'text', offset, text: raw.slice(1, -1), hasLeadingSpace: spaced };
   return { type: 'punctuation', offset, text: mark, hasLeadingSpace: spaced };
 }
 
@@ -111,8 +92,6 @@ function unquote(text: string): string {
   return text
     .slice(1, -1)
     .replace(/\\(u[\da-fA-F]{4}|x[\da-fA-F]{2}|.)/gs, (_, escape: string) =>
-      escape.length > 1
-        ? String.fromCodePoint(parseInt(escape.slice(1), 16))
-        : (named[escape] ?? escape),
+      escape.length > 1 ? String.fromCodePoint(parseInt(escape.slice(1), 16)) : (named[escape] ?? escape),
     );
 }

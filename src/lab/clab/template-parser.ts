@@ -56,8 +56,7 @@ class TemplateParser {
 
   run(): readonly TemplateNode[] {
     const { parseNodes, end } = this.#parseNodes();
-    if (end !== undefined)
-      throw new TemplateError(this.#offset, `'${end}' has no matching 'if', 'with' or 'range'`);
+    if (end !== undefined) throw new TemplateError(this.#offset, `'${end}' has no matching 'if', 'with' or 'range'`);
     return parseNodes;
   }
 
@@ -170,11 +169,7 @@ class TemplateParser {
     this.#tokenIndex += 1;
     const fields: string[] = token.type === 'field' ? [token.text] : [];
     const base = this.#parseOperandBase(token);
-    for (
-      let next = this.#peek();
-      next?.type === 'field' && !next.hasLeadingSpace;
-      next = this.#peek()
-    ) {
+    for (let next = this.#peek(); next?.type === 'field' && !next.hasLeadingSpace; next = this.#peek()) {
       fields.push(next.text);
       this.#tokenIndex += 1;
     }
@@ -199,8 +194,7 @@ class TemplateParser {
         return { type: 'function', name: token.text };
       case 'punctuation': {
         if (token.text === '.') return { type: 'dot' };
-        if (token.text !== '(')
-          throw new TemplateError(token.offset, `'${token.text}' is not allowed here`);
+        if (token.text !== '(') throw new TemplateError(token.offset, `'${token.text}' is not allowed here`);
         const pipe = this.#parsePipeline();
         if (!this.#isPunctuation(')')) throw new TemplateError(token.offset, "'(' is never closed");
         this.#tokenIndex += 1;

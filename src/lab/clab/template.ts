@@ -1,20 +1,10 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { TextLines, MappedTextBuilder } from './mapped-text.ts';
 import type { MappedText } from './mapped-text.ts';
-import {
-  isTruthy,
-  MissingValueError,
-  formatTemplateValue,
-  templateFunctions,
-} from './template-functions.ts';
+import { isTruthy, MissingValueError, formatTemplateValue, templateFunctions } from './template-functions.ts';
 import type { TemplateValue } from './template-functions.ts';
 import { parseTemplate } from './template-parser.ts';
-import type {
-  TemplateCommand,
-  TemplateOperand,
-  TemplatePipeline,
-  TemplateNode,
-} from './template-parser.ts';
+import type { TemplateCommand, TemplateOperand, TemplatePipeline, TemplateNode } from './template-parser.ts';
 import { TemplateError } from './template-lexer.ts';
 
 /**
@@ -105,10 +95,7 @@ class TemplateRenderer {
 
   #renderRange(node: Extract<TemplateNode, { pipe: TemplatePipeline; body: unknown }>): void {
     this.#withScope(() => {
-      const items = toRangeEntries(
-        this.#evaluatePipeline({ ...node.pipe, variables: [] }),
-        node.pipe.offset,
-      );
+      const items = toRangeEntries(this.#evaluatePipeline({ ...node.pipe, variables: [] }), node.pipe.offset);
       if (items.length === 0) this.run(node.otherwise);
       const [first, second] = node.pipe.variables;
       for (const [key, value] of items) {
@@ -146,12 +133,7 @@ class TemplateRenderer {
     }
   }
 
-  #evaluatePipeline({
-    offset,
-    variables,
-    isDeclaration,
-    commands,
-  }: TemplatePipeline): TemplateValue {
+  #evaluatePipeline({ offset, variables, isDeclaration, commands }: TemplatePipeline): TemplateValue {
     let value: TemplateValue;
     commands.forEach((command, index) => {
       value = this.#evaluateCommand(command, index === 0 ? [] : [value]);
@@ -169,9 +151,7 @@ class TemplateRenderer {
     const [first, ...rest] = command;
     if (first?.base.type === 'function') {
       const { name } = first.base;
-      const templateFunction = Object.hasOwn(templateFunctions, name)
-        ? templateFunctions[name]
-        : undefined;
+      const templateFunction = Object.hasOwn(templateFunctions, name) ? templateFunctions[name] : undefined;
       if (templateFunction === undefined || first.fields.length > 0) {
         throw new TemplateError(first.offset, `'${name}' is not supported in templates`);
       }
@@ -180,10 +160,7 @@ class TemplateRenderer {
     }
     const extra = rest[0] ?? (piped.length > 0 ? first : undefined);
     if (first === undefined || extra !== undefined) {
-      throw new TemplateError(
-        extra?.offset ?? 0,
-        'unexpected argument: only functions take arguments',
-      );
+      throw new TemplateError(extra?.offset ?? 0, 'unexpected argument: only functions take arguments');
     }
     return this.#evaluateOperand(first);
   }
@@ -226,10 +203,7 @@ class TemplateRenderer {
   }
 }
 
-function toRangeEntries(
-  value: TemplateValue,
-  offset: number,
-): readonly (readonly [string | number, TemplateValue])[] {
+function toRangeEntries(value: TemplateValue, offset: number): readonly (readonly [string | number, TemplateValue])[] {
   if (value === undefined) return [];
   if (typeof value === 'number') return Array.from({ length: value }, (_, i) => [i, i] as const);
   if (Array.isArray(value)) return value.map((item: TemplateValue, i) => [i, item] as const);

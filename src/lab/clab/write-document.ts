@@ -15,12 +15,7 @@ export function serializeLabDocument(document: LabDocument): string {
 type DocumentMap = Readonly<Record<string, DocumentValue>>;
 
 function isMap(value: DocumentValue): value is DocumentMap {
-  return (
-    typeof value === 'object' &&
-    value !== null &&
-    !Array.isArray(value) &&
-    !(value instanceof NumberLiteral)
-  );
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof NumberLiteral);
 }
 
 function isList(value: DocumentValue): value is readonly DocumentValue[] {
@@ -42,11 +37,7 @@ function formatMap(map: DocumentMap, indent: string): string[] {
 
 function formatList(list: readonly DocumentValue[], indent: string): string[] {
   return list.flatMap((item) => {
-    const inner = isMap(item)
-      ? formatMap(item, `${indent}  `)
-      : isList(item)
-        ? formatList(item, `${indent}  `)
-        : [];
+    const inner = isMap(item) ? formatMap(item, `${indent}  `) : isList(item) ? formatList(item, `${indent}  `) : [];
     const [first, ...rest] = inner;
     if (first !== undefined) return [`${indent}- ${first.slice(indent.length + 2)}`, ...rest];
     return [`${indent}- ${formatInline(item)}`];
@@ -62,8 +53,7 @@ function formatInline(value: DocumentValue): string {
 }
 
 /** Matches strings that need no quotes in any YAML parser. */
-const PLAIN_SCALAR_PATTERN =
-  /^[A-Za-z/_][\w./+@%-]*(?::[\w./+@%-]+)*(?: [\w./+@%=-]+(?::[\w./+@%-]+)*)*$/;
+const PLAIN_SCALAR_PATTERN = /^[A-Za-z/_][\w./+@%-]*(?::[\w./+@%-]+)*(?: [\w./+@%=-]+(?::[\w./+@%-]+)*)*$/;
 
 function formatScalar(text: string): string {
   const isPlain =

@@ -1,14 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../../errors/chaos-error.ts';
@@ -19,10 +11,7 @@ const PACKAGE = 'github.com/srl-labs/containerlab';
 const MODULE_FILES = ['go.mod', 'go.sum'];
 
 /** Both src/lab/containerlab and dist/lab/containerlab are three levels below the package root. */
-const moduleDirectory = join(
-  dirname(fileURLToPath(import.meta.url)),
-  ...['..', '..', '..', 'labs', 'containerlab'],
-);
+const moduleDirectory = join(dirname(fileURLToPath(import.meta.url)), ...['..', '..', '..', 'labs', 'containerlab']);
 
 /**
  * Returns the path of the containerlab binary that chaos builds from a pinned version, or undefined if it has not been
@@ -54,10 +43,7 @@ function hasGo(env: Environment): boolean {
  * takes about 1 minute on 2 cores.
  * @throws ChaosError 'cannot-run-here' if Go is missing or the build fails
  */
-export async function buildContainerlab(
-  environment: Environment,
-  onProgress: (line: string) => void,
-): Promise<string> {
+export async function buildContainerlab(environment: Environment, onProgress: (line: string) => void): Promise<string> {
   const path = binaryPath(environment);
   if (existsSync(path)) return path;
   if (!hasGo(environment)) {
@@ -69,8 +55,7 @@ export async function buildContainerlab(
   mkdirSync(cache, { recursive: true });
   const workDirectory = mkdtempSync(join(cache, 'build-'));
   try {
-    for (const file of MODULE_FILES)
-      copyFileSync(join(moduleDirectory, file), join(workDirectory, file));
+    for (const file of MODULE_FILES) copyFileSync(join(moduleDirectory, file), join(workDirectory, file));
     await runGoBuild(workDirectory, environment, onProgress);
     mkdirSync(dirname(path), { recursive: true });
     // The rename is atomic, so concurrent builds are safe.

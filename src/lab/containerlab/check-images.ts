@@ -9,23 +9,16 @@ import { dockerImageName } from './deploy-document.ts';
  * Checks before the deployment that Docker has all images. A missing image is pulled only if the lab file asks for it.
  * @throws ChaosError 'lab-failed' with every node whose image is missing
  */
-export async function checkDockerImages(
-  { docker, runId }: LabDocker,
-  nodes: readonly TopologyNode[],
-): Promise<void> {
+export async function checkDockerImages({ docker, runId }: LabDocker, nodes: readonly TopologyNode[]): Promise<void> {
   const missing: TopologyNode[] = [];
   for (const node of nodes) {
     if (!allowsPull(node) && !(await hasImage(docker, dockerImageName(node)))) missing.push(node);
   }
   if (missing.length === 0) return;
   const descriptions = missing.map((node) => `${dockerImageName(node)} (node '${node.name}')`);
-  throw new ChaosError(
-    'lab-failed',
-    `images are missing from ${describeDocker(runId)}: ${descriptions.join(', ')}`,
-    {
-      hint: [...new Set(missing.map((node) => missingImageHint(node, nodes, runId)))].join('\n'),
-    },
-  );
+  throw new ChaosError('lab-failed', `images are missing from ${describeDocker(runId)}: ${descriptions.join(', ')}`, {
+    hint: [...new Set(missing.map((node) => missingImageHint(node, nodes, runId)))].join('\n'),
+  });
 }
 
 /** Reads containerlab's `image-pull-policy` (nodes/config.go). Unlike in containerlab, the default is not to pull. */
@@ -51,11 +44,7 @@ function describeDocker(run: string | null): string {
     : "the host's Docker";
 }
 
-function missingImageHint(
-  node: TopologyNode,
-  nodes: readonly TopologyNode[],
-  run: string | null,
-): string {
+function missingImageHint(node: TopologyNode, nodes: readonly TopologyNode[], run: string | null): string {
   if (node.foreign === undefined) {
     const builtInNodes = nodes.filter(({ foreign }) => foreign === undefined);
     const build = `sudo ${imageSetBuildCommand(listContainerImages({ nodes: builtInNodes })).join(' ')}`;

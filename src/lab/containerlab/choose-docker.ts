@@ -39,10 +39,7 @@ export const DOCKER_LOCATION_LABELS: Readonly<Record<DockerLocationName, string>
  * requests a daemon explicitly, there is no fallback.
  * @throws ChaosError 'cannot-run-here' with every candidate and the reason why it is unusable
  */
-export function chooseDocker(
-  request: DockerRequest,
-  availabilities: DockerAvailabilities,
-): DockerChoice {
+export function chooseDocker(request: DockerRequest, availabilities: DockerAvailabilities): DockerChoice {
   if (request.clock === 'warp') {
     // The warp clock advances only while the kernel is idle, but Docker uses busy loops during startup. On Linux 7.3,
     // containerd's shim hung.
@@ -66,18 +63,13 @@ export function chooseDocker(
   }
   const fixes = locations.flatMap((location) => {
     const availability = availabilities[location];
-    return !availability.works && availability.fix !== undefined
-      ? [availability.fix.join(' ')]
-      : [];
+    return !availability.works && availability.fix !== undefined ? [availability.fix.join(' ')] : [];
   });
-  const canUseEmbedded =
-    request.kernel === 'host' && request.docker !== 'host' && availabilities.guest.works;
+  const canUseEmbedded = request.kernel === 'host' && request.docker !== 'host' && availabilities.guest.works;
   if (canUseEmbedded) fixes.push('--kernel embedded');
-  throw new ChaosError(
-    'cannot-run-here',
-    `no usable Docker was found for this lab: ${rejected.join('; ')}`,
-    { hint: [...new Set(fixes), '--driver netns'].join('\n  or: ') },
-  );
+  throw new ChaosError('cannot-run-here', `no usable Docker was found for this lab: ${rejected.join('; ')}`, {
+    hint: [...new Set(fixes), '--driver netns'].join('\n  or: '),
+  });
 }
 
 /** Returns the candidates in order of preference. */
@@ -90,7 +82,5 @@ function candidateLocations({ docker, kernel }: DockerRequest): readonly DockerL
   }
   const privateLocations: readonly DockerLocationName[] =
     kernel === 'auto' ? ['own', 'guest'] : kernel === 'host' ? ['own'] : ['guest'];
-  return docker === 'own' || kernel === 'embedded'
-    ? privateLocations
-    : ['host', ...privateLocations];
+  return docker === 'own' || kernel === 'embedded' ? privateLocations : ['host', ...privateLocations];
 }

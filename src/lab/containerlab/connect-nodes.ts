@@ -3,22 +3,11 @@ import { images } from '../../service/registry.ts';
 import type { WireSpec } from '../../wire/link-namespace.ts';
 import type { LabContext } from '../lab.ts';
 import { startNodeServices } from '../start-node.ts';
-import {
-  mergeSysctls,
-  toSysctlNode,
-  hasSysctlValue,
-  isNetworkSysctl,
-  setSysctl,
-} from '../set-sysctl.ts';
+import { mergeSysctls, toSysctlNode, hasSysctlValue, isNetworkSysctl, setSysctl } from '../set-sysctl.ts';
 import type { Topology } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
 import type { ContainerEvents } from './container-events.ts';
-import {
-  copyBinds,
-  getPersistentDirectories,
-  containerLogPath,
-  prepareContainerFiles,
-} from './container-files.ts';
+import { copyBinds, getPersistentDirectories, containerLogPath, prepareContainerFiles } from './container-files.ts';
 import { streamContainerLog } from './container-log.ts';
 import type { ContainerNode } from './container-node.ts';
 import { ContainerPower } from './container-power.ts';
@@ -38,11 +27,7 @@ export interface DeployedNodes {
  * Moves the host side of all links into the link namespace, where faults are injected. It also starts monitoring the
  * nodes' interfaces, and gives each node a `ContainerPower` to turn it off and on.
  */
-export async function connectNodes(
-  topology: Topology,
-  deployed: DeployedNodes,
-  context: LabContext,
-): Promise<void> {
+export async function connectNodes(topology: Topology, deployed: DeployedNodes, context: LabContext): Promise<void> {
   const { nodes, hostNetnsFd } = deployed;
   const { linkNamespace } = context;
   const netnsFds = new Map(nodes.map((node) => [node.name, node.netnsFd]));
@@ -122,7 +107,6 @@ function correctSysctls(node: ContainerNode, context: LabContext): void {
   const image = images[node.topology.mappedImage];
   const configured = toSysctlNode(node.topology, image);
   for (const [key, value] of Object.entries(mergeSysctls(node.topology, image))) {
-    if (isNetworkSysctl(key) && !hasSysctlValue(key, value))
-      setSysctl(key, value, configured, context);
+    if (isNetworkSysctl(key) && !hasSysctlValue(key, value)) setSysctl(key, value, configured, context);
   }
 }

@@ -65,8 +65,7 @@ export class ContainerEvents {
   #handleChunk(chunk: string): void {
     const lines = (this.#partialLine + chunk).split('\n');
     this.#partialLine = lines.pop() ?? '';
-    for (const line of lines)
-      if (line.trim() !== '') this.#handleEvent(JSON.parse(line) as DockerEvent);
+    for (const line of lines) if (line.trim() !== '') this.#handleEvent(JSON.parse(line) as DockerEvent);
   }
 
   #handleEvent({ Action, Actor: { ID: container, Attributes } }: DockerEvent): void {
@@ -80,9 +79,7 @@ export class ContainerEvents {
         return;
       case 'die': {
         const outOfMemory = this.#oomKilledContainers.delete(container);
-        this.#lifecycleListeners
-          .get(container)
-          ?.died({ ...decodeDockerExitCode(Number(exitCode)), outOfMemory });
+        this.#lifecycleListeners.get(container)?.died({ ...decodeDockerExitCode(Number(exitCode)), outOfMemory });
         return;
       }
       case 'start':

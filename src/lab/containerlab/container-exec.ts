@@ -34,10 +34,8 @@ export async function execInContainer(
   await waitForStreamEnd(stream);
   stopWaiting();
   const code = await waitForExitCode(exec);
-  const startError =
-    code === 126 || code === 127 ? EXEC_FAILED_PATTERN.exec(stdout.text())?.[0] : undefined;
-  if (startError !== undefined)
-    throw new Error(`${argv.join(' ')}: could not start: ${startError.trim()}`);
+  const startError = code === 126 || code === 127 ? EXEC_FAILED_PATTERN.exec(stdout.text())?.[0] : undefined;
+  if (startError !== undefined) throw new Error(`${argv.join(' ')}: could not start: ${startError.trim()}`);
   return { argv, code, signal: null, stdout: stdout.text(), stderr: stderr.text() };
 }
 
@@ -62,12 +60,7 @@ export async function startInContainer(
 }
 
 /** Splits Docker's stream, which multiplexes stdout and stderr in chunks with an 8-byte header. */
-function demux(
-  container: Docker.Container,
-  stream: NodeJS.ReadableStream,
-  stdout: Writable,
-  stderr: Writable,
-): void {
+function demux(container: Docker.Container, stream: NodeJS.ReadableStream, stdout: Writable, stderr: Writable): void {
   const modem = container.modem as {
     demuxStream(from: NodeJS.ReadableStream, stdout: Writable, stderr: Writable): void;
   };

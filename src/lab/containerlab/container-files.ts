@@ -29,11 +29,7 @@ export function copyBinds(node: TopologyNode, directory: string, runDirectory: s
 }
 
 /** Writes the files that the node's image definition generates into the container. Returns the image's start plan. */
-export function prepareContainerFiles(
-  node: ContainerNode,
-  topology: Topology,
-  context: LabContext,
-): ImageStartPlan {
+export function prepareContainerFiles(node: ContainerNode, topology: Topology, context: LabContext): ImageStartPlan {
   const { binds, settings } = node.topology;
   const image = getImageDefinition(node.topology);
   const links = topology.links.filter(({ a, b }) => a.node === node.name || b.node === node.name);

@@ -9,19 +9,8 @@ import {
   replaceDescriptor,
   type NamespaceFds,
 } from '../../linux/syscall/namespaces.ts';
-import type {
-  CommandResult,
-  NodeExecOptions,
-  NodePower,
-  NodeService,
-  NodeSpawnOptions,
-  StartedNode,
-} from '../lab.ts';
-import {
-  collectCommandResult,
-  resolveProcessOwner,
-  spawnInNamespaces,
-} from '../../linux/process/spawn.ts';
+import type { CommandResult, NodeExecOptions, NodePower, NodeService, NodeSpawnOptions, StartedNode } from '../lab.ts';
+import { collectCommandResult, resolveProcessOwner, spawnInNamespaces } from '../../linux/process/spawn.ts';
 import type { DaemonProcess, DaemonExit, DaemonOptions, ServiceNode } from '../node-services.ts';
 import type { ContainerRef } from '../../undo/undo-action.ts';
 import type { TopologyNode } from '../topology.ts';
@@ -70,20 +59,13 @@ export class ContainerNode implements StartedNode, ServiceNode {
   }
 
   /** @param container The name or ID of a container whose processes are visible to this process. */
-  static async open(
-    topology: TopologyNode,
-    container: string,
-    connection: DockerConnection,
-  ): Promise<ContainerNode> {
+  static async open(topology: TopologyNode, container: string, connection: DockerConnection): Promise<ContainerNode> {
     const { docker } = connection;
     const { State, Id } = await docker.getContainer(container).inspect();
     if (!State.Running) {
       const { ExitCode, Error: error } = State;
       const reason = error === '' ? `exit code ${String(ExitCode)}` : error;
-      throw new ChaosError(
-        'lab-failed',
-        `node '${topology.name}': the container exited (${reason})`,
-      );
+      throw new ChaosError('lab-failed', `node '${topology.name}': the container exited (${reason})`);
     }
     // Events identify containers by their full ID.
     return new ContainerNode(topology, State.Pid, docker.getContainer(Id), connection);
@@ -138,8 +120,7 @@ export class ContainerNode implements StartedNode, ServiceNode {
   }
 
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess {
-    const owner =
-      options?.user === undefined ? {} : resolveProcessOwner(this.initPid, options.user);
+    const owner = options?.user === undefined ? {} : resolveProcessOwner(this.initPid, options.user);
     return spawnInNamespaces(this.#namespaceFds, this.topology.env, argv, options, owner);
   }
 

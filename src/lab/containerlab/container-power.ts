@@ -5,13 +5,7 @@ import { errorMessage } from '../../errors/chaos-error.ts';
 import type { LinkSettings } from '../../linux/rtnetlink/link-settings.ts';
 import { closeNamespaces, inNetns, createNamespaces } from '../../linux/syscall/namespaces.ts';
 import type { NodeInitExit, NodePower } from '../lab.ts';
-import {
-  clearNetworkNamespace,
-  moveInterfaces,
-  setInterfacesUp,
-  readInitialLinks,
-  resetLinks,
-} from '../park-wires.ts';
+import { clearNetworkNamespace, moveInterfaces, setInterfacesUp, readInitialLinks, resetLinks } from '../park-wires.ts';
 import type { ContainerEvents } from './container-events.ts';
 import type { ContainerNode } from './container-node.ts';
 
@@ -65,12 +59,7 @@ export class ContainerPower implements NodePower {
   /** Serializes parking and restoring, because a container can start again before parking is complete. */
   #queue: Promise<void> = Promise.resolve();
 
-  constructor(
-    node: ContainerNode,
-    container: Docker.Container,
-    events: ContainerEvents,
-    hooks: ContainerPowerHooks,
-  ) {
+  constructor(node: ContainerNode, container: Docker.Container, events: ContainerEvents, hooks: ContainerPowerHooks) {
     this.#node = node;
     this.#container = container;
     this.#hooks = hooks;
@@ -156,9 +145,7 @@ export class ContainerPower implements NodePower {
     this.#isOn = true;
     await this.#hooks.reconnectLinks();
     // The interfaces can have different indexes in the new namespace.
-    this.#initialLinkSettings = this.#node.inNet(() =>
-      readInitialLinks(this.#hooks.linkInterfaces),
-    );
+    this.#initialLinkSettings = this.#node.inNet(() => readInitialLinks(this.#hooks.linkInterfaces));
     this.#hooks.onPowerChange(true);
     await this.#hooks.startServices();
   }

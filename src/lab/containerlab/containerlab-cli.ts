@@ -81,8 +81,7 @@ async function runContainerlab(
   const result = await child;
   if (result.isCanceled) throw cancelSignal?.reason;
   if (result.exitCode === 0) return result.stdout;
-  const reason =
-    result.exitCode === undefined ? result.shortMessage : extractErrorMessage(result.stderr);
+  const reason = result.exitCode === undefined ? result.shortMessage : extractErrorMessage(result.stderr);
   throw new ChaosError('lab-failed', `containerlab ${argv[0] ?? ''}: ${reason}`);
 }
 

@@ -1,12 +1,4 @@
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { libc, O } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
@@ -48,9 +40,7 @@ export function isolateNewEntries(path: string): void {
 /** Mounts overlays that redirect writes to `paths` into `tmpfsDirectory`. Call it in a private mount namespace. */
 export function coverWithOverlay(paths: readonly string[], tmpfsDirectory: string): void {
   for (const path of paths.filter((each) => existsSync(each))) {
-    const [upper = '', work = ''] = ['upper', 'work'].map((name) =>
-      join(tmpfsDirectory, name + path),
-    );
+    const [upper = '', work = ''] = ['upper', 'work'].map((name) => join(tmpfsDirectory, name + path));
     for (const each of [upper, work]) mkdirSync(each, { recursive: true });
     const options = `lowerdir=${path},upperdir=${upper},workdir=${work}`;
     libc.mount('chaos', path, 'overlay', 0, options);

@@ -47,9 +47,7 @@ export function hostDeviceName(link: number, side: 'a' | 'b'): string {
  * - `exec` lines, because they must wait for the daemons, which chaos starts.
  */
 export function createDeployDocument(topology: Topology, options: DeployOptions): LabDocument {
-  const nodes = topology.nodes.map(
-    (node) => [node.name, createNodeDocument(node, options)] as const,
-  );
+  const nodes = topology.nodes.map((node) => [node.name, createNodeDocument(node, options)] as const);
   return {
     name: options.name,
     // Otherwise containerlab would still create its management network and bridge.
@@ -96,9 +94,7 @@ function createNodeDocument(node: TopologyNode, options: DeployOptions): Documen
  */
 function getCreationSysctls(node: TopologyNode): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    Object.entries(mergeSysctls(node, images[node.mappedImage])).filter(
-      ([key]) => !key.includes('/'),
-    ),
+    Object.entries(mergeSysctls(node, images[node.mappedImage])).filter(([key]) => !key.includes('/')),
   );
 }
 

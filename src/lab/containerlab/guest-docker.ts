@@ -19,8 +19,7 @@ export async function openGuestDocker(context: LabContext): Promise<LabDocker> {
   if (!existsSync(join(IMAGE_DISK, 'overlay2'))) {
     throw new ChaosError('bug', 'the embedded kernel was started without an image disk');
   }
-  for (const path of [PRIVATE_DOCKER_DIRECTORY, LAB_DIRECTORY])
-    mkdirSync(path, { recursive: true });
+  for (const path of [PRIVATE_DOCKER_DIRECTORY, LAB_DIRECTORY]) mkdirSync(path, { recursive: true });
   mountDataRoot(IMAGE_DISK, DATA_ROOT);
   const host = createContainerlabHost([PRIVATE_DOCKER_DIRECTORY, LAB_DIRECTORY]);
   const daemon = await startPrivateDocker({

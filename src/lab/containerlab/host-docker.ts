@@ -20,8 +20,7 @@ export async function openHostDocker(
   const socket = realpathSync(location.socket);
   const directory = join(context.runDirectory, HOST_DIRECTORY);
   const address = `unix://${socket}`;
-  if (context.journal === undefined)
-    throw new ChaosError('bug', 'cannot start containers without an undo journal');
+  if (context.journal === undefined) throw new ChaosError('bug', 'cannot start containers without an undo journal');
   await context.journal(`remove ${directory}`, { do: 'remove-directories', paths: [directory] });
   await context.journal(`remove the containers of run ${run}`, {
     ...{ do: 'remove-containers', docker: address, label: `${RUN_LABEL}=${run}` },

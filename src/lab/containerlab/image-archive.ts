@@ -14,12 +14,7 @@ const DEFAULT_ENVIRONMENT = [`PATH=${SYSTEM_PATH}`, 'LANG=C.UTF-8'];
 const ARCHITECTURES: Readonly<Partial<Record<NodeJS.Architecture, string>>> = { x64: 'amd64' };
 
 /** Owners are numeric. File capabilities are the only extended attributes in a layer. */
-const TAR_OPTIONS = [
-  '--numeric-owner',
-  '--sort=name',
-  '--xattrs',
-  '--xattrs-include=security.capability',
-];
+const TAR_OPTIONS = ['--numeric-owner', '--sort=name', '--xattrs', '--xattrs-include=security.capability'];
 
 /** Writes an archive in `docker save` format (Docker image spec v1.2). Shared layers are stored once. */
 export async function writeImageArchive(
@@ -40,10 +35,7 @@ export async function writeImageArchive(
     const text = JSON.stringify({
       architecture: ARCHITECTURES[process.arch] ?? process.arch,
       os: 'linux',
-      config:
-        imageConfig === undefined
-          ? { Env: DEFAULT_ENVIRONMENT, Cmd: IDLE_COMMAND }
-          : toDockerConfig(imageConfig),
+      config: imageConfig === undefined ? { Env: DEFAULT_ENVIRONMENT, Cmd: IDLE_COMMAND } : toDockerConfig(imageConfig),
       rootfs: {
         type: 'layers',
         diff_ids: layers.map((layer) => `sha256:${digests.get(layer) ?? ''}`),
@@ -61,13 +53,7 @@ export async function writeImageArchive(
 }
 
 /** Converts the configuration of a third-party image to Docker's format. */
-function toDockerConfig({
-  env = {},
-  entrypoint,
-  cmd,
-  user,
-  workingDirectory,
-}: ImageConfig): object {
+function toDockerConfig({ env = {}, entrypoint, cmd, user, workingDirectory }: ImageConfig): object {
   return {
     Env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
     Entrypoint: entrypoint,
@@ -93,21 +79,10 @@ async function writeLayer(file: string, layer: string, whiteoutDirectory: string
   const files = mountWithImageAttributes(layer, `${whiteoutDirectory}-files`);
   const exclude = whiteouts.map((path) => `--exclude=./${relative(layer, path)}`);
   await execa('tar', [
-    ...[
-      '--create',
-      '--force-local',
-      '--file',
-      file,
-      ...TAR_OPTIONS,
-      '--anchored',
-      '--no-wildcards',
-      ...exclude,
-    ],
+    ...['--create', '--force-local', '--file', file, ...TAR_OPTIONS, '--anchored', '--no-wildcards', ...exclude],
     ...['-C', files, '.'],
   ]);
-  const markers = whiteouts.map((path) =>
-    join(relative(layer, path), '..', `.wh.${basename(path)}`),
-  );
+  const markers = whiteouts.map((path) => join(relative(layer, path), '..', `.wh.${basename(path)}`));
   if (markers.length > 0) {
     await execa('tar', [
       '--append',
@@ -128,13 +103,7 @@ function mountWithImageAttributes(layer: string, workDirectory: string): string 
   const files = join(workDirectory, 'files');
   mkdirSync(files, { recursive: true });
   if (!createAttributeLayer(layer, attributes, 'copy')) return layer;
-  libc.mount(
-    'layer',
-    files,
-    'overlay',
-    MOUNT_FLAG.RDONLY,
-    formatLowerdirOption([attributes, layer]),
-  );
+  libc.mount('layer', files, 'overlay', MOUNT_FLAG.RDONLY, formatLowerdirOption([attributes, layer]));
   return files;
 }
 

@@ -31,9 +31,7 @@ export function listContainerImages({ nodes }: Pick<Topology, 'nodes'>): readonl
  */
 export function getImageBuildArguments(requiredImages: readonly string[]): readonly string[] {
   const defaults = listDefaultImages();
-  return requiredImages.every((name) => defaults.includes(name))
-    ? []
-    : [...new Set(requiredImages)].sort();
+  return requiredImages.every((name) => defaults.includes(name)) ? [] : [...new Set(requiredImages)].sort();
 }
 
 /**

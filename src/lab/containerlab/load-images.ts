@@ -6,10 +6,7 @@ import type { ContainerImages } from './container-images.ts';
 import { queryHostDocker } from './query-host-docker.ts';
 
 /** Loads an archive like `docker load`, without contacting a registry. */
-export async function loadImages(
-  docker: Docker,
-  { archive }: Pick<ContainerImages, 'archive'>,
-): Promise<void> {
+export async function loadImages(docker: Docker, { archive }: Pick<ContainerImages, 'archive'>): Promise<void> {
   await waitForDockerOperation(docker, await docker.loadImage(createReadStream(archive)));
 }
 

@@ -3,10 +3,7 @@ import type { DockerLocation } from './docker-location.ts';
 import type { LabDocker } from './lab-docker.ts';
 
 /** Starts or connects to the Docker daemon at the given location. */
-export async function openDocker(
-  location: DockerLocation,
-  context: LabContext,
-): Promise<LabDocker> {
+export async function openDocker(location: DockerLocation, context: LabContext): Promise<LabDocker> {
   switch (location.place) {
     case 'guest': {
       const { openGuestDocker } = await import('./guest-docker.ts');

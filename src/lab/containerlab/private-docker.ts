@@ -44,8 +44,7 @@ export interface PrivateDockerOptions {
 export async function startPrivateDocker(options: PrivateDockerOptions): Promise<PrivateDocker> {
   const { logPath, netnsFd, signal } = options;
   hideHostConfig();
-  for (const each of [dirname(logPath), PRIVATE_DOCKER_DIRECTORY])
-    mkdirSync(each, { recursive: true });
+  for (const each of [dirname(logPath), PRIVATE_DOCKER_DIRECTORY]) mkdirSync(each, { recursive: true });
   const log = openSync(logPath, 'a');
   const daemon = inNetns(netnsFd, () =>
     spawn('dockerd', buildDockerdArguments(options), { stdio: ['ignore', log, log] }),
@@ -78,10 +77,7 @@ function hideHostConfig(): void {
   libc.mount('chaos', CONFIG_DIRECTORY, 'tmpfs', 0, 'mode=700');
 }
 
-function buildDockerdArguments({
-  dataRoot,
-  cgroupParent,
-}: PrivateDockerOptions): readonly string[] {
+function buildDockerdArguments({ dataRoot, cgroupParent }: PrivateDockerOptions): readonly string[] {
   return [
     '--data-root',
     dataRoot,

@@ -9,8 +9,7 @@ const QUERY_TIMEOUT_MS = 5000;
 
 /** The host's Docker daemon, or the reason why it is unusable. */
 export type HostDockerStatus =
-  | { readonly socket: string; readonly docker: Docker; readonly version: string }
-  | { readonly problem: string };
+  { readonly socket: string; readonly docker: Docker; readonly version: string } | { readonly problem: string };
 
 /** Returns the socket that the docker command would use, or undefined if DOCKER_HOST is not a local socket. */
 export function getDockerSocketPath(environment: Environment): string | undefined {
@@ -30,8 +29,7 @@ export async function queryHostDocker(environment: Environment): Promise<HostDoc
     };
   }
   // Avoid loading the Docker client, which is slow and takes gigabytes of address space.
-  if (!existsSync(socket))
-    return { problem: `cannot connect to the Docker daemon at ${socket} (ENOENT)` };
+  if (!existsSync(socket)) return { problem: `cannot connect to the Docker daemon at ${socket} (ENOENT)` };
   const address = `unix://${socket}`;
   const client = await createDockerClient(address, QUERY_TIMEOUT_MS);
   try {
@@ -39,9 +37,7 @@ export async function queryHostDocker(environment: Environment): Promise<HostDoc
       readonly ServerVersion: string;
       readonly SecurityOptions?: readonly string[];
     };
-    const userNamespaceOption = SecurityOptions?.find((each) =>
-      /name=(rootless|userns)/.test(each),
-    );
+    const userNamespaceOption = SecurityOptions?.find((each) => /name=(rootless|userns)/.test(each));
     if (userNamespaceOption !== undefined) {
       return {
         problem: `the Docker daemon at ${socket} uses a user namespace (${userNamespaceOption}), which is not supported`,

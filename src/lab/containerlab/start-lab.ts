@@ -16,11 +16,7 @@ import type { LabDocker } from './lab-docker.ts';
 import { checkDockerImages } from './check-images.ts';
 import { openDocker } from './open-docker.ts';
 import { bindCopyPath, createDeployDocument } from './deploy-document.ts';
-import {
-  containerlabDeploy,
-  containerlabDestroy,
-  type ContainerlabCli,
-} from './containerlab-cli.ts';
+import { containerlabDeploy, containerlabDestroy, type ContainerlabCli } from './containerlab-cli.ts';
 
 /** The prefix that containerlab gives to container names. */
 const CONTAINER_PREFIX = 'clab';
@@ -34,10 +30,7 @@ interface DeployedLab {
 }
 
 /** Deploys a lab with containerlab and connects its links to the link namespace. */
-export async function startContainerLab(
-  topology: Topology,
-  context: LabContext,
-): Promise<StartedLab> {
+export async function startContainerLab(topology: Topology, context: LabContext): Promise<StartedLab> {
   const labDocker = await openDocker(readDockerLocation(context.runDirectory), context);
   await checkDockerImages(labDocker, topology.nodes);
   const deployed = await deployLab(topology, labDocker, context);
@@ -55,11 +48,7 @@ export async function startContainerLab(
   return toStartedLab(topology, deployed);
 }
 
-async function deployLab(
-  topology: Topology,
-  labDocker: LabDocker,
-  context: LabContext,
-): Promise<DeployedLab> {
+async function deployLab(topology: Topology, labDocker: LabDocker, context: LabContext): Promise<DeployedLab> {
   const { directory, docker, host, runId } = labDocker;
   for (const node of topology.nodes) {
     copyBinds(node, directory, context.runDirectory);
@@ -68,9 +57,7 @@ async function deployLab(
   const file = join(directory, 'lab.clab.yml');
   const name = ['chaos', topology.name, ...(runId === null ? [] : [runId])].join('-');
   const bindSource = (node: string, index: number): string => bindCopyPath(directory, node, index);
-  const text = serializeLabDocument(
-    createDeployDocument(topology, { name, runId, getBindSource: bindSource }),
-  );
+  const text = serializeLabDocument(createDeployDocument(topology, { name, runId, getBindSource: bindSource }));
   // The file contains the nodes' environment variables.
   writeFileSync(file, text, { mode: 0o600 });
   const events = await ContainerEvents.watch(docker, name);

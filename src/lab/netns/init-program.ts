@@ -44,17 +44,12 @@ const CODE_BY_ARCHITECTURE: Readonly<Partial<Record<NodeJS.Architecture, InitMac
 };
 
 /** A `struct sigaction` with SIG_IGN (1) as its handler, followed by the strings. */
-const PROGRAM_DATA = Buffer.concat([
-  Buffer.from([1]),
-  Buffer.alloc(31),
-  Buffer.from('/proc\0init\0.\0'),
-]);
+const PROGRAM_DATA = Buffer.concat([Buffer.from([1]), Buffer.alloc(31), Buffer.from('/proc\0init\0.\0')]);
 
 /** Returns the init program as an ELF executable with one segment (elf(5)). */
 export function buildInitProgram(architecture: NodeJS.Architecture): Buffer {
   const target = CODE_BY_ARCHITECTURE[architecture];
-  if (target === undefined)
-    throw new RangeError(`no node init program is available for ${architecture}`);
+  if (target === undefined) throw new RangeError(`no node init program is available for ${architecture}`);
   const hex = target.code.replaceAll(/\/\/.*$/gm, '').replaceAll(/\s/g, '');
   const body = Buffer.concat([Buffer.from(hex, 'hex'), PROGRAM_DATA]);
   const base = 0x400000n;

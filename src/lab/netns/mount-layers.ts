@@ -31,20 +31,12 @@ const directoriesByLayer = new Map<string, readonly string[]>();
  * Mounts an image's layers (topmost first) as a node's root, with the image's owners and modes. The node's writes go to
  * `upper` in `stagingDirectory`.
  */
-export function mountLayers(
-  layers: readonly string[],
-  root: string,
-  stagingDirectory: string,
-): void {
+export function mountLayers(layers: readonly string[], root: string, stagingDirectory: string): void {
   mkdirSync(ATTRIBUTES_DIRECTORY, { recursive: true });
   const layerMode = (detectedLayerMode ??= detectAttributeLayerMode(ATTRIBUTES_DIRECTORY));
   const lower = layers.flatMap((layer) => withAttributes(layer, layerMode));
   const data = [
-    ...[
-      formatLowerdirOption(lower),
-      `upperdir=${stagingDirectory}/upper`,
-      `workdir=${stagingDirectory}/work`,
-    ],
+    ...[formatLowerdirOption(lower), `upperdir=${stagingDirectory}/upper`, `workdir=${stagingDirectory}/work`],
     OVERLAY_OPTIONS[layerMode],
   ];
   libc.mount('node', root, 'overlay', 0, data.join(','));

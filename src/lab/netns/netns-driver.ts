@@ -10,12 +10,7 @@ import { toWireSpecs } from '../wire-specs.ts';
 import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFiles, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
-import {
-  createDnsFiles,
-  StartupStageTracker,
-  startNodeInStages,
-  startNodeServices,
-} from '../start-node.ts';
+import { createDnsFiles, StartupStageTracker, startNodeInStages, startNodeServices } from '../start-node.ts';
 import { prepareStagingDirectory } from './node-root.ts';
 import { foreignImage } from '../../service/registry.ts';
 import { splitCommand } from '../clab/shlex.ts';
@@ -51,9 +46,7 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   for (const each of createdNodes) each.node.power = createPowerControl(each, context);
   const stages = new StartupStageTracker();
   await Promise.all(
-    createdNodes.map((createdNode) =>
-      startNodeInStages(createdNode.node, prepareFiles(createdNode), context, stages),
-    ),
+    createdNodes.map((createdNode) => startNodeInStages(createdNode.node, prepareFiles(createdNode), context, stages)),
   );
   for (const { node } of createdNodes) reportMissingInterfaces(node, context);
   return toStartedLab(topology, createdNodes);
@@ -94,8 +87,7 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
     prepareNetns: () => {
       const sysctls = mergeSysctls(node.topology, image);
       const configured = toSysctlNode(node.topology, image);
-      for (const [key, value] of Object.entries(sysctls))
-        setSysctl(key, value, configured, context);
+      for (const [key, value] of Object.entries(sysctls)) setSysctl(key, value, configured, context);
     },
     // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
     startServices: () => {
@@ -111,23 +103,15 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
     },
     onPowerChange: (isOn) => {
       const { name, level } = node;
-      context.onEvent(
-        isOn ? { type: 'node-up', node: name, level } : { type: 'node-down', node: name },
-      );
+      context.onEvent(isOn ? { type: 'node-up', node: name, level } : { type: 'node-down', node: name });
     },
   });
 }
 
-function createNode(
-  topology: TopologyNode,
-  env: TopologyNode['env'],
-  context: LabContext,
-): Omit<CreatedNode, 'links'> {
+function createNode(topology: TopologyNode, env: TopologyNode['env'], context: LabContext): Omit<CreatedNode, 'links'> {
   const { config } = getNodeImage(topology, context);
   const image =
-    topology.foreign === undefined
-      ? getNodeImageDefinition(topology)
-      : createForeignImage(topology.foreign, config);
+    topology.foreign === undefined ? getNodeImageDefinition(topology) : createForeignImage(topology.foreign, config);
   if (image === undefined) {
     throw new ChaosError('bug', `image '${topology.mappedImage}' is not in the registry`);
   }
@@ -157,9 +141,7 @@ function getNodeImage({ name }: TopologyNode, { images: available }: LabContext)
 
 function getRootFiles(node: TopologyNode, context: LabContext): Omit<NodeRootFiles, 'inMemory'> {
   const manifest = getNodeImage(node, context);
-  const layers = manifest.layers
-    .map((layer) => context.images?.layerDirectory(layer) ?? '')
-    .reverse();
+  const layers = manifest.layers.map((layer) => context.images?.layerDirectory(layer) ?? '').reverse();
   const isHostRoot = context.isHostRoot === true;
   return { layers, env: manifest.config.env ?? {}, isHostRoot };
 }
@@ -169,9 +151,7 @@ async function connectLinks(
   createdNodes: readonly CreatedNode[],
   context: LabContext,
 ): Promise<void> {
-  const fds = new Map(
-    createdNodes.map((createdNode) => [createdNode.node.name, createdNode.node.netnsFd]),
-  );
+  const fds = new Map(createdNodes.map((createdNode) => [createdNode.node.name, createdNode.node.netnsFd]));
   await Promise.all([...fds].map(([name, fd]) => context.linkNamespace.watchNode(name, fd)));
   for (const { node } of createdNodes) {
     node.onInitExit((end) => {
@@ -199,9 +179,7 @@ function prepareFiles({ node, image, files, links }: CreatedNode): ImageStartPla
 }
 
 function toStartedLab(topology: Topology, createdNodes: readonly CreatedNode[]): StartedLab {
-  const nodes = new Map(
-    createdNodes.map((createdNode) => [createdNode.node.name, createdNode.node]),
-  );
+  const nodes = new Map(createdNodes.map((createdNode) => [createdNode.node.name, createdNode.node]));
   return {
     topology,
     node(name: string): StartedNode {
@@ -240,10 +218,7 @@ function createForeignImage(foreign: ForeignImageSettings, config: ImageConfig):
 }
 
 /** Overriding the entrypoint discards the image's command. Overriding the command keeps its entrypoint. */
-function resolveForeignCommand(
-  foreign: ForeignImageSettings,
-  config: ImageConfig,
-): readonly string[] {
+function resolveForeignCommand(foreign: ForeignImageSettings, config: ImageConfig): readonly string[] {
   const entrypoint = foreign.entrypoint && splitCommand(foreign.entrypoint);
   const cmd = foreign.cmd && splitCommand(foreign.cmd);
   if (entrypoint) return [...entrypoint, ...(cmd || [])];

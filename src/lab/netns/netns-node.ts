@@ -1,10 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import {
-  collectCommandResult,
-  resolveProcessOwner,
-  spawnInNamespaces,
-} from '../../linux/process/spawn.ts';
+import { collectCommandResult, resolveProcessOwner, spawnInNamespaces } from '../../linux/process/spawn.ts';
 import { libcUnchecked, ERRNO, lastErrno, libc, O } from '../../linux/syscall/libc.ts';
 import {
   closeNamespaces,
@@ -106,18 +102,15 @@ export class NetnsNode implements StartedNode, ServiceNode {
     const disks = (this.#disks ??= createNodeDisks(name, directories));
     const ready = libc.eventfd(0, O.CLOEXEC);
     const devNull = getDevNullFd();
-    this.#namespaceFds = createNamespaces(
-      { files: true, pid: true, netnsFd: this.#namespaceFds.net },
-      () => {
-        libc.sethostname(hostname, Buffer.byteLength(hostname));
-        this.#memoryFd = mountNodeRoot(layers, directories, hostname, disks);
-        if (topology.foreign === undefined && hasBusyboxShell(topology.image)) useBusyboxShell();
-        const init = new VforkProcess(getInitPath(), ['init'], {}, [devNull, ready, devNull]);
-        this.#watchInit(init);
-        this.#readyFd = ready;
-        return init.pid;
-      },
-    );
+    this.#namespaceFds = createNamespaces({ files: true, pid: true, netnsFd: this.#namespaceFds.net }, () => {
+      libc.sethostname(hostname, Buffer.byteLength(hostname));
+      this.#memoryFd = mountNodeRoot(layers, directories, hostname, disks);
+      if (topology.foreign === undefined && hasBusyboxShell(topology.image)) useBusyboxShell();
+      const init = new VforkProcess(getInitPath(), ['init'], {}, [devNull, ready, devNull]);
+      this.#watchInit(init);
+      this.#readyFd = ready;
+      return init.pid;
+    });
     createUnconnectedInterfaces(topology, this.#namespaceFds.net);
   }
 
@@ -178,8 +171,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
 
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess {
     this.#ensureBooted();
-    const owner =
-      options?.user === undefined ? {} : resolveProcessOwner(this.initPid, options.user);
+    const owner = options?.user === undefined ? {} : resolveProcessOwner(this.initPid, options.user);
     const env = { ...this.#rootFiles.env, ...this.#env };
     return spawnInNamespaces(this.#namespaceFds, env, argv, options, owner);
   }

@@ -2,11 +2,7 @@ import type { LinkSettings } from '../../linux/rtnetlink/link-settings.ts';
 import { processesInNetns } from '../../linux/process/processes.ts';
 import { closeNamespaces, inNetns, createNamespaces } from '../../linux/syscall/namespaces.ts';
 import type { NodePower } from '../lab.ts';
-import {
-  collectCommandResult,
-  spawnInNamespaces,
-  type CommandResult,
-} from '../../linux/process/spawn.ts';
+import { collectCommandResult, spawnInNamespaces, type CommandResult } from '../../linux/process/spawn.ts';
 import {
   clearNetworkNamespace,
   findMissingLinks,
@@ -139,9 +135,7 @@ export class NetnsNodePower implements NodePower {
     this.#hooks.setPeerCarrier(true);
     this.#hooks.onPowerChange(true);
     const problems = [
-      ...this.findMissingInterfaces().map(
-        (name) => `${name} was deleted or moved to another namespace`,
-      ),
+      ...this.findMissingInterfaces().map((name) => `${name} was deleted or moved to another namespace`),
       ...this.#failedSysctlResets.map((sysctl) => `cannot reset ${sysctl}`),
     ];
     if (problems.length > 0) this.#hooks.onIncompleteReset(problems);

@@ -27,10 +27,7 @@ export interface NodeDisk {
 }
 
 /** Creates empty in-memory disks. Call it once per node, in the engine's mount namespace. */
-export function createNodeDisks(
-  node: string,
-  directories: readonly TmpfsDirectory[],
-): readonly NodeDisk[] {
+export function createNodeDisks(node: string, directories: readonly TmpfsDirectory[]): readonly NodeDisk[] {
   return directories
     .filter(({ outlivesPower }) => outlivesPower === true)
     .map((directory, index) => {
@@ -103,11 +100,8 @@ export function mountNodeRoot(
   libc.mount('sysfs', '/sys', 'sysfs', 0, null);
   for (const { directory } of disks) setDirectoryOwner(directory);
   const inMemory = directories.filter(({ outlivesPower }) => outlivesPower !== true);
-  const all = new Map(
-    [...DEFAULT_TMPFS, ...inMemory].map((directory) => [directory.path, directory]),
-  );
-  for (const directory of [...all.values()].sort((a, b) => (a.path < b.path ? -1 : 1)))
-    mountTmpfs(directory);
+  const all = new Map([...DEFAULT_TMPFS, ...inMemory].map((directory) => [directory.path, directory]));
+  for (const directory of [...all.values()].sort((a, b) => (a.path < b.path ? -1 : 1))) mountTmpfs(directory);
   writeFileSync('/etc/hostname', `${hostname}\n`);
   writeFileSync('/etc/hosts', `127.0.0.1 localhost ${hostname}\n::1 localhost\n`);
   return tmpfsRootFd;
@@ -126,8 +120,7 @@ function makeDevices(dev: string): void {
   const umask = process.umask(0);
   for (const [name, major, minor] of DEVICES) {
     // Not every kernel has tun and ppp.
-    if (existsSync(`/dev/${name}`))
-      makeDevice(`${dev}/${name}`, `/dev/${name}`, major * 256 + minor);
+    if (existsSync(`/dev/${name}`)) makeDevice(`${dev}/${name}`, `/dev/${name}`, major * 256 + minor);
   }
   process.umask(umask);
   for (const [name, target] of Object.entries(DEVICE_LINKS)) symlinkSync(target, `${dev}/${name}`);
@@ -150,9 +143,7 @@ function makeDevice(path: string, hostPath: string, deviceNumber: number): void 
 const CHARACTER_DEVICE = 0o20666;
 
 /** Returns the in-memory directories that the lab file defines. */
-export function getConfiguredTmpfsDirectories({
-  settings,
-}: TopologyNode): readonly TmpfsDirectory[] {
+export function getConfiguredTmpfsDirectories({ settings }: TopologyNode): readonly TmpfsDirectory[] {
   const mounts = Object.entries(settings?.tmpfs ?? {}).map(([path, options]): TmpfsDirectory => {
     // Keep the mode of a default directory. For example, /tmp must be world-writable.
     const mode = DEFAULT_TMPFS.find((each) => each.path === path)?.mode;

@@ -26,8 +26,7 @@ export function resolveDebianMirror(environment: Environment): DebianMirror {
   return {
     archive: readUrlVariable(environment, MIRROR_VARIABLE, DEFAULT_MIRROR) ?? DEFAULT_MIRROR,
     security:
-      readUrlVariable(environment, SECURITY_MIRROR_VARIABLE, DEFAULT_SECURITY_MIRROR) ??
-      DEFAULT_SECURITY_MIRROR,
+      readUrlVariable(environment, SECURITY_MIRROR_VARIABLE, DEFAULT_SECURITY_MIRROR) ?? DEFAULT_SECURITY_MIRROR,
     ...(snapshot !== undefined && { snapshot }),
   };
 }
@@ -40,11 +39,7 @@ export function snapshotServer(environment: Environment): string | undefined {
   const value = environment[SNAPSHOT_VARIABLE];
   if (value === '0') return undefined;
   if (value === '1') return DEFAULT_SNAPSHOT;
-  return readUrlVariable(
-    environment,
-    SNAPSHOT_VARIABLE,
-    `${DEFAULT_SNAPSHOT}, or 1 for that server`,
-  );
+  return readUrlVariable(environment, SNAPSHOT_VARIABLE, `${DEFAULT_SNAPSHOT}, or 1 for that server`);
 }
 
 /**
@@ -53,11 +48,7 @@ export function snapshotServer(environment: Environment): string | undefined {
  */
 const APT_URL = /^(?:[a-z]+\+)?(?:https?:\/\/[^\s/#"]|file:\/)[^\s#"]*$/;
 
-function readUrlVariable(
-  environment: Environment,
-  name: string,
-  example: string,
-): string | undefined {
+function readUrlVariable(environment: Environment, name: string, example: string): string | undefined {
   const value = environment[name];
   if (value === undefined || value === '') return undefined;
   if (APT_URL.test(value) && URL.canParse(value)) return value.replace(/\/+$/, '');

@@ -7,9 +7,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
  * @throws ChaosError 'invalid' with the position of the first invalid byte
  */
 export function decodeText(bytes: Uint8Array, file: string): string {
-  const byteOrderMark = BYTE_ORDER_MARKS.find(({ mark }) =>
-    mark.every((byte, index) => bytes[index] === byte),
-  );
+  const byteOrderMark = BYTE_ORDER_MARKS.find(({ mark }) => mark.every((byte, index) => bytes[index] === byte));
   if (byteOrderMark?.encoding === 'utf-32') {
     throw decodeError(
       file,
@@ -73,11 +71,7 @@ function invalidTextError(bytes: Uint8Array, file: string, encoding: TextEncodin
   const lossyText = new TextDecoder(encoding).decode(bytes);
   if (encoding !== 'utf-8') {
     const textBefore = lossyText.slice(0, Math.max(0, lossyText.indexOf('\uFFFD')));
-    return decodeError(
-      file,
-      textBefore,
-      `invalid ${encoding.toUpperCase()} data; the file may be truncated`,
-    );
+    return decodeError(file, textBefore, `invalid ${encoding.toUpperCase()} data; the file may be truncated`);
   }
   const { before: textBefore, byte } = findFirstInvalidByte(bytes, lossyText);
   const hex = `byte 0x${byte.toString(16).toUpperCase()}`;
@@ -146,9 +140,7 @@ const BINARY_FORMATS: readonly {
   { signature: '\x7FELF', description: 'an executable', hint: 'pass a text file' },
 ];
 
-function detectBinaryFormat(
-  bytes: Uint8Array,
-): { readonly message: string; readonly hint: string } | undefined {
+function detectBinaryFormat(bytes: Uint8Array): { readonly message: string; readonly hint: string } | undefined {
   const found = BINARY_FORMATS.find(({ signature }) =>
     Buffer.from(signature, 'latin1').every((byte, index) => bytes[index] === byte),
   );

@@ -31,11 +31,7 @@ export class DirectoryWatch {
       if (length <= 0) return;
       for (let offset = 0; offset < length;) {
         const nameBytes = this.#buffer.readUInt32LE(offset + 12);
-        const name = this.#buffer.toString(
-          'utf8',
-          offset + HEADER_BYTES,
-          offset + HEADER_BYTES + nameBytes,
-        );
+        const name = this.#buffer.toString('utf8', offset + HEADER_BYTES, offset + HEADER_BYTES + nameBytes);
         const isOverflow = (this.#buffer.readUInt32LE(offset + 4) & IN_Q_OVERFLOW) !== 0;
         onEvent({
           watchDescriptor: isOverflow ? -1 : this.#buffer.readInt32LE(offset),

@@ -19,10 +19,7 @@ const withErrorCode = (code: ErrorCode, description: string, hint?: string): Fil
 /** Errors caused by the user's files or machine. None of them is an internal error. */
 const REASONS: Readonly<Record<string, FileErrorReason>> = {
   ENOENT: withErrorCode('not-found', 'does not exist'),
-  ENOTDIR: withErrorCode(
-    'not-found',
-    'does not exist: part of its path is a file, not a directory',
-  ),
+  ENOTDIR: withErrorCode('not-found', 'does not exist: part of its path is a file, not a directory'),
   EISDIR: withErrorCode('not-found', 'is a directory'),
   ELOOP: withErrorCode('not-found', 'is a symbolic link loop'),
   ENAMETOOLONG: withErrorCode('usage', 'has a name that is too long'),
@@ -41,19 +38,9 @@ const REASONS: Readonly<Record<string, FileErrorReason>> = {
   EROFS: withErrorCode('cannot-run-here', 'is on a read-only file system'),
   EBUSY: withErrorCode('cannot-run-here', 'is in use'),
   ETXTBSY: withErrorCode('cannot-run-here', 'is in use'),
-  ESTALE: withErrorCode(
-    'cannot-run-here',
-    'is no longer available on its file server (stale file handle)',
-  ),
-  EIO: withErrorCode(
-    'cannot-run-here',
-    'is not accessible: the disk or file server reported an I/O error',
-  ),
-  EMFILE: withErrorCode(
-    'cannot-run-here',
-    'too many files are open',
-    'raise the limit: ulimit -n 4096',
-  ),
+  ESTALE: withErrorCode('cannot-run-here', 'is no longer available on its file server (stale file handle)'),
+  EIO: withErrorCode('cannot-run-here', 'is not accessible: the disk or file server reported an I/O error'),
+  EMFILE: withErrorCode('cannot-run-here', 'too many files are open', 'raise the limit: ulimit -n 4096'),
   ENFILE: withErrorCode(
     'cannot-run-here',
     'the machine has too many files open',

@@ -7,11 +7,7 @@ export function isDiskFull(error: unknown): boolean {
 }
 
 /** Writes a file and adds its path to any error. Write errors on an open file do not include the path. */
-export function writeFileWithPathInError(
-  path: string,
-  text: string,
-  options: WriteFileOptions = {},
-): void {
+export function writeFileWithPathInError(path: string, text: string, options: WriteFileOptions = {}): void {
   try {
     writeFileSync(path, text, options);
   } catch (error) {

@@ -9,8 +9,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
  */
 export function makeDirectory(path: string, mode?: number): void {
   const missing: string[] = [];
-  for (let current = resolve(path); !isDirectory(current); current = dirname(current))
-    missing.unshift(current);
+  for (let current = resolve(path); !isDirectory(current); current = dirname(current)) missing.unshift(current);
   for (const level of missing) {
     try {
       mkdirSync(level, mode === undefined ? {} : { mode });

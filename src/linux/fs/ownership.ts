@@ -119,8 +119,7 @@ function ownershipError(path: string, stats: Stats): ChaosError {
   const isLink = stats.isSymbolicLink() || (stats.isFile() && stats.nlink > 1);
   const kind = isLink ? 'link' : stats.isDirectory() ? 'directory' : 'file';
   const message = `cannot use ${path}: it is a ${kind} owned by ${describeFileOwner(stats.uid)}`;
-  const mayMove =
-    process.geteuid?.() === 0 || isOwnedByUser(stats) || isOwnedByUser(statSync(dirname(path)));
+  const mayMove = process.geteuid?.() === 0 || isOwnedByUser(stats) || isOwnedByUser(statSync(dirname(path)));
   return new ChaosError('cannot-run-here', message, {
     hint: mayMove ? `mv ${path} ${path}.old` : 'export XDG_RUNTIME_DIR=$(mktemp -d)',
   });

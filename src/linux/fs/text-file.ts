@@ -33,10 +33,7 @@ export function readTextFile(path: string, options: TextFileOptions = {}): strin
 }
 
 /** Like `readTextFile`, but returns undefined if the file does not exist. */
-export function readTextFileIfExists(
-  path: string,
-  options: TextFileOptions = {},
-): string | undefined {
+export function readTextFileIfExists(path: string, options: TextFileOptions = {}): string | undefined {
   return fileExists(path, options.label) ? readTextFile(path, options) : undefined;
 }
 

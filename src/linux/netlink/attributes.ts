@@ -34,11 +34,7 @@ export class NetlinkAttributes {
 }
 
 /** Returns every attribute of one type, for lists that repeat the type. */
-export function repeatedAttribute(
-  body: Buffer,
-  type: number,
-  start = 0,
-): readonly NetlinkAttributes[] {
+export function repeatedAttribute(body: Buffer, type: number, start = 0): readonly NetlinkAttributes[] {
   const found: NetlinkAttributes[] = [];
   for (let offset = start; offset + 4 <= body.length;) {
     const size = body.readUInt16LE(offset);

@@ -1,12 +1,7 @@
 import { subscribeToNetlinkGroups } from './events.ts';
 import { outgoingFlows } from '../packet/outgoing-flows.ts';
 import { NETLINK_FAMILY, NetlinkError, withNetlink } from './socket.ts';
-import {
-  attribute,
-  decodeAttributes,
-  type NetlinkMessage,
-  type NetlinkRequest,
-} from './message.ts';
+import { attribute, decodeAttributes, type NetlinkMessage, type NetlinkRequest } from './message.ts';
 import { formatIpBytes } from '../rtnetlink/address.ts';
 
 /**
@@ -76,9 +71,7 @@ export function flushConnections(): void {
 
 /** Deletes the UDP flows that NAT has redirected from another port to this one. */
 export function deleteRedirectedUdp(port: number): void {
-  const messageBodies = dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), ({ body }) =>
-    Buffer.from(body),
-  );
+  const messageBodies = dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), ({ body }) => Buffer.from(body));
   for (const body of messageBodies) {
     const attributes = decodeAttributes(body, HEADER_BYTES);
     const original = attributes.get(CTA.TUPLE_ORIG);
@@ -135,8 +128,7 @@ export function decodeConnection({ type, portId, body }: NetlinkMessage): Connec
 
 function sourceAddress(tuple: Buffer | undefined): string {
   const addresses = childAttribute(tuple, CTA_TUPLE_IP);
-  const source =
-    childAttribute(addresses, CTA_IP.V6_SRC) ?? childAttribute(addresses, CTA_IP.V4_SRC);
+  const source = childAttribute(addresses, CTA_IP.V6_SRC) ?? childAttribute(addresses, CTA_IP.V4_SRC);
   return source === undefined ? '' : formatIpBytes(source);
 }
 

@@ -115,10 +115,7 @@ export function decodeAttributes(body: Buffer, start = 0): Map<number, Buffer> {
   while (offset + 4 <= body.length) {
     const size = body.readUInt16LE(offset);
     if (size < 4 || offset + size > body.length) break;
-    found.set(
-      body.readUInt16LE(offset + 2) & ATTRIBUTE_TYPE_MASK,
-      body.subarray(offset + 4, offset + size),
-    );
+    found.set(body.readUInt16LE(offset + 2) & ATTRIBUTE_TYPE_MASK, body.subarray(offset + 4, offset + size));
     offset += align4(size);
   }
   return found;

@@ -39,9 +39,7 @@ const LAYERS_BY_FAMILY: Readonly<Record<number, readonly FilterLayer[]>> = {
   10: ['ipv6'],
 };
 /** Expressions that only match, count or log. Masquerading changes the source, not the destination. */
-const HARMLESS_EXPRESSIONS = new Set(
-  'cmp range bitwise byteorder ct match counter log limit masq'.split(' '),
-);
+const HARMLESS_EXPRESSIONS = new Set('cmp range bitwise byteorder ct match counter log limit masq'.split(' '));
 const HARMLESS_TARGETS = new Set(['MASQUERADE', 'LOG', 'NFLOG', 'TCPMSS']);
 const XFRM_MSG_GETPOLICY = 21;
 /** The offset of `dir` in struct xfrm_userpolicy_info. Higher direction values belong to per-socket policies. */
@@ -53,16 +51,12 @@ const POLICY = { DIRECTION_AT: 160, DIRECTIONS: 3 } as const;
  */
 export function readPacketFilters(faultTable: string): NodeFilters {
   const found = [
-    ...readFiltersIfSupported(NETLINK_FAMILY.NETFILTER, (socket) =>
-      findNftFilters(socket, faultTable),
-    ),
+    ...readFiltersIfSupported(NETLINK_FAMILY.NETFILTER, (socket) => findNftFilters(socket, faultTable)),
     ...findLegacyFilters('ipv4', 'ip'),
     ...findLegacyFilters('ipv6', 'ip6'),
     ...readFiltersIfSupported(NETLINK_XFRM, findIpsecPolicies),
   ];
-  return Object.fromEntries(
-    found.reverse().flatMap(([layers, name]) => layers.map((layer) => [layer, name])),
-  );
+  return Object.fromEntries(found.reverse().flatMap(([layers, name]) => layers.map((layer) => [layer, name])));
 }
 
 /** Returns true if the error means that the kernel was built without a netlink family or subsystem. */
@@ -104,10 +98,7 @@ function findNftFilters(socket: NetlinkSocket, faultTable: string): readonly Det
   const filteringChains = new Set(
     rules
       .filter(({ family, attributes }) => !isHarmlessRule(family, attributes))
-      .map(
-        ({ family, attributes }) =>
-          `${family} ${attributes.text(RULE.TABLE)} ${attributes.text(RULE.CHAIN)}`,
-      ),
+      .map(({ family, attributes }) => `${family} ${attributes.text(RULE.TABLE)} ${attributes.text(RULE.CHAIN)}`),
   );
   return chains.flatMap(({ family, attributes }): readonly DetectedFilter[] => {
     const [table, name] = [attributes.text(CHAIN.TABLE), attributes.text(CHAIN.NAME)];
@@ -120,12 +111,10 @@ function findNftFilters(socket: NetlinkSocket, faultTable: string): readonly Det
 }
 
 function isHarmlessRule(family: number, rule: NetlinkAttributes): boolean {
-  const expressions = repeatedAttribute(rule.bytes(RULE.EXPRESSIONS), EXPRESSION.LIST_ELEMENT).map(
-    (each) => ({
-      name: each.text(EXPRESSION.NAME),
-      data: each.nested(EXPRESSION.DATA),
-    }),
-  );
+  const expressions = repeatedAttribute(rule.bytes(RULE.EXPRESSIONS), EXPRESSION.LIST_ELEMENT).map((each) => ({
+    name: each.text(EXPRESSION.NAME),
+    data: each.nested(EXPRESSION.DATA),
+  }));
   if (family === NFPROTO_IPV4 && matchesLoopbackDestination(expressions)) return true;
   return expressions.every(({ name, data }) => {
     if (name === 'payload') return !data.has(PAYLOAD.SOURCE_REGISTER);
@@ -158,9 +147,7 @@ function readBigEndian(attributes: NetlinkAttributes, type: number): number | un
 
 /** Finds iptables-legacy tables. The kernel creates such a table in a namespace only when a program first uses it. */
 function findLegacyFilters(layer: FilterLayer, prefix: string): readonly DetectedFilter[] {
-  const names = readOrDefault('', () =>
-    readFileSync(`/proc/thread-self/net/${prefix}_tables_names`, 'utf8'),
-  );
+  const names = readOrDefault('', () => readFileSync(`/proc/thread-self/net/${prefix}_tables_names`, 'utf8'));
   const [table = ''] = names.split('\n');
   return table === '' ? [] : [[[layer], `${prefix}tables-legacy table ${table}`]];
 }
@@ -175,7 +162,5 @@ function findIpsecPolicies(socket: NetlinkSocket): readonly DetectedFilter[] {
     },
     ({ body }) => body.readUInt8(POLICY.DIRECTION_AT),
   );
-  return directions.some((each) => each < POLICY.DIRECTIONS)
-    ? [[['ipv4', 'ipv6'], 'an IPsec policy']]
-    : [];
+  return directions.some((each) => each < POLICY.DIRECTIONS) ? [[['ipv4', 'ipv6'], 'an IPsec policy']] : [];
 }

@@ -39,9 +39,7 @@ export class NetlinkError extends Error {
   readonly requestDescription: string;
 
   constructor(description: string, errno: number, kernelMessage: string) {
-    super(
-      `${description}: ${errnoName(errno)}${kernelMessage === '' ? '' : ` (${kernelMessage})`}`,
-    );
+    super(`${description}: ${errnoName(errno)}${kernelMessage === '' ? '' : ` (${kernelMessage})`}`);
     this.name = 'NetlinkError';
     this.errno = errno;
     this.code = errnoName(errno);
@@ -127,9 +125,7 @@ export class NetlinkSocket {
    */
   transaction(subsystem: number, requests: readonly NetlinkRequest[]): void {
     const last = requests.length - 1;
-    const batchedRequests = requests.map((r, k) =>
-      k < last ? r : { ...r, flags: r.flags | NLM_F.ACK },
-    );
+    const batchedRequests = requests.map((r, k) => (k < last ? r : { ...r, flags: r.flags | NLM_F.ACK }));
     const all = [batchDelimiter(NFNL_MSG_BATCH.BEGIN, subsystem), ...batchedRequests];
     const firstSequence = this.#send([...all, batchDelimiter(NFNL_MSG_BATCH.END, subsystem)]);
     this.#awaitReplies(firstSequence, all, 1);
@@ -140,8 +136,7 @@ export class NetlinkSocket {
     const firstSequence = this.#sequence + 1;
     this.#sequence += requests.length;
     const data = Buffer.concat(requests.map((r, k) => encodeMessage(r, firstSequence + k)));
-    if (libcUnchecked.send(this.fd, data, data.length, 0) < 0)
-      this.#retryWithLargerBuffer(data, lastErrno());
+    if (libcUnchecked.send(this.fd, data, data.length, 0) < 0) this.#retryWithLargerBuffer(data, lastErrno());
     return firstSequence;
   }
 
@@ -161,11 +156,7 @@ export class NetlinkSocket {
     );
   }
 
-  #awaitReplies(
-    firstSequence: number,
-    requests: readonly NetlinkRequest[],
-    replyCount: number,
-  ): void {
+  #awaitReplies(firstSequence: number, requests: readonly NetlinkRequest[], replyCount: number): void {
     let pendingReplies = replyCount;
     let firstError: NetlinkError | undefined;
     while (pendingReplies > 0) {

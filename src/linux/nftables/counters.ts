@@ -25,10 +25,7 @@ export function readNftCounters(
       const attributes = decodeAttributes(body, 4);
       const data = decodeAttributes(attributes.get(NFTA_OBJ.DATA) ?? Buffer.alloc(0));
       const packets = data.get(NFTA_COUNTER_PACKETS)?.readBigUInt64BE(0) ?? 0n;
-      return [
-        decodeCString(attributes.get(NFTA_OBJ.NAME) ?? Buffer.alloc(0)),
-        Number(packets),
-      ] as const;
+      return [decodeCString(attributes.get(NFTA_OBJ.NAME) ?? Buffer.alloc(0)), Number(packets)] as const;
     },
   );
   return new Map(found);

@@ -1,12 +1,7 @@
 import type { TimestampConverter } from '../syscall/clock.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
 import { ERRNO, lastErrno, libc } from '../syscall/libc.ts';
-import {
-  attribute,
-  decodeAttributes,
-  decodeMessages,
-  type NetlinkRequest,
-} from '../netlink/message.ts';
+import { attribute, decodeAttributes, decodeMessages, type NetlinkRequest } from '../netlink/message.ts';
 import { NETLINK_FAMILY, NetlinkSocket } from '../netlink/socket.ts';
 import { insertVlanTag } from '../packet/packet-capture.ts';
 import { setReceiveBuffer } from '../socket/socket-options.ts';
@@ -67,10 +62,7 @@ export class NflogSocket {
     setReceiveBuffer(this.#socket.fd, BUFFER_BYTES);
     this.#socket.request([
       configRequest(group, [attribute(NFULA_CFG.CMD, Buffer.of(NFULNL_CFG_CMD_BIND))]),
-      configRequest(group, [
-        attribute(NFULA_CFG.MODE, mode),
-        attribute(NFULA_CFG.QTHRESH, threshold),
-      ]),
+      configRequest(group, [attribute(NFULA_CFG.MODE, mode), attribute(NFULA_CFG.QTHRESH, threshold)]),
     ]);
   }
 

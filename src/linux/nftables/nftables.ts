@@ -33,9 +33,7 @@ function loadLibrary(): NftLibrary {
     bufferError: sharedLibrary.func('int nft_ctx_buffer_error(void *ctx)'),
     getOutputBuffer: sharedLibrary.func('const char *nft_ctx_get_output_buffer(void *ctx)'),
     getErrorBuffer: sharedLibrary.func('const char *nft_ctx_get_error_buffer(void *ctx)'),
-    setOutputFlags: sharedLibrary.func(
-      'void nft_ctx_output_set_flags(void *ctx, unsigned int flags)',
-    ),
+    setOutputFlags: sharedLibrary.func('void nft_ctx_output_set_flags(void *ctx, unsigned int flags)'),
   };
   return cachedLibrary;
 }

@@ -28,11 +28,7 @@ export interface ChainSwitch {
  * NETFILTER family.
  * @throws NetlinkError, in which case nothing was changed
  */
-export function switchChains(
-  socket: NetlinkSocket,
-  table: string,
-  switches: readonly ChainSwitch[],
-): void {
+export function switchChains(socket: NetlinkSocket, table: string, switches: readonly ChainSwitch[]): void {
   const requests = switches.flatMap(({ from, to }) => {
     const chainAttributes = [
       attribute(NFTA_RULE.TABLE, encodeCString(table)),
@@ -40,13 +36,8 @@ export function switchChains(
     ];
     const flush = nftMessage(NFT_MSG.DELRULE, `flush chain ${from}`, 0, chainAttributes);
     if (to === null) return [flush];
-    const jump = nestedAttribute(NFTA_RULE.EXPRESSIONS, [
-      nestedAttribute(NFTA_LIST_ELEM, jumpExpression(to)),
-    ]);
-    return [
-      flush,
-      nftMessage(NFT_MSG.NEWRULE, `${from}: jump ${to}`, NLM_F.CREATE, [...chainAttributes, jump]),
-    ];
+    const jump = nestedAttribute(NFTA_RULE.EXPRESSIONS, [nestedAttribute(NFTA_LIST_ELEM, jumpExpression(to))]);
+    return [flush, nftMessage(NFT_MSG.NEWRULE, `${from}: jump ${to}`, NLM_F.CREATE, [...chainAttributes, jump])];
   });
   if (requests.length > 0) socket.transaction(NFNL_SUBSYS_NFTABLES, requests);
 }

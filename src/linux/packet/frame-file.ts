@@ -112,13 +112,9 @@ export function* readFrameFile(path: string): Generator<FrameFileRecord> {
       let offset = 0;
       while (offset + HEADER_BYTES <= length) {
         if (!isValidHeader(chunk, offset)) {
-          throw new ChaosError(
-            'invalid',
-            `${path} is corrupt: it contains an invalid packet record`,
-            {
-              hint: 'if the run used the warp clock, delete this file and chaos repeats the run to capture its packets',
-            },
-          );
+          throw new ChaosError('invalid', `${path} is corrupt: it contains an invalid packet record`, {
+            hint: 'if the run used the warp clock, delete this file and chaos repeats the run to capture its packets',
+          });
         }
         const nextOffset = offset + HEADER_BYTES + chunk.readUInt32LE(offset + 8);
         if (nextOffset > length) break;

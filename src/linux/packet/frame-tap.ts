@@ -1,20 +1,8 @@
-import {
-  assembleBpf,
-  attachFilter,
-  BPF,
-  BPF_ANCILLARY,
-  jumpIf,
-  type BpfStep,
-} from './classic-bpf.ts';
+import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, jumpIf, type BpfStep } from './classic-bpf.ts';
 import type { TimestampConverter } from '../syscall/clock.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
 import { libc, SystemCallError } from '../syscall/libc.ts';
-import {
-  SOCKADDR_LL_BYTES,
-  openCaptureSocket,
-  PACKET_OUTGOING,
-  takeSocketDrops,
-} from './packet-capture.ts';
+import { SOCKADDR_LL_BYTES, openCaptureSocket, PACKET_OUTGOING, takeSocketDrops } from './packet-capture.ts';
 import { SO, SOL, setSocketOption } from '../socket/socket-options.ts';
 
 const BATCH_SIZE = 64;
@@ -124,8 +112,7 @@ function tryEnableMarks(fd: number): boolean {
 }
 
 function buildFilter({ entering, leaving }: TappedInterfaces): readonly BpfStep[] {
-  const matchAny = (indexes: readonly number[]): readonly BpfStep[] =>
-    indexes.map((k) => jumpIf(k, 'accept'));
+  const matchAny = (indexes: readonly number[]): readonly BpfStep[] => indexes.map((k) => jumpIf(k, 'accept'));
   return [
     { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.PACKET_TYPE },
     jumpIf(PACKET_OUTGOING, 'leaving'),

@@ -1,12 +1,4 @@
-import {
-  assembleBpf,
-  attachFilter,
-  BPF,
-  BPF_ANCILLARY,
-  instruction,
-  jumpIf,
-  type BpfStep,
-} from './classic-bpf.ts';
+import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, instruction, jumpIf, type BpfStep } from './classic-bpf.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
 import { libc } from '../syscall/libc.ts';
 import { decodeAttributes } from '../netlink/message.ts';
@@ -120,9 +112,7 @@ function decodeSegment(
   const flags = packet[tcpOffset + 13];
   if (protocol !== IP_PROTOCOL.TCP || flags === undefined) return undefined;
   return {
-    flow:
-      packet.toString('latin1', addressesStart, addressesEnd) +
-      packet.toString('latin1', tcpOffset, tcpOffset + 4),
+    flow: packet.toString('latin1', addressesStart, addressesEnd) + packet.toString('latin1', tcpOffset, tcpOffset + 4),
     isReset: (flags & TCP_RST) !== 0,
   };
 }
@@ -133,10 +123,7 @@ const CTA_IP = { V4_SRC: 1, V4_DST: 2, V6_SRC: 3, V6_DST: 4 } as const;
 const CTA_PROTO = { SRC_PORT: 2, DST_PORT: 3 } as const;
 
 /** Returns the flows of a tracked connection as they leave the node: the client's, then the server's. */
-export function outgoingFlows(
-  original: Buffer | undefined,
-  reply: Buffer | undefined,
-): readonly [string, string] {
+export function outgoingFlows(original: Buffer | undefined, reply: Buffer | undefined): readonly [string, string] {
   // After NAT, a packet matches the inverse of the other direction's tuple.
   return [inverseFlow(reply), inverseFlow(original)];
 }

@@ -1,11 +1,4 @@
-import {
-  BPF,
-  assembleBpf,
-  attachFilter,
-  instruction,
-  jumpIf,
-  type BpfStep,
-} from './classic-bpf.ts';
+import { BPF, assembleBpf, attachFilter, instruction, jumpIf, type BpfStep } from './classic-bpf.ts';
 import type { TimestampConverter } from '../syscall/clock.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
 import { libc } from '../syscall/libc.ts';
@@ -185,8 +178,7 @@ export class PacketCapture {
   #restoreVlanTag(k: number, frame: Uint8Array): Uint8Array {
     const { control } = this.#receiver;
     const offset = this.#receiver.controlOffset(k, SOL.PACKET, PACKET_AUXDATA);
-    const isTagged =
-      offset >= 0 && (control.readUInt32LE(offset + AUXDATA.status) & TP_STATUS_VLAN_VALID) !== 0;
+    const isTagged = offset >= 0 && (control.readUInt32LE(offset + AUXDATA.status) & TP_STATUS_VLAN_VALID) !== 0;
     if (!isTagged) return frame;
     const tci = control.readUInt16LE(offset + AUXDATA.vlanTci);
     return insertVlanTag(frame, control.readUInt16LE(offset + AUXDATA.vlanTpid), tci);

@@ -20,18 +20,12 @@ export function cacheDirectory(environment: Environment): string {
 /** Returns the user's private cache, even for root. */
 export function userCacheDirectory(environment: Environment): string {
   if (archiveCache !== undefined) return archiveCache;
-  return join(
-    usablePath(environment['XDG_CACHE_HOME']) ?? join(homeDirectory(), '.cache'),
-    DIRECTORY_NAME,
-  );
+  return join(usablePath(environment['XDG_CACHE_HOME']) ?? join(homeDirectory(), '.cache'), DIRECTORY_NAME);
 }
 
 /** Returns the directory for data that cannot be regenerated: ${XDG_STATE_HOME:-~/.local/state}/chaos. */
 export function stateDirectory(environment: Environment): string {
-  return join(
-    usablePath(environment['XDG_STATE_HOME']) ?? join(homeDirectory(), '.local', 'state'),
-    DIRECTORY_NAME,
-  );
+  return join(usablePath(environment['XDG_STATE_HOME']) ?? join(homeDirectory(), '.local', 'state'), DIRECTORY_NAME);
 }
 
 function homeDirectory(): string {

@@ -10,10 +10,7 @@ const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '.
  * Returns the installed copies of the npm package with the prebuilt kernel or images for this platform
  * (docs/contributing/releasing.md). It searches node_modules in `from` and in all its parent directories.
  */
-export function findPrebuiltDirectories(
-  part: 'kernel' | 'images',
-  from: string = packageRoot,
-): readonly string[] {
+export function findPrebuiltDirectories(part: 'kernel' | 'images', from: string = packageRoot): readonly string[] {
   if (archiveCache !== undefined) return [];
   const name = `chaos-orchestrator-${part}-${process.platform}-${process.arch}`;
   const found: string[] = [];

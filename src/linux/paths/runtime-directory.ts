@@ -23,8 +23,6 @@ export function runtimeDirectory(environment: Environment): string | undefined {
 export function userRuntimePath(environment: Environment, name: string): string {
   const runtime = runtimeDirectory(environment);
   if (runtime !== undefined) return join(runtime, name);
-  const temporary = readOrDefault(false, () => isTrustedDirectory(realpathSync(tmpdir())))
-    ? tmpdir()
-    : '/tmp';
+  const temporary = readOrDefault(false, () => isTrustedDirectory(realpathSync(tmpdir()))) ? tmpdir() : '/tmp';
   return join(temporary, `${name}-${String(process.geteuid?.() ?? 0)}`);
 }

@@ -11,11 +11,7 @@ const outputTailByPipe = new Map<string, Buffer>();
  * to it. Only the last `TAIL_BYTES` are kept.
  * @param earlier the output that has already been read
  */
-export function followBackgroundOutput(
-  stream: Readable,
-  earlier: string,
-  onOutput?: (chunk: Buffer) => void,
-): void {
+export function followBackgroundOutput(stream: Readable, earlier: string, onOutput?: (chunk: Buffer) => void): void {
   // Node has no public accessor for the descriptor of a socket.
   const fd = (stream as { _handle?: { fd?: number } | null })._handle?.fd;
   if (fd === undefined || fd < 0) return;

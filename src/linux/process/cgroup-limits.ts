@@ -23,9 +23,7 @@ export function remainingCgroupCapacity(controller: CgroupController): number {
   const groups = readTrimmed('/proc/self/cgroup');
   const mounts = readTrimmed('/proc/self/mountinfo');
   return Math.min(
-    ...cgroupAncestry(controller, groups, mounts).map((directory) =>
-      remainingInCgroup(controller, directory),
-    ),
+    ...cgroupAncestry(controller, groups, mounts).map((directory) => remainingInCgroup(controller, directory)),
   );
 }
 
@@ -47,11 +45,7 @@ function remainingInCgroup(controller: CgroupController, directory: string): num
  * @param groups the content of /proc/PID/cgroup
  * @param mounts the content of /proc/PID/mountinfo
  */
-export function cgroupAncestry(
-  controller: CgroupController,
-  groups: string,
-  mounts: string,
-): readonly string[] {
+export function cgroupAncestry(controller: CgroupController, groups: string, mounts: string): readonly string[] {
   const mounted = mounts.split('\n').map((line) => {
     const [mountFields = '', fileSystemFields = ''] = line.split(' - ');
     const [, , , root = '', mountPoint = ''] = mountFields.split(' ');
@@ -66,14 +60,11 @@ export function cgroupAncestry(
   const group = groups
     .split('\n')
     .map((line) => /^\d+:([^:]*):(.*)$/.exec(line))
-    .find((found) =>
-      v1Mount === undefined ? found?.[1] === '' : found?.[1]?.split(',').includes(controller),
-    );
+    .find((found) => (v1Mount === undefined ? found?.[1] === '' : found?.[1]?.split(',').includes(controller)));
   const path = group?.[2] ?? mount.root;
   const relativePath = relative(mount.root, path);
   // A cgroup outside the mounted subtree is not visible.
-  const isVisible =
-    relativePath !== '' && ![path, relativePath].some((each) => /^\/?\.\./.test(each));
+  const isVisible = relativePath !== '' && ![path, relativePath].some((each) => /^\/?\.\./.test(each));
   const names = isVisible ? relativePath.split('/') : [];
   return [mount.at, ...names.map((_, k) => join(mount.at, ...names.slice(0, k + 1)))];
 }

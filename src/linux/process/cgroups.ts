@@ -11,9 +11,7 @@ const RETRY_DELAY_MS = 20;
  */
 export function findCgroups(matches: (name: string) => boolean): readonly string[] {
   const roots = [ROOT, ...subdirectories(ROOT)];
-  return roots.flatMap((root) =>
-    subdirectories(root).filter((path) => matches(path.slice(root.length + 1))),
-  );
+  return roots.flatMap((root) => subdirectories(root).filter((path) => matches(path.slice(root.length + 1))));
 }
 
 /**

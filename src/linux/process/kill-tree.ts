@@ -1,11 +1,5 @@
 import { findCrashSignal, type ExitStatus } from '../../errors/exit-status.ts';
-import {
-  descendants,
-  lastPid,
-  processesBetween,
-  sendSignal,
-  type ProcessInfo,
-} from './processes.ts';
+import { descendants, lastPid, processesBetween, sendSignal, type ProcessInfo } from './processes.ts';
 
 /** A process tree that still grows after this many rounds of SIGSTOP is killed anyway. */
 const MAX_ROUNDS = 20;
@@ -26,11 +20,7 @@ type ProcessId = Pick<ProcessInfo, 'pid' | 'startTicks'>;
  * @param signal the signal that chaos sends
  * @param withinMs how long the record is valid. An exit after that time is reported as usual.
  */
-export function markKilled(
-  processes: readonly ProcessId[],
-  signal: string,
-  withinMs: number = Infinity,
-): void {
+export function markKilled(processes: readonly ProcessId[], signal: string, withinMs: number = Infinity): void {
   const untilMs = performance.now() + withinMs;
   // A handler for one crash signal may raise another, usually SIGABRT.
   const mayCrash = findCrashSignal({ code: null, signal }) !== undefined;

@@ -33,8 +33,7 @@ export function lastPid(): number {
 
 /** Returns the processes that were created after pid `after`, up to pid `upTo`. The range may wrap around. */
 export function processesBetween(after: number, upTo: number): ProcessInfo[] {
-  const isInRange = (pid: number): boolean =>
-    after <= upTo ? pid > after && pid <= upTo : pid > after || pid <= upTo;
+  const isInRange = (pid: number): boolean => (after <= upTo ? pid > after && pid <= upTo : pid > after || pid <= upTo);
   return readdirSync('/proc')
     .map(Number)
     .filter(isInRange)
@@ -121,10 +120,7 @@ export function isSuspended(pid: number): boolean {
 }
 
 /** Sends a signal, unless the process has exited or its pid has been reused. */
-export function sendSignal(
-  target: Pick<ProcessInfo, 'pid' | 'startTicks'>,
-  signal: NodeJS.Signals,
-): void {
+export function sendSignal(target: Pick<ProcessInfo, 'pid' | 'startTicks'>, signal: NodeJS.Signals): void {
   if (!isAlive(target)) return;
   try {
     process.kill(target.pid, signal);
@@ -137,10 +133,7 @@ export function sendSignal(
  * Returns the kernel's name for a process's namespace, such as `net:[4026531840]`, or undefined if it is not
  * accessible.
  */
-export function readNamespaceId(
-  pid: number | 'self',
-  kind: 'net' | 'pid' | 'mnt' | 'uts',
-): string | undefined {
+export function readNamespaceId(pid: number | 'self', kind: 'net' | 'pid' | 'mnt' | 'uts'): string | undefined {
   return readOrDefault(undefined, () => readlinkSync(`/proc/${pid.toString()}/ns/${kind}`));
 }
 

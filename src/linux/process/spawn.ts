@@ -17,8 +17,7 @@ export interface NodeSpawnOptions {
    * timeout.
    */
   readonly newSession?: boolean;
-  readonly stdio?:
-    'pipe' | 'ignore' | 'inherit' | readonly (number | 'pipe' | 'ignore' | 'inherit')[];
+  readonly stdio?: 'pipe' | 'ignore' | 'inherit' | readonly (number | 'pipe' | 'ignore' | 'inherit')[];
 }
 
 export interface NodeExecOptions {
@@ -70,10 +69,8 @@ export function resolveProcessOwner(initPid: number | null, user: string): Proce
       .map((line) => line.split(':'));
   const passwdEntry = read('passwd').find(([login, , id]) => login === name || id === name);
   const uid = /^\d+$/.test(name) ? name : passwdEntry?.[2];
-  const groupId =
-    group === undefined ? undefined : read('group').find(([groupName]) => groupName === group)?.[2];
-  const gid =
-    group !== undefined && /^\d+$/.test(group) ? group : (groupId ?? passwdEntry?.[3] ?? '0');
+  const groupId = group === undefined ? undefined : read('group').find(([groupName]) => groupName === group)?.[2];
+  const gid = group !== undefined && /^\d+$/.test(group) ? group : (groupId ?? passwdEntry?.[3] ?? '0');
   if (uid === undefined || (group !== undefined && !/^\d+$/.test(group) && groupId === undefined)) {
     throw new Error(`user '${user}' does not exist in the node`);
   }
@@ -89,8 +86,7 @@ export function spawnInCurrentNamespaces(
 ): ChildProcess {
   const [program, ...args] = argv;
   if (program === undefined) throw new RangeError('the command is empty');
-  const pipes =
-    options.stdio === undefined || options.stdio === 'pipe' ? createStdioPipes() : undefined;
+  const pipes = options.stdio === undefined || options.stdio === 'pipe' ? createStdioPipes() : undefined;
   const child = spawn(program, args, {
     ...owner,
     detached: options.newSession === true,
@@ -111,9 +107,7 @@ export function spawnInNamespaces(
   owner: ProcessOwner = {},
 ): ChildProcess {
   const start = (): ChildProcess => spawnInCurrentNamespaces(environment, argv, options, owner);
-  return fds.mnt === undefined && fds.pid === undefined
-    ? inNetns(fds.net, start)
-    : inNamespaces(fds, start);
+  return fds.mnt === undefined && fds.pid === undefined ? inNetns(fds.net, start) : inNamespaces(fds, start);
 }
 
 /** Calls `kill` when the timeout expires or the signal is aborted. Returns a function that cancels this. */
@@ -135,9 +129,7 @@ export function killOnTimeoutOrAbort(
  * lab bind-mounts.
  */
 function programNotFoundMessage(program: string): string {
-  const bind = program.startsWith('/')
-    ? `; to use the host's copy, add binds: [${program}:${program}]`
-    : '';
+  const bind = program.startsWith('/') ? `; to use the host's copy, add binds: [${program}:${program}]` : '';
   return `'${program}' was not found in the node${bind}`;
 }
 
@@ -172,9 +164,7 @@ export function collectCommandResult(
       clearTimeout(timer);
       removeAbortListener();
       const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-      const reason = isMissing
-        ? programNotFoundMessage(argv[0] ?? '')
-        : `could not start: ${error.message}`;
+      const reason = isMissing ? programNotFoundMessage(argv[0] ?? '') : `could not start: ${error.message}`;
       reject(new Error(`${argv.join(' ')}: ${reason}`, { cause: error }));
     });
     child.once('exit', (code, signal) => {

@@ -74,9 +74,7 @@ export class VforkProcess {
 /** Decodes a status of wait(2). */
 export function decodeWaitStatus(status: number): ProcessExitStatus {
   const signal = status & 0x7f;
-  return signal === 0
-    ? { code: (status >> 8) & 0xff, signal: null }
-    : { code: null, signal: signalName(signal) };
+  return signal === 0 ? { code: (status >> 8) & 0xff, signal: null } : { code: null, signal: signalName(signal) };
 }
 
 function reapExited(): void {

@@ -16,11 +16,7 @@ export interface AddressMessage {
 }
 
 /** Builds the equivalent of `ip address add ADDRESS/LENGTH dev INDEX`, for IPv4. */
-export function addAddressRequest(
-  index: number,
-  address: Uint8Array,
-  length: number,
-): NetlinkRequest {
+export function addAddressRequest(index: number, address: Uint8Array, length: number): NetlinkRequest {
   const header = Buffer.alloc(8);
   header.writeUInt8(AF.INET, 0);
   header.writeUInt8(length, 1);

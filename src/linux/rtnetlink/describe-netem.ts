@@ -54,19 +54,13 @@ function formatLossModels(payload: Buffer | undefined): string {
   if (payload === undefined) return '';
   const models = decodeAttributes(payload);
   const gilbertElliott = models.get(NETEM_LOSS.GEMODEL);
-  if (gilbertElliott !== undefined)
-    return formatLossModel('gemodel', ['p', 'r', 'h', '1-k'], gilbertElliott);
+  if (gilbertElliott !== undefined) return formatLossModel('gemodel', ['p', 'r', 'h', '1-k'], gilbertElliott);
   const fourState = models.get(NETEM_LOSS.FOUR_STATE);
-  return fourState === undefined
-    ? ''
-    : formatLossModel('state', ['p13', 'p31', 'p32', 'p14', 'p23'], fourState);
+  return fourState === undefined ? '' : formatLossModel('state', ['p13', 'p31', 'p32', 'p14', 'p23'], fourState);
 }
 
 function formatLossModel(model: string, names: readonly string[], values: Buffer): string {
-  return [
-    model,
-    ...names.map((name, k) => `${name} ${formatProbability(values.readUInt32LE(4 * k))}`),
-  ].join(' ');
+  return [model, ...names.map((name, k) => `${name} ${formatProbability(values.readUInt32LE(4 * k))}`)].join(' ');
 }
 
 function formatReorder(payload: Buffer | undefined, gap: number): string {
@@ -76,8 +70,7 @@ function formatReorder(payload: Buffer | undefined, gap: number): string {
 
 function formatRate(attributes: Map<number, Buffer>): string {
   const rate64 = attributes.get(TCA_NETEM.RATE64);
-  const bytesPerSec =
-    rate64?.readBigUInt64LE(0) ?? BigInt(attributes.get(TCA_NETEM.RATE)?.readUInt32LE(0) ?? 0);
+  const bytesPerSec = rate64?.readBigUInt64LE(0) ?? BigInt(attributes.get(TCA_NETEM.RATE)?.readUInt32LE(0) ?? 0);
   return bytesPerSec === 0n ? '' : `rate ${String(bytesPerSec * 8n)}bit`;
 }
 

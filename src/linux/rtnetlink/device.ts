@@ -1,12 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { formatMac } from '../../net/mac-address.ts';
-import type {
-  BondMember,
-  BridgeVlan,
-  NetworkDevice,
-  DeviceType,
-  IpSettings,
-} from '../../net/node-network.ts';
+import type { BondMember, BridgeVlan, NetworkDevice, DeviceType, IpSettings } from '../../net/node-network.ts';
 import { NetlinkAttributes, repeatedAttribute } from '../netlink/attributes.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 import { decodeAddress, dumpAddressesRequest } from './address.ts';
@@ -86,9 +80,7 @@ export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
     return { index: body.readInt32LE(4), flags: body.readUInt32LE(8), attributes, info };
   });
   const addresses = groupBy(readAddresses(socket), ({ index }) => index);
-  const filtersVlans = links
-    .map(decodeDeviceType)
-    .some((type) => 'filtersVlans' in type && type.filtersVlans);
+  const filtersVlans = links.map(decodeDeviceType).some((type) => 'filtersVlans' in type && type.filtersVlans);
   const vlans = groupBy(filtersVlans ? readVlans(socket) : [], ({ index }) => index);
   return links.map((link): NetworkDevice => {
     const { index, flags, attributes, info } = link;
@@ -99,9 +91,7 @@ export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
     const isUp = (flags & IFF.UP) !== 0 && (flags & IFF.LOWER_UP) !== 0;
     const bond = role === 'bond' ? links.find((each) => each.index === master) : undefined;
     const unsupported =
-      'unsupported' in type
-        ? type.unsupported
-        : (unsupportedOption(link) ?? unsupportedRole(role, port));
+      'unsupported' in type ? type.unsupported : (unsupportedOption(link) ?? unsupportedRole(role, port));
     return {
       ...{ index, master, isUp, name: attributes.text(IFLA.IFNAME) },
       mac: formatMac(attributes.bytes(IFLA.ADDRESS)),
@@ -125,18 +115,13 @@ export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
 }
 
 /** Link kinds that are not listed here are unsupported. */
-function decodeDeviceType({
-  flags,
-  attributes,
-  info,
-}: RawLink): DeviceType | { readonly unsupported: string } {
+function decodeDeviceType({ flags, attributes, info }: RawLink): DeviceType | { readonly unsupported: string } {
   if (flags & IFF.LOOPBACK) return { kind: 'loopback' };
   const [kind, data] = [info.text(INFO.KIND), info.nested(INFO.DATA)];
   const lower = attributes.number(IFLA.LINK);
   const isLowerElsewhere = attributes.has(IFLA.LINK_NETNSID);
   if (kind === 'veth') return isLowerElsewhere ? { kind } : { kind, peer: lower };
-  if (isLowerElsewhere)
-    return { unsupported: `a ${kind} interface that leads to another namespace` };
+  if (isLowerElsewhere) return { unsupported: `a ${kind} interface that leads to another namespace` };
   switch (kind) {
     case 'dummy':
       return { kind };
@@ -150,8 +135,7 @@ function decodeDeviceType({
     case 'macvlan': {
       const mode = data.number(MACVLAN.MODE);
       const isBridged = mode === MACVLAN.BRIDGE;
-      if (isBridged || mode === MACVLAN.PRIVATE || mode === MACVLAN.VEPA)
-        return { kind, lower, isBridged };
+      if (isBridged || mode === MACVLAN.PRIVATE || mode === MACVLAN.VEPA) return { kind, lower, isBridged };
       return { unsupported: 'a macvlan in passthru or source mode' };
     }
     case 'bridge': {
@@ -163,8 +147,7 @@ function decodeDeviceType({
       const mode = data.number(BOND.MODE);
       if (mode > BOND_MODE.LACP) return { unsupported: 'a balance-tlb or balance-alb bond' };
       if (mode === BOND_MODE.BROADCAST) return { kind, sharing: 'copy' };
-      const isByMac =
-        mode !== BOND_MODE.ROUND_ROBIN && MAC_HASH_POLICIES.includes(data.number(BOND.HASH_POLICY));
+      const isByMac = mode !== BOND_MODE.ROUND_ROBIN && MAC_HASH_POLICIES.includes(data.number(BOND.HASH_POLICY));
       return { kind, sharing: isByMac ? 'by-mac' : 'spread' };
     }
     default:
@@ -181,23 +164,16 @@ function unsupportedOption({ flags, attributes, info }: RawLink): string | undef
 function unsupportedRole(role: string, port: NetlinkAttributes): string | undefined {
   if (['', 'bond', 'vrf'].includes(role)) return undefined;
   if (role !== 'bridge') return `a port of ${role}`;
-  const changed = PORT_DEFAULTS.find(
-    ([type, defaultValue]) => port.has(type) && port.number(type) !== defaultValue,
-  );
+  const changed = PORT_DEFAULTS.find(([type, defaultValue]) => port.has(type) && port.number(type) !== defaultValue);
   return changed === undefined ? undefined : `a bridge port with ${changed[2]}`;
 }
 
-function decodeBondMember(
-  { index, info }: RawLink,
-  isUp: boolean,
-  bond: NetlinkAttributes,
-): BondMember {
+function decodeBondMember({ index, info }: RawLink, isUp: boolean, bond: NetlinkAttributes): BondMember {
   const member = info.nested(INFO.SLAVE_DATA);
   const mode = bond.number(BOND.MODE);
   const isActive = member.number(MEMBER.IS_BACKUP) === 0;
   const receives = isActive || bond.number(BOND.ALL_ACTIVE) !== 0;
-  if (mode === BOND_MODE.ACTIVE_BACKUP)
-    return { sends: bond.number(BOND.ACTIVE) === index, receives };
+  if (mode === BOND_MODE.ACTIVE_BACKUP) return { sends: bond.number(BOND.ACTIVE) === index, receives };
   const isAggregated =
     mode !== BOND_MODE.LACP ||
     member.number(MEMBER.AGGREGATOR) === bond.nested(BOND.AD_INFO).number(AD_INFO_AGGREGATOR);
@@ -208,8 +184,7 @@ function decodeBondMember(
 function decodeIpSettings(families: NetlinkAttributes): IpSettings {
   const v4 = families.nested(AF.INET).bytes(INET_CONF.TYPE);
   const v6 = families.nested(AF.INET6).bytes(INET6_CONF.TYPE);
-  const readSetting = (values: Buffer, i: number): number =>
-    values.length > 4 * i ? values.readInt32LE(4 * i) : 0;
+  const readSetting = (values: Buffer, i: number): number => (values.length > 4 * i ? values.readInt32LE(4 * i) : 0);
   return {
     // IPv6 forwarding is a setting of the whole node. Only force_forwarding applies to one interface.
     forwards: {
@@ -232,9 +207,7 @@ function readAddresses(socket: NetlinkSocket): readonly { index: number; address
       const [family, , flags = 0] = message.body;
       const isTentative = (flags & (IFA_F.TENTATIVE | IFA_F.OPTIMISTIC)) === IFA_F.TENTATIVE;
       const isUsable = !isTentative && !(flags & IFA_F.DADFAILED);
-      return (family === AF.INET || family === AF.INET6) && isUsable
-        ? [decodeAddress(message)]
-        : [];
+      return (family === AF.INET || family === AF.INET6) && isUsable ? [decodeAddress(message)] : [];
     })
     .flat();
 }

@@ -54,23 +54,15 @@ export function moveLinkAsRequest(index: number, name: string, netnsFd: number):
 }
 
 /** Returns the requests that restore a link's original settings. */
-export function resetLinkRequests(
-  current: LinkSettings,
-  original: LinkSettings,
-): readonly NetlinkRequest[] {
+export function resetLinkRequests(current: LinkSettings, original: LinkSettings): readonly NetlinkRequest[] {
   const changed = [...RESTORED_ATTRIBUTES, IFLA.IFALIAS].flatMap((type) => {
     const value = original.attributes.get(type) ?? EMPTY_BUFFER;
-    return value.equals(current.attributes.get(type) ?? EMPTY_BUFFER)
-      ? []
-      : [attribute(type, value)];
+    return value.equals(current.attributes.get(type) ?? EMPTY_BUFFER) ? [] : [attribute(type, value)];
   });
   const description = `reset ${current.name}`;
   const requests: NetlinkRequest[] = [];
   if (changed.length > 0 || current.flags !== original.flags) {
-    const body = Buffer.concat([
-      interfaceHeader(current.index, original.flags, RESTORED_FLAGS),
-      ...changed,
-    ]);
+    const body = Buffer.concat([interfaceHeader(current.index, original.flags, RESTORED_FLAGS), ...changed]);
     requests.push({ description, type: RTM_LINK.NEW, flags: 0, body });
   }
   const altNames = current.attributes.get(IFLA.PROP_LIST);
@@ -100,7 +92,5 @@ export function deleteAutojoinAddresses(socket: NetlinkSocket): void {
       return (flags & IFA_F_MCAUTOJOIN) !== 0;
     });
   const description = 'delete an autojoin address';
-  socket.request(
-    autojoinAddresses.map((body) => ({ description, type: RTM.DELADDR, flags: 0, body })),
-  );
+  socket.request(autojoinAddresses.map((body) => ({ description, type: RTM.DELADDR, flags: 0, body })));
 }

@@ -179,10 +179,7 @@ export function moveLink(index: number, netnsFd: number, label: string): Netlink
 }
 
 /** Like `moveLink`, but also sets a new name and index. Requires Linux 5.12. */
-export function moveAndRenameLink(
-  index: number,
-  to: Pick<VethEnd, 'name' | 'index' | 'netnsFd'>,
-): NetlinkRequest {
+export function moveAndRenameLink(index: number, to: Pick<VethEnd, 'name' | 'index' | 'netnsFd'>): NetlinkRequest {
   return {
     description: `move ${to.name}`,
     type: RTM_LINK.NEW,
@@ -279,8 +276,7 @@ export function decodeLink(message: NetlinkMessage): LinkMessage {
 function decodeLinkStack(attributes: Map<number, Buffer>): LinkStack {
   const info = decodeAttributes(attributes.get(IFLA.LINKINFO) ?? Buffer.alloc(0));
   const kind = decodeCString(info.get(IFLA_INFO.KIND) ?? Buffer.alloc(0));
-  if (!STACKED_KINDS.includes(kind) || attributes.has(IFLA.LINK_NETNSID))
-    return { lower: 0, vlan: null };
+  if (!STACKED_KINDS.includes(kind) || attributes.has(IFLA.LINK_NETNSID)) return { lower: 0, vlan: null };
   const lower = attributes.get(IFLA.LINK)?.readUInt32LE(0) ?? 0;
   if (kind !== 'vlan') return { lower, vlan: null };
   const data = decodeAttributes(info.get(IFLA_INFO.DATA) ?? Buffer.alloc(0));
@@ -317,8 +313,7 @@ export function decodeVeth({ body }: NetlinkMessage): VethInfo {
 /** A bridge reports the state in IFLA_PROTINFO. The port itself reports it in IFLA_INFO_SLAVE_DATA. */
 function decodePortState(attributes: Map<number, Buffer>): number | null {
   const protocolInfo = attributes.get(IFLA.PROTINFO);
-  if (protocolInfo !== undefined)
-    return decodeAttributes(protocolInfo).get(IFLA_BRPORT_STATE)?.readUInt8(0) ?? null;
+  if (protocolInfo !== undefined) return decodeAttributes(protocolInfo).get(IFLA_BRPORT_STATE)?.readUInt8(0) ?? null;
   const info = attributes.get(IFLA.LINKINFO);
   if (info === undefined) return null;
   const inner = decodeAttributes(info);

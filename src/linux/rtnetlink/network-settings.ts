@@ -49,14 +49,10 @@ export function partsChangedBy(type: number): readonly NetworkPart[] {
  * Reads the settings of the thread's network namespace. The socket must belong to that namespace.
  * @param faultTable the netdev table that holds the fault rules of chaos
  */
-export function readNetworkSettings(
-  socket: NetlinkSocket,
-  faultTable: string,
-): NodeNetworkSettings {
+export function readNetworkSettings(socket: NetlinkSocket, faultTable: string): NodeNetworkSettings {
   const sysctl = (path: string): number =>
     Number(readOrDefault('0', () => readFileSync(`/proc/sys/net/${path}`, 'utf8')));
-  const isEnabled = (family: string, name: string): boolean =>
-    sysctl(`${family}/conf/all/${name}`) !== 0;
+  const isEnabled = (family: string, name: string): boolean => sysctl(`${family}/conf/all/${name}`) !== 0;
   return {
     all: {
       // Writing the IPv4 setting for `all` copies it to each interface, and only the copies count.

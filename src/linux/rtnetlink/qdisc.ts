@@ -54,12 +54,7 @@ function formatLocation(location: QdiscLocation): string {
   return `${(location.handle >>> 16).toString(16)}: on interface ${String(location.ifindex)}`;
 }
 
-function buildQdiscRequest(
-  verb: string,
-  flags: number,
-  location: QdiscLocation,
-  qdisc: QdiscSpec,
-): NetlinkRequest {
+function buildQdiscRequest(verb: string, flags: number, location: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {
   return {
     description: `${verb} ${qdisc.kind} ${formatLocation(location)}`,
     type: RTM_QDISC.NEW,
@@ -139,14 +134,10 @@ const TC_PRIOS = 16;
  * Builds a prio qdisc (tc-prio(8)), which serves its bands in order. If skb->priority is not one of its class IDs,
  * `bandForPriority` selects the band, which is 0 by default.
  */
-export function priorityBands(
-  bands: number,
-  bandForPriority: (priority: number) => number = () => 0,
-): QdiscSpec {
+export function priorityBands(bands: number, bandForPriority: (priority: number) => number = () => 0): QdiscSpec {
   const options = Buffer.alloc(4 + TC_PRIOS);
   options.writeUInt32LE(bands, 0);
-  for (let priority = 0; priority < TC_PRIOS; priority++)
-    options.writeUInt8(bandForPriority(priority), 4 + priority);
+  for (let priority = 0; priority < TC_PRIOS; priority++) options.writeUInt8(bandForPriority(priority), 4 + priority);
   return { kind: 'prio', options };
 }
 

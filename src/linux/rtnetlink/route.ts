@@ -61,20 +61,7 @@ export interface KernelRoute extends Route {
  * handled as if it did not.
  */
 export function addThrowDefaultRoute(metric: number): NetlinkRequest {
-  const header = [
-    AF.INET,
-    0,
-    0,
-    0,
-    ROUTE_TABLE.MAIN,
-    PROTOCOL_BOOT,
-    0,
-    ROUTE_TYPE.THROW,
-    0,
-    0,
-    0,
-    0,
-  ];
+  const header = [AF.INET, 0, 0, 0, ROUTE_TABLE.MAIN, PROTOCOL_BOOT, 0, ROUTE_TYPE.THROW, 0, 0, 0, 0];
   return {
     description: 'add a default route',
     type: RTM_ROUTE.NEW,
@@ -150,10 +137,7 @@ export function isDiscardType(type: number): boolean {
 }
 
 /** Returns the destination prefix of a route or rule. */
-export function decodeDestinationPrefix(
-  body: Buffer,
-  attributes: ReadonlyMap<number, Buffer>,
-): string {
+export function decodeDestinationPrefix(body: Buffer, attributes: ReadonlyMap<number, Buffer>): string {
   const unspecifiedAddress = Buffer.alloc(body.readUInt8(0) === AF.INET ? 4 : 16);
   return `${formatIpBytes(attributes.get(RTA.DST) ?? unspecifiedAddress)}/${body.readUInt8(1)}`;
 }
@@ -172,13 +156,11 @@ export function decodeRoute({ type, body }: NetlinkMessage): KernelRoute | undef
     prefix,
     metric: attributes.get(RTA.PRIORITY)?.readUInt32LE(0) ?? 0,
     isConditional: sourceLength !== 0 || tos !== 0,
-    lifetimeNs:
-      (attributes.get(RTA.CACHEINFO)?.readInt32LE(EXPIRES_OFFSET) ?? 0) * LIFETIME_TICK_NS,
+    lifetimeNs: (attributes.get(RTA.CACHEINFO)?.readInt32LE(EXPIRES_OFFSET) ?? 0) * LIFETIME_TICK_NS,
   };
   const multipath = attributes.get(RTA.MULTIPATH);
   const ifindex = attributes.get(RTA.OIF)?.readInt32LE(0) ?? 0;
-  const rawHops =
-    multipath === undefined ? [{ flags, ifindex, attributes }] : [...decodeHops(multipath)];
+  const rawHops = multipath === undefined ? [{ flags, ifindex, attributes }] : [...decodeHops(multipath)];
   const hops = rawHops.filter((hop) => !(hop.flags & RTNH_F_DEAD)).map(toNextHop);
   // IPv6 events and dumps list next hops in different orders.
   hops.sort((a, b) => a.ifindex - b.ifindex || ((a.gateway ?? '') < (b.gateway ?? '') ? -1 : 1));
@@ -188,8 +170,7 @@ export function decodeRoute({ type, body }: NetlinkMessage): KernelRoute | undef
     hops,
     unsupported,
   });
-  if (key.isConditional)
-    return unsupportedRoute(tos === 0 ? 'a source-specific route' : 'a TOS route');
+  if (key.isConditional) return unsupportedRoute(tos === 0 ? 'a source-specific route' : 'a TOS route');
   if (kind === ROUTE_TYPE.THROW) return { ...key, action: 'throw', hops: [] };
   if (isDiscardType(kind)) return { ...key, action: 'discard', hops: [] };
   const unsupportedFeature = [attributes, ...rawHops.map((hop) => hop.attributes)]
@@ -200,8 +181,7 @@ export function decodeRoute({ type, body }: NetlinkMessage): KernelRoute | undef
   if (kind === ROUTE_TYPE.BROADCAST) return { ...key, action: 'broadcast', hops: [] };
   if (kind === ROUTE_TYPE.ANYCAST) return { ...key, action: 'anycast', hops: [] };
   if (kind !== ROUTE_TYPE.UNICAST) return unsupportedRoute(`a route of type ${kind}`);
-  if (rawHops.some((hop) => hop.ifindex === 0))
-    return unsupportedRoute('a next-hop object (nexthop_compat_mode is 0)');
+  if (rawHops.some((hop) => hop.ifindex === 0)) return unsupportedRoute('a next-hop object (nexthop_compat_mode is 0)');
   return { ...key, action: 'forward', hops };
 }
 

@@ -29,9 +29,7 @@ const FIB_RULE_INVERT = 2;
 /** Reads the IPv4 and IPv6 rules of the socket's namespace, in order of priority. */
 export function readRoutingRules(socket: NetlinkSocket): readonly RoutingRule[] {
   const body = Buffer.alloc(ROUTE_HEADER_BYTES);
-  return socket
-    .dump({ description: 'list rules', type: RTM_RULE.GET, flags: 0, body }, decodeRule)
-    .flat();
+  return socket.dump({ description: 'list rules', type: RTM_RULE.GET, flags: 0, body }, decodeRule).flat();
 }
 
 function decodeRule({ body }: NetlinkMessage): readonly RoutingRule[] {

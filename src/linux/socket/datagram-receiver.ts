@@ -79,10 +79,7 @@ export class DatagramReceiver {
       const header = k * MMSGHDR.bytes;
       const name = addressBytes > 0 ? addresses.names + BigInt(k * addressBytes) : 0n;
       headers.writeBigUInt64LE(name, header + MMSGHDR.name);
-      headers.writeBigUInt64LE(
-        addresses.control + BigInt(k * CONTROL_BYTES),
-        header + MMSGHDR.control,
-      );
+      headers.writeBigUInt64LE(addresses.control + BigInt(k * CONTROL_BYTES), header + MMSGHDR.control);
     }
   }
 
@@ -125,9 +122,7 @@ export class DatagramReceiver {
     const end = start + Math.min(length, CONTROL_BYTES);
     for (let offset = start; offset + 16 <= end;) {
       const size = this.control.readUInt32LE(offset);
-      const isWanted =
-        this.control.readInt32LE(offset + 8) === level &&
-        this.control.readInt32LE(offset + 12) === type;
+      const isWanted = this.control.readInt32LE(offset + 8) === level && this.control.readInt32LE(offset + 12) === type;
       if (isWanted) return offset + 16;
       if (size < 16) break;
       offset += (size + 7) & ~7;

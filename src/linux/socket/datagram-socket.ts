@@ -66,11 +66,7 @@ export function openUdpSender(node: SocketNamespace, family: IpFamily = 'ipv4'):
   });
 }
 
-export function openUdpReceiver(
-  node: SocketNamespace,
-  port: number,
-  family: IpFamily = 'ipv4',
-): NodeSocket {
+export function openUdpReceiver(node: SocketNamespace, port: number, family: IpFamily = 'ipv4'): NodeSocket {
   return openNodeSocket(node, () => {
     const fd = libc.socket(SOCKET_DOMAIN[family], DATAGRAM_SOCKET_TYPE, 0);
     prepareToReceive(fd);
@@ -117,10 +113,7 @@ function openNodeSocket(node: SocketNamespace, open: () => number): NodeSocket {
  * chosen by the route. Returns false if there is no route or source address yet, for example while a routing protocol
  * is converging.
  */
-export function connectDatagramSocket(
-  fd: number,
-  { target, source, port, sourcePort = 0 }: SocketEndpoints,
-): boolean {
+export function connectDatagramSocket(fd: number, { target, source, port, sourcePort = 0 }: SocketEndpoints): boolean {
   try {
     const from = source ?? anyAddress(target.family);
     if (source !== undefined || sourcePort !== 0) bindOnce(fd, encodeSockaddr(from, sourcePort));

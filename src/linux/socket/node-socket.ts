@@ -1,11 +1,6 @@
 import type { IpFamily } from '../../net/ip-address.ts';
 import { libc } from '../syscall/libc.ts';
-import {
-  SOCKET_DOMAIN,
-  encodeSockaddr,
-  type SocketEndpoints,
-  type SocketNamespace,
-} from './socket-address.ts';
+import { SOCKET_DOMAIN, encodeSockaddr, type SocketEndpoints, type SocketNamespace } from './socket-address.ts';
 import { SO, setSocketOption } from './socket-options.ts';
 
 /** Opens a socket in a node's network namespace. Closes it if `prepare` throws. */
@@ -30,11 +25,7 @@ export function openSocketInNode(
  * it with Node.js.
  * @throws SystemCallError if the source address does not exist
  */
-export function openClientSocket(
-  node: SocketNamespace,
-  type: number,
-  { target, source }: SocketEndpoints,
-): number {
+export function openClientSocket(node: SocketNamespace, type: number, { target, source }: SocketEndpoints): number {
   return openSocketInNode(node, type, target.family, (fd) => {
     if (target.scope !== 0) setSocketOption(fd, SO.BINDTOIFINDEX, target.scope);
     if (source === undefined) return;

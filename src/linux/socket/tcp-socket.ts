@@ -2,12 +2,7 @@ import { createServer, Socket } from 'node:net';
 import type { IpFamily } from '../../net/ip-address.ts';
 import { libc } from '../syscall/libc.ts';
 import { openClientSocket, openSocketInNode } from './node-socket.ts';
-import {
-  anyAddress,
-  encodeSockaddr,
-  type SocketEndpoints,
-  type SocketNamespace,
-} from './socket-address.ts';
+import { anyAddress, encodeSockaddr, type SocketEndpoints, type SocketNamespace } from './socket-address.ts';
 import { SO, SOCK, setSocketOption } from './socket-options.ts';
 
 /** TCP sockets in a node's network namespace. */

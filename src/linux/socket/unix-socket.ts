@@ -42,8 +42,7 @@ export function receiveUnix(fd: number): UnixReceiveResult {
     const dataOffset = receiver.controlOffset(k, SOL.SOCKET, SCM_RIGHTS);
     const header = dataOffset - CMSG_HEADER_BYTES;
     const end = dataOffset < 0 ? dataOffset : header + receiver.control.readUInt32LE(header);
-    for (let next = dataOffset; next < end; next += 4)
-      descriptors.push(receiver.control.readInt32LE(next));
+    for (let next = dataOffset; next < end; next += 4) descriptors.push(receiver.control.readInt32LE(next));
     const [start, length] = [receiver.dataOffset(k), receiver.length(k)];
     if (length > 0) chunks.push(Buffer.from(receiver.data.subarray(start, start + length)));
   }

@@ -85,21 +85,9 @@ export interface SystemCalls {
   readonly fchdir: (fd: number) => number;
   readonly sethostname: (name: string, length: number) => number;
   readonly chown: (path: string, uid: number, gid: number) => number;
-  readonly lsetxattr: (
-    path: string,
-    name: string,
-    value: Uint8Array,
-    length: number,
-    flags: number,
-  ) => number;
+  readonly lsetxattr: (path: string, name: string, value: Uint8Array, length: number, flags: number) => number;
   /** Like rename(2), with flags and with paths relative to open directories. */
-  readonly renameat2: (
-    fromAt: number,
-    from: string,
-    toAt: number,
-    to: string,
-    flags: number,
-  ) => number;
+  readonly renameat2: (fromAt: number, from: string, toAt: number, to: string, flags: number) => number;
   readonly prctl: (option: number, a: number, b: number, c: number, d: number) => number;
   readonly sched_setscheduler: (thread: number, policy: number, parameters: Uint8Array) => number;
   readonly close: (fd: number) => number;
@@ -108,20 +96,8 @@ export interface SystemCalls {
   readonly bind: (fd: number, address: Uint8Array, length: number) => number;
   readonly connect: (fd: number, address: Uint8Array, length: number) => number;
   readonly getsockname: (fd: number, address: Uint8Array, length: Uint8Array) => number;
-  readonly setsockopt: (
-    fd: number,
-    level: number,
-    option: number,
-    value: Uint8Array,
-    length: number,
-  ) => number;
-  readonly getsockopt: (
-    fd: number,
-    level: number,
-    option: number,
-    value: Uint8Array,
-    length: Uint8Array,
-  ) => number;
+  readonly setsockopt: (fd: number, level: number, option: number, value: Uint8Array, length: number) => number;
+  readonly getsockopt: (fd: number, level: number, option: number, value: Uint8Array, length: Uint8Array) => number;
   readonly send: (fd: number, data: Uint8Array, length: number, flags: number) => number;
   readonly epoll_create1: (flags: number) => number;
   readonly epoll_ctl: (epoll: number, operation: number, fd: number, event: Uint8Array) => number;
@@ -156,9 +132,7 @@ export interface SystemCalls {
 export const libc: SystemCalls = {
   unshare: declareChecked('int unshare(int flags)'),
   setns: declareChecked('int setns(int fd, int type)'),
-  mount: declareChecked(
-    'int mount(const char *s, const char *t, const char *f, unsigned long flags, const char *d)',
-  ),
+  mount: declareChecked('int mount(const char *s, const char *t, const char *f, unsigned long flags, const char *d)'),
   umount2: declareChecked('int umount2(const char *t, int flags)'),
   pivot_root: declareChecked('int pivot_root(const char *n, const char *o)'),
   pipe2: declareChecked('int pipe2(void *f, int fl)'),
@@ -167,15 +141,9 @@ export const libc: SystemCalls = {
   fchdir: declareChecked('int fchdir(int fd)'),
   sethostname: declareChecked('int sethostname(const char *n, size_t l)'),
   chown: declareChecked('int chown(const char *p, int u, int g)'),
-  lsetxattr: declareChecked(
-    'int lsetxattr(const char *p, const char *a, const void *v, size_t n, int f)',
-  ),
-  renameat2: declareChecked(
-    'int renameat2(int d, const char *o, int e, const char *n, unsigned int f)',
-  ),
-  prctl: declareChecked(
-    'int prctl(int o, unsigned long a, unsigned long b, unsigned long c, unsigned long d)',
-  ),
+  lsetxattr: declareChecked('int lsetxattr(const char *p, const char *a, const void *v, size_t n, int f)'),
+  renameat2: declareChecked('int renameat2(int d, const char *o, int e, const char *n, unsigned int f)'),
+  prctl: declareChecked('int prctl(int o, unsigned long a, unsigned long b, unsigned long c, unsigned long d)'),
   sched_setscheduler: declareChecked('int sched_setscheduler(int t, int p, const void *a)'),
   close: declareChecked('int close(int fd)'),
   dup3: declareChecked('int dup3(int o, int n, int f)'),
@@ -195,28 +163,18 @@ export const libc: SystemCalls = {
   inotify_add_watch: declareChecked('int inotify_add_watch(int fd, const char *p, uint32_t m)'),
   clock_gettime: declareChecked('int clock_gettime(int c, void *t)'),
   write: declareChecked('long write(int fd, const void *b, size_t n)'),
-  mmap: library.func(
-    'void *mmap(intptr_t a, size_t n, int p, int f, int fd, long o)',
-  ) as SystemCalls['mmap'],
+  mmap: library.func('void *mmap(intptr_t a, size_t n, int p, int f, int fd, long o)') as SystemCalls['mmap'],
   munmap: declareChecked('int munmap(void *a, size_t n)'),
   // The C library of Debian 12 has no wrappers for these two.
   fspick: declareChecked('long syscall(long n, long at, const char *p, long fl)'),
-  fsconfig: declareChecked(
-    'long syscall(long n, long fd, long cmd, const char *key, const char *value, long aux)',
-  ),
+  fsconfig: declareChecked('long syscall(long n, long fd, long cmd, const char *key, const char *value, long aux)'),
 };
 
 /** Calls that fail routinely (EAGAIN, EINTR). They return -1 and set `lastErrno()`. */
 export interface FallibleCalls {
   readonly recv: (fd: number, into: Uint8Array, length: number, flags: number) => number;
   readonly recvmsg: (fd: number, header: Uint8Array, flags: number) => number;
-  readonly recvmmsg: (
-    fd: number,
-    headers: Uint8Array,
-    count: number,
-    flags: number,
-    timeout: null,
-  ) => number;
+  readonly recvmmsg: (fd: number, headers: Uint8Array, count: number, flags: number, timeout: null) => number;
   readonly sendmmsg: (fd: number, headers: Uint8Array, count: number, flags: number) => number;
   readonly send: (fd: number, data: Uint8Array, length: number, flags: number) => number;
   readonly sendto: (
@@ -231,12 +189,7 @@ export interface FallibleCalls {
   readonly poll: (fds: Uint8Array, count: number, timeoutMs: number) => number;
   readonly flock: (fd: number, operation: number) => number;
   readonly fcntl: (fd: number, command: number, value: number) => number;
-  readonly epoll_wait: (
-    epoll: number,
-    events: Uint8Array,
-    count: number,
-    timeoutMs: number,
-  ) => number;
+  readonly epoll_wait: (epoll: number, events: Uint8Array, count: number, timeoutMs: number) => number;
 }
 
 export const libcUnchecked: FallibleCalls = {
@@ -245,9 +198,7 @@ export const libcUnchecked: FallibleCalls = {
   recvmmsg: declareUnchecked('int recvmmsg(int fd, void *m, unsigned int n, int f, void *t)'),
   sendmmsg: declareUnchecked('int sendmmsg(int fd, void *m, unsigned int n, int f)'),
   send: declareUnchecked('long send(int fd, const void *b, size_t n, int f)'),
-  sendto: declareUnchecked(
-    'long sendto(int fd, const void *b, size_t n, int f, const void *a, unsigned int l)',
-  ),
+  sendto: declareUnchecked('long sendto(int fd, const void *b, size_t n, int f, const void *a, unsigned int l)'),
   read: declareUnchecked('long read(int fd, void *b, size_t n)'),
   poll: declareUnchecked('int poll(void *f, unsigned long n, int t)'),
   flock: declareUnchecked('int flock(int fd, int op)'),
@@ -290,11 +241,7 @@ export interface ProcessCalls {
     env: readonly NullableString[],
   ) => number;
   readonly posix_spawn_file_actions_init: (actions: Uint8Array) => number;
-  readonly posix_spawn_file_actions_adddup2: (
-    actions: Uint8Array,
-    from: number,
-    to: number,
-  ) => number;
+  readonly posix_spawn_file_actions_adddup2: (actions: Uint8Array, from: number, to: number) => number;
   readonly posix_spawn_file_actions_destroy: (actions: Uint8Array) => number;
   readonly posix_spawnattr_init: (attributes: Uint8Array) => number;
   readonly posix_spawnattr_setflags: (attributes: Uint8Array, flags: number) => number;
@@ -308,17 +255,11 @@ export const libcProcesses: ProcessCalls = {
     'int posix_spawn(void *i, const char *p, void *f, void *a, const char **v, const char **e)',
   ),
   posix_spawn_file_actions_init: declareUnchecked('int posix_spawn_file_actions_init(void *f)'),
-  posix_spawn_file_actions_adddup2: declareUnchecked(
-    'int posix_spawn_file_actions_adddup2(void *f, int a, int b)',
-  ),
-  posix_spawn_file_actions_destroy: declareUnchecked(
-    'int posix_spawn_file_actions_destroy(void *f)',
-  ),
+  posix_spawn_file_actions_adddup2: declareUnchecked('int posix_spawn_file_actions_adddup2(void *f, int a, int b)'),
+  posix_spawn_file_actions_destroy: declareUnchecked('int posix_spawn_file_actions_destroy(void *f)'),
   posix_spawnattr_init: declareUnchecked('int posix_spawnattr_init(void *a)'),
   posix_spawnattr_setflags: declareUnchecked('int posix_spawnattr_setflags(void *a, short f)'),
-  posix_spawnattr_setsigdefault: declareUnchecked(
-    'int posix_spawnattr_setsigdefault(void *a, const void *s)',
-  ),
+  posix_spawnattr_setsigdefault: declareUnchecked('int posix_spawnattr_setsigdefault(void *a, const void *s)'),
   posix_spawnattr_destroy: declareUnchecked('int posix_spawnattr_destroy(void *a)'),
   waitpid: declareUnchecked('int waitpid(int p, void *s, int o)'),
 };

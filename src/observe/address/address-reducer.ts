@@ -4,12 +4,7 @@ import { getAddressNodes, type AddressParams } from './address.ts';
 import { BroadcastDomains, type LanIndex } from './broadcast-domains.ts';
 import { canonicalAddress } from '../../net/ip-address.ts';
 import { groupBySharedKeys } from '../union-find.ts';
-import {
-  withMonotonicTime,
-  type AddressObservation,
-  type LinkObservation,
-  type SetSignal,
-} from '../observations.ts';
+import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 
 interface NodeAddressState {
@@ -100,8 +95,7 @@ export class AddressReducer {
       const names = [...interfacesWithAddress].filter((name) => !downInterfaces.has(name));
       if (names.length > 0) holders.add(node);
       for (const name of names) this.#recordLocation(node, name);
-      if (hasReported)
-        this.#setSignal(instancePath(`${this.#id}.holds`, node), names.length > 0, tNs);
+      if (hasReported) this.#setSignal(instancePath(`${this.#id}.holds`, node), names.length > 0, tNs);
     }
     if (![...this.#nodes.values()].every(({ hasReported }) => hasReported)) return;
     const { count, holder } = this.#summarizeHolders([...holders]);
@@ -117,8 +111,7 @@ export class AddressReducer {
   #summarizeHolders(holders: readonly string[]): HolderSummary {
     const [first = 'none', ...others] = holders;
     const combined = { count: holders.length, holder: others.length > 0 ? 'several' : first };
-    if (this.#domains === null || (others.length === 0 && !this.#isInSeveralNetworks))
-      return combined;
+    if (this.#domains === null || (others.length === 0 && !this.#isInSeveralNetworks)) return combined;
     const networks = this.#groupNodesByNetwork(this.#domains);
     const holdersByNetwork = networks.map((nodes) => holders.filter((node) => nodes.has(node)));
     const counts = holdersByNetwork.map(({ length }) => length);
@@ -147,9 +140,7 @@ export class AddressReducer {
   #groupNodesByNetwork(domains: BroadcastDomains): readonly ReadonlySet<string>[] {
     const locations = [...this.#locations.values()];
     if (locations.some(({ lans }) => lans.length === 0)) return [new Set(this.#nodes.keys())];
-    const networks = groupBySharedKeys(locations, ({ lans }) =>
-      lans.map((lan) => domains.getDomain(lan)),
-    );
+    const networks = groupBySharedKeys(locations, ({ lans }) => lans.map((lan) => domains.getDomain(lan)));
     return networks.map((network) => new Set(network.map(({ node }) => node)));
   }
 

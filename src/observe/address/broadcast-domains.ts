@@ -49,9 +49,7 @@ export class BroadcastDomains {
 
   /** Returns the LANs of an interface. The list is empty if they are unknown, as for lo or a tunnel. */
   getLans(node: string, name: string): readonly LanIndex[] {
-    return this.#locator
-      .locateInterface(node, name)
-      .map((location) => Number(location.split('/')[0]));
+    return this.#locator.locateInterface(node, name).map((location) => Number(location.split('/')[0]));
   }
 
   /** Returns the groups of LANs that a node connects or may connect. */

@@ -34,18 +34,14 @@ export class AddressOwners {
 
   /** Returns the nodes that have the address on an interface that is up and has carrier. */
   getHolders(): ReadonlySet<string> {
-    const links = [...this.#endpointsWithAddress.values()].flatMap(
-      (endpoint) => this.#links.get(endpoint) ?? [],
-    );
+    const links = [...this.#endpointsWithAddress.values()].flatMap((endpoint) => this.#links.get(endpoint) ?? []);
     return new Set(links.filter(isLinkUp).map(({ node }) => node));
   }
 
   /** Returns the nodes that currently have a MAC address. A virtual MAC address can have several. */
   getNodesWithMac(mac: string): readonly string[] {
     const endpoints = [...(this.#macOwnerHistory.get(mac) ?? [])];
-    return endpoints
-      .filter(([endpoint]) => this.#links.get(endpoint)?.mac === mac)
-      .map(([, node]) => node);
+    return endpoints.filter(([endpoint]) => this.#links.get(endpoint)?.mac === mac).map(([, node]) => node);
   }
 
   getNodesThatHadMac(mac: string): readonly string[] {

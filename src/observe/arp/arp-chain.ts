@@ -12,10 +12,7 @@ const SPECIAL_PORT_LABELS = new Map([
 /** Lists the changes in neighbor caches and MAC tables, for the chain of events in a report. */
 export function arpChain(
   log: ChainLog,
-  {
-    address = '',
-    mac = '',
-  }: { readonly address?: string | undefined; readonly mac?: string | undefined },
+  { address = '', mac = '' }: { readonly address?: string | undefined; readonly mac?: string | undefined },
 ): readonly ChainEvent[] {
   return [
     ...log.changes('owner', ({ keys: [host], to }) =>

@@ -6,11 +6,7 @@ import {
   subscribeToBridgesAndNeighbors,
   type BridgeMessage,
 } from '../../linux/rtnetlink/bridge.ts';
-import {
-  decodeNeighbor,
-  listNeighbors,
-  type NeighborMessage,
-} from '../../linux/rtnetlink/neighbor.ts';
+import { decodeNeighbor, listNeighbors, type NeighborMessage } from '../../linux/rtnetlink/neighbor.ts';
 import { canonicalAddress } from '../../net/ip-address.ts';
 import { toNeighborEntries, type NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
@@ -33,9 +29,7 @@ const NEIGHBOR_TABLE: KernelTable<ArpTableEntry> = {
       .filter(({ present }) => present),
   ],
   decode: (event) =>
-    isLinkMessage(event)
-      ? decodeBridge(event).map(toBridgeEntry)
-      : decodeNeighbor(event).flatMap(toObservedEntries),
+    isLinkMessage(event) ? decodeBridge(event).map(toBridgeEntry) : decodeNeighbor(event).flatMap(toObservedEntries),
   hasChanged: (before, after) => !isDeepStrictEqual(before, after),
   maxEventsPerSecond: 2500,
 };
@@ -50,15 +44,9 @@ export const startArp: StartWatch<ArpParams> = (params, context) => {
       ? undefined
       : new NeighborCacheReducer(id, canonicalAddress(params.address), hosts, set);
   const macTablesReducer = new MacTablesReducer(id, params, topology, set);
-  const reducers =
-    cacheReducer === undefined ? [macTablesReducer] : [cacheReducer, macTablesReducer];
+  const reducers = cacheReducer === undefined ? [macTablesReducer] : [cacheReducer, macTablesReducer];
   const nodes = new Set([...hosts, ...getArpSwitches(params, topology)]);
-  const tables = watchTables(
-    NEIGHBOR_TABLE,
-    [...nodes],
-    combineReducers(reducers, macTablesReducer),
-    context,
-  );
+  const tables = watchTables(NEIGHBOR_TABLE, [...nodes], combineReducers(reducers, macTablesReducer), context);
   return {
     ...tables,
     onReport(report) {

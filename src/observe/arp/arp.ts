@@ -1,19 +1,9 @@
 import { z } from 'zod';
-import {
-  endpointName,
-  isEndpoint,
-  type Topology,
-  type TopologyEndpoint,
-} from '../../lab/topology.ts';
+import { endpointName, isEndpoint, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
 import { normalizeMac } from '../../net/mac-address.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import {
-  getBridgeNames,
-  getNodeEndpoints,
-  isBridge,
-  validateNodeNames,
-} from '../topology-queries.ts';
+import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames } from '../topology-queries.ts';
 import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import { createCountSignal, type ObserverKind, type SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
@@ -25,15 +15,11 @@ const schema = z.strictObject({
     .union([z.ipv4(), z.ipv6()])
     .optional()
     .describe('IP address, without a prefix length (default: observe only the switches)'),
-  nodes: nameListParam.describe(
-    'hosts whose neighbor caches are observed (default: all nodes except bridges)',
-  ),
+  nodes: nameListParam.describe('hosts whose neighbor caches are observed (default: all nodes except bridges)'),
   mac: z
     .string()
     .optional()
-    .describe(
-      'MAC address to track in the switches, or an endpoint such as `h1:eth1` to use its MAC address',
-    ),
+    .describe('MAC address to track in the switches, or an endpoint such as `h1:eth1` to use its MAC address'),
   bridges: nameListParam.describe('switches to observe (default: all bridges)'),
 });
 
@@ -42,8 +28,7 @@ export type ArpParams = Readonly<z.output<typeof schema>>;
 /** Defines the `arp` observer, which tracks the neighbor caches of hosts and the MAC tables of switches. */
 export const arp: ObserverKind<ArpParams> = {
   name: 'arp',
-  about:
-    'tracks how each host resolves an IP address (ARP or IPv6 neighbor discovery), and the MAC tables of switches',
+  about: 'tracks how each host resolves an IP address (ARP or IPv6 neighbor discovery), and the MAC tables of switches',
   schema,
   example: "gateway: { arp: { address: 10.0.10.1, mac: 'fw-a:eth1' } }",
   better: {
@@ -79,19 +64,12 @@ export function getArpSwitches({ bridges }: ArpParams, topology: Topology): read
 }
 
 /** Resolves the `mac` parameter to a MAC address, or to the endpoint whose address is tracked. */
-export function resolveTrackedMac(
-  { mac }: ArpParams,
-  topology: Topology,
-): string | TopologyEndpoint | undefined {
+export function resolveTrackedMac({ mac }: ArpParams, topology: Topology): string | TopologyEndpoint | undefined {
   if (mac === undefined) return undefined;
   return normalizeMac(mac) ?? listEndpoints(topology).find((end) => isEndpoint(mac, end));
 }
 
-function buildHostSignals(
-  id: string,
-  params: ArpParams,
-  topology: Topology,
-): readonly SignalSpec[] {
+function buildHostSignals(id: string, params: ArpParams, topology: Topology): readonly SignalSpec[] {
   const { address } = params;
   if (address === undefined) return [];
   const owners = withSpecialStates(topology.nodes.map(({ name }) => name));
@@ -131,11 +109,7 @@ function buildHostSignals(
   ];
 }
 
-function buildSwitchSignals(
-  id: string,
-  params: ArpParams,
-  topology: Topology,
-): readonly SignalSpec[] {
+function buildSwitchSignals(id: string, params: ArpParams, topology: Topology): readonly SignalSpec[] {
   return getArpSwitches(params, topology).flatMap((node) => {
     const macTableSignals = [
       createCountSignal(
@@ -193,8 +167,7 @@ function validateHasTargets(params: ArpParams, topology: Topology): ParamRejecti
   }
   if (getArpSwitches(params, topology).length > 0) return undefined;
   const message = 'the lab has no bridge';
-  if (mac !== undefined)
-    return { path: ['mac'], message, expected: "'bridges' with a list of switches" };
+  if (mac !== undefined) return { path: ['mac'], message, expected: "'bridges' with a list of switches" };
   return address === undefined ? { message, expected: "'address' or 'bridges'" } : undefined;
 }
 

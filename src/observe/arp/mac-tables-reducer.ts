@@ -31,14 +31,10 @@ interface SwitchMacState {
  * without a VLAN to each VLAN of its port. A bridge that filters VLANs uses only the entries with a VLAN. Any other
  * bridge uses only the entries without a VLAN.
  */
-function applyMacEntry(
-  state: SwitchMacState,
-  { key, mac, index, bridge, vlan, present }: NeighborEntry,
-): void {
+function applyMacEntry(state: SwitchMacState, { key, mac, index, bridge, vlan, present }: NeighborEntry): void {
   const isUsed = present && state.vlanFilteringBridges.has(bridge) === (vlan !== 0);
   const ports = state.portsByMac.get(mac) ?? new Map<string, number>();
-  if (isUsed && (ports.get(key) ?? index) !== index && state.moveCount !== null)
-    state.moveCount += 1;
+  if (isUsed && (ports.get(key) ?? index) !== index && state.moveCount !== null) state.moveCount += 1;
   if (isUsed) ports.set(key, index);
   else ports.delete(key);
   if (ports.size > 0) state.portsByMac.set(mac, ports);
@@ -125,16 +121,9 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
     this.#publish(state, tNs);
   }
 
-  #publish(
-    { node, portsByMac, portNames, moveCount, isKnown, isLinuxBridge }: SwitchMacState,
-    tNs: number,
-  ): void {
+  #publish({ node, portsByMac, portNames, moveCount, isKnown, isLinuxBridge }: SwitchMacState, tNs: number): void {
     const setSignal = (name: string, value: number | string | null): void => {
-      this.#setSignal(
-        instancePath(`${this.#id}.${name}`, node),
-        isKnown && isLinuxBridge ? value : null,
-        tNs,
-      );
+      this.#setSignal(instancePath(`${this.#id}.${name}`, node), isKnown && isLinuxBridge ? value : null, tNs);
     };
     setSignal('macs', portsByMac.size);
     setSignal('mac-moves', moveCount);

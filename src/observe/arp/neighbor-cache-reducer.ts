@@ -1,9 +1,4 @@
-import {
-  withMonotonicTime,
-  type AddressObservation,
-  type LinkObservation,
-  type SetSignal,
-} from '../observations.ts';
+import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
@@ -40,9 +35,7 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
     this.#address = address;
     this.#setSignal = withMonotonicTime(set);
     this.#owners = new AddressOwners(address);
-    this.#caches = new Map(
-      hosts.map((host) => [host, { host, macs: new Map(), lastMacs: new Map(), moves: 0 }]),
-    );
+    this.#caches = new Map(hosts.map((host) => [host, { host, macs: new Map(), lastMacs: new Map(), moves: 0 }]));
   }
 
   onLink(report: LinkObservation): void {
@@ -79,13 +72,7 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
     this.#knownCaches.delete(cache);
     cache.moves = null;
     this.#totalMoveCount = null;
-    const names = [
-      'conflict',
-      'misled',
-      'moves',
-      instancePath('owner', host),
-      instancePath('moves', host),
-    ];
+    const names = ['conflict', 'misled', 'moves', instancePath('owner', host), instancePath('moves', host)];
     for (const name of names) this.#setSignal(`${this.#id}.${name}`, null, tNs);
   }
 
@@ -103,9 +90,7 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
     for (const cache of changed) {
       const macs = [...cache.macs.values()];
       // A node that has the address itself does not use its outdated cache entry to send packets.
-      const isMisled =
-        !this.#holders.has(cache.host) &&
-        macs.some((mac) => this.#findHoldersWithMac(mac).length === 0);
+      const isMisled = !this.#holders.has(cache.host) && macs.some((mac) => this.#findHoldersWithMac(mac).length === 0);
       if (isMisled) this.#misledCaches.add(cache);
       else this.#misledCaches.delete(cache);
       const owner = summarizeNames(macs.flatMap((mac) => this.#findOwners(mac)));

@@ -5,13 +5,7 @@ import { PeerResolver } from '../peer-resolver.ts';
 import type { AddressObservation, LinkObservation, SetSignal } from '../observations.ts';
 import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
-import {
-  BFD_STATES,
-  getBfdPairs,
-  type BfdParams,
-  type BfdState,
-  type BfdDiagnostic,
-} from './bfd.ts';
+import { BFD_STATES, getBfdPairs, type BfdParams, type BfdState, type BfdDiagnostic } from './bfd.ts';
 
 /** One row of a daemon's BFD session table. */
 export interface BfdSession extends RoutingSession {
@@ -42,13 +36,7 @@ function getDiagnostic(drop: SessionDrop<BfdSession> | undefined): BfdDiagnostic
 export class BfdReducer extends SessionReducer<BfdSession> {
   readonly #peers: PeerResolver;
 
-  constructor(
-    id: string,
-    params: BfdParams,
-    topology: Topology,
-    set: SetSignal,
-    reportUnknown?: ReportUnknown,
-  ) {
+  constructor(id: string, params: BfdParams, topology: Topology, set: SetSignal, reportUnknown?: ReportUnknown) {
     const peers = new PeerResolver(topology);
     super(
       id,
@@ -63,12 +51,9 @@ export class BfdReducer extends SessionReducer<BfdSession> {
         // one end may name the interface.
         getSharedId: (_node, { neighbor }) => getIpFamily(neighbor),
         extraPairSignals: {
-          diagnostic: (_upSessions, lastDrop) =>
-            lastDrop === null ? null : getDiagnostic(lastDrop),
+          diagnostic: (_upSessions, lastDrop) => (lastDrop === null ? null : getDiagnostic(lastDrop)),
           'detection-time': (upSessions) =>
-            upSessions.length === 0
-              ? null
-              : Math.max(...upSessions.map((row) => row.detectionTimeNs)),
+            upSessions.length === 0 ? null : Math.max(...upSessions.map((row) => row.detectionTimeNs)),
         },
       },
       set,

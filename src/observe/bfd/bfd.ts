@@ -61,8 +61,7 @@ export const bfd: ObserverKind<BfdParams> = {
       path: `${id}.sessions`,
       valueType: 'count',
       unit: 'sessions',
-      about:
-        'number of sessions that are Up at both ends (at one end, if the peer is not observed)',
+      about: 'number of sessions that are Up at both ends (at one end, if the peer is not observed)',
     },
     {
       ...ROUTING_LOG_SIGNAL,
@@ -99,9 +98,6 @@ export const bfd: ObserverKind<BfdParams> = {
 };
 
 /** Returns the pairs of routers that get per-session signals. */
-export function getBfdPairs(
-  { nodes }: BfdParams,
-  topology: Topology,
-): readonly (readonly [string, string])[] {
+export function getBfdPairs({ nodes }: BfdParams, topology: Topology): readonly (readonly [string, string])[] {
   return getSessionPairs(getRouterNodes(nodes, topology), nodes !== undefined, topology);
 }

@@ -23,15 +23,7 @@ const STATES: Readonly<Record<string, BfdState>> = {
 
 function parseSessions(response: string): readonly BirdBfdSession[] {
   return parseInstanceRows(response, SESSION_ROW, 'IP address').map(
-    ([
-      instance = '',
-      neighbor = '',
-      interfaceName = '',
-      state = '',
-      since = '',
-      interval,
-      timeout,
-    ]) => ({
+    ([instance = '', neighbor = '', interfaceName = '', state = '', since = '', interval, timeout]) => ({
       name: `${instance} ${neighbor} ${interfaceName}`,
       instance,
       neighbor,
@@ -48,16 +40,12 @@ function parseSessions(response: string): readonly BirdBfdSession[] {
 /** Returns no sessions for a response in an unknown format. The table parser reports that error. */
 function parseUpSessions(response: string): readonly BirdBfdSession[] {
   const sessions = catchUnsupported(() => parseSessions(response));
-  return sessions instanceof UnsupportedStateError
-    ? []
-    : sessions.filter(({ state }) => state === 'up');
+  return sessions instanceof UnsupportedStateError ? [] : sessions.filter(({ state }) => state === 'up');
 }
 
 /** Returns whether a session that is up in both responses went down between them, as its 'Since' column shows. */
 function hasFlapped(before: string, after: string): boolean {
-  const previousSinceByName = new Map(
-    parseUpSessions(before).map(({ name, since }) => [name, since]),
-  );
+  const previousSinceByName = new Map(parseUpSessions(before).map(({ name, since }) => [name, since]));
   return parseUpSessions(after).some(
     ({ name, since }) => !isSameSinceTime(since, previousSinceByName.get(name) ?? since),
   );

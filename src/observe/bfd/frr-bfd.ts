@@ -1,11 +1,6 @@
 import { z } from 'zod';
 import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
-import {
-  createJsonTimerRule,
-  hasMinUptime,
-  parseNeighborState,
-  type NeighborStateChange,
-} from '../clients/dialect.ts';
+import { createJsonTimerRule, hasMinUptime, parseNeighborState, type NeighborStateChange } from '../clients/dialect.ts';
 import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr-dialect.ts';
 import { parseDaemonJson } from '../clients/parse-json.ts';
 import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
@@ -78,8 +73,7 @@ const SESSION_LINE = /^session-(new|delete): (mhop:.*)/;
 
 /** Builds the session name from text such as 'mhop:no peer:10.0.1.2 local:10.0.1.1 vrf:default ifname:eth1'. */
 function parseSessionName(session: string): string {
-  const field = (name: string): string | undefined =>
-    new RegExp(`\\b${name}:(\\S+)`).exec(session)?.[1];
+  const field = (name: string): string | undefined => new RegExp(`\\b${name}:(\\S+)`).exec(session)?.[1];
   const source = field(field('mhop') === 'yes' ? 'local' : 'ifname');
   return [field('vrf') ?? 'default', field('peer'), source].join(' ');
 }

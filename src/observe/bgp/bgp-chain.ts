@@ -12,9 +12,7 @@ export function bgpChain(
       to === 'none' ? undefined : `${node}'s session with ${peer} went down (reason: ${to})`,
     ),
     ...log.changes('via', ({ keys: [node], to }) =>
-      to === 'none'
-        ? `${node} had no path to ${prefix}`
-        : `${node} selected the path from ${to} as best for ${prefix}`,
+      to === 'none' ? `${node} had no path to ${prefix}` : `${node} selected the path from ${to} as best for ${prefix}`,
     ),
   ];
 }

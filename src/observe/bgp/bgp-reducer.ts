@@ -2,23 +2,12 @@ import type { Topology } from '../../lab/topology.ts';
 import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
 import { getRouterNodes, runsBird } from '../clients/router-nodes.ts';
 import { PeerResolver, type NeighborRef } from '../peer-resolver.ts';
-import {
-  withMonotonicTime,
-  type AddressObservation,
-  type LinkObservation,
-  type SetSignal,
-} from '../observations.ts';
+import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
 import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { NO_BGP_ROUTE, type BgpRoute } from './bgp-route.ts';
-import {
-  getBgpPairs,
-  BGP_STATES,
-  type BgpParams,
-  type BgpDownReason,
-  type BgpState,
-} from './bgp.ts';
+import { getBgpPairs, BGP_STATES, type BgpParams, type BgpDownReason, type BgpState } from './bgp.ts';
 
 /** One row of a daemon's BGP session table. */
 export interface BgpSession extends RoutingSession {
@@ -49,9 +38,7 @@ function getDownReason(drop: SessionDrop<BgpSession> | undefined): BgpDownReason
   if (drop.isDaemonDown) return 'daemon-down';
   // The session was deleted before its reason could be read.
   if (drop.row === undefined) return null;
-  return (
-    DOWN_REASON_PATTERNS.find(([, pattern]) => pattern.test(drop.row?.reason ?? ''))?.[0] ?? 'other'
-  );
+  return DOWN_REASON_PATTERNS.find(([, pattern]) => pattern.test(drop.row?.reason ?? ''))?.[0] ?? 'other';
 }
 
 /** Turns the daemons' sessions and routes, and the address reports, into the signals of the `bgp` observer. */
@@ -106,12 +93,7 @@ export class BgpReducer extends SessionReducer<BgpSession> {
   }
 
   /** Handles a router's route to the prefix in the `prefix` parameter. */
-  onRoute(
-    node: string,
-    response: DaemonResponse<BgpRoute>,
-    tNs: number,
-    sinceNs: number = tNs,
-  ): void {
+  onRoute(node: string, response: DaemonResponse<BgpRoute>, tNs: number, sinceNs: number = tNs): void {
     const { paths, stalePathCount, best } = hasResponseData(response) ? response : NO_BGP_ROUTE;
     this.#reportUnknown(`via of ${node}`, undefined);
     const values = {
@@ -121,12 +103,7 @@ export class BgpReducer extends SessionReducer<BgpSession> {
       'as-path-length': best?.asPathLength ?? null,
     };
     for (const [name, value] of Object.entries(values)) {
-      this.#setSignal(
-        instancePath(`${this.#id}.${name}`, node),
-        response === null ? null : value,
-        tNs,
-        sinceNs,
-      );
+      this.#setSignal(instancePath(`${this.#id}.${name}`, node), response === null ? null : value, tNs, sinceNs);
     }
   }
 
@@ -136,13 +113,8 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     if (first !== undefined && others.length === 0) return first;
     const sender = neighbor.address ?? neighbor.interface ?? 'a neighbor';
     const explanation =
-      first === undefined
-        ? 'is not another node in the lab'
-        : `could be ${[first, ...others].join(' or ')}`;
-    this.#reportUnknown(
-      `via of ${node}`,
-      `${node} learned its best path from ${sender}, which ${explanation}`,
-    );
+      first === undefined ? 'is not another node in the lab' : `could be ${[first, ...others].join(' or ')}`;
+    this.#reportUnknown(`via of ${node}`, `${node} learned its best path from ${sender}, which ${explanation}`);
     return null;
   }
 }

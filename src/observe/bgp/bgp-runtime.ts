@@ -43,8 +43,7 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
           {
             nodes,
             pollNs,
-            openSession: (node) =>
-              openRouteSession(node, { prefix, vrf: getNodeVrf(params, node.name) }),
+            openSession: (node) => openRouteSession(node, { prefix, vrf: getNodeVrf(params, node.name) }),
             reducer: { onResponse: reducer.onRoute.bind(reducer) },
           },
           context,
@@ -55,11 +54,7 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
       else if (report.type === 'link') reducer.onLink(report);
     },
     explain: (path) => [
-      ...new Set([
-        ...unknownReasons.all,
-        ...(routeWatch?.explain?.(path) ?? []),
-        ...reducer.describeMissing(),
-      ]),
+      ...new Set([...unknownReasons.all, ...(routeWatch?.explain?.(path) ?? []), ...reducer.describeMissing()]),
     ],
     async stop() {
       await Promise.all([sessionWatch.stop(), routeWatch?.stop()]);

@@ -15,15 +15,7 @@ import { bgpChain } from './bgp-chain.ts';
 /**
  * The states of RFC 4271 8.2.2, in order. 'none' means that the session does not exist or the daemon is not running.
  */
-export const BGP_STATES = [
-  'none',
-  'idle',
-  'connect',
-  'active',
-  'opensent',
-  'openconfirm',
-  'established',
-] as const;
+export const BGP_STATES = ['none', 'idle', 'connect', 'active', 'opensent', 'openconfirm', 'established'] as const;
 export type BgpState = (typeof BGP_STATES)[number];
 
 const DOWN_REASONS = [
@@ -40,9 +32,7 @@ const DOWN_REASONS = [
 export type BgpDownReason = (typeof DOWN_REASONS)[number];
 
 /** The name is inserted into a daemon command, so it must be a single word. */
-const vrfNameSchema = z
-  .string()
-  .regex(/^(?!all$)[\w.-]+$/, 'expected the name of one VRF, such as red');
+const vrfNameSchema = z.string().regex(/^(?!all$)[\w.-]+$/, 'expected the name of one VRF, such as red');
 
 const schema = z.strictObject({
   nodes: nameListParam.describe(
@@ -58,9 +48,7 @@ const schema = z.strictObject({
       'expected a VRF name, or a name for each router: { pe1: red }',
     )
     .optional()
-    .describe(
-      'VRF of `prefix`: one name, or a name per router such as `{ pe1: red }` (default: the default VRF)',
-    ),
+    .describe('VRF of `prefix`: one name, or a name per router such as `{ pe1: red }` (default: the default VRF)'),
   poll: pollParam('daemon'),
 });
 
@@ -92,19 +80,15 @@ export const bgp: ObserverKind<BgpParams> = {
         path: `${id}.sessions`,
         valueType: 'count',
         unit: 'sessions',
-        about:
-          'number of sessions that are Established at both ends (at one end, if the peer is not observed)',
+        about: 'number of sessions that are Established at both ends (at one end, if the peer is not observed)',
       },
       {
         ...ROUTING_LOG_SIGNAL,
         path: `${id}.established`,
         valueType: 'boolean',
-        about:
-          'all configured sessions are Established, and so is every dynamic session that was Established earlier',
+        about: 'all configured sessions are Established, and so is every dynamic session that was Established earlier',
       },
-      ...getBgpPairs(params, topology).flatMap((pair) =>
-        buildSessionSignals(id, pair, params.poll),
-      ),
+      ...getBgpPairs(params, topology).flatMap((pair) => buildSessionSignals(id, pair, params.poll)),
       ...buildPrefixSignals(id, params, topology),
     ];
   },
@@ -114,18 +98,13 @@ export const bgp: ObserverKind<BgpParams> = {
       none: ['none', 'idle'],
     }),
   refuse: (params, topology) =>
-    validateRouterNodes(params.nodes, topology) ??
-    validatePrefix(params) ??
-    validateVrf(params, topology),
+    validateRouterNodes(params.nodes, topology) ?? validatePrefix(params) ?? validateVrf(params, topology),
   chain: bgpChain,
   load: async () => (await import('./bgp-runtime.ts')).startBgp,
 };
 
 /** Returns the pairs of routers that get per-session signals. */
-export function getBgpPairs(
-  { nodes }: BgpParams,
-  topology: Topology,
-): readonly (readonly [string, string])[] {
+export function getBgpPairs({ nodes }: BgpParams, topology: Topology): readonly (readonly [string, string])[] {
   return getSessionPairs(getRouterNodes(nodes, topology), nodes !== undefined, topology);
 }
 
@@ -142,10 +121,7 @@ function validatePrefix({ prefix }: BgpParams): ParamRejection | undefined {
   };
 }
 
-function validateVrf(
-  { nodes, prefix, vrf }: BgpParams,
-  topology: Topology,
-): ParamRejection | undefined {
+function validateVrf({ nodes, prefix, vrf }: BgpParams, topology: Topology): ParamRejection | undefined {
   if (vrf === undefined) return undefined;
   if (prefix === undefined) {
     return {
@@ -155,8 +131,7 @@ function validateVrf(
     };
   }
   const routers = getRouterNodes(nodes, topology);
-  const unknownRouter =
-    typeof vrf === 'object' ? Object.keys(vrf).find((node) => !routers.includes(node)) : undefined;
+  const unknownRouter = typeof vrf === 'object' ? Object.keys(vrf).find((node) => !routers.includes(node)) : undefined;
   if (unknownRouter === undefined) return undefined;
   return {
     path: ['vrf', unknownRouter],
@@ -166,11 +141,7 @@ function validateVrf(
   };
 }
 
-function buildSessionSignals(
-  id: string,
-  [from, to]: readonly [string, string],
-  pollNs: number,
-): readonly SignalSpec[] {
+function buildSessionSignals(id: string, [from, to]: readonly [string, string], pollNs: number): readonly SignalSpec[] {
   const prefixes = { valueType: 'count', unit: 'prefixes', resolutionNs: pollNs } as const;
   return [
     ...buildSessionPairSignals(id, [from, to], 'session', BGP_STATES),
@@ -194,11 +165,7 @@ function buildSessionSignals(
   ];
 }
 
-function buildPrefixSignals(
-  id: string,
-  params: BgpParams,
-  topology: Topology,
-): readonly SignalSpec[] {
+function buildPrefixSignals(id: string, params: BgpParams, topology: Topology): readonly SignalSpec[] {
   const { nodes, prefix } = params;
   if (prefix === undefined) return [];
   const polled = { resolutionNs: params.poll, unit: '' };

@@ -8,11 +8,7 @@ import {
   type BirdDialect,
   type BirdInstance,
 } from '../clients/bird-dialect.ts';
-import {
-  createTextTimerRule,
-  parseNeighborState,
-  type NeighborStateChange,
-} from '../clients/dialect.ts';
+import { createTextTimerRule, parseNeighborState, type NeighborStateChange } from '../clients/dialect.ts';
 import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BgpSession } from './bgp-reducer.ts';
@@ -62,17 +58,14 @@ function parseSessions(response: string): readonly BirdBgpSession[] {
     const { name, text } = instance;
     if (readBirdField(text, 'Neighbor range') !== undefined) return [];
     const neighbor = parseBirdNeighbor(instance);
-    if (neighbor?.address === undefined)
-      throw new UnsupportedStateError(`shows no neighbor for ${name}`);
+    if (neighbor?.address === undefined) throw new UnsupportedStateError(`shows no neighbor for ${name}`);
     const { address, vrf = '' } = neighbor;
     return {
       name,
       // The names of spawned sessions depend on the order in which the neighbors connect.
       target: `${vrf} ${address}`,
       interface: neighbor.interface,
-      isDynamic: ranges.some(
-        (range) => toNetworkPrefix(address, Number(range.split('/')[1])) === range,
-      ),
+      isDynamic: ranges.some((range) => toNetworkPrefix(address, Number(range.split('/')[1])) === range),
       neighbor,
       state: parseNeighborState(STATES, readBirdField(text, 'BGP state') ?? '', 'BGP'),
       since: / up +(.*?) +Established/.exec(text)?.[1] ?? '',
@@ -97,8 +90,7 @@ function createLogParser(): (line: string) => NeighborStateChange<BirdBgpSession
       reasons.delete(key);
       return { key, to: 'established' };
     }
-    if (message === 'BGP session closed')
-      return { key, from: 'established', to: 'idle', reason: reasons.get(key) };
+    if (message === 'BGP session closed') return { key, from: 'established', to: 'idle', reason: reasons.get(key) };
     if (message === 'Shutdown requested') reasons.set(key, 'Administrative shutdown');
     if (DOWN_REASON_MESSAGE.test(message)) reasons.set(key, message);
     // Other messages do not show whether the incoming or the outgoing connection changed. A change without a key makes
@@ -145,8 +137,7 @@ export const birdBgpDialect: BirdDialect<BirdBgpSession> = {
     {
       stage: 'computed',
       linePattern: /^\S+ > \w+ \[(best|replaced|sole)\] (\S+)/,
-      describe: ([, outcome, prefix = '']) =>
-        `${outcome === 'sole' ? 'no' : 'a new best'} path to ${prefix}`,
+      describe: ([, outcome, prefix = '']) => `${outcome === 'sole' ? 'no' : 'a new best'} path to ${prefix}`,
     },
   ],
   timerRules: {

@@ -1,19 +1,9 @@
 import { getIpFamily } from '../../net/ip-address.ts';
-import {
-  readBirdField,
-  parseBirdInstances,
-  SHOW_PROTOCOLS,
-  type BirdInstance,
-} from '../clients/bird-dialect.ts';
+import { readBirdField, parseBirdInstances, SHOW_PROTOCOLS, type BirdInstance } from '../clients/bird-dialect.ts';
 import type { DaemonQuery } from '../clients/daemon-session.ts';
 import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { createUnknownFormatError, UnsupportedStateError } from '../unknown-reasons.ts';
-import {
-  NO_BGP_ROUTE,
-  createWrongVrfError,
-  type BgpRoute,
-  type BgpRouteTarget,
-} from './bgp-route.ts';
+import { NO_BGP_ROUTE, createWrongVrfError, type BgpRoute, type BgpRouteTarget } from './bgp-route.ts';
 import { parseBirdNeighbor } from './bird-bgp.ts';
 
 /** BIRD keeps the routes of all protocols in one table. These sources are the router's local routes. */
@@ -42,9 +32,7 @@ function parseBirdRoute(table: string, instances: readonly BirdInstance[]): BgpR
   if (paths.length === 0) return NO_BGP_ROUTE;
   const best = paths.find(({ isBest }) => isBest || paths.length === 1);
   if (best === undefined) {
-    throw new UnsupportedStateError(
-      'prefers a route of another protocol, which hides its best BGP path',
-    );
+    throw new UnsupportedStateError('prefers a route of another protocol, which hides its best BGP path');
   }
   const stale = paths.map(({ isStale }) => isStale);
   return {
@@ -58,17 +46,14 @@ function parseBirdRoute(table: string, instances: readonly BirdInstance[]): BgpR
 function parsePath(text: string, instances: readonly BirdInstance[]): BirdBgpPath | undefined {
   const [, destination, protocol, from, bestMarker] = ROUTE_FIRST_LINE.exec(text) ?? [];
   const source = readBirdField(text, '(?:Type|source)');
-  if (destination === undefined || source === undefined)
-    throw createUnknownFormatError('show route');
+  if (destination === undefined || source === undefined) throw createUnknownFormatError('show route');
   if (IGP_SOURCE.test(source)) return undefined;
   const isBest = bestMarker !== undefined;
   const asPath = readBirdField(text, '(?:BGP\\.as_path|bgp_path)');
   const asPathLength = getAsPathLength(asPath ?? '');
   if (LOCAL_SOURCE.test(source)) return { isBest, isStale: false, asPathLength, neighbor: null };
   if (!source.startsWith('BGP')) {
-    throw new UnsupportedStateError(
-      `has a route from the unknown source '${source.replace(/ .*/, '')}'`,
-    );
+    throw new UnsupportedStateError(`has a route from the unknown source '${source.replace(/ .*/, '')}'`);
   }
   if (asPath === undefined) throw createUnknownFormatError('show route');
   // The next hop does not resolve.
@@ -98,16 +83,13 @@ function isRetainedByGracefulRestart(session: BirdInstance | undefined): boolean
  * none (RFC 5065 5.3).
  */
 function getAsPathLength(asPath: string): number {
-  if (asPath.includes('...'))
-    throw new UnsupportedStateError('truncates the AS path, which is too long');
+  if (asPath.includes('...')) throw new UnsupportedStateError('truncates the AS path, which is too long');
   return asPath.replace(/\(.*?\)/g, '').match(/\{.*?\}|\d+/g)?.length ?? 0;
 }
 
 /** Returns the routes of each non-empty table. BIRD 3 also prints the headings of empty tables. */
 function splitTables(response: string): ReadonlyMap<string, string> | undefined {
-  const [before = '', ...parts] = response
-    .replace(/^Network not found$/gm, '')
-    .split(/^Table (\S+):$/m);
+  const [before = '', ...parts] = response.replace(/^Network not found$/gm, '').split(/^Table (\S+):$/m);
   if (before.trim() !== '') return undefined;
   const tables = new Map<string, string>();
   for (let index = 0; index < parts.length; index += 2) {
@@ -154,13 +136,9 @@ export class BirdRouteReader {
     if (vrf === DEFAULT_VRF_NAME) return family === 'ipv4' ? 'master4' : 'master6';
     const channel = new RegExp(`^ +Channel ${family}\\n(?: {4}.*\\n)*? +Table: +(\\S+)`, 'gm');
     const getTables = (selected: readonly BirdInstance[]): readonly string[] => [
-      ...new Set(
-        selected.flatMap(({ text }) => [...text.matchAll(channel)].map(([, name = '']) => name)),
-      ),
+      ...new Set(selected.flatMap(({ text }) => [...text.matchAll(channel)].map(([, name = '']) => name))),
     ];
-    const [table, ...others] = getTables(
-      instances.filter(({ text }) => readBirdField(text, 'VRF') === vrf),
-    );
+    const [table, ...others] = getTables(instances.filter(({ text }) => readBirdField(text, 'VRF') === vrf));
     if (table !== undefined && others.length === 0) return table;
     if (getTables(instances).includes(vrf)) return vrf;
     throw new UnsupportedStateError(

@@ -51,38 +51,23 @@ const neighborSchema = z.object({
   lastResetDueTo: z.string().optional(),
   lastNotificationReason: z.string().optional(),
   addressFamilyInfo: z
-    .record(
-      z.string(),
-      z.object({ acceptedPrefixCounter: counterSchema, sentPrefixCounter: counterSchema }),
-    )
+    .record(z.string(), z.object({ acceptedPrefixCounter: counterSchema, sentPrefixCounter: counterSchema }))
     .default({}),
 });
 /** The neighbors by VRF. Each VRF object also contains the VRF's ID and name. */
-const neighborsSchema = z.record(
-  z.string(),
-  z.record(z.string(), z.union([neighborSchema, z.string(), z.number()])),
-);
+const neighborsSchema = z.record(z.string(), z.record(z.string(), z.union([neighborSchema, z.string(), z.number()])));
 
 /** Parses the response to `show bgp vrf all neighbors json`. Returns undefined if the text has another format. */
 export function parseBgpSessions(text: string): readonly FrrBgpSession[] | undefined {
   const vrfs = neighborsSchema.safeParse(parseDaemonJson(text)).data;
   if (vrfs === undefined) return undefined;
   return Object.entries(vrfs).flatMap(([vrf, lines]) =>
-    Object.entries(lines).flatMap(([host, line]) =>
-      typeof line === 'object' ? toSession(vrf, host, line) : [],
-    ),
+    Object.entries(lines).flatMap(([host, line]) => (typeof line === 'object' ? toSession(vrf, host, line) : [])),
   );
 }
 
-function toSession(
-  vrf: string,
-  host: string,
-  neighbor: z.infer<typeof neighborSchema>,
-): FrrBgpSession {
-  const endpoints = [
-    `${neighbor.hostLocal} ${neighbor.portLocal}`,
-    `${neighbor.hostForeign} ${neighbor.portForeign}`,
-  ];
+function toSession(vrf: string, host: string, neighbor: z.infer<typeof neighborSchema>): FrrBgpSession {
+  const endpoints = [`${neighbor.hostLocal} ${neighbor.portLocal}`, `${neighbor.hostForeign} ${neighbor.portForeign}`];
   const families = Object.values(neighbor.addressFamilyInfo);
   const isDynamic = neighbor.peerSubnetRangeGroup !== undefined;
   const isUnnumbered = !IP_ADDRESS_PATTERN.test(host);
@@ -127,10 +112,7 @@ const REASONS_BY_FSM_EVENT: Readonly<Record<string, string>> = {
  * Creates a stateful parser, because bgpd logs the reason for the end of a session in earlier lines. The reason in the
  * table may belong to an earlier reset.
  */
-function createLogParser(): (
-  line: string,
-  tNs: number,
-) => NeighborStateChange<FrrBgpSession> | undefined {
+function createLogParser(): (line: string, tNs: number) => NeighborStateChange<FrrBgpSession> | undefined {
   const reasons = new Map<string, string>();
   let interfaceDownNs = -Infinity;
   let isTerminating = false;
@@ -143,12 +125,8 @@ function createLogParser(): (
     }
     const [, host, event = ''] = LAST_EVENT_LINE.exec(line) ?? [];
     if (host !== undefined && !reasons.has(host)) {
-      const isInterfaceDown =
-        event === 'BGP_Stop' && tNs - interfaceDownNs < FAST_FAILOVER_WINDOW_NS;
-      reasons.set(
-        host,
-        isInterfaceDown ? 'interface down' : (REASONS_BY_FSM_EVENT[event] ?? `event ${event}`),
-      );
+      const isInterfaceDown = event === 'BGP_Stop' && tNs - interfaceDownNs < FAST_FAILOVER_WINDOW_NS;
+      reasons.set(host, isInterfaceDown ? 'interface down' : (REASONS_BY_FSM_EVENT[event] ?? `event ${event}`));
     }
     const [, key, from = '', to = ''] = STATE_LINE.exec(line) ?? [];
     if (key === undefined) return undefined;
@@ -170,25 +148,17 @@ function applyChange(
   const others = to === 'established' ? [] : earlier.filter((_, at) => at !== index);
   const attempts = [...others, to].filter((state) => state !== 'idle');
   const state = BGP_STATES.findLast((each) => attempts.some((at) => at === each)) ?? 'idle';
-  const drops =
-    before.dropCount === undefined
-      ? undefined
-      : before.dropCount + (from === 'established' ? 1 : 0);
+  const drops = before.dropCount === undefined ? undefined : before.dropCount + (from === 'established' ? 1 : 0);
   return { ...row, state, attempts, dropCount: drops };
 }
 
 /** Keeps the connection attempts that are known from the log, if they are consistent with the new table row. */
-function mergeLogDetails(
-  row: FrrBgpSession,
-  { state, attempts = [] }: FrrBgpSession,
-): FrrBgpSession {
-  const isConsistent =
-    attempts.includes(row.state) || (row.state === 'idle' && attempts.length > 0);
+function mergeLogDetails(row: FrrBgpSession, { state, attempts = [] }: FrrBgpSession): FrrBgpSession {
+  const isConsistent = attempts.includes(row.state) || (row.state === 'idle' && attempts.length > 0);
   return isConsistent && state !== 'established' ? { ...row, state, attempts } : row;
 }
 
-const isNegotiated = ({ bgpState }: Readonly<Record<string, unknown>>): boolean =>
-  bgpState === 'Established';
+const isNegotiated = ({ bgpState }: Readonly<Record<string, unknown>>): boolean => bgpState === 'Established';
 const COALESCE_TIMER_RULES = [createTextTimerRule('coalesce', /Coalesce Time: (\d+)/g, NS_PER_MS)];
 const SHOW_NEIGHBORS = 'show bgp vrf all neighbors json';
 
@@ -220,8 +190,7 @@ export const frrBgpDialect: FrrDialect<FrrBgpSession> = {
     {
       stage: 'computed',
       linePattern: /^Tx route (add|delete) .*? (\S+\/\d+)/,
-      describe: ([, action, prefix = '']) =>
-        `${action === 'add' ? 'a new best' : 'no'} path to ${prefix}`,
+      describe: ([, action, prefix = '']) => `${action === 'add' ? 'a new best' : 'no'} path to ${prefix}`,
     },
     {
       stage: 'computed',
@@ -233,11 +202,7 @@ export const frrBgpDialect: FrrDialect<FrrBgpSession> = {
     [SHOW_NEIGHBORS]: [
       createJsonTimerRule('keepalive', 'bgpTimerKeepAliveIntervalMsecs', NS_PER_MS, isNegotiated),
       createJsonTimerRule('hold', 'bgpTimerHoldTimeMsecs', NS_PER_MS, isNegotiated),
-      createJsonTimerRule(
-        'advertisement interval',
-        'minBtwnAdvertisementRunsTimerMsecs',
-        NS_PER_MS,
-      ),
+      createJsonTimerRule('advertisement interval', 'minBtwnAdvertisementRunsTimerMsecs', NS_PER_MS),
       createJsonTimerRule('connect retry', 'connectRetryTimer', NS_PER_S),
     ],
     'show bgp ipv4 unicast update-groups': COALESCE_TIMER_RULES,

@@ -4,12 +4,7 @@ import type { SendDaemonCommand, DaemonQuery } from '../clients/daemon-session.t
 import { parseDaemonJson } from '../clients/parse-json.ts';
 import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { createUnknownFormatError, UnsupportedStateError } from '../unknown-reasons.ts';
-import {
-  NO_BGP_ROUTE,
-  createWrongVrfError,
-  type BgpRoute,
-  type BgpRouteTarget,
-} from './bgp-route.ts';
+import { NO_BGP_ROUTE, createWrongVrfError, type BgpRoute, type BgpRouteTarget } from './bgp-route.ts';
 
 const flagSchema = z.boolean().default(false);
 const pathSchema = z.object({
@@ -45,11 +40,7 @@ const vpnPathsSchema = z
   .transform((tables) => Object.values(tables).flatMap(({ paths }) => paths));
 const instancesSchema = z.object({ vrfs: z.record(z.string(), z.unknown()).default({}) });
 
-async function queryJson<T>(
-  sendCommand: SendDaemonCommand,
-  command: string,
-  schema: z.ZodType<T>,
-): Promise<T> {
+async function queryJson<T>(sendCommand: SendDaemonCommand, command: string, schema: z.ZodType<T>): Promise<T> {
   const { data } = schema.safeParse(parseDaemonJson(await sendCommand(command)));
   if (data === undefined) throw createUnknownFormatError(command);
   return data;
@@ -96,8 +87,7 @@ export class FrrRouteReader {
     }
     const allPaths = vrfNames.includes(vrf) ? await this.#readPaths(sendCommand, vrf) : [];
     this.#wasFound ||= allPaths.length > 0;
-    if (!this.#wasFound && this.#target.vrf === undefined)
-      await this.#checkOtherVrfs(sendCommand, vrfNames);
+    if (!this.#wasFound && this.#target.vrf === undefined) await this.#checkOtherVrfs(sendCommand, vrfNames);
     const paths = allPaths.filter(isUsable);
     if (paths.length === 0) return NO_BGP_ROUTE;
     const counts = {
@@ -106,26 +96,17 @@ export class FrrRouteReader {
     };
     const best = paths.find(isBest);
     if (best === undefined) return counts;
-    const neighbor = isLeaked(best)
-      ? await this.#findLeakSender(sendCommand, best)
-      : getSender(best, vrf);
+    const neighbor = isLeaked(best) ? await this.#findLeakSender(sendCommand, best) : getSender(best, vrf);
     return { ...counts, best: { asPathLength: best.aspath.length, neighbor } };
   };
 
   #readPaths(sendCommand: SendDaemonCommand, vrf: string): Promise<readonly FrrBgpPath[]> {
     const { prefix } = this.#target;
     const scope = vrf === DEFAULT_VRF_NAME ? '' : `vrf ${vrf} `;
-    return queryJson(
-      sendCommand,
-      `show bgp ${scope}${getIpFamily(prefix)} unicast ${prefix} json`,
-      unicastPathsSchema,
-    );
+    return queryJson(sendCommand, `show bgp ${scope}${getIpFamily(prefix)} unicast ${prefix} json`, unicastPathsSchema);
   }
 
-  async #checkOtherVrfs(
-    sendCommand: SendDaemonCommand,
-    vrfNames: readonly string[],
-  ): Promise<void> {
+  async #checkOtherVrfs(sendCommand: SendDaemonCommand, vrfNames: readonly string[]): Promise<void> {
     for (const name of vrfNames.filter((each) => each !== DEFAULT_VRF_NAME)) {
       const paths = await this.#readPaths(sendCommand, name);
       if (paths.length > 0) throw createWrongVrfError(this.#target.prefix, `the VRF '${name}'`);
@@ -136,10 +117,7 @@ export class FrrRouteReader {
    * Counts the stale paths. bgpd does not mark a path that was leaked from another VRF as stale, so its original is
    * checked. Returns null if the result is ambiguous.
    */
-  async #countStale(
-    sendCommand: SendDaemonCommand,
-    paths: readonly FrrBgpPath[],
-  ): Promise<number | null> {
+  async #countStale(sendCommand: SendDaemonCommand, paths: readonly FrrBgpPath[]): Promise<number | null> {
     let count = 0;
     for (const each of paths) {
       const originals = isLeaked(each) ? await this.#findOriginals(sendCommand, each) : [each];
@@ -151,37 +129,26 @@ export class FrrRouteReader {
   }
 
   /** Returns the paths that a leaked path may be a copy of, from its source VRF or from the VPN table. */
-  async #findOriginals(
-    sendCommand: SendDaemonCommand,
-    leaked: FrrBgpPath,
-  ): Promise<readonly FrrBgpPath[]> {
+  async #findOriginals(sendCommand: SendDaemonCommand, leaked: FrrBgpPath): Promise<readonly FrrBgpPath[]> {
     const { prefix } = this.#target;
     const { nhVrfName: source = DEFAULT_VRF_NAME } = leaked;
     const vpnCommand = `show bgp ${getIpFamily(prefix)} vpn ${prefix} json`;
     const paths = [
       ...(await this.#readPaths(sendCommand, source)),
-      ...(source === DEFAULT_VRF_NAME
-        ? await queryJson(sendCommand, vpnCommand, vpnPathsSchema)
-        : []),
+      ...(source === DEFAULT_VRF_NAME ? await queryJson(sendCommand, vpnCommand, vpnPathsSchema) : []),
     ].filter((each) => isUsable(each) && !isLeaked(each));
     const matching = paths.filter(
-      (each) =>
-        getNextHop(each) === getNextHop(leaked) && each.aspath.string === leaked.aspath.string,
+      (each) => getNextHop(each) === getNextHop(leaked) && each.aspath.string === leaked.aspath.string,
     );
     if (matching.length > 0) return matching.some(isBest) ? matching.filter(isBest) : matching;
     // No path matches, so a route policy has changed the leaked copy. Only a single candidate is unambiguous.
     return paths.length === 1 ? paths : [];
   }
 
-  async #findLeakSender(
-    sendCommand: SendDaemonCommand,
-    leaked: FrrBgpPath,
-  ): Promise<NeighborRef | null> {
+  async #findLeakSender(sendCommand: SendDaemonCommand, leaked: FrrBgpPath): Promise<NeighborRef | null> {
     const { nhVrfName: source = DEFAULT_VRF_NAME } = leaked;
     const id = `${source} ${getNextHop(leaked)} ${leaked.aspath.string}`;
-    const senders = (await this.#findOriginals(sendCommand, leaked)).map((each) =>
-      getSender(each, source),
-    );
+    const senders = (await this.#findOriginals(sendCommand, leaked)).map((each) => getSender(each, source));
     const [sender] = senders;
     // bgpd withdraws the leaked copy shortly after the original. Until then, keep the previous sender.
     if (sender === undefined && this.#lastLeak?.id === id) return this.#lastLeak.sender;

@@ -38,9 +38,7 @@ export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
    * Checks whether this protocol has neighbors that chaos cannot observe, using the last table response of another
    * protocol. Returns an explanation if it does.
    */
-  describeUnobservedNeighbors?(
-    getResponse: (protocol: RoutingProtocol) => string,
-  ): string | undefined;
+  describeUnobservedNeighbors?(getResponse: (protocol: RoutingProtocol) => string): string | undefined;
   readonly tickRule?: BirdTickRule;
   /** Returns the additional debug flags that make BIRD log convergence steps, such as SPF runs. */
   getStepDebugFlags?(instances: readonly BirdInstance[]): readonly string[];
@@ -66,11 +64,7 @@ export function parseInstanceName(message: string): string | undefined {
  * @param heading the title of the first column
  * @throws UnsupportedStateError for a line that is neither a row nor a heading
  */
-export function parseInstanceRows(
-  response: string,
-  row: RegExp,
-  heading: string,
-): readonly (readonly string[])[] {
+export function parseInstanceRows(response: string, row: RegExp, heading: string): readonly (readonly string[])[] {
   let instance = '';
   return response.split('\n').flatMap((line) => {
     const match = row.exec(line);

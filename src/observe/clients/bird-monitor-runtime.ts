@@ -52,9 +52,7 @@ export class BirdMonitor {
   constructor(node: StartedNode, context: DaemonMonitorContext) {
     this.#node = node;
     this.#context = context;
-    this.#protocols = DIALECTS.map(
-      (dialect) => new BirdProtocolMonitor(node.name, dialect, context),
-    );
+    this.#protocols = DIALECTS.map((dialect) => new BirdProtocolMonitor(node.name, dialect, context));
   }
 
   poll(): void {
@@ -92,8 +90,7 @@ export class BirdMonitor {
     clearTimeout(this.#wakeTimer?.timer);
     const pending = this.#pendingQuery;
     for (const { neighborHistory } of this.#protocols) {
-      if (pending !== undefined && pending.polls > 0)
-        neighborHistory.onUnresponsive(pending.queriedNs);
+      if (pending !== undefined && pending.polls > 0) neighborHistory.onUnresponsive(pending.queriedNs);
       else neighborHistory.flush();
     }
   }
@@ -119,10 +116,7 @@ export class BirdMonitor {
   async #runQueryLoop(connection: BirdConnection): Promise<void> {
     try {
       connection.isLogEchoEnabled ??= await this.#enableEcho(connection);
-      while (
-        this.#isQueryDue ||
-        this.#protocols.some(({ neighborHistory }) => neighborHistory.needsQuery)
-      ) {
+      while (this.#isQueryDue || this.#protocols.some(({ neighborHistory }) => neighborHistory.needsQuery)) {
         this.#isQueryDue = false;
         await this.#queryAllProtocols(connection);
       }
@@ -141,9 +135,7 @@ export class BirdMonitor {
   #scheduleWake(): void {
     if (this.#connection === undefined) return;
     const nowNs = this.#context.now();
-    const ticksNs = this.#protocols.map(
-      ({ tickFinder }) => tickFinder?.getNextWakeNs(nowNs) ?? Infinity,
-    );
+    const ticksNs = this.#protocols.map(({ tickFinder }) => tickFinder?.getNextWakeNs(nowNs) ?? Infinity);
     const atNs = Math.min(this.#deadlineNs, ...ticksNs);
     if (atNs >= (this.#wakeTimer?.atNs ?? Infinity)) return;
     clearTimeout(this.#wakeTimer?.timer);
@@ -175,8 +167,7 @@ export class BirdMonitor {
     const noLogReason = canEnableDebugLogging
       ? 'this BIRD version does not echo its log'
       : 'chaos does not change the debug settings of an existing lab';
-    for (const protocol of this.#protocols)
-      protocol.onConnected(isEchoed ? undefined : noLogReason);
+    for (const protocol of this.#protocols) protocol.onConnected(isEchoed ? undefined : noLogReason);
     return isEchoed;
   }
 
@@ -185,41 +176,29 @@ export class BirdMonitor {
     for (const { neighborHistory } of this.#protocols) neighborHistory.onQuerySent(sentNs);
     const { isError, text } = await this.#send(connection, SHOW_PROTOCOLS);
     const instances = parseBirdInstances(text);
-    if (
-      connection.isLogEchoEnabled === true &&
-      (await this.#applyDebugFlags(connection, instances))
-    ) {
+    if (connection.isLogEchoEnabled === true && (await this.#applyDebugFlags(connection, instances))) {
       // Changes that happened after the response but before the new flags were set were not logged, so query again.
       this.#isQueryDue = true;
       return;
     }
     for (const protocol of this.#protocols) {
-      const protocolInstances = instances.filter((instance) =>
-        protocol.dialect.matchesInstance(instance),
-      );
+      const protocolInstances = instances.filter((instance) => protocol.dialect.matchesInstance(instance));
       const incompleteReason = protocol.dialect.describeUnobservedNeighbors?.(
-        (name) =>
-          this.#protocols.find(({ dialect }) => dialect.protocol === name)?.lastResponse ?? '',
+        (name) => this.#protocols.find(({ dialect }) => dialect.protocol === name)?.lastResponse ?? '',
       );
       await protocol.update(
         sentNs,
-        async (command) =>
-          isError ? null : this.#queryInstances(connection, protocolInstances, command),
+        async (command) => (isError ? null : this.#queryInstances(connection, protocolInstances, command)),
         incompleteReason,
       );
     }
   }
 
   /** Sets the debug flags on instances that do not have them yet. Returns true if it changed any instance. */
-  async #applyDebugFlags(
-    connection: BirdConnection,
-    instances: readonly BirdInstance[],
-  ): Promise<boolean> {
+  async #applyDebugFlags(connection: BirdConnection, instances: readonly BirdInstance[]): Promise<boolean> {
     let hasChangedFlags = false;
     for (const protocol of this.#protocols) {
-      const protocolInstances = instances.filter((instance) =>
-        protocol.dialect.matchesInstance(instance),
-      );
+      const protocolInstances = instances.filter((instance) => protocol.dialect.matchesInstance(instance));
       const flags = protocol.formatDebugFlags(protocolInstances);
       for (const { name } of protocolInstances) {
         if (connection.debugFlags.get(name) === flags) continue;

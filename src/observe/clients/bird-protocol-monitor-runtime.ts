@@ -49,9 +49,7 @@ export class BirdProtocolMonitor {
 
   /** Returns the argument for the `debug` command, such as '{ states, events }'. */
   formatDebugFlags(instances: readonly BirdInstance[]): string {
-    const stepFlags = this.#isReportingSteps
-      ? this.dialect.getStepDebugFlags?.(instances)
-      : undefined;
+    const stepFlags = this.#isReportingSteps ? this.dialect.getStepDebugFlags?.(instances) : undefined;
     return `{ ${[...this.dialect.table.debugSettings, ...(stepFlags ?? [])].join(', ')} }`;
   }
 
@@ -65,10 +63,8 @@ export class BirdProtocolMonitor {
    * @param noLogReason why no log messages will arrive, or undefined if they will
    */
   onConnected(noLogReason: string | undefined): void {
-    this.neighborHistory.hasReliableLog =
-      noLogReason === undefined && this.dialect.unloggedChanges === undefined;
-    if (noLogReason !== undefined)
-      this.#context.onLogUnavailable(this.dialect.protocol, noLogReason);
+    this.neighborHistory.hasReliableLog = noLogReason === undefined && this.dialect.unloggedChanges === undefined;
+    if (noLogReason !== undefined) this.#context.onLogUnavailable(this.dialect.protocol, noLogReason);
     this.#previousPoll = { response: '', queriedNs: 0 };
     this.onConfigured();
   }
@@ -90,29 +86,21 @@ export class BirdProtocolMonitor {
    * Queries the table, and the timers if they may have changed.
    * @param incompleteReason why the table is incomplete, or undefined if it is complete
    */
-  async update(
-    queriedNs: number,
-    query: QueryInstances,
-    incompleteReason: string | undefined,
-  ): Promise<void> {
+  async update(queriedNs: number, query: QueryInstances, incompleteReason: string | undefined): Promise<void> {
     const { protocol, table, unloggedChanges, countdownPattern } = this.dialect;
     const response = await query(table.command);
     const nowNs = this.#context.now();
-    this.deadlineNs =
-      nowNs +
-      (countdownPattern && response ? getMinRemainingNs(response, countdownPattern) : Infinity);
+    this.deadlineNs = nowNs + (countdownPattern && response ? getMinRemainingNs(response, countdownPattern) : Infinity);
     if (response === null) return this.neighborHistory.onUnresponsive(queriedNs);
     this.lastResponse = response;
-    if (incompleteReason !== undefined)
-      return this.neighborHistory.onUnsupported(incompleteReason, queriedNs);
+    if (incompleteReason !== undefined) return this.neighborHistory.onUnsupported(incompleteReason, queriedNs);
     if (unloggedChanges !== undefined && response !== '') {
       this.#context.onLogUnavailable(protocol, unloggedChanges.reason);
       if (unloggedChanges.hasFlapped(this.#previousPoll.response, response))
         this.neighborHistory.onUnresponsive(this.#previousPoll.queriedNs);
       this.#previousPoll = { response, queriedNs };
     }
-    if (table.usesWallClock === true)
-      this.neighborHistory.isClockSkewed ||= this.#context.isClockSkewed();
+    if (table.usesWallClock === true) this.neighborHistory.isClockSkewed ||= this.#context.isClockSkewed();
     this.neighborHistory.onResponse(response, nowNs);
     if (this.#isReportingSteps && this.#areTimersDue) await this.#emitTimers(query);
   }
@@ -120,13 +108,11 @@ export class BirdProtocolMonitor {
   async #emitTimers(query: QueryInstances): Promise<void> {
     this.#areTimersDue = false;
     const timers = await this.#timerReader.read(async (command) => (await query(command)) ?? '');
-    if (timers !== undefined)
-      this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
+    if (timers !== undefined) this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
   }
 
   #emitStep(step: Pick<RoutingStep, 'stage' | 'what' | 'since'>): void {
-    if (this.#isReportingSteps)
-      this.#context.emit({ type: 'routing-step', ...this.#source, ...step });
+    if (this.#isReportingSteps) this.#context.emit({ type: 'routing-step', ...this.#source, ...step });
   }
 }
 

@@ -44,8 +44,7 @@ export class BirdTickFinder {
     if (!isTick && !this.#rule.scheduleLine.test(message)) return;
     if (tNs > this.#activeUntilNs) this.restartSearch(tNs);
     if (isTick && tNs - this.#searchStartNs > BATCH_WINDOW_NS) this.#detectedTickNs ??= tNs;
-    this.#activeUntilNs =
-      tNs + (this.#detectedTickNs === undefined ? SEARCH_DURATION_NS : TRACKING_DURATION_NS);
+    this.#activeUntilNs = tNs + (this.#detectedTickNs === undefined ? SEARCH_DURATION_NS : TRACKING_DURATION_NS);
   }
 
   /** Returns when to wake BIRD next, or Infinity if that is not needed. */

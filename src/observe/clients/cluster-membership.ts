@@ -61,9 +61,7 @@ export function describeClusterMismatch(members: readonly ClusterMembership[]): 
 /** Finds two nodes with the same member ID. This happens with identically configured clusters in separate networks. */
 function describeDuplicateMember(members: readonly ClusterMembership[]): string | undefined {
   for (const [i, { node, memberId }] of members.entries()) {
-    const duplicate = members
-      .slice(0, i)
-      .find((each) => memberId !== undefined && each.memberId === memberId);
+    const duplicate = members.slice(0, i).find((each) => memberId !== undefined && each.memberId === memberId);
     if (duplicate === undefined) continue;
     return `${duplicate.node} and ${node} both have the member ID ${memberId ?? ''}, so they are in different clusters; list the members of one cluster: nodes: [...]`;
   }
@@ -71,9 +69,7 @@ function describeDuplicateMember(members: readonly ClusterMembership[]): string 
 }
 
 /** Groups the nodes that share a cluster identifier. Nodes without an identifier are skipped. */
-function groupByCluster(
-  members: readonly ClusterMembership[],
-): readonly (readonly ClusterMembership[])[] {
+function groupByCluster(members: readonly ClusterMembership[]): readonly (readonly ClusterMembership[])[] {
   return groupBySharedKeys(members, ({ clusterKeys }) => clusterKeys);
 }
 

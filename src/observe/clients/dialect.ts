@@ -74,11 +74,7 @@ export interface RoutingTimerRule {
 /**
  * Returns whether a neighbor's uptime is at least the given duration. Returns undefined if the table shows no uptime.
  */
-export function hasMinUptime(
-  { uptimeNs }: NeighborRow,
-  _before: NeighborRow,
-  durationNs: number,
-): boolean | undefined {
+export function hasMinUptime({ uptimeNs }: NeighborRow, _before: NeighborRow, durationNs: number): boolean | undefined {
   return uptimeNs === undefined ? undefined : uptimeNs >= durationNs;
 }
 
@@ -86,11 +82,7 @@ export function hasMinUptime(
  * Creates a rule for a timer in a text response. Each match of the global pattern gives one value: the product of its
  * capture groups.
  */
-export function createTextTimerRule(
-  name: string,
-  pattern: RegExp,
-  unitNs: number,
-): RoutingTimerRule {
+export function createTextTimerRule(name: string, pattern: RegExp, unitNs: number): RoutingTimerRule {
   const readNs = (response: string): readonly number[] =>
     [...response.matchAll(pattern)].map(([, ...factors]) =>
       factors.reduce((product, factor) => product * Number(factor), unitNs),

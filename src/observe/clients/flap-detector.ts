@@ -26,8 +26,7 @@ export class FlapDetector<Row extends NeighborRow> {
   onResponse(response: readonly Row[], tNs: number): void {
     const upRows = this.#getUpRows(response);
     for (const key of this.#firstSeenUp.keys()) if (!upRows.has(key)) this.#firstSeenUp.delete(key);
-    for (const [key, row] of upRows)
-      if (!this.#firstSeenUp.has(key)) this.#firstSeenUp.set(key, { row, tNs });
+    for (const [key, row] of upRows) if (!this.#firstSeenUp.has(key)) this.#firstSeenUp.set(key, { row, tNs });
   }
 
   /** Handles a logged state change of this neighbor. */

@@ -41,11 +41,7 @@ export interface FrrDialect<Row extends NeighborRow = NeighborRow> {
  * Creates a rule for the hold time of a queue in `show work-queues`: how long it waits for more work before it runs.
  */
 export function createQueueTimerRule(name: string, queue: string): RoutingTimerRule {
-  return createTextTimerRule(
-    name,
-    new RegExp(`^. +\\d+ +(\\d+)(?: +\\d+){6} ${queue}`, 'gm'),
-    NS_PER_MS,
-  );
+  return createTextTimerRule(name, new RegExp(`^. +\\d+ +(\\d+)(?: +\\d+){6} ${queue}`, 'gm'), NS_PER_MS);
 }
 
 /** The dialects are tested with FRR 8.4 and 10.3, and are assumed to work with the releases in between. */
@@ -59,10 +55,7 @@ export function isSupportedFrrVersion(version: string): boolean {
  * @param sockets the paths of a node's listening sockets
  * @returns the program's name and socket, for use in a notice
  */
-export function findProtocolSpeaker(
-  sockets: readonly string[],
-  dialect: FrrDialect,
-): string | undefined {
+export function findProtocolSpeaker(sockets: readonly string[], dialect: FrrDialect): string | undefined {
   const { daemon, otherSpeakers = [] } = dialect;
   // The socket name of an OSPF instance contains the instance number.
   const frrSpeaker: ProtocolSpeaker = {
@@ -77,10 +70,7 @@ export function findProtocolSpeaker(
 }
 
 /** Explains why a node may have neighbors although its daemon has never responded. */
-export function describeUnobservedSpeaker(
-  sockets: readonly string[],
-  dialect: FrrDialect,
-): string | undefined {
+export function describeUnobservedSpeaker(sockets: readonly string[], dialect: FrrDialect): string | undefined {
   const speaker = findProtocolSpeaker(sockets, dialect);
   return speaker && `runs ${speaker}, but only /run/frr/${dialect.daemon}.vty is observed`;
 }

@@ -18,10 +18,7 @@ const MAX_POLL_INTERVAL_MS = 256;
 /** A limit on the size of a response. The commands that open the log normally get at most one line. */
 const MAX_CHUNKS = 64;
 
-export function decodeLogLine(
-  packet: Buffer,
-  timestampConverter: TimestampConverter,
-): FrrLogLine | undefined {
+export function decodeLogLine(packet: Buffer, timestampConverter: TimestampConverter): FrrLogLine | undefined {
   if (packet.length < HEADER.minBytes) return undefined;
   const start = packet.readUInt32LE(HEADER.length) + packet.readUInt32LE(HEADER.prefixLength);
   return {
@@ -36,10 +33,7 @@ export function decodeLogLine(
  * delivers one packet per line, or null if the daemon provides none. If the daemon is frozen, it waits as long as
  * `isStillNeeded` returns true.
  */
-export async function openLiveLog(
-  path: string,
-  isStillNeeded: () => boolean,
-): Promise<number | null> {
+export async function openLiveLog(path: string, isStillNeeded: () => boolean): Promise<number | null> {
   const vty = connectUnix(path);
   if (vty === null) return null;
   const descriptors: number[] = [];

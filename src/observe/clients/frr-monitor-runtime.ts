@@ -5,11 +5,7 @@ import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
 import { DaemonDisconnectedError } from './daemon-session.ts';
 import type { NeighborRow } from './dialect.ts';
-import {
-  describeUnobservedSpeaker,
-  isSupportedFrrVersion,
-  type FrrDialect,
-} from './frr-dialect.ts';
+import { describeUnobservedSpeaker, isSupportedFrrVersion, type FrrDialect } from './frr-dialect.ts';
 import { decodeLogLine, openLiveLog } from './frr-log-runtime.ts';
 import { RoutingStepReader } from './routing-step-reader.ts';
 import { NeighborHistory } from './neighbor-history.ts';
@@ -90,9 +86,7 @@ export class FrrMonitor {
     if (this.#pendingQuery !== undefined && ++this.#pendingQuery.polls === TIMEOUT_POLLS) {
       this.#neighborHistory?.onUnresponsive(this.#pendingQuery.queriedNs);
     }
-    const isAbsent =
-      this.#connection === undefined &&
-      !sockets.listVtyFiles().includes(`${this.#dialect.daemon}.vty`);
+    const isAbsent = this.#connection === undefined && !sockets.listVtyFiles().includes(`${this.#dialect.daemon}.vty`);
     const unsupportedReason = this.#findUnsupportedReason(sockets, isAbsent);
     this.#unsupportedReason = unsupportedReason;
     if (isAbsent) {
@@ -138,19 +132,15 @@ export class FrrMonitor {
   stop(): void {
     this.#disconnect();
     const pending = this.#pendingQuery;
-    if (pending !== undefined && pending.polls > 0)
-      this.#neighborHistory?.onUnresponsive(pending.queriedNs);
+    if (pending !== undefined && pending.polls > 0) this.#neighborHistory?.onUnresponsive(pending.queriedNs);
     else this.#neighborHistory?.flush();
   }
 
   #findUnsupportedReason(sockets: NodeSockets, isAbsent: boolean): string | undefined {
     const { daemon } = this.#dialect;
     if (this.#neighborHistory === undefined) return undefined;
-    const instance = sockets
-      .listVtyFiles()
-      .find((file) => file.startsWith(`${daemon}-`) && file.endsWith('.vty'));
-    if (instance !== undefined)
-      return `runs a numbered instance of ${daemon} (${instance}), which is not observed`;
+    const instance = sockets.listVtyFiles().find((file) => file.startsWith(`${daemon}-`) && file.endsWith('.vty'));
+    if (instance !== undefined) return `runs a numbered instance of ${daemon} (${instance}), which is not observed`;
     return isAbsent && !this.#hasAnswered
       ? describeUnobservedSpeaker(sockets.listListeningPaths(), this.#dialect)
       : undefined;
@@ -188,11 +178,7 @@ export class FrrMonitor {
       connection.isTableLoggingEnabled = true;
       return this.#sendAll(connection, this.#dialect.table?.debugSettings ?? []);
     }
-    if (
-      this.#isReportingSteps &&
-      connection.log !== undefined &&
-      !connection.isStepLoggingEnabled
-    ) {
+    if (this.#isReportingSteps && connection.log !== undefined && !connection.isStepLoggingEnabled) {
       connection.isStepLoggingEnabled = true;
       return this.#sendAll(connection, this.#dialect.stepDebugCommands);
     }
@@ -219,10 +205,8 @@ export class FrrMonitor {
     const noLogReason = this.#context.canEnableDebugLogging
       ? await this.#openLog(connection, path)
       : 'chaos does not change the debug settings of an existing lab';
-    if (this.#neighborHistory !== undefined)
-      this.#neighborHistory.hasReliableLog = noLogReason === undefined;
-    if (noLogReason !== undefined)
-      this.#context.onLogUnavailable(this.#dialect.protocol, noLogReason);
+    if (this.#neighborHistory !== undefined) this.#neighborHistory.hasReliableLog = noLogReason === undefined;
+    if (noLogReason !== undefined) this.#context.onLogUnavailable(this.#dialect.protocol, noLogReason);
     this.#isTableDue = true;
     if (this.#isReportingSteps && this.#timersDue === 'no') this.#timersDue = 'at-poll';
     return connection;
@@ -241,22 +225,15 @@ export class FrrMonitor {
     }
     const [version = '?'] = /\d+\.\d+/.exec(await this.#send(connection, 'show version')) ?? [];
     if (fd === null) return `FRR ${version} has no live log`;
-    return isSupportedFrrVersion(version)
-      ? undefined
-      : `the log format of FRR ${version} is not supported`;
+    return isSupportedFrrVersion(version) ? undefined : `the log format of FRR ${version} is not supported`;
   }
 
-  async #queryTable(
-    connection: FrrConnection,
-    table: NeighborHistory<NeighborRow>,
-    command: string,
-  ): Promise<void> {
+  async #queryTable(connection: FrrConnection, table: NeighborHistory<NeighborRow>, command: string): Promise<void> {
     this.#isTableDue = false;
     table.onQuerySent(this.#context.now());
     const text = await this.#send(connection, command);
     connection.log?.drain();
-    if (this.#unsupportedReason !== undefined)
-      table.onUnsupported(this.#unsupportedReason, this.#context.now());
+    if (this.#unsupportedReason !== undefined) table.onUnsupported(this.#unsupportedReason, this.#context.now());
     else if (connection.mayHaveOverflowed) this.#isTableDue = true;
     else table.onResponse(text, this.#context.now());
   }
@@ -264,8 +241,7 @@ export class FrrMonitor {
   async #queryTimers(connection: FrrConnection): Promise<void> {
     this.#timersDue = 'no';
     const timers = await this.#timerReader.read((command) => this.#send(connection, command));
-    if (timers !== undefined)
-      this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
+    if (timers !== undefined) this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
   }
 
   async #sendAll(connection: FrrConnection, commands: readonly string[]): Promise<void> {
@@ -289,15 +265,11 @@ export class FrrMonitor {
 
   #onLogPackets(connection: FrrConnection, packets: readonly Buffer[]): void {
     const nowNs = this.#context.now();
-    const lines = packets.flatMap(
-      (packet) => decodeLogLine(packet, this.#context.timestampConverter) ?? [],
-    );
-    const isDaemonClockBehind =
-      nowNs - (lines[0]?.tNs ?? nowNs) > EVENT_RESOLUTION_NS && this.#context.isClockSkewed();
+    const lines = packets.flatMap((packet) => decodeLogLine(packet, this.#context.timestampConverter) ?? []);
+    const isDaemonClockBehind = nowNs - (lines[0]?.tNs ?? nowNs) > EVENT_RESOLUTION_NS && this.#context.isClockSkewed();
     for (const { tNs: stampNs, droppedLineCount, text } of lines) {
       const tNs = isDaemonClockBehind ? nowNs : Math.min(stampNs, nowNs);
-      if (droppedLineCount > connection.droppedLineCount)
-        this.#neighborHistory?.onLogLinesLost(connection.lastLineNs);
+      if (droppedLineCount > connection.droppedLineCount) this.#neighborHistory?.onLogLinesLost(connection.lastLineNs);
       connection.droppedLineCount = Math.max(connection.droppedLineCount, droppedLineCount);
       connection.lastLineNs = tNs;
       this.#neighborHistory?.onLine(text, tNs);

@@ -3,10 +3,7 @@ import type { ParamRejection } from '../../scenario/rejection.ts';
 import { validateNodeNames } from '../topology-queries.ts';
 
 /** Returns the routers to query: those that the scenario lists, or else all that run FRR. */
-export function getFrrNodes(
-  explicitNodes: readonly string[] | undefined,
-  topology: Topology,
-): readonly string[] {
+export function getFrrNodes(explicitNodes: readonly string[] | undefined, topology: Topology): readonly string[] {
   return explicitNodes ?? topology.nodes.filter(runsFrr).map(({ name }) => name);
 }
 
@@ -15,8 +12,7 @@ export function validateFrrNodes(
   explicitNodes: readonly string[] | undefined,
   topology: Topology,
 ): ParamRejection | undefined {
-  if (getFrrNodes(explicitNodes, topology).length === 0)
-    return { message: 'no node in the lab runs FRR' };
+  if (getFrrNodes(explicitNodes, topology).length === 0) return { message: 'no node in the lab runs FRR' };
   return validateNodeNames(explicitNodes, topology, ['nodes'], (node) =>
     runsFrr(node) ? undefined : `'${node.name}' does not run FRR (its image is '${node.image}')`,
   );

@@ -30,13 +30,8 @@ export function getVtyPath({ initPid }: StartedNode, daemon: string): string {
 }
 
 /** Opens a session that queries one FRR daemon in a node, and reconnects after the daemon restarts. */
-export function openFrrSession<T>(
-  node: StartedNode,
-  daemon: string,
-  query: DaemonQuery<T>,
-): DaemonSession<T> {
-  if (node.initPid === null)
-    throw new ChaosError('lab-failed', `node '${node.name}' runs no services`);
+export function openFrrSession<T>(node: StartedNode, daemon: string, query: DaemonQuery<T>): DaemonSession<T> {
+  if (node.initPid === null) throw new ChaosError('lab-failed', `node '${node.name}' runs no services`);
   const vty = new FrrVty(() => getVtyPath(node, daemon));
   return {
     query: () => runDaemonQuery(query, async (command) => (await vty.query(command))?.text),
@@ -61,8 +56,7 @@ export class FrrVty {
 
   /** Sends a command. Resolves to null if the daemon is not running, or exits before it responds. */
   query(command: string): Promise<VtyResponse | null> {
-    if (this.#pendingQuery !== null)
-      throw new Error(`a query is already in progress on ${this.#getSocketPath()}`);
+    if (this.#pendingQuery !== null) throw new Error(`a query is already in progress on ${this.#getSocketPath()}`);
     return new Promise((resolve) => {
       this.#pendingQuery = { resolve };
       this.#socket ??= this.#open();

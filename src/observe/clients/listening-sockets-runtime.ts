@@ -3,11 +3,7 @@ import { isIP } from 'node:net';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
 import { readArgv, processesInNetns } from '../../linux/process/processes.ts';
-import {
-  toSocketAddress,
-  type SocketAddress,
-  type SocketEndpoints,
-} from '../../linux/socket/socket-address.ts';
+import { toSocketAddress, type SocketAddress, type SocketEndpoints } from '../../linux/socket/socket-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 
 /** The flag `__SO_ACCEPTCON` in include/uapi/linux/net.h. */
@@ -46,10 +42,7 @@ export function toLocalAddress(host: string): SocketAddress {
 /**
  * Finds the listen address of a node's Redis server or sentinel from its process title, such as 'redis-server *:6380'.
  */
-export function findRedisAddress(
-  node: StartedNode,
-  mode: 'server' | 'sentinel',
-): SocketEndpoints | null {
+export function findRedisAddress(node: StartedNode, mode: 'server' | 'sentinel'): SocketEndpoints | null {
   for (const { pid } of processesInNetns(node.netnsFd)) {
     const address = parseRedisAddress(readArgv(pid).join(' '), mode);
     if (address !== null) return address;
@@ -57,12 +50,8 @@ export function findRedisAddress(
   return null;
 }
 
-export function parseRedisAddress(
-  title: string,
-  mode: 'server' | 'sentinel',
-): SocketEndpoints | null {
-  const [, host, port, titleMode] =
-    /^\S*redis-\S+ -?(\S*):(\d+)(?: \[(\w+)\])?$/.exec(title.trim()) ?? [];
+export function parseRedisAddress(title: string, mode: 'server' | 'sentinel'): SocketEndpoints | null {
+  const [, host, port, titleMode] = /^\S*redis-\S+ -?(\S*):(\d+)(?: \[(\w+)\])?$/.exec(title.trim()) ?? [];
   if (host === undefined || (titleMode === 'sentinel') !== (mode === 'sentinel')) return null;
   return { target: toLocalAddress(host), port: Number(port) };
 }

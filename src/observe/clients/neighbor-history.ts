@@ -1,10 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { ROUTING_RESOLUTION_NS } from '../time-resolution.ts';
-import {
-  catchUnsupported,
-  createUnknownFormatError,
-  UnsupportedStateError,
-} from '../unknown-reasons.ts';
+import { catchUnsupported, createUnknownFormatError, UnsupportedStateError } from '../unknown-reasons.ts';
 import { FlapDetector } from './flap-detector.ts';
 import type { DaemonResponse } from './daemon-session.ts';
 import type { NeighborStateChange, NeighborRow, TableDialect } from './dialect.ts';
@@ -67,9 +63,7 @@ export class NeighborHistory<Row extends NeighborRow> {
   }
 
   get needsQuery(): boolean {
-    return (
-      this.#changesSinceQuery.length > 0 || this.#needsRecheck || this.#lostSinceNs !== undefined
-    );
+    return this.#changesSinceQuery.length > 0 || this.#needsRecheck || this.#lostSinceNs !== undefined;
   }
 
   onLine(line: string, tNs: number): void {
@@ -90,10 +84,8 @@ export class NeighborHistory<Row extends NeighborRow> {
   /** Processes a table response. The caller must first pass all lines that have arrived to `onLine`. */
   onResponse(text: string, tNs: number): void {
     const response =
-      catchUnsupported(() => this.#dialect.parse(text)) ??
-      createUnknownFormatError(this.#dialect.command);
-    if (response instanceof UnsupportedStateError)
-      return this.onUnsupported(response.message, this.#queriedNs);
+      catchUnsupported(() => this.#dialect.parse(text)) ?? createUnknownFormatError(this.#dialect.command);
+    if (response instanceof UnsupportedStateError) return this.onUnsupported(response.message, this.#queriedNs);
     this.#listener.onUnsupported(undefined);
     this.#recoverFromLoss(response, tNs);
     this.#replay(this.#changesBeforeQuery.splice(0), response);
@@ -135,9 +127,7 @@ export class NeighborHistory<Row extends NeighborRow> {
     if (this.#needsRecheck) this.#markUnknown(this.#reportedNs);
     if (this.#lostSinceNs !== undefined) this.#markUnknown(this.#lostSinceNs);
     this.#replay([...this.#changesBeforeQuery.splice(0), ...this.#changesSinceQuery.splice(0)], []);
-    const unassigned = this.#unassignedChanges
-      .splice(0)
-      .find((change) => this.#involvesUpState(change));
+    const unassigned = this.#unassignedChanges.splice(0).find((change) => this.#involvesUpState(change));
     if (unassigned !== undefined) this.#markUnknown(unassigned.tNs);
     this.#needsRecheck = false;
     this.#lostSinceNs = undefined;
@@ -153,9 +143,7 @@ export class NeighborHistory<Row extends NeighborRow> {
 
   #isUnexpected(response: readonly Row[]): boolean {
     if (this.#unassignedChanges.some((change) => this.#involvesUpState(change))) return false;
-    return (
-      (this.hasReliableLog && !this.#hasSameUpNeighbors(response)) || this.#hasFlapped(response)
-    );
+    return (this.hasReliableLog && !this.#hasSameUpNeighbors(response)) || this.#hasFlapped(response);
   }
 
   /**
@@ -164,10 +152,7 @@ export class NeighborHistory<Row extends NeighborRow> {
    */
   #impliesMissedChange(change: TimedNeighborChange<Row>, before: Row | undefined): boolean {
     if (change.from === undefined || change.tNs <= this.#respondedNs) return false;
-    if (
-      !this.#involvesUpState(change) ||
-      this.#unassignedChanges.some((each) => this.#involvesUpState(each))
-    )
+    if (!this.#involvesUpState(change) || this.#unassignedChanges.some((each) => this.#involvesUpState(each)))
       return false;
     return (change.from === this.#dialect.up) !== (before?.state === this.#dialect.up);
   }
@@ -185,11 +170,7 @@ export class NeighborHistory<Row extends NeighborRow> {
     const unassigned = this.#unassignedChanges.splice(0);
     const upOrDown = unassigned.filter((change) => this.#involvesUpState(change));
     const [first, last] = [upOrDown[0], upOrDown.at(-1) ?? unassigned.at(-1)];
-    if (
-      first &&
-      last &&
-      (last.tNs - first.tNs > ROUTING_RESOLUTION_NS || this.#hasFlapped(response))
-    ) {
+    if (first && last && (last.tNs - first.tNs > ROUTING_RESOLUTION_NS || this.#hasFlapped(response))) {
       this.#markUnknown(first.tNs);
     }
     const rows = this.#mergeLogDetails(response);
@@ -212,8 +193,7 @@ export class NeighborHistory<Row extends NeighborRow> {
     const durationNs = tNs - sinceNs - ROUTING_RESOLUTION_NS;
     const hasStayedUp = ([key, row]: readonly [string, Row]): boolean =>
       durationNs <= 0 ||
-      (this.#trustsUptime &&
-        this.#dialect.hasStayedUp?.(row, before.get(key)!, durationNs) === true);
+      (this.#trustsUptime && this.#dialect.hasStayedUp?.(row, before.get(key)!, durationNs) === true);
     if (!this.#hasSameUpNeighbors(response) || ![...this.#getUpRows(response)].every(hasStayedUp)) {
       this.#markUnknown(sinceNs);
     }
@@ -279,11 +259,7 @@ export class NeighborHistory<Row extends NeighborRow> {
     if (this.#isKnown) this.#report(null, sinceNs);
   }
 
-  #report(
-    table: DaemonResponse<readonly Row[]>,
-    sinceNs: number,
-    isGap: boolean = table === null,
-  ): void {
+  #report(table: DaemonResponse<readonly Row[]>, sinceNs: number, isGap: boolean = table === null): void {
     this.#isKnown = !isGap;
     this.#isUnresponsive = table === null;
     if (isGap || table === 'down') this.#flapDetector.clear();

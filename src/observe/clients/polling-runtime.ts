@@ -47,8 +47,7 @@ export function startPolling<T>(
   let queriedNs = linkNamespace.now();
   const endRound = (tNs: number): void => {
     reducer.onRound?.(tNs, queriedNs);
-    if (reducer.groupingProblem === undefined || reducer.isGroupingKnown === false || hasWarned)
-      return;
+    if (reducer.groupingProblem === undefined || reducer.isGroupingKnown === false || hasWarned) return;
     hasWarned = true;
     context.emit(tNs, { type: 'notice', message: `${id}: ${reducer.groupingProblem}` });
   };
@@ -60,10 +59,7 @@ export function startPolling<T>(
   const pollDaemon = async (daemon: PolledDaemon<T>): Promise<void> => {
     const response = await daemon.query(linkNamespace.now());
     if (isStopped) return;
-    unknownReasons.report(
-      daemon.node,
-      daemon.unsupportedReason && `${daemon.node} ${daemon.unsupportedReason}`,
-    );
+    unknownReasons.report(daemon.node, daemon.unsupportedReason && `${daemon.node} ${daemon.unsupportedReason}`);
     deliver(daemon, response);
   };
   context.every(pollNs, () => {

@@ -68,8 +68,7 @@ export function subscribeToRouters<Row extends NeighborRow>(
     context,
     hasWarnedAboutResolution: false,
   };
-  if (!subscription.hasExplicitNodeList)
-    context.beforeTimeline(() => reportUnobservedRouters(subscription, context));
+  if (!subscription.hasExplicitNodeList) context.beforeTimeline(() => reportUnobservedRouters(subscription, context));
   for (const node of nodes) getClient(context).subscribe(node, dialect.daemon, listener);
   if (nodes.some((node) => runsBird(context.lab.node(node).topology))) {
     context.limitResolution(BIRD_RESOLUTION_NS);
@@ -168,10 +167,7 @@ class RouterClient {
     this.#context = context;
     // Measures the offset between the monotonic clock and lab time. The smallest sample is the best, because a delay
     // between the two clock readings can only increase it.
-    const clockOffsetsNs = Array.from(
-      { length: 4 },
-      () => -context.linkNamespace.now() + monotonicNs(),
-    );
+    const clockOffsetsNs = Array.from({ length: 4 }, () => -context.linkNamespace.now() + monotonicNs());
     this.#timestampConverter = new TimestampConverter(Math.min(...clockOffsetsNs));
     this.#pollEvery(DEFAULT_POLL_NS);
     context.beforeTimeline(() => this.#startStepReporting());
@@ -239,10 +235,7 @@ class RouterClient {
         monitored.noLogReasons.set(protocol, reason);
       },
     };
-    const daemon =
-      dialect === BIRD_DAEMON
-        ? new BirdMonitor(node, context)
-        : new FrrMonitor(node, dialect, context);
+    const daemon = dialect === BIRD_DAEMON ? new BirdMonitor(node, context) : new FrrMonitor(node, dialect, context);
     const monitored: MonitoredDaemon = {
       node: node.name,
       daemon,
@@ -267,17 +260,13 @@ class RouterClient {
     for (const [node, daemons] of this.#monitored) {
       let files: readonly string[] | undefined;
       const vtyFiles = (): readonly string[] =>
-        (files ??= readOrDefault([], () =>
-          readdirSync(getVtyDirectory(this.#context.lab.node(node))),
-        ));
+        (files ??= readOrDefault([], () => readdirSync(getVtyDirectory(this.#context.lab.node(node)))));
       for (const monitored of daemons.values()) {
         if (!isDue(monitored)) continue;
         // The socket list is used to detect other programs that run the same protocol. That matters only if an observer
         // reads this daemon's table.
         const listening = (): readonly string[] =>
-          monitored.listeners.length === 0
-            ? []
-            : listListeningSockets(this.#context.lab.node(node));
+          monitored.listeners.length === 0 ? [] : listListeningSockets(this.#context.lab.node(node));
         monitored.daemon.poll({ listVtyFiles: vtyFiles, listListeningPaths: listening });
       }
     }
@@ -306,10 +295,7 @@ class RouterClient {
     const nowNs = this.#context.linkNamespace.now();
     this.#bufferedUpdates.sort((a, b) => a.sinceNs - b.sinceNs);
     const dueCount = this.#bufferedUpdates.findLastIndex(({ sinceNs }) => sinceNs <= upToNs) + 1;
-    for (const { source, protocol, table, sinceNs, isGap } of this.#bufferedUpdates.splice(
-      0,
-      dueCount,
-    )) {
+    for (const { source, protocol, table, sinceNs, isGap } of this.#bufferedUpdates.splice(0, dueCount)) {
       const noLogReason = source.noLogReasons.get(protocol);
       for (const listener of source.listeners.filter((each) => each.protocol === protocol)) {
         if (noLogReason !== undefined) warnAboutResolution(listener, source.node, noLogReason);
@@ -321,9 +307,7 @@ class RouterClient {
 }
 
 function getPollPeriodNs(listeners: readonly RouterTableListener[]): number {
-  return listeners.length === 0
-    ? DEFAULT_POLL_NS
-    : Math.min(...listeners.map(({ pollNs }) => pollNs));
+  return listeners.length === 0 ? DEFAULT_POLL_NS : Math.min(...listeners.map(({ pollNs }) => pollNs));
 }
 
 function warnAboutResolution(listener: RouterTableListener, node: string, reason: string): void {

@@ -4,10 +4,7 @@ import { validateNodeNames } from '../topology-queries.ts';
 import { runsFrr } from './frr-nodes.ts';
 
 /** Returns the routers to query: those that the scenario lists, or else all that run FRR or BIRD. */
-export function getRouterNodes(
-  explicitNodes: readonly string[] | undefined,
-  topology: Topology,
-): readonly string[] {
+export function getRouterNodes(explicitNodes: readonly string[] | undefined, topology: Topology): readonly string[] {
   return explicitNodes ?? topology.nodes.filter(isRouter).map(({ name }) => name);
 }
 
@@ -20,9 +17,7 @@ export function validateRouterNodes(
     return { message: 'no node in the lab runs FRR or BIRD' };
   }
   return validateNodeNames(explicitNodes, topology, ['nodes'], (node) =>
-    isRouter(node)
-      ? undefined
-      : `'${node.name}' does not run FRR or BIRD (its image is '${node.image}')`,
+    isRouter(node) ? undefined : `'${node.name}' does not run FRR or BIRD (its image is '${node.image}')`,
   );
 }
 
@@ -32,8 +27,7 @@ export function validateRouterNodes(
  */
 export function runsBird(node: TopologyNode): boolean {
   const isConfigured = node.binds.some(({ target }) => /\/etc\/bird(?:\/|\.conf$|$)/.test(target));
-  const isInstalled =
-    node.mappedImage === 'bird' || node.packages?.some((name) => /^bird[23]$/.test(name)) === true;
+  const isInstalled = node.mappedImage === 'bird' || node.packages?.some((name) => /^bird[23]$/.test(name)) === true;
   return (isInstalled || isConfigured) && !runsFrr(node);
 }
 

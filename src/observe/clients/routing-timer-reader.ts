@@ -19,9 +19,7 @@ export class RoutingTimerReader {
   /**
    * Queries the daemon and returns all timer values. Returns undefined if every value was already in the last result.
    */
-  async read(
-    sendCommand: (command: string) => Promise<string>,
-  ): Promise<RoutingTimerList | undefined> {
+  async read(sendCommand: (command: string) => Promise<string>): Promise<RoutingTimerList | undefined> {
     const timers = new Map<string, RoutingTimerList[number]>();
     for (const [command, rules] of Object.entries(this.#rules)) {
       const response = await sendCommand(command);

@@ -84,9 +84,7 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     const table = this.#tables.get(node);
     table?.localPrefixes.set(
       node,
-      prefixes.filter(
-        (prefix) => !isHostPrefix(prefix) || !table.addresses.has(toHostAddress(prefix)),
-      ),
+      prefixes.filter((prefix) => !isHostPrefix(prefix) || !table.addresses.has(toHostAddress(prefix))),
     );
   }
 
@@ -103,8 +101,7 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     if (table === undefined) return;
     const { isTransitByKey, establishedSessions } = table;
     const { key, client, server, tcpState, present } = entry;
-    const isTransit =
-      isTransitByKey.get(key) ?? !(isLocalAddress(table, client) || isLocalAddress(table, server));
+    const isTransit = isTransitByKey.get(key) ?? !(isLocalAddress(table, client) || isLocalAddress(table, server));
     if (present) isTransitByKey.set(key, isTransit);
     else isTransitByKey.delete(key);
     if (present && isTransit && tcpState === TCP_STATE.ESTABLISHED) establishedSessions.add(key);
@@ -151,16 +148,8 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     { isTransitByKey, establishedSessions, isKnown }: ConntrackTableState,
     tNs: number,
   ): void {
-    this.#setSignal(
-      instancePath(`${this.#id}.entries`, node),
-      isKnown ? isTransitByKey.size : null,
-      tNs,
-    );
-    this.#setSignal(
-      instancePath(`${this.#id}.sessions`, node),
-      isKnown ? establishedSessions.size : null,
-      tNs,
-    );
+    this.#setSignal(instancePath(`${this.#id}.entries`, node), isKnown ? isTransitByKey.size : null, tNs);
+    this.#setSignal(instancePath(`${this.#id}.sessions`, node), isKnown ? establishedSessions.size : null, tNs);
   }
 
   #publishPair(tNs: number): void {
@@ -184,19 +173,11 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     const fromNs = this.#lagPublishedNs;
     this.#lagPublishedNs = Math.max(fromNs, tNs);
     if (oldestNs === undefined || tNs <= fromNs || !this.#isPairKnown()) return;
-    this.#setSignal(
-      `${this.#id}.lag`,
-      oldestNs > this.#resyncedNs ? tNs - oldestNs : null,
-      tNs,
-      fromNs,
-    );
+    this.#setSignal(`${this.#id}.lag`, oldestNs > this.#resyncedNs ? tNs - oldestNs : null, tNs, fromNs);
   }
 }
 
-function isLocalAddress(
-  { addresses, localPrefixes }: ConntrackTableState,
-  address: string,
-): boolean {
+function isLocalAddress({ addresses, localPrefixes }: ConntrackTableState, address: string): boolean {
   if (addresses.has(address)) return true;
   const prefixes = [...localPrefixes.values()].flat();
   return address !== '' && prefixes.some((prefix) => isInPrefix(address, prefix));

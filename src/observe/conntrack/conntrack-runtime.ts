@@ -37,22 +37,14 @@ const CONNTRACK_TABLE: KernelTable<TrackedConnection> = {
 export const startConntrack: StartWatch<ConntrackParams> = (params, context) => {
   const { id, lab, linkNamespace } = context;
   const nodes = getConntrackNodes(params, lab.topology);
-  const invalidCountPublishers = nodes.map((node) =>
-    createInvalidCountPublisher(lab.node(node), context),
-  );
+  const invalidCountPublishers = nodes.map((node) => createInvalidCountPublisher(lab.node(node), context));
   const publishInvalidCounts = (): void => {
     for (const publish of invalidCountPublishers) publish();
   };
   context.every(params.poll, publishInvalidCounts, linkNamespace.now());
 
   const unknownReasons = new UnknownReasons(context);
-  const reducer = new ConntrackReducer(
-    id,
-    params,
-    lab.topology,
-    context.set,
-    unknownReasons.report,
-  );
+  const reducer = new ConntrackReducer(id, params, lab.topology, context.set, unknownReasons.report);
   const activeNodes = [...nodes];
   const readLocalRoutes = (): void => {
     for (const node of activeNodes) reducer.onLocalRoutes(node, readLocalPrefixes(lab.node(node)));
@@ -66,10 +58,7 @@ export const startConntrack: StartWatch<ConntrackParams> = (params, context) => 
   context.every(params.poll, readTaps, linkNamespace.now());
   const accountingWarnings = (params.pair ?? [])
     .filter((node) => !isAccountingEnabled(lab.node(node)))
-    .map(
-      (node) =>
-        `${node} has conntrack accounting disabled: set its sysctl net.netfilter.nf_conntrack_acct to 1`,
-    );
+    .map((node) => `${node} has conntrack accounting disabled: set its sysctl net.netfilter.nf_conntrack_acct to 1`);
   if (accountingWarnings.length > 0) reducer.onAccountingDisabled();
   for (const warning of accountingWarnings) {
     context.emit(linkNamespace.now(), {
@@ -123,10 +112,7 @@ function tapEgress(
 }
 
 /** Returns a function that updates a node's `invalid` signal. */
-function createInvalidCountPublisher(
-  node: StartedNode,
-  { id, linkNamespace, set }: WatchContext,
-): () => void {
+function createInvalidCountPublisher(node: StartedNode, { id, linkNamespace, set }: WatchContext): () => void {
   let last = readInvalidPacketCount(node);
   let total = 0;
   node.onNetnsReplaced?.(() => {
@@ -157,10 +143,7 @@ function readInvalidPacketCount(node: StartedNode): number {
 function readLocalPrefixes(node: StartedNode): readonly string[] {
   return node
     .inNet(() => withNetlink(readRoutes))
-    .filter(
-      ({ action, table }) =>
-        action === 'local' && (table === ROUTE_TABLE.LOCAL || table === ROUTE_TABLE.MAIN),
-    )
+    .filter(({ action, table }) => action === 'local' && (table === ROUTE_TABLE.LOCAL || table === ROUTE_TABLE.MAIN))
     .map(({ prefix }) => prefix);
 }
 

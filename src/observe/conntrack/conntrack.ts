@@ -9,9 +9,7 @@ import { instancePath } from '../signal-path.ts';
 import { conntrackChain } from './conntrack-chain.ts';
 
 const schema = z.strictObject({
-  pair: nameListParam.describe(
-    'two nodes whose kernel conntrack tables should contain the same sessions',
-  ),
+  pair: nameListParam.describe('two nodes whose kernel conntrack tables should contain the same sessions'),
   nodes: nameListParam.describe(
     'additional nodes to observe (default without `pair`: all nodes with the image chaos/firewall)',
   ),
@@ -67,28 +65,16 @@ export const conntrack: ObserverKind<ConntrackParams> = {
   load: async () => (await import('./conntrack-runtime.ts')).startConntrack,
 };
 
-export function getConntrackNodes(
-  { pair = [], nodes = [] }: ConntrackParams,
-  topology: Topology,
-): readonly string[] {
+export function getConntrackNodes({ pair = [], nodes = [] }: ConntrackParams, topology: Topology): readonly string[] {
   const listed = new Set([...pair, ...nodes]);
   if (listed.size > 0) return [...listed];
-  return topology.nodes
-    .filter(({ mappedImage }) => mappedImage === 'firewall')
-    .map(({ name }) => name);
+  return topology.nodes.filter(({ mappedImage }) => mappedImage === 'firewall').map(({ name }) => name);
 }
 
-function buildPairSignals(
-  id: string,
-  { pair, poll: pollNs }: ConntrackParams,
-): readonly SignalSpec[] {
+function buildPairSignals(id: string, { pair, poll: pollNs }: ConntrackParams): readonly SignalSpec[] {
   if (pair === undefined) return [];
   return [
-    createCountSignal(
-      `${id}.missing`,
-      'sessions',
-      'number of sessions that only one node of the pair has',
-    ),
+    createCountSignal(`${id}.missing`, 'sessions', 'number of sessions that only one node of the pair has'),
     {
       path: `${id}.lag`,
       valueType: 'duration',
@@ -106,10 +92,7 @@ function buildPairSignals(
   ];
 }
 
-function validateNodeCount(
-  params: ConntrackParams,
-  topology: Topology,
-): ParamRejection | undefined {
+function validateNodeCount(params: ConntrackParams, topology: Topology): ParamRejection | undefined {
   const { pair } = params;
   if (pair !== undefined && (pair.length !== 2 || pair[0] === pair[1])) {
     return {

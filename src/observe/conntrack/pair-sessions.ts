@@ -89,8 +89,7 @@ export class FirewallPairSessions {
     this.#evaluate(session, firewallIndex);
 
     const phases = sides.map(({ phase }) => phase);
-    if (!phases.includes('established') || !phases.includes('lacking'))
-      this.#missingCount.delete(key);
+    if (!phases.includes('established') || !phases.includes('lacking')) this.#missingCount.delete(key);
     else if (!this.#missingCount.has(key)) this.#missingCount.set(key, tNs);
     // A session that disappeared when one firewall lost power may still continue on the other.
     const mayContinue =
@@ -148,10 +147,7 @@ function hasForwardedBothDirections({ forwardedByDirection }: FirewallSessionSta
   return forwardedByDirection[0] && forwardedByDirection[1];
 }
 
-function updateSide(
-  side: FirewallSessionState,
-  { present, tcpState, packets, flows }: TrackedConnection,
-): void {
+function updateSide(side: FirewallSessionState, { present, tcpState, packets, flows }: TrackedConnection): void {
   side.flows = flows;
   // A TCP reset also increases the reply counter, but does not show that the session is alive.
   if (packets !== null && tcpState !== TCP_STATE.CLOSE) {

@@ -21,18 +21,11 @@ export function readIpv4Address(bytes: Uint8Array, offset: number): string {
 
 /** Returns the canonical form, such as 'fe80::1'. */
 export function readIpv6Address(bytes: Uint8Array, offset: number): string {
-  const groups = Array.from({ length: 8 }, (_, k) =>
-    readUint16Be(bytes, offset + 2 * k).toString(16),
-  );
+  const groups = Array.from({ length: 8 }, (_, k) => readUint16Be(bytes, offset + 2 * k).toString(16));
   return canonicalAddress(groups.join(':'));
 }
 
-export function readHexString(
-  bytes: Uint8Array,
-  offset: number,
-  length: number,
-  separator = '',
-): string {
+export function readHexString(bytes: Uint8Array, offset: number, length: number, separator = ''): string {
   let text = '';
   for (let i = offset; i < offset + length; i += 1) {
     if (i > offset) text += separator;

@@ -96,8 +96,7 @@ function summarizeBody({ body, sourceMac }: ControlFrame): string {
     case 'vrrp':
       return `VRRPv${body.version} vrid ${body.vrid} prio ${body.priority} from ${body.source}`;
     case 'ospf': {
-      const neighborList =
-        body.packetType === 'hello' ? `, neighbors: ${formatList(body.neighbors)}` : '';
+      const neighborList = body.packetType === 'hello' ? `, neighbors: ${formatList(body.neighbors)}` : '';
       return `OSPF${body.version === 3 ? 'v3' : ''} ${body.packetType} of ${body.routerId} area ${body.area} from ${body.source}${neighborList}`;
     }
     case 'arp':

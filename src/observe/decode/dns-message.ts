@@ -99,13 +99,7 @@ export function buildAddressAnswer(
   return buildAnswer(query, endOffset, 0, Buffer.concat([head, bytes]), 1);
 }
 
-function buildAnswer(
-  query: Buffer,
-  end: number,
-  rcode: number,
-  records: Buffer,
-  count: number,
-): Buffer {
+function buildAnswer(query: Buffer, end: number, rcode: number, records: Buffer, count: number): Buffer {
   const head = Buffer.from(query.subarray(0, end));
   // Set QR and RA, and copy the query's opcode and RD. There are no authority or additional records.
   head.writeUInt16BE(0x8080 | (query.readUInt16BE(2) & 0x7900) | rcode, 2);
@@ -150,10 +144,7 @@ export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress 
   const first = records.find(({ type, data }) => type === question.type && data.length === bytes);
   if (first === undefined) return undefined;
   // An alias may expire before its address. A TTL with the top bit set counts as 0 (RFC 2181, 8).
-  const ttlS = Math.max(
-    0,
-    Math.min(...records.map(({ ttlOffset }) => message.readInt32BE(ttlOffset))),
-  );
+  const ttlS = Math.max(0, Math.min(...records.map(({ ttlOffset }) => message.readInt32BE(ttlOffset))));
   return {
     address: (question.type === RECORD_TYPE.A ? readIpv4Address : readIpv6Address)(first.data, 0),
     ttlS,
@@ -185,11 +176,7 @@ interface DnsRecord {
 }
 
 /** Returns the first `count` records, or fewer if the message ends earlier. */
-function readRecords(
-  message: Buffer,
-  { endOffset }: DnsQuestion,
-  count: number,
-): readonly DnsRecord[] {
+function readRecords(message: Buffer, { endOffset }: DnsQuestion, count: number): readonly DnsRecord[] {
   const records: DnsRecord[] = [];
   for (let next = endOffset; records.length < count;) {
     const offset = skipName(message, next);

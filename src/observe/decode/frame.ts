@@ -55,11 +55,7 @@ export type FrameBody =
       readonly protocol: 'ospf';
       readonly version: 2 | 3;
       readonly packetType:
-        | 'hello'
-        | 'database-description'
-        | 'link-state-request'
-        | 'link-state-update'
-        | 'link-state-ack';
+        'hello' | 'database-description' | 'link-state-request' | 'link-state-update' | 'link-state-ack';
       readonly routerId: string;
       readonly area: string;
       readonly source: string;

@@ -71,10 +71,7 @@ function decodeIpv6(bytes: Uint8Array): IpPacket | undefined {
 }
 
 /** Skips the headers between IP and its payload. It stops at the fragment header of a non-initial fragment. */
-function skipExtensionHeaders(
-  first: number,
-  payload: Uint8Array,
-): Pick<IpPacket, 'ipProtocol' | 'payload'> {
+function skipExtensionHeaders(first: number, payload: Uint8Array): Pick<IpPacket, 'ipProtocol' | 'payload'> {
   let [ipProtocol, rest] = [first, payload];
   for (;;) {
     const length = getExtensionHeaderBytes(ipProtocol, rest);

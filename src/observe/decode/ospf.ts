@@ -25,8 +25,7 @@ export function decodeOspf(packet: IpPacket): OspfBody | undefined {
   const packetType = PACKET_TYPES[(bytes[1] ?? 0) - 1];
   const length = readUint16Be(bytes, 2);
   if (packetType === undefined || length < headerBytes) return undefined;
-  if (packet.isComplete && (bytes.length < length || !isChecksumValid(packet, length)))
-    return undefined;
+  if (packet.isComplete && (bytes.length < length || !isChecksumValid(packet, length))) return undefined;
   const end = Math.min(length, bytes.length);
   const isHello = packetType === 'hello';
   if (isHello && end < headerBytes + HELLO_BYTES) return undefined;
@@ -80,9 +79,7 @@ function readAdjacencyParams(
 }
 
 function readNeighbors(bytes: Uint8Array, first: number, end: number): readonly string[] {
-  return Array.from({ length: Math.floor((end - first) / 4) }, (_, i) =>
-    readIpv4Address(bytes, first + 4 * i),
-  );
+  return Array.from({ length: Math.floor((end - first) / 4) }, (_, i) => readIpv4Address(bytes, first + 4 * i));
 }
 
 /**
@@ -93,9 +90,7 @@ function readNeighbors(bytes: Uint8Array, first: number, end: number): readonly 
 function isChecksumValid(packet: IpPacket, length: number): boolean {
   const bytes = packet.payload;
   if (packet.family === 'ipv6') {
-    return [length, bytes.length].some(
-      (to) => onesComplementSum(bytes, 0, to, packet.pseudoHeaderSum(to)) === 0xffff,
-    );
+    return [length, bytes.length].some((to) => onesComplementSum(bytes, 0, to, packet.pseudoHeaderSum(to)) === 0xffff);
   }
   if (readUint16Be(bytes, 14) === AUTH_TYPE_CRYPTOGRAPHIC) return true;
   const header = onesComplementSum(bytes, 0, 16);

@@ -22,21 +22,16 @@ export function decodeVrrp(packet: IpPacket): VrrpBody | undefined {
   const addressCount = bytes[3] ?? 0;
   const addressBytes = packet.family === 'ipv4' ? 4 : 16;
   const end = HEADER_BYTES + addressBytes * addressCount;
-  if (packet.isComplete && (bytes.length < end || !isChecksumValid(packet, version, end)))
-    return undefined;
+  if (packet.isComplete && (bytes.length < end || !isChecksumValid(packet, version, end))) return undefined;
   const readAddress = packet.family === 'ipv4' ? readIpv4Address : readIpv6Address;
-  const capturedAddressCount = Math.min(
-    addressCount,
-    Math.floor((bytes.length - HEADER_BYTES) / addressBytes),
-  );
+  const capturedAddressCount = Math.min(addressCount, Math.floor((bytes.length - HEADER_BYTES) / addressBytes));
   return {
     protocol: 'vrrp',
     version,
     family: packet.family,
     vrid: bytes[1] ?? 0,
     priority: bytes[2] ?? 0,
-    advertIntervalMs:
-      version === 2 ? (bytes[5] ?? 0) * 1000 : (readUint16Be(bytes, 4) & 0x0fff) * 10,
+    advertIntervalMs: version === 2 ? (bytes[5] ?? 0) * 1000 : (readUint16Be(bytes, 4) & 0x0fff) * 10,
     source: packet.source,
     addresses: Array.from({ length: capturedAddressCount }, (_, i) =>
       readAddress(bytes, HEADER_BYTES + addressBytes * i),
@@ -51,13 +46,11 @@ export function decodeVrrp(packet: IpPacket): VrrpBody | undefined {
  */
 function isChecksumValid(packet: IpPacket, version: 2 | 3, end: number): boolean {
   const bytes = packet.payload;
-  const isValid = (to: number, start = 0): boolean =>
-    onesComplementSum(bytes, 0, to, start) === 0xffff;
+  const isValid = (to: number, start = 0): boolean => onesComplementSum(bytes, 0, to, start) === 0xffff;
   if (packet.family === 'ipv6') {
     return [bytes.length, end].some((to) => isValid(to, packet.pseudoHeaderSum(to)));
   }
-  if (version === 2)
-    return isValid(Math.min(end + AUTHENTICATION_BYTES, bytes.length)) || isValid(end);
+  if (version === 2) return isValid(Math.min(end + AUTHENTICATION_BYTES, bytes.length)) || isValid(end);
   const multicastAddressesSum = onesComplementSum(
     Uint8Array.from(packet.source.split('.').map(Number)),
     0,

@@ -39,10 +39,7 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
 function parseMinUptimeNs(text: string): number | undefined {
   if (!/^(?:-|(?:\d+[wdhms])+)$/.test(text)) return undefined;
   const parts = [...text.matchAll(/(\d+)(\D)/g)];
-  return (
-    parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNIT_SECONDS[unit!]!, -1) *
-    NS_PER_S
-  );
+  return parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNIT_SECONDS[unit!]!, -1) * NS_PER_S;
 }
 
 /**
@@ -112,8 +109,7 @@ export const frrIsisDialect: FrrDialect<IsisAdjacency> = {
     up: 'up',
     parse: parseIsisAdjacencies,
     getKey: ({ name }) => name,
-    formatName: (row) =>
-      `${row.lan ? `level-${row.lan.level} ` : ''}neighbor ${row.system} on ${row.interface}`,
+    formatName: (row) => `${row.lan ? `level-${row.lan.level} ` : ''}neighbor ${row.system} on ${row.interface}`,
     createLogParser: () => parseLogLine,
     hasStayedUp: hasMinUptime,
     uptimeErrorNs: 2 * NS_PER_S,
@@ -137,9 +133,7 @@ export const frrIsisDialect: FrrDialect<IsisAdjacency> = {
       createTextTimerRule('hello', /Hello interval: (\d+)/g, NS_PER_S),
       createTextTimerRule('hold', /Hello interval: (\d+), Holddown count: (\d+)/g, NS_PER_S),
     ],
-    'show isis summary': [
-      createTextTimerRule('SPF interval', /minimum interval +: (\d+)$/gm, NS_PER_S),
-    ],
+    'show isis summary': [createTextTimerRule('SPF interval', /minimum interval +: (\d+)$/gm, NS_PER_S)],
     'write terminal': [
       lspGenerationRule,
       createTextTimerRule('SPF delay', /^ spf-delay-ietf init-delay (\d+)/gm, NS_PER_MS),

@@ -23,13 +23,7 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
   readonly #peers: PeerResolver;
   readonly #locator: LanLocator;
 
-  constructor(
-    id: string,
-    params: IsisParams,
-    topology: Topology,
-    set: SetSignal,
-    reportUnknown?: ReportUnknown,
-  ) {
+  constructor(id: string, params: IsisParams, topology: Topology, set: SetSignal, reportUnknown?: ReportUnknown) {
     const nodes = getFrrNodes(params.nodes, topology);
     const peers = new PeerResolver(topology);
     const locator = new LanLocator(topology);

@@ -1,11 +1,6 @@
 import { endpointName, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import { getObservedLinks, type LinkParams } from './link.ts';
-import {
-  withMonotonicTime,
-  isLinkUp,
-  type LinkObservation,
-  type SetSignal,
-} from '../observations.ts';
+import { withMonotonicTime, isLinkUp, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 
 /**
@@ -23,8 +18,7 @@ export class LinkReducer {
     this.#id = id;
     this.#setSignal = withMonotonicTime(set);
     for (const link of getObservedLinks(params, topology)) {
-      for (const endpoint of [link.a, link.b])
-        this.#linkByEndpoint.set(endpointName(endpoint), link);
+      for (const endpoint of [link.a, link.b]) this.#linkByEndpoint.set(endpointName(endpoint), link);
     }
   }
 
@@ -39,9 +33,7 @@ export class LinkReducer {
     else if (before === false) this.#downCount -= 1;
     this.#carrierByEndpoint.set(endpoint, carrier);
     this.#setSignal(instancePath(`${this.#id}.carrier`, endpoint), carrier, report.tNs);
-    const endpointCarriers = [link.a, link.b].map((each) =>
-      this.#carrierByEndpoint.get(endpointName(each)),
-    );
+    const endpointCarriers = [link.a, link.b].map((each) => this.#carrierByEndpoint.get(endpointName(each)));
     this.#publishUpSignal(instancePath(`${this.#id}.up`, link.id), report.tNs, {
       isAnyDown: endpointCarriers.includes(false),
       isAllKnown: !endpointCarriers.includes(undefined),

@@ -1,10 +1,5 @@
 import { z } from 'zod';
-import {
-  endpointName,
-  findLinksByName,
-  type Topology,
-  type TopologyLink,
-} from '../../lab/topology.ts';
+import { endpointName, findLinksByName, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import { validateLinkNames } from '../topology-queries.ts';
 import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind } from '../observer.ts';

@@ -1,11 +1,7 @@
 import { getIpFamily } from '../../net/ip-address.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { parseInstanceRows, type BirdDialect } from '../clients/bird-dialect.ts';
-import {
-  createTextTimerRule,
-  parseNeighborState,
-  type NeighborStateChange,
-} from '../clients/dialect.ts';
+import { createTextTimerRule, parseNeighborState, type NeighborStateChange } from '../clients/dialect.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
 import type { OspfNeighborState } from './ospf.ts';
 
@@ -90,8 +86,7 @@ function describeIpv4OverOspfV3(v2Response: string): string | undefined {
 export function createBirdOspfDialect(version: 2 | 3): BirdDialect<BirdNeighbor> {
   return {
     protocol: version === 2 ? 'ospf' : 'ospf6',
-    matchesInstance: ({ type, text }) =>
-      type === 'OSPF' && /^ +Channel ipv6/m.test(text) === (version === 3),
+    matchesInstance: ({ type, text }) => type === 'OSPF' && /^ +Channel ipv6/m.test(text) === (version === 3),
     table: {
       debugSettings: ['states', 'events'],
       command: 'show ospf neighbors',

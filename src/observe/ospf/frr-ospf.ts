@@ -1,12 +1,7 @@
 import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import { hasMinUptime, createJsonTimerRule, type NeighborStateChange } from '../clients/dialect.ts';
 import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr-dialect.ts';
-import {
-  FRR_OSPF_STATES,
-  parseOspf6Neighbors,
-  parseOspfNeighbors,
-  type OspfNeighbor,
-} from './ospf-neighbors.ts';
+import { FRR_OSPF_STATES, parseOspf6Neighbors, parseOspfNeighbors, type OspfNeighbor } from './ospf-neighbors.ts';
 
 /** The events from RFC 2328 10.2 that end an adjacency. */
 const DOWN_REASONS_BY_EVENT: Readonly<Record<string, string>> = {
@@ -37,16 +32,11 @@ function toChange(match: RegExpExecArray | null): NeighborStateChange<OspfNeighb
 }
 
 /** Loopbacks and passive interfaces also show timers, which have no effect. */
-function sendsHellos({
-  networkType,
-  type,
-  timerPassiveIface,
-}: Readonly<Record<string, unknown>>): boolean {
+function sendsHellos({ networkType, type, timerPassiveIface }: Readonly<Record<string, unknown>>): boolean {
   return (networkType ?? type) !== 'LOOPBACK' && timerPassiveIface !== true;
 }
 
-const formatNeighbor = (row: OspfNeighbor): string =>
-  `neighbor ${row.routerId} on ${row.interface}`;
+const formatNeighbor = (row: OspfNeighbor): string => `neighbor ${row.routerId} on ${row.interface}`;
 
 /** Describes how to query and parse the neighbors of ospfd, the OSPFv2 daemon of FRR. */
 export const frrOspfDialect: FrrDialect<OspfNeighbor> = {
@@ -74,8 +64,7 @@ export const frrOspfDialect: FrrDialect<OspfNeighbor> = {
     {
       stage: 'computed',
       linePattern: /^Zebra: Route (add|delete) ([\d./]+)/,
-      describe: ([, action, prefix = '']) =>
-        `SPF found ${action === 'add' ? 'a new' : 'no'} path to ${prefix}`,
+      describe: ([, action, prefix = '']) => `SPF found ${action === 'add' ? 'a new' : 'no'} path to ${prefix}`,
     },
   ],
   timers: {
@@ -124,8 +113,7 @@ export const frrOspf6Dialect: FrrDialect<OspfNeighbor> = {
       stage: 'computed',
       linePattern: /^SPF processing: .*runtime: (\d+) sec (\d+) usec/,
       describe: () => 'SPF ran',
-      getDurationNs: ([, seconds, microseconds]) =>
-        Number(seconds) * NS_PER_S + Number(microseconds) * 1e3,
+      getDurationNs: ([, seconds, microseconds]) => Number(seconds) * NS_PER_S + Number(microseconds) * 1e3,
     },
   ],
   timers: {

@@ -2,10 +2,7 @@ import type { ChainEvent, ChainLog } from '../chain.ts';
 import { neighborChain } from '../neighbor-chain.ts';
 
 /** Lists lost hellos and adjacency changes, for the chain of events in a report. */
-export function ospfChain(
-  log: ChainLog,
-  { version }: { readonly version: number },
-): readonly ChainEvent[] {
+export function ospfChain(log: ChainLog, { version }: { readonly version: number }): readonly ChainEvent[] {
   const protocol = version === 3 ? 'OSPFv3' : 'OSPF';
   return [
     ...log.losses('ospf', (summary) => {

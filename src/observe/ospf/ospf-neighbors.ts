@@ -42,10 +42,7 @@ const rowSchema = z.object({
   upTimeInMsec: z.number().optional(),
 });
 /** The neighbors, by VRF and router ID. */
-const vrfsSchema = z.record(
-  z.string(),
-  z.object({ neighbors: z.record(z.string(), z.array(rowSchema)) }),
-);
+const vrfsSchema = z.record(z.string(), z.object({ neighbors: z.record(z.string(), z.array(rowSchema)) }));
 
 /** Parses the response to `show ip ospf vrf all neighbor json`. Returns undefined if the text has another format. */
 export function parseOspfNeighbors(text: string): readonly OspfNeighbor[] | undefined {
@@ -103,8 +100,7 @@ function toNeighbors(routerId: string, row: z.infer<typeof rowSchema>): readonly
 
 /** Parses a duration such as '01:02:03' or '4d01:02:03'. */
 function parseUptime(duration: string): Pick<OspfNeighbor, 'uptimeNs'> {
-  const [, days = 0, hours, minutes, seconds] =
-    /^(?:(\d+)d)?(\d+):(\d+):(\d+)$/.exec(duration) ?? [];
+  const [, days = 0, hours, minutes, seconds] = /^(?:(\d+)d)?(\d+):(\d+):(\d+)$/.exec(duration) ?? [];
   if (seconds === undefined) return {};
   const wholeMinutes = (Number(days) * 24 + Number(hours)) * 60 + Number(minutes);
   return { uptimeNs: (wholeMinutes * 60 + Number(seconds)) * 1e9 };

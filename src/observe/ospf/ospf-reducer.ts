@@ -13,18 +13,8 @@ import {
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
 import { OSPF_NEIGHBOR_STATES, type OspfNeighborState, type OspfParams } from './ospf.ts';
-import {
-  stripVlanTags,
-  LanLocator,
-  type LanLocation,
-  type UnderlyingPort,
-} from '../lan-locator.ts';
-import {
-  withMonotonicTime,
-  type AddressObservation,
-  type LinkObservation,
-  type SetSignal,
-} from '../observations.ts';
+import { stripVlanTags, LanLocator, type LanLocation, type UnderlyingPort } from '../lan-locator.ts';
+import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { SessionTally, type RouterContribution } from '../session-tally.ts';
 import { instancePath } from '../signal-path.ts';
 
@@ -65,10 +55,7 @@ export class OspfReducer {
    * The hello timing for each pair of receiver and sender, by signal path: the time of the last hello on any link, the
    * shortest gap so far, and the published gap.
    */
-  readonly #helloGaps = new Map<
-    string,
-    { readonly tNs: number; readonly usualNs: number; gapNs: number }
-  >();
+  readonly #helloGaps = new Map<string, { readonly tNs: number; readonly usualNs: number; gapNs: number }>();
   /** The parameters that each endpoint has announced, by endpoint name. */
   readonly #announcedParams = new Map<string, AnnouncedOspfParams>();
   /** For each node, the endpoints that have sent hellos on a segment where another router also sent hellos. */
@@ -124,12 +111,7 @@ export class OspfReducer {
     if (body.packetType !== 'hello') return;
     const location = this.#locator.locateFrame(frame);
     if (frame.stage === 'in') this.#onHelloSent(ends.from, location, body.routerId);
-    else
-      this.#onHelloReceived(
-        ends.to,
-        this.#findNodeByRouterId(ends.to.node, [location], body.routerId),
-        frame.tNs,
-      );
+    else this.#onHelloReceived(ends.to, this.#findNodeByRouterId(ends.to.node, [location], body.routerId), frame.tNs);
   }
 
   /** Records that an unobserved router runs OSPF, so the totals are unknown. */
@@ -169,9 +151,7 @@ export class OspfReducer {
 
   /** Marks a router and its neighbors for recomputation. A change in a router affects no other nodes. */
   #markDirty(node: string): void {
-    const neighbors = (this.#tables.get(node) ?? []).flatMap(
-      (row) => this.#findNeighborNode(node, row) ?? [],
-    );
+    const neighbors = (this.#tables.get(node) ?? []).flatMap((row) => this.#findNeighborNode(node, row) ?? []);
     const connected = (this.#pairsByNode.get(node) ?? []).map(([, to]) => to);
     for (const each of [node, ...neighbors, ...connected]) {
       if (this.#tables.has(each)) this.#dirtyNodes.add(each);
@@ -180,9 +160,7 @@ export class OspfReducer {
 
   /** Describes the routers that could be adjacent but are not, with the reason if their packets show it. */
   describeMissing(): readonly string[] {
-    const unresponsive = [...this.#tables].flatMap(([node, table]) =>
-      table === null ? [node] : [],
-    );
+    const unresponsive = [...this.#tables].flatMap(([node, table]) => (table === null ? [node] : []));
     const pairs = this.#pairs.filter(
       ([from, to]) => from < to && !unresponsive.includes(from) && !unresponsive.includes(to),
     );
@@ -191,14 +169,9 @@ export class OspfReducer {
       if (states.every((state) => isStableState(state))) return [];
       const reason = this.#explainNoAdjacency(from, to);
       const observed = [...new Set(states)].join(', ');
-      return [
-        `${from} and ${to} are not adjacent (${observed})${reason === '' ? '' : `: ${reason}`}`,
-      ];
+      return [`${from} and ${to} are not adjacent (${observed})${reason === '' ? '' : `: ${reason}`}`];
     });
-    return [
-      ...unresponsive.map((node) => `the OSPF daemon on ${node} does not respond`),
-      ...problems,
-    ];
+    return [...unresponsive.map((node) => `the OSPF daemon on ${node} does not respond`), ...problems];
   }
 
   #getState(from: string, to: string): OspfNeighborState {
@@ -208,15 +181,11 @@ export class OspfReducer {
   #explainNoAdjacency(from: string, to: string): string {
     for (const [name, segment] of this.#segmentByEndpoint) {
       if (!name.startsWith(`${from}:`)) continue;
-      const others = [...this.#segmentByEndpoint].filter(
-        ([other, at]) => at === segment && other.startsWith(`${to}:`),
-      );
+      const others = [...this.#segmentByEndpoint].filter(([other, at]) => at === segment && other.startsWith(`${to}:`));
       for (const [other] of others) {
         const [a, b] = [this.#announcedParams.get(name), this.#announcedParams.get(other)];
         if (a !== undefined && b !== undefined) return describeMismatch(a, b);
-        const silentEnds = [a === undefined ? name : '', b === undefined ? other : ''].filter(
-          Boolean,
-        );
+        const silentEnds = [a === undefined ? name : '', b === undefined ? other : ''].filter(Boolean);
         return `no hellos were seen from ${silentEnds.join(' and ')}`;
       }
     }
@@ -297,25 +266,14 @@ export class OspfReducer {
     return found.length === 0 ? [UNKNOWN_LOCATION] : found;
   }
 
-  #findNeighborNode(
-    localNode: string,
-    { interface: name, address, routerId }: OspfNeighbor,
-  ): string | undefined {
+  #findNeighborNode(localNode: string, { interface: name, address, routerId }: OspfNeighbor): string | undefined {
     const locations = this.#getLocations(localNode, name);
-    const owner = locations
-      .map((location) => this.#nodeByAddress.get(`${location} ${address}`))
-      .find(Boolean);
+    const owner = locations.map((location) => this.#nodeByAddress.get(`${location} ${address}`)).find(Boolean);
     return owner ?? this.#findNodeByRouterId(localNode, locations, routerId);
   }
 
-  #findNodeByRouterId(
-    localNode: string,
-    locations: readonly LanLocation[],
-    routerId: string,
-  ): string | undefined {
-    const exact = locations
-      .map((location) => this.#nodeByRouterId.get(`${location} ${routerId}`))
-      .find(Boolean);
+  #findNodeByRouterId(localNode: string, locations: readonly LanLocation[], routerId: string): string | undefined {
+    const exact = locations.map((location) => this.#nodeByRouterId.get(`${location} ${routerId}`)).find(Boolean);
     if (exact !== undefined) return exact;
     const inLan = locations.flatMap((location) => [
       ...(this.#nodesInLan.get(`${stripVlanTags(location)} ${routerId}`) ?? []),
@@ -332,19 +290,14 @@ export class OspfReducer {
   }
 
   /** Returns a router's adjacencies whose state matches at both ends, or at one end if the other is not observed. */
-  #listAdjacencies(
-    node: string,
-    matchesState: (state: OspfNeighborState) => boolean,
-  ): ReadonlySet<string> {
+  #listAdjacencies(node: string, matchesState: (state: OspfNeighborState) => boolean): ReadonlySet<string> {
     const found = new Set<string>();
     for (const neighbor of this.#tables.get(node) ?? []) {
       if (!matchesState(neighbor.state)) continue;
       const other = this.#findNeighborNode(node, neighbor);
       const otherTable = other === undefined ? undefined : this.#tables.get(other);
       const mutual = otherTable?.find(
-        (remoteRow) =>
-          matchesState(remoteRow.state) &&
-          this.#isSameAdjacency([node, neighbor], [other, remoteRow]),
+        (remoteRow) => matchesState(remoteRow.state) && this.#isSameAdjacency([node, neighbor], [other, remoteRow]),
       );
       if (otherTable !== undefined && mutual === undefined) continue;
       const { address, routerId } = neighbor;
@@ -354,13 +307,8 @@ export class OspfReducer {
       const ends = address === '' ? [node, other ?? routerId] : [localAddress, address];
       // Both ends must compute the same name, even if they use different VLAN tags.
       const remoteLocations =
-        other === undefined || mutual === undefined
-          ? []
-          : this.#getLocations(other, mutual.interface);
-      const [location = ''] = [
-        ...this.#getLocations(node, neighbor.interface),
-        ...remoteLocations,
-      ].sort();
+        other === undefined || mutual === undefined ? [] : this.#getLocations(other, mutual.interface);
+      const [location = ''] = [...this.#getLocations(node, neighbor.interface), ...remoteLocations].sort();
       found.add([location, ...ends.sort()].join(' '));
     }
     return found;
@@ -388,9 +336,7 @@ export class OspfReducer {
     );
     return (
       !sharesTags &&
-      localLocations.some((location) =>
-        remoteLocations.map(stripVlanTags).includes(stripVlanTags(location)),
-      )
+      localLocations.some((location) => remoteLocations.map(stripVlanTags).includes(stripVlanTags(location)))
     );
   }
 
@@ -411,13 +357,10 @@ export class OspfReducer {
     const hasFull = (helloSender: HelloSender): boolean =>
       fullPorts.some((port) => matchesHelloSender(port, helloSender));
     // An adjacency with an unresponsive router is not confirmed, but it is not known to be lost either.
-    const unconfirmed = table.filter(
-      (row) => this.#tables.get(this.#findNeighborNode(node, row) ?? '') === null,
-    );
+    const unconfirmed = table.filter((row) => this.#tables.get(this.#findNeighborNode(node, row) ?? '') === null);
     const isComplete =
       table.every((row) => isStableState(row.state) || this.#isDuplicate(node, row)) &&
-      [...everFull].filter((adjacency) => !stableAdjacencies.has(adjacency)).length <=
-        unconfirmed.length &&
+      [...everFull].filter((adjacency) => !stableAdjacencies.has(adjacency)).length <= unconfirmed.length &&
       (this.#helloSenders.get(node) ?? []).every(hasFull);
     return { upSessions: up, isComplete };
   }
@@ -439,10 +382,7 @@ export class OspfReducer {
   }
 }
 
-function matchesHelloSender(
-  port: UnderlyingPort,
-  { interface: name, location = port.location }: HelloSender,
-): boolean {
+function matchesHelloSender(port: UnderlyingPort, { interface: name, location = port.location }: HelloSender): boolean {
   return port.interface === name && port.location === location;
 }
 
@@ -468,9 +408,7 @@ function formatArea(area: string): string {
 
 /** Returns a text such as 'their areas are 0 and 7', or '' if all announced parameters match. */
 function describeMismatch(a: AnnouncedOspfParams, b: AnnouncedOspfParams): string {
-  const keys = [
-    ...new Set([...Object.keys(a), ...Object.keys(b)]),
-  ] as (keyof AnnouncedOspfParams)[];
+  const keys = [...new Set([...Object.keys(a), ...Object.keys(b)])] as (keyof AnnouncedOspfParams)[];
   return keys
     .filter((key) => a[key] !== undefined && b[key] !== undefined && a[key] !== b[key])
     .map((key) => `their ${key}s are ${a[key] ?? ''} and ${b[key] ?? ''}`)

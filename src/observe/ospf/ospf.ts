@@ -50,8 +50,7 @@ export const ospf: ObserverKind<OspfParams> = {
         path: `${id}.neighbors`,
         valueType: 'count',
         unit: 'adjacencies',
-        about:
-          'number of adjacencies that are Full at both ends (at one end, if the neighbor is not observed)',
+        about: 'number of adjacencies that are Full at both ends (at one end, if the neighbor is not observed)',
       },
       {
         ...ROUTING_LOG_SIGNAL,

@@ -24,9 +24,7 @@ export function openCorosyncSession(node: StartedNode): DaemonSession<QuorumMemb
     const service = node.services.find(({ name }) => name === 'corosync');
     if (service !== undefined) return service.pid;
     // In a third-party container, corosync is not a service that chaos started.
-    return (
-      processesInNetns(node.netnsFd).find(({ command }) => command === 'corosync')?.pid ?? null
-    );
+    return processesInNetns(node.netnsFd).find(({ command }) => command === 'corosync')?.pid ?? null;
   };
   const startMonitor = (): void => {
     reader.reset();
@@ -109,8 +107,7 @@ export class QuorumtoolReader {
     const [, member] = /^\s*(\d+)\s+\d+\s/.exec(line) ?? [];
     if (line.startsWith('Membership information')) this.#members = [];
     else if (member !== undefined && member !== '0') this.#members?.push(member);
-    if (this.#members !== null && this.#members.length >= this.#nodeCount)
-      this.#endBlock(this.#members);
+    if (this.#members !== null && this.#members.length >= this.#nodeCount) this.#endBlock(this.#members);
   }
 
   get #nodeCount(): number {

@@ -37,9 +37,7 @@ class GaleraSession extends ReconnectingSession<QuorumMemberStatus> {
       return parseGaleraStatus(new Map(rows as unknown as readonly (readonly [string, string])[]));
     } catch (error) {
       this.disconnect();
-      return DOWN_ERROR_CODES.includes((error as { readonly code?: string }).code ?? '')
-        ? 'down'
-        : null;
+      return DOWN_ERROR_CODES.includes((error as { readonly code?: string }).code ?? '') ? 'down' : null;
     }
   }
 

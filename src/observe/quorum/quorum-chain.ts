@@ -10,12 +10,7 @@ const ROLE_DESCRIPTIONS: Readonly<Record<string, string>> = {
 /** Lists role and leader changes, for the chain of events in a report. */
 export function quorumChain(log: ChainLog): readonly ChainEvent[] {
   return [
-    ...log.changes(
-      'role',
-      ({ keys: [node], to }) => `${node} ${ROLE_DESCRIPTIONS[String(to)] ?? `was ${to}`}`,
-    ),
-    ...log.changes('leader', ({ to }) =>
-      to === 'none' ? 'no leader had a majority' : `a majority followed ${to}`,
-    ),
+    ...log.changes('role', ({ keys: [node], to }) => `${node} ${ROLE_DESCRIPTIONS[String(to)] ?? `was ${to}`}`),
+    ...log.changes('leader', ({ to }) => (to === 'none' ? 'no leader had a majority' : `a majority followed ${to}`)),
   ];
 }

@@ -72,22 +72,14 @@ export class QuorumReducer {
    * Handles a member's response.
    * @param sinceNs if there is no response, the time since which it has been missing
    */
-  onResponse(
-    node: string,
-    response: DaemonResponse<QuorumMemberStatus>,
-    tNs: number,
-    sinceNs: number = tNs,
-  ): void {
+  onResponse(node: string, response: DaemonResponse<QuorumMemberStatus>, tNs: number, sinceNs: number = tNs): void {
     this.#responses.set(node, response);
     if (hasResponseData(response)) this.#recordMember(node, response);
     const role = response === null ? null : getRole(response);
     this.#setSignal(instancePath(`${this.#id}.role`, node), role, tNs, sinceNs);
   }
 
-  #recordMember(
-    node: string,
-    { id, leader, leaderAddress, clusterKeys = [] }: QuorumMemberStatus,
-  ): void {
+  #recordMember(node: string, { id, leader, leaderAddress, clusterKeys = [] }: QuorumMemberStatus): void {
     const { findNodeByAddress, getClusterKeys } = this.#context;
     this.#memberships.set(node, {
       node,
@@ -119,8 +111,7 @@ export class QuorumReducer {
     const publish = (name: string, value: SignalValue): void => {
       this.#setSignal(`${this.#id}.${name}`, value, tNs, value === null ? sinceNs : tNs);
     };
-    this.#groupingProblem =
-      this.#unobservedReason ?? describeClusterMismatch([...this.#memberships.values()]);
+    this.#groupingProblem = this.#unobservedReason ?? describeClusterMismatch([...this.#memberships.values()]);
     if (this.#groupingProblem !== undefined) {
       const leaderSignals = this.#hasLeader ? ['leaders', 'leader', 'changes'] : [];
       for (const name of ['quorate', 'majorities', 'term', ...leaderSignals]) publish(name, null);
@@ -185,8 +176,7 @@ export class QuorumReducer {
     const [leader, { term }] = found;
     publish('leader', this.#nodeByMemberId.get(leader) ?? null);
     const elected = `${leader} ${String(term)}`;
-    if (this.#lastElectedLeader !== undefined && this.#lastElectedLeader !== elected)
-      this.#leaderChangeCount += 1;
+    if (this.#lastElectedLeader !== undefined && this.#lastElectedLeader !== elected) this.#leaderChangeCount += 1;
     this.#lastElectedLeader = elected;
     publish('changes', this.#leaderChangeCount);
   }
@@ -200,12 +190,8 @@ export class QuorumReducer {
 function countQuorateGroups(members: readonly QuorumMemberStatus[]): number {
   const groups = members.map((member) => {
     const self = member.view?.ownName ?? member.id;
-    const later = members.filter(
-      ({ term, view }) => term > member.term && view?.members.includes(self) === true,
-    );
-    return getGroupKey(
-      later.reduce((latest, each) => (each.term > latest.term ? each : latest), member),
-    );
+    const later = members.filter(({ term, view }) => term > member.term && view?.members.includes(self) === true);
+    return getGroupKey(later.reduce((latest, each) => (each.term > latest.term ? each : latest), member));
   });
   return new Set(groups).size;
 }

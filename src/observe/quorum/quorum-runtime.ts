@@ -20,9 +20,7 @@ import {
 import { openSentinelSession } from './sentinel-runtime.ts';
 import { startPolling } from '../clients/polling-runtime.ts';
 
-const SESSION_OPENERS: Readonly<
-  Record<QuorumImage, (node: StartedNode) => DaemonSession<QuorumMemberStatus>>
-> = {
+const SESSION_OPENERS: Readonly<Record<QuorumImage, (node: StartedNode) => DaemonSession<QuorumMemberStatus>>> = {
   etcd: openEtcdSession,
   redis: openSentinelSession,
   corosync: openCorosyncSession,
@@ -34,8 +32,7 @@ const MEMBER_DETECTORS: Readonly<Record<QuorumImage, (node: StartedNode) => bool
   etcd: (node) => runsProgram(node, /^etcd$/),
   redis: (node) => findRedisAddress(node, 'sentinel') !== null,
   corosync: (node) => runsProgram(node, /^corosync$/),
-  mariadb: (node) =>
-    isListening(node.initPid, GALERA_PORT) && runsProgram(node, /^(?:mariadb|mysql)d$/),
+  mariadb: (node) => isListening(node.initPid, GALERA_PORT) && runsProgram(node, /^(?:mariadb|mysql)d$/),
 };
 
 /** Starts the `quorum` observer, which polls each cluster member. */

@@ -47,9 +47,7 @@ export const quorum: ObserverKind<QuorumParams> = {
     const polledSignal = { resolutionNs: params.poll, unit: '' } as const;
     const members = getQuorumMemberNodes(params, topology);
     return [
-      ...(hasLeader(members, topology)
-        ? buildLeaderSignals(id, members, topology, polledSignal)
-        : []),
+      ...(hasLeader(members, topology) ? buildLeaderSignals(id, members, topology, polledSignal) : []),
       {
         ...polledSignal,
         path: `${id}.quorate`,
@@ -114,10 +112,7 @@ export const quorum: ObserverKind<QuorumParams> = {
 };
 
 /** Reads the cluster members, or the master that a sentinel monitors, from a node's environment. */
-export function getConfiguredMembership({
-  name,
-  env,
-}: TopologyNode): Omit<ClusterMembership, 'node'> {
+export function getConfiguredMembership({ name, env }: TopologyNode): Omit<ClusterMembership, 'node'> {
   const { ETCD_INITIAL_CLUSTER: urls = '', GALERA_MEMBERS: addresses = '' } = env;
   const monitoredMaster = env['SENTINEL_WATCHES'] ?? '';
   const clusterKeys = [urls, addresses, monitoredMaster.replace(/:\d+$/, '')]
@@ -157,8 +152,7 @@ function buildLeaderSignals(
       path: `${id}.changes`,
       valueType: 'count',
       unit: 'elections',
-      about:
-        'number of elections that a majority has accepted, not counting the first one observed',
+      about: 'number of elections that a majority has accepted, not counting the first one observed',
     },
   ];
 }
@@ -171,9 +165,7 @@ export function hasLeader(members: readonly string[], { nodes }: Topology): bool
 
 export function getQuorumMemberNodes(params: QuorumParams, topology: Topology): readonly string[] {
   if (params.nodes !== undefined) return params.nodes;
-  return topology.nodes
-    .filter((node) => getQuorumImage(node) !== undefined)
-    .map((node) => node.name);
+  return topology.nodes.filter((node) => getQuorumImage(node) !== undefined).map((node) => node.name);
 }
 
 /** Returns the Redis nodes. They are possible leaders, because sentinels report the Redis master as their leader. */

@@ -13,9 +13,7 @@ export function openSentinelSession(node: StartedNode): DaemonSession<QuorumMemb
     const [master] = masters;
     if (master === undefined) return null;
     if (masters.length > 1) {
-      throw new UnsupportedStateError(
-        'runs a sentinel that monitors several masters, and only one can be observed',
-      );
+      throw new UnsupportedStateError('runs a sentinel that monitors several masters, and only one can be observed');
     }
     const name = readSentinelField(master, 'name');
     const others = (await client.call('SENTINEL', 'SENTINELS', name)) as typeof masters;

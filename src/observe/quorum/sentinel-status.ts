@@ -20,9 +20,7 @@ export function toSentinelStatus(
   { masterAddress, epoch, otherSentinels, id, isQuorate }: SentinelReplies,
 ): QuorumMemberStatus {
   const master = masterAddress.join(':');
-  const reachable = otherSentinels.filter(
-    (other) => !readSentinelField(other, 'flags').split(',').includes('s_down'),
-  );
+  const reachable = otherSentinels.filter((other) => !readSentinelField(other, 'flags').split(',').includes('s_down'));
   return {
     id: `sentinel of ${node}`,
     leader: isQuorate ? master : null,
@@ -32,10 +30,7 @@ export function toSentinelStatus(
     // sentinels that have, if they can reach it.
     view: {
       name: `${master} ${epoch}`,
-      members: [
-        ...(id === null ? [] : [id]),
-        ...reachable.map((other) => readSentinelField(other, 'runid')),
-      ],
+      members: [...(id === null ? [] : [id]), ...reachable.map((other) => readSentinelField(other, 'runid'))],
       ...(id !== null && { ownName: id }),
     },
   };

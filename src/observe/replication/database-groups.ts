@@ -40,11 +40,8 @@ export class DatabaseGroups {
     }
     if (this.#hasExplicitServerList || (role === 'replica' && position <= UNSYNCED_OFFSET)) return;
     const histories = [historyId, ...status.branchPositions.keys()];
-    const knownDatabases = new Set(
-      histories.flatMap((each) => this.#databaseByHistoryId.get(each) ?? []),
-    );
-    const [ownDatabase = this.#databaseByServer.get(server) ?? historyId, ...aliases] =
-      knownDatabases;
+    const knownDatabases = new Set(histories.flatMap((each) => this.#databaseByHistoryId.get(each) ?? []));
+    const [ownDatabase = this.#databaseByServer.get(server) ?? historyId, ...aliases] = knownDatabases;
     for (const other of aliases) this.#merge(ownDatabase, other);
     for (const each of histories) this.#databaseByHistoryId.set(each, ownDatabase);
     this.#databaseByServer.set(server, ownDatabase);
@@ -53,9 +50,7 @@ export class DatabaseGroups {
 
   /** The servers of each known database. */
   get serverGroups(): readonly (readonly string[])[] {
-    const assigned = [...this.#databaseByServer].filter(([, database]) =>
-      this.#databasesWithPrimary.has(database),
-    );
+    const assigned = [...this.#databaseByServer].filter(([, database]) => this.#databasesWithPrimary.has(database));
     const groups = groupBySharedKeys(assigned, ([, database]) => [database]);
     return groups.map((group) => group.map(([server]) => server));
   }

@@ -12,8 +12,7 @@ export class ReplicationHistories {
     const branches = new Map(status.branchPositions);
     for (const [parentHistory, branchPosition] of status.branchPositions) {
       for (const [ancestorHistory, at] of this.#branchesByHistoryId.get(parentHistory) ?? []) {
-        if (!branches.has(ancestorHistory))
-          branches.set(ancestorHistory, Math.min(at, branchPosition));
+        if (!branches.has(ancestorHistory)) branches.set(ancestorHistory, Math.min(at, branchPosition));
       }
     }
     if (branches.size > 0) this.#branchesByHistoryId.set(status.historyId, branches);
@@ -22,10 +21,7 @@ export class ReplicationHistories {
 }
 
 /** Returns the log position up to which a server has the same data as the primary, or null if it is unknown. */
-export function findSharedPosition(
-  server: ReplicationStatus,
-  primary: ReplicationStatus,
-): number | null {
+export function findSharedPosition(server: ReplicationStatus, primary: ReplicationStatus): number | null {
   if (server.historyId !== primary.historyId) {
     const branchPosition = primary.branchPositions.get(server.historyId);
     return branchPosition === undefined ? null : Math.min(server.position, branchPosition);
@@ -48,7 +44,6 @@ function findSplitPosition(
     return branchPosition === undefined ? [] : [{ at, branchPosition }];
   });
   const different = common.filter(({ at, branchPosition }) => at !== branchPosition);
-  if (different.length > 0)
-    return Math.min(...different.flatMap(({ at, branchPosition }) => [at, branchPosition]));
+  if (different.length > 0) return Math.min(...different.flatMap(({ at, branchPosition }) => [at, branchPosition]));
   return common.length === 0 ? null : Math.max(...common.map(({ at }) => at));
 }

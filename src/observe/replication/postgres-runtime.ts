@@ -71,9 +71,7 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
       const [row] = rows;
       if (row === undefined) return null;
       const { database, timeline, position } = row;
-      const branches = row.replica
-        ? new Map<string, number>()
-        : await this.#readBranches(client, timeline);
+      const branches = row.replica ? new Map<string, number>() : await this.#readBranches(client, timeline);
       return {
         role: row.replica ? 'replica' : 'primary',
         ...{
@@ -86,9 +84,7 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
       };
     } catch (error) {
       this.disconnect();
-      return DOWN_ERROR_CODES.includes((error as { readonly code?: string }).code ?? '')
-        ? 'down'
-        : null;
+      return DOWN_ERROR_CODES.includes((error as { readonly code?: string }).code ?? '') ? 'down' : null;
     }
   }
 
@@ -119,10 +115,7 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
   async #readBranches(client: pg.Client, timeline: number): Promise<ReadonlyMap<string, number>> {
     if (this.#cachedHistory.timeline === timeline) return this.#cachedHistory.readBranches;
     const file = `pg_wal/${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
-    const { rows } = await client.query<{ readonly text: string }>(
-      'select pg_read_file($1) as text',
-      [file],
-    );
+    const { rows } = await client.query<{ readonly text: string }>('select pg_read_file($1) as text', [file]);
     this.#cachedHistory = { timeline, readBranches: parseTimelineHistory(rows[0]?.text ?? '') };
     return this.#cachedHistory.readBranches;
   }

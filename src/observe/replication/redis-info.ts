@@ -3,9 +3,7 @@ import type { ReplicationStatus } from './replication-status.ts';
 /** Parses the output of Redis INFO, which has 'name:value' lines under section headings. */
 export function parseRedisInfo(text: string): ReadonlyMap<string, string> {
   const lines = text.split(/\r?\n/).filter((line) => line.includes(':'));
-  return new Map(
-    lines.map((line) => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 1)]),
-  );
+  return new Map(lines.map((line) => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 1)]));
 }
 
 /**
@@ -24,8 +22,7 @@ export function toRedisServerStatus(info: ReadonlyMap<string, string>): Replicat
     historyId: history,
     position,
     // `second_repl_offset` is the first byte that does not belong to the previous replication ID.
-    branchPositions:
-      branchOffset > 0 ? new Map([[previousReplicationId, branchOffset - 1]]) : new Map(),
+    branchPositions: branchOffset > 0 ? new Map([[previousReplicationId, branchOffset - 1]]) : new Map(),
   };
 }
 
@@ -36,8 +33,7 @@ export function toRedisServerStatus(info: ReadonlyMap<string, string>): Replicat
  */
 export class RedisWriteDetector {
   #writeVersion = 0;
-  #previousSample:
-    { readonly run: string; readonly calls: number; readonly changes: string } | undefined;
+  #previousSample: { readonly run: string; readonly calls: number; readonly changes: string } | undefined;
 
   /**
    * Processes one INFO sample.
@@ -47,8 +43,7 @@ export class RedisWriteDetector {
    */
   read(info: ReadonlyMap<string, string>, writeCommands: ReadonlySet<string>): number {
     const calls = [...info].reduce((sum, [name, value]) => {
-      const isWriteCommand =
-        name.startsWith('cmdstat_') && writeCommands.has(name.slice('cmdstat_'.length));
+      const isWriteCommand = name.startsWith('cmdstat_') && writeCommands.has(name.slice('cmdstat_'.length));
       return isWriteCommand ? sum + Number(/^calls=(\d+)/.exec(value)?.[1]) : sum;
     }, 0);
     const counters = ['rdb_changes_since_last_save', 'rdb_saves', 'rdb_last_save_time'];

@@ -22,9 +22,7 @@ export function openRedisSession(node: StartedNode): DaemonSession<ReplicationSt
     const replies = (await transaction.exec()) ?? [];
     const info = parseRedisInfo(replies.map(([, text]) => String(text)).join('\n'));
     const status = toRedisServerStatus(info);
-    return status && writeCommands
-      ? { ...status, writeVersion: writeDetector.read(info, writeCommands) }
-      : status;
+    return status && writeCommands ? { ...status, writeVersion: writeDetector.read(info, writeCommands) } : status;
   });
 }
 

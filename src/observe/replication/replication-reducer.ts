@@ -46,12 +46,7 @@ export class ReplicationReducer {
    * Creates a reducer.
    * @param hasExplicitServerList true if the scenario lists the servers of one database
    */
-  constructor(
-    id: string,
-    servers: readonly string[],
-    set: SetSignal,
-    hasExplicitServerList = false,
-  ) {
+  constructor(id: string, servers: readonly string[], set: SetSignal, hasExplicitServerList = false) {
     this.#id = id;
     this.#databases = new DatabaseGroups(hasExplicitServerList);
     this.#setSignal = withMonotonicTime(set);
@@ -64,15 +59,8 @@ export class ReplicationReducer {
    * Handles a server's response.
    * @param sinceNs if there is no response, the time since which it has been missing
    */
-  onResponse(
-    node: string,
-    rawResponse: DaemonResponse<ReplicationStatus>,
-    tNs: number,
-    sinceNs: number = tNs,
-  ): void {
-    const response = hasResponseData(rawResponse)
-      ? this.#histories.addKnownAncestors(rawResponse)
-      : rawResponse;
+  onResponse(node: string, rawResponse: DaemonResponse<ReplicationStatus>, tNs: number, sinceNs: number = tNs): void {
+    const response = hasResponseData(rawResponse) ? this.#histories.addKnownAncestors(rawResponse) : rawResponse;
     this.#responses.set(node, response);
     if (hasResponseData(response)) {
       this.#databases.record(node, response);
@@ -98,10 +86,8 @@ export class ReplicationReducer {
     this.#roundStartNs = sinceNs;
     this.#groupingProblem = this.#unobservedReason ?? this.#describeDatabaseMismatch();
     if (this.#groupingProblem !== undefined) {
-      for (const name of ['primaries', 'primary', 'in-sync', 'diverged'])
-        this.#publish(name, null, tNs);
-      for (const node of this.#responses.keys())
-        this.#publishGap(node, null, { primary: undefined, tNs });
+      for (const name of ['primaries', 'primary', 'in-sync', 'diverged']) this.#publish(name, null, tNs);
+      for (const node of this.#responses.keys()) this.#publishGap(node, null, { primary: undefined, tNs });
       return;
     }
     const responses = [...this.#responses];
@@ -110,23 +96,17 @@ export class ReplicationReducer {
       hasResponseData(response) && response.role === 'primary' ? [{ node, ...response }] : [],
     );
     const [primary, ...otherPrimaries] = primaries.sort(compareLatestFirst);
-    this.#hasDuplicateHistory = otherPrimaries.some(
-      ({ historyId }) => historyId === primary?.historyId,
-    );
+    this.#hasDuplicateHistory = otherPrimaries.some(({ historyId }) => historyId === primary?.historyId);
     this.#publish('primaries', isKnown ? primaries.length : null, tNs);
     // A server that does not respond may have been promoted in the meantime.
-    const isLatest = otherPrimaries.every(
-      ({ historyId }) => primary?.branchPositions.has(historyId) === true,
-    );
+    const isLatest = otherPrimaries.every(({ historyId }) => primary?.branchPositions.has(historyId) === true);
     this.#publish('primary', isKnown && isLatest ? (primary?.node ?? 'none') : null, tNs);
     const before = isSameWriter(this.#previousPrimary, primary) ? this.#previousPrimary : undefined;
     this.#previousPrimary = primary;
     this.#recordPositions(primary, tNs);
     const others = responses.map(([node, response]) => {
       const gap =
-        primary === undefined || !hasResponseData(response)
-          ? null
-          : this.#computeGap({ node, ...response }, primary);
+        primary === undefined || !hasResponseData(response) ? null : this.#computeGap({ node, ...response }, primary);
       this.#publishGap(node, gap, { primary, tNs });
       return { node, gap };
     });
@@ -162,16 +142,12 @@ export class ReplicationReducer {
    * yet.
    */
   get isGroupingKnown(): boolean {
-    return [...this.#responses].every(
-      ([node, response]) => !hasResponseData(response) || this.#databases.has(node),
-    );
+    return [...this.#responses].every(([node, response]) => !hasResponseData(response) || this.#databases.has(node));
   }
 
   #describeDatabaseMismatch(): string | undefined {
     // Sort the servers, because the order of the responses is random.
-    const [first = [], ...others] = this.#databases.serverGroups
-      .map((nodes) => [...nodes].sort())
-      .sort();
+    const [first = [], ...others] = this.#databases.serverGroups.map((nodes) => [...nodes].sort()).sort();
     if (others.length === 0) return undefined;
     const each = [first, ...others].map((nodes) => nodes.join(', ')).join(' and ');
     return `${each} have different databases; list the servers of one database: nodes: [${first.join(', ')}]`;
@@ -207,13 +183,9 @@ export class ReplicationReducer {
   #publishGap(
     node: string,
     gap: ReplicationGap | null,
-    {
-      primary,
-      tNs,
-    }: { readonly primary: NamedReplicationStatus | undefined; readonly tNs: number },
+    { primary, tNs }: { readonly primary: NamedReplicationStatus | undefined; readonly tNs: number },
   ): void {
-    const lagNs =
-      gap === null || primary === undefined ? null : this.#computeLagNs(gap, primary, tNs);
+    const lagNs = gap === null || primary === undefined ? null : this.#computeLagNs(gap, primary, tNs);
     this.#publish(instancePath('lag', node), lagNs, tNs);
     this.#publish(instancePath('behind', node), gap && gap.behindBytes, tNs);
     this.#publish(instancePath('parted', node), gap && gap.divergedBytes, tNs);
@@ -233,30 +205,23 @@ export class ReplicationReducer {
     let firstMissingIndex = findFirstAfter(samples, sharedPosition);
     const isWritten = ({ position }: PositionSample): boolean =>
       this.#bytesWritten(primary, sharedPosition, position) > 0;
-    while (firstMissingIndex < samples.length && !isWritten(samples[firstMissingIndex]!))
-      firstMissingIndex += 1;
+    while (firstMissingIndex < samples.length && !isWritten(samples[firstMissingIndex]!)) firstMissingIndex += 1;
     const first = samples[firstMissingIndex];
     return firstMissingIndex === 0 || first === undefined ? null : tNs - first.tNs;
   }
 
   /** Compares a server with the primary. Returns null if it is unknown how much data they share. */
-  #computeGap(
-    server: NamedReplicationStatus,
-    primary: NamedReplicationStatus,
-  ): ReplicationGap | null {
+  #computeGap(server: NamedReplicationStatus, primary: NamedReplicationStatus): ReplicationGap | null {
     const isPrimary = server.node === primary.node;
     const sharedPosition = isPrimary ? server.position : findSharedPosition(server, primary);
     if (sharedPosition === null) return null;
-    const isOnSameHistory =
-      server.historyId === primary.historyId && (isPrimary || server.role === 'replica');
+    const isOnSameHistory = server.historyId === primary.historyId && (isPrimary || server.role === 'replica');
     // The replica may follow either primary.
     if (isOnSameHistory && !isPrimary && this.#hasDuplicateHistory) return null;
     return {
       sharedPosition,
       behindBytes: this.#bytesWritten(primary, sharedPosition, primary.position),
-      divergedBytes: isOnSameHistory
-        ? 0
-        : this.#bytesWritten(server, sharedPosition, server.position),
+      divergedBytes: isOnSameHistory ? 0 : this.#bytesWritten(server, sharedPosition, server.position),
     };
   }
 
@@ -267,10 +232,7 @@ export class ReplicationReducer {
 
 type NamedReplicationStatus = ReplicationStatus & { readonly node: string };
 
-function isSameWriter(
-  a: NamedReplicationStatus | undefined,
-  b: NamedReplicationStatus | undefined,
-): boolean {
+function isSameWriter(a: NamedReplicationStatus | undefined, b: NamedReplicationStatus | undefined): boolean {
   return a?.node === b?.node && a?.historyId === b?.historyId;
 }
 

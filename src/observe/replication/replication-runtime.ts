@@ -6,18 +6,14 @@ import type { StartWatch } from '../watch.ts';
 import { openPostgresSession } from './postgres-runtime.ts';
 import { openRedisSession } from './redis-runtime.ts';
 import { ReplicationReducer } from './replication-reducer.ts';
-import {
-  getReplicatingImage,
-  getServerNodes,
-  type ReplicatingImage,
-  type ReplicationParams,
-} from './replication.ts';
+import { getReplicatingImage, getServerNodes, type ReplicatingImage, type ReplicationParams } from './replication.ts';
 import { startPolling } from '../clients/polling-runtime.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 
-const SESSION_OPENERS: Readonly<
-  Record<ReplicatingImage, (node: StartedNode) => DaemonSession<ReplicationStatus>>
-> = { postgres: openPostgresSession, redis: openRedisSession };
+const SESSION_OPENERS: Readonly<Record<ReplicatingImage, (node: StartedNode) => DaemonSession<ReplicationStatus>>> = {
+  postgres: openPostgresSession,
+  redis: openRedisSession,
+};
 
 const SERVER_DETECTORS: Readonly<Record<ReplicatingImage, (node: StartedNode) => boolean>> = {
   postgres: (node) => runsProgram(node, /^(?:postgres|postmaster)$/),

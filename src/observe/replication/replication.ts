@@ -17,9 +17,7 @@ const REPLICATING_IMAGES = ['postgres', 'redis'] as const;
 export type ReplicatingImage = (typeof REPLICATING_IMAGES)[number];
 
 const schema = z.strictObject({
-  nodes: nameListParam.describe(
-    'servers of one database (default: all nodes that run PostgreSQL or Redis)',
-  ),
+  nodes: nameListParam.describe('servers of one database (default: all nodes that run PostgreSQL or Redis)'),
   poll: pollParam('server'),
 });
 
@@ -28,8 +26,7 @@ export type ReplicationParams = Readonly<z.output<typeof schema>>;
 /** Observes replication roles and lag. Each server is queried from inside its node. */
 export const replication: ObserverKind<ReplicationParams> = {
   name: 'replication',
-  about:
-    'tracks the primaries and replicas of a database: their roles, replication lag and diverged histories',
+  about: 'tracks the primaries and replicas of a database: their roles, replication lag and diverged histories',
   schema,
   example: 'copies: { replication: { poll: 500ms } }',
   better: {
@@ -65,16 +62,14 @@ export const replication: ObserverKind<ReplicationParams> = {
         ...polledSignal,
         path: `${id}.in-sync`,
         valueType: 'boolean',
-        about:
-          'there is exactly one primary, and the other servers have all the data that it had at the previous poll',
+        about: 'there is exactly one primary, and the other servers have all the data that it had at the previous poll',
       },
       {
         ...polledSignal,
         path: `${id}.diverged`,
         valueType: 'count',
         unit: 'servers',
-        about:
-          'number of servers with writes that the primary does not have and will never receive',
+        about: 'number of servers with writes that the primary does not have and will never receive',
       },
       ...servers.flatMap((node) => buildServerSignals(id, node, polledSignal)),
       ...servers
@@ -153,9 +148,7 @@ function buildServerSignals(
 
 export function getServerNodes(params: ReplicationParams, topology: Topology): readonly string[] {
   if (params.nodes !== undefined) return params.nodes;
-  return topology.nodes
-    .filter((node) => getReplicatingImage(node) !== undefined)
-    .map((node) => node.name);
+  return topology.nodes.filter((node) => getReplicatingImage(node) !== undefined).map((node) => node.name);
 }
 
 /**

@@ -18,8 +18,7 @@ export class WrittenRangeTracker {
     const before = this.#previousStatus;
     this.#previousStatus = status;
     if (before === undefined) return;
-    const isContinuation =
-      status.historyId === before.historyId || status.branchPositions.has(before.historyId);
+    const isContinuation = status.historyId === before.historyId || status.branchPositions.has(before.historyId);
     if (!isContinuation || status.position < before.position) {
       this.#rangesWithoutWrites = [];
       return;
@@ -47,9 +46,6 @@ export class WrittenRangeTracker {
   /** Discards the ranges before a position, which will not be queried again. */
   forgetUntil(position: number): void {
     const firstKeptIndex = this.#rangesWithoutWrites.findIndex(({ to }) => to > position);
-    this.#rangesWithoutWrites.splice(
-      0,
-      firstKeptIndex === -1 ? this.#rangesWithoutWrites.length - 1 : firstKeptIndex,
-    );
+    this.#rangesWithoutWrites.splice(0, firstKeptIndex === -1 ? this.#rangesWithoutWrites.length - 1 : firstKeptIndex);
   }
 }

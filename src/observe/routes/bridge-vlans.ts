@@ -13,10 +13,7 @@ export interface BridgedFrameVlan {
  * Applies the ingress rules of a bridge with VLAN filtering (see bridge-vlan(8)). Returns undefined if the port drops
  * the frame.
  */
-export function applyVlanIngress(
-  port: NetworkDevice,
-  tags: readonly number[],
-): BridgedFrameVlan | undefined {
+export function applyVlanIngress(port: NetworkDevice, tags: readonly number[]): BridgedFrameVlan | undefined {
   const [outer = DOT1AD_TAG_BASE, ...inner] = tags;
   if (outer < DOT1AD_TAG_BASE) return findMembership(port, outer) && { vlan: outer, tags: inner };
   const native = port.vlans.find(({ isPvid, forwards }) => isPvid && forwards);
@@ -24,10 +21,7 @@ export function applyVlanIngress(
 }
 
 /** Returns the frame's tags as it leaves a port, or undefined if the port is not in its VLAN. */
-export function applyVlanEgress(
-  port: NetworkDevice,
-  { vlan, tags }: BridgedFrameVlan,
-): readonly number[] | undefined {
+export function applyVlanEgress(port: NetworkDevice, { vlan, tags }: BridgedFrameVlan): readonly number[] | undefined {
   const member = findMembership(port, vlan);
   return member && (member.isUntagged ? tags : [vlan, ...tags]);
 }

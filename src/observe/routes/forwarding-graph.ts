@@ -44,12 +44,10 @@ export class ForwardingGraph {
         next.predecessors = next.predecessors.filter((vertex) => vertex !== changed);
       }
       changed.forwarding = forwarding;
-      for (const next of this.#getSuccessors(changed))
-        next.predecessors = [...next.predecessors, changed];
+      for (const next of this.#getSuccessors(changed)) next.predecessors = [...next.predecessors, changed];
       upstream.add(changed);
     }
-    for (const { predecessors } of upstream)
-      for (const vertex of predecessors) upstream.add(vertex);
+    for (const { predecessors } of upstream) for (const vertex of predecessors) upstream.add(vertex);
     this.#propagate(upstream);
     return [...upstream].map((vertex) => vertex.node);
   }
@@ -70,8 +68,7 @@ export class ForwardingGraph {
   listUnsupportedFeatures(nodes: readonly string[]): readonly string[] {
     const downstream = new Set(nodes.map((node) => this.#getOrCreateVertex(node)));
     for (const vertex of downstream) {
-      for (const next of this.#getSuccessors(vertex))
-        if (next.problems & PATH_PROBLEM.UNKNOWN) downstream.add(next);
+      for (const next of this.#getSuccessors(vertex)) if (next.problems & PATH_PROBLEM.UNKNOWN) downstream.add(next);
     }
     return [...downstream].flatMap(({ forwarding }) => forwarding.unsupported ?? []);
   }
@@ -80,10 +77,7 @@ export class ForwardingGraph {
     // A vertex that cannot be sorted topologically leads into a cycle.
     const pendingSuccessors = new Map<ForwardingVertex, number>();
     for (const vertex of upstream) {
-      pendingSuccessors.set(
-        vertex,
-        this.#getSuccessors(vertex).filter((next) => upstream.has(next)).length,
-      );
+      pendingSuccessors.set(vertex, this.#getSuccessors(vertex).filter((next) => upstream.has(next)).length);
     }
     const sorted = new Set([...upstream].filter((vertex) => pendingSuccessors.get(vertex) === 0));
     for (const { predecessors } of sorted) {

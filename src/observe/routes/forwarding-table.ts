@@ -64,16 +64,11 @@ export class ForwardingTable {
   listVertices(destination: TraceDestination): readonly (readonly [string, Forwarding])[] {
     const node = this.#node;
     const vrfs = node.devices.flatMap(({ type }) => (type.kind === 'vrf' ? [type.table] : []));
-    const allDevicesForward = node.devices.every((device) =>
-      isForwardingEnabled({ node, device }, destination.family),
-    );
+    const allDevicesForward = node.devices.every((device) => isForwardingEnabled({ node, device }, destination.family));
     return [ROUTE_TABLE.MAIN, ...vrfs].flatMap((table) =>
       (allDevicesForward ? [true] : [true, false]).map((mayForward) => {
         const ingress = { table, mayForward };
-        return [
-          toVertexKey(node.name, ingress),
-          this.#routeWithFilters(ingress, destination),
-        ] as const;
+        return [toVertexKey(node.name, ingress), this.#routeWithFilters(ingress, destination)] as const;
       }),
     );
   }
@@ -83,9 +78,7 @@ export class ForwardingTable {
     if (!isReadable) return this.#createUnknownForwarding('a node that cannot be read');
     const forwarding = this.#route(ingress, destination);
     const filter = network?.settings.filters[destination.family];
-    return filter === undefined
-      ? forwarding
-      : { ...this.#createUnknownForwarding(filter), via: forwarding.via };
+    return filter === undefined ? forwarding : { ...this.#createUnknownForwarding(filter), via: forwarding.via };
   }
 
   #route(ingress: PacketIngress, destination: TraceDestination, isLeaked = false): Forwarding {
@@ -100,9 +93,7 @@ export class ForwardingTable {
       // The kernel accepts the packet, but delivers it only to sockets that accept packets from all VRFs.
       const isForeign = match.table === ROUTE_TABLE.LOCAL && ingress.table !== ROUTE_TABLE.MAIN;
       return isForeign
-        ? this.#createUnknownForwarding(
-            'an address of the default VRF that is used from another VRF',
-          )
+        ? this.#createUnknownForwarding('an address of the default VRF that is used from another VRF')
         : DELIVERED_LOCALLY;
     }
     if (action !== 'forward') return DISCARDED;
@@ -118,12 +109,8 @@ export class ForwardingTable {
     });
     const all = mergeEcmpPaths(paths);
     const fallback =
-      ingress.mayForward && paths.some(dropsPackets)
-        ? this.#findGatewayFallback(match, destination)
-        : undefined;
-    return fallback === undefined
-      ? all
-      : { ...this.#createUnknownForwarding(fallback), via: all.via };
+      ingress.mayForward && paths.some(dropsPackets) ? this.#findGatewayFallback(match, destination) : undefined;
+    return fallback === undefined ? all : { ...this.#createUnknownForwarding(fallback), via: all.via };
   }
 
   #forwardViaHop(
@@ -146,9 +133,7 @@ export class ForwardingTable {
     if (!device.addresses.some((address) => toNetworkPrefix(address) === match.prefix)) {
       return this.#createUnknownForwarding(`a route without a gateway for ${match.prefix}`);
     }
-    return ingress.mayForward || kind === 'loopback' || kind === 'dummy'
-      ? DELIVERED_LOCALLY
-      : DISCARDED;
+    return ingress.mayForward || kind === 'loopback' || kind === 'dummy' ? DELIVERED_LOCALLY : DISCARDED;
   }
 
   /**
@@ -159,16 +144,12 @@ export class ForwardingTable {
     const { network, routes } = this.#node;
     const { hops, hasBackup = false } = match.route;
     if (destination.family === 'ipv4') {
-      return hops.length > 1 && network?.settings.avoidsDeadNeighbors === true
-        ? 'fib_multipath_use_neigh'
-        : undefined;
+      return hops.length > 1 && network?.settings.avoidsDeadNeighbors === true ? 'fib_multipath_use_neigh' : undefined;
     }
     const isHost = network?.settings.all.forwards.ipv6 === false;
     const hasChoice = hops.length > 1 || hasBackup || routes.hasShorterMatch(match, destination);
     const hasGateway = hops.some(({ gateway }) => gateway !== null);
-    return isHost && hasGateway && hasChoice
-      ? 'IPv6 router selection after a gateway has failed'
-      : undefined;
+    return isHost && hasGateway && hasChoice ? 'IPv6 router selection after a gateway has failed' : undefined;
   }
 
   #forwardToNeighbor(ifindex: number, address: string, family: IpFamily): Forwarding {
@@ -183,11 +164,7 @@ export class ForwardingTable {
     return hop.forwarding;
   }
 
-  #resolve(
-    ifindex: number,
-    neighbor: TraceDestination,
-    family: IpFamily,
-  ): ReturnType<ResolvedHop['resolve']> {
+  #resolve(ifindex: number, neighbor: TraceDestination, family: IpFamily): ReturnType<ResolvedHop['resolve']> {
     const node = this.#node;
     const device = node.findDevice(ifindex);
     if (device === undefined) return { forwarding: DISCARDED, dependencies: new Set([node.name]) };
@@ -197,8 +174,7 @@ export class ForwardingTable {
       neighbor,
       family,
     );
-    const nodes =
-      reachedPorts.length > 0 ? [...new Set(reachedPorts.map((end) => end.node.name))] : holders;
+    const nodes = reachedPorts.length > 0 ? [...new Set(reachedPorts.map((end) => end.node.name))] : holders;
     if (unsupportedFeature !== undefined) {
       const via = reachedPorts.length > 0 ? summarizeVia(nodes) : null;
       return {

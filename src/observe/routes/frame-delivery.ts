@@ -21,20 +21,13 @@ export function createUntraceableDelivery(unsupported: string): FrameDelivery {
  * Marks a delivery as uncertain, because a feature such as a firewall may drop the frames. It has no effect if no
  * feature is named, or if the frames are lost anyway.
  */
-export function withPossibleDrop(
-  delivery: FrameDelivery,
-  unsupported: string | undefined,
-): FrameDelivery {
+export function withPossibleDrop(delivery: FrameDelivery, unsupported: string | undefined): FrameDelivery {
   return unsupported === undefined || delivery.reachedPorts.length === 0
     ? delivery
     : { unsupportedFeature: unsupported, ...delivery };
 }
 
-export function isCertainlyDelivered({
-  reachedPorts,
-  hasLoss,
-  unsupportedFeature,
-}: FrameDelivery): boolean {
+export function isCertainlyDelivered({ reachedPorts, hasLoss, unsupportedFeature }: FrameDelivery): boolean {
   return reachedPorts.length > 0 && !hasLoss && unsupportedFeature === undefined;
 }
 
@@ -43,17 +36,14 @@ export function mergeFloodedPaths(paths: readonly FrameDelivery[]): FrameDeliver
   const certain = paths.filter(isCertainlyDelivered);
   if (certain.length > 0) return mergeBalancedPaths(certain);
   const possible = paths.filter(
-    ({ reachedPorts, unsupportedFeature }) =>
-      reachedPorts.length > 0 || unsupportedFeature !== undefined,
+    ({ reachedPorts, unsupportedFeature }) => reachedPorts.length > 0 || unsupportedFeature !== undefined,
   );
   return mergeBalancedPaths(possible);
 }
 
 /** Merges paths that each get some of the frames. */
 export function mergeBalancedPaths(paths: readonly FrameDelivery[]): FrameDelivery {
-  const unsupported = paths.find(
-    (path) => path.unsupportedFeature !== undefined,
-  )?.unsupportedFeature;
+  const unsupported = paths.find((path) => path.unsupportedFeature !== undefined)?.unsupportedFeature;
   const ends = new Map(paths.flatMap((path) => path.reachedPorts).map((end) => [end.device, end]));
   return {
     reachedPorts: [...ends.values()],

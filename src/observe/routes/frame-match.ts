@@ -29,9 +29,7 @@ const CONTROL_PROTOCOLS: ReadonlySet<string> = new Set(
 export function matchTracedFrames(match: FrameClass, frame: TracedFrame): FrameMatchExtent {
   const { protocol, sourceMacs, ...otherCriteria } = match;
   if (sourceMacs?.includes(frame.source) === false) return 'none';
-  const addresses = [match.flow?.source, match.flow?.destination].filter(
-    (each) => each !== undefined,
-  );
+  const addresses = [match.flow?.source, match.flow?.destination].filter((each) => each !== undefined);
   if (addresses.some((address) => getIpFamily(address) !== frame.family)) return 'none';
   const extent = protocol === undefined ? 'all' : matchProtocol(protocol, frame);
   return extent === 'all' && Object.keys(otherCriteria).length > 0 ? 'some' : extent;

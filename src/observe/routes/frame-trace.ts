@@ -29,11 +29,7 @@ export interface TraceOptions {
 }
 
 /** Follows a frame through VLANs, bonds, macvlans, bridges and links, to the interfaces that accept it. */
-export function traceFrame(
-  from: DevicePort,
-  frame: TracedFrame,
-  options: TraceOptions,
-): FrameDelivery {
+export function traceFrame(from: DevicePort, frame: TracedFrame, options: TraceOptions): FrameDelivery {
   const trace = new FrameTrace(options);
   const delivery = trace.send(from, frame);
   return trace.loopBridge === undefined
@@ -65,8 +61,7 @@ class FrameTrace {
         return this.#sendTo(node, type.lower, { ...frame, tags: [type.tag, ...frame.tags] });
       case 'macvlan': {
         const siblings = getMacvlans(node, type.lower).filter(
-          (each) =>
-            each !== device && type.isBridged && 'isBridged' in each.type && each.type.isBridged,
+          (each) => each !== device && type.isBridged && 'isBridged' in each.type && each.type.isBridged,
         );
         const local = siblings
           .filter((each) => isAddressedTo(each, frame))
@@ -89,21 +84,15 @@ class FrameTrace {
   }
 
   /** Applies the checks that are the same in both directions of an interface. */
-  #checkInterface(
-    port: DevicePort,
-    frame: TracedFrame,
-    proceed: () => FrameDelivery,
-  ): FrameDelivery {
+  #checkInterface(port: DevicePort, frame: TracedFrame, proceed: () => FrameDelivery): FrameDelivery {
     const { node, device } = port;
     this.#options.visited.add(node.name);
     if (this.#options.ignoresState === true) return proceed();
     if (!device.isUp) return NOT_DELIVERED;
     const { filters = {}, trafficControl = {} } = node.network?.settings ?? {};
     const unsupported = device.unsupported ?? trafficControl[device.index];
-    if (unsupported !== undefined)
-      return createUntraceableDelivery(`${unsupported} (${formatDevicePort(port)})`);
-    if (filters.link !== undefined)
-      return createUntraceableDelivery(`${filters.link} (${node.name})`);
+    if (unsupported !== undefined) return createUntraceableDelivery(`${unsupported} (${formatDevicePort(port)})`);
+    if (filters.link !== undefined) return createUntraceableDelivery(`${filters.link} (${node.name})`);
     // With br_netfilter, IP filters also see bridged packets.
     const isArp = frame.kind !== 'data' && frame.family === 'ipv4';
     const filter = isArp ? undefined : filters[frame.family];
@@ -136,9 +125,7 @@ class FrameTrace {
     if (wire === undefined) {
       const device = peer === undefined ? undefined : port.node.findDevice(peer);
       if (device === undefined)
-        return createUntraceableDelivery(
-          `an interface that is not a link of the lab (${formatDevicePort(port)})`,
-        );
+        return createUntraceableDelivery(`an interface that is not a link of the lab (${formatDevicePort(port)})`);
       return this.#receive({ node: port.node, device }, frame);
     }
     const linkFaults = ignoresState ? undefined : lab.getObstacle(wire);
@@ -147,28 +134,19 @@ class FrameTrace {
       .flatMap((to) => lab.getDirectedLink(to) ?? [])
       .map((to) => this.#deliverToRemoteEnd(to, frame));
     if (linkFaults.lost.some((match) => matchTracedFrames(match, frame) === 'all')) {
-      return withPossibleDrop(
-        mergeFloodedPaths(copies),
-        `two faults that join and cut link ${wire.link}`,
-      );
+      return withPossibleDrop(mergeFloodedPaths(copies), `two faults that join and cut link ${wire.link}`);
     }
     const isAffected = [...linkFaults.lost, ...linkFaults.mayBeLost].some(
       (match) => matchTracedFrames(match, frame) !== 'none',
     );
-    const fault = isAffected
-      ? `a fault on link ${wire.link} that stops only some kinds of packets`
-      : undefined;
-    return withPossibleDrop(
-      mergeFloodedPaths([this.#deliverToRemoteEnd(wire, frame), ...copies]),
-      fault,
-    );
+    const fault = isAffected ? `a fault on link ${wire.link} that stops only some kinds of packets` : undefined;
+    return withPossibleDrop(mergeFloodedPaths([this.#deliverToRemoteEnd(wire, frame), ...copies]), fault);
   }
 
   #deliverToRemoteEnd({ to }: DirectedLink, frame: TracedFrame): FrameDelivery {
     const node = this.#options.lab.nodes.get(to.node);
     this.#options.visited.add(to.node);
-    if (node?.isReadable !== true)
-      return createUntraceableDelivery(`a node that cannot be read (${to.node})`);
+    if (node?.isReadable !== true) return createUntraceableDelivery(`a node that cannot be read (${to.node})`);
     const device = node.devices.find(({ name }) => name === to.interface);
     if (device !== undefined) return this.#receive({ node, device }, frame);
     // A stopped node has no interface that is up.
@@ -207,9 +185,7 @@ class FrameTrace {
     const macvlans = getMacvlans(node, device.index).filter((each) => isAddressedTo(each, frame));
     return mergeFloodedPaths([
       ...macvlans.map((each) => this.#receive({ node, device: each }, frame)),
-      outer === undefined && isAddressedTo(device, frame)
-        ? this.#options.arrive(port)
-        : NOT_DELIVERED,
+      outer === undefined && isAddressedTo(device, frame) ? this.#options.arrive(port) : NOT_DELIVERED,
     ]);
   }
 
@@ -221,9 +197,7 @@ class FrameTrace {
   #floodBridge(bridge: DevicePort, entry: NetworkDevice, frame: TracedFrame): FrameDelivery {
     const { node, device } = bridge;
     const filtersVlans = 'filtersVlans' in device.type && device.type.filtersVlans;
-    const bridgedVlan = filtersVlans
-      ? applyVlanIngress(entry, frame.tags)
-      : { vlan: 0, tags: frame.tags };
+    const bridgedVlan = filtersVlans ? applyVlanIngress(entry, frame.tags) : { vlan: 0, tags: frame.tags };
     if (bridgedVlan === undefined || this.loopBridge !== undefined) return NOT_DELIVERED;
     const key = `${formatDevicePort(bridge)} ${bridgedVlan.vlan} ${bridgedVlan.tags.join('.')}`;
     const { ignoresState = false } = this.#options;
@@ -276,10 +250,7 @@ function isAddressedTo({ mac }: NetworkDevice, { destination }: TracedFrame): bo
   return destination === undefined || destination === mac;
 }
 
-function getMembers(
-  { devices }: NodeKernelState,
-  { index }: NetworkDevice,
-): readonly NetworkDevice[] {
+function getMembers({ devices }: NodeKernelState, { index }: NetworkDevice): readonly NetworkDevice[] {
   return devices.filter(({ master }) => master === index);
 }
 

@@ -1,10 +1,4 @@
-import {
-  endpointName,
-  isBridge,
-  type Topology,
-  type TopologyNode,
-  type TopologyEndpoint,
-} from '../../lab/topology.ts';
+import { endpointName, isBridge, type Topology, type TopologyNode, type TopologyEndpoint } from '../../lab/topology.ts';
 import type { NetworkDevice, NodeNetwork } from '../../net/node-network.ts';
 import { ROUTE_TABLE } from '../../net/route.ts';
 import { directionKey } from '../../desired-state/direction-state.ts';
@@ -90,10 +84,7 @@ export class LabNetwork {
 
   /** Replaces the active link faults. Returns the sending node of each link direction whose faults have changed. */
   setObstacles(obstacles: readonly Obstacle[]): readonly string[] {
-    const [before, after] = [
-      this.#obstacles,
-      new Map(obstacles.map((each) => [directionKey(each), each])),
-    ];
+    const [before, after] = [this.#obstacles, new Map(obstacles.map((each) => [directionKey(each), each]))];
     this.#obstacles = after;
     return [...new Set([...before.keys(), ...after.keys()])]
       .filter((key) => JSON.stringify(before.get(key)) !== JSON.stringify(after.get(key)))
@@ -102,8 +93,6 @@ export class LabNetwork {
 
   /** Returns whether none of a node's links has carrier, because it is off or unplugged. */
   isIsolated(node: NodeKernelState): boolean {
-    return !node.devices.some(
-      (device) => device.isUp && this.getOutgoingLink({ node, device }) !== undefined,
-    );
+    return !node.devices.some((device) => device.isUp && this.getOutgoingLink({ node, device }) !== undefined);
   }
 }

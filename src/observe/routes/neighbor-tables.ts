@@ -25,10 +25,6 @@ export class NeighborTables {
     const before = this.#entries.get(entry.key);
     if (!entry.present) return this.#entries.delete(entry.key);
     this.#entries.set(entry.key, entry);
-    return (
-      before?.mac !== entry.mac ||
-      before.index !== entry.index ||
-      before.isPermanent !== entry.isPermanent
-    );
+    return before?.mac !== entry.mac || before.index !== entry.index || before.isPermanent !== entry.isPermanent;
   }
 }

@@ -74,8 +74,7 @@ class NeighborSearch {
     if (cached !== undefined && node.neighbors.isKnown) {
       const delivery = this.#traceData(cached.mac, true);
       if (cached.isPermanent) return delivery;
-      if (delivery.reachedPorts.length > 0 && macs.has(cached.mac))
-        return this.#checkResolution(delivery, true);
+      if (delivery.reachedPorts.length > 0 && macs.has(cached.mac)) return this.#checkResolution(delivery, true);
       // Packets follow the old entry until the kernel resolves the address again. That happens only while there is
       // traffic.
       const others = [...macs].map((mac) => this.#traceData(mac, false));
@@ -90,9 +89,7 @@ class NeighborSearch {
       .map((mac) => this.#traceData(mac, false))
       .filter(({ reachedPorts }) => reachedPorts.length > 0);
     const delivery =
-      paths.length > 0
-        ? this.#checkResolution(mergeBalancedPaths(paths), false)
-        : this.#traceUnanswered();
+      paths.length > 0 ? this.#checkResolution(mergeBalancedPaths(paths), false) : this.#traceUnanswered();
     if (node.neighbors.isKnown || !device.isUp) return delivery;
     return {
       unsupportedFeature: `a neighbor cache that cannot be read (${node.name})`,
@@ -117,16 +114,11 @@ class NeighborSearch {
         devices.some(({ type }) => type.kind === 'other') &&
         !devices.some(({ bridgePort }) => bridgePort)
       ) {
-        return createUntraceableDelivery(
-          `a switch that does not use a Linux bridge (${port.node.name})`,
-        );
+        return createUntraceableDelivery(`a switch that does not use a Linux bridge (${port.node.name})`);
       }
-      const isProxy =
-        port.device.ip.proxies[family] || port.node.network?.settings.all.proxies[family] === true;
+      const isProxy = port.device.ip.proxies[family] || port.node.network?.settings.all.proxies[family] === true;
       return isProxy
-        ? createUntraceableDelivery(
-            `proxy ${getResolutionProtocol(family)} (${formatDevicePort(port)})`,
-          )
+        ? createUntraceableDelivery(`proxy ${getResolutionProtocol(family)} (${formatDevicePort(port)})`)
         : NOT_DELIVERED;
     };
     return this.#trace(this.#from, 'request', undefined, { arrive });
@@ -156,18 +148,14 @@ class NeighborSearch {
         );
       }
       const setting = this.#findSourceFilter(end, isCached);
-      if (setting !== undefined)
-        return withPossibleDrop(delivery, `${setting} (${formatDevicePort(end)})`);
+      if (setting !== undefined) return withPossibleDrop(delivery, `${setting} (${formatDevicePort(end)})`);
     }
     return delivery;
   }
 
   /** Returns the name of a sysctl that makes the neighbor's behavior depend on the source address, if one is set. */
   #findSourceFilter(port: DevicePort, hasAnswered: boolean): string | undefined {
-    const settings = [
-      port.device.ip,
-      ...(port.node.network ? [port.node.network.settings.all] : []),
-    ];
+    const settings = [port.device.ip, ...(port.node.network ? [port.node.network.settings.all] : [])];
     if (this.#family === 'ipv4' && settings.some(({ rpFilter }) => rpFilter)) return 'rp_filter';
     if (hasAnswered || this.#neighbor.family === 'ipv6') return undefined;
     if (settings.some(({ arpFilter }) => arpFilter) && !this.#hasAddress(port)) return 'arp_filter';
@@ -181,11 +169,7 @@ class NeighborSearch {
   #answersForAddress(port: DevicePort): boolean {
     if (this.#hasAddress(port)) return true;
     const { node, device } = port;
-    const match = node.routes.lookUp(
-      node.network?.rules ?? [],
-      node.getIngressTable(device),
-      this.#neighbor,
-    )?.route;
+    const match = node.routes.lookUp(node.network?.rules ?? [], node.getIngressTable(device), this.#neighbor)?.route;
     // Routers also answer for the anycast address of each of their IPv6 networks.
     if (this.#neighbor.family === 'ipv6') return match?.action === 'anycast';
     return match?.action === 'local' && ![1, 2].includes(getArpIgnore(port));

@@ -21,15 +21,11 @@ export function isForOwnAddress({ action }: Route): boolean {
  * Converts route changes to the entries of a `routes-changed` event. Consecutive changes with the same table and next
  * hops share one entry.
  */
-export function describeRouteChanges(
-  node: NodeKernelState,
-  changes: readonly RouteChange[],
-): RoutesChanged['routes'] {
+export function describeRouteChanges(node: NodeKernelState, changes: readonly RouteChange[]): RoutesChanged['routes'] {
   const routes: { via: string | null; prefixes: string[]; table?: number }[] = [];
   for (const [tableId, prefix, route] of changes) {
     const via = route === null ? null : formatRoute(node, route);
-    const table =
-      tableId === ROUTE_TABLE.MAIN || tableId === ROUTE_TABLE.RULES ? undefined : tableId;
+    const table = tableId === ROUTE_TABLE.MAIN || tableId === ROUTE_TABLE.RULES ? undefined : tableId;
     const last = routes.at(-1);
     if (last?.via === via && last.table === table) last.prefixes.push(prefix);
     else routes.push({ via, prefixes: [prefix], ...(table !== undefined && { table }) });
@@ -40,8 +36,6 @@ export function describeRouteChanges(
 function formatRoute(node: NodeKernelState, { action, hops }: Route): string {
   if (hops.length === 0) return action;
   return hops
-    .map(({ ifindex, gateway }) =>
-      `${gateway ?? ''} ${node.findDevice(ifindex)?.name ?? `if${ifindex}`}`.trim(),
-    )
+    .map(({ ifindex, gateway }) => `${gateway ?? ''} ${node.findDevice(ifindex)?.name ?? `if${ifindex}`}`.trim())
     .join(', ');
 }

@@ -46,27 +46,20 @@ export class RouteTables {
    * Evaluates the rules in order, as the kernel does. Returns undefined if there is no route.
    * @param vrfTable the table of the packet's VRF, or the main table
    */
-  lookUp(
-    rules: readonly RoutingRule[],
-    vrfTable: number,
-    destination: TraceDestination,
-  ): RouteMatch | undefined {
+  lookUp(rules: readonly RoutingRule[], vrfTable: number, destination: TraceDestination): RouteMatch | undefined {
     const { family, covering } = destination;
     for (const rule of rules) {
-      if (rule.family !== family || !(rule.prefix.endsWith('/0') || covering.includes(rule.prefix)))
-        continue;
+      if (rule.family !== family || !(rule.prefix.endsWith('/0') || covering.includes(rule.prefix))) continue;
       const { prefix, action, unsupported } = rule;
       if (unsupported !== undefined)
         return { table: ROUTE_TABLE.RULES, prefix, route: createUnsupportedRoute(unsupported) };
-      if (action === 'discard')
-        return { table: ROUTE_TABLE.RULES, prefix, route: { action: 'deny', hops: [] } };
+      if (action === 'discard') return { table: ROUTE_TABLE.RULES, prefix, route: { action: 'deny', hops: [] } };
       if (action === 'vrf' && vrfTable === ROUTE_TABLE.MAIN) continue;
       const match = this.#findLongestMatch(action === 'vrf' ? vrfTable : action, covering);
       if (match === undefined || match.route.action === 'throw') continue;
       const isSuppressed = Number(match.prefix.split('/')[1]) <= rule.suppressLength;
       if (isSuppressed && match.route.action !== 'discard') continue;
-      if (match.table !== ROUTE_TABLE.LOCAL || !this.#mayBeOverridden(match, rules, destination))
-        return match;
+      if (match.table !== ROUTE_TABLE.LOCAL || !this.#mayBeOverridden(match, rules, destination)) return match;
       return {
         ...match,
         route: createUnsupportedRoute(`a route inside the local prefix ${match.prefix}`),
@@ -77,9 +70,7 @@ export class RouteTables {
 
   /** Returns whether the table of a match also has a less specific route for the destination. */
   hasShorterMatch({ table, prefix }: RouteMatch, { covering }: TraceDestination): boolean {
-    return (
-      this.#findLongestMatch(table, covering.slice(covering.indexOf(prefix) + 1)) !== undefined
-    );
+    return this.#findLongestMatch(table, covering.slice(covering.indexOf(prefix) + 1)) !== undefined;
   }
 
   #findLongestMatch(table: number, covering: readonly string[]): RouteMatch | undefined {
@@ -102,12 +93,8 @@ export class RouteTables {
     rules: readonly RoutingRule[],
     { family, covering }: TraceDestination,
   ): boolean {
-    if (family !== 'ipv4' || rules.filter((rule) => rule.family === family).length !== 3)
-      return false;
-    return (
-      this.#findLongestMatch(ROUTE_TABLE.MAIN, covering.slice(0, covering.indexOf(prefix))) !==
-      undefined
-    );
+    if (family !== 'ipv4' || rules.filter((rule) => rule.family === family).length !== 3) return false;
+    return this.#findLongestMatch(ROUTE_TABLE.MAIN, covering.slice(0, covering.indexOf(prefix))) !== undefined;
   }
 }
 

@@ -76,8 +76,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
 
   onEntry(node: string, entry: NeighborEntry, tNs: number): void {
     const { neighbors } = this.#getNode(node);
-    if (neighbors.apply(entry) && neighbors.isKnown)
-      this.#onPathsChanged([toDependencyKey(node, entry.key)], tNs);
+    if (neighbors.apply(entry) && neighbors.isKnown) this.#onPathsChanged([toDependencyKey(node, entry.key)], tNs);
   }
 
   onKnown(node: string, tNs: number): void {
@@ -135,8 +134,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
    */
   startNotices(tNs: number, notify: (message: string, tNs: number) => void): void {
     this.#notify = notify;
-    for (const tracked of this.#prefixesByProblem.unknown)
-      this.#reportUnsupportedFeatures(tracked, tNs);
+    for (const tracked of this.#prefixesByProblem.unknown) this.#reportUnsupportedFeatures(tracked, tNs);
     if (this.#hasExplicitPrefixList || this.#vrf !== undefined) return;
     const devices = [...this.#sourceNodes].flatMap((node) => this.#getNode(node).devices);
     const vrfs = new Set(devices.filter(({ type }) => type.kind === 'vrf').map(({ name }) => name));
@@ -151,18 +149,14 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   /** Explains which source nodes cannot reach a prefix, and why, for the first few unreachable prefixes. */
   explain(): readonly string[] {
     if (!this.#isVrfFound) return [`no node has a VRF named ${this.#vrf ?? ''}`];
-    if (this.#prefixes.tracked.size === 0)
-      return ['no node has a route via a gateway, except for default routes'];
+    if (this.#prefixes.tracked.size === 0) return ['no node has a route via a gateway, except for default routes'];
     const unreached = new Set([...this.#prefixesByProblem.unknown, ...this.#unreachablePrefixes]);
     return [...unreached].slice(0, 3).flatMap((tracked) =>
       PROBLEMS.flatMap((problem) => {
         const [first, ...others] = this.#tallies.get(tracked)?.nodes[problem] ?? [];
         if (first === undefined) return [];
         const sources = others.length === 0 ? first : `${first} and ${others.length} more`;
-        const cause =
-          problem === 'unknown'
-            ? ` because of ${this.#listUnsupportedFeatures(tracked).join(', ')}`
-            : '';
+        const cause = problem === 'unknown' ? ` because of ${this.#listUnsupportedFeatures(tracked).join(', ')}` : '';
         return `packets from ${sources} to ${tracked.base.prefix} ${PROBLEM_DESCRIPTIONS[problem]}${cause}`;
       }),
     );
@@ -174,8 +168,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
 
   /** Returns the routing table for the packets that a node sends: the table of the observed VRF, or the main table. */
   #getSourceTable({ devices }: NodeKernelState): number {
-    const type =
-      this.#vrf === undefined ? undefined : devices.find(({ name }) => name === this.#vrf)?.type;
+    const type = this.#vrf === undefined ? undefined : devices.find(({ name }) => name === this.#vrf)?.type;
     return type?.kind === 'vrf' ? type.table : ROUTE_TABLE.MAIN;
   }
 
@@ -188,8 +181,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
 
   #recordDevices(node: NodeKernelState): void {
     for (const address of node.devices.flatMap(({ addresses }) => addresses)) {
-      if (!/^(127\.|::1\/|fe80:)/.test(address))
-        this.#nodesByFamily[getIpFamily(address)].add(node.name);
+      if (!/^(127\.|::1\/|fe80:)/.test(address)) this.#nodesByFamily[getIpFamily(address)].add(node.name);
     }
     this.#isVrfFound ||= this.#getSourceTable(node) !== ROUTE_TABLE.MAIN;
   }
@@ -202,12 +194,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   ): readonly RouteChange[] {
     const before = node.routes.set(table, prefix, route);
     const forwardingRoute = route === null || isForOwnAddress(route) ? null : route;
-    this.#prefixes.onRoute(
-      `${node.name} ${table}`,
-      prefix,
-      forwardingRoute,
-      table === this.#getSourceTable(node),
-    );
+    this.#prefixes.onRoute(`${node.name} ${table}`, prefix, forwardingRoute, table === this.#getSourceTable(node));
     const matched = this.#prefixes.findMatchedBy(prefix);
     for (const traced of matched) touched.add(traced);
     if (this.#hasExplicitPrefixList && matched.length === 0) return [];
@@ -216,16 +203,13 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       isLoggedRoute(table, route) ? route : null,
     ];
     const isSame =
-      oldRoute?.action === newRoute?.action &&
-      JSON.stringify(oldRoute?.hops) === JSON.stringify(newRoute?.hops);
+      oldRoute?.action === newRoute?.action && JSON.stringify(oldRoute?.hops) === JSON.stringify(newRoute?.hops);
     return isSame ? [] : [[table, prefix, newRoute]];
   }
 
   /** Resolves the affected next hops again. Returns the nodes for which a result has changed. */
   #refreshNextHops(changed: readonly string[]): readonly string[] {
-    return [...this.#tables]
-      .filter(([, table]) => table.refreshNextHops(changed))
-      .map(([node]) => node);
+    return [...this.#tables].filter(([, table]) => table.refreshNextHops(changed)).map(([node]) => node);
   }
 
   #onPathsChanged(changed: readonly string[], tNs: number): void {
@@ -239,9 +223,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     const moved = new Map<TrackedPrefix, Set<string>>();
     for (const traced of new Set([...untraced, ...touched])) {
       const changed = untraced.has(traced) ? [...this.#tables.keys()] : nodes;
-      const upstream = traced.graph.set(
-        changed.flatMap((node) => this.#tables.get(node)!.listVertices(traced)),
-      );
+      const upstream = traced.graph.set(changed.flatMap((node) => this.#tables.get(node)!.listVertices(traced)));
       for (const parent of traced.parents) {
         const affected = moved.get(parent) ?? new Set();
         for (const vertex of upstream) affected.add(getVertexNode(vertex));
@@ -263,12 +245,9 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       if (!this.#sourceNodes.has(node)) continue;
       const start = this.#getStartVertex(node);
       const outcomes = this.#isVrfFound ? graphs.map((graph) => graph.getOutcome(start)) : [null];
-      const [outcome = 'delivered'] = OUTCOMES_WORST_FIRST.filter((each) =>
-        outcomes.includes(each),
-      );
+      const [outcome = 'delivered'] = OUTCOMES_WORST_FIRST.filter((each) => outcomes.includes(each));
       // If no node has an address of this family, a listed prefix still counts as unreachable.
-      const isCounted =
-        nodesWithFamily.has(node) || nodesWithFamily.size === 0 || outcome !== 'no-route';
+      const isCounted = nodesWithFamily.has(node) || nodesWithFamily.size === 0 || outcome !== 'no-route';
       const isIsolated = outcome === 'no-route' && this.#lab.isIsolated(this.#getNode(node));
       const encountered = isIsolated ? 'isolated' : (outcome ?? 'unknown');
       for (const problem of PROBLEMS)
@@ -283,20 +262,14 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     }
     // A prefix that all routers have withdrawn is not a black hole, although default routes still lead toward it.
     const isWithdrawn = listedAs === undefined && base.routers.size === 0;
-    const lost = isWithdrawn
-      ? 0
-      : nodesByProblem['no-route'].size + nodesByProblem['black-hole'].size;
+    const lost = isWithdrawn ? 0 : nodesByProblem['no-route'].size + nodesByProblem['black-hole'].size;
     const pairs = lost + nodesByProblem.loop.size;
     this.#unreachablePairCount += pairs - tally.pairs;
     tally.pairs = pairs;
     const encountered = PROBLEMS.filter((problem) => nodesByProblem[problem].size > 0);
     for (const problem of PROBLEMS) {
       const isCounted = problem !== 'black-hole' || !isWithdrawn;
-      setMembership(
-        this.#prefixesByProblem[problem],
-        tracked,
-        isCounted && encountered.includes(problem),
-      );
+      setMembership(this.#prefixesByProblem[problem], tracked, isCounted && encountered.includes(problem));
     }
     setMembership(this.#unreachablePrefixes, tracked, encountered.some((problem) => problem !== 'unknown')); // prettier-ignore
     if (nodesByProblem.unknown.size > 0) this.#reportUnsupportedFeatures(tracked, tNs);
@@ -305,12 +278,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   /** Returns the untraceable network features that make the outcome for a prefix unknown. */
   #listUnsupportedFeatures(tracked: TrackedPrefix): readonly string[] {
     if (!this.#isVrfFound) return [`the missing VRF ${this.#vrf ?? ''}`];
-    const starts = [...(this.#tallies.get(tracked)?.nodes.unknown ?? [])].map((node) =>
-      this.#getStartVertex(node),
-    );
-    return [
-      ...new Set(getGraphs(tracked).flatMap((graph) => graph.listUnsupportedFeatures(starts))),
-    ];
+    const starts = [...(this.#tallies.get(tracked)?.nodes.unknown ?? [])].map((node) => this.#getStartVertex(node));
+    return [...new Set(getGraphs(tracked).flatMap((graph) => graph.listUnsupportedFeatures(starts)))];
   }
 
   #reportUnsupportedFeatures(tracked: TrackedPrefix, tNs: number): void {
@@ -329,11 +298,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   #publishTotals(tNs: number): void {
     const { unknown, loop, 'black-hole': blackHoles } = this.#prefixesByProblem;
     const isKnown = unknown.size === 0 && this.#prefixes.tracked.size > 0;
-    this.#setSignal(
-      `${this.#id}.complete`,
-      this.#unreachablePrefixes.size > 0 ? false : isKnown || null,
-      tNs,
-    );
+    this.#setSignal(`${this.#id}.complete`, this.#unreachablePrefixes.size > 0 ? false : isKnown || null, tNs);
     this.#setSignal(`${this.#id}.black-holes`, isKnown ? blackHoles.size : null, tNs);
     this.#setSignal(`${this.#id}.unreachable`, isKnown ? this.#unreachablePairCount : null, tNs);
     this.#setSignal(`${this.#id}.loops`, isKnown ? loop.size : null, tNs);

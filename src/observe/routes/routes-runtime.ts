@@ -1,8 +1,4 @@
-import {
-  decodeNeighbor,
-  listNeighbors,
-  subscribeToNeighbors,
-} from '../../linux/rtnetlink/neighbor.ts';
+import { decodeNeighbor, listNeighbors, subscribeToNeighbors } from '../../linux/rtnetlink/neighbor.ts';
 import { monitorRouters } from '../clients/router-client-runtime.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
 import { toNeighborEntries, type NeighborEntry } from '../tables/neighbor-entries.ts';

@@ -24,9 +24,7 @@ const prefixSchema = z
   );
 
 const schema = z.strictObject({
-  nodes: nameListParam.describe(
-    'source nodes whose packets are traced (default: all nodes except bridges)',
-  ),
+  nodes: nameListParam.describe('source nodes whose packets are traced (default: all nodes except bridges)'),
   prefixes: z
     .array(prefixSchema)
     .min(1)
@@ -47,8 +45,7 @@ export type RoutesParams = Readonly<z.output<typeof schema>>;
 /** Defines the `routes` observer, which traces packets through the kernel tables of all nodes without sending any. */
 export const routes: ObserverKind<RoutesParams> = {
   name: 'routes',
-  about:
-    'tracks the forwarding tables of all nodes, and detects black holes and routing loops after every change',
+  about: 'tracks the forwarding tables of all nodes, and detects black holes and routing loops after every change',
   schema,
   example: 'fib: { routes: { prefixes: [10.0.10.0/24] } }',
   better: {
@@ -63,12 +60,7 @@ export const routes: ObserverKind<RoutesParams> = {
   },
   signals(id, params, topology) {
     const eventSignal = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
-    const buildCountSignal = (
-      path: string,
-      unit: string,
-      about: string,
-      max?: number,
-    ): SignalSpec => ({
+    const buildCountSignal = (path: string, unit: string, about: string, max?: number): SignalSpec => ({
       ...{ ...eventSignal, path, unit, about },
       valueType: 'count',
       ...(max !== undefined && { range: { min: 0, max, isInteger: true } }),
@@ -76,9 +68,7 @@ export const routes: ObserverKind<RoutesParams> = {
     // The number of discovered prefixes is not known before the run.
     const prefixCount = params.prefixes?.length;
     const pairCount = prefixCount && prefixCount * getSourceNodes(params, topology).length;
-    const viaStates = [
-      ...new Set(['local', 'none', 'several', ...topology.nodes.map(({ name }) => name)]),
-    ];
+    const viaStates = [...new Set(['local', 'none', 'several', ...topology.nodes.map(({ name }) => name)])];
     const buildPrefixSignals = (node: string, to: string): readonly SignalSpec[] => [
       {
         ...{ ...eventSignal, valueType: 'state', states: viaStates },
@@ -94,8 +84,7 @@ export const routes: ObserverKind<RoutesParams> = {
     return [
       {
         ...{ ...eventSignal, path: `${id}.complete`, valueType: 'boolean' },
-        about:
-          'every node has a working route to every prefix, including prefixes that were routed earlier',
+        about: 'every node has a working route to every prefix, including prefixes that were routed earlier',
       },
       buildCountSignal(
         `${id}.black-holes`,
@@ -103,23 +92,14 @@ export const routes: ObserverKind<RoutesParams> = {
         'number of prefixes with a route that leads into a black hole',
         prefixCount,
       ),
-      buildCountSignal(
-        `${id}.loops`,
-        'prefixes',
-        'number of prefixes with a routing loop',
-        prefixCount,
-      ),
+      buildCountSignal(`${id}.loops`, 'prefixes', 'number of prefixes with a routing loop', prefixCount),
       buildCountSignal(
         `${id}.unreachable`,
         'pairs',
         'number of node and prefix pairs where the node cannot reach the prefix; counts only nodes with a link up, and prefixes that are listed or still routed',
         pairCount,
       ),
-      buildCountSignal(
-        `${id}.changes`,
-        'changes',
-        'number of routes added, removed or changed, since the start',
-      ),
+      buildCountSignal(`${id}.changes`, 'changes', 'number of routes added, removed or changed, since the start'),
       ...getSourceNodes(params, topology).flatMap((node) => [
         buildCountSignal(
           instancePath(`${id}.size`, node),

@@ -42,8 +42,7 @@ export class TrackedPrefixes {
 
   constructor(listed: readonly string[] | undefined) {
     this.#hasExplicitPrefixList = listed !== undefined;
-    for (const listedAs of listed ?? [])
-      this.#track(this.#getOrCreate(toNetworkPrefix(listedAs)), listedAs);
+    for (const listedAs of listed ?? []) this.#track(this.#getOrCreate(toNetworkPrefix(listedAs)), listedAs);
   }
 
   /**
@@ -95,8 +94,7 @@ export class TrackedPrefixes {
   #track(base: TracedPrefix, listedAs: string | undefined): void {
     const tracked: TrackedPrefix = { base, parts: [], listedAs };
     this.tracked.set(base.prefix, tracked);
-    for (const part of this.#coveredByPrefix.get(base.prefix) ?? [])
-      this.#attachToTracked(part, tracked);
+    for (const part of this.#coveredByPrefix.get(base.prefix) ?? []) this.#attachToTracked(part, tracked);
   }
 
   #attachToTracked(part: TracedPrefix, tracked: TrackedPrefix): void {

@@ -115,15 +115,10 @@ function isStpEnabled(bridge: BridgeRow): boolean {
  * Returns the bridge and root IDs in BPDU format. For RSTP, Open vSwitch puts an extra dot between the priority and the
  * system ID extension ('8.000.aac1ab000001'), which is removed.
  */
-function readIdentifiers({
-  rstp_status: rstpStatus,
-  status,
-}: BridgeRow): OvsStpStatus['bridges'][number] {
+function readIdentifiers({ rstp_status: rstpStatus, status }: BridgeRow): OvsStpStatus['bridges'][number] {
   return {
-    bridgeId:
-      rstpStatus.get('rstp_bridge_id')?.replace('.', '') ?? status.get('stp_bridge_id') ?? null,
-    rootId:
-      rstpStatus.get('rstp_root_id')?.replace('.', '') ?? status.get('stp_designated_root') ?? null,
+    bridgeId: rstpStatus.get('rstp_bridge_id')?.replace('.', '') ?? status.get('stp_bridge_id') ?? null,
+    rootId: rstpStatus.get('rstp_root_id')?.replace('.', '') ?? status.get('stp_designated_root') ?? null,
   };
 }
 
@@ -163,9 +158,6 @@ function readNonStpPort({ link_state: [link] }: InterfaceRow): OvsPort {
   return link === 'up' ? { state: 'forwarding', role: 'disabled' } : DISABLED_PORT;
 }
 
-function parseEnum<Name extends string>(
-  names: readonly Name[],
-  text: string | undefined,
-): Name | null {
+function parseEnum<Name extends string>(names: readonly Name[], text: string | undefined): Name | null {
   return names.find((name) => name === text?.toLowerCase()) ?? null;
 }

@@ -53,9 +53,7 @@ export function inferRootPort(
 ): string | null {
   if (advertised !== null && advertised.rootId === advertised.bridgeId) return 'none';
   const candidates = [...ports].flatMap(([port, { state, received }]) =>
-    received !== null && isActive(state) && leadsToRoot(received, advertised)
-      ? [{ port, received }]
-      : [],
+    received !== null && isActive(state) && leadsToRoot(received, advertised) ? [{ port, received }] : [],
   );
   const newestNs = Math.max(...candidates.map(({ received }) => received.seenNs));
   const [best] = candidates
@@ -65,8 +63,7 @@ export function inferRootPort(
   // If such BPDUs arrive on an interface without a port state, the root port is a bond or a VLAN on top of that
   // interface.
   const isRootPortStacked = [...ports.values()].some(
-    ({ state, received }) =>
-      state === null && received !== null && leadsToRoot(received, advertised),
+    ({ state, received }) => state === null && received !== null && leadsToRoot(received, advertised),
   );
   return isRootPortStacked ? null : 'none';
 }
@@ -77,8 +74,5 @@ function isActive(state: PortState | null): boolean {
 
 /** On its root port, a bridge receives a vector that has the same root and is better than the one it advertises. */
 function leadsToRoot(received: StpPriorityVector, advertised: StpPriorityVector | null): boolean {
-  return (
-    advertised === null ||
-    (received.rootId === advertised.rootId && compareVectors(received, advertised) < 0)
-  );
+  return advertised === null || (received.rootId === advertised.rootId && compareVectors(received, advertised) < 0);
 }

@@ -7,8 +7,7 @@ export function stpChain(log: ChainLog): readonly ChainEvent[] {
     ...log.changes('root', ({ to }) => describeRoot(String(to))),
     ...log.changes(
       'state',
-      ({ keys: [bridge, port], from, to }) =>
-        `port ${bridge}:${port} changed from ${from} to ${to}`,
+      ({ keys: [bridge, port], from, to }) => `port ${bridge}:${port} changed from ${from} to ${to}`,
     ),
   ];
 }

@@ -109,8 +109,7 @@ export class StpReducer {
 
   onLink(observed: LinkObservation): void {
     const ports = this.#portStates.get(observed.node);
-    if (ports === undefined)
-      this.#unobservedMacs?.add(`${observed.node} ${observed.mac.replaceAll(':', '')}`);
+    if (ports === undefined) this.#unobservedMacs?.add(`${observed.node} ${observed.mac.replaceAll(':', '')}`);
     if (ports === undefined || this.#ovsSwitches.has(observed.node)) return;
     this.#locator.onLink(observed);
     this.#nodeByMac.set(observed.mac.replaceAll(':', ''), observed.node);
@@ -124,11 +123,7 @@ export class StpReducer {
       const port = tree.get(observed.node)?.ports.get(observed.interface);
       if (port !== undefined) port.state = state;
     }
-    this.#setSignal(
-      instancePath(`${this.#id}.state`, observed.node, observed.interface),
-      state,
-      observed.tNs,
-    );
+    this.#setSignal(instancePath(`${this.#id}.state`, observed.node, observed.interface), state, observed.tNs);
     this.#setCounts(observed.tNs);
     this.#setRootPort(observed.node, observed.tNs);
   }
@@ -136,28 +131,21 @@ export class StpReducer {
   #onStackedLink({ node, interface: name, gone, portState, tNs }: LinkObservation): void {
     const key = `${node}:${name}`;
     const state = gone || portState === null ? undefined : PORT_STATES[portState];
-    const isOnLinks =
-      this.#stackedPortStates.has(key) || this.#locator.getUnderlyingPorts(node, name).length > 0;
+    const isOnLinks = this.#stackedPortStates.has(key) || this.#locator.getUnderlyingPorts(node, name).length > 0;
     if (!isOnLinks || this.#stackedPortStates.get(key) === state) return;
     if (state === undefined) this.#stackedPortStates.delete(key);
     else this.#stackedPortStates.set(key, state);
     this.#setCounts(tNs);
   }
 
-  onOvsStatus(
-    node: string,
-    response: DaemonResponse<OvsStpStatus>,
-    atNs: number,
-    sinceNs: number = atNs,
-  ): void {
+  onOvsStatus(node: string, response: DaemonResponse<OvsStpStatus>, atNs: number, sinceNs: number = atNs): void {
     const states = this.#portStates.get(node);
     const ovsSwitch = this.#ovsSwitches.get(node);
     if (states === undefined || ovsSwitch === undefined) return;
     this.#initialize(atNs);
     const observed = response === 'down' ? POWERED_OFF_STATUS : response;
     for (const name of states.keys()) {
-      const { state, role } =
-        observed === null ? UNKNOWN_PORT : (observed.ports.get(name) ?? DISABLED_PORT);
+      const { state, role } = observed === null ? UNKNOWN_PORT : (observed.ports.get(name) ?? DISABLED_PORT);
       states.set(name, state);
       this.#setSignal(instancePath(`${this.#id}.state`, node, name), state, atNs, sinceNs);
       this.#setSignal(instancePath(`${this.#id}.role`, node, name), role, atNs, sinceNs);
@@ -167,11 +155,9 @@ export class StpReducer {
     }
     const rootIds = observed?.bridges.map(({ rootId }) => rootId);
     ovsSwitch.rootIds = rootIds?.every((rootId) => rootId !== null) ? rootIds : null;
-    const rootPort =
-      observed === null || ovsSwitch.rootIds === null ? null : findOvsRootPort(observed, states);
+    const rootPort = observed === null || ovsSwitch.rootIds === null ? null : findOvsRootPort(observed, states);
     this.#setSignal(rootPortPath(this.#id, node), rootPort, atNs, sinceNs);
-    if (observed === null)
-      for (const signal of Object.values(this.#totals)) signal.retract(atNs, sinceNs);
+    if (observed === null) for (const signal of Object.values(this.#totals)) signal.retract(atNs, sinceNs);
     this.#setCounts(atNs, sinceNs);
     this.#setRoots(atNs, sinceNs);
   }
@@ -316,16 +302,10 @@ export class StpReducer {
   }
 
   #setCounts(atNs: number, sinceNs: number = atNs): void {
-    const getPortStates = (node: string): (PortState | null)[] => [
-      ...(this.#portStates.get(node)?.values() ?? []),
-    ];
+    const getPortStates = (node: string): (PortState | null)[] => [...(this.#portStates.get(node)?.values() ?? [])];
     // On a Linux bridge, an interface without a state is not a port.
-    const isKnown =
-      !this.#isIncomplete && ![...this.#ovsSwitches.keys()].flatMap(getPortStates).includes(null);
-    const states = [
-      ...[...this.#portStates.keys()].flatMap(getPortStates),
-      ...this.#stackedPortStates.values(),
-    ];
+    const isKnown = !this.#isIncomplete && ![...this.#ovsSwitches.keys()].flatMap(getPortStates).includes(null);
+    const states = [...[...this.#portStates.keys()].flatMap(getPortStates), ...this.#stackedPortStates.values()];
     const count = (...wantedStates: readonly PortState[]): number | null =>
       isKnown ? states.filter((each) => each !== null && wantedStates.includes(each)).length : null;
     this.#totals.forwarding.set(count('forwarding'), atNs, sinceNs);
@@ -365,8 +345,7 @@ export class StpReducer {
     this.#totals.roots.set(roots && Math.max(0, ...roots.map(({ size }) => size)), atNs, sinceNs);
     this.#totals.root.set(roots?.length === 0 ? 'none' : getCommonValue(names), atNs, sinceNs);
     const bridges = [...this.#trees.values()].flatMap((tree) => [...tree.values()]);
-    const flagged =
-      this.#rstpChangeUntilNs !== null || bridges.some((bridge) => bridge.setsTopologyChangeFlag);
+    const flagged = this.#rstpChangeUntilNs !== null || bridges.some((bridge) => bridge.setsTopologyChangeFlag);
     this.#setSignal(`${this.#id}.topology-change`, flagged, atNs, sinceNs);
     this.#setSignal(`${this.#id}.topology-changes`, this.#topologyChangeCount, atNs, sinceNs);
   }
@@ -379,16 +358,12 @@ export class StpReducer {
     });
     const reason = `the root port of ${node} is a bond or a VLAN, not the end of a link`;
     this.#reportUnknown(`root port of ${node}`, rootPorts.includes(null) ? reason : undefined);
-    if (rootPorts.length > 0)
-      this.#setSignal(rootPortPath(this.#id, node), getCommonValue(rootPorts), atNs, sinceNs);
+    if (rootPorts.length > 0) this.#setSignal(rootPortPath(this.#id, node), getCommonValue(rootPorts), atNs, sinceNs);
   }
 }
 
 /** Returns null if the switch has several root ports, or one that is not a link endpoint, such as a tunnel. */
-function findOvsRootPort(
-  { ports }: OvsStpStatus,
-  linkPorts: ReadonlyMap<string, unknown>,
-): string | null {
+function findOvsRootPort({ ports }: OvsStpStatus, linkPorts: ReadonlyMap<string, unknown>): string | null {
   const names = [...ports].filter(([, { role }]) => role === 'root').map(([name]) => name);
   if (names.length === 0) return 'none';
   return names.every((name) => linkPorts.has(name)) ? getCommonValue(names) : null;

@@ -31,9 +31,7 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
     },
     explain: () => [
       ...unknownReasons.all,
-      ...monitors.flatMap(({ node, isAlive }) =>
-        isAlive ? [] : [`Open vSwitch on ${node.name} does not respond`],
-      ),
+      ...monitors.flatMap(({ node, isAlive }) => (isAlive ? [] : [`Open vSwitch on ${node.name} does not respond`])),
     ],
     stop() {
       for (const monitor of monitors.splice(0)) monitor.close();

@@ -1,11 +1,6 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import {
-  getBridgeNames,
-  getNodeEndpoints,
-  isBridge,
-  validateNodeNames,
-} from '../topology-queries.ts';
+import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames } from '../topology-queries.ts';
 import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, vlanParam } from '../parameters.ts';
@@ -31,9 +26,7 @@ const HELLO_RESOLUTION_NS = 2_000_000_000;
 
 const schema = z.strictObject({
   bridges: nameListParam.describe('bridges to observe (default: all bridges in the lab)'),
-  vlan: vlanParam
-    .optional()
-    .describe('observe the tree whose BPDUs use this VLAN ID; 0 means untagged'),
+  vlan: vlanParam.optional().describe('observe the tree whose BPDUs use this VLAN ID; 0 means untagged'),
 });
 
 export type StpParams = Readonly<z.output<typeof schema>>;
@@ -45,8 +38,7 @@ export type StpParams = Readonly<z.output<typeof schema>>;
  */
 export const stp: ObserverKind<StpParams> = {
   name: 'stp',
-  about:
-    'tracks spanning tree (STP and RSTP): root bridges, port states, root ports and topology changes',
+  about: 'tracks spanning tree (STP and RSTP): root bridges, port states, root ports and topology changes',
   schema,
   example: 'tree: { stp: {} }',
   better: {
@@ -83,8 +75,7 @@ export const stp: ObserverKind<StpParams> = {
         ...stateFields,
         path: `${id}.root`,
         states: rootStates,
-        about:
-          "the root bridge, if all bridges agree; 'other' if the root is not an observed bridge",
+        about: "the root bridge, if all bridges agree; 'other' if the root is not an observed bridge",
       },
       {
         ...countFields,
@@ -157,11 +148,7 @@ const PORT_DIAGRAM_STATES: Partial<Readonly<Record<PortState, DiagramSignalState
   disabled: { say: 'disabled', look: 'bad' },
 };
 
-function getDiagramSignals(
-  id: string,
-  params: StpParams,
-  topology: Topology,
-): readonly DiagramSignal[] {
+function getDiagramSignals(id: string, params: StpParams, topology: Topology): readonly DiagramSignal[] {
   return getStpBridges(params, topology).flatMap((node): readonly DiagramSignal[] => [
     {
       signal: `${id}.root`,

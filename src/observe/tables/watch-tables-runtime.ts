@@ -27,9 +27,7 @@ export function watchTables<E extends TableEntry>(
   context: WatchContext,
 ): Required<Pick<Watch, 'onReport' | 'waitUntilKnown' | 'stop'>> {
   const bySubscription = new Map<string, NodeTableWatcher<E>>();
-  const tables = nodes.map(
-    (node) => new NodeTableWatcher(node, { table, reducer, context, bySubscription }),
-  );
+  const tables = nodes.map((node) => new NodeTableWatcher(node, { table, reducer, context, bySubscription }));
   let lastRefresh: Promise<unknown> = Promise.resolve();
   const refresh = async (): Promise<void> => {
     lastRefresh = lastRefresh.then(() => Promise.all(tables.map((each) => each.refresh())));
@@ -40,8 +38,7 @@ export function watchTables<E extends TableEntry>(
     onReport(report: LinkNamespaceReport) {
       // Start dumping only after the first report. Reports are buffered until all observers and probes have started,
       // and a dump must not be processed before the events that preceded it.
-      if (!hasStarted)
-        context.every(table.pollNs ?? NS_PER_S, refresh, context.linkNamespace.now());
+      if (!hasStarted) context.every(table.pollNs ?? NS_PER_S, refresh, context.linkNamespace.now());
       hasStarted = true;
       if (report.type === 'netlink') bySubscription.get(report.id)?.onEvents(report);
     },

@@ -45,24 +45,14 @@ export class TrafficReducer {
       for (const link of this.#links) {
         const frames = sumCounter(sample, link, counter) - sumCounter(previous, link, counter);
         total += frames;
-        this.#publishRate(
-          instancePath(`${this.#id}.${name}`, link),
-          frames / seconds,
-          sample,
-          previous,
-        );
+        this.#publishRate(instancePath(`${this.#id}.${name}`, link), frames / seconds, sample, previous);
       }
       this.#publishRate(`${this.#id}.${name}`, total / seconds, sample, previous);
     }
   }
 
   /** Publishes an average rate, dated from the start of its interval. */
-  #publishRate(
-    path: string,
-    perSecond: number,
-    sample: TrafficSample,
-    previous: TrafficSample,
-  ): void {
+  #publishRate(path: string, perSecond: number, sample: TrafficSample, previous: TrafficSample): void {
     this.#setSignal(path, roundToThousandths(perSecond), sample.tNs, previous.tNs);
   }
 
@@ -73,26 +63,16 @@ export class TrafficReducer {
   #publishAmplification({ tNs, segments }: TrafficSample): void {
     let max = 0;
     for (const link of this.#links) {
-      const values = segments
-        .filter((each) => each.link === link)
-        .map((each) => each.amplification);
+      const values = segments.filter((each) => each.link === link).map((each) => each.amplification);
       const amplification = Math.max(0, ...values);
       max = Math.max(max, amplification);
-      this.#setSignal(
-        instancePath(`${this.#id}.amplification`, link),
-        roundToThousandths(amplification),
-        tNs,
-      );
+      this.#setSignal(instancePath(`${this.#id}.amplification`, link), roundToThousandths(amplification), tNs);
     }
     this.#setSignal(`${this.#id}.amplification`, roundToThousandths(max), tNs);
   }
 }
 
-function sumCounter(
-  { segments }: TrafficSample,
-  link: string,
-  counter: (typeof RATE_COUNTERS)[number][1],
-): number {
+function sumCounter({ segments }: TrafficSample, link: string, counter: (typeof RATE_COUNTERS)[number][1]): number {
   return segments.reduce((sum, each) => (each.link === link ? sum + each[counter] : sum), 0);
 }
 

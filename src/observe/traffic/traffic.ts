@@ -11,9 +11,7 @@ const schema = z.strictObject({
   links: nameListParam.describe('links to observe (default: all links)'),
   every: duration({ min: 10e6 })
     .default(1e9)
-    .describe(
-      'interval between counter readings (default 1s); rates are averaged over this interval',
-    ),
+    .describe('interval between counter readings (default 1s); rates are averaged over this interval'),
 });
 
 export type TrafficParams = Readonly<z.output<typeof schema>>;

@@ -52,8 +52,7 @@ export class VrrpGroups {
   #all: VrrpGroup[];
 
   constructor(address: string | undefined) {
-    this.#configuredGroup =
-      address === undefined ? null : createGroup(getIpFamily(address), [address]);
+    this.#configuredGroup = address === undefined ? null : createGroup(getIpFamily(address), [address]);
     this.#all = this.#configuredGroup === null ? [] : [this.#configuredGroup];
   }
 
@@ -65,14 +64,9 @@ export class VrrpGroups {
    * Handles an advertisement that a router sends, and returns its group. `isNew` is true if the groups or their
    * addresses have changed.
    */
-  onSent(
-    frame: ControlFrame,
-    advert: VrrpBody,
-    location: LanLocation,
-  ): { group: VrrpGroup; isNew: boolean } {
+  onSent(frame: ControlFrame, advert: VrrpBody, location: LanLocation): { group: VrrpGroup; isNew: boolean } {
     const known = this.#findGroup(location, advert.family);
-    const group =
-      this.#matchConfiguredGroup(advert, known) ?? known ?? createGroup(advert.family, []);
+    const group = this.#matchConfiguredGroup(advert, known) ?? known ?? createGroup(advert.family, []);
     const before = group.addresses.size;
     if (!this.#all.includes(group)) {
       this.#all.push(group);
@@ -80,8 +74,7 @@ export class VrrpGroups {
     }
     if (group.link === '') group.link = frame.link;
     group.locations.add(location);
-    if (group !== this.#configuredGroup)
-      for (const each of advert.addresses) group.addresses.add(each);
+    if (group !== this.#configuredGroup) for (const each of advert.addresses) group.addresses.add(each);
     return { group, isNew: group.addresses.size !== before || known !== group };
   }
 
@@ -89,8 +82,7 @@ export class VrrpGroups {
   onForwarded(advert: VrrpBody, location: LanLocation): boolean {
     const existing = this.#findGroup(location, advert.family);
     const hasSender = (group: VrrpGroup): boolean =>
-      group.family === advert.family &&
-      [...group.claims.values()].some(({ source }) => source === advert.source);
+      group.family === advert.family && [...group.claims.values()].some(({ source }) => source === advert.source);
     if (existing !== undefined && hasSender(existing)) return false;
     const from = this.#all.find(hasSender);
     if (from === undefined) return false;
@@ -125,8 +117,7 @@ export class VrrpGroups {
   #merge(into: VrrpGroup, from: VrrpGroup): void {
     const [kept, merged] = from === this.#configuredGroup ? [from, into] : [into, from];
     for (const location of merged.locations) kept.locations.add(location);
-    if (kept !== this.#configuredGroup)
-      for (const each of merged.addresses) kept.addresses.add(each);
+    if (kept !== this.#configuredGroup) for (const each of merged.addresses) kept.addresses.add(each);
     for (const [router, claim] of merged.claims) kept.claims.set(router, claim);
     kept.transitions = Math.max(kept.transitions, merged.transitions);
     this.#all = this.#all.filter((group) => group !== merged);

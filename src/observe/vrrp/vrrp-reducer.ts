@@ -4,19 +4,10 @@ import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { getCommonValue } from '../aggregate-signal.ts';
 import type { ControlFrame, VrrpBody } from '../decode/frame.ts';
 import { canonicalAddress } from '../../net/ip-address.ts';
-import {
-  getLanIndexByLink,
-  createLinkEndsLookup,
-  type LinkEndsLookup,
-} from '../topology-queries.ts';
+import { getLanIndexByLink, createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.ts';
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import { LanLocator, type LanLocation } from '../lan-locator.ts';
-import {
-  withMonotonicTime,
-  type AddressObservation,
-  type LinkObservation,
-  type SetSignal,
-} from '../observations.ts';
+import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { VrrpGroups, type VrrpGroup } from './vrrp-groups.ts';
@@ -76,10 +67,7 @@ export class VrrpReducer {
     this.#locator = new LanLocator(topology);
     this.#lan = findLan(params.on, topology);
     this.#routers = new Map(
-      getVrrpNodes(params, topology).map((node) => [
-        node,
-        { addresses: new Map(), downInterfaces: new Set() },
-      ]),
+      getVrrpNodes(params, topology).map((node) => [node, { addresses: new Map(), downInterfaces: new Set() }]),
     );
     this.#getLinkEnds = createLinkEndsLookup(topology);
   }
@@ -104,8 +92,7 @@ export class VrrpReducer {
     if (router === undefined) return;
     this.#locator.onLink(report);
     if (report.gone) router.addresses.delete(report.interface);
-    if (report.gone || (report.adminUp && report.carrier))
-      router.downInterfaces.delete(report.interface);
+    if (report.gone || (report.adminUp && report.carrier)) router.downInterfaces.delete(report.interface);
     else router.downInterfaces.add(report.interface);
     this.#initialize(report.tNs);
     this.#updateHolders(report.tNs);
@@ -120,8 +107,7 @@ export class VrrpReducer {
     const node = this.#getLinkEnds(frame)?.from.node;
     if (node === undefined || frame.stage !== 'in' || !this.#routers.has(node)) {
       if (this.#groups.onForwarded(body, location)) this.#onGroupsChanged(frame.tNs);
-      if (node !== undefined && frame.stage === 'in')
-        this.#detectUnobservedRouter(node, body, location, frame.tNs);
+      if (node !== undefined && frame.stage === 'in') this.#detectUnobservedRouter(node, body, location, frame.tNs);
       return;
     }
     this.#initialize(frame.tNs);
@@ -153,14 +139,8 @@ export class VrrpReducer {
    * Detects an unobserved node that sends advertisements. The default value of `nodes` does not include a router that
    * runs something other than keepalived, such as FRR's vrrpd.
    */
-  #detectUnobservedRouter(
-    node: string,
-    advert: VrrpBody,
-    location: LanLocation,
-    tNs: number,
-  ): void {
-    const hasAddress = (address: string): boolean =>
-      this.#unobservedAddresses.has(`${node} ${address}`);
+  #detectUnobservedRouter(node: string, advert: VrrpBody, location: LanLocation, tNs: number): void {
+    const hasAddress = (address: string): boolean => this.#unobservedAddresses.has(`${node} ${address}`);
     // A fault can forge the source address, but only a real router acquires the virtual address.
     const isOwnAdvert = hasAddress(advert.source) && advert.addresses.some(hasAddress);
     if (this.#params.nodes !== undefined || !isOwnAdvert) return;
@@ -178,8 +158,7 @@ export class VrrpReducer {
       node,
       `${node} sends VRRP advertisements for group ${advert.vrid} but is not observed. List all routers in \`nodes\``,
     );
-    for (const name of ['masters', 'master', 'transitions', 'claimants'])
-      this.#setTotal(name, null, tNs);
+    for (const name of ['masters', 'master', 'transitions', 'claimants']) this.#setTotal(name, null, tNs);
   }
 
   #setTotal(name: string, value: SignalValue, atNs: number, sinceNs?: number): void {
@@ -269,8 +248,7 @@ export class VrrpReducer {
     for (const [name, addresses] of router.addresses) {
       if (router.downInterfaces.has(name)) continue;
       for (const address of addresses) {
-        if (group.addresses.has(address) && this.#belongsToGroup(group, address, node, name))
-          return true;
+        if (group.addresses.has(address) && this.#belongsToGroup(group, address, node, name)) return true;
       }
     }
     return false;
@@ -304,9 +282,7 @@ function findLan(on: string | undefined, topology: Topology): string | undefined
 
 function formatAmbiguousGroups(id: string, vrid: number, groups: readonly VrrpGroup[]): string {
   const each = groups.map(({ family, locations, link, addresses }) => {
-    const vlans = [...locations]
-      .map((location) => location.split('/')[1])
-      .find((vlan) => vlan !== undefined);
+    const vlans = [...locations].map((location) => location.split('/')[1]).find((vlan) => vlan !== undefined);
     const where = vlans === undefined ? link : `${link}, VLAN ${vlans}`;
     return `${[...addresses][0] ?? family} (${family}, on ${where})`;
   });

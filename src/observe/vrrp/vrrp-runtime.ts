@@ -8,13 +8,7 @@ const TICK_NS = 1_000_000_000;
 /** Starts the `vrrp` observer. */
 export const startVrrp: StartWatch<VrrpParams> = (params, context) => {
   const unknownReasons = new UnknownReasons(context);
-  const reducer = new VrrpReducer(
-    context.id,
-    params,
-    context.lab.topology,
-    context.set,
-    unknownReasons.report,
-  );
+  const reducer = new VrrpReducer(context.id, params, context.lab.topology, context.set, unknownReasons.report);
   context.every(TICK_NS, () => {
     const nowNs = context.linkNamespace.now();
     const notice = reducer.tick(nowNs);

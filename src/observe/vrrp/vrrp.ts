@@ -29,13 +29,8 @@ const schema = z.strictObject({
     .enum(['ipv4', 'ipv6'])
     .optional()
     .describe('address family, if an IPv4 group and an IPv6 group share the VRID'),
-  vlan: vlanParam
-    .optional()
-    .describe('VLAN of the group, such as 10; 0 means untagged, and "100.10" is QinQ'),
-  on: z
-    .string()
-    .optional()
-    .describe('a link or endpoint in the LAN of the group, if several LANs use the VRID'),
+  vlan: vlanParam.optional().describe('VLAN of the group, such as 10; 0 means untagged, and "100.10" is QinQ'),
+  on: z.string().optional().describe('a link or endpoint in the LAN of the group, if several LANs use the VRID'),
 });
 
 export type VrrpParams = Readonly<z.output<typeof schema>>;
@@ -106,12 +101,7 @@ export const vrrp: ObserverKind<VrrpParams> = {
     ];
   },
   shows: (id, params, topology) =>
-    toNodeDiagramSignals(
-      `${id}.holds`,
-      getVrrpNodes(params, topology),
-      { true: { say: 'master', look: 'lead' } },
-      id,
-    ),
+    toNodeDiagramSignals(`${id}.holds`, getVrrpNodes(params, topology), { true: { say: 'master', look: 'lead' } }, id),
   refuse(params, topology) {
     const { nodes, on, address, family } = params;
     const rejection =

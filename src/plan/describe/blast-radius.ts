@@ -1,11 +1,7 @@
 import type { FaultKind } from '../../fault/fault.ts';
 import type { FaultTarget, PlannedFault } from '../../fault/planned-fault.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
-import {
-  oppositeDirection,
-  type Direction,
-  type DesiredEffect,
-} from '../../desired-state/desired-effect.ts';
+import { oppositeDirection, type Direction, type DesiredEffect } from '../../desired-state/desired-effect.ts';
 import { iterateActiveSteps, findConcurrentSets } from '../steps/concurrent-steps.ts';
 import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
@@ -131,18 +127,12 @@ function findImpacts(
   topology: Topology,
 ): readonly DirectionImpact[] {
   if (kind === undefined) return [];
-  const desiredEffects = directions.flatMap(
-    (wireDirection) => kind.wants?.(fault.params, wireDirection, '') ?? [],
-  );
+  const desiredEffects = directions.flatMap((wireDirection) => kind.wants?.(fault.params, wireDirection, '') ?? []);
   const disabledPart = kind.acts === 'node' ? kind.takes : undefined;
-  const downNames = new Set(
-    disabledPart === 'node' ? nodes : disabledPart === 'end' ? endpoints : [],
-  );
+  const downNames = new Set(disabledPart === 'node' ? nodes : disabledPart === 'end' ? endpoints : []);
   const getName = disabledPart === 'node' ? ({ node }: TopologyEndpoint) => node : endpointName;
   const downLinks =
-    downNames.size === 0
-      ? []
-      : topology.links.filter(({ a, b }) => [a, b].some((end) => downNames.has(getName(end))));
+    downNames.size === 0 ? [] : topology.links.filter(({ a, b }) => [a, b].some((end) => downNames.has(getName(end))));
   const bothDirections = downLinks.flatMap(({ id: link }): readonly DirectionImpact[] => [
     { link, direction: 'a>b', effect: 'cut' },
     { link, direction: 'b>a', effect: 'cut' },
@@ -163,8 +153,7 @@ function toImpacts(desired: DesiredEffect): readonly DirectionImpact[] {
       ];
     case 'drop': {
       const { sourceMacs, ...others } = desired.match;
-      if (desired.ratio < 1 || Object.keys(others).length > 0)
-        return [{ ...wireDirection, effect: 'impaired' }];
+      if (desired.ratio < 1 || Object.keys(others).length > 0) return [{ ...wireDirection, effect: 'impaired' }];
       return [{ ...wireDirection, effect: 'cut', ...(sourceMacs && { sources: sourceMacs }) }];
     }
     case 'impair': {
@@ -189,9 +178,7 @@ function findAffectedDirections(
   const found = new Map<string, { effects: Set<LinkEffect>; steps: PlannedStep[] }>();
   for (const step of steps) {
     for (const fault of step.faults) {
-      for (const impact of getPossibleTargets(fault).flatMap((target) =>
-        getImpacts(fault, target),
-      )) {
+      for (const impact of getPossibleTargets(fault).flatMap((target) => getImpacts(fault, target))) {
         const key = `${impact.link} ${impact.direction}`;
         const entry = found.get(key) ?? { effects: new Set(), steps: [] };
         entry.effects.add(impact.effect);

@@ -1,10 +1,5 @@
 import type { Topology } from '../../lab/topology.ts';
-import {
-  LINK_EFFECTS,
-  type BlastRadius,
-  type LinkEffect,
-  type AffectedDirection,
-} from './blast-radius.ts';
+import { LINK_EFFECTS, type BlastRadius, type LinkEffect, type AffectedDirection } from './blast-radius.ts';
 import type { DisconnectedGroup } from './reachability.ts';
 import { formatNodeDirection } from './describe-fault.ts';
 import { formatCount } from '../../scenario/format-count.ts';
@@ -43,9 +38,7 @@ export function describeBlastRadius(radius: BlastRadius, topology: Topology): re
     `faults affect ${affected.join(' and ')}`,
     ...describeLinks([...links], directions, topology),
     ...(concurrentSteps.length > 1
-      ? [
-          `at most ${String(concurrentSteps.length)} steps are active at the same time: ${formatNames(concurrentSteps)}`,
-        ]
+      ? [`at most ${String(concurrentSteps.length)} steps are active at the same time: ${formatNames(concurrentSteps)}`]
       : []),
     ...(worst === null
       ? ['link faults never disconnect two nodes completely']

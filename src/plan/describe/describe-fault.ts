@@ -73,10 +73,8 @@ export function describeTarget(
     const link = topology.links.find((item) => item.id === id);
     if (link === undefined) return id;
     const [first] = directions;
-    if (isCarrierFault)
-      return `${id} at ${directions.map((item) => getIngressEndpoint(link, item)).join(' and ')}`;
-    if (directions.length > 1 || first === undefined)
-      return `${id} (${link.a.node} ↔ ${link.b.node})`;
+    if (isCarrierFault) return `${id} at ${directions.map((item) => getIngressEndpoint(link, item)).join(' and ')}`;
+    if (directions.length > 1 || first === undefined) return `${id} (${link.a.node} ↔ ${link.b.node})`;
     return `${id} (${formatNodeDirection(link, first)})`;
   });
   return parts.join(', ');

@@ -12,18 +12,17 @@ import { formatCount } from '../../scenario/format-count.ts';
 import { formatConditions } from '../conditions.ts';
 
 /** The label for each form of measure. The caller appends the time window or the point in time. */
-const MEASURE_LABELS: Readonly<Record<Plan['measures'][number]['form'], (text: string) => string>> =
-  {
-    time: (text) => `total time with ${formatAsState(text)}, during`,
-    count: (text) => `how often ${text} becomes true or changes, during`,
-    longest: (text) => `longest period with ${formatAsState(text)}, during`,
-    value: (text) => `value of ${text}, at`,
-    p50: (text) => `median of ${text}, during`,
-    p99: (text) => `99th percentile of ${text}, during`,
-    min: (text) => `minimum of ${text}, during`,
-    max: (text) => `maximum of ${text}, during`,
-    convergence: (text) => `convergence time of ${text}, after`,
-  };
+const MEASURE_LABELS: Readonly<Record<Plan['measures'][number]['form'], (text: string) => string>> = {
+  time: (text) => `total time with ${formatAsState(text)}, during`,
+  count: (text) => `how often ${text} becomes true or changes, during`,
+  longest: (text) => `longest period with ${formatAsState(text)}, during`,
+  value: (text) => `value of ${text}, at`,
+  p50: (text) => `median of ${text}, during`,
+  p99: (text) => `99th percentile of ${text}, during`,
+  min: (text) => `minimum of ${text}, during`,
+  max: (text) => `maximum of ${text}, during`,
+  convergence: (text) => `convergence time of ${text}, after`,
+};
 
 /** Describes a plan as readable text: the steps, their times and their durations. No line has trailing spaces. */
 export function describePlan(plan: Plan, kinds: PluginKinds = allKinds): string {
@@ -46,20 +45,12 @@ export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): re
     ...formatSection('observe', [formatKinds(plan.observers)]),
     ...formatSection('probes', [formatKinds(plan.probes)]),
     ...formatSection('ready', [describeReady(plan)]),
-    ...formatSection(
-      'timeline',
-      plan.steps.length === 0 ? ['no faults'] : describeSteps(plan.steps, kinds),
-    ),
-    ...formatSection(
-      'impact',
-      describeBlastRadius(computeBlastRadius(plan.steps, topology, kinds), topology),
-    ),
+    ...formatSection('timeline', plan.steps.length === 0 ? ['no faults'] : describeSteps(plan.steps, kinds)),
+    ...formatSection('impact', describeBlastRadius(computeBlastRadius(plan.steps, topology, kinds), topology)),
     ...formatSection('recovery', [describeRecovery(plan)]),
     ...formatSection(
       'settled',
-      plan.settled.length === 0
-        ? []
-        : [`must be true at the end of the run: ${formatConditions(plan.settled)}`],
+      plan.settled.length === 0 ? [] : [`must be true at the end of the run: ${formatConditions(plan.settled)}`],
     ),
     ...formatSection('measure', describeMeasures(plan)),
     ...formatSection(
@@ -89,9 +80,7 @@ function describeMeasures({ measures }: Plan): readonly string[] {
 
 /** Puts the name in the left margin and aligns the lines next to it. An empty section is omitted. */
 function formatSection(name: string, lines: readonly string[]): readonly string[] {
-  return lines
-    .filter((line) => line !== '')
-    .map((line, index) => `${(index === 0 ? name : '').padEnd(9)} ${line}`);
+  return lines.filter((line) => line !== '').map((line, index) => `${(index === 0 ? name : '').padEnd(9)} ${line}`);
 }
 
 function describeSteps(steps: readonly PlannedStep[], kinds: PluginKinds): readonly string[] {
@@ -101,11 +90,9 @@ function describeSteps(steps: readonly PlannedStep[], kinds: PluginKinds): reado
   const margin = ' '.repeat(width + idWidth + 4);
   return steps.flatMap((step, index) => {
     const when = `${(times[index] ?? '').padEnd(width)}  ${step.id.padEnd(idWidth)}`;
-    const detailLines = [
-      ...describeTriggers(step),
-      ...describeFlapping(step),
-      ...describeRoundTrips(step, kinds),
-    ].map((line) => `${margin}${line}`);
+    const detailLines = [...describeTriggers(step), ...describeFlapping(step), ...describeRoundTrips(step, kinds)].map(
+      (line) => `${margin}${line}`,
+    );
     return [`${when}  ${step.describe}`, ...detailLines];
   });
 }
@@ -117,10 +104,7 @@ function formatStepTime({ starts, ends, startNs, endNs }: PlannedStep): string {
     return `+${formatDuration(startNs)} .. +${formatDuration(endNs)}${limitSuffix}`;
   }
   const offset = startNs === 0 ? '' : ` + ${formatDuration(startNs)}`;
-  const from =
-    starts.type === 'when'
-      ? 'triggered'
-      : `${formatWindowBoundary(starts, formatDuration)}${offset}`;
+  const from = starts.type === 'when' ? 'triggered' : `${formatWindowBoundary(starts, formatDuration)}${offset}`;
   return `${from}, for ${formatDuration(endNs - startNs)}${limitSuffix}`;
 }
 
@@ -133,9 +117,7 @@ function describeTriggers({ starts, ends, guard }: PlannedStep): readonly string
     );
   }
   if (ends?.type === 'condition') {
-    lines.push(
-      `ends when this is true${formatHold(ends.holdNs)}: ${formatConditions(ends.conditions)}`,
-    );
+    lines.push(`ends when this is true${formatHold(ends.holdNs)}: ${formatConditions(ends.conditions)}`);
   }
   if (guard !== undefined) {
     const then = guard.then === 'heal' ? 'ends the step' : 'stops the timeline';
@@ -190,8 +172,7 @@ function describeCheck(check: PlannedCheck): string {
         ...(totalNs === undefined ? [] : [`${formatDuration(totalNs)} in total`]),
         ...(episodes === undefined ? [] : [formatCount(episodes, 'episode')]),
       ];
-      const budgetSuffix =
-        budget.length === 0 ? '' : ` (may be false for at most ${budget.join(', ')})`;
+      const budgetSuffix = budget.length === 0 ? '' : ` (may be false for at most ${budget.join(', ')})`;
       return `always ${check.text}, during ${check.during.text}${budgetSuffix}`;
     }
     case 'never':
@@ -211,8 +192,7 @@ function describeCheck(check: PlannedCheck): string {
 
 /** Only lab time is known in advance. The wall-clock time depends on the kernel and its clock. */
 function describeDuration({ ready, longestNs, wallLimitNs }: Plan): string {
-  const limit =
-    wallLimitNs === null ? '' : `; stopped after ${formatDuration(wallLimitNs)} of real time`;
+  const limit = wallLimitNs === null ? '' : `; stopped after ${formatDuration(wallLimitNs)} of real time`;
   return `at most ${formatDuration(ready.withinNs)} of lab time until ready, then at most ${formatDuration(longestNs)}${limit}`;
 }
 

@@ -54,9 +54,7 @@ export class Reachability {
     const connectedByNode: (readonly number[])[] = [];
     for (const from of this.#names.keys()) {
       if (connectedByNode[from] !== undefined) continue;
-      const connected = [...this.#findReachable(from, () => false)].sort(
-        (one, other) => one - other,
-      );
+      const connected = [...this.#findReachable(from, () => false)].sort((one, other) => one - other);
       for (const node of connected) connectedByNode[node] = connected;
     }
     this.#initiallyConnected = connectedByNode;
@@ -100,8 +98,7 @@ export class Reachability {
       if (visited.has(node)) continue;
       const blockedNodeMacs = hasBlockedMac(node) ? [...(this.#macs[node] ?? [])] : [];
       const isBlocked = (key: string): boolean =>
-        fullyBlocked.has(key) ||
-        blockedNodeMacs.some((mac) => bySource.get(key)?.has(mac) === true);
+        fullyBlocked.has(key) || blockedNodeMacs.some((mac) => bySource.get(key)?.has(mac) === true);
       const reachable = this.#findReachable(node, isBlocked);
       const component =
         blockedNodeMacs.length > 0
@@ -145,8 +142,7 @@ export class Reachability {
       const all = [...(groups.get(key)?.from ?? []), ...from].sort((one, other) => one - other);
       groups.set(key, { from: all, to });
     }
-    const names = (numbers: readonly number[]): readonly string[] =>
-      numbers.map((number) => this.#names[number] ?? '');
+    const names = (numbers: readonly number[]): readonly string[] => numbers.map((number) => this.#names[number] ?? '');
     const reported = new Set<string>();
     return [...groups.values()].flatMap(({ from, to }): readonly DisconnectedGroup[] => {
       const [fromKey, toKey] = [from.join(' '), to.join(' ')];

@@ -23,10 +23,7 @@ export function describeRoundTrips(step: PlannedStep, kinds: PluginKinds): reado
       const link = byLink.get(direction.link) ?? new Map<string, PathImpairment>();
       byLink.set(direction.link, link);
       const before = link.get(direction.direction);
-      link.set(
-        direction.direction,
-        before === undefined ? impairment : combineImpairments(before, impairment),
-      );
+      link.set(direction.direction, before === undefined ? impairment : combineImpairments(before, impairment));
     }
   }
   return [...byLink].map(([link, directions]) => {
@@ -80,8 +77,7 @@ function combineLossRatios(a: number, b: number): number {
 function formatImpairment({ delayNs, jitterNs, lossRatio }: PathImpairment): string {
   const formatRounded = (ns: number): string => formatDuration(Math.round(ns / 1e5) * 1e5);
   const parts: string[] = [];
-  if (delayNs > 0)
-    parts.push(`+${formatRounded(delayNs)}${jitterNs > 0 ? ` ±${formatRounded(jitterNs)}` : ''}`);
+  if (delayNs > 0) parts.push(`+${formatRounded(delayNs)}${jitterNs > 0 ? ` ±${formatRounded(jitterNs)}` : ''}`);
   if (lossRatio >= 1) parts.push('100% lost');
   else if (lossRatio > 0) {
     const value = Number(lossRatio.toPrecision(3));

@@ -15,11 +15,7 @@ const argvSchema = commandLine();
 export const DEFAULT_ACTION_TIMEOUT_NS = 60e9;
 
 /** Plans `act: {argv, as, rc, within}`. Returns undefined if the step has no action, or after reporting a problem. */
-export function planAction(
-  context: SignalPlanContext,
-  path: YamlPath,
-  { act }: StepData,
-): PlannedAction | undefined {
+export function planAction(context: SignalPlanContext, path: YamlPath, { act }: StepData): PlannedAction | undefined {
   if (act === undefined) return undefined;
   const sectionPath = [...path, 'act'];
   const command = resolveCommand(context, [...sectionPath, 'argv'], act.argv);
@@ -31,10 +27,7 @@ export function planAction(
   const node = context.topology.nodes.find(({ name }) => name === nodeName)?.name;
   if (node === undefined && nodeName !== undefined) {
     const names = context.topology.nodes.map(({ name }) => name);
-    context.problems.addRejection(
-      [...sectionPath, 'as'],
-      rejectUnknownName('node', nodeName, names),
-    );
+    context.problems.addRejection([...sectionPath, 'as'], rejectUnknownName('node', nodeName, names));
   }
   if (withinNs === undefined || node === undefined || command === undefined) return undefined;
   return { node, argv: command, rc: act.rc ?? 0, withinNs };
@@ -55,11 +48,7 @@ function resolveCommand(
   return undefined;
 }
 
-function resolveName(
-  { problems, params }: SignalPlanContext,
-  path: YamlPath,
-  text: string,
-): string | undefined {
+function resolveName({ problems, params }: SignalPlanContext, path: YamlPath, text: string): string | undefined {
   const name = substituteParams(problems, path, text, params);
   return name === undefined || typeof name === 'string' ? name : text;
 }

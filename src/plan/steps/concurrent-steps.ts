@@ -8,9 +8,7 @@ export interface StepContainer {
  * For each time at which a fault becomes active, yields the steps that may be active then, in plan order. These are the
  * active steps with fixed times, plus all steps whose start is known only at run time.
  */
-export function* iterateActiveSteps<T extends StepContainer>(
-  items: readonly T[],
-): Generator<readonly T[]> {
+export function* iterateActiveSteps<T extends StepContainer>(items: readonly T[]): Generator<readonly T[]> {
   const runtimeTimedItems = items.filter(({ step }) => step.starts !== undefined);
   if (runtimeTimedItems.length > 0) yield runtimeTimedItems;
   const spans = items
@@ -29,13 +27,10 @@ export function* iterateActiveSteps<T extends StepContainer>(
 }
 
 /** Returns the maximal subsets of these steps that may all be active at the same time. */
-export function findConcurrentSets<T extends StepContainer>(
-  items: readonly T[],
-): readonly (readonly T[])[] {
+export function findConcurrentSets<T extends StepContainer>(items: readonly T[]): readonly (readonly T[])[] {
   // The steps with fixed times are all active at this point.
   if (items.every(({ step }) => step.starts === undefined)) return [items];
-  const canOverlap = (one: T, other: T): boolean =>
-    one !== other && mayOverlap(one.step, other.step);
+  const canOverlap = (one: T, other: T): boolean => one !== other && mayOverlap(one.step, other.step);
   const found: T[][] = [];
   // Finds the maximal cliques with the Bron-Kerbosch algorithm with a pivot (CACM 16, 1973).
   const extend = (set: readonly T[], candidates: readonly T[], excluded: readonly T[]): void => {
@@ -75,15 +70,11 @@ function follows(step: PlannedStep, before: PlannedStep): boolean {
   if (from.of === 'ready') return before.starts === undefined && from.offsetNs >= before.endNs;
   // Repetitions of a triggered step count from the start of the first one.
   const other = before.starts?.type === 'edge' ? getStartAnchor(before) : undefined;
-  return (
-    other?.of === from.of && other.edge === from.edge && from.offsetNs >= other.offsetNs + lengthNs
-  );
+  return other?.of === from.of && other.edge === from.edge && from.offsetNs >= other.offsetNs + lengthNs;
 }
 
 /** Returns the earliest start of a step. It is the exact start unless the step waits for a condition. */
 function getStartAnchor({ starts, startNs }: PlannedStep): WindowBoundary | undefined {
   const boundary = starts?.type === 'when' ? starts.armed : starts;
-  return (
-    boundary && { of: boundary.of, edge: boundary.edge, offsetNs: boundary.offsetNs + startNs }
-  );
+  return boundary && { of: boundary.of, edge: boundary.edge, offsetNs: boundary.offsetNs + startNs };
 }

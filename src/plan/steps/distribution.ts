@@ -35,9 +35,7 @@ const distributions: Readonly<Record<string, DistributionDefinition>> = {
     argumentTypes: ['duration', 'duration'],
     example: 'uniform(1s, 3s): the minimum and the maximum',
     validate: ([from = 0, to = 0]) =>
-      from >= 0 && to > from
-        ? undefined
-        : 'the minimum must be 0s or more, and the maximum must be above it',
+      from >= 0 && to > from ? undefined : 'the minimum must be 0s or more, and the maximum must be above it',
     draw: ([from = 0, to = 0], random) => from + uniform(random) * (to - from),
   },
   normal: {
@@ -90,12 +88,9 @@ export function parseDistributionAt(
         expected: definition.example,
       });
     }
-    const values = definition.argumentTypes.map((type, i) =>
-      parseArgument(context, texts[i] ?? '', type),
-    );
+    const values = definition.argumentTypes.map((type, i) => parseArgument(context, texts[i] ?? '', type));
     const problem = definition.validate(values);
-    if (problem !== undefined)
-      throw new ExpressionError(0, problem, { expected: definition.example });
+    if (problem !== undefined) throw new ExpressionError(0, problem, { expected: definition.example });
     return (random: RandomGenerator) => definition.draw(values, random);
   });
 }

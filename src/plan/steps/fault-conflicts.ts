@@ -23,17 +23,12 @@ export function reportFaultConflicts(context: PlanContext, steps: readonly Plann
     const key = candidates.map(({ step }) => step.id).join('\0');
     if (visited.has(key)) continue;
     visited.add(key);
-    for (const concurrent of findConcurrentSets(candidates))
-      reportConflicts(context, reported, concurrent);
+    for (const concurrent of findConcurrentSets(candidates)) reportConflicts(context, reported, concurrent);
   }
 }
 
 /** Reports one minimal conflict at a time, until the remaining steps are compatible. */
-function reportConflicts(
-  context: PlanContext,
-  reported: Set<string>,
-  concurrent: readonly StepImpairments[],
-): void {
+function reportConflicts(context: PlanContext, reported: Set<string>, concurrent: readonly StepImpairments[]): void {
   for (let rest = concurrent; ;) {
     const subset = findMinimalConflict(rest);
     const last = subset.at(-1);
@@ -73,26 +68,19 @@ function reportConflict(
     return `'${id}' (${scenario.file}:${String(line)}:${String(column)})`;
   });
   const subject =
-    others.length === 0
-      ? `the faults of step '${last.id}'`
-      : `steps ${others.join(', ')} and '${last.id}'`;
+    others.length === 0 ? `the faults of step '${last.id}'` : `steps ${others.join(', ')} and '${last.id}'`;
   const reason = getConflictReason(subset) ?? '';
   problems.addAt(last.position, `${subject} cannot be active at the same time: ${reason}`);
 }
 
 /** Returns the impairments that a step's faults request from netem or from equivalent rules. */
-export function getStepImpairments(
-  { kinds }: PlanContext,
-  step: PlannedStep,
-): readonly DesiredEffect[] {
+export function getStepImpairments({ kinds }: PlanContext, step: PlannedStep): readonly DesiredEffect[] {
   return step.faults.flatMap((fault, index) => {
     const kind = kinds.faults[fault.kind];
     if (kind === undefined) return [];
     const name = formatFaultName(step, index);
     // A signal may select any of the choices.
-    const liveDirections = Object.values(fault.live?.choices ?? {}).flatMap(
-      ({ directions }) => directions,
-    );
+    const liveDirections = Object.values(fault.live?.choices ?? {}).flatMap(({ directions }) => directions);
     return [...fault.target.directions, ...liveDirections]
       .flatMap((direction) => kind.wants?.(fault.params, direction, name) ?? [])
       .filter((desired) => desired.kind === 'impair');

@@ -30,10 +30,7 @@ export function planActivePeriods(
   const offDuration = parsePeriod(context, [...flapPath, 'off'], step.flap.off);
   if (onDuration === undefined || offDuration === undefined) return undefined;
   if (typeof onDuration === 'number' && onDuration >= endNs - startNs) {
-    context.problems.add(
-      [...flapPath, 'on'],
-      `the fault would not flap: the step ends before the first 'off' period`,
-    );
+    context.problems.add([...flapPath, 'on'], `the fault would not flap: the step ends before the first 'off' period`);
     return undefined;
   }
   const random = createRandomStream(context.seed, 'flap', id);
@@ -59,11 +56,7 @@ function drawDuration(length: number | DurationDistribution, random: RandomGener
 }
 
 /** Parses a duration or a distribution of durations. */
-function parsePeriod(
-  context: PlanContext,
-  path: YamlPath,
-  text: string,
-): number | DurationDistribution | undefined {
+function parsePeriod(context: PlanContext, path: YamlPath, text: string): number | DurationDistribution | undefined {
   const distribution = parseDistributionAt(context, path, text);
   if (distribution !== 'none') return distribution;
   return parseDurationAt(context, path, text, { positive: true });

@@ -37,20 +37,14 @@ interface FaultPlanScope {
   readonly windowId: string;
 }
 
-function planFaults(
-  scope: FaultPlanScope,
-  path: YamlPath,
-  step: StepData,
-): readonly PlannedFault[] {
+function planFaults(scope: FaultPlanScope, path: YamlPath, step: StepData): readonly PlannedFault[] {
   const keys = getFaultKeys(step);
   // A key that is not a fault kind is a different mistake, which is reported below.
   const areKinds = keys.every((key) => Object.hasOwn(scope.context.kinds.faults, key));
   if (areKinds) rejectMultipleFaults(scope.context.problems, path, keys);
   const inlineFaults = keys.map((kind) => planFault(scope, path, kind, step[kind], stepKeys));
   const listedFaults = (step.faults ?? []).flatMap((fault, index) =>
-    Object.entries(fault).map(([kind, value]) =>
-      planFault(scope, [...path, 'faults', index], kind, value, []),
-    ),
+    Object.entries(fault).map(([kind, value]) => planFault(scope, [...path, 'faults', index], kind, value, [])),
   );
   return [...inlineFaults, ...listedFaults].filter((fault) => fault !== undefined);
 }
@@ -77,16 +71,11 @@ function planFault(
     return undefined;
   }
   const problemCount = problems.count;
-  const substituted = substituteParams(problems, path, value, params) as Readonly<
-    Record<string, unknown>
-  >;
+  const substituted = substituteParams(problems, path, value, params) as Readonly<Record<string, unknown>>;
   // Stop here, or a value that failed to substitute would also be reported as missing.
   if (problems.count > problemCount) return undefined;
-  const isTarget = ([key]: readonly [string, unknown]): boolean =>
-    kind.saysWhere !== true && targetKeys.includes(key);
-  const faultParams = Object.fromEntries(
-    Object.entries(substituted).filter((entry) => !isTarget(entry)),
-  );
+  const isTarget = ([key]: readonly [string, unknown]): boolean => kind.saysWhere !== true && targetKeys.includes(key);
+  const faultParams = Object.fromEntries(Object.entries(substituted).filter((entry) => !isTarget(entry)));
   const expanded = kind.unfold?.(faultParams) ?? { written: faultParams };
   if (!('written' in expanded)) {
     problems.addRejection(path, expanded);

@@ -16,45 +16,40 @@ import { resolveStepTimes } from './step-times.ts';
 export function getIncludedSteps(context: PlanContext): ReadonlyMap<number, StepData> {
   const steps = context.scenario.data.timeline ?? [];
   return new Map(
-    [...steps.entries()].filter(([index, step]) =>
-      isIncluded(context, ['timeline', index, 'only'], step.only),
-    ),
+    [...steps.entries()].filter(([index, step]) => isIncluded(context, ['timeline', index, 'only'], step.only)),
   );
 }
 
 /** Resolves the timeline, and sorts it by time. */
 export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
   const { scenario, kinds, topology } = context;
-  const steps = resolveStepTimes(context, getIncludedSteps(context)).flatMap(
-    ({ index, data, windows }) => {
-      const path = ['timeline', index];
-      const planFaults = createFaultPlanner(context, path, data);
-      const act = planAction(context, path, data);
-      const guard = planGuard(context, path, data);
-      return windows.flatMap((window): PlannedStep[] => {
-        const faults = planFaults(window.id);
-        const active = planActivePeriods(context, path, data, window);
-        if (active === undefined || isTooLong(context, path, faults, active)) return [];
-        const position = scenario.document.positionOf([...path, 'id']);
-        const descriptions = faults.map((fault) => describeFault(fault, topology, kinds.faults));
-        const describe = descriptions.join('; ');
-        if (act !== undefined)
-          return [{ ...window, position, active: [], faults, act, describe: describeAction(act) }];
-        const perFaultDescriptions = descriptions.length > 1 && { describeEach: descriptions };
-        return [
-          {
-            ...window,
-            position,
-            active,
-            faults,
-            ...(guard && { guard }),
-            describe,
-            ...perFaultDescriptions,
-          },
-        ];
-      });
-    },
-  );
+  const steps = resolveStepTimes(context, getIncludedSteps(context)).flatMap(({ index, data, windows }) => {
+    const path = ['timeline', index];
+    const planFaults = createFaultPlanner(context, path, data);
+    const act = planAction(context, path, data);
+    const guard = planGuard(context, path, data);
+    return windows.flatMap((window): PlannedStep[] => {
+      const faults = planFaults(window.id);
+      const active = planActivePeriods(context, path, data, window);
+      if (active === undefined || isTooLong(context, path, faults, active)) return [];
+      const position = scenario.document.positionOf([...path, 'id']);
+      const descriptions = faults.map((fault) => describeFault(fault, topology, kinds.faults));
+      const describe = descriptions.join('; ');
+      if (act !== undefined) return [{ ...window, position, active: [], faults, act, describe: describeAction(act) }];
+      const perFaultDescriptions = descriptions.length > 1 && { describeEach: descriptions };
+      return [
+        {
+          ...window,
+          position,
+          active,
+          faults,
+          ...(guard && { guard }),
+          describe,
+          ...perFaultDescriptions,
+        },
+      ];
+    });
+  });
   validateAttachedSteps(context, steps);
   return steps.sort(compareByStart);
 }
@@ -85,14 +80,10 @@ function isTooLong(
   for (const { kind, params } of faults) {
     const maxDuration = kinds.faults[kind]?.longest?.(params);
     if (maxDuration === undefined || activeNs <= maxDuration.ns) continue;
-    problems.add(
-      [...path, 'id'],
-      `${kind} would be active for ${formatDuration(activeNs)}, which is too long`,
-      {
-        expected: `at most ${formatDuration(maxDuration.ns)}`,
-        hint: maxDuration.hint(formatDuration(activeNs)),
-      },
-    );
+    problems.add([...path, 'id'], `${kind} would be active for ${formatDuration(activeNs)}, which is too long`, {
+      expected: `at most ${formatDuration(maxDuration.ns)}`,
+      hint: maxDuration.hint(formatDuration(activeNs)),
+    });
     return true;
   }
   return false;

@@ -55,10 +55,7 @@ function createRepetition(first: StepWindow, index: number, shiftNs: number): St
 export function getRepetitionNames({ id, times }: StepData, params: Params): readonly string[] {
   if (times === undefined) return [];
   try {
-    return Array.from(
-      { length: parseRepetitionCount(times, params) },
-      (_, i) => `${id}[${String(i + 1)}]`,
-    );
+    return Array.from({ length: parseRepetitionCount(times, params) }, (_, i) => `${id}[${String(i + 1)}]`);
   } catch (error) {
     // The error is reported when that step's times are resolved.
     if (error instanceof ExpressionError) return [];

@@ -7,13 +7,7 @@ import { DEFAULT_ACTION_TIMEOUT_NS } from './actions-and-guards.ts';
 import type { PlannedEnd, PlannedStart } from '../plan.ts';
 import { parseDurationAt, type SignalPlanContext } from '../plan-context.ts';
 import { getRepetitionNames, expandRepetitions } from './repetitions.ts';
-import {
-  findStepSpan,
-  type PlannedTimePoint,
-  type StepSpan,
-  type StepWindow,
-  type TimedStep,
-} from './timed-step.ts';
+import { findStepSpan, type PlannedTimePoint, type StepSpan, type StepWindow, type TimedStep } from './timed-step.ts';
 import { parseConditionsAt, getConditionStalenessNs, parseWait } from '../conditions.ts';
 
 /** Parses the point in time at `path`. A bare step name means the end of that step. */
@@ -32,8 +26,7 @@ function planStartTrigger(
   const sectionPath = [...path, 'when'];
   const conditions = parseConditionsAt(context, [...sectionPath, 'that'], when.that);
   const wait = parseWait(context, sectionPath, when, { atMostNs: DEFAULT_TRIGGER_TIMEOUT_NS });
-  const armed =
-    when.after === undefined ? 0 : parseTimePoint([...sectionPath, 'after'], when.after);
+  const armed = when.after === undefined ? 0 : parseTimePoint([...sectionPath, 'after'], when.after);
   if (conditions === undefined || wait === undefined || armed === undefined) return undefined;
   return {
     type: 'when',
@@ -142,9 +135,7 @@ class StepTimeResolver {
     const context = this.#context;
     const parseTimePoint: TimePointParser = (at, text) => this.#parseTimePoint(at, text, 'end');
     const start =
-      step.when === undefined
-        ? this.#resolveStart(path, step)
-        : planStartTrigger(context, path, step, parseTimePoint);
+      step.when === undefined ? this.#resolveStart(path, step) : planStartTrigger(context, path, step, parseTimePoint);
     if (start === undefined) return undefined;
     const end = this.#resolveEnd(path, step, start);
     if (end === undefined) return undefined;
@@ -246,22 +237,14 @@ class StepTimeResolver {
     });
   }
 
-  #resolve(
-    value: TimeValue,
-    defaultBoundary: 'end' | undefined,
-    text: string,
-  ): PlannedTimePoint | undefined {
+  #resolve(value: TimeValue, defaultBoundary: 'end' | undefined, text: string): PlannedTimePoint | undefined {
     if (value.type === 'duration') return value.ns;
     if (value.of === 'ready') return value.offsetNs;
     const edge = value.type === 'edge' ? value.edge : defaultBoundary;
     if (edge === undefined) {
-      throw new ExpressionError(
-        text.indexOf(value.of),
-        `specify the start or the end of '${value.of}'`,
-        {
-          expected: `${value.of}.start or ${value.of}.end`,
-        },
-      );
+      throw new ExpressionError(text.indexOf(value.of), `specify the start or the end of '${value.of}'`, {
+        expected: `${value.of}.start or ${value.of}.end`,
+      });
     }
     const window = this.#findSpan(value.of);
     if (window === undefined) return undefined;

@@ -2,10 +2,7 @@ import type { StepData } from '../../scenario/schema-step.ts';
 import type { PlannedStep, WindowBoundary } from '../plan.ts';
 
 /** The time window of a step or of one of its repetitions, such as `cut` or `cut[2]`. */
-export type StepWindow = Pick<
-  PlannedStep,
-  'id' | 'starts' | 'ends' | 'latest' | 'startNs' | 'endNs'
->;
+export type StepWindow = Pick<PlannedStep, 'id' | 'starts' | 'ends' | 'latest' | 'startNs' | 'endNs'>;
 
 /** A scenario step with its windows. An invalid step has no windows. */
 export interface TimedStep {
@@ -33,8 +30,7 @@ export function findStepSpan(name: string, windows: readonly StepWindow[]): Step
   return {
     ...from,
     id: name,
-    ...(first.latest &&
-      last.latest && { latest: { startNs: first.latest.startNs, endNs: last.latest.endNs } }),
+    ...(first.latest && last.latest && { latest: { startNs: first.latest.startNs, endNs: last.latest.endNs } }),
     startNs: first.startNs,
     endNs: last.endNs,
     boundaries: { start: first.id, end: last.id },

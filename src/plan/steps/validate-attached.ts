@@ -22,10 +22,7 @@ const UNSUPPORTED_REASONS: Readonly<Partial<Record<DesiredEffect['kind'], string
 const ATTACHED_ENVIRONMENT = { driver: 'attach', kernel: 'host', clock: 'real' } as const;
 
 /** Reports each step with a fault that existing labs in general, or this lab in particular, cannot support. */
-export function validateAttachedSteps(
-  { topology, kinds, problems }: PlanContext,
-  steps: readonly PlannedStep[],
-): void {
+export function validateAttachedSteps({ topology, kinds, problems }: PlanContext, steps: readonly PlannedStep[]): void {
   const { attached } = topology;
   if (attached === undefined) return;
   for (const step of steps) {
@@ -51,25 +48,17 @@ function findUnsupportedReasons(
   lab: { readonly topology: Topology; readonly attached: AttachedLab },
 ): readonly string[] {
   const targets = getPossibleTargets(fault);
-  const kindReason =
-    kind.acts === 'node' ? (kind.refuseWhere?.(fault.params, ATTACHED_ENVIRONMENT) ?? null) : null;
+  const kindReason = kind.acts === 'node' ? (kind.refuseWhere?.(fault.params, ATTACHED_ENVIRONMENT) ?? null) : null;
   const missingNodes = targets
-    .flatMap(({ nodes = [], endpoints }) => [
-      ...nodes,
-      ...endpoints.map((end) => end.split(':')[0]),
-    ])
+    .flatMap(({ nodes = [], endpoints }) => [...nodes, ...endpoints.map((end) => end.split(':')[0])])
     .filter((node) => !lab.attached.nodes.some((item) => item.name === node))
     .map((node) => `cannot be applied to '${String(node)}', which is not a container`);
   const directions = targets.flatMap((target) => target.directions);
-  const desiredEffects = directions.flatMap(
-    (direction) => kind.wants?.(fault.params, direction, name) ?? [],
-  );
+  const desiredEffects = directions.flatMap((direction) => kind.wants?.(fault.params, direction, name) ?? []);
   return [
     ...(kindReason === null ? [] : [kindReason]),
     ...missingNodes,
-    ...desiredEffects.flatMap(
-      (desired) => UNSUPPORTED_REASONS[desired.kind] ?? findLinkLimitation(desired, lab) ?? [],
-    ),
+    ...desiredEffects.flatMap((desired) => UNSUPPORTED_REASONS[desired.kind] ?? findLinkLimitation(desired, lab) ?? []),
   ];
 }
 
@@ -81,9 +70,7 @@ function findLinkLimitation(
   if (link === undefined) return undefined;
   const end = endpointName(desired.direction === 'a>b' ? link.a : link.b);
   const needsQueue = desired.kind === 'impair' && hasQdiscImpairment(desired.impairment);
-  const limit = attached.limits.find(
-    (item) => item.end === end && (item.bars === 'all' || needsQueue),
-  );
+  const limit = attached.limits.find((item) => item.end === end && (item.bars === 'all' || needsQueue));
   if (limit === undefined) return undefined;
   return limit.bars === 'queue'
     ? `needs a qdisc on ${end} (link ${link.id}): ${limit.why}`

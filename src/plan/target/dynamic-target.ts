@@ -48,10 +48,7 @@ export function planFaultTarget(
   const pickedField = picked.length === 0 ? {} : { picked };
   const [key, second] = signalSelectedKeys;
   if (second !== undefined) {
-    context.problems.addAtKey(
-      [...path, second],
-      "a fault can use 'now' for only one of its targets",
-    );
+    context.problems.addAtKey([...path, second], "a fault can use 'now' for only one of its targets");
     return undefined;
   }
   if (key !== undefined) {
@@ -103,9 +100,7 @@ function pickTargets(
 
 /** Returns the value of a parameter that is a plain number. */
 function toCount(value: unknown): number | undefined {
-  return isMapWith(value, 'dimension') && value['dimension'] === 'count'
-    ? Number(value['value'])
-    : undefined;
+  return isMapWith(value, 'dimension') && value['dimension'] === 'count' ? Number(value['value']) : undefined;
 }
 
 /**

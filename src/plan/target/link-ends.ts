@@ -64,22 +64,14 @@ export function resolveDirectionToward(
   const behindA = nodes.every((node) => sideA?.has(node) === true && sideB?.has(node) !== true);
   const behindB = nodes.every((node) => sideB?.has(node) === true && sideA?.has(node) !== true);
   if (behindA || behindB) return toDirection(behindA ? 'b>a' : 'a>b');
-  problems.add(
-    path,
-    `the direction is ambiguous: '${text}' is not on exactly one side of ${link.id}`,
-    {
-      expected: `${link.a.node} or ${link.b.node}`,
-    },
-  );
+  problems.add(path, `the direction is ambiguous: '${text}' is not on exactly one side of ${link.id}`, {
+    expected: `${link.a.node} or ${link.b.node}`,
+  });
   return undefined;
 }
 
 /** Returns the nodes that are reachable from one end of a link without using that link. */
-function findNodesBehind(
-  end: TopologyEndpoint,
-  excluded: TopologyLink,
-  topology: Topology,
-): ReadonlySet<string> {
+function findNodesBehind(end: TopologyEndpoint, excluded: TopologyLink, topology: Topology): ReadonlySet<string> {
   const reached = new Set([end.node]);
   const pending = [end.node];
   for (let node = pending.pop(); node !== undefined; node = pending.pop()) {

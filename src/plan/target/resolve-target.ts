@@ -49,22 +49,10 @@ const pickedTargetSchema = z
 
 /** The target keys that a scenario accepts, including random and signal-selected targets (see `planFaultTarget`). */
 export const targetInputSchema: z.ZodType = z.strictObject({
-  link: z
-    .union([oneOrList, liveTargetSchema, pickedTargetSchema])
-    .optional()
-    .describe(targetDescriptions.link),
-  end: z
-    .union([oneOrList, liveTargetSchema, pickedTargetSchema])
-    .optional()
-    .describe(targetDescriptions.end),
-  node: z
-    .union([oneOrList, liveTargetSchema, pickedTargetSchema])
-    .optional()
-    .describe(targetDescriptions.node),
-  toward: z
-    .union([z.string(), liveTargetSchema, pickedTargetSchema])
-    .optional()
-    .describe(targetDescriptions.toward),
+  link: z.union([oneOrList, liveTargetSchema, pickedTargetSchema]).optional().describe(targetDescriptions.link),
+  end: z.union([oneOrList, liveTargetSchema, pickedTargetSchema]).optional().describe(targetDescriptions.end),
+  node: z.union([oneOrList, liveTargetSchema, pickedTargetSchema]).optional().describe(targetDescriptions.node),
+  toward: z.union([z.string(), liveTargetSchema, pickedTargetSchema]).optional().describe(targetDescriptions.toward),
   direction: z.enum(['in', 'out']).optional().describe(targetDescriptions.direction),
 });
 
@@ -145,12 +133,7 @@ function resolveNodesTarget(
 }
 
 /** Returns all link ends of the target nodes, so that the fault affects every path to them. */
-function findNodeEnds({
-  context,
-  path,
-  kind,
-  spec,
-}: TargetResolutionInput): readonly string[] | undefined {
+function findNodeEnds({ context, path, kind, spec }: TargetResolutionInput): readonly string[] | undefined {
   const { topology, problems, groups } = context;
   for (const key of ['link', 'end', 'toward'] as const) {
     if (spec[key] === undefined) continue;
@@ -176,9 +159,7 @@ function resolveLinksTarget(input: TargetResolutionInput): FaultTarget | undefin
     return { directions: links.flatMap(bothDirections), endpoints: [] };
   }
   if (reportIfDirectionUnsupported(input, 'toward')) return undefined;
-  const directions = links.map((link) =>
-    resolveDirectionToward(context, [...path, 'toward'], link, spec.toward ?? ''),
-  );
+  const directions = links.map((link) => resolveDirectionToward(context, [...path, 'toward'], link, spec.toward ?? ''));
   const resolved = directions.filter((direction) => direction !== undefined);
   return resolved.length === links.length ? { directions: resolved, endpoints: [] } : undefined;
 }
@@ -198,8 +179,7 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
   );
   const found = ends.filter((end) => end !== undefined);
   if (found.length < ends.length) return undefined;
-  if (spec.direction !== undefined && reportIfDirectionUnsupported(input, 'direction'))
-    return undefined;
+  if (spec.direction !== undefined && reportIfDirectionUnsupported(input, 'direction')) return undefined;
   if (kind.acts === 'node') {
     const endpoints = new Set(found.map(({ link, side }) => endpointName(link[side])));
     return { directions: [], endpoints: [...endpoints] };
@@ -214,17 +194,11 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
     return isCarrierFault(kind, params) ? [outgoing] : [outgoing, incoming];
   });
   // Both ends of a link give the same two directions, so remove duplicates.
-  const unique = new Map(
-    directions.map((direction) => [`${direction.link} ${direction.direction}`, direction]),
-  );
+  const unique = new Map(directions.map((direction) => [`${direction.link} ${direction.direction}`, direction]));
   return { directions: [...unique.values()], endpoints: [] };
 }
 
-function resolveLinks({
-  context,
-  path,
-  spec,
-}: TargetResolutionInput): readonly TopologyLink[] | undefined {
+function resolveLinks({ context, path, spec }: TargetResolutionInput): readonly TopologyLink[] | undefined {
   const { topology, problems } = context;
   const problemCount = problems.count;
   const links = asList(spec.link).flatMap((name, index) => {

@@ -63,10 +63,7 @@ export function evaluateCommand(
       output,
     };
   }
-  const failure =
-    detectStartFailure(code, stderr, exit) ??
-    checkExitCode(code, exit) ??
-    checkOutput(result, expect);
+  const failure = detectStartFailure(code, stderr, exit) ?? checkExitCode(code, exit) ?? checkOutput(result, expect);
   if (failure === null) return null;
   const detail = `exit code ${code}, ${failure.detail ?? ''}`;
   return {
@@ -77,19 +74,13 @@ export function evaluateCommand(
   };
 }
 
-function detectStartFailure(
-  code: number,
-  stderr: string,
-  expectedCode: number,
-): RequestFailure | null {
+function detectStartFailure(code: number, stderr: string, expectedCode: number): RequestFailure | null {
   // A scenario with `exit: 127` tests whether a program is missing.
   if (code === expectedCode && NOT_STARTED_CODES.has(expectedCode)) return null;
   const [message] = START_ERROR_PATTERNS.flatMap((pattern) => pattern.exec(stderr)?.[0] ?? []);
   const detail =
     NOT_STARTED_CODES.get(code) ??
-    (message === undefined
-      ? undefined
-      : `a program did not start: "${getTrimmedTail(message) ?? ''}"`);
+    (message === undefined ? undefined : `a program did not start: "${getTrimmedTail(message) ?? ''}"`);
   return detail === undefined ? null : { problem: 'not-started', detail };
 }
 

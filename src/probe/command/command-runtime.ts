@@ -11,13 +11,11 @@ export const startCommandProbe: StartProbe<CommandParams> = (params, ok, context
   const node = context.lab.node(params.from);
   return startRequestProbe(params, ok, context, {
     async sendRequest(signal) {
-      if (isPoweredOff(node))
-        return { problem: 'not-started', detail: `node ${node.name} is stopped` };
+      if (isPoweredOff(node)) return { problem: 'not-started', detail: `node ${node.name} is stopped` };
       try {
         return evaluateCommand(await node.exec(params.run, { signal }), params);
       } catch (error) {
-        const reason =
-          diagnoseStartFailure(node.initPid, params.run[0] ?? '') ?? errorMessage(error);
+        const reason = diagnoseStartFailure(node.initPid, params.run[0] ?? '') ?? errorMessage(error);
         return { problem: 'not-started', detail: `node ${node.name}: ${reason}` };
       }
     },

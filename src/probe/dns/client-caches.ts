@@ -24,9 +24,7 @@ export class ClientCaches {
 
   /** Returns the clients that need a new lookup. */
   findExpiredClients(nowNs: number): readonly number[] {
-    return [...this.#caches.keys()].filter(
-      (client) => (this.#caches[client]?.expiresNs ?? nowNs) <= nowNs,
-    );
+    return [...this.#caches.keys()].filter((client) => (this.#caches[client]?.expiresNs ?? nowNs) <= nowNs);
   }
 
   /** Records a finished lookup. An undefined `answer` means that the lookup failed. */
@@ -42,8 +40,7 @@ export class ClientCaches {
       return;
     // Real clients do not start at the same time. Each client therefore keeps its first answer for a different fraction
     // of the cache lifetime.
-    const remainingRatio =
-      previous?.firstAddress === undefined ? (client + 1) / this.#caches.length : 1;
+    const remainingRatio = previous?.firstAddress === undefined ? (client + 1) / this.#caches.length : 1;
     this.#caches[client] = {
       address: answer?.address,
       firstAddress: previous?.firstAddress ?? answer?.address,
@@ -66,12 +63,8 @@ export class ClientCaches {
 
   /** Returns the fraction of clients that match, or null while the address of any client is unknown. */
   ratioWhere(predicate: (cache: ClientCache) => boolean): number | null {
-    const known = this.#caches
-      .filter((cache) => cache !== undefined)
-      .filter(({ isUnknown }) => isUnknown !== true);
-    return known.length < this.#caches.length
-      ? null
-      : known.filter(predicate).length / known.length;
+    const known = this.#caches.filter((cache) => cache !== undefined).filter(({ isUnknown }) => isUnknown !== true);
+    return known.length < this.#caches.length ? null : known.filter(predicate).length / known.length;
   }
 
   #lifetimeNs({ ttlS }: DnsAddress): number {

@@ -5,9 +5,7 @@ import { requestsChain } from '../requests/requests-chain.ts';
 export function dnsChain(log: ChainLog): readonly ChainEvent[] {
   return [
     ...requestsChain(log),
-    ...log.changes('answer', ({ to }) =>
-      to === 'none' ? undefined : `a DNS lookup returned ${to}`,
-    ),
+    ...log.changes('answer', ({ to }) => (to === 'none' ? undefined : `a DNS lookup returned ${to}`)),
     ...log.changes('moved', ({ from, to }) => {
       if (to === 1) return 'all clients had switched to a new address';
       return from === 0 ? 'clients started to switch to a new address' : undefined;

@@ -30,11 +30,7 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
   let isClosed = false;
   let hadResult = false;
 
-  const recordLookup = (
-    client: number,
-    queriedNs: number,
-    result: DnsAddress | RequestFailure,
-  ): void => {
+  const recordLookup = (client: number, queriedNs: number, result: DnsAddress | RequestFailure): void => {
     if (isClosed) return;
     const answer = 'address' in result ? result : undefined;
     const isUnknown = 'problem' in result && isInconclusiveProblem(result.problem);
@@ -43,8 +39,7 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
     else caches.store(client, queriedNs, answer);
     const nowNs = linkNamespace.now();
     latestQueriedNs = Math.max(latestQueriedNs, queriedNs);
-    if (queriedNs === latestQueriedNs)
-      set(`${id}.answer`, isUnknown ? null : (answer?.address ?? 'none'), nowNs);
+    if (queriedNs === latestQueriedNs) set(`${id}.answer`, isUnknown ? null : (answer?.address ?? 'none'), nowNs);
     const movedRatio = caches.ratioWhere(
       ({ address, firstAddress }) => address !== undefined && address !== firstAddress,
     );
@@ -65,12 +60,7 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
     let failure: RequestFailure | null = null;
     try {
       const socket = connectUdpFrom(clientNode, endpoints);
-      for await (const { id: query, result } of lookUp(
-        socket,
-        [...waitingClients],
-        params,
-        signal,
-      )) {
+      for await (const { id: query, result } of lookUp(socket, [...waitingClients], params, signal)) {
         // A message without a query ID could be the response to any open query.
         for (const client of query === undefined ? [...waitingClients] : [query]) {
           if (!waitingClients.delete(client)) continue;
@@ -81,9 +71,7 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
         if (waitingClients.size === 0) break;
       }
     } catch (error) {
-      const result: RequestFailure = signal.aborted
-        ? { problem: 'timeout' }
-        : classifyRequestError(error, hadResult);
+      const result: RequestFailure = signal.aborted ? { problem: 'timeout' } : classifyRequestError(error, hadResult);
       for (const client of waitingClients) recordLookup(client, queriedNs, result);
       throw error;
     }

@@ -2,12 +2,7 @@ import { z } from 'zod';
 import { getIpFamily, canonicalAddress } from '../../net/ip-address.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
-import {
-  probeAddressSchema,
-  endpointsShape,
-  validateEndpoints,
-  getFlowDisplay,
-} from '../endpoints.ts';
+import { probeAddressSchema, endpointsShape, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import { REQUEST_SIGNAL_PREFERENCES, requestShape, requestSignals } from '../requests/requests.ts';
 import { dnsChain } from './dns-chain.ts';
@@ -22,10 +17,7 @@ const DOMAIN_NAME = /^(?=.{1,253}\.?$)[\w-]{1,63}(\.[\w-]{1,63})*\.?$/;
 const schema = z.strictObject({
   ...endpointsShape,
   port: count({ min: 1, max: 65535 }).default(53).describe('port of the DNS server (default 53)'),
-  name: z
-    .string()
-    .regex(DOMAIN_NAME, 'expected a domain name such as www.example.com')
-    .describe('name to resolve'),
+  name: z.string().regex(DOMAIN_NAME, 'expected a domain name such as www.example.com').describe('name to resolve'),
   type: z.enum(['A', 'AAAA']).default('A').describe('record type (default A)'),
   clients: count({ min: 1, max: MAX_CLIENTS })
     .default(1)
@@ -59,8 +51,7 @@ export type DnsProbeParams = Readonly<z.output<typeof schema>>;
  */
 export const dns: ProbeKind<DnsProbeParams> = {
   name: 'dns',
-  about:
-    'simulates clients that resolve and cache a DNS name, and reports which address they use and when they switch',
+  about: 'simulates clients that resolve and cache a DNS name, and reports which address they use and when they switch',
   schema,
   example: 'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100 } }',
   better: { ...REQUEST_SIGNAL_PREFERENCES, answer: { bad: ['none'] }, moved: 'depends' },
@@ -111,10 +102,7 @@ export const dns: ProbeKind<DnsProbeParams> = {
 };
 
 /** Returns the format of the `answer` signal: 'none', or an address of the record type in canonical form. */
-function createAnswerFormat(
-  type: 'A' | 'AAAA',
-  sites: Readonly<Record<string, string>>,
-): TextFormat {
+function createAnswerFormat(type: 'A' | 'AAAA', sites: Readonly<Record<string, string>>): TextFormat {
   const schema = type === 'A' ? z.ipv4() : z.ipv6();
   const about = `an ${type === 'A' ? 'IPv4' : 'IPv6'} address, or 'none'`;
   return {
@@ -122,9 +110,7 @@ function createAnswerFormat(
     problemOf(text) {
       const canonical = schema.safeParse(text).success ? canonicalAddress(text) : undefined;
       if (text === 'none' || text === canonical) return undefined;
-      const addresses = Object.entries(sites).map(
-        ([site, address]) => [site, canonicalAddress(address)] as const,
-      );
+      const addresses = Object.entries(sites).map(([site, address]) => [site, canonicalAddress(address)] as const);
       const suggestions = new Map([
         ['none', 'none'],
         ...addresses,
@@ -136,10 +122,7 @@ function createAnswerFormat(
             ? `'${text}' is not a possible answer to a query for an ${type} record`
             : `write the address '${text}' in its canonical form, as the signal does`,
         expected: about,
-        near:
-          canonical ??
-          suggestions.get(text) ??
-          suggestions.get(suggestName(text, suggestions.keys()) ?? ''),
+        near: canonical ?? suggestions.get(text) ?? suggestions.get(suggestName(text, suggestions.keys()) ?? ''),
       };
     },
   };

@@ -4,11 +4,7 @@ import { errorMessage } from '../../errors/chaos-error.ts';
 import { hasErrorCode } from '../../linux/socket/tcp-socket.ts';
 import { ResponseText } from '../requests/response-text.ts';
 import { getTrimmedTail, type RequestFailure } from '../requests/failure.ts';
-import {
-  checkResponse,
-  checkTruncatedResponse,
-  MAX_RESPONSE_BYTES,
-} from '../requests/match-response.ts';
+import { checkResponse, checkTruncatedResponse, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
 import type { HttpParams } from './http.ts';
 
 const FIRST_REDIRECT_STATUS = 300;
@@ -60,8 +56,7 @@ async function evaluateResponse(
     bytes += chunk.length;
   }
   const { statusCode = 0, headers } = response;
-  const isExpectedStatus =
-    status === undefined ? statusCode < FIRST_ERROR_STATUS : statusCode === status;
+  const isExpectedStatus = status === undefined ? statusCode < FIRST_ERROR_STATUS : statusCode === status;
   if (isExpectedStatus && expect === undefined) return null;
   const body = decodeBody(Buffer.concat(chunks), response);
   if (!isExpectedStatus) {

@@ -24,9 +24,7 @@ const schema = z.strictObject({
     .regex(/^[^\s/]+$/, 'expected a name such as www.example.com')
     .optional()
     .describe('value of the Host header (default: the address, with the port if it is not 80)'),
-  status: count({ min: 100, max: 599 })
-    .optional()
-    .describe('expected status code (default: any status below 400)'),
+  status: count({ min: 100, max: 599 }).optional().describe('expected status code (default: any status below 400)'),
   expect: regexSchema.optional().describe('regular expression that the response body must match'),
   session: sessionSchema,
   ...requestShape({ rate: 10, timeout: 1e9 }),
@@ -37,8 +35,7 @@ export type HttpParams = Readonly<z.output<typeof schema>>;
 /** The `http` probe, which sends GET requests at a fixed rate and checks the status and body of each response. */
 export const http: ProbeKind<HttpParams> = {
   name: 'http',
-  about:
-    'sends HTTP requests to a server in the lab, and measures failures, latency and session survival',
+  about: 'sends HTTP requests to a server in the lab, and measures failures, latency and session survival',
   schema,
   example: 'web: { http: { from: client-a, to: server, path: /health, rate: 10/s } }',
   better: REQUEST_SIGNAL_PREFERENCES,

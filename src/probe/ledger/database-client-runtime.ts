@@ -111,8 +111,7 @@ export class DatabaseClient {
       };
     }
     const round = Math.floor(operationIndex / 3);
-    if (params.registers === 0 || operationIndex % 3 === 0)
-      return { does: 'append', record: this.#nextRecordNumber };
+    if (params.registers === 0 || operationIndex % 3 === 0) return { does: 'append', record: this.#nextRecordNumber };
     const register = `r${String((round + index) % params.registers)}`;
     return operationIndex % 3 === 1
       ? { does: 'write', register, value: `${name}/${String(round)}` }
@@ -166,12 +165,7 @@ export class DatabaseClient {
 }
 
 /** A client on the member's node tries the loopback addresses first, because no network fault affects them. */
-function resolveMemberPaths(
-  lab: StartedLab,
-  client: string,
-  member: string,
-  port: number,
-): readonly SocketEndpoints[] {
+function resolveMemberPaths(lab: StartedLab, client: string, member: string, port: number): readonly SocketEndpoints[] {
   return client === member
     ? getMemberAddresses(lab, member)
         .toReversed()

@@ -7,11 +7,7 @@ import {
   classifyConnectionError,
 } from '../../linux/socket/tcp-socket.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import type {
-  DatabaseAdapter,
-  DatabaseErrorInfo,
-  DatabaseSession,
-} from '../../database/database.ts';
+import type { DatabaseAdapter, DatabaseErrorInfo, DatabaseSession } from '../../database/database.ts';
 
 /** A client's single connection to a database. It is opened on demand. */
 export class DatabaseConnection {

@@ -1,14 +1,7 @@
 import { findReorderedRecords } from '../../ledger/ledger-stats.ts';
 import { extractLedgerLogs, type LedgerLog } from '../../ledger/ledger-log.ts';
-import {
-  parseMemberContents,
-  classifyRecords,
-  type RecordOutcome,
-} from '../../ledger/record-outcomes.ts';
-import {
-  formatRegisterOperation,
-  type RegisterOperation,
-} from '../../ledger/register-operation.ts';
+import { parseMemberContents, classifyRecords, type RecordOutcome } from '../../ledger/record-outcomes.ts';
+import { formatRegisterOperation, type RegisterOperation } from '../../ledger/register-operation.ts';
 import { computeRegisterStats, extractRegisterOperations } from '../../ledger/registers.ts';
 import { findStaleReads } from '../../ledger/stale-reads.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
@@ -93,17 +86,11 @@ function toOperationEvent(operation: RegisterOperation): ChainEvent {
 }
 
 /** A crash or a resync can change the outcome of a record long after its write, so later events stay relevant. */
-function findRecordsOrigin(
-  records: readonly RecordOutcome[],
-  description: string,
-): SignalOrigin | undefined {
+function findRecordsOrigin(records: readonly RecordOutcome[], description: string): SignalOrigin | undefined {
   const sorted = records.toSorted((a, b) => a.completedNs - b.completedNs);
   const [first, last] = [sorted[0], sorted.at(-1)];
   if (first === undefined || last === undefined) return undefined;
-  const toEvent = (
-    { record, client, member, completedNs }: RecordOutcome,
-    suffix: string,
-  ): ChainEvent => ({
+  const toEvent = ({ record, client, member, completedNs }: RecordOutcome, suffix: string): ChainEvent => ({
     atNs: completedNs,
     text: `record ${String(record)} from ${client} to ${member} ${description}${suffix}`,
   });

@@ -37,21 +37,13 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
   if (context.lab.topology.attached !== undefined && !params.keep) {
     await context.journal({
       about: `remove records of ${context.id} from ${members.join(', ')}`,
-      undo: createRemoveRecordsAction(
-        params.store,
-        { members, port: memberPort, ledger: ledgerKey },
-        context.lab,
-      ),
+      undo: createRemoveRecordsAction(params.store, { members, port: memberPort, ledger: ledgerKey }, context.lab),
       apply: () => undefined,
       release: stopClients,
     });
   }
   for (const [index, name] of params.from.entries()) {
-    const {
-      beginRequest: onBegin,
-      recordStalledRequest: onStalled,
-      recordPoweredOffClient: onPoweredOff,
-    } = recorder;
+    const { beginRequest: onBegin, recordStalledRequest: onStalled, recordPoweredOffClient: onPoweredOff } = recorder;
     clients.push(
       new DatabaseClient({
         ...{ name, index, port, params, adapter, ledgerKey, context },
@@ -83,10 +75,7 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
  * from an earlier run, which would hide a lost record. If a member is a container, the key therefore gets a random
  * suffix.
  */
-export function createLedgerKey(
-  id: string,
-  members: readonly Pick<StartedNode, 'container'>[],
-): string {
+export function createLedgerKey(id: string, members: readonly Pick<StartedNode, 'container'>[]): string {
   const hasNoContainers = members.every(({ container }) => container === undefined);
   return hasNoContainers ? id : `${id}-${randomUUID()}`;
 }

@@ -58,8 +58,7 @@ const targetsSchema = z
  */
 export const ledger: ProbeKind<LedgerParams> = {
   name: 'ledger',
-  about:
-    'writes numbered records to a database, and reports which records were acknowledged and which were lost',
+  about: 'writes numbered records to a database, and reports which records were acknowledged and which were lost',
   schema: z.strictObject({
     store: z.enum(Object.keys(databaseKinds) as [DatabaseName]).describe(
       `database type: ${Object.values(databaseKinds)
@@ -84,9 +83,7 @@ export const ledger: ProbeKind<LedgerParams> = {
       ),
     'member-port': count({ min: 1, max: 65535 })
       .optional()
-      .describe(
-        'port for reading the data of `members`, if it differs from the proxy port (default: `port`)',
-      ),
+      .describe('port for reading the data of `members`, if it differs from the proxy port (default: `port`)'),
     ...requestShape({ rate: 10, timeout: 2 * NS_PER_S }),
     registers: count({ min: 0, max: 100 })
       .default(0)
@@ -95,15 +92,11 @@ export const ledger: ProbeKind<LedgerParams> = {
       ),
     'read-only': namesSchema
       .optional()
-      .describe(
-        'clients in `from` that only read the registers, so they never wait for a write (default: none)',
-      ),
+      .describe('clients in `from` that only read the registers, so they never wait for a write (default: none)'),
     retry: z
       .boolean()
       .default(false)
-      .describe(
-        'retry each record until it is acknowledged, as many applications do (default `false`)',
-      ),
+      .describe('retry each record until it is acknowledged, as many applications do (default `false`)'),
     reconnect: z
       .boolean()
       .default(false)
@@ -112,15 +105,11 @@ export const ledger: ProbeKind<LedgerParams> = {
       ),
     settle: duration({ min: 0, max: 600 * NS_PER_S })
       .default(10 * NS_PER_S)
-      .describe(
-        'how long to wait at the end of the run for all members to have the same data (default 10s)',
-      ),
+      .describe('how long to wait at the end of the run for all members to have the same data (default 10s)'),
     keep: z
       .boolean()
       .default(false)
-      .describe(
-        'keep the records after the run, if the database is part of an existing lab (default `false`)',
-      ),
+      .describe('keep the records after the run, if the database is part of an existing lab (default `false`)'),
   }),
   example: 'orders: { ledger: { store: etcd, from: client-a, to: server, rate: 10/s } }',
   better: {
@@ -174,9 +163,7 @@ function validateLedger(params: LedgerParams, topology: Topology): ParamRejectio
     const message = `'from' lists '${String(from[duplicateIndex])}' twice; each node can have only one client`;
     return { message, path: ['from', duplicateIndex] };
   }
-  const unknownClient = isList(to)
-    ? undefined
-    : Object.keys(to).find((client) => !from.includes(client));
+  const unknownClient = isList(to) ? undefined : Object.keys(to).find((client) => !from.includes(client));
   if (unknownClient !== undefined) {
     const message = `'to' has an entry for '${unknownClient}', which is not a client in 'from'`;
     return { message, path: ['to', unknownClient], near: suggestName(unknownClient, from) };
@@ -293,8 +280,7 @@ function registerSignals(id: string, resolutionNs: number): readonly SignalSpec[
   return [
     {
       path: `${id}.stale`,
-      about:
-        'number of register reads that returned an already overwritten value; available at the end of the run',
+      about: 'number of register reads that returned an already overwritten value; available at the end of the run',
       valueType: 'count',
       unit: 'reads',
       resolutionNs,

@@ -29,9 +29,7 @@ const LOOPBACKS = [toSocketAddress('::1'), toSocketAddress('127.0.0.1')];
  * Reads the records of each database member (server) from inside its node. Repeats until all members have the same
  * records or the settle timeout has passed.
  */
-export async function readMembers(
-  options: ReadMembersOptions,
-): Promise<readonly DatabaseContentEvent[]> {
+export async function readMembers(options: ReadMembersOptions): Promise<readonly DatabaseContentEvent[]> {
   const { members, settleTimeoutNs, context } = options;
   const deadlineNs = context.linkNamespace.now() + settleTimeoutNs;
   for (;;) {
@@ -52,10 +50,7 @@ function haveSameRecords(contents: readonly DatabaseContentEvent[]): boolean {
   return serialized.size <= 1 && !serialized.has('null');
 }
 
-async function readMember(
-  member: string,
-  options: ReadMembersOptions,
-): Promise<DatabaseContentEvent> {
+async function readMember(member: string, options: ReadMembersOptions): Promise<DatabaseContentEvent> {
   const { port, adapter, ledgerKey, context } = options;
   const { id, lab, linkNamespace } = context;
   const node = lab.node(member);
@@ -81,13 +76,8 @@ async function readMember(
 }
 
 function formatRecordsByClient(records: readonly StoredRecord[]): Readonly<Record<string, string>> {
-  const clients = [...groupBy(records, ({ client }) => client)].sort(([a], [b]) =>
-    a < b ? -1 : 1,
-  );
+  const clients = [...groupBy(records, ({ client }) => client)].sort(([a], [b]) => (a < b ? -1 : 1));
   return Object.fromEntries(
-    clients.map(([client, clientRecords]) => [
-      client,
-      formatNumberRanges(clientRecords.map(({ record }) => record)),
-    ]),
+    clients.map(([client, clientRecords]) => [client, formatNumberRanges(clientRecords.map(({ record }) => record))]),
   );
 }

@@ -18,10 +18,7 @@ export function formatCut(cut: readonly NodePair[]): string {
   const rows = groupBy(cut, ({ from }) => from);
   const groups = groupBy(rows, ([, pairs]) => pairs.map(({ to }) => to).join(', '));
   return [...groups]
-    .map(
-      ([unreachableReceivers, senders]) =>
-        `${senders.map(([from]) => from).join(', ')} > ${unreachableReceivers}`,
-    )
+    .map(([unreachableReceivers, senders]) => `${senders.map(([from]) => from).join(', ')} > ${unreachableReceivers}`)
     .join('; ');
 }
 
@@ -31,16 +28,13 @@ export function formatCut(cut: readonly NodePair[]): string {
  */
 export function createCutFormat(pairs: readonly NodePair[]): TextFormat {
   const nodes = [...new Set(pairs.flatMap(({ from, to }) => [from, to]))];
-  const closestNode = (name: string): string =>
-    nodes.includes(name) ? name : (suggestName(name, nodes) ?? name);
+  const closestNode = (name: string): string => (nodes.includes(name) ? name : (suggestName(name, nodes) ?? name));
   return {
     about: FORMAT_DESCRIPTION,
     problemOf(text) {
       if (text === NONE) return undefined;
       const parsedPairs = parsePairs(text);
-      const keys = new Set(
-        parsedPairs?.map(({ from, to }) => `${closestNode(from)} ${closestNode(to)}`),
-      );
+      const keys = new Set(parsedPairs?.map(({ from, to }) => `${closestNode(from)} ${closestNode(to)}`));
       const cut = pairs.filter(({ from, to }) => keys.has(`${from} ${to}`));
       if (formatCut(cut) === text) return undefined;
       return {
@@ -57,9 +51,7 @@ function parsePairs(text: string): readonly NodePair[] | undefined {
   const groups = splitAndTrim(text, ';').map((group) => splitAndTrim(group, '>'));
   if (groups.length === 0 || groups.some((sides) => sides.length !== 2)) return undefined;
   return groups.flatMap(([senders = '', receivers = '']) =>
-    splitAndTrim(senders, ',').flatMap((from) =>
-      splitAndTrim(receivers, ',').map((to) => ({ from, to })),
-    ),
+    splitAndTrim(senders, ',').flatMap((from) => splitAndTrim(receivers, ',').map((to) => ({ from, to }))),
   );
 }
 
@@ -76,13 +68,9 @@ function explainInvalidCut(
   nodes: readonly string[],
 ): string {
   if (parsedPairs === undefined) return "each group needs one '>' between senders and receivers";
-  const unknown = parsedPairs
-    .flatMap(({ from, to }) => [from, to])
-    .find((name) => !nodes.includes(name));
+  const unknown = parsedPairs.flatMap(({ from, to }) => [from, to]).find((name) => !nodes.includes(name));
   if (unknown !== undefined) return `there is no node '${unknown}' in this matrix`;
-  const unprobedPair = parsedPairs.find(
-    ({ from, to }) => !pairs.some((pair) => pair.from === from && pair.to === to),
-  );
+  const unprobedPair = parsedPairs.find(({ from, to }) => !pairs.some((pair) => pair.from === from && pair.to === to));
   return unprobedPair === undefined
     ? 'the signal uses a different order, grouping or spacing for these pairs'
     : `this matrix does not send from ${unprobedPair.from} to ${unprobedPair.to}`;

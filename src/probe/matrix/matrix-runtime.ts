@@ -37,8 +37,7 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
   let isStopped = false;
   context.every(intervalNs, () => {
     if (isStopped) return;
-    for (const stream of streamsWithoutRoute)
-      if (stream.connect()) streamsWithoutRoute.delete(stream);
+    for (const stream of streamsWithoutRoute) if (stream.connect()) streamsWithoutRoute.delete(stream);
   });
   context.every(EVALUATE_INTERVAL_NS, () => {
     const completeToNs = Math.min(...allFlows.map((flow) => flow.completeToNs));
@@ -59,9 +58,7 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
       tracker.advance(decidedToNs, linkNamespace.now());
     },
     explain: () =>
-      [...streamsWithoutRoute]
-        .slice(0, MAX_ROUTE_WARNINGS)
-        .map(({ from, to }) => `${from.name} has no route to ${to}`),
+      [...streamsWithoutRoute].slice(0, MAX_ROUTE_WARNINGS).map(({ from, to }) => `${from.name} has no route to ${to}`),
     async stop() {
       isStopped = true;
       await Promise.all(allFlows.map(({ watch }) => watch.stop()));
@@ -74,11 +71,7 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
  * Returns the context for one pair's flow. It forwards only the flow's `ok` signal, and discards other signals and all
  * events. The per-second events of a thousand pairs would flood the log.
  */
-function createPairContext(
-  pair: ReachSignal,
-  tracker: MatrixTracker,
-  context: WatchContext,
-): WatchContext {
+function createPairContext(pair: ReachSignal, tracker: MatrixTracker, context: WatchContext): WatchContext {
   const id = pair.signal;
   return {
     ...context,

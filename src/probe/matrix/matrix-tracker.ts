@@ -45,8 +45,7 @@ export class MatrixTracker {
         this.#bufferedChanges.push(...changes.values());
         continue;
       }
-      for (const { pair, isReachable } of changes.values())
-        this.#isReachableByPair.set(pair, isReachable);
+      for (const { pair, isReachable } of changes.values()) this.#isReachableByPair.set(pair, isReachable);
       if (this.#isReachableByPair.size === this.#pairs.length) this.#publish(nowNs, sentNs);
     }
   }
@@ -56,8 +55,7 @@ export class MatrixTracker {
     for (const change of this.#bufferedChanges.sort((a, b) => a.sentNs - b.sentNs)) {
       const { pair, sentNs } = change;
       const last = rounds.at(-1);
-      const isSameRound =
-        last !== undefined && sentNs < last.sentNs + this.#roundNs && !last.changes.has(pair);
+      const isSameRound = last !== undefined && sentNs < last.sentNs + this.#roundNs && !last.changes.has(pair);
       if (isSameRound) last.changes.set(pair, change);
       else rounds.push({ sentNs, changes: new Map([[pair, change]]) });
     }
@@ -65,9 +63,7 @@ export class MatrixTracker {
   }
 
   #publish(nowNs: number, sinceNs: number): void {
-    const unreachablePairs = this.#pairs.filter(
-      (pair) => this.#isReachableByPair.get(pair) === false,
-    );
+    const unreachablePairs = this.#pairs.filter((pair) => this.#isReachableByPair.get(pair) === false);
     this.#setSignal(`${this.#id}.ok`, unreachablePairs.length === 0, nowNs, sinceNs);
     this.#setSignal(`${this.#id}.unreachable`, unreachablePairs.length, nowNs, sinceNs);
     this.#setSignal(`${this.#id}.cut`, formatCut(unreachablePairs), nowNs, sinceNs);

@@ -4,11 +4,7 @@ import { instancePath } from '../../observe/signal-path.ts';
 import { rejectUnknownName } from '../../scenario/rejection.ts';
 import { NS_PER_S, rate } from '../../scenario/units.ts';
 import { probeAddressSchema } from '../endpoints.ts';
-import {
-  packetProbeShape,
-  validatePacketParams,
-  type PacketProbeParams,
-} from '../packets/packets.ts';
+import { packetProbeShape, validatePacketParams, type PacketProbeParams } from '../packets/packets.ts';
 import type { ProbeKind, ReachSignal } from '../probe.ts';
 import { createCutFormat } from './cut-format.ts';
 import { matrixChain } from './matrix-chain.ts';
@@ -24,17 +20,12 @@ export function listMatrixPairs(id: string, params: MatrixParams): readonly Reac
   const senders = [...new Set([params.from].flat())];
   const receivers = [...new Set([params.to ?? senders].flat())];
   return senders.flatMap((from) =>
-    receivers
-      .filter((to) => to !== from)
-      .map((to) => ({ from, to, signal: instancePath(`${id}.reaches`, from, to) })),
+    receivers.filter((to) => to !== from).map((to) => ({ from, to, signal: instancePath(`${id}.reaches`, from, to) })),
   );
 }
 
 /** Returns the `udp` probe parameters for one pair. */
-export function toFlowParams(
-  { from, to }: ReachSignal,
-  { addresses, ...params }: MatrixParams,
-): PacketProbeParams {
+export function toFlowParams({ from, to }: ReachSignal, { addresses, ...params }: MatrixParams): PacketProbeParams {
   return { ...params, from, to, address: Object.hasOwn(addresses, to) ? addresses[to] : undefined };
 }
 
@@ -61,8 +52,7 @@ export type MatrixParams = Readonly<z.output<typeof schema>>;
  */
 export const matrix: ProbeKind<MatrixParams> = {
   name: 'matrix',
-  about:
-    'sends UDP packets between all pairs of nodes, and reports which nodes can reach each other',
+  about: 'sends UDP packets between all pairs of nodes, and reports which nodes can reach each other',
   schema,
   example: 'mesh: { matrix: { from: [client-a, fw-a, server], rate: 2/s } }',
   better: { ok: 'higher', reaches: 'higher', unreachable: 'lower', cut: { good: ['none'] } },
@@ -98,8 +88,7 @@ export const matrix: ProbeKind<MatrixParams> = {
   reaches: listMatrixPairs,
   refuse(params, topology) {
     const unknownNodeError =
-      validateNodeNames(params.from, topology, ['from']) ??
-      validateNodeNames(params.to, topology, ['to']);
+      validateNodeNames(params.from, topology, ['from']) ?? validateNodeNames(params.to, topology, ['to']);
     if (unknownNodeError !== undefined) return unknownNodeError;
     const pairs = listMatrixPairs('', params);
     if (pairs.length === 0 || pairs.length > MAX_PAIRS) {
@@ -125,9 +114,7 @@ export const matrix: ProbeKind<MatrixParams> = {
     for (const pair of pairs) {
       const problem = validatePacketParams(toFlowParams(pair, params), topology);
       if (problem === undefined) continue;
-      return problem.path?.[0] === 'address'
-        ? { ...problem, path: ['addresses', pair.to] }
-        : problem;
+      return problem.path?.[0] === 'address' ? { ...problem, path: ['addresses', pair.to] } : problem;
     }
     return undefined;
   },

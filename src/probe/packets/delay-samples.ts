@@ -80,10 +80,7 @@ export function decodeDelays(
   const samples: DelaySample[] = [];
   let offsetNs = 0;
   for (const slot of delays === '' ? [] : delays.split(' ')) {
-    const [, gapUs, histogram = '', repeats = '1'] = matchOrThrow(
-      /^(-?\d+):([^*]+)(?:\*(\d{1,5}))?$/,
-      slot,
-    );
+    const [, gapUs, histogram = '', repeats = '1'] = matchOrThrow(/^(-?\d+):([^*]+)(?:\*(\d{1,5}))?$/, slot);
     const entries = parseHistogram(histogram);
     for (let i = 0; i < Number(repeats); i += 1) {
       offsetNs += Number(gapUs) * 1e3;
@@ -99,9 +96,7 @@ export function decodeDelays(
   return samples;
 }
 
-function parseHistogram(
-  text: string,
-): readonly { readonly bucket: number; readonly count: number }[] {
+function parseHistogram(text: string): readonly { readonly bucket: number; readonly count: number }[] {
   let bucket = 0;
   return text.split(',').map((entry) => {
     const [, step, count = '1'] = matchOrThrow(/^(-|\d+)(?:x(\d+))?$/, entry);
@@ -127,10 +122,7 @@ function toBucket(delayNs: number): number {
   return Math.round(Math.log1p(delayUs) / Math.log1p(BUCKET_GROWTH));
 }
 
-function toDelayNs(
-  bucket: number,
-  { delayMinNs, delayMaxNs }: Parameters<typeof decodeDelays>[1],
-): number {
+function toDelayNs(bucket: number, { delayMinNs, delayMaxNs }: Parameters<typeof decodeDelays>[1]): number {
   if (delayMaxNs !== null && bucket === toBucket(delayMaxNs)) return delayMaxNs;
   if (delayMinNs !== null && bucket === toBucket(delayMinNs)) return delayMinNs;
   return Math.round(((1 + BUCKET_GROWTH) ** bucket - 1) * 1e3);

@@ -117,9 +117,7 @@ export class PacketTracker {
 
   add(batch: PacketBatch): void {
     if (batch.firstSequence !== this.#packets.endSequence) {
-      throw new Error(
-        `expected packet ${this.#packets.endSequence}, but got packet ${batch.firstSequence}`,
-      );
+      throw new Error(`expected packet ${this.#packets.endSequence}, but got packet ${batch.firstSequence}`);
     }
     for (const sentNs of batch.sentNs) {
       const bucket = this.#getOrCreateBucket(sentNs);
@@ -145,9 +143,7 @@ export class PacketTracker {
   /** Returns whether the outcome of every packet sent before `ns` is known. */
   isDecidedTo(ns: number): boolean {
     if (this.#completeToNs < ns) return false;
-    return (
-      this.#cursor === this.#packets.endSequence || this.#packets.getSentNs(this.#cursor) >= ns
-    );
+    return this.#cursor === this.#packets.endSequence || this.#packets.getSentNs(this.#cursor) >= ns;
   }
 
   /** Ends the stream. Packets that could still arrive in time are excluded, and count as neither lost nor received. */
@@ -262,9 +258,7 @@ export class PacketTracker {
   #reportBuckets(completeToNs: number): void {
     const { endSequence } = this.#packets;
     const undecidedFromNs =
-      this.#cursor < endSequence
-        ? this.#getBucketStartNs(this.#packets.getSentNs(this.#cursor))
-        : Infinity;
+      this.#cursor < endSequence ? this.#getBucketStartNs(this.#packets.getSentNs(this.#cursor)) : Infinity;
     for (const bucket of this.#buckets) {
       const endNs = bucket.startNs + NS_PER_S;
       if (bucket.isDecided || completeToNs < endNs || undecidedFromNs < endNs) continue;

@@ -96,8 +96,7 @@ export function startPacketProbe(
         context.emit(report.completeToNs, {
           type: 'request-failed',
           probe: id,
-          since:
-            report.sentNs[localErrors[0].sequence - report.firstSequence] ?? report.completeToNs,
+          since: report.sentNs[localErrors[0].sequence - report.firstSequence] ?? report.completeToNs,
           problem: 'local-error',
           detail: `local error: sending failed with ${LOCAL_ERRORS.get(localErrors[0].errno) ?? ''}`,
         });
@@ -118,8 +117,7 @@ export function startPacketProbe(
       linkNamespace.stopStream(id);
       // The worker sends one last report. After that, it no longer uses the sockets.
       const { signal } = finalReportReceived;
-      if (sending.begun)
-        await wait(FINAL_REPORT_TIMEOUT_MS, undefined, { signal }).catch(() => undefined);
+      if (sending.begun) await wait(FINAL_REPORT_TIMEOUT_MS, undefined, { signal }).catch(() => undefined);
       tracker.finish(nowNs);
       stopReconnecting?.();
       for (const socket of new Set([stream.sender, ...stream.receivers])) socket.close();
@@ -131,10 +129,7 @@ export function startPacketProbe(
  * Reconnects the sender after its node restarts in a new network namespace. The new sockets are unconnected, and routes
  * take time to appear, so this retries periodically. Returns a function that stops the retries.
  */
-function reconnectAfterRestart(
-  { from, connect }: PacketStream,
-  context: WatchContext,
-): (() => void) | undefined {
+function reconnectAfterRestart({ from, connect }: PacketStream, context: WatchContext): (() => void) | undefined {
   let isConnected = true;
   let isPolling = false;
   const stop = from.onNetnsReplaced?.(() => {
@@ -151,12 +146,7 @@ function reconnectAfterRestart(
   };
 }
 
-function toStreamSpec(
-  params: PacketProbeParams,
-  stream: PacketStream,
-  id: string,
-  nowNs: number,
-): StreamSpec {
+function toStreamSpec(params: PacketProbeParams, stream: PacketStream, id: string, nowNs: number): StreamSpec {
   const { sender, receivers, packet, sendOffset, receiveOffset, trace } = stream;
   const intervalNs = Math.round(NS_PER_S / params.rate);
   return {

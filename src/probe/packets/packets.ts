@@ -15,9 +15,7 @@ export const MIN_PACKET_BYTES = { ipv4: 32, ipv6: 52 } as const;
  */
 export const packetProbeShape = {
   ...endpointsShape,
-  rate: rate({ min: 1, max: 10_000 })
-    .default(100)
-    .describe('packets per second, 1/s to 10000/s (default 100/s)'),
+  rate: rate({ min: 1, max: 10_000 }).default(100).describe('packets per second, 1/s to 10000/s (default 100/s)'),
   size: size({ min: MIN_PACKET_BYTES.ipv4, max: 9000 })
     .default(84)
     .describe('IP packet size including headers, 32B (52B for IPv6) to 9000B (default 84B)'),
@@ -74,10 +72,7 @@ export function packetSignals(
   });
 }
 
-export function validatePacketParams(
-  params: PacketProbeParams,
-  topology: Topology,
-): ParamRejection | undefined {
+export function validatePacketParams(params: PacketProbeParams, topology: Topology): ParamRejection | undefined {
   const problem = validateEndpoints(params, topology);
   if (problem !== undefined) return problem;
   const minBytes = MIN_PACKET_BYTES[getRequestedFamily(params) ?? 'ipv4'];

@@ -97,25 +97,18 @@ export class PacketJourney {
     return hops.at(-1)?.previous === 'sender' ? hops.map(({ link }) => link).reverse() : null;
   }
 
-  #recordLinkEntry(
-    { link, ttl, tNs }: PacketObservation,
-    node: string,
-    to: TopologyEndpoint,
-  ): void {
+  #recordLinkEntry({ link, ttl, tNs }: PacketObservation, node: string, to: TopologyEndpoint): void {
     const portHops = this.#hopsByPort.get(to) ?? [];
     const origin = this.#findOrigin(node, Infinity, ttl);
     // A duplicate that directly follows its original takes the same path.
-    if (origin !== 'unknown' && portHops.some((hop) => hop.previous === origin && hop.ttl === ttl))
-      return;
-    const earlier =
-      portHops.length === 0 ? undefined : traceBack(origin).find((hop) => hop.to === to);
+    if (origin !== 'unknown' && portHops.some((hop) => hop.previous === origin && hop.ttl === ttl)) return;
+    const earlier = portHops.length === 0 ? undefined : traceBack(origin).find((hop) => hop.to === to);
     const crossingCount = (earlier?.crossingCount ?? 0) + 1;
     portHops.push({ link, to, ttl, previous: origin, crossingCount });
     this.#hopsByPort.set(to, portHops);
     this.#copies += 1;
     if (portHops.length >= MAX_HOPS_PER_PORT) this.#trackingStoppedNs = tNs;
-    this.#hasLooped ||=
-      crossingCount >= LOOP_CROSSING_COUNT || portHops.length >= MAX_HOPS_PER_PORT;
+    this.#hasLooped ||= crossingCount >= LOOP_CROSSING_COUNT || portHops.length >= MAX_HOPS_PER_PORT;
     const hasNoOrigin = origin === 'unknown' && this.#arrivalsAt(node, Infinity, ttl).length === 0;
     this.#isUncertain ||= hasNoOrigin || portHops.length >= LOOP_CROSSING_COUNT;
   }
@@ -129,18 +122,14 @@ export class PacketJourney {
       this.#copies += 1;
       this.#isUncertain = true;
     }
-    const hop = portHops.find(
-      (candidate) => candidate.ttl === ttl && !this.#arrivedHops.has(candidate),
-    );
+    const hop = portHops.find((candidate) => candidate.ttl === ttl && !this.#arrivedHops.has(candidate));
     if (hop === undefined) return;
     this.#arrivedHops.add(hop);
     this.#arrivalsByNode.set(to.node, [...(this.#arrivalsByNode.get(to.node) ?? []), { hop, tNs }]);
   }
 
   #arrivalsAt(node: string, atNs: number, ttl: number): readonly HopArrival[] {
-    return (this.#arrivalsByNode.get(node) ?? []).filter(
-      ({ hop, tNs }) => tNs <= atNs && hop.ttl >= ttl,
-    );
+    return (this.#arrivalsByNode.get(node) ?? []).filter(({ hop, tNs }) => tNs <= atNs && hop.ttl >= ttl);
   }
 
   /** Finds which of the copies that reached `node` is being forwarded with this TTL. */
@@ -148,9 +137,7 @@ export class PacketJourney {
     const { sender, wasBlocked } = this.#context;
     const arrivals = this.#arrivalsAt(node, atNs, ttl);
     if (arrivals.length <= 1) return arrivals[0]?.hop ?? (node === sender ? 'sender' : 'unknown');
-    const unblockedHops = arrivals
-      .filter(({ hop, tNs }) => !wasBlocked(hop.to, tNs))
-      .map(({ hop }) => hop);
+    const unblockedHops = arrivals.filter(({ hop, tNs }) => !wasBlocked(hop.to, tNs)).map(({ hop }) => hop);
     // Use the copies with the lowest TTL. A copy with a higher TTL arrived before the packet was last routed.
     const minTtl = Math.min(...unblockedHops.map((hop) => hop.ttl));
     const candidates = unblockedHops.filter((hop) => hop.ttl === minTtl);

@@ -15,11 +15,7 @@ export function formatLinkPath(ids: readonly string[]): string {
  * Returns the validator for `way` values that users write in a scenario. A valid value is a connected sequence of links
  * from the sender to a receiver. A link may occur more than once.
  */
-export function createPathFormat(
-  sender: string,
-  receivers: readonly string[],
-  topology: Topology,
-): TextFormat {
+export function createPathFormat(sender: string, receivers: readonly string[], topology: Topology): TextFormat {
   return {
     about: FORMAT_DESCRIPTION,
     problemOf(text) {
@@ -110,9 +106,7 @@ function findShortestPath(
   targets: readonly string[],
   topology: Topology,
 ): { readonly end: string; readonly links: readonly TopologyLink[] } | undefined {
-  const ends = topology.links.flatMap((link) =>
-    [link.a, link.b].map(({ node }) => ({ node, link })),
-  );
+  const ends = topology.links.flatMap((link) => [link.a, link.b].map(({ node }) => ({ node, link })));
   const linksAt = groupBy(ends, ({ node }) => node);
   const paths = new Map<string, readonly TopologyLink[]>([[from, []]]);
   for (const [node, links] of paths) {

@@ -38,10 +38,7 @@ export class PathTracker {
   readonly #countedLinks: ReadonlyMap<string, string | undefined>;
   readonly #journeyContext: JourneyContext;
   /** For each port, the times at which it started and stopped blocking. */
-  readonly #blockingChangesByPort = new Map<
-    string,
-    { readonly tNs: number; readonly isBlocked: boolean }[]
-  >();
+  readonly #blockingChangesByPort = new Map<string, { readonly tNs: number; readonly isBlocked: boolean }[]>();
   /**
    * This map and the next are keyed by sequence number, and hold only pending packets. A packet may be seen on a link
    * before it is reported as sent.
@@ -57,15 +54,12 @@ export class PathTracker {
     this.#setSignal = set;
     this.#receivers = getReceivers(params);
     this.#minHopsByNode = computeMinHops(params.from, topology);
-    this.#countedLinks = new Map(
-      params.over?.map((name) => [name, findLinksByName(name, topology)[0]?.id]),
-    );
+    this.#countedLinks = new Map(params.over?.map((name) => [name, findLinksByName(name, topology)[0]?.id]));
     this.#journeyContext = {
       sender: params.from,
       getLinkEndpoints: createLinkEndsLookup(topology),
       wasBlocked: (port, atNs) =>
-        this.#blockingChangesByPort.get(endpointName(port))?.findLast(({ tNs }) => tNs <= atNs)
-          ?.isBlocked ?? false,
+        this.#blockingChangesByPort.get(endpointName(port))?.findLast(({ tNs }) => tNs <= atNs)?.isBlocked ?? false,
     };
   }
 
@@ -80,12 +74,10 @@ export class PathTracker {
 
   add(report: StreamReport): void {
     const { firstSequence, trace } = report;
-    for (const [k, sentNs] of report.sentNs.entries())
-      this.#packets.set(firstSequence + k, { sentNs });
+    for (const [k, sentNs] of report.sentNs.entries()) this.#packets.set(firstSequence + k, { sentNs });
     this.#traceIncompleteUntilNs = trace?.blindToNs ?? Infinity;
     for (const sighting of trace?.sightings ?? []) {
-      if (sighting.sequence >= this.#firstPendingSequence)
-        this.#getJourney(sighting.sequence).add(sighting);
+      if (sighting.sequence >= this.#firstPendingSequence) this.#getJourney(sighting.sequence).add(sighting);
     }
     for (const [k, sequence] of report.receivedSequence.entries()) {
       this.#receive(sequence, this.#receivers[report.receivedBy[k]!]!, report.receivedNs[k]!);
@@ -103,8 +95,7 @@ export class PathTracker {
   #publishPaths({ completeToNs, isLast }: StreamReport): void {
     for (const packet of this.#packets.values()) {
       if (packet.isPathPublished) continue;
-      if (packet.received === undefined && !isLast && !this.#isExpired(packet, completeToNs))
-        return;
+      if (packet.received === undefined && !isLast && !this.#isExpired(packet, completeToNs)) return;
       this.#publishPath(packet, completeToNs);
       packet.isPathPublished = true;
     }
@@ -118,8 +109,7 @@ export class PathTracker {
       const { hasLooped } = journey;
       const isDecided =
         this.#isExpired(packet, completeToNs) ||
-        (received !== undefined &&
-          (hasLooped === true || journey.copies === received.path?.length));
+        (received !== undefined && (hasLooped === true || journey.copies === received.path?.length));
       if (!isDecided && !isLast) return;
       if (isDecided || received !== undefined) {
         const isTraceIncomplete =
@@ -147,9 +137,7 @@ export class PathTracker {
     if (packet === undefined || atNs > packet.sentNs + this.#timeoutNs) return;
     if (packet.received !== undefined && packet.received.atNs <= atNs) return;
     const path =
-      packet.sentNs <= this.#traceIncompleteUntilNs
-        ? null
-        : this.#getJourney(sequence).findPathTo(node, atNs);
+      packet.sentNs <= this.#traceIncompleteUntilNs ? null : this.#getJourney(sequence).findPathTo(node, atNs);
     packet.received = { node, atNs, path };
   }
 

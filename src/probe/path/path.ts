@@ -46,12 +46,8 @@ export const path: ProbeKind<PathParams> = {
       .describe(
         'destination node, or a list of nodes that can hold `address` (anycast or a virtual address); with a list, the `receiver` signal shows which node received the packets',
       ),
-    rate: rate({ min: 1, max: 1000 })
-      .default(100)
-      .describe('packets per second, 1/s to 1000/s (default 100/s)'),
-    over: nameListParam.describe(
-      'links on which to count crossings; each link gets an `over` signal (default: none)',
-    ),
+    rate: rate({ min: 1, max: 1000 }).default(100).describe('packets per second, 1/s to 1000/s (default 100/s)'),
+    over: nameListParam.describe('links on which to count crossings; each link gets an `over` signal (default: none)'),
   }),
   example: 'flow: { path: { from: client-a, to: server, rate: 100/s } }',
   better: {
@@ -95,8 +91,7 @@ export const path: ProbeKind<PathParams> = {
         : []),
       {
         path: `${id}.looping`,
-        about:
-          'the packet sent at this moment crossed the same link three times in the same direction',
+        about: 'the packet sent at this moment crossed the same link three times in the same direction',
         valueType: 'boolean',
         unit: '',
         resolutionNs,
@@ -128,9 +123,7 @@ export const path: ProbeKind<PathParams> = {
       };
     }
     return (
-      (typeof params.to === 'string'
-        ? undefined
-        : validateNodeNames(params.to, topology, ['to'])) ??
+      (typeof params.to === 'string' ? undefined : validateNodeNames(params.to, topology, ['to'])) ??
       receivers.map((to) => udp.refuse?.(toUdpParams(to, params), topology)).find(Boolean) ??
       validateLinkNames(params.over, topology, ['over'])
     );

@@ -17,16 +17,9 @@ export const FAILURE_PROBLEMS = [
 /**
  * Reasons why a request is inconclusive ("has no result" in messages). It counts as neither a success nor a failure.
  */
-export const INCONCLUSIVE_PROBLEMS = [
-  'not-started',
-  'crashed',
-  'truncated',
-  'not-understood',
-  'local-error',
-] as const;
+export const INCONCLUSIVE_PROBLEMS = ['not-started', 'crashed', 'truncated', 'not-understood', 'local-error'] as const;
 
-export type RequestProblem =
-  (typeof FAILURE_PROBLEMS)[number] | (typeof INCONCLUSIVE_PROBLEMS)[number];
+export type RequestProblem = (typeof FAILURE_PROBLEMS)[number] | (typeof INCONCLUSIVE_PROBLEMS)[number];
 
 export interface RequestFailure {
   readonly problem: RequestProblem;

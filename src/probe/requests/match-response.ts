@@ -8,10 +8,7 @@ export function matchesExpected(response: string, pattern: string | undefined): 
 }
 
 /** Checks a complete response against the probe's `expect` pattern. Returns null if it matches. */
-export function checkResponse(
-  response: string,
-  pattern: string | undefined,
-): RequestFailure | null {
+export function checkResponse(response: string, pattern: string | undefined): RequestFailure | null {
   if (matchesExpected(response, pattern)) return null;
   return {
     problem: 'answer',

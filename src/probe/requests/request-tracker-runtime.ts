@@ -90,10 +90,7 @@ export class RequestTracker {
  * Wraps a sink so that it skips the empty one-second buckets between two requests. At rates below 1/s, the loss and
  * latency signals then keep their values until the next request is due.
  */
-export function holdUntilNextRequest(
-  sink: PacketTrackerSink,
-  intervalNs: number,
-): PacketTrackerSink {
+export function holdUntilNextRequest(sink: PacketTrackerSink, intervalNs: number): PacketTrackerSink {
   let lastRequestNs = -Infinity;
   return {
     ...sink,

@@ -3,12 +3,7 @@ import { NS_PER_S } from '../../scenario/units.ts';
 import type { ProbeOkThreshold } from '../probe.ts';
 import { classifyRequestError } from './classify-error-runtime.ts';
 import { FailureLogFilter } from './failure-log.ts';
-import {
-  formatRequestFailure,
-  isInconclusiveProblem,
-  type RequestProblem,
-  type RequestFailure,
-} from './failure.ts';
+import { formatRequestFailure, isInconclusiveProblem, type RequestProblem, type RequestFailure } from './failure.ts';
 import { RequestTracker } from './request-tracker-runtime.ts';
 import type { RequestParams } from './requests.ts';
 
@@ -72,9 +67,7 @@ export function startRequestProbe(
   return {
     waitUntilKnown: (toNs) => tracker.waitUntilKnown(toNs),
     explain: () =>
-      results.lastFailure === null
-        ? []
-        : [`the last request of ${id} ${formatRequestFailure(results.lastFailure)}`],
+      results.lastFailure === null ? [] : [`the last request of ${id} ${formatRequestFailure(results.lastFailure)}`],
     stop() {
       isStopped = true;
       for (const controller of pending) controller.abort();

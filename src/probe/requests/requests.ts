@@ -2,11 +2,7 @@ import { z } from 'zod';
 import type { SignalPreferences } from '../../observe/signal-preference.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
 import { duration, NS_PER_S, rate } from '../../scenario/units.ts';
-import {
-  PACKET_SIGNAL_PREFERENCES,
-  trackerSignals,
-  type TrackerSignalDescriptions,
-} from '../packets/packets.ts';
+import { PACKET_SIGNAL_PREFERENCES, trackerSignals, type TrackerSignalDescriptions } from '../packets/packets.ts';
 import { FAILURE_PROBLEMS, INCONCLUSIVE_PROBLEMS } from './failure.ts';
 
 /** The parameters of the probes that send requests: `command`, `dns`, `http`, `ledger` and `tcp`. */
@@ -53,19 +49,12 @@ function isValidRegex(text: string): boolean {
 export function responseSignals(
   id: string,
   { rate: ratePerSecond }: RequestParams,
-  {
-    failed,
-    ...about
-  }: Pick<TrackerSignalDescriptions, 'ok' | 'answered'> & { readonly failed: string },
+  { failed, ...about }: Pick<TrackerSignalDescriptions, 'ok' | 'answered'> & { readonly failed: string },
 ): readonly SignalSpec[] {
   return trackerSignals(id, ratePerSecond, {
     ...about,
     loss: `percentage of the requests sent in the last second ${failed} (below 1/s, the last second that had a request)`,
-    delay: [
-      'latency',
-      'mean response time in the last second',
-      'maximum response time in the last second',
-    ],
+    delay: ['latency', 'mean response time in the last second', 'maximum response time in the last second'],
   });
 }
 
@@ -101,8 +90,7 @@ export function requestSignals(
     {
       ...countSpec,
       path: `${id}.failed`,
-      about:
-        'number of failed requests since the first result; unknown after a request without a result',
+      about: 'number of failed requests since the first result; unknown after a request without a result',
       unit: 'requests',
     },
     {
@@ -118,9 +106,7 @@ export function requestSignals(
 export const sessionSchema: z.ZodType<boolean> = z
   .boolean()
   .default(false)
-  .describe(
-    'send all requests over one long-lived connection (default: a new connection for each request)',
-  );
+  .describe('send all requests over one long-lived connection (default: a new connection for each request)');
 
 /** Which values are better, for the signals that all request probes share. */
 export const REQUEST_SIGNAL_PREFERENCES: SignalPreferences = {

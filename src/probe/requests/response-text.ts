@@ -24,8 +24,7 @@ export class ResponseText {
     this.#latin1Text += Buffer.from(data).toString('latin1');
     try {
       // A character may be split across two chunks.
-      if (this.#decodedText !== null)
-        this.#decodedText += this.#decoder.decode(data, { stream: true });
+      if (this.#decodedText !== null) this.#decodedText += this.#decoder.decode(data, { stream: true });
     } catch {
       this.#decodedText = null;
     }

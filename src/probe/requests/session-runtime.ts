@@ -25,8 +25,7 @@ export class ProbeSession {
     this.#clientNode = from;
     this.#connect = connect;
     context.onLabEvent((event) => {
-      if (event.type === 'node-down' && event.node === from.name)
-        this.#socketAtPowerOff = this.#socket;
+      if (event.type === 'node-down' && event.node === from.name) this.#socketAtPowerOff = this.#socket;
     });
   }
 
@@ -66,10 +65,7 @@ export class ProbeSession {
   serialize(send: SendRequest): SendRequest {
     return async (signal) => {
       // A power-off ends the connection, even if the node was switched off and on again between two requests.
-      if (
-        isPoweredOff(this.#clientNode) ||
-        (this.#socket !== null && this.#socket === this.#socketAtPowerOff)
-      ) {
+      if (isPoweredOff(this.#clientNode) || (this.#socket !== null && this.#socket === this.#socketAtPowerOff)) {
         this.#socket?.destroy();
         return 'closed';
       }

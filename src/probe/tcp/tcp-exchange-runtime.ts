@@ -1,11 +1,7 @@
 import type { Socket } from 'node:net';
 import { ResponseText } from '../requests/response-text.ts';
 import { getExactTail, type RequestFailure } from '../requests/failure.ts';
-import {
-  matchesExpected,
-  checkTruncatedResponse,
-  MAX_RESPONSE_BYTES,
-} from '../requests/match-response.ts';
+import { matchesExpected, checkTruncatedResponse, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
 import type { TcpParams } from './tcp.ts';
 
 /**
@@ -48,10 +44,8 @@ export function runTcpExchange(
       const isMatch = matchesExpected(response.text, expect);
       isTentativeMatch = isMatch && canMoreDataUndoMatch(response.text, expect);
       if (isMatch && !isTentativeMatch) finish(null);
-      else if (bytes > MAX_RESPONSE_BYTES)
-        finish(checkTruncatedResponse(response.text, expect, MAX_RESPONSE_BYTES));
-      else if (isTentativeMatch && isWaitOver)
-        finish(createInconclusiveFailure(response.text, expect));
+      else if (bytes > MAX_RESPONSE_BYTES) finish(checkTruncatedResponse(response.text, expect, MAX_RESPONSE_BYTES));
+      else if (isTentativeMatch && isWaitOver) finish(createInconclusiveFailure(response.text, expect));
     };
     const begin = (): void => {
       if (send !== '') socket.write(send);
@@ -73,8 +67,7 @@ function canMoreDataUndoMatch(text: string, expect = ''): boolean {
   // Escapes and character classes are single tokens, so `\$` and `[$]` are not anchors.
   const tokens: readonly string[] = expect.match(/\\.|\[(?:\\.|[^\\\]])*\]|\(\?[=!]|./gs) ?? [];
   if (tokens.includes('(?!')) return true;
-  if (text.endsWith('\n') || !['$', '\\b', '\\B'].some((anchor) => tokens.includes(anchor)))
-    return false;
+  if (text.endsWith('\n') || !['$', '\\b', '\\B'].some((anchor) => tokens.includes(anchor))) return false;
   const match = new RegExp(expect, 'u').exec(text);
   return tokens.includes('(?=') || match === null || match.index + match[0].length === text.length;
 }

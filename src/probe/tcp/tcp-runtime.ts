@@ -47,9 +47,7 @@ export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
   };
   const session = params.session ? new ProbeSession(context, from, connect) : undefined;
   return startRequestProbe(params, ok, context, {
-    sendRequest:
-      session?.serialize(() => runTcpExchange(session.socket, exchange, waitMs)) ??
-      sendOnNewConnection,
+    sendRequest: session?.serialize(() => runTcpExchange(session.socket, exchange, waitMs)) ?? sendOnNewConnection,
     close() {
       session?.close();
       server?.close();

@@ -19,9 +19,7 @@ const schema = z.strictObject({
   send: z.string().optional().describe('data to send to the service, such as `"PING\\r\\n"`'),
   expect: regexSchema
     .optional()
-    .describe(
-      'regular expression that the response must match (default: a successful connection is enough)',
-    ),
+    .describe('regular expression that the response must match (default: a successful connection is enough)'),
   session: sessionSchema,
   ...requestShape({ rate: 10, timeout: 1e9 }),
 });
@@ -31,8 +29,7 @@ export type TcpParams = Readonly<z.output<typeof schema>>;
 /** Opens one TCP connection per request, or one long-lived connection that must survive all faults. */
 export const tcp: ProbeKind<TcpParams> = {
   name: 'tcp',
-  about:
-    'opens TCP connections, and measures failures, latency and whether a long-lived session survives',
+  about: 'opens TCP connections, and measures failures, latency and whether a long-lived session survives',
   schema,
   example: 'ssh: { tcp: { from: client-a, to: server, session: true, rate: 10/s } }',
   better: { ...REQUEST_SIGNAL_PREFERENCES, lost: 'lower', session: { good: ['open'] } },

@@ -8,11 +8,7 @@ import type { IpFamily } from '../../net/ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { WatchContext } from '../../observe/watch.ts';
 import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
-import {
-  getPayloadBytes,
-  startPacketProbe,
-  type PacketStream,
-} from '../packets/packets-runtime.ts';
+import { getPayloadBytes, startPacketProbe, type PacketStream } from '../packets/packets-runtime.ts';
 import { bindFreePort, listCandidatePorts } from '../ports-runtime.ts';
 import type { StartProbe } from '../probe.ts';
 import type { UdpParams } from './udp.ts';
@@ -34,8 +30,7 @@ export function openUdpStream(
 ): PacketStream & { readonly family: IpFamily } {
   const path = resolveSocketPath(lab, params, 0);
   const { family, address } = path.target;
-  const ports =
-    params.port === undefined ? listCandidatePorts(fnv1a(id), DESTINATION_PORTS) : [params.port];
+  const ports = params.port === undefined ? listCandidatePorts(fnv1a(id), DESTINATION_PORTS) : [params.port];
   const nodes = receivers.map((name) => lab.node(name));
   const { port, sockets } = bindFreePort(receivers.join(', '), ports, (port) => ({
     port,
@@ -74,11 +69,7 @@ export function listSourcePorts(id: string): readonly number[] {
 }
 
 /** Opens a socket in every node. If one fails, closes the others. */
-function openReceivers(
-  nodes: readonly StartedNode[],
-  port: number,
-  family: IpFamily,
-): readonly NodeSocket[] {
+function openReceivers(nodes: readonly StartedNode[], port: number, family: IpFamily): readonly NodeSocket[] {
   const sockets: NodeSocket[] = [];
   try {
     for (const node of nodes) sockets.push(openUdpReceiver(node, port, family));

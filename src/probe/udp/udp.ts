@@ -11,9 +11,7 @@ import type { ProbeKind } from '../probe.ts';
 
 export const udpShape = {
   ...packetProbeShape,
-  port: count({ min: 1, max: 65535 })
-    .optional()
-    .describe('destination port (default: derived from the probe name)'),
+  port: count({ min: 1, max: 65535 }).optional().describe('destination port (default: derived from the probe name)'),
   'source-port': count({ min: 1, max: 65535 })
     .optional()
     .describe(

@@ -69,19 +69,13 @@ export class LabHostConnection implements AsyncDisposable {
   }
 
   /** Forwards interrupts over a channel, until the result is disposed. */
-  forwardInterrupts(
-    interrupts: Interrupts,
-    channel: Pick<Channel<ControlCommand, unknown>, 'send'>,
-  ): Disposable {
+  forwardInterrupts(interrupts: Interrupts, channel: Pick<Channel<ControlCommand, unknown>, 'send'>): Disposable {
     let killTimer: NodeJS.Timeout | undefined;
     const stopListening = interrupts.listen({
       onFirstInterrupt: (signal) => channel.send(signal),
       onSecondInterrupt: (signal) => {
         channel.send(signal);
-        killTimer ??= setTimeout(
-          () => this.disconnect(new ChaosError('interrupted', 'interrupted')),
-          KILL_TIMEOUT_MS,
-        );
+        killTimer ??= setTimeout(() => this.disconnect(new ChaosError('interrupted', 'interrupted')), KILL_TIMEOUT_MS);
       },
     });
     return {
@@ -134,14 +128,11 @@ export class LabHostConnection implements AsyncDisposable {
 
   #toRemoteHint(hint: string): string {
     if (hint.startsWith('did you mean') || hint.includes('--remote-reports')) return hint;
-    if (hint === 'sudo chaos ...')
-      return `log in as root: --on root@${this.name.replace(/^.*[@/]/u, '')}`;
+    if (hint === 'sudo chaos ...') return `log in as root: --on root@${this.name.replace(/^.*[@/]/u, '')}`;
     const remoteHint = hint.startsWith('chaos ')
       ? `run with${this.commandSuffix}: ${hint}`
       : `on the lab host: ${hint}`;
     const isInstallable = /chaos (?:images (?:build|pull|import)|kernel build)/u.test(hint);
-    return isInstallable
-      ? `use --install to copy it from this machine, or ${remoteHint}`
-      : remoteHint;
+    return isInstallable ? `use --install to copy it from this machine, or ${remoteHint}` : remoteHint;
   }
 }

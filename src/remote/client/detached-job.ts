@@ -24,10 +24,7 @@ export class DetachedJob implements Runner {
     const job = (await channel.next()) as JobSpec;
     const runs: JobRunSpec[] = [];
     for await (const run of channel) runs.push(run as JobRunSpec);
-    for (const name of [
-      job.id,
-      ...runs.flatMap(({ asked: request }) => [request.name, request.plan.name]),
-    ])
+    for (const name of [job.id, ...runs.flatMap(({ asked: request }) => [request.name, request.plan.name])])
       requirePlainFileName(name);
     return new DetachedJob(host, job, runs);
   }
@@ -37,9 +34,7 @@ export class DetachedJob implements Runner {
     this.connectionLost = host.connectionLost;
     this.job = job;
     this.runs = runs;
-    this.#nextAttemptByName = new Map(
-      runs.map(({ asked: request }, run) => [request.name, { run, attempt: 0 }]),
-    );
+    this.#nextAttemptByName = new Map(runs.map(({ asked: request }, run) => [request.name, { run, attempt: 0 }]));
   }
 
   getMachineCapacity(): MachineCapacity {

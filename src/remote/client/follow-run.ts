@@ -2,12 +2,7 @@ import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Caller, ProgressFactory } from '../../runner/caller.ts';
 import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
-import {
-  prepareRunDirectory,
-  RECORD_FILES,
-  acquireRunDirectory,
-  writeRunFile,
-} from '../../runner/run-directory.ts';
+import { prepareRunDirectory, RECORD_FILES, acquireRunDirectory, writeRunFile } from '../../runner/run-directory.ts';
 import { finishWithReports, type FinishedRun } from '../../runner/run.ts';
 import { receiveArchive } from '../tar-stream.ts';
 import type { ControlCommand, RemoteRunEnd, RunUpdate } from '../calls.ts';
@@ -40,11 +35,7 @@ export async function followRemoteRun(
   }
   // The plan name is used in the names of local table files.
   requirePlainFileName(first.run.plan.name);
-  using reservedDirectory = acquireRunDirectory(
-    out,
-    requirePlainFileName(first.name),
-    caller.environment,
-  );
+  using reservedDirectory = acquireRunDirectory(out, requirePlainFileName(first.name), caller.environment);
   const directory = prepareRunDirectory(reservedDirectory.path);
   let end: RemoteRunEnd | undefined;
   try {
@@ -53,8 +44,7 @@ export async function followRemoteRun(
     return await fetchRun(connection, end, directory);
   } catch (error) {
     prepareRunDirectory(directory);
-    if (end?.stays === true)
-      caller.log(`the run was not downloaded; it is in ${connection.name}:${end.directory}`);
+    if (end?.stays === true) caller.log(`the run was not downloaded; it is in ${connection.name}:${end.directory}`);
     throw error;
   }
 }
@@ -62,10 +52,7 @@ export async function followRemoteRun(
 /** Rejects a name from the lab host that is not a plain file name, because it is used to create local files. */
 export function requirePlainFileName(name: string): string {
   if (/^[^.//][^/]*$/u.test(name)) return name;
-  throw new ChaosError(
-    'cannot-run-here',
-    `the lab host sent a path where a file name was expected: ${name}`,
-  );
+  throw new ChaosError('cannot-run-here', `the lab host sent a path where a file name was expected: ${name}`);
 }
 
 async function showProgress(
@@ -84,24 +71,17 @@ async function showProgress(
     if (next.type === 'end') return next;
     if (next.type === 'line') progress.print(next.text);
     if (next.type === 'engine') {
-      progress.handleMessage(
-        next.message.type === 'lab-open' ? { ...next.message, on: commandSuffix } : next.message,
-      );
+      progress.handleMessage(next.message.type === 'lab-open' ? { ...next.message, on: commandSuffix } : next.message);
     }
   }
 }
 
-async function fetchRun(
-  connection: LabHostConnection,
-  end: RemoteRunEnd,
-  directory: string,
-): Promise<FinishedRun> {
+async function fetchRun(connection: LabHostConnection, end: RemoteRunEnd, directory: string): Promise<FinishedRun> {
   using channel = connection.open('fetch', end.directory);
   await receiveArchive(channel, directory, {
     // Allow symbolic links only under lab/. If a log file were a link, the report could include a file from this
     // machine.
-    isExpected: (name, isLink) =>
-      isLink ? name.startsWith('lab/') : RECORD_FILES.includes(name.split('/')[0] ?? ''),
+    isExpected: (name, isLink) => (isLink ? name.startsWith('lab/') : RECORD_FILES.includes(name.split('/')[0] ?? '')),
     // Drop setuid and setgid, so that no program from the lab host gets this user's privileges.
     modeMask: 0o1777,
   });

@@ -41,9 +41,7 @@ export class LabHostInstaller {
       ]);
       const problem = await connection.call('kernel', await uploadFiles(connection, members));
       if (problem !== null)
-        print(
-          `${connection.name}: the kernel does not boot on the lab host, so it was not installed: ${problem}`,
-        );
+        print(`${connection.name}: the kernel does not boot on the lab host, so it was not installed: ${problem}`);
     }
   }
 
@@ -67,9 +65,7 @@ export class LabHostInstaller {
     const missing = listStoredImages(environment)
       .map(({ manifest: image }) => image)
       .filter(
-        (image) =>
-          isImageUsedBy(topology, image) &&
-          !hostImages.some((other) => isDeepStrictEqual(other, image)),
+        (image) => isImageUsedBy(topology, image) && !hostImages.some((other) => isDeepStrictEqual(other, image)),
       );
     if (missing.length === 0) return;
     const connection = this.#connection;
@@ -79,11 +75,7 @@ export class LabHostInstaller {
     using scratch = new ScratchDirectory();
     const archive = join(scratch.path(), 'images.tar');
     await exportImages(archive, names, { environment, signal, progress: () => undefined });
-    const directory = await uploadFiles(
-      connection,
-      listArchiveMembers(archive, 'images.tar'),
-      signal,
-    );
+    const directory = await uploadFiles(connection, listArchiveMembers(archive, 'images.tar'), signal);
     using channel = connection.open('images', join(directory, 'images.tar'));
     using _forwarded = connection.forwardInterrupts(interrupts, channel);
     await channel.next();

@@ -45,26 +45,15 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
       connection.disconnect(error as Error);
       if (!(error instanceof ChaosError) || error.code !== 'cannot-run-here') throw error;
       const trees = { host: [], embedded: listUsableImages(process.env) };
-      return new LabHost(
-        connection,
-        { machine: { cores: 1, freeMb: 0 }, trees, kernelDigests: [] },
-        options,
-      );
+      return new LabHost(connection, { machine: { cores: 1, freeMb: 0 }, trees, kernelDigests: [] }, options);
     }
   }
 
-  private constructor(
-    connection: LabHostConnection,
-    hostInfo: LabHostInfo,
-    { install, reports }: LabHostOptions,
-  ) {
+  private constructor(connection: LabHostConnection, hostInfo: LabHostInfo, { install, reports }: LabHostOptions) {
     this.connection = connection;
     this.connectionLost = connection.disconnectSignal;
     this.reports = reports;
-    this.installedImages = [
-      ...hostInfo.trees.embedded,
-      ...(install ? listUsableImages(process.env) : []),
-    ];
+    this.installedImages = [...hostInfo.trees.embedded, ...(install ? listUsableImages(process.env) : [])];
     this.#hostInfo = hostInfo;
     this.#uploader = new LabUploader(connection);
     this.#installer = install ? new LabHostInstaller(connection, hostInfo) : undefined;
@@ -74,10 +63,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     return this.#hostInfo.machine;
   }
 
-  async readRunningLab(
-    name: string,
-    environment: Readonly<Record<string, string>>,
-  ): Promise<LoadedLab> {
+  async readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LoadedLab> {
     const lab = await this.connection.call('runningLab', { name, environment });
     // The result must describe an existing lab. Otherwise, chaos would later upload the local files that its bind
     // mounts name.
@@ -97,10 +83,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
 
   /** Uploads the local files that a run needs, and returns the request to send to the lab host. */
   async uploadRunFiles(request: RunRequest, caller: Caller): Promise<RunRequest> {
-    const { topology, home } = await this.#uploader.upload(
-      request.plan.topology,
-      caller.interrupts.signal,
-    );
+    const { topology, home } = await this.#uploader.upload(request.plan.topology, caller.interrupts.signal);
     const { driver, docker, kernel, clock } = request.place;
     const remoteRequest = {
       ...request,
@@ -110,11 +93,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
       home,
     };
     if (this.#installer)
-      await this.installImages(
-        topology,
-        await this.connection.call('placement', remoteRequest),
-        caller,
-      );
+      await this.installImages(topology, await this.connection.call('placement', remoteRequest), caller);
     return remoteRequest;
   }
 

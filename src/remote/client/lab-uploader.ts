@@ -61,9 +61,7 @@ export class LabUploader {
     };
     await Promise.all(Array.from({ length: MAX_CONCURRENT_UPLOADS }, worker));
     const links = copies.flatMap(({ from, to }) =>
-      uploaded
-        .get(from)!
-        .links.map(({ name, target }) => ({ name: join(dirname(to), name), target })),
+      uploaded.get(from)!.links.map(({ name, target }) => ({ name: join(dirname(to), name), target })),
     );
     const hasPackages = topology.nodes.some(({ packages }) => packages !== undefined);
     const { packages } = hasPackages ? readLabLock(topology.file) : clientContext;

@@ -23,10 +23,7 @@ export function getLocalBuild(): { readonly version: string; readonly id: string
  * Lists the files of this chaos installation and its dependencies as archive members, under the directory `name`. With
  * the dependencies included, the receiver needs no package registry.
  */
-export function* listBuildArchiveMembers(
-  name: string,
-  root: string = packageRoot,
-): Generator<ArchiveMember, void> {
+export function* listBuildArchiveMembers(name: string, root: string = packageRoot): Generator<ArchiveMember, void> {
   const isWanted = (file: string): boolean => !/^node_modules$|\.(?:map|[cm]?ts)$/u.test(file);
   // Skip the other labs and the scenarios, because a checkout may contain the user's private files there.
   for (const part of ['package.json', 'LICENSE', 'dist', 'labs/containerlab']) {
@@ -52,8 +49,7 @@ function resolveDependencies(root: string): ReadonlyMap<string, string> {
       const realPath = realpathSync(found);
       const alreadyPlaced = listModulePaths(name, target).find((path) => layout.has(path));
       if (alreadyPlaced === undefined) layout.set(join('node_modules', name), realPath);
-      else if (layout.get(alreadyPlaced) !== realPath)
-        layout.set(join(target, 'node_modules', name), realPath);
+      else if (layout.get(alreadyPlaced) !== realPath) layout.set(join(target, 'node_modules', name), realPath);
     }
   }
   layout.delete('.');

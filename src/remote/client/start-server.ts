@@ -71,10 +71,7 @@ export async function startRemoteServer(
 
 function buildStartScript({ install, timeoutMs }: ConnectOptions): Buffer {
   const settings = `build=${getLocalBuild().id} platform='${PLATFORM}' install=${install ? 'yes' : 'no'} timeout_s=${timeoutMs / 1000}\n`;
-  return Buffer.concat([
-    Buffer.from(settings),
-    readFileSync(new URL('../server/start.sh', import.meta.url)),
-  ]);
+  return Buffer.concat([Buffer.from(settings), readFileSync(new URL('../server/start.sh', import.meta.url))]);
 }
 
 /**
@@ -92,12 +89,7 @@ async function readStartupReport(
   const loginTimeoutMs = Math.max(timeoutMs, MIN_LOGIN_TIMEOUT_MS);
   const timer = setTimeout(() => {
     if (command.mayPrompt && startup.size === 0) return;
-    input.destroy(
-      new ChaosError(
-        'cannot-run-here',
-        `${name} did not respond within ${loginTimeoutMs / 1000} s`,
-      ),
-    );
+    input.destroy(new ChaosError('cannot-run-here', `${name} did not respond within ${loginTimeoutMs / 1000} s`));
   }, loginTimeoutMs);
   try {
     for await (const line of splitStreamLines(input)) {
@@ -108,9 +100,7 @@ async function readStartupReport(
       if (keyword === 'base') loginOutput.stopPrinting();
       if (keyword === 'starting') break;
       if (keyword !== 'send') continue;
-      print(
-        `${name}: installing ${listMissing(startup).join(' and ')} in ${startup.get('base') ?? ''}`,
-      );
+      print(`${name}: installing ${listMissing(startup).join(' and ')} in ${startup.get('base') ?? ''}`);
       uploadMissing(command, startup).catch((error: unknown) => input.destroy(error as Error));
     }
     return startup;
@@ -136,10 +126,7 @@ async function uploadMissing({ output }: SshCommand, startup: StartupReport): Pr
   }
   const send = (chunk: Buffer): Promise<unknown> =>
     new Promise((resolve) =>
-      output.write(
-        Buffer.concat([Buffer.from(String(chunk.length).padStart(8, '0')), chunk]),
-        resolve,
-      ),
+      output.write(Buffer.concat([Buffer.from(String(chunk.length).padStart(8, '0')), chunk]), resolve),
     );
   for await (const chunk of packArchiveMembers(members())) await send(chunk);
   await send(Buffer.alloc(0));
@@ -155,11 +142,7 @@ async function findPortableNode(): Promise<string> {
   return realpathSync(directory === undefined ? process.execPath : join(directory, 'node'));
 }
 
-function toStartupError(
-  startup: StartupReport,
-  output: string,
-  { name, install }: ConnectOptions,
-): ChaosError {
+function toStartupError(startup: StartupReport, output: string, { name, install }: ConnectOptions): ChaosError {
   const base = startup.get('base') ?? '';
   const platform = startup.get('platform');
   if (install && platform === undefined) {
@@ -167,15 +150,9 @@ function toStartupError(
     const reason = isFull
       ? 'no space left'
       : output.trim().split('\n').slice(-3).join('; ') || 'the connection was closed';
-    return new ChaosError(
-      'cannot-run-here',
-      `${name}: cannot install chaos in ${base}: ${reason}`,
-      {
-        hint: isFull
-          ? 'free some disk space on the lab host: 50 MB for chaos, and another 100 MB for Node'
-          : undefined,
-      },
-    );
+    return new ChaosError('cannot-run-here', `${name}: cannot install chaos in ${base}: ${reason}`, {
+      hint: isFull ? 'free some disk space on the lab host: 50 MB for chaos, and another 100 MB for Node' : undefined,
+    });
   }
   const { version, id } = getLocalBuild();
   const [chaos, node] = [startup.get('missing-chaos'), startup.get('missing-node')];
@@ -195,14 +172,10 @@ function toStartupError(
             : `Node ${node} is installed, but chaos needs Node 20.19, 22.12 or later`,
         ]),
   ];
-  return new ChaosError(
-    'cannot-run-here',
-    `${name}: ${findings.join('; ') || 'the connection was closed'}`,
-    {
-      hint:
-        platform === undefined
-          ? `add --install to copy the missing parts to ${base} on the lab host`
-          : `the lab host is ${platform}, but this machine is ${PLATFORM}. Install the same version on the lab host, with chaoslab in its PATH`,
-    },
-  );
+  return new ChaosError('cannot-run-here', `${name}: ${findings.join('; ') || 'the connection was closed'}`, {
+    hint:
+      platform === undefined
+        ? `add --install to copy the missing parts to ${base} on the lab host`
+        : `the lab host is ${platform}, but this machine is ${PLATFORM}. Install the same version on the lab host, with chaoslab in its PATH`,
+  });
 }

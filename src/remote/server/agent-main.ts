@@ -13,11 +13,7 @@ async function serve(): Promise<void> {
   const handlers = createCallHandlers(scratch, runs);
   const channels = new ChannelMultiplexer(process.stdout);
   const pending = new Set<Promise<unknown>>();
-  const handleCall = async (
-    name: string,
-    request: unknown,
-    channel: Channel<unknown, unknown>,
-  ): Promise<void> => {
+  const handleCall = async (name: string, request: unknown, channel: Channel<unknown, unknown>): Promise<void> => {
     try {
       await handlers[name as keyof RemoteCalls](request as never, channel as never);
       channel.close();

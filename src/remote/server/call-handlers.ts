@@ -38,9 +38,7 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
   const downloadedDirectories = new Set<string>();
   return {
     facts(_, channel) {
-      const kernels = [...listBuiltKernels('lab'), ...listBuiltKernels('full')].map(
-        ({ digest }) => digest,
-      );
+      const kernels = [...listBuiltKernels('lab'), ...listBuiltKernels('full')].map(({ digest }) => digest);
       const trees = {
         host: listUsableImages(environment, 'host'),
         embedded: listUsableImages(environment, 'embedded'),
@@ -59,8 +57,7 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
       channel.send(directory);
     },
 
-    kernel: async (directory, channel) =>
-      channel.send((await installUploadedKernel(directory)) ?? null),
+    kernel: async (directory, channel) => channel.send((await installUploadedKernel(directory)) ?? null),
 
     async images(archive, channel) {
       const { signal } = new ControlCommandReceiver(channel).interrupts;
@@ -97,11 +94,8 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
     },
 
     async fetch(directory, channel) {
-      if (!exists(directory))
-        throw new ChaosError('cannot-run-here', `${directory} has been removed`);
-      const members = RECORD_FILES.flatMap((name) => [
-        ...listArchiveMembers(join(directory, name), name),
-      ]);
+      if (!exists(directory)) throw new ChaosError('cannot-run-here', `${directory} has been removed`);
+      const members = RECORD_FILES.flatMap((name) => [...listArchiveMembers(join(directory, name), name)]);
       await sendArchive(channel, members);
       await channel.next();
       downloadedDirectories.add(directory);
@@ -109,8 +103,7 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
       else if (!hasUndoJournal(directory)) removeTree(directory);
     },
 
-    detach: async (job, channel) =>
-      channel.send(await startJob(job, () => channel.next(), scratch)),
+    detach: async (job, channel) => channel.send(await startJob(job, () => channel.next(), scratch)),
 
     async attach(id, channel) {
       const found = findJob(id);
@@ -133,8 +126,7 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
       channel.send(null);
     },
 
-    removeJob: async (id, channel) =>
-      channel.send(await findJob(id).removeIfDone(downloadedDirectories)),
+    removeJob: async (id, channel) => channel.send(await findJob(id).removeIfDone(downloadedDirectories)),
 
     async connectLab(lab, channel) {
       const labConnection = await connectToLab(findBackgroundLab(environment, lab ?? undefined));
@@ -147,9 +139,7 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
           await channel.drained();
         }
       };
-      await Promise.race([forwardRequests(), forwardReplies()]).finally(() =>
-        labConnection.close(),
-      );
+      await Promise.race([forwardRequests(), forwardReplies()]).finally(() => labConnection.close());
     },
 
     command: spawnRemoteCommand,

@@ -42,16 +42,13 @@ export class HostedRuns implements Disposable {
     { emit, interrupts, commands }: RunSubscriber,
   ): Promise<FinishedRun> {
     const parent =
-      reports === null
-        ? this.#getScratchDirectory()
-        : resolve(homedir(), reports.replace(/^~(?=\/|$)/u, '.'));
+      reports === null ? this.#getScratchDirectory() : resolve(homedir(), reports.replace(/^~(?=\/|$)/u, '.'));
     const directory = createRunDirectory(parent, request.name);
     const print = (text: string): void => emit({ type: 'line', text });
     const createProgress = async (prepared: RunFile): Promise<RunProgress> => {
       emit({ type: 'prepared', run: prepared, name: basename(directory) });
       // Wait for the client's 'start' command. An interrupt is ignored here, because the run itself then throws.
-      if (commands)
-        await once(commands, 'start', { signal: interrupts.signal }).catch(() => undefined);
+      if (commands) await once(commands, 'start', { signal: interrupts.signal }).catch(() => undefined);
       return {
         ...silentProgress,
         print,
@@ -70,9 +67,7 @@ export class HostedRuns implements Disposable {
         createProgress,
       );
       if (finished.writeError !== undefined)
-        print(
-          `the reports could not be written on the lab host: ${serializeError(finished.writeError).message}`,
-        );
+        print(`the reports could not be written on the lab host: ${serializeError(finished.writeError).message}`);
       if (reports !== null) this.#reportDirectories.add(parent);
       return finished;
     } catch (error) {

@@ -33,11 +33,7 @@ async function runJob(directory: JobDirectory, interrupts: Interrupts): Promise<
   const remainingIndexes = order.values();
   const worker = async (): Promise<void> => {
     for (const index of remainingIndexes) {
-      for (
-        let attemptIndex = 0;
-        attemptIndex <= retries && interrupts.receivedSignal === undefined;
-        attemptIndex++
-      ) {
+      for (let attemptIndex = 0; attemptIndex <= retries && interrupts.receivedSignal === undefined; attemptIndex++) {
         if (!(await runAttempt(index, attemptIndex))) break;
       }
     }
@@ -46,8 +42,7 @@ async function runJob(directory: JobDirectory, interrupts: Interrupts): Promise<
 }
 
 const interrupts = new Interrupts();
-for (const signal of ['SIGINT', 'SIGTERM'] as const)
-  process.on(signal, () => interrupts.interrupt(signal));
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => interrupts.interrupt(signal));
 process.stdout.write('started\n');
 await text(process.stdin);
 await runJob(new JobDirectory(process.argv[2] ?? ''), interrupts);

@@ -1,12 +1,5 @@
 import { spawn } from 'node:child_process';
-import {
-  appendFileSync,
-  createReadStream,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { appendFileSync, createReadStream, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -19,12 +12,7 @@ import { isAlive, readProcess, type ProcessInfo } from '../../linux/process/proc
 import { didYouMean } from '../../scenario/suggest-name.ts';
 import type { JobSpec, JobRunSpec, RemoteRunEnd, RunUpdate } from '../calls.ts';
 import { splitStreamLines } from '../lines.ts';
-import {
-  JOB_FILE,
-  scratchLockPath,
-  listScratchDirectories,
-  type ScratchDirectory,
-} from '../scratch.ts';
+import { JOB_FILE, scratchLockPath, listScratchDirectories, type ScratchDirectory } from '../scratch.ts';
 import { deserializeError, type SerializedError } from '../serialized-error.ts';
 
 const POLL_INTERVAL_MS = 100;
@@ -72,10 +60,7 @@ export class JobDirectory {
     return (update) => {
       try {
         if (hasSpace)
-          appendFileSync(
-            join(this.path, `${index}-${attempt}.news`),
-            `${JSON.stringify([Date.now(), update])}\n`,
-          );
+          appendFileSync(join(this.path, `${index}-${attempt}.news`), `${JSON.stringify([Date.now(), update])}\n`);
       } catch (error) {
         if (!isDiskFull(error) || update.type === 'prepared') throw error;
         hasSpace = false;
@@ -97,17 +82,11 @@ export class JobDirectory {
   }
 
   /** Yields all updates of a run from its start, and waits for new ones until it ends. */
-  async *followUpdates(
-    index: number,
-    attempt: number,
-    hasReader: () => boolean,
-  ): AsyncGenerator<RunUpdate, void> {
+  async *followUpdates(index: number, attempt: number, hasReader: () => boolean): AsyncGenerator<RunUpdate, void> {
     const name = `${index}-${attempt}`;
     const hasOutcome = (): boolean => exists(join(this.path, `${name}.outcome`));
     const isGrowing = (): boolean => hasReader() && !hasOutcome() && this.isRunning;
-    for await (const line of splitStreamLines(
-      tailFile(join(this.path, `${name}.news`), isGrowing),
-    )) {
+    for await (const line of splitStreamLines(tailFile(join(this.path, `${name}.news`), isGrowing))) {
       const [atMs, update] = JSON.parse(line) as [number, RunUpdate];
       yield { ...update, ageMs: Date.now() - atMs };
     }
@@ -140,9 +119,7 @@ export class JobDirectory {
       .map((name) => this.#read<AttemptOutcome>(name))
       .some(
         (outcome) =>
-          outcome.type === 'end' &&
-          !downloadedDirectories.has(outcome.directory) &&
-          exists(outcome.directory),
+          outcome.type === 'end' && !downloadedDirectories.has(outcome.directory) && exists(outcome.directory),
       );
     // Without the job file, the directory is cleaned up like any scratch directory.
     if (!hasUnfetchedRun) rmSync(join(this.path, JOB_FILE), { force: true });
@@ -180,9 +157,7 @@ export function findJob(id: string | null): JobDirectory {
       hint: 'chaos run --detach FILE',
     });
   }
-  const list = jobs
-    .map(({ job, isRunning }) => `${job.id} (${isRunning ? 'running' : 'ended'})`)
-    .join(', ');
+  const list = jobs.map(({ job, isRunning }) => `${job.id} (${isRunning ? 'running' : 'ended'})`).join(', ');
   if (id === null)
     throw new ChaosError('usage', `there are several detached jobs: ${list}`, {
       hint: 'chaos attach ID',

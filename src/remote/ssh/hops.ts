@@ -41,27 +41,21 @@ export function resolveHops({ name, configFile }: SshDestination): readonly SshH
     }
     // In a list of jump hosts, only the first one uses its own ProxyJump setting.
     const first = hops[0]!;
-    names = first
-      .getConfigValues('proxyjump')
-      .flatMap((list) => expandSshTokens(list, first).split(','));
+    names = first.getConfigValues('proxyjump').flatMap((list) => expandSshTokens(list, first).split(','));
   }
   return hops;
 }
 
 /** OpenSSH takes a port only in an ssh:// URI, and rejects IPv6 addresses there. */
 function destinationArguments(name: string): readonly string[] {
-  const [, user = '', address = '', port] =
-    /^(?:ssh:\/\/)?([^/]*@)?\[(.*)\](?::(\d+))?$/u.exec(name) ?? [];
+  const [, user = '', address = '', port] = /^(?:ssh:\/\/)?([^/]*@)?\[(.*)\](?::(\d+))?$/u.exec(name) ?? [];
   if (isIPv6(address)) return [...(port === undefined ? [] : ['-p', port]), user + address];
   const hasPort = /^(?:[^/]*@)?(?:[^:@]+:\d+|\[.*\](?::\d+)?)$/u.test(name);
   return [hasPort ? `ssh://${name}` : name];
 }
 
 function resolveHop(name: string, configFile: string | undefined): SshHop {
-  const argv = [
-    ...(configFile === undefined ? [] : ['-F', configFile]),
-    ...destinationArguments(name),
-  ];
+  const argv = [...(configFile === undefined ? [] : ['-F', configFile]), ...destinationArguments(name)];
   const { status, error, stdout, stderr } = spawnSync('ssh', ['-G', '-T', ...argv], {
     encoding: 'utf8',
   });
@@ -71,17 +65,13 @@ function resolveHop(name: string, configFile: string | undefined): SshHop {
     });
   }
   if (status !== 0) {
-    const reason = stderr.startsWith('usage:')
-      ? 'expected [USER@]HOST[:PORT]'
-      : stderr.split(/\r?\n/u)[0];
+    const reason = stderr.startsWith('usage:') ? 'expected [USER@]HOST[:PORT]' : stderr.split(/\r?\n/u)[0];
     throw new ChaosError('usage', `--on ${name}: ${reason?.trim() ?? ''}`);
   }
   const lines = groupBy(stdout.split('\n'), (line) => line.split(' ', 1)[0]);
   const values = (keyword: string): readonly string[] =>
     (lines.get(keyword) ?? []).map((line) => line.slice(keyword.length + 1));
-  const [host = name, port, user = ''] = ['hostname', 'port', 'user'].map(
-    (keyword) => values(keyword)[0],
-  );
+  const [host = name, port, user = ''] = ['hostname', 'port', 'user'].map((keyword) => values(keyword)[0]);
   return { name, argv, host, port: Number(port), user, getConfigValues: values };
 }
 

@@ -6,11 +6,7 @@ import { expandSshTokens, type SshHop } from './hops.ts';
 /** Returns the keys that OpenSSH would offer to a host without prompting: first the agent's keys, then key files. */
 export async function listIdentities(hop: SshHop): Promise<AnyAuthMethod[]> {
   const [preferred = 'publickey'] = hop.getConfigValues('preferredauthentications');
-  if (
-    hop.getConfigValues('pubkeyauthentication')[0] === 'false' ||
-    !preferred.startsWith('publickey')
-  )
-    return [];
+  if (hop.getConfigValues('pubkeyauthentication')[0] === 'false' || !preferred.startsWith('publickey')) return [];
   const files = hop.getConfigValues('identityfile').map((file) => expandSshTokens(file, hop));
   const configuredKeys = files.flatMap((file) => readKey(file) ?? readKey(`${file}.pub`) ?? []);
   const socket = findAgentSocket(hop);
@@ -19,9 +15,7 @@ export async function listIdentities(hop: SshHop): Promise<AnyAuthMethod[]> {
     (key) => !isIdentitiesOnly || containsKey(key, configuredKeys),
   );
   // Offer the configured keys first, because a server limits the number of attempts.
-  agentKeys.sort(
-    (a, b) => Number(containsKey(b, configuredKeys)) - Number(containsKey(a, configuredKeys)),
-  );
+  agentKeys.sort((a, b) => Number(containsKey(b, configuredKeys)) - Number(containsKey(a, configuredKeys)));
   const username = hop.user;
   return [
     ...(agentKeys.length === 0
@@ -52,9 +46,7 @@ function findAgentSocket(hop: SshHop): string {
 function listAgentKeys(socket: string): Promise<ParsedKey[]> {
   if (socket === '' || socket === 'none') return Promise.resolve([]);
   return new Promise((resolve) => {
-    new ssh2.OpenSSHAgent(socket).getIdentities((_error, keys = []) =>
-      resolve(keys as ParsedKey[]),
-    );
+    new ssh2.OpenSSHAgent(socket).getIdentities((_error, keys = []) => resolve(keys as ParsedKey[]));
   });
 }
 

@@ -9,10 +9,7 @@ export interface KnownHostKey {
 
 /** Returns the name of the host in known_hosts. */
 export function getKnownHostsName(hop: SshHop): string {
-  return (
-    hop.getConfigValues('hostkeyalias')[0] ??
-    (hop.port === 22 ? hop.host : `[${hop.host}]:${hop.port}`)
-  );
+  return hop.getConfigValues('hostkeyalias')[0] ?? (hop.port === 22 ? hop.host : `[${hop.host}]:${hop.port}`);
 }
 
 /**
@@ -24,9 +21,7 @@ export function findKnownKeys(hop: SshHop): readonly KnownHostKey[] {
     // `ssh -G` does not quote spaces in paths, so split only at a space that is followed by a slash.
     .flatMap((list) => list.split(/ (?=\/)/u));
   return files
-    .map((file) =>
-      spawnSync('ssh-keygen', ['-F', getKnownHostsName(hop), '-f', file], { encoding: 'utf8' }),
-    )
+    .map((file) => spawnSync('ssh-keygen', ['-F', getKnownHostsName(hop), '-f', file], { encoding: 'utf8' }))
     .flatMap(({ status, stdout }) => (status === 0 ? stdout.trim().split('\n') : []))
     .filter((line) => !line.startsWith('#'))
     .map((line) => {

@@ -55,10 +55,7 @@ function buildSshCommand(hops: readonly SshHop[], flags: readonly string[]): rea
   // Set a connect timeout only for a direct connection. Otherwise, it could expire while the user types the password of
   // a jump host.
   const isDirect = hops.length === 1 && hop.getConfigValues('proxycommand').length === 0;
-  const options = [
-    ...FORCED_OPTIONS,
-    ...(isDirect ? [`ConnectTimeout=${connectTimeoutSeconds(hop)}`] : []),
-  ];
+  const options = [...FORCED_OPTIONS, ...(isDirect ? [`ConnectTimeout=${connectTimeoutSeconds(hop)}`] : [])];
   if (hops.length > 1) {
     const jump = buildSshCommand(hops.slice(0, -1), ['-W', `[${hop.host}]:${hop.port}`]);
     options.push(`ProxyCommand=${formatShellCommand(jump).replaceAll('%', '%%')}`);

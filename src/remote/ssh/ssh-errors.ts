@@ -16,14 +16,11 @@ export function unreachableError(hop: SshHop, reason: string): ChaosError {
  */
 export function diagnoseSshFailure(hops: readonly SshHop[], output: string): ChaosError {
   const lastHop = hops.at(-1)!;
-  const findHop = (name: string): SshHop =>
-    hops.find((hop) => getKnownHostsName(hop) === name) ?? lastHop;
+  const findHop = (name: string): SshHop => hops.find((hop) => getKnownHostsName(hop) === name) ?? lastHop;
   const [, unknownHost] = /host key is known for (\S+) and you/u.exec(output) ?? [];
   if (unknownHost !== undefined) {
     const hop = findHop(unknownHost);
-    const discardsHostKeys = ['/dev/null', 'none'].includes(
-      hop.getConfigValues('userknownhostsfile')[0] ?? 'none',
-    );
+    const discardsHostKeys = ['/dev/null', 'none'].includes(hop.getConfigValues('userknownhostsfile')[0] ?? 'none');
     return sshError(
       `the host key of ${hop.name} is unknown: known_hosts has no entry for ${unknownHost}`,
       `${discardsHostKeys ? 'set UserKnownHostsFile to a real file; ' : ''}log in once, and verify the fingerprint with the host's administrator: ${formatSshCommand(hop)}`,
@@ -40,8 +37,7 @@ export function diagnoseSshFailure(hops: readonly SshHop[], output: string): Cha
   if (changedHost !== undefined) {
     const hop = findHop(changedHost);
     const [fingerprint = 'another key'] = /SHA256:[\w+/]+/u.exec(output) ?? [];
-    const [, file = 'known_hosts', line = '1'] =
-      /Offending \S+ key in (.+):(\d+)/u.exec(output) ?? [];
+    const [, file = 'known_hosts', line = '1'] = /Offending \S+ key in (.+):(\d+)/u.exec(output) ?? [];
     return sshError(
       `the host key of ${hop.name} has changed: the host sent ${fingerprint}, which does not match ${file}:${line}. This may be a man-in-the-middle attack`,
       `only if the host's administrator confirms the new key: ${formatShellCommand(['ssh-keygen', '-R', changedHost, '-f', file])} && ${formatSshCommand(hop)}`,

@@ -36,16 +36,11 @@ export async function startWithSsh2(
 ): Promise<SshCommand | string> {
   const clients: Client[] = [];
   try {
-    const hopConfigs = await Promise.all(
-      hops.map(async (hop) => ({ hop, config: await toConnectConfig(hop) })),
-    );
+    const hopConfigs = await Promise.all(hops.map(async (hop) => ({ hop, config: await toConnectConfig(hop) })));
     for (const { hop, config } of hopConfigs) {
       const previous = clients.at(-1);
       const sock =
-        previous &&
-        (await openChannel(hop, (done) =>
-          previous.forwardOut('127.0.0.1', 0, hop.host, hop.port, done),
-        ));
+        previous && (await openChannel(hop, (done) => previous.forwardOut('127.0.0.1', 0, hop.host, hop.port, done)));
       const client = new ssh2.Client();
       clients.push(client);
       await logIn(client.on('banner', onBanner), hop, { ...config, ...(sock && { sock }) });
@@ -86,8 +81,7 @@ async function toConnectConfig(hop: SshHop): Promise<ConnectConfig> {
     readyTimeout: LOGIN_TIMEOUT_MS,
     algorithms: selectAlgorithms(hop, knownKeys),
     // Without a verifier, ssh2 accepts any host key.
-    hostVerifier: (key: Buffer) =>
-      knownKeys.some(({ base64 }) => base64 === key.toString('base64')),
+    hostVerifier: (key: Buffer) => knownKeys.some(({ base64 }) => base64 === key.toString('base64')),
     authHandler: identities,
   };
 }
@@ -96,8 +90,7 @@ async function toConnectConfig(hop: SshHop): Promise<ConnectConfig> {
  * Limits ssh2 to the algorithms that the user's configuration allows, and to host key types that are in known_hosts.
  */
 function selectAlgorithms(hop: SshHop, knownKeys: readonly KnownHostKey[]): Algorithms {
-  const getAllowed = (keyword: string): string[] =>
-    hop.getConfigValues(keyword).flatMap((list) => list.split(','));
+  const getAllowed = (keyword: string): string[] => hop.getConfigValues(keyword).flatMap((list) => list.split(','));
   // Remove all other algorithms with a pattern instead of listing names, because ssh2 throws on a name that it does not
   // support. Its type declarations omit patterns, hence the cast.
   const restrictTo = (names: readonly string[]): never =>
@@ -139,9 +132,6 @@ function openChannel(
 /** Rejects after the connect timeout. Returns a function that cancels the timer. */
 function startConnectTimeout(hop: SshHop, reject: (error: Error) => void): () => void {
   const seconds = connectTimeoutSeconds(hop);
-  const timer = setTimeout(
-    () => reject(unreachableError(hop, `no answer within ${seconds} s`)),
-    seconds * 1000,
-  );
+  const timer = setTimeout(() => reject(unreachableError(hop, `no answer within ${seconds} s`)), seconds * 1000);
   return () => clearTimeout(timer);
 }

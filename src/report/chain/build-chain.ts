@@ -76,11 +76,7 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
     by: origin.by,
   }));
   return {
-    events: [
-      ...keptEvents,
-      ...(originEvents ?? []),
-      ...collectCheckEvents(check, violation, blamedSignals, shortHold),
-    ]
+    events: [...keptEvents, ...(originEvents ?? []), ...collectCheckEvents(check, violation, blamedSignals, shortHold)]
       .sort((a, b) => a.atNs - b.atNs)
       .map(({ atNs, type, by, text }) => ({
         atMs: Math.round(atNs) / 1e6,
@@ -113,9 +109,7 @@ function findShortHold(
   });
   return spansWhere(intervals, (value) => value === true).find(
     (span) =>
-      span.fromNs <= boundary.atNs + planned.withinNs &&
-      span.toNs - span.fromNs < planned.holdNs &&
-      span.toNs < endNs,
+      span.fromNs <= boundary.atNs + planned.withinNs && span.toNs - span.fromNs < planned.holdNs && span.toNs < endNs,
   );
 }
 
@@ -124,13 +118,8 @@ function findShortHold(
  * writes, are computed only at the end of the run. For them, it is the period in which the damage happened (the
  * signal's origin).
  */
-export function findRelevantSpan(
-  violation: TimeSpan,
-  check: CheckResult,
-  source: ChainSource,
-): TimeSpan {
-  const { fromNs, toNs } =
-    findFirstOrigin(findBlamedHistories(violation, check, source), source) ?? violation;
+export function findRelevantSpan(violation: TimeSpan, check: CheckResult, source: ChainSource): TimeSpan {
+  const { fromNs, toNs } = findFirstOrigin(findBlamedHistories(violation, check, source), source) ?? violation;
   return { fromNs, toNs };
 }
 
@@ -154,9 +143,7 @@ function findFirstOrigin(
   ]);
   const origins = blamedSignals.flatMap(({ name }) => {
     const by = getSignalOwner(name);
-    const origin = tolerateOldParams(() =>
-      kinds.get(by)?.origin?.(by, name.slice(by.length + 1), events),
-    );
+    const origin = tolerateOldParams(() => kinds.get(by)?.origin?.(by, name.slice(by.length + 1), events));
     return origin === undefined ? [] : [{ ...origin, by }];
   });
   return origins.sort((a, b) => a.fromNs - b.fromNs)[0];
@@ -170,12 +157,7 @@ function getCoarsestResolutionNs(id: string, { context: { histories } }: ChainSo
 }
 
 /** Returns the violation that best explains why the check failed. */
-function findDecisiveViolation({
-  form,
-  violations,
-  budget,
-  window,
-}: CheckResult): TimeSpan | undefined {
+function findDecisiveViolation({ form, violations, budget, window }: CheckResult): TimeSpan | undefined {
   if (form === 'settled') return window ?? undefined;
   if (form === 'back') return violations.at(-1);
   if (budget.every(({ allowed }) => allowed === 0)) return violations[0];
@@ -189,9 +171,7 @@ function findDecisiveViolation({
 function findOnsetNs(violation: TimeSpan, blamedSignals: readonly SignalHistory[]): number {
   const changedNs = Math.max(
     0,
-    ...blamedSignals.map(
-      ({ fromNs }) => fromNs[findLastChangeIndex(fromNs, violation.fromNs)] ?? 0,
-    ),
+    ...blamedSignals.map(({ fromNs }) => fromNs[findLastChangeIndex(fromNs, violation.fromNs)] ?? 0),
   );
   return changedNs > 0 ? changedNs : violation.fromNs;
 }
@@ -222,15 +202,10 @@ function collectObservedEvents(
   const { observers, probes } = source.run.plan;
   const eventsByWatch = [
     ...observers.map((each) => ({ ...each, found: findObserverKind(each.kind) })),
-    ...probes
-      .filter(({ id }) => blamedOwners.has(id))
-      .map((each) => ({ ...each, found: findProbeKind(each.kind) })),
+    ...probes.filter(({ id }) => blamedOwners.has(id)).map((each) => ({ ...each, found: findProbeKind(each.kind) })),
   ].map(({ id, params, found: watchKind }) => {
     const extendedSpan = { ...span, toNs: span.toNs + getReportingDelayNs(id) };
-    const events =
-      tolerateOldParams(() =>
-        watchKind?.chain?.(createChainLog(id, extendedSpan, source), params),
-      ) ?? [];
+    const events = tolerateOldParams(() => watchKind?.chain?.(createChainLog(id, extendedSpan, source), params)) ?? [];
     return events.map((event): TypedChainEvent => ({ ...event, type: 'seen', by: id }));
   });
   const labWideEvents = collectLabEvents(span, source).map((event): TypedChainEvent => ({
@@ -246,16 +221,11 @@ function collectObservedEvents(
     )
     .sort((a, b) => a.turn - b.turn);
   // Two observers may report the same event.
-  return [
-    ...new Map(interleaved.map(({ event }) => [`${event.atNs} ${event.text}`, event])).values(),
-  ];
+  return [...new Map(interleaved.map(({ event }) => [`${event.atNs} ${event.text}`, event])).values()];
 }
 
 /** Sorts events by their distance to the start or the end of an outage. */
-function sortByDistance(
-  events: readonly TypedChainEvent[],
-  { fromNs, toNs }: TimeSpan,
-): readonly TypedChainEvent[] {
+function sortByDistance(events: readonly TypedChainEvent[], { fromNs, toNs }: TimeSpan): readonly TypedChainEvent[] {
   const distance = ({ atNs, untilNs = atNs }: TypedChainEvent): number =>
     Math.min(...[fromNs, toNs].map((ns) => Math.max(0, atNs - ns, ns - untilNs)));
   return events.toSorted((a, b) => distance(a) - distance(b));
@@ -274,10 +244,7 @@ function collectCheckEvents(
   const createEvent = (atNs: number, label: string): TypedChainEvent => {
     const values = blamedSignals
       .slice(0, MAX_SIGNAL_VALUES_PER_EVENT)
-      .map(
-        (history) =>
-          `${history.name} = ${formatHistoryValue(getSignalValueAt(history, atNs), history)}`,
-      );
+      .map((history) => `${history.name} = ${formatHistoryValue(getSignalValueAt(history, atNs), history)}`);
     return {
       atNs,
       type: 'check',
@@ -286,9 +253,7 @@ function collectCheckEvents(
   };
   if (fromNs === toNs) return [createEvent(fromNs, 'the check fails')];
   const isLastOfSeveral = form === 'back' && violations.length > 1;
-  const subject = isLastOfSeveral
-    ? `the last of ${String(violations.length)} violations`
-    : 'the violation';
+  const subject = isLastOfSeveral ? `the last of ${String(violations.length)} violations` : 'the violation';
   // Nothing has gone wrong yet when an `eventually` check starts.
   const [startLabel, endLabel] =
     form === 'eventually'

@@ -19,8 +19,7 @@ export function createChainLog(id: string, span: TimeSpan, source: ChainSource):
         return [...iterateKnownChanges(history, span)].flatMap(({ from, to, atNs, earliestNs }) => {
           const text = describeChange({ keys, from, to });
           if (text === undefined) return [];
-          const caveat =
-            earliestNs < atNs ? ` (or earlier: no data since ${formatNs(earliestNs)})` : '';
+          const caveat = earliestNs < atNs ? ` (or earlier: no data since ${formatNs(earliestNs)})` : '';
           return [{ atNs, text: text + caveat }];
         });
       }),
@@ -48,10 +47,7 @@ interface KnownChange extends Pick<SignalChange, 'from' | 'to'> {
 }
 
 /** Yields the changes between known values. Returning from unknown to the same value is not a change. */
-function* iterateKnownChanges(
-  { fromNs, values }: SignalHistory,
-  span: TimeSpan,
-): Generator<KnownChange> {
+function* iterateKnownChanges({ fromNs, values }: SignalHistory, span: TimeSpan): Generator<KnownChange> {
   const lastIndex = findLastChangeIndex(fromNs, span.toNs);
   for (let i = findLastChangeIndex(fromNs, span.fromNs - 1) + 1; i <= lastIndex; i++) {
     const previousIndex = values[i - 1] === null ? i - 2 : i - 1;

@@ -6,10 +6,7 @@ import type { ReportChain, ReportChainEvent } from '../report.ts';
 export function formatChainLines(chain: ReportChain | undefined): readonly string[] {
   if (chain === undefined) return [];
   const rows = chain.events.map((event) => [formatChainEventTime(event), formatChainEvent(event)]);
-  return alignColumns(chain.omitted === 0 ? rows : [...rows, ['', formatOmittedEvents(chain)]], [
-    'right',
-    'left',
-  ]);
+  return alignColumns(chain.omitted === 0 ? rows : [...rows, ['', formatOmittedEvents(chain)]], ['right', 'left']);
 }
 
 export function formatChainEventTime({ atMs }: ReportChainEvent): string {

@@ -34,10 +34,7 @@ export function findLostFrames(
     const [vlan] = /^VLAN [\d.]+/u.exec(frame.summary) ?? [];
     return [{ ...frame, plural: vlan === undefined ? plural : `${plural} in ${vlan}` }];
   });
-  const framesByStream = groupBy(
-    labeledFrames,
-    ({ link, direction, plural }) => `${link} ${direction} ${plural}`,
-  );
+  const framesByStream = groupBy(labeledFrames, ({ link, direction, plural }) => `${link} ${direction} ${plural}`);
   const getLinkEnds = createLinkEndsLookup(source.run.plan.topology);
   const gaps = source.events.filter(isCaptureGap);
   return [...framesByStream.values()].flatMap((frames) =>
@@ -62,14 +59,9 @@ function isCaptureGap(event: RunEvent): event is CaptureGap {
  * Finds streaks of consecutive lost frames. A frame with an unknown outcome ends a streak. A capture gap also ends it,
  * because a frame may have been delivered during the gap.
  */
-function findLossStreaks(
-  frames: readonly FrameTransit[],
-  gaps: readonly CaptureGap[],
-): readonly LossStreak[] {
+function findLossStreaks(frames: readonly FrameTransit[], gaps: readonly CaptureGap[]): readonly LossStreak[] {
   const { link, direction } = frames[0]!;
-  const relevantGaps = gaps.filter(
-    (gap) => gap.type === 'gap' || (gap.link === link && gap.direction === direction),
-  );
+  const relevantGaps = gaps.filter((gap) => gap.type === 'gap' || (gap.link === link && gap.direction === direction));
   const hasNoGap = (fromNs: number, toNs: number): boolean =>
     relevantGaps.every(({ since, t }) => t < fromNs || since > toNs);
   const streaks: LossStreak[] = [];
@@ -101,9 +93,7 @@ function mayBeDelayed(streak: LossStreak, { result }: ChainSource): boolean {
       window.toNs >= streak.fromNs &&
       doses.some(
         ({ link, direction, quantity }) =>
-          link === streak.link &&
-          direction === streak.direction &&
-          !NON_DELAYING_QUANTITIES.includes(quantity),
+          link === streak.link && direction === streak.direction && !NON_DELAYING_QUANTITIES.includes(quantity),
       ),
   );
 }

@@ -8,9 +8,7 @@ export function getActiveStepSpans({
   context: { times },
 }: ChainSource): readonly (TimeSpan & { readonly id: string })[] {
   return [...times.steps.values()].flatMap(({ id, active, startNs, endNs }) =>
-    (active.length > 0 ? active : [{ fromNs: startNs, toNs: endNs ?? times.endNs }]).map(
-      (span) => ({ ...span, id }),
-    ),
+    (active.length > 0 ? active : [{ fromNs: startNs, toNs: endNs ?? times.endNs }]).map((span) => ({ ...span, id })),
   );
 }
 
@@ -25,8 +23,7 @@ export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly
   return getActiveStepSpans(source).flatMap(({ id, fromNs, toNs }) => {
     const step = steps.get(id);
     if (step === undefined || toNs < span.fromNs || fromNs > span.toNs) return [];
-    if (step.act !== undefined)
-      return [{ atNs: fromNs, text: `step ${id}: command on ${step.act.node}` }];
+    if (step.act !== undefined) return [{ atNs: fromNs, text: `step ${id}: command on ${step.act.node}` }];
     const hasEnded = toNs <= span.toNs && toNs < context.times.endNs;
     return [
       { atNs: fromNs, untilNs: toNs, text: `step ${formatStepSummary(step)}` },
@@ -53,9 +50,7 @@ export function collectLabEvents(span: TimeSpan, { events }: ChainSource): reado
       case 'node-down':
         return [{ atNs, text: `${event.node} went down` }];
       case 'gap':
-        return [
-          { atNs, text: `records from ${event.source} were lost, so events may be missing here` },
-        ];
+        return [{ atNs, text: `records from ${event.source} were lost, so events may be missing here` }];
       default:
         return [];
     }

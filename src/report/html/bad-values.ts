@@ -16,22 +16,16 @@ export function findBadValues(lane: LaneValues, plan: Plan): readonly SignalValu
     const goodValue = findRequiredValue(lane.name, plan) ?? getPreferredBoolean(preference);
     return goodValue === undefined ? [] : [!goodValue];
   }
-  const distinctValues = [
-    ...new Set(lane.steps.filter((value, i) => i % 2 === 1 && value !== null)),
-  ];
+  const distinctValues = [...new Set(lane.steps.filter((value, i) => i % 2 === 1 && value !== null))];
   if (preference === 'one') {
     // The count should be 1, as with the number of masters. Its initial value is accepted too unless it is 0, because a
     // lab that starts with two masters was designed that way.
-    return distinctValues.filter(
-      (value) => value !== 1 && (value === 0 || value !== lane.steps[1]),
-    );
+    return distinctValues.filter((value) => value !== 1 && (value === 0 || value !== lane.steps[1]));
   }
   // Many counts are totals that only grow, so a higher or lower value is not an outage.
   if (typeof preference === 'string') return [];
   return distinctValues.filter((value) =>
-    'good' in preference
-      ? !preference.good.includes(String(value))
-      : preference.bad.includes(String(value)),
+    'good' in preference ? !preference.good.includes(String(value)) : preference.bad.includes(String(value)),
   );
 }
 
@@ -48,24 +42,16 @@ function findRequiredValue(path: string, { ready, checks }: Plan): boolean | und
   const required = new Set([
     ...ready.that.flatMap(({ expression }) => findImpliedValues(path, expression, true)),
     ...checks.flatMap(({ form, expression }) =>
-      form === 'always' || form === 'never'
-        ? findImpliedValues(path, expression, form === 'always')
-        : [],
+      form === 'always' || form === 'never' ? findImpliedValues(path, expression, form === 'always') : [],
     ),
   ]);
   return required.size === 1 ? required.has(true) : undefined;
 }
 
 /** Returns the values that the signal must have for the expression to have the given value. */
-function findImpliedValues(
-  path: string,
-  expression: Expression,
-  value: boolean,
-): readonly boolean[] {
+function findImpliedValues(path: string, expression: Expression, value: boolean): readonly boolean[] {
   if (expression.type === 'signal') return expression.path === path ? [value] : [];
   if (expression.type === 'not') return findImpliedValues(path, expression.of, !value);
   if (expression.type !== 'binary' || expression.operator !== (value ? 'and' : 'or')) return [];
-  return [expression.left, expression.right].flatMap((side) =>
-    findImpliedValues(path, side, value),
-  );
+  return [expression.left, expression.right].flatMap((side) => findImpliedValues(path, side, value));
 }

@@ -62,9 +62,7 @@ export function buildEventList({ source, histories, report, lanes }: EventListSo
     stepDescriptions: new Map(plan.steps.map(({ id, describe }) => [id, describe])),
     stepBoundaryKeys: new Set(
       source.events.flatMap((event) =>
-        event.type === 'edge' && (event.edge === 'start' || event.edge === 'end')
-          ? getBoundaryKey(event)
-          : [],
+        event.type === 'edge' && (event.edge === 'start' || event.edge === 'end') ? getBoundaryKey(event) : [],
       ),
     ),
   };
@@ -110,8 +108,7 @@ function toStepLine(event: StepBoundaryEvent, context: EventLineContext): Omit<P
     row: `step "${step}": trace row ${String(row)} applied`,
   }[edge];
   // A fault that starts or ends together with its step needs no second line.
-  const isImplied =
-    (edge === 'on' || edge === 'off') && context.stepBoundaryKeys.has(getBoundaryKey(event));
+  const isImplied = (edge === 'on' || edge === 'off') && context.stepBoundaryKeys.has(getBoundaryKey(event));
   return { kind: isImplied || edge === 'row' ? 'detail' : 'fault', text };
 }
 
@@ -123,8 +120,7 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
       if (!visibleSignals.has(event.signal)) return undefined;
       const at = Math.round((event.since ?? event.t) / 1e3) / 1e3;
       const value = formatHistoryValue(event.value, histories.get(event.signal));
-      const isNoise =
-        context.lastingChangeTimes.get(event.signal)?.has(event.since ?? event.t) === false;
+      const isNoise = context.lastingChangeTimes.get(event.signal)?.has(event.since ?? event.t) === false;
       return { t: at, kind: isNoise ? 'probe' : 'signal', text: `${event.signal} = ${value}` };
     }
     case 'edge':
@@ -202,9 +198,7 @@ function limitLines(
     const distanceMs = getDistanceToKeyTime(line.t);
     if (line.kind === 'fault' || line.kind === 'run') return distanceMs;
     const isLowPriority = line.kind === 'frame' || line.kind === 'probe';
-    return (
-      distanceMs + (distanceMs <= PRIORITY_DISTANCE_MS ? 1 : isLowPriority ? 3 : 2) * RANK_OFFSET_MS
-    );
+    return distanceMs + (distanceMs <= PRIORITY_DISTANCE_MS ? 1 : isLowPriority ? 3 : 2) * RANK_OFFSET_MS;
   });
   const limit = Float64Array.from(ranks).sort()[MAX_LINES] ?? Infinity;
   const chosen = lines.filter((_, i) => (ranks[i] ?? Infinity) < limit);
@@ -235,9 +229,6 @@ function createDistanceLookup(times: Float64Array): (ms: number) => number {
   let next = 0;
   return (ms) => {
     while (next < times.length && (times[next] ?? 0) < ms) next += 1;
-    return Math.min(
-      (times[next] ?? RANK_OFFSET_MS) - ms,
-      ms - (times[next - 1] ?? -RANK_OFFSET_MS),
-    );
+    return Math.min((times[next] ?? RANK_OFFSET_MS) - ms, ms - (times[next - 1] ?? -RANK_OFFSET_MS));
   };
 }

@@ -43,12 +43,7 @@ export function buildPageData(source: ReportSource, report: Report): PageData {
   };
 }
 
-function toPageStep(
-  id: string,
-  { run, result }: ReportSource,
-  times: RunTimes,
-  report: Report,
-): PageStep[] {
+function toPageStep(id: string, { run, result }: ReportSource, times: RunTimes, report: Report): PageStep[] {
   const stepTimes = times.steps.get(id);
   const plannedStep = run.plan.steps.find((step) => step.id === id);
   if (stepTimes === undefined || plannedStep === undefined) return [];

@@ -8,10 +8,7 @@ export const DASHBOARD_META_NAME = 'chaos-dashboard';
 
 /** Marks a page as created by chaos. */
 export const GENERATOR_META = '<meta name="generator" content="chaos">\n';
-const DASHBOARD_META_PATTERN = new RegExp(
-  `^<meta name="${DASHBOARD_META_NAME}" content="[^"]*">\\n`,
-  'u',
-);
+const DASHBOARD_META_PATTERN = new RegExp(`^<meta name="${DASHBOARD_META_NAME}" content="[^"]*">\\n`, 'u');
 
 /**
  * Returns report.html with a meta element that records its path relative to the dashboard. Replaces an existing

@@ -21,13 +21,7 @@ interface HtmlDocument {
 }
 
 /** Wraps markup in the document that all pages share. Only the title is escaped. */
-export function renderHtmlDocument({
-  title,
-  contentSecurityPolicy,
-  meta = '',
-  style,
-  body,
-}: HtmlDocument): string {
+export function renderHtmlDocument({ title, contentSecurityPolicy, meta = '', style, body }: HtmlDocument): string {
   const policyMeta =
     contentSecurityPolicy === undefined
       ? ''
@@ -60,10 +54,7 @@ export interface HtmlPage {
  * Renders a page as a single file that needs no network or server. The content security policy allows only the page's
  * script and style, by hash. The data is escaped so that an HTML parser cannot mistake it for markup.
  */
-export function renderHtmlPage(
-  { title, data, noscriptHtml }: HtmlPage,
-  assets: PageAssets,
-): string {
+export function renderHtmlPage({ title, data, noscriptHtml }: HtmlPage, assets: PageAssets): string {
   const script = assets.script.replaceAll('</script', '<\\/script');
   const policy = [
     "default-src 'none'",

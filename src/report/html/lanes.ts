@@ -1,8 +1,4 @@
-import {
-  getSignalOwner,
-  type SignalHistories,
-  type SignalHistory,
-} from '../../check/signal-history.ts';
+import { getSignalOwner, type SignalHistories, type SignalHistory } from '../../check/signal-history.ts';
 import type { TimeSpan } from '../../check/value-intervals.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
@@ -90,20 +86,12 @@ export function getLaneSteps({ fromNs, values }: SignalHistory, span: TimeSpan):
 }
 
 /** Returns the steps unchanged, or reduced to buckets if there are too many. */
-export function limitSteps(
-  steps: SignalValue[],
-  span: TimeSpan,
-  maxSteps: number = MAX_STEPS_PER_LANE,
-): SignalValue[] {
+export function limitSteps(steps: SignalValue[], span: TimeSpan, maxSteps: number = MAX_STEPS_PER_LANE): SignalValue[] {
   return steps.length / 2 - 1 > maxSteps ? bucketSteps(steps, span, maxSteps / 2) : steps;
 }
 
 /** Reduces each bucket to one value: the value that lasted for the whole bucket, or `MIXED_VALUE`. */
-function bucketSteps(
-  steps: readonly SignalValue[],
-  span: TimeSpan,
-  bucketCount: number,
-): SignalValue[] {
+function bucketSteps(steps: readonly SignalValue[], span: TimeSpan, bucketCount: number): SignalValue[] {
   const widthMs = (span.toNs - span.fromNs) / 1e6 / bucketCount;
   const bucketedSteps: SignalValue[] = [];
   let next = 0;

@@ -32,11 +32,7 @@ export function buildLedgerLanes(ledgers: readonly LedgerStats[], span: TimeSpan
   );
 }
 
-function toLaneSteps(
-  outcomes: readonly RecordOutcome[],
-  untilNs: number,
-  span: TimeSpan,
-): SignalValue[] {
+function toLaneSteps(outcomes: readonly RecordOutcome[], untilNs: number, span: TimeSpan): SignalValue[] {
   const steps: SignalValue[] = [span.fromNs / 1e6, null];
   for (const outcome of outcomes) {
     const value = outcome.class === 'lost' ? 'lost' : RESPONSE_LABELS[outcome.told];

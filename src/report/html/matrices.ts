@@ -1,10 +1,5 @@
 import type { SignalHistories } from '../../check/signal-history.ts';
-import {
-  spansWhere,
-  getSignalIntervals,
-  totalNs,
-  type TimeSpan,
-} from '../../check/value-intervals.ts';
+import { spansWhere, getSignalIntervals, totalNs, type TimeSpan } from '../../check/value-intervals.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findProbeKind } from '../../probe/registry.ts';
 import { limitSteps, getLaneSteps } from './lanes.ts';
@@ -14,21 +9,14 @@ import type { PageMatrix } from './page-data.ts';
 const MAX_STEPS = 200_000;
 
 /** Builds a reachability matrix for each probe that tests pairs of nodes. */
-export function buildMatrices(
-  plan: Plan,
-  histories: SignalHistories,
-  span: TimeSpan,
-): PageMatrix[] {
+export function buildMatrices(plan: Plan, histories: SignalHistories, span: TimeSpan): PageMatrix[] {
   return plan.probes.flatMap(({ id, kind, params }) => {
     const signals = findProbeKind(kind)?.reaches?.(id, params);
     if (signals === undefined) return [];
     const pairs = signals.map(({ from, to, signal }) => {
       const history = histories.get(signal);
       const steps = history === undefined ? [] : getLaneSteps(history, span);
-      const outages = spansWhere(
-        getSignalIntervals(signal, histories, span),
-        (value) => value === false,
-      );
+      const outages = spansWhere(getSignalIntervals(signal, histories, span), (value) => value === false);
       return {
         from,
         to,

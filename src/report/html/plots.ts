@@ -39,33 +39,22 @@ export function buildPlots(source: PlotSource): PagePlot[] {
     createPlot(
       'loss',
       '%',
-      bucketsByProbe.map((probeBuckets, i) =>
-        buildLossSeries(probes[i] ?? '', probeBuckets, source),
-      ),
+      bucketsByProbe.map((probeBuckets, i) => buildLossSeries(probes[i] ?? '', probeBuckets, source)),
       source,
     ),
     createPlot(
       isRoundTrip ? 'round-trip time' : 'delay',
       'ms',
-      bucketsByProbe.map((probeBuckets, i) =>
-        buildDelaySeries(probes[i] ?? '', probeBuckets, source),
-      ),
+      bucketsByProbe.map((probeBuckets, i) => buildDelaySeries(probes[i] ?? '', probeBuckets, source)),
       source,
     ),
     ...buildOtherPlots(source, new Set(probes)),
   ].filter((candidate) => candidate.series.length > 0);
 }
 
-function createPlot(
-  name: string,
-  unit: string,
-  series: readonly PageSeries[],
-  { activeSpans }: PlotSource,
-): PagePlot {
+function createPlot(name: string, unit: string, series: readonly PageSeries[], { activeSpans }: PlotSource): PagePlot {
   const boundaries = new Set(activeSpans.flatMap(({ fromNs, toNs }) => [fromNs / 1e6, toNs / 1e6]));
-  const shown = series
-    .filter(({ value }) => value.some((v) => v !== null))
-    .map((item) => downsample(item, boundaries));
+  const shown = series.filter(({ value }) => value.some((v) => v !== null)).map((item) => downsample(item, boundaries));
   return {
     name,
     unit,
@@ -74,11 +63,7 @@ function createPlot(
   };
 }
 
-function filterByProbe(
-  buckets: readonly ProbeSecond[],
-  id: string,
-  { fromNs }: TimeSpan,
-): ProbeSecond[] {
+function filterByProbe(buckets: readonly ProbeSecond[], id: string, { fromNs }: TimeSpan): ProbeSecond[] {
   return buckets.filter(({ probe, since }) => probe === id && since >= fromNs);
 }
 
@@ -88,9 +73,7 @@ function buildLossSeries(
   { activeSpans, histories }: PlotSource,
 ): PageSeries {
   const answeredHistory = histories.get(`${name}.answered`);
-  const intervals = buckets.flatMap((bucket) =>
-    getLossIntervals(bucket, activeSpans, answeredHistory),
-  );
+  const intervals = buckets.flatMap((bucket) => getLossIntervals(bucket, activeSpans, answeredHistory));
   return {
     name,
     fromMs: intervals.map(({ fromNs }) => fromNs / 1e6),
@@ -99,11 +82,7 @@ function buildLossSeries(
   };
 }
 
-function buildDelaySeries(
-  name: string,
-  buckets: readonly ProbeSecond[],
-  { activeSpans }: PlotSource,
-): PageSeries {
+function buildDelaySeries(name: string, buckets: readonly ProbeSecond[], { activeSpans }: PlotSource): PageSeries {
   const intervals = getDelayIntervals(buckets, activeSpans);
   const ms = (ns: number | null | undefined): number | null =>
     typeof ns === 'number' ? roundToThousandths(ns / 1e6) : null;
@@ -159,17 +138,14 @@ function downsample(series: PageSeries, boundaries: ReadonlySet<number>): PageSe
   if (groupSize <= 1) return series;
   const groupStarts: number[] = [];
   fromMs.forEach((ms, i) => {
-    if (i - (groupStarts.at(-1) ?? -groupSize) >= groupSize || boundaries.has(ms))
-      groupStarts.push(i);
+    if (i - (groupStarts.at(-1) ?? -groupSize) >= groupSize || boundaries.has(ms)) groupStarts.push(i);
   });
   const aggregate = (
     values: readonly (number | null)[],
     group: number,
     reduceValues: (knownValues: readonly number[]) => number,
   ): number | null => {
-    const knownValues = values
-      .slice(groupStarts[group], groupStarts[group + 1])
-      .filter((v) => v !== null);
+    const knownValues = values.slice(groupStarts[group], groupStarts[group + 1]).filter((v) => v !== null);
     return knownValues.length === 0 ? null : roundToThousandths(reduceValues(knownValues));
   };
   const mean = (knownValues: readonly number[]): number =>
@@ -184,10 +160,7 @@ function downsample(series: PageSeries, boundaries: ReadonlySet<number>): PageSe
   };
 }
 
-function describeSeries(
-  { name, fromMs, toMs, value, high: highs = value }: PageSeries,
-  unit: string,
-): string {
+function describeSeries({ name, fromMs, toMs, value, high: highs = value }: PageSeries, unit: string): string {
   let [sum, ms, high] = [0, 0, -Infinity];
   value.forEach((sample, i) => {
     if (sample === null) return;

@@ -26,11 +26,7 @@ export function getLossIntervals(
     return [{ fromNs: since, toNs: since + NS_PER_S, value: loss }];
   }
   const intervalNs = NS_PER_S / sent;
-  const lostTimesNs = getLostPacketTimes(
-    answeredHistory,
-    { fromNs: since, toNs: since + NS_PER_S },
-    intervalNs,
-  );
+  const lostTimesNs = getLostPacketTimes(answeredHistory, { fromNs: since, toNs: since + NS_PER_S }, intervalNs);
   const countSentBefore = (ns: number): number => Math.ceil((ns - since) / intervalNs);
   return parts.map(({ fromNs, toNs }) => {
     const count = countSentBefore(toNs) - countSentBefore(fromNs);
@@ -43,11 +39,7 @@ export function getLossIntervals(
  * Returns the send times of the lost packets. It assumes one packet per `intervalNs` while the probe's `answered`
  * signal is false.
  */
-function getLostPacketTimes(
-  { fromNs, values }: SignalHistory,
-  span: TimeSpan,
-  intervalNs: number,
-): readonly number[] {
+function getLostPacketTimes({ fromNs, values }: SignalHistory, span: TimeSpan, intervalNs: number): readonly number[] {
   const lostTimesNs: number[] = [];
   for (let i = Math.max(0, findLastChangeIndex(fromNs, span.fromNs)); i < fromNs.length; i += 1) {
     const [from = 0, to = span.toNs] = [fromNs[i], fromNs[i + 1]];
@@ -76,9 +68,7 @@ export function getDelayIntervals(
   return buckets.flatMap((bucket, i) => {
     const wholeBucket = { fromNs: bucket.since, toNs: bucket.since + NS_PER_S, value: bucket };
     const parts = splitAtFaultBoundaries(bucket, activeSpans);
-    const adjacentMaxNs = [buckets[i - 1], buckets[i + 1]].flatMap(
-      (neighbor) => neighbor?.delayMaxNs ?? [],
-    );
+    const adjacentMaxNs = [buckets[i - 1], buckets[i + 1]].flatMap((neighbor) => neighbor?.delayMaxNs ?? []);
     const baselineNs = Math.min(...adjacentMaxNs) * DELAY_NOISE.ratio + DELAY_NOISE.ns;
     if (parts.length === 1 || (bucket.delayMaxNs ?? 0) <= baselineNs) return [wholeBucket];
     const activeFaultCounts = parts.map(({ fromNs: at }) => {
@@ -92,10 +82,7 @@ export function getDelayIntervals(
   });
 }
 
-function splitAtFaultBoundaries(
-  { since }: ProbeSecond,
-  activeSpans: readonly TimeSpan[],
-): readonly TimeSpan[] {
+function splitAtFaultBoundaries({ since }: ProbeSecond, activeSpans: readonly TimeSpan[]): readonly TimeSpan[] {
   const boundaries = activeSpans
     .flatMap(({ fromNs, toNs }) => [fromNs, toNs])
     .filter((ns) => ns > since && ns < since + NS_PER_S);

@@ -1,8 +1,4 @@
-import {
-  getSignalOwner,
-  type SignalHistories,
-  type SignalHistory,
-} from '../../check/signal-history.ts';
+import { getSignalOwner, type SignalHistories, type SignalHistory } from '../../check/signal-history.ts';
 import { getSignalName } from '../../observe/signal-preference.ts';
 import type { Plan } from '../../plan/plan.ts';
 
@@ -39,10 +35,7 @@ export function findLastingChanges(
   return changes;
 }
 
-function findChangesLastingAtLeast(
-  { fromNs, values }: SignalHistory,
-  lastingNs: number,
-): ReadonlySet<number> {
+function findChangesLastingAtLeast({ fromNs, values }: SignalHistory, lastingNs: number): ReadonlySet<number> {
   const times = new Set<number>();
   let previousValue: unknown;
   for (const [i, atNs] of fromNs.entries()) {

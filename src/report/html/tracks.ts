@@ -12,11 +12,7 @@ const MAX_TICKS = 3000;
  * Builds the timeline rows (tracks) of delivered and lost control-plane frames. There is one track per protocol and
  * direction on each link with faults.
  */
-export function buildFrameTracks(
-  frames: readonly FrameTransit[],
-  plan: Plan,
-  fromNs: number,
-): PageTrack[] {
+export function buildFrameTracks(frames: readonly FrameTransit[], plan: Plan, fromNs: number): PageTrack[] {
   const faultedLinks = findFaultedLinks(plan);
   const tracks = groupBy(
     frames.filter(({ t, link }) => t >= fromNs && faultedLinks.has(link)),
@@ -24,9 +20,7 @@ export function buildFrameTracks(
   );
   return [...tracks.values()]
     .flatMap((frames) => buildTrack(frames, plan.topology))
-    .sort(
-      (a, b) => Number(isArpTrack(a)) - Number(isArpTrack(b)) || b.lostMs.length - a.lostMs.length,
-    );
+    .sort((a, b) => Number(isArpTrack(a)) - Number(isArpTrack(b)) || b.lostMs.length - a.lostMs.length);
 }
 
 /**
@@ -42,8 +36,7 @@ function buildTrack(frames: readonly FrameTransit[], topology: Topology): PageTr
   if (first === undefined) return [];
   const { protocol, link, direction } = first;
   const topologyLink = topology.links.find(({ id }) => id === link);
-  const [from, to] =
-    direction === 'a>b' ? [topologyLink?.a, topologyLink?.b] : [topologyLink?.b, topologyLink?.a];
+  const [from, to] = direction === 'a>b' ? [topologyLink?.a, topologyLink?.b] : [topologyLink?.b, topologyLink?.a];
   const timesMs = (predicate: (frame: FrameTransit) => boolean): number[] =>
     frames.filter(predicate).map(({ t }) => Math.round(t / 1e3) / 1e3);
   const lostMs = timesMs(({ deliveredNs }) => deliveredNs === 'never');

@@ -14,15 +14,7 @@ export function parseJsonLists(stdout: string): readonly IprouteObject[] {
 /** The settings of `ip link set` and `ip link add`. ip/ipaddress.c prints many other fields. */
 const LINK_SETTINGS: readonly string[] = [
   ...['link', 'link_index', 'link_netnsid', 'mtu', 'xdp', 'master', 'linkmode', 'group', 'txqlen'],
-  ...[
-    'link_type',
-    'address',
-    'broadcast',
-    'proto_down',
-    'inet6_addr_gen_mode',
-    'ifalias',
-    'altnames',
-  ],
+  ...['link_type', 'address', 'broadcast', 'proto_down', 'inet6_addr_gen_mode', 'ifalias', 'altnames'],
 ];
 
 /** Flags that depend on the peer. */
@@ -72,8 +64,7 @@ export function formatLinkSettings(links: readonly IprouteObject[]): readonly st
       readonly flags?: string[];
     };
     const configuredFlags = (flags ?? []).filter((flag) => !CARRIER_FLAGS.includes(flag));
-    const { info_kind: kind = 'plain', info_slave_kind: masterKind = '' } =
-      linkinfo as LinkInfoKinds;
+    const { info_kind: kind = 'plain', info_slave_kind: masterKind = '' } = linkinfo as LinkInfoKinds;
     const settings = [
       `${kind} link`,
       ...configuredFlags.map((flag) => flag.toLowerCase()),
@@ -120,19 +111,11 @@ export function formatAddressSettings(links: readonly IprouteObject[]): readonly
 /** A route's age and usage (rta_cacheinfo). */
 const ROUTE_STATE_KEYS: readonly string[] = ['expires', 'error', 'users', 'used', 'age'];
 /** The flags that describe the state of a next hop. */
-const NEXTHOP_STATE_FLAGS: readonly string[] = [
-  'linkdown',
-  'dead',
-  'offload',
-  'trap',
-  'rt_offload',
-];
+const NEXTHOP_STATE_FLAGS: readonly string[] = ['linkdown', 'dead', 'offload', 'trap', 'rt_offload'];
 
 /** Converts the output of `ip -j route show`. Omits the `local` table, which the kernel derives from the addresses. */
 export function formatRouteSettings(routes: readonly IprouteObject[]): readonly string[] {
-  return routes
-    .filter(({ table }) => table !== 'local')
-    .map((route) => formatFields(withoutRouteState(route)));
+  return routes.filter(({ table }) => table !== 'local').map((route) => formatFields(withoutRouteState(route)));
 }
 
 function withoutRouteState(route: IprouteObject): IprouteObject {
@@ -180,8 +163,7 @@ function omitKeys(object: IprouteObject, keys: readonly string[]): IprouteObject
 
 /** Formats an object in command-line style: 'dst default gateway 10.0.0.1'. */
 function formatFields(object: IprouteObject): string {
-  const formatValue = (value: unknown): string =>
-    typeof value === 'string' ? value : JSON.stringify(value);
+  const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
   return Object.entries(object)
     .filter(([, value]) => value !== undefined && JSON.stringify(value) !== '[]')
     .map(([key, value]) => (value === true ? key : `${key} ${formatValue(value)}`))

@@ -38,10 +38,7 @@ const splitLines = (stdout: string): readonly string[] => stdout.trimEnd().split
 
 /** Lists only persistent routes, not those from routing protocols, DHCP or router advertisements. */
 const ROUTES_SCRIPT = ['-4', '-6']
-  .map(
-    (family) =>
-      `printf 'route show table all proto %s\\n' boot static kernel | ip -j ${family} -batch -`,
-  )
+  .map((family) => `printf 'route show table all proto %s\\n' boot static kernel | ip -j ${family} -batch -`)
   .join(' && ');
 
 /**
@@ -88,8 +85,7 @@ const MAX_OUTPUT_BYTES = 64 << 20;
 /**
  * Files that programs write during normal operation: variable data as defined by hier(7), and shell and vtysh history.
  */
-const VARIABLE_DATA_PATH =
-  /^\/(?:run|tmp|var\/(?:run|lock|log|tmp|lib|cache|spool|mail))(?:\/|$)|\/\.[^/]*hist[^/]*$/u;
+const VARIABLE_DATA_PATH = /^\/(?:run|tmp|var\/(?:run|lock|log|tmp|lib|cache|spool|mail))(?:\/|$)|\/\.[^/]*hist[^/]*$/u;
 const MAX_HASHED_FILE_BYTES = 1 << 20;
 
 /** A difference between a container and its image (GET /containers/{id}/changes). */
@@ -155,9 +151,7 @@ function runInNetworkNamespace(node: string, pid: number, script: string): Promi
       if (cause === null) resolve(stdout);
       else {
         const message = `cannot read the network state of node '${node}': ${stderr.trim() || cause.message}`;
-        reject(
-          new ChaosError('cannot-run-here', message, { hint: `nsenter ${argv.join(' ')}`, cause }),
-        );
+        reject(new ChaosError('cannot-run-here', message, { hint: `nsenter ${argv.join(' ')}`, cause }));
       }
     };
     execFile('nsenter', argv, { maxBuffer: MAX_OUTPUT_BYTES, env: withSystemPath() }, done);
@@ -188,8 +182,7 @@ function listChangedFiles(pid: number, changes: readonly DockerFileChange[]): re
   return changes
     .filter(
       ({ Path, Kind }) =>
-        !VARIABLE_DATA_PATH.test(Path) &&
-        (Kind !== CHANGE_KIND_MODIFIED || !parentDirectories.has(Path)),
+        !VARIABLE_DATA_PATH.test(Path) && (Kind !== CHANGE_KIND_MODIFIED || !parentDirectories.has(Path)),
     )
     .map(({ Path }) => `${Path} ${describeFile(resolveInRoot(`/proc/${String(pid)}/root`, Path))}`)
     .sort();
@@ -209,10 +202,7 @@ function describeFile(path: string): string {
  * A line counts as added only if it is in every later snapshot and in no earlier one, and the reverse for a removed
  * line. This ignores short-lived entries, such as a health check process or a DHCP lease.
  */
-export function diffLabSnapshots(
-  before: readonly LabSnapshot[],
-  after: readonly LabSnapshot[],
-): readonly string[] {
+export function diffLabSnapshots(before: readonly LabSnapshot[], after: readonly LabSnapshot[]): readonly string[] {
   const floatingAddresses = findFloatingAddresses(before, after);
   return [...(before[0]?.keys() ?? [])].flatMap((node) => {
     const categories = Object.keys(after.at(-1)?.get(node) ?? {});
@@ -220,13 +210,10 @@ export function diffLabSnapshots(
       const lines = changedLines(
         linesPerSnapshot(before, node, category),
         linesPerSnapshot(after, node, category),
-      ).filter(
-        (line) => category !== ADDRESS_CATEGORY || !floatingAddresses.has(extractAddress(line)),
-      );
+      ).filter((line) => category !== ADDRESS_CATEGORY || !floatingAddresses.has(extractAddress(line)));
       if (lines.length === 0) return [];
       const rest = lines.length - MAX_REPORTED_LINES;
-      const shownLines =
-        rest > 0 ? [...lines.slice(0, MAX_REPORTED_LINES), `and ${String(rest)} more`] : lines;
+      const shownLines = rest > 0 ? [...lines.slice(0, MAX_REPORTED_LINES), `and ${String(rest)} more`] : lines;
       return [`${node}: ${category}: ${shownLines.join('; ')}`];
     });
   });
@@ -236,19 +223,12 @@ const MAX_REPORTED_LINES = 4;
 
 type SnapshotLines = readonly string[];
 
-function linesPerSnapshot(
-  snapshots: readonly LabSnapshot[],
-  node: string,
-  category: string,
-): readonly SnapshotLines[] {
+function linesPerSnapshot(snapshots: readonly LabSnapshot[], node: string, category: string): readonly SnapshotLines[] {
   return snapshots.map((state) => state.get(node)?.[category] ?? []);
 }
 
 /** Returns the differences as '- old' and '+ new'. */
-function changedLines(
-  before: readonly SnapshotLines[],
-  after: readonly SnapshotLines[],
-): readonly string[] {
+function changedLines(before: readonly SnapshotLines[], after: readonly SnapshotLines[]): readonly string[] {
   const lines = [
     ...onlyIn(before, after).map((line) => `- ${line.trim()}`),
     ...onlyIn(after, before).map((line) => `+ ${line.trim()}`),
@@ -261,15 +241,10 @@ function changedLines(
 }
 
 /** Returns the lines that are in every snapshot of `side` and in no snapshot of `other`. */
-function onlyIn(
-  side: readonly SnapshotLines[],
-  other: readonly SnapshotLines[],
-): readonly string[] {
+function onlyIn(side: readonly SnapshotLines[], other: readonly SnapshotLines[]): readonly string[] {
   const otherLines = new Set(other.flat());
   const [first = [], ...rest] = side.map((lines) => new Set(lines));
-  return [...first].filter(
-    (line) => !otherLines.has(line) && rest.every((lines) => lines.has(line)),
-  );
+  return [...first].filter((line) => !otherLines.has(line) && rest.every((lines) => lines.has(line)));
 }
 
 /** Extracts the address from a line such as '- 10.0.0.100/24 on eth1 scope global'. */
@@ -279,19 +254,11 @@ const extractAddress = (line: string): string => line.split(' ')[1] ?? '';
  * Finds the addresses that moved from one node to another. They are not leftovers: failover daemons (VRRP, Pacemaker)
  * move them, and may not move them back.
  */
-function findFloatingAddresses(
-  before: readonly LabSnapshot[],
-  after: readonly LabSnapshot[],
-): ReadonlySet<string> {
+function findFloatingAddresses(before: readonly LabSnapshot[], after: readonly LabSnapshot[]): ReadonlySet<string> {
   const lines = [...(before[0]?.keys() ?? [])].flatMap((node) =>
-    changedLines(
-      linesPerSnapshot(before, node, ADDRESS_CATEGORY),
-      linesPerSnapshot(after, node, ADDRESS_CATEGORY),
-    ),
+    changedLines(linesPerSnapshot(before, node, ADDRESS_CATEGORY), linesPerSnapshot(after, node, ADDRESS_CATEGORY)),
   );
-  const [removed, added] = ['-', '+'].map((sign) =>
-    lines.filter((line) => line.startsWith(sign)).map(extractAddress),
-  );
+  const [removed, added] = ['-', '+'].map((sign) => lines.filter((line) => line.startsWith(sign)).map(extractAddress));
   return new Set(removed?.filter((address) => added?.includes(address)));
 }
 
@@ -302,9 +269,7 @@ const POLL_INTERVAL_MS = 200;
  * Takes snapshots of a lab's nodes. The returned function lists the changes since then, after giving the daemons time
  * to settle.
  */
-export async function startLabChangeCheck(
-  lab: AttachedLab,
-): Promise<() => Promise<readonly string[]>> {
+export async function startLabChangeCheck(lab: AttachedLab): Promise<() => Promise<readonly string[]>> {
   const before = [await readLabSnapshot(lab)];
   await sleep(POLL_INTERVAL_MS);
   before.push(await readLabSnapshot(lab));

@@ -11,8 +11,7 @@ export interface BoundCertificate {
   readonly validToMs: number;
 }
 
-const PEM_CERTIFICATE_PATTERN =
-  /-----BEGIN (TRUSTED |X509 |)CERTIFICATE-----[^-]+-----END \1CERTIFICATE-----/g;
+const PEM_CERTIFICATE_PATTERN = /-----BEGIN (TRUSTED |X509 |)CERTIFICATE-----[^-]+-----END \1CERTIFICATE-----/g;
 /** A DER certificate starts with an ASN.1 sequence. */
 const ASN1_SEQUENCE_TAG = 0x30;
 
@@ -23,8 +22,7 @@ const ASN1_SEQUENCE_TAG = 0x30;
 export function readBoundCertificates(node: TopologyNode): readonly BoundCertificate[] {
   return Array.from(readBoundContents(node), ({ target, bytes }) => {
     const blocks =
-      bytes.toString('latin1').match(PEM_CERTIFICATE_PATTERN) ??
-      (bytes[0] === ASN1_SEQUENCE_TAG ? [bytes] : []);
+      bytes.toString('latin1').match(PEM_CERTIFICATE_PATTERN) ?? (bytes[0] === ASN1_SEQUENCE_TAG ? [bytes] : []);
     return blocks.flatMap((block) => parseCertificate(block, target) ?? []);
   }).flat();
 }

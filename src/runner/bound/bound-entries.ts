@@ -44,8 +44,7 @@ export function* walkBoundEntries(
   const stats = statFollowingLinks(path);
   if (stats === undefined || ancestors.includes(inodeKey(stats))) {
     const linkStats = lstatSync(path, { throwIfNoEntry: false });
-    if (linkStats?.isSymbolicLink() === true)
-      yield { path, relativePath, type: 'link', stats: linkStats };
+    if (linkStats?.isSymbolicLink() === true) yield { path, relativePath, type: 'link', stats: linkStats };
     return;
   }
   if (!stats.isDirectory()) {
@@ -103,9 +102,7 @@ export function withoutSpecialFiles(topology: Topology): Topology {
  */
 export function copyBoundFiles(from: string, to: string, runDirectory: string): void {
   const modes: (readonly [path: string, mode: number])[] = [];
-  for (const { path, relativePath, type, stats } of walkBoundEntries(from, '', [
-    inodeKey(statSync(runDirectory)),
-  ])) {
+  for (const { path, relativePath, type, stats } of walkBoundEntries(from, '', [inodeKey(statSync(runDirectory))])) {
     const copy = join(to, relativePath);
     if (type === 'directory') {
       mkdirSync(copy, { recursive: true });

@@ -39,8 +39,7 @@ interface BoundFile {
  */
 export function normalizeBoundFiles(topology: Topology, directory: string): void {
   for (const { file, pathInNode, type, sizeBytes } of walkBoundFiles(topology, directory)) {
-    const normalized =
-      type === 'file' && mayBeText(sizeBytes) ? normalizeText(pathInNode, file) : undefined;
+    const normalized = type === 'file' && mayBeText(sizeBytes) ? normalizeText(pathInNode, file) : undefined;
     if (normalized?.text === undefined) continue;
     // The copy may be read-only.
     const { mode } = statSync(file);
@@ -94,8 +93,7 @@ function withBindErrors<T>({ file, node }: Pick<BoundFile, 'file' | 'node'>, rea
   try {
     return read();
   } catch (cause) {
-    const error =
-      cause instanceof ChaosError ? cause : toFileError(cause, { operation: 'read', path: file });
+    const error = cause instanceof ChaosError ? cause : toFileError(cause, { operation: 'read', path: file });
     if (error?.code !== 'not-found') throw error ?? cause;
     const problem = {
       position: node.position,
@@ -113,13 +111,9 @@ function withBindErrors<T>({ file, node }: Pick<BoundFile, 'file' | 'node'>, rea
  * Returns the original format of a file and its normalized text. Returns undefined if the file needs no change, or is
  * not a configuration file or script. `text` is absent if the encoding is unknown.
  */
-function normalizeText(
-  target: string,
-  file: string,
-): { readonly format: string; readonly text?: string } | undefined {
+function normalizeText(target: string, file: string): { readonly format: string; readonly text?: string } | undefined {
   const isTextByName =
-    SCRIPT_NAME_PATTERN.test(target) ||
-    (CONFIG_PATH_PATTERN.test(target) && !BINARY_KEY_PATTERN.test(target));
+    SCRIPT_NAME_PATTERN.test(target) || (CONFIG_PATH_PATTERN.test(target) && !BINARY_KEY_PATTERN.test(target));
   if (!isTextByName && (statSync(file).mode & ANY_EXECUTE) === 0) return undefined;
   const bytes = readFileSync(file);
   const text = tryDecodeText(bytes, file);
@@ -131,9 +125,7 @@ function normalizeText(
   const originalFormat = [
     ...(isUtf8 ? [] : ['as UTF-16']),
     ...(isUtf8 && bytes[0] === 0xef && bytes[1] === 0xbb ? ['with a byte-order mark'] : []),
-    ...(unixText === text
-      ? []
-      : [`with ${text.includes('\r\n') ? 'Windows' : 'classic Mac OS'} line endings`]),
+    ...(unixText === text ? [] : [`with ${text.includes('\r\n') ? 'Windows' : 'classic Mac OS'} line endings`]),
   ];
   return { format: originalFormat.join(' and '), text: unixText };
 }
@@ -156,15 +148,11 @@ export function createBoundFileReader(node: TopologyNode): BoundFileReader {
  * Yields the content of every regular file that is mounted into a node, with its path in the node. The content is empty
  * for a file larger than `MAX_TEXT_BYTES`.
  */
-export function* readBoundContents(
-  node: TopologyNode,
-): Iterable<{ readonly target: string; readonly bytes: Buffer }> {
+export function* readBoundContents(node: TopologyNode): Iterable<{ readonly target: string; readonly bytes: Buffer }> {
   for (const boundFile of walkBoundFiles({ nodes: [node] }, '/')) {
     if (boundFile.type !== 'file') continue;
     const read = (): Buffer => readFileSync(boundFile.file);
-    const bytes = mayBeText(boundFile.sizeBytes)
-      ? withBindErrors(boundFile, read)
-      : Buffer.alloc(0);
+    const bytes = mayBeText(boundFile.sizeBytes) ? withBindErrors(boundFile, read) : Buffer.alloc(0);
     yield { target: boundFile.pathInNode, bytes };
   }
 }
@@ -198,10 +186,7 @@ function mayBeText(bytes: number): boolean {
  * Yields the files that are mounted into the given nodes.
  * @param directory the base of relative bind sources
  */
-function* walkBoundFiles(
-  { nodes }: Pick<Topology, 'nodes'>,
-  directory: string,
-): Iterable<BoundFile> {
+function* walkBoundFiles({ nodes }: Pick<Topology, 'nodes'>, directory: string): Iterable<BoundFile> {
   for (const node of nodes) {
     for (const bind of node.binds) {
       // The limit applies per bind, so a large directory cannot hide a configuration file that is bound after it.

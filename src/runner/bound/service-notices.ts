@@ -50,8 +50,7 @@ export function getHostProgramNotices({ topology, steps }: Plan): readonly Ignor
 }
 
 function checkHostProgram(node: TopologyNode, program: string): readonly IgnoredSetting[] {
-  if (node.foreign !== undefined || !program.startsWith('/') || IMAGE_PROGRAM_PATH.test(program))
-    return [];
+  if (node.foreign !== undefined || !program.startsWith('/') || IMAGE_PROGRAM_PATH.test(program)) return [];
   if (findBoundFile(node, program) !== undefined || !existsSync(program)) return [];
   const message = `${program} exists on this machine but not in the node; add binds: [${program}:${program}]`;
   return [{ node: node.name, key: 'binds', message, position: node.position }];
@@ -66,10 +65,7 @@ export function getReplacementNotices({ nodes }: Topology): readonly IgnoredSett
     let texts: BoundFileContents | undefined;
     const getBoundTexts = (): BoundFileContents =>
       (texts ??= new Map(
-        Array.from(readBoundContents(node), ({ target, bytes }) => [
-          target,
-          bytes.toString('latin1'),
-        ]),
+        Array.from(readBoundContents(node), ({ target, bytes }) => [target, bytes.toString('latin1')]),
       ));
     return findImageReplacementNotices(node, getBoundTexts).map((ignored) => {
       return { node: node.name, ...ignored, position: node.position };

@@ -19,10 +19,7 @@ export function checkNodeExists({ topology }: Plan, name: string): void {
  * Chooses the node for a shell when the user names none. Prefers nodes that run daemons, and among those a node on a
  * faulty link. The target of a node fault comes last, because it may be stopped.
  */
-export function chooseDefaultNode(
-  { topology, steps }: Plan,
-  unfinishedStepIds: readonly string[],
-): string {
+export function chooseDefaultNode({ topology, steps }: Plan, unfinishedStepIds: readonly string[]): string {
   const targets = steps
     .filter(({ id }) => unfinishedStepIds.includes(id))
     .flatMap(({ faults }) => faults.map(({ target }) => target));

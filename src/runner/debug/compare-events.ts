@@ -20,10 +20,7 @@ export function compareEvents(
   replayed: readonly RunEvent[],
   untilNs: number,
 ): EventComparison {
-  const [storedEvents, replayedEvents] = [
-    eventsUntil(stored, untilNs),
-    eventsUntil(replayed, untilNs),
-  ];
+  const [storedEvents, replayedEvents] = [eventsUntil(stored, untilNs), eventsUntil(replayed, untilNs)];
   for (let equalCount = 0; ; equalCount++) {
     const [a, b] = [storedEvents[equalCount], replayedEvents[equalCount]];
     if (a === undefined && b === undefined) return { equalCount };

@@ -12,12 +12,7 @@ import { isRunDirectoryLocked, readRunFile } from '../run-directory.ts';
 import { executeRun } from '../run.ts';
 import { hasChangedLog } from '../stored-run-changes.ts';
 import { compareEvents, type EventComparison } from './compare-events.ts';
-import {
-  chooseMoment,
-  findUnfinishedSteps,
-  type DebugMoment,
-  type UnfinishedStep,
-} from './moment.ts';
+import { chooseMoment, findUnfinishedSteps, type DebugMoment, type UnfinishedStep } from './moment.ts';
 import { createScratchDirectory } from './scratch-directory.ts';
 
 /** A stored run, and the moment at which its replay stops. */
@@ -44,28 +39,17 @@ type LabOpenMessage = Extract<EngineMessage, { type: 'lab-open' }>;
  * @param at the value of `--at`
  * @throws ChaosError 'usage' | 'not-found' | 'invalid'
  */
-export async function readDebugTarget(
-  directory: string,
-  at: string | undefined,
-): Promise<DebugTarget> {
+export async function readDebugTarget(directory: string, at: string | undefined): Promise<DebugTarget> {
   const rerun = readRerunRequest(directory);
   if (labOutlivesRun(rerun.repeats)) {
-    throw new ChaosError(
-      'usage',
-      `${directory} ran on an existing lab, which chaos cannot start again`,
-      {
-        hint: 'run the scenario with --pause-at STEP',
-      },
-    );
+    throw new ChaosError('usage', `${directory} ran on an existing lab, which chaos cannot start again`, {
+      hint: 'run the scenario with --pause-at STEP',
+    });
   }
   if (typeof rerun.pauseAt === 'string') {
-    throw new ChaosError(
-      'usage',
-      `${directory} was paused, so a replay cannot reproduce its timing`,
-      {
-        hint: 'run the scenario without --pause-at, and debug the new run',
-      },
-    );
+    throw new ChaosError('usage', `${directory} was paused, so a replay cannot reproduce its timing`, {
+      hint: 'run the scenario without --pause-at, and debug the new run',
+    });
   }
   if (isRunDirectoryLocked(directory)) {
     throw new ChaosError('usage', `${directory} is in use by another chaos command`, {

@@ -35,8 +35,7 @@ const START_OFFSET_NS = 1e6;
  * @throws ChaosError 'usage', with the valid choices
  */
 export function chooseMoment(run: RunToDebug, at: string | undefined): DebugMoment {
-  const hasEvent = (type: RunEvent['type']): boolean =>
-    run.events.some((event) => event.type === type);
+  const hasEvent = (type: RunEvent['type']): boolean => run.events.some((event) => event.type === type);
   if (!hasEvent('ready')) return momentWithoutReady(hasEvent('never-ready'), at);
   const endNs = findEndNs(run.events);
   const step = at === undefined ? undefined : resolveStepName(run, at);
@@ -55,20 +54,14 @@ export function chooseMoment(run: RunToDebug, at: string | undefined): DebugMome
 function resolveStepName({ stepIds, events }: RunToDebug, name: string): string | undefined {
   if (stepIds.includes(name)) return name;
   const repetitionIds = stepIds.filter((id) => id.startsWith(`${name}[`));
-  return (
-    repetitionIds.findLast((id) => lastActiveSpan(events, id) !== undefined) ?? repetitionIds[0]
-  );
+  return repetitionIds.findLast((id) => lastActiveSpan(events, id) !== undefined) ?? repetitionIds[0];
 }
 
 function momentWithoutReady(hasReadyTimeout: boolean, at: string | undefined): DebugMoment {
   if (!hasReadyTimeout) {
-    throw new ChaosError(
-      'usage',
-      'the run ended while its lab was starting, so there is no lab to enter',
-      {
-        hint: 'read the report, and the daemon logs under logs/ in the run directory',
-      },
-    );
+    throw new ChaosError('usage', 'the run ended while its lab was starting, so there is no lab to enter', {
+      hint: 'read the report, and the daemon logs under logs/ in the run directory',
+    });
   }
   if (at === undefined) {
     return { atNs: 0, description: 'the ready timeout', isBeforeReady: true };
@@ -80,9 +73,7 @@ function momentWithoutReady(hasReadyTimeout: boolean, at: string | undefined): D
 
 /** Returns the time at which the run stopped observing the lab. After that time, the lab is torn down. */
 function findEndNs(events: readonly RunEvent[]): number {
-  const end = events.find(
-    (event) => event.type === 'phase' && ['settled', 'tear-down'].includes(event.phase),
-  );
+  const end = events.find((event) => event.type === 'phase' && ['settled', 'tear-down'].includes(event.phase));
   return (end ?? events.at(-1))?.t ?? 0;
 }
 
@@ -116,14 +107,10 @@ function lastActiveSpan(
 ): { readonly fromNs: number; readonly toNs: number } | undefined {
   const act = events.filter((event) => event.type === 'act').find((event) => event.step === step);
   if (act !== undefined) return { fromNs: act.from, toNs: act.to };
-  const boundaries = events
-    .filter((event) => event.type === 'edge')
-    .filter((event) => event.step === step);
+  const boundaries = events.filter((event) => event.type === 'edge').filter((event) => event.step === step);
   const start = boundaries.findLast(({ edge }) => edge === 'on' || edge === 'start');
   if (start === undefined) return undefined;
-  const end = boundaries
-    .slice(boundaries.indexOf(start))
-    .find(({ edge }) => edge === 'off' || edge === 'end');
+  const end = boundaries.slice(boundaries.indexOf(start)).find(({ edge }) => edge === 'off' || edge === 'end');
   return { fromNs: start.t, toNs: end?.t ?? findEndNs(events) };
 }
 
@@ -154,22 +141,14 @@ function timeSinceReady(run: RunToDebug, text: string): number | undefined {
     if (event.type === 'act' && event.step === step) {
       return (edge === 'start' ? event.from : event.to) + offsetNs;
     }
-    if (
-      event.type === 'edge' &&
-      event.step === step &&
-      (edge === 'start' || event.edge === 'end')
-    ) {
+    if (event.type === 'edge' && event.step === step && (edge === 'start' || event.edge === 'end')) {
       return event.t + offsetNs;
     }
   }
   throw stepNeverHappenedError(run, step, edge === 'start' ? 'started' : 'ended');
 }
 
-function stepNeverHappenedError(
-  run: RunToDebug,
-  step: string,
-  verb: 'started' | 'ended',
-): ChaosError {
+function stepNeverHappenedError(run: RunToDebug, step: string, verb: 'started' | 'ended'): ChaosError {
   return new ChaosError('usage', `--at: step "${step}" never ${verb} in this run`, {
     hint: formatChoicesHint(run),
   });
@@ -202,8 +181,7 @@ export function findUnfinishedSteps(events: readonly RunEvent[]): readonly Unfin
     const { step: id, edge, row } = event;
     if (edge === 'end') unfinished.delete(id);
     else if (edge !== 'row') unfinished.set(id, { id, isActive: edge === 'on' });
-    else if (row !== undefined && unfinished.has(id))
-      unfinished.set(id, { id, isActive: true, row });
+    else if (row !== undefined && unfinished.has(id)) unfinished.set(id, { id, isActive: true, row });
   }
   return [...unfinished.values()];
 }

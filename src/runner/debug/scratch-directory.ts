@@ -11,21 +11,15 @@ import { listPendingUndoDirectories } from '../run-directory.ts';
  * Creates a temporary run directory that is removed on disposal. A background shell waits on a pipe from this process.
  * If this process is killed, the pipe closes and the shell runs remove-scratch-main.ts.
  */
-export function createScratchDirectory(
-  environment: Environment,
-): Disposable & { readonly path: string } {
+export function createScratchDirectory(environment: Environment): Disposable & { readonly path: string } {
   const cleanupScript = join(distDirectory(), 'runner', 'debug', 'remove-scratch-main.js');
   const path = mkdtempSync(join(tmpdir(), 'chaos-debug-'));
-  const cleanupShell = spawn(
-    '/bin/sh',
-    ['-c', 'read _ || exec "$@"', 'sh', process.execPath, cleanupScript, path],
-    {
-      stdio: ['pipe', 'ignore', 'ignore'],
-      detached: true,
-      cwd: '/',
-      env: environment,
-    },
-  );
+  const cleanupShell = spawn('/bin/sh', ['-c', 'read _ || exec "$@"', 'sh', process.execPath, cleanupScript, path], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+    cwd: '/',
+    env: environment,
+  });
   cleanupShell.unref();
   return {
     path,

@@ -2,11 +2,7 @@ import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import {
-  cacheDirectory,
-  makeCacheDirectory,
-  SHARED_CACHE,
-} from '../../linux/paths/cache-directory.ts';
+import { cacheDirectory, makeCacheDirectory, SHARED_CACHE } from '../../linux/paths/cache-directory.ts';
 import { snapshotServer } from '../../linux/debian/debian-mirror.ts';
 import { ensureBuiltInImages } from '../../image/ensure-images.ts';
 import { findPulledImage } from '../../image/known-images.ts';
@@ -18,19 +14,9 @@ import { layerDirectory, formatImageName, listUsableImages } from '../../image/s
 import type { Environment } from '../../linux/process/environment.ts';
 import { normalizeImageReference, parseImageReference } from '../../service/image-reference.ts';
 import { images } from '../../service/registry.ts';
-import {
-  buildImagesInSandbox,
-  requireImageBuildPrograms,
-} from '../../lab/containerlab/build-images.ts';
-import type {
-  ContainerImages,
-  ContainerImageLayers,
-} from '../../lab/containerlab/container-images.ts';
-import {
-  imageSetBuildCommand,
-  listContainerImages,
-  selectImageSet,
-} from '../../lab/containerlab/image-sets.ts';
+import { buildImagesInSandbox, requireImageBuildPrograms } from '../../lab/containerlab/build-images.ts';
+import type { ContainerImages, ContainerImageLayers } from '../../lab/containerlab/container-images.ts';
+import { imageSetBuildCommand, listContainerImages, selectImageSet } from '../../lab/containerlab/image-sets.ts';
 import { builtInDockerTag } from '../../lab/containerlab/deploy-document.ts';
 import type { Topology } from '../../lab/topology.ts';
 
@@ -46,9 +32,7 @@ export function findContainerImages(
   imageNames: readonly string[] = [],
 ): ContainerImages | undefined {
   return [imageCacheDirectory(environment), join(SHARED_CACHE, 'images')]
-    .map((directory) =>
-      imagePaths(join(directory, imageSetDigest(selectImageSet(imageNames), environment))),
-    )
+    .map((directory) => imagePaths(join(directory, imageSetDigest(selectImageSet(imageNames), environment))))
     .find(({ disk, archive }) => existsSync(disk) && existsSync(archive));
 }
 
@@ -71,10 +55,7 @@ export function containerPackageVersions({ nodes }: Topology): Readonly<Record<s
 }
 
 /** @throws ChaosError 'cannot-run-here' if the images have not been built */
-export function requireContainerImages(
-  environment: Environment,
-  imageNames: readonly string[] = [],
-): ContainerImages {
+export function requireContainerImages(environment: Environment, imageNames: readonly string[] = []): ContainerImages {
   const found = findContainerImages(environment, imageNames);
   if (found !== undefined) return found;
   throw new ChaosError('cannot-run-here', 'the container images have not been built', {
@@ -100,22 +81,15 @@ function imageSetDigest(names: readonly string[], environment: Environment): str
   if (snapshotServer(environment) !== undefined) digest.update('locked versions only\n');
   for (const name of names) {
     const builtIn = parseBuiltInName(name);
-    const source = builtIn
-      ? imageRecipeDigest(builtIn)
-      : findPulledImage(name, environment)?.layers.join(' ');
+    const source = builtIn ? imageRecipeDigest(builtIn) : findPulledImage(name, environment)?.layers.join(' ');
     digest.update(`${name} ${source ?? 'is not here'}\n`);
   }
   return digest.digest('hex').slice(0, 16);
 }
 
 /** Returns the third-party images that have not been pulled or imported. */
-export function findMissingImages(
-  environment: Environment,
-  imageNames: readonly string[],
-): readonly string[] {
-  return imageNames.filter(
-    (name) => !parseBuiltInName(name) && !findPulledImage(name, environment),
-  );
+export function findMissingImages(environment: Environment, imageNames: readonly string[]): readonly string[] {
+  return imageNames.filter((name) => !parseBuiltInName(name) && !findPulledImage(name, environment));
 }
 
 function imageCacheDirectory(environment: Environment): string {
@@ -149,10 +123,7 @@ export async function buildContainerImages(
     chmodSync(temporaryDirectory, 0o755);
     const workDirectory = join(temporaryDirectory, 'work');
     mkdirSync(workDirectory);
-    await buildImagesInSandbox(
-      { ...imagePaths(temporaryDirectory), work: workDirectory, images },
-      progress,
-    );
+    await buildImagesInSandbox({ ...imagePaths(temporaryDirectory), work: workDirectory, images }, progress);
     rmSync(workDirectory, { recursive: true });
     rmSync(directory, { recursive: true, force: true });
     renameSync(temporaryDirectory, directory);
@@ -177,28 +148,18 @@ async function prepareImageLayers(
       hint: `run sudo chaos images pull ${missing}, or import it. Built-in images: ${Object.keys(images).join(', ')}`,
     });
   }
-  const nameWithDigest = names.find((name) =>
-    parseImageReference(name).digest?.startsWith('sha256:'),
-  );
+  const nameWithDigest = names.find((name) => parseImageReference(name).digest?.startsWith('sha256:'));
   if (nameWithDigest !== undefined) {
-    throw new ChaosError(
-      'cannot-run-here',
-      `Docker cannot load an image that is named by digest: ${nameWithDigest}`,
-      {
-        hint: 'chaos images pull NAME:TAG, then use --image OLD=NEW',
-      },
-    );
+    throw new ChaosError('cannot-run-here', `Docker cannot load an image that is named by digest: ${nameWithDigest}`, {
+      hint: 'chaos images pull NAME:TAG, then use --image OLD=NEW',
+    });
   }
   const builtInNames = names.filter((name) => parseBuiltInName(name) !== undefined);
   const builtImages = await ensureBuiltInImages(builtInNames, { environment, progress });
   return names.map((name) => {
     const builtIn = parseBuiltInName(name);
-    const manifest = builtIn
-      ? builtImages[builtInNames.indexOf(name)]
-      : findPulledImage(name, environment);
-    const layers = (manifest?.layers ?? []).map(
-      (layer) => layerDirectory(layer, environment) ?? '',
-    );
+    const manifest = builtIn ? builtImages[builtInNames.indexOf(name)] : findPulledImage(name, environment);
+    const layers = (manifest?.layers ?? []).map((layer) => layerDirectory(layer, environment) ?? '');
     return builtIn
       ? { tag: builtInDockerTag(builtIn.name, builtIn.release), layers }
       : { tag: normalizeImageReference(name), layers, config: manifest?.config ?? {} };

@@ -5,10 +5,7 @@ import { kernelBuildHint, findKernel } from '../../kernel/find-kernel.ts';
 import { findProgram } from '../../kernel/find-program.ts';
 import { detectDockerIsolation } from '../../kernel/host-isolation.ts';
 import { findContainerlab } from '../../lab/containerlab/binary.ts';
-import type {
-  DockerAvailability,
-  DockerAvailabilities,
-} from '../../lab/containerlab/choose-docker.ts';
+import type { DockerAvailability, DockerAvailabilities } from '../../lab/containerlab/choose-docker.ts';
 import { imageSetBuildCommand } from '../../lab/containerlab/image-sets.ts';
 import { queryHostDocker } from '../../lab/containerlab/query-host-docker.ts';
 import type { Environment } from '../../linux/process/environment.ts';
@@ -81,8 +78,7 @@ function findInstallationProblems(
   images: readonly string[],
   environment: Environment,
 ): Readonly<Record<'containerlab' | 'missingImages' | 'dockerd', readonly DockerProblem[]>> {
-  const ifMissing = (found: unknown, problem: DockerProblem): DockerProblem[] =>
-    found === undefined ? [problem] : [];
+  const ifMissing = (found: unknown, problem: DockerProblem): DockerProblem[] => (found === undefined ? [problem] : []);
   return {
     containerlab: ifMissing(findContainerlab(environment), {
       message: 'containerlab has not been built',
@@ -116,9 +112,7 @@ function findHostKernelProblems(requirements: KernelRequirements): readonly Dock
 
 /** Root is needed to move the interfaces of links into the network namespaces of the host's containers. */
 function findPrivilegeProblems(): readonly DockerProblem[] {
-  return process.getuid?.() === 0
-    ? []
-    : [{ message: "entering the host's containers requires root" }];
+  return process.getuid?.() === 0 ? [] : [{ message: "entering the host's containers requires root" }];
 }
 
 function explainNoIsolation(): string {

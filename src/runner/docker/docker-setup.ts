@@ -25,15 +25,10 @@ export interface DockerSetup {
 /** Writes the location of the run's Docker daemon to a file in the run directory, for the engine. */
 export function prepareDocker({ directory, run }: PreparedRun, environment: Environment): void {
   const { docker, plan } = run;
-  if (docker)
-    writeDockerLocation(directory, createDockerConfig(docker.place, plan.topology, environment));
+  if (docker) writeDockerLocation(directory, createDockerConfig(docker.place, plan.topology, environment));
 }
 
-function createDockerConfig(
-  location: DockerLocationName,
-  lab: Topology,
-  environment: Environment,
-): DockerLocation {
+function createDockerConfig(location: DockerLocationName, lab: Topology, environment: Environment): DockerLocation {
   const containerlab = requireContainerlab(environment);
   switch (location) {
     case 'guest':
@@ -58,10 +53,7 @@ function createDockerConfig(
 }
 
 /** Returns the sandbox options that the run's driver and Docker daemon need. */
-export function resolveDockerSetup(
-  { directory, run }: PreparedRun,
-  environment: Environment,
-): DockerSetup {
+export function resolveDockerSetup({ directory, run }: PreparedRun, environment: Environment): DockerSetup {
   // For an existing lab, the engine runs on the host next to the lab's processes, and must not kill any of them.
   if (run.driver === 'attach') return { sandbox: { containers: 'host' }, needsWatchdog: true };
   if (run.driver !== 'containerlab') return { sandbox: {}, needsWatchdog: false };

@@ -14,10 +14,7 @@ export function readOomKillCount(): number {
 export function detectOutOfMemory(
   kernelOutput: string,
   { exit, killReason }: Pick<SandboxEnd, 'exit' | 'killReason'>,
-  {
-    guestMemoryMb,
-    hostOomKills,
-  }: { readonly guestMemoryMb: number | null; readonly hostOomKills: number },
+  { guestMemoryMb, hostOomKills }: { readonly guestMemoryMb: number | null; readonly hostOomKills: number },
 ): OutOfMemory | undefined {
   const oomMatches = [...kernelOutput.matchAll(/Out of memory: Killed process \d+ \((.*?)\)/g)];
   if (guestMemoryMb !== null && oomMatches.length > 0) {

@@ -73,11 +73,7 @@ export async function runEngineInSandbox(
  * Saves the sandbox's output to a file, because it can explain an exit that the engine could not report. Returns the
  * file's path only for an internal error: the engine reported a bug, or exited although it was not stopped or killed.
  */
-function saveEngineOutput(
-  directory: string,
-  sandbox: Sandbox,
-  sandboxEnd: SandboxEnd,
-): string | null {
+function saveEngineOutput(directory: string, sandbox: Sandbox, sandboxEnd: SandboxEnd): string | null {
   const { exit, killReason, done } = sandboxEnd;
   const isBug =
     done?.reason === 'bug' ||

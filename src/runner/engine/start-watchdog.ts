@@ -33,10 +33,7 @@ export interface WatchdogOptions {
  * Starts the watchdog, which must happen before the engine starts. It survives this process, a closed terminal and the
  * end of the session.
  */
-export async function startWatchdog({
-  runDirectory,
-  registry,
-}: WatchdogOptions): Promise<Watchdog> {
+export async function startWatchdog({ runDirectory, registry }: WatchdogOptions): Promise<Watchdog> {
   const run: ActiveRun = { runDirectory, runner: identifyProcess(process.pid), engine: null };
   const file = registry.add(run);
   const program = join(distDirectory(), 'undo', 'watchdog-main.js');
@@ -91,8 +88,7 @@ class WatchdogProcess implements Watchdog {
     const lastMessage = JSON.parse(this.#outputLines.at(-1) ?? '{}') as JournalReplayResult & {
       readonly type: string;
     };
-    if (lastMessage.type === 'undone')
-      return { undone: lastMessage.undone, failures: lastMessage.failures };
+    if (lastMessage.type === 'undone') return { undone: lastMessage.undone, failures: lastMessage.failures };
     // The watchdog was killed, so undo the changes here.
     return cleanUpAbandonedRun(this.#registryFile, this.#run, 'runner');
   }

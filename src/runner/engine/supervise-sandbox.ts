@@ -97,8 +97,7 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
   }, POLL_INTERVAL_MS);
   const stopListening = interrupts.listen({
     // If the lab is only kept up after the run has ended, an interrupt just releases the lab.
-    onFirstInterrupt: (signal) =>
-      holds.cause === 'end' ? holds.release() : stopper.interrupt(signal),
+    onFirstInterrupt: (signal) => (holds.cause === 'end' ? holds.release() : stopper.interrupt(signal)),
     onSecondInterrupt: (signal) => stopper.killNow(signal),
   });
   try {
@@ -122,12 +121,9 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
  * Returns the wall-clock limit of a run: the scenario's limit, or four times its longest possible duration plus a
  * margin.
  */
-export function computeWallLimitMs(
-  plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology'>,
-): number {
+export function computeWallLimitMs(plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology'>): number {
   const longestMs = (plan.ready.withinNs + plan.ready.holdNs + plan.longestNs) / 1e6;
-  const marginMs =
-    TIME_LIMIT_MARGIN_MS + TIME_LIMIT_MARGIN_PER_NODE_MS * plan.topology.nodes.length;
+  const marginMs = TIME_LIMIT_MARGIN_MS + TIME_LIMIT_MARGIN_PER_NODE_MS * plan.topology.nodes.length;
   const limitMs = plan.wallLimitNs === null ? 4 * longestMs + marginMs : plan.wallLimitNs / 1e6;
   return Math.min(limitMs, MAX_TIMER_MS);
 }
@@ -196,10 +192,7 @@ function parseMessage(line: string): EngineMessage | undefined {
  * Returns a function that records engine messages in host.ndjson. Heartbeat messages (`beat`) are throttled, because
  * virtual time produces thousands per second.
  */
-function createMessageRecorder(
-  hostLog: HostLog,
-  directory: string,
-): (message: EngineMessage) => void {
+function createMessageRecorder(hostLog: HostLog, directory: string): (message: EngineMessage) => void {
   let nextRecordMs = 0;
   return (message) => {
     if (message.type === 'late') {
@@ -246,9 +239,7 @@ class EngineStopper {
   }
 
   requestStop(cause: string): void {
-    this.#context.progress.print(
-      `${cause}: clearing faults and stopping the lab (press Ctrl-C again to kill it)`,
-    );
+    this.#context.progress.print(`${cause}: clearing faults and stopping the lab (press Ctrl-C again to kill it)`);
     this.#context.sandbox.send('interrupt');
     this.startGracePeriod(cause);
   }

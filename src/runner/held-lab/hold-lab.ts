@@ -12,11 +12,7 @@ import { LabSocketRelay } from './relay.ts';
 const SHUTDOWN_GRACE_MS = 60_000;
 
 /** Starts the lab in `directory` and keeps it running until it is asked to stop. Then removes the directory. */
-export async function runLabUntilStopped(
-  directory: string,
-  caller: Caller,
-  onReady: () => void,
-): Promise<void> {
+export async function runLabUntilStopped(directory: string, caller: Caller, onReady: () => void): Promise<void> {
   const startedAt = new Date().toISOString();
   writeOwnerRecord(directory, startedAt);
   try {
@@ -61,10 +57,7 @@ async function superviseLab(directory: string, caller: Caller, onReady: () => vo
   }
   if (exit.code !== 0 && interrupts.receivedSignal === undefined) {
     const status = exit.signal ?? `exit code ${String(exit.code)}`;
-    throw new ChaosError(
-      'lab-failed',
-      `the lab stopped unexpectedly (${status}) ${output}`.trimEnd(),
-    );
+    throw new ChaosError('lab-failed', `the lab stopped unexpectedly (${status}) ${output}`.trimEnd());
   }
   removeLab(directory);
 }

@@ -52,11 +52,7 @@ export function listBackgroundLabs(environment: Environment): BackgroundLab[] {
 }
 
 /** Records this process as the owner of a lab. */
-export function writeOwnerRecord(
-  directory: string,
-  startedAt: string,
-  failure: string | null = null,
-): void {
+export function writeOwnerRecord(directory: string, startedAt: string, failure: string | null = null): void {
   const owner: LabOwnerRecord = { pid: process.pid, startedAt, failure };
   writeFileSync(join(directory, 'holder.json'), JSON.stringify(owner));
 }
@@ -69,9 +65,8 @@ function readBackgroundLab(directory: string, name: string): BackgroundLab[] {
       pid,
       startedAt,
       failure = null,
-    } = JSON.parse(
-      readFileSync(join(directory, 'holder.json'), 'utf8'),
-    ) as Partial<LabOwnerRecord> & Omit<LabOwnerRecord, 'failure'>;
+    } = JSON.parse(readFileSync(join(directory, 'holder.json'), 'utf8')) as Partial<LabOwnerRecord> &
+      Omit<LabOwnerRecord, 'failure'>;
     const run = JSON.parse(readFileSync(join(directory, 'run.json'), 'utf8')) as RunFile;
     const { file } = run.plan.topology;
     return [{ ...common, pid: isHeld ? pid : null, file, startedAt, failure }];
@@ -110,10 +105,7 @@ export function removeStaleLab(directory: string): boolean {
 }
 
 /** Finds a running lab by name. Without a name, returns the only running lab. */
-export function findBackgroundLab(
-  environment: Environment,
-  name: string | undefined,
-): BackgroundLab {
+export function findBackgroundLab(environment: Environment, name: string | undefined): BackgroundLab {
   const labs = listBackgroundLabs(environment).filter((lab) => lab.isHeld);
   const names = labs.map((lab) => lab.name);
   if (name === undefined) {

@@ -3,13 +3,7 @@ import { closeSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import type { Caller } from '../caller.ts';
-import {
-  labLockPath,
-  makeLabsDirectory,
-  removeLab,
-  tryLockLab,
-  writeOwnerRecord,
-} from './lab-directory.ts';
+import { labLockPath, makeLabsDirectory, removeLab, tryLockLab, writeOwnerRecord } from './lab-directory.ts';
 
 export interface RegisteredRun extends Disposable {
   readonly name: string;
@@ -33,15 +27,11 @@ export function registerRunAsLab(
     if (lock === undefined) continue;
     // If this process is killed, the pipe closes and this shell removes the lab's directory. The shell inherits the
     // lock, so the name stays reserved until then.
-    const cleanupShell = spawn(
-      '/bin/sh',
-      ['-c', 'read _ || rm -rf "$@"', 'sh', path, labLockPath(path)],
-      {
-        stdio: ['pipe', 'ignore', 'ignore', lock],
-        detached: true,
-        cwd: '/',
-      },
-    );
+    const cleanupShell = spawn('/bin/sh', ['-c', 'read _ || rm -rf "$@"', 'sh', path, labLockPath(path)], {
+      stdio: ['pipe', 'ignore', 'ignore', lock],
+      detached: true,
+      cwd: '/',
+    });
     cleanupShell.unref();
     removeTree(path);
     mkdirSync(path);

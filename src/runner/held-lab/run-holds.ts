@@ -15,12 +15,7 @@ import { LabSocketRelay } from './relay.ts';
  * Requests that do not count as a manual change to the lab. `input` is among them because it always follows an `exec`
  * request, which is recorded.
  */
-const UNRECORDED_REQUESTS: readonly LabRequest['type'][] = [
-  'list',
-  'down',
-  'input',
-  'end-of-input',
-];
+const UNRECORDED_REQUESTS: readonly LabRequest['type'][] = ['list', 'down', 'input', 'end-of-input'];
 
 export interface HoldControllerContext {
   readonly directory: string;

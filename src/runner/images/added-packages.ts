@@ -41,14 +41,9 @@ export async function withAddedPackages(
       builtImages.get(key) ??
       (await ensureImageWithPackages({ below: manifest, packages }, locked, options, shouldUpdate));
     builtImages.set(key, extended);
-    updatedLock = addToLabLock(
-      updatedLock,
-      extended,
-      getStoredTimeMs(extended, options.environment),
-    );
+    updatedLock = addToLabLock(updatedLock, extended, getStoredTimeMs(extended, options.environment));
     result.push({ node, manifest: extended });
   }
-  if (updatedLock !== lock && builtImages.size > 0)
-    writeLabLock(updatedLock, options.progress, shouldUpdate);
+  if (updatedLock !== lock && builtImages.size > 0) writeLabLock(updatedLock, options.progress, shouldUpdate);
   return result;
 }

@@ -5,12 +5,7 @@ import { findStoreSandboxProblem } from '../../image/store-sandbox.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { builtInImageVersion } from '../../image/known-images.ts';
-import {
-  BASE_IMAGE,
-  ENGINE_IMAGE,
-  parseBuiltInName,
-  type BuiltInImageName,
-} from '../../image/recipes.ts';
+import { BASE_IMAGE, ENGINE_IMAGE, parseBuiltInName, type BuiltInImageName } from '../../image/recipes.ts';
 import { DEFAULT_RELEASE, RELEASES } from '../../service/release.ts';
 import { resolveBuiltInImage } from '../../image/resolve.ts';
 import { formatImageName } from '../../image/store.ts';
@@ -26,12 +21,10 @@ const BUILD_PROGRAMS = { 'apt-get': 'apt', npm: 'npm' };
 const ROOTLESS_BUILD_PROGRAMS = { ...BUILD_PROGRAMS, newuidmap: 'uidmap' };
 
 /** Every run needs these in addition to the images of its nodes. */
-export const ENGINE_IMAGES: readonly BuiltInImageName[] = [BASE_IMAGE, ENGINE_IMAGE].map(
-  (name) => ({
-    name,
-    release: DEFAULT_RELEASE,
-  }),
-);
+export const ENGINE_IMAGES: readonly BuiltInImageName[] = [BASE_IMAGE, ENGINE_IMAGE].map((name) => ({
+  name,
+  release: DEFAULT_RELEASE,
+}));
 
 /**
  * The account that can build images on this machine: the current user (who may first have to install packages), only
@@ -48,8 +41,7 @@ export function checkBuiltInImages(
   installedImages: readonly ImageManifest[],
   builder: ImageBuilder = 'user',
 ): readonly DoctorCheck[] {
-  const neededImages =
-    plans === undefined ? [...ENGINE_IMAGES, ...allImages()] : requiredImages(plans);
+  const neededImages = plans === undefined ? [...ENGINE_IMAGES, ...allImages()] : requiredImages(plans);
   const findStored = (builtIn: BuiltInImageName): ImageManifest | undefined =>
     installedImages.find((manifest) => formatImageName(manifest) === formatImageName(builtIn));
   const missing = neededImages.filter((builtIn) => findStored(builtIn) === undefined);
@@ -64,8 +56,7 @@ export function checkBuiltInImages(
     const sameRelease = missing.filter(({ release }) => release === builtIn.release);
     const fix = [...getImageBuildCommand(builder), ...sameRelease.map((image) => image.name)];
     if (builtIn.release !== DEFAULT_RELEASE) fix.push('--release', builtIn.release);
-    const detail =
-      builder === 'user' ? 'not built yet: it will be built on first use' : 'not built yet';
+    const detail = builder === 'user' ? 'not built yet: it will be built on first use' : 'not built yet';
     return {
       name,
       ok: false,
@@ -163,13 +154,7 @@ export function checkImagePullTools(): DoctorCheck {
   return { ...checkPrograms('tools for chaos images pull', trials), onlyFor: 'chaos images pull' };
 }
 
-function formatFailure({
-  reason,
-  hint,
-}: {
-  readonly reason: string;
-  readonly hint?: string | undefined;
-}): string {
+function formatFailure({ reason, hint }: { readonly reason: string; readonly hint?: string | undefined }): string {
   // Skip the deprecation warnings that apt 3 prints before the error.
   const lines = reason.split('\n').map((line) => line.trim());
   const cause = lines.find((line) => !line.includes('deprecated option')) ?? lines[0] ?? '';

@@ -10,12 +10,7 @@ import { BASE_IMAGE, ENGINE_IMAGE } from '../../image/recipes.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { normalizeImageReference } from '../../service/image-reference.ts';
 import { resolveBuiltInImage } from '../../image/resolve.ts';
-import {
-  layerDirectory,
-  formatImageName,
-  listUsableImages,
-  type ImageKernel,
-} from '../../image/store.ts';
+import { layerDirectory, formatImageName, listUsableImages, type ImageKernel } from '../../image/store.ts';
 import type { ImageManifest, LabImages } from '../../image/manifest.ts';
 import type { SandboxOptions } from '../../kernel/sandbox.ts';
 import type { Topology } from '../../lab/topology.ts';
@@ -37,22 +32,15 @@ export async function prepareLabImages(
   topology: Topology,
   { driver, kernel }: Pick<RunFile, 'driver' | 'kernel'>,
   { environment, interrupts, log }: Caller,
-  {
-    repeats: storedRun,
-    home: client,
-  }: { readonly repeats?: RunFile; readonly home?: ClientContext | undefined },
+  { repeats: storedRun, home: client }: { readonly repeats?: RunFile; readonly home?: ClientContext | undefined },
 ): Promise<LabImages | undefined> {
   if (driver === 'containerlab' || driver === 'attach') return undefined;
   const manifests = Object.values(storedRun?.images?.trees ?? {});
-  const isInstalled = (layer: string): boolean =>
-    layerDirectory(layer, environment, kernel) !== undefined;
-  if (storedRun?.images && manifests.every(({ layers }) => layers.every(isInstalled)))
-    return storedRun.images;
+  const isInstalled = (layer: string): boolean => layerDirectory(layer, environment, kernel) !== undefined;
+  if (storedRun?.images && manifests.every(({ layers }) => layers.every(isInstalled))) return storedRun.images;
   const progress = (line: string): void => log(`images: ${line}`);
   const options = { environment, progress, signal: interrupts.signal, kernel };
-  const lock = storedRun
-    ? lockFromManifests(manifests)
-    : client && { file: undefined, packages: client.packages };
+  const lock = storedRun ? lockFromManifests(manifests) : client && { file: undefined, packages: client.packages };
   return ensureLabImages(topology, options, lock);
 }
 
@@ -61,11 +49,7 @@ export async function prepareLabImages(
  * @param lock the locked versions of the nodes' extra packages. Default: the lab's lock file.
  * @throws ChaosError 'cannot-run-here' if an image cannot be built
  */
-export async function ensureLabImages(
-  topology: Topology,
-  options: StoreOptions,
-  lock?: LabLock,
-): Promise<LabImages> {
+export async function ensureLabImages(topology: Topology, options: StoreOptions, lock?: LabLock): Promise<LabImages> {
   const nodes = await ensureNodeImages(topology, options);
   const hasPackages = nodes.some(({ node }) => node.packages !== undefined);
   const nodesWithPackages = hasPackages
@@ -82,20 +66,13 @@ export async function ensureLabImages(
 }
 
 /** Returns the image of each node, without the packages that the lab file adds. */
-export async function ensureNodeImages(
-  topology: Topology,
-  options: StoreOptions,
-): Promise<readonly NodeWithImage[]> {
+export async function ensureNodeImages(topology: Topology, options: StoreOptions): Promise<readonly NodeWithImage[]> {
   const nodeImages = topology.nodes.map((node) => ({
     node,
     builtIn: resolveBuiltInImage(node, builtInImageVersion),
   }));
-  const names = nodeImages.flatMap(({ builtIn }) =>
-    builtIn === undefined ? [] : [formatImageName(builtIn)],
-  );
-  const engineImages = [BASE_IMAGE, ENGINE_IMAGE].map((name) =>
-    formatImageName({ name, release: ENGINE_RELEASE }),
-  );
+  const names = nodeImages.flatMap(({ builtIn }) => (builtIn === undefined ? [] : [formatImageName(builtIn)]));
+  const engineImages = [BASE_IMAGE, ENGINE_IMAGE].map((name) => formatImageName({ name, release: ENGINE_RELEASE }));
   const imageNames = [...new Set([...engineImages, ...names])];
   const builtImages = await ensureBuiltInImages(imageNames, options);
   const thirdPartyImages = listUsableImages(options.environment, options.kernel).filter(
@@ -120,21 +97,14 @@ export async function ensureNodeImages(
  * Returns true if a run of the lab uses the image: for a node, with or without its extra packages, or for the engine.
  */
 export function isImageUsedBy({ nodes }: Topology, manifest: ImageManifest): boolean {
-  if (manifest.release === ENGINE_RELEASE && [BASE_IMAGE, ENGINE_IMAGE].includes(manifest.name))
-    return true;
+  if (manifest.release === ENGINE_RELEASE && [BASE_IMAGE, ENGINE_IMAGE].includes(manifest.name)) return true;
   return nodes.some((node) => {
     const builtIn = resolveBuiltInImage(node, builtInImageVersion);
     if (builtIn === undefined) {
-      return (
-        manifest.release === '' &&
-        normalizeImageReference(manifest.name) === normalizeImageReference(node.image)
-      );
+      return manifest.release === '' && normalizeImageReference(manifest.name) === normalizeImageReference(node.image);
     }
     const packages = packagesNotInImage(builtIn.name, node.packages ?? []);
-    const names = [
-      builtIn.name,
-      extendedImageName({ below: { ...manifest, name: builtIn.name }, packages }),
-    ];
+    const names = [builtIn.name, extendedImageName({ below: { ...manifest, name: builtIn.name }, packages })];
     return manifest.release === builtIn.release && names.includes(manifest.name);
   });
 }
@@ -144,9 +114,7 @@ export function isImageUsedBy({ nodes }: Topology, manifest: ImageManifest): boo
  * Node.js.
  */
 export function findEngineNodeDirectory(environment: Environment): string | undefined {
-  const engine = listUsableImages(environment, 'embedded').find(
-    ({ name }) => name === ENGINE_IMAGE,
-  );
+  const engine = listUsableImages(environment, 'embedded').find(({ name }) => name === ENGINE_IMAGE);
   const layer = engine && layerDirectory(engine.layers[0] ?? '', environment, 'embedded');
   return layer && join(layer, 'bin');
 }
@@ -164,24 +132,16 @@ export function lockImages(
 }
 
 /** Returns the directories of all layers that a run needs, starting with the engine's root filesystem. */
-export function layerDirectories(
-  images: LabImages,
-  environment: Environment,
-  kernel?: ImageKernel,
-): readonly string[] {
+export function layerDirectories(images: LabImages, environment: Environment, kernel?: ImageKernel): readonly string[] {
   const base = listUsableImages(environment, kernel).find(
     ({ name, release }) => name === BASE_IMAGE && release === ENGINE_RELEASE,
   );
   return orderLayers(base?.layers ?? [], images).map((digest) => {
     const path = layerDirectory(digest, environment, kernel);
     if (path !== undefined) return path;
-    throw new ChaosError(
-      'cannot-run-here',
-      `an image layer that the lab needs is missing: ${digest}`,
-      {
-        hint: 'chaos images build',
-      },
-    );
+    throw new ChaosError('cannot-run-here', `an image layer that the lab needs is missing: ${digest}`, {
+      hint: 'chaos images build',
+    });
   });
 }
 

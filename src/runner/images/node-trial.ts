@@ -23,19 +23,14 @@ export async function testNodeStartup(
   environment: Environment,
 ): Promise<NodeStartResult> {
   // An ordinary user cannot use root's images on the host's kernel.
-  const installedNames = new Set(
-    listUsableImages(environment, options.kernel).map(formatImageName),
-  );
-  const missing = requiredImages(plans).filter(
-    (image) => !installedNames.has(formatImageName(image)),
-  );
+  const installedNames = new Set(listUsableImages(environment, options.kernel).map(formatImageName));
+  const missing = requiredImages(plans).filter((image) => !installedNames.has(formatImageName(image)));
   if (missing.length > 0 && !canBuild) {
     const names = missing.map(({ name }) => name).join(', ');
     return { outcome: 'failed', detail: `these images are missing and cannot be built: ${names}` };
   }
   if (!ENGINE_IMAGES.every((image) => installedNames.has(formatImageName(image)))) {
-    const detail =
-      'not tested: the images base and engine will be built by the first run on this kernel';
+    const detail = 'not tested: the images base and engine will be built by the first run on this kernel';
     return { outcome: 'not-tried', detail };
   }
   const problem = await runTestSandbox(options, environment).catch(errorMessage);
@@ -45,10 +40,7 @@ export async function testNodeStartup(
 }
 
 /** Starts the test sandbox. Returns the reason if it failed, or undefined if it passed. */
-async function runTestSandbox(
-  options: NodeStartTestOptions,
-  environment: Environment,
-): Promise<string | undefined> {
+async function runTestSandbox(options: NodeStartTestOptions, environment: Environment): Promise<string | undefined> {
   const runDirectory = mkdtempSync(join(tmpdir(), 'chaos-doctor-'));
   let images: ReturnType<typeof lockImages> | undefined;
   try {

@@ -68,15 +68,11 @@ export function diffHostSettings(before: HostSettings, after: HostSettings): rea
     if (currentLines === undefined) return [`? ${name}: readable before the run, but not after it`];
     const knownDevices = listDevices(before);
     // A sandbox has private mounts, so a host mount that disappears was removed by another program.
-    const removed =
-      name === 'mount' ? [] : previousLines.filter((line) => !currentLines.includes(line));
+    const removed = name === 'mount' ? [] : previousLines.filter((line) => !currentLines.includes(line));
     const added = currentLines.filter(
       (line) => !previousLines.includes(line) && isAttributableToRun(name, line, knownDevices),
     );
-    return [
-      ...removed.map((line) => `- ${name} ${line}`),
-      ...added.map((line) => `+ ${name} ${line}`),
-    ];
+    return [...removed.map((line) => `- ${name} ${line}`), ...added.map((line) => `+ ${name} ${line}`)];
   });
 }
 
@@ -96,10 +92,7 @@ function isAttributableToRun(name: string, line: string, knownDevices: readonly 
   return knownDevices.includes(device) || CHAOS_INTERFACE.test(device) || device === '-';
 }
 
-async function runForJson(
-  argv: readonly string[],
-  member?: string,
-): Promise<readonly CommandJsonObject[] | undefined> {
+async function runForJson(argv: readonly string[], member?: string): Promise<readonly CommandJsonObject[] | undefined> {
   const text = await runTool(argv);
   const value = text === undefined ? undefined : tryParseJson(text);
   return (member === undefined ? value : (value as CommandJsonObject | undefined)?.[member]) as
@@ -133,9 +126,7 @@ function runTool(argv: readonly string[], input?: string): Promise<string | unde
 
 /** Omits the carrier, the operational state and the counters, which change by themselves. */
 function formatLinkLine(link: CommandJsonObject): string {
-  const flags = (link['flags'] as readonly string[]).filter(
-    (flag) => flag === 'UP' || flag === 'PROMISC',
-  );
+  const flags = (link['flags'] as readonly string[]).filter((flag) => flag === 'UP' || flag === 'PROMISC');
   const kind = (link['linkinfo'] as CommandJsonObject | undefined)?.['info_kind'];
   return joinFields(
     link['ifname'],
@@ -151,34 +142,17 @@ function formatLinkLine(link: CommandJsonObject): string {
 /** Omits the lifetimes, which count down. */
 function formatAddressLines(link: CommandJsonObject): readonly string[] {
   return (link['addr_info'] as readonly CommandJsonObject[]).map((info) =>
-    joinFields(
-      link['ifname'],
-      `${String(info['local'])}/${String(info['prefixlen'])}`,
-      info['scope'],
-      info['label'],
-    ),
+    joinFields(link['ifname'], `${String(info['local'])}/${String(info['prefixlen'])}`, info['scope'], info['label']),
   );
 }
 
 /** Omits the kernel's counters and timers (cache entries, expiry). */
 function formatRouteLine(route: CommandJsonObject): string {
   const { dev = '-', ...rest } = route;
-  const stableKeys = [
-    'type',
-    'dst',
-    'gateway',
-    'table',
-    'protocol',
-    'scope',
-    'prefsrc',
-    'metric',
-    'nexthops',
-  ];
+  const stableKeys = ['type', 'dst', 'gateway', 'table', 'protocol', 'scope', 'prefsrc', 'metric', 'nexthops'];
   return joinFields(
     dev,
-    ...stableKeys.map((key) =>
-      typeof rest[key] === 'object' ? JSON.stringify(rest[key]) : rest[key],
-    ),
+    ...stableKeys.map((key) => (typeof rest[key] === 'object' ? JSON.stringify(rest[key]) : rest[key])),
   );
 }
 

@@ -2,12 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  diffHostSettings,
-  CHAOS_INTERFACE,
-  readHostSettings,
-  type HostSettings,
-} from './host-settings.ts';
+import { diffHostSettings, CHAOS_INTERFACE, readHostSettings, type HostSettings } from './host-settings.ts';
 import { listDirectory } from '../../linux/fs/list-directory.ts';
 import { isOwnedEntry } from '../../linux/fs/ownership.ts';
 import {
@@ -126,8 +121,7 @@ export class SandboxProcessTracker {
       this.#startTicksByPid.set(pid, startTicks);
       for (const kind of NAMESPACE_KINDS) {
         const namespace = readNamespaceId(pid, kind);
-        if (namespace !== undefined && !this.#existingNamespaces.has(namespace))
-          this.#namespaces.add(namespace);
+        if (namespace !== undefined && !this.#existingNamespaces.has(namespace)) this.#namespaces.add(namespace);
       }
     }
   }

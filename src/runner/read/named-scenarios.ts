@@ -11,8 +11,7 @@ import { findScenariosUnder } from './scenarios-under.ts';
 const BUNDLED_DIRECTORY = join(packageRoot, 'scenarios');
 
 /** The forms that can name a bundled scenario: NAME, NAME.yml, NAME.yaml and scenarios/NAME.yml. */
-const SCENARIO_NAME_PATTERN =
-  /^(?<folder>scenarios\/)?(?<name>[A-Za-z0-9][\w.-]*?)(?<extension>\.ya?ml)?$/u;
+const SCENARIO_NAME_PATTERN = /^(?<folder>scenarios\/)?(?<name>[A-Za-z0-9][\w.-]*?)(?<extension>\.ya?ml)?$/u;
 
 interface NamedScenario {
   readonly name: string;
@@ -33,9 +32,7 @@ export function listScenarios(cwd: string): NamedScenario[] {
 /** Returns the absolute path of each bundled scenario, by name. A bundled scenario has the name of its file. */
 export function listBundledScenarios(): ReadonlyMap<string, string> {
   const files = readOrDefault([], () => readdirSync(BUNDLED_DIRECTORY)).filter(hasYamlExtension);
-  return new Map(
-    files.sort().map((file) => [stripYamlExtension(file), join(BUNDLED_DIRECTORY, file)]),
-  );
+  return new Map(files.sort().map((file) => [stripYamlExtension(file), join(BUNDLED_DIRECTORY, file)]));
 }
 
 /** Returns the scenario name in a short form such as `scenarios/flaky-wan.yml`, or undefined for any other path. */
@@ -60,24 +57,16 @@ export interface ScenarioLookup {
  * reported when it is read.
  * @throws ChaosError 'not-found' with the most similar name, or 'usage' if several local files match
  */
-export function findScenarioFile(
-  argument: string,
-  { cwd = process.cwd(), log }: ScenarioLookup = {},
-): string {
+export function findScenarioFile(argument: string, { cwd = process.cwd(), log }: ScenarioLookup = {}): string {
   const name = parseScenarioName(argument);
   if (name === undefined || mayExist(resolve(cwd, argument))) return argument;
   const isBareName = name === argument;
   const localDirectory = resolve(cwd, 'scenarios');
   const localPaths = localDirectory === BUNDLED_DIRECTORY ? [] : listScenarioFiles(localDirectory);
   const localScenarios = localPaths.map((path) => describeScenario(path, cwd));
-  const matchesByNameKey = localScenarios
-    .filter((scenario) => scenario.name === name)
-    .map(({ file }) => file);
+  const matchesByNameKey = localScenarios.filter((scenario) => scenario.name === name).map(({ file }) => file);
   const nestedPaths = localPaths.filter((path) => stripYamlExtension(basename(path)) === name);
-  const matchesByFileName = [
-    ...findLocalFiles(name, cwd),
-    ...nestedPaths.map((path) => relative(cwd, path)),
-  ];
+  const matchesByFileName = [...findLocalFiles(name, cwd), ...nestedPaths.map((path) => relative(cwd, path))];
   const localMatches = [...new Set([...matchesByNameKey, ...matchesByFileName])].filter(
     (file) => dirname(resolve(cwd, file)) !== BUNDLED_DIRECTORY,
   );
@@ -86,28 +75,18 @@ export function findScenarioFile(
     // Only a name without an extension or directory may select another local file. A mistyped path is an error.
     if (!isBareName) throw notFoundError(argument, `did you mean ${localMatches.join(' or ')}?`);
     if (others.length > 0 && matchesByNameKey.length !== 1) {
-      throw new ChaosError(
-        'usage',
-        `several scenarios are named ${name}: ${localMatches.join(', ')}`,
-        {
-          hint: 'give the path of one of them',
-        },
-      );
+      throw new ChaosError('usage', `several scenarios are named ${name}: ${localMatches.join(', ')}`, {
+        hint: 'give the path of one of them',
+      });
     }
-    if (matchesByNameKey.length === 0 || others.length > 0)
-      log?.(`Using the local scenario ${first}.`);
+    if (matchesByNameKey.length === 0 || others.length > 0) log?.(`Using the local scenario ${first}.`);
     return first;
   }
   const bundled = listBundledScenarios().get(name);
   if (bundled === undefined) {
     throw notFoundError(
       argument,
-      suggestScenario(
-        argument,
-        name,
-        cwd,
-        isBareName ? localScenarios.map((scenario) => scenario.name) : [],
-      ),
+      suggestScenario(argument, name, cwd, isBareName ? localScenarios.map((scenario) => scenario.name) : []),
     );
   }
   const similar = findSimilarLocalFile(name, cwd);
@@ -159,12 +138,7 @@ function mayExist(path: string): boolean {
 }
 
 /** Suggests a similar local file first, and then a scenario name in the form that was typed. */
-function suggestScenario(
-  argument: string,
-  name: string,
-  cwd: string,
-  localNames: readonly string[],
-): string {
+function suggestScenario(argument: string, name: string, cwd: string, localNames: readonly string[]): string {
   const folder = dirname(argument);
   const files = readOrDefault([], () => readdirSync(resolve(cwd, folder))).filter(
     (file) => hasYamlExtension(file) && !/\.clab\.ya?ml$/iu.test(file),
@@ -172,12 +146,8 @@ function suggestScenario(
   const stem = suggestName(name, files.map(stripYamlExtension));
   const file = files.find((candidate) => stripYamlExtension(candidate) === stem);
   if (file !== undefined) return `did you mean ${join(folder, file)}?`;
-  const toPath = (match: string): string =>
-    join(folder, match + basename(argument).slice(name.length));
-  return (
-    didYouMean(name, [...localNames, ...listBundledScenarios().keys()], toPath) ??
-    'chaos list scenarios'
-  );
+  const toPath = (match: string): string => join(folder, match + basename(argument).slice(name.length));
+  return didYouMean(name, [...localNames, ...listBundledScenarios().keys()], toPath) ?? 'chaos list scenarios';
 }
 
 function notFoundError(argument: string, hint: string): ChaosError {

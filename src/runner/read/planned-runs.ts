@@ -19,8 +19,7 @@ export interface PlannedRun {
   readonly images: Readonly<Record<string, string>>;
   /** For a rerun: the settings of the original run, which override those of the command. */
   readonly originalSettings?:
-    | (Pick<PlacementRequest, 'driver' | 'kernel' | 'clock'> & Pick<RunRequest, 'noFaults'>)
-    | undefined;
+    (Pick<PlacementRequest, 'driver' | 'kernel' | 'clock'> & Pick<RunRequest, 'noFaults'>) | undefined;
 }
 
 /** Plans all requested runs of a scenario. Every run is planned before the first one starts. */
@@ -82,10 +81,7 @@ export function createRunRequest(
   { noFaults, pauseAt }: Pick<RunRequest, 'noFaults' | 'pauseAt'>,
 ): RunRequest {
   const { plan, scenario, labText } = inputs;
-  const toOptionArgs = (
-    option: string,
-    values: Readonly<Record<string, string>>,
-  ): readonly string[] =>
+  const toOptionArgs = (option: string, values: Readonly<Record<string, string>>): readonly string[] =>
     Object.entries(values).flatMap(([key, value]) => [option, `${key}=${value}`]);
   return {
     ...{ name, plan, scenarioText: scenario.text, labText, place: placement, noFaults, pauseAt },

@@ -89,13 +89,7 @@ export async function readScenarioLab(
   }
   const path = isAbsolute(lab.file) ? lab.file : join(dirname(file), lab.file);
   try {
-    return readLab(
-      path,
-      environment,
-      driver,
-      { ...resolveLabImages(scenario, set), ...images },
-      host,
-    );
+    return readLab(path, environment, driver, { ...resolveLabImages(scenario, set), ...images }, host);
   } catch (error) {
     if (!(error instanceof ChaosError && error.code === 'not-found')) throw error;
     const keyPath = typeof scenario.data.lab === 'string' ? ['lab'] : ['lab', 'file'];

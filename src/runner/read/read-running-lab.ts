@@ -1,9 +1,6 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
-import {
-  findLabContainers,
-  labStartedByChaosError,
-} from '../../lab/attached/find-lab-containers.ts';
+import { findLabContainers, labStartedByChaosError } from '../../lab/attached/find-lab-containers.ts';
 import { readRunningNodes } from '../../lab/attached/read-running-nodes.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
 import { queryHostDocker } from '../../lab/containerlab/query-host-docker.ts';
@@ -17,13 +14,8 @@ import { readTemplateVariables } from './template-variables.ts';
  * nodes.
  * @throws ChaosError 'cannot-run-here' if the lab is unreachable or does not match its file
  */
-export async function readRunningLab(
-  name: string,
-  environment: Readonly<Record<string, string>>,
-): Promise<LoadedLab> {
-  const backgroundLab = listBackgroundLabs(process.env).find(
-    (lab) => lab.isHeld && lab.name === name,
-  );
+export async function readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LoadedLab> {
+  const backgroundLab = listBackgroundLabs(process.env).find((lab) => lab.isHeld && lab.name === name);
   const hostDocker = await queryHostDocker(process.env);
   if ('problem' in hostDocker) {
     if (backgroundLab !== undefined) throw labStartedByChaosError(name, backgroundLab.file);
@@ -48,9 +40,6 @@ export async function readRunningLab(
   });
   return {
     text,
-    topology: withNodePositions(
-      await readRunningNodes(topology, { lab: name, containers, docker, socket }),
-      file,
-    ),
+    topology: withNodePositions(await readRunningNodes(topology, { lab: name, containers, docker, socket }), file),
   };
 }

@@ -30,10 +30,7 @@ export function readRerunRequest(directory: string): RerunRequest {
   const originalRun = readRunFile(directory);
   const { plan, scenarioText, labText, noFaults, pauseAt, driver, kernel, clock } = originalRun;
   if (!minimalPlanSchema.safeParse(plan).success) {
-    throw new ChaosError(
-      'invalid',
-      `${join(directory, 'run.json')} is damaged: its plan has no valid lab or steps`,
-    );
+    throw new ChaosError('invalid', `${join(directory, 'run.json')} is damaged: its plan has no valid lab or steps`);
   }
   const root = resolve(directory);
   const topology = mapBindSources(plan.topology, (source) => join(root, source));
@@ -51,15 +48,10 @@ function toDockerOption({ driver, docker }: RunFile): RunRequest['place']['docke
   return docker.place === 'host' ? 'host' : 'own';
 }
 
-function explainNotRepeatable(
-  { clock, driver, pauseAt }: RunFile,
-  directory: string,
-): string | undefined {
-  if (clock !== 'warp' || driver !== 'netns')
-    return 'it ran in real time, and such runs are never identical';
+function explainNotRepeatable({ clock, driver, pauseAt }: RunFile, directory: string): string | undefined {
+  if (clock !== 'warp' || driver !== 'netns') return 'it ran in real time, and such runs are never identical';
   if (typeof pauseAt === 'string') return 'it was paused, and a pause runs in real time';
-  if (findEventsFile(directory) === undefined)
-    return 'it never started, or its events.ndjson is missing';
+  if (findEventsFile(directory) === undefined) return 'it never started, or its events.ndjson is missing';
   return undefined;
 }
 

@@ -13,12 +13,7 @@ export interface ScenarioSearchResult {
 }
 
 /** Lab files, their variables files, and containerlab's output directories. */
-const LAB_FILE_PATTERNS = [
-  '**/*.clab.{yml,yaml}',
-  '**/*_vars.{yml,yaml}',
-  '**/*_vars.*.{yml,yaml}',
-  '**/clab-*/**',
-];
+const LAB_FILE_PATTERNS = ['**/*.clab.{yml,yaml}', '**/*_vars.{yml,yaml}', '**/*_vars.*.{yml,yaml}', '**/clab-*/**'];
 
 /** Finds the scenarios below a directory, in sorted order. Skips the copies in run directories. */
 export function findScenariosUnder(directory: string): ScenarioSearchResult {

@@ -36,16 +36,10 @@ export function readFailure(directory: string, name: string | undefined): Stored
     );
   }
   if (run.pauseAt !== null) {
-    throw rerunError(
-      'it was paused, so its lab may have been changed manually',
-      'run it without --pause-at',
-    );
+    throw rerunError('it was paused, so its lab may have been changed manually', 'run it without --pause-at');
   }
   if (result.endReason !== 'completed') {
-    throw rerunError(
-      `it did not complete (${result.endReason})`,
-      'run it again; the command is in run.json',
-    );
+    throw rerunError(`it did not complete (${result.endReason})`, 'run it again; the command is in run.json');
   }
   const check = findFailedCheck(result, name);
   const guard = check.signals.find((path) => path.startsWith('guard.'));

@@ -1,10 +1,6 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
-import {
-  annotationsPath,
-  createFailedDrawing,
-  readNodePositions,
-} from '../../lab/clab/read-drawing.ts';
+import { annotationsPath, createFailedDrawing, readNodePositions } from '../../lab/clab/read-drawing.ts';
 import type { LabDrawing, Topology } from '../../lab/topology.ts';
 
 /** Adds the node positions that a topology editor saved next to the lab file, if there are any. */

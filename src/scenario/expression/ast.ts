@@ -1,7 +1,6 @@
 import type { Dimension } from '../quantity.ts';
 
-export type BinaryOperator =
-  'or' | 'and' | '==' | '!=' | '<' | '<=' | '>' | '>=' | '+' | '-' | '*' | '/' | 'in';
+export type BinaryOperator = 'or' | 'and' | '==' | '!=' | '<' | '<=' | '>' | '>=' | '+' | '-' | '*' | '/' | 'in';
 
 /**
  * A parsed expression. It is plain JSON, so that a plan can carry it to the engine and into run.json. `offset` and

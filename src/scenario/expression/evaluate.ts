@@ -118,11 +118,7 @@ function negate(value: SignalValue): boolean | null {
   return typeof value === 'boolean' ? !value : null;
 }
 
-function evaluateMembership(
-  left: SignalValue,
-  list: Expression,
-  lookup: SignalLookup,
-): boolean | null {
+function evaluateMembership(left: SignalValue, list: Expression, lookup: SignalLookup): boolean | null {
   const items = list.type === 'list' ? list.items : [list];
   const values = items.map((item) => evaluate(item, lookup));
   if (left === null) return null;

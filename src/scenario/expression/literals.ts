@@ -41,15 +41,10 @@ export function rejectImpossibleComparison(
   );
   if (first !== undefined && second !== undefined) rejectDisjointStates(first, second, right);
   else if (first !== undefined) rejectImpossibleConstant(first, operator, right);
-  else if (second !== undefined)
-    rejectImpossibleConstant(second, SWAPPED_OPERATORS[operator], left);
+  else if (second !== undefined) rejectImpossibleConstant(second, SWAPPED_OPERATORS[operator], left);
 }
 
-function rejectDisjointStates(
-  first: KnownSignal,
-  second: KnownSignal,
-  { original }: ComparisonOperand,
-): void {
+function rejectDisjointStates(first: KnownSignal, second: KnownSignal, { original }: ComparisonOperand): void {
   const [firstStates, secondStates] = [first.states, second.states];
   if (firstStates === undefined || secondStates === undefined) return;
   if (firstStates.some((state) => secondStates.includes(state))) return;
@@ -59,11 +54,7 @@ function rejectDisjointStates(
   });
 }
 
-function rejectImpossibleConstant(
-  signal: KnownSignal,
-  operator: ComparisonOperator,
-  operand: ComparisonOperand,
-): void {
+function rejectImpossibleConstant(signal: KnownSignal, operator: ComparisonOperator, operand: ComparisonOperand): void {
   const { original, resolved } = operand;
   if (getSignalPaths(resolved).length > 0) return;
   const value = evaluate(resolved, () => null);
@@ -82,10 +73,7 @@ function rejectImpossibleConstant(
   });
 }
 
-function findStateProblem(
-  { states, format }: KnownSignal,
-  text: string,
-): LiteralProblem | undefined {
+function findStateProblem({ states, format }: KnownSignal, text: string): LiteralProblem | undefined {
   if (states === undefined) return typeof format === 'object' ? format.problemOf(text) : undefined;
   if (states.includes(text)) return undefined;
   return {
@@ -108,8 +96,7 @@ function findNumberProblem(
 ): LiteralProblem | undefined {
   if (range === undefined || valueType === 'boolean' || valueType === 'state') return undefined;
   const { min, max = Infinity, isInteger = false } = range;
-  const format = (number: number): string =>
-    formatQuantity({ dimension: valueType, value: number });
+  const format = (number: number): string => formatQuantity({ dimension: valueType, value: number });
   const expected = formatRange(range, valueType);
   const isEquality = operator === '==' || operator === '!=';
   if (value < min || value > max || (isEquality && isInteger && !Number.isInteger(value))) {
@@ -128,7 +115,5 @@ function findNumberProblem(
 function formatRange({ min, max, isInteger }: ValueRange, dimension: Dimension): string {
   const format = (value: number): string => formatQuantity({ dimension, value });
   const noun = isInteger === true ? 'a whole number' : 'a value';
-  return max === undefined
-    ? `${noun} of at least ${format(min)}`
-    : `${noun} from ${format(min)} to ${format(max)}`;
+  return max === undefined ? `${noun} of at least ${format(min)}` : `${noun} from ${format(min)} to ${format(max)}`;
 }

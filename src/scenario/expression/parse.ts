@@ -79,8 +79,7 @@ class ExpressionParser {
 
   parseOr(): Expression {
     this.#depth += 1;
-    if (this.#depth > MAX_DEPTH)
-      throw new ExpressionError(this.#token.offset, 'the expression is nested too deeply');
+    if (this.#depth > MAX_DEPTH) throw new ExpressionError(this.#token.offset, 'the expression is nested too deeply');
     const terms = [this.#parseAnd()];
     while (this.takeWord('or')) terms.push(this.#parseAnd());
     this.#depth -= 1;
@@ -101,28 +100,22 @@ class ExpressionParser {
   #diagnoseTypo(): ExpressionError | undefined {
     const [before, token, next] = [-1, 0, 1].map((by) => this.#tokens[this.#tokenIndex + by]);
     if (before === undefined || token === undefined) return undefined;
-    const getText = ({ offset, length }: ExpressionToken): string =>
-      this.#source.slice(offset, offset + length);
+    const getText = ({ offset, length }: ExpressionToken): string => this.#source.slice(offset, offset + length);
     const [first, second] = [getText(before), getText(token)];
     const errorWithFix = (message: string, text: string): ExpressionError =>
       new ExpressionError(before.offset, message, { hint: `write ${text}` });
     if (before.type === 'quantity' && token.type === 'name') {
       const unit = findCanonicalUnit(second);
-      if (unit !== undefined)
-        return errorWithFix('no space is allowed between a number and its unit', first + unit);
+      if (unit !== undefined) return errorWithFix('no space is allowed between a number and its unit', first + unit);
     }
     if (before.type === 'quantity' && token.type === 'quantity') {
       return errorWithFix('no space is allowed inside a quantity', first + second);
     }
     if (before.type === 'quantity' && next?.type === 'quantity' && second === ',') {
       const [, digits = '', unitName = ''] = /^(\d+)(.*)$/su.exec(getText(next)) ?? [];
-      return new ExpressionError(
-        before.offset,
-        `'${first},${getText(next)}' is not a valid quantity`,
-        {
-          hint: getDecimalCommaHint(first, digits, unitName),
-        },
-      );
+      return new ExpressionError(before.offset, `'${first},${getText(next)}' is not a valid quantity`, {
+        hint: getDecimalCommaHint(first, digits, unitName),
+      });
     }
     if (token.type !== 'name') return undefined;
     const word = second.toLowerCase();
@@ -132,10 +125,7 @@ class ExpressionParser {
       });
     }
     if (before.type === 'name' && (word === 'start' || word === 'end')) {
-      return errorWithFix(
-        `a dot is missing between '${first}' and '${second}'`,
-        `${first}.${word}`,
-      );
+      return errorWithFix(`a dot is missing between '${first}' and '${second}'`, `${first}.${word}`);
     }
     return undefined;
   }
@@ -157,8 +147,7 @@ class ExpressionParser {
   }
 
   expectWord(word: string, where: string): void {
-    if (!this.takeWord(word))
-      throw new ExpressionError(this.#token.offset, `expected '${word}' ${where}`);
+    if (!this.takeWord(word)) throw new ExpressionError(this.#token.offset, `expected '${word}' ${where}`);
   }
 
   takeSymbol(symbol: Punctuation): boolean {
@@ -185,19 +174,14 @@ class ExpressionParser {
     }
     const middle = Math.ceil(terms.length / 2);
     const [left, right] = [terms.slice(0, middle), terms.slice(middle)];
-    return this.#createBinary(
-      operator,
-      this.#joinTerms(operator, left),
-      this.#joinTerms(operator, right),
-    );
+    return this.#createBinary(operator, this.#joinTerms(operator, left), this.#joinTerms(operator, right));
   }
 
   #parseNot(): Expression {
     const { offset } = this.#token;
     if (!this.takeWord('not')) return this.#parseComparison();
     this.#depth += 1;
-    if (this.#depth > MAX_DEPTH)
-      throw new ExpressionError(offset, 'the expression is nested too deeply');
+    if (this.#depth > MAX_DEPTH) throw new ExpressionError(offset, 'the expression is nested too deeply');
     const of = this.#parseNot();
     this.#depth -= 1;
     return { type: 'not', of, offset, length: of.offset + of.length - offset };
@@ -215,10 +199,7 @@ class ExpressionParser {
       result = { type: 'not', of, offset: of.offset, length: of.length };
     } else return left;
     const nextToken = this.#token;
-    if (
-      nextToken.type === 'symbol' &&
-      COMPARISON_OPERATORS.includes(nextToken.value as BinaryOperator)
-    ) {
+    if (nextToken.type === 'symbol' && COMPARISON_OPERATORS.includes(nextToken.value as BinaryOperator)) {
       const hint = "write 'a < b and b < c'";
       throw new ExpressionError(nextToken.offset, 'comparisons cannot be chained', { hint });
     }
@@ -234,10 +215,7 @@ class ExpressionParser {
       others.push({ operator, term: this.#parseProduct() });
     }
     if (others.length < MAX_LINEAR_CHAIN) {
-      return others.reduce(
-        (left, { operator, term }) => this.#createBinary(operator, left, term),
-        first,
-      );
+      return others.reduce((left, { operator, term }) => this.#createBinary(operator, left, term), first);
     }
     const terms = others.map(({ operator, term }): Expression => {
       if (operator === '+') return term;
@@ -261,8 +239,7 @@ class ExpressionParser {
     const { offset } = this.#token;
     if (!this.takeSymbol('-')) return this.#parsePrimary();
     this.#depth += 1;
-    if (this.#depth > MAX_DEPTH)
-      throw new ExpressionError(offset, 'the expression is nested too deeply');
+    if (this.#depth > MAX_DEPTH) throw new ExpressionError(offset, 'the expression is nested too deeply');
     const of = this.#parseUnary();
     this.#depth -= 1;
     return { type: 'negative', of, offset, length: of.offset + of.length - offset };
@@ -288,10 +265,7 @@ class ExpressionParser {
         return { type: 'param', name: token.value, offset, length };
       case 'name':
         if (this.#token.type === 'symbol' && this.#token.value === '(') {
-          throw new ExpressionError(
-            offset,
-            `cannot call '${token.value}': expressions do not support functions`,
-          );
+          throw new ExpressionError(offset, `cannot call '${token.value}': expressions do not support functions`);
         }
         return { type: 'signal', path: token.value, offset, length };
       default:

@@ -83,8 +83,6 @@ export function unknownSignalError(
       ? `one of ${signalsOfSameSource.join(', ')}`
       : undefined;
   const hint =
-    signalsOfSameSource.length > 0
-      ? undefined
-      : 'to list the signals of this scenario, run: chaos list signals FILE';
+    signalsOfSameSource.length > 0 ? undefined : 'to list the signals of this scenario, run: chaos list signals FILE';
   return new ExpressionError(offset, `unknown signal '${path}'`, { near, expected, hint });
 }

@@ -37,25 +37,15 @@ export function evaluateTime(expression: Expression, scope: TimeScope): TimeValu
     return { type: 'duration', ns: evaluateDuration(expression, scope.params) };
   }
   if (expression.type === 'signal') return resolveTimeName(expression, scope);
-  if (
-    expression.type !== 'binary' ||
-    (expression.operator !== '+' && expression.operator !== '-')
-  ) {
-    throw new ExpressionError(
-      expression.offset,
-      'only a duration can be added to a point in time',
-      {
-        expected: 'STEP + 20s, STEP.start, 20s',
-      },
-    );
+  if (expression.type !== 'binary' || (expression.operator !== '+' && expression.operator !== '-')) {
+    throw new ExpressionError(expression.offset, 'only a duration can be added to a point in time', {
+      expected: 'STEP + 20s, STEP.start, 20s',
+    });
   }
   const left = evaluateTime(expression.left, scope);
   const right = evaluateTime(expression.right, scope);
   if (expression.operator === '-' && right.type !== 'duration') {
-    throw new ExpressionError(
-      expression.right.offset,
-      'only a duration can be subtracted from a point in time',
-    );
+    throw new ExpressionError(expression.right.offset, 'only a duration can be subtracted from a point in time');
   }
   if (left.type === 'duration' && right.type === 'duration') {
     throw new Error('a sum of durations should have been folded already');
@@ -75,17 +65,11 @@ export function evaluateTime(expression: Expression, scope: TimeScope): TimeValu
  * Evaluates a duration made of literals and parameters, in ns.
  * @throws ExpressionError
  */
-export function evaluateDuration(
-  expression: Expression,
-  params: ReadonlyMap<string, ParamValue>,
-): number {
+export function evaluateDuration(expression: Expression, params: ReadonlyMap<string, ParamValue>): number {
   const checked = checkExpressionAs(expression, { signals: new Map(), params }, 'duration');
   const ns = evaluate(checked, () => null);
   if (typeof ns !== 'number' || !Number.isFinite(ns)) {
-    throw new ExpressionError(
-      expression.offset,
-      'this expression has no value; check for a division by zero',
-    );
+    throw new ExpressionError(expression.offset, 'this expression has no value; check for a division by zero');
   }
   return Math.round(ns);
 }

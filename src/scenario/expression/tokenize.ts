@@ -19,24 +19,7 @@ export type ExpressionToken = TokenPosition &
     | { readonly type: 'end' }
   );
 
-const symbols = [
-  '==',
-  '!=',
-  '<=',
-  '>=',
-  '..',
-  '<',
-  '>',
-  '+',
-  '-',
-  '*',
-  '/',
-  '(',
-  ')',
-  '[',
-  ']',
-  ',',
-] as const;
+const symbols = ['==', '!=', '<=', '>=', '..', '<', '>', '+', '-', '*', '/', '(', ')', '[', ']', ','] as const;
 export type Punctuation = (typeof symbols)[number];
 
 /** Operators of other languages, each with a hint for the user. */
@@ -100,16 +83,12 @@ function readToken(source: string, offset: number): ExpressionToken {
   }
   if (character === '$') {
     const match = matchAt(paramPattern, source, offset);
-    if (match?.[1] === undefined)
-      throw new ExpressionError(offset, 'expected a parameter name after $');
+    if (match?.[1] === undefined) throw new ExpressionError(offset, 'expected a parameter name after $');
     return { type: 'param', value: match[1], offset, length: match[0].length };
   }
   const unsupported = unsupportedOperators.find(([sign]) => source.startsWith(sign, offset));
   const symbol = symbols.find((sign) => source.startsWith(sign, offset));
-  if (
-    unsupported !== undefined &&
-    (symbol === undefined || unsupported[0].length > symbol.length)
-  ) {
+  if (unsupported !== undefined && (symbol === undefined || unsupported[0].length > symbol.length)) {
     throw new ExpressionError(offset, `'${unsupported[0]}' is not a supported operator`, {
       hint: unsupported[1],
     });
@@ -118,13 +97,9 @@ function readToken(source: string, offset: number): ExpressionToken {
     const code = (source.codePointAt(offset) ?? 0).toString(16).toUpperCase().padStart(4, '0');
     // Text that is copied from a web page may contain characters such as a zero-width space.
     const isVisible = !/[\p{C}\p{Z}]/u.test(character);
-    const message = isVisible
-      ? `unexpected '${character}'`
-      : `unexpected invisible character U+${code}`;
+    const message = isVisible ? `unexpected '${character}'` : `unexpected invisible character U+${code}`;
     throw new ExpressionError(offset, message, {
-      hint: isVisible
-        ? suggestAscii(source.slice(offset))
-        : 'retype the expression instead of pasting it',
+      hint: isVisible ? suggestAscii(source.slice(offset)) : 'retype the expression instead of pasting it',
     });
   }
   return { type: 'symbol', value: symbol, offset, length: symbol.length };
@@ -138,9 +113,7 @@ function suggestAscii(rest: string): string | undefined {
   if (decimal !== undefined) return `write 0${decimal}`;
   if (character === ':') return CLOCK_FORMAT_HINT;
   const normalized = character.normalize('NFKC');
-  return normalized !== character && /^[!-~]+$/u.test(normalized)
-    ? `write ${normalized}`
-    : undefined;
+  return normalized !== character && /^[!-~]+$/u.test(normalized) ? `write ${normalized}` : undefined;
 }
 
 function readQuantity(source: string, offset: number): ExpressionToken {
@@ -176,17 +149,13 @@ function readName(source: string, offset: number): ExpressionToken {
 }
 
 /** Reads `["spine1","leaf1"]` or `[1]` directly after a name, and returns it in canonical form without spaces. */
-function readInstanceKeys(
-  source: string,
-  openBracketOffset: number,
-): { readonly text: string; readonly end: number } {
+function readInstanceKeys(source: string, openBracketOffset: number): { readonly text: string; readonly end: number } {
   const keys: string[] = [];
   let end = openBracketOffset + 1;
   for (;;) {
     const match = matchAt(indexKeyPattern, source, end);
     if (match === null) {
-      const hint =
-        'write an index as x["a","b"] or cut[1]; put a space between \'in\' and its list: x in [a, b]';
+      const hint = 'write an index as x["a","b"] or cut[1]; put a space between \'in\' and its list: x in [a, b]';
       throw new ExpressionError(end, 'expected a quoted name or a number in the brackets', {
         hint,
       });

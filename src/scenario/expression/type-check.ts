@@ -1,21 +1,11 @@
 import type { Dimension } from '../quantity.ts';
 import { suggestName } from '../suggest-name.ts';
 import type { BinaryExpression, Expression } from './ast.ts';
-import {
-  getTypeName,
-  getResultDimension,
-  assertSameType,
-  getShortTypeName,
-  toTypedBinary,
-} from './dimensions.ts';
+import { getTypeName, getResultDimension, assertSameType, getShortTypeName, toTypedBinary } from './dimensions.ts';
 import type { TypedExpression } from './dimensions.ts';
 import { evaluate } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
-import {
-  rejectImpossibleComparison,
-  type ComparisonOperator,
-  type ComparisonOperand,
-} from './literals.ts';
+import { rejectImpossibleComparison, type ComparisonOperator, type ComparisonOperand } from './literals.ts';
 import { printExpression } from './print.ts';
 import { unknownSignalError } from './scope.ts';
 import type { ExpressionScope, ExpressionType, ParamValue } from './scope.ts';
@@ -32,11 +22,7 @@ export function checkExpression(expression: Expression, scope: ExpressionScope):
  * Like `checkExpression`, but also requires a specific type.
  * @throws ExpressionError
  */
-export function checkExpressionAs(
-  expression: Expression,
-  scope: ExpressionScope,
-  type: ExpressionType,
-): Expression {
+export function checkExpressionAs(expression: Expression, scope: ExpressionScope, type: ExpressionType): Expression {
   const typed = checkExpression(expression, scope);
   if (typed.type !== type) throw wrongTypeError(expression, typed.type, type);
   return typed.expression;
@@ -46,19 +32,13 @@ export function checkExpressionAs(
  * Evaluates an expression that reads only parameters.
  * @throws ExpressionError
  */
-export function evaluateParamExpression(
-  expression: Expression,
-  params: ReadonlyMap<string, ParamValue>,
-): ParamValue {
+export function evaluateParamExpression(expression: Expression, params: ReadonlyMap<string, ParamValue>): ParamValue {
   const typed = checkExpression(expression, { signals: new Map(), params });
   const value = evaluate(typed.expression, () => null);
   const { type } = typed;
   if (typeof value === 'boolean' || typeof value === 'string') return value;
   if (value === null || !Number.isFinite(value) || type === 'boolean' || type === 'state') {
-    throw new ExpressionError(
-      expression.offset,
-      'this expression has no value; check for a division by zero',
-    );
+    throw new ExpressionError(expression.offset, 'this expression has no value; check for a division by zero');
   }
   return { dimension: type, value, text: printExpression(expression) };
 }
@@ -74,11 +54,7 @@ function wrongTypeError(
       ? `a condition such as ${formatExampleCondition(expression, actualType)}`
       : getTypeName(expectedType);
   if (expression.type === 'quantity' && actualType === 'count' && expectedType === 'duration') {
-    return new ExpressionError(
-      expression.offset,
-      `${text} has no unit; write ${text}s or ${text}ms`,
-      { expected },
-    );
+    return new ExpressionError(expression.offset, `${text} has no unit; write ${text}s or ${text}ms`, { expected });
   }
   return new ExpressionError(
     expression.offset,
@@ -100,9 +76,7 @@ const EXAMPLE_COMPARISONS: Readonly<Record<ExpressionType, string>> = {
 
 /** Returns an example condition, using the user's signal if the expression is one. */
 function formatExampleCondition(expression: Expression, type: ExpressionType): string {
-  return expression.type === 'signal'
-    ? `${expression.path} ${EXAMPLE_COMPARISONS[type]}`
-    : 'ping.loss < 5%';
+  return expression.type === 'signal' ? `${expression.path} ${EXAMPLE_COMPARISONS[type]}` : 'ping.loss < 5%';
 }
 
 /** Returns for example 'ping.loss is a percentage'. */
@@ -212,12 +186,7 @@ class TypeChecker {
       case '/': {
         const left = this.#expectNumber(expression.left);
         const right = this.#expectNumber(expression.right);
-        return toTypedBinary(
-          expression,
-          left,
-          right,
-          getResultDimension(operator, expression, left, right),
-        );
+        return toTypedBinary(expression, left, right, getResultDimension(operator, expression, left, right));
       }
       default:
         return operator satisfies never;
@@ -247,12 +216,7 @@ class TypeChecker {
     const items = list.items.map((item) => {
       const [, checked] = this.#checkEqualityOperands(expression.left, item);
       assertSameType(expression, left, checked, item.offset);
-      rejectImpossibleComparison(
-        '==',
-        toOperand(expression.left, left),
-        toOperand(item, checked),
-        this.#scope.signals,
-      );
+      rejectImpossibleComparison('==', toOperand(expression.left, left), toOperand(item, checked), this.#scope.signals);
       return checked.expression;
     });
     const right: Expression = { ...list, items };
@@ -292,12 +256,8 @@ class TypeChecker {
   } {
     const { expression: checked, type } = this.check(expression);
     if (type !== 'boolean' && type !== 'state') return { expression: checked, type };
-    throw new ExpressionError(
-      expression.offset,
-      `${describeType(expression, type)}, not a number`,
-      {
-        expected: 'a number, with or without a unit',
-      },
-    );
+    throw new ExpressionError(expression.offset, `${describeType(expression, type)}, not a number`, {
+      expected: 'a number, with or without a unit',
+    });
   }
 }

@@ -83,9 +83,7 @@ function poll(): void {
     () => {
       lastStatus = '';
       statusBar.classList.add('lost');
-      statusBar.replaceChildren(
-        createText('chaos serve is not responding. This page may be out of date.'),
-      );
+      statusBar.replaceChildren(createText('chaos serve is not responding. This page may be out of date.'));
       statusBar.hidden = false;
       timer = window.setTimeout(poll, RETRY_INTERVAL_MS);
     },

@@ -1,11 +1,5 @@
 import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
-import {
-  attribute,
-  decodeAttributes,
-  NLM_F,
-  U32_MAX,
-  encodeU32,
-} from '../../linux/netlink/message.ts';
+import { attribute, decodeAttributes, NLM_F, U32_MAX, encodeU32 } from '../../linux/netlink/message.ts';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { formatIpBytes, RTM_ADDRESS } from '../../linux/rtnetlink/address.ts';
 import { AF } from '../../linux/socket/socket-options.ts';
@@ -25,10 +19,7 @@ const SELF_RESTORING_PROTOCOLS: readonly number[] = [1, 2, 3, 18];
  * Returns the configured IPv6 addresses of these interfaces, oldest first. IPv4 addresses survive a link that goes
  * down.
  */
-export function saveAddresses(
-  socket: NetlinkSocket,
-  indexes: ReadonlySet<number>,
-): readonly Buffer[] {
+export function saveAddresses(socket: NetlinkSocket, indexes: ReadonlySet<number>): readonly Buffer[] {
   const createdAt = (body: Buffer): number =>
     decodeAttributes(body, HEADER_BYTES).get(IFA.CACHEINFO)?.readUInt32LE(8) ?? 0;
   return dumpBodies(socket, 'list addresses', RTM_ADDRESS.GET, Buffer.alloc(HEADER_BYTES))
@@ -43,10 +34,7 @@ export function saveAddresses(
 }
 
 /** Returns requests that add the saved addresses with their remaining lifetimes. Expired addresses are left out. */
-export function buildAddressRequests(
-  saved: readonly Buffer[],
-  elapsedS: number,
-): readonly NetlinkRequest[] {
+export function buildAddressRequests(saved: readonly Buffer[], elapsedS: number): readonly NetlinkRequest[] {
   return saved.flatMap((body) => {
     const attributes = decodeAttributes(body, HEADER_BYTES);
     const remainingLifetimeS = (offset: number): number => {

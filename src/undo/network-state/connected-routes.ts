@@ -21,10 +21,7 @@ export function isManualKernelRoute({ protocol, hops }: RouteMessage): boolean {
 /**
  * Returns the subnets on these interfaces that have no connected route, for example because the lab has replaced it.
  */
-export function findSubnetsWithoutRoute(
-  socket: NetlinkSocket,
-  indexes: ReadonlySet<number>,
-): InterfaceSubnets {
+export function findSubnetsWithoutRoute(socket: NetlinkSocket, indexes: ReadonlySet<number>): InterfaceSubnets {
   const routes = listRoutes(socket);
   return socket
     .dump(dumpAddressesRequest(), decodeAddress)
@@ -47,10 +44,7 @@ export function buildConnectedRouteDeletions(
     }));
 }
 
-function isConnectedRoute(
-  route: RouteMessage,
-  { index, prefix }: InterfaceSubnets[number],
-): boolean {
+function isConnectedRoute(route: RouteMessage, { index, prefix }: InterfaceSubnets[number]): boolean {
   return (
     route.protocol === RTPROT_KERNEL &&
     route.prefix === prefix &&

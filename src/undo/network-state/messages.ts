@@ -13,9 +13,7 @@ export const NESTED = 0x8000;
  * daemons. These owners add their routes and next hops again when an interface comes back up. If chaos also restored
  * them, stale copies would remain.
  */
-const SELF_RESTORING_PROTOCOLS: readonly number[] = [
-  1, 2, 8, 9, 10, 11, 12, 13, 14, 15, 17, 18, 42,
-];
+const SELF_RESTORING_PROTOCOLS: readonly number[] = [1, 2, 8, 9, 10, 11, 12, 13, 14, 15, 17, 18, 42];
 const FRR_PROTOCOLS = { first: 186, last: 198 } as const;
 
 /** Returns whether routes with this protocol number are static, so that no owner adds them again automatically. */
@@ -35,16 +33,11 @@ export function dumpBodies(
   type: number,
   header: Buffer,
 ): readonly Buffer[] {
-  return socket.dump({ description, type, flags: 0, body: header }, ({ body }) =>
-    Buffer.from(body),
-  );
+  return socket.dump({ description, type, flags: 0, body: header }, ({ body }) => Buffer.from(body));
 }
 
 /** Encodes the attributes of the listed types. A type may carry the NESTED flag. */
-export function pickAttributes(
-  attributes: ReadonlyMap<number, Buffer>,
-  types: readonly number[],
-): Buffer {
+export function pickAttributes(attributes: ReadonlyMap<number, Buffer>, types: readonly number[]): Buffer {
   return Buffer.concat(
     types.flatMap((type) => {
       const payload = attributes.get(type & ~NESTED);
@@ -54,10 +47,7 @@ export function pickAttributes(
 }
 
 /** Sends each request and returns the kernel's errors. An object that already exists is not an error. */
-export function sendEachRequest(
-  socket: NetlinkSocket,
-  requests: readonly NetlinkRequest[],
-): readonly string[] {
+export function sendEachRequest(socket: NetlinkSocket, requests: readonly NetlinkRequest[]): readonly string[] {
   return requests.flatMap((request) => {
     try {
       socket.request([request]);

@@ -12,10 +12,7 @@ const NTF = { PROXY: 0x08, EXT_LEARNED: 0x10 } as const;
 const RTN_UNICAST = 1;
 
 /** Returns the static and proxy ARP and NDP entries of these interfaces. */
-export function saveNeighbors(
-  socket: NetlinkSocket,
-  indexes: ReadonlySet<number>,
-): readonly Buffer[] {
+export function saveNeighbors(socket: NetlinkSocket, indexes: ReadonlySet<number>): readonly Buffer[] {
   return listStatic(socket).filter((body) => indexes.has(getNeighborInterfaceIndex(body)));
 }
 
@@ -28,10 +25,7 @@ export function buildNeighborRequests(
   if (saved.length === 0) return [];
   const existingKeys = new Set(listStatic(socket).map(getKey));
   return saved
-    .filter(
-      (body) =>
-        upInterfaces.has(getNeighborInterfaceIndex(body)) && !existingKeys.has(getKey(body)),
-    )
+    .filter((body) => upInterfaces.has(getNeighborInterfaceIndex(body)) && !existingKeys.has(getKey(body)))
     .map((body) => ({
       description: `neighbor ${getAddress(body)}`,
       type: RTM_NEIGHBOR.NEW,

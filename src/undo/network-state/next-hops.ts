@@ -1,10 +1,5 @@
 import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
-import {
-  attribute,
-  decodeAttributes,
-  NLM_F,
-  type NetlinkRequest,
-} from '../../linux/netlink/message.ts';
+import { attribute, decodeAttributes, NLM_F, type NetlinkRequest } from '../../linux/netlink/message.ts';
 import { dumpBodies, isStaticProtocol, NESTED, pickAttributes } from './messages.ts';
 
 /** From linux/nexthop.h. */
@@ -50,10 +45,7 @@ export function isStaticNextHop({ netlinkBody }: NextHopObject): boolean {
 }
 
 /** Returns the next hops on these interfaces, followed by the groups that contain them. */
-export function findNextHopsOn(
-  all: readonly NextHopObject[],
-  indexes: ReadonlySet<number>,
-): readonly NextHopObject[] {
+export function findNextHopsOn(all: readonly NextHopObject[], indexes: ReadonlySet<number>): readonly NextHopObject[] {
   const direct = all.filter(({ interfaceIndex }) => indexes.has(interfaceIndex));
   return [...direct, ...all.filter(({ members }) => direct.some(({ id }) => members.has(id)))];
 }
@@ -65,10 +57,7 @@ export function buildNextHopRequests(
   upInterfaces: ReadonlySet<number>,
 ): readonly NetlinkRequest[] {
   return saved
-    .filter(
-      ({ id, interfaceIndex }) =>
-        upInterfaces.has(interfaceIndex) && !current.some((each) => each.id === id),
-    )
+    .filter(({ id, interfaceIndex }) => upInterfaces.has(interfaceIndex) && !current.some((each) => each.id === id))
     .map((nextHop) => buildRequest(nextHop, []));
 }
 
@@ -99,10 +88,7 @@ export function buildNextHopGroupRequests(
   });
 }
 
-function buildRequest(
-  { netlinkBody, id }: NextHopObject,
-  members: readonly Buffer[],
-): NetlinkRequest {
+function buildRequest({ netlinkBody, id }: NextHopObject, members: readonly Buffer[]): NetlinkRequest {
   // Clear the scope and the state flags. The kernel reports them in a dump, but rejects them in a request.
   const header = Buffer.of(netlinkBody.readUInt8(0), 0, netlinkBody.readUInt8(2), 0, 0, 0, 0, 0);
   header.writeUInt32LE(netlinkBody.readUInt32LE(4) & RTNH_F_ONLINK, 4);

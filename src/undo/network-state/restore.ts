@@ -7,12 +7,7 @@ import { buildAddressRequests } from './addresses.ts';
 import { buildConnectedRouteDeletions } from './connected-routes.ts';
 import { sendEachRequest } from './messages.ts';
 import { buildNeighborRequests } from './neighbors.ts';
-import {
-  buildNextHopGroupRequests,
-  listNextHops,
-  buildNextHopRequests,
-  parseNextHop,
-} from './next-hops.ts';
+import { buildNextHopGroupRequests, listNextHops, buildNextHopRequests, parseNextHop } from './next-hops.ts';
 import { listRoutes, parseRoute } from './route-message.ts';
 import { buildRouteRequests } from './routes.ts';
 import { monotonicMs } from './save.ts';
@@ -29,10 +24,7 @@ const MAX_SHOWN_ERRORS = 3;
  * Adds the saved addresses, neighbor entries, next hops and routes that are missing from the node.
  * @throws if the kernel still rejects some of them after a few seconds; all others are restored
  */
-export async function restoreNetwork(
-  node: Pick<UndoNode, 'inNet'>,
-  saved: SavedNetwork,
-): Promise<void> {
+export async function restoreNetwork(node: Pick<UndoNode, 'inNet'>, saved: SavedNetwork): Promise<void> {
   const deadlineMs = monotonicMs() + RETRY_TIMEOUT_MS;
   for (let previousErrorCount = Infinity; ;) {
     const errors = node.inNet(() => withNetlink((socket) => restoreOnce(socket, saved)));
@@ -40,8 +32,7 @@ export async function restoreNetwork(
     // Retry immediately as long as the error count falls, because a gateway may be reachable only through a route that
     // was just added.
     if (errors.length >= previousErrorCount) {
-      if (monotonicMs() > deadlineMs)
-        throw new Error(`could not restore ${summarizeErrors(errors)}`);
+      if (monotonicMs() > deadlineMs) throw new Error(`could not restore ${summarizeErrors(errors)}`);
       await wait(POLL_MS);
     }
     previousErrorCount = errors.length;
@@ -56,16 +47,11 @@ function restoreOnce(socket: NetlinkSocket, saved: SavedNetwork): readonly strin
   const upInterfaces = new Set(links.filter(({ adminUp }) => adminUp).map(({ index }) => index));
   // Querying a link makes the kernel apply a pending carrier change immediately.
   for (const { index, name } of links) socket.get([getLink(index, undefined, name)], () => null);
-  const addresses = decode(saved.addresses).filter((body) =>
-    upInterfaces.has(body.readUInt32LE(4)),
-  );
+  const addresses = decode(saved.addresses).filter((body) => upInterfaces.has(body.readUInt32LE(4)));
   const nextHops = decode(saved.nextHops).map(parseNextHop);
   const errors = [
     ...sendEachRequest(socket, buildAddressRequests(addresses, elapsedS)),
-    ...sendEachRequest(
-      socket,
-      buildNeighborRequests(socket, decode(saved.neighbors), upInterfaces),
-    ),
+    ...sendEachRequest(socket, buildNeighborRequests(socket, decode(saved.neighbors), upInterfaces)),
     ...sendEachRequest(socket, buildNextHopRequests(nextHops, listNextHops(socket), upInterfaces)),
     ...sendEachRequest(socket, buildNextHopGroupRequests(nextHops, listNextHops(socket))),
   ];
@@ -77,15 +63,10 @@ function restoreOnce(socket: NetlinkSocket, saved: SavedNetwork): readonly strin
   if (errors.length > 0) return errors;
   // Delete unwanted connected routes last, because the kernel accepts a gateway only while it has a route to that
   // gateway.
-  return sendEachRequest(
-    socket,
-    buildConnectedRouteDeletions(socket, saved.withoutConnectedRoute ?? []),
-  );
+  return sendEachRequest(socket, buildConnectedRouteDeletions(socket, saved.withoutConnectedRoute ?? []));
 }
 
 function summarizeErrors(errors: readonly string[]): string {
   const more = errors.length - MAX_SHOWN_ERRORS;
-  return [...errors.slice(0, MAX_SHOWN_ERRORS), ...(more > 0 ? [`and ${more} more`] : [])].join(
-    '; ',
-  );
+  return [...errors.slice(0, MAX_SHOWN_ERRORS), ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
 }

@@ -91,11 +91,7 @@ function parseHops(body: Buffer, attributes: ReadonlyMap<number, Buffer>): reado
     return index === undefined ? [] : [parseHop(index, body.readUInt32LE(8), 0, attributes)];
   }
   const hops: RouteHop[] = [];
-  for (
-    let offset = 0;
-    offset < multipath.length;
-    offset += align4(multipath.readUInt16LE(offset))
-  ) {
+  for (let offset = 0; offset < multipath.length; offset += align4(multipath.readUInt16LE(offset))) {
     const hop = multipath.subarray(offset, offset + multipath.readUInt16LE(offset));
     const hopAttributes = decodeAttributes(hop, HOP_HEADER_BYTES);
     hops.push(parseHop(hop.readUInt32LE(4), hop.readUInt8(2), hop.readUInt8(3), hopAttributes));
@@ -103,12 +99,7 @@ function parseHops(body: Buffer, attributes: ReadonlyMap<number, Buffer>): reado
   return hops;
 }
 
-function parseHop(
-  index: number,
-  flags: number,
-  weight: number,
-  attributes: ReadonlyMap<number, Buffer>,
-): RouteHop {
+function parseHop(index: number, flags: number, weight: number, attributes: ReadonlyMap<number, Buffer>): RouteHop {
   const gateway = attributes.get(RTA.GATEWAY) ?? attributes.get(RTA.VIA)?.subarray(2);
   return {
     ...{ interfaceIndex: index, weightMinusOne: weight, flags: flags & RTNH_F_ONLINK },
@@ -130,9 +121,7 @@ export function encodeRoute({ body, nextHopId, hops, expiresS }: RouteMessage): 
     header,
     pickAttributes(decodeAttributes(body, HEADER_BYTES), ROUTE_SETTINGS),
     ...(expiresS === null ? [] : [attribute(RTA.EXPIRES, encodeU32(expiresS))]),
-    ...(isSingle
-      ? [attribute(RTA.OIF, encodeU32(first.interfaceIndex)), first.encodedAttributes]
-      : encodeHops(listed)),
+    ...(isSingle ? [attribute(RTA.OIF, encodeU32(first.interfaceIndex)), first.encodedAttributes] : encodeHops(listed)),
   ]);
 }
 

@@ -34,8 +34,7 @@ export function buildRouteRequests(
     if (hops.length > 0 && !hops.some(isUp)) return [];
     const existing = (byKey.get(route.key) ?? []).filter((each) => isSameRoute(route, each));
     const isComplete = (each: RouteMessage): boolean =>
-      each.preferredSource === route.preferredSource &&
-      hops.filter(isUp).every((hop) => hasHop(each, hop));
+      each.preferredSource === route.preferredSource && hops.filter(isUp).every((hop) => hasHop(each, hop));
     if (existing.some(isComplete)) return [];
     const extraHops = existing[0]?.hops.filter((hop) => !hasHop(route, hop)) ?? [];
     return {

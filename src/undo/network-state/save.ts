@@ -52,9 +52,7 @@ export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwor
     route.hops.some((hop) => stacked.has(hop.interfaceIndex)) ||
     // When an IPv6 address is deleted, every route that uses it as `src` loses that setting, even on other interfaces.
     sources.includes(route.preferredSource ?? '');
-  const routes = listRoutes(socket).filter(
-    (route) => isStaticProtocol(route.protocol) || isManualKernelRoute(route),
-  );
+  const routes = listRoutes(socket).filter((route) => isStaticProtocol(route.protocol) || isManualKernelRoute(route));
   const up = links.filter((link) => link.adminUp && stacked.has(link.index));
   // Competing routes are saved too, because their order decides which one is used.
   const keys = new Set(routes.filter(isAffected).map(({ key }) => key));
@@ -72,10 +70,7 @@ export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwor
   };
 }
 
-export function saveRoutes(
-  routes: readonly RouteMessage[],
-  nextHops: readonly NextHopObject[] = [],
-): SavedNetwork {
+export function saveRoutes(routes: readonly RouteMessage[], nextHops: readonly NextHopObject[] = []): SavedNetwork {
   return {
     addresses: [],
     routes: routes.map(({ body: netlinkBody }) => toBase64(netlinkBody)),

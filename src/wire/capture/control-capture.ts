@@ -1,9 +1,5 @@
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
-import {
-  CONTROL_TRAFFIC_FILTER,
-  PacketCapture,
-  type InterfaceFrame,
-} from '../../linux/packet/packet-capture.ts';
+import { CONTROL_TRAFFIC_FILTER, PacketCapture, type InterfaceFrame } from '../../linux/packet/packet-capture.ts';
 import { EPOLL, type Epoll } from '../../linux/syscall/epoll.ts';
 import { MAX_FRAMES_BYTES } from '../../linux/packet/frame-file.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
@@ -11,11 +7,7 @@ import { NodeCapture } from './node-capture.ts';
 import { FloodGate } from './flood-gate.ts';
 import type { LinkNamespaceReport, WireEndSpec } from '../link-namespace.ts';
 import { bothEnds, isDirectWire, type Wire } from '../links/wire.ts';
-import {
-  oppositeDirection,
-  type Direction,
-  type WireDirection,
-} from '../../desired-state/desired-effect.ts';
+import { oppositeDirection, type Direction, type WireDirection } from '../../desired-state/desired-effect.ts';
 
 const BUFFER_BYTES = 16 << 20;
 
@@ -82,11 +74,7 @@ export class ControlCapture {
     const { link } = wire;
     if (isDirectWire(wire)) {
       for (const { side, spec, deviceIfindex } of bothEnds(wire))
-        this.#nodeCapture(spec).registerInterface(
-          deviceIfindex,
-          link,
-          side === 'a' ? 'a>b' : 'b>a',
-        );
+        this.#nodeCapture(spec).registerInterface(deviceIfindex, link, side === 'a' ? 'a>b' : 'b>a');
       return;
     }
     this.#pointsByIfindex.set(wire.ends.a.deviceIfindex, { link, direction: 'a>b' });

@@ -44,9 +44,7 @@ export class FloodGate {
       );
     }
     flood.frameCount += 1;
-    const buffer = Buffer.isBuffer(bytes)
-      ? bytes
-      : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     const content = buffer.toString('latin1');
     const lastReportedNs = flood.lastReportedNsByContent.get(content) ?? -Infinity;
     if (flood.frameCount > MAX_FRAMES_PER_WINDOW && tNs < lastReportedNs + DUPLICATE_WINDOW_NS) {

@@ -19,10 +19,7 @@ const MATCH_ALL_FILTER = [{ code: BPF.RETURN, k: WHOLE_FRAME_BYTES }];
 export class FullCapture {
   readonly #capture: PacketCapture;
   readonly #file: FrameFileWriter;
-  readonly #pointsByIfindex = new Map<
-    number,
-    { readonly wire: number; readonly direction: Direction }
-  >();
+  readonly #pointsByIfindex = new Map<number, { readonly wire: number; readonly direction: Direction }>();
   #nextDrainNs = 0;
 
   constructor(clock: TimestampConverter, path: string) {

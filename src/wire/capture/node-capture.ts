@@ -17,10 +17,7 @@ export class NodeCapture {
   readonly #nflogSocket: NflogSocket;
   readonly #capture: PacketCapture;
   /** The link and the outgoing direction of each interface. */
-  readonly #pointsByIfindex = new Map<
-    number,
-    { readonly link: string; readonly direction: Direction }
-  >();
+  readonly #pointsByIfindex = new Map<number, { readonly link: string; readonly direction: Direction }>();
   #lastDrainNs = 0;
 
   constructor(clock: TimestampConverter) {

@@ -38,14 +38,9 @@ export function findNodeIfindex({ netnsFd, interface: name }: WireEndSpec): numb
 }
 
 /** @throws if there is no interface with this name */
-export function requireInterface(
-  socket: NetlinkSocket,
-  name: string,
-  namespaceLabel: string,
-): VethInfo {
+export function requireInterface(socket: NetlinkSocket, name: string, namespaceLabel: string): VethInfo {
   const link = findLink(socket, name);
-  if (link === undefined)
-    throw new Error(`interface '${name}' does not exist in ${namespaceLabel}`);
+  if (link === undefined) throw new Error(`interface '${name}' does not exist in ${namespaceLabel}`);
   return link;
 }
 

@@ -8,9 +8,7 @@ import type { WatchedNodes, WatchedNode } from './watched-nodes.ts';
 
 /** Reports the nodes whose nftables rules or IPsec policies have changed. */
 export class FilterListener {
-  readonly fds: readonly number[] = FILTER_GROUPS.flatMap(([family, group]) =>
-    subscribeIfSupported(family, group),
-  );
+  readonly fds: readonly number[] = FILTER_GROUPS.flatMap(([family, group]) => subscribeIfSupported(family, group));
   // Only the namespace of a message matters, so its content may be truncated.
   readonly #receiver = new DatagramReceiver({ batchSize: 32, dataBytes: 64, addressBytes: 0 });
 
@@ -23,15 +21,8 @@ export class FilterListener {
         // Events were lost, so any node may have changed.
         if (count < 0) for (const node of nodes.all()) changed.add(node);
         for (let k = 0; k < count; k++) {
-          const nsidOffset = this.#receiver.controlOffset(
-            k,
-            SOL.NETLINK,
-            NETLINK_OPTION.LISTEN_ALL_NSID,
-          );
-          const node =
-            nsidOffset < 0
-              ? undefined
-              : nodes.byNsid(this.#receiver.control.readInt32LE(nsidOffset));
+          const nsidOffset = this.#receiver.controlOffset(k, SOL.NETLINK, NETLINK_OPTION.LISTEN_ALL_NSID);
+          const node = nsidOffset < 0 ? undefined : nodes.byNsid(this.#receiver.control.readInt32LE(nsidOffset));
           if (node !== undefined) changed.add(node);
         }
       }

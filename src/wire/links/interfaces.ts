@@ -44,11 +44,7 @@ export class InterfaceTable {
       carrier: message.carrier,
       mac: message.mac ?? before?.mac ?? '',
       masterIndex: leftBridge ? 0 : isAboutBridge ? (before?.masterIndex ?? 0) : message.master,
-      portState: leftBridge
-        ? null
-        : isAboutBridge
-          ? (before?.portState ?? null)
-          : message.portState,
+      portState: leftBridge ? null : isAboutBridge ? (before?.portState ?? null) : message.portState,
       stack: message.stack ?? before?.stack ?? NOT_STACKED,
     };
     if (before !== undefined && isSameState(before, after)) return undefined;
@@ -70,8 +66,7 @@ export class InterfaceTable {
   /** Converts a change to a report for the engine. */
   toReport(tNs: number, node: string, nsid: number, change: InterfaceChange): LinkNamespaceReport {
     const state = change.after ?? change.before;
-    if (state === undefined)
-      throw new Error('an interface change has neither an old nor a new state');
+    if (state === undefined) throw new Error('an interface change has neither an old nor a new state');
     return {
       type: 'link',
       tNs,

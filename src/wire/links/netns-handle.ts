@@ -37,10 +37,7 @@ export class NetnsHandles {
   }
 
   close(): void {
-    for (const { socket, netfilter: netfilterSocket, nft } of [
-      this.linkNamespace,
-      ...this.#nodes.values(),
-    ])
+    for (const { socket, netfilter: netfilterSocket, nft } of [this.linkNamespace, ...this.#nodes.values()])
       for (const resource of [socket, netfilterSocket, nft]) resource.close();
   }
 }

@@ -4,12 +4,7 @@ import { EPOLL, type Epoll } from '../../linux/syscall/epoll.ts';
 import { NETWORK_GROUPS } from '../../linux/rtnetlink/network-settings.ts';
 import type { NetlinkMessage } from '../../linux/netlink/message.ts';
 import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
-import {
-  AddressTable,
-  InterfaceTable,
-  type AddressState,
-  type InterfaceChange,
-} from './interfaces.ts';
+import { AddressTable, InterfaceTable, type AddressState, type InterfaceChange } from './interfaces.ts';
 import { FilterListener } from './filter-listener.ts';
 import { RtnetlinkListener, type DumpKind, type RtnetlinkHandler } from './rtnetlink-listener.ts';
 import { WatchedNodes } from './watched-nodes.ts';
@@ -78,8 +73,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
   drain(): void {
     this.#receivedNs = this.#context.now();
     this.#listener.drain();
-    for (const node of this.#filterListener?.takeChangedNodes(this.nodes) ?? [])
-      this.#routeMonitor?.markStale(node);
+    for (const node of this.#filterListener?.takeChangedNodes(this.nodes) ?? []) this.#routeMonitor?.markStale(node);
     for (const update of this.#routeMonitor?.takeReports(this.#receivedNs) ?? []) {
       this.#context.report({ type: 'routes', ...update });
     }

@@ -12,12 +12,9 @@ export class RouteMirror {
   /** Applies an event. Returns false if the event is ambiguous and the tables must be read again. */
   apply(route: KernelRoute, { type, flags }: NetlinkMessage): boolean {
     const before = this.#routes.get(routeKey(route)) ?? [];
-    if ([route, ...before].some((each) => each.isConditional || each.lifetimeNs !== 0))
-      return false;
+    if ([route, ...before].some((each) => each.isConditional || each.lifetimeNs !== 0)) return false;
     const others = before.filter(({ metric }) => metric !== route.metric);
-    const [sameMetricRoute, ...furtherSameMetricRoutes] = before.filter(
-      ({ metric }) => metric === route.metric,
-    );
+    const [sameMetricRoute, ...furtherSameMetricRoutes] = before.filter(({ metric }) => metric === route.metric);
     const isRemoval = type === RTM_ROUTE.DEL;
     const isUnambiguous = isRemoval
       ? isJsonEqual(sameMetricRoute, route)
@@ -29,8 +26,7 @@ export class RouteMirror {
 
   replaceAll(routes: readonly KernelRoute[]): void {
     const found = groupBy(routes, routeKey);
-    for (const key of new Set([...this.#routes.keys(), ...found.keys()]))
-      this.#setRoutes(key, found.get(key) ?? []);
+    for (const key of new Set([...this.#routes.keys(), ...found.keys()])) this.#setRoutes(key, found.get(key) ?? []);
   }
 
   takeChanges(): readonly RouteChange[] {
@@ -55,10 +51,7 @@ function routeKey({ table, prefix }: KernelRoute): string {
 function bestRoute(routes: readonly KernelRoute[]): Route | null {
   // The kernel stops using an expired route at once, but lists it until the next garbage collection.
   const usable = routes
-    .filter(
-      ({ action, hops, lifetimeNs }) =>
-        lifetimeNs >= 0 && (action !== 'forward' || hops.length > 0),
-    )
+    .filter(({ action, hops, lifetimeNs }) => lifetimeNs >= 0 && (action !== 'forward' || hops.length > 0))
     .sort((a, b) => Number(b.isConditional) - Number(a.isConditional) || a.metric - b.metric);
   const [best, second] = usable;
   if (best === undefined) return null;
@@ -69,9 +62,7 @@ function bestRoute(routes: readonly KernelRoute[]): Route | null {
   // If such routes have the same metric, the kernel chooses among them by the state of their gateways. In other cases
   // the first route wins.
   const isTie =
-    second.metric === best.metric &&
-    (isIpv6 || prefix.endsWith('/0')) &&
-    hops.some(({ gateway }) => gateway !== null);
+    second.metric === best.metric && (isIpv6 || prefix.endsWith('/0')) && hops.some(({ gateway }) => gateway !== null);
   if (isTie) return { action: 'other', hops, unsupported: 'separate routes with the same metric' };
   return isIpv6 ? { action, hops, hasBackup: true } : { action, hops };
 }

@@ -2,11 +2,7 @@ import { SystemCallError } from '../../linux/syscall/libc.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
 import type { NetlinkMessage } from '../../linux/netlink/message.ts';
 import { NetlinkError, withNetlink, type NetlinkSocket } from '../../linux/netlink/socket.ts';
-import {
-  partsChangedBy,
-  readNetworkSettings,
-  type NetworkPart,
-} from '../../linux/rtnetlink/network-settings.ts';
+import { partsChangedBy, readNetworkSettings, type NetworkPart } from '../../linux/rtnetlink/network-settings.ts';
 import { readDevices } from '../../linux/rtnetlink/device.ts';
 import { linkBarrierRequest } from '../../linux/rtnetlink/link.ts';
 import {
@@ -91,8 +87,7 @@ export class RouteMonitor {
       const before = routing.network;
       const state = routing.staleParts.size > 0 ? this.#rereadStaleParts(node, routing) : 'read';
       const changes = routing.mirror.takeChanges();
-      const isSame =
-        routing.network === before || JSON.stringify(routing.network) === JSON.stringify(before);
+      const isSame = routing.network === before || JSON.stringify(routing.network) === JSON.stringify(before);
       const network = isSame ? undefined : routing.network;
       if (changes.length > 0 || network !== undefined || state !== routing.state) {
         yield { tNs, node: node.name, state, changes, ...(network && { network }) };
@@ -124,10 +119,7 @@ export class RouteMonitor {
     const readStale = (socket: NetlinkSocket): NodeNetwork => {
       // The kernel announces that a link is down before it removes the routes over it.
       socket.request([linkBarrierRequest()]);
-      if (
-        routing.staleParts.has('settings') &&
-        (routing.hasRedirects || hasRouteExceptions(socket))
-      )
+      if (routing.staleParts.has('settings') && (routing.hasRedirects || hasRouteExceptions(socket)))
         routing.staleParts.add('routes');
       const cached = (part: NetworkPart): NodeNetwork | undefined =>
         routing.staleParts.has(part) ? undefined : routing.network;
@@ -149,11 +141,7 @@ export class RouteMonitor {
     }
   }
 
-  #readTables(
-    socket: NetlinkSocket,
-    node: WatchedNode,
-    routing: NodeRoutingState,
-  ): readonly RoutingRule[] {
+  #readTables(socket: NetlinkSocket, node: WatchedNode, routing: NodeRoutingState): readonly RoutingRule[] {
     const [routes, rules] = [readRoutes(socket), readRoutingRules(socket)];
     routing.mirror.replaceAll([...routes, ...rules.flatMap(ruleToRoutes)]);
     routing.hasRedirects = routes.some(({ isRedirect }) => isRedirect);
@@ -162,8 +150,7 @@ export class RouteMonitor {
       (min, { lifetimeNs }) => (lifetimeNs > 0 ? Math.min(min, lifetimeNs) : min),
       Infinity,
     );
-    if (shortestNs <= 3 * LIFETIME_TICK_NS)
-      routing.expiringUntilNs = nowNs + shortestNs + 3 * LIFETIME_TICK_NS;
+    if (shortestNs <= 3 * LIFETIME_TICK_NS) routing.expiringUntilNs = nowNs + shortestNs + 3 * LIFETIME_TICK_NS;
     // An advertisement can also renew a route that has expired but is still listed.
     const hasLifetimes = routes.some(({ lifetimeNs }) => lifetimeNs !== 0);
     const waitNs = Math.min(LIFETIME_POLL_NS, shortestNs - 2 * LIFETIME_TICK_NS);

@@ -36,9 +36,7 @@ export class WireBuilder {
     this.#prepareDirectWires(endpoints.filter(({ wire }) => isDirectWire(wire)));
     const namespaceEndpoints = endpoints.filter(({ wire }) => !isDirectWire(wire));
     const toCreate = namespaceEndpoints.filter(({ end }) => end.spec.hostEnd === undefined);
-    withoutIpv6(() =>
-      linkNamespace.socket.request(toCreate.map(({ end }) => this.#createPairRequest(end))),
-    );
+    withoutIpv6(() => linkNamespace.socket.request(toCreate.map(({ end }) => this.#createPairRequest(end))));
     const toAdopt = namespaceEndpoints.filter((endpoint) => !toCreate.includes(endpoint));
     adoptVethPairs(toAdopt, linkNetnsFd);
     linkNamespace.socket.request(toAdopt.map(({ end }) => configureDeviceRequest(end)));
@@ -60,11 +58,7 @@ export class WireBuilder {
   #prepareDirectWires(endpoints: readonly WireEndpoint[]): void {
     for (const [netns, group] of groupBy(endpoints, ({ end }) => end.netns)) {
       for (const { end } of group) {
-        const { index, queueLength } = requireInterface(
-          netns.socket,
-          end.spec.interface,
-          end.spec.node,
-        );
+        const { index, queueLength } = requireInterface(netns.socket, end.spec.interface, end.spec.node);
         end.nodeIfindex = index;
         end.deviceIfindex = index;
         end.queueLength = queueLength;
@@ -104,9 +98,7 @@ export class WireBuilder {
       queueLimitPackets: wire.spec.queueLimitPackets,
       mtu: end.spec.mtu,
     }));
-    linkNamespace.socket.request(
-      trees.flatMap((tree) => installQdiscTree(tree, qdiscSupport, neutralNetem)),
-    );
+    linkNamespace.socket.request(trees.flatMap((tree) => installQdiscTree(tree, qdiscSupport, neutralNetem)));
     for (const { end } of endpoints) {
       end.isBuilt = true;
       end.isAdminUp = false;

@@ -5,15 +5,7 @@ import type { WireBuilder } from './wire-builder.ts';
 import type { InterfaceChange, InterfaceTable } from './interfaces.ts';
 import type { WatchedNodes } from './watched-nodes.ts';
 import type { NetnsHandles } from './netns-handle.ts';
-import {
-  bothEnds,
-  isDirectWire,
-  createWire,
-  otherSide,
-  type Wire,
-  type WireEnd,
-  type WireEndpoint,
-} from './wire.ts';
+import { bothEnds, isDirectWire, createWire, otherSide, type Wire, type WireEnd, type WireEndpoint } from './wire.ts';
 import type { WireSpec } from '../link-namespace.ts';
 import { findNodeIfindex } from './adopt-veth-pairs.ts';
 
@@ -71,10 +63,8 @@ export class WireSet {
     this.#isBuilding = true;
     try {
       this.#context.builder.build(unbuiltEndpoints);
-      for (const { wire, end } of unbuiltEndpoints)
-        this.#byNodeIndex.set(nodeKey(end), { wire, end });
-      for (const wire of new Set(unbuiltEndpoints.map((endpoint) => endpoint.wire)))
-        this.#context.onBuilt(wire);
+      for (const { wire, end } of unbuiltEndpoints) this.#byNodeIndex.set(nodeKey(end), { wire, end });
+      for (const wire of new Set(unbuiltEndpoints.map((endpoint) => endpoint.wire))) this.#context.onBuilt(wire);
       drainEvents();
     } catch (error) {
       this.#rollBack(newSpecs.map(({ link }) => this.get(link)));
@@ -183,9 +173,7 @@ export class WireSet {
     if (changes.length === 0) return;
     for (const end of changes) end.isAdminUp = !end.isAdminUp;
     ignoreMissingDevice(() => {
-      this.#context.socket.request(
-        changes.map((end) => setLinkUp(end.deviceIfindex, end.isAdminUp, end.device)),
-      );
+      this.#context.socket.request(changes.map((end) => setLinkUp(end.deviceIfindex, end.isAdminUp, end.device)));
     });
   }
 
@@ -201,9 +189,7 @@ export class WireSet {
 
   /** Handles a node that died or came back. */
   onNodeAliveChanged(name: string): void {
-    this.syncAdminState(
-      [...this].filter((wire) => bothEnds(wire).some(({ spec }) => spec.node === name)),
-    );
+    this.syncAdminState([...this].filter((wire) => bothEnds(wire).some(({ spec }) => spec.node === name)));
   }
 
   /** Returns the ends whose node should see carrier but does not yet. */

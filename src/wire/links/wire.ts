@@ -54,11 +54,7 @@ export interface WireEndpoint {
   readonly end: WireEnd;
 }
 
-export function createWire(
-  spec: WireSpec,
-  number: number,
-  getNetns: (end: WireEndSpec) => NetnsHandle,
-): Wire {
+export function createWire(spec: WireSpec, number: number, getNetns: (end: WireEndSpec) => NetnsHandle): Wire {
   const name = `w${String(number)}`;
   const first = FIRST_IFINDEX + 4 * (number - 1);
   const end = (side: WireSide, deviceIndex: number, nodeIndex: number): WireEnd => ({

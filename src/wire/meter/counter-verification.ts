@@ -55,9 +55,7 @@ export class CounterVerification {
     const rules = state.drops.filter(({ changes }) => changes === true);
     if (rules.length === 0) return;
     const { device, netns } = getIngressEnd(this.#wires.get(state.link), state.direction);
-    const faultCounterNames = listFaultCounters(state, device).filter(
-      ({ quantity }) => quantity === 'loss',
-    );
+    const faultCounterNames = listFaultCounters(state, device).filter(({ quantity }) => quantity === 'loss');
     for (const { fault, ratio } of rules) {
       const name = faultCounterNames.find((each) => each.fault === fault)?.seen;
       if (name === undefined) continue;
@@ -106,28 +104,18 @@ export class CounterVerification {
     ]);
   }
 
-  #carrierReports(
-    state: LinkDirectionState,
-    isSelected: (fault: string) => boolean,
-  ): VerificationReport[] {
+  #carrierReports(state: LinkDirectionState, isSelected: (fault: string) => boolean): VerificationReport[] {
     return state.carrier.filter(isSelected).map((fault) => {
       const hit = this.#flushedFrameCounts.get(tallyKey(state, fault)) ?? 0;
       return { ...reportHeader(state), fault, quantity: 'carrier', seen: hit, hit };
     });
   }
 
-  #counterReports(
-    state: LinkDirectionState,
-    isSelected: (fault: string) => boolean,
-  ): VerificationReport[] {
+  #counterReports(state: LinkDirectionState, isSelected: (fault: string) => boolean): VerificationReport[] {
     const { device, netns } = getIngressEnd(this.#wires.get(state.link), state.direction);
-    const faultCounterNames = listFaultCounters(state, device).filter(({ fault }) =>
-      isSelected(fault),
-    );
+    const faultCounterNames = listFaultCounters(state, device).filter(({ fault }) => isSelected(fault));
     const names = faultCounterNames.flatMap(flattenCounterNames);
-    const counters = readNftCounters(netns.netfilter, netns.ruleLocation.table, [
-      ...new Set(names),
-    ]);
+    const counters = readNftCounters(netns.netfilter, netns.ruleLocation.table, [...new Set(names)]);
     return faultCounterNames.map(({ fault, quantity, seen, hit, near }) => {
       const key = tallyKey(state, fault);
       const dropped = this.#netemDropTallies.get(key)?.droppedCount ?? 0;
@@ -139,8 +127,7 @@ export class CounterVerification {
         seen: counters.get(seen) ?? 0,
         hit: hit === null ? dropped : (counters.get(hit) ?? 0),
         ...(near !== undefined && { near: counters.get(near) ?? 0 }),
-        ...(expected !== undefined &&
-          expected.seen > 0 && { asked: expected.hits / expected.seen }),
+        ...(expected !== undefined && expected.seen > 0 && { asked: expected.hits / expected.seen }),
       };
     });
   }
@@ -161,11 +148,7 @@ function tallyKey(wireDirection: Parameters<typeof directionKey>[0], fault: stri
  * Returns the number of netem drops for a traffic class. A class that is steered into prio bands uses the netem qdiscs
  * of those bands. Any other class uses the netem qdisc for all frames.
  */
-function dropsForClass(
-  drops: NetemDrops,
-  state: LinkDirectionState | undefined,
-  classKey: string,
-): number {
+function dropsForClass(drops: NetemDrops, state: LinkDirectionState | undefined, classKey: string): number {
   const steered = state?.steered.find(({ key }) => key === classKey);
   if (steered === undefined) return drops.allFrames;
   let sum = 0;

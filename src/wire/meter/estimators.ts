@@ -70,17 +70,13 @@ export class DelayEstimator {
 
   delay(): TimingEstimate {
     const [n, frameCount] = [this.#sampleCount, this.#frameCount];
-    if (n === 0)
-      return { configured: 0, measured: null, interval: null, frameCount, sampleCount: 0 };
+    if (n === 0) return { configured: 0, measured: null, interval: null, frameCount, sampleCount: 0 };
     const configured = this.#configuredNs / n;
     const residual = this.#residualSum / this.#weightSum;
     const squaredError =
-      this.#residualSquares -
-      2 * residual * this.#residualWeightProducts +
-      residual ** 2 * this.#weightSquares;
+      this.#residualSquares - 2 * residual * this.#residualWeightProducts + residual ** 2 * this.#weightSquares;
     // Use at least the configured variance, because a small sample can have a low variance by chance.
-    const halfWidth =
-      (Z_99_9 * Math.sqrt(Math.max(squaredError, this.#variance))) / this.#weightSum;
+    const halfWidth = (Z_99_9 * Math.sqrt(Math.max(squaredError, this.#variance))) / this.#weightSum;
     const measured = configured + residual;
     return {
       configured,
@@ -123,12 +119,7 @@ interface ResidualSums {
   readonly powers: [number, number, number, number];
 }
 
-function addResidual(
-  sums: ResidualSums,
-  configured: number,
-  residual: number,
-  variance: number,
-): void {
+function addResidual(sums: ResidualSums, configured: number, residual: number, variance: number): void {
   sums.count++;
   sums.configured += configured;
   sums.variance += variance;
@@ -178,8 +169,7 @@ export class RateEstimator {
 
   rate(): TimingEstimate {
     const [frameCount, sampleCount] = [this.#frameCount, this.#sampleCount];
-    if (sampleCount === 0)
-      return { configured: 0, measured: null, interval: null, frameCount, sampleCount };
+    if (sampleCount === 0) return { configured: 0, measured: null, interval: null, frameCount, sampleCount };
     const configured = (this.#expectedBits / this.#durationNs) * 1e9;
     const measured = (this.#bits / this.#durationNs) * 1e9;
     const halfWidth = measured * Math.max(this.#relativeError(), MAX_FRAME_BITS / this.#bits);

@@ -1,17 +1,8 @@
-import type {
-  DirectionState,
-  ImpairRule,
-  NetemSettings,
-} from '../../desired-state/direction-state.ts';
+import type { DirectionState, ImpairRule, NetemSettings } from '../../desired-state/direction-state.ts';
 import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
 import { frameClassKey } from '../../desired-state/frame-class-key.ts';
 import { addDelays, expectedNetemDelay, jitterVariance, type NetemDelay } from './netem-delay.ts';
-import {
-  BAND_MASK,
-  markToBand,
-  bandNetems,
-  type LinkDirectionState,
-} from '../../desired-state/steering.ts';
+import { BAND_MASK, markToBand, bandNetems, type LinkDirectionState } from '../../desired-state/steering.ts';
 
 /**
  * The delay and rate for the frames that have one packet mark in one link direction. The mark encodes a frame's traffic
@@ -59,10 +50,7 @@ export interface LinkRate {
 const cache = new WeakMap<readonly ImpairRule[], ExpectedTransit | null>();
 
 /** Returns undefined if no fault on the direction can be measured from frame timestamps. */
-export function expectedTransit(
-  state: LinkDirectionState,
-  link: LinkRate,
-): ExpectedTransit | undefined {
+export function expectedTransit(state: LinkDirectionState, link: LinkRate): ExpectedTransit | undefined {
   // `composeStates` returns the same rules object for equal input, so a repeating burst of loss costs only a cache
   // lookup.
   const cached = cache.get(state.impairs);
@@ -73,20 +61,13 @@ export function expectedTransit(
   return found;
 }
 
-function cacheKey(
-  { whole: allFrames, steered, impairs }: LinkDirectionState,
-  link: LinkRate,
-): string {
+function cacheKey({ whole: allFrames, steered, impairs }: LinkDirectionState, link: LinkRate): string {
   return JSON.stringify([allFrames, steered.map(({ key, bit }) => [key, bit]), impairs, link]);
 }
 
-function computeExpectedTransit(
-  state: LinkDirectionState,
-  link: LinkRate,
-): ExpectedTransit | undefined {
+function computeExpectedTransit(state: LinkDirectionState, link: LinkRate): ExpectedTransit | undefined {
   const timings = state.impairs.map((rule) => toFaultTiming(rule, state));
-  const affectsTiming = ({ delayNs, rateBitPerSec }: FaultTiming): boolean =>
-    delayNs > 0 || rateBitPerSec > 0;
+  const affectsTiming = ({ delayNs, rateBitPerSec }: FaultTiming): boolean => delayNs > 0 || rateBitPerSec > 0;
   if (!timings.some(affectsTiming)) return undefined;
   const allFrames = expectedNetemDelay(state.whole);
   const byMark = new Map<number, TransitModel>([[0, toTransitModel(state.whole, NEUTRAL_NETEM)]]);
@@ -111,16 +92,11 @@ function toTransitModel(allFrames: NetemSettings, band: NetemSettings): TransitM
   return {
     delay: addDelays(expectedNetemDelay(allFrames), expectedNetemDelay(band)),
     rateBitPerSec: band.rateBitPerSec,
-    isMeasurable: netems.every(
-      ({ reorderRatio, slotMaxNs }) => reorderRatio === 0 && slotMaxNs === 0,
-    ),
+    isMeasurable: netems.every(({ reorderRatio, slotMaxNs }) => reorderRatio === 0 && slotMaxNs === 0),
   };
 }
 
-function toFaultTiming(
-  { fault, match, impairment }: ImpairRule,
-  state: LinkDirectionState,
-): FaultTiming {
+function toFaultTiming({ fault, match, impairment }: ImpairRule, state: LinkDirectionState): FaultTiming {
   const { delayNs = 0, jitterNs = 0, distribution = 'uniform', rateBitPerSec = 0 } = impairment;
   const key = frameClassKey(match);
   const bit = state.steered.find((each) => each.key === key)?.bit ?? null;

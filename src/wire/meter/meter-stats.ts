@@ -48,34 +48,24 @@ export class MeterStats {
         rate.countFrame();
       },
       delay: (timing, residualNs, varianceNs2, weight) => {
-        this.#statsFor(wireDirection, timing).delay.addSample(
-          timing,
-          residualNs,
-          varianceNs2,
-          weight,
-        );
+        this.#statsFor(wireDirection, timing).delay.addSample(timing, residualNs, varianceNs2, weight);
       },
       rate: (timing, bytes, ns) => {
         this.#statsFor(wireDirection, timing).rate.addSample(timing, bytes, ns);
       },
       endWindow: () => {
         for (const stats of this.#stats.values()) {
-          if (directionKey(stats.wireDirection) === directionKey(wireDirection))
-            stats.rate.endWindow();
+          if (directionKey(stats.wireDirection) === directionKey(wireDirection)) stats.rate.endWindow();
         }
       },
     };
   }
 
   hasStats(isSelected: (fault: string, wireDirection: WireDirection) => boolean): boolean {
-    return [...this.#stats.values()].some(({ fault, wireDirection }) =>
-      isSelected(fault, wireDirection),
-    );
+    return [...this.#stats.values()].some(({ fault, wireDirection }) => isSelected(fault, wireDirection));
   }
 
-  getVerificationReports(
-    isSelected: (fault: string, wireDirection: WireDirection) => boolean,
-  ): VerificationReport[] {
+  getVerificationReports(isSelected: (fault: string, wireDirection: WireDirection) => boolean): VerificationReport[] {
     return [...this.#stats.values()]
       .filter(({ fault, wireDirection }) => isSelected(fault, wireDirection))
       .flatMap((stats) => {

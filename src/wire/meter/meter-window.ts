@@ -159,12 +159,7 @@ class SampleExtractor {
    * previous frame, whichever is later. The previous frame's time was fixed before this frame's delay was drawn, so the
    * residual is unbiased.
    */
-  #sampleDelay(
-    frame: FrameDeparture,
-    arrivalNs: number,
-    expected: ExpectedTransit,
-    transit: TransitModel,
-  ): void {
+  #sampleDelay(frame: FrameDeparture, arrivalNs: number, expected: ExpectedTransit, transit: TransitModel): void {
     const mark = frame.mark & BAND_MASK;
     const { delay, isMeasurable, rateBitPerSec } = transit;
     if (!isMeasurable) return;
@@ -175,11 +170,7 @@ class SampleExtractor {
       return;
     }
     if (previousDepartureNs > arrivalNs + delay.minNs) return;
-    if (
-      expected.allFramesDelay.maxNs > 0 &&
-      this.#lastDepartureNs > arrivalNs + expected.allFramesDelay.minNs
-    )
-      return;
+    if (expected.allFramesDelay.maxNs > 0 && this.#lastDepartureNs > arrivalNs + expected.allFramesDelay.minNs) return;
     const serializationNs = rateBitPerSec > 0 ? (frame.bytes * 8e9) / rateBitPerSec : 0;
     const residualNs = frame.tNs - arrivalNs - delay.meanNs - serializationNs;
     for (const timing of timingsForMark(expected, mark)) {
@@ -193,10 +184,7 @@ class SampleExtractor {
     { allFramesNetem, timings }: ExpectedTransit,
     blockedNs: number,
   ): void {
-    const { meanNs, varianceNs2, unblockedProbability } = expectedBlockedDelay(
-      allFramesNetem,
-      blockedNs,
-    );
+    const { meanNs, varianceNs2, unblockedProbability } = expectedBlockedDelay(allFramesNetem, blockedNs);
     if (unblockedProbability < MIN_UNBLOCKED_PROBABILITY) return;
     const residualNs = frame.tNs - arrivalNs - meanNs;
     for (const timing of timings) {

@@ -18,10 +18,7 @@ const TAIL_PROBABILITY = 0.001;
  * Computes the distribution from netem's table, which is a list of quantiles. Negative delays become zero, as in
  * sch_netem.c.
  */
-export function expectedNetemDelay({
-  delayNs,
-  jitters,
-}: Pick<NetemSettings, 'delayNs' | 'jitters'>): NetemDelay {
+export function expectedNetemDelay({ delayNs, jitters }: Pick<NetemSettings, 'delayNs' | 'jitters'>): NetemDelay {
   const { jitterNs, table } = jitterTable(jitters);
   if (table.length === 0) {
     return { meanNs: delayNs, varianceNs2: 0, minNs: delayNs, maxNs: delayNs };

@@ -93,8 +93,7 @@ export class TimingMeter {
       );
       direction.epochs = [...epochs, { fromNs: toNs, untilNs: Infinity, expected }];
       this.#directions.set(key, direction);
-      for (const timing of expected?.timings ?? [])
-        this.#stats.register(direction.wireDirection, timing);
+      for (const timing of expected?.timings ?? []) this.#stats.register(direction.wireDirection, timing);
     }
     if (!selectionChanged) return;
     this.#closeWindow(toNs);
@@ -132,16 +131,10 @@ export class TimingMeter {
     const metered = this.#listMeteredDirections();
     // Sampling starts after all earlier frames have left. Otherwise a departure could be matched to the arrival of an
     // identical frame.
-    const waitNs = Math.max(
-      0,
-      ...metered.map(([, { epochs }]) => maxTransitNs(epochsStartedBefore(epochs, nowNs))),
-    );
+    const waitNs = Math.max(0, ...metered.map(([, { epochs }]) => maxTransitNs(epochsStartedBefore(epochs, nowNs))));
     const byDirection = new Map<string, MeterWindow>();
     const devices = new Map<number, { in?: MeterWindow; out?: MeterWindow }>();
-    const registerDevice = (
-      device: number,
-      end: { in?: MeterWindow; out?: MeterWindow },
-    ): number => {
+    const registerDevice = (device: number, end: { in?: MeterWindow; out?: MeterWindow }): number => {
       devices.set(device, { ...devices.get(device), ...end });
       return device;
     };
@@ -150,12 +143,8 @@ export class TimingMeter {
       const wire = wires.get(wireDirection.link);
       const window = new MeterWindow(nowNs + waitNs);
       byDirection.set(key, window);
-      entryDevices.push(
-        registerDevice(getIngressEnd(wire, wireDirection.direction).deviceIfindex, { in: window }),
-      );
-      exitDevices.push(
-        registerDevice(getEgressEnd(wire, wireDirection.direction).deviceIfindex, { out: window }),
-      );
+      entryDevices.push(registerDevice(getIngressEnd(wire, wireDirection.direction).deviceIfindex, { in: window }));
+      exitDevices.push(registerDevice(getEgressEnd(wire, wireDirection.direction).deviceIfindex, { out: window }));
     }
     this.#tap.setInterfaces({ entering: entryDevices, leaving: exitDevices });
     const tailNs = nowNs + waitNs + this.#windowNs;
@@ -171,9 +160,7 @@ export class TimingMeter {
 
   /** Stops capturing arrivals, and waits for the frames in flight to leave. */
   #stopCapturingArrivals(window: OpenWindow, nowNs: number): void {
-    const exitDevices = [...window.devices].flatMap(([device, end]) =>
-      end.out === undefined ? [] : [device],
-    );
+    const exitDevices = [...window.devices].flatMap(([device, end]) => (end.out === undefined ? [] : [device]));
     this.#tap?.setInterfaces({ entering: [], leaving: exitDevices });
     const expected = this.#listMeteredDirections().flatMap(([, { epochs }]) => epochs);
     window.endNs = nowNs + maxTransitNs(expected);
@@ -197,8 +184,7 @@ export class TimingMeter {
     for (const [key, meterWindow] of window.byDirection) {
       const direction = this.#directions.get(key);
       if (direction === undefined) continue;
-      if (isComplete)
-        meterWindow.evaluate(direction.epochs, this.#stats.createSink(direction.wireDirection));
+      if (isComplete) meterWindow.evaluate(direction.epochs, this.#stats.createSink(direction.wireDirection));
       direction.epochs = direction.epochs.slice(-2);
     }
     // If the capture dropped frames, it is unknown which other frames waited behind them. Use shorter windows from now
@@ -210,9 +196,7 @@ export class TimingMeter {
   }
 
   /** Returns the measured effects so far of the selected faults. */
-  getVerificationReports(
-    isSelected: (fault: string, wireDirection: WireDirection) => boolean,
-  ): VerificationReport[] {
+  getVerificationReports(isSelected: (fault: string, wireDirection: WireDirection) => boolean): VerificationReport[] {
     if (!this.#stats.hasStats(isSelected)) return [];
     if (this.#window !== undefined) this.#closeWindow(this.#context.now());
     if (this.#listMeteredDirections().length === 0) this.dueNs = Infinity;
@@ -233,9 +217,6 @@ function maxTransitNs(epochs: readonly TransitEpoch[]): number {
 }
 
 /** Returns the epochs that can have frames in flight. An epoch that starts now has none yet. */
-function epochsStartedBefore(
-  epochs: readonly TransitEpoch[],
-  nowNs: number,
-): readonly TransitEpoch[] {
+function epochsStartedBefore(epochs: readonly TransitEpoch[], nowNs: number): readonly TransitEpoch[] {
   return epochs.filter(({ fromNs }) => fromNs < nowNs);
 }

@@ -6,11 +6,7 @@ import { queueLocation } from '../queue/qdisc-tree.ts';
 import { bothEnds, getIngressEnd, isDirectWire, getQdiscEnd, type WireEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { QdiscSupport, LinkNamespaceReport, SegmentTraffic } from '../link-namespace.ts';
-import {
-  STORM_MAC_PREFIX,
-  type Direction,
-  type WireDirection,
-} from '../../desired-state/desired-effect.ts';
+import { STORM_MAC_PREFIX, type Direction, type WireDirection } from '../../desired-state/desired-effect.ts';
 
 const TABLE = 'netdev traffic';
 const DIRECTIONS: readonly Direction[] = ['a>b', 'b>a'];
@@ -96,11 +92,7 @@ export class TrafficCounter {
   /** Returns the storm frame counts, by device. */
   #readStormCounts(): ReadonlyMap<string, number> {
     const devices = this.#devices();
-    const found = readNftCounters(
-      this.#context.linkNamespace.netfilter,
-      'traffic',
-      devices.map(stormCounterName),
-    );
+    const found = readNftCounters(this.#context.linkNamespace.netfilter, 'traffic', devices.map(stormCounterName));
     return new Map(devices.map((device) => [device, found.get(stormCounterName(device)) ?? 0]));
   }
 
@@ -125,8 +117,7 @@ export class TrafficCounter {
     for (const { at: wireDirection, end } of this.#segments()) {
       const { device } = end;
       const amplification = this.#amplification(device, counts);
-      if (worst === null || amplification > worst.amplification)
-        worst = { ...wireDirection, amplification };
+      if (worst === null || amplification > worst.amplification) worst = { ...wireDirection, amplification };
     }
     return worst;
   }
@@ -151,15 +142,13 @@ export class TrafficCounter {
     const all = this.#readFrameCounts();
     const storm = this.#readStormCounts();
     const queues = this.#readQueueStats();
-    const segments = [...this.#segments()].map(
-      ({ at: wireDirection, end: { device } }): SegmentTraffic => ({
-        ...wireDirection,
-        frames: all.get(device) ?? 0,
-        stormFrames: storm.get(device) ?? 0,
-        amplification: this.#amplification(device, storm),
-        ...(queues.get(device) ?? NO_QUEUE),
-      }),
-    );
+    const segments = [...this.#segments()].map(({ at: wireDirection, end: { device } }): SegmentTraffic => ({
+      ...wireDirection,
+      frames: all.get(device) ?? 0,
+      stormFrames: storm.get(device) ?? 0,
+      amplification: this.#amplification(device, storm),
+      ...(queues.get(device) ?? NO_QUEUE),
+    }));
     report({ type: 'traffic', tNs: nowNs, segments });
   }
 
@@ -171,10 +160,7 @@ export class TrafficCounter {
     const { qdiscSupport, wires } = this.#context;
     const found = new Map<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>>();
     const all = [...this.#segments()].map(({ at: wireDirection, end }) => {
-      const { netns, deviceIfindex } = getQdiscEnd(
-        wires.get(wireDirection.link),
-        wireDirection.direction,
-      );
+      const { netns, deviceIfindex } = getQdiscEnd(wires.get(wireDirection.link), wireDirection.direction);
       return { end, netns, location: queueLocation(deviceIfindex, qdiscSupport) };
     });
     for (const [netns, group] of groupBy(all, (each) => each.netns)) {
@@ -187,8 +173,7 @@ export class TrafficCounter {
           : netns.socket.dump(dumpQdiscs(), decodeQdisc);
       for (const { end, location } of group) {
         const state = states.find((each) => hasLocation(each, location));
-        if (state !== undefined)
-          found.set(end.device, { overflowed: state.drops, waiting: state.queuePackets });
+        if (state !== undefined) found.set(end.device, { overflowed: state.drops, waiting: state.queuePackets });
       }
     }
     return found;
@@ -197,10 +182,7 @@ export class TrafficCounter {
 
 const NO_QUEUE = { overflowed: 0, waiting: 0 } as const;
 
-function hasLocation(
-  { location }: QdiscState,
-  { ifindex, handle }: QdiscState['location'],
-): boolean {
+function hasLocation({ location }: QdiscState, { ifindex, handle }: QdiscState['location']): boolean {
   return location.ifindex === ifindex && location.handle === handle;
 }
 

@@ -26,9 +26,7 @@ export class BoundaryQueue {
     const latest = boundaries.findLast(({ atNs }) => atNs <= nowNs);
     this.#pending = boundaries
       .filter((boundary) => !this.#appliedKeys.has(boundaryKey(boundary)))
-      .map((boundary) =>
-        boundary.atNs <= nowNs && latest ? { ...boundary, effects: latest.effects } : boundary,
-      );
+      .map((boundary) => (boundary.atNs <= nowNs && latest ? { ...boundary, effects: latest.effects } : boundary));
   }
 
   peek(count: number): readonly ScheduledBoundary[] {

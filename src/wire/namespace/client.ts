@@ -13,12 +13,7 @@ import type {
   WatchedLogs,
   WireSpec,
 } from '../link-namespace.ts';
-import type {
-  LinkWorkerCall,
-  LinkWorkerCommand,
-  LinkWorkerMessage,
-  LinkWorkerData,
-} from './protocol.ts';
+import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage, LinkWorkerData } from './protocol.ts';
 import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
 
 /**

@@ -1,11 +1,5 @@
 import { NetlinkError, type NetlinkSocket } from '../../linux/netlink/socket.ts';
-import {
-  TC_ROOT,
-  addQdisc,
-  classId,
-  priorityBands,
-  type QdiscSpec,
-} from '../../linux/rtnetlink/qdisc.ts';
+import { TC_ROOT, addQdisc, classId, priorityBands, type QdiscSpec } from '../../linux/rtnetlink/qdisc.ts';
 import { createVeth, deleteLink } from '../../linux/rtnetlink/link.ts';
 import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
 import { encodeNetemOptions } from '../queue/netem-options.ts';
@@ -18,9 +12,7 @@ const TEST_PAIR = { index: 998, peerIndex: 999, name: 'w0a', peerName: 'w0b', mt
 export function detectQdiscSupport(socket: NetlinkSocket, netnsFd: number): QdiscSupport {
   const { index, peerIndex, name, peerName, mtu } = TEST_PAIR;
   const pair = { netnsFd, mtu };
-  socket.request([
-    createVeth({ ...pair, name, index }, { ...pair, name: peerName, index: peerIndex }),
-  ]);
+  socket.request([createVeth({ ...pair, name, index }, { ...pair, name: peerName, index: peerIndex })]);
   try {
     const netem = acceptsQdisc(socket, index, {
       kind: 'netem',

@@ -120,8 +120,7 @@ export class LinkNamespaceLoop {
 
   /** Runs all work whose deadline has passed. */
   readonly #runDueWork = (): void => {
-    const { boundaries, applier, streams, capture, carrierWait, injector, traffic, meter } =
-      this.#components;
+    const { boundaries, applier, streams, capture, carrierWait, injector, traffic, meter } = this.#components;
     const { logTimes, fullCapture, network } = this.#components;
     let nowNs = this.#now();
     for (;;) {
@@ -151,17 +150,7 @@ export class LinkNamespaceLoop {
   }
 
   #armTimer(): void {
-    const {
-      boundaries,
-      applier,
-      streams,
-      capture,
-      carrierWait,
-      injector,
-      traffic,
-      meter,
-      logTimes,
-    } = this.#components;
+    const { boundaries, applier, streams, capture, carrierWait, injector, traffic, meter, logTimes } = this.#components;
     const nextDueNs = Math.min(
       streams.nextNs,
       boundaries.nextNs,
@@ -183,8 +172,7 @@ export class LinkNamespaceLoop {
   #drainCommands(): void {
     clearEventFd(this.#workerData.eventFd);
     for (;;) {
-      const received = receiveMessageOnPort(this.#port) as
-        { message: LinkWorkerCommand } | undefined;
+      const received = receiveMessageOnPort(this.#port) as { message: LinkWorkerCommand } | undefined;
       if (received === undefined) return;
       this.#runAndReportErrors(() => {
         this.#commands.handle(received.message);

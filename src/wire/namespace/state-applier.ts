@@ -3,11 +3,7 @@ import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { queuedPackets } from '../../linux/rtnetlink/qdisc.ts';
 import { composeStates } from '../../desired-state/compose.ts';
 import { findObstacles } from '../../desired-state/obstacle.ts';
-import {
-  directionKey,
-  neutralState,
-  type DirectionState,
-} from '../../desired-state/direction-state.ts';
+import { directionKey, neutralState, type DirectionState } from '../../desired-state/direction-state.ts';
 import type { WireDevices } from '../rules/nft-commands.ts';
 import { DirectionQueue } from '../queue/direction-queue.ts';
 import { CounterVerification } from '../meter/counter-verification.ts';
@@ -19,17 +15,8 @@ import { rateLocation } from '../queue/qdisc-tree.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import { getIngressEnd, isDirectWire, getEgressEnd, type Wire } from '../links/wire.ts';
 import { assignClassBits, type LinkDirectionState } from '../../desired-state/steering.ts';
-import type {
-  VerificationReport,
-  QdiscSupport,
-  ScheduledBoundary,
-  BoundaryReport,
-} from '../link-namespace.ts';
-import type {
-  Direction,
-  WireDirection,
-  DesiredEffect,
-} from '../../desired-state/desired-effect.ts';
+import type { VerificationReport, QdiscSupport, ScheduledBoundary, BoundaryReport } from '../link-namespace.ts';
+import type { Direction, WireDirection, DesiredEffect } from '../../desired-state/desired-effect.ts';
 
 /** How often to check whether the queue of a cleared delay is empty. */
 const DRAIN_POLL_NS = 50e6;
@@ -120,10 +107,7 @@ export class StateApplier {
     this.#scheduleDrainPoll(toNs);
     this.#context.meter.update(transition.changedQueues, this.#states, fromNs, toNs);
     const readBacks = transition.changedQueues
-      .filter(
-        (queue) =>
-          !hasSameFaults(before.get(directionKey(queue)), this.#states.get(directionKey(queue))),
-      )
+      .filter((queue) => !hasSameFaults(before.get(directionKey(queue)), this.#states.get(directionKey(queue))))
       .map((queue) => ({
         link: queue.link,
         direction: queue.direction,
@@ -152,14 +136,11 @@ export class StateApplier {
       const stillActive = activeFaults(current);
       const ended = [...activeFaults(old)].filter((fault) => !stillActive.has(fault));
       if (old !== undefined && ended.length > 0) {
-        reports.push(
-          ...this.#verification.getVerificationReports([old], (fault) => ended.includes(fault)),
-        );
+        reports.push(...this.#verification.getVerificationReports([old], (fault) => ended.includes(fault)));
         const isEnded = (fault: string, wireDirection: WireDirection): boolean =>
           ended.includes(fault) && key === directionKey(wireDirection);
         const { injector, rejecter, meter } = this.#context;
-        for (const component of [injector, rejecter, meter])
-          reports.push(...component.getVerificationReports(isEnded));
+        for (const component of [injector, rejecter, meter]) reports.push(...component.getVerificationReports(isEnded));
       }
     }
     return reports;
@@ -171,9 +152,7 @@ export class StateApplier {
    */
   cleanUpDrained(): void {
     const { now } = this.#context;
-    sendRequests(
-      [...this.#queues.values()].flatMap((queue) => toQueueRequests(queue, queue.resetDrained())),
-    );
+    sendRequests([...this.#queues.values()].flatMap((queue) => toQueueRequests(queue, queue.resetDrained())));
     const { states } = this.#computeTransition(this.#desired);
     this.#rules.applyStates(this.#states, states);
     this.#states = states;
@@ -183,9 +162,7 @@ export class StateApplier {
   /** Polls while a netem is draining, or while a class is still steered but no longer impaired. */
   #scheduleDrainPoll(nowNs: number): void {
     const draining = [...this.#queues.values()].some((direction) => direction.isDraining);
-    const hasStaleSteering = [...this.#states.values()].some(
-      ({ steered, classes }) => steered.length > classes.length,
-    );
+    const hasStaleSteering = [...this.#states.values()].some(({ steered, classes }) => steered.length > classes.length);
     this.dueNs = draining || hasStaleSteering ? nowNs + DRAIN_POLL_NS : Infinity;
   }
 
@@ -211,9 +188,7 @@ export class StateApplier {
       if (at === undefined) continue;
       const state = desired.get(key) ?? neutralState(at.link, at.direction);
       const direction = this.#queueFor(key, state);
-      const steered = assignClassBits(before?.steered ?? [], state, (bit) =>
-        direction.isDrained(bit),
-      );
+      const steered = assignClassBits(before?.steered ?? [], state, (bit) => direction.isDrained(bit));
       const after = { ...state, steered };
       if (desired.has(key) || steered.length > 0) states.set(key, after);
       const changes = direction.buildChangeRequests(after);
@@ -259,16 +234,11 @@ export class StateApplier {
  */
 function wireDevices(wire: Wire, direction: Direction): WireDevices {
   const { device, deviceIfindex, netns } = getIngressEnd(wire, direction);
-  const exitDevice = isDirectWire(wire)
-    ? String(deviceIfindex)
-    : `"${getEgressEnd(wire, direction).device}"`;
+  const exitDevice = isDirectWire(wire) ? String(deviceIfindex) : `"${getEgressEnd(wire, direction).device}"`;
   return { ingressDevice: device, egressDevice: exitDevice, location: netns.ruleLocation };
 }
 
-function toQueueRequests(
-  queue: DirectionQueue,
-  requests: readonly NetlinkRequest[],
-): QueueRequest[] {
+function toQueueRequests(queue: DirectionQueue, requests: readonly NetlinkRequest[]): QueueRequest[] {
   return requests.map((each) => ({ queue, request: each }));
 }
 
@@ -296,10 +266,7 @@ function isSameState(before: LinkDirectionState | undefined, after: LinkDirectio
  * Returns true if both states have the same set of faults. The kernel configuration is read back only when that set
  * changes. Loss bursts start and end hundreds of times, and the kernel's acknowledgement is enough for them.
  */
-function hasSameFaults(
-  before: LinkDirectionState | undefined,
-  after: LinkDirectionState | undefined,
-): boolean {
+function hasSameFaults(before: LinkDirectionState | undefined, after: LinkDirectionState | undefined): boolean {
   const [old, current] = [activeFaults(before), activeFaults(after)];
   return old.size === current.size && [...old].every((fault) => current.has(fault));
 }

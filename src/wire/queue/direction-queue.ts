@@ -29,12 +29,7 @@ import {
 import type { NetnsHandle } from '../links/netns-handle.ts';
 import { getIngressEnd, isDirectWire, getQdiscEnd, type Wire } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
-import {
-  BAND_MASK,
-  markToBand,
-  bandNetems,
-  type LinkDirectionState,
-} from '../../desired-state/steering.ts';
+import { BAND_MASK, markToBand, bandNetems, type LinkDirectionState } from '../../desired-state/steering.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 import type { Direction } from '../../desired-state/desired-effect.ts';
 
@@ -93,12 +88,10 @@ export class DirectionQueue {
     if (!this.#isInstalled && !this.#isNeeded) return [];
     const requests = this.#isInstalled ? [] : this.#install();
     requests.push(...this.#rateAndLimitRequests(state));
-    if (this.#allFramesNetem !== undefined)
-      pushIfDefined(requests, this.#allFramesNetem.change(state.whole));
+    if (this.#allFramesNetem !== undefined) pushIfDefined(requests, this.#allFramesNetem.change(state.whole));
     const netems = bandNetems(state.steered);
     // A netem that is no longer needed stays in place, because no frames are steered to it.
-    for (const [band, netem] of netems)
-      pushIfDefined(requests, this.#getBandNetem(band).change(netem));
+    for (const [band, netem] of netems) pushIfDefined(requests, this.#getBandNetem(band).change(netem));
     return requests;
   }
 
@@ -118,10 +111,7 @@ export class DirectionQueue {
     this.#rateBitPerSec = this.#wire.spec.rateBitPerSec;
     this.#limitPackets = this.#wire.spec.queueLimitPackets;
     const { device, queueLength } = getQdiscEnd(this.#wire, this.direction);
-    return [
-      deleteQdisc(rateLocation(this.#device)),
-      setQueueLength(this.#device, queueLength, device),
-    ];
+    return [deleteQdisc(rateLocation(this.#device)), setQueueLength(this.#device, queueLength, device)];
   }
 
   *#rateAndLimitRequests(state: LinkDirectionState): Generator<NetlinkRequest> {
@@ -181,8 +171,7 @@ export class DirectionQueue {
     const { socket } = this.netns;
     for (let mark = 1; mark <= BAND_MASK; mark++) {
       const netem = (mark & (1 << bit)) === 0 ? undefined : this.#bandNetems.get(markToBand(mark));
-      if (netem !== undefined && (netem.isDraining || queuedPackets(socket, netem.location) > 0))
-        return false;
+      if (netem !== undefined && (netem.isDraining || queuedPackets(socket, netem.location) > 0)) return false;
     }
     return true;
   }
@@ -191,19 +180,16 @@ export class DirectionQueue {
   resetDrained(): NetlinkRequest[] {
     const { socket } = this.netns;
     const requests: NetlinkRequest[] = [];
-    if (this.#isUnused && queuedPackets(socket, rateLocation(this.#device)) === 0)
-      return this.#uninstall();
+    if (this.#isUnused && queuedPackets(socket, rateLocation(this.#device)) === 0) return this.#uninstall();
     for (const netem of this.#netems()) {
-      if (netem.isDraining && queuedPackets(socket, netem.location) === 0)
-        pushIfDefined(requests, netem.finishReset());
+      if (netem.isDraining && queuedPackets(socket, netem.location) === 0) pushIfDefined(requests, netem.finishReset());
     }
     return requests;
   }
 
   /** Returns each netem's own drops. The kernel's counter for a parent includes its children's drops. */
   netemDrops(): NetemDrops {
-    if (this.#allFramesNetem === undefined || !this.#isInstalled)
-      return { allFrames: 0, bands: new Map() };
+    if (this.#allFramesNetem === undefined || !this.#isInstalled) return { allFrames: 0, bands: new Map() };
     const below = this.#qdiscSupport.bands
       ? bandsLocation(this.#device)
       : queueLocation(this.#device, this.#qdiscSupport);
@@ -225,8 +211,7 @@ export class DirectionQueue {
       const location = queueLocation(this.#device, this.#qdiscSupport);
       requests.push(changeQdisc(location, packetFifo(this.#limitPackets)));
     }
-    for (const netem of this.#netems())
-      pushIfDefined(requests, netem.reapply(netem === this.#allFramesNetem));
+    for (const netem of this.#netems()) pushIfDefined(requests, netem.reapply(netem === this.#allFramesNetem));
     return requests;
   }
 
@@ -235,9 +220,7 @@ export class DirectionQueue {
     const wire = wires.get(this.link);
     const ingressEnd = getIngressEnd(wire, this.direction);
     const { socket } = this.netns;
-    const netems = this.#isInstalled
-      ? [...this.#netems()].filter((netem) => netem.isInstalled)
-      : [];
+    const netems = this.#isInstalled ? [...this.#netems()].filter((netem) => netem.isInstalled) : [];
     const options = socket.get(
       netems.map((netem) => getQdisc(netem.location)),
       (message) => describeNetem(decodeQdisc(message).options),
@@ -246,9 +229,7 @@ export class DirectionQueue {
       ...(ingressEnd.isCarrierLost ? [`${ingressEnd.device} down`] : []),
       ...rules.readBack(this),
       ...options.filter((text) => text !== '').map((text) => `netem ${text}`),
-      ...(this.#rateBitPerSec === wire.spec.rateBitPerSec
-        ? []
-        : [`rate ${String(this.#rateBitPerSec)}bit`]),
+      ...(this.#rateBitPerSec === wire.spec.rateBitPerSec ? [] : [`rate ${String(this.#rateBitPerSec)}bit`]),
     ];
     return parts.length === 0 ? 'no faults' : parts.join('; ');
   }

@@ -26,10 +26,7 @@ function bandToMark(band: number): number {
  * Reads the drop counters of a link direction's netem qdiscs. The kernel's counter for a parent includes its children,
  * so their drops are subtracted.
  */
-export function readNetemDrops(
-  socket: NetlinkSocket,
-  { allFrames, child, bands }: NetemLocations,
-): NetemDrops {
+export function readNetemDrops(socket: NetlinkSocket, { allFrames, child, bands }: NetemLocations): NetemDrops {
   const locations = [allFrames, child, ...bands.map(([, location]) => location)];
   const [totalDrops = 0, childDrops = 0, ...bandDrops] = socket.get(
     locations.map(getQdisc),

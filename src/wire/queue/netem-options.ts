@@ -37,12 +37,7 @@ export function encodeNetemOptions(netem: NetemSettings, options: NetemOptions =
   const { limitPackets = NETEM_LIMIT_PACKETS, keepOrder = false, seed } = options;
   const jitter = jitterTable(netem.jitters);
   const mustKeepOrder = keepOrder || netem.delayNs > 0 || jitter.jitterNs > 0;
-  const rate =
-    netem.rateBitPerSec > 0
-      ? netem.rateBitPerSec
-      : mustKeepOrder
-        ? ORDER_PRESERVING_RATE_BIT_PER_SEC
-        : 0;
+  const rate = netem.rateBitPerSec > 0 ? netem.rateBitPerSec : mustKeepOrder ? ORDER_PRESERVING_RATE_BIT_PER_SEC : 0;
   return Buffer.concat([
     // Delay and jitter are given here in 64 ns ticks, for kernels that lack the 64-bit attributes.
     encodeWords([
@@ -111,13 +106,7 @@ function rateAttributes(bitPerSec: number): readonly Buffer[] {
 
 /** Encodes a struct tc_netem_slot: min_delay, max_delay, max_packets, max_bytes, dist_delay and dist_jitter. */
 function encodeSlot(minNs: number, maxNs: number): Buffer {
-  return Buffer.concat([
-    encodeInt64(minNs),
-    encodeInt64(maxNs),
-    encodeWords([0, 0]),
-    encodeInt64(0),
-    encodeInt64(0),
-  ]);
+  return Buffer.concat([encodeInt64(minNs), encodeInt64(maxNs), encodeWords([0, 0]), encodeInt64(0), encodeInt64(0)]);
 }
 
 /** Scales a ratio to netem's range, in which 2^32 - 1 means 100%. */

@@ -107,10 +107,7 @@ export function installQdiscTree(
     ...(qdiscSupport.bands
       ? [
           addQdisc(bandsLocation(device), priorityBands(16)),
-          addQdisc(
-            toLocation(device, TREE_HANDLE.BPDU_PRIORITY, classId(TREE_HANDLE.BANDS, 1)),
-            BPDUS_FIRST,
-          ),
+          addQdisc(toLocation(device, TREE_HANDLE.BPDU_PRIORITY, classId(TREE_HANDLE.BANDS, 1)), BPDUS_FIRST),
         ]
       : []),
     addQdisc(queueLocation(device, qdiscSupport), packetFifo(spec.queueLimitPackets)),

@@ -1,9 +1,4 @@
-import {
-  isArp,
-  type FlowClass,
-  type FrameClass,
-  type ProtocolClass,
-} from '../../desired-state/desired-effect.ts';
+import { isArp, type FlowClass, type FrameClass, type ProtocolClass } from '../../desired-state/desired-effect.ts';
 import { addressBytes } from '../../net/ip-address.ts';
 
 /**
@@ -149,9 +144,7 @@ const ETHER_TYPE = rawField(ETHER_TYPE_OFFSET, 2);
 const LINK_LAYER_MATCHES: Readonly<Partial<Record<ProtocolClass, readonly string[]>>> = {
   bpdu: [`${BPDU_DESTINATIONS} ${ETHER_TYPE} < 0x0600`, PVST_DESTINATION],
   lacp: [`${ETHER_TYPE} 0x8809 ${rawField(NETWORK_OFFSET, 1)} 1`],
-  isis: ['< 0x0600', '0x8870'].map(
-    (type) => `${ETHER_TYPE} ${type} ${rawField(NETWORK_OFFSET, 4)} ${ISIS_HEADER}`,
-  ),
+  isis: ['< 0x0600', '0x8870'].map((type) => `${ETHER_TYPE} ${type} ${rawField(NETWORK_OFFSET, 4)} ${ISIS_HEADER}`),
 };
 
 /** Matches SYN without ACK. */
@@ -194,10 +187,7 @@ export function doubleTaggedMatches({ protocol, flow, opens }: FrameClass): read
   });
 }
 
-function innerMatches(
-  { protocol, has: fields = [] }: InnerMatch,
-  family: IpHeaderLayout,
-): readonly string[] {
+function innerMatches({ protocol, has: fields = [] }: InnerMatch, family: IpHeaderLayout): readonly string[] {
   if (protocol === undefined) return [];
   const protocolMatch = `${rawField(NETWORK_OFFSET + family.protocolOffset, 1)} ${String(protocol)}`;
   if (fields.length === 0) return [protocolMatch];
@@ -224,23 +214,16 @@ function flowMatches(flow: FlowClass, family: IpHeaderLayout): readonly string[]
 }
 
 /** Gratuitous ARP is not supported here. It compares two fields, which nft can do only with named fields. */
-function doubleTaggedArpMatches(
-  protocol: ProtocolClass | undefined,
-  flow: FlowClass = {},
-): readonly string[] {
+function doubleTaggedArpMatches(protocol: ProtocolClass | undefined, flow: FlowClass = {}): readonly string[] {
   if (protocol === 'garp') return [];
   const operation = { 'arp-request': '1', 'arp-reply': '2' }[protocol as string];
   const { source, destination } = flow;
   return [
     [
       `${DOUBLE_TAGGED_MATCH} ${rawField(ETHER_TYPE_OFFSET, 2)} ${ARP.etherType}`,
-      ...(operation === undefined
-        ? []
-        : [`${rawField(NETWORK_OFFSET + ARP.operationAt, 2)} ${operation}`]),
+      ...(operation === undefined ? [] : [`${rawField(NETWORK_OFFSET + ARP.operationAt, 2)} ${operation}`]),
       ...(source === undefined ? [] : [addressMatch(NETWORK_OFFSET + ARP.source, 4, source)]),
-      ...(destination === undefined
-        ? []
-        : [addressMatch(NETWORK_OFFSET + ARP.destination, 4, destination)]),
+      ...(destination === undefined ? [] : [addressMatch(NETWORK_OFFSET + ARP.destination, 4, destination)]),
     ].join(' '),
   ];
 }

@@ -7,8 +7,7 @@ import type { ExpectedEffect, FrameClass } from '../../desired-state/desired-eff
  * matched, and `hit` counts the frames that it affected.
  */
 
-export type CounterKind =
-  'cut' | 'seen' | 'hit' | 'dup-seen' | 'dup-hit' | 'impair' | 'join' | 'near';
+export type CounterKind = 'cut' | 'seen' | 'hit' | 'dup-seen' | 'dup-hit' | 'impair' | 'join' | 'near';
 
 const COUNTER_PREFIX: Readonly<Record<CounterKind, string>> = {
   cut: 'c',
@@ -31,14 +30,8 @@ export function counterStatement(kind: CounterKind, fault: string, device: strin
  * the limit of 255.
  */
 function counterName(kind: CounterKind, fault: string, device: string): string {
-  const escapedName = fault.replace(
-    /[^A-Za-z0-9]/gu,
-    (character) => `_${Buffer.from(character).toString('hex')}_`,
-  );
-  const name =
-    escapedName.length <= 180
-      ? escapedName
-      : `_${createHash('sha256').update(fault).digest('hex')}`;
+  const escapedName = fault.replace(/[^A-Za-z0-9]/gu, (character) => `_${Buffer.from(character).toString('hex')}_`);
+  const name = escapedName.length <= 180 ? escapedName : `_${createHash('sha256').update(fault).digest('hex')}`;
   return `${COUNTER_PREFIX[kind]}_${device}_${name}`;
 }
 
@@ -70,19 +63,13 @@ export function sizeLimitedRules({
   duplicates,
   impairs,
 }: DirectionState): readonly Pick<DropRule, 'fault' | 'match'>[] {
-  const sized = [...drops, ...duplicates, ...impairs].filter(
-    ({ match }) => match.largerThanBytes !== undefined,
-  );
+  const sized = [...drops, ...duplicates, ...impairs].filter(({ match }) => match.largerThanBytes !== undefined);
   return [...new Map(sized.map((rule) => [rule.fault, rule])).values()];
 }
 
 /** Returns the names in the fault table of each fault's counters. Carrier faults have none. */
-export function listFaultCounters(
-  state: DirectionState,
-  entryDevice: string,
-): readonly FaultCounters[] {
-  const nameFor = (kind: CounterKind, fault: string): string =>
-    counterName(kind, fault, entryDevice);
+export function listFaultCounters(state: DirectionState, entryDevice: string): readonly FaultCounters[] {
+  const nameFor = (kind: CounterKind, fault: string): string => counterName(kind, fault, entryDevice);
   const counterPairs = (
     rules: readonly DropRule[],
     quantity: 'loss' | 'duplicate',
@@ -113,9 +100,7 @@ export function listFaultCounters(
       hit: null,
     })),
   ];
-  return counters.map((each) =>
-    sized.includes(each.fault) ? { ...each, near: nameFor('near', each.fault) } : each,
-  );
+  return counters.map((each) => (sized.includes(each.fault) ? { ...each, near: nameFor('near', each.fault) } : each));
 }
 
 /** Returns the names of all counters that a state needs. */

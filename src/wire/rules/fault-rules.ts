@@ -53,9 +53,7 @@ export class FaultRules {
 
   /** Creates any missing chains for these states, without affecting traffic. */
   warmUp(states: Iterable<LinkDirectionState>): void {
-    this.#createChains(
-      [...states].map((state) => ({ state, hooks: hookRules(state, this.#lookUpDevices) })),
-    );
+    this.#createChains([...states].map((state) => ({ state, hooks: hookRules(state, this.#lookUpDevices) })));
   }
 
   #createChains(desired: readonly DesiredRules[]): void {
@@ -74,9 +72,7 @@ export class FaultRules {
     }));
     this.#createChains(changed);
     for (const [netns, group] of groupBy(changed, ({ state }) => this.#getNetns(state))) {
-      const switches = group.flatMap(({ hooks }) =>
-        hooks.flatMap((each) => this.#switchHook(each)),
-      );
+      const switches = group.flatMap(({ hooks }) => hooks.flatMap((each) => this.#switchHook(each)));
       if (switches.length > 0) netns.switchChains(switches);
     }
   }
@@ -101,9 +97,7 @@ export class FaultRules {
         if (rules.length === 0 || findChainAndMarkUsed(hook, key) !== undefined) return '';
         const chain = `${name}_${String(++hook.chainCount)}`;
         hook.chains.set(key, chain);
-        const newCounters = stateCounterNames(state, ingressDevice).filter(
-          (each) => !this.#createdCounters.has(each),
-        );
+        const newCounters = stateCounterNames(state, ingressDevice).filter((each) => !this.#createdCounters.has(each));
         for (const each of newCounters) this.#createdCounters.add(each);
         return `${addChainCommands(table, chain, rules, newCounters)}${this.#evictOldest(hook, table)}`;
       })

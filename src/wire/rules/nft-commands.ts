@@ -4,12 +4,7 @@ import { TC_PRIO_CONTROL } from '../../linux/rtnetlink/qdisc.ts';
 import type { DirectionState, DropRule } from '../../desired-state/direction-state.ts';
 import { LINK_NAMESPACE_RULES, type RuleLocation } from './rule-location.ts';
 import { GARP_PRELUDE, GARP_SET, needsGarpPrelude, buildFrameMatches } from './selector.ts';
-import {
-  BAND_MASK,
-  BANDS_MAJOR,
-  markToBand,
-  type LinkDirectionState,
-} from '../../desired-state/steering.ts';
+import { BAND_MASK, BANDS_MAJOR, markToBand, type LinkDirectionState } from '../../desired-state/steering.ts';
 import type { Direction } from '../../desired-state/desired-effect.ts';
 
 /** The device names that the nftables rules of one link direction use. */
@@ -42,16 +37,9 @@ const FAULTS_TABLE = `netdev ${LINK_NAMESPACE_RULES.table}`;
  */
 export function baseRuleset(wires: readonly { readonly name: string }[]): readonly string[] {
   return [
-    joinCommands([
-      `add table ${WIRE_TABLE}`,
-      `add table ${FAULTS_TABLE}`,
-      ...bandMapCommands(FAULTS_TABLE),
-    ]),
+    joinCommands([`add table ${WIRE_TABLE}`, `add table ${FAULTS_TABLE}`, ...bandMapCommands(FAULTS_TABLE)]),
     ...wires.map(({ name }) =>
-      joinCommands([
-        ...deviceChains(`${name}a`, `${name}b`),
-        ...deviceChains(`${name}b`, `${name}a`),
-      ]),
+      joinCommands([...deviceChains(`${name}a`, `${name}b`), ...deviceChains(`${name}b`, `${name}a`)]),
     ),
   ];
 }
@@ -95,10 +83,7 @@ export interface HookRules {
 }
 
 /** Returns the rules for both hooks of a direction in this state. */
-export function hookRules(
-  state: LinkDirectionState,
-  lookUpDevices: WireDevicesLookup,
-): readonly HookRules[] {
+export function hookRules(state: LinkDirectionState, lookUpDevices: WireDevicesLookup): readonly HookRules[] {
   const devices = lookUpDevices(state.link, state.direction);
   return [
     { hook: `f_${devices.ingressDevice}`, rules: dropAndMarkRules(state, devices) },
@@ -149,10 +134,7 @@ export function hasSameRules(a: LinkDirectionState, b: LinkDirectionState): bool
   );
 }
 
-function dropAndMarkRules(
-  state: LinkDirectionState,
-  { ingressDevice, location }: WireDevices,
-): readonly string[] {
+function dropAndMarkRules(state: LinkDirectionState, { ingressDevice, location }: WireDevices): readonly string[] {
   const { hook } = location;
   const matches = [...state.drops, ...state.duplicates, ...state.steered].map(({ match }) => match);
   const hasGarp = matches.some(needsGarpPrelude);
@@ -212,9 +194,7 @@ function duplicateRules(state: DirectionState, devices: WireDevices): readonly s
   const verdict = `meta mark set meta mark | ${DUPLICATE_BIT}`;
   const markCopyStatement = location.hook === 'egress' ? ` meta mark set ${DUPLICATED_MARK}` : '';
   return [
-    ...state.duplicates.flatMap((rule) =>
-      ratioRules(rule, 'duplicate', ingressDevice, verdict, location.hook),
-    ),
+    ...state.duplicates.flatMap((rule) => ratioRules(rule, 'duplicate', ingressDevice, verdict, location.hook)),
     `meta mark & ${DUPLICATE_BIT} == ${DUPLICATE_BIT}${markCopyStatement} dup to ${egressDevice}`,
   ];
 }

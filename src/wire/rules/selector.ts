@@ -62,12 +62,7 @@ const PROTOCOL_MATCHES: Readonly<Record<ProtocolClass, readonly string[]>> = {
   // The excluded types do not exist in ICMP for IPv4.
   icmp: [`meta l4proto { 1, 58 } @th,0,8 != ${NDP_TYPES}`],
   // DNS also runs over TCP (RFC 7766).
-  dns: [
-    'udp dport 53',
-    'udp sport 53 udp dport != 53',
-    'tcp dport 53',
-    'tcp sport 53 tcp dport != 53',
-  ],
+  dns: ['udp dport 53', 'udp sport 53 udp dport != 53', 'tcp dport 53', 'tcp sport 53 tcp dport != 53'],
   // See RFC 2131 and RFC 8415.
   dhcp: ['udp dport { 67, 68, 546, 547 }'],
   // The port of RFC 7348, and the Linux default.
@@ -85,9 +80,7 @@ const PROTOCOL_MATCHES: Readonly<Record<ProtocolClass, readonly string[]>> = {
   ipv4: ['meta protocol ip'],
   ipv6: ['meta protocol ip6'],
   broadcast: ['ether daddr ff:ff:ff:ff:ff:ff'],
-  multicast: [
-    'ether daddr & 01:00:00:00:00:00 == 01:00:00:00:00:00 ether daddr != ff:ff:ff:ff:ff:ff',
-  ],
+  multicast: ['ether daddr & 01:00:00:00:00:00 == 01:00:00:00:00:00 ether daddr != ff:ff:ff:ff:ff:ff'],
 };
 
 /** The set for `GARP_PRELUDE`. It holds an address only while one frame is being evaluated. */
@@ -104,18 +97,12 @@ export const GARP_PRELUDE: readonly string[] = [
  * Converts a frame class (a fault's traffic filter) to nftables match expressions, one for each rule. `['']` matches
  * every frame.
  */
-export function buildFrameMatches(
-  match: FrameClass,
-  hook: 'ingress' | 'egress' = 'ingress',
-): readonly string[] {
+export function buildFrameMatches(match: FrameClass, hook: 'ingress' | 'egress' = 'ingress'): readonly string[] {
   // On ingress the Ethernet header is already removed, so `meta length` is the size of the IP packet.
   const headerBytes = hook === 'ingress' ? 0 : 14;
   const sizeMatches = (tagBytes: number): readonly string[] =>
-    match.largerThanBytes === undefined
-      ? []
-      : [`meta length > ${match.largerThanBytes + headerBytes + tagBytes}`];
-  const sourceMacMatches =
-    match.sourceMacs === undefined ? [] : [`ether saddr { ${match.sourceMacs.join(' , ')} }`];
+    match.largerThanBytes === undefined ? [] : [`meta length > ${match.largerThanBytes + headerBytes + tagBytes}`];
+  const sourceMacMatches = match.sourceMacs === undefined ? [] : [`ether saddr { ${match.sourceMacs.join(' , ')} }`];
   const flow = match.flow === undefined ? [] : buildFlowMatches(match.flow, match.protocol);
   const protocols = protocolMatches(match);
   const opens = match.opens === true ? [TCP_SYN] : [];

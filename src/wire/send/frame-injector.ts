@@ -69,8 +69,7 @@ export class FrameInjector {
   /** Does the setup that would otherwise delay the first frame. */
   warmUp(states: Iterable<{ readonly sends: readonly SendRule[] }>): void {
     for (const { sends } of states) {
-      if (sends.some(({ mostAmplified }) => mostAmplified !== null))
-        this.#context.traffic.installStormCounters();
+      if (sends.some(({ mostAmplified }) => mostAmplified !== null)) this.#context.traffic.installStormCounters();
     }
   }
 
@@ -82,13 +81,11 @@ export class FrameInjector {
     const desired = new Map<string, { readonly at: WireDirection; readonly rule: SendRule }>();
     for (const [key, state] of states) {
       const wireDirection = { link: state.link, direction: state.direction };
-      for (const rule of state.sends)
-        desired.set(`${key} ${JSON.stringify(rule)}`, { at: wireDirection, rule });
+      for (const rule of state.sends) desired.set(`${key} ${JSON.stringify(rule)}`, { at: wireDirection, rule });
     }
     if (desired.size === 0 && this.#senders.length === 0) return;
     // A frame that is due exactly at the boundary belongs to the new state.
-    for (const sender of this.#senders)
-      if (!desired.has(sender.key)) this.#send(sender, boundaryNs - 1);
+    for (const sender of this.#senders) if (!desired.has(sender.key)) this.#send(sender, boundaryNs - 1);
     this.#senders = this.#senders.filter(({ key }) => desired.has(key));
     const nowNs = this.#context.now();
     // A boundary that is long overdue starts now.
@@ -111,8 +108,7 @@ export class FrameInjector {
         isAborted: false,
       });
     }
-    if (!this.#senders.some(({ isAborted }) => isAborted))
-      this.#context.traffic.setStormsBlocked(false);
+    if (!this.#senders.some(({ isAborted }) => isAborted)) this.#context.traffic.setStormsBlocked(false);
     const storms = this.#activeStorms();
     if (storms.length > 0 && this.#stormPollNs === Infinity) {
       this.#context.traffic.installStormCounters();
@@ -129,9 +125,7 @@ export class FrameInjector {
   }
 
   #updateDueTime(): void {
-    const due = this.#senders
-      .filter(({ isAborted }) => !isAborted)
-      .map((sender) => nextGroupNs(sender));
+    const due = this.#senders.filter(({ isAborted }) => !isAborted).map((sender) => nextGroupNs(sender));
     this.dueNs = Math.min(this.#stormPollNs, ...due);
   }
 
@@ -143,10 +137,7 @@ export class FrameInjector {
     const due = Math.floor((untilNs - startNs) / intervalNs) + 1;
     const tally = this.#getTally(wireDirection, rule.fault);
     const fd = this.#socketFor(wireDirection);
-    const skipped = Math.max(
-      0,
-      due - sender.attemptedCount - Math.ceil(MAX_CATCH_UP_NS / intervalNs),
-    );
+    const skipped = Math.max(0, due - sender.attemptedCount - Math.ceil(MAX_CATCH_UP_NS / intervalNs));
     sender.attemptedCount += skipped;
     const errnos = new Set<number>();
     while (sender.attemptedCount < due) {
@@ -156,8 +147,7 @@ export class FrameInjector {
         const frame = frames[number % frames.length];
         if (frame === undefined) return;
         const start = datagramSender.setDatagram(k, frame);
-        if (rule.countAt !== null)
-          datagramSender.data.writeUInt32BE(number >>> 0, start + rule.countAt);
+        if (rule.countAt !== null) datagramSender.data.writeUInt32BE(number >>> 0, start + rule.countAt);
       }
       const accepted = datagramSender.send(fd, count, SEND_FLAGS, (errno) => errnos.add(errno));
       sender.attemptedCount += count;
@@ -165,8 +155,7 @@ export class FrameInjector {
       tally.acceptedCount += accepted;
       if (rule.mostAmplified !== null) this.#context.traffic.sent += count;
     }
-    if ([...errnos].some((errno) => DEVICE_GONE_ERRNOS.has(errno)))
-      this.#closeSocket(wireDirection);
+    if ([...errnos].some((errno) => DEVICE_GONE_ERRNOS.has(errno))) this.#closeSocket(wireDirection);
   }
 
   #activeStorms(): readonly FrameSender[] {
@@ -209,9 +198,7 @@ export class FrameInjector {
   /** Describes the frames being sent in this direction, or returns ''. */
   readBack({ link, direction }: WireDirection): string {
     return this.#senders
-      .filter(
-        ({ wireDirection }) => wireDirection.link === link && wireDirection.direction === direction,
-      )
+      .filter(({ wireDirection }) => wireDirection.link === link && wireDirection.direction === direction)
       .map(({ rule, frames }) => {
         const sizes = [...new Set(frames.map(({ length }) => length))].join(' and ');
         return `sends ${String(Number(rule.perSecond.toPrecision(4)))}/s of ${sizes} bytes`;
@@ -220,9 +207,7 @@ export class FrameInjector {
   }
 
   /** Returns, for each selected fault, how many frames it has tried to send and how many the kernel accepted. */
-  getVerificationReports(
-    isSelected: (fault: string, wireDirection: WireDirection) => boolean,
-  ): VerificationReport[] {
+  getVerificationReports(isSelected: (fault: string, wireDirection: WireDirection) => boolean): VerificationReport[] {
     return [...this.#tallies.values()]
       .filter(({ fault, wireDirection }) => isSelected(fault, wireDirection))
       .map(({ wireDirection, fault, attemptedCount, acceptedCount }) => ({
@@ -236,10 +221,7 @@ export class FrameInjector {
   }
 
   #socketFor(wireDirection: WireDirection): number {
-    const { deviceIfindex } = getEgressEnd(
-      this.#context.wires.get(wireDirection.link),
-      wireDirection.direction,
-    );
+    const { deviceIfindex } = getEgressEnd(this.#context.wires.get(wireDirection.link), wireDirection.direction);
     let fd = this.#sockets.get(deviceIfindex);
     if (fd === undefined) {
       fd = openPacketSender(deviceIfindex);
@@ -250,10 +232,7 @@ export class FrameInjector {
 
   /** The next frame reopens the socket, in case the device was recreated. */
   #closeSocket(wireDirection: WireDirection): void {
-    const { deviceIfindex } = getEgressEnd(
-      this.#context.wires.get(wireDirection.link),
-      wireDirection.direction,
-    );
+    const { deviceIfindex } = getEgressEnd(this.#context.wires.get(wireDirection.link), wireDirection.direction);
     const fd = this.#sockets.get(deviceIfindex);
     if (fd === undefined) return;
     libc.close(fd);

@@ -17,9 +17,7 @@ const MIN_FRAME_BYTES = 60;
 const QUOTED_BYTES = 128;
 
 /** The "destination unreachable" codes of ICMP (type 3) and ICMPv6 (type 1). */
-const UNREACHABLE_CODES: Readonly<
-  Record<Exclude<RejectReply, 'reset'>, readonly [v4: number, v6: number]>
-> = {
+const UNREACHABLE_CODES: Readonly<Record<Exclude<RejectReply, 'reset'>, readonly [v4: number, v6: number]>> = {
   'port-unreachable': [3, 4],
   'host-unreachable': [1, 3],
   'net-unreachable': [0, 0],
@@ -50,10 +48,7 @@ interface RejectedPacket {
 export function buildRejectReply(frame: Buffer, replyType: RejectReply): Buffer | null {
   if (frame.length < ETHERNET_BYTES || ((frame[0] ?? 1) & 1) === 1) return null;
   let typeOffset = 12;
-  while (
-    typeOffset + 2 <= frame.length &&
-    VLAN_ETHER_TYPES.includes(frame.readUInt16BE(typeOffset))
-  ) {
+  while (typeOffset + 2 <= frame.length && VLAN_ETHER_TYPES.includes(frame.readUInt16BE(typeOffset))) {
     typeOffset += TAG_BYTES;
   }
   const networkOffset = typeOffset + 2;
@@ -118,8 +113,7 @@ function buildPayload(packet: RejectedPacket, replyType: RejectReply): ReplyPayl
   icmpHeader.writeUInt8(version === 4 ? code[0] : code[1], 1);
   const message = Buffer.concat([icmpHeader, quoted]);
   const icmpProtocol = version === 4 ? PROTOCOL.icmp : PROTOCOL.icmpv6;
-  const pseudo =
-    version === 4 ? Buffer.alloc(0) : pseudoHeader(packet, icmpProtocol, message.length);
+  const pseudo = version === 4 ? Buffer.alloc(0) : pseudoHeader(packet, icmpProtocol, message.length);
   message.writeUInt16BE(checksum(pseudo, message), 2);
   return { protocol: icmpProtocol, bytes: message };
 }
@@ -137,8 +131,7 @@ function buildTcpReset(packet: RejectedPacket): ReplyPayload {
     bytes.copy(segment, 4, offset + 8, offset + 12);
     segment.writeUInt8(TCP_FLAG.RST, 13);
   } else {
-    const ackNumber =
-      bytes.readUInt32BE(offset + 4) + dataBytes + flagBit(TCP_FLAG.SYN) + flagBit(TCP_FLAG.FIN);
+    const ackNumber = bytes.readUInt32BE(offset + 4) + dataBytes + flagBit(TCP_FLAG.SYN) + flagBit(TCP_FLAG.FIN);
     segment.writeUInt32BE(ackNumber % 2 ** 32, 8);
     segment.writeUInt8(TCP_FLAG.RST | TCP_FLAG.ACK, 13);
   }
@@ -171,11 +164,7 @@ function ipHeader({ version, source, destination }: RejectedPacket, payload: Rep
 }
 
 /** Builds the pseudo-header for the TCP or ICMPv6 checksum of the reply, with the addresses swapped. */
-function pseudoHeader(
-  { source, destination }: RejectedPacket,
-  protocol: number,
-  messageBytes: number,
-): Buffer {
+function pseudoHeader({ source, destination }: RejectedPacket, protocol: number, messageBytes: number): Buffer {
   const rest = Buffer.alloc(8);
   rest.writeUInt32BE(messageBytes, 0);
   rest.writeUInt8(protocol, 7);

@@ -5,11 +5,7 @@ import { libcUnchecked, libc } from '../../linux/syscall/libc.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
 import { openPacketSender } from '../../linux/packet/packet-sender.ts';
 import type { LinkDirectionState } from '../../desired-state/steering.ts';
-import {
-  oppositeDirection,
-  REJECT_REPLIES,
-  type WireDirection,
-} from '../../desired-state/desired-effect.ts';
+import { oppositeDirection, REJECT_REPLIES, type WireDirection } from '../../desired-state/desired-effect.ts';
 import { SEND_FLAGS } from '../stream/stream-state.ts';
 import { getIngressEnd, isDirectWire, getQdiscEnd, type WireEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
@@ -75,10 +71,8 @@ export class Rejecter {
   #listen({ netns, spec }: WireEnd): void {
     if (this.#nflogSockets.has(netns)) return;
     const { clock, epoll } = this.#context;
-    const openNflogSocket = (): NflogSocket =>
-      new NflogSocket(clock, REJECT_LOG_GROUP, REJECT_SNAP_BYTES);
-    const nflogSocket =
-      netns.node === null ? openNflogSocket() : inNetns(spec.netnsFd, openNflogSocket);
+    const openNflogSocket = (): NflogSocket => new NflogSocket(clock, REJECT_LOG_GROUP, REJECT_SNAP_BYTES);
+    const nflogSocket = netns.node === null ? openNflogSocket() : inNetns(spec.netnsFd, openNflogSocket);
     this.#nflogSockets.set(netns, nflogSocket);
     this.#fds.set(nflogSocket.fd, netns);
     epoll.add(nflogSocket.fd, EPOLL.IN);
@@ -105,8 +99,7 @@ export class Rejecter {
       // After a socket overflow it is unknown which fault the lost packets belonged to, so the overflow counts against
       // every fault.
       const overflowCount = nflogSocket.takeOverflowCount();
-      for (const tally of overflowCount === 0 ? [] : this.#tallies.values())
-        tally.rejectedCount += overflowCount;
+      for (const tally of overflowCount === 0 ? [] : this.#tallies.values()) tally.rejectedCount += overflowCount;
     }
   }
 
@@ -130,9 +123,7 @@ export class Rejecter {
       // In an existing lab, which has no link namespace, the reply is sent from the peer node. Its packet mark bypasses
       // the faults there.
       fd = isDirectWire(wire)
-        ? inNetns(end.spec.netnsFd, () =>
-            openPacketSender(end.deviceIfindex, Number(DUPLICATED_MARK)),
-          )
+        ? inNetns(end.spec.netnsFd, () => openPacketSender(end.deviceIfindex, Number(DUPLICATED_MARK)))
         : openPacketSender(end.deviceIfindex);
       this.#sockets.set(key, fd);
     }
@@ -140,9 +131,7 @@ export class Rejecter {
   }
 
   /** Returns the reject counts so far of the selected faults. */
-  getVerificationReports(
-    isSelected: (fault: string, wireDirection: WireDirection) => boolean,
-  ): VerificationReport[] {
+  getVerificationReports(isSelected: (fault: string, wireDirection: WireDirection) => boolean): VerificationReport[] {
     if (this.#tallies.size === 0) return [];
     this.sendReplies();
     return [...this.#tallies.values()]

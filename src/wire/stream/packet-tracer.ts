@@ -2,12 +2,7 @@ import { BPF, type BpfStep } from '../../linux/packet/classic-bpf.ts';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import { PacketCapture, type InterfaceFrame } from '../../linux/packet/packet-capture.ts';
 import type { WireCapturePoint } from '../capture/control-capture.ts';
-import {
-  TRAILER,
-  type PacketObservation,
-  type StreamTrace,
-  type TraceSpec,
-} from '../link-namespace.ts';
+import { TRAILER, type PacketObservation, type StreamTrace, type TraceSpec } from '../link-namespace.ts';
 
 const TRAILER_MAGIC = 0x7ace_c4a0;
 const SNAP_BYTES = 512;
@@ -52,12 +47,7 @@ export class PacketTracer {
 
   /** Starts tracing a stream, and writes the trailer into its `packet` template. */
   startTracing(id: string, packet: Buffer, spec: TraceSpec): void {
-    this.#capture ??= new PacketCapture(
-      this.#clock,
-      TRACED_PACKETS_FILTER,
-      BUFFER_BYTES,
-      SNAP_BYTES,
-    );
+    this.#capture ??= new PacketCapture(this.#clock, TRACED_PACKETS_FILTER, BUFFER_BYTES, SNAP_BYTES);
     packet.writeUInt32BE(this.#streamsByNumber.length, packet.length - TRAILER.stream);
     packet.writeUInt32BE(TRAILER_MAGIC, packet.length - TRAILER.magic);
     const traced: TracedStream = { ...spec, sightings: [] };
@@ -101,17 +91,12 @@ const ICMP = { ipv4: 1, ipv6: 58 } as const;
  * searches for an IP header whose protocol is ICMP and whose length reaches the end of the frame.
  */
 function isIcmp(frame: DataView): boolean {
-  for (
-    let offset = ETHERNET_HEADER_BYTES;
-    offset + IPV6_HEADER_BYTES < frame.byteLength;
-    offset += 2
-  ) {
+  for (let offset = ETHERNET_HEADER_BYTES; offset + IPV6_HEADER_BYTES < frame.byteLength; offset += 2) {
     const version = frame.getUint8(offset) >> 4;
     const remainingBytes = frame.byteLength - offset;
     const isIpv4 = version === 4 && frame.getUint16(offset + 2) === remainingBytes;
     if (isIpv4 && frame.getUint8(offset + 9) === ICMP.ipv4) return true;
-    const isIpv6 =
-      version === 6 && frame.getUint16(offset + 4) === remainingBytes - IPV6_HEADER_BYTES;
+    const isIpv6 = version === 6 && frame.getUint16(offset + 4) === remainingBytes - IPV6_HEADER_BYTES;
     if (isIpv6 && frame.getUint8(offset + 6) === ICMP.ipv6) return true;
   }
   return false;

@@ -104,8 +104,7 @@ export class SendChain {
     });
     const last = this.#streams.length - 1;
     const lateNs = nowNs - (this.#atNs[last] ?? nowNs);
-    for (const [k, stream] of this.#streams.entries())
-      stream.recordSent(this.#atNs[k] ?? 0, lateNs);
+    for (const [k, stream] of this.#streams.entries()) stream.recordSent(this.#atNs[k] ?? 0, lateNs);
     this.#streams.length = 0;
   }
 
@@ -136,7 +135,6 @@ export class SendChain {
 
 function findNextDueStream(streams: readonly StreamState[]): StreamState | undefined {
   let first: StreamState | undefined;
-  for (const stream of streams)
-    if (first === undefined || stream.nextNs < first.nextNs) first = stream;
+  for (const stream of streams) if (first === undefined || stream.nextNs < first.nextNs) first = stream;
   return first;
 }

@@ -66,8 +66,7 @@ export class StreamScheduler {
 
   /** Sends the due packets, and reads and reports received packets for each stream that is due. */
   tick(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
-    if (this.#sendChain === undefined)
-      for (const stream of this.#streams) this.#sendDue(stream, nowNs);
+    if (this.#sendChain === undefined) for (const stream of this.#streams) this.#sendDue(stream, nowNs);
     else if (this.#sendChain.isFinished) this.#sendChain.recordSends(nowNs);
     this.#scheduleNextSend(nowNs);
     for (const stream of this.#streams) {
@@ -109,11 +108,7 @@ export class StreamScheduler {
   }
 
   /** While a chain is running, its sends are unconfirmed, so the report is complete only up to the chain's start. */
-  #receiveAndReport(
-    stream: StreamState,
-    report: (report: LinkNamespaceReport) => void,
-    isLast: boolean,
-  ): void {
+  #receiveAndReport(stream: StreamState, report: (report: LinkNamespaceReport) => void, isLast: boolean): void {
     const completeToNs = Math.min(this.#now(), this.#sendChain?.completeToNs ?? Infinity);
     this.#receiver.receive(stream);
     const trace = this.#tracer.takeTrace(stream.spec.id);

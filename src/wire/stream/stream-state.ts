@@ -2,12 +2,7 @@ import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import { DatagramReceiver } from '../../linux/socket/datagram-receiver.ts';
 import { ERRNO, lastErrno } from '../../linux/syscall/libc.ts';
 import { MSG } from '../../linux/socket/socket-options.ts';
-import {
-  LATE_SEND_NS,
-  type StreamReport,
-  type StreamSpec,
-  type LinkNamespaceReport,
-} from '../link-namespace.ts';
+import { LATE_SEND_NS, type StreamReport, type StreamSpec, type LinkNamespaceReport } from '../link-namespace.ts';
 
 const BATCH_SIZE = 128;
 /** Sequence numbers are near the start of a packet, so the rest is not read. */
@@ -122,12 +117,10 @@ export class StreamState {
     const sequences = this.#receivedSequence.take();
     const times = this.#receivedTimesNs.take();
     const socketIndex = this.#receiveSocketIndexes.take();
-    const isSendReported = (sequence: number | undefined): boolean =>
-      (sequence ?? 0) < this.#reportedSendCount;
+    const isSendReported = (sequence: number | undefined): boolean => (sequence ?? 0) < this.#reportedSendCount;
     if (sequences.every(isSendReported)) return { sequences, times, by: socketIndex };
     for (const [k, sequence] of sequences.entries()) {
-      if (!isSendReported(sequence))
-        this.recordReceived(sequence, times[k] ?? 0, socketIndex[k] ?? 0);
+      if (!isSendReported(sequence)) this.recordReceived(sequence, times[k] ?? 0, socketIndex[k] ?? 0);
     }
     return {
       sequences: sequences.filter(isSendReported),
@@ -152,8 +145,7 @@ export class StreamReceiver {
 
   /** Reads all packets queued in the stream's sockets. */
   receive(stream: StreamState): void {
-    for (const [socketIndex, fd] of stream.spec.receiveFds.entries())
-      this.#receiveFrom(fd, stream, socketIndex);
+    for (const [socketIndex, fd] of stream.spec.receiveFds.entries()) this.#receiveFrom(fd, stream, socketIndex);
   }
 
   #receiveFrom(fd: number, stream: StreamState, socketIndex: number): void {
@@ -172,11 +164,7 @@ export class StreamReceiver {
         const timestampOffset = receiver.timestampOffset(k);
         if (timestampOffset < 0) continue;
         const sequence = receiver.data.readUInt32BE(receiver.dataOffset(k) + receiveOffset);
-        stream.recordReceived(
-          sequence,
-          this.#clock.toLabNs(receiver.control, timestampOffset),
-          socketIndex,
-        );
+        stream.recordReceived(sequence, this.#clock.toLabNs(receiver.control, timestampOffset), socketIndex);
       }
       if (count < BATCH_SIZE) return;
     }
@@ -189,8 +177,6 @@ export function transferableBuffers(reports: readonly LinkNamespaceReport[]): Ar
     if (report.type === 'frame') return [report.bytes.buffer as ArrayBuffer];
     if (report.type !== 'stream') return [];
     const { sentNs, receivedSequence, receivedNs, receivedBy } = report;
-    return [sentNs, receivedSequence, receivedNs, receivedBy].map(
-      ({ buffer }) => buffer as ArrayBuffer,
-    );
+    return [sentNs, receivedSequence, receivedNs, receivedBy].map(({ buffer }) => buffer as ArrayBuffer);
   });
 }

@@ -25,7 +25,6 @@ export async function wrapExistingRouter(dist, pid, services = []) {
     node: () => node,
     stop: () => Promise.resolve(),
   };
-  const openJournal = (path) =>
-    new UndoJournal(createJournalFile(path), (action) => undoContext.execute(action));
+  const openJournal = (path) => new UndoJournal(createJournalFile(path), (action) => undoContext.execute(action));
   return { lab: undoContext.lab, openJournal };
 }

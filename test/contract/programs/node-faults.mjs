@@ -70,8 +70,7 @@ const topology = {
 const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
 const images = join(runDirectory, 'images.json');
 const lab = await drivers[driver].start(topology, {
-  ...(existsSync(images) &&
-    locateImageLayers(JSON.parse(readFileSync(images, 'utf8')), process.env.CHAOS_LAYERS)),
+  ...(existsSync(images) && locateImageLayers(JSON.parse(readFileSync(images, 'utf8')), process.env.CHAOS_LAYERS)),
   ...{
     linkNamespace,
     runDirectory,
@@ -122,9 +121,7 @@ async function journaledFirst(fault, before) {
   };
   const outcome = await start(fault, undo).catch((error) => error.message);
   const changed = await waitForRestoredState(before);
-  return outcome === 'simulated crash' && planned.length === 1 && changed === ''
-    ? 'yes'
-    : `${outcome} ${changed}`;
+  return outcome === 'simulated crash' && planned.length === 1 && changed === '' ? 'yes' : `${outcome} ${changed}`;
 }
 
 async function honorsAbort(fault, before) {
@@ -134,17 +131,14 @@ async function honorsAbort(fault, before) {
   const undo = journal.scope('x', abort.signal);
   const outcome = await start(fault, undo, abort.signal).catch((error) => error.message);
   const changed = await waitForRestoredState(before);
-  return outcome === 'aborted' && lines.length === 0 && changed === ''
-    ? 'yes'
-    : `${outcome} ${changed}`;
+  return outcome === 'aborted' && lines.length === 0 && changed === '' ? 'yes' : `${outcome} ${changed}`;
 }
 
 async function undone(fault, before) {
   const { journal, lines } = createRecordingJournal();
   const readBack = await start(fault, journal.scope('x', new AbortController().signal));
   const during = difference(before, await readNodeState(r1, processesInNetns));
-  const changesNode =
-    TRANSIENT_KINDS.includes(fault.kind) || during !== '' ? 'yes' : 'the node did not change';
+  const changesNode = TRANSIENT_KINDS.includes(fault.kind) || during !== '' ? 'yes' : 'the node did not change';
   const failures = listFailures(await journal.undo('x'));
   const after = await waitForRestoredState(before);
   const steps = lines.length;
@@ -154,8 +148,7 @@ async function undone(fault, before) {
     readBack,
     changesNode,
     undone: failures.length === 0 && after === '' ? 'yes' : `${failures.join()} ${after}`,
-    idempotent:
-      listFailures(again).length === 0 && lines.length === steps && twice === '' ? 'yes' : twice,
+    idempotent: listFailures(again).length === 0 && lines.length === steps && twice === '' ? 'yes' : twice,
   };
 }
 
@@ -179,8 +172,7 @@ async function replayed(fault, before) {
   await endEngineSession(leader);
   const { failures } = await replayJournal(path);
   const after = await waitForRestoredState(before);
-  const ok =
-    wasJournaled && failures.length === 0 && after === '' && readRemainingSteps(path).length === 0;
+  const ok = wasJournaled && failures.length === 0 && after === '' && readRemainingSteps(path).length === 0;
   return ok ? 'yes' : `${String(firstEvent)} ${failures.join()} ${after}`;
 }
 

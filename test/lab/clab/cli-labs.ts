@@ -52,11 +52,7 @@ export class CliLabs {
   }
 
   /** Retries a command until it succeeds, because protocols need time to converge. */
-  async execUntilSuccess(
-    lab: string,
-    node: string,
-    ...argv: readonly string[]
-  ): Promise<LabCommandOutput> {
+  async execUntilSuccess(lab: string, node: string, ...argv: readonly string[]): Promise<LabCommandOutput> {
     for (let attempt = 0; ; attempt++) {
       const result = this.exec(lab, node, ...argv);
       if (result.code === 0) return result;

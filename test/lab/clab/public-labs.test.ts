@@ -31,23 +31,11 @@ describe('public labs on the host kernel', function () {
   it('exchange: every member learns all other routes across a named bridge', async () => {
     labs.up(`${LABS}/exchange/exchange.clab.yml`, 'exchange');
     for (const other of ['10.0.0.2', '10.0.0.3']) {
-      await labs.execUntilSuccess(
-        'exchange',
-        'peer1',
-        'ping',
-        '-c1',
-        '-W1',
-        '-I',
-        '10.0.0.1',
-        other,
-      );
+      await labs.execUntilSuccess('exchange', 'peer1', 'ping', '-c1', '-W1', '-I', '10.0.0.1', other);
     }
     const { out } = labs.exec('exchange', 'peer1', 'ip', '-json', 'route', 'show', 'proto', 'bgp');
     assert.deepEqual(
-      (JSON.parse(out) as { dst: string; gateway: string }[]).map(({ dst, gateway }) => [
-        dst,
-        gateway,
-      ]),
+      (JSON.parse(out) as { dst: string; gateway: string }[]).map(({ dst, gateway }) => [dst, gateway]),
       [
         ['10.0.0.2', '192.168.0.2'],
         ['10.0.0.3', '192.168.0.3'],
@@ -87,8 +75,7 @@ describe('public labs on the host kernel', function () {
     assert.equal(fetched.out, "IT'S UP\n");
     assert.equal(labs.exec('edge', '2', 'curl', '-s', '-m', '3', url).code, 7);
     assert.equal(labs.exec('edge', 'fw', 'cat', '/srv/state').out, 'tables=1\n');
-    for (const file of writtenFiles)
-      assert.equal(existsSync(file), false, `${file} exists on the host`);
+    for (const file of writtenFiles) assert.equal(existsSync(file), false, `${file} exists on the host`);
     labs.down('edge');
   });
 });

@@ -51,8 +51,7 @@ const VIP = '10.0.0.254';
 const ADD_ADDRESS_ARGV = ['ip', 'address', 'add', '10.7.7.7/32', 'dev', 'lo'];
 const DELETE_ADDRESS_ARGV = ['ip', 'address', 'del', '10.7.7.7/32', 'dev', 'lo'];
 
-const getFaultKind = ({ at: _at, for: _for, ...fault }: FaultStep): string =>
-  Object.keys(fault)[0] ?? '';
+const getFaultKind = ({ at: _at, for: _for, ...fault }: FaultStep): string => Object.keys(fault)[0] ?? '';
 
 /** The fault kinds in the scenario. */
 export const allFaultNames: readonly string[] = createSteps(false).map(getFaultKind);

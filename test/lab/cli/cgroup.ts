@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** The cgroup v2 mount point, in a unified or hybrid hierarchy. */
-export const cgroupRoot: string | undefined = ['/sys/fs/cgroup/unified', '/sys/fs/cgroup'].find(
-  (mountPoint) => existsSync(join(mountPoint, 'cgroup.procs')),
+export const cgroupRoot: string | undefined = ['/sys/fs/cgroup/unified', '/sys/fs/cgroup'].find((mountPoint) =>
+  existsSync(join(mountPoint, 'cgroup.procs')),
 );
 
 /**

@@ -116,16 +116,10 @@ describe('a held run', function () {
 
   it('keeps the fault active, delays later steps, and does not pass after a command', async () => {
     const run = await hold('good.yml --pause-at hole+1s --out touched');
-    assert.match(
-      chaos('lab', 'exec', 'left', '--', 'ping', '-c1', '-W2', '10.0.0.2').stdout,
-      / 0 received/,
-    );
+    assert.match(chaos('lab', 'exec', 'left', '--', 'ping', '-c1', '-W2', '10.0.0.2').stdout, / 0 received/);
     run.type('\n');
     assert.equal(await run.code, 2, run.screen());
-    assert.match(
-      readReport('touched').verdict.judgement,
-      /^the lab was changed manually: .* in left/,
-    );
+    assert.match(readReport('touched').verdict.judgement, /^the lab was changed manually: .* in left/);
     const events = read('touched/events.ndjson')
       .trim()
       .split('\n')
@@ -145,10 +139,7 @@ describe('a held run', function () {
     run.type('\x03');
     assert.equal(await run.code, 1, run.screen());
     const [kept, plain] = [readReport('kept'), readReport('plain')];
-    assert.deepEqual(
-      [kept.digest, kept.verdict, kept.notes],
-      [plain.digest, plain.verdict, plain.notes],
-    );
+    assert.deepEqual([kept.digest, kept.verdict, kept.notes], [plain.digest, plain.verdict, plain.notes]);
     assert.deepEqual(labs(), []);
   });
 
@@ -157,9 +148,6 @@ describe('a held run', function () {
     assert.equal(chaos('lab', 'down').status, 0);
     assert.equal(await run.code, 2, run.screen());
     assert.match(readReport('unready').verdict.judgement, /^the lab never became ready/);
-    assert.equal(
-      chaos('run', 'good.yml', '--clock', 'warp', '--keep-on-failure', '--out', 'good').status,
-      0,
-    );
+    assert.equal(chaos('run', 'good.yml', '--clock', 'warp', '--keep-on-failure', '--out', 'good').status, 0);
   });
 });

@@ -46,30 +46,14 @@ describe('a lab that root starts on the host kernel', function () {
       ['/proc/sys/kernel/core_pattern', pattern],
       ['/proc/sys/vm/swappiness', readFileSync('/proc/sys/vm/swappiness', 'utf8').trim()],
     ] as const) {
-      const { code, output } = chaos(
-        'lab',
-        'exec',
-        'left',
-        '--',
-        'sh',
-        '-c',
-        `echo '${value}' >${path}`,
-      );
+      const { code, output } = chaos('lab', 'exec', 'left', '--', 'sh', '-c', `echo '${value}' >${path}`);
       assert.notEqual(code, 0);
       assert.match(output, /Read-only file system/);
     }
   });
 
   it('can change the settings of its network namespace', () => {
-    const { code, output } = chaos(
-      'lab',
-      'exec',
-      'left',
-      '--',
-      'sysctl',
-      '-w',
-      'net.ipv4.ip_forward=0',
-    );
+    const { code, output } = chaos('lab', 'exec', 'left', '--', 'sysctl', '-w', 'net.ipv4.ip_forward=0');
     assert.equal(code, 0, output);
   });
 

@@ -85,10 +85,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
         initialState = machine.fingerprint();
         return;
       }
-      assert(
-        process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
-        'this machine cannot run this test',
-      );
+      assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'this machine cannot run this test');
       this.skip();
     });
 
@@ -123,11 +120,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
 
     async function waitForOutput(run: StartedRun, pattern: RegExp): Promise<void> {
       while (!pattern.test(run.stderr())) {
-        assert.equal(
-          run.child.exitCode,
-          null,
-          `the run ended before ${String(pattern)}: ${run.stderr()}`,
-        );
+        assert.equal(run.child.exitCode, null, `the run ended before ${String(pattern)}: ${run.stderr()}`);
         await sleep(5);
       }
     }
@@ -135,9 +128,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
     async function assertNoLeftovers(run: StartedRun, when: string): Promise<void> {
       assert.deepEqual(await run.group.waitUntilEmpty(), [], when);
       assert.deepEqual(machine.fingerprint(), initialState, when);
-      const chaosCgroups = readdirSync(cgroupRoot ?? '').filter((name) =>
-        /^chaos-(?!cli-)/.test(name),
-      );
+      const chaosCgroups = readdirSync(cgroupRoot ?? '').filter((name) => /^chaos-(?!cli-)/.test(name));
       assert.deepEqual(chaosCgroups, [], `leftover cgroups: ${when}`);
     }
 
@@ -205,10 +196,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
           await sleep(when);
           // Alternate between killing the command and one of its descendants.
           const how = await interruptOrKill(run, 1 + (n % 2), random);
-          await assertNoLeftovers(
-            run,
-            `${how}, ${when} ms after the first slow writes: ${run.stderr()}`,
-          );
+          await assertNoLeftovers(run, `${how}, ${when} ms after the first slow writes: ${run.stderr()}`);
           const [code, text] = await check(run.out);
           assert.equal(code, 2, text);
           await end();

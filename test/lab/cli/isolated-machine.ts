@@ -1,14 +1,6 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -59,16 +51,7 @@ export class IsolatedMachine {
     // Use the real cache, because building the kernel is not part of the test.
     const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
     return [
-      ...[
-        'nsenter',
-        '--target',
-        this.#pid,
-        '--mount',
-        '--net',
-        '--ipc',
-        `--wd=${MOUNT_POINT}`,
-        '--',
-      ],
+      ...['nsenter', '--target', this.#pid, '--mount', '--net', '--ipc', `--wd=${MOUNT_POINT}`, '--'],
       ...['env', '-u', 'XDG_RUNTIME_DIR', ...environment, `XDG_CACHE_HOME=${cache}`],
       ...argv,
     ];
@@ -105,18 +88,14 @@ export class IsolatedMachine {
     const root = `/proc/${this.#pid}/root`;
     const listFiles = (path: string): string[] =>
       readdirSync(root + path, { recursive: true, encoding: 'utf8' }).sort();
-    const lines = (name: string): string[] =>
-      readFileSync(`/proc/${this.#pid}/${name}`, 'utf8').split('\n');
+    const lines = (name: string): string[] => readFileSync(`/proc/${this.#pid}/${name}`, 'utf8').split('\n');
     return {
       mounts: lines('mountinfo'),
       rules: this.run(['nft', 'list', 'ruleset']).split('\n'),
       qdiscs: this.run(['tc', 'qdisc', 'show']).split('\n'),
       interfaces: lines('net/dev').map((line) => line.split(':')[0] ?? ''),
       sharedMemory: listFiles('/dev/shm'),
-      systemV: this.run([
-        'cat',
-        ...['shm', 'sem', 'msg'].map((kind) => `/proc/sysvipc/${kind}`),
-      ]).split('\n'),
+      systemV: this.run(['cat', ...['shm', 'sem', 'msg'].map((kind) => `/proc/sysvipc/${kind}`)]).split('\n'),
       run: listFiles('/run'),
       temporary: [...listFiles('/var/tmp'), ...listFiles(this.innerPath('tmp'))],
       home: listFiles(this.innerPath('home')),

@@ -18,10 +18,7 @@ describe('a manually managed lab', function () {
 
   before(function () {
     if (findMissingHostFeatures({ netem: false }, detectHostFeatures()).length > 0) {
-      assert(
-        process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
-        'the host kernel cannot run labs',
-      );
+      assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'the host kernel cannot run labs');
       this.skip();
     }
     runtime = mkdtempSync(join(tmpdir(), 'manual-lab-'));
@@ -33,10 +30,7 @@ describe('a manually managed lab', function () {
     rmSync(runtime, { recursive: true, force: true });
   });
 
-  const chaos = (
-    argv: readonly string[],
-    input = '',
-  ): { code: number | null; out: string; err: string } => {
+  const chaos = (argv: readonly string[], input = ''): { code: number | null; out: string; err: string } => {
     const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...argv], {
       input,
       encoding: 'utf8',
@@ -60,10 +54,7 @@ describe('a manually managed lab', function () {
     );
     assert.match(lab.nodes[0]?.addresses.join() ?? '', /eth1 10\.0\.0\.1\/24/);
 
-    assert.match(
-      chaos(['lab', 'exec', 'left', '--', 'ping', '-c1', '-W2', '10.0.0.2']).out,
-      /1 received/,
-    );
+    assert.match(chaos(['lab', 'exec', 'left', '--', 'ping', '-c1', '-W2', '10.0.0.2']).out, /1 received/);
     assert.equal(chaos(['lab', 'exec', 'left', '--', 'sh', '-c', 'exit 7']).code, 7);
     assert.equal(chaos(['lab', 'exec', 'left', '--', 'cat'], 'through\n').out, 'through\n');
     const left = chaos(['lab', 'exec', 'left', '--', 'sh', '-c', 'sleep 1000 & echo started']);
@@ -121,9 +112,7 @@ describe('a manually managed lab', function () {
       writeFileSync(path, `name: output\ntopology:\n  nodes:\n    a: ${node}\n${more}`);
       return chaos(['lab', 'up', '-d', '--name', 'mine', path]);
     };
-    const started = up(
-      'exec: [\'sh -c "nowhere; echo three mice >/dev/stderr; cat </dev/stdin"\']',
-    );
+    const started = up('exec: [\'sh -c "nowhere; echo three mice >/dev/stderr; cat </dev/stdin"\']');
     assert.equal(started.code, 0, started.err);
     assert.match(started.err, /nowhere: not found\n\s*three mice/);
     assert.equal(chaos(['lab', 'down']).code, 0);
@@ -137,10 +126,7 @@ describe('a manually managed lab', function () {
     assert.match(second, /its logs are in .*chaos-labs\/mine\/logs; chaos cleanup removes them/);
     assert.deepEqual(others, []);
     // `chaos lab down` also removes the files of a lab that failed.
-    assert.match(
-      chaos(['lab', 'down', 'mine']).err,
-      /^mine was no longer running; removed its logs/,
-    );
+    assert.match(chaos(['lab', 'down', 'mine']).err, /^mine was no longer running; removed its logs/);
     assert.deepEqual(readdirSync(join(runtime, 'chaos-labs')), []);
     const script = join(runtime, 'begin.sh');
     writeFileSync(script, '#!/bin/sh\nsleep 9\n', { mode: 0o644 });
@@ -172,12 +158,8 @@ vrrp_instance a {
 
   it('starts 80 nodes without root privileges on the host', () => {
     const names = Array.from({ length: 80 }, (_, k) => `n${String(k)}`);
-    const nodes = Object.fromEntries(
-      names.map((name) => [name, { kind: 'linux', image: 'linux' }]),
-    );
-    const links = names
-      .slice(1)
-      .map((name, k) => ({ endpoints: [`n${String(k)}:eth2`, `${name}:eth1`] }));
+    const nodes = Object.fromEntries(names.map((name) => [name, { kind: 'linux', image: 'linux' }]));
+    const links = names.slice(1).map((name, k) => ({ endpoints: [`n${String(k)}:eth2`, `${name}:eth1`] }));
     const path = join(runtime, 'chain.clab.yml');
     writeFileSync(path, JSON.stringify({ name: 'chain', topology: { nodes, links } }));
     // Root in a user namespace is still subject to the host's limits.

@@ -38,15 +38,7 @@ describe('--driver containerlab', function () {
     const group = new TestCgroup();
     const before = machineState();
     try {
-      const argv = [
-        main,
-        'run',
-        'scenarios/two-nodes.yml',
-        '--verbose',
-        ...CONTAINERS,
-        '--out',
-        join(out, 'run'),
-      ];
+      const argv = [main, 'run', 'scenarios/two-nodes.yml', '--verbose', ...CONTAINERS, '--out', join(out, 'run')];
       const [program = '', ...rest] = group.wrapCommand([process.execPath, ...argv]);
       const child = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'], cwd: root });
       let output = '';
@@ -69,13 +61,7 @@ describe('--driver containerlab', function () {
     const warp = await chaosRun('scenarios/two-nodes.yml', ...CONTAINERS, '--clock', 'warp');
     assert.equal(warp.code, 69);
     assert.match(warp.output, /Docker cannot run with the warp clock/);
-    const host = await chaosRun(
-      'scenarios/two-nodes.yml',
-      '--driver',
-      'containerlab',
-      '--kernel',
-      'host',
-    );
+    const host = await chaosRun('scenarios/two-nodes.yml', '--driver', 'containerlab', '--kernel', 'host');
     // Reject it before anything starts, because containerlab would fail halfway.
     if (!existsSync('/proc/modules')) {
       assert.equal(host.code, 69);

@@ -41,17 +41,9 @@ const CHECKS: Readonly<Record<string, KeyCheck>> = {
   cmd: sh('job', 'cat /tmp/done', '^done\n$'),
   user: sh('guest', 'cat /tmp/owner; ps -o user= -C sleep | sort -u', '^nobody\nnobody\n'),
   healthcheck: sh('client', 'cat /tmp/code', '^200$'),
-  'startup-delay': sh(
-    'after',
-    `test $(($(cat /tmp/at) - ${startTimeExpression('1')})) -ge 5 && echo late`,
-    '^late\n$',
-  ),
+  'startup-delay': sh('after', `test $(($(cat /tmp/at) - ${startTimeExpression('1')})) -ge 5 && echo late`, '^late\n$'),
   stages: sh('after', 'test $(cat /tmp/staged) -le $(cat /tmp/at) && echo first', '^first\n$'),
-  dns: sh(
-    'web',
-    'cat /etc/resolv.conf',
-    '^nameserver 192.0.2.53\nsearch lab.example\noptions ndots:2\n$',
-  ),
+  dns: sh('web', 'cat /etc/resolv.conf', '^nameserver 192.0.2.53\nsearch lab.example\noptions ndots:2\n$'),
   tmpfs: sh('web', 'df --output=fstype,size -k /data | tail -1', '^tmpfs +1024\n$'),
   'shm-size': sh('web', 'df --output=size -k /dev/shm | tail -1', '^ *32768\n$'),
 };
@@ -60,11 +52,7 @@ const CHECKS: Readonly<Record<string, KeyCheck>> = {
 const CONTAINER_CHECKS: Readonly<Record<string, KeyCheck>> = {
   memory: sh('web', 'cat /sys/fs/cgroup/memory.max', '^64000000\n$'),
   cpu: sh('web', 'cat /sys/fs/cgroup/cpu.max', '^50000 100000\n$'),
-  'cap-add': sh(
-    'small',
-    'grep CapEff /proc/1/status',
-    '\t00000000a80435fb\n$|\t00000000a80455fb\n$',
-  ),
+  'cap-add': sh('small', 'grep CapEff /proc/1/status', '\t00000000a80435fb\n$|\t00000000a80455fb\n$'),
   privileged: sh('small', 'mount -t tmpfs none /mnt 2>&1 || echo refused', 'refused\n$'),
   devices: sh('small', 'test -c /dev/kmsg && echo there', '^there\n$'),
   'cgroupns-mode': sh('small', 'cat /proc/1/cgroup', '^0::/docker/'),
@@ -123,11 +111,7 @@ describe('node keys', function () {
 
       for (const [index, [key, { stdoutPattern }]] of keyChecks.entries()) {
         it(key, () => {
-          assert.match(
-            results[index]?.stdout ?? '',
-            new RegExp(stdoutPattern),
-            JSON.stringify(results[index]),
-          );
+          assert.match(results[index]?.stdout ?? '', new RegExp(stdoutPattern), JSON.stringify(results[index]));
         });
       }
 

@@ -101,10 +101,7 @@ describe('node lifecycle', function () {
 
   it('behaves the same under both drivers', () => {
     for (const step of ['start', 'on']) {
-      assert.deepEqual(
-        comparableState(getSnapshot('containerlab', step)),
-        comparableState(getSnapshot('netns', step)),
-      );
+      assert.deepEqual(comparableState(getSnapshot('containerlab', step)), comparableState(getSnapshot('netns', step)));
     }
     for (const step of ['off', 'died']) {
       assert.deepEqual(getSnapshot('containerlab', step), getSnapshot('netns', step));
@@ -113,10 +110,7 @@ describe('node lifecycle', function () {
 
   it("restores the links after docker start and restart, and keeps the container's files", () => {
     const start = getSnapshot('containerlab', 'start');
-    const back = [
-      ...findSnapshots('containerlab', 'docker start'),
-      getSnapshot('containerlab', 'docker restart'),
-    ];
+    const back = [...findSnapshots('containerlab', 'docker start'), getSnapshot('containerlab', 'docker restart')];
     assert.equal(back.length, 3);
     for (const snapshot of back) {
       assert.deepEqual(comparableState(snapshot), comparableState(start));

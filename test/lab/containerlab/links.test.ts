@@ -78,9 +78,7 @@ describe('links that do not end at another node', function () {
         results = lines.slice(0, -1) as typeof results;
       });
 
-      for (const [index, [label, { code, stdoutPattern = '' }]] of Object.entries(
-        CHECKS,
-      ).entries()) {
+      for (const [index, [label, { code, stdoutPattern = '' }]] of Object.entries(CHECKS).entries()) {
         it(label, () => {
           assert.equal(results[index]?.code, code, JSON.stringify(results[index]));
           assert.match(results[index].stdout, new RegExp(stdoutPattern));

@@ -22,9 +22,7 @@ const ping = (node: string, to: string, ...more: readonly string[]): PublicLabCh
 });
 
 /** The labs that test/lab/clab/public-labs.test.ts checks with the netns driver. */
-const CASES: Readonly<
-  Record<string, { readonly lab?: string; readonly checks: readonly PublicLabCheck[] }>
-> = {
+const CASES: Readonly<Record<string, { readonly lab?: string; readonly checks: readonly PublicLabCheck[] }>> = {
   'ospf-ring': {
     checks: [
       ping('u1', '10.3.0.10'),
@@ -36,10 +34,7 @@ const CASES: Readonly<
     ],
   },
   exchange: {
-    checks: [
-      ping('peer1', '10.0.0.2', '-I', '10.0.0.1'),
-      ping('peer1', '10.0.0.3', '-I', '10.0.0.1'),
-    ],
+    checks: [ping('peer1', '10.0.0.2', '-I', '10.0.0.1'), ping('peer1', '10.0.0.3', '-I', '10.0.0.1')],
   },
   'stretched-lan': {
     checks: [
@@ -83,9 +78,7 @@ describe('public labs as containers', function () {
     if (findTestGuestDocker() === undefined) this.skip();
   });
 
-  for (const [name, { lab = `${LABS}/${name}/${name}.clab.yml`, checks }] of Object.entries(
-    CASES,
-  )) {
+  for (const [name, { lab = `${LABS}/${name}/${name}.clab.yml`, checks }] of Object.entries(CASES)) {
     it(name, async () => {
       const files = { 'checks.json': JSON.stringify(checks) };
       const lines = await runLabInGuest({

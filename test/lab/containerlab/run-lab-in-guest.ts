@@ -1,13 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  copyFileSync,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -50,8 +42,7 @@ export async function runLabInGuest(options: GuestLabOptions): Promise<readonly 
     const files = { ...options.files, 'topology.json': JSON.stringify(planned.topology) };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
     copyFileSync(join(here, 'programs', options.program), join(directory, options.program));
-    const layers =
-      options.driver === 'netns' ? await prepareLabImages(planned.topology, directory) : [];
+    const layers = options.driver === 'netns' ? await prepareLabImages(planned.topology, directory) : [];
     if (layers.length === 0) writeFileSync(join(directory, 'images.json'), 'null');
     const docker = findTestGuestDocker();
     const sandbox = await startSandbox({

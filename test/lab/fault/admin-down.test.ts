@@ -4,11 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { startNodeFault } from '../../../src/fault/start-node-fault-runtime.ts';
 import type { EffectCheck } from '../../../src/fault/inject.ts';
 import type { PlannedFault } from '../../../src/fault/planned-fault.ts';
-import {
-  closeNamespaces,
-  inNetns,
-  createNamespaces,
-} from '../../../src/linux/syscall/namespaces.ts';
+import { closeNamespaces, inNetns, createNamespaces } from '../../../src/linux/syscall/namespaces.ts';
 import type { NamespaceFds } from '../../../src/linux/syscall/namespaces.ts';
 import type { StartedLab, StartedNode } from '../../../src/lab/lab.ts';
 import { EngineUndoContext } from '../../../src/engine/engine-undo-context.ts';
@@ -43,9 +39,8 @@ class TestNode {
 class FaultHarness {
   readonly #undoContext = new EngineUndoContext();
   readonly effectChecks: EffectCheck[] = [];
-  readonly journal: UndoJournal = new UndoJournal(
-    { write: () => undefined, close: () => undefined },
-    (action) => this.#undoContext.execute(action),
+  readonly journal: UndoJournal = new UndoJournal({ write: () => undefined, close: () => undefined }, (action) =>
+    this.#undoContext.execute(action),
   );
 
   inject(fault: PlannedFault, lab: StartedLab, owner = 'down'): Promise<string> {
@@ -89,14 +84,10 @@ describe('admin-down in a node', () => {
 
   // Sort the lines, because routes with equal metrics appear in the order in which their interfaces got carrier.
   const state = (): readonly string[] =>
-    node
-      .sh('ip -br addr show e0; ip route show table all; ip -6 route show table all')
-      .split('\n')
-      .sort();
+    node.sh('ip -br addr show e0; ip route show table all; ip -6 route show table all').split('\n').sort();
   /** Polls, because the kernel adds the local route of an IPv6 address asynchronously (addrconf_dad_work). */
   const assertRestored = async (before: readonly string[]): Promise<void> => {
-    for (let attempts = 100; attempts > 0 && state().join() !== before.join(); attempts--)
-      await sleep(50);
+    for (let attempts = 100; attempts > 0 && state().join() !== before.join(); attempts--) await sleep(50);
     assert.deepEqual(state(), before);
   };
   const isUp = (): boolean => /\bUP\b/.test(node.sh('ip -br link show e0').split('<')[1] ?? '');
@@ -128,8 +119,7 @@ describe('admin-down in a node', () => {
         ip route add 10.6.0.0/16 nhid 3`);
       const multipath = (): string => node.sh('ip route show root 10.4.0.0/14 | sort');
       const before = multipath();
-      for (const dev of ['e0', 'e1'])
-        await fault.inject(adminDownFault(`r1:${dev}`), node.lab, dev);
+      for (const dev of ['e0', 'e1']) await fault.inject(adminDownFault(`r1:${dev}`), node.lab, dev);
       assert.equal(multipath(), '');
       assert.deepEqual((await fault.journal.undo(first)).failures, []);
       for (const to of ['10.5.0.1', '10.6.0.1']) {
@@ -149,10 +139,7 @@ describe('admin-down in a node', () => {
     const before = node.sh('ip route show 10.4.0.0/16');
     await fault.inject(adminDownFault('r1:e0'), node.lab);
     await fault.heal();
-    assert.deepEqual(
-      node.sh('ip route show 10.4.0.0/16').match(/via \S+|dev lo/g),
-      before.match(/via \S+|dev lo/g),
-    );
+    assert.deepEqual(node.sh('ip route show 10.4.0.0/16').match(/via \S+|dev lo/g), before.match(/via \S+|dev lo/g));
   });
 
   it('keeps the lifetimes of addresses and routes', async () => {

@@ -10,13 +10,9 @@ describe('concurrent node faults', function () {
   });
 
   const lateUs = ({ from, scheduled }: TimedNodeFaultEvent): number => (from - scheduled) / 1000;
-  const durationS = ({ from, to }: TimedNodeFaultEvent): number =>
-    Math.round((to - from) / 1e8) / 10;
+  const durationS = ({ from, to }: TimedNodeFaultEvent): number => Math.round((to - from) / 1e8) / 10;
   const assertOnTime = (faultEvent: TimedNodeFaultEvent): void => {
-    assert.ok(
-      lateUs(faultEvent) >= 0 && lateUs(faultEvent) < 200,
-      `${String(lateUs(faultEvent))} us late`,
-    );
+    assert.ok(lateUs(faultEvent) >= 0 && lateUs(faultEvent) < 200, `${String(lateUs(faultEvent))} us late`);
   };
 
   it('does not wait for a slow fault in another node', () => {

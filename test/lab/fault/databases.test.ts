@@ -33,8 +33,7 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
   });
 
   it('disk-slow delays writes', () => {
-    for (const { t, since, ledger } of requestsBetween(6, 7.5))
-      assert.ok(t - since >= 0.2 * S, ledger);
+    for (const { t, since, ledger } of requestsBetween(6, 7.5)) assert.ok(t - since >= 0.2 * S, ledger);
   });
 
   it('clock-skew shifts the time by an hour', () => {
@@ -46,8 +45,7 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
   });
 
   it('kill and node-stop make requests fail or time out', () => {
-    for (const { told, ledger } of requestsBetween(20.5, 21.8))
-      assert.equal(told, 'failed', ledger);
+    for (const { told, ledger } of requestsBetween(20.5, 21.8)) assert.equal(told, 'failed', ledger);
     // A request to a powered-off node may succeed when the node returns at 31 s.
     for (const { told, t, ledger } of requestsBetween(29.5, 30.8)) {
       assert.ok(told !== 'acked' || t >= 31 * S, ledger);

@@ -29,13 +29,8 @@ describe('a restarted program', function () {
       recovery: '5s',
       expect: [{ name: 'served', eventually: 'ping.ok', of: 'killed.end', within: '2s' }],
     });
-    assert.match(
-      run.nodeFaultEvent('killed', 'off').readBack,
-      /^left: once \(pid \d+\) is running again$/,
-    );
-    const notRecovered = run.events.flatMap((event) =>
-      event.type === 'not-back' ? event.what : [],
-    );
+    assert.match(run.nodeFaultEvent('killed', 'off').readBack, /^left: once \(pid \d+\) is running again$/);
+    const notRecovered = run.events.flatMap((event) => (event.type === 'not-back' ? event.what : []));
     assert.deepEqual(notRecovered, ['left: once was restarted but is no longer running']);
     assert.equal(run.exitCode, 1, run.output);
     assert.match(

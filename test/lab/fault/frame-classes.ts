@@ -49,9 +49,7 @@ export interface ClassCase {
 
 const V6: readonly FrameType[] = ['ospfv3 hello', 'mld', 'ping6', 'neighbor solicitation'];
 const NOT_V4: readonly FrameType[] = [...V6, 'bpdu', 'arp request', 'arp reply', 'gratuitous arp'];
-const V4 = (Object.keys(FRAME_FILTERS) as FrameType[]).filter(
-  (frameType) => !NOT_V4.includes(frameType),
-);
+const V4 = (Object.keys(FRAME_FILTERS) as FrameType[]).filter((frameType) => !NOT_V4.includes(frameType));
 
 type SwitchedClass = Exclude<ProtocolClass, keyof typeof PROTOCOL_WORDS>;
 
@@ -79,16 +77,7 @@ const PROTOCOLS: Readonly<Record<SwitchedClass, Omit<ClassCase, 'name' | 'match'
   ipv6: { matchedTypes: V6 },
   broadcast: { matchedTypes: ['arp request', 'gratuitous arp'], suppressed: ['arp reply'] },
   multicast: {
-    matchedTypes: [
-      'bpdu',
-      'vrrp',
-      'ospf hello',
-      'ospfv3 hello',
-      'ospf update',
-      'igmp',
-      'mld',
-      'neighbor solicitation',
-    ],
+    matchedTypes: ['bpdu', 'vrrp', 'ospf hello', 'ospfv3 hello', 'ospf update', 'igmp', 'mld', 'neighbor solicitation'],
   },
 };
 
@@ -120,9 +109,7 @@ const QUIET_SLOTS = 2;
 
 /** The first slot of each case. */
 export const FIRST_SLOTS: readonly number[] = CLASS_CASES.map(
-  (_, k) =>
-    QUIET_SLOTS +
-    CLASS_CASES.slice(0, k).reduce((sum, { recoverySlots = 0 }) => sum + 2 + recoverySlots, 0),
+  (_, k) => QUIET_SLOTS + CLASS_CASES.slice(0, k).reduce((sum, { recoverySlots = 0 }) => sum + 2 + recoverySlots, 0),
 );
 const slotCount = (FIRST_SLOTS.at(-1) ?? 0) + 2;
 
@@ -136,13 +123,7 @@ const COUNT_SCRIPT = [
   ),
 ].join('\n');
 
-const buildActionStep = (
-  id: string,
-  atS: number,
-  node: string,
-  argv: readonly string[],
-  rc = 0,
-): object => ({
+const buildActionStep = (id: string, atS: number, node: string, argv: readonly string[], rc = 0): object => ({
   id,
   at: `${atS}s`,
   act: { as: node, argv, rc, within: '10m' },
@@ -160,16 +141,8 @@ function buildCaptureSteps(side: string, node: string, device: string): readonly
       [...timeoutCommand, ...tcpdump, '/run/capture'],
       124,
     ),
-    buildActionStep(`first-${side}`, FIRST_SLOT_START_S, node, [
-      'sh',
-      '-c',
-      'date +%s.%N >/run/first',
-    ]),
-    buildActionStep(side, FIRST_SLOT_START_S + slotCount * SLOT_S + 5, node, [
-      'bash',
-      '-c',
-      COUNT_SCRIPT,
-    ]),
+    buildActionStep(`first-${side}`, FIRST_SLOT_START_S, node, ['sh', '-c', 'date +%s.%N >/run/first']),
+    buildActionStep(side, FIRST_SLOT_START_S + slotCount * SLOT_S + 5, node, ['bash', '-c', COUNT_SCRIPT]),
   ];
 }
 
@@ -184,22 +157,10 @@ const scenario: object = {
   probes: { there: { icmp: { from: 'r1', to: 'r2', rate: '2/s' } } },
   ready: { within: '60s', hold: '2s', that: ['there.ok'] },
   timeline: [
-    buildActionStep('speak-r1', 1, 'r1', [
-      'sh',
-      '-c',
-      'bash /usr/local/bin/speak 1 2 >/dev/null 2>&1 &',
-    ]),
-    buildActionStep('speak-r2', 1, 'r2', [
-      'sh',
-      '-c',
-      'bash /usr/local/bin/speak 2 1 >/dev/null 2>&1 &',
-    ]),
+    buildActionStep('speak-r1', 1, 'r1', ['sh', '-c', 'bash /usr/local/bin/speak 1 2 >/dev/null 2>&1 &']),
+    buildActionStep('speak-r2', 1, 'r2', ['sh', '-c', 'bash /usr/local/bin/speak 2 1 >/dev/null 2>&1 &']),
     buildActionStep('tcp-server', 2, 'r1', ['iperf3', '--server', '--daemon']),
-    buildActionStep('tcp', 3, 'r2', [
-      'sh',
-      '-c',
-      `${TCP_CLIENT_COMMAND} </dev/null >/dev/null 2>&1 &`,
-    ]),
+    buildActionStep('tcp', 3, 'r2', ['sh', '-c', `${TCP_CLIENT_COMMAND} </dev/null >/dev/null 2>&1 &`]),
     ...buildCaptureSteps('toward', 'r2', 'eth1'),
     ...buildCaptureSteps('back', 'sw-b', 'eth4'),
     ...CLASS_CASES.flatMap(({ match }, k) => {
@@ -230,10 +191,7 @@ function readFrameCounts(run: RunEvents, side: 'toward' | 'back'): FrameCounts {
   const lines = run.actionOutput(side).trimEnd().split('\n');
   const rows = lines.map((line): [FrameType, number[]] => {
     const [frameType, row = ''] = line.split(':');
-    return [
-      frameType as FrameType,
-      row.split('').map((digit) => (digit === '+' ? 10 : Number(digit))),
-    ];
+    return [frameType as FrameType, row.split('').map((digit) => (digit === '+' ? 10 : Number(digit)))];
   });
   assert.equal(rows.length, Object.keys(FRAME_FILTERS).length, run.actionOutput(side));
   return new Map(rows);
@@ -259,41 +217,30 @@ export const frameClasses: MeasuredScenario = {
         }
       },
     },
-    ...CLASS_CASES.flatMap(
-      ({ name, matchedTypes, matchedReverseTypes = matchedTypes, suppressed = [] }, k) => {
-        const slot = FIRST_SLOTS[k] ?? 0;
-        return [
-          {
-            kind: 'drop',
-            about: `${name}, one way: tcpdump misses only these frames, and sees them in the other direction`,
-            check: (run: RunEvents): void => {
-              assert.deepEqual(
-                sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot)),
-                sorted(matchedTypes),
-              );
-              const back = getMissingTypes(readFrameCounts(run, 'back'), slot);
-              const receivedBack = matchedTypes.filter((frameType) => !back.includes(frameType));
-              assert.ok(receivedBack.length > 0 || name === 'bpdu' || name === 'arp-reply');
-            },
+    ...CLASS_CASES.flatMap(({ name, matchedTypes, matchedReverseTypes = matchedTypes, suppressed = [] }, k) => {
+      const slot = FIRST_SLOTS[k] ?? 0;
+      return [
+        {
+          kind: 'drop',
+          about: `${name}, one way: tcpdump misses only these frames, and sees them in the other direction`,
+          check: (run: RunEvents): void => {
+            assert.deepEqual(sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot)), sorted(matchedTypes));
+            const back = getMissingTypes(readFrameCounts(run, 'back'), slot);
+            const receivedBack = matchedTypes.filter((frameType) => !back.includes(frameType));
+            assert.ok(receivedBack.length > 0 || name === 'bpdu' || name === 'arp-reply');
           },
-          {
-            kind: 'impair',
-            about: `${name}, both ways: tcpdump misses only these frames`,
-            check: (run: RunEvents): void => {
-              const toward = [...matchedTypes, ...suppressed];
-              assert.deepEqual(
-                sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot + 1)),
-                sorted(toward),
-              );
-              const back = new Set<FrameType>([...matchedReverseTypes, ...suppressed, 'bpdu']);
-              assert.deepEqual(
-                sorted(getMissingTypes(readFrameCounts(run, 'back'), slot + 1)),
-                sorted([...back]),
-              );
-            },
+        },
+        {
+          kind: 'impair',
+          about: `${name}, both ways: tcpdump misses only these frames`,
+          check: (run: RunEvents): void => {
+            const toward = [...matchedTypes, ...suppressed];
+            assert.deepEqual(sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot + 1)), sorted(toward));
+            const back = new Set<FrameType>([...matchedReverseTypes, ...suppressed, 'bpdu']);
+            assert.deepEqual(sorted(getMissingTypes(readFrameCounts(run, 'back'), slot + 1)), sorted([...back]));
           },
-        ];
-      },
-    ),
+        },
+      ];
+    }),
   ],
 };

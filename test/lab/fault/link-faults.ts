@@ -77,11 +77,7 @@ export const linkFaults: MeasuredScenario = {
       check: (run) => {
         // A datagram is late if it is delayed and the next one is not, so two neighbors are never both late. Allow five
         // standard deviations.
-        const outOfOrderCount = matchNumber(
-          run,
-          'overtaken-iperf3',
-          /(\d+) datagrams received out-of-order/,
-        );
+        const outOfOrderCount = matchNumber(run, 'overtaken-iperf3', /(\d+) datagrams received out-of-order/);
         const ratio = 0.75 * 0.25;
         const deviation = Math.sqrt(200 * ratio * (1 - 3 * ratio));
         assert.ok(Math.abs(outOfOrderCount - 200 * ratio) < 5 * deviation, String(outOfOrderCount));
@@ -166,8 +162,7 @@ export const linkFaults: MeasuredScenario = {
       kind: 'carrier-loss',
       about: 'ip shows no carrier at either end, and carrier again afterwards',
       check: (run) => {
-        for (const step of ['pulled-h1', 'pulled-sw-a'])
-          assert.match(run.actionOutput(step), NO_CARRIER);
+        for (const step of ['pulled-h1', 'pulled-sw-a']) assert.match(run.actionOutput(step), NO_CARRIER);
         assert.match(run.actionOutput('plugged-h1'), UP);
       },
     },
@@ -203,8 +198,7 @@ export const linkFaults: MeasuredScenario = {
       kind: 'superior-bpdu',
       about: 'tcpdump behind two switches sees the rogue root, and the real root afterwards',
       check: (run) => {
-        const root = (step: string): string | undefined =>
-          /root-id (\S+),/.exec(run.actionOutput(step))?.[1];
+        const root = (step: string): string | undefined => /root-id (\S+),/.exec(run.actionOutput(step))?.[1];
         assert.equal(root('superior-tcpdump'), `0000.${ROGUE_MAC}`);
         assert.match(root('root-before') ?? '', /^1000\.aa:c1:ab/);
         assert.equal(root('root-after'), root('root-before'));
@@ -223,25 +217,18 @@ export const linkFaults: MeasuredScenario = {
       kind: 'rogue-vrrp',
       about: 'neither keepalived has the virtual address, and fping gets no reply from it',
       check: (run) => {
-        for (const step of ['rogue-r1', 'rogue-r2'])
-          assert.doesNotMatch(run.actionOutput(step), VIP);
+        for (const step of ['rogue-r1', 'rogue-r2']) assert.doesNotMatch(run.actionOutput(step), VIP);
         assert.equal(parseFping(run, 'rogue-fping', '10.0.0.254').received, 0);
         assert.match(run.actionOutput('rogue-over'), VIP);
         const log = run.logs.get('r1/keepalived') ?? '';
-        assert.match(
-          log,
-          /\(first\) Master received advert from 10\.0\.0\.9 with higher priority 255/,
-        );
+        assert.match(log, /\(first\) Master received advert from 10\.0\.0\.9 with higher priority 255/);
       },
     },
     {
       kind: 'duplicate-ip',
       about: 'ip shows the rogue neighbor, and fping gets replies only afterwards',
       check: (run) => {
-        assert.match(
-          run.actionOutput('twin-r1'),
-          new RegExp(`^10\\.0\\.0\\.12 .*lladdr ${ROGUE_MAC}`),
-        );
+        assert.match(run.actionOutput('twin-r1'), new RegExp(`^10\\.0\\.0\\.12 .*lladdr ${ROGUE_MAC}`));
         assert.equal(parseFping(run, 'twin-fping').received, 0);
         assert.equal(parseFping(run, 'known-again').received, 1);
       },

@@ -40,9 +40,7 @@ describe('fault effects measured by independent tools', function () {
   }
 
   describe('coverage of the fault registry', () => {
-    const measured = new Set(
-      scenarios.flatMap(({ measurements }) => measurements.map(({ kind }) => kind)),
-    );
+    const measured = new Set(scenarios.flatMap(({ measurements }) => measurements.map(({ kind }) => kind)));
     for (const kind of Object.keys(faultKinds)) {
       it(kind, () => {
         assert.ok(measured.has(kind), `no independent tool measures ${kind}`);

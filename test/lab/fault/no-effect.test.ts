@@ -35,9 +35,7 @@ describe('a fault without effect', function () {
     }
 
     it('fails the injection if the process ignores the signal', () => {
-      const immune = run.events.find(
-        (event) => event.type === 'node-fault' && event.step === 'immune',
-      );
+      const immune = run.events.find((event) => event.type === 'node-fault' && event.step === 'immune');
       assert.ok(immune?.type === 'node-fault');
       assert.match(immune.problems.join(), /^client: sleepy \(pid \d+\) ignores SIGHUP$/);
     });

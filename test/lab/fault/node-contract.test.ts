@@ -49,16 +49,11 @@ describe('node fault contract', function () {
       writeDistWithExampleFaults(distDirectory(), dist);
       const args = ['netns', dist];
       const routers = ['r1', 'r2'].map((name) => ({ name, image: 'frr', mappedImage: 'frr' }));
-      const layers = await prepareLabImages(
-        { nodes: routers as unknown as TopologyNode[] },
-        runDirectory,
-      );
+      const layers = await prepareLabImages({ nodes: routers as unknown as TopologyNode[] }, runDirectory);
       const programOptions = { runDirectory, module, args, layers, stallAfterMs: 60_000 };
       // Use a restrictive umask, to check that nodes do not inherit it.
       const umask = process.umask(0o077);
-      const sandbox = await startSandbox({ ...sandboxOptions, ...programOptions }).finally(() =>
-        process.umask(umask),
-      );
+      const sandbox = await startSandbox({ ...sandboxOptions, ...programOptions }).finally(() => process.umask(umask));
       sandbox.onLine((line) => {
         const result = JSON.parse(line) as NodeFaultCheckResult;
         results.set(result.kind ?? '', result);

@@ -59,10 +59,7 @@ export const processFaults: MeasuredScenario = {
       kind: 'node-stop',
       about: "the node does not answer, and its peer's interface has no carrier",
       check: (run) => {
-        assert.match(
-          run.nodeFaultEvent('off').readBack,
-          /^r1: powered off \([1-9]\d* processes before, 0 now\)$/,
-        );
+        assert.match(run.nodeFaultEvent('off').readBack, /^r1: powered off \([1-9]\d* processes before, 0 now\)$/);
         assert.match(run.execOutput('off-ping'), /unreachable/);
         assert.match(run.execOutput('off-switch'), /eth1@\S+ +(DOWN|LOWERLAYERDOWN) .*NO-CARRIER/);
         assert.match(run.execOutput('on-switch'), /eth1@\S+ +UP .*LOWER_UP/);

@@ -42,26 +42,17 @@ describe('a killed program', function () {
   });
 
   it('returns with an empty last argument, and still ignores SIGHUP', () => {
-    assert.match(
-      run.actionOutput('empty-argument'),
-      /^\/bin\/sh,\/worker\.sh,,SigIgn:\s+\w+[13579bdf]\n$/,
-    );
+    assert.match(run.actionOutput('empty-argument'), /^\/bin\/sh,\/worker\.sh,,SigIgn:\s+\w+[13579bdf]\n$/);
   });
 
   it('returns in the background with its user, directory and output', () => {
     assert.equal(run.actionOutput('file'), 'started file uid=65534 groups=1 7 in /var\n'.repeat(2));
     // The third start is the reboot.
-    assert.deepEqual(
-      starts('background/exec'),
-      Array(3).fill('started captured uid=0 groups=0 in /'),
-    );
+    assert.deepEqual(starts('background/exec'), Array(3).fill('started captured uid=0 groups=0 in /'));
   });
 
   it('returns with its original command after it has changed its title', () => {
-    assert.deepEqual(
-      [run.actionOutput('titled-ping'), run.actionOutput('detached-ping')],
-      ['PONG\n', 'PONG\n'],
-    );
+    assert.deepEqual([run.actionOutput('titled-ping'), run.actionOutput('detached-ping')], ['PONG\n', 'PONG\n']);
   });
 
   it('gets the configuration that was saved during the run', () => {
@@ -79,8 +70,7 @@ describe('a killed program that chaos cannot restore', function () {
   this.timeout(600_000);
   let directory: string;
   let run: RunEvents;
-  const notUndone = () =>
-    run.events.flatMap((event) => (event.type === 'not-undone' ? event.what : [])).join('\n');
+  const notUndone = () => run.events.flatMap((event) => (event.type === 'not-undone' ? event.what : [])).join('\n');
 
   before(() => {
     directory = mkdtempSync(join(tmpdir(), 'chaos-test-'));
@@ -130,10 +120,7 @@ describe('a killed program that chaos cannot restore', function () {
 
   it('makes the run inconclusive if its command is unknown', () => {
     assert.equal(run.exitCode, 2, run.output);
-    assert.match(
-      run.output.replaceAll(/\s+/g, ' '),
-      /cannot restart sleep: its original command is unknown/,
-    );
+    assert.match(run.output.replaceAll(/\s+/g, ' '), /cannot restart sleep: its original command is unknown/);
     assert.ok(run.events.every(({ type }) => type !== 'not-back'));
   });
 });

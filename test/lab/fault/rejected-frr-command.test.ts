@@ -48,9 +48,7 @@ describe('a config fault with a rejected FRR command', function () {
     ['refused', /^r1: vtysh rejected 'neighbor 10\.9\.9\.9 shutdown': Specify remote-as/],
   ] as const) {
     it(`leaves none of its commands applied: ${step}`, () => {
-      const faultEvent = run.events.find(
-        (event) => event.type === 'node-fault' && event.step === step,
-      );
+      const faultEvent = run.events.find((event) => event.type === 'node-fault' && event.step === step);
       assert.ok(faultEvent?.type === 'node-fault', run.output);
       assert.equal(faultEvent.problems.length, 1, faultEvent.problems.join('\n'));
       assert.match(faultEvent.problems[0] ?? '', problem);

@@ -30,19 +30,10 @@ export class RunEvents {
     const scenarioPath = `${out}.yml`;
     try {
       if (typeof scenario === 'object') writeFileSync(scenarioPath, JSON.stringify(scenario));
-      const file =
-        typeof scenario === 'object' ? scenarioPath : join(root, 'test/lab/fault', scenario);
+      const file = typeof scenario === 'object' ? scenarioPath : join(root, 'test/lab/fault', scenario);
       const seed = extraArgs.includes('--seed') ? [] : ['--seed', SEED];
       const runFlags = ['--kernel', 'embedded', '--clock', 'warp', ...seed];
-      const argv = [
-        join(root, 'dist/cli/main.js'),
-        'run',
-        file,
-        ...runFlags,
-        '--quiet',
-        '--out',
-        out,
-      ];
+      const argv = [join(root, 'dist/cli/main.js'), 'run', file, ...runFlags, '--quiet', '--out', out];
       const result = spawnSync(process.execPath, [...argv, ...extraArgs], {
         cwd: root,
         encoding: 'utf8',
@@ -58,10 +49,7 @@ export class RunEvents {
           .map((line) => JSON.parse(line) as unknown);
       this.events = lines('events.ndjson') as RunEvent[];
       this.logs = new Map(
-        globSync('logs/**/*.log', { cwd: out }).map((path) => [
-          path.replace(/^logs\/|\.log$/gu, ''),
-          text(path),
-        ]),
+        globSync('logs/**/*.log', { cwd: out }).map((path) => [path.replace(/^logs\/|\.log$/gu, ''), text(path)]),
       );
       this.journal = lines('undo.ndjson') as JournalEntry[];
       this.#plan = (JSON.parse(text('run.json')) as RunFile).plan;
@@ -74,18 +62,14 @@ export class RunEvents {
   /** Asserts that nothing crashed, every action had the expected exit code, and all node changes were undone. */
   assertCompleted(): void {
     assert.ok(this.exitCode === 0 || this.exitCode === 2, this.output);
-    const failed = this.events.filter(
-      (event) => event.type === 'act' && event.rc !== event.expected,
-    );
+    const failed = this.events.filter((event) => event.type === 'act' && event.rc !== event.expected);
     assert.deepEqual(failed, []);
     this.assertAllUndone();
   }
 
   /** Asserts that all node changes were undone. */
   assertAllUndone(): void {
-    assert.ok(
-      this.events.every((event) => event.type !== 'not-undone' && event.type !== 'not-back'),
-    );
+    assert.ok(this.events.every((event) => event.type !== 'not-undone' && event.type !== 'not-back'));
     const undone = this.journal.filter(({ state }) => state === 'undone');
     const planned = this.journal.filter(({ state }) => state === 'planned');
     assert.equal(undone.length, planned.length);
@@ -94,9 +78,7 @@ export class RunEvents {
   /** Returns the fault kinds that were injected. */
   injectedKinds(): ReadonlySet<string> {
     const startedSteps = new Set(
-      this.events.flatMap((event) =>
-        event.type === 'edge' && event.edge === 'start' ? [event.step] : [],
-      ),
+      this.events.flatMap((event) => (event.type === 'edge' && event.edge === 'start' ? [event.step] : [])),
     );
     const steps = this.#plan.steps.filter(({ id }) => startedSteps.has(id));
     return new Set(steps.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
@@ -107,10 +89,7 @@ export class RunEvents {
     const found = this.events.find(
       (event) => event.type === 'node-fault' && event.step === step && event.edge === edge,
     );
-    assert.ok(
-      found?.type === 'node-fault',
-      `${step} ${edge} has no node-fault event:\n${this.output}`,
-    );
+    assert.ok(found?.type === 'node-fault', `${step} ${edge} has no node-fault event:\n${this.output}`);
     assert.deepEqual(found.problems, [], step);
     return found;
   }
@@ -118,10 +97,8 @@ export class RunEvents {
   /** Returns the steps that had no effect. */
   ineffectiveSteps(): readonly string[] {
     return this.events.flatMap((event) => {
-      if (event.type === 'node-fault')
-        return (event.unheeded ?? []).map((reason) => `${event.step}: ${reason}`);
-      const isIgnored =
-        event.type === 'dose' && event.quantity === 'heeded' && event.measured !== 1;
+      if (event.type === 'node-fault') return (event.unheeded ?? []).map((reason) => `${event.step}: ${reason}`);
+      const isIgnored = event.type === 'dose' && event.quantity === 'heeded' && event.measured !== 1;
       return isIgnored ? [event.step] : [];
     });
   }

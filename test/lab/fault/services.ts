@@ -69,10 +69,7 @@ export const serviceFaults: MeasuredScenario = {
       kind: 'bgp-reset',
       about: 'the session drops and reconnects',
       check: (run) => {
-        assert.match(
-          run.nodeFaultEvent('reset').readBack,
-          /^r1: session with 10\.0\.12\.2 dropped/,
-        );
+        assert.match(run.nodeFaultEvent('reset').readBack, /^r1: session with 10\.0\.12\.2 dropped/);
         assert.match(run.execOutput('reset-over'), VIA_R2);
       },
     },
@@ -83,10 +80,7 @@ export const serviceFaults: MeasuredScenario = {
         const timeByStepS = { pushed: 45, 'pushed-over': 61, 'reset-over': 92, killed: 102, 'killed-over': 118 }; // prettier-ignore
         for (const [step, atS] of Object.entries(timeByStepS)) {
           const isEstablished = step.endsWith('-over');
-          assert.match(
-            run.execOutput(isEstablished ? step : `${step}-route`),
-            isEstablished ? VIA_R2 : /^$/,
-          );
+          assert.match(run.execOutput(isEstablished ? step : `${step}-route`), isEstablished ? VIA_R2 : /^$/);
           assert.equal(run.signalAt('core.established', atS), isEstablished, step);
           assert.equal(run.signalAt('core.sessions', atS), isEstablished ? 1 : 0, step);
         }
@@ -121,9 +115,7 @@ export const serviceFaults: MeasuredScenario = {
       check: (run) => {
         assert.ok(queryMs(run, 'cpu-dig') > 500, String(queryMs(run, 'cpu-dig')));
         assert.ok(queryMs(run, 'cpu-over') <= 2);
-        const percent = /throttled for ([\d.]+) %/.exec(
-          run.nodeFaultEvent('cpu', 'off').readBack,
-        )?.[1];
+        const percent = /throttled for ([\d.]+) %/.exec(run.nodeFaultEvent('cpu', 'off').readBack)?.[1];
         assert.ok(Math.abs(Number(percent) - 90) < 1, percent);
       },
     },
@@ -143,8 +135,7 @@ export const serviceFaults: MeasuredScenario = {
       kind: 'disk-slow',
       about: 'sync calls take longer',
       check: (run) => {
-        const seconds = (step: string): number =>
-          Number(/copied, ([\d.e-]+) s/.exec(run.execOutput(step))?.[1]);
+        const seconds = (step: string): number => Number(/copied, ([\d.e-]+) s/.exec(run.execOutput(step))?.[1]);
         assert.ok(seconds('sync-dd') >= 0.2 && seconds('sync-dd') < 0.3, run.execOutput('sync-dd'));
         assert.ok(seconds('sync-over') < 0.1, run.execOutput('sync-over'));
       },

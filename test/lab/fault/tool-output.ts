@@ -18,10 +18,7 @@ export function parseFping(run: RunEvents, step: string, host = '10.0.0.12'): Fp
     .find((each) => each.startsWith(`${host} `));
   const [, sent, received] = /= (\d+)\/(\d+)\//.exec(line ?? '') ?? [];
   const [, min, average, max] = /max = ([\d.]+)\/([\d.]+)\/([\d.]+)/.exec(line ?? '') ?? [];
-  assert.ok(
-    sent !== undefined,
-    `${step}: fping has no result for ${host}: ${run.actionOutput(step)}`,
-  );
+  assert.ok(sent !== undefined, `${step}: fping has no result for ${host}: ${run.actionOutput(step)}`);
   return {
     sent: Number(sent),
     received: Number(received),
@@ -44,17 +41,11 @@ export function matchNumber(run: RunEvents, step: string, pattern: RegExp): numb
  */
 export function assertRatio(count: number, total: number, ratio: number): void {
   const deviation = Math.sqrt((ratio * (1 - ratio)) / total);
-  assert.ok(
-    Math.abs(count / total - ratio) < 5 * deviation,
-    `${count} of ${total}, expected ${ratio}`,
-  );
+  assert.ok(Math.abs(count / total - ratio) < 5 * deviation, `${count} of ${total}, expected ${ratio}`);
 }
 
 export const assertNear = (measured: number, expected: number, relativeTolerance: number): void => {
-  assert.ok(
-    Math.abs(measured / expected - 1) < relativeTolerance,
-    `${measured}, expected ${expected}`,
-  );
+  assert.ok(Math.abs(measured / expected - 1) < relativeTolerance, `${measured}, expected ${expected}`);
 };
 
 /** Returns the number of frames that tcpdump captured. */

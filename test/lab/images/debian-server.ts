@@ -21,21 +21,12 @@ export interface DebianServer {
   /** The variables that point chaos at the mirror. */
   readonly environment: Readonly<Record<string, string>>;
   readonly requests: string[];
-  buildPackage(
-    name: string,
-    version: string,
-    fields?: Record<string, string>,
-    postinst?: string,
-  ): TestDebPackage;
+  buildPackage(name: string, version: string, fields?: Record<string, string>, postinst?: string): TestDebPackage;
   /**
    * Replaces the packages of the mirror. With `time`, replaces the snapshot of that time instead. As on
    * snapshot.debian.org, the Release files of a snapshot's update suites have expired.
    */
-  publish(content: {
-    main?: readonly TestDebPackage[];
-    security?: readonly TestDebPackage[];
-    time?: string;
-  }): void;
+  publish(content: { main?: readonly TestDebPackage[]; security?: readonly TestDebPackage[]; time?: string }): void;
   /** Removes the mirror and all snapshots. */
   clear(): void;
   close(): void;
@@ -67,12 +58,7 @@ export async function startDebianServer(): Promise<DebianServer> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
-  const writeSuite = (
-    root: string,
-    suite: string,
-    debs: readonly TestDebPackage[],
-    expired: boolean,
-  ): void => {
+  const writeSuite = (root: string, suite: string, debs: readonly TestDebPackage[], expired: boolean): void => {
     const paragraphs = debs.map((deb) => {
       const data = readFileSync(deb.file);
       const path = `pool/${deb.name}_${deb.version}_all.deb`;
@@ -113,9 +99,7 @@ export async function startDebianServer(): Promise<DebianServer> {
     publish({ main = [], security = [], time }) {
       const isSnapshot = time !== undefined;
       const archive = isSnapshot ? pathTo('www/archive/debian', time) : pathTo('www/debian');
-      const updates = isSnapshot
-        ? pathTo('www/archive/debian-security', time)
-        : pathTo('www/security');
+      const updates = isSnapshot ? pathTo('www/archive/debian-security', time) : pathTo('www/security');
       for (const root of [archive, updates]) rmSync(root, { recursive: true, force: true });
       writeSuite(archive, 'bookworm', main, false);
       writeSuite(archive, 'bookworm-updates', [], isSnapshot);

@@ -50,18 +50,8 @@ describe('packages from a Debian mirror that changes', function () {
     const request = { locks: [{ packages: builtInLock }, { packages: labLock }], times: [TIME] };
     const report = (line: string) => messages.push(line);
     const environment = { ...server.environment, ...env };
-    const apt = await loadPackageLists(
-      join(directory, 'apt'),
-      'bookworm',
-      request,
-      report,
-      environment,
-    );
-    const added = await downloadPackages(
-      apt,
-      { packages, layers: [layer], builtInLock, labLock },
-      report,
-    );
+    const apt = await loadPackageLists(join(directory, 'apt'), 'bookworm', request, report, environment);
+    const added = await downloadPackages(apt, { packages, layers: [layer], builtInLock, labLock }, report);
     return Object.entries(added).map(([name, { version }]) => `${name} ${version}`);
   }
 
@@ -73,10 +63,7 @@ describe('packages from a Debian mirror that changes', function () {
     const image = { installed: [lib[1]], builtIn: [lib[1], tool[1]] };
     assert.deepEqual(await add(['other'], image), ['other 1']);
     assert.deepEqual(await add(['tool'], image), ['lib 2', 'tool 2']);
-    assert.match(
-      messages.join(),
-      /lib 2 instead of 1, tool 2 instead of 1.*CHAOS_DEBIAN_SNAPSHOT=1/,
-    );
+    assert.match(messages.join(), /lib 2 instead of 1, tool 2 instead of 1.*CHAOS_DEBIAN_SNAPSHOT=1/);
   });
 
   it('replaces a locked dependency that is still in the archive but too old', async () => {
@@ -114,10 +101,7 @@ describe('packages from a Debian mirror that changes', function () {
     it('takes locked versions, and versions that fit them, from an expired snapshot', async () => {
       server.publish({ security: [lib[3], tool[3]] });
       server.publish({ time: TIME, security: [lib[1], tool[1]] });
-      assert.deepEqual(await add(['tool'], { builtIn: [lib[1]], env: optIn() }), [
-        'lib 1',
-        'tool 1',
-      ]);
+      assert.deepEqual(await add(['tool'], { builtIn: [lib[1]], env: optIn() }), ['lib 1', 'tool 1']);
     });
 
     it('works without the mirror, and tries the snapshot of the next day', async () => {
@@ -160,18 +144,9 @@ describe('packages from a Debian mirror that changes', function () {
     const options = { environment, progress: (line: string) => messages.push(line) };
     const request = { below: base, packages: ['jq-extra'] };
     const script = '#!/bin/sh\nset -e\nmktemp\nenv >/etc/seen\n';
-    const old = server.buildPackage(
-      'jq-extra',
-      '1',
-      { Depends: `jq (= ${base.packages.jq})` },
-      script,
-    );
-    const update = [
-      server.buildPackage('jq', '99'),
-      server.buildPackage('jq-extra', '2', { Depends: 'jq (= 99)' }),
-    ];
-    const topLayerFile = ({ layers }, name: string) =>
-      join(layerDirectory(layers.at(-1), environment), name);
+    const old = server.buildPackage('jq-extra', '1', { Depends: `jq (= ${base.packages.jq})` }, script);
+    const update = [server.buildPackage('jq', '99'), server.buildPackage('jq-extra', '2', { Depends: 'jq (= 99)' })];
+    const topLayerFile = ({ layers }, name: string) => join(layerDirectory(layers.at(-1), environment), name);
 
     server.publish({ security: update });
     const upgraded = await ensureImageWithPackages(request, {}, options);
@@ -191,9 +166,6 @@ describe('packages from a Debian mirror that changes', function () {
     const exact = await ensureImageWithPackages(request, bundled, exactly);
     assert.deepEqual(exact.added, toLock(old));
     assert.equal(exact.packages.jq, base.packages.jq);
-    assert.doesNotMatch(
-      readFileSync(topLayerFile(exact, 'etc/seen'), 'utf8'),
-      /TMPDIR|proxy|CHAOS/,
-    );
+    assert.doesNotMatch(readFileSync(topLayerFile(exact, 'etc/seen'), 'utf8'), /TMPDIR|proxy|CHAOS/);
   });
 });

@@ -76,10 +76,7 @@ describe('file attributes in a node', function () {
       const { code, stdout, stderr } = chaos(argv, work.path());
       assert.equal(code, 0, `${stdout}${stderr}`);
       const log = readFileSync(join(work.path(), 'out', 'logs', 'a', 'exec.log'), 'utf8');
-      assert.match(
-        log,
-        /^\/etc\/frr 755 frr:frr\n\/var\/tmp 1777 root:root\n\/usr\/bin\/su 4755 root:root$/m,
-      );
+      assert.match(log, /^\/etc\/frr 755 frr:frr\n\/var\/tmp 1777 root:root\n\/usr\/bin\/su 4755 root:root$/m);
       assert.match(log, /^\/mnt tmpfs$/m, 'a setuid program');
       assert.match(log, / 1 received/, 'a program with a capability');
       assert.doesNotMatch(log, /chaos-attributes/);

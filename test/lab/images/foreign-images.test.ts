@@ -1,15 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -83,13 +75,7 @@ describe('foreign images', function () {
     const format = ['--dest-compress', '--dest-compress-format', 'zstd'];
     skopeo('copy', ...format, `oci:${layout}:7`, `oci:${zstd}:7`);
     push(zstd, tag);
-    const inspect = [
-      '--insecure-policy',
-      'inspect',
-      '--tls-verify=false',
-      '--raw',
-      `docker://${tag}`,
-    ];
+    const inspect = ['--insecure-policy', 'inspect', '--tls-verify=false', '--raw', `docker://${tag}`];
     const manifest = execFileSync('skopeo', inspect);
     assert.match(manifest.toString(), /layer\.v1\.tar\+zstd/);
     const digest = createHash('sha256').update(manifest).digest('hex');
@@ -106,10 +92,7 @@ describe('foreign images', function () {
     assert.deepEqual(listForeignImages(env), [name]);
 
     const lab = join(work, 'box.clab.yml');
-    writeFileSync(
-      lab,
-      `name: box${String(process.pid)}\ntopology: {nodes: {a: {kind: linux, image: '${name}'}}}\n`,
-    );
+    writeFileSync(lab, `name: box${String(process.pid)}\ntopology: {nodes: {a: {kind: linux, image: '${name}'}}}\n`);
     const up = chaos(['lab', 'up', '-d', lab], work, { env });
     try {
       assert.equal(up.code, 0, up.stderr);
@@ -207,18 +190,7 @@ describe('foreign images', function () {
     const { env, store } = newCache();
     mkdirSync(store, { recursive: true });
     const script = 'mount -t tmpfs -o size=2m tmpfs "$0" && "$@"; code=$?; ls "$0"/*; exit $code';
-    const argv = [
-      '--mount',
-      'sh',
-      '-c',
-      script,
-      store,
-      process.execPath,
-      main,
-      'images',
-      'pull',
-      name,
-    ];
+    const argv = ['--mount', 'sh', '-c', script, store, process.execPath, main, 'images', 'pull', name];
     const { status, stdout, stderr } = spawnSync('unshare', argv, {
       env: { ...process.env, ...env },
       encoding: 'utf8',

@@ -9,9 +9,7 @@ const REPLACED = /^\/etc\/frr\/(?:daemons|frr\.conf|vtysh\.conf|support_bundle_c
 
 describe('private directories of built-in images', () => {
   it('hides no file that a package installed', function () {
-    const manifests = listUsableImages(process.env).filter(({ name }) =>
-      Object.hasOwn(images, name),
-    );
+    const manifests = listUsableImages(process.env).filter(({ name }) => Object.hasOwn(images, name));
     if (manifests.length === 0) this.skip();
     const hidden = manifests.flatMap(({ name, release, layers }) =>
       images[name].privateDirectories.flatMap(({ path }) =>

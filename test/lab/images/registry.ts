@@ -14,10 +14,7 @@ export async function startRegistry(directory: string): Promise<TestRegistry> {
   const port = await freePort();
   const config = join(directory, 'registry.yml');
   const storage = `{filesystem: {rootdirectory: ${join(directory, 'blobs')}}}`;
-  writeFileSync(
-    config,
-    `version: 0.1\nstorage: ${storage}\nhttp: {addr: '127.0.0.1:${String(port)}'}\n`,
-  );
+  writeFileSync(config, `version: 0.1\nstorage: ${storage}\nhttp: {addr: '127.0.0.1:${String(port)}'}\n`);
   const child = spawn('docker-registry', ['serve', config], { stdio: 'ignore' });
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
   while (!(await acceptsConnections(port))) await sleep(50);
@@ -31,10 +28,7 @@ export async function startRegistry(directory: string): Promise<TestRegistry> {
 }
 
 /** Starts a TCP proxy that forwards `bytes` of responses and then stalls. */
-export async function startStallingProxy(
-  upstreamPort: number,
-  bytes: number,
-): Promise<TestRegistry> {
+export async function startStallingProxy(upstreamPort: number, bytes: number): Promise<TestRegistry> {
   let remainingBytes = bytes;
   const sockets = new Set<Socket>();
   const server = createServer((client) => {

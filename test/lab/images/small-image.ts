@@ -37,14 +37,7 @@ export function makeSmallImage(layout: string, workDirectory: string, baseRoot: 
   umoci('repack', '--image', image, bundle);
   umoci(
     ...['config', '--image', image, '--config.user', 'box', '--config.workingdir', '/srv'],
-    ...[
-      '--config.entrypoint',
-      '/bin/sh',
-      '--config.entrypoint',
-      '-c',
-      '--config.env',
-      'WHAT=whose',
-    ],
+    ...['--config.entrypoint', '/bin/sh', '--config.entrypoint', '-c', '--config.env', 'WHAT=whose'],
     ...['--config.cmd', 'read -r line <$WHAT; echo "$line is read"; exec sleep 1000'],
   );
 }

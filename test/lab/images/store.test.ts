@@ -35,8 +35,7 @@ describe('image store', () => {
   const environment = (): Record<string, string> => ({
     XDG_CACHE_HOME: join(work.path(), 'cache'),
   });
-  const store = (...names: readonly string[]): string =>
-    join(work.path(), 'cache', 'chaos', 'trees', ...names);
+  const store = (...names: readonly string[]): string => join(work.path(), 'cache', 'chaos', 'trees', ...names);
 
   /**
    * Writes a layer like earlier versions, with the real attributes on disk: a setuid program and a world-writable
@@ -76,15 +75,7 @@ describe('image store', () => {
       writeFileSync(join(work.path(), ARCHIVE_INDEX_FILE), JSON.stringify([manifest]));
     }
     const file = join(work.path(), 'images.tar');
-    execFileSync('tar', [
-      '-cf',
-      file,
-      '-C',
-      work.path(),
-      ARCHIVE_INDEX_FILE,
-      ...manifest.layers,
-      ...argv,
-    ]);
+    execFileSync('tar', ['-cf', file, '-C', work.path(), ARCHIVE_INDEX_FILE, ...manifest.layers, ...argv]);
     return file;
   };
 
@@ -111,10 +102,7 @@ describe('image store', () => {
     assert.equal(existsSync(store('layers', used, ATTRIBUTES_FILE)), false);
     assert.equal(lstatSync(store('layers', used, 'bin', 'tool')).mode & 0o7777, 0o4755);
     assert.equal(existsSync(store('layers', changed)), false);
-    assert.match(
-      messages.join('\n'),
-      /because it was modified; affected images: (?:.* )?acme\/changed/,
-    );
+    assert.match(messages.join('\n'), /because it was modified; affected images: (?:.* )?acme\/changed/);
     execFileSync('rm', ['-r', store('layers', used)]);
     assertHarmless(0);
   });
@@ -123,16 +111,7 @@ describe('image store', () => {
     const digest = writeLayer(join(work.path(), 'layer'), 'tool');
     execFileSync('mv', [join(work.path(), 'layer'), join(work.path(), digest)]);
     const file = createArchive(createManifest('acme/tool:1', digest));
-    const argv = [
-      '-c',
-      'umask 077; exec "$@"',
-      'sh',
-      process.execPath,
-      main,
-      'images',
-      'import',
-      file,
-    ];
+    const argv = ['-c', 'umask 077; exec "$@"', 'sh', process.execPath, main, 'images', 'import', file];
     const { status, stderr } = spawnSync('sh', argv, {
       env: { ...process.env, ...environment() },
       encoding: 'utf8',
@@ -150,11 +129,7 @@ describe('image store', () => {
     const env = environment();
     const exported = chaos(['images', 'export', file, 'acme/tool:1'], work.path(), { env });
     assert.equal(exported.code, 0, exported.stderr);
-    assert.equal(
-      existsSync(store('layers', digest, ATTRIBUTES_FILE)),
-      false,
-      'an export does not change the store',
-    );
+    assert.equal(existsSync(store('layers', digest, ATTRIBUTES_FILE)), false, 'an export does not change the store');
     execFileSync('rm', ['-r', store()]);
     for (const path of [work.path(), join(work.path(), 'cache')]) chownSync(path, NOBODY, NOBODY);
     execFileSync('chown', ['-R', String(NOBODY), join(work.path(), 'cache')]);
@@ -205,8 +180,7 @@ describe('image store', () => {
     [
       'attributes for a file outside the layer',
       /images\.tar: \.chaos-attributes\.json: invalid entry "\.\.\/x"/,
-      (digest) =>
-        writeFileSync(join(work.path(), digest, ATTRIBUTES_FILE), '{"../x":{"mode":"100644"}}'),
+      (digest) => writeFileSync(join(work.path(), digest, ATTRIBUTES_FILE), '{"../x":{"mode":"100644"}}'),
     ],
   ];
   for (const [label, message, corrupt] of invalidArchives) {

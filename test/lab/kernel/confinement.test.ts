@@ -1,14 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { spawn } from 'node:child_process';
-import {
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -42,15 +34,7 @@ describe('the process of the embedded kernel', function () {
     const child = spawn(
       kernel.path,
       [
-        ...[
-          'mem=128M',
-          'root=/dev/root',
-          'rootfstype=hostfs',
-          'rootflags=/',
-          'rw',
-          'quiet',
-          'uml_dir=none',
-        ],
+        ...['mem=128M', 'root=/dev/root', 'rootfstype=hostfs', 'rootflags=/', 'rw', 'quiet', 'uml_dir=none'],
         ...['console=tty0', 'con=null', 'con0=null,fd:1', 'init=/bin/sh', '--', '-c'],
         `"mount -t proc proc /proc; cd ${base}; . ./readable/script 2>&1"`,
       ],
@@ -75,16 +59,12 @@ describe('the process of the embedded kernel', function () {
       ls secret`;
     const allowed = [`r${join(base, 'readable')}`, `w${join(base, 'given')}`];
     const output = await inGuest(script, [...system, ...allowed].join(' '));
-    assert.match(
-      output,
-      /^text of readable\ntext of given\ncat: secret\/file: Permission denied$/m,
-    );
+    assert.match(output, /^text of readable\ntext of given\ncat: secret\/file: Permission denied$/m);
     assert.match(output, /ls: cannot open directory 'secret': Permission denied/);
     assert.deepEqual(readdirSync(join(base, 'given')).sort(), ['below', 'file', 'newer']);
     assert.deepEqual(readdirSync(join(base, 'secret')), ['file']);
     assert.deepEqual(readdirSync(join(base, 'readable')).sort(), ['file', 'script']);
-    for (const name of ['secret', 'given'])
-      assert.notEqual(lstatSync(join(base, name)).mode & 0o777, 0o777);
+    for (const name of ['secret', 'given']) assert.notEqual(lstatSync(join(base, name)).mode & 0o777, 0o777);
   });
 
   it('can access other paths without the confinement', async () => {

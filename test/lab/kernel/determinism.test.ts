@@ -28,11 +28,7 @@ describe('determinism of the warp clock', function () {
   }
 
   /** Runs the program with the code in `checkout`, and returns the SHA-256 of its output. */
-  async function runChecksum(
-    seed: number,
-    checkout: string,
-    runDirectory: string,
-  ): Promise<string> {
+  async function runChecksum(seed: number, checkout: string, runDirectory: string): Promise<string> {
     copyFileSync(join(checkout, PROGRAMS, 'daemons.mjs'), join(runDirectory, 'daemons.mjs'));
     const outer = [join(checkout, PROGRAMS, 'outer.mjs')];
     const args = ['embedded', 'warp', runDirectory, 'daemons.mjs', String(seed)];

@@ -23,17 +23,13 @@ describe('chaos doctor', () => {
       encoding: 'utf8',
     });
     assert.notEqual(stdout, '', stderr);
-    const checks = Object.fromEntries(
-      JSON.parse(stdout).checks.map((check) => [check.name, check]),
-    );
+    const checks = Object.fromEntries(JSON.parse(stdout).checks.map((check) => [check.name, check]));
     return { status, checks };
   }
 
   it('starts a node on each kernel, and notices when one of them cannot', () => {
     writeFileSync(join(directory.path(), 'broken'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
-    const { status, checks } = doctor(
-      'mount --bind broken "$(PATH=/usr/sbin:/usr/bin command -v chroot)"',
-    );
+    const { status, checks } = doctor('mount --bind broken "$(PATH=/usr/sbin:/usr/bin command -v chroot)"');
     assert.equal(status, 0);
     assert.equal(checks['a node in the embedded kernel'].ok, true);
     assert.equal(checks["a node on the host's kernel"].ok, false);

@@ -33,12 +33,7 @@ interface StartedSandbox {
 /** An unprivileged user, who can only create user namespaces. */
 const NOBODY = 65534;
 
-function start(
-  machine: IsolatedMachine,
-  kernel: KernelName,
-  user: number,
-  cache: string,
-): StartedSandbox {
+function start(machine: IsolatedMachine, kernel: KernelName, user: number, cache: string): StartedSandbox {
   const group = new TestCgroup();
   const runDirectory = join(machine.directory, 'run');
   mkdirSync(runDirectory);
@@ -108,11 +103,7 @@ async function killAndVerify(
     assert.deepEqual(await started.group.waitUntilEmpty(), [], `processes left: ${context}`);
     const after = [machine.fingerprint(), inCache()];
     assert.deepEqual(after, before, `the machine state has changed: ${context}`);
-    assert.deepEqual(
-      readdirSync(started.runDirectory),
-      ['stubborn.mjs'],
-      `run directory: ${context}`,
-    );
+    assert.deepEqual(readdirSync(started.runDirectory), ['stubborn.mjs'], `run directory: ${context}`);
   } finally {
     started.group.kill();
     await started.group.remove();

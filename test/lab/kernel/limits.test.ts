@@ -45,12 +45,7 @@ describe('resource limits', function () {
     const lines = ['left', 'right'].map(
       (name) => `    ${name}: { exec: [sh -c "head -c 1000M /dev/zero >/tmp/data"] }`,
     );
-    const lab = [
-      'name: full',
-      'topology:',
-      '  defaults: { kind: linux, image: linux }',
-      '  nodes:',
-    ];
+    const lab = ['name: full', 'topology:', '  defaults: { kind: linux, image: linux }', '  nodes:'];
     const links = '  links: [{ endpoints: [left:eth1, right:eth1] }]';
     writeFileSync(join(directory.path(), 'lab.clab.yml'), [...lab, ...lines, links].join('\n'));
     writeFileSync(join(directory.path(), 'run.yml'), 'name: full\nlab: lab.clab.yml\n');

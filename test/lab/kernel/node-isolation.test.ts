@@ -21,8 +21,7 @@ describe('a node in the embedded kernel', function () {
       encoding: 'utf8',
     });
     assert.equal(run.status, 0, run.stdout + run.stderr);
-    const [line = ''] =
-      /^\{.*\}$/m.exec(readFileSync(join(out, 'logs/inside/exec.log'), 'utf8')) ?? [];
+    const [line = ''] = /^\{.*\}$/m.exec(readFileSync(join(out, 'logs/inside/exec.log'), 'utf8')) ?? [];
     results = JSON.parse(line) as typeof results;
   });
   after(() => {

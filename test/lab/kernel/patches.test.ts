@@ -1,34 +1,19 @@
 import { strict as assert } from 'node:assert';
 import { createHash } from 'node:crypto';
-import {
-  closeSync,
-  cpSync,
-  existsSync,
-  mkdtempSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { closeSync, cpSync, existsSync, mkdtempSync, openSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cacheDirectory, makeCacheDirectory } from '../../../src/linux/paths/cache-directory.ts';
 import { resolveDebianMirror } from '../../../src/linux/debian/debian-mirror.ts';
 import { applyPatches, splitFileDiffs } from '../../../src/kernel/apply-patches.ts';
 import type { BuildCommandOptions } from '../../../src/kernel/build-command.ts';
-import {
-  findKernelSource,
-  SeriesUnavailableError,
-  unpackKernelSource,
-} from '../../../src/kernel/kernel-source.ts';
+import { findKernelSource, SeriesUnavailableError, unpackKernelSource } from '../../../src/kernel/kernel-source.ts';
 import { listRecipePatches } from '../../../src/kernel/recipe.ts';
 import { KERNEL_SERIES, type KernelSeries } from '../../../src/kernel/series.ts';
 
 /** Returns the files of the original source that the patches change. */
 function patchedFiles(series: string): readonly string[] {
-  const diffs = listRecipePatches(series).flatMap((path) =>
-    splitFileDiffs(readFileSync(path, 'utf8')),
-  );
+  const diffs = listRecipePatches(series).flatMap((path) => splitFileDiffs(readFileSync(path, 'utf8')));
   const created = diffs.filter(({ text }) => /^@@ -0,0 /m.test(text)).map(({ file }) => file);
   const files = diffs.map(({ file }) => file).filter((file) => !created.includes(file));
   return [...new Set(files)].sort();

@@ -47,9 +47,7 @@ describe('a run while the embedded kernel is being built', function () {
   }
 
   it('uses the host kernel when that is faster, and gives the reason', () => {
-    const { status, output } = whileBuilding(
-      '"$NODE" "$MAIN" run scenarios/vrrp-silent-cut.yml --out "$OUT/run"',
-    );
+    const { status, output } = whileBuilding('"$NODE" "$MAIN" run scenarios/vrrp-silent-cut.yml --out "$OUT/run"');
     assert.equal(status, 0, output);
     assert.match(output, /; host kernel, real time: the embedded kernel is still being built/u);
   });

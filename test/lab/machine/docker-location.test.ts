@@ -64,8 +64,7 @@ describe('the choice of Docker daemon', function () {
     const ended = await Promise.all([one.ended, other.ended]);
     const names = new Set(containerNames.flat());
     assert.equal(names.size, 4);
-    for (const name of names)
-      assert.match(name, /^\/clab-chaos-two-nodes-[0-9a-f]{8}-(left|right)$/);
+    for (const name of names) assert.match(name, /^\/clab-chaos-two-nodes-[0-9a-f]{8}-(left|right)$/);
     assertRunPassed(await readReport('/tmp/one'), ended[0]);
     assertRunPassed(await readReport('/tmp/other'), ended[1]);
     await machine().run('rm', '-r', '/tmp/one', '/tmp/other');

@@ -23,10 +23,7 @@ describe('chaos lab commands with containers', function () {
     const before = await machine().readState();
     const { code, output } = await machine().chaos(...up(LAB));
     assert.equal(code, 2, output);
-    assert.match(
-      output,
-      /missing from the host's Docker: acme\/appliance:7 \(node 'theirs'\), \S+ \(node 'told'\)/,
-    );
+    assert.match(output, /missing from the host's Docker: acme\/appliance:7 \(node 'theirs'\), \S+ \(node 'told'\)/);
     assert.match(output, /docker pull acme\/appliance:7; or set image-pull-policy: IfNotPresent/);
     await machine().chaos('cleanup');
     assert.deepEqual((await machine().readState())['containers'], before['containers']);

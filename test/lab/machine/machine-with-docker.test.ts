@@ -30,14 +30,7 @@ describe('the embedded kernel as a machine with Docker', function () {
     const changed = Object.keys(before).filter(
       (aspect) => JSON.stringify(before[aspect]) !== JSON.stringify(after[aspect]),
     );
-    for (const aspect of [
-      'links',
-      'bridges',
-      'mounts',
-      'processes',
-      'controlGroups',
-      'temporary',
-    ]) {
+    for (const aspect of ['links', 'bridges', 'mounts', 'processes', 'controlGroups', 'temporary']) {
       assert.ok(changed.includes(aspect), `${aspect}: ${changed.join(', ')}`);
     }
   });

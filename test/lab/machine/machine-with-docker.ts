@@ -77,9 +77,7 @@ export class MachineWithDocker {
       layers: mounts.map(({ from }) => from),
     });
     const machine = new MachineWithDocker(directory, sandbox);
-    await machine.#waitForMessage(0, (message) =>
-      message.pid === undefined ? message : undefined,
-    );
+    await machine.#waitForMessage(0, (message) => (message.pid === undefined ? message : undefined));
     return machine;
   }
 
@@ -101,13 +99,7 @@ export class MachineWithDocker {
    * Starts `chaos run --verbose <args>`, which prints the start and end of each fault, so that tests can wait for them.
    */
   beginRun(...args: readonly string[]): MachineProcess {
-    return this.startProcess(
-      '/node/node',
-      `${CHECKOUT_PATH}/dist/cli/main.js`,
-      'run',
-      '--verbose',
-      ...args,
-    );
+    return this.startProcess('/node/node', `${CHECKOUT_PATH}/dist/cli/main.js`, 'run', '--verbose', ...args);
   }
 
   run(...argv: readonly string[]): Promise<MachineCommandResult> {
@@ -127,10 +119,7 @@ export class MachineWithDocker {
     return state;
   }
 
-  async signal(
-    target: { readonly child: number } | { readonly pid: number },
-    signal: string,
-  ): Promise<void> {
+  async signal(target: { readonly child: number } | { readonly pid: number }, signal: string): Promise<void> {
     await this.#request({ type: 'signal', ...target, signal });
   }
 
@@ -209,11 +198,7 @@ export class MachineProcess {
   #output = '';
   #hasExited = false;
 
-  constructor(
-    machine: MachineWithDocker,
-    id: number,
-    listen: (listener: (message: MachineMessage) => void) => void,
-  ) {
+  constructor(machine: MachineWithDocker, id: number, listen: (listener: (message: MachineMessage) => void) => void) {
     this.#machine = machine;
     this.#id = id;
     const streams = { stdout: '', stderr: '' };
@@ -239,9 +224,7 @@ export class MachineProcess {
       const check = (): void => {
         if (pattern.test(this.#output)) resolve();
         else if (this.#hasExited)
-          reject(
-            new Error(`the program exited without printing ${String(pattern)}: ${this.#output}`),
-          );
+          reject(new Error(`the program exited without printing ${String(pattern)}: ${this.#output}`));
         else return;
         this.#outputWaiters.delete(check);
       };

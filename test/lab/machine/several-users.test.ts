@@ -2,12 +2,7 @@ import assert from 'node:assert/strict';
 import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
 import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import {
-  SHARED_DIRECTORY,
-  SharedHost,
-  type HostCommandResult,
-  type HostUser,
-} from './shared-host.ts';
+import { SHARED_DIRECTORY, SharedHost, type HostCommandResult, type HostUser } from './shared-host.ts';
 
 const ann: HostUser = { name: 'ann', id: 64321, hasRuntimeDirectory: true };
 const bob: HostUser = { name: 'bob', id: 64322, hasRuntimeDirectory: false };
@@ -71,10 +66,7 @@ describe('two ordinary users and root on one host', function () {
       findMissingHostFeatures({ netem: false }, detectHostFeatures()).length === 0 &&
       (await findKernel())?.warp === true;
     if (!canRun) {
-      assert(
-        process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
-        'this machine cannot run the test',
-      );
+      assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'this machine cannot run the test');
       this.skip();
     }
     host = await SharedHost.start(users);
@@ -135,9 +127,7 @@ describe('two ordinary users and root on one host', function () {
   it("leaves no root-owned files when root runs with a user's environment", async () => {
     const annEnvironment = { XDG_RUNTIME_DIR: homePath(ann, 'run'), HOME: homePath(ann, '') };
     const asAnn = async (...args: readonly string[]): Promise<HostCommandResult> =>
-      assertOk(
-        await host.run(root, [process.execPath, '/mnt/dist/cli/main.js', ...args], annEnvironment),
-      );
+      assertOk(await host.run(root, [process.execPath, '/mnt/dist/cli/main.js', ...args], annEnvironment));
     await asAnn('lab', 'up', '-d', homePath(root, 'duo.clab.yml'));
     await asAnn('lab', 'list');
     await asAnn('lab', 'down');
@@ -148,12 +138,8 @@ describe('two ordinary users and root on one host', function () {
 
   it("lets all users run into one directory, and read only each other's reports", async () => {
     assertOk(await host.run(root, ['mkdir', '-m', '1777', 'reports']));
-    await forEachUser((user) =>
-      chaos(user, 'run', homePath(user, 'duo.yml'), '--kernel', 'embedded', '--quiet'),
-    );
-    const { out } = assertOk(
-      await host.run(root, ['find', 'reports', '-name', 'run.json', '-printf', '%u %h\n']),
-    );
+    await forEachUser((user) => chaos(user, 'run', homePath(user, 'duo.yml'), '--kernel', 'embedded', '--quiet'));
+    const { out } = assertOk(await host.run(root, ['find', 'reports', '-name', 'run.json', '-printf', '%u %h\n']));
     const runs = new Map(
       out
         .trimEnd()
@@ -167,8 +153,7 @@ describe('two ordinary users and root on one host', function () {
         if (owner !== user.name) assert.deepEqual(await readableBy(user, directory), REPORTS);
         const { code, err } = await host.chaos(user, 'check', directory);
         assert.equal(code, owner === user.name ? 0 : 64, err);
-        if (owner !== user.name)
-          assert.match(err, new RegExp(`only user ${owner} can read .*run.json`));
+        if (owner !== user.name) assert.match(err, new RegExp(`only user ${owner} can read .*run.json`));
       }
     }
   });

@@ -40,10 +40,7 @@ export class SharedHost {
   readonly #namespaceProcess: ChildProcess;
 
   /** @param hasOwnNetwork creates a network namespace that has only a loopback interface, which is down */
-  static async start(
-    users: readonly HostUser[],
-    { hasOwnNetwork = false } = {},
-  ): Promise<SharedHost> {
+  static async start(users: readonly HostUser[], { hasOwnNetwork = false } = {}): Promise<SharedHost> {
     const directory = mkdtempSync(join(tmpdir(), 'shared-host-'));
     mkdirSync(join(directory, 'shared'));
     for (const { name, id } of users) {
@@ -135,12 +132,7 @@ export class SharedHost {
       `--wdns=${SHARED_DIRECTORY}`,
       '--',
     ];
-    const dropPrivileges = [
-      'setpriv',
-      `--reuid=${String(id)}`,
-      `--regid=${String(id)}`,
-      '--clear-groups',
-    ];
+    const dropPrivileges = ['setpriv', `--reuid=${String(id)}`, `--regid=${String(id)}`, '--clear-groups'];
     const child = spawn('nsenter', [...nsenterArguments, ...dropPrivileges, '--', ...argv], {
       env,
       detached: true,
@@ -155,9 +147,7 @@ export class SharedHost {
         for (const stream of [child.stdout, child.stderr]) stream.on('data', check);
         check();
         void ended.then(() =>
-          reject(
-            new Error(`the program exited without printing ${pattern}: ${output.out}${output.err}`),
-          ),
+          reject(new Error(`the program exited without printing ${pattern}: ${output.out}${output.err}`)),
         );
       });
     return { child, ended, waitForOutput };

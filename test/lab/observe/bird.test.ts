@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict';
 import { chaosRun } from '../run/chaos-run.ts';
-import {
-  assertMatchesReference,
-  getEpochMs,
-  parseEventLog,
-  getSignalSteps,
-  valueAt,
-} from './signal-steps.ts';
+import { assertMatchesReference, getEpochMs, parseEventLog, getSignalSteps, valueAt } from './signal-steps.ts';
 import { crossCheckSeeds } from './cross-check-seeds.ts';
 
 const UP = ['full', 'established', 'up'];
@@ -26,30 +20,19 @@ for (const seed of crossCheckSeeds) {
     this.timeout(600_000);
     let run, events;
     const assertAt = (seconds, expected) => {
-      const values = Object.keys(expected).map((signal) => [
-        signal,
-        valueAt(events, signal, seconds),
-      ]);
+      const values = Object.keys(expected).map((signal) => [signal, valueAt(events, signal, seconds)]);
       assert.deepEqual(Object.fromEntries(values), expected, `at ${seconds} s`);
     };
 
     before(async () => {
-      run = await chaosRun(
-        'test/lab/observe/bird/flaps.yml',
-        '--kernel',
-        'embedded',
-        '--seed',
-        String(seed),
-      );
+      run = await chaosRun('test/lab/observe/bird/flaps.yml', '--kernel', 'embedded', '--seed', String(seed));
       assert.equal(run.code, 0, run.output);
       events = parseEventLog(run.logs[0]);
     });
 
     it("reports the same flaps as the daemon's log file", () => {
       for (const [signal, line, resolutionMs] of REFERENCE_LOG_LINES) {
-        const lines = run.serviceLogs['b1/bird.log'].matchAll(
-          new RegExp(`^(\\S+) <TRACE> ${line}$`, 'gm'),
-        );
+        const lines = run.serviceLogs['b1/bird.log'].matchAll(new RegExp(`^(\\S+) <TRACE> ${line}$`, 'gm'));
         const reference = [...lines]
           .filter(([, , word]) => word !== 'reconfigured')
           .map(([, stamp, state]) => ({
@@ -96,8 +79,7 @@ for (const seed of crossCheckSeeds) {
     });
 
     it('reports unknown for a frozen daemon, and no sessions for a dead daemon', () => {
-      const all = (value) =>
-        Object.fromEntries(REFERENCE_LOG_LINES.map(([signal]) => [signal, value]));
+      const all = (value) => Object.fromEntries(REFERENCE_LOG_LINES.map(([signal]) => [signal, value]));
       assertAt(36.1, all(null));
       assertAt(39.9, all(null));
       assertAt(46.1, all('none'));
@@ -125,11 +107,8 @@ for (const seed of crossCheckSeeds) {
     });
 
     it('logs steps and timers', () => {
-      const eventsOfType = (type) =>
-        events.filter((event) => event.type === type && event.node === 'b1');
-      const steps = new Set(
-        eventsOfType('routing-step').map(({ protocol, stage }) => `${protocol} ${stage}`),
-      );
+      const eventsOfType = (type) => events.filter((event) => event.type === type && event.node === 'b1');
+      const steps = new Set(eventsOfType('routing-step').map(({ protocol, stage }) => `${protocol} ${stage}`));
       const stages = ['ospf', 'ospf6', 'bgp'].flatMap((protocol) =>
         ['detected', 'flooded', 'computed'].map((stage) => `${protocol} ${stage}`),
       );
@@ -137,13 +116,7 @@ for (const seed of crossCheckSeeds) {
       const timers = eventsOfType('routing-timers').flatMap(({ protocol, timers }) =>
         timers.map(({ name, valueNs }) => `${protocol} ${name} ${valueNs / 1e9}`),
       );
-      for (const timer of [
-        'ospf dead 4',
-        'ospf6 dead 3',
-        'ospf SPF tick 1',
-        'bgp hold 9',
-        'bfd detection time 0.9',
-      ]) {
+      for (const timer of ['ospf dead 4', 'ospf6 dead 3', 'ospf SPF tick 1', 'bgp hold 9', 'bfd detection time 0.9']) {
         assert.ok(timers.includes(timer), timers.join());
       }
     });

@@ -17,8 +17,7 @@ const NEW_STATE = {
   bgp: /%ADJCHANGE: .* vrf default (\w+)/,
 };
 
-const getTransitions = (states, wasUp) =>
-  states.filter(({ isUp }, i) => isUp !== (states[i - 1]?.isUp ?? wasUp));
+const getTransitions = (states, wasUp) => states.filter(({ isUp }, i) => isUp !== (states[i - 1]?.isUp ?? wasUp));
 
 /** Returns the transitions in a daemon's log file, in wall-clock time. */
 function readLoggedTransitions(run, node, protocol) {
@@ -36,9 +35,7 @@ function readLoggedTransitions(run, node, protocol) {
 
 /** Returns the transitions of the state that a router sends in its BFD packets. */
 function readSentBfdTransitions(frames, node) {
-  const outbound = frames.filter(
-    (each) => each.protocol === 'bfd' && each.end === `${node}:eth1` && !each.isInbound,
-  );
+  const outbound = frames.filter((each) => each.protocol === 'bfd' && each.end === `${node}:eth1` && !each.isInbound);
   return getTransitions(
     outbound.map(({ at, isBfdUp }) => ({ at, isUp: isBfdUp })),
     true,
@@ -60,16 +57,12 @@ function wallClockAtReady(run, frames) {
 /** Asserts that bgpd's counters grew by the number of observed transitions between two readings. */
 function assertCounted(observed, run, node) {
   const [first, last] = ['first', 'last'].map((which) => {
-    const { output, from, to } = run.events.find(
-      ({ type, step }) => type === 'act' && step === `${which}-${node}`,
-    );
+    const { output, from, to } = run.events.find(({ type, step }) => type === 'act' && step === `${which}-${node}`);
     const [, established, dropped] = /established (\d+); dropped (\d+)/.exec(output);
     return { count: Number(established) + Number(dropped), from: from / 1e9, to: to / 1e9 };
   });
   const counted = last.count - first.count;
-  const [min, max] = [last.from, last.to].map(
-    (until) => observed.filter(({ at }) => at < until).length,
-  );
+  const [min, max] = [last.from, last.to].map((until) => observed.filter(({ at }) => at < until).length);
   assert.ok(
     min <= counted && counted <= max,
     `bgpd on ${node} counted ${counted} transitions, expected ${min} to ${max}`,
@@ -112,10 +105,7 @@ describe('observers of FRR 8.4 and 10.3, compared with log files, counters and d
             true,
           );
           assert.ok(reference.length >= 2, label);
-          for (const reported of [
-            observed,
-            run.steps(node, protocol, 'detected').filter(isInRun),
-          ]) {
+          for (const reported of [observed, run.steps(node, protocol, 'detected').filter(isInRun)]) {
             assert.equal(reported.length, reference.length, label);
             reported.forEach(({ at }, i) => assertNear(at, reference[i].at, RESOLUTION_S, label));
           }

@@ -15,8 +15,7 @@ describe('FRR observers', function () {
   let directory;
   before(() => (directory = mkdtempSync(join(tmpdir(), 'chaos-frr-'))));
   after(() => rmSync(directory, { recursive: true, force: true }));
-  const runScenario = (scenario) =>
-    new FrrScenarioRun(scenario, SEED, mkdtempSync(join(directory, 'run-')));
+  const runScenario = (scenario) => new FrrScenarioRun(scenario, SEED, mkdtempSync(join(directory, 'run-')));
 
   describe('with known protocol timers', () => {
     const [REMOVAL, CUT, HOLE, HEALED] = [1, 10, 30, 211];
@@ -28,9 +27,7 @@ describe('FRR observers', function () {
 
     const NAMES = { eth1: /eth1 went down/, eth2: /(eth2|10\.0\.2\.\d) went down/ };
     const lossAfter = (seconds, node, protocol, link) =>
-      run
-        .steps(node, protocol, 'detected')
-        .find(({ at, what }) => at >= seconds && NAMES[link].test(what));
+      run.steps(node, protocol, 'detected').find(({ at, what }) => at >= seconds && NAMES[link].test(what));
 
     for (const [node, peer, release] of [
       ['r1', 'r2', '8.4'],
@@ -51,21 +48,14 @@ describe('FRR observers', function () {
         it(`${release}: ${protocol} detects a black hole ${seconds} s after the last packet`, () => {
           const last = frames.findLast(
             (each) =>
-              each.protocol === protocol &&
-              each.end === `${node}:${link}` &&
-              each.isInbound &&
-              each.at < HEALED,
+              each.protocol === protocol && each.end === `${node}:${link}` && each.isInbound && each.at < HEALED,
           );
           const loss = lossAfter(HOLE, node, protocol, link);
           // A poll(2) call may sleep 0.1% too long, and these daemons wake up every 10 s.
           assertNear(loss.at - last.at, seconds, RESOLUTION_S + 0.01);
           assert.match(loss.what, reasonPattern);
-          const { timers } = run.events.find(
-            (each) => each.timers && each.node === node && each.protocol === protocol,
-          );
-          assert.ok(
-            timers.some(({ name, valueNs }) => name === timer && valueNs === seconds * 1e9),
-          );
+          const { timers } = run.events.find((each) => each.timers && each.node === node && each.protocol === protocol);
+          assert.ok(timers.some(({ name, valueNs }) => name === timer && valueNs === seconds * 1e9));
         });
       }
 
@@ -79,9 +69,7 @@ describe('FRR observers', function () {
       });
 
       it(`${release}: signals report why a session ended`, () => {
-        const reasons = [0, CUT + 1, HOLE + 10].map((seconds) =>
-          pairValueAt('bgp.reason', seconds),
-        );
+        const reasons = [0, CUT + 1, HOLE + 10].map((seconds) => pairValueAt('bgp.reason', seconds));
         assert.deepEqual(reasons, ['none', 'unreachable', 'hold-timer']);
         assert.equal(pairValueAt('bfd.diagnostic', HOLE + 1), 'time-expired');
         assert.equal(pairValueAt('bfd.detection-time', 0), 900e6);
@@ -96,8 +84,7 @@ describe('FRR observers', function () {
           frrBgpDialect,
           frrBfdDialect,
         ]) {
-          for (const { stage } of steps)
-            assert.ok(run.steps(node, protocol, stage).length > 0, `${protocol} ${stage}`);
+          for (const { stage } of steps) assert.ok(run.steps(node, protocol, stage).length > 0, `${protocol} ${stage}`);
           const timersEvent = run.events.find(
             (each) => each.timers && each.node === node && each.protocol === protocol,
           );
@@ -108,16 +95,12 @@ describe('FRR observers', function () {
           // IS-IS has an SPF delay only with spf-delay-ietf.
           assert.deepEqual(missing, protocol === 'isis' ? ['SPF delay'] : []);
         }
-        assert.ok(
-          !run.events.some(({ message }) => message?.includes('time resolution is limited')),
-        );
+        assert.ok(!run.events.some(({ message }) => message?.includes('time resolution is limited')));
       });
     }
 
     it('BGP withdraws a removed address after its queue delays, and keeps a black-holed one for the hold time', () => {
-      const withdrawal = run
-        .steps('r2', 'bgp', 'computed')
-        .find(({ what }) => what === 'no path to 10.9.1.1/32');
+      const withdrawal = run.steps('r2', 'bgp', 'computed').find(({ what }) => what === 'no path to 10.9.1.1/32');
       assertNear(withdrawal.at - REMOVAL, 0.01 + 0.05 + 0.05, 0.02);
       const at = (seconds) =>
         ['via', 'paths', 'as-path-length'].map((name) => run.valueAt(`bgp.${name}["r2"]`, seconds));
@@ -165,11 +148,7 @@ describe('FRR observers', function () {
           .history(path)
           .filter(({ at }) => at >= 10)
           .map(({ value }) => value);
-        assert.deepEqual(
-          [values[0], values.includes(null), values.at(-1)],
-          [false, false, true],
-          path,
-        );
+        assert.deepEqual([values[0], values.includes(null), values.at(-1)], [false, false, true], path);
       }
     });
 
@@ -184,9 +163,7 @@ describe('FRR observers', function () {
   it('shift a run by only milliseconds when there are five instead of one', () => {
     const [one, five] = ['one-observer.yml', 'five-observers.yml'].map(runScenario);
     for (const stage of ['detected', 'flooded', 'computed']) {
-      const [few, many] = [one, five].map((run) =>
-        run.steps('r1', 'ospf6', stage).filter(({ at }) => at < 6),
-      );
+      const [few, many] = [one, five].map((run) => run.steps('r1', 'ospf6', stage).filter(({ at }) => at < 6));
       assert.ok(few.length > 0);
       assert.deepEqual(
         many.map(({ what }) => what),

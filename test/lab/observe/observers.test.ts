@@ -32,10 +32,7 @@ describe('observers with real daemons', function () {
   });
 
   it('do not report a split brain for the masters of separate databases', async () => {
-    const run = await chaosRun(
-      scenario('several-stores/several-stores.yml'),
-      ...['--kernel', 'embedded'],
-    );
+    const run = await chaosRun(scenario('several-stores/several-stores.yml'), ...['--kernel', 'embedded']);
     const report = onlyReport(run);
     const outcomes = Object.fromEntries(report.checks.map((check) => [check.name, check.outcome]));
     assert.equal(outcomes['the cache has one primary'], 'pass', run.output);

@@ -58,10 +58,7 @@ const scenario = {
   observe: { fib: { routes: { nodes: ['client'], prefixes: [V4, V6] } } },
 
   timeline: [
-    ...CHANGES.flatMap(([change, undo], i) => [
-      sh(`on-${i}`, i + 1, change),
-      sh(`off-${i}`, i + 1.5, undo),
-    ]),
+    ...CHANGES.flatMap(([change, undo], i) => [sh(`on-${i}`, i + 1, change), sh(`off-${i}`, i + 1.5, undo)]),
     sh('expire', EXPIRY_S, `${PLAIN6} expires 2`),
     { id: 'split', at: `${EXPIRY_S + 3}s`, for: '1s', partition: { groups: ['client', 'router'] } },
     { id: 'member', at: `${EXPIRY_S + 5}s`, for: '1s', 'black-hole': { link: 'router:eth3' } },
@@ -98,10 +95,7 @@ describe('routes observer with the constructs of a real kernel', () => {
 
   it('stops using a route when its lifetime ends', () => {
     const { from, to } = run.events.find(({ type, step }) => type === 'act' && step === 'expire');
-    assert.deepEqual(
-      [outcomeAt(V6, from / 1e9 + 1.98), outcomeAt(V6, to / 1e9 + 2.03)],
-      ['delivered', 'black-hole'],
-    );
+    assert.deepEqual([outcomeAt(V6, from / 1e9 + 1.98), outcomeAt(V6, to / 1e9 + 2.03)], ['delivered', 'black-hole']);
   });
 
   it('detects legacy iptables, for which the kernel sends no event', () => {

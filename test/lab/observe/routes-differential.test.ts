@@ -36,23 +36,12 @@ function runLabs(labs) {
       nodes[name] = { ...node, binds, exec };
     }
     lab.hosts.forEach((host, side) => {
-      const settings = [
-        ROUNDS,
-        ROUND_S,
-        FLOWS,
-        ...SERVICE_ADDRESSES[1 - side],
-        ...(lab.vrfs.has(host) ? [VRF] : []),
-      ];
+      const settings = [ROUNDS, ROUND_S, FLOWS, ...SERVICE_ADDRESSES[1 - side], ...(lab.vrfs.has(host) ? [VRF] : [])];
       const argv = ['python3', '-I', '-S', '/opt/send-flows.py', ...settings.map(String)];
       timeline.push({ id: host, at: `${GENERATOR_AT_S}s`, act: { as: host, argv, within: '2m' } });
     });
     lab.faults = FAULT_ROUNDS.map((round) =>
-      createRandomFault(
-        lab,
-        `s${lab.seed}-f${round}`,
-        GENERATOR_AT_S + (round + 1) * ROUND_S - 1,
-        2 * ROUND_S - 0.25,
-      ),
+      createRandomFault(lab, `s${lab.seed}-f${round}`, GENERATOR_AT_S + (round + 1) * ROUND_S - 1, 2 * ROUND_S - 0.25),
     );
     timeline.push(...lab.faults.flatMap(({ steps }) => steps));
   }
@@ -136,8 +125,7 @@ for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += LABS_PER_RUN) 
   const count = Math.min(LABS_PER_RUN, FIRST_SEED + SEEDS - first);
   describe(`routes compared with real packets in random labs, seeds ${first} to ${first + count - 1}`, () => {
     let samples;
-    const withOutcome = (...outcomes) =>
-      samples.filter(({ outcome }) => outcomes.includes(outcome));
+    const withOutcome = (...outcomes) => samples.filter(({ outcome }) => outcomes.includes(outcome));
 
     before(function () {
       this.timeout(600_000);
@@ -168,10 +156,7 @@ for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += LABS_PER_RUN) 
       for (const isLost of [false, true]) {
         const selected = plain.filter(({ arrived }) => arrived < FLOWS === isLost);
         const known = selected.filter(({ outcome }) => outcome !== null);
-        assert.ok(
-          known.length > selected.length / 2,
-          `${known.length} of ${selected.length} are known`,
-        );
+        assert.ok(known.length > selected.length / 2, `${known.length} of ${selected.length} are known`);
       }
     });
   });

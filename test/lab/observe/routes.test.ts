@@ -67,9 +67,10 @@ for (const seed of crossCheckSeeds) {
           ),
         )
         .filter(({ route }) => route[0] !== '0.0.0.0/0');
-      const lines = [...run.logs.get('r1/cmd').matchAll(/^\[(\S+)\.(\d{6})\] (.*)$/gm)].map(
-        ([, second, us, line]) => ({ us: Date.parse(second) * 1e3 + Number(us), line }),
-      );
+      const lines = [...run.logs.get('r1/cmd').matchAll(/^\[(\S+)\.(\d{6})\] (.*)$/gm)].map(([, second, us, line]) => ({
+        us: Date.parse(second) * 1e3 + Number(us),
+        line,
+      }));
       // `ip monitor` uses the wall clock. The marker route relates it to lab time.
       const markUs = lines.find(({ line }) => line.startsWith(MARK)).us;
       const markNs = changes.find(({ route }) => route[0] === MARK).t;
@@ -81,17 +82,12 @@ for (const seed of crossCheckSeeds) {
 
     it('misses no route that the kernel announces', () => {
       // Each loopback of r2 has one route, so every announcement is for the best route.
-      const announced = monitorEvents.filter(({ route }) =>
-        /^(10.0.0.2|fd00::2)\//.test(route?.[0]),
-      );
+      const announced = monitorEvents.filter(({ route }) => /^(10.0.0.2|fd00::2)\//.test(route?.[0]));
       assert.ok(announced.length >= 10, `only ${announced.length}`);
       for (const each of announced) {
         const [prefix, hops] = each.route;
         const near = changes.filter((change) => isNear(change, each) && change.route[0] === prefix);
-        const observedHops = [
-          tableAt(each.t - RESOLUTION_NS).get(prefix),
-          ...near.map(({ route }) => route[1]),
-        ];
+        const observedHops = [tableAt(each.t - RESOLUTION_NS).get(prefix), ...near.map(({ route }) => route[1])];
         assert.ok(observedHops.map(String).includes(String(hops)), `${each.t}: ${each.line}`);
       }
     });
@@ -99,20 +95,14 @@ for (const seed of crossCheckSeeds) {
     it('reports an unannounced change only together with an event that caused it', () => {
       const silent = changes
         .filter(({ t }) => t > 0 && t < 75e9)
-        .filter(
-          (change) =>
-            !monitorEvents.some(
-              (each) => isNear(each, change) && each.route?.[0] === change.route[0],
-            ),
-        );
+        .filter((change) => !monitorEvents.some((each) => isNear(each, change) && each.route?.[0] === change.route[0]));
       for (const change of silent) {
         const isCause = (each) => isNear(each, change) && SILENT_CAUSE.test(each.line);
         const around = monitorEvents.filter(({ t }) => Math.abs(t - change.t) < 50e6);
         assert.ok(around.some(isCause), JSON.stringify([change, ...around], null, 1));
       }
       const removed = silent.filter(({ route }) => route[1] === null).map(({ route }) => route[0]);
-      for (const prefix of ['10.7.0.0/16', '10.9.0.0/16'])
-        assert.ok(removed.includes(prefix), prefix);
+      for (const prefix of ['10.7.0.0/16', '10.9.0.0/16']) assert.ok(removed.includes(prefix), prefix);
     });
 
     it('has the same table as the node', () => {

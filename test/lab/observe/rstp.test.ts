@@ -1,16 +1,9 @@
 import assert from 'node:assert/strict';
 import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
-import {
-  assertMatchesReference,
-  getEpochMs,
-  parseEventLog,
-  getSignalSteps,
-  valueAt,
-} from './signal-steps.ts';
+import { assertMatchesReference, getEpochMs, parseEventLog, getSignalSteps, valueAt } from './signal-steps.ts';
 import { crossCheckSeeds } from './cross-check-seeds.ts';
 
-const toRstpState = (state) =>
-  ['learning', 'forwarding', null].includes(state) ? state : 'discarding';
+const toRstpState = (state) => (['learning', 'forwarding', null].includes(state) ? state : 'discarding');
 
 describe('Open vSwitch RSTP', function () {
   this.timeout(600_000);
@@ -27,33 +20,22 @@ describe('Open vSwitch RSTP', function () {
     describe(`under flapping, seed ${seed}`, () => {
       let run, events;
       before(async () => {
-        run = await chaosRun(
-          'test/lab/observe/rstp/flaps.yml',
-          '--kernel',
-          'embedded',
-          '--seed',
-          String(seed),
-        );
+        run = await chaosRun('test/lab/observe/rstp/flaps.yml', '--kernel', 'embedded', '--seed', String(seed));
         events = parseEventLog(run.logs[0]);
       });
 
       it('reports the port states that the datapath has logged', () => {
         const log = run.serviceLogs['sw3/ovs-vswitchd.log'];
         for (const port of ['eth2', 'eth3']) {
-          const line = new RegExp(
-            `^(\\S+) port ${port}: RSTP state changed from \\w+ to (\\w+)`,
-            'gm',
-          );
+          const line = new RegExp(`^(\\S+) port ${port}: RSTP state changed from \\w+ to (\\w+)`, 'gm');
           const reference = [...log.matchAll(line)].map(([, stamp, state]) => ({
             value: toRstpState(state.toLowerCase()),
             ms: Date.parse(stamp) - getEpochMs(events),
           }));
-          const observed = getSignalSteps(events, `tree.state["sw3","${port}"]`).map(
-            ({ value, ms }) => ({
-              value: toRstpState(value),
-              ms,
-            }),
-          );
+          const observed = getSignalSteps(events, `tree.state["sw3","${port}"]`).map(({ value, ms }) => ({
+            value: toRstpState(value),
+            ms,
+          }));
           assertMatchesReference(observed, reference, {
             label: port,
             untilMs: 33_000,
@@ -63,12 +45,7 @@ describe('Open vSwitch RSTP', function () {
       });
 
       it('is unknown while a daemon is frozen or dead, and known again afterward', () => {
-        const signals = [
-          'tree.root',
-          'tree.forwarding',
-          'tree.sw3.root-port',
-          'tree.state["sw3","eth3"]',
-        ];
+        const signals = ['tree.root', 'tree.forwarding', 'tree.sw3.root-port', 'tree.state["sw3","eth3"]'];
         const at = (seconds) => signals.map((signal) => valueAt(events, signal, seconds));
         for (const seconds of [35.1, 38.9, 41.1, 43.9, 46.1, 47.9, 54.1]) {
           assert.deepEqual(at(seconds), [null, null, null, null], `at ${seconds} s`);

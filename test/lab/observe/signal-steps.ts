@@ -54,9 +54,7 @@ export function assertMatchesReference(
     const latest = observed.findLast((step) => step.ms <= ms + resolutionMs);
     const wasObserved =
       latest?.value === value ||
-      observedChanges.some(
-        (step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs,
-      );
+      observedChanges.some((step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs);
     assert.ok(wasObserved, `${label}: ${value} at ${ms} ms was not observed: ${details}`);
   }
 }

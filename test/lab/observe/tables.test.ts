@@ -15,15 +15,16 @@ const OWNERS = { [FW_A]: 'fw-a', '02:00:00:00:00:0b': 'fw-b' };
 
 /** Parses the output of `ip -timestamp monitor` and `bridge -timestamp monitor`. */
 function parseMonitorLog(log) {
-  return [...log.matchAll(/^Timestamp: (.+) (\d+) usec\n(Deleted )?(.*)/gm)].map(
-    ([, date, us, deleted, text]) => ({ ms: Date.parse(`${date} UTC`) + us / 1000, deleted, text }),
-  );
+  return [...log.matchAll(/^Timestamp: (.+) (\d+) usec\n(Deleted )?(.*)/gm)].map(([, date, us, deleted, text]) => ({
+    ms: Date.parse(`${date} UTC`) + us / 1000,
+    deleted,
+    text,
+  }));
 }
 
 /** Parses the output of `conntrack -E -o timestamp`. */
 function parseConntrackLog(log) {
-  const line =
-    /^\[([\d.]+)\]\s+\[(\w+)\] \w+ +(\d+) [\d ]*([A-Z_2]*) ?(src=.*?) (?:packets=|\[|src=)/gm;
+  const line = /^\[([\d.]+)\]\s+\[(\w+)\] \w+ +(\d+) [\d ]*([A-Z_2]*) ?(src=.*?) (?:packets=|\[|src=)/gm;
   return [...log.matchAll(line)].map(([, s, event, protocol, state, tuple]) => ({
     ms: s * 1000,
     key: `${protocol} ${tuple}`,
@@ -38,9 +39,7 @@ function replay(lines, read) {
 }
 
 function getChanges(steps) {
-  return steps.filter(
-    ({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= FROM_MS && ms < UNTIL_MS,
-  );
+  return steps.filter(({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= FROM_MS && ms < UNTIL_MS);
 }
 
 for (const seed of crossCheckSeeds) {
@@ -52,11 +51,8 @@ for (const seed of crossCheckSeeds) {
     before(async () => {
       run = await chaosRun(SCENARIO, '--kernel', 'embedded', '--seed', String(seed));
       events = parseEventLog(run.logs[0]);
-      const marked = parseMonitorLog(getNodeLog('client')).find(({ text }) =>
-        text.includes('192.0.2.1'),
-      );
-      epochMs =
-        marked.ms - getSignalSteps(events, 'mark.holders').find(({ value }) => value === 1).ms;
+      const marked = parseMonitorLog(getNodeLog('client')).find(({ text }) => text.includes('192.0.2.1'));
+      epochMs = marked.ms - getSignalSteps(events, 'mark.holders').find(({ value }) => value === 1).ms;
     });
 
     /**
@@ -65,37 +61,26 @@ for (const seed of crossCheckSeeds) {
      */
     function assertSame(signal, reference) {
       const observedChanges = getChanges(getSignalSteps(events, signal));
-      const referenceChanges = getChanges(
-        reference.map(({ ms, value }) => ({ ms: ms - epochMs, value })),
-      );
+      const referenceChanges = getChanges(reference.map(({ ms, value }) => ({ ms: ms - epochMs, value })));
       assert.ok(referenceChanges.length >= 4, `${signal} did not flap`);
       assert.deepEqual(
         observedChanges.map(({ value }) => value),
         referenceChanges.map(({ value }) => value),
         signal,
       );
-      const offMs = Math.max(
-        ...observedChanges.map(({ ms }, i) => Math.abs(ms - referenceChanges[i].ms)),
-      );
+      const offMs = Math.max(...observedChanges.map(({ ms }, i) => Math.abs(ms - referenceChanges[i].ms)));
       assert.ok(offMs <= RESOLUTION_MS, `${signal} is off by ${offMs} ms`);
     }
 
     it('arp agrees with ip monitor, for IPv4 and IPv6', () => {
       for (const [id, address] of Object.entries({ v4: '10.0.1.1', v6: 'fd01::1' })) {
-        const lines = parseMonitorLog(getNodeLog('client')).filter(({ text }) =>
-          text.startsWith(`${address} `),
-        );
-        const macs = replay(
-          lines,
-          ({ deleted, text }) => !deleted && /lladdr (\S+)/.exec(text)?.[1],
-        );
+        const lines = parseMonitorLog(getNodeLog('client')).filter(({ text }) => text.startsWith(`${address} `));
+        const macs = replay(lines, ({ deleted, text }) => !deleted && /lladdr (\S+)/.exec(text)?.[1]);
         assertSame(
           `${id}.owner["client"]`,
           replay(macs, ({ value }) => (value ? (OWNERS[value] ?? 'other') : 'none')),
         );
-        const moves = macs
-          .filter(({ value }) => value)
-          .filter(({ value }, i, all) => value !== all[i - 1]?.value);
+        const moves = macs.filter(({ value }) => value).filter(({ value }, i, all) => value !== all[i - 1]?.value);
         assertSame(
           `${id}.moves`,
           moves.map(({ ms }, value) => ({ ms, value })),
@@ -104,9 +89,7 @@ for (const seed of crossCheckSeeds) {
     });
 
     it('arp agrees with bridge monitor', () => {
-      const lines = parseMonitorLog(getNodeLog('outside')).filter(
-        ({ text }) => !text.includes('permanent'),
-      );
+      const lines = parseMonitorLog(getNodeLog('outside')).filter(({ text }) => !text.includes('permanent'));
       const ports = new Map();
       let moves = 0;
       const tables = replay(lines, ({ deleted, text }) => {
@@ -160,9 +143,7 @@ for (const seed of crossCheckSeeds) {
     });
 
     it('reports a gap for entries that appeared without an event', () => {
-      assert.ok(
-        events.some(({ type, source, t }) => type === 'gap' && source === 'state' && t > 31e9),
-      );
+      assert.ok(events.some(({ type, source, t }) => type === 'gap' && source === 'state' && t > 31e9));
     });
   });
 }

@@ -11,9 +11,7 @@ async function runAndReadEvents(scenario: string) {
 }
 
 const getNotices = (events) =>
-  events.flatMap(({ type, message }) =>
-    type === 'notice' && message.includes('are unknown') ? message : [],
-  );
+  events.flatMap(({ type, message }) => (type === 'notice' && message.includes('are unknown') ? message : []));
 
 describe('routing observers with VRFs, dynamic neighbors and graceful restart', function () {
   this.timeout(600_000);
@@ -56,10 +54,7 @@ describe('routing observers with VRFs, dynamic neighbors and graceful restart', 
   });
 
   it('do not report "no path" for a prefix that is only in a VRF, and explain why', () => {
-    assert.deepEqual(
-      [...at('no-vrf.paths["pe1"]', 1), ...at('no-vrf.paths["ce1"]', 1)],
-      [null, null],
-    );
+    assert.deepEqual([...at('no-vrf.paths["pe1"]', 1), ...at('no-vrf.paths["ce1"]', 1)], [null, null]);
     const notices = getNotices(events).sort();
     assert.equal(notices.length, 2, notices.join('\n'));
     assert.match(notices[0], /^no-vrf: .*ce1 has 10.12.0.0\/24 only in the table 't_green'/);

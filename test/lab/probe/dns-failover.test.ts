@@ -16,12 +16,7 @@ describe('DNS failover with gdnsd', function () {
       });
     }
     const set = ['ttl=10', 'pin=40s', 'outage=65s'].flatMap((each) => ['--set', each]);
-    const run = await chaosRun(
-      join(directory.path(), 'scenarios/dns-failover.yml'),
-      '--kernel',
-      'embedded',
-      ...set,
-    );
+    const run = await chaosRun(join(directory.path(), 'scenarios/dns-failover.yml'), '--kernel', 'embedded', ...set);
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     // Checks are 5 s apart, and the third failed one times out after 2 s. Then gdnsd takes up to 1 s, and clients query
@@ -34,10 +29,7 @@ describe('DNS failover with gdnsd', function () {
     ] as const) {
       for (const percent of [50, 90, 99, 100]) {
         const tailS = getMeasure(report, `${clients}-${percent}`) - detectedS;
-        assert.ok(
-          Math.abs(tailS - (keptS * percent) / 100) <= 1.5,
-          `${clients}-${percent}: ${tailS}`,
-        );
+        assert.ok(Math.abs(tailS - (keptS * percent) / 100) <= 1.5, `${clients}-${percent}: ${tailS}`);
       }
     }
     assert.equal(getMeasure(report, 'once-moved'), 0);

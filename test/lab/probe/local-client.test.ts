@@ -42,10 +42,7 @@ describe('local and read-only ledger clients with the warp clock', function () {
     const writes = acked.filter(({ does }) => does === 'write');
     assert.ok(writes.length > 5);
     assert.ok(writes.every(({ revision }, i) => revision > (writes[i - 1]?.revision ?? 0)));
-    const revisions = new Map([
-      [null, 0],
-      ...writes.map(({ value, revision }) => [value, revision]),
-    ]);
+    const revisions = new Map([[null, 0], ...writes.map(({ value, revision }) => [value, revision])]);
     const reads = acked.filter(({ does, value }) => does === 'read' && revisions.has(value));
     assert.ok(reads.length > 20);
     for (const { value, revision } of reads) assert.equal(revision, revisions.get(value), value);

@@ -15,17 +15,11 @@ describe('path, matrix and dns probes in one lab with the warp clock', function 
 
   describe('path', () => {
     it('keeps the path through floods, duplicates and loss, and changes it with the first packet that arrives', () => {
-      assert.deepEqual(readSignalValues(run, 'flow.way'), [
-        'access > trunk > short',
-        'access > trunk > long > cross',
-      ]);
+      assert.deepEqual(readSignalValues(run, 'flow.way'), ['access > trunk > short', 'access > trunk > long > cross']);
       assert.deepEqual(readSignalValues(run, 'flow.hops'), [3, 4]);
       assert.deepEqual(readSignalValues(run, 'flow.detour'), [0, 1]);
       assert.deepEqual(readSignalValues(run, 'flow.over["long"]'), [0, 1]);
-      assert.equal(
-        readSignalChanges(run, 'flow.way')[1].fromS,
-        readSignalChanges(run, 'flow.answered').at(-1).fromS,
-      );
+      assert.equal(readSignalChanges(run, 'flow.way')[1].fromS, readSignalChanges(run, 'flow.answered').at(-1).fromS);
     });
 
     it('distinguishes a loop from a black hole', () => {
@@ -72,14 +66,9 @@ describe('path, matrix and dns probes in one lab with the warp clock', function 
 
   describe('dns', () => {
     it('moves clients evenly over one TTL, for an alias of an AAAA record queried over IPv6', () => {
-      assert.deepEqual(readSignalValues(run, 'honouring.answer'), [
-        '2001:db8:a::1',
-        '2001:db8:b::1',
-      ]);
+      assert.deepEqual(readSignalValues(run, 'honouring.answer'), ['2001:db8:a::1', '2001:db8:b::1']);
       const changes = readSignalChanges(run, 'honouring.share["b"]');
-      const times = [0.25, 0.5, 0.75, 1].map(
-        (share) => changes.find(({ value }) => value === share).fromS,
-      );
+      const times = [0.25, 0.5, 0.75, 1].map((share) => changes.find(({ value }) => value === share).fromS);
       assert.deepEqual(
         times.map((s) => Math.round(s - times[0])),
         [0, 1, 2, 3],
@@ -90,8 +79,7 @@ describe('path, matrix and dns probes in one lab with the warp clock', function 
       assert.deepEqual(readSignalValues(run, 'unknown.problem'), ['answer']);
       assert.equal(readSignalValues(run, 'closed.problem')[0], 'refused');
       assert.ok(readSignalValues(run, 'silent.problem').includes('timeout'));
-      for (const id of ['unknown', 'closed', 'silent'])
-        assert.deepEqual(readSignalValues(run, `${id}.ok`), [false]);
+      for (const id of ['unknown', 'closed', 'silent']) assert.deepEqual(readSignalValues(run, `${id}.ok`), [false]);
     });
   });
 });

@@ -3,11 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
 function runScenario(name: string): Promise<ChaosRunResult> {
-  return chaosRun(
-    fileURLToPath(new URL(`results/${name}.yml`, import.meta.url)),
-    '--kernel',
-    'embedded',
-  );
+  return chaosRun(fileURLToPath(new URL(`results/${name}.yml`, import.meta.url)), '--kernel', 'embedded');
 }
 
 describe('probe results', function () {
@@ -41,10 +37,7 @@ describe('probe results', function () {
     const report = onlyReport(run);
     assert.ok(getMeasure(report, 'ping-p50') < 1);
     for (const name of ['ping-p99', 'echo-p99']) {
-      assert.ok(
-        Math.abs(getMeasure(report, name) - 60) < 2,
-        `${name}: ${getMeasure(report, name)} ms`,
-      );
+      assert.ok(Math.abs(getMeasure(report, name) - 60) < 2, `${name}: ${getMeasure(report, name)} ms`);
     }
   });
 

@@ -37,10 +37,7 @@ describe('200 probes at 100/s and one at 10,000/s', function () {
     };
     const file = join(directory.path(), 'scale.yml');
     writeFileSync(file, JSON.stringify(scenario));
-    writeFileSync(
-      join(directory.path(), scenario.lab),
-      JSON.stringify({ name: 'scale', topology: { nodes, links } }),
-    );
+    writeFileSync(join(directory.path(), scenario.lab), JSON.stringify({ name: 'scale', topology: { nodes, links } }));
     const report = onlyReport(await chaosRun(file, '--kernel', 'embedded'));
     assert.ok(Math.abs(getMeasure(report, 'fast-lost') - 0.5) <= 0.001);
     for (const id of ids) assert.ok(Math.abs(getMeasure(report, `${id}-lost`) - 0.5) <= 0.011, id);

@@ -99,14 +99,8 @@ describe('probe sockets in network namespaces', () => {
 
   it("uses the node's address on the first link of the lab file, not 127.0.0.1", () => {
     assert.equal(resolveTargetAddress(routers.lab, probe()).address, '10.0.12.2');
-    assert.equal(
-      resolveTargetAddress(routers.lab, probe({ address: '10.0.13.2' })).address,
-      '10.0.13.2',
-    );
-    assert.equal(
-      resolveTargetAddress(routers.lab, probe({ to: '192.0.2.1' })).address,
-      '192.0.2.1',
-    );
+    assert.equal(resolveTargetAddress(routers.lab, probe({ address: '10.0.13.2' })).address, '10.0.13.2');
+    assert.equal(resolveTargetAddress(routers.lab, probe({ to: '192.0.2.1' })).address, '192.0.2.1');
   });
 
   it('prefers an address in a network of the sender', () => {
@@ -124,10 +118,7 @@ describe('probe sockets in network namespaces', () => {
     routers.ip('r2', 'address', 'flush', 'dev', 'eth2');
     routers.ip('r2', 'address', 'flush', 'dev', 'eth3');
     try {
-      assert.throws(
-        () => resolveTargetAddress(routers.lab, probe()),
-        /node 'r2' has no IP address/,
-      );
+      assert.throws(() => resolveTargetAddress(routers.lab, probe()), /node 'r2' has no IP address/);
     } finally {
       routers.ip('r2', 'address', 'add', '10.0.12.2/24', 'dev', 'eth2');
       routers.ip('r2', 'address', 'add', '10.0.13.2/24', 'dev', 'eth3');
@@ -158,16 +149,10 @@ describe('probe sockets in network namespaces', () => {
       routers.ip(name, 'address', 'add', `fe80::${index + 1}/64`, 'dev', 'eth3', 'nodad');
     }
     assert.equal(resolveTargetAddress(routers.lab, probe()).address, '10.0.12.2');
-    assert.deepEqual(
-      resolveTargetAddress(routers.lab, probe({ family: 'ipv6' })),
-      toSocketAddress('2001:db8::2'),
-    );
+    assert.deepEqual(resolveTargetAddress(routers.lab, probe({ family: 'ipv6' })), toSocketAddress('2001:db8::2'));
     const local = resolveTargetAddress(routers.lab, probe({ address: 'fe80::2%eth3' }));
     assert.ok(local.scope > 0);
-    assert.throws(
-      () => resolveTargetAddress(routers.lab, probe({ address: 'fe80::2%eth9' })),
-      /no interface 'eth9'/,
-    );
+    assert.throws(() => resolveTargetAddress(routers.lab, probe({ address: 'fe80::2%eth9' })), /no interface 'eth9'/);
     for (const target of [toSocketAddress('2001:db8::2'), local]) {
       const socket = openPingSocket(routers.lab.node('r1'), 'ipv6');
       assert.equal(connectDatagramSocket(socket.fd, { target, port: 0 }), true);
@@ -183,11 +168,7 @@ describe('probe sockets in network namespaces', () => {
   });
 
   it('sends from the configured source address once it exists', () => {
-    const path = resolveSocketPath(
-      routers.lab,
-      probe({ address: '10.0.12.2', source: '192.0.2.1' }),
-      0,
-    );
+    const path = resolveSocketPath(routers.lab, probe({ address: '10.0.12.2', source: '192.0.2.1' }), 0);
     for (const open of [openPingSocket, openUdpSender]) {
       const socket = open(routers.lab.node('r1'));
       assert.equal(connectDatagramSocket(socket.fd, path), false);
@@ -233,14 +214,8 @@ describe('probe sockets in network namespaces', () => {
   it('sends one-way datagrams, with several probes sharing a source port', async () => {
     const into = openUdpReceiver(routers.lab.node('r2'), 23456);
     const [out, other] = [1, 2].map(() => openUdpSender(routers.lab.node('r1')));
-    assert.equal(
-      connectDatagramSocket(other.fd, { ...pathTo('10.0.12.2', 23457), sourcePort: 40000 }),
-      true,
-    );
-    assert.equal(
-      connectDatagramSocket(out.fd, { ...pathTo('10.0.12.2', 23456), sourcePort: 40000 }),
-      true,
-    );
+    assert.equal(connectDatagramSocket(other.fd, { ...pathTo('10.0.12.2', 23457), sourcePort: 40000 }), true);
+    assert.equal(connectDatagramSocket(out.fd, { ...pathTo('10.0.12.2', 23456), sourcePort: 40000 }), true);
     for (const sequence of [1, 2, 3]) {
       const packet = Buffer.alloc(56);
       packet.writeUInt32BE(sequence);

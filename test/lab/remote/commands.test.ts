@@ -20,10 +20,7 @@ describe('commands with --on', () => {
   const remoteRuns = () => testbed.list(REMOTE_REPORTS).filter((name) => /^\d/.test(name));
   const readOutcome = (directory) => testbed.readJson(`${directory}/report.json`).verdict.outcome;
   const kill = (user, pattern) =>
-    process.kill(
-      testbed.listUserProcesses(user).find(({ line }) => pattern.test(line)).pid,
-      'SIGKILL',
-    );
+    process.kill(testbed.listUserProcesses(user).find(({ line }) => pattern.test(line)).pid, 'SIGKILL');
 
   /** Prepares a 24-hour run with a bound file, and returns its command line. Tests stop it early. */
   function prepareEndlessRun(clock = 'warp') {
@@ -39,21 +36,13 @@ describe('commands with --on', () => {
   }
 
   it('pause a run on the lab host, enter its lab and continue with Enter', async () => {
-    const run = testbed.startChaosInTerminal(
-      'run two-nodes.yml --pause-at lossy --out out --on labhost',
-    );
+    const run = testbed.startChaosInTerminal('run two-nodes.yml --pause-at lossy --out out --on labhost');
     await run.waitForOutput(/chaos lab shell NODE --lab two-nodes --on labhost/);
-    assert.match(
-      assertPassed(await testbed.chaos('lab exec left --on labhost -- hostname')).out,
-      /left/,
-    );
+    assert.match(assertPassed(await testbed.chaos('lab exec left --on labhost -- hostname')).out, /left/);
     run.child.stdin.write('\n');
     const { code, out } = await run.ended;
     assert.equal(code, 2, out);
-    assert.match(
-      testbed.readJson('out/report.json').verdict.judgement,
-      /^the lab was changed manually/,
-    );
+    assert.match(testbed.readJson('out/report.json').verdict.judgement, /^the lab was changed manually/);
     await testbed.waitUntilClean();
   });
 
@@ -90,17 +79,11 @@ describe('commands with --on', () => {
     assert.equal(await files(`${testbed.directory}/out`), expected);
     assert.equal(await files(`${REMOTE_REPORTS}/${remoteRuns()[0]}`), expected);
     for (const key of ['sources', 'git', 'build', 'plan']) {
-      assert.deepEqual(
-        testbed.readJson('out/run.json')[key],
-        testbed.readJson('home/run.json')[key],
-      );
+      assert.deepEqual(testbed.readJson('out/run.json')[key], testbed.readJson('home/run.json')[key]);
     }
     assert.equal(await testbed.sh('root', 'grep -rl not-to-be-sent /srv/lab || :'), '');
     assert.ok(testbed.list(REMOTE_REPORTS).includes('index.html'));
-    assert.match(
-      assertPassed(await testbed.chaos('replay home --on labhost --remote-reports none')).out,
-      /^identical/,
-    );
+    assert.match(assertPassed(await testbed.chaos('replay home --on labhost --remote-reports none')).out, /^identical/);
     assert.equal(remoteRuns().length, 1);
     assert.deepEqual(testbed.listLeftovers(), []);
   });
@@ -128,14 +111,9 @@ describe('commands with --on', () => {
   it('start a lab, run commands in it, and stop it', async () => {
     testbed.write('motd', 'from the laptop\n');
     bind('motd:/etc/motd');
-    const { err } = assertPassed(
-      await testbed.chaos('lab up -d two-nodes.clab.yml --kernel embedded --on labhost'),
-    );
+    const { err } = assertPassed(await testbed.chaos('lab up -d two-nodes.clab.yml --kernel embedded --on labhost'));
     assert.match(err, /chaos lab down two-nodes --on labhost/);
-    assert.match(
-      assertPassed(await testbed.chaos('lab list --on labhost')).out,
-      /left .*10\.0\.0\.1/,
-    );
+    assert.match(assertPassed(await testbed.chaos('lab list --on labhost')).out, /left .*10\.0\.0\.1/);
     const exec = await testbed.chaos(
       `lab exec left --on labhost -- sh -c 'cat /etc/motd; echo "$0" >&2; exit 7' '$(x) --on'`,
     );
@@ -171,9 +149,7 @@ describe('commands with --on', () => {
 
     it("write a report after Ctrl-C when the system's ssh has prompted on the same terminal", async () => {
       testbed.write('config', 'PubkeyAuthentication no\nInclude ~/.ssh/config\n');
-      const terminal = testbed.startChaosInTerminal(
-        `${prepareEndlessRun()} --out out --ssh-config config`,
-      );
+      const terminal = testbed.startChaosInTerminal(`${prepareEndlessRun()} --out out --ssh-config config`);
       await terminal.waitForOutput(/password:/);
       terminal.child.stdin.write(`${PASSWORD}\n`);
       await interrupt(terminal);
@@ -181,14 +157,10 @@ describe('commands with --on', () => {
 
     it('clean up runs and labs when a firewall cuts the connection, but tolerate a suspended command', async () => {
       const run = await waitUntilReady(
-        testbed.startChaos(
-          `${prepareEndlessRun('real')} --heartbeat 3s --junit junit.xml --allow-inconclusive`,
-        ),
+        testbed.startChaos(`${prepareEndlessRun('real')} --heartbeat 3s --junit junit.xml --allow-inconclusive`),
       );
       run.child.kill('SIGSTOP');
-      const lab = testbed.startChaos(
-        'lab up two-nodes.yml --kernel embedded --on behind --heartbeat 3s',
-      );
+      const lab = testbed.startChaos('lab up two-nodes.yml --kernel embedded --on behind --heartbeat 3s');
       await Promise.all([lab.waitForOutput(/ready\. /), sleep(4000)]);
       run.child.kill('SIGCONT');
       const directory = `${REMOTE_REPORTS}/${remoteRuns()[0]}`;
@@ -212,13 +184,10 @@ describe('commands with --on', () => {
       it(`leave nothing behind after kill -9 of ${victim}`, async () => {
         testbed.write('config', 'BindAddress 127.0.0.1\nInclude ~/.ssh/config\n');
         const run = await waitUntilReady(
-          testbed.startChaos(
-            `${prepareEndlessRun()} --remote-reports none --ssh-config config --heartbeat 1h`,
-          ),
+          testbed.startChaos(`${prepareEndlessRun()} --remote-reports none --ssh-config config --heartbeat 1h`),
         );
         kill(user, pattern);
-        if (victim !== 'the command')
-          assertFailed(await run.ended, 69, /lost the connection to labhost/);
+        if (victim !== 'the command') assertFailed(await run.ended, 69, /lost the connection to labhost/);
         await testbed.waitUntilClean();
         assert.deepEqual(remoteRuns(), []);
       });
@@ -232,10 +201,7 @@ describe('commands with --on', () => {
       assertFailed(await batch.ended, 69, /lost the connection/);
       assert.match((await batch.ended).out, /NOT RUN {2}two-nodes seed 2 {2}no result/);
       assertFailed(await testbed.chaos(`${commandLine}:9`), 69, /cannot reach /);
-      assert.match(
-        assertPassed(await testbed.chaos(commandLine)).err,
-        /1 of 2 runs already finished/,
-      );
+      assert.match(assertPassed(await testbed.chaos(commandLine)).err, /1 of 2 runs already finished/);
       // The results of a finished batch must not count as results of the next one.
       assertFailed(await testbed.chaos(`${commandLine}:9`), 69, /cannot reach /);
       assert.equal(await testbed.sh('laptop', 'find loop -name junit.xml'), '');
@@ -279,10 +245,7 @@ describe('commands with --on', () => {
   describe('with --detach', () => {
     it('continue without a connection, and give chaos attach the same result as chaos run', async () => {
       bind('two-nodes.yml:/scenario');
-      testbed.write(
-        'fails.yml',
-        `${testbed.read('two-nodes.yml').replace('two-nodes', 'fails')}  - always: ping.ok\n`,
-      );
+      testbed.write('fails.yml', `${testbed.read('two-nodes.yml').replace('two-nodes', 'fails')}  - always: ping.ok\n`);
       const id = assertPassed(
         await testbed.chaos('run two-nodes.yml fails.yml --jobs 1 --on labhost --detach'),
       ).out.trim();
@@ -297,10 +260,7 @@ describe('commands with --on', () => {
       const events = `${REMOTE_REPORTS}/${remoteRuns()[0]}/events.ndjson`;
       await testbed.sh('lab', `cp ${events} ~/events; sed -i 5d ${events}`);
       const damaged = await testbed.chaos('attach --on labhost');
-      assert.match(
-        damaged.err,
-        /does not match the run: its checksum is[^]*some results were not downloaded/,
-      );
+      assert.match(damaged.err, /does not match the run: its checksum is[^]*some results were not downloaded/);
       assert.deepEqual(testbed.list(`reports/${id}/two-nodes-1`), []);
       await testbed.sh('lab', `mv ~/events ${events}`);
 
@@ -313,25 +273,15 @@ describe('commands with --on', () => {
 
       const results = () => testbed.sh('laptop', 'find reports -name junit.xml');
       assert.notEqual(await results(), '');
-      assertFailed(
-        await testbed.chaos(`attach --on labhost:9 --out reports/${id}`),
-        69,
-        /cannot reach /,
-      );
+      assertFailed(await testbed.chaos(`attach --on labhost:9 --out reports/${id}`), 69, /cannot reach /);
       assert.equal(await results(), '');
     });
 
     it('outlive an attached client, unless the user presses Ctrl-C', async () => {
-      assertPassed(
-        await testbed.chaos(`${prepareEndlessRun('real')} --detach --remote-reports none`),
-      );
+      assertPassed(await testbed.chaos(`${prepareEndlessRun('real')} --detach --remote-reports none`));
       const left = await waitUntilReady(testbed.startChaos('attach --on labhost'));
       process.kill(-left.child.pid, 'SIGQUIT');
-      assertFailed(
-        await left.ended,
-        130,
-        /still on the lab host\. To reconnect: chaos attach \S+ --on labhost/,
-      );
+      assertFailed(await left.ended, 130, /still on the lab host\. To reconnect: chaos attach \S+ --on labhost/);
       const lost = await waitUntilReady(testbed.startChaos('attach --on labhost'));
       kill('lab', /^sshd/);
       assertFailed(await lost.ended, 69, /lost the connection/, /the job is still on the lab host/);
@@ -344,9 +294,7 @@ describe('commands with --on', () => {
 
     it('are rejected immediately when the lab host cannot run them', async () => {
       assertFailed(
-        await testbed.chaos(
-          'run two-nodes.yml --driver containerlab --docker host --on labhost --detach',
-        ),
+        await testbed.chaos('run two-nodes.yml --driver containerlab --docker host --on labhost --detach'),
         69,
         /labhost: .*cannot connect to the Docker daemon/,
       );

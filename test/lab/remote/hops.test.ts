@@ -12,29 +12,15 @@ describe('SSH destinations', () => {
   function hops(name, config = '') {
     const configFile = join(directory.path(), 'config');
     writeFileSync(configFile, `${config}\nHost *\n  User nobody\n`);
-    return resolveHops({ name, configFile }).map(
-      ({ user, host, port }) => `${user} ${host} ${port}`,
-    );
+    return resolveHops({ name, configFile }).map(({ user, host, port }) => `${user} ${host} ${port}`);
   }
 
   it('accepts IPv6 addresses with and without a user, a port and a scheme', () => {
     assert.deepEqual(
-      [
-        '[::1]:2222',
-        'ci@[::1]:2222',
-        'ssh://ci@[::1]:2222',
-        '[::1]',
-        '::1',
-        'localhost:2222',
-      ].flatMap((name) => hops(name)),
-      [
-        'nobody ::1 2222',
-        'ci ::1 2222',
-        'ci ::1 2222',
-        'nobody ::1 22',
-        'nobody ::1 22',
-        'nobody localhost 2222',
-      ],
+      ['[::1]:2222', 'ci@[::1]:2222', 'ssh://ci@[::1]:2222', '[::1]', '::1', 'localhost:2222'].flatMap((name) =>
+        hops(name),
+      ),
+      ['nobody ::1 2222', 'ci ::1 2222', 'ci ::1 2222', 'nobody ::1 22', 'nobody ::1 22', 'nobody localhost 2222'],
     );
   });
 

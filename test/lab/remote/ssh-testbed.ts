@@ -4,12 +4,7 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readArgv, listProcesses } from '../../../src/linux/process/processes.ts';
 import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
-import {
-  SharedHost,
-  type HostProcess,
-  type HostCommandResult,
-  type HostUser,
-} from '../machine/shared-host.ts';
+import { SharedHost, type HostProcess, type HostCommandResult, type HostUser } from '../machine/shared-host.ts';
 
 const ROOT: HostUser = { name: 'root', id: 0, hasRuntimeDirectory: false };
 const MAIN = '/mnt/dist/cli/main.js';
@@ -90,12 +85,7 @@ export class SshTestbed {
     const config = [
       `ListenAddress 127.0.0.1:${port}`,
       ...['ed25519', 'ecdsa'].map((type) => `HostKey /srv/${name}-${type}`),
-      ...[
-        'AuthorizedKeysFile /srv/authorized_keys',
-        'PidFile none',
-        'UsePAM no',
-        'KbdInteractiveAuthentication no',
-      ],
+      ...['AuthorizedKeysFile /srv/authorized_keys', 'PidFile none', 'UsePAM no', 'KbdInteractiveAuthentication no'],
       `SetEnv PATH=${programs}:${dirname(process.execPath)}:/usr/bin:/bin`,
     ];
     this.write(`/srv/${name}.conf`, `${config.join('\n')}\n`);
@@ -117,17 +107,12 @@ export class SshTestbed {
    */
   async sh(user: string, script: string): Promise<string> {
     const at = user === 'laptop' ? this.directory : '/';
-    return assertPassed(
-      await this.#host.run(this.#users[user], ['sh', '-ec', `cd ${at}\n${script}`]),
-    ).out;
+    return assertPassed(await this.#host.run(this.#users[user], ['sh', '-ec', `cd ${at}\n${script}`])).out;
   }
 
   /** Runs a script as root in the mount namespace of one SSH server. */
   runOnServer(name: keyof typeof SSH_SERVER_PORTS, script: string): Promise<string> {
-    return this.sh(
-      'root',
-      `nsenter --mount --target ${this.#daemons[name].child.pid} sh -ec '${script}'`,
-    );
+    return this.sh('root', `nsenter --mount --target ${this.#daemons[name].child.pid} sh -ec '${script}'`);
   }
 
   /** Starts chaos as the client user. A shell parses the arguments. */
@@ -137,9 +122,7 @@ export class SshTestbed {
 
   /** Starts chaos as the client user in a pseudo-terminal. Write keystrokes to its standard input. */
   startChaosInTerminal(commandLine: string): HostProcess {
-    return this.startProgram(
-      `script -qec 'exec ${process.execPath} ${MAIN} ${commandLine}' /dev/null`,
-    );
+    return this.startProgram(`script -qec 'exec ${process.execPath} ${MAIN} ${commandLine}' /dev/null`);
   }
 
   startProgram(commandLine: string, environment = {}): HostProcess {
@@ -178,10 +161,7 @@ export class SshTestbed {
 
   listUserProcesses(user: string): { pid: number; line: string }[] {
     return listProcesses()
-      .filter(
-        ({ pid }) =>
-          statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid === this.#users[user].id,
-      )
+      .filter(({ pid }) => statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid === this.#users[user].id)
       .map(({ pid }) => ({ pid, line: readArgv(pid).join(' ') }))
       .filter(({ line }) => line !== '');
   }
@@ -206,10 +186,7 @@ export class SshTestbed {
 
   /** Silently drops every packet. */
   dropAllPackets() {
-    return this.sh(
-      'root',
-      `nft 'table inet cut { chain in { type filter hook input priority 0; policy drop; }; }'`,
-    );
+    return this.sh('root', `nft 'table inet cut { chain in { type filter hook input priority 0; policy drop; }; }'`);
   }
 
   /** Restores the initial state, with a new working directory that has the files of `chaos init`. */
@@ -228,9 +205,7 @@ export class SshTestbed {
   }
 
   #endProcesses() {
-    for (const { pid } of ['laptop', 'lab', 'new'].flatMap((user) =>
-      this.listUserProcesses(user),
-    )) {
+    for (const { pid } of ['laptop', 'lab', 'new'].flatMap((user) => this.listUserProcesses(user))) {
       try {
         process.kill(pid, 'SIGKILL');
       } catch {
@@ -247,11 +222,8 @@ export class SshTestbed {
 }
 
 export function findTestbedProblem(): string | undefined {
-  const isAvailable =
-    process.getuid?.() === 0 && existsSync('/usr/sbin/sshd') && listBuiltKernels().length > 0;
-  return isAvailable
-    ? undefined
-    : 'a lab host needs root, sshd and the embedded kernel: ./setup --tests';
+  const isAvailable = process.getuid?.() === 0 && existsSync('/usr/sbin/sshd') && listBuiltKernels().length > 0;
+  return isAvailable ? undefined : 'a lab host needs root, sshd and the embedded kernel: ./setup --tests';
 }
 
 /** Sets up one testbed for a suite, and resets it before each test. Skips the suite if no testbed is available. */
@@ -273,11 +245,7 @@ export function assertPassed(ended: HostCommandResult): HostCommandResult {
   return ended;
 }
 
-export function assertFailed(
-  { code, out, err }: HostCommandResult,
-  expected: number,
-  ...patterns: RegExp[]
-) {
+export function assertFailed({ code, out, err }: HostCommandResult, expected: number, ...patterns: RegExp[]) {
   assert.equal(code, expected, out + err);
   for (const pattern of patterns) assert.match(err, pattern);
 }

@@ -14,18 +14,13 @@ describe('SSH connection to a lab host', () => {
   withSshTestbed((created) => (testbed = created));
 
   /** Writes a configuration with these lines, followed by the user's configuration. */
-  const configure = (...lines) =>
-    testbed.write('config', `${lines.join('\n')}\nMatch all\nInclude ~/.ssh/config\n`);
+  const configure = (...lines) => testbed.write('config', `${lines.join('\n')}\nMatch all\nInclude ~/.ssh/config\n`);
   const COMMAND = 'validate two-nodes.yml --ssh-config config --on';
   const validate = (host, environment = {}) => testbed.chaos(`${COMMAND} ${host}`, environment);
 
   /** Validates with an `ssh` that only prints its configuration, so that only ssh2 can connect. */
   async function validateWithSsh2(host, environment = {}) {
-    testbed.write(
-      'ssh',
-      '#!/bin/sh\n[ "$1" = -G ] && exec /usr/bin/ssh "$@"\necho not by ssh2 >&2\nexit 255\n',
-      0o755,
-    );
+    testbed.write('ssh', '#!/bin/sh\n[ "$1" = -G ] && exec /usr/bin/ssh "$@"\necho not by ssh2 >&2\nexit 255\n', 0o755);
     return validate(host, { PATH: `${testbed.directory}:${process.env.PATH}`, ...environment });
   }
 
@@ -36,13 +31,10 @@ describe('SSH connection to a lab host', () => {
 
   /** Sets the known keys of the lab host and the jump host. */
   function writeKnownHosts(labHostKey, jumpKey, ...more) {
-    const line = (name, key) =>
-      key === undefined ? '' : `${name} ${testbed.read(`/srv/${key}-ed25519.pub`)}`;
+    const line = (name, key) => (key === undefined ? '' : `${name} ${testbed.read(`/srv/${key}-ed25519.pub`)}`);
     testbed.write(
       'known',
-      line('127.0.0.1', labHostKey) +
-        line(`[127.0.0.1]:${SSH_SERVER_PORTS.jump}`, jumpKey) +
-        more.join(''),
+      line('127.0.0.1', labHostKey) + line(`[127.0.0.1]:${SSH_SERVER_PORTS.jump}`, jumpKey) + more.join(''),
     );
     configure(`UserKnownHostsFile ${testbed.directory}/known`, 'StrictHostKeyChecking no');
   }
@@ -58,10 +50,7 @@ describe('SSH connection to a lab host', () => {
   it('uses agent keys, and only the configured ones with IdentitiesOnly', async () => {
     const agent = testbed.startProgram('ssh-agent -D -a agent.sock');
     await agent.waitForOutput(/SSH_AUTH_SOCK/);
-    await testbed.sh(
-      'laptop',
-      'SSH_AUTH_SOCK=agent.sock ssh-add -q; cp ~/.ssh/id_ed25519.pub lab.pub',
-    );
+    await testbed.sh('laptop', 'SSH_AUTH_SOCK=agent.sock ssh-add -q; cp ~/.ssh/id_ed25519.pub lab.pub');
     const environment = { SSH_AUTH_SOCK: 'agent.sock' };
     configure('IdentitiesOnly yes', 'IdentityFile ~/work/%r');
     assertPassed(await validateWithSsh2('labhost', environment));
@@ -123,9 +112,7 @@ describe('SSH connection to a lab host', () => {
       /the host key of behind has changed: .* does not match \S+\/known:1\. /,
       /ssh-keygen -R 127.0.0.1 -f/,
     );
-    const [fingerprint] = /SHA256:\S+/.exec(
-      await testbed.sh('root', 'ssh-keygen -lf /srv/labhost-ed25519.pub'),
-    );
+    const [fingerprint] = /SHA256:\S+/.exec(await testbed.sh('root', 'ssh-keygen -lf /srv/labhost-ed25519.pub'));
     assert.ok(ended.err.includes(fingerprint));
     assert.ok(!testbed.list('.').includes('asked'));
     writeKnownHosts('labhost', 'labhost');
@@ -170,10 +157,7 @@ describe('SSH connection to a lab host', () => {
   });
 
   it('tolerates output from login scripts', async () => {
-    await testbed.sh(
-      'lab',
-      `mkdir -p ~/.ssh; echo 'printf "no line feed"; echo noise >&2' >~/.ssh/rc`,
-    );
+    await testbed.sh('lab', `mkdir -p ~/.ssh; echo 'printf "no line feed"; echo noise >&2' >~/.ssh/rc`);
     configure();
     try {
       assert.equal(assertPassed(await validate('labhost')).out, 'two-nodes.yml: valid\n');
@@ -201,9 +185,7 @@ describe('SSH connection to a lab host', () => {
     });
 
     it('installs everything with --install, without a network, and produces the same run', async () => {
-      const { err } = assertPassed(
-        await testbed.chaos('run two-nodes.yml --on bare --install --out there'),
-      );
+      const { err } = assertPassed(await testbed.chaos('run two-nodes.yml --on bare --install --out there'));
       assert.match(
         err,
         /installing chaos .* and Node[^]*embedded kernel[^]*images base@bookworm, engine@bookworm, linux@bookworm\n/,
@@ -212,10 +194,7 @@ describe('SSH connection to a lab host', () => {
       const again = assertPassed(await testbed.chaos('doctor two-nodes.yml --on bare --install'));
       assert.equal(again.err, '');
       assert.match(again.out, /^ok +embedded kernel .*boots$/m);
-      assert.match(
-        again.out,
-        /^ok +lab host +new@127.0.0.1:2202, using ssh2; chaos is installed in \/srv\/new\//m,
-      );
+      assert.match(again.out, /^ok +lab host +new@127.0.0.1:2202, using ssh2; chaos is installed in \/srv\/new\//m);
       assert.deepEqual(testbed.listLeftovers('new'), []);
     });
 

@@ -27,10 +27,7 @@ describe('actions and guards on a VRRP pair', function () {
     assert.deepEqual(actions, ['alone 1', 'shut 0', 'wait 0', 'open 0']);
     const tookNs = findBoundary('wait', 'end').to - findBoundary('wait', 'start').from;
     assert.ok(tookNs >= 6e9 && tookNs < 6.5e9, `${tookNs}`);
-    assert.equal(
-      findBoundary('open', 'start').scheduled,
-      findBoundary('wait', 'end').scheduled + 100e6,
-    );
+    assert.equal(findBoundary('open', 'start').scheduled, findBoundary('wait', 'end').scheduled + 100e6);
   });
 
   it('shows a command only the processes of its node', () => {
@@ -49,9 +46,7 @@ describe('actions and guards on a VRRP pair', function () {
 
   it('stops the timeline on a guard: active steps end and later steps are skipped', () => {
     assert.equal(findBoundary('side', 'end').scheduled, findBoundary('again', 'end').scheduled);
-    assert.ok(
-      events.some((e) => e.type === 'skipped' && e.step === 'later' && e.guard === 'enough'),
-    );
+    assert.ok(events.some((e) => e.type === 'skipped' && e.step === 'later' && e.guard === 'enough'));
   });
 
   it('passes when the checks refer to the guards that tripped', () => {

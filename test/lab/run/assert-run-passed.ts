@@ -3,10 +3,7 @@ import { countRun } from '../../slow-host.ts';
 
 /** Returns whether a slow host was the only reason for an inconclusive run. */
 function wasHostSlow({ verdict, host }): boolean {
-  return (
-    host.problems.length === 1 &&
-    /^the host was too slow: (.* late\b|the engine stalled)/u.test(verdict.reason)
-  );
+  return host.problems.length === 1 && /^the host was too slow: (.* late\b|the engine stalled)/u.test(verdict.reason);
 }
 
 /**

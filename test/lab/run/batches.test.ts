@@ -29,9 +29,7 @@ describe('a batch with a fixed --out directory', function () {
       encoding: 'utf8',
     });
     assert.equal(status, 0, stderr);
-    const rerun = startTimes().flatMap((start, index) =>
-      start === before[index] ? [] : [index + 1],
-    );
+    const rerun = startTimes().flatMap((start, index) => (start === before[index] ? [] : [index + 1]));
     const pages = /^(?:table-.*|index\.html|history\.ndjson|metrics\.prom)$/;
     assert.deepEqual(
       readdirSync(within()).filter((name) => !pages.test(name)),
@@ -44,10 +42,7 @@ describe('a batch with a fixed --out directory', function () {
   it('reruns everything each time, but resumes a killed batch and reports that', async () => {
     const first = runBatch();
     assert.doesNotMatch(first.junit, /kept/);
-    assert.match(
-      first.stdout,
-      /^two-nodes: 2 runs, 2 passed\n\nmeasure .*\n\nBoth runs passed\.\n/s,
-    );
+    assert.match(first.stdout, /^two-nodes: 2 runs, 2 passed\n\nmeasure .*\n\nBoth runs passed\.\n/s);
     for (const [testCase] of first.junit.matchAll(/<testcase.*?<\/testcase>/gs)) {
       assert.match(testCase, /report: nightly\/two-nodes-[12]\/report\.html</);
     }
@@ -68,18 +63,9 @@ describe('a batch with a fixed --out directory', function () {
     }
     killed.kill('SIGKILL');
     await ended;
-    assert.ok(
-      !existsSync(join(path(), 'all.xml')),
-      'the JUnit file of the previous batch must be removed',
-    );
-    assert.ok(
-      !existsSync(within('two-nodes-2/junit.xml')),
-      'the JUnit file of a previous run must be removed',
-    );
-    assert.ok(
-      existsSync(within('previous/two-nodes-2/report.html')),
-      'a run that has no replacement yet must be kept',
-    );
+    assert.ok(!existsSync(join(path(), 'all.xml')), 'the JUnit file of the previous batch must be removed');
+    assert.ok(!existsSync(within('two-nodes-2/junit.xml')), 'the JUnit file of a previous run must be removed');
+    assert.ok(existsSync(within('previous/two-nodes-2/report.html')), 'a run that has no replacement yet must be kept');
 
     const rest = runBatch();
     assert.deepEqual(rest.rerun, [2]);

@@ -71,9 +71,7 @@ function readLogs(directory: string): readonly string[] {
 
 function readServiceLogs(directory: string): Record<string, string> {
   const cwd = join(directory, 'logs');
-  return Object.fromEntries(
-    globSync('*/*.log', { cwd }).map((file) => [file, readFileSync(join(cwd, file), 'utf8')]),
-  );
+  return Object.fromEntries(globSync('*/*.log', { cwd }).map((file) => [file, readFileSync(join(cwd, file), 'utf8')]));
 }
 
 function readRunFiles(directory: string, name: string): readonly string[] {
@@ -91,10 +89,7 @@ function readRunFiles(directory: string, name: string): readonly string[] {
 /** Returns the value of a measure. Fails if the measure is missing or has no value. */
 export function getMeasure(report: TestReport, name: string): number {
   const value = report.measures.find((m) => m.name === name)?.value;
-  assert.ok(
-    value !== undefined && value !== null,
-    `no value for the measure '${name}' in ${report.run.id}`,
-  );
+  assert.ok(value !== undefined && value !== null, `no value for the measure '${name}' in ${report.run.id}`);
   return value;
 }
 

@@ -36,8 +36,7 @@ describe('chaos debug', function () {
     child = spawn(program, argv, { cwd: work, env: variables });
     let screen = '';
     let isClosed = false;
-    for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (text) => (screen += text));
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (screen += text));
     child.once('close', () => (isClosed = true));
     return async (pattern) => {
       while (!pattern.test(screen) && !isClosed) await sleep(50);
@@ -48,8 +47,7 @@ describe('chaos debug', function () {
 
   it('stops flaky-wan in its one-way black hole, where both firewalls have the virtual address', async () => {
     await chaos('run', 'flaky-wan', '--seed', SEED, '--quiet', '--out', 'fw');
-    const stored = () =>
-      ['events.ndjson', 'host.ndjson'].map((name) => readFileSync(join(work, 'fw', name)));
+    const stored = () => ['events.ndjson', 'host.ndjson'].map((name) => readFileSync(join(work, 'fw', name)));
     const before = stored();
     const command = 'stty rows 50 cols 200; exec "$NODE" "$MAIN" debug fw fw-b --at deaf';
     const waitForOutput = start('script', ['-qefc', command, '/dev/null']);
@@ -58,9 +56,7 @@ describe('chaos debug', function () {
     assert.match(screen, /Active fault "deaf"/);
 
     // If the step had ended on time, fw-b would have given up the address during the capture.
-    child.stdin.write(
-      'stty size; tcpdump -nc 2 -i eth1 vrrp; ip -br address; vtysh -c "show ip route"; echo end$?\n',
-    );
+    child.stdin.write('stty size; tcpdump -nc 2 -i eth1 vrrp; ip -br address; vtysh -c "show ip route"; echo end$?\n');
     const output = await waitForOutput(/end\d/);
     assert.match(output, /50 200/);
     assert.match(output, /2 packets captured/);
@@ -116,15 +112,7 @@ describe('chaos debug', function () {
     await chaos('run', scenario, '--quiet', '--out', 'unready');
     await promisify(execFile)('gzip', [join(work, 'unready', 'events.ndjson')]);
     const script = 'hostname; exit 5';
-    const { code, stdout, stderr } = await chaos(
-      'debug',
-      'unready',
-      'right',
-      '--',
-      'sh',
-      '-c',
-      script,
-    );
+    const { code, stdout, stderr } = await chaos('debug', 'unready', 'right', '--', 'sh', '-c', script);
     assert.match(stderr, /did not become ready[^]*Events match the stored run/);
     assert.deepEqual([code, stdout], [5, 'right\n']);
     assert.deepEqual(scratch(), []);

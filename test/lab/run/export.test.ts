@@ -63,13 +63,7 @@ describe('chaos export', function () {
     ['with an edited log', 'events.ndjson', replace(/$/, '\n'), 64, /event log has changed/],
     ['with an edited plan', 'run.json', replace(/"seed": \d+/, '"seed": 99'), 64, /run.json has/],
     ['with a damaged plan', 'run.json', replace(/"nodes": \[/g, '"nodes": [null, '), 64, /damaged/],
-    [
-      'from another engine',
-      'run.json',
-      replace(/"engine": "\w+"/, '"engine": "0"'),
-      69,
-      /upgraded/,
-    ],
+    ['from another engine', 'run.json', replace(/"engine": "\w+"/, '"engine": "0"'), 69, /upgraded/],
   ] as const) {
     it(`rejects a run ${title}, and writes nothing`, () => {
       fs.cpSync(at('original'), at('edited'), { recursive: true });
@@ -84,10 +78,7 @@ describe('chaos export', function () {
 
   it('reports a truncated log in replay and debug too', () => {
     fs.cpSync(at('original'), at('cut'), { recursive: true });
-    fs.writeFileSync(
-      at('cut', 'events.ndjson'),
-      read('original', 'events.ndjson').replace(/[^\n]*\n$/, ''),
-    );
+    fs.writeFileSync(at('cut', 'events.ndjson'), read('original', 'events.ndjson').replace(/[^\n]*\n$/, ''));
     const debugged = chaos(['debug', 'cut', '--at', '1s', '--', 'true'], directory, { env });
     assert.equal(debugged.code, 64, debugged.stderr);
     assert.match(debugged.stderr, /changed or truncated/);
@@ -100,8 +91,7 @@ describe('chaos export', function () {
   });
 
   it('explains an --out that is a directory or is in a missing directory', () => {
-    const exportError = (out) =>
-      chaos(['export', 'original', '--out', out], directory, { env }).stderr;
+    const exportError = (out) => chaos(['export', 'original', '--out', out], directory, { env }).stderr;
     assert.match(exportError('original'), /original is a directory/);
     assert.match(exportError('absent/x.tar.gz'), /the directory \S*absent does not exist/);
   });

@@ -10,21 +10,15 @@ describe('random flaps, multi-fault steps and repetitions', function () {
   let report: ReturnType<typeof onlyReport>;
 
   before(async () => {
-    const run = await chaosRun(
-      ...['test/lab/run/scenarios/flaps.yml', '--kernel', 'embedded', '--clock', 'warp'],
-    );
+    const run = await chaosRun(...['test/lab/run/scenarios/flaps.yml', '--kernel', 'embedded', '--clock', 'warp']);
     report = onlyReport(run);
     const lines = (run.logs[0] ?? '').trimEnd().split('\n');
     events = lines.map((line) => JSON.parse(line) as RunEvent);
   });
 
-  function findBoundaries(
-    step: string,
-    ...kinds: readonly BoundaryEvent['edge'][]
-  ): readonly BoundaryEvent[] {
+  function findBoundaries(step: string, ...kinds: readonly BoundaryEvent['edge'][]): readonly BoundaryEvent[] {
     return events.filter(
-      (e): e is BoundaryEvent & { t: number } =>
-        e.type === 'edge' && e.step === step && kinds.includes(e.edge),
+      (e): e is BoundaryEvent & { t: number } => e.type === 'edge' && e.step === step && kinds.includes(e.edge),
     );
   }
 
@@ -65,9 +59,7 @@ describe('random flaps, multi-fault steps and repetitions', function () {
   });
 
   it('repeat at exact intervals, each with a separate window', () => {
-    const starts = [1, 2, 3, 4, 5].map(
-      (n) => findBoundaries(`cut[${n}]`, 'start')[0]?.scheduled ?? NaN,
-    );
+    const starts = [1, 2, 3, 4, 5].map((n) => findBoundaries(`cut[${n}]`, 'start')[0]?.scheduled ?? NaN);
     assert.deepEqual(
       starts,
       [24, 26, 28, 30, 32].map((s) => s * 1e9),

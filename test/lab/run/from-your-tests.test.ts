@@ -14,8 +14,7 @@ describe('the tests of docs/guides/from-your-tests.md', function () {
   const project = useTempDirectory();
 
   beforeEach(() => {
-    for (const name of ['node_modules', 'node_modules/.bin', 'tests'])
-      mkdirSync(join(project.path(), name));
+    for (const name of ['node_modules', 'node_modules/.bin', 'tests']) mkdirSync(join(project.path(), name));
     symlinkSync(root, join(project.path(), 'node_modules/chaos-orchestrator'));
     symlinkSync(join(root, 'node_modules/mocha'), join(project.path(), 'node_modules/mocha'));
     symlinkSync('../mocha/bin/mocha.js', join(project.path(), 'node_modules/.bin/mocha'));

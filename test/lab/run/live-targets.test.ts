@@ -43,14 +43,12 @@ describe('targets that are resolved during the run', function () {
   it('are skipped when they match nothing, which makes the run inconclusive with a reason', () => {
     assert.ok(!events.some((e) => e.type === 'edge' && e.step === 'nobody'));
     assert.equal(report.verdict.outcome, 'inconclusive');
-    const reason =
-      /'nobody' was not injected: gw.master was none, which does not name a target in the lab/;
+    const reason = /'nobody' was not injected: gw.master was none, which does not name a target in the lab/;
     assert.match(report.verdict.reason, reason);
   });
 
   it('appear in the report with their resolved names', () => {
-    const target = (step: string): string | undefined =>
-      report.faults.find((fault) => fault.step === step)?.target;
+    const target = (step: string): string | undefined => report.faults.find((fault) => fault.step === step)?.target;
     assert.match(target('master') ?? '', /to-r1/);
     assert.match(target('next') ?? '', /to-r2/);
     assert.match(describeTarget('any[1]'), /^link: pick 1 of 2 is (to-r[12]): \1$/);

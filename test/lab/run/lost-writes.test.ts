@@ -31,11 +31,7 @@ describe('durability of acknowledged writes', function () {
 
   it('loses the Redis writes of the whole cut', async () => {
     const report = await run('redis-two-masters', '--set', 'min-replicas=0');
-    assert.deepEqual(
-      failed(report),
-      ['lost writes span at most max-lag plus 2 s'],
-      report.verdict.reason,
-    );
+    assert.deepEqual(failed(report), ['lost writes span at most max-lag plus 2 s'], report.verdict.reason);
     assert.ok(getMeasure(report, 'lost-span') > 30_000);
   });
 

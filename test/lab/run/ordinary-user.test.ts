@@ -1,14 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import {
-  appendFileSync,
-  chownSync,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-} from 'node:fs';
+import { appendFileSync, chownSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -28,11 +20,7 @@ describe('an ordinary user', function () {
     return chaosIn(join(base, `${user}`), user, ...argv);
   }
 
-  function chaosIn(
-    home: string,
-    user: number,
-    ...argv: readonly string[]
-  ): ReturnType<typeof spawnSync> {
+  function chaosIn(home: string, user: number, ...argv: readonly string[]): ReturnType<typeof spawnSync> {
     const drop = ['--reuid', `${user}`, '--regid', `${user}`, '--clear-groups', '--'];
     return spawnSync('setpriv', [...drop, process.execPath, main, ...argv], {
       cwd: root,
@@ -45,13 +33,9 @@ describe('an ordinary user', function () {
     base = mkdtempSync(join(tmpdir(), 'ordinary-'));
     // The directory from mkdtemp is private by default.
     spawnSync('chmod', ['755', base]);
-    const canRun =
-      process.getuid?.() === 0 && chaos(USERS[0], 'kernel', 'info').stdout.includes('warp');
+    const canRun = process.getuid?.() === 0 && chaos(USERS[0], 'kernel', 'info').stdout.includes('warp');
     if (canRun) return;
-    assert(
-      process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
-      'this machine cannot run the test',
-    );
+    assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'this machine cannot run the test');
     this.skip();
   });
 
@@ -119,13 +103,7 @@ describe('an ordinary user', function () {
     });
     assert.equal(spawnSync('chown', ['-R', String(user), home]).status, 0);
     const argv = ['--driver', 'containerlab', '--kernel', 'embedded', '--out', join(home, 'out')];
-    const { status, stdout, stderr } = chaosIn(
-      home,
-      user,
-      'run',
-      'scenarios/two-nodes.yml',
-      ...argv,
-    );
+    const { status, stdout, stderr } = chaosIn(home, user, 'run', 'scenarios/two-nodes.yml', ...argv);
     assert.equal(status, 0, `${String(stdout)}${String(stderr)}`);
   });
 });

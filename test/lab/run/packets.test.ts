@@ -1,15 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { SEED } from './chaos-run.ts';
@@ -44,9 +35,7 @@ describe('frame captures for Wireshark', function () {
 
   function tshark(filter, field, run = 'run') {
     const argv = ['-r', at(`${run}/frames.pcapng`), '-Y', filter, '-T', 'fields', '-e', field];
-    return execFileSync('tshark', argv, { encoding: 'utf8', stdio: 'pipe' })
-      .split('\n')
-      .slice(0, -1);
+    return execFileSync('tshark', argv, { encoding: 'utf8', stdio: 'pipe' }).split('\n').slice(0, -1);
   }
 
   /** Returns the number of frames that a step affected, according to the kernel's counters. */
@@ -62,11 +51,7 @@ describe('frame captures for Wireshark', function () {
   }
 
   function assertDropped(step, run) {
-    const found = tshark(
-      `frame.comment contains "dropped by ${step}"`,
-      'frame.packet_flags_direction',
-      run,
-    );
+    const found = tshark(`frame.comment contains "dropped by ${step}"`, 'frame.packet_flags_direction', run);
     // Direction 2 is outbound: the frame was sent but not received.
     assert.deepEqual(found.map(Number), Array(countHits(step, run)).fill(2));
   }
@@ -87,19 +72,13 @@ describe('frame captures for Wireshark', function () {
     run.plan.seed += 1;
     run.build.engine = 'older';
     writeFileSync(at('other/run.json'), JSON.stringify(run));
-    assert.match(
-      chaos(1, 'pcap', 'other'),
-      /differs\n.*engine: was older, now .*no file was written/su,
-    );
+    assert.match(chaos(1, 'pcap', 'other'), /differs\n.*engine: was older, now .*no file was written/su);
     assert.deepEqual(readdirSync(at('other')), readdirSync(at('plain')));
   });
 
   it('have a comment on exactly the frames that a fault dropped or duplicated', () => {
     for (const step of ['lossy', 'dead', 'far']) assertDropped(step);
-    assert.equal(
-      tshark('frame.comment == "duplicated by twice"', 'frame.number').length,
-      countHits('twice'),
-    );
+    assert.equal(tshark('frame.comment == "duplicated by twice"', 'frame.number').length, countHits('twice'));
   });
 
   it('mark frames with a bad checksum as corrupted, not as dropped', () => {
@@ -110,10 +89,7 @@ describe('frame captures for Wireshark', function () {
   });
 
   it('show the delay of each frame', () => {
-    const comments = tshark(
-      'frame.comment contains "delayed by far" && frame.time_epoch < 16',
-      'frame.comment',
-    );
+    const comments = tshark('frame.comment contains "delayed by far" && frame.time_epoch < 16', 'frame.comment');
     assert.ok(comments.length > 400);
     for (const comment of comments) assert.match(comment, /^delayed by far: 25(\.\d+)? ms$/u);
   });
@@ -158,11 +134,7 @@ describe('frame captures for Wireshark', function () {
   it('report a full disk instead of a differing run', function () {
     if (process.getuid() !== 0) this.skip();
     const small = 'mkdir small && mount -t tmpfs -o size=1500k tmpfs small && cp -r plain small';
-    const { status, stderr } = inShell(
-      `${small} && "$@" pcap small/plain --quiet`,
-      'unshare',
-      '--mount',
-    );
+    const { status, stderr } = inShell(`${small} && "$@" pcap small/plain --quiet`, 'unshare', '--mount');
     assert.equal(status, 69, stderr);
     assert.match(stderr, /the replay of \S+ failed: .*no space left/u);
   });
@@ -173,9 +145,6 @@ describe('frame captures for Wireshark', function () {
     assert.doesNotMatch(chaos(0, 'pcap', 'live'), /missing/u);
     assertDropped('lossy', 'live');
     rmSync(at('live/frames.bin'));
-    assert.match(
-      chaos(64, 'pcap', 'live'),
-      /hint: run the scenario again with chaos run --frames/u,
-    );
+    assert.match(chaos(64, 'pcap', 'live'), /hint: run the scenario again with chaos run --frames/u);
   });
 });

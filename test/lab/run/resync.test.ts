@@ -11,9 +11,7 @@ describe('a Galera member that was cut off', function () {
 
   const run = async (...set: readonly string[]): Promise<TestReport> => {
     const options = set.flatMap((setting) => ['--set', setting]);
-    return onlyReport(
-      await chaosRun('scenarios/resync-after-a-split.yml', '--kernel', 'embedded', ...options),
-    );
+    return onlyReport(await chaosRun('scenarios/resync-after-a-split.yml', '--kernel', 'embedded', ...options));
   };
   const failed = ({ checks }: TestReport): readonly string[] =>
     checks.filter(({ outcome }) => outcome !== 'pass').map(({ name }) => name);

@@ -22,10 +22,7 @@ describe('rings of switches whose links are cut and restored', function () {
       peakRates.push(getMeasure(report, 'frames'));
     }
     // STP hellos and the probe alone make about a hundred frames per second.
-    assert.ok(
-      Math.max(...peakRates) > 20_000,
-      `no ring formed a loop: ${peakRates.join(' ')} frames/s`,
-    );
+    assert.ok(Math.max(...peakRates) > 20_000, `no ring formed a loop: ${peakRates.join(' ')} frames/s`);
   });
 
   it('end a loop even when its frames saturate slow links', async () => {

@@ -15,8 +15,7 @@ export function writeStpRingScenario(directory: string, seed: number, rate = '10
   const randomBelow = (n: number): number => Math.floor(uniformFloat64(generator) * n);
   const size = 2 + randomBelow(5);
   // The timers are in hundredths of a second: the Linux defaults, or the minimum values of 802.1D.
-  const [hello, maxAge, delay] =
-    randomBelow(2) === 0 ? ([200, 2000, 1500] as const) : ([100, 600, 400] as const);
+  const [hello, maxAge, delay] = randomBelow(2) === 0 ? ([200, 2000, 1500] as const) : ([100, 600, 400] as const);
   const switches = Array.from({ length: size }, (_, i) => `sw${i + 1}`);
   const bridge = `bridge stp_state 1 hello_time ${hello} max_age ${maxAge} forward_delay ${delay}`;
   const hostSwitchIndexes = [0, 1 + randomBelow(size - 1)];
@@ -36,9 +35,7 @@ export function writeStpRingScenario(directory: string, seed: number, rate = '10
     (name, i) =>
       `    - { endpoints: ['${name}:eth1', '${switches[(i + 1) % size]}:eth2'], vars: { chaos: { rate: ${rate} } } }`,
   );
-  const hostLinks = hostSwitchIndexes.map(
-    (at, i) => `    - endpoints: [${switches[at]}:eth3, h${i + 1}:eth1]`,
-  );
+  const hostLinks = hostSwitchIndexes.map((at, i) => `    - endpoints: [${switches[at]}:eth3, h${i + 1}:eth1]`);
   const lab = ['name: ring', 'topology:', '  defaults: { kind: linux, image: alpine }', '  nodes:'];
   writeFileSync(
     join(directory, 'ring.clab.yml'),
@@ -50,8 +47,7 @@ export function writeStpRingScenario(directory: string, seed: number, rate = '10
     const timing = n === 0 ? `at: ${at}` : `after: ${at}`;
     const linkEndpoint = `${switches[randomBelow(size)]}:eth1`;
     // Half of the cuts are long enough for both ends to start forwarding.
-    const forS =
-      randomBelow(2) === 0 ? 1 + randomBelow(60) : (maxAge + 2 * delay) / 100 + 1 + randomBelow(10);
+    const forS = randomBelow(2) === 0 ? 1 + randomBelow(60) : (maxAge + 2 * delay) / 100 + 1 + randomBelow(10);
     return `  - { id: cut${n}, ${timing}, for: ${forS}s, ${fault}: { link: '${linkEndpoint}' } }`;
   });
   const path = join(directory, 'ring.yml');

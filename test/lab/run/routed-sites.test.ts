@@ -11,10 +11,7 @@ async function passingRun(scenario: string, ...params: readonly string[]): Promi
   return report;
 }
 
-function assertMeasures(
-  report: TestReport,
-  ranges: Record<string, readonly [number, number]>,
-): void {
+function assertMeasures(report: TestReport, ranges: Record<string, readonly [number, number]>): void {
   for (const [name, [min, max]] of Object.entries(ranges)) {
     const value = getMeasure(report, name);
     assert.ok(value >= min && value <= max, `${name} is ${value}, expected ${min} to ${max}`);

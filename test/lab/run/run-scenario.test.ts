@@ -10,9 +10,7 @@ import { useTempDirectory } from '../../scratch.ts';
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** Runs a scenario through the library in a child process, and returns the process's output. */
-async function runInChildProcess(
-  options: string,
-): Promise<readonly [stdout: string, stderr: string]> {
+async function runInChildProcess(options: string): Promise<readonly [stdout: string, stderr: string]> {
   const program = `
     import { readFileSync } from 'node:fs';
     import { run } from 'chaos-orchestrator';
@@ -46,11 +44,7 @@ describe('the library function run()', function () {
     assert.equal(run.verdict.outcome, 'pass', stdout);
     assert(run.checks.length > 0 && run.measures.length > 0);
     assert.deepEqual([run.directory, run.handlers], [out, 0]);
-    assert.deepEqual(
-      [run.held, run.holds],
-      [true, false],
-      'image layers are locked only during the run',
-    );
+    assert.deepEqual([run.held, run.holds], [true, false], 'image layers are locked only during the run');
     assert(existsSync(run.reportPath));
   });
 

@@ -18,30 +18,17 @@ describe('a broadcast storm on real bridges and daemons', function () {
   });
 
   it('crosses VXLAN at up to the link rate, and is stopped by storm control on one port', async () => {
-    const uncontrolled = await chaosRun(
-      'scenarios/vxlan-storm.yml',
-      '--set',
-      'dci=500kbit',
-      ...WARP,
-    );
+    const uncontrolled = await chaosRun('scenarios/vxlan-storm.yml', '--set', 'dci=500kbit', ...WARP);
     const report = onlyReport(uncontrolled);
     assert.equal(report.verdict.outcome, 'pass', uncontrolled.output);
     // A tunneled frame has 150 bytes, which allows 417 per second, plus a burst after the underlay was down.
     const crossing = getMeasure(report, 'storm-at-site-b');
     assert.ok(crossing > 400 && crossing < 500, String(crossing));
-    assert.ok(
-      getMeasure(report, 'not-served') > 50,
-      'users between the sites should see an outage',
-    );
+    assert.ok(getMeasure(report, 'not-served') > 50, 'users between the sites should see an outage');
     assert.ok(getMeasure(report, 'underlay-downs') > 0, 'the underlay should fail');
     // At twelve times the link rate, three consecutive VRRP advertisements are soon lost.
     assert.ok(getMeasure(report, 'dual-master') > 0, 'the gateway pair should have two masters');
-    const controlledRun = await chaosRun(
-      'scenarios/vxlan-storm.yml',
-      '--set',
-      'control=100',
-      ...WARP,
-    );
+    const controlledRun = await chaosRun('scenarios/vxlan-storm.yml', '--set', 'control=100', ...WARP);
     const controlled = onlyReport(controlledRun);
     assert.equal(controlled.verdict.outcome, 'pass', controlledRun.output);
     assert.deepEqual(

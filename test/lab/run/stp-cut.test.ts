@@ -27,10 +27,7 @@ describe('a cut in a ring of STP switches', function () {
     const seconds = getMeasure(report, 'not-forwarding');
     const min = MAX_AGE_S + 2 * FORWARD_DELAY_S - HELLO_S;
     assert.ok(seconds >= min && seconds <= min + 2 * HELLO_S, `${seconds} s`);
-    assert.ok(
-      getMeasure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S,
-      'the user outage should be about as long',
-    );
+    assert.ok(getMeasure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S, 'the user outage should be about as long');
   });
 
   it('takes twice the forward delay to recover from a carrier loss, which the report shows', async () => {
@@ -40,13 +37,8 @@ describe('a cut in a ring of STP switches', function () {
     const seconds = getMeasure(report, 'not-forwarding');
     const max = 2 * (FORWARD_DELAY_S + TIMER_LATE_S) + CARRIER_LATE_S;
     assert.ok(seconds >= 2 * FORWARD_DELAY_S && seconds <= max, `${seconds} s`);
-    assert.ok(
-      getMeasure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S,
-      'the user outage should be about as long',
-    );
-    const carrierCheck = report.checks.find(
-      (c) => c.name === 'the link loses its carrier within 100 ms',
-    );
+    assert.ok(getMeasure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S, 'the user outage should be about as long');
+    const carrierCheck = report.checks.find((c) => c.name === 'the link loses its carrier within 100 ms');
     assert.equal(carrierCheck?.outcome, 'pass');
   });
 });

@@ -3,9 +3,7 @@ import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 async function runWithRangeAssertion(scenario, ...settings) {
   const sets = settings.flatMap((setting) => ['--set', setting]);
-  const report = onlyReport(
-    await chaosRun(`scenarios/${scenario}.yml`, '--kernel', 'embedded', ...sets),
-  );
+  const report = onlyReport(await chaosRun(`scenarios/${scenario}.yml`, '--kernel', 'embedded', ...sets));
   return (name, min, max = min) => {
     const value = getMeasure(report, name);
     assert.ok(value >= min && value <= max, `${name} is ${value}, not ${min} to ${max}`);
@@ -25,11 +23,7 @@ describe('gateways of a stretched VLAN', function () {
   });
 
   it("hangs a session on an asymmetric path, and loses a second when a response overtakes conntrackd's sync", async () => {
-    const assertInRange = await runWithRangeAssertion(
-      'tromboning',
-      'routing=asymmetric',
-      'back=4ms',
-    );
+    const assertInRange = await runWithRangeAssertion('tromboning', 'routing=asymmetric', 'back=4ms');
     assertInRange('drops-before', 0);
     assertInRange('drops-after', 20, Infinity);
     assertInRange('hanging', 10, 14);

@@ -46,14 +46,8 @@ describe('triggered steps', function () {
   });
 
   it('keep their durations and offsets', () => {
-    assert.equal(
-      findBoundary('second', 'end').scheduled - findBoundary('second', 'start').scheduled,
-      S,
-    );
-    assert.equal(
-      findBoundary('third', 'start').scheduled - findBoundary('second', 'end').scheduled,
-      0.2 * S,
-    );
+    assert.equal(findBoundary('second', 'end').scheduled - findBoundary('second', 'start').scheduled, S);
+    assert.equal(findBoundary('third', 'start').scheduled - findBoundary('second', 'end').scheduled, 0.2 * S);
   });
 
   it('end after the hold time of their end condition', () => {

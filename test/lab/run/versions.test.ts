@@ -73,10 +73,7 @@ measure: {blackout: {time: not far.ok, during: cut}}
     assert.match(table, /^\|  \| frr=8\.4 \| frr=10\.2\.1 \|$/m, output);
     assert.match(table, /^\| frr version \| 8\.4\.\S+ \| 10\.3\S+ \|$/m);
     const summary = readFileSync(join(out, 'swept-frr=10.2.1-1', 'summary.md'), 'utf8');
-    assert.match(
-      summary,
-      /using the built-in image \S*frr\S* 10\.3 from Debian trixie instead of 10\.2\.1/,
-    );
+    assert.match(summary, /using the built-in image \S*frr\S* 10\.3 from Debian trixie instead of 10\.2\.1/);
   });
 
   it('absorb all writes, so that no host file changes on either kernel', async () => {

@@ -42,8 +42,7 @@ function simulateEpisodes(p: number, chances: 1 | 2, random: () => number): numb
       if (takesOverAtS > LOSSY_S) return count;
       if (takesOverAtS >= 0) count++;
       receivedAtS = takesOverAtS;
-      for (let allLost = lost(); allLost; receivedAtS++)
-        allLost = lost() && (chances === 1 || lost());
+      for (let allLost = lost(); allLost; receivedAtS++) allLost = lost() && (chances === 1 || lost());
     }
     if (receivedAtS > LOSSY_S) return count;
   }

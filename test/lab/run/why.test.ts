@@ -27,10 +27,7 @@ describe('two masters after a command, a delay and a black hole', function () {
       /VRRP advertisements from 10\.0\.0\.1 .* lost on to-r1 .*\n.*r2 became master.*\n.*violation begins/,
     );
 
-    const { code, stdout, stderr } = await runInProcess(
-      ['why', run, 'one master', '--json'],
-      path(),
-    );
+    const { code, stdout, stderr } = await runInProcess(['why', run, 'one master', '--json'], path());
     assert.equal(code, 0, stdout + stderr);
     const { answer, causes, repeat, trials } = JSON.parse(stdout);
     assert.deepEqual([answer, causes, repeat.sameBytes], ['needed', ['trouble#1'], true]);

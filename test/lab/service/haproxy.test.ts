@@ -29,10 +29,7 @@ describe('HAProxy in front of Redis with the warp clock', function () {
     const failed = report.checks.filter(({ outcome }) => outcome !== 'pass');
     assert.deepEqual(
       failed.map(({ name }) => name),
-      [
-        'the isolated site loses at most 10 s of writes',
-        'the other site loses at most 1 s of writes',
-      ],
+      ['the isolated site loses at most 10 s of writes', 'the other site loses at most 1 s of writes'],
     );
     assert.ok(getMeasure(report, 'span-a') > 30_000);
     // These writes are lost after the link heals, by clients at the site of the new master.
@@ -54,20 +51,16 @@ describe('HAProxy as an added package next to keepalived', function () {
     cpSync(resolvePath('balancers'), directory.path(), { recursive: true });
     const run = await chaosRun(join(directory.path(), 'balancers.yml'), '--kernel', 'embedded');
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
-    const lock = JSON.parse(
-      readFileSync(join(directory.path(), 'balancers.clab.lock.json'), 'utf8'),
-    ) as { packages: Record<string, Record<string, { version: string; sha256: string }>> };
+    const lock = JSON.parse(readFileSync(join(directory.path(), 'balancers.clab.lock.json'), 'utf8')) as {
+      packages: Record<string, Record<string, { version: string; sha256: string }>>;
+    };
     const { haproxy } = lock.packages['bookworm-amd64'] ?? {};
     assert.match(haproxy?.version ?? '', /^2\.6\./);
     assert.match(haproxy?.sha256 ?? '', /^[\da-f]{64}$/);
     // The build must not modify the lower layers, which other images share.
-    const manifest = listUsableImages(process.env).find(
-      ({ name }) => name === 'keepalived+haproxy',
-    );
+    const manifest = listUsableImages(process.env).find(({ name }) => name === 'keepalived+haproxy');
     const upperLayers = manifest?.layers.slice(1) ?? [];
-    const digests = upperLayers.map((digest) =>
-      layerDigest(layerDirectory(digest, process.env) ?? ''),
-    );
+    const digests = upperLayers.map((digest) => layerDigest(layerDirectory(digest, process.env) ?? ''));
     assert.equal(upperLayers.length, 2);
     assert.deepEqual(digests, upperLayers);
   });

@@ -1,25 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
-import {
-  descendants,
-  listProcesses,
-  processesInNetns,
-  readProcess,
-} from '../../../src/linux/process/processes.ts';
+import { descendants, listProcesses, processesInNetns, readProcess } from '../../../src/linux/process/processes.ts';
 import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
 import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
 import { distDirectory } from '../../../src/kernel/package-paths.ts';
@@ -66,10 +53,7 @@ describe('a killed run outside a sandbox', function () {
 
   beforeAll(async function () {
     const isSupported = cgroupRoot !== undefined && process.getuid?.() === 0;
-    if (
-      !isSupported ||
-      findMissingHostFeatures({ netem: false }, detectHostFeatures()).length > 0
-    ) {
+    if (!isSupported || findMissingHostFeatures({ netem: false }, detectHostFeatures()).length > 0) {
       assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'this machine cannot run it');
       this.skip();
     }
@@ -137,9 +121,7 @@ describe('a killed run outside a sandbox', function () {
     mkdirSync(directory, { mode: 0o700 });
     const program = join(here, 'programs/faults-outside.mjs');
     const run = [process.execPath, program, 'runner', distDirectory(), machine.innerPath('run')];
-    const argv = group.wrapCommand(
-      machine.wrapCommand([...run, registry(), String(router), String(seed)]),
-    );
+    const argv = group.wrapCommand(machine.wrapCommand([...run, registry(), String(router), String(seed)]));
     const [command = '', ...rest] = argv;
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
     let output = '';
@@ -249,11 +231,7 @@ function beforeAll(body: Mocha.AsyncFunc): void {
   before(body);
 }
 
-function killVictims(
-  pids: Pids,
-  victims: 'runner' | 'engine' | 'both' | 'all',
-  swap: boolean,
-): void {
+function killVictims(pids: Pids, victims: 'runner' | 'engine' | 'both' | 'all', swap: boolean): void {
   const both = swap ? [pids.engine, pids.runner] : [pids.runner, pids.engine];
   const pidsByVictim = {
     runner: [pids.runner],
@@ -307,8 +285,7 @@ async function withNode<T>(
   try {
     const node = await nodes.node({ name: 'r1', init: readProcess(pid) ?? null });
     assert(node.absent !== true, 'the router is gone');
-    const exec = (argv: readonly string[]): ReturnType<typeof node.exec> =>
-      node.exec(argv, { timeoutMs: 30_000 });
+    const exec = (argv: readonly string[]): ReturnType<typeof node.exec> => node.exec(argv, { timeoutMs: 30_000 });
     return await body({ initPid: pid, netnsFd, exec });
   } finally {
     closeSync(netnsFd);

@@ -41,10 +41,7 @@ describe('ledger records in databases that outlive the run', function () {
   let directory = '';
 
   before(async function () {
-    if (
-      process.getuid?.() !== 0 ||
-      findMissingHostFeatures({ netem: false }, detectHostFeatures()).length > 0
-    ) {
+    if (process.getuid?.() !== 0 || findMissingHostFeatures({ netem: false }, detectHostFeatures()).length > 0) {
       assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'this machine cannot run it');
       this.skip();
     }

@@ -14,9 +14,7 @@ describe('the link namespace with externally created veth pairs', function () {
 
   beforeEach(async () => {
     lab = await LinkLab.start();
-    await lab.linkNamespace.addWires(
-      ENDS.map((ends) => createExternalPairs(lab.buildWireSpec(...ends))),
-    );
+    await lab.linkNamespace.addWires(ENDS.map((ends) => createExternalPairs(lab.buildWireSpec(...ends))));
   });
 
   afterEach(async () => {
@@ -33,13 +31,7 @@ describe('the link namespace with externally created veth pairs', function () {
     const end = (side: WireEndSpec): WireEndSpec => {
       const device = `c${side.node}${side.interface}`;
       const host = `/proc/${String(process.pid)}/fd/${String(lab.getNodeNetnsFd('host'))}`;
-      const nodeEnd = [
-        side.interface,
-        'index',
-        spec.link === 'l1' ? '7' : '8',
-        'address',
-        side.mac,
-      ];
+      const nodeEnd = [side.interface, 'index', spec.link === 'l1' ? '7' : '8', 'address', side.mac];
       const peer = ['peer', 'name', device, 'netns', host];
       lab.ip(side.node, 'link', 'add', ...nodeEnd, 'type', 'veth', ...peer);
       lab.ip(side.node, 'link', 'set', side.interface, 'up');
@@ -56,9 +48,9 @@ describe('the link namespace with externally created veth pairs', function () {
     }
     for (const n of [1, 2]) {
       lab.in('n1', () => execFileSync('ping', ['-c1', '-W2', `10.0.${String(n)}.2`]));
-      const [neighbor] = JSON.parse(
-        lab.ip('n1', '-j', 'neigh', 'show', 'dev', `eth${String(n)}`),
-      ) as { lladdr: string }[];
+      const [neighbor] = JSON.parse(lab.ip('n1', '-j', 'neigh', 'show', 'dev', `eth${String(n)}`)) as {
+        lladdr: string;
+      }[];
       assert.equal(neighbor?.lladdr, `aa:c1:ab:00:0b:0${String(n)}`);
     }
   });

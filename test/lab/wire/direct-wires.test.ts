@@ -40,8 +40,7 @@ describe('direct wires', function () {
 
   /** Connects two nodes as containerlab does. Both get nftables rules, and `b` gets a root qdisc. */
   function connectNodes(a: string, b: string): void {
-    const fd = (name: string): string =>
-      `/proc/${String(process.pid)}/fd/${String(lab.getNodeNetnsFd(name))}`;
+    const fd = (name: string): string => `/proc/${String(process.pid)}/fd/${String(lab.getNodeNetnsFd(name))}`;
     const peer = ['peer', 'name', 'eth1', 'netns', fd(b)];
     lab.ip(a, 'link', 'add', 'eth1', 'type', 'veth', ...peer);
     for (const [node, address] of [

@@ -43,19 +43,12 @@ describe('frame injection', function () {
   }
 
   /** Activates the effects for exactly `forNs`, and returns the `seen` and `hit` counts. */
-  async function storm(
-    effects: readonly DesiredEffect[],
-    forNs: number,
-  ): Promise<[number, number]> {
+  async function storm(effects: readonly DesiredEffect[], forNs: number): Promise<[number, number]> {
     const atNs = lab.linkNamespace.now() + 50e6;
     const from = lab.reports.length;
     lab.linkNamespace.schedule({ id: 'on', atNs, effects });
     lab.linkNamespace.schedule({ id: 'off', atNs: atNs + forNs, effects: [] });
-    await lab.waitForReport(
-      'off',
-      (r) => (r.type === 'boundary' && r.id === 'off' ? r : undefined),
-      from,
-    );
+    await lab.waitForReport('off', (r) => (r.type === 'boundary' && r.id === 'off' ? r : undefined), from);
     const verification = lab.reports
       .slice(from)
       .find((r) => r.type === 'dose' && (r.quantity === 'sent' || r.quantity === 'joined'));
@@ -104,16 +97,9 @@ describe('frame injection', function () {
       (r) => (r.type === 'dose' ? r : undefined),
       reports,
     );
-    assert.deepEqual(
-      [verification.quantity, verification.seen, verification.hit],
-      ['joined', 3, 3],
-    );
+    assert.deepEqual([verification.quantity, verification.seen, verification.hit], ['joined', 3, 3]);
     assert.equal(received('n2', 'eth2').packets - from, 3);
-    assert.equal(
-      received('n2', 'eth1').packets,
-      3,
-      'the frames still reach their original destination',
-    );
+    assert.equal(received('n2', 'eth1').packets, 3, 'the frames still reach their original destination');
   });
 
   it('counts a storm in a loop per segment and stops it at the amplification limit', async () => {

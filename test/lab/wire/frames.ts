@@ -10,12 +10,7 @@ function u16(value: number): Buffer {
 }
 
 export function ethernetFrame(destination: string, type: number, payload: Buffer): Buffer {
-  const frame = Buffer.concat([
-    Buffer.from(destination.replaceAll(':', ''), 'hex'),
-    SOURCE_MAC,
-    u16(type),
-    payload,
-  ]);
+  const frame = Buffer.concat([Buffer.from(destination.replaceAll(':', ''), 'hex'), SOURCE_MAC, u16(type), payload]);
   return frame.length >= 60 ? frame : Buffer.concat([frame, Buffer.alloc(60 - frame.length)]);
 }
 
@@ -37,12 +32,7 @@ function ipv6Bytes(last: number): Buffer {
   return address;
 }
 
-export function ipv4(
-  protocol: number,
-  payload: Buffer,
-  source = '10.0.0.1',
-  destination = '10.0.0.2',
-): Buffer {
+export function ipv4(protocol: number, payload: Buffer, source = '10.0.0.1', destination = '10.0.0.2'): Buffer {
   const header = Buffer.alloc(20);
   header.writeUInt8(0x45, 0);
   header.writeUInt16BE(20 + payload.length, 2);
@@ -65,13 +55,7 @@ export function ipv6(nextHeader: number, payload: Buffer): Buffer {
 }
 
 export function udp(sourcePort: number, destinationPort: number, bytes = 20): Buffer {
-  return Buffer.concat([
-    u16(sourcePort),
-    u16(destinationPort),
-    u16(8 + bytes),
-    u16(0),
-    Buffer.alloc(bytes),
-  ]);
+  return Buffer.concat([u16(sourcePort), u16(destinationPort), u16(8 + bytes), u16(0), Buffer.alloc(bytes)]);
 }
 
 export function tcp(sourcePort: number, destinationPort: number, flags = 0): Buffer {
@@ -83,12 +67,7 @@ export function tcp(sourcePort: number, destinationPort: number, flags = 0): Buf
   return header;
 }
 
-export function arp(
-  operation: number,
-  sender: string,
-  target: string,
-  destinationMac = 'ff:ff:ff:ff:ff:ff',
-): Buffer {
+export function arp(operation: number, sender: string, target: string, destinationMac = 'ff:ff:ff:ff:ff:ff'): Buffer {
   const head = Buffer.from('0001080006040000', 'hex');
   head.writeUInt16BE(operation, 6);
   return ethernetFrame(
@@ -100,11 +79,7 @@ export function arp(
 
 /** Builds a BPDU: an 802.2 LLC frame with DSAP and SSAP 0x42. */
 export function bpdu(): Buffer {
-  return ethernetFrame(
-    '01:80:c2:00:00:00',
-    38,
-    Buffer.concat([Buffer.from('424203', 'hex'), Buffer.alloc(35)]),
-  );
+  return ethernetFrame('01:80:c2:00:00:00', 38, Buffer.concat([Buffer.from('424203', 'hex'), Buffer.alloc(35)]));
 }
 
 /** Builds an OSPF packet. Type 1 is a hello. */

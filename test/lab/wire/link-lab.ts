@@ -48,9 +48,7 @@ export class LinkLab {
   static async start(options: LinkNamespaceOptions = { sendAhead: false }): Promise<LinkLab> {
     const fds = newNamespace();
     // The worker thread inherits this thread's namespace.
-    const linkNamespace = inNetns(fds.net, () =>
-      startLinkNamespace(process.hrtime.bigint(), options),
-    );
+    const linkNamespace = inNetns(fds.net, () => startLinkNamespace(process.hrtime.bigint(), options));
     await linkNamespace.started;
     return new LinkLab(linkNamespace, fds);
   }
@@ -86,9 +84,7 @@ export class LinkLab {
   }
 
   runInLinkNamespace(command: string, ...args: string[]): string {
-    return inNetns(this.#linkNamespaceFds.net, () =>
-      execFileSync(command, args, { encoding: 'utf8' }),
-    );
+    return inNetns(this.#linkNamespaceFds.net, () => execFileSync(command, args, { encoding: 'utf8' }));
   }
 
   /** Builds a link between two endpoints, such as 'n1' and 'n2:eth2'. The default interface is eth1. */
@@ -135,8 +131,7 @@ export class LinkLab {
   /** Returns the latest report for an interface. */
   link(node: string, iface = 'eth1'): LinkReport | undefined {
     return this.reports.findLast(
-      (report): report is LinkReport =>
-        report.type === 'link' && report.node === node && report.interface === iface,
+      (report): report is LinkReport => report.type === 'link' && report.node === node && report.interface === iface,
     );
   }
 
@@ -144,8 +139,7 @@ export class LinkLab {
   async carrier(node: string, expected: boolean, iface = 'eth1'): Promise<void> {
     const deadline = Date.now() + REPORT_TIMEOUT_MS;
     while (this.link(node, iface)?.carrier !== expected) {
-      if (Date.now() > deadline)
-        throw new Error(`${node}:${iface}: carrier is not ${String(expected)}`);
+      if (Date.now() > deadline) throw new Error(`${node}:${iface}: carrier is not ${String(expected)}`);
       await new Promise((resolve) => setTimeout(resolve, 5));
     }
   }
@@ -200,14 +194,10 @@ export class LinkLab {
 
   /** Collects a stream's send times and receptions from all reports. */
   stream(id: string): { sent: number[]; received: Map<number, number>; order: number[] } {
-    const streamReports = this.reports.filter(
-      (r): r is StreamReport => r.type === 'stream' && r.id === id,
-    );
+    const streamReports = this.reports.filter((r): r is StreamReport => r.type === 'stream' && r.id === id);
     const order = streamReports.flatMap((r) => [...r.receivedSequence]);
     const received = new Map(
-      streamReports.flatMap((r) =>
-        [...r.receivedSequence].map((s, k) => [s, r.receivedNs[k] ?? 0] as const),
-      ),
+      streamReports.flatMap((r) => [...r.receivedSequence].map((s, k) => [s, r.receivedNs[k] ?? 0] as const)),
     );
     return { sent: streamReports.flatMap((r) => [...r.sentNs]), received, order };
   }

@@ -93,13 +93,7 @@ describe('the link namespace with netem in the embedded kernel', function () {
     assert.ok(resultFor('other class').maxNs < 1e6);
   });
 
-  const hitless = [
-    'a delay',
-    'jitter',
-    'a class delay',
-    'a rate limit',
-    'a drop rule that drops nothing',
-  ];
+  const hitless = ['a delay', 'jitter', 'a class delay', 'a rate limit', 'a drop rule that drops nothing'];
   for (const name of hitless) {
     it(`loses and reorders none of 12,000 packets while ${name} is injected, changed and removed 200 times`, () => {
       const { sent, lost, duplicated, reordered, boundaryCount } = resultFor(`${name} cycles`);

@@ -51,9 +51,7 @@ describe('the link namespace', function () {
 
   async function streamUntil(id: string, count: number): Promise<void> {
     await lab.waitForReport(`${String(count)} of ${id}`, (report) =>
-      report.type === 'stream' && report.id === id && report.firstSequence >= count
-        ? true
-        : undefined,
+      report.type === 'stream' && report.id === id && report.firstSequence >= count ? true : undefined,
     );
     await lab.stopStream(id);
   }
@@ -83,9 +81,7 @@ describe('the link namespace', function () {
   it('mirrors the carrier for every order of up and down', async () => {
     const steps = ['n1 down', 'n2 down', 'n1 up', 'n2 up'];
     const orders = permutations(steps).filter(
-      (order) =>
-        order.indexOf('n1 down') < order.indexOf('n1 up') &&
-        order.indexOf('n2 down') < order.indexOf('n2 up'),
+      (order) => order.indexOf('n1 down') < order.indexOf('n1 up') && order.indexOf('n2 down') < order.indexOf('n2 up'),
     );
     assert.equal(orders.length, 6);
     for (const order of orders) {
@@ -128,9 +124,7 @@ describe('the link namespace', function () {
   it('cuts one direction and counts exactly the dropped packets', async () => {
     addAddresses();
     startStream('b', 1e6);
-    await lab.waitForReport('the first stream report', (r) =>
-      r.type === 'stream' ? true : undefined,
-    );
+    await lab.waitForReport('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
     const closed = await lab.applyBoundary('cut', [CUT]);
     assert.match(closed.readBacks[0]?.readBack ?? '', /^counter name "c_w1a_f"; drop$/);
     await lab.waitForReport('packets sent during the cut', (r) =>
@@ -147,17 +141,12 @@ describe('the link namespace', function () {
     const { sent, received } = lab.stream('b');
     const lost = sent.length - received.size;
     assert.ok(lost > 0);
-    assert.deepEqual(
-      [verification.quantity, verification.seen, verification.hit],
-      ['cut', lost, lost],
-    );
+    assert.deepEqual([verification.quantity, verification.seen, verification.hit], ['cut', lost, lost]);
   });
 
   it('drops a fraction of the frames and counts each one', async () => {
     addAddresses();
-    await lab.applyBoundary('on', [
-      { ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 0.3 },
-    ]);
+    await lab.applyBoundary('on', [{ ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 0.3 }]);
     startStream('b', 1e6);
     await streamUntil('b', 500);
     const { sent, received } = lab.stream('b');
@@ -171,18 +160,13 @@ describe('the link namespace', function () {
     assert.equal(verification.seen, sent.length);
     assert.equal(verification.hit, sent.length - received.size);
     // Allow five standard deviations.
-    assert.ok(
-      Math.abs(verification.hit / verification.seen - 0.3) <
-        5 * Math.sqrt(0.21 / verification.seen),
-    );
+    assert.ok(Math.abs(verification.hit / verification.seen - 0.3) < 5 * Math.sqrt(0.21 / verification.seen));
   });
 
   it('applies 200 boundaries without a packet on the wrong side of any', async () => {
     addAddresses();
     startStream('b', 1e6);
-    await lab.waitForReport('the first stream report', (r) =>
-      r.type === 'stream' ? true : undefined,
-    );
+    await lab.waitForReport('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
     const t0 = lab.linkNamespace.now() + 20e6;
     for (let k = 0; k < 200; k++) {
       lab.linkNamespace.schedule({
@@ -191,9 +175,7 @@ describe('the link namespace', function () {
         effects: k % 2 === 0 ? [CUT] : [],
       });
     }
-    await lab.waitForReport('the last boundary', (r) =>
-      r.type === 'boundary' && r.id === 'e199' ? r : undefined,
-    );
+    await lab.waitForReport('the last boundary', (r) => (r.type === 'boundary' && r.id === 'e199' ? r : undefined));
     const seen = lab.stream('b').sent.length;
     await streamUntil('b', seen + 100);
     const boundaries = lab.reports.filter((r): r is BoundaryReport => r.type === 'boundary');
@@ -275,11 +257,7 @@ describe('the link namespace', function () {
     assert.equal(port.bridge, 'br0');
     lab.ip('n1', 'link', 'set', 'eth1', 'nomaster');
     const from = lab.reports.length;
-    await lab.waitForReport(
-      'no port',
-      () => (lab.link('n1')?.bridge === null ? true : undefined),
-      from - 1,
-    );
+    await lab.waitForReport('no port', () => (lab.link('n1')?.bridge === null ? true : undefined), from - 1);
     addAddresses();
     const added = await lab.waitForReport('address', (r) => (r.type === 'address' ? r : undefined));
     assert.deepEqual([added.address, added.present], ['10.0.0.1/24', true]);
@@ -288,10 +266,7 @@ describe('the link namespace', function () {
   });
 
   it('reports a failed command and keeps working', async () => {
-    await assert.rejects(
-      lab.linkNamespace.addWires([{ ...lab.buildWireSpec('l2', 'n1:eth1', 'n2:eth2') }]),
-      /EEXIST/,
-    );
+    await assert.rejects(lab.linkNamespace.addWires([{ ...lab.buildWireSpec('l2', 'n1:eth1', 'n2:eth2') }]), /EEXIST/);
     await lab.applyBoundary('after the error', [CUT]);
   });
 });
@@ -312,10 +287,7 @@ async function waitUntilGone(exists: () => boolean): Promise<void> {
 }
 
 /** Returns the packets that arrived although the wire was cut when they were sent, or vice versa. */
-function findWrongOutcomes(
-  stream: ReturnType<LinkLab['stream']>,
-  boundaries: readonly BoundaryReport[],
-): number[] {
+function findWrongOutcomes(stream: ReturnType<LinkLab['stream']>, boundaries: readonly BoundaryReport[]): number[] {
   // One thread sends the packets and applies the boundaries. A busy kernel can defer forwarding to a kernel thread, so
   // a packet may still be in transit at the next boundary.
   const HOP_NS = 5e6;
@@ -331,7 +303,5 @@ function findWrongOutcomes(
 
 function permutations<T>(items: readonly T[]): T[][] {
   if (items.length < 2) return [[...items]];
-  return items.flatMap((item, k) =>
-    permutations(items.toSpliced(k, 1)).map((rest) => [item, ...rest]),
-  );
+  return items.flatMap((item, k) => permutations(items.toSpliced(k, 1)).map((rest) => [item, ...rest]));
 }

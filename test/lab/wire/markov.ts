@@ -70,10 +70,7 @@ function stationaryDistribution(chain: LossChain): readonly number[] {
 }
 
 const lossProbability = (distribution: readonly number[], { lost }: LossChain): number =>
-  distribution.reduce(
-    (sum, probability, state) => sum + (lost[state] === true ? probability : 0),
-    0,
-  );
+  distribution.reduce((sum, probability, state) => sum + (lost[state] === true ? probability : 0), 0);
 
 /** Returns the loss ratio, and its standard error over `n` consecutive frames. */
 export function meanAndError(chain: LossChain, n: number): { mean: number; error: number } {

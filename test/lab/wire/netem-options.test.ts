@@ -70,10 +70,7 @@ describe('netem with the encoded options', () => {
   it('corrupts and reorders the configured fraction of frames', () => {
     // Only 96 of a frame's 114 bytes are checked.
     const { damaged, sent } = resultFor('corrupt');
-    assert.ok(
-      Math.abs(damaged / sent - (0.1 * 96) / 114) < 5 * Math.sqrt(0.08 / sent),
-      String(damaged),
-    );
+    assert.ok(Math.abs(damaged / sent - (0.1 * 96) / 114) < 5 * Math.sqrt(0.08 / sent), String(damaged));
     const overtook = 1 - resultFor('reorder').meanNs / 10e6;
     assert.ok(Math.abs(overtook - 0.2) < 5 * Math.sqrt(0.16 / 2000), String(overtook));
     assert.equal(resultFor('reorder').received, 2000);

@@ -12,8 +12,7 @@ import type { LinkNamespaceReport } from '../../../src/wire/link-namespace.ts';
 
 /** Tests recovery from an overflow of the rtnetlink socket. Requires root. */
 
-const createEmptyNamespace = (): NamespaceFds =>
-  createNamespaces({ files: false, pid: false }, () => undefined);
+const createEmptyNamespace = (): NamespaceFds => createNamespaces({ files: false, pid: false }, () => undefined);
 
 describe('NetworkMonitor', function () {
   this.timeout(600_000);
@@ -109,9 +108,7 @@ describe('NetworkMonitor', function () {
     reports.length = 0;
     closeNamespaces(other);
     // The kernel releases the namespace ID asynchronously.
-    while (
-      inNetns(linkNamespace.net, () => execFileSync('ip', ['netns', 'list-id'])).includes('nsid 2')
-    ) {
+    while (inNetns(linkNamespace.net, () => execFileSync('ip', ['netns', 'list-id'])).includes('nsid 2')) {
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
     flood();

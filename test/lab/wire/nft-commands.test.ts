@@ -8,41 +8,21 @@ import type { LinkDirectionState } from '../../../src/desired-state/steering.ts'
 import { NetnsHandles, type NetnsHandle } from '../../../src/wire/links/netns-handle.ts';
 import { assignClassBits } from '../../../src/desired-state/steering.ts';
 import { PROTOCOL_CLASSES } from '../../../src/desired-state/desired-effect.ts';
-import type {
-  Direction,
-  FrameClass,
-  ProtocolClass,
-  DesiredEffect,
-} from '../../../src/desired-state/desired-effect.ts';
-import {
-  arp,
-  bpdu,
-  ethernetFrame,
-  withSourceMac,
-  ipv4,
-  ipv6,
-  mld,
-  ospf,
-  tcp,
-  udp,
-} from './frames.ts';
+import type { Direction, FrameClass, ProtocolClass, DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
+import { arp, bpdu, ethernetFrame, withSourceMac, ipv4, ipv6, mld, ospf, tcp, udp } from './frames.ts';
 import { SingleWireNamespace } from './single-wire-namespace.ts';
 
 const at = { link: 'dci', direction: 'a>b' } as const;
 
 function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, LinkDirectionState> {
   return new Map(
-    [...composeStates(effects)].map(([key, state]) => [
-      key,
-      { ...state, steered: assignClassBits([], state) },
-    ]),
+    [...composeStates(effects)].map(([key, state]) => [key, { ...state, steered: assignClassBits([], state) }]),
   );
 }
 
 const frame4 = (payload: Buffer, protocol: number): Buffer => ipv4(protocol, payload);
 
-const llc = (header: string): Buffer =>
-  Buffer.concat([Buffer.from(header, 'hex'), Buffer.alloc(42)]);
+const llc = (header: string): Buffer => Buffer.concat([Buffer.from(header, 'hex'), Buffer.alloc(42)]);
 
 /** Sample frames, each with the protocol classes that it belongs to. */
 const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly ProtocolClass[]])[] = [
@@ -179,11 +159,7 @@ for (const location of ['the link namespace', 'a node'] as const)
       });
     }
 
-    function seenAndHit(
-      effects: readonly DesiredEffect[],
-      fault: string,
-      quantity: string,
-    ): [number, number] {
+    function seenAndHit(effects: readonly DesiredEffect[], fault: string, quantity: string): [number, number] {
       const all = [...states(effects).values()].flatMap((state) => listFaultCounters(state, 'w1a'));
       const own = all.find((each) => each.fault === fault && each.quantity === quantity);
       const counters = namespace.counters();
@@ -197,22 +173,16 @@ for (const location of ['the link namespace', 'a node'] as const)
     })); // prettier-ignore
         change([], effects);
         const [state] = [...states(effects).values()];
-        const counterByFault = new Map(
-          listFaultCounters(state!, 'w1a').map(({ fault, seen }) => [fault, seen]),
-        );
+        const counterByFault = new Map(listFaultCounters(state!, 'w1a').map(({ fault, seen }) => [fault, seen]));
         const seen = (): Map<string, number | undefined> => {
           const counters = namespace.counters();
-          return new Map(
-            PROTOCOL_CLASSES.map((each) => [each, counters.get(counterByFault.get(each) ?? '')]),
-          );
+          return new Map(PROTOCOL_CLASSES.map((each) => [each, counters.get(counterByFault.get(each) ?? '')]));
         };
         let before = seen();
         for (const [name, frame, classes] of FRAMES) {
           namespace.send('n1', [tagged(frame, hex)]);
           const after = seen();
-          const matched = PROTOCOL_CLASSES.filter(
-            (protocol) => after.get(protocol) !== before.get(protocol),
-          );
+          const matched = PROTOCOL_CLASSES.filter((protocol) => after.get(protocol) !== before.get(protocol));
           // Matching garp compares two named fields, which nft cannot find behind a second tag.
           const inside = classes.filter((each) => hex.length < 16 || each !== 'garp');
           assert.deepEqual([...matched].sort(), [...inside].sort(), name);
@@ -290,11 +260,7 @@ for (const location of ['the link namespace', 'a node'] as const)
       assert.equal(namespace.counters().get('n2'), 10);
       change([], effects.slice(0, 1));
       namespace.send('n1', frames);
-      assert.deepEqual(
-        seenAndHit(effects, 'one', 'cut'),
-        [20, 20],
-        'the counter continues from its previous value',
-      );
+      assert.deepEqual(seenAndHit(effects, 'one', 'cut'), [20, 20], 'the counter continues from its previous value');
     });
 
     it('drops and duplicates with the configured probability, independently per fault', () => {
@@ -319,10 +285,7 @@ for (const location of ['the link namespace', 'a node'] as const)
       assert.deepEqual([seenA, seenB, seenC, seenD], [n, n - hitA, seenB - hitB, seenB - hitB]);
       // Allow five standard errors, because numgen cannot be seeded.
       const within = (hit: number, seen: number, p: number): void => {
-        assert.ok(
-          Math.abs(hit / seen - p) < 5 * Math.sqrt((p * (1 - p)) / seen),
-          `${String(hit)} of ${String(seen)}`,
-        );
+        assert.ok(Math.abs(hit / seen - p) < 5 * Math.sqrt((p * (1 - p)) / seen), `${String(hit)} of ${String(seen)}`);
       };
       within(hitA, seenA, 0.3);
       within(hitB, seenB, 0.2);
@@ -336,9 +299,7 @@ for (const location of ['the link namespace', 'a node'] as const)
       const effects: DesiredEffect[] = [{ ...at, kind: 'cut', fault: 'hole' }];
       const chains = (): string[] =>
         [
-          ...namespace
-            .run('nft', ['list', 'table', 'netdev', netns.ruleLocation.table])
-            .matchAll(/chain (f_w1a\S*)/gu),
+          ...namespace.run('nft', ['list', 'table', 'netdev', netns.ruleLocation.table]).matchAll(/chain (f_w1a\S*)/gu),
         ].map(([, name = '']) => name);
       rules.warmUp(states(effects).values());
       const frames = [ipv4(17, udp(1, 1))];

@@ -12,9 +12,7 @@ describe('control frame capture', () => {
   let capture: PacketCapture;
   before(() => {
     namespace = new SingleWireNamespace();
-    capture = namespace.runInside(
-      () => new PacketCapture(new TimestampConverter(0), CONTROL_TRAFFIC_FILTER, 1 << 20),
-    );
+    capture = namespace.runInside(() => new PacketCapture(new TimestampConverter(0), CONTROL_TRAFFIC_FILTER, 1 << 20));
   });
   after(() => {
     capture.close();
@@ -29,21 +27,13 @@ describe('control frame capture', () => {
     return all;
   }
 
-  const controlFrames = [
-    ipv4(112, Buffer.alloc(20)),
-    ipv6(112, Buffer.alloc(32)),
-    arp(1, '10.0.0.1', '10.0.0.2'),
-  ];
+  const controlFrames = [ipv4(112, Buffer.alloc(20)), ipv6(112, Buffer.alloc(32)), arp(1, '10.0.0.1', '10.0.0.2')];
   const tags = ['', '8100000a', '8100e00a', '88a80064', '88a800648100000a', '810000648100000a'];
 
   for (const tag of tags) {
     it(`preserves a frame's VLAN tags: ${tag === '' ? 'none' : tag}`, () => {
       for (const plain of controlFrames) {
-        const frame = Buffer.concat([
-          plain.subarray(0, 12),
-          Buffer.from(tag, 'hex'),
-          plain.subarray(12),
-        ]);
+        const frame = Buffer.concat([plain.subarray(0, 12), Buffer.from(tag, 'hex'), plain.subarray(12)]);
         drainCapture();
         namespace.send('n1', [frame]);
         const hex = frame.toString('hex');

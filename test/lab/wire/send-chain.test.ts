@@ -27,16 +27,12 @@ describe('the link namespace with io_uring send chains', function () {
       id: 'b', sendFd: send, receiveFds: [receive], firstAtNs: lab.linkNamespace.now(), intervalNs: 1e6,
       packet: new Uint8Array(64), sendOffset: 4, receiveOffset: 4, drainEveryNs: 50e6,
     }); // prettier-ignore
-    await lab.waitForReport('the first stream report', (r) =>
-      r.type === 'stream' ? true : undefined,
-    );
+    await lab.waitForReport('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
   }
 
   it('never reports a reception before the corresponding send', async () => {
     await start();
-    await lab.waitForReport('300', (r) =>
-      r.type === 'stream' && r.firstSequence >= 300 ? true : undefined,
-    );
+    await lab.waitForReport('300', (r) => (r.type === 'stream' && r.firstSequence >= 300 ? true : undefined));
     await lab.stopStream('b');
     let sent = 0;
     for (const report of lab.reports) {
@@ -64,10 +60,7 @@ describe('the link namespace with io_uring send chains', function () {
     const { sent, received } = lab.stream('b');
     const lost = sent.length - received.size;
     assert.ok(lost > 0);
-    assert.deepEqual(
-      [verification.quantity, verification.seen, verification.hit],
-      ['cut', lost, lost],
-    );
+    assert.deepEqual([verification.quantity, verification.seen, verification.hit], ['cut', lost, lost]);
     await lab.close();
   });
 

@@ -24,11 +24,7 @@ export function assertLosses(outcomes: string, chain: LossChain): void {
 }
 
 /** Runs a chi-square test of the observed values 1, 2, ... against their probabilities. Rare values share a bin. */
-function assertDistribution(
-  observed: readonly number[],
-  probabilities: readonly number[],
-  label: string,
-): void {
+function assertDistribution(observed: readonly number[], probabilities: readonly number[], label: string): void {
   const bins: { from: number; to: number; expected: number }[] = [];
   let bin = { from: 1, to: 1, expected: 0 };
   let remaining = observed.length;
@@ -47,10 +43,7 @@ function assertDistribution(
     return sum + (count - expected) ** 2 / expected;
   }, 0);
   const critical = chiSquareCritical(bins.length - 1);
-  assert.ok(
-    chiSquare < critical,
-    `${label}: chi-square is ${chiSquare} for ${bins.length} bins, limit ${critical}`,
-  );
+  assert.ok(chiSquare < critical, `${label}: chi-square is ${chiSquare} for ${bins.length} bins, limit ${critical}`);
 }
 
 /** Returns the chi-square critical value for a significance level of 1 in a million (Wilson and Hilferty 1931). */
@@ -69,10 +62,7 @@ export function assertDelays(delays: readonly number[], quantile: (ratio: number
   const theory = Array.from(sorted, (_, k) => quantile((k + 0.5) / n));
   const mean = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0) / n;
   const assertNear = (actual: number, expected: number, label: string): void => {
-    assert.ok(
-      Math.abs(actual / expected - 1) < MAX_RELATIVE_ERROR,
-      `${label}: ${actual}, expected ${expected}`,
-    );
+    assert.ok(Math.abs(actual / expected - 1) < MAX_RELATIVE_ERROR, `${label}: ${actual}, expected ${expected}`);
   };
   assertNear(mean(sorted), mean(theory), 'mean');
   for (let percent = 5; percent <= 95; percent += 5) {
@@ -100,11 +90,9 @@ export const JITTER_QUANTILES = {
   // As in iproute2's pareto.c: shape 3, minus its mean, times 4/3.
   pareto: (u: number): number => clamp((4 / 3) * ((1 - u) ** (-1 / 3) - 1.5)),
   // As in paretonormal.c: one quarter normal and three quarters pareto.
-  paretonormal: (u: number): number =>
-    JITTER_QUANTILES.normal(u) / 4 + (3 / 4) * JITTER_QUANTILES.pareto(u),
+  paretonormal: (u: number): number => JITTER_QUANTILES.normal(u) / 4 + (3 / 4) * JITTER_QUANTILES.pareto(u),
   /** The sum of two uniform jitters. */
-  triangular: (u: number): number =>
-    u < 0.5 ? 2 * Math.sqrt(2 * u) - 2 : 2 - 2 * Math.sqrt(2 - 2 * u),
+  triangular: (u: number): number => (u < 0.5 ? 2 * Math.sqrt(2 * u) - 2 : 2 - 2 * Math.sqrt(2 - 2 * u)),
 } as const;
 
 /** These jitters are small enough that 1% of each quantile is five standard errors for 10,000 packets. */

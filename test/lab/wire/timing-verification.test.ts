@@ -30,9 +30,7 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
   const resultFor = (name: string): StreamResult => results.get(name) as StreamResult;
 
   function findReport(name: string, quantity: string, fault = 'f'): VerificationReport {
-    const found = resultFor(name).verifications.find(
-      (r) => r.quantity === quantity && r.fault === `${name} ${fault}`,
-    );
+    const found = resultFor(name).verifications.find((r) => r.quantity === quantity && r.fault === `${name} ${fault}`);
     assert.ok(found, `${name}: no ${quantity} of ${fault}`);
     return found;
   }

@@ -130,10 +130,7 @@ describe('the archive of an exported run', () => {
     'an absolute path': [() => [{ name: at('victim/new') }], outside],
     'a path with ..': [() => [{ name: 'chaos-archive/../../victim/new' }], outside],
     'a file below a symbolic link': [() => [link(), { name: `${name}/new` }], outside],
-    'a file over a symbolic link': [
-      () => [{ ...link(), linkname: at('victim/file') }, { name }],
-      /occurs twice/,
-    ],
+    'a file over a symbolic link': [() => [{ ...link(), linkname: at('victim/file') }, { name }], /occurs twice/],
     'a directory over a symbolic link': [() => [link(), { name, type: 'directory' }], /twice/],
     'a hard link to the outside': [
       () => [link(), { name: `${name}2`, type: 'link', linkname: `${name}/file` }],

@@ -21,17 +21,13 @@ function comments(events, frames, mtu = 1500) {
     else outcomes.add({ ...at, tNs, isLeaving: stage === 'out', bytes: Buffer.from(text) });
   }
   outcomes.end();
-  return frames
-    .filter((frame) => !frame.startsWith('lost'))
-    .map((_, index) => outcomes.getComment(index));
+  return frames.filter((frame) => !frame.startsWith('lost')).map((_, index) => outcomes.getComment(index));
 }
 
 describe('FrameOutcomes', () => {
   it('adds no comment to frames that no fault affected', () => {
     const events = [...span('bad', 100, 200), verification('bad', 'loss')];
-    assert.deepEqual(comments(events, ['in 10 x', 'out 10 x', 'in 150 y', 'out 150 y']), [
-      ...Array(4),
-    ]);
+    assert.deepEqual(comments(events, ['in 10 x', 'out 10 x', 'in 150 y', 'out 150 y']), [...Array(4)]);
   });
 
   it('annotates a lost frame where it entered, with the active step', () => {
@@ -41,38 +37,20 @@ describe('FrameOutcomes', () => {
       ...span('cut', 300, 400),
       verification('cut', 'cut'),
     ];
-    assert.deepEqual(
-      comments(events, ['in 150 x', 'in 250 x', 'out 250 x', 'in 350 x', 'in 450 y']),
-      [
-        'dropped by bad',
-        undefined,
-        undefined,
-        'dropped by cut',
-        'not delivered, although no fault was active on this link',
-      ],
-    );
+    assert.deepEqual(comments(events, ['in 150 x', 'in 250 x', 'out 250 x', 'in 350 x', 'in 450 y']), [
+      'dropped by bad',
+      undefined,
+      undefined,
+      'dropped by cut',
+      'not delivered, although no fault was active on this link',
+    ]);
   });
 
   it('matches identical frames by the typical delay of other frames', () => {
-    const events = [
-      ...span('bad', 0, 9e4),
-      verification('bad', 'impair'),
-      verification('bad', 'delay'),
-    ];
-    const others = Array.from({ length: 40 }, (_, i) => [
-      `in ${i} n${i}`,
-      `out ${i + 20} n${i}`,
-    ]).flat();
+    const events = [...span('bad', 0, 9e4), verification('bad', 'impair'), verification('bad', 'delay')];
+    const others = Array.from({ length: 40 }, (_, i) => [`in ${i} n${i}`, `out ${i + 20} n${i}`]).flat();
     others.sort((a, b) => a.split(' ')[1] - b.split(' ')[1]);
-    const frames = [
-      ...others,
-      'in 1000 x',
-      'in 2000 x',
-      'out 2020 x',
-      'in 2030 x',
-      'in 2040 x',
-      'out 2050 x',
-    ];
+    const frames = [...others, 'in 1000 x', 'in 2000 x', 'out 2020 x', 'in 2030 x', 'in 2040 x', 'out 2050 x'];
     assert.deepEqual(comments(events, frames).slice(-6), [
       'dropped by bad',
       undefined,
@@ -112,11 +90,7 @@ describe('FrameOutcomes', () => {
   });
 
   it('detects a duplicate even if an identical frame was dropped earlier', () => {
-    const events = [
-      ...span('bad', 0, 9e3),
-      verification('bad', 'loss'),
-      verification('bad', 'duplicate'),
-    ];
+    const events = [...span('bad', 0, 9e3), verification('bad', 'loss'), verification('bad', 'duplicate')];
     assert.deepEqual(comments(events, ['in 1 x', 'in 1000 x', 'out 1000 x', 'out 1000 x']), [
       'dropped by bad',
       undefined,
@@ -126,29 +100,18 @@ describe('FrameOutcomes', () => {
   });
 
   it('does not treat a long delay as loss, and omits the delay if all frames are identical', () => {
-    const events = [
-      ...span('far', 0, 9e4),
-      verification('far', 'delay'),
-      verification('far', 'impair'),
-    ];
+    const events = [...span('far', 0, 9e4), verification('far', 'delay'), verification('far', 'impair')];
     const frames = ['in 0 x', 'in 12000 x', 'out 15000 x'];
     assert.equal(comments(events, frames)[2], 'delayed by far');
-    assert.deepEqual(comments(events, [...frames, 'out 27000 x']).slice(0, 2), [
-      undefined,
-      undefined,
-    ]);
+    assert.deepEqual(comments(events, [...frames, 'out 27000 x']).slice(0, 2), [undefined, undefined]);
   });
 
   it('detects loss until shortly before the end if delays are short', () => {
-    const events = [
-      ...span('bad', 0, 9e4),
-      verification('bad', 'delay'),
-      verification('bad', 'loss'),
-    ];
-    assert.deepEqual(
-      comments(events, ['in 58000 x', 'out 58020 x', 'in 59000 y', 'in 59990 z']).slice(2),
-      ['dropped by bad', undefined],
-    );
+    const events = [...span('bad', 0, 9e4), verification('bad', 'delay'), verification('bad', 'loss')];
+    assert.deepEqual(comments(events, ['in 58000 x', 'out 58020 x', 'in 59000 y', 'in 59990 z']).slice(2), [
+      'dropped by bad',
+      undefined,
+    ]);
   });
 
   it('adds no comment to frames that may have left during a capture gap', () => {
@@ -166,9 +129,7 @@ describe('FrameOutcomes', () => {
       i % 2 === 0 ? [`in ${i / 50} x`] : [`in ${i / 50} x`, `out ${i / 50} x`],
     ).flat();
     const found = comments(events, frames);
-    assert.ok(
-      found.every((comment, i) => comment === (i % 3 === 0 ? 'dropped by bad' : undefined)),
-    );
+    assert.ok(found.every((comment, i) => comment === (i % 3 === 0 ? 'dropped by bad' : undefined)));
   });
 
   it('adds no comment to oversized packets that are segmented', () => {

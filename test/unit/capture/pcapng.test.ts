@@ -67,11 +67,7 @@ describe('pcapng', () => {
         assert.equal(body.readUInt32LE(0), 3);
         const stamp = (BigInt(body.readUInt32LE(4)) << 32n) + BigInt(body.readUInt32LE(8));
         const offset = BigInt(
-          new Map(
-            parseOptions(
-              parseBlocks(encodeInterfaceBlock({ name: '', description: '' }))[0].body.subarray(8),
-            ),
-          )
+          new Map(parseOptions(parseBlocks(encodeInterfaceBlock({ name: '', description: '' }))[0].body.subarray(8)))
             .get(14)
             .readBigInt64LE(),
         );

@@ -36,9 +36,7 @@ export function makeConvergingRun({ signals = {}, more = [], reroutes = true, ..
   }; // prettier-ignore
   return makeRun({
     ...{ steps: { cut: [10, 30] }, endS: 50, resolutionMs: 10, measures, ...rest },
-    signals: Object.fromEntries(
-      Object.entries(allSignals).filter(([, values]) => values !== undefined),
-    ),
+    signals: Object.fromEntries(Object.entries(allSignals).filter(([, values]) => values !== undefined)),
     plan: {
       topology: lab,
       observers: [{ id: 'fib', kind: 'routes', params: {} }],
@@ -53,9 +51,7 @@ export function makeConvergingRun({ signals = {}, more = [], reroutes = true, ..
     },
     more: [
       { t: -S, type: 'flow-started', probe: 'users', address: '10.0.2.10' },
-      ...(reroutes
-        ? [routingStep(13, 'r2', 'detected'), routingStep(13.25, 'r1', 'computed')]
-        : []),
+      ...(reroutes ? [routingStep(13, 'r2', 'detected'), routingStep(13.25, 'r1', 'computed')] : []),
       ...(reroutes ? [routeChange(13.75, 'r1'), routeChange(31.5, 'r1')] : []),
       ...more,
     ],

@@ -27,10 +27,7 @@ describe('the check "no crashes"', () => {
   it('names the program, its exit code and its last output', () => {
     const { outcome, reason } = evaluate([exitEvent(5, 3)]);
     assert.equal(outcome, 'fail');
-    assert.equal(
-      reason,
-      'Failed: "no crashes". At 5 s, a: cmd exited with code 3. Last output: one | two',
-    );
+    assert.equal(reason, 'Failed: "no crashes". At 5 s, a: cmd exited with code 3. Last output: one | two');
   });
 
   for (const [name, events, outcome] of [
@@ -39,22 +36,10 @@ describe('the check "no crashes"', () => {
     ['a SIGKILL during an action on the node', [actionEvent(5), exitEvent(5.5, 'SIGKILL')], 'pass'],
     ['a SIGKILL long after an action', [actionEvent(5), exitEvent(9, 'SIGKILL')], 'fail'],
     ['a SIGKILL before an action', [exitEvent(4, 'SIGKILL'), actionEvent(5)], 'fail'],
-    [
-      'a SIGKILL during an action on another node',
-      [actionEvent(5, 'b'), exitEvent(5, 'SIGKILL')],
-      'fail',
-    ],
+    ['a SIGKILL during an action on another node', [actionEvent(5, 'b'), exitEvent(5, 'SIGKILL')], 'fail'],
     ['a slow shutdown of a shell after an action', [actionEvent(5), exitEvent(12, 143)], 'pass'],
-    [
-      'a SIGTERM during a read-only action',
-      [actionEvent(5, 'a', ['ip', 'route']), exitEvent(5, 'SIGTERM')],
-      'fail',
-    ],
-    [
-      'a SIGTERM long after an unknown script',
-      [actionEvent(5, 'a', ['/x.sh']), exitEvent(8, 'SIGTERM')],
-      'fail',
-    ],
+    ['a SIGTERM during a read-only action', [actionEvent(5, 'a', ['ip', 'route']), exitEvent(5, 'SIGTERM')], 'fail'],
+    ['a SIGTERM long after an unknown script', [actionEvent(5, 'a', ['/x.sh']), exitEvent(8, 'SIGTERM')], 'fail'],
     [
       'a slow shutdown after a kill in a shell',
       [actionEvent(5, 'a', ['sh', '-c', 'true;kill 7']), exitEvent(9, 143)],
@@ -68,11 +53,7 @@ describe('the check "no crashes"', () => {
     ['a crash caused by an action', [actionEvent(5), exitEvent(5, 'SIGABRT')], 'fail'],
     ['an error caused by an action', [actionEvent(5), exitEvent(5, 1)], 'fail'],
     ['an unknown exit status', [exitEvent(5, null)], 'inconclusive'],
-    [
-      'an unknown exit status after an action',
-      [actionEvent(5), exitEvent(5, null)],
-      'inconclusive',
-    ],
+    ['an unknown exit status after an action', [actionEvent(5), exitEvent(5, null)], 'inconclusive'],
     ['an error before the lab was ready', [exitEvent(-0.5, 1)], 'inconclusive'],
     ['a SIGKILL before the lab was ready', [exitEvent(-0.5, 'SIGKILL')], 'inconclusive'],
     ['a daemon that was stopped during setup', [exitEvent(-0.5, 'SIGTERM')], 'pass'],
@@ -85,10 +66,7 @@ describe('the check "no crashes"', () => {
   it('lists an exit that it attributes to an unknown script', () => {
     const [check] = evaluate([actionEvent(5, 'a', ['/x.sh']), exitEvent(5.5, 'SIGTERM')]).checks;
     assert.equal(check.outcome, 'pass');
-    assert.match(
-      check.notes[0],
-      /^probably caused by step 'stop', .* cmd was terminated by SIGTERM/,
-    );
+    assert.match(check.notes[0], /^probably caused by step 'stop', .* cmd was terminated by SIGTERM/);
   });
 
   const longName = { program: 'a-long-program-', role: 'background' };
@@ -98,12 +76,7 @@ describe('the check "no crashes"', () => {
     ['the given code', { code: 3 }, exitEvent(5, 3), 'pass'],
     ['the given signal', { signal: 'SIGABRT' }, exitEvent(5, 'SIGABRT'), 'pass'],
     ['an exit in the window', { during: during('cut') }, exitEvent(15, 3), 'pass'],
-    [
-      'a truncated process name',
-      { program: 'a-long-program-name' },
-      exitEvent(5, 3, longName),
-      'pass',
-    ],
+    ['a truncated process name', { program: 'a-long-program-name' }, exitEvent(5, 3, longName), 'pass'],
     ['another code', { code: 3 }, exitEvent(5, 4), 'fail'],
     ['a signal instead of the code', { code: 3 }, exitEvent(5, 'SIGSEGV'), 'fail'],
     ['another node', { nodes: ['b'] }, exitEvent(5, 3), 'fail'],

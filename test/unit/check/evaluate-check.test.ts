@@ -3,18 +3,7 @@ import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import type { CheckResult } from '../../../src/check/result.ts';
 import type { PlannedCheck } from '../../../src/plan/plan.ts';
-import {
-  always,
-  back,
-  during,
-  edge,
-  eventually,
-  makeRun,
-  never,
-  S,
-  that,
-  type RunSpec,
-} from './make-run.ts';
+import { always, back, during, edge, eventually, makeRun, never, S, that, type RunSpec } from './make-run.ts';
 
 type Values = readonly (readonly [number, number | null])[];
 
@@ -114,10 +103,7 @@ describe('always, with and without a budget', () => {
 
   it('reports the margin when it is smaller than the resolution', () => {
     const result = runCheck(always('x <= 1', { longest: 4 }), x(withViolations([30, 33.995]), 10));
-    assert.match(
-      result.notes[0] ?? '',
-      /margin \(5 ms\) is smaller than the signal's resolution \(10 ms\)/,
-    );
+    assert.match(result.notes[0] ?? '', /margin \(5 ms\) is smaller than the signal's resolution \(10 ms\)/);
   });
 
   it('reports how long before the end of the window the run ended', () => {
@@ -247,11 +233,7 @@ describe('a fault that lasts for the whole window', () => {
     for (const check of checks) {
       it(`never passes when the effect is seen ${String(lateS)} s late: ${check.form}`, () => {
         const spec = x([[-1, 1], [20 + lateS, 2], [60 + lateS, 1]], 1000); // prettier-ignore
-        assert.notEqual(
-          runCheck(check, spec).outcome,
-          'pass',
-          JSON.stringify(runCheck(check, spec)),
-        );
+        assert.notEqual(runCheck(check, spec).outcome, 'pass', JSON.stringify(runCheck(check, spec)));
       });
     }
   }
@@ -274,10 +256,7 @@ describe('that', () => {
 
 describe('evaluateCheck', () => {
   it('marks an expected failure as known, and keeps its violations', () => {
-    const result = runCheck(
-      always('x <= 1', {}, during('run'), 'bug 7'),
-      x(withViolations([30, 31])),
-    );
+    const result = runCheck(always('x <= 1', {}, during('run'), 'bug 7'), x(withViolations([30, 31])));
     assert.equal(result.outcome, 'known');
     assert.equal(result.violations.length, 1);
     assert.match(result.notes.join(), /expected failure: bug 7/);
@@ -290,10 +269,7 @@ describe('evaluateCheck', () => {
   });
 
   it('does not turn inconclusive into known', () => {
-    assert.equal(
-      runCheck(always('x <= 1', {}, during('run'), 'bug 7'), x([])).outcome,
-      'inconclusive',
-    );
+    assert.equal(runCheck(always('x <= 1', {}, during('run'), 'bug 7'), x([])).outcome, 'inconclusive');
   });
 
   it('is inconclusive and reports the error when the evaluation throws', () => {

@@ -2,12 +2,7 @@ import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
 import type { RunResult } from '../../../src/check/result.ts';
 import type { PlannedStep } from '../../../src/plan/plan.ts';
-import type {
-  FaultVerificationEvent,
-  HostEvent,
-  NodeFaultEvent,
-  RunEvent,
-} from '../../../src/events/events.ts';
+import type { FaultVerificationEvent, HostEvent, NodeFaultEvent, RunEvent } from '../../../src/events/events.ts';
 import { always, healthyHostEvents, makeRun, position, S, type RunSpec } from './make-run.ts';
 
 const good = { signals: { x: [[-1, 1]] } } as const satisfies RunSpec;
@@ -182,10 +177,7 @@ describe('a step with an end condition', () => {
 
   it('is inconclusive when the condition was already true at the start and ended the step at once', () => {
     assert.equal(until(20).outcome, 'inconclusive');
-    assert.match(
-      until(20).reason,
-      /'cut' lasted only 1 s: its end condition x == 1 was already true when it started/,
-    );
+    assert.match(until(20).reason, /'cut' lasted only 1 s: its end condition x == 1 was already true when it started/);
     assert.equal(until(20.5).outcome, 'pass');
     assert.equal(until(20, 2).outcome, 'pass');
   });
@@ -345,14 +337,9 @@ describe('settled', () => {
 describe('node faults', () => {
   const node: PlannedStep = {
     ...step,
-    faults: [
-      { kind: 'kill', params: {}, target: { directions: [], endpoints: [], nodes: ['r1'] } },
-    ],
+    faults: [{ kind: 'kill', params: {}, target: { directions: [], endpoints: [], nodes: ['r1'] } }],
   };
-  const evaluateNodeFault = (
-    act: Partial<NodeFaultEvent>,
-    ...more: readonly RunEvent[]
-  ): RunResult => {
+  const evaluateNodeFault = (act: Partial<NodeFaultEvent>, ...more: readonly RunEvent[]): RunResult => {
     const t = 20 * S;
     const event: RunEvent = {
       ...{ t, type: 'node-fault', step: 'cut', fault: 0, edge: 'on' },
@@ -381,10 +368,7 @@ describe('node faults', () => {
 
   it('is inconclusive when the fault could not be undone', () => {
     const what = ['remove the DNS rules: nft: Permission denied'];
-    const { outcome, reason, clean } = evaluateNodeFault(
-      {},
-      { t: 99 * S, type: 'not-undone', what },
-    );
+    const { outcome, reason, clean } = evaluateNodeFault({}, { t: 99 * S, type: 'not-undone', what });
     assert.equal(outcome, 'inconclusive');
     assert.match(reason, /could not be undone: remove the DNS rules/);
     assert.equal(clean.outcome, 'clean');

@@ -44,9 +44,7 @@ describe('latency measures', () => {
   const slowStep = (sentS: number): number => (sentS >= 2.55 && sentS < 7.55 ? 50 : 1);
 
   it('are computed over individual packets', () => {
-    const values = ['min', 'p50', 'p99', 'max'].map(
-      (form) => runMeasure(spikes, form, 'ping.rtt').value,
-    );
+    const values = ['min', 'p50', 'p99', 'max'].map((form) => runMeasure(spikes, form, 'ping.rtt').value);
     assert.deepEqual(values, [2, 2, 80, 80]);
     const { n, unit, resolution, notes } = runMeasure(spikes, 'p99', 'ping.rtt');
     assert.deepEqual([n, unit, resolution?.toFixed(2), notes], [100, 'ms', '0.80', []]);

@@ -1,9 +1,4 @@
-import type {
-  PlannedCheck,
-  PlannedMeasure,
-  PlannedWindow,
-  WindowBoundary,
-} from '../../../src/plan/plan.ts';
+import type { PlannedCheck, PlannedMeasure, PlannedWindow, WindowBoundary } from '../../../src/plan/plan.ts';
 import type { HostEvent, RunEvent, RunEndReason, SignalType } from '../../../src/events/events.ts';
 import type { RunFile } from '../../../src/events/run-file.ts';
 import { parseExpression } from '../../../src/scenario/expression/parse.ts';
@@ -115,12 +110,7 @@ export function never(text: string, window: PlannedWindow = during('run')): Plan
   return { ...baseCheck(text), form: 'never', during: window };
 }
 
-export function eventually(
-  text: string,
-  of: WindowBoundary,
-  withinS: number,
-  holdS = 0,
-): PlannedCheck {
+export function eventually(text: string, of: WindowBoundary, withinS: number, holdS = 0): PlannedCheck {
   return { ...baseCheck(text), form: 'eventually', of, withinNs: withinS * S, holdNs: holdS * S };
 }
 

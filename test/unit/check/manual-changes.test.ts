@@ -77,12 +77,7 @@ describe('a paused run', () => {
       never(edge('ready'), edge('ready', 70)),
       /changed the window/,
     ],
-    [
-      'inside a window that counts back from a step',
-      'cut',
-      never(edge('cut', -5), edge('cut')),
-      /changed the window/,
-    ],
+    ['inside a window that counts back from a step', 'cut', never(edge('cut', -5), edge('cut')), /changed the window/],
     ['at an unknown time', 'other', base, /unknown/],
   ];
   for (const [pauseAt, x, expected] of [
@@ -137,16 +132,12 @@ describe('a paused run', () => {
 
 describe('the time of --pause-at', () => {
   it('is a step, a step with an offset, or a time', () => {
-    const times = ['cut', 'cut+1.5s', 'cut + 200ms', '2m'].map((text) =>
-      findPauseTimeNs([cut], text),
-    );
+    const times = ['cut', 'cut+1.5s', 'cut + 200ms', '2m'].map((text) => findPauseTimeNs([cut], text));
     assert.deepEqual(times, [20 * S, 21.5 * S, 20.2 * S, 120 * S]);
   });
 
   it('accepts the start and the end of a step', () => {
-    const times = ['cut.start', 'cut.end', 'cut.end + 1s'].map((text) =>
-      findPauseTimeNs([cut], text),
-    );
+    const times = ['cut.start', 'cut.end', 'cut.end + 1s'].map((text) => findPauseTimeNs([cut], text));
     assert.deepEqual(times, [20 * S, 60 * S, 61 * S]);
   });
 

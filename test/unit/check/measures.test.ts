@@ -5,11 +5,7 @@ import type { MeasureResult } from '../../../src/check/result.ts';
 import type { PlannedMeasure } from '../../../src/plan/plan.ts';
 import { during, edge, makeRun, makeMeasure, type RunSpec } from './make-run.ts';
 
-function runMeasure(
-  planned: PlannedMeasure,
-  spec: RunSpec,
-  clock: 'real' | 'warp' = 'real',
-): MeasureResult {
+function runMeasure(planned: PlannedMeasure, spec: RunSpec, clock: 'real' | 'warp' = 'real'): MeasureResult {
   const { run, events } = makeRun(spec);
   return evaluateMeasure(planned, createCheckContext(run, events), clock);
 }
@@ -48,9 +44,7 @@ describe('evaluateMeasure', () => {
   for (const [name, planned, spec, expected] of cases) {
     it(name, () => {
       const result = runMeasure(planned, spec);
-      const actual = Object.fromEntries(
-        Object.keys(expected).map((key) => [key, result[key as keyof MeasureResult]]),
-      );
+      const actual = Object.fromEntries(Object.keys(expected).map((key) => [key, result[key as keyof MeasureResult]]));
       assert.deepEqual(actual, expected);
     });
   }
@@ -79,9 +73,7 @@ describe('evaluateMeasure', () => {
   });
 
   it('adds the warp clock note only to latencies', () => {
-    assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), rtt, 'warp').notes, [
-      WARP_CLOCK_NOTE,
-    ]);
+    assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), rtt, 'warp').notes, [WARP_CLOCK_NOTE]);
     assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), rtt, 'real').notes, []);
     assert.deepEqual(runMeasure(makeMeasure('time', 'x > 1'), masters, 'warp').notes, []);
   });

@@ -76,15 +76,11 @@ describe('a run with incomplete logs', () => {
 
   it('does not blame the engine for a log that was truncated afterward', () => {
     const events = complete.events.slice(0, -3000);
-    const reason =
-      'the log is truncated: the engine finished events.ndjson, but its end is missing';
+    const reason = 'the log is truncated: the engine finished events.ndjson, but its end is missing';
     assert.equal(getResult({ ...complete, events }).reason, reason);
     const killed = { wall: 1, type: 'engine-ended', code: null, signal: 'SIGKILL' };
     const host = `${JSON.stringify(killed)}\n`;
-    assert.match(
-      getResult({ ...complete, events, host }).reason,
-      /the engine was killed \(SIGKILL\)/,
-    );
+    assert.match(getResult({ ...complete, events, host }).reason, /the engine was killed \(SIGKILL\)/);
   });
 
   it('reports the missing evidence and its cause', () => {
@@ -106,10 +102,7 @@ describe('a run with incomplete logs', () => {
     const seal = { events: computeLogChecksum(complete.events), host: computeLogChecksum(before) };
     const last = JSON.stringify({ wall: 1, type: 'ended', wallMs: 1, ...seal });
     const host = `${before}${last}\n`;
-    assert.match(
-      getResult({ ...complete, host }).reason,
-      /fast enough \(the engine recorded no timing data\)/,
-    );
+    assert.match(getResult({ ...complete, host }).reason, /fast enough \(the engine recorded no timing data\)/);
     // The warp clock needs no timing data, because it waits for all processes.
     const warp = { ...complete, run: { ...complete.run, clock: 'warp' }, host };
     assert.equal(getResult(warp).outcome, 'pass');
@@ -133,15 +126,7 @@ describe('a run from an older version with fewer records', () => {
     assert.equal(outcome, 'pass', reason);
   });
 
-  for (const type of [
-    'fingerprint',
-    'edge',
-    'dose',
-    'ready',
-    'run-ended',
-    'settled',
-    'signal-declared',
-  ]) {
+  for (const type of ['fingerprint', 'edge', 'dose', 'ready', 'run-ended', 'settled', 'signal-declared']) {
     it(`does not pass without '${type}'`, () => {
       const text = {
         run: oldRun,

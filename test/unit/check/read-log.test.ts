@@ -39,12 +39,7 @@ describe('readEvents', () => {
   });
 
   for (const [event, column, message, expected] of [
-    [
-      { type: 'run-ended', reason: [1] },
-      27,
-      "the run-ended event has an invalid 'reason': [1]",
-      /^one of completed, /,
-    ],
+    [{ type: 'run-ended', reason: [1] }, 27, "the run-ended event has an invalid 'reason': [1]", /^one of completed, /],
     [{ type: 'run-ended' }, 1, "the run-ended event has no 'reason'", /^one of completed, /],
     [
       { type: 'not-undone', what: ['a', {}] },

@@ -38,11 +38,7 @@ describe('checks of a probe with failed requests', () => {
   });
 
   it('are inconclusive when a single request has no result', () => {
-    const checks = [
-      always('db.ok'),
-      never('db.problem == "exit"'),
-      back('db.ok', edge('cut', 'end'), 2),
-    ];
+    const checks = [always('db.ok'), never('db.problem == "exit"'), back('db.ok', edge('cut', 'end'), 2)];
     for (const check of checks) {
       const { outcome, notes } = runCheck(check, 'crashed');
       assert.equal(outcome, 'inconclusive', check.text);
@@ -57,7 +53,6 @@ describe('checks of a probe with failed requests', () => {
       always('db.ok', { total: 5 }),
       always('db.problem == "none" or db.problem == "crashed"'),
     ];
-    for (const check of checks)
-      assert.equal(runCheck(check, 'crashed').outcome, 'pass', check.text);
+    for (const check of checks) assert.equal(runCheck(check, 'crashed').outcome, 'pass', check.text);
   });
 });

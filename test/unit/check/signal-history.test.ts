@@ -22,10 +22,7 @@ const gap = (since: number, t: number, source: string): RunEvent => ({
   lost: 3,
   since,
 });
-const steps = (
-  events: RunEvent[],
-  signal = 'gw.x',
-): readonly (readonly [number, SignalValue])[] => {
+const steps = (events: RunEvent[], signal = 'gw.x'): readonly (readonly [number, SignalValue])[] => {
   const history = buildSignalHistories(events, new Set(['gw', 'tree'])).get(signal);
   assert.ok(history);
   return history.fromNs.map((at, i) => [at, history.values[i] ?? null]);
@@ -88,10 +85,7 @@ describe('valueAt and wasEverKnown', () => {
 
 describe('formatUnknownSignals', () => {
   it('explains why a probe has no value', () => {
-    const events = [
-      set(1, 'refused', undefined, 'web.problem'),
-      set(1, 'none', undefined, 'db.problem'),
-    ];
+    const events = [set(1, 'refused', undefined, 'web.problem'), set(1, 'none', undefined, 'db.problem')];
     const text = formatUnknownSignals(
       ['web.latency', 'db.latency', 'gw.x'],
       buildSignalHistories(events, new Set()),

@@ -20,9 +20,7 @@ resolutionMs: 10,
 more: [{ t: S, type: 'probe', probe: 'ping', since: 0 } as RunEvent],
 }); // prettier-ignore
   const declared = events.map((event) =>
-    event.type === 'signal-declared' && event.signal === 'ping.rtt'
-      ? { ...event, resolutionNs: S }
-      : event,
+    event.type === 'signal-declared' && event.signal === 'ping.rtt' ? { ...event, resolutionNs: S } : event,
   );
   return evaluateCheck(check, createCheckContext(run, declared));
 }

@@ -59,10 +59,7 @@ describe('a guard whose condition was always unknown', () => {
   it('makes the run inconclusive, and gives the cause', () => {
     const [actual, reason] = outcome([[0, null]]);
     assert.equal(actual, 'inconclusive');
-    assert.match(
-      reason,
-      /guard 'slow' of step 'cut' could not be evaluated: web\.latency \(.*refused\) had no value/,
-    );
+    assert.match(reason, /guard 'slow' of step 'cut' could not be evaluated: web\.latency \(.*refused\) had no value/);
   });
 
   it('is treated like an end condition that was always unknown', () => {

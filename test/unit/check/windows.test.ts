@@ -47,10 +47,7 @@ describe('resolveWindow', () => {
 
   it('resolves nothing when the lab never became ready', () => {
     const never = times({ ready: false, reason: 'never-ready' });
-    assert.match(
-      (resolveWindow(during('run'), never) as { reason: string }).reason,
-      /never became ready/,
-    );
+    assert.match((resolveWindow(during('run'), never) as { reason: string }).reason, /never became ready/);
   });
 
   it('extends an unfinished step past the end of the run', () => {

@@ -44,21 +44,11 @@ describe('the messages of chaos debug', () => {
   });
 
   it('names the row at which a trace has stopped', () => {
-    const edges = [
-      { edge: 'start' },
-      { edge: 'on' },
-      { edge: 'row', row: 2 },
-      { edge: 'row', row: 3 },
-    ];
-    const steps = findUnfinishedSteps(
-      edges.map((edge) => ({ type: 'edge', step: 'lte', ...edge })),
-    );
+    const edges = [{ edge: 'start' }, { edge: 'on' }, { edge: 'row', row: 2 }, { edge: 'row', row: 3 }];
+    const steps = findUnfinishedSteps(edges.map((edge) => ({ type: 'edge', step: 'lte', ...edge })));
     const plan = { steps: [{ id: 'lte', describe: 'delay 40ms to 100ms', active: [{}] }] };
     assert.equal(
-      formatDebugSummary(
-        target(at4s),
-        replay({ unfinishedSteps: steps, run: { ...built, plan } }),
-      )[1],
+      formatDebugSummary(target(at4s), replay({ unfinishedSteps: steps, run: { ...built, plan } }))[1],
       'Active fault "lte": delay 40ms to 100ms (the trace has stopped at row 3)',
     );
   });

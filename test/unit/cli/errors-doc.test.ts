@@ -21,9 +21,7 @@ const codes: Readonly<Record<ErrorCode, true>> = {
 
 describe('docs/reference/errors.md', () => {
   const text = readFileSync(new URL('../../../docs/reference/errors.md', import.meta.url), 'utf8');
-  const rows = new Map(
-    [...text.matchAll(/^\| `([a-z-]+)` *\| *(\d+) *\|/gm)].map((row) => [row[1], Number(row[2])]),
-  );
+  const rows = new Map([...text.matchAll(/^\| `([a-z-]+)` *\| *(\d+) *\|/gm)].map((row) => [row[1], Number(row[2])]));
 
   it('has a line for each error code, with its exit code', () => {
     for (const code of Object.keys(codes) as ErrorCode[]) {

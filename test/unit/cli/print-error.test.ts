@@ -25,11 +25,7 @@ describe('printError', () => {
     [fileError('EROFS', '/x'), EXIT.cannotRunHere, '/x is on a read-only file system'],
     [fileError('ELOOP', '/x'), EXIT.usage, '/x is a symbolic link loop'],
     [fileError('EISDIR'), EXIT.usage, 'a file is a directory'],
-    [
-      fileError('EIO'),
-      EXIT.cannotRunHere,
-      'a file is not accessible: the disk or file server reported an I/O error',
-    ],
+    [fileError('EIO'), EXIT.cannotRunHere, 'a file is not accessible: the disk or file server reported an I/O error'],
   ];
   for (const [error, code, text] of cases) {
     it(`does not report a file system error as an internal error: ${text}`, () => {

@@ -6,20 +6,12 @@ describe('wrapLines', () => {
   it('wraps at word boundaries and aligns with the last column', () => {
     assert.equal(
       wrapLines('expect    two masters in bursts stay within budget\nshort', 30),
-      [
-        'expect    two masters in',
-        '          bursts stay within',
-        '          budget',
-        'short',
-      ].join('\n'),
+      ['expect    two masters in', '          bursts stay within', '          budget', 'short'].join('\n'),
     );
   });
 
   it('keeps the indentation and does not split a long word', () => {
-    assert.equal(
-      wrapLines(`    one ${'x'.repeat(20)} two`, 12),
-      `    one\n    ${'x'.repeat(20)}\n    two`,
-    );
+    assert.equal(wrapLines(`    one ${'x'.repeat(20)} two`, 12), `    one\n    ${'x'.repeat(20)}\n    two`);
   });
 
   it('preserves the words and their order, and respects the width', () => {

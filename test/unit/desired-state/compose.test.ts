@@ -30,10 +30,7 @@ describe('composeStates', () => {
     fc.assert(
       fc.property(
         arbitraryEffects.chain((effects) =>
-          fc.tuple(
-            fc.constant(effects),
-            fc.shuffledSubarray(effects, { minLength: effects.length }),
-          ),
+          fc.tuple(fc.constant(effects), fc.shuffledSubarray(effects, { minLength: effects.length })),
         ),
         ([effects, shuffled]) => {
           assert.deepEqual([...composeStates(shuffled)], [...composeStates(effects)]);

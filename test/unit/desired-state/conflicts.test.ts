@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { findFaultConflict } from '../../../src/desired-state/conflicts.ts';
-import type {
-  FrameClass,
-  Impairment,
-  DesiredEffect,
-} from '../../../src/desired-state/desired-effect.ts';
+import type { FrameClass, Impairment, DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
 import { arbitraryEffects } from '../wire/arbitrary-effects.ts';
 
 const gemodel = { p: 0.01, r: 0.2, lossBad: 1, lossGood: 0 };

@@ -1,9 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  buildDelayTable,
-  TABLE_LENGTH,
-  TABLE_SCALE,
-} from '../../../src/desired-state/delay-table.ts';
+import { buildDelayTable, TABLE_LENGTH, TABLE_SCALE } from '../../../src/desired-state/delay-table.ts';
 import type { JitterPart } from '../../../src/desired-state/delay-table.ts';
 
 /** Returns the mean, standard deviation and third central moment of the delays from a table, in nanoseconds. */
@@ -11,16 +7,12 @@ function moments(parts: readonly JitterPart[]): { mean: number; sd: number; thir
   const { jitterNs, table } = buildDelayTable(parts);
   const delays = [...table].map((t) => (t / TABLE_SCALE) * jitterNs);
   const mean = delays.reduce((a, b) => a + b, 0) / delays.length;
-  const central = (power: number): number =>
-    delays.reduce((sum, x) => sum + (x - mean) ** power, 0) / delays.length;
+  const central = (power: number): number => delays.reduce((sum, x) => sum + (x - mean) ** power, 0) / delays.length;
   return { mean, sd: Math.sqrt(central(2)), third: central(3) };
 }
 
 function near(actual: number, expected: number, tolerance: number): void {
-  assert.ok(
-    Math.abs(actual - expected) <= tolerance,
-    `expected ${String(actual)} to be close to ${String(expected)}`,
-  );
+  assert.ok(Math.abs(actual - expected) <= tolerance, `expected ${String(actual)} to be close to ${String(expected)}`);
 }
 
 describe('buildDelayTable', () => {
@@ -57,8 +49,7 @@ describe('buildDelayTable', () => {
     ];
     const sum = moments(parts);
     const each = parts.map((part) => moments([part]));
-    const total = (of: (m: (typeof each)[number]) => number): number =>
-      each.reduce((all, m) => all + of(m), 0);
+    const total = (of: (m: (typeof each)[number]) => number): number => each.reduce((all, m) => all + of(m), 0);
     const sd = Math.sqrt(total((m) => m.sd ** 2));
     near(
       sum.mean,
@@ -76,9 +67,7 @@ describe('buildDelayTable', () => {
       const k = Math.round(p * TABLE_LENGTH - 0.5);
       const probability = (k + 0.5) / TABLE_LENGTH;
       const exact =
-        probability < 0.5
-          ? 1e7 * (Math.sqrt(2 * probability) - 1)
-          : 1e7 * (1 - Math.sqrt(2 * (1 - probability)));
+        probability < 0.5 ? 1e7 * (Math.sqrt(2 * probability) - 1) : 1e7 * (1 - Math.sqrt(2 * (1 - probability)));
       near(((table[k] ?? NaN) / TABLE_SCALE) * jitterNs, exact, 10_000);
     }
   });

@@ -21,14 +21,8 @@ describe('computeMeasuredEffect', () => {
   });
 
   it('stays within 0 and 1, and gives a wide interval for one frame', () => {
-    assert.deepEqual(
-      computeMeasuredEffect({ quantity: 'cut' }, { seen: 1, hit: 1 }, 1e9).interval?.[1],
-      1,
-    );
-    assert.ok(
-      (computeMeasuredEffect({ quantity: 'cut' }, { seen: 1, hit: 1 }, 1e9).interval?.[0] ?? 1) <
-        0.1,
-    );
+    assert.deepEqual(computeMeasuredEffect({ quantity: 'cut' }, { seen: 1, hit: 1 }, 1e9).interval?.[1], 1);
+    assert.ok((computeMeasuredEffect({ quantity: 'cut' }, { seen: 1, hit: 1 }, 1e9).interval?.[0] ?? 1) < 0.1);
   });
 
   it('contains the true ratio as often as the confidence level promises', () => {
@@ -37,10 +31,7 @@ describe('computeMeasuredEffect', () => {
     for (let run = 0; run < 3000; run++) {
       let hit = 0;
       for (let frame = 0; frame < 200; frame++) if (uniform(random) < 0.3) hit++;
-      const [low, high] = computeMeasuredEffect(loss, { seen: 200, hit }, 1e9).interval ?? [
-        NaN,
-        NaN,
-      ];
+      const [low, high] = computeMeasuredEffect(loss, { seen: 200, hit }, 1e9).interval ?? [NaN, NaN];
       if (low > 0.3 || high < 0.3) missed++;
     }
     // About 3 misses are expected.
@@ -49,8 +40,7 @@ describe('computeMeasuredEffect', () => {
 
   it('widens the interval when consecutive frames are correlated', () => {
     const width = (dependence?: Parameters<typeof computeMeasuredEffect>[0]): number => {
-      const [low, high] = computeMeasuredEffect(dependence, { seen: 10_000, hit: 3000 }, 100e9)
-        .interval ?? [0, 0];
+      const [low, high] = computeMeasuredEffect(dependence, { seen: 10_000, hit: 3000 }, 100e9).interval ?? [0, 0];
       return high - low;
     };
     const alone = width(loss);

@@ -6,9 +6,7 @@ import { commands } from '../../../src/cli/commands.ts';
 import { root } from './examples.ts';
 
 const text = readFileSync(`${root}docs/guides/ci.md`, 'utf8');
-const workflows = [...text.matchAll(/^```yaml\n([^]*?)^```/gmu)].map(([, block]) =>
-  yaml.load(block),
-);
+const workflows = [...text.matchAll(/^```yaml\n([^]*?)^```/gmu)].map(([, block]) => yaml.load(block));
 
 /** All shell lines of all jobs. */
 const scripts = workflows.flatMap((workflow) =>

@@ -5,17 +5,15 @@ const root = new URL('../../../', import.meta.url);
 
 describe('docs/contributing/dependencies.md', () => {
   const page = readFileSync(new URL('docs/contributing/dependencies.md', root), 'utf8');
-  const { dependencies, devDependencies } = JSON.parse(
-    readFileSync(new URL('package.json', root), 'utf8'),
-  ) as Record<'dependencies' | 'devDependencies', Record<string, string>>;
+  const { dependencies, devDependencies } = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')) as Record<
+    'dependencies' | 'devDependencies',
+    Record<string, string>
+  >;
   const [shipped = ''] = page.split('\n## ');
   const rows = [...shipped.matchAll(/^\| ([a-z][a-z0-9-]*) +\|/gm)].map(([, name]) => name ?? '');
 
   it('has exactly one row for each runtime dependency', () => {
-    assert.deepEqual(
-      rows.filter((name) => name !== 'package').sort(),
-      Object.keys(dependencies).sort(),
-    );
+    assert.deepEqual(rows.filter((name) => name !== 'package').sort(), Object.keys(dependencies).sort());
   });
 
   it('names each development dependency', () => {

@@ -51,14 +51,7 @@ describe('the code in docs/', () => {
     );
   });
 
-  for (const topic of [
-    'a-fault',
-    'an-observer',
-    'a-probe',
-    'a-database-client',
-    'a-service',
-    'a-driver',
-  ]) {
+  for (const topic of ['a-fault', 'an-observer', 'a-probe', 'a-database-client', 'a-service', 'a-driver']) {
     it(`has a page that builds ${topic.replaceAll('-', ' ')} from scratch`, () => {
       const pages = [...files.values()].map(({ page }) => page);
       assert(pages.includes(`docs/contributing/writing-${topic}.md`));

@@ -12,9 +12,7 @@ type DescribeContract = (kind: unknown) => void;
 const tests = [...readDocExamples().keys()].filter((path) => path.endsWith('.test.ts'));
 
 /** The registries, extended with the plug-ins from the guides, and their contract tests. */
-const families = await importWithExamples<
-  Record<string, readonly [KindRegistry, DescribeContract]>
->(`
+const families = await importWithExamples<Record<string, readonly [KindRegistry, DescribeContract]>>(`
   import { faultKinds } from './src/fault/registry.ts';
   import { observerKinds } from './src/observe/registry.ts';
   import { probeKinds } from './src/probe/registry.ts';
@@ -45,9 +43,7 @@ describe("the guides' examples, registered as documented", () => {
   }
 
   it('include an image whose names do not conflict with other images', async () => {
-    const { iperf3 } = await importWithExamples<{ iperf3: ImageDefinition }>(
-      `export * from './src/service/iperf3.ts'`,
-    );
+    const { iperf3 } = await importWithExamples<{ iperf3: ImageDefinition }>(`export * from './src/service/iperf3.ts'`);
     const names = [iperf3.name, ...iperf3.standsFor];
     assert.deepEqual(
       names.filter((name) => listKnownImageNames().includes(name)),

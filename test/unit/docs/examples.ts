@@ -35,10 +35,7 @@ export function readDocExamples(): ReadonlyMap<string, DocExample> {
 }
 
 /** Returns the lines that the guides add to a `kinds.ts` file for their examples. */
-function findRegistrationLines(
-  registry: string,
-  examples: ReadonlyMap<string, DocExample>,
-): readonly string[] {
+function findRegistrationLines(registry: string, examples: ReadonlyMap<string, DocExample>): readonly string[] {
   return [...examples].flatMap(([path, { page }]) =>
     [...readFileSync(root + page, 'utf8').matchAll(/export \{ \w+ \} from '(\.\/.*)';/g)]
       .filter(([, from = '']) => join(dirname(registry), from) === path)
@@ -93,8 +90,7 @@ export function writeDistWithExampleFaults(dist: string, directory: string): voi
   }
   symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
   cpSync(join(dist, 'fault'), join(directory, 'fault'), { recursive: true });
-  const compiled = (text: string): string =>
-    transformSync(text.replaceAll(".ts'", ".js'"), { loader: 'ts' }).code;
+  const compiled = (text: string): string => transformSync(text.replaceAll(".ts'", ".js'"), { loader: 'ts' }).code;
   const examples = readDocExamples();
   for (const [path, { text }] of examples) {
     const file = join(directory, relative(join(root, 'src'), path).replace(/ts$/, 'js'));

@@ -55,9 +55,6 @@ describe('nested parameters', () => {
   });
 
   it('are named by their path', () => {
-    assert.match(
-      renderFaultDocs(),
-      /^\| `loss\.burst\.length` \| duration, `20ms` \| mean length of a burst \|$/m,
-    );
+    assert.match(renderFaultDocs(), /^\| `loss\.burst\.length` \| duration, `20ms` \| mean length of a burst \|$/m);
   });
 });

@@ -8,9 +8,7 @@ import { parseExpression } from '../../../src/scenario/expression/parse.ts';
 /** Waits for `ping.ok`, which is true at first. The test controls the clock and the confirmation. */
 function startWaiting(withinNs = 60e9) {
   const log = { add: () => undefined } as unknown as EventLog;
-  const board = new SignalBoard(log, [
-    { path: 'ping.ok', about: '', valueType: 'boolean', unit: '', resolutionNs: 1 },
-  ]);
+  const board = new SignalBoard(log, [{ path: 'ping.ok', about: '', valueType: 'boolean', unit: '', resolutionNs: 1 }]);
   let nowNs = 0;
   const set = (value: boolean, atNs: number): void => {
     nowNs = atNs;
@@ -28,8 +26,7 @@ function startWaiting(withinNs = 60e9) {
     timeoutNs: withinNs,
     now: () => nowNs,
     signal: new AbortController().signal,
-    waitForPendingValues: () =>
-      new Promise((resolve, reject) => Object.assign(confirmation, { resolve, reject })),
+    waitForPendingValues: () => new Promise((resolve, reject) => Object.assign(confirmation, { resolve, reject })),
   });
   const state = () => Promise.race([result, wait(5, 'waiting')]);
   return { set, confirmation, held: result, state };

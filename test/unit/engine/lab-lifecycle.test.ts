@@ -9,13 +9,10 @@ import type { LinkNamespace } from '../../../src/wire/link-namespace.ts';
 describe('tearDownLab', () => {
   it("undoes the lab's journal even if the lab and the link namespace fail to stop", async () => {
     const undone: string[] = [];
-    const journal = new UndoJournal(
-      { write: () => undefined, close: () => undefined },
-      (action) => {
-        undone.push(action.do);
-        return Promise.resolve('');
-      },
-    );
+    const journal = new UndoJournal({ write: () => undefined, close: () => undefined }, (action) => {
+      undone.push(action.do);
+      return Promise.resolve('');
+    });
     await createLabJournal(journal, new AbortController().signal)('its containers', {
       do: 'nothing',
     });
@@ -31,10 +28,7 @@ describe('tearDownLab', () => {
     assert.deepEqual(undone, ['nothing']);
     assert.deepEqual(
       messages.map((message) => message.type === 'progress' && message.text),
-      [
-        'the lab did not shut down cleanly: no daemon',
-        'the link namespace did not shut down cleanly: no thread',
-      ],
+      ['the lab did not shut down cleanly: no daemon', 'the link namespace did not shut down cleanly: no thread'],
     );
   });
 });

@@ -10,10 +10,7 @@ describe('engine.json', () => {
       answers: [{ when: null, parts: ['It held for ', { measure: 'outage' }] }],
     };
     const text = serializeEngineFile(run);
-    assert.equal(
-      serializeEngineFile({ ...run, plan: { ...run.plan, ...descriptiveFields } }),
-      text,
-    );
+    assert.equal(serializeEngineFile({ ...run, plan: { ...run.plan, ...descriptiveFields } }), text);
     assert.notEqual(serializeEngineFile({ ...run, plan: { ...run.plan, seed: 99 } }), text);
     // It does not depend on the lab's drawing either.
     const topology = { ...run.plan.topology, drawing: { places: { 'fw-a': { x: 1, y: 2 } } } };

@@ -1,9 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  encodeRelayEnd,
-  parseRelayLine,
-  encodeRelayLines,
-} from '../../../src/events/relay-line.ts';
+import { encodeRelayEnd, parseRelayLine, encodeRelayLines } from '../../../src/events/relay-line.ts';
 
 describe('relay lines', () => {
   it('carries arbitrary bytes in lines that fit a terminal', () => {

@@ -27,9 +27,7 @@ export async function createReactionFixture(
 }
 
 /** Returns a fake lab whose nodes report each of these neighbor updates once. */
-export function createNeighborLab(
-  updates: Readonly<Record<string, NeighborMessage[]>>,
-): StartedLab {
+export function createNeighborLab(updates: Readonly<Record<string, NeighborMessage[]>>): StartedLab {
   const node = (name: string): unknown => ({
     inNet: () => ({
       read: () => ({ updates: updates[name]?.splice(0) ?? [], isComplete: true }),

@@ -7,21 +7,14 @@ import type { ParamRejection } from '../../../src/scenario/rejection.ts';
 import { kinds, getPlanError, replaceInBase } from '../plan/fixture.ts';
 import { createFaultTopology } from './fault-lab.ts';
 
-const ring = createFaultTopology(
-  ['h1', 'sw1', 'sw2', 'sw3'],
-  ['h1 sw1', 'sw1 sw2', 'sw2 sw3', 'sw1 sw3'],
-);
+const ring = createFaultTopology(['h1', 'sw1', 'sw2', 'sw3'], ['h1 sw1', 'sw1 sw2', 'sw2 sw3', 'sw1 sw3']);
 
 const withFastLink = (lab: Topology, id: string): Topology => ({
   ...lab,
   links: lab.links.map((link) => (link.id === id ? { ...link, rateBitPerSec: 100e6 } : link)),
 });
 
-function resolveFault(
-  kind: string,
-  input: object,
-  topology: Topology,
-): ResolvedFaultParams<unknown> | ParamRejection {
+function resolveFault(kind: string, input: object, topology: Topology): ResolvedFaultParams<unknown> | ParamRejection {
   const fault = faultKinds[kind];
   const random = xoroshiro128plus(1);
   const names = { topology, nodes: () => undefined, random, read: () => undefined };
@@ -39,10 +32,7 @@ describe('storms and loops', () => {
     assert.equal(getError(resolveFault('storm', storm, ring)), 'accepted');
     assert.equal(getError(resolveFault('storm', storm, withFastLink(ring, 'h1~sw1'))), 'accepted');
     assert.match(getError(resolveFault('storm', storm, withFastLink(ring, 'sw1~sw3'))), /may loop on link sw1~sw3, and its rate of 100mbit/); // prettier-ignore
-    assert.match(
-      getError(resolveFault('loop', { deaf: 'sw3:eth1' }, withFastLink(ring, 'sw1~sw3'))),
-      /may loop/,
-    );
+    assert.match(getError(resolveFault('loop', { deaf: 'sw3:eth1' }, withFastLink(ring, 'sw1~sw3'))), /may loop/);
     const tree = createFaultTopology(['sw1', 'sw2', 'h1', 'h2'], ['h1 sw1', 'sw1 sw2', 'sw2 h2']);
     const cable = { join: ['sw1:eth1', 'sw2:eth2'] };
     assert.equal(getError(resolveFault('loop', cable, tree)), 'accepted');
@@ -79,10 +69,7 @@ describe('storms and loops', () => {
   it('rejects invalid ports', () => {
     const getJoinError = (join: string[]): string => getError(resolveFault('loop', { join }, ring));
     assert.equal(getJoinError(['sw1:eth2', 'sw2:eth1']), 'sw1:eth2 and sw2:eth1 are already connected by link sw1~sw2'); // prettier-ignore
-    assert.equal(
-      getJoinError(['h1:eth1', 'sw2:eth1']),
-      'h1 is not a switch, so it does not forward frames',
-    );
+    assert.equal(getJoinError(['h1:eth1', 'sw2:eth1']), 'h1 is not a switch, so it does not forward frames');
     assert.equal(getJoinError(['sw1:eth9', 'sw2:eth1']), "the lab has no port 'sw1:eth9'");
     assert.equal(getError(resolveFault('mac-flapping', { of: 'h1:eth2' }, ring)), "'h1:eth2' is neither a link endpoint nor a MAC address"); // prettier-ignore
   });
@@ -106,9 +93,6 @@ describe('storms and loops', () => {
     const [problem] = getPlanError(text, options).problems;
     assert.ok(problem);
     assert.match(problem.message, /storm would be active for 45s/);
-    assert.deepEqual(
-      [problem.expected, problem.hint],
-      ['at most 30s', 'to allow a longer storm, set at-most: 45s'],
-    );
+    assert.deepEqual([problem.expected, problem.hint], ['at most 30s', 'to allow a longer storm, set at-most: 45s']);
   });
 });

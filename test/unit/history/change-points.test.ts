@@ -23,9 +23,7 @@ describe('findChangePoints', () => {
     fc.assert(
       fc.property(levels, (all) => {
         const distinct = all.filter(([level], i) => i === 0 || level !== all[i - 1][0]);
-        const starts = distinct.map((_, i) =>
-          distinct.slice(0, i).reduce((sum, [, n]) => sum + n, 0),
-        );
+        const starts = distinct.map((_, i) => distinct.slice(0, i).reduce((sum, [, n]) => sum + n, 0));
         const values = distinct.flatMap(([level, n]) => series(n, () => level));
         assert.deepEqual(findChangePoints(values), starts.slice(1));
       }),
@@ -59,10 +57,7 @@ describe('findChangePoints', () => {
     const quiet = series(20, normal);
     assert.deepEqual(findChangePoints([...quiet, 1e6, ...quiet]), []);
     const moved = quiet.map((value) => value + 6);
-    assert.deepEqual(
-      findChangePoints([...quiet.slice(0, 5), 1e6, ...quiet.slice(6), ...moved]),
-      [20],
-    );
+    assert.deepEqual(findChangePoints([...quiet.slice(0, 5), 1e6, ...quiet.slice(6), ...moved]), [20]);
   });
 
   it('reports a change in at most one of 30 series of pure noise', () => {
@@ -71,10 +66,7 @@ describe('findChangePoints', () => {
         const all = series(300, () => findChangePoints(series(length, next)));
         const falsePositives = all.filter((found) => found.length > 0).length;
         // At a rate of 1/30, 300 series give more than 18 false positives once in 100 tries.
-        assert.ok(
-          falsePositives <= 18,
-          `${name}, ${String(length)} values: ${String(falsePositives)} of 300`,
-        );
+        assert.ok(falsePositives <= 18, `${name}, ${String(length)} values: ${String(falsePositives)} of 300`);
       }
     }
   });
@@ -83,9 +75,7 @@ describe('findChangePoints', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(3), { maxLength: 14 }), (values) => {
         const forward = findChangePoints(values.flatMap((value) => [value, value, value]));
-        const backward = findChangePoints(
-          values.toReversed().flatMap((value) => [value, value, value]),
-        );
+        const backward = findChangePoints(values.toReversed().flatMap((value) => [value, value, value]));
         assert.deepEqual(
           backward.toReversed().map((index) => 3 * values.length - index),
           forward,

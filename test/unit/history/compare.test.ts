@@ -28,14 +28,12 @@ describe('compareRuns', () => {
   it('distinguishes an unchanged measure from one that may have changed', () => {
     const calm = () => 10 + normal() / 10;
     assert.equal(
-      singleScenario(compare(makeBatchEntries('a', 10, calm), makeBatchEntries('b', 10, calm)))
-        .measures[0].judged,
+      singleScenario(compare(makeBatchEntries('a', 10, calm), makeBatchEntries('b', 10, calm))).measures[0].judged,
       'steady',
     );
     const wild = () => 10 + 5 * normal();
     assert.equal(
-      singleScenario(compare(makeBatchEntries('a', 10, wild), makeBatchEntries('b', 10, wild)))
-        .measures[0].judged,
+      singleScenario(compare(makeBatchEntries('a', 10, wild), makeBatchEntries('b', 10, wild))).measures[0].judged,
       'open',
     );
   });
@@ -58,10 +56,7 @@ describe('compareRuns', () => {
     assert.match(renderComparisonText(again), /^The runs are identical in 1 scenario/);
     // Five batches of the same three runs are not fifteen samples.
     const batches = Array.from({ length: 5 }, () => batch).flat();
-    assert.equal(
-      singleScenario(compare(batches, makeBatchEntries('b', 10, usual))).measures[0].before.length,
-      3,
-    );
+    assert.equal(singleScenario(compare(batches, makeBatchEntries('b', 10, usual))).measures[0].before.length, 3);
   });
 
   it('treats inconclusive runs as unknown, never as zero', () => {
@@ -102,12 +97,9 @@ describe('compareRuns', () => {
     const rounds = 40;
     let falsePositives = 0;
     for (let round = 0; round < rounds; round++) {
-      const measures = () =>
-        Array.from({ length: 20 }, (_, i) => ({ name: `m${i}`, unit: 's', value: normal() }));
+      const measures = () => Array.from({ length: 20 }, (_, i) => ({ name: `m${i}`, unit: 's', value: normal() }));
       const batch = (name) =>
-        Array.from({ length: 10 }, (_, i) =>
-          makeRunEntry({ batch: name, seed: i, measures: measures() }),
-        );
+        Array.from({ length: 10 }, (_, i) => makeRunEntry({ batch: name, seed: i, measures: measures() }));
       const { measures: all } = singleScenario(compare(batch('a'), batch('b')));
       if (all.some(({ judged }) => judged === 'moved')) falsePositives++;
     }

@@ -18,8 +18,7 @@ describe('batches', () => {
   const run = (scenario, invokedAt, seed = 1) => {
     return { ...entry, scenario, seed, invokedAt, startedAt: invokedAt, wallMs: 60_000 };
   };
-  const commandsPerBatch = (runs) =>
-    groupIntoBatches(runs).map(({ commandStartTimes }) => commandStartTimes.length);
+  const commandsPerBatch = (runs) => groupIntoBatches(runs).map(({ commandStartTimes }) => commandStartTimes.length);
 
   it('join commands that divided the scenarios among them', () => {
     const matrix = [run('a', '2026-12-01T01:00:00Z'), run('b', '2026-12-01T01:05:00Z')];
@@ -52,9 +51,7 @@ describe('input changes between two runs', () => {
 
   it('distinguish an added daemon from unrecorded daemon versions', () => {
     const { frr, ...without } = madeOf;
-    assert.deepEqual(diffRunInputs(without, madeOf).changes.map(formatInputChange), [
-      `frr ${frr} (added)`,
-    ]);
+    assert.deepEqual(diffRunInputs(without, madeOf).changes.map(formatInputChange), [`frr ${frr} (added)`]);
     const { keepalived: _, ...none } = without;
     assert.deepEqual(diffRunInputs(none, madeOf).changes, []);
     assert.deepEqual(diffRunInputs(none, madeOf).unknown, ['versions of daemons']);
@@ -137,10 +134,7 @@ describe('the dashboard', () => {
     const changes = detectTrendChanges(points);
     assert.deepEqual(changes.map(({ index }) => index), [9]); // prettier-ignore
     assert.deepEqual([changes[0].from, changes[0].to].map(Math.round), [42, 12]);
-    assert.deepEqual(changes[0].inputs.changes.map(formatInputChange), [
-      'images',
-      'keepalived 2.2.7 → 2.2.8',
-    ]);
+    assert.deepEqual(changes[0].inputs.changes.map(formatInputChange), ['images', 'keepalived 2.2.7 → 2.2.8']);
   });
 
   it('gives each parameter combination and each control run a separate row', () => {

@@ -5,11 +5,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { selectRuns } from '../../../src/cli/select-runs.ts';
 import { evaluateGate } from '../../../src/history/gate.ts';
-import {
-  serializeNotRun,
-  serializeRun,
-  replaceHistoryLines,
-} from '../../../src/runner/history-file.ts';
+import { serializeNotRun, serializeRun, replaceHistoryLines } from '../../../src/runner/history-file.ts';
 import { makeRunEntry } from './make-run-entries.ts';
 
 const TOLERANCE = 0.1;
@@ -60,8 +56,7 @@ function makeBatch(history, { level, failingSeeds, build }, index) {
 
 const inSome = (change) => (runs, history) =>
   runs.map((run, i) => (i < history.affected ? { ...run, ...change(run) } : run));
-const measureInSome = (change) =>
-  inSome(({ measures }) => ({ measures: [{ ...measures[0], ...change }] }));
+const measureInSome = (change) => inSome(({ measures }) => ({ measures: [{ ...measures[0], ...change }] }));
 const solidInSome = (outcome) =>
   inSome((run) => ({
     outcome: outcome === 'fail' || run.outcome === 'fail' ? 'fail' : outcome,
@@ -105,9 +100,7 @@ const WORSENINGS = {
   'a run cannot start': inSome(() => ({ notRun: true })),
   'there are fewer seeds': (runs, { affected }) => runs.slice(affected),
   'one seed runs in place of the others': (runs) =>
-    runs.length === 1
-      ? []
-      : runs.map((run) => ({ ...runs[0], id: run.id, directory: run.directory })),
+    runs.length === 1 ? [] : runs.map((run) => ({ ...runs[0], id: run.id, directory: run.directory })),
 };
 
 describe('the gate on generated histories', () => {
@@ -124,11 +117,7 @@ describe('the gate on generated histories', () => {
     const earlier = batches.flatMap((state, i) => makeBatch(history, state, i));
     const newest = makeBatch(history, batches.at(-1), batches.length);
     const isTarget = ({ scenario }) => scenario === history.scenario;
-    const runs = [
-      ...earlier,
-      ...newest.filter((run) => !isTarget(run)),
-      ...worsen(newest.filter(isTarget)),
-    ];
+    const runs = [...earlier, ...newest.filter((run) => !isTarget(run)), ...worsen(newest.filter(isTarget))];
     const kinds = new Set();
     const lines = runs.flatMap(({ notRun, ...run }) => {
       const { scenario, variant, seed, invokedAt } = run;
@@ -137,9 +126,7 @@ describe('the gate on generated histories', () => {
         : serializeRun({ run, stamp: '' }, kinds);
     });
     replaceHistoryLines(directory, lines);
-    const [baseline, candidate] = [history.baseline, 'last'].map((batch) =>
-      selectRuns(`${directory}@${batch}`),
-    );
+    const [baseline, candidate] = [history.baseline, 'last'].map((batch) => selectRuns(`${directory}@${batch}`));
     return evaluateGate(baseline, candidate, { tolerance: TOLERANCE });
   }
 

@@ -11,9 +11,7 @@ const onDay = (day, runs) => {
   return runs.map((run) => ({ ...run, invokedAt, startedAt: invokedAt }));
 };
 const failingIn = (count, runs) =>
-  runs.map((run, i) =>
-    i < count ? { ...run, outcome: 'fail', checks: checksWithOutcome('fail') } : run,
-  );
+  runs.map((run, i) => (i < count ? { ...run, outcome: 'fail', checks: checksWithOutcome('fail') } : run));
 const checksWithOutcome = (outcome) => [{ name: 'holds', outcome }];
 
 describe('the gate', () => {
@@ -32,9 +30,7 @@ describe('the gate', () => {
     assert.equal(found.outcome, 'worse');
     assert.match(renderGateText(found), /flaky-wan: outage\n {4}\S+ s → \S+ s \(\+/);
     const better = { better: 'higher' };
-    const [old, low, high] = [10, 4, 16].map((level, i) =>
-      makeBatchEntries(`h${i}`, 10, at(level), better),
-    );
+    const [old, low, high] = [10, 4, 16].map((level, i) => makeBatchEntries(`h${i}`, 10, at(level), better));
     assert.equal(gate(old, low).outcome, 'worse');
     assert.equal(gate(old, high).outcome, 'nothing-worse');
   });
@@ -45,15 +41,11 @@ describe('the gate', () => {
       gate(makeBatchEntries('a', 10, exact(10)), makeBatchEntries('b', 10, exact(10.5))).outcome,
       'nothing-worse',
     );
-    assert.equal(
-      gate(makeBatchEntries('a', 10, exact(10)), makeBatchEntries('b', 10, exact(11.5))).outcome,
-      'worse',
-    );
+    assert.equal(gate(makeBatchEntries('a', 10, exact(10)), makeBatchEntries('b', 10, exact(11.5))).outcome, 'worse');
   });
 
   it('is unknown when a measure without a declared direction changes', () => {
-    const batches = (better) =>
-      [10, 16].map((level, i) => makeBatchEntries(`n${i}`, 10, at(level), { better }));
+    const batches = (better) => [10, 16].map((level, i) => makeBatchEntries(`n${i}`, 10, at(level), { better }));
     const found = gate(...batches(null));
     assert.equal(found.outcome, 'unknown');
     assert.match(found.unknown[0].why, /cannot tell whether this is better or worse/);
@@ -67,10 +59,7 @@ describe('the gate', () => {
     assert.equal(outcome, 'worse');
     assert.equal(worse[0].why, 'failed in 1 of 10 runs, but never in the baseline (10 runs)');
     // A check that failed occasionally in the baseline may do so again.
-    assert.equal(
-      gate(failed, failingIn(1, makeBatchEntries('c', 10, at(10)))).outcome,
-      'nothing-worse',
-    );
+    assert.equal(gate(failed, failingIn(1, makeBatchEntries('c', 10, at(10)))).outcome, 'nothing-worse');
     const known = failed.with(3, {
       ...failed[3],
       outcome: 'pass',
@@ -80,10 +69,7 @@ describe('the gate', () => {
   });
 
   it('fails when the cleanup fails', () => {
-    const dirty = makeBatchEntries('b', 10, at(10)).with(
-      0,
-      makeRunEntry({ batch: 'b', outcome: 'not-clean' }),
-    );
+    const dirty = makeBatchEntries('b', 10, at(10)).with(0, makeRunEntry({ batch: 'b', outcome: 'not-clean' }));
     assert.equal(gate(good, dirty).worse[0].what, 'nothing is left behind on the machine');
     assert.match(gate(good, dirty).worse[0].why, /failed in 1 of 10 runs/);
   });
@@ -110,9 +96,7 @@ describe('the gate', () => {
         failures,
         makeBatchEntries(name, count, () => 1),
       );
-    const before = Array.from({ length: 14 }, (_, i) =>
-      onDay(10 + i, batch(`a${i}`, 100, 1)),
-    ).flat();
+    const before = Array.from({ length: 14 }, (_, i) => onDay(10 + i, batch(`a${i}`, 100, 1))).flat();
     assert.equal(gate(before, batch('b', 100, 7)).outcome, 'worse');
     assert.equal(gate(before, batch('b', 100, 3)).outcome, 'unknown');
     assert.equal(gate(before, batch('b', 100, 1)).outcome, 'nothing-worse');
@@ -170,8 +154,7 @@ describe('the gate', () => {
   });
 
   it('ranks no change above a convergence time, and that above no convergence', () => {
-    const batch = (name, status) =>
-      makeBatchEntries(name, 4, () => (status ? { value: null, status } : 2));
+    const batch = (name, status) => makeBatchEntries(name, 4, () => (status ? { value: null, status } : 2));
     const ordered = [batch('a', 'no-change'), batch('b'), batch('c', 'not-converged')];
     for (const [i, before] of ordered.entries()) {
       for (const [j, after] of ordered.entries()) {
@@ -181,9 +164,7 @@ describe('the gate', () => {
   });
 
   it('fails when a condition that should be true becomes false', () => {
-    const [yes, no] = [true, false].map((value) =>
-      makeBatchEntries(`${value}`, 5, () => value, { better: 'higher' }),
-    );
+    const [yes, no] = [true, false].map((value) => makeBatchEntries(`${value}`, 5, () => value, { better: 'higher' }));
     assert.equal(gate(yes, no).outcome, 'worse');
     assert.equal(gate(no, yes).outcome, 'nothing-worse');
   });
@@ -251,10 +232,7 @@ describe('the gate', () => {
     ],
     'a new scenario that fails': [
       good,
-      [
-        ...good,
-        makeRunEntry({ scenario: 'new', outcome: 'fail', checks: checksWithOutcome('fail') }),
-      ],
+      [...good, makeRunEntry({ scenario: 'new', outcome: 'fail', checks: checksWithOutcome('fail') })],
       /failed in 1 of 1 run, and the baseline has no runs of this scenario/,
     ],
     'a scenario that the baseline could not run': [
@@ -273,21 +251,11 @@ describe('the gate', () => {
     ],
     'a batch in which half of the runs are inconclusive': [
       makeBatchEntries('a', 30, at(10)),
-      makeBatchEntries('b', 30, at(10)).map((run, i) =>
-        i < 15 ? { ...run, outcome: 'inconclusive' } : run,
-      ),
+      makeBatchEntries('b', 30, at(10)).map((run, i) => (i < 15 ? { ...run, outcome: 'inconclusive' } : run)),
       /no conclusive result in 15 of 30 runs/,
     ],
-    'a removed measure': [
-      good,
-      good.map((run) => ({ ...run, digest: '', measures: [] })),
-      /missing in 10 of 10 runs/,
-    ],
-    'a removed check': [
-      good,
-      good.map((run) => ({ ...run, digest: '', checks: [] })),
-      /missing in 10 of 10 runs/,
-    ],
+    'a removed measure': [good, good.map((run) => ({ ...run, digest: '', measures: [] })), /missing in 10 of 10 runs/],
+    'a removed check': [good, good.map((run) => ({ ...run, digest: '', checks: [] })), /missing in 10 of 10 runs/],
     'run sets with no scenario in common': [[makeRunEntry({ scenario: 'x' })], good, /did not run/],
   };
   for (const [name, [before, after, why]] of Object.entries(insufficientEvidence)) {

@@ -43,11 +43,7 @@ describe('latest results', () => {
 
   it('keeps a seed that did not pass until that seed runs again', () => {
     for (const outcome of ['fail', 'not-clean', 'inconclusive', 'unfinished']) {
-      const runs = [
-        run(1, 'a', outcome),
-        run(1, 'a', 'pass', { seed: 2 }),
-        run(2, 'a', 'pass', { seed: 3 }),
-      ];
+      const runs = [run(1, 'a', outcome), run(1, 'a', 'pass', { seed: 2 }), run(2, 'a', 'pass', { seed: 3 })];
       assert.deepEqual(latest(runs), [`d1-a-1 ${outcome}`, 'd2-a-3 pass']);
       assert.deepEqual(latest([...runs, run(3, 'a', 'pass')]), ['d3-a-1 pass']);
     }
@@ -63,23 +59,14 @@ describe('latest results', () => {
 
   it('replaces passes with "could not run", but keeps failures', () => {
     const runs = [run(1, 'a', 'pass', { variant: ['x=1'] }), run(1, 'a', 'fail', { seed: 2 })];
-    assert.deepEqual(latest(runs, [rejected(2, 'a'), rejected(3, 'a')]), [
-      'd1-a-2 fail',
-      'a not-run',
-    ]);
+    assert.deepEqual(latest(runs, [rejected(2, 'a'), rejected(3, 'a')]), ['d1-a-2 fail', 'a not-run']);
     const unstarted = [1, 2].map((seed) => rejected(2, 'a', { seed }));
-    assert.deepEqual(latest([run(1, 'a', 'pass'), runs[1]], unstarted), [
-      'd1-a-2 fail',
-      'a not-run',
-      'a not-run',
-    ]);
+    assert.deepEqual(latest([run(1, 'a', 'pass'), runs[1]], unstarted), ['d1-a-2 fail', 'a not-run', 'a not-run']);
   });
 
   it('clears "could not run" when the scenario runs again', () => {
     assert.deepEqual(latest([run(2, 'a', 'pass')], [rejected(1, 'a')]), ['d2-a-1 pass']);
-    assert.deepEqual(latest([run(2, 'a', 'pass')], [rejected(1, 'a', { seed: 5 })]), [
-      'd2-a-1 pass',
-    ]);
+    assert.deepEqual(latest([run(2, 'a', 'pass')], [rejected(1, 'a', { seed: 5 })]), ['d2-a-1 pass']);
     const resumed = run(1, 'a', 'pass', { startedAt: timestampOnDay(2) });
     assert.deepEqual(latest([resumed], [rejected(1, 'a', { seed: 1 })]), ['d1-a-1 pass']);
   });
@@ -99,30 +86,21 @@ describe('latest results', () => {
   });
 
   it('does not let the replay of an old pass hide a failure', () => {
-    const runs = [
-      run(1, 'a', 'pass'),
-      run(2, 'a', 'fail'),
-      run(3, 'a', 'pass', { isReplay: true }),
-    ];
+    const runs = [run(1, 'a', 'pass'), run(2, 'a', 'fail'), run(3, 'a', 'pass', { isReplay: true })];
     assert.deepEqual(latest(runs), ['d2-a-1 fail']);
   });
 });
 
 describe('the dashboard headline', () => {
   const headline = (states, running = []) => {
-    const results = states
-      .map((text) => text.split(' '))
-      .map(([scenario, state]) => ({ scenario, state }));
+    const results = states.map((text) => text.split(' ')).map(([scenario, state]) => ({ scenario, state }));
     const { text, outcome } = buildDashboardHeadline(results, running);
     return `${outcome}: ${text}`;
   };
 
   it('counts each scenario once, under its most severe result', () => {
     assert.equal(
-      headline(
-        ['a fail', 'a not-run', 'b not-run', 'c unfinished', 'c pass', 'd pass'],
-        ['d', 'd'],
-      ),
+      headline(['a fail', 'a not-run', 'b not-run', 'c unfinished', 'c pass', 'd pass'], ['d', 'd']),
       'fail: 1 of 4 scenarios failing, 1 could not run, 1 inconclusive, 1 running',
     );
     assert.equal(headline(['a pass', 'b not-run']), 'inconclusive: 1 of 2 scenarios could not run');
@@ -133,9 +111,7 @@ describe('the dashboard headline', () => {
   });
 
   it('keeps a failure that is older than the runs that fit in the page', () => {
-    const passes = Array.from({ length: MAX_DASHBOARD_RUNS }, (_, seed) =>
-      run(2, 'b', 'pass', { seed }),
-    );
+    const passes = Array.from({ length: MAX_DASHBOARD_RUNS }, (_, seed) => run(2, 'b', 'pass', { seed }));
     const history = { runs: [run(1, 'a', 'fail'), ...passes], notRun: [rejected(3, 'c')] };
     const data = buildDashboardData(history, selectLatestResults(history));
     const cells = [...getLatestCells(data, unpackRuns(data)).values()];

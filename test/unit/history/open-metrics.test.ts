@@ -5,9 +5,7 @@ import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 // The grammar of OpenMetrics 1.0 for gauges.
 const NAME = '[a-zA-Z_:][a-zA-Z0-9_:]*';
 const LABEL = String.raw`[a-zA-Z_][a-zA-Z0-9_]*="(?:[^"\\\n]|\\[\\"n])*"`;
-const SAMPLE = new RegExp(
-  String.raw`^(${NAME})(?:\{(${LABEL}(?:,${LABEL})*)\})? (-?\d+(?:\.\d+)?(?:e[+-]?\d+)?)$`,
-);
+const SAMPLE = new RegExp(String.raw`^(${NAME})(?:\{(${LABEL}(?:,${LABEL})*)\})? (-?\d+(?:\.\d+)?(?:e[+-]?\d+)?)$`);
 const META = new RegExp(`^# (TYPE|UNIT|HELP) (${NAME}) (.+)$`);
 
 /** Validates the format and returns every sample, keyed by name and labels. */
@@ -80,9 +78,7 @@ describe('OpenMetrics', () => {
       invokedAt: later,
       reason: 'r',
     };
-    const samples = parseMetrics(
-      renderOpenMetrics({ runs: makeBatchEntries('a', 2, () => 1), notRun: [rejected] }),
-    );
+    const samples = parseMetrics(renderOpenMetrics({ runs: makeBatchEntries('a', 2, () => 1), notRun: [rejected] }));
     const of = 'scenario="flaky-wan",variant=""';
     assert.equal(samples.get(`chaos_runs{${of},outcome="pass"}`), 0);
     assert.equal(samples.get(`chaos_runs{${of},outcome="not-run"}`), 1);

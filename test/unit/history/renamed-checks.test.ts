@@ -12,11 +12,7 @@ import { renderOpenMetrics } from '../../../src/history/open-metrics.ts';
 import { packHistory } from '../../../src/history/packed-history.ts';
 import { toRunEntry, type EntryCheck, type RunEntry } from '../../../src/history/run-entry.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import {
-  appendHistoryLines,
-  HISTORY_FILE,
-  serializeRun,
-} from '../../../src/runner/history-file.ts';
+import { appendHistoryLines, HISTORY_FILE, serializeRun } from '../../../src/runner/history-file.ts';
 import { readHistory } from '../../../src/runner/read-history.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { makeRunEntry } from './make-run-entries.ts';
@@ -25,19 +21,11 @@ type EntryCheckOutcome = EntryCheck['outcome'];
 const OUTCOMES: readonly EntryCheckOutcome[] = ['pass', 'fail', 'inconclusive', 'known'];
 const options = { tolerance: 0.1 };
 
-function check(
-  name: string,
-  outcome: EntryCheckOutcome = 'pass',
-  ...formerly: string[]
-): EntryCheck {
+function check(name: string, outcome: EntryCheckOutcome = 'pass', ...formerly: string[]): EntryCheck {
   return { name, outcome, ...(formerly.length > 0 && { formerly }) };
 }
 
-function runOn(
-  day: number,
-  checks: readonly EntryCheck[],
-  change: Partial<RunEntry> = {},
-): RunEntry {
+function runOn(day: number, checks: readonly EntryCheck[], change: Partial<RunEntry> = {}): RunEntry {
   const at = `2026-12-${String(day)}T02:00:00.000Z`;
   const outcome = checks.some((one) => one.outcome === 'fail') ? 'fail' : 'pass';
   return makeRunEntry({
@@ -80,9 +68,7 @@ describe('renamed checks', () => {
   it('get exactly the gate result of a check that always had its last name', () => {
     const names = (last: string): string[][] =>
       Array.from({ length: 4 }, (_, i) => [i & 1 ? 'new' : 'old', i & 2 ? 'new' : 'old', last]);
-    const outcomes = OUTCOMES.flatMap((a) =>
-      OUTCOMES.flatMap((b) => OUTCOMES.map((c) => [a, b, c])),
-    );
+    const outcomes = OUTCOMES.flatMap((a) => OUTCOMES.flatMap((b) => OUTCOMES.map((c) => [a, b, c])));
     for (const naming of [...names('new'), ...names('old')]) {
       for (const results of outcomes) {
         const gateWith = (used: readonly string[]): GateResult => {
@@ -91,10 +77,7 @@ describe('renamed checks', () => {
           );
           return gate(runs.slice(0, 2), runs.slice(2));
         };
-        assert.deepEqual(
-          { ...gateWith(naming), renamed: [] },
-          gateWith(naming.map(() => naming[2])),
-        );
+        assert.deepEqual({ ...gateWith(naming), renamed: [] }, gateWith(naming.map(() => naming[2])));
       }
     }
   });
@@ -189,9 +172,7 @@ describe('the text of gate and compare', () => {
   });
 
   it('shows a check that passed and is now an expected failure', () => {
-    const text = renderGateText(
-      gate([runOn(10, [check('b')])], [runOn(11, [check('c', 'known', 'b')])]),
-    );
+    const text = renderGateText(gate([runOn(10, [check('b')])], [runOn(11, [check('c', 'known', 'b')])]));
     assert.match(text, /^PASS .* \(1 expected failure\)\n/);
     assert.match(text, /~ flaky-wan: c\n +passed in 1 run → failed as expected in 1 run/);
   });
@@ -212,10 +193,7 @@ describe('the text of gate and compare', () => {
 
   it('lists no former name that the compared runs do not have', () => {
     const later = runOn(12, [check('c', 'pass', 'b')]);
-    assert.equal(
-      renderGateText(gate([renamed], [later])),
-      'PASS   nothing is worse than the baseline\n',
-    );
+    assert.equal(renderGateText(gate([renamed], [later])), 'PASS   nothing is worse than the baseline\n');
   });
 
   it('suggests formerly for a missing check only if another check has appeared', () => {
@@ -261,10 +239,7 @@ describe('a baseline that contains the tested runs', () => {
 
   it('is pointed out if it has a single batch', () => {
     const only = { runs: [first], notRun: [], unreadable: [] };
-    assert.match(
-      formatComparedSets(only, only),
-      /\(includes 1 tested run with no other baseline\)/,
-    );
+    assert.match(formatComparedSets(only, only), /\(includes 1 tested run with no other baseline\)/);
   });
 
   it('passes with a new scenario next to one that has a baseline', () => {

@@ -74,11 +74,7 @@ const UNITS = { lost: '', roots: '', amplification: '', 'loss-of-users': '%' };
  * Builds a realistic history from one report, with plausible values. In the last batch, one scenario fails for the
  * first time, one still fails, one is fixed, one could not run, one was killed, and one is not repeatable.
  */
-export function makeSampleHistory({
-  batches = 14,
-  seeds = 2,
-  scenarios = Object.keys(SCENARIOS),
-} = {}) {
+export function makeSampleHistory({ batches = 14, seeds = 2, scenarios = Object.keys(SCENARIOS) } = {}) {
   const random = createRandom(1);
   const runs = [];
   const lastBatch = batches - 1;
@@ -89,11 +85,7 @@ export function makeSampleHistory({
       const { about, measures, answer } = SCENARIOS[name] ?? SCENARIOS['stp-silent-cut'];
       for (let seed = 1; seed <= seeds * (name === 'flaky-wan' ? 3 : 1); seed++) {
         if (name === 'floating-ip' && batch === lastBatch) continue;
-        const entry = toRunEntry(
-          report,
-          `${invokedAt.slice(0, 10)}/${name}-${String(seed)}`,
-          'report.html',
-        );
+        const entry = toRunEntry(report, `${invokedAt.slice(0, 10)}/${name}-${String(seed)}`, 'report.html');
         const isAfterUpgrade = batch >= batches * 0.6;
         const measureEntries = Object.entries(measures).map(([measure, [level, noise]]) => {
           const shift = isAfterUpgrade && measure === 'dual-master[deaf]' ? 0.29 : 1;

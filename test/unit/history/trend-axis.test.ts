@@ -18,10 +18,7 @@ describe('the y axis of a trend', () => {
         const ticks = computeAxisTicks(min, max);
         const labels = new Set(ticks.map((value) => formatMeasure({ value, unit: 's' })));
         assert.ok(ticks[0] <= min + 1e-9 && ticks[ticks.length - 1] >= max - 1e-9, String(ticks));
-        assert.ok(
-          labels.size === ticks.length && labels.size >= 2 && labels.size <= 4,
-          String(ticks),
-        );
+        assert.ok(labels.size === ticks.length && labels.size >= 2 && labels.size <= 4, String(ticks));
       }
     }
   });

@@ -22,17 +22,13 @@ const manifest = { ...below, name: 'x', recipe: extendedImageRecipeDigest(reques
 
 describe('images with added packages', () => {
   it('omits packages that the image or the base already has', () => {
-    assert.deepEqual(packagesNotInImage('keepalived', ['curl', 'haproxy', 'keepalived']), [
-      'haproxy',
-    ]);
+    assert.deepEqual(packagesNotInImage('keepalived', ['curl', 'haproxy', 'keepalived']), ['haproxy']);
   });
 
   it('names the image after its packages, and shortens a long name', () => {
     assert.equal(extendedImageName(request), 'keepalived+haproxy');
     const many = Array.from({ length: 50 }, (_, n) => `package-${n}`);
-    const [one, other] = [many, [...many, 'zsh']].map((packages) =>
-      extendedImageName({ below, packages }),
-    );
+    const [one, other] = [many, [...many, 'zsh']].map((packages) => extendedImageName({ below, packages }));
     assert.ok(one.length < 100);
     assert.notEqual(one, other);
   });
@@ -40,12 +36,8 @@ describe('images with added packages', () => {
   it('does not match a different lower image, package list or package file', () => {
     assert.ok(matchesAddedPackages(manifest, request, {}));
     assert.ok(!matchesAddedPackages(manifest, { ...request, packages: ['haproxy', 'zsh'] }, {}));
-    assert.ok(
-      !matchesAddedPackages(manifest, { ...request, below: { ...below, layers: ['1', '3'] } }, {}),
-    );
-    assert.ok(
-      !matchesAddedPackages(manifest, { ...request, below: { ...below, release: 'trixie' } }, {}),
-    );
+    assert.ok(!matchesAddedPackages(manifest, { ...request, below: { ...below, layers: ['1', '3'] } }, {}));
+    assert.ok(!matchesAddedPackages(manifest, { ...request, below: { ...below, release: 'trixie' } }, {}));
     assert.ok(!matchesAddedPackages({ ...manifest, added: { haproxy } }, request, {}));
     assert.ok(!matchesAddedPackages(below, request, {}));
   });
@@ -58,8 +50,6 @@ describe('images with added packages', () => {
       { name: 'haproxy', locked: newer, actual: haproxy },
     ]);
     const tampered = { ...lua, sha256: 'c'.repeat(64) };
-    assert.deepEqual(findLockDifferences(added, { lua: tampered }), [
-      { name: 'lua', locked: tampered, actual: lua },
-    ]);
+    assert.deepEqual(findLockDifferences(added, { lua: tampered }), [{ name: 'lua', locked: tampered, actual: lua }]);
   });
 });

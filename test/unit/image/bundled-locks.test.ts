@@ -54,11 +54,7 @@ describe('user lab locks', () => {
     const lab = join(path(), 'a.clab.yml');
     writeFileSync(lab, '');
     const undated = addToLabLock(readLabLock(lab), manifestWith({ old: one }));
-    const lock = addToLabLock(
-      undated,
-      manifestWith({ old: one, fresh: one }),
-      Date.UTC(2024, 0, 2),
-    );
+    const lock = addToLabLock(undated, manifestWith({ old: one, fresh: one }), Date.UTC(2024, 0, 2));
     writeLabLock(lock, () => undefined);
     utimesSync(lock.file, 86_400, 86_400);
     assert.deepEqual(getLockedPackages(withEstimatedLockTimes(readLabLock(lab)), 'bookworm'), {

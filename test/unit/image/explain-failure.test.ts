@@ -20,10 +20,7 @@ describe('explainImageFailure', () => {
   });
 
   it('suggests export and import if apt is missing', () => {
-    assert.match(
-      explainImageFailure('spawn apt-config ENOENT').hint ?? '',
-      /images export .* images import/,
-    );
+    assert.match(explainImageFailure('spawn apt-config ENOENT').hint ?? '', /images export .* images import/);
   });
 
   it('suggests docker save if skopeo is too old for Docker', () => {
@@ -52,9 +49,7 @@ describe('explainImageFailure', () => {
       'Processing triggers for libc-bin (2.36-9) ...',
     ];
     const stderr = 'E: Sub-process /usr/bin/dpkg returned an error code (1)\n';
-    const { reason } = explainImageFailure(
-      getFailureOutput({ stdout: stdout.join('\r\n'), stderr }),
-    );
+    const { reason } = explainImageFailure(getFailureOutput({ stdout: stdout.join('\r\n'), stderr }));
     assert.deepEqual(reason.split('\n  '), [stderr.trimEnd(), ...stdout.slice(2, 5)]);
   });
 

@@ -56,10 +56,7 @@ describe('lab package lock', () => {
     const text = readFileSync(file, 'utf8');
     const invalidTexts = [
       [text.replace(haproxy.sha256, 'a'), /^expected a SHA-256 digest/],
-      [
-        text.replace(haproxy.version, String.raw`1\nPin: release *`),
-        /^expected a Debian package version/,
-      ],
+      [text.replace(haproxy.version, String.raw`1\nPin: release *`), /^expected a Debian package version/],
       [text.replace('chaos.packages/1', 'chaos.packages/2'), /^expected chaos\.packages\/1$/],
       [text.replace('"haproxy"', '<<<<<<< HEAD\n"haproxy"'), /./],
     ];
@@ -80,11 +77,7 @@ describe('lab package lock', () => {
   });
 
   it('can be derived from the images of a run', () => {
-    const lock = lockFromManifests([
-      { ...manifest, added: { zsh } },
-      manifest,
-      { ...manifest, added: { haproxy } },
-    ]);
+    const lock = lockFromManifests([{ ...manifest, added: { zsh } }, manifest, { ...manifest, added: { haproxy } }]);
     assert.deepEqual(getLockedPackages(lock, 'bookworm'), { zsh, haproxy });
     assert.equal(lock.file, undefined);
   });

@@ -12,9 +12,7 @@ describe('findStoredImages', () => {
     storedImage('quay.io/frrouting/frr:10.5.1', ''),
   ];
   const find = (name) =>
-    findStoredImages([name], stored).map(({ manifest }) =>
-      stored.findIndex((each) => each.manifest === manifest),
-    );
+    findStoredImages([name], stored).map(({ manifest }) => stored.findIndex((each) => each.manifest === manifest));
 
   it('finds an image with or without the default release', () => {
     assert.deepEqual(find('frr@trixie'), [0]);

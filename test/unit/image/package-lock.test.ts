@@ -23,10 +23,7 @@ describe('package lock', () => {
   });
 
   it('rejects a different file with the locked version', () => {
-    const { versionMismatches, checksumMismatches } = compareWithLock(
-      [{ file, sha256: 'bb' }],
-      lock,
-    );
+    const { versionMismatches, checksumMismatches } = compareWithLock([{ file, sha256: 'bb' }], lock);
     assert.deepEqual(versionMismatches, []);
     assert.deepEqual(checksumMismatches, ['keepalived 1:2.2.7-1+b2: sha256 bb, locked aa']);
   });
@@ -37,10 +34,7 @@ describe('package lock', () => {
       files.map((name) => ({ file: name, sha256: 'aa' })),
       lock,
     );
-    assert.deepEqual(versionMismatches, [
-      'keepalived 1:2.2.8-1 instead of 1:2.2.7-1+b2',
-      'constructor 1',
-    ]);
+    assert.deepEqual(versionMismatches, ['keepalived 1:2.2.8-1 instead of 1:2.2.7-1+b2', 'constructor 1']);
     assert.deepEqual(checksumMismatches, []);
   });
 

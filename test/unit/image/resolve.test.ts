@@ -14,8 +14,7 @@ const versions: Readonly<Record<string, string>> = {
   'keepalived@bookworm': '2.2.7',
   'keepalived@trixie': '2.3.3',
 };
-const lookUpVersion = ({ name, release }: BuiltInImageName): string | undefined =>
-  versions[`${name}@${release}`];
+const lookUpVersion = ({ name, release }: BuiltInImageName): string | undefined => versions[`${name}@${release}`];
 
 const node = (image: string, mappedImage: string) => ({
   ...{ name: 'r', kind: 'linux', image, mappedImage, position: { file: 'l', line: 1, column: 1 } },

@@ -35,9 +35,7 @@ describe('stored images in snapshot mode', () => {
   it('has a snapshot time for every built-in lock', () => {
     const files = readdirSync(new URL('../../../src/image', import.meta.url));
     for (const release of RELEASES) {
-      const images = Object.keys(RECIPES).filter((name) =>
-        files.includes(lockFileName(release, name)),
-      );
+      const images = Object.keys(RECIPES).filter((name) => files.includes(lockFileName(release, name)));
       const times = readLockTimes(release, images).filter((time) => parseSnapshotTime(time) > 0);
       assert.equal(times.length, images.length + 1);
     }

@@ -8,9 +8,7 @@ describe('kernel build lock', () => {
   const directory = useTempDirectory();
 
   it('makes the second caller wait, and reports the holder', async () => {
-    const first = await lockDirectory(directory.path(), () =>
-      assert.fail('the lock should be free'),
-    );
+    const first = await lockDirectory(directory.path(), () => assert.fail('the lock should be free'));
     let holderPid = '';
     let notify = (): void => undefined;
     const waiting = new Promise<void>((resolve) => (notify = resolve));
@@ -25,9 +23,7 @@ describe('kernel build lock', () => {
   });
 
   it('is held until the last process that inherited it exits', async () => {
-    const lock = await lockDirectory(directory.path(), () =>
-      assert.fail('the lock should be free'),
-    );
+    const lock = await lockDirectory(directory.path(), () => assert.fail('the lock should be free'));
     const step = spawn('sleep', ['1000'], { stdio: ['ignore', 'ignore', 'ignore', lock.fd] });
     lock.release();
     let notify = (): void => undefined;

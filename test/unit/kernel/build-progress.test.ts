@@ -26,10 +26,7 @@ describe('kernel build progress file', () => {
       });
       build.onStep('compiling');
       const progress = readBuildProgress(directory.path());
-      assert.deepEqual(
-        [progress?.doing, progress?.recipe, progress?.pid],
-        ['compiling', 'r', process.pid],
-      );
+      assert.deepEqual([progress?.doing, progress?.recipe, progress?.pid], ['compiling', 'r', process.pid]);
       assert.equal(statSync(file()).mode & 0o777, 0o644);
     } finally {
       process.umask(umask);

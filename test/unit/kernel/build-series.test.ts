@@ -8,8 +8,7 @@ import { summarizeSeriesFailure, type BuildStage } from '../../../src/kernel/ser
 import { KERNEL_SERIES, requireSeries, seriesToBuild } from '../../../src/kernel/series.ts';
 
 const STAGES = ['download', 'patch', 'compile', 'boot'] as const;
-const stepNames = (series: string, count = 4): string[] =>
-  STAGES.slice(0, count).map((stage) => `${stage} ${series}`);
+const stepNames = (series: string, count = 4): string[] => STAGES.slice(0, count).map((stage) => `${stage} ${series}`);
 const broken = (message: string): Error => new ChaosError('cannot-run-here', message);
 const interrupted = new ChaosError('interrupted', 'Ctrl-C');
 
@@ -22,17 +21,13 @@ describe('the kernel build over several series', () => {
   afterEach(() => rmSync(cache, { recursive: true, force: true }));
 
   /** @param errors the errors that steps throw, keyed by 'STAGE SERIES' */
-  function build(
-    errors: Record<string, Error> = {},
-    candidates = KERNEL_SERIES,
-  ): Promise<readonly string[]> {
+  function build(errors: Record<string, Error> = {}, candidates = KERNEL_SERIES): Promise<readonly string[]> {
     steps = [];
     progress = [];
     const step = (stage: BuildStage) => (work: SeriesWorkspace) => {
       const name = `${stage} ${work.series.name}`;
       steps.push(name);
-      for (const path of [work.logPath, join(work.out, 'object')])
-        appendFileSync(path, `${name}\n`);
+      for (const path of [work.logPath, join(work.out, 'object')]) appendFileSync(path, `${name}\n`);
       return name in errors ? Promise.reject(errors[name] as Error) : Promise.resolve();
     };
     return buildFirstWorkingSeries(
@@ -46,8 +41,7 @@ describe('the kernel build over several series', () => {
           boot: step('boot'),
         },
       },
-      ({ version, failures }) =>
-        Promise.resolve([version, ...failures.map(summarizeSeriesFailure)]),
+      ({ version, failures }) => Promise.resolve([version, ...failures.map(summarizeSeriesFailure)]),
     );
   }
 
@@ -62,12 +56,7 @@ describe('the kernel build over several series', () => {
     assert.deepEqual(await build({}, seriesToBuild(['6.12.117-1'])), ['6.12.1-1']);
   });
 
-  const texts = [
-    'could not be downloaded',
-    'could not be patched',
-    'did not compile',
-    'did not boot',
-  ];
+  const texts = ['could not be downloaded', 'could not be patched', 'did not compile', 'did not boot'];
   for (const [index, stage] of STAGES.entries()) {
     it(`falls back to the next series after a ${stage} failure and keeps only the log`, async () => {
       const reason = `Linux 7.3 ${texts[index] ?? ''}: the cause`;
@@ -92,8 +81,7 @@ describe('the kernel build over several series', () => {
     const errors = { 'compile 7.3': broken('no rule\noutput'), 'patch 6.12': new Error('ENOSPC') };
     await assert.rejects(build(errors), {
       code: 'cannot-run-here',
-      message:
-        /7\.3 did not compile: no rule\n +output\n +log: .*\n +Linux 6\.12 could not be patched: ENOSPC/,
+      message: /7\.3 did not compile: no rule\n +output\n +log: .*\n +Linux 6\.12 could not be patched: ENOSPC/,
       hint: /^7\.3: .*compiler error.*\n +6\.12: Debian's source has changed/,
     });
     assert.deepEqual(readdirSync(cache).sort(), ['failed-6.12.log', 'failed-7.3.log']);

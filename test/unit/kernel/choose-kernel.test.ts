@@ -1,10 +1,6 @@
 import { strict as assert } from 'node:assert';
 import type { HostFeatures } from '../../../src/kernel/host-features.ts';
-import {
-  chooseKernel,
-  type KernelRequest,
-  type KernelRequirements,
-} from '../../../src/kernel/choose-kernel.ts';
+import { chooseKernel, type KernelRequest, type KernelRequirements } from '../../../src/kernel/choose-kernel.ts';
 import type { EmbeddedKernel } from '../../../src/kernel/find-kernel.ts';
 
 const capableHost: HostFeatures = {
@@ -45,12 +41,7 @@ describe('chooseKernel', () => {
       { embedded: undefined },
       /no embedded kernel is installed \(.*chaos kernel build once/,
     ],
-    [
-      'the embedded kernel has no warp clock',
-      {},
-      { embedded: packaged },
-      /no warp clock \(.*chaos kernel build/,
-    ],
+    ['the embedded kernel has no warp clock', {}, { embedded: packaged }, /no warp clock \(.*chaos kernel build/],
     [
       'there is no space for guest memory',
       {},
@@ -80,16 +71,9 @@ describe('chooseKernel', () => {
 
   it('chooses the embedded kernel in real time when the host lacks a device type of the lab', async () => {
     const host: HostFeatures = { ...capableHost, missing: [{ type: 'link', name: 'vlan' }] };
-    const choice = await chooseKernel(
-      netem,
-      { kernel: 'auto', clock: 'real' },
-      { host, embedded: built },
-    );
+    const choice = await chooseKernel(netem, { kernel: 'auto', clock: 'real' }, { host, embedded: built });
     assert.deepEqual([choice.kernel, choice.clock], ['embedded', 'real']);
-    assert.match(
-      choice.why,
-      /^the host kernel has no devices of type vlan; requested with --clock real/,
-    );
+    assert.match(choice.why, /^the host kernel has no devices of type vlan; requested with --clock real/);
   });
 
   it('mentions the faster option when the host kernel is requested', async () => {
@@ -123,13 +107,7 @@ describe('chooseKernel', () => {
     assert.match(choice.why, /no netem; .* has no warp clock/);
   });
 
-  const rejectedCases: readonly [
-    string,
-    KernelRequest,
-    HostFeatures,
-    EmbeddedKernel | undefined,
-    object,
-  ][] = [
+  const rejectedCases: readonly [string, KernelRequest, HostFeatures, EmbeddedKernel | undefined, object][] = [
     [
       'a request for a host kernel without netem',
       { kernel: 'host', clock: 'auto' },

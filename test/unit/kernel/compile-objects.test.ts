@@ -31,18 +31,13 @@ describe('kernel object compilation', () => {
       dryRunLine('scripts/kallsyms.o', 'gcc -c -o x.o /tree/x.c').replace('  CC  ', '  HOSTCC'),
       "set -e;  echo '  AR      fs/built-in.a'; ar cDPrST fs/built-in.a fs/pipe.o",
     ];
-    assert.deepEqual(parseObjectCommands(lines), [
-      { target: 'fs/pipe.o', source: '/tree/fs/pipe.c', command },
-    ]);
+    assert.deepEqual(parseObjectCommands(lines), [{ target: 'fs/pipe.o', source: '/tree/fs/pipe.c', command }]);
   });
 
   it('produces the same objects with and without precompiled headers', () => {
     const at = (name: string): string => join(directory.path(), name);
     mkdirSync(at('include'));
-    writeFileSync(
-      at('include/first.h'),
-      '#ifdef OTHER\n#define FIRST 2\n#else\n#define FIRST 1\n#endif\n',
-    );
+    writeFileSync(at('include/first.h'), '#ifdef OTHER\n#define FIRST 2\n#else\n#define FIRST 1\n#endif\n');
     const numbers = Array.from({ length: 24 }, (_, k) => k);
     const sources = numbers.map((k) => {
       // The last file defines a macro before it includes the header that uses it.
@@ -70,10 +65,7 @@ describe('kernel object compilation', () => {
         .replace('$(pound)', '#');
       assert.equal(spawnSync('sh', ['-c', plain]).status, 0);
       assert.deepEqual(readFileSync(at(`d/f${k}.o`)), readFileSync(at('plain.o')));
-      assert.equal(
-        readFileSync(at(`d/.f${k}.o.cmd`), 'utf8'),
-        `savedcmd_d/f${k}.o := ${commandFor(k)}\n`,
-      );
+      assert.equal(readFileSync(at(`d/.f${k}.o.cmd`), 'utf8'), `savedcmd_d/f${k}.o := ${commandFor(k)}\n`);
     }
   });
 

@@ -33,9 +33,7 @@ describe('the checks of chaos doctor', () => {
 
   it('fails for a program that exists but does not work', () => {
     breakProgram('setpriv');
-    const { ok, optional, detail, fix } = checkBasicTools().find(
-      ({ name }) => name === 'util-linux',
-    );
+    const { ok, optional, detail, fix } = checkBasicTools().find(({ name }) => name === 'util-linux');
     assert.deepEqual([ok, optional, fix], [false, false, undefined]);
     assert.equal(detail, 'setpriv failed (broken library)');
   });
@@ -50,10 +48,7 @@ describe('the checks of chaos doctor', () => {
 
   it('runs the program of a fault', () => {
     const path = breakProgram('strace');
-    assert.equal(
-      checkFaultPrograms([{ fault: 'disk-slow', path, package: 'strace' }])[0].ok,
-      false,
-    );
+    assert.equal(checkFaultPrograms([{ fault: 'disk-slow', path, package: 'strace' }])[0].ok, false);
   });
 
   it("compiles with the compiler in the user's PATH", function () {

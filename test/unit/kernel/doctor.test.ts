@@ -77,19 +77,12 @@ describe('requireMemoryDirectory', () => {
 
 describe('confinement check', () => {
   it('fails when the machine cannot confine the kernel', () => {
-    const output = [
-      'Core dump limits :',
-      'files are not confined: Function not implemented',
-      'boots',
-    ];
+    const output = ['Core dump limits :', 'files are not confined: Function not implemented', 'boots'];
     const unconfined = findConfinementProblem(output);
     const { ok, detail } = checkConfinement({ warp: true }, { unconfined });
     assert.equal(ok, false);
     assert.match(detail, /^files are not confined: Function not implemented: run only labs/);
-    assert.equal(
-      checkConfinement({ warp: true }, { unconfined: findConfinementProblem(['boots']) }).ok,
-      true,
-    );
+    assert.equal(checkConfinement({ warp: true }, { unconfined: findConfinementProblem(['boots']) }).ok, true);
     assert.equal(checkConfinement({ warp: false }, { unconfined: undefined }).ok, false);
   });
 });

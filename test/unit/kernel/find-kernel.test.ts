@@ -51,8 +51,7 @@ describe('kernels in the cache', () => {
   /** Excludes any kernels in the shared cache. */
   const builtHere = (): readonly EmbeddedKernel[] =>
     listBuiltKernels().filter((kernel) => kernel.path.startsWith(cache));
-  const cachedHere = (): number =>
-    listCachedKernels().filter(({ directory }) => directory.startsWith(cache)).length;
+  const cachedHere = (): number => listCachedKernels().filter(({ directory }) => directory.startsWith(cache)).length;
 
   it('finds none in an empty cache', () => {
     assert.deepEqual(builtHere(), []);

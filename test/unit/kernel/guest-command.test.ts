@@ -22,8 +22,7 @@ describe('the command line of the embedded kernel', () => {
   it('contains no machine-specific paths', () => {
     const line = buildKernelArguments({ kernel, clock: 'warp', memoryMb: 2048, engine }).join(' ');
     const paths = line.match(/\/[\w./-]+/g) ?? [];
-    const known =
-      /^\/(dev\/root|proc\/self\/fd\/\d\/\.|bin\/sh|mnt|mnt\/guest-init\.sh|node\/node)$/;
+    const known = /^\/(dev\/root|proc\/self\/fd\/\d\/\.|bin\/sh|mnt|mnt\/guest-init\.sh|node\/node)$/;
     const unknown = paths.filter((path) => !known.test(path) && !engine.includes(path));
     assert.deepEqual(unknown, []);
   });
@@ -53,9 +52,7 @@ describe('the command line of the embedded kernel', () => {
 
 describe('the seed of the embedded kernel', () => {
   it('is hashed, so that consecutive seeds are unrelated', () => {
-    const [one, two] = [1, 2].map((seed) =>
-      BigInt(buildKernelEnvironment('warp', seed)['UML_SEED'] ?? 0),
-    );
+    const [one, two] = [1, 2].map((seed) => BigInt(buildKernelEnvironment('warp', seed)['UML_SEED'] ?? 0));
     assert.ok(one !== undefined && two !== undefined);
     const difference = (one ^ two).toString(2).replaceAll('0', '').length;
     assert.ok(difference > 10, `only ${difference} bits differ`);

@@ -30,17 +30,9 @@ describe('finding the kernel source with apt', () => {
       cpSync(join(FIXTURE, 'key.asc'), join(directory, apt, 'keys', 'test.asc'));
   }
 
-  function find(
-    environment: Record<string, string>,
-    name = '6.12',
-    suite = 'trixie',
-  ): Promise<KernelSource> {
+  function find(environment: Record<string, string>, name = '6.12', suite = 'trixie'): Promise<KernelSource> {
     const command = { cwd: directory, log: join(directory, 'log'), lockFd: lock };
-    return findKernelSource(
-      { name, suite, snapshot: TIME },
-      resolveDebianMirror(environment),
-      command,
-    );
+    return findKernelSource({ name, suite, snapshot: TIME }, resolveDebianMirror(environment), command);
   }
 
   beforeEach(() => {
@@ -100,14 +92,11 @@ describe('finding the kernel source with apt', () => {
       await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
       const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/debian`;
       try {
-        await assert.rejects(
-          find({ CHAOS_DEBIAN_MIRROR: url }, '7.3', 'trixie-backports'),
-          (error: Error) => {
-            assert.equal(error instanceof SeriesUnavailableError, isMissing);
-            assert.match(error.message, isMissing ? /has no suite trixie-backports/ : /403/);
-            return true;
-          },
-        );
+        await assert.rejects(find({ CHAOS_DEBIAN_MIRROR: url }, '7.3', 'trixie-backports'), (error: Error) => {
+          assert.equal(error instanceof SeriesUnavailableError, isMissing);
+          assert.match(error.message, isMissing ? /has no suite trixie-backports/ : /403/);
+          return true;
+        });
       } finally {
         server.close();
       }

@@ -42,8 +42,7 @@ describe('the kernel recipe', () => {
   });
 
   it('has a diff header in each patch', () => {
-    for (const path of allPatches())
-      assert.match(readFileSync(path, 'utf8'), /^--- a\/.*\n\+\+\+ b\//m, path);
+    for (const path of allPatches()) assert.match(readFileSync(path, 'utf8'), /^--- a\/.*\n\+\+\+ b\//m, path);
   });
 
   it('has no entropy source other than the seed', () => {

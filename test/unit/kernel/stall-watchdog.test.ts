@@ -40,12 +40,8 @@ describe('KernelStatusSamples', () => {
   it('lists the wires on which frames circulated, busiest first', () => {
     const status = parseStatus(
       'running: comm=swapper pid=0 tgid=0 user-ip=0 at x',
-      ...['w1a 100', 'w2a 500', 'w2b 700', 'w12a 10', 'eth1 9000'].map(
-        (n) => `running-frames: ${n}`,
-      ),
-      ...['w1a 100', 'w2a 900', 'w2b 900', 'w12a 900', 'eth1 9999'].map(
-        (n) => `running-frames: ${n}`,
-      ),
+      ...['w1a 100', 'w2a 500', 'w2b 700', 'w12a 10', 'eth1 9000'].map((n) => `running-frames: ${n}`),
+      ...['w1a 100', 'w2a 900', 'w2b 900', 'w12a 900', 'eth1 9999'].map((n) => `running-frames: ${n}`),
     );
     assert.deepEqual(status.diagnose().busiest, [12, 2]);
   });
@@ -55,9 +51,6 @@ describe('KernelStatusSamples', () => {
   });
 
   it('records the lab time of each sample', () => {
-    assert.deepEqual(
-      parseStatus('running-clock: 1200', 'running-clock: 1210').clockMs,
-      [1200, 1210],
-    );
+    assert.deepEqual(parseStatus('running-clock: 1200', 'running-clock: 1210').clockMs, [1200, 1210]);
   });
 });

@@ -1,11 +1,7 @@
 import { strict as assert } from 'node:assert';
 import type { HostFeatures } from '../../../src/kernel/host-features.ts';
 import type { BuildProgress } from '../../../src/kernel/build-progress.ts';
-import {
-  chooseKernel,
-  type KernelRequest,
-  type KernelAvailability,
-} from '../../../src/kernel/choose-kernel.ts';
+import { chooseKernel, type KernelRequest, type KernelAvailability } from '../../../src/kernel/choose-kernel.ts';
 import { shouldWaitForKernelBuild } from '../../../src/kernel/worth-waiting.ts';
 
 const SECOND_MS = 1000;
@@ -42,11 +38,7 @@ describe('a run while the embedded kernel is being built', () => {
       true,
       shouldWaitForKernelBuild(plain, auto, 440 * SECOND_MS, availability),
     ],
-    [
-      'does not wait if it is short and the build has no estimate',
-      false,
-      withoutEstimate(10 * SECOND_MS),
-    ],
+    ['does not wait if it is short and the build has no estimate', false, withoutEstimate(10 * SECOND_MS)],
     ['waits if it is long and the build has no estimate', true, withoutEstimate(3600 * SECOND_MS)],
     [
       'waits if the host kernel lacks a required feature',
@@ -56,32 +48,17 @@ describe('a run while the embedded kernel is being built', () => {
     [
       'waits if the embedded kernel was requested',
       true,
-      shouldWaitForKernelBuild(
-        plain,
-        { kernel: 'embedded', clock: 'auto' },
-        10 * SECOND_MS,
-        availability,
-      ),
+      shouldWaitForKernelBuild(plain, { kernel: 'embedded', clock: 'auto' }, 10 * SECOND_MS, availability),
     ],
     [
       'does not wait if the host kernel was requested',
       false,
-      shouldWaitForKernelBuild(
-        plain,
-        { kernel: 'host', clock: 'auto' },
-        440 * SECOND_MS,
-        availability,
-      ),
+      shouldWaitForKernelBuild(plain, { kernel: 'host', clock: 'auto' }, 440 * SECOND_MS, availability),
     ],
     [
       'does not wait in real time, which uses the host kernel anyway',
       false,
-      shouldWaitForKernelBuild(
-        plain,
-        { kernel: 'auto', clock: 'real' },
-        440 * SECOND_MS,
-        availability,
-      ),
+      shouldWaitForKernelBuild(plain, { kernel: 'auto', clock: 'real' }, 440 * SECOND_MS, availability),
     ],
   ];
   for (const [title, waits, worth] of cases)

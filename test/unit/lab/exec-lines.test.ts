@@ -11,8 +11,7 @@ describe('runExecLines', () => {
     const events = [];
     const exec = (argv, { timeoutMs }) => {
       if (argv[0] === 'tail') nowMs += timeoutMs;
-      const ended =
-        argv[0] === 'tail' ? { code: null, signal: 'SIGKILL' } : { code: 0, signal: null };
+      const ended = argv[0] === 'tail' ? { code: null, signal: 'SIGKILL' } : { code: 0, signal: null };
       return Promise.resolve({ argv, ...ended, stdout: '', stderr: '' });
     };
     const lines = [

@@ -67,9 +67,7 @@ describe('node services', () => {
     notifyExit(end);
     const warnings = node.services[0].getWarnings();
     closeSync(netns);
-    return warnings.map(
-      ({ message, makesRunInconclusive }) => `${makesRunInconclusive ? 'x' : '-'} ${message}`,
-    );
+    return warnings.map(({ message, makesRunInconclusive }) => `${makesRunInconclusive ? 'x' : '-'} ${message}`);
   }
 
   for (const [name, end, log, expected] of [

@@ -33,12 +33,7 @@ describe('node sysctls', () => {
       writeFileSync(file, 'before');
       const notices: unknown[] = [];
       const context = { onEvent: (event: unknown) => notices.push(event) } as unknown as LabContext;
-      setSysctl(
-        `../..${file}`,
-        '7',
-        { name: 'a', configuredKeys: new Set([`../..${file}`]) },
-        context,
-      );
+      setSysctl(`../..${file}`, '7', { name: 'a', configuredKeys: new Set([`../..${file}`]) }, context);
       assert.equal(readFileSync(file, 'utf8'), 'before');
       assert.match(JSON.stringify(notices), /"node":"a","key":"sysctls".*affect the whole machine/);
     } finally {

@@ -31,11 +31,7 @@ describe('startNodeInStages', () => {
     const first = { name: 'first', takesMs: 30 };
     for (const until of ['created', 'linked']) {
       const third = { name: 'third', ...wait('second', until, 'created') };
-      assert.deepEqual(
-        await execOrder([third, second, first]),
-        ['first', 'second', 'third'],
-        until,
-      );
+      assert.deepEqual(await execOrder([third, second, first]), ['first', 'second', 'third'], until);
     }
     // A node that waits only before its daemons already counts as created.
     const late = { name: 'second', ...wait('first', 'healthy') };

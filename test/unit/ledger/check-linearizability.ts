@@ -44,17 +44,14 @@ export function checkLinearizability(
  * Drops unanswered writes whose value was never observed. They can always be ordered last, so dropping them only
  * shortens the search.
  */
-function withoutUnobservedWrites(
-  operations: readonly HistoryOperation[],
-): readonly HistoryOperation[] {
+function withoutUnobservedWrites(operations: readonly HistoryOperation[]): readonly HistoryOperation[] {
   const observed = new Set<RegisterValue>();
   for (const { action } of operations) {
     if (action.type === 'read') observed.add(action.value);
     if (action.type === 'compare-and-set') observed.add(action.expected);
   }
   return operations.filter(
-    ({ action, completedNs }) =>
-      completedNs !== Infinity || action.type !== 'write' || observed.has(action.value),
+    ({ action, completedNs }) => completedNs !== Infinity || action.type !== 'write' || observed.has(action.value),
   );
 }
 
@@ -68,10 +65,7 @@ interface HistoryPoint {
   readonly atNs: number;
 }
 
-function searchOrder(
-  operations: readonly HistoryOperation[],
-  budget: { steps: number },
-): Linearizability {
+function searchOrder(operations: readonly HistoryOperation[], budget: { steps: number }): Linearizability {
   const list = new HistoryPointList(operations);
   const linearizedBits = new Uint32Array(Math.ceil(operations.length / 32));
   const visitedStates = new Set<string>();
@@ -155,9 +149,7 @@ class HistoryPointList {
   constructor(operations: readonly HistoryOperation[]) {
     const points = operations.flatMap(({ invokedNs, completedNs }, operation): HistoryPoint[] => {
       const begin = { operation, isEnd: false, atNs: invokedNs };
-      return completedNs === Infinity
-        ? [begin]
-        : [begin, { operation, isEnd: true, atNs: completedNs }];
+      return completedNs === Infinity ? [begin] : [begin, { operation, isEnd: true, atNs: completedNs }];
     });
     // At equal times, starts come before ends, so operations that touch are concurrent.
     points.sort((a, b) => a.atNs - b.atNs || Number(a.isEnd) - Number(b.isEnd));

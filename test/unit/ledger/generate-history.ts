@@ -19,10 +19,7 @@ export type HistoryAnomaly = 'none' | 'lost' | 'duplicated' | 'stale' | 'reorder
  * Simulates a correct database with overlapping requests, some of which fail or get no response, and then injects the
  * given anomaly. Returns the log and the number of injected anomalies.
  */
-export function generateHistory(
-  seed: number,
-  anomaly: HistoryAnomaly,
-): { log: LedgerLog; planted: number } {
+export function generateHistory(seed: number, anomaly: HistoryAnomaly): { log: LedgerLog; planted: number } {
   const randomBelow = createRandom(seed);
   const requests: LedgerRequestEvent[] = [];
   const stored: { atNs: number; client: string; record: number }[] = [];
@@ -83,11 +80,7 @@ export function generateHistory(
     order.set(client, clientRecords.filter((record) => !lostRecords.includes(record))); // prettier-ignore
   } else if (anomaly === 'duplicated') {
     anomalyCount = 1;
-    clientRecords.splice(
-      randomBelow(clientRecords.length),
-      0,
-      ackedRecords[randomBelow(ackedRecords.length)]!,
-    );
+    clientRecords.splice(randomBelow(clientRecords.length), 0, ackedRecords[randomBelow(ackedRecords.length)]!);
     clientRecords.sort((a, b) => a - b);
   } else if (anomaly === 'reordered') {
     anomalyCount = 1;
@@ -95,9 +88,7 @@ export function generateHistory(
     clientRecords.splice(clientRecords.indexOf(first), 1);
     clientRecords.splice(clientRecords.indexOf(second) + 1, 0, first);
   }
-  const records = Object.fromEntries(
-    [...order].map(([name, all]) => [name, formatNumberRanges(all)]),
-  );
+  const records = Object.fromEntries([...order].map(([name, all]) => [name, formatNumberRanges(all)]));
   const endNs = Math.max(...requests.map(({ t }) => t));
   const content = { type: 'store-content', ledger: 'l', since: endNs, t: endNs } as const;
   return {
@@ -112,10 +103,7 @@ export function generateHistory(
 }
 
 /** Makes one read return a value that was overwritten before it began. Returns the number of changed reads, 0 or 1. */
-function injectStaleRead(
-  requests: LedgerRequestEvent[],
-  randomBelow: (n: number) => number,
-): number {
+function injectStaleRead(requests: LedgerRequestEvent[], randomBelow: (n: number) => number): number {
   const written = requests.filter((r) => r.does === 'write' && r.told === 'acked');
   const candidates = requests.flatMap((read, at) => {
     if (read.does !== 'read' || read.told !== 'acked') return [];

@@ -23,11 +23,7 @@ describe('computeLedgerStats', () => {
       const actual = { lost: classes.lost, duplicated: classes.duplicated, stale: registers?.stale, reordered }; // prettier-ignore
       delete (expected as Record<string, number>)['none'];
       assert.deepEqual(actual, expected, `seed ${String(seed)}, ${anomaly}`);
-      assert.equal(
-        registers?.linearizable,
-        expected.stale > 0 ? 'no' : 'yes',
-        `seed ${String(seed)}`,
-      );
+      assert.equal(registers?.linearizable, expected.stale > 0 ? 'no' : 'yes', `seed ${String(seed)}`);
       if (planted > 0) found.set(anomaly, (found.get(anomaly) ?? 0) + 1);
     }
     for (const anomaly of ANOMALIES.slice(1)) assert.ok((found.get(anomaly) ?? 0) > 150, anomaly);
@@ -75,14 +71,7 @@ describe('computeLedgerStats', () => {
 
   it('names the member that kept acknowledging after another had taken over', () => {
     const late = (record: number, atS: number) => ({ ...append(record, atS), client: 'b', member: 'm2' }); // prettier-ignore
-    const requests = [
-      append(1, 1),
-      append(2, 2),
-      late(1, 3),
-      append(3, 4),
-      late(2, 5),
-      append(4, 9),
-    ];
+    const requests = [append(1, 1), append(2, 2), late(1, 3), append(3, 4), late(2, 5), append(4, 9)];
     const records = { a: '1', b: '1-2' };
     const contents = ['m1', 'm2'].map((member) => ({ ...content(member, ''), records }));
     const { lost, clients } = computeStats({ ledger: 'l', requests, contents, closedNs: 10 * S });

@@ -2,21 +2,15 @@ import assert from 'node:assert/strict';
 import type { RegisterOperation, RegisterValue } from '../../../src/ledger/register-operation.ts';
 import { findSmallestProof } from '../../../src/ledger/smallest-proof.ts';
 import { createRandom } from './generate-history.ts';
-import {
-  checkLinearizability,
-  type RegisterAction,
-  type HistoryOperation,
-} from './check-linearizability.ts';
+import { checkLinearizability, type RegisterAction, type HistoryOperation } from './check-linearizability.ts';
 
 type OperationTimes = readonly [invokedNs: number, completedNs: number];
 
 function operation<A extends RegisterAction>(action: A, [invokedNs, completedNs]: OperationTimes) {
   return { client: 'c', register: 'r', action, invokedNs, completedNs };
 }
-const write = (value: RegisterValue, ...times: OperationTimes) =>
-  operation({ type: 'write', value }, times);
-const read = (value: RegisterValue, ...times: OperationTimes) =>
-  operation({ type: 'read', value }, times);
+const write = (value: RegisterValue, ...times: OperationTimes) => operation({ type: 'write', value }, times);
+const read = (value: RegisterValue, ...times: OperationTimes) => operation({ type: 'read', value }, times);
 const compareAndSet = (
   expected: RegisterValue,
   value: RegisterValue,
@@ -33,8 +27,7 @@ const KNOWN_HISTORIES: readonly {
   operations: HistoryOperation[];
 }[] = [
   {
-    description:
-      'reads during a write that return the old and the new value (MIT 6.824, quiz 2 of 2017)',
+    description: 'reads during a write that return the old and the new value (MIT 6.824, quiz 2 of 2017)',
     answer: 'yes',
     operations: [write(0, 0, 1), write(100, 2, 102), read(100, 27, 77), read(0, 32, 62)],
   },
@@ -153,12 +146,8 @@ function bruteForceProofSize(operations: readonly RegisterOperation[]): number {
   for (let mask = 1; mask < 2 ** operations.length; mask += 1) {
     const subset = operations.filter((_, i) => (mask & (1 << i)) !== 0);
     if (subset.length >= smallest) continue;
-    const written = new Set(
-      subset.flatMap(({ action }) => (action.type === 'write' ? [action.value] : [])),
-    );
-    const isComplete = subset.every(
-      ({ action }) => action.value === null || written.has(action.value),
-    );
+    const written = new Set(subset.flatMap(({ action }) => (action.type === 'write' ? [action.value] : [])));
+    const isComplete = subset.every(({ action }) => action.value === null || written.has(action.value));
     if (isComplete && checkLinearizability(subset) === 'no') smallest = subset.length;
   }
   return smallest;

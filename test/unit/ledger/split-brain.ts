@@ -25,13 +25,7 @@ export function splitBrainEvents(): RunEvent[] {
   };
   for (let i = 0; i < 1000; i += 1) {
     const atS = i / 10;
-    addRequest(
-      'client-a',
-      'db-a',
-      i + 1,
-      atS,
-      atS < 80 ? 'acked' : atS < 81 ? 'unknown' : 'failed',
-    );
+    addRequest('client-a', 'db-a', i + 1, atS, atS < 80 ? 'acked' : atS < 81 ? 'unknown' : 'failed');
     const isServed = atS < 30 || atS >= 40;
     addRequest('client-b', atS < 30 ? 'db-a' : 'db-b', i + 1, atS, isServed ? 'acked' : 'failed');
   }

@@ -28,10 +28,7 @@ describe('stale reads', () => {
   it('names the newer value and the read as proof', () => {
     const requests = [timedOut(write('a', 1)), write('b', 3, 8), read('a', 5, 7)];
     const stats = computeLedgerStats(toLedgerLog(requests), { fromNs: 0, toNs: 9e9 });
-    assert.match(
-      describeLedger(stats).at(-1),
-      /wrote r0 = b, revision 8 .*; reader read r0 = a, revision 7/,
-    );
+    assert.match(describeLedger(stats).at(-1), /wrote r0 = b, revision 8 .*; reader read r0 = a, revision 7/);
   });
 
   it('accepts an old value while the newer write is in progress', () => {
@@ -48,14 +45,8 @@ describe('stale reads', () => {
   });
 
   it('treats a read as evidence that a write without a response took effect', () => {
-    assert.deepEqual(evaluate(timedOut(write('a', 1)), read('a', 2), write('b', 3), read('a', 5)), [
-      1,
-      'no',
-    ]);
-    assert.deepEqual(evaluate(write('a', 1), timedOut(write('b', 2)), read('b', 3), read('a', 5)), [
-      1,
-      'no',
-    ]);
+    assert.deepEqual(evaluate(timedOut(write('a', 1)), read('a', 2), write('b', 3), read('a', 5)), [1, 'no']);
+    assert.deepEqual(evaluate(write('a', 1), timedOut(write('b', 2)), read('b', 3), read('a', 5)), [1, 'no']);
     assert.deepEqual(evaluate(timedOut(write('a', 1)), read('a', 3), read(null, 5)), [1, 'no']);
   });
 

@@ -37,21 +37,14 @@ describe('diagram signals', () => {
 
   it('label the states of neighbors', () => {
     const values = { 'x.state["fw-a","fw-b"]': 'full', 'x.state["fw-b","fw-a"]': 'init' };
-    assert.deepEqual(getLabels('ospf', { nodes: ['fw-a', 'fw-b'] }, values), [
-      'fw-a fw-b: full',
-      'fw-b fw-a: init',
-    ]);
+    assert.deepEqual(getLabels('ospf', { nodes: ['fw-a', 'fw-b'] }, values), ['fw-a fw-b: full', 'fw-b fw-a: init']);
     const sessions = { 'x.state["fw-a","fw-b"]': 'established' };
-    assert.deepEqual(getLabels('bgp', { nodes: ['fw-a', 'fw-b'] }, sessions), [
-      'fw-a fw-b: established',
-    ]);
+    assert.deepEqual(getLabels('bgp', { nodes: ['fw-a', 'fw-b'] }, sessions), ['fw-a fw-b: established']);
   });
 
   it('label the cluster leader and the primary', () => {
     assert.deepEqual(getLabels('quorum', {}, { 'x.role["db-1"]': 'leader' }), ['db-1: leader']);
-    assert.deepEqual(getLabels('replication', {}, { 'x.role["pg-a"]': 'primary' }), [
-      'pg-a: primary',
-    ]);
+    assert.deepEqual(getLabels('replication', {}, { 'x.role["pg-a"]': 'primary' }), ['pg-a: primary']);
   });
 
   it('label a link that is down', () => {

@@ -1,9 +1,5 @@
 import type { FrameBody, ControlFrame } from '../../../src/observe/decode/frame.ts';
-import type {
-  LinkObservation,
-  AddressObservation,
-  SetSignal,
-} from '../../../src/observe/observations.ts';
+import type { LinkObservation, AddressObservation, SetSignal } from '../../../src/observe/observations.ts';
 import type { SignalSpec } from '../../../src/observe/observer.ts';
 import type { SignalValue } from '../../../src/scenario/expression/ast.ts';
 import type { Topology, TopologyLink, TopologyNode } from '../../../src/lab/topology.ts';
@@ -13,11 +9,7 @@ export const S = 1_000_000_000;
 
 const position = { file: 'lab.clab.yml', line: 1, column: 1 };
 
-export function createNode(
-  name: string,
-  mappedImage: string,
-  exec: TopologyNode['exec'] = [],
-): TopologyNode {
+export function createNode(name: string, mappedImage: string, exec: TopologyNode['exec'] = []): TopologyNode {
   return {
     name,
     kind: 'linux',
@@ -110,8 +102,7 @@ export class SignalRecorder {
 
 function checkType(spec: SignalSpec, value: SignalValue): void {
   if (value === null) return;
-  const expectedType =
-    spec.valueType === 'boolean' ? 'boolean' : spec.valueType === 'state' ? 'string' : 'number';
+  const expectedType = spec.valueType === 'boolean' ? 'boolean' : spec.valueType === 'state' ? 'string' : 'number';
   if (typeof value !== expectedType) throw new Error(`'${spec.path}' was set to ${String(value)}`);
   if (typeof value === 'string' && spec.states?.includes(value) !== true) {
     throw new Error(`'${spec.path}' has no state '${value}'`);
@@ -137,12 +128,7 @@ export function createLinkObservation(
   };
 }
 
-export function createAddressObservation(
-  tS: number,
-  end: string,
-  address: string,
-  present = true,
-): AddressObservation {
+export function createAddressObservation(tS: number, end: string, address: string, present = true): AddressObservation {
   const [name = '', port = ''] = end.split(':');
   return { tNs: Math.round(tS * S), node: name, interface: port, address, present };
 }

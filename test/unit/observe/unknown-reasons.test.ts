@@ -16,9 +16,6 @@ describe('UnknownReasons', () => {
     report('r2', 'lasting');
     onReady();
     for (const reason of ['later', undefined, 'later']) report('r1', reason);
-    assert.deepEqual(notices, [
-      'core: some signals are unknown: lasting',
-      'core: some signals are unknown: later',
-    ]);
+    assert.deepEqual(notices, ['core: some signals are unknown: lasting', 'core: some signals are unknown: later']);
   });
 });

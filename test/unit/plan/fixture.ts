@@ -91,9 +91,7 @@ const impair: FaultKind<Impair> = {
   example: 'impair: { link: dci, delay: 20ms }',
   describe: ({ delay = 0, loss = 0 }) => `delay ${String(delay)} loss ${String(loss)}`,
   refuse: ({ delay, loss, model }) =>
-    delay === undefined && loss === undefined && model === undefined
-      ? { message: 'needs an impairment' }
-      : undefined,
+    delay === undefined && loss === undefined && model === undefined ? { message: 'needs an impairment' } : undefined,
   asks: ({ loss }) => (loss === undefined ? [] : [{ quantity: 'loss', ratio: loss }]),
   wants: ({ delay, model }, direction, fault) => [
     {
@@ -244,20 +242,12 @@ export function plan(text: string, { topology: lab = topology, ...options }: Opt
 
 /** Returns the base scenario with one substring replaced. */
 export function replaceInBase(from: string, to: string): string {
-  assert.equal(
-    baseScenario.split(from).length,
-    2,
-    `'${from}' does not occur exactly once in the base scenario`,
-  );
+  assert.equal(baseScenario.split(from).length, 2, `'${from}' does not occur exactly once in the base scenario`);
   return baseScenario.replace(from, to);
 }
 
 /** Plans an invalid scenario, and returns the problem that is reported at the position of its ¶ marker. */
-export function getProblemAtMark(
-  marked: string,
-  code: ChaosError['code'] = 'invalid',
-  options: Options = {},
-): Problem {
+export function getProblemAtMark(marked: string, code: ChaosError['code'] = 'invalid', options: Options = {}): Problem {
   const offset = marked.indexOf('¶');
   assert.ok(offset >= 0, 'no ¶');
   const before = marked.slice(0, offset).split('\n');
@@ -268,13 +258,9 @@ export function getProblemAtMark(
     return `${String(position.line)}:${String(position.column)} ${message}`;
   });
   const problem = error.problems.find(
-    ({ position }) =>
-      position.line === markPosition.line && position.column === markPosition.column,
+    ({ position }) => position.line === markPosition.line && position.column === markPosition.column,
   );
-  assert.ok(
-    problem,
-    `expected ${String(markPosition.line)}:${String(markPosition.column)}, got\n${found.join('\n')}`,
-  );
+  assert.ok(problem, `expected ${String(markPosition.line)}:${String(markPosition.column)}, got\n${found.join('\n')}`);
   return problem;
 }
 

@@ -35,24 +35,16 @@ describe('formerly', () => {
   it('matches the numbered name of the second of two unnamed checks', () => {
     const old = plan(withChecks('during: each step', 'during: each step')).checks.slice(4);
     const renamed = plan(
-      withChecks(
-        'during: each step',
-        'name: a, formerly: always users-a.ok (2), during: each step',
-      ),
+      withChecks('during: each step', 'name: a, formerly: always users-a.ok (2), during: each step'),
     ).checks.slice(4);
     assert.equal(old[0].name, 'always users-a.ok[bursts] (2)');
     for (const [i, { name }] of old.entries()) assert.ok(renamed[i].formerly.includes(name), name);
   });
 
   it('explains that an unnamed check has taken over the former name', () => {
-    const { hint = '' } = getProblemAtMark(
-      withChecks('name: a, formerly: ¶always users-a.ok', 'during: run'),
-    );
+    const { hint = '' } = getProblemAtMark(withChecks('name: a, formerly: ¶always users-a.ok', 'during: run'));
     assert.match(hint, /^the other check has no 'name'.* such as 'always users-a.ok \(2\)'$/);
-    const renamed = formerNames(
-      'name: a, formerly: always users-a.ok',
-      'name: b, formerly: always users-a.ok (2)',
-    );
+    const renamed = formerNames('name: a, formerly: always users-a.ok', 'name: b, formerly: always users-a.ok (2)');
     assert.deepEqual(renamed, [
       ['a', ['always users-a.ok']],
       ['b', ['always users-a.ok (2)']],
@@ -68,31 +60,15 @@ describe('formerly', () => {
 
   const rejected: readonly (readonly [string, string[], RegExp])[] = [
     ['the name of another check', ['name: a, formerly: ¶one master'], /name of another check/],
-    [
-      'the name of an unnamed check',
-      ['name: a, formerly: ¶always users-a.ok', 'during: run'],
-      /name of another check/,
-    ],
-    [
-      'the name of an excluded check',
-      ['name: a, formerly: ¶b', 'name: b, only: $n > 5'],
-      /name of another check/,
-    ],
+    ['the name of an unnamed check', ['name: a, formerly: ¶always users-a.ok', 'during: run'], /name of another check/],
+    ['the name of an excluded check', ['name: a, formerly: ¶b', 'name: b, only: $n > 5'], /name of another check/],
     [
       'the name of another check for one step',
       ['name: a, formerly: ¶"b[deaf]"', 'name: b, during: each step'],
       /name of another check/,
     ],
-    [
-      'the current name of the same check',
-      ['name: a, formerly: [x, ¶a]'],
-      /current name of this check/,
-    ],
-    [
-      'a name that another check claims',
-      ['name: a, formerly: x', 'name: b, formerly: [y, ¶x]'],
-      /'x' is listed twice/,
-    ],
+    ['the current name of the same check', ['name: a, formerly: [x, ¶a]'], /current name of this check/],
+    ['a name that another check claims', ['name: a, formerly: x', 'name: b, formerly: [y, ¶x]'], /'x' is listed twice/],
     [
       'a name that another check claims for one step',
       ['name: a, formerly: "x[deaf]"', 'name: b, formerly: ¶x, during: each step'],

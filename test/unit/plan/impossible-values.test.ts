@@ -29,11 +29,7 @@ const VALID_PATH = 'client-a~sw-a > dci > fw-b~sw-b';
 const rejected = [
   ['flow.way == ¶"client-a~sw-a > dcj > fw-b~sw-b"', /no link 'dcj'/, VALID_PATH],
   ['flow.way != ¶"client-a~sw-a>dci>fw-b~sw-b"', /joined by ' > '/, VALID_PATH],
-  [
-    'flow.way == ¶"sw-a~client-a > dci > fw-b~sw-b"',
-    /uses the link name 'client-a~sw-a'/,
-    VALID_PATH,
-  ],
+  ['flow.way == ¶"sw-a~client-a > dci > fw-b~sw-b"', /uses the link name 'client-a~sw-a'/, VALID_PATH],
   ['flow.way == ¶"fw-b~sw-b > dci > client-a~sw-a"', /not connected to client-a/, VALID_PATH],
   ['flow.way == ¶"client-a~sw-a > dci"', /ends at sw-b/, VALID_PATH],
   ['flow.way == ¶dci', /not connected to client-a/, VALID_PATH],

@@ -74,10 +74,7 @@ const endpointCases: readonly (readonly [written: string, message: RegExp])[] = 
   ['{ from: fw-a, to: ¶fw-z }', /no node 'fw-z'/],
   ['{ from: fw-a, to: ¶fw-a }', /'from' and 'to' are both 'fw-a'/],
   ['{ to: ¶fw-a, from: fw-a }', /'from' and 'to' are both 'fw-a'/],
-  [
-    '{ from: fw-a, to: fw-b, family: ipv6, address: ¶10.0.0.1 }',
-    /'10\.0\.0\.1' is not an ipv6 address/,
-  ],
+  ['{ from: fw-a, to: fw-b, family: ipv6, address: ¶10.0.0.1 }', /'10\.0\.0\.1' is not an ipv6 address/],
   ['{ from: fw-a, to: fw-b, family: ipv4, source: ¶fd00::1 }', /'fd00::1' is not an ipv4 address/],
   [
     '{ from: fw-a, to: fw-b, address: 10.0.0.1, source: ¶fd00::1 }',
@@ -93,10 +90,7 @@ const endpointCases: readonly (readonly [written: string, message: RegExp])[] = 
   ],
 ];
 const targets: readonly (readonly [written: string, message: RegExp])[] = [
-  [
-    '{ from: fw-a, to: 10.0.0.1, PORT address: ¶10.0.0.1 }',
-    /'to' is already an address; remove 'address'/,
-  ],
+  ['{ from: fw-a, to: 10.0.0.1, PORT address: ¶10.0.0.1 }', /'to' is already an address; remove 'address'/],
   ['{ from: fw-a, to: ¶10.0.0.1, PORT family: ipv6 }', /'10\.0\.0\.1' is not an ipv6 address/],
 ];
 
@@ -112,21 +106,9 @@ const probes: readonly Case[] = [
   ['icmp', '{ from: fw-a, to: fw-b, family: ipv6, size: ¶40B }', /at least 52B/],
   ['udp', '{ from: fw-a, to: ¶10.0.0.1 }', /'to' must be a node/],
   ['tcp', '{ from: fw-a, to: ¶10.0.0.1 }', /'to' must be a node/],
-  [
-    'tcp',
-    '{ from: fw-a, to: fw-b, send: ¶to }',
-    /'send' needs 'port', the port of a service in the lab/,
-  ],
-  [
-    'tcp',
-    '{ from: fw-a, to: fw-b, expect: ¶to }',
-    /'expect' needs 'port', the port of a service in the lab/,
-  ],
-  [
-    'tcp',
-    '{ from: fw-a, to: fw-b, port: 22, session: ¶true }',
-    /'session' with 'port' needs both 'send' and 'expect'/,
-  ],
+  ['tcp', '{ from: fw-a, to: fw-b, send: ¶to }', /'send' needs 'port', the port of a service in the lab/],
+  ['tcp', '{ from: fw-a, to: fw-b, expect: ¶to }', /'expect' needs 'port', the port of a service in the lab/],
+  ['tcp', '{ from: fw-a, to: fw-b, port: 22, session: ¶true }', /'session' with 'port' needs both 'send' and 'expect'/],
   ['command', '{ from: ¶fw-z, run: [ls] }', /no node 'fw-z'/],
   ['command', '{ run: [fw-z], expect: fw-z, from: ¶fw-z }', /no node 'fw-z'/],
   ['ledger', '{ store: etcd, from: ¶fw-z, to: db-1 }', /no node 'fw-z'/],
@@ -141,24 +123,12 @@ const probes: readonly Case[] = [
     '{ store: etcd, from: fw-a, to: { fw-a: db-1, fw-b: ¶db-1 } }',
     /'to' has an entry for 'fw-b', which is not a client in 'from'/,
   ],
-  [
-    'ledger',
-    '{ store: etcd, from: [fw-a, fw-b], to: ¶{ fw-a: db-1 } }',
-    /'to' has no entry for the client 'fw-b'/,
-  ],
+  ['ledger', '{ store: etcd, from: [fw-a, fw-b], to: ¶{ fw-a: db-1 } }', /'to' has no entry for the client 'fw-b'/],
   ['ledger', '{ store: etcd, from: fw-a, to: [10.0.0.1, db-1, ¶db-9] }', /no node 'db-9'/],
   ['ledger', '{ store: etcd, from: fw-a, to: { fw-a: [db-1, ¶db-9] } }', /no node 'db-9'/],
-  [
-    'ledger',
-    '{ store: etcd, from: [fw-a, r1], to: db-1, registers: 1, read-only: [¶r2] }',
-    /'r2' is not a client/,
-  ],
+  ['ledger', '{ store: etcd, from: [fw-a, r1], to: db-1, registers: 1, read-only: [¶r2] }', /'r2' is not a client/],
   ['ledger', '{ store: etcd, from: [fw-a, r1], to: db-1, read-only: ¶r1 }', /this ledger has none/],
-  [
-    'ledger',
-    '{ store: etcd, from: r1, to: db-1, registers: 1, read-only: ¶r1 }',
-    /all clients are read-only/,
-  ],
+  ['ledger', '{ store: etcd, from: r1, to: db-1, registers: 1, read-only: ¶r1 }', /all clients are read-only/],
   ['ledger', '{ store: etcd, from: fw-a, to: db-1, members: [db-1, ¶db-9] }', /no node 'db-9'/],
   [
     'ledger',
@@ -172,16 +142,8 @@ const faults: readonly Case[] = [
   ['partition', '{ groups: [fw-a, ¶fw-z] }', /no node or group 'fw-z'/],
   ['partition', '{ groups: [[fw-a, r1], ¶[fw-b, fw-a]] }', /fw-a is on two sides/],
   ['partition', '{ groups: [fw-a, fw-b], toward: ¶r1 }', /r1 is not on any side of the partition/],
-  [
-    'partition',
-    '{ of: ¶[fw-a, fw-b], into: ring }',
-    /'into: ring' needs at least 4 nodes, but 'of' has 2/,
-  ],
-  [
-    'partition',
-    '{ of: [fw-a, fw-b, r1], into: bridge, middle: ¶r2 }',
-    /r2 is not one of the nodes in 'of'/,
-  ],
+  ['partition', '{ of: ¶[fw-a, fw-b], into: ring }', /'into: ring' needs at least 4 nodes, but 'of' has 2/],
+  ['partition', '{ of: [fw-a, fw-b, r1], into: bridge, middle: ¶r2 }', /r2 is not one of the nodes in 'of'/],
   ['partition', '¶{ groups: [db-1, pg-a] }', /no link connects the sides of the partition/],
   [
     'partition',
@@ -189,16 +151,8 @@ const faults: readonly Case[] = [
     /r2 can also reach fw-a through fw-b, which is not on any side of the partition/,
   ],
   ['loop', "{ join: ['sw-a:eth1', ¶'sw-b:eth9'] }", /no port 'sw-b:eth9'/],
-  [
-    'loop',
-    "{ join: ['sw-a:eth1', ¶'r1:eth1'] }",
-    /r1 is not a switch, so it does not forward frames/,
-  ],
-  [
-    'loop',
-    "{ join: ¶['sw-a:eth1', 'sw-b:eth1'] }",
-    /sw-a:eth1 and sw-b:eth1 are already connected by link dci/,
-  ],
+  ['loop', "{ join: ['sw-a:eth1', ¶'r1:eth1'] }", /r1 is not a switch, so it does not forward frames/],
+  ['loop', "{ join: ¶['sw-a:eth1', 'sw-b:eth1'] }", /sw-a:eth1 and sw-b:eth1 are already connected by link dci/],
   ['loop', "{ deaf: ¶'sw-a:eth9' }", /no port 'sw-a:eth9'/],
   ['loop', "¶{ deaf: 'sw-a:eth1' }", /frames may loop on/, ringLab],
   ['storm', '¶{ link: sw-a~sw-b, rate: 100/s }', /frames may loop on/, ringLab],
@@ -223,37 +177,21 @@ const faults: readonly Case[] = [
     '{ link: dci, protocol: bpdu, larger-than: ¶100B }',
     /'larger-than' applies only to IP packets, not to bpdu frames/,
   ],
-  [
-    'drop',
-    '{ link: dci, protocol: udp, connections: ¶new }',
-    /'connections: new' applies only to TCP, not to udp/,
-  ],
+  ['drop', '{ link: dci, protocol: udp, connections: ¶new }', /'connections: new' applies only to TCP, not to udp/],
   ['drop', '{ link: dci, protocol: arp, flow: ¶{ protocol: tcp } }', /have no ports/],
   [
     'refuse',
     '{ link: dci, protocol: ¶arp }',
     /arp cannot be rejected with a TCP reset or an ICMP error; use drop instead/,
   ],
-  [
-    'pause',
-    '¶{ node: r1 }',
-    /this fault needs 'service' or 'process', for example service: zebra or process: sleep/,
-  ],
-  [
-    'pause',
-    '{ node: r1, service: zebra, process: ¶zebra }',
-    /use either 'service' or 'process', not both/,
-  ],
+  ['pause', '¶{ node: r1 }', /this fault needs 'service' or 'process', for example service: zebra or process: sleep/],
+  ['pause', '{ node: r1, service: zebra, process: ¶zebra }', /use either 'service' or 'process', not both/],
   [
     'clock-skew',
     '{ node: db-1, service: ¶etcd, ahead: 1h }',
     /cannot skew the clock of etcd: Go programs get the time directly from the kernel and bypass libfaketime/,
   ],
-  [
-    'clock-skew',
-    '¶{ node: r1, service: zebra }',
-    /clock-skew needs exactly one of 'ahead' and 'behind'/,
-  ],
+  ['clock-skew', '¶{ node: r1, service: zebra }', /clock-skew needs exactly one of 'ahead' and 'behind'/],
   ['route', '¶{ node: r1 }', /route needs exactly one of 'withdraw', 'leak' and 'black-hole'/],
   ['route', '{ node: r1, withdraw: ¶10.5.0.1/24 }', /has host bits set/],
   ['route', '{ node: r1, leak: ¶fd05::1/64 }', /has host bits set/],
@@ -264,34 +202,18 @@ const faults: readonly Case[] = [
     '{ node: r1, file: /a, text: undo, undo: ¶[undo] }',
     /'undo' applies only to 'vtysh'; a file is restored automatically/,
   ],
-  [
-    'config',
-    '¶{ node: r1, vtysh: [a] }',
-    /'vtysh' needs 'undo', the commands that revert the change/,
-  ],
-  [
-    'config',
-    '{ node: r1, vtysh: [text], undo: [a], reload: ¶text }',
-    /'text' and 'reload' apply only to 'file'/,
-  ],
+  ['config', '¶{ node: r1, vtysh: [a] }', /'vtysh' needs 'undo', the commands that revert the change/],
+  ['config', '{ node: r1, vtysh: [text], undo: [a], reload: ¶text }', /'text' and 'reload' apply only to 'file'/],
   ['dns', '¶{ node: r1, answer: wrong }', /'answer: wrong' needs 'address'/],
   ['dns', '¶{ node: r1, answer: slow }', /'answer: slow' needs 'delay'/],
   ['dns', '¶{ node: r1, answer: ttl }', /'answer: ttl' needs 'ttl'/],
-  [
-    'dns',
-    '{ node: r1, answer: servfail, address: ¶10.0.0.1 }',
-    /'address' applies only to 'answer: wrong'/,
-  ],
+  ['dns', '{ node: r1, answer: servfail, address: ¶10.0.0.1 }', /'address' applies only to 'answer: wrong'/],
   [
     'dns',
     '{ node: r1, name: ttl, answer: servfail, ttl: ¶1s }',
     /'ttl' applies only to 'answer: ttl' and 'answer: wrong'/,
   ],
-  [
-    'dns',
-    '{ node: r1, answer: ttl, ttl: 1s, delay: ¶1s }',
-    /'delay' applies only to 'answer: slow'/,
-  ],
+  ['dns', '{ node: r1, answer: ttl, ttl: 1s, delay: ¶1s }', /'delay' applies only to 'answer: slow'/],
 ];
 
 const HEAD = 'name: invalid\nlab: lab.clab.yml\n';

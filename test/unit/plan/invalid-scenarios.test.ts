@@ -207,9 +207,7 @@ describe('invalid scenarios', () => {
   });
 
   it('reports all problems at once, in file order', () => {
-    const text = baseScenario
-      .replace('dci, delay', 'dcii, delay')
-      .replace('group: 51', 'gruop: 51');
+    const text = baseScenario.replace('dci, delay', 'dcii, delay').replace('group: 51', 'gruop: 51');
     const lines = getPlanError(text).problems.map(({ position }) => position.line);
     assert.deepEqual(lines, [9, 9, 14]);
   });

@@ -30,17 +30,13 @@ ${timeline.map((line) => `  - { ${line}, black-hole: { link: a~b } }\n`).join(''
 
 describe('large inputs', () => {
   it(`plans a timeline of ${String(N)} steps`, () => {
-    const { steps } = planTimeline(
-      numbers(N).map((i) => `id: s${String(i)}, at: ${String(i)}s, for: 500ms`),
-    );
+    const { steps } = planTimeline(numbers(N).map((i) => `id: s${String(i)}, at: ${String(i)}s, for: 500ms`));
     assert.equal(steps.length, N);
   });
 
   it('plans an equally long chain in which each step waits for the next one in the file', () => {
     const last = `id: s${String(N)}, at: 0s, for: 1s`;
-    const chain = numbers(N).map(
-      (i) => `id: s${String(i)}, after: s${String(i + 1)} + 1s, for: 1s`,
-    );
+    const chain = numbers(N).map((i) => `id: s${String(i)}, after: s${String(i + 1)} + 1s, for: 1s`);
     const { steps } = planTimeline([...chain, last]);
     assert.equal(steps.at(-1)?.id, 's0');
     assert.equal(steps.at(-1)?.startNs, N * 2e9);
@@ -83,9 +79,7 @@ describe('large inputs', () => {
 
   it('reads a lab with thousands of nodes', () => {
     const nodes = numbers(3000).map((i) => `    n${String(i)}: {exec: [echo ${String(i)}]}\n`);
-    const links = numbers(2999).map(
-      (i) => `    - endpoints: ['n${String(i)}:eth2', 'n${String(i + 1)}:eth1']\n`,
-    );
+    const links = numbers(2999).map((i) => `    - endpoints: ['n${String(i)}:eth2', 'n${String(i + 1)}:eth1']\n`);
     const text = `name: l\ntopology:\n  defaults: {kind: linux, image: alpine}\n  nodes:\n${nodes.join('')}  links:\n${links.join('')}`;
     const topology = readTopology(text, 'l.yml', { environment: {}, directory: '/' });
     assert.equal(topology.nodes.length, 3000);

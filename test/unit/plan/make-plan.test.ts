@@ -23,11 +23,7 @@ describe('makePlan', () => {
   });
 
   it('computes how long the run must be observed for its checks', () => {
-    assert.equal(
-      plan(baseScenario).watchUntilNs,
-      475 * S,
-      'ends with the window of the last measure',
-    );
+    assert.equal(plan(baseScenario).watchUntilNs, 475 * S, 'ends with the window of the last measure');
     const text = `${baseScenario}  - { eventually: users-a.ok, of: deaf.end, within: 80s, hold: 20s }\n`;
     const result = plan(text);
     assert.equal(result.watchUntilNs, 575 * S);
@@ -69,10 +65,10 @@ describe('makePlan', () => {
   });
 
   it('makes each repetition a separate step and window', () => {
-    const text = replaceInBase(
-      'for: 1m, flap: { on: 2s, off: 4s }',
-      'for: 10s, times: $n, every: 1m',
-    ).replace('during: bursts + 10s', 'during: "flapping[2] .. flapping[3].start"');
+    const text = replaceInBase('for: 1m, flap: { on: 2s, off: 4s }', 'for: 10s, times: $n, every: 1m').replace(
+      'during: bursts + 10s',
+      'during: "flapping[2] .. flapping[3].start"',
+    );
     const result = plan(text);
     assert.deepEqual(
       result.steps.map(({ id, startNs }) => [id, startNs / S]),
@@ -113,10 +109,7 @@ describe('makePlan', () => {
       it(`resolves ${text}`, () => {
         const [check] = plan(replaceInBase('during: bursts + 10s', `during: ${text}`)).checks;
         assert.ok(check?.form === 'always');
-        assert.deepEqual(
-          [formatBoundary(check.during.from), formatBoundary(check.during.to)],
-          [from, to],
-        );
+        assert.deepEqual([formatBoundary(check.during.from), formatBoundary(check.during.to)], [from, to]);
         assert.equal(check.during.text, text);
       });
     }
@@ -176,9 +169,7 @@ describe('makePlan', () => {
       ],
     );
     const [, eventually, never, that, again] = checks;
-    assert.ok(
-      eventually?.form === 'eventually' && never?.form === 'never' && that?.form === 'that',
-    );
+    assert.ok(eventually?.form === 'eventually' && never?.form === 'never' && that?.form === 'that');
     assert.deepEqual(eventually.of, { of: 'deaf', edge: 'end', offsetNs: 0 });
     assert.deepEqual([eventually.withinNs, eventually.holdNs], [5 * S, 2 * S]);
     assert.equal(eventually.name, 'eventually users-a.ok');
@@ -213,9 +204,7 @@ describe('makePlan', () => {
     });
 
     it('applies the defaults', () => {
-      const text = baseScenario
-        .replace(/ready: .*\n/, 'ready: { that: users-a.ok }\n')
-        .replace(/recovery: .*\n/, '');
+      const text = baseScenario.replace(/ready: .*\n/, 'ready: { that: users-a.ok }\n').replace(/recovery: .*\n/, '');
       const { ready, recovery } = plan(text);
       assert.deepEqual([ready.withinNs, ready.holdNs, ready.that.length], [120 * S, 5 * S, 1]);
       assert.deepEqual(recovery, {
@@ -322,17 +311,15 @@ describe('labEnvironment', () => {
     ['N: $n + 1, MODE: $mode, PLAIN: 010', {}, { N: '4', MODE: 'fast', PLAIN: '10' }],
   ];
   for (const [env, set, expected] of cases) {
-    it(`resolves ${env} with ${JSON.stringify(set)}`, () =>
-      assert.deepEqual(getEnvironment(env, set), expected));
+    it(`resolves ${env} with ${JSON.stringify(set)}`, () => assert.deepEqual(getEnvironment(env, set), expected));
   }
 });
 
 describe('expandSweep', () => {
   const expand = (sweep: string, options: Parameters<typeof expandSweep>[1] = {}): unknown =>
-    expandSweep(
-      readScenario(sweep === '' ? baseScenario : `${baseScenario}sweep: ${sweep}\n`, 's.yml'),
-      options,
-    ).map(({ params, seed }) => [...Object.values(params), seed].join(' '));
+    expandSweep(readScenario(sweep === '' ? baseScenario : `${baseScenario}sweep: ${sweep}\n`, 's.yml'), options).map(
+      ({ params, seed }) => [...Object.values(params), seed].join(' '),
+    );
 
   it('returns one run per seed without a sweep', () => {
     assert.deepEqual(expand(''), ['1']);
@@ -356,10 +343,7 @@ describe('expandSweep', () => {
   });
 
   it('prefers seeds and parameters from the command line', () => {
-    assert.deepEqual(
-      expand('{ loss: [10%, 30%], seeds: 1..9 }', { set: { loss: '5%' }, seeds: '7' }),
-      ['5% 7'],
-    );
+    assert.deepEqual(expand('{ loss: [10%, 30%], seeds: 1..9 }', { set: { loss: '5%' }, seeds: '7' }), ['5% 7']);
   });
 
   const invalidCases: readonly (readonly [string, RegExp])[] = [
@@ -376,10 +360,7 @@ describe('expandSweep', () => {
     ['{ loss: { from: 5%, to: 10%, ¶stp: 1% } }', /unknown key 'stp'/],
     ['{ mode: ¶{ from: fast, to: slow, step: 1 } }', /one of fast, slow/],
     ['{ loss: ¶{ from: 1%, to: 5%, step: 1ms } }', /expected a percentage/],
-    [
-      '{ seeds: ¶5..1 }',
-      /invalid seeds '5\.\.1'; expected 1\.\.20, 1,5,9 or 7, with each seed below 2\^53/,
-    ],
+    ['{ seeds: ¶5..1 }', /invalid seeds '5\.\.1'; expected 1\.\.20, 1,5,9 or 7, with each seed below 2\^53/],
     ['{ seeds: ¶9007199254740992 }', /below 2\^53/],
   ];
   for (const [marked, message] of invalidCases) {
@@ -405,14 +386,6 @@ describe('expandSweep', () => {
   });
 });
 
-function formatBoundary({
-  of,
-  edge: side,
-  offsetNs,
-}: {
-  of: string;
-  edge: string;
-  offsetNs: number;
-}): string {
+function formatBoundary({ of, edge: side, offsetNs }: { of: string; edge: string; offsetNs: number }): string {
   return `${of}.${side}${offsetNs === 0 ? '' : `+${String(offsetNs / S)}`}`;
 }

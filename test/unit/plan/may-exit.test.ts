@@ -5,9 +5,7 @@ const withEntry = (entry: string): string => `${baseScenario}\nmay-exit: [{ ${en
 
 describe('may-exit', () => {
   it('resolves selectors, signals and windows', () => {
-    const text = withEntry(
-      'node: role=firewall, program: keepalived, signal: ABRT, during: bursts',
-    );
+    const text = withEntry('node: role=firewall, program: keepalived, signal: ABRT, during: bursts');
     const [{ nodes, signal, during }] = plan(text).allowedExits;
     assert.deepEqual([nodes, signal, during.to.of], [['fw-a', 'fw-b'], 'SIGABRT', 'bursts']);
   });

@@ -34,17 +34,8 @@ describe('conditions that ready already makes true', () => {
 
   it('does not warn after the fault, for a new condition, or with back', () => {
     assert.deepEqual(getPitfallMessages(baseScenario), []);
-    assert.deepEqual(
-      getPitfallMessages(expecting('eventually: users-a.ok, of: deaf.end, within: 5s')),
-      [],
-    );
-    assert.deepEqual(
-      getPitfallMessages(expecting('eventually: gw.masters == 2, of: deaf.start, within: 5s')),
-      [],
-    );
-    assert.deepEqual(
-      getPitfallMessages(expecting('back: users-a.ok, of: deaf.start, within: 5s')),
-      [],
-    );
+    assert.deepEqual(getPitfallMessages(expecting('eventually: users-a.ok, of: deaf.end, within: 5s')), []);
+    assert.deepEqual(getPitfallMessages(expecting('eventually: gw.masters == 2, of: deaf.start, within: 5s')), []);
+    assert.deepEqual(getPitfallMessages(expecting('back: users-a.ok, of: deaf.start, within: 5s')), []);
   });
 });

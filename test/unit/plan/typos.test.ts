@@ -70,10 +70,7 @@ describe('typos in a scenario', () => {
   it('notes in the step description that a rate exceeds the rate of the link', () => {
     const lab = readTopology(LAB, 'l.clab.yml', { environment: {}, directory: '/' });
     const describeStep = (rate: string): string => {
-      const text = SCENARIO.replace(
-        'black-hole: { link: a~b }',
-        `impair: { link: a~b, rate: ${rate} }`,
-      );
+      const text = SCENARIO.replace('black-hole: { link: a~b }', `impair: { link: a~b, rate: ${rate} }`);
       return makePlan(readScenario(text, 's.yml'), lab, { seed: 1 }).steps[0]?.describe ?? '';
     };
     assert.match(

@@ -19,8 +19,7 @@ const { describePlan } = await import('../../../src/plan/describe/describe-plan.
 const { makePlan } = await import('../../../src/plan/make-plan.ts');
 const { readScenario } = await import('../../../src/scenario/read-scenario.ts');
 const { LinkReducer } = await import('../../../src/observe/link/link-reducer.ts');
-const { createReportRenderers: reportRenderers, evaluateLogs } =
-  await import('../../../src/report/render-reports.ts');
+const { createReportRenderers: reportRenderers, evaluateLogs } = await import('../../../src/report/render-reports.ts');
 const { layoutLab } = await import('../../../src/report/html/layout/layout-lab.ts');
 const { flakyWanRun } = await import('../../golden/flaky-wan-run.ts');
 
@@ -66,9 +65,7 @@ function takeCoverage(): MeasuredWork {
 function measure(n: number): Readonly<Record<string, MeasuredWork>> {
   const names = Array.from({ length: n }, (_, i) => `n${String(i)}`);
   const nodes = Object.fromEntries(names.map((name) => [name, { kind: 'linux', image: 'alpine' }]));
-  const links = names
-    .slice(1)
-    .map((name, i) => ({ endpoints: [`n${String(i)}:eth2`, `${name}:eth1`] }));
+  const links = names.slice(1).map((name, i) => ({ endpoints: [`n${String(i)}:eth2`, `${name}:eth1`] }));
   const labText = JSON.stringify({ name: 'chain', topology: { nodes, links } });
   const buildPlan = (): Plan => {
     const topology = readTopology(labText, 'chain.clab.yml', { environment: {}, directory: '/' });
@@ -111,8 +108,7 @@ function measure(n: number): Readonly<Record<string, MeasuredWork>> {
     }),
     layout: measureWork(() => layoutLab(plan.topology)),
     documents: measureWork(() => {
-      for (const make of Object.values(reportRenderers(evaluated, { script: '', style: '' })))
-        make();
+      for (const make of Object.values(reportRenderers(evaluated, { script: '', style: '' }))) make();
     }),
   };
 }

@@ -45,20 +45,14 @@ describe('Channel', () => {
         const texts = [...some, '\0\u2028\r'];
         const bytes = Buffer.from(texts.map((text) => `${JSON.stringify(text)}\n`).join(''));
         const chunks = [];
-        for (let at = 0; at < bytes.length; at += size)
-          chunks.push(Buffer.from([...bytes.subarray(at, at + size), 0]));
+        for (let at = 0; at < bytes.length; at += size) chunks.push(Buffer.from([...bytes.subarray(at, at + size), 0]));
         const worker = { input: new PassThrough(), output: new PassThrough() };
         assert.equal(
-          await relayWithHeartbeat(
-            { input: Readable.from(chunks), output: new PassThrough() },
-            worker,
-            3600_000,
-          ),
+          await relayWithHeartbeat({ input: Readable.from(chunks), output: new PassThrough() }, worker, 3600_000),
           'closed',
         );
         const received = [];
-        for await (const line of splitStreamLines(worker.output.end()))
-          received.push(JSON.parse(line));
+        for await (const line of splitStreamLines(worker.output.end())) received.push(JSON.parse(line));
         assert.deepEqual(received, texts);
       },
     );

@@ -6,12 +6,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
-import {
-  listArchiveMembers,
-  packArchiveMembers,
-  receiveArchive,
-  sendArchive,
-} from '../../../src/remote/tar-stream.ts';
+import { listArchiveMembers, packArchiveMembers, receiveArchive, sendArchive } from '../../../src/remote/tar-stream.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { createChannelPair } from './channel-pair.ts';
 
@@ -33,13 +28,9 @@ describe('file transfer to and from a lab host', () => {
     symlinkSync(`/${'nowhere'.repeat(20)}`, at('from', 'link'));
     symlinkSync('é'.repeat(60), at('from', 'other'));
     const { client, server } = await createChannelPair();
-    await Promise.all([
-      sendArchive(client, listArchiveMembers(at('from'), 'x')),
-      receiveArchive(server, at('to')),
-    ]);
+    await Promise.all([sendArchive(client, listArchiveMembers(at('from'), 'x')), receiveArchive(server, at('to'))]);
     execFileSync('diff', ['-r', '--no-dereference', at('from'), at('to', 'x')]);
-    const modes = (root) =>
-      [...listArchiveMembers(root, '')].map(({ name, stats }) => [name, stats.mode]);
+    const modes = (root) => [...listArchiveMembers(root, '')].map(({ name, stats }) => [name, stats.mode]);
     assert.deepEqual(modes(at('to', 'x')), modes(at('from')));
   });
 
@@ -63,10 +54,7 @@ describe('file transfer to and from a lab host', () => {
     'outside the target directory': () => [{ name: '../from/a' }],
     'at an absolute path': () => [{ name: at('from', 'a') }],
     'below a link': () => [{ name: 'l', type: 'symlink', linkname: '../from' }, { name: 'l/a' }],
-    'that replaces a link': () => [
-      { name: 'l', type: 'symlink', linkname: '../from/a' },
-      { name: 'l' },
-    ],
+    'that replaces a link': () => [{ name: 'l', type: 'symlink', linkname: '../from/a' }, { name: 'l' }],
     'with an unexpected name': () => [{ name: 'report.html' }],
   })) {
     it(`rejects an entry ${description}`, async () => {

@@ -1,14 +1,6 @@
 import assert from 'node:assert/strict';
-import {
-  selectLogChunks,
-  toDaemonPageLines,
-  toLogChunks,
-} from '../../../src/report/daemon-logs.ts';
-import {
-  createSecretMasker,
-  findPasswords,
-  collectRunSecrets,
-} from '../../../src/report/mask-secrets.ts';
+import { selectLogChunks, toDaemonPageLines, toLogChunks } from '../../../src/report/daemon-logs.ts';
+import { createSecretMasker, findPasswords, collectRunSecrets } from '../../../src/report/mask-secrets.ts';
 
 const NO_MASK = (line) => line;
 const EMPTY_REPORT = { faults: [], checks: [] };
@@ -103,8 +95,7 @@ describe('secrets in daemon logs', () => {
     plan: { topology: { nodes: [{ name: 'db-1', kind: 'linux', image: 'postgres', env }] } },
     ...{ labText, scenarioText: '' },
   });
-  const masked = (line, env, labText) =>
-    createSecretMasker(collectRunSecrets(run(env, labText)))(line);
+  const masked = (line, env, labText) => createSecretMasker(collectRunSecrets(run(env, labText)))(line);
 
   it('masks the values of variables as whole words', () => {
     const env = { POSTGRES_PASSWORD: 'abc', GREETING: 'hello world' };

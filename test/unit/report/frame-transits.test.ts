@@ -15,8 +15,7 @@ const frame = (s: number, stage: 'in' | 'out', summary = 'hello', direction: 'a>
   summary,
 }); // prettier-ignore
 const end: RunEvent = { t: 100 * S, type: 'phase', phase: 'tear-down' };
-const outcomes = (...events: RunEvent[]): string[] =>
-  matchFrameTransits([...events, end]).map(formatFrameOutcome);
+const outcomes = (...events: RunEvent[]): string[] => matchFrameTransits([...events, end]).map(formatFrameOutcome);
 
 describe('matchFrameTransits', () => {
   it('matches a frame that entered and left, and reports its delay', () => {
@@ -30,11 +29,7 @@ describe('matchFrameTransits', () => {
   });
 
   it('does not mix directions, links or contents', () => {
-    const results = outcomes(
-      frame(1, 'in'),
-      frame(1.02, 'out', 'hello', 'b>a'),
-      frame(1.03, 'out', 'x'),
-    );
+    const results = outcomes(frame(1, 'in'), frame(1.02, 'out', 'hello', 'b>a'), frame(1.03, 'out', 'x'));
     assert.deepEqual(results, ['lost', 'delivered', 'delivered']);
   });
 
@@ -51,10 +46,7 @@ describe('matchFrameTransits', () => {
     const { link, direction } = frame(1, 'in') as { link: string; direction: 'a>b' | 'b>a' };
     const at = { link, direction, stage: 'out' } as const;
     const leftOut: RunEvent = { t: 6 * S, type: 'frames-left-out', ...at, count: 9, since: 5 * S };
-    assert.deepEqual(outcomes(frame(4, 'in'), leftOut, frame(7, 'in')), [
-      'delivery unknown',
-      'lost',
-    ]);
+    assert.deepEqual(outcomes(frame(4, 'in'), leftOut, frame(7, 'in')), ['delivery unknown', 'lost']);
     const elsewhere: RunEvent = { ...leftOut, link: 'another' };
     assert.deepEqual(outcomes(frame(4, 'in'), elsewhere, frame(7, 'in')), ['lost', 'lost']);
   });
@@ -83,10 +75,7 @@ describe('matchFrameTransits', () => {
   it('allows a long transit near the end only on links with a delaying fault', () => {
     const near = [frame(99, 'in'), frame(99.95, 'in')];
     assert.deepEqual(outcomes(...near, dose('loss', 3), completed), ['lost', 'delivery unknown']);
-    assert.deepEqual(outcomes(...near, dose('delay', 9), completed), [
-      'delivery unknown',
-      'delivery unknown',
-    ]);
+    assert.deepEqual(outcomes(...near, dose('delay', 9), completed), ['delivery unknown', 'delivery unknown']);
   });
 });
 
@@ -109,11 +98,7 @@ describe('buildFrameTracks', () => {
   });
 
   it('does not count unknown deliveries as delivered', () => {
-    const [track] = buildFrameTracks(
-      matchFrameTransits([frame(1, 'out'), frame(99, 'in'), end]),
-      plan,
-      0,
-    );
+    const [track] = buildFrameTracks(matchFrameTransits([frame(1, 'out'), frame(99, 'in'), end]), plan, 0);
     assert.deepEqual(track?.passedMs, [1000]);
     assert.deepEqual(track.unknownMs, [99_000]);
     assert.equal(track.summary, '2 packets, 0 dropped, 1 unknown');
@@ -121,11 +106,7 @@ describe('buildFrameTracks', () => {
 
   it('keeps every lost frame when delivered frames are sampled', () => {
     const many = Array.from({ length: 9000 }, (_, i) => frame(i / 100, 'out'));
-    const [track] = buildFrameTracks(
-      matchFrameTransits([...many, frame(1, 'in', 'lost one'), end]),
-      plan,
-      0,
-    );
+    const [track] = buildFrameTracks(matchFrameTransits([...many, frame(1, 'in', 'lost one'), end]), plan, 0);
     assert.deepEqual(track?.lostMs, [1000]);
     assert.equal(track.passedMs.length, 3000);
     assert.equal(track.summary, '9001 packets, 1 dropped');

@@ -44,10 +44,7 @@ describe('report.html', () => {
   }); // prettier-ignore
 
   it('shows the result without JavaScript', () => {
-    assert.match(
-      html,
-      /<noscript>[^]*Fail: flaky-wan[^]*dual master stays within budget[^]*<\/noscript>/,
-    );
+    assert.match(html, /<noscript>[^]*Fail: flaky-wan[^]*dual master stays within budget[^]*<\/noscript>/);
   });
 
   it('stays small for a very large number of events', () => {
@@ -118,9 +115,7 @@ describe('the run table', () => {
 
   it('reports the variation between runs', () => {
     const dual = table.spread.find(({ measure }) => measure === 'dual-master[bursts]');
-    const values = reports.map(
-      (r) => r.measures.find((m) => m.name === 'dual-master[bursts]')?.value,
-    );
+    const values = reports.map((r) => r.measures.find((m) => m.name === 'dual-master[bursts]')?.value);
     const [a, b] = values.map(Number);
     assert.equal(dual?.n, 2);
     assert.equal(dual.mean, ((a ?? 0) + (b ?? 0)) / 2);
@@ -151,11 +146,7 @@ describe('the run table', () => {
 
   it('replaces bidirectional control characters, as the reports do', () => {
     const turned = { ...table, scenario: 'flaky \u202Enaw' };
-    for (const text of [
-      renderRunTableHtml(turned, ''),
-      renderRunTableMarkdown(turned),
-      renderRunTableText(turned),
-    ]) {
+    for (const text of [renderRunTableHtml(turned, ''), renderRunTableMarkdown(turned), renderRunTableText(turned)]) {
       assert.match(text, /flaky \uFFFDnaw/u);
     }
   });
@@ -189,10 +180,7 @@ describe('the run table', () => {
       ...one,
       run: { ...one.run, variant: [`loss=${String(i)}%`] },
     }));
-    assert.match(
-      renderRunTableText(buildRunTable(swept)),
-      /^all parameter values together:\nmeasure /m,
-    );
+    assert.match(renderRunTableText(buildRunTable(swept)), /^all parameter values together:\nmeasure /m);
     assert.doesNotMatch(renderRunTableText(table), /all parameter values/);
   });
 

@@ -34,14 +34,8 @@ describe('junit.xml in CI tools', () => {
     const failed = cases.filter(({ failure }) => failure !== undefined);
     assert.equal(failed.length, 2);
     for (const one of failed) {
-      assert.ok(
-        elementText(one.failure[0]).startsWith(`${answer}\n${one.failure[0]['@message']}\n`),
-      );
-      assert.equal(
-        one['system-out'].length,
-        1,
-        'GitLab treats several system-out elements as a broken document',
-      );
+      assert.ok(elementText(one.failure[0]).startsWith(`${answer}\n${one.failure[0]['@message']}\n`));
+      assert.equal(one['system-out'].length, 1, 'GitLab treats several system-out elements as a broken document');
       const [, path] = /\[\[ATTACHMENT\|(.+?)\]\]/.exec(elementText(one['system-out'][0])) ?? [];
       assert.equal(path, REPORT);
     }
@@ -58,11 +52,7 @@ describe('junit.xml in CI tools', () => {
     for (const suite of suites) {
       assert.ok(suite['@name'] !== '' && Number.isFinite(parseFloat(suite['@time'])));
       for (const one of suite.testcase) {
-        assert.equal(
-          one['@classname'],
-          suite['@name'],
-          'a different class name would become a separate group',
-        );
+        assert.equal(one['@classname'], suite['@name'], 'a different class name would become a separate group');
         assert.ok(Number.isFinite(parseFloat(one['@time'])));
       }
     }

@@ -44,10 +44,7 @@ describe('junit.xml', () => {
       ['adjacency is up at the end', ''],
       ['settled', ''],
     ]);
-    assert.deepEqual(
-      [suite['@tests'], suite['@failures'], suite['@errors'], suite['@skipped']],
-      ['8', '2', '0', '1'],
-    );
+    assert.deepEqual([suite['@tests'], suite['@failures'], suite['@errors'], suite['@skipped']], ['8', '2', '0', '1']);
   });
 
   it('describes a failure with the expected and observed values and the surrounding events', () => {
@@ -115,10 +112,7 @@ describe('junit.xml', () => {
     } satisfies Report['verdict'];
     const { cases } = parseJunit({ ...report, checks, verdict });
     assert.equal(cases[0]?.error, undefined);
-    assert.equal(
-      cases[1]?.error?.['@message'],
-      'Could not evaluate "dual master stays within budget": never known.',
-    );
+    assert.equal(cases[1]?.error?.['@message'], 'Could not evaluate "dual master stays within budget": never known.');
   });
 
   it('reports a failed cleanup or an invalid run as an error of the run case', () => {
@@ -135,10 +129,7 @@ describe('junit.xml', () => {
       reason: 'stall',
       details: ['by mariadbd'],
     } satisfies Report['verdict'];
-    assert.equal(
-      parseJunit({ ...report, verdict: invalid }).cases[0]?.error?.['@message'],
-      'stall',
-    );
+    assert.equal(parseJunit({ ...report, verdict: invalid }).cases[0]?.error?.['@message'], 'stall');
   });
 
   it('handles control characters, markup and lone surrogates', () => {
@@ -146,9 +137,6 @@ describe('junit.xml', () => {
     const checks = report.checks.map((check) => ({ ...check, name: nasty, observed: nasty, excerpt: [nasty] })); // prettier-ignore
     const { cases } = parseJunit({ ...report, checks });
     assert.equal(cases[1]?.failure?.['@message'].includes('<c attr="1">'), true);
-    assert.doesNotMatch(
-      renderRunJunit({ ...report, checks }),
-      /[\u0000-\u0008\u001b\ufffe]|\\ud800/,
-    );
+    assert.doesNotMatch(renderRunJunit({ ...report, checks }), /[\u0000-\u0008\u001b\ufffe]|\\ud800/);
   });
 });

@@ -52,10 +52,7 @@ describe('the ledger report', () => {
     const unread = splitBrainEvents().map((event) =>
       event.type === 'store-content' ? { ...event, records: null, problem: 'refused' } : event,
     );
-    assert.match(
-      ledgerSummary(unread)[0] ?? '',
-      /^It is unknown whether .*: db-b could not be read/,
-    );
+    assert.match(ledgerSummary(unread)[0] ?? '', /^It is unknown whether .*: db-b could not be read/);
     const cut = splitBrainEvents().filter(({ type }) => type === 'store-request');
     assert.match(ledgerSummary(cut)[0] ?? '', /^It is unknown whether .*: no member was read/);
   });

@@ -5,25 +5,15 @@ import { toSentence } from '../../../src/check/format.ts';
 import type { HostEvent } from '../../../src/events/events.ts';
 import type { PlannedStep } from '../../../src/plan/plan.ts';
 import { formatStepSummary } from '../../../src/report/excerpt.ts';
-import {
-  formatBudget,
-  formatValueWithLimit,
-  formatSpanMs,
-} from '../../../src/report/format-values.ts';
-import {
-  formatEffectName,
-  formatVerificationResult,
-} from '../../../src/report/verification-labels.ts';
+import { formatBudget, formatValueWithLimit, formatSpanMs } from '../../../src/report/format-values.ts';
+import { formatEffectName, formatVerificationResult } from '../../../src/report/verification-labels.ts';
 import { renderRunJunit } from '../../../src/report/junit.ts';
 import { renderBatchMarkdown } from '../../../src/report/batch-markdown.ts';
 import { toPrintableLine } from '../../../src/report/paint.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import type { Report } from '../../../src/report/report.ts';
 import { renderSummaryMarkdown } from '../../../src/report/summary-markdown.ts';
-import {
-  renderFailureSummary,
-  renderTerminalDetails,
-} from '../../../src/report/terminal-details.ts';
+import { renderFailureSummary, renderTerminalDetails } from '../../../src/report/terminal-details.ts';
 import { renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
 import {
   always,
@@ -77,12 +67,7 @@ describe('the description of a check', () => {
     },
   };
   for (const [check, spec, expected, observed] of [
-    [
-      never('not ping.ok'),
-      {},
-      'ping.ok to stay true during run',
-      'ping.ok was false for 13.65 s in 1 episode',
-    ],
+    [never('not ping.ok'), {}, 'ping.ok to stay true during run', 'ping.ok was false for 13.65 s in 1 episode'],
     [
       always('not ping.ok', { total: 99 }),
       {},
@@ -101,18 +86,8 @@ describe('the description of a check', () => {
       'ping.ok to become false within 1 s of cut.start, and to stay false for 30 s',
       'ping.ok never stayed false for 30 s',
     ],
-    [
-      always('ping.ok'),
-      gap,
-      'always ping.ok during run',
-      'ping.ok was true whenever it had a value',
-    ],
-    [
-      never('not ping.ok'),
-      gap,
-      'ping.ok to stay true during run',
-      'ping.ok was true whenever it had a value',
-    ],
+    [always('ping.ok'), gap, 'always ping.ok during run', 'ping.ok was true whenever it had a value'],
+    [never('not ping.ok'), gap, 'ping.ok to stay true during run', 'ping.ok was true whenever it had a value'],
     [
       back('ping.ok', CUT, 2),
       gap,
@@ -207,17 +182,11 @@ describe('the description of a check', () => {
   it('does not say that the lab never became ready if the log is missing', () => {
     const { run } = makeRun({ checks: [always('ping.ok')] });
     const ended = { wall: 1999, type: 'engine-ended', code: 0, signal: null };
-    const host = [...healthyHostEvents, ended]
-      .map((record) => `${JSON.stringify(record)}\n`)
-      .join('');
+    const host = [...healthyHostEvents, ended].map((record) => `${JSON.stringify(record)}\n`).join('');
     const { verdict, checks } = renderReports({ run, events: '', host }).report;
     assert.deepEqual(
       [verdict.outcome, verdict.reason, checks[0].notes],
-      [
-        'inconclusive',
-        'events.ndjson is missing or empty',
-        ['the log ends before it shows that the lab was ready'],
-      ],
+      ['inconclusive', 'events.ndjson is missing or empty', ['the log ends before it shows that the lab was ready']],
     );
   });
 
@@ -230,10 +199,7 @@ describe('the description of a check', () => {
 
   it('says "both" of two passed checks', () => {
     const checks = ['a', 'b'].map((name) => ({ ...back('ping.ok', CUT, 20), name }));
-    assert.match(
-      renderTerminalSummary(makeReport({ checks }), OPTIONS),
-      /^PASS +Both checks passed\./u,
-    );
+    assert.match(renderTerminalSummary(makeReport({ checks }), OPTIONS), /^PASS +Both checks passed\./u);
   });
 });
 
@@ -257,20 +223,14 @@ describe('a failed check', () => {
       'ping.ok was false for 13.65 s in 1 episode (limit 4 s per episode and 5 s in total)',
     ],
     [never('not ping.ok'), 'ping.ok was false for 13.65 s in 1 episode'],
-    [
-      eventually('ping.ok', edge('cut', 'start', 1), 2),
-      'ping.ok became true after 13.15 s (limit 2 s)',
-    ],
+    [eventually('ping.ok', edge('cut', 'start', 1), 2), 'ping.ok became true after 13.15 s (limit 2 s)'],
     [that('ping.ok', edge('cut', 'start', 5)), 'ping.ok = false'],
   ] as const) {
     it(`is reported as a failure in every format: ${expected}`, () => {
       const report = makeReport({ checks: [{ ...check, name: 'ping works' }] });
       const text = `Failed: "ping works". ${expected}.`;
       assert.equal(toSentence(report.verdict.reason), text);
-      assert.match(
-        renderTerminalSummary(report, OPTIONS),
-        /^FAIL {2}1 of 1 check failed\.\n\n✗ {2}ping works/u,
-      );
+      assert.match(renderTerminalSummary(report, OPTIONS), /^FAIL {2}1 of 1 check failed\.\n\n✗ {2}ping works/u);
       assert.ok(renderTerminalDetails(report, OPTIONS).includes(text));
       assert.ok(renderFailureSummary(report, OPTIONS.reportPath).includes(text));
       assert.ok(renderSummaryMarkdown(report).includes(text));
@@ -295,23 +255,16 @@ describe('the result of a run', () => {
     const known = { ...always('ping.ok', {}, during('run'), 'bug 7'), name: 'no outage' };
     const report = makeReport({ checks: [back('ping.ok', CUT, 20), known] });
     assert.equal(report.verdict.reason, '1 of 2 checks passed, 1 expected failure: "no outage"');
-    assert.match(
-      renderTerminalSummary(report, OPTIONS),
-      /^PASS {2}1 of 2 checks passed, 1 expected failure\.$/mu,
-    );
+    assert.match(renderTerminalSummary(report, OPTIONS), /^PASS {2}1 of 2 checks passed, 1 expected failure\.$/mu);
   });
 
   it('blames the speed of the host only for lateness', () => {
-    const reasonWith = (event: HostEvent): string =>
-      makeReport({}, [...healthyHostEvents, event]).verdict.reason;
+    const reasonWith = (event: HostEvent): string => makeReport({}, [...healthyHostEvents, event]).verdict.reason;
     assert.match(
       reasonWith({ wall: 1500, type: 'late', count: 1, maxMs: 2000 }),
       /^the host was too slow: 1 packet was sent late/u,
     );
-    assert.equal(
-      reasonWith({ wall: 1500, type: 'killed', reason: 'timeout' }),
-      'the run was killed: timeout',
-    );
+    assert.equal(reasonWith({ wall: 1500, type: 'killed', reason: 'timeout' }), 'the run was killed: timeout');
   });
 
   it('does not blame a fault for an action that failed', () => {
@@ -325,10 +278,7 @@ describe('the result of a run', () => {
 
   it('states the value of a single signal once', () => {
     const signals = { 'ping.ok': false };
-    assert.equal(
-      formatConditionState({ text: 'ping.ok', value: false, signals }),
-      'ping.ok is false',
-    );
+    assert.equal(formatConditionState({ text: 'ping.ok', value: false, signals }), 'ping.ok is false');
     assert.equal(
       formatConditionState({ text: 'ping.ok or false', value: false, signals }),
       'ping.ok or false is false (ping.ok = false)',
@@ -361,10 +311,7 @@ describe('limits', () => {
 
   it('say when there is no value', () => {
     assert.equal(formatValueWithLimit({ ...within, observed: null }), 'not reached (limit 5 s)');
-    assert.equal(
-      formatValueWithLimit({ ...within, observed: null }, 'pending'),
-      'pending (limit 5 s)',
-    );
+    assert.equal(formatValueWithLimit({ ...within, observed: null }, 'pending'), 'pending (limit 5 s)');
   });
 });
 
@@ -376,17 +323,7 @@ describe('sentences', () => {
   });
 
   it('keep the case of a name', () => {
-    for (const name of [
-      'r1',
-      'ping.ok',
-      'a',
-      'all',
-      'it',
-      'lab',
-      'step',
-      'the-client',
-      'events.ndjson',
-    ]) {
+    for (const name of ['r1', 'ping.ok', 'a', 'all', 'it', 'lab', 'step', 'the-client', 'events.ndjson']) {
       assert.equal(toSentence(`${name} was down`), `${name} was down.`);
     }
   });
@@ -403,10 +340,7 @@ describe('sentences', () => {
 
 describe('line breaks in a note', () => {
   it('become separators on one line', () => {
-    assert.equal(
-      toPrintableLine('first\n  second\r\n\nthird\tfourth\n'),
-      'first; second; third fourth',
-    );
+    assert.equal(toPrintableLine('first\n  second\r\n\nthird\tfourth\n'), 'first; second; third fourth');
     assert.equal(toPrintableLine('  1.000 s  indented'), '  1.000 s  indented');
   });
 

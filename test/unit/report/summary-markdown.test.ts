@@ -15,9 +15,7 @@ describe('summary.md', () => {
       answer: 'Both were master for 42 s',
       judgement: '2 failed',
     };
-    const [heading, answer, judgement] = renderSummaryMarkdown({ ...report, verdict }).split(
-      '\n\n',
-    );
+    const [heading, answer, judgement] = renderSummaryMarkdown({ ...report, verdict }).split('\n\n');
     assert.deepEqual(
       [heading, answer, judgement],
       ['## ❌ Fail: flaky-wan', '**Both were master for 42 s.**', '2 failed.'],
@@ -50,10 +48,7 @@ describe('summary.md', () => {
       verdict: { ...report.verdict, reason: name, details: ['````', '## no heading'] },
     });
     const row = text.split('\n').find((line) => line.startsWith('| ❌'));
-    assert.match(
-      row,
-      /# a\\\|b ::error::x @<!-- -->octocat #<!-- -->12 &lt;img src=x&gt; \\`c\\` /,
-    );
+    assert.match(row, /# a\\\|b ::error::x @<!-- -->octocat #<!-- -->12 &lt;img src=x&gt; \\`c\\` /);
     assert.match(text, /^\\# a/mu);
     assert.match(text, /^`````text\n````\n## no heading\n`````$/mu);
     assert.match(text, /^``````text\n`````\n/mu);
@@ -63,10 +58,7 @@ describe('summary.md', () => {
     const lines = renderGanttChart(report).split('\n');
     assert.ok(lines.includes('  section flapping'));
     const failed = lines.indexOf('  section the tree never loops');
-    assert.equal(
-      lines[failed + 1],
-      '  \u200b :crit, 2001-01-01 00:07:30.000, 2001-01-01 00:07:56.200',
-    );
+    assert.equal(lines[failed + 1], '  \u200b :crit, 2001-01-01 00:07:30.000, 2001-01-01 00:07:56.200');
     assert.equal(renderGanttChart({ ...report, faults: [] }), '');
   });
 
@@ -78,7 +70,6 @@ describe('summary.md', () => {
     const chart = renderGanttChart({ ...report, faults });
     assert.ok(chart.length < 50_000);
     assert.match(chart, /^ {2}section a∶b,c♯d%\(x\) ”0”$/mu);
-    for (const line of chart.split('\n').slice(10, -1))
-      assert.match(line, /^ {2}(section [^:;#]+|\u200b :[^#;]+)$/u);
+    for (const line of chart.split('\n').slice(10, -1)) assert.match(line, /^ {2}(section [^:;#]+|\u200b :[^#;]+)$/u);
   });
 });

@@ -2,10 +2,7 @@ import assert from 'node:assert/strict';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { renderSummaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import { renderTerminalDetails } from '../../../src/report/terminal-details.ts';
-import {
-  renderTerminalHeader,
-  renderTerminalSummary,
-} from '../../../src/report/terminal-summary.ts';
+import { renderTerminalHeader, renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const { report } = renderReports(flakyWanRun(1));
@@ -56,19 +53,13 @@ describe('the terminal summary', () => {
   it('is short for a pass, and mentions a fault that no traffic hit', () => {
     const text = renderTerminalSummary(passed, plain);
     assert.ok(text.split('\n').length < 17, text);
-    assert.match(
-      text,
-      /^4 of 5 checks passed, 1 expected failure; no traffic hit the fault in 'deaf'\.$/m,
-    );
+    assert.match(text, /^4 of 5 checks passed, 1 expected failure; no traffic hit the fault in 'deaf'\.$/m);
   });
 
   it('warns when an expected failure passes', () => {
     const note = 'this check now passes but is marked as an expected failure ("x")';
     const checks = passed.checks.map((check) => ({ ...check, outcome: 'pass', known: 'x', notes: [note] }) as const); // prettier-ignore
-    assert.match(
-      renderTerminalSummary({ ...passed, checks }, plain),
-      /^! {2}settled: this check now passes/m,
-    );
+    assert.match(renderTerminalSummary({ ...passed, checks }, plain), /^! {2}settled: this check now passes/m);
   });
 
   it('always lists problems with the faults and the host', () => {
@@ -124,10 +115,7 @@ describe('the terminal summary', () => {
       run: { ...report.run, about: `${evil}?`, scenario: evil, variant: [evil] },
       verdict: { ...report.verdict, answer: evil, reason: evil, details: [evil] },
     };
-    const text =
-      renderTerminalHeader(one) +
-      renderTerminalSummary(one, plain) +
-      renderTerminalDetails(one, plain);
+    const text = renderTerminalHeader(one) + renderTerminalSummary(one, plain) + renderTerminalDetails(one, plain);
     assert.doesNotMatch(text, /[\u001b\u009b\r]/);
   });
 });

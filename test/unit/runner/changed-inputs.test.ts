@@ -32,16 +32,8 @@ describe('findChangedInputs', () => {
 
   it('names the parameters and the files that differ, and no others', () => {
     const advert = (ms) => ({ advert: { dimension: 'duration', value: ms * 1e6 }, same: true });
-    const before = storeRun(
-      'a',
-      { 'r1/frr.conf': 'a\n', 'r2/frr.conf': 'a\n', 'r2/old': '' },
-      advert(300),
-    );
-    const after = storeRun(
-      'b',
-      { 'r1/frr.conf': 'b\n', 'r2/frr.conf': 'a\n', 'r2/new': '' },
-      advert(700),
-    );
+    const before = storeRun('a', { 'r1/frr.conf': 'a\n', 'r2/frr.conf': 'a\n', 'r2/old': '' }, advert(300));
+    const after = storeRun('b', { 'r1/frr.conf': 'b\n', 'r2/frr.conf': 'a\n', 'r2/new': '' }, advert(700));
     const digests = { changes: [{ name: 'files of the lab', from: '', to: '' }], unknown: [] };
     assert.deepEqual(formatInputChanges(digests, findChangedInputs(before, after, false)), [
       'advert 300ms → 700ms',
@@ -60,10 +52,7 @@ describe('findChangedInputs', () => {
     const after = storeRun('d', files(50, 'swordfish'), { password: 'swordfish' });
     const inputs = findChangedInputs(before, after, true);
     const [text, binary] = inputs.files.map(({ diff }) => diff);
-    assert.match(
-      text,
-      /^--- before\/r1\/frr.conf\n[^]*\n-ip ospf cost 10\n[^]*\+ip ospf cost 50\n/,
-    );
+    assert.match(text, /^--- before\/r1\/frr.conf\n[^]*\n-ip ospf cost 10\n[^]*\+ip ospf cost 50\n/);
     assert.match(binary, /binary/);
     assert.deepEqual(inputs.parameters, [{ name: 'password', from: '***', to: '***' }]);
     assert.doesNotMatch(JSON.stringify(inputs), /hunter22|swordfish/);

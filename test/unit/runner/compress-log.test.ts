@@ -70,9 +70,9 @@ describe('a compressed log', () => {
 
   it('is read in chunks by a worker thread if it is large', () => {
     // Random data compresses poorly, and needs more chunks than the buffer can hold.
-    const text = Array.from({ length: 8000 }, (_, t) =>
-      line(t, { padding: randomBytes(600).toString('hex') }),
-    ).join('');
+    const text = Array.from({ length: 8000 }, (_, t) => line(t, { padding: randomBytes(600).toString('hex') })).join(
+      '',
+    );
     writeFileSync(at('events.ndjson.gz'), gzipSync(text));
     assert.ok(statSync(at('events.ndjson.gz')).size > 4 * 2 ** 20);
     const { records, digest, damage } = readEventsFile(at('events.ndjson.gz'));
@@ -106,8 +106,7 @@ describe('a compressed log', () => {
     writeFileSync(at('events.ndjson.gz'), gzipSync(`${lines(3)}nothing\n${lines(3)}`));
     assert.throws(
       () => readEventsFile(at('events.ndjson.gz')),
-      (error) =>
-        error instanceof ChaosError && /events.ndjson.gz is damaged at line 4/.test(error.message),
+      (error) => error instanceof ChaosError && /events.ndjson.gz is damaged at line 4/.test(error.message),
     );
   });
 

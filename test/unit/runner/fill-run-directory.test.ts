@@ -61,16 +61,9 @@ describe('copying bound files into a run directory', () => {
       ['lab/0/conf'],
     );
     const root = join(scratchDirectory.path(), 'node');
-    writeNodeFiles(
-      readBoundNodeFiles(node, directory).map((file) => ({ ...file, path: join(root, file.path) })),
-    );
+    writeNodeFiles(readBoundNodeFiles(node, directory).map((file) => ({ ...file, path: join(root, file.path) })));
     const bindTarget = join(root, 'b0');
-    assert.deepEqual(readdirSync(bindTarget).sort(), [
-      '.#frr.conf',
-      'daemons',
-      'frr.conf',
-      'sites',
-    ]);
+    assert.deepEqual(readdirSync(bindTarget).sort(), ['.#frr.conf', 'daemons', 'frr.conf', 'sites']);
     assert.equal(readFileSync(join(bindTarget, 'daemons'), 'utf8'), 'shared');
     assert.ok(lstatSync(join(bindTarget, 'daemons')).isFile());
     assert.equal(readlinkSync(join(bindTarget, 'sites/default')), '/etc/nginx/in-the-node');

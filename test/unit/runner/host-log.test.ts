@@ -21,8 +21,7 @@ describe('HostLog', () => {
     const text = readFileSync(join(directory, 'host.ndjson'), 'utf8');
     assert.equal(text, log.readText());
     assert.deepEqual(readdirSync(directory), ['host.ndjson']);
-    const getState = (changed) =>
-      getHostFileState({ records: ['seal'] }, changed, readHostEvents(changed));
+    const getState = (changed) => getHostFileState({ records: ['seal'] }, changed, readHostEvents(changed));
     assert.equal(getState(text), 'whole');
     assert.equal(getState(text.split('\n').slice(1).join('\n')), 'changed');
     assert.equal(getState(text.replace('SIGINT', 'SIGTERM')), 'changed');

@@ -17,9 +17,7 @@ function lab(node: Partial<TopologyNode>): Topology {
 }
 
 const findFeatures = (...lines: readonly string[]): readonly string[] =>
-  findLabKernelFeatures(lab({ exec: lines.map((line) => line.split(' ')) })).map(
-    ({ type, name }) => `${type} ${name}`,
-  );
+  findLabKernelFeatures(lab({ exec: lines.map((line) => line.split(' ')) })).map(({ type, name }) => `${type} ${name}`);
 
 describe('findLabKernelParts', () => {
   const lines: readonly [string, readonly string[]][] = [
@@ -30,10 +28,7 @@ describe('findLabKernelParts', () => {
     ['tc qdisc add dev eth1 root netem delay 50ms', ['qdisc netem']],
     ['tc qdisc replace dev eth1 parent 1:1 handle 10: fq_codel', ['qdisc fq_codel']],
     ['tc qdisc add dev eth1 clsact', ['qdisc clsact']],
-    [
-      'sh -c ip link add br0 type bridge && tc qdisc add dev br0 root htb',
-      ['link bridge', 'qdisc htb'],
-    ],
+    ['sh -c ip link add br0 type bridge && tc qdisc add dev br0 root htb', ['link bridge', 'qdisc htb']],
     ['ip addr add 10.0.0.1/24 dev eth1', []],
     ['ip route add default via 10.0.0.1', []],
     ['ip link set eth1 type', []],
@@ -45,9 +40,7 @@ describe('findLabKernelParts', () => {
     });
 
   it('lists each feature once', () => {
-    assert.deepEqual(findFeatures('ip link add a type vlan id 1', 'ip link add b type vlan id 2'), [
-      'link vlan',
-    ]);
+    assert.deepEqual(findFeatures('ip link add a type vlan id 1', 'ip link add b type vlan id 2'), ['link vlan']);
   });
 
   it('reads scripts that the lab binds', () => {
@@ -64,8 +57,7 @@ describe('findLabKernelParts', () => {
 });
 
 describe('chooseKernelConfig', () => {
-  const chooseConfig = (line: string): string =>
-    chooseKernelConfig(lab({ exec: [line.split(' ')] }));
+  const chooseConfig = (line: string): string => chooseKernelConfig(lab({ exec: [line.split(' ')] }));
 
   for (const line of [
     'ip vrf exec red ping -c 1 10.0.0.1',

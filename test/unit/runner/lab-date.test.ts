@@ -20,14 +20,12 @@ describe('the date of a lab', () => {
   function createPlan(date?: string, bound: string | Buffer = PEM) {
     const directory = work.path();
     writeFileSync(join(directory, 'file'), bound);
-    const lab =
-      'name: l\ntopology: {nodes: {a: {kind: linux, image: linux, binds: ["file:/tls"]}}}';
+    const lab = 'name: l\ntopology: {nodes: {a: {kind: linux, image: linux, binds: ["file:/tls"]}}}';
     const topology = readTopology(lab, 'lab.yml', { environment: {}, directory });
     const text = `name: s\nlab: lab.yml\n${date === undefined ? '' : `date: ${date}`}\n`;
     return makePlan(readScenario(text, 's.yml'), topology, { seed: 1 });
   }
-  const findNotices = (plan, placement = WARP) =>
-    resolveLabDate(plan, placement, NOW_MS).plan.topology.notHonoured;
+  const findNotices = (plan, placement = WARP) => resolveLabDate(plan, placement, NOW_MS).plan.topology.notHonoured;
 
   for (const [date, expected] of [
     [undefined, undefined],
@@ -56,10 +54,7 @@ describe('the date of a lab', () => {
   });
 
   it('rejects a fixed date on the real clock', () => {
-    assert.throws(
-      () => findNotices(createPlan('2030-01-31'), REAL),
-      /cannot start the lab at 2030-01-31/,
-    );
+    assert.throws(() => findNotices(createPlan('2030-01-31'), REAL), /cannot start the lab at 2030-01-31/);
     assert.deepEqual(findNotices(createPlan('now'), REAL), []);
     assert.deepEqual(findNotices(createPlan(), REAL), []);
   });

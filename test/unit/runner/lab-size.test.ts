@@ -5,9 +5,7 @@ import { estimateLabSize, maxLabSize } from '../../../src/runner/lab-size.ts';
 const lab = (counts, needs = { netem: false }) => ({
   needs,
   topology: {
-    nodes: Object.entries(counts).flatMap(([mappedImage, length]) =>
-      Array.from({ length }, () => ({ mappedImage })),
-    ),
+    nodes: Object.entries(counts).flatMap(([mappedImage, length]) => Array.from({ length }, () => ({ mappedImage }))),
   },
 });
 const guestMemoryMb = (...of) => estimateLabSize(lab(...of)).guestMemoryMb;
@@ -31,9 +29,7 @@ describe('estimateLabSize', () => {
   it('never decreases when a node is added', () => {
     const counts = fc.record({ linux: fc.nat(400), frr: fc.nat(400), mariadb: fc.nat(20) });
     const grows = fc.property(counts, fc.constantFrom('linux', 'frr', 'mariadb'), (some, which) => {
-      const [less, more] = [some, { ...some, [which]: some[which] + 1 }].map((c) =>
-        estimateLabSize(lab(c)),
-      );
+      const [less, more] = [some, { ...some, [which]: some[which] + 1 }].map((c) => estimateLabSize(lab(c)));
       for (const key of Object.keys(less)) assert.ok(more[key] >= less[key], key);
       assert.ok(less.guestMemoryMb >= less.memoryMb);
     });
@@ -45,7 +41,6 @@ describe('maxLabSize', () => {
   it('returns the maximum of each resource', () => {
     const [routers, hosts] = [lab({ frr: 200 }), lab({ linux: 2000 })].map(estimateLabSize);
     const both = maxLabSize([routers, hosts]);
-    for (const key of Object.keys(both))
-      assert.equal(both[key], Math.max(routers[key], hosts[key]), key);
+    for (const key of Object.keys(both)) assert.equal(both[key], Math.max(routers[key], hosts[key]), key);
   });
 });

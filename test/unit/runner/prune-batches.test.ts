@@ -1,12 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { lockRunDirectory } from '../../../src/runner/run-directory.ts';
 import { pruneBatches } from '../../../src/runner/prune-batches.ts';
@@ -29,11 +22,7 @@ describe('pruneBatches', () => {
   };
 
   /** Writes the files of a finished run. */
-  function writeRun(
-    path,
-    batch,
-    { outcome = 'pass', scenario = 'flaky-wan', minute = 0, seed = 1 } = {},
-  ) {
+  function writeRun(path, batch, { outcome = 'pass', scenario = 'flaky-wan', minute = 0, seed = 1 } = {}) {
     mkdirSync(at(path, 'logs'), { recursive: true });
     const startedAt = new Date(Date.parse(batchStart(batch)) + minute * 60e3).toISOString();
     const times = { id: path, startedAt, invokedAt: startedAt };

@@ -33,11 +33,7 @@ describe('the history of a directory', () => {
   });
 
   /** Writes the files of a run that started at `hour`. */
-  function addRun(
-    directory: string,
-    hour: number,
-    { reason = 'all checks passed', isEvaluated = true } = {},
-  ): void {
+  function addRun(directory: string, hour: number, { reason = 'all checks passed', isEvaluated = true } = {}): void {
     const startedAt = new Date(Date.UTC(2026, 10, 21, hour)).toISOString();
     const id = `${String(hour)}-flaky-wan-1`;
     mkdirSync(at(directory), { recursive: true });
@@ -71,8 +67,7 @@ describe('the history of a directory', () => {
     assert.equal(entry.invokedAt, run.startedAt);
     assert.equal(entry.outcome, 'fail');
     for (const name of ['answer', 'plan']) assert.equal(name in entry, false);
-    for (const name of ['scenario', 'lab', 'files of the lab'])
-      assert.equal(name in entry.madeOf, false);
+    for (const name of ['scenario', 'lab', 'files of the lab']) assert.equal(name in entry.madeOf, false);
   });
 
   it('gives the same entries from its file as from the reports', () => {
@@ -104,10 +99,7 @@ describe('the history of a directory', () => {
     }));
     const valid = { host: { outcome: 'valid' }, dose: { outcome: 'delivered' } };
     const run = { ...report.run, endReason: 'completed' };
-    writeFileSync(
-      at('a/report.json'),
-      JSON.stringify({ ...report, ...valid, run, measures: older }),
-    );
+    writeFileSync(at('a/report.json'), JSON.stringify({ ...report, ...valid, run, measures: older }));
     writeDashboard(root);
     const lines = readFileSync(historyFile(), 'utf8')
       .trimEnd()
@@ -199,8 +191,7 @@ describe('the history of a directory', () => {
       assert.equal(readHistory(root).length, 3);
       const known = readFileSync(historyFile(), 'utf8').split('\n').filter((line) => line.includes('"stamp"')); // prettier-ignore
       for (const line of known) if (line.endsWith('}')) JSON.parse(line);
-      if (state === 'from another version')
-        assert.match(readFileSync(historyFile(), 'utf8'), /"version":99/);
+      if (state === 'from another version') assert.match(readFileSync(historyFile(), 'utf8'), /"version":99/);
     });
   }
 

@@ -55,8 +55,7 @@ describe('a run directory', () => {
   });
 
   it('removes only the files of an earlier run', () => {
-    for (const name of ['run.json', 'events.ndjson', 'mine.txt'])
-      writeFileSync(join(base.path(), name), '');
+    for (const name of ['run.json', 'events.ndjson', 'mine.txt']) writeFileSync(join(base.path(), name), '');
     mkdirSync(join(base.path(), 'logs/a'), { recursive: true });
     prepareRunDirectory(base.path());
     assert(!existsSync(join(base.path(), 'events.ndjson')));
@@ -145,16 +144,10 @@ describe('a run directory', () => {
     writeFileSync(join(base.path(), 'run.json'), '{"schema": "chaos.run/1"');
     assert.throws(() => readRunFile(base.path()), /is not valid JSON; it may be truncated/);
     writeFileSync(join(base.path(), 'run.json'), '{"schema": "chaos.run/9"}');
-    assert.throws(
-      () => readRunFile(base.path()),
-      /is not a run file that this version of chaos can read/,
-    );
+    assert.throws(() => readRunFile(base.path()), /is not a run file that this version of chaos can read/);
     for (const text of ['null', '5']) {
       writeFileSync(join(base.path(), 'run.json'), text);
-      assert.throws(
-        () => readRunFile(base.path()),
-        /is not a run file that this version of chaos can read/,
-      );
+      assert.throws(() => readRunFile(base.path()), /is not a run file that this version of chaos can read/);
     }
     writeFileSync(join(base.path(), 'run.json'), '{"schema": "chaos.run/1"}');
     assert.throws(() => readRunFile(base.path()), /contains no plan/);

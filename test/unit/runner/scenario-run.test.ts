@@ -6,17 +6,14 @@ import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 describe('the result of run()', () => {
   const text = flakyWanRun(1);
   const rendered = renderReports(text);
-  const createResult = (change = {}) =>
-    toScenarioRun({ ...rendered, directory: '/tmp/r/1', ...change }, '/tmp');
+  const createResult = (change = {}) => toScenarioRun({ ...rendered, directory: '/tmp/r/1', ...change }, '/tmp');
 
   it('has a summary with the failed checks and the report path', () => {
     const { summary, verdict, checks } = createResult();
     assert.equal(verdict.outcome, 'fail');
     assert.match(summary, /^FAIL {2}flaky-wan: /);
     for (const { name, outcome, expected, observed } of checks) {
-      const isListed = summary.includes(
-        `✗ ${name}\n    expected  ${expected}\n    observed  ${observed}\n`,
-      );
+      const isListed = summary.includes(`✗ ${name}\n    expected  ${expected}\n    observed  ${observed}\n`);
       assert.equal(isListed, outcome === 'fail', name);
     }
     assert.match(summary, /\nreproduce {2}chaos run .*\nreport {5}r\/1\/report\.json\n$/);
@@ -31,10 +28,7 @@ describe('the result of run()', () => {
 
   it('suggests a similar name for an unknown one', () => {
     const result = createResult();
-    assert.throws(
-      () => result.measure('dual-master[burst]'),
-      /did you mean 'dual-master\[bursts\]'/,
-    );
+    assert.throws(() => result.measure('dual-master[burst]'), /did you mean 'dual-master\[bursts\]'/);
     assert.throws(() => result.measure('x'), /available measures: 'dual-master\[bursts\]', /);
     assert.throws(() => result.check(`${result.checks[0].name}s`), /did you mean '/);
   });
@@ -42,16 +36,10 @@ describe('the result of run()', () => {
   it('throws for a measure that is unknown or partly unknown', () => {
     const [first, ...others] = rendered.report.measures;
     const report = { ...rendered.report, measures: [{ ...first, value: null }, ...others] };
-    assert.throws(
-      () => createResult({ report }).measure(first.name),
-      /the value of the measure .* is unknown/,
-    );
+    assert.throws(() => createResult({ report }).measure(first.name), /the value of the measure .* is unknown/);
     const measures = rendered.result.measures.map((one) => ({ ...one, unknownNs: 1 }));
     const result = { ...rendered.result, measures };
-    assert.throws(
-      () => createResult({ result }).measure(first.name),
-      /the value of the measure .* is unknown/,
-    );
+    assert.throws(() => createResult({ result }).measure(first.name), /the value of the measure .* is unknown/);
   });
 
   it('throws for the checks and measures of an inconclusive run', () => {

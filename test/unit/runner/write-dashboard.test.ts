@@ -16,10 +16,7 @@ describe('metrics.prom', () => {
     writeMetrics(directory, { runs: [makeRunEntry()] });
     assert.match(readFileSync(path, 'utf8'), /^chaos_runs\{scenario="flaky-wan"/m);
     writeFileSync(path, 'node_up 1\n');
-    assert.throws(
-      () => writeMetrics(directory, { runs: [] }),
-      /was not created by chaos, so it was left unchanged/,
-    );
+    assert.throws(() => writeMetrics(directory, { runs: [] }), /was not created by chaos, so it was left unchanged/);
     assert.equal(readFileSync(path, 'utf8'), 'node_up 1\n');
   });
 });

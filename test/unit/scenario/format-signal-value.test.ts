@@ -14,8 +14,7 @@ describe('formatSignalValue', () => {
     [3, undefined, '3'],
   ];
   for (const [value, type, text] of cases) {
-    it(`${value} of type ${type} is '${text}'`, () =>
-      assert.equal(formatSignalValue(value, type), text));
+    it(`${value} of type ${type} is '${text}'`, () => assert.equal(formatSignalValue(value, type), text));
   }
 
   it('shows the unit in live output and in the reason of a result', () => {

@@ -28,15 +28,11 @@ describe('messages for values that a schema rejects', () => {
   }
 
   const options = { kinds: { ...kinds, observers: allKinds.observers } };
-  const problemIn = (from: string, to: string) =>
-    getProblemAtMark(replaceInBase(from, to), 'invalid', options);
+  const problemIn = (from: string, to: string) => getProblemAtMark(replaceInBase(from, to), 'invalid', options);
 
   it('rejects an empty name or former name of a check', () => {
     assert.equal(problemIn('name: one master', "name: ¶''").message, 'the value must not be empty');
-    assert.equal(
-      problemIn('name: one master', "formerly: ¶''").message,
-      'a former name must not be empty',
-    );
+    assert.equal(problemIn('name: one master', "formerly: ¶''").message, 'a former name must not be empty');
   });
 
   it('names both address families for an invalid address', () => {

@@ -46,10 +46,7 @@ describe('strings with a $', () => {
 
   it('get an escaping hint if they are not expressions', () => {
     const hint = 'write $$ for a literal dollar sign';
-    assert.match(
-      String(substitute('echo $HOME; ls')),
-      new RegExp(`; ${hint.replaceAll('$', '\\$')}$`),
-    );
+    assert.match(String(substitute('echo $HOME; ls')), new RegExp(`; ${hint.replaceAll('$', '\\$')}$`));
     // A typo gets a name suggestion instead.
     assert.equal(substitute('$m'), "unknown parameter '$m'; ");
   });

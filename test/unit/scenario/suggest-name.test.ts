@@ -14,8 +14,7 @@ describe('suggestName', () => {
     ['x', undefined],
   ];
   for (const [word, expected] of cases) {
-    it(`${word} → ${expected ?? 'nothing'}`, () =>
-      assert.equal(suggestName(word, names), expected));
+    it(`${word} → ${expected ?? 'nothing'}`, () => assert.equal(suggestName(word, names), expected));
   }
 });
 

@@ -18,8 +18,7 @@ function getProblem(text: string, options?: YamlOptions): Problem {
   assert.fail('expected an error');
 }
 
-const at = (problem: Problem): string =>
-  `${String(problem.position.line)}:${String(problem.position.column)}`;
+const at = (problem: Problem): string => `${String(problem.position.line)}:${String(problem.position.column)}`;
 
 describe('readYaml', () => {
   it('yields plain data', () => {
@@ -47,18 +46,10 @@ describe('readYaml', () => {
     assert.equal(where(['base', 'loss'], 'key'), '2:3');
     assert.equal(where(['base', 'loss']), '2:9');
     assert.equal(where(['links', 0, 'delay']), '6:12');
-    assert.equal(
-      where(['links', 0, 'loss']),
-      '2:9',
-      'a merged key has the position of its definition',
-    );
+    assert.equal(where(['links', 0, 'loss']), '2:9', 'a merged key has the position of its definition');
     assert.equal(where(['links', 1]), '7:5', 'an alias has the position of its use');
     assert.equal(where(['links', 1, 'deep', 'x']), '3:13');
-    assert.equal(
-      where(['links', 7, 'nothing']),
-      '4:1',
-      'a missing path has the position of its nearest parent',
-    );
+    assert.equal(where(['links', 7, 'nothing']), '4:1', 'a missing path has the position of its nearest parent');
     assert.equal(where(['links', 0, 'nothing']), '5:5');
   });
 
@@ -97,30 +88,13 @@ describe('readYaml', () => {
   ].join('\n');
 
   const invalidCases: readonly (readonly [string, string, string, RegExp, RegExp?])[] = [
-    [
-      'a Markdown code fence',
-      '```yaml\na: b\n```\n',
-      '1:1',
-      /Markdown code fence/,
-      /remove the lines/,
-    ],
-    [
-      'a no-break space after a colon',
-      'a:\u00a0b\nc: d\n',
-      '1:1',
-      /a no-break space/,
-      /write a: b/,
-    ],
+    ['a Markdown code fence', '```yaml\na: b\n```\n', '1:1', /Markdown code fence/, /remove the lines/],
+    ['a no-break space after a colon', 'a:\u00a0b\nc: d\n', '1:1', /a no-break space/, /write a: b/],
     ['an alias bomb', bomb, '6:32', /expand to more than 500000 YAML nodes/],
     ['a cyclic alias', 'a: &a\n  b: *a', '2:6', /circular alias/],
     ['an unknown alias', 'a: {x: *y}', '1:8', /anchor 'y' is not defined/, /quote a value/],
     ['a duplicate key', 'a: 1\nb: 2\na: 3', '3:1', /duplicate key 'a' \(first used on line 1\)/],
-    [
-      'a duplicate key in a file with CR line endings',
-      'a: 1\rb: 2\ra: 3',
-      '3:1',
-      /first used on line 1/,
-    ],
+    ['a duplicate key in a file with CR line endings', 'a: 1\rb: 2\ra: 3', '3:1', /first used on line 1/],
     ['an unclosed quote', "a: 'b\nc: don't\nd: 2\n", '1:4', /this ''' is never closed/],
     ['an unclosed quote in a list', 'a:\n  - "b\nc: 2\n', '2:5', /this '"' is never closed/],
     [
@@ -143,13 +117,7 @@ describe('readYaml', () => {
     ['a negation with !', 'that: !users-a.ok', '1:7', /reads '!users-a.ok' as a tag/, /not …/],
     ['a ? b : c', 'a: b ? c : d', '1:10', /reads 'c ?' as a key|': '/, /'and', 'or' and 'not'/],
     ['a ? b : c in a map', 'a: {x: b ? c : d}', '1:14', /': ' follows it/, /'and', 'or' and 'not'/],
-    [
-      'an unquoted value with a colon and a space',
-      'about: one: two',
-      '1:11',
-      /reads 'one' as a key/,
-      /quotes/,
-    ],
+    ['an unquoted value with a colon and a space', 'about: one: two', '1:11', /reads 'one' as a key/, /quotes/],
     ['"x" == y', 'a: "x" == y', '1:8', /ends at its closing quote/, /of the other kind/],
     ['"x" == y in a map', 'a: {x: "x" == y}', '1:12', /ends at its closing quote/],
     ['a bracket in a flow list', 'a: [x["p","q"] == 1]', '1:6', /comma or bracket/, /quotes/],
@@ -184,9 +152,7 @@ describe('readYaml', () => {
   });
 
   it('parses arbitrary values from a YAML serializer', () => {
-    const word = fc
-      .string({ maxLength: 8 })
-      .filter((text) => text !== '__proto__' && text !== '<<');
+    const word = fc.string({ maxLength: 8 }).filter((text) => text !== '__proto__' && text !== '<<');
     const leaf = fc.oneof(word, fc.integer(), fc.boolean(), fc.constant(null));
     const { tree } = fc.letrec((tie) => ({
       tree: fc.oneof(

@@ -1,16 +1,14 @@
 import assert from 'node:assert/strict';
 import { checkImports } from '../../../scripts/check-imports.mjs';
 
-const check = (files: Record<string, string>): string[] =>
-  checkImports(new Map(Object.entries(files)));
+const check = (files: Record<string, string>): string[] => checkImports(new Map(Object.entries(files)));
 
 describe('the import allow-list', () => {
   it('allows imports that follow the data flow', () => {
     assert.deepEqual(
       check({
         'plan/make-plan.ts': "import { readScenario } from '../scenario/read-scenario.ts';",
-        'scenario/read-scenario.ts':
-          "import { ChaosError } from '../errors/chaos-error.ts';\nimport { z } from 'zod';",
+        'scenario/read-scenario.ts': "import { ChaosError } from '../errors/chaos-error.ts';\nimport { z } from 'zod';",
         'errors/chaos-error.ts': '',
       }),
       [],
@@ -42,10 +40,7 @@ describe('the import allow-list', () => {
         'report/x.ts': "import { readFileSync } from 'node:fs';",
         'plan/x.ts': "import koffi from 'koffi';",
       }),
-      [
-        'report/x.ts: report may not import node:fs',
-        'plan/x.ts: plan may not import the package koffi',
-      ],
+      ['report/x.ts: report may not import node:fs', 'plan/x.ts: plan may not import the package koffi'],
     );
   });
 
@@ -58,8 +53,7 @@ describe('the import allow-list', () => {
 
   it('lets a plug-in name its runtime part in load, but not import it', () => {
     const runtime = { 'observe/x/x-runtime.ts': "import type { X } from './x.ts';" };
-    const load =
-      "export const x = {\n  load: async () => (await import('./x-runtime.ts')).startX,\n};";
+    const load = "export const x = {\n  load: async () => (await import('./x-runtime.ts')).startX,\n};";
     assert.deepEqual(check({ 'observe/x/x.ts': load, ...runtime }), []);
     const other = "export const x = await import('./x-runtime.ts');";
     assert.equal(check({ 'observe/x/x.ts': other, ...runtime }).length, 2);

@@ -10,8 +10,7 @@ const program = fileURLToPath(new URL('../../../scripts/pack-prebuilt.mjs', impo
 /** Expressions that convert the local npm's output to the format before npm 12, and to the format of npm 12. */
 const FORMS = {
   'an array': 'Object.values(output)',
-  'an object keyed by name':
-    'Object.fromEntries(Object.values(output).map((entry) => [entry.name, entry]))',
+  'an object keyed by name': 'Object.fromEntries(Object.values(output).map((entry) => [entry.name, entry]))',
 };
 
 describe('scripts/pack-prebuilt.mjs', () => {

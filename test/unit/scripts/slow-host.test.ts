@@ -39,12 +39,7 @@ describe('tests that tolerate a slow host', () => {
       mkdirSync(dirname(at(file)), { recursive: true });
       writeFileSync(at(file), '');
     }
-    const copied = [
-      'package.json',
-      '.mocharc.cjs',
-      'test/slow-host.ts',
-      'test/lab/run/assert-run-passed.ts',
-    ];
+    const copied = ['package.json', '.mocharc.cjs', 'test/slow-host.ts', 'test/lab/run/assert-run-passed.ts'];
     for (const path of [...copied, 'scripts']) {
       cpSync(join(root, path), at(path), { recursive: true });
     }

@@ -1,22 +1,10 @@
 import assert from 'node:assert/strict';
-import {
-  getCookie,
-  isAllowedHostHeader,
-  tokensEqual,
-  generateServeToken,
-} from '../../../src/serve/auth.ts';
+import { getCookie, isAllowedHostHeader, tokensEqual, generateServeToken } from '../../../src/serve/auth.ts';
 
 describe('request authentication', () => {
   it('allows IP addresses and known host names, on any port', () => {
     const names = ['localhost', 'ci-1'];
-    for (const host of [
-      '127.0.0.1:8642',
-      '[::1]:9',
-      '10.0.0.7',
-      'localhost',
-      'LOCALHOST:1',
-      'ci-1:80',
-    ]) {
+    for (const host of ['127.0.0.1:8642', '[::1]:9', '10.0.0.7', 'localhost', 'LOCALHOST:1', 'ci-1:80']) {
       assert.equal(isAllowedHostHeader(host, names), true, host);
     }
     for (const host of [
@@ -39,8 +27,7 @@ describe('request authentication', () => {
     assert.match(token, /^[\w-]{43}$/);
     assert.notEqual(token, generateServeToken());
     assert.equal(tokensEqual(token, token), true);
-    for (const other of ['', token.slice(1), `${token}x`])
-      assert.equal(tokensEqual(other, token), false);
+    for (const other of ['', token.slice(1), `${token}x`]) assert.equal(tokensEqual(other, token), false);
   });
 
   it('finds the token cookie among other cookies', () => {

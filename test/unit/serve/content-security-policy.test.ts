@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { renderHtmlPage } from '../../../src/report/html/html-page.ts';
 import { extractEmbeddedData } from '../../../src/serve/embedded-data.ts';
-import {
-  buildStoredPagePolicy,
-  buildRenderedPagePolicy,
-} from '../../../src/serve/content-security-policy.ts';
+import { buildStoredPagePolicy, buildRenderedPagePolicy } from '../../../src/serve/content-security-policy.ts';
 import { getServedContentType } from '../../../src/serve/served-files.ts';
 
 const assets = { script: 'let a = "</script>";', style: 'p{}' };
@@ -45,13 +42,7 @@ describe('the content security policy', () => {
 
 describe('served files', () => {
   it('include the reports and no private files', () => {
-    for (const name of [
-      'report.html',
-      'report.json',
-      'summary.md',
-      'junit.xml',
-      'table-a b.html',
-    ]) {
+    for (const name of ['report.html', 'report.json', 'summary.md', 'junit.xml', 'table-a b.html']) {
       assert.notEqual(getServedContentType(name), undefined, name);
     }
     for (const name of [

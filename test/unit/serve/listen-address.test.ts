@@ -19,21 +19,13 @@ describe('the listen address of chaos serve', () => {
       ['127.0.0.2:0', '127.0.0.2', 0, false],
       ['ci-1.lan:81', 'ci-1.lan', 81, true],
     ] as const) {
-      assert.deepEqual(
-        parseServeListenAddress(listen, undefined),
-        { hosts: [host], port, isPublic },
-        listen,
-      );
+      assert.deepEqual(parseServeListenAddress(listen, undefined), { hosts: [host], port, isPublic }, listen);
     }
     assert.equal(parseServeListenAddress('0.0.0.0', '81').port, 81);
   });
 
   it('rejects invalid input with a specific message', () => {
-    const assertRejected = (
-      listen: string | undefined,
-      port: string | undefined,
-      message: RegExp,
-    ): void => {
+    const assertRejected = (listen: string | undefined, port: string | undefined, message: RegExp): void => {
       assert.throws(() => parseServeListenAddress(listen, port), { code: 'usage', message });
     };
     assertRejected(undefined, '65536', /--port: "65536" is not a valid port/);

@@ -26,23 +26,12 @@ const HAPROXY = '/etc/haproxy/haproxy.cfg';
 describe('daemons of added packages', () => {
   it('starts a daemon like its built-in image if its configuration is bound', () => {
     const pair = ['haproxy', 'keepalived'];
-    assert.deepEqual(startedServices('linux', pair, [KEEPALIVED, HAPROXY]), [
-      'haproxy',
-      'keepalived',
-    ]);
+    assert.deepEqual(startedServices('linux', pair, [KEEPALIVED, HAPROXY]), ['haproxy', 'keepalived']);
     assert.deepEqual(startedServices('linux', pair, [HAPROXY]), ['haproxy']);
     assert.deepEqual(startedServices('linux', pair, []), []);
-    assert.deepEqual(startedServices('keepalived', ['haproxy'], [HAPROXY]), [
-      'keepalived',
-      'haproxy',
-    ]);
+    assert.deepEqual(startedServices('keepalived', ['haproxy'], [HAPROXY]), ['keepalived', 'haproxy']);
     const all = ['frr', 'bird2', 'nginx'];
-    assert.deepEqual(startedServices('linux', all, Object.keys(CONFIGURATIONS)), [
-      'zebra',
-      'bgpd',
-      'bird',
-      'nginx',
-    ]);
+    assert.deepEqual(startedServices('linux', all, Object.keys(CONFIGURATIONS)), ['zebra', 'bgpd', 'bird', 'nginx']);
   });
 
   it('starts a daemon only once if the image already has it', () => {
@@ -60,10 +49,7 @@ describe('daemons of added packages', () => {
   });
 
   it('leaves the image unchanged if no added package is a known daemon', () => {
-    assert.equal(
-      getNodeImageDefinition({ mappedImage: 'linux', packages: ['zsh'] }),
-      images['linux'],
-    );
+    assert.equal(getNodeImageDefinition({ mappedImage: 'linux', packages: ['zsh'] }), images['linux']);
     assert.equal(getNodeImageDefinition({ mappedImage: '', packages: ['haproxy'] }), undefined);
   });
 });

@@ -31,11 +31,7 @@ describe('beforeFirstClient', () => {
   });
 
   it('skips background jobs and lines that only name the mysql user or directory', () => {
-    const lines = [
-      "sh -c 'until mariadb; do sleep 1; done &'",
-      'chown mysql /data',
-      'ls /var/lib/mysql',
-    ];
+    const lines = ["sh -c 'until mariadb; do sleep 1; done &'", 'chown mysql /data', 'ls /var/lib/mysql'];
     assert.equal(startsBefore('mariadb', [...lines, ADDRESS]), undefined);
   });
 });

@@ -30,26 +30,9 @@ describe('image references', () => {
 
   it('accepts only valid references', () => {
     const digest = `sha256:${'0'.repeat(64)}`;
-    const good = [
-      'nginx',
-      'a/b_c/d--e:V1.2',
-      'Registry.example:5000/a',
-      `a@${digest}`,
-      '[::1]:5/a',
-    ];
+    const good = ['nginx', 'a/b_c/d--e:V1.2', 'Registry.example:5000/a', `a@${digest}`, '[::1]:5/a'];
     assert.deepEqual(good.filter(isImageReference), good);
-    const bad = [
-      'NGINX',
-      'Acme/router:1',
-      'a b',
-      'a:1:2',
-      '',
-      'a//b',
-      'a:',
-      './a',
-      `a@${digest}x`,
-      '-a',
-    ];
+    const bad = ['NGINX', 'Acme/router:1', 'a b', 'a:1:2', '', 'a//b', 'a:', './a', `a@${digest}x`, '-a'];
     assert.deepEqual(bad.filter(isImageReference), []);
   });
 

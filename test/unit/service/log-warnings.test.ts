@@ -47,13 +47,10 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
     const files = { '/etc/frr/daemons': 'pimd=yes' };
     const expected = 'x Could not enable mroute on socket fd=9: errno=92: Protocol not available';
     assert.deepEqual(classifyLog('frr', 'pimd', `${pim}${pim}`, files), [expected]);
-    const mpls =
-      '2023/11/14 22:13:20 ZEBRA: [NNACN-54BDA][EC 4043309110] Disabling MPLS support (no kernel support)';
+    const mpls = '2023/11/14 22:13:20 ZEBRA: [NNACN-54BDA][EC 4043309110] Disabling MPLS support (no kernel support)';
     assert.deepEqual(classifyLog('frr', 'zebra', mpls), []);
     const ldp = { '/etc/frr/frr.conf': 'mpls ldp\n' };
-    assert.deepEqual(classifyLog('frr', 'zebra', mpls, ldp), [
-      'x Disabling MPLS support (no kernel support)',
-    ]);
+    assert.deepEqual(classifyLog('frr', 'zebra', mpls, ldp), ['x Disabling MPLS support (no kernel support)']);
   });
 
   it('treats unknown FRR commands as inconclusive, except for logging and management', () => {
@@ -62,24 +59,12 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
       findLogWarnings(line, configureSays).some(({ makesRunInconclusive }) => makesRunInconclusive);
     assert.ok(isInconclusive('line 13: % Unknown command[17]:  ip ospf nonsense'));
     assert.ok(!isInconclusive('line 3: % Unknown command[17]: log commands'));
-    assert.ok(
-      !isInconclusive(
-        'line 29: Failure to communicate[13] to bgpd, line:  neighbor x peer-group y',
-      ),
-    );
+    assert.ok(!isInconclusive('line 29: Failure to communicate[13] to bgpd, line:  neighbor x peer-group y'));
   });
 
   for (const [image, line, expected] of [
-    [
-      'haproxy',
-      "[WARNING]  (2) : config : missing timeouts for frontend 'f'.",
-      "- missing timeouts for frontend 'f'.",
-    ],
-    [
-      'haproxy',
-      '[WARNING]  (4) : Server b/s1 is DOWN, reason: Layer4 connection problem',
-      undefined,
-    ],
+    ['haproxy', "[WARNING]  (2) : config : missing timeouts for frontend 'f'.", "- missing timeouts for frontend 'f'."],
+    ['haproxy', '[WARNING]  (4) : Server b/s1 is DOWN, reason: Layer4 connection problem', undefined],
     [
       'nginx',
       '2026/12/20 14:52:07 [warn] 2#2: conflicting server name "x" on 0.0.0.0:80, ignored',
@@ -100,11 +85,7 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
       "2026-12-20 15:02:53 0 [Warning] 'user' entry 'root@ma' ignored in --skip-name-resolve mode.",
       undefined,
     ],
-    [
-      'redis',
-      '2:M 20 Dec 2026 14:52:08.819 # WARNING Memory overcommit must be enabled!',
-      undefined,
-    ],
+    ['redis', '2:M 20 Dec 2026 14:52:08.819 # WARNING Memory overcommit must be enabled!', undefined],
   ] as const)
     // prettier-ignore
     it(`classifies ${image}: ${line.slice(0, 60)}`, () => {

@@ -21,7 +21,6 @@ describe('adviseOnMissingProgram', () => {
   });
 
   it('returns undefined for an unknown program', () => {
-    for (const program of ['frobnicate', 'constructor'])
-      assert.equal(getMissingProgramAdvice(program), undefined);
+    for (const program of ['frobnicate', 'constructor']) assert.equal(getMissingProgramAdvice(program), undefined);
   });
 });

@@ -44,19 +44,11 @@ describe('built-in image registry', () => {
       ['docker.io/library/ubuntu:24.04', 'tools'],
       ['osixia/keepalived:2.0.20', 'keepalived'],
     ];
-    for (const [reference, name] of expected)
-      assert.equal(findBuiltInImage(reference)?.image.name, name);
+    for (const [reference, name] of expected) assert.equal(findBuiltInImage(reference)?.image.name, name);
   });
 
   it('finds nothing for unknown names and object prototype properties', () => {
-    for (const name of [
-      'nokia/srlinux',
-      'constructor',
-      'frrouting/constructor',
-      'acme/bridge',
-      'acme/firewall',
-      '',
-    ]) {
+    for (const name of ['nokia/srlinux', 'constructor', 'frrouting/constructor', 'acme/bridge', 'acme/firewall', '']) {
       assert.equal(findBuiltInImage(name), undefined);
     }
   });

@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { images } from '../../../src/service/registry.ts';
-import {
-  findImageReplacementNotices,
-  missingCommandNotice,
-} from '../../../src/service/replacement.ts';
+import { findImageReplacementNotices, missingCommandNotice } from '../../../src/service/replacement.ts';
 
 function createNode(definition, mapImage = (image) => image) {
   const lab = { name: 'lab', topology: { nodes: { a: { kind: 'linux', ...definition } } } };
@@ -56,10 +53,7 @@ describe('variables of a replaced image', () => {
       const names = Object.keys(environment).filter((variable) => !variable.includes('<'));
       const env = Object.fromEntries([...names, 'TZ'].map((variable) => [variable, '1']));
       for (const image of standsFor) {
-        const found = findImageReplacementNotices(
-          { ...createNode({ image }), env },
-          () => new Map(),
-        );
+        const found = findImageReplacementNotices({ ...createNode({ image }), env }, () => new Map());
         assert.deepEqual(
           found.filter(({ key }) => key === 'env'),
           [],
@@ -74,10 +68,7 @@ describe('variables of a replaced image', () => {
     const [notice, ...more] = ignored({ image: 'bitnami/redis', env });
     assert.match(notice.message, /does not need REDIS_REPLICATION_MODE, ALLOW_EMPTY_PASSWORD$/);
     assert.deepEqual([notice.otherLab, more], [undefined, []]);
-    assert.notEqual(
-      blocking({ image: 'bitnami/redis', env: { REDIS_REPLICATION_MODE: 'slave' } }),
-      '',
-    );
+    assert.notEqual(blocking({ image: 'bitnami/redis', env: { REDIS_REPLICATION_MODE: 'slave' } }), '');
     assert.equal(blocking({ image: 'postgres:16', env: { POSTGRES_PASSWORD: 'x' } }), '');
   });
 
@@ -140,10 +131,7 @@ describe('bound files of a replaced image', () => {
 
   it('ignores files that the daemon or a command reads', () => {
     assert.equal(blocking({ image: 'mysql' }, { '/etc/mysql/conf.d/log.cnf': '' }), '');
-    assert.equal(
-      blocking({ image: 'postgres', exec: [`psql -f ${SCHEMA}`] }, { [SCHEMA]: '' }),
-      '',
-    );
+    assert.equal(blocking({ image: 'postgres', exec: [`psql -f ${SCHEMA}`] }, { [SCHEMA]: '' }), '');
     const script = 'cat /docker-entrypoint-initdb.d/*.sql | psql';
     const files = { [SCHEMA]: '', '/load.sh': script };
     assert.equal(blocking({ image: 'postgres', exec: ['sh /load.sh'] }, files), '');
@@ -163,11 +151,7 @@ describe('commands of a replaced image', () => {
     ['quay.io/coreos/etcd', '/usr/local/bin/etcd --name a', true],
     ['acme/frr', '/start.sh', true],
     ['postgres', 'docker-entrypoint.sh postgres', false],
-    [
-      'bitnami/redis',
-      '/opt/bitnami/scripts/redis/entrypoint.sh /opt/bitnami/scripts/redis/run.sh',
-      false,
-    ],
+    ['bitnami/redis', '/opt/bitnami/scripts/redis/entrypoint.sh /opt/bitnami/scripts/redis/run.sh', false],
     ['osixia/keepalived', '--copy-service', false],
   ] as const) {
     it(`${isLost ? 'does not accept' : 'accepts'} the missing command '${cmd}' of ${image}`, () => {
@@ -183,9 +167,7 @@ describe('commands of a replaced image', () => {
 
   it('serves port 8080 for the unprivileged nginx images', () => {
     const defaultServerConfig = (image) =>
-      images.nginx.start(createNode({ image }), [], () => undefined).files[
-        '/etc/nginx/conf.d/default.conf'
-      ];
+      images.nginx.start(createNode({ image }), [], () => undefined).files['/etc/nginx/conf.d/default.conf'];
     assert.match(defaultServerConfig('bitnami/nginx:1.25'), /listen 8080;/);
     assert.doesNotMatch(defaultServerConfig('nginx'), /8080/);
   });

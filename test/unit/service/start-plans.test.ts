@@ -72,19 +72,14 @@ describe('bridge image', () => {
   it('rejects invalid values', () => {
     const validate = (env: Record<string, string>): readonly string[] =>
       (image('bridge').refuse?.(node(env), links) ?? []).map((c) => c.message);
-    assert.deepEqual(
-      validate({ STP: 'on', HELLO_TIME: '1', PORT_PRIORITY_eth2: '63', OTHER: 'x' }),
-      [],
-    );
+    assert.deepEqual(validate({ STP: 'on', HELLO_TIME: '1', PORT_PRIORITY_eth2: '63', OTHER: 'x' }), []);
     assert.deepEqual(validate({ STP: 'true' }), ["invalid value 'true' for STP"]);
     assert.deepEqual(validate({ MAX_AGE: '41' }), ["invalid value '41' for MAX_AGE"]);
     // The root would expire between two hellos.
     const timers = { STP: 'on', HELLO_TIME: '10', MAX_AGE: '6' };
     assert.deepEqual(validate(timers), ['MAX_AGE 6 is too short for a HELLO_TIME of 10']);
     assert.deepEqual(validate({ ...timers, MAX_AGE: '22' }), []);
-    assert.deepEqual(validate({ BRIDGE_PRIORITY: '1.5' }), [
-      "invalid value '1.5' for BRIDGE_PRIORITY",
-    ]);
+    assert.deepEqual(validate({ BRIDGE_PRIORITY: '1.5' }), ["invalid value '1.5' for BRIDGE_PRIORITY"]);
     assert.deepEqual(validate({ PORT_COST_eth2: '0' }), ["invalid value '0' for PORT_COST_eth2"]);
     assert.deepEqual(validate({ PORT_COST_eth3: '1' }), [
       "'PORT_COST_eth3': switch 'n' has no link on interface 'eth3'",
@@ -143,8 +138,7 @@ nhrpd=yes#no
   });
 
   it('starts staticd only for static routes', () => {
-    const conf = (text: string): readonly string[] =>
-      names(start('frr', { '/etc/frr/frr.conf': text }));
+    const conf = (text: string): readonly string[] => names(start('frr', { '/etc/frr/frr.conf': text }));
     assert.deepEqual(conf('ip route 10.0.0.0/8 10.0.0.1\n'), ['zebra', 'staticd']);
     assert.deepEqual(conf('vrf x\n ipv6 route ::/0 fe80::1 eth0\n'), ['zebra', 'staticd']);
     assert.deepEqual(conf('hostname r1\n'), ['zebra']);
@@ -175,20 +169,14 @@ segment-routing
     const started = start('frr', files);
     assert.deepEqual(names(started), ['zebra', ...required]);
     assert.match(started.files['/etc/frr/daemons'] ?? '', /^bgpd=yes\nripd=no$/m);
-    assert.match(
-      notices(files)[0] ?? '',
-      /needs bgpd, ospfd, ospf6d, bfdd, which chaos started although no/,
-    );
+    assert.match(notices(files)[0] ?? '', /needs bgpd, ospfd, ospf6d, bfdd, which chaos started although no/);
     assert.deepEqual(names(start('frr', { '/etc/frr/isisd.conf': '' })), ['zebra', 'isisd']);
   });
 
   it('reports those that a bound daemons file does not enable', () => {
     const files = { '/etc/frr/frr.conf': config, '/etc/frr/daemons': 'bgpd=yes\nospfd=1\nbfdd=no' };
     assert.deepEqual(names(start('frr', files)), ['zebra', 'bgpd', 'ospfd']);
-    assert.match(
-      notices(files)[0] ?? '',
-      /needs ospf6d, bfdd, which .* set ospf6d=yes, bfdd=yes in that file$/,
-    );
+    assert.match(notices(files)[0] ?? '', /needs ospf6d, bfdd, which .* set ospf6d=yes, bfdd=yes in that file$/);
     assert.deepEqual(notices({ ...files, '/etc/frr/frr.conf': 'router bgp 1\n' }), []);
   });
 
@@ -259,9 +247,7 @@ describe('keepalived and firewall images', () => {
 describe('etcd image', () => {
   const CLUSTER = 'etcd-a=http://10.0.0.1:2380,n=http://10.0.0.2:2380';
   const validate = (cluster: string): readonly string[] =>
-    (image('etcd').refuse?.(node({ ETCD_INITIAL_CLUSTER: cluster }), []) ?? []).map(
-      ({ message }) => message,
-    );
+    (image('etcd').refuse?.(node({ ETCD_INITIAL_CLUSTER: cluster }), []) ?? []).map(({ message }) => message);
 
   it("uses the node's name and advertises its address from the cluster list", () => {
     const [service] = start('etcd', {}, node({ ETCD_INITIAL_CLUSTER: CLUSTER })).services;
@@ -279,9 +265,7 @@ describe('etcd image', () => {
 
   it('rejects a cluster without the node, and invalid members', () => {
     assert.deepEqual(validate(CLUSTER), []);
-    assert.deepEqual(validate('etcd-a=http://10.0.0.1:2380'), [
-      "ETCD_INITIAL_CLUSTER has no member 'n'",
-    ]);
+    assert.deepEqual(validate('etcd-a=http://10.0.0.1:2380'), ["ETCD_INITIAL_CLUSTER has no member 'n'"]);
     for (const findProblems of ['n', 'n=10.0.0.2', 'n=http://10.0.0.2']) {
       assert.match(validate(findProblems)[0] ?? '', /is not a valid cluster member/);
     }
@@ -308,18 +292,14 @@ describe('postgres image', () => {
   });
 
   it('rejects invalid settings and addresses', () => {
-    assert.deepEqual(
-      findProblems({ POSTGRES_SETTINGS: 'jit=off;', POSTGRES_FOLLOWS: 'pg-a:5433' }),
-      [],
-    );
+    assert.deepEqual(findProblems({ POSTGRES_SETTINGS: 'jit=off;', POSTGRES_FOLLOWS: 'pg-a:5433' }), []);
     assert.deepEqual(findProblems({ POSTGRES_SETTINGS: 'jit' }), ["'jit' is not a valid setting"]);
     assert.deepEqual(findProblems({ POSTGRES_FOLLOWS: 'a b' }), ["'a b' is not a valid address"]);
   });
 });
 
 describe('redis image', () => {
-  const services = (env: Record<string, string>): readonly string[] =>
-    names(start('redis', {}, node(env)));
+  const services = (env: Record<string, string>): readonly string[] => names(start('redis', {}, node(env)));
   const findProblems = (env: Record<string, string>): readonly (string | undefined)[] =>
     (image('redis').refuse?.(node(env), []) ?? []).map(({ variable }) => variable);
 

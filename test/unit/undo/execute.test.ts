@@ -81,15 +81,9 @@ describe('executeUndo', () => {
   it('compares only the lines with the given words', async () => {
     const look = { argv: ['cat', at('state')], said: 'net a\n', of: 'the state', only: ['a'] };
     writeFileSync(at('state'), 'net a\nnet ab\n');
-    assert.equal(
-      await executeUndo(sh('false', { look, shown: 'restored' }), localContext),
-      'restored',
-    );
+    assert.equal(await executeUndo(sh('false', { look, shown: 'restored' }), localContext), 'restored');
     writeFileSync(at('state'), 'net ab\n');
-    await assert.rejects(
-      executeUndo(sh('true', { look }), localContext),
-      /was not restored: - net a$/,
-    );
+    await assert.rejects(executeUndo(sh('true', { look }), localContext), /was not restored: - net a$/);
   });
 
   it('does nothing in a node that is gone', async () => {
@@ -115,10 +109,7 @@ describe('executeUndo', () => {
       const other = { pid, startTicks: `${startTicks}0`, command };
       await executeUndo({ do: 'go-on', processes: [other], group: null }, localContext);
       assert.equal(readProcess(pid)?.state, 'T');
-      await executeUndo(
-        { do: 'go-on', processes: [{ ...other, startTicks }], group: null },
-        localContext,
-      );
+      await executeUndo({ do: 'go-on', processes: [{ ...other, startTicks }], group: null }, localContext);
       while (readProcess(pid)?.state === 'T') await new Promise(setImmediate);
     } finally {
       child.kill('SIGKILL');
@@ -133,10 +124,7 @@ describe('executeUndo', () => {
     await executeUndo({ do: 'remove-directories', paths: [chaosDirectory] }, localContext);
     assert.equal(existsSync(chaosDirectory), false);
     const action = { do: 'remove-directories', paths: [other] } as const;
-    await assert.rejects(
-      executeUndo(action, localContext),
-      /its name is not that of a chaos directory/,
-    );
+    await assert.rejects(executeUndo(action, localContext), /its name is not that of a chaos directory/);
     assert.equal(existsSync(other), true);
   });
 

@@ -23,9 +23,7 @@ class RecordingJournal {
       { write, close: () => undefined },
       (action) => {
         if (action.do === 'start-service') return this.#execute(action.service);
-        return action.do === 'remove-control-group'
-          ? this.#execute(action.name)
-          : Promise.resolve('');
+        return action.do === 'remove-control-group' ? this.#execute(action.name) : Promise.resolve('');
       },
       stepBudgetMs,
     );
@@ -146,13 +144,7 @@ describe('undo journal', () => {
     const scope = recorder.journal.scope('cut', neverAborted);
     await assert.rejects(scope.step(recorder.step('a', { apply: fail('refused') })), /refused/);
     await recorder.journal.undo('cut');
-    assert.deepEqual(recorder.lines, [
-      '1 planned',
-      '1 act-failed',
-      '1 undoing',
-      'undo a',
-      '1 undone',
-    ]);
+    assert.deepEqual(recorder.lines, ['1 planned', '1 act-failed', '1 undoing', 'undo a', '1 undone']);
   });
 
   it('applies and journals nothing after an abort', async () => {

@@ -29,10 +29,7 @@ describe('startPrograms', () => {
     while (readArgv(child.pid)[0] !== 'sleep') await wait(5);
     const saved = saveProgram(readProcess(child.pid), null);
     const action = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [saved] };
-    assert.match(
-      await startPrograms(action, node),
-      new RegExp(`sleep \\(pid ${child.pid}\\) is running`),
-    );
+    assert.match(await startPrograms(action, node), new RegExp(`sleep \\(pid ${child.pid}\\) is running`));
     child.kill('SIGKILL');
     await once(child, 'exit');
     const message = await startPrograms(action, node);
@@ -97,9 +94,7 @@ describe('startPrograms', () => {
 
     it('reports the exit', async () => {
       const tracker = await restartAndKill();
-      assert.deepEqual(await tracker.findExited(), [
-        'srv: sleep was restarted but is no longer running',
-      ]);
+      assert.deepEqual(await tracker.findExited(), ['srv: sleep was restarted but is no longer running']);
       assert.deepEqual(await tracker.findExited(), [], 'reported only once');
     });
 

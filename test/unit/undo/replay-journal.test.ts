@@ -32,8 +32,7 @@ describe('replayJournal', () => {
   let directory = '';
   let path = '';
   const at = (name: string): string => join(directory, name);
-  const listCreated = (): string[] =>
-    readdirSync(directory).filter((name) => name.startsWith('chaos-'));
+  const listCreated = (): string[] => readdirSync(directory).filter((name) => name.startsWith('chaos-'));
   const states = (): string[] =>
     readFileSync(path, 'utf8')
       .split('\n')
@@ -48,11 +47,7 @@ describe('replayJournal', () => {
   });
 
   /** Creates a directory in a step whose undo removes it. */
-  async function createDirectoryStep(
-    scope: UndoScope,
-    name: string,
-    undo?: UndoAction,
-  ): Promise<void> {
+  async function createDirectoryStep(scope: UndoScope, name: string, undo?: UndoAction): Promise<void> {
     await scope.step({
       about: `remove ${name}`,
       apply: () => {
@@ -63,9 +58,7 @@ describe('replayJournal', () => {
   }
 
   /** Writes a journal and closes it without cleanup, as a killed engine would. */
-  async function leaveJournal(
-    body: (scope: UndoScope, journal: UndoJournal) => Promise<void>,
-  ): Promise<void> {
+  async function leaveJournal(body: (scope: UndoScope, journal: UndoJournal) => Promise<void>): Promise<void> {
     const file = createJournalFile(path);
     const journal = new UndoJournal(file, () => Promise.resolve(''));
     await body(journal.scope('cut', neverAborted), journal);
@@ -154,9 +147,7 @@ describe('replayJournal', () => {
       assert.deepEqual(failures, ['remove chaos-b: the undo timed out after 0.1 s']);
       assert.deepEqual(listCreated(), ['chaos-b']);
       const none = await replayJournal(path, { totalTimeoutMs: 0 });
-      assert.deepEqual(none.failures, [
-        'remove chaos-b: skipped because the cleanup ran out of time',
-      ]);
+      assert.deepEqual(none.failures, ['remove chaos-b: skipped because the cleanup ran out of time']);
     } finally {
       slow.child.kill('SIGKILL');
     }
@@ -236,8 +227,7 @@ describe('replayJournal', () => {
     if (!canEnterNamespaces) this.skip();
     const sleeper = await spawnProcess('sleep', ['60']);
     const argv = ['sleep', `96.${String(process.pid)}`];
-    const isTarget = ({ pid }: { readonly pid: number }): boolean =>
-      readArgv(pid).join() === argv.join();
+    const isTarget = ({ pid }: { readonly pid: number }): boolean => readArgv(pid).join() === argv.join();
     const killer = setInterval(() => {
       const found = listProcesses().find(isTarget);
       // The restart must fail whether or not the program has been seen running by then.
@@ -257,10 +247,7 @@ describe('replayJournal', () => {
       });
       const { undone, failures } = await replayJournal(path);
       assert.deepEqual(undone, []);
-      assert.match(
-        failures.join(),
-        /^start sleep: r1: sleep .*(is no longer running|failed to restart)$/,
-      );
+      assert.match(failures.join(), /^start sleep: r1: sleep .*(is no longer running|failed to restart)$/);
       assert.equal(readRemainingSteps(path).length, 1);
     } finally {
       clearInterval(killer);
@@ -305,25 +292,17 @@ describe('replayJournal', () => {
     await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a'));
     chownSync(path, 65534, 65534);
     symlinkSync(at('elsewhere'), at('host.ndjson'));
-    assert.throws(
-      () => readRemainingSteps(path),
-      /cannot use .*undo.ndjson: it is a file owned by user nobody/,
-    );
+    assert.throws(() => readRemainingSteps(path), /cannot use .*undo.ndjson: it is a file owned by user nobody/);
     const { undone, failures } = await cleanUpAbandonedRun(file, run, 'cleanup');
     assert.deepEqual(undone, []);
-    assert.match(
-      failures.join('\n'),
-      /undo.ndjson: it is a file .*\n.*host.ndjson: it is a link owned by user root/,
-    );
+    assert.match(failures.join('\n'), /undo.ndjson: it is a file .*\n.*host.ndjson: it is a link owned by user root/);
     assert.deepEqual(listCreated(), ['chaos-a']);
     assert.equal(existsSync(at('elsewhere')), false);
     assert.deepEqual(readActiveRun(file), run);
   });
 
   it('registers a run while another process removes its last one', async () => {
-    const program = fileURLToPath(
-      new URL('./programs/register-and-unregister.ts', import.meta.url),
-    );
+    const program = fileURLToPath(new URL('./programs/register-and-unregister.ts', import.meta.url));
     const argv = ['--import', 'tsx', program, at('runs')];
     const both = [1, 2].map(() => spawn(process.execPath, argv, { stdio: 'inherit' }));
     const codes = await Promise.all(both.map((child) => once(child, 'exit')));
@@ -348,9 +327,7 @@ describe('replayJournal', () => {
     await once(engine, 'exit');
     await endEngineSession({ ...leader, startTicks: `${leader.startTicks}0` });
     const countRemaining = (): number =>
-      listProcesses().filter(
-        ({ sessionId, state }) => sessionId === leader.pid && !['Z', 'X'].includes(state),
-      ).length;
+      listProcesses().filter(({ sessionId, state }) => sessionId === leader.pid && !['Z', 'X'].includes(state)).length;
     assert.equal(countRemaining(), 2);
     await endEngineSession(leader);
     assert.equal(countRemaining(), 0);

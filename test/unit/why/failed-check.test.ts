@@ -5,9 +5,10 @@ import { findFailedCheck } from '../../../src/why/failed-check.ts';
 
 describe('the check to explain', () => {
   it('counts expected failures separately from failed checks', () => {
-    const checks = Object.entries({ a: 'fail', b: 'known', c: 'fail', d: 'pass' }).map(
-      ([name, outcome]) => ({ name, outcome }),
-    );
+    const checks = Object.entries({ a: 'fail', b: 'known', c: 'fail', d: 'pass' }).map(([name, outcome]) => ({
+      name,
+      outcome,
+    }));
     assert.throws(
       () => findFailedCheck({ checks } as unknown as RunResult, undefined),
       (error) => {

@@ -36,11 +36,7 @@ describe('findCauses', () => {
       'needed b',
       /b \(impair, drop\)/,
     ],
-    'two steps that are both needed': [
-      (has) => has('a') && has('c'),
-      'needed a c',
-      /c \(action\) together/,
-    ],
+    'two steps that are both needed': [(has) => has('a') && has('c'), 'needed a c', /c \(action\) together/],
     'two steps that are each sufficient': [
       (has) => has('a') || has('c'),
       'sufficient a c',
@@ -51,26 +47,14 @@ describe('findCauses', () => {
       'combined',
       /combination of steps/,
     ],
-    'no cause if the check fails without any step': [
-      () => true,
-      'no-fault',
-      /also fails without any step/,
-    ],
+    'no cause if the check fails without any step': [() => true, 'no-fault', /also fails without any step/],
     'the needed step if a trial without another step passes by chance': [
       (has, draw) => has('a') && (has('c') || draw > 0),
       'needed a',
       /passes without it/,
     ],
-    'no cause if the failure is too rare': [
-      (has, draw) => has('a') && draw === 0,
-      'luck',
-      /only 1 of 3 runs/,
-    ],
-    'no cause if the trials are inconclusive': [
-      (has) => has('a') || null,
-      'unknown',
-      /without a was inconclusive/,
-    ],
+    'no cause if the failure is too rare': [(has, draw) => has('a') && draw === 0, 'luck', /only 1 of 3 runs/],
+    'no cause if the trials are inconclusive': [(has) => has('a') || null, 'unknown', /without a was inconclusive/],
     'no cause if the last try is inconclusive': [
       (has, draw) => has('a') || (draw === 2 ? null : false),
       'unknown',
@@ -81,11 +65,7 @@ describe('findCauses', () => {
       'unknown',
       /every step was inconclusive/,
     ],
-    'no cause if a step may still be needed': [
-      (has) => has('a') || (has('b') && null),
-      'unknown',
-      /^No cause/,
-    ],
+    'no cause if a step may still be needed': [(has) => has('a') || (has('b') && null), 'unknown', /^No cause/],
   };
   for (const [name, [fails, expected, sentence]] of Object.entries(cases)) {
     it(`finds ${name}`, async () => {

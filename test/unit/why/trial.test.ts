@@ -16,10 +16,7 @@ describe('toTrialSample', () => {
   }
 
   it('counts an expected failure as a failure', () => {
-    assert.deepEqual(
-      [outcome(1), outcome(2), outcome(2, { known: 'yes' })],
-      ['holds', 'fails', 'fails'],
-    );
+    assert.deepEqual([outcome(1), outcome(2), outcome(2, { known: 'yes' })], ['holds', 'fails', 'fails']);
   });
 
   it('returns unknown for an unknown signal, or for a pass in an unfinished run', () => {
@@ -37,8 +34,7 @@ describe('toTrialSample', () => {
 
 describe('isFailureRateSignificant', () => {
   it('requires 3 failures in 3 runs, 4 in 10, and 5 in 100', () => {
-    const fewest = (tries) =>
-      [0, 1, 2, 3, 4, 5].find((failures) => isFailureRateSignificant(failures, tries));
+    const fewest = (tries) => [0, 1, 2, 3, 4, 5].find((failures) => isFailureRateSignificant(failures, tries));
     assert.deepEqual([3, 4, 10, 13, 14, 100].map(fewest), [3, 4, 4, 4, 4, 5]);
     assert.ok(isFailureRateSignificant(100, 100));
   });

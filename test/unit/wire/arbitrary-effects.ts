@@ -1,10 +1,6 @@
 import fc from 'fast-check';
 import { PROTOCOL_CLASSES } from '../../../src/desired-state/desired-effect.ts';
-import type {
-  FrameClass,
-  Impairment,
-  DesiredEffect,
-} from '../../../src/desired-state/desired-effect.ts';
+import type { FrameClass, Impairment, DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
 
 const ratio = fc.integer({ min: 0, max: 1000 }).map((n) => n / 1000);
 const ns = fc.integer({ min: 1, max: 500_000_000 });

@@ -1,8 +1,4 @@
-import {
-  waitForBuild,
-  findRunningBuild,
-  type RunningBuild,
-} from '../../../kernel/build-progress.ts';
+import { waitForBuild, findRunningBuild, type RunningBuild } from '../../../kernel/build-progress.ts';
 import { listBuiltKernels } from '../../../kernel/find-kernel.ts';
 import { shouldWaitForKernelBuild } from '../../../kernel/worth-waiting.ts';
 import { resolveDriver } from '../../../runner/driver.ts';
@@ -46,10 +42,8 @@ async function findBuildToAwait(
     // The kernel for containers is chosen separately (see `choosePlacement`).
     if (driver !== 'netns') continue;
     const needs = findKernelRequirements(plan, { driver, noFaults });
-    const build =
-      listBuiltKernels(needs.config).length > 0 ? undefined : findRunningBuild(needs.config);
-    if (build && (await shouldWaitForKernelBuild(needs, place, totalLabTimeNs / 1e6 / jobs)))
-      return build;
+    const build = listBuiltKernels(needs.config).length > 0 ? undefined : findRunningBuild(needs.config);
+    if (build && (await shouldWaitForKernelBuild(needs, place, totalLabTimeNs / 1e6 / jobs))) return build;
   }
   return undefined;
 }

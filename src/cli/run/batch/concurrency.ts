@@ -12,13 +12,9 @@ export function chooseConcurrency(
 ): number {
   // Runs cannot share an existing lab or an interactive prompt.
   const mustRunSerially =
-    mayPauseOrKeepLab(settings) ||
-    plannedRuns.some(({ inputs }) => inputs.plan.topology.attached !== undefined);
+    mayPauseOrKeepLab(settings) || plannedRuns.some(({ inputs }) => inputs.plan.topology.attached !== undefined);
   const { memoryMb } = maxLabSize(plannedRuns.map(({ inputs }) => estimateLabSize(inputs.plan)));
-  const capacity = Math.min(
-    machine.cores,
-    Math.floor(machine.freeMb / (memoryMb + MEMORY_HEADROOM_MB)),
-  );
+  const capacity = Math.min(machine.cores, Math.floor(machine.freeMb / (memoryMb + MEMORY_HEADROOM_MB)));
   const jobs = settings.jobs ?? (mustRunSerially ? 1 : Math.max(1, capacity));
   return Math.min(jobs, plannedRuns.length);
 }
@@ -28,10 +24,7 @@ export function chooseConcurrency(
  * first, because a long run that starts last leaves the other cores idle. The duration is estimated as lab time
  * multiplied by the number of nodes.
  */
-export function chooseStartOrder(
-  plannedRuns: readonly Pick<PlannedRun, 'inputs'>[],
-  jobs: number,
-): number[] {
+export function chooseStartOrder(plannedRuns: readonly Pick<PlannedRun, 'inputs'>[], jobs: number): number[] {
   const indexes = plannedRuns.map((_, index) => index);
   if (jobs === 1) return indexes;
   const estimatedCosts = plannedRuns.map(({ inputs: { plan } }) => {

@@ -18,15 +18,7 @@ import { chooseConcurrency, chooseStartOrder } from './concurrency.ts';
  * Options that control how results are printed and stored. For a detached job they are passed to `chaos attach`,
  * because a lab host must not decide which local files are written or removed.
  */
-export const RESULT_OPTIONS = [
-  'out',
-  'junit',
-  'summary',
-  'keep',
-  'json',
-  'verbose',
-  'allow-inconclusive',
-] as const;
+export const RESULT_OPTIONS = ['out', 'junit', 'summary', 'keep', 'json', 'verbose', 'allow-inconclusive'] as const;
 
 /**
  * The fields of a planned run that are missing from its run request. The lab host stores them with the job for
@@ -43,25 +35,15 @@ export function checkDetachOptions(settings: RunSettings): void {
   if (settings['pause-at'] !== undefined) {
     throw new ChaosError('usage', '--detach and --pause-at cannot be used together');
   }
-  const option = RESULT_OPTIONS.find(
-    (name) => settings[name] !== undefined && settings[name] !== false,
-  );
+  const option = RESULT_OPTIONS.find((name) => settings[name] !== undefined && settings[name] !== false);
   if (option === undefined) return;
-  throw new ChaosError(
-    'usage',
-    `--${option} cannot be used with --detach, which does not wait for results`,
-    {
-      hint: `pass --${option} to chaos attach instead`,
-    },
-  );
+  throw new ChaosError('usage', `--${option} cannot be used with --detach, which does not wait for results`, {
+    hint: `pass --${option} to chaos attach instead`,
+  });
 }
 
 /** Submits the runs to the lab host, and prints the job ID for `chaos attach`. */
-export async function submitDetachedJob(
-  batch: BatchRequest,
-  host: LabHost,
-  io: Io,
-): Promise<number> {
+export async function submitDetachedJob(batch: BatchRequest, host: LabHost, io: Io): Promise<number> {
   const { settings } = batch;
   using signals = new ProcessSignals();
   const caller = createCaller(io, signals);
@@ -72,10 +54,9 @@ export async function submitDetachedJob(
   const now = new Date();
   const concurrency = chooseConcurrency(plannedRuns, settings, host.getMachineCapacity());
   using channel = connection.open('detach', {
-    id: [
-      formatDirectoryTimestamp(now),
-      ...(plannedRuns.length === 1 ? plannedRuns.map(({ name }) => name) : []),
-    ].join('-'),
+    id: [formatDirectoryTimestamp(now), ...(plannedRuns.length === 1 ? plannedRuns.map(({ name }) => name) : [])].join(
+      '-',
+    ),
     reports,
     order: chooseStartOrder(plannedRuns, concurrency),
     atOnce: concurrency,
@@ -106,25 +87,16 @@ export async function submitDetachedJob(
 }
 
 /** Rejects the scenarios that the lab host cannot run, so that the user finds out before disconnecting. */
-async function filterRunnable(
-  batch: BatchRequest,
-  host: LabHost,
-  caller: Caller,
-  io: Io,
-): Promise<PlannedBatch> {
+async function filterRunnable(batch: BatchRequest, host: LabHost, caller: Caller, io: Io): Promise<PlannedBatch> {
   const plannedRuns: PlannedRun[] = [];
   const rejected = [...batch.rejected];
-  for (const [file, scenarioRuns] of groupBy(
-    batch.plannedRuns,
-    ({ inputs }) => inputs.scenario.file,
-  )) {
+  for (const [file, scenarioRuns] of groupBy(batch.plannedRuns, ({ inputs }) => inputs.scenario.file)) {
     const firstRequest = toRunRequest(scenarioRuns[0]!, batch.settings);
     try {
       await host.connection.call('placement', await host.uploadRunFiles(firstRequest, caller));
       plannedRuns.push(...scenarioRuns);
     } catch (error) {
-      if (host.connectionLost.aborted || caller.interrupts.receivedSignal !== undefined)
-        throw error;
+      if (host.connectionLost.aborted || caller.interrupts.receivedSignal !== undefined) throw error;
       io.err(`${file}:\n`);
       rejected.push({ scenario: firstRequest.plan.name, file, ...printAndCaptureError(error, io) });
     }

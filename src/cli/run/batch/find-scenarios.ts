@@ -18,11 +18,7 @@ export interface FoundScenarios {
  * Reads the given files, and all scenarios below the given directories. Keeps only the scenarios that have all of
  * `tags`. Prints an error for each file that cannot be read.
  */
-export function findScenarios(
-  paths: readonly string[],
-  tags: readonly string[],
-  io: Io,
-): FoundScenarios {
+export function findScenarios(paths: readonly string[], tags: readonly string[], io: Io): FoundScenarios {
   const scenarios: Scenario[] = [];
   const rejected: RejectedScenario[] = [];
   const visited = new Set<string>();

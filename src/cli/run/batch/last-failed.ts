@@ -39,11 +39,7 @@ interface SelectedRuns {
  * Plans the runs for `--last-failed`. If the latest result of a run is not a pass, the run is repeated with its
  * original seed and parameters, but with the current scenario file. FILE arguments narrow the selection.
  */
-export async function planLastFailed(
-  settings: RunSettings,
-  io: Io,
-  host?: TargetMachine,
-): Promise<BatchRequest> {
+export async function planLastFailed(settings: RunSettings, io: Io, host?: TargetMachine): Promise<BatchRequest> {
   rejectConflictingOptions(settings);
   const root = findReportsRoot(settings.out, true, io.cwd) ?? io.cwd;
   const history = exists(root) ? toLiveHistory(findHistory(root)) : { runs: [] };
@@ -64,17 +60,10 @@ export async function planLastFailed(
       }),
   ];
   const { reruns: selectedReruns, unreadable } = selectReruns(reruns, settings, io);
-  if (
-    settings['no-faults'] &&
-    selectedReruns.some((rerun) => rerun.originalSettings?.noFaults === false)
-  ) {
-    throw new ChaosError(
-      'usage',
-      '--no-faults cannot be used with --last-failed, which repeats the original faults',
-      {
-        hint: 'for a control run, use chaos run FILE --seed N --no-faults',
-      },
-    );
+  if (settings['no-faults'] && selectedReruns.some((rerun) => rerun.originalSettings?.noFaults === false)) {
+    throw new ChaosError('usage', '--no-faults cannot be used with --last-failed, which repeats the original faults', {
+      hint: 'for a control run, use chaos run FILE --seed N --no-faults',
+    });
   }
   if (!settings.quiet && unreadable.length === 0) {
     io.err(
@@ -87,10 +76,7 @@ export async function planLastFailed(
   const [firstRun, ...otherRuns] = planned.plannedRuns;
   // A single run would otherwise use the batch directory as its run directory.
   const out =
-    firstRun === undefined ||
-    otherRuns.length > 0 ||
-    settings.out === undefined ||
-    isRunDirectory(settings.out)
+    firstRun === undefined || otherRuns.length > 0 || settings.out === undefined || isRunDirectory(settings.out)
       ? settings.out
       : join(settings.out, firstRun.name);
   const rejected = [...unreadable, ...planned.rejected];
@@ -122,10 +108,7 @@ function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
 function rejectConflictingOptions(settings: RunSettings): void {
   const { seed, seeds, set, image, tag, file } = settings;
   if (tag.length > 0 && file.length === 0) {
-    throw new ChaosError(
-      'usage',
-      '--tag needs a FILE argument: the scenarios or the directory to select from',
-    );
+    throw new ChaosError('usage', '--tag needs a FILE argument: the scenarios or the directory to select from');
   }
   const options = { seed, seeds, set: set[0], image: image[0] };
   const [name] = Object.entries(options).find(([, value]) => value !== undefined) ?? [];
@@ -146,9 +129,7 @@ function selectReruns(reruns: readonly Rerun[], settings: RunSettings, io: Io): 
   const selectedReruns = reruns.flatMap((entry) => {
     const path = resolve(io.cwd, entry.file);
     const matchByPath = scenarios.find(({ file }) => resolve(io.cwd, file) === path);
-    const matchByName = exists(path)
-      ? undefined
-      : scenarios.find(({ data }) => data.name === entry.scenario);
+    const matchByName = exists(path) ? undefined : scenarios.find(({ data }) => data.name === entry.scenario);
     const file = (matchByPath ?? matchByName)?.file;
     return file === undefined ? [] : [{ ...entry, file }];
   });
@@ -156,10 +137,7 @@ function selectReruns(reruns: readonly Rerun[], settings: RunSettings, io: Io): 
 }
 
 /** Returns the settings of the original run. An explicit `--kernel` or `--clock` takes precedence. */
-function toOriginalSettings(
-  run: RunFile,
-  { kernel, clock }: RunSettings,
-): PlannedRun['originalSettings'] {
+function toOriginalSettings(run: RunFile, { kernel, clock }: RunSettings): PlannedRun['originalSettings'] {
   return {
     driver: run.driver,
     noFaults: run.noFaults,
@@ -208,10 +186,5 @@ async function planReruns(
 
 function plannedRunKey({ inputs: { plan }, set, originalSettings }: PlannedRun): string {
   const parameters = Object.entries(set).map(([name, value]) => `${name}=${value}`);
-  return JSON.stringify([
-    plan.name,
-    plan.seed,
-    parameters.sort(),
-    originalSettings?.noFaults === true,
-  ]);
+  return JSON.stringify([plan.name, plan.seed, parameters.sort(), originalSettings?.noFaults === true]);
 }

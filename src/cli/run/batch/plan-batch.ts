@@ -23,11 +23,7 @@ export interface BatchRequest extends PlannedBatch {
 }
 
 /** Plans all runs for the given files, seeds and parameters. Also returns the scenarios that were rejected. */
-export async function planBatch(
-  settings: RunSettings,
-  io: Io,
-  host?: TargetMachine,
-): Promise<PlannedBatch> {
+export async function planBatch(settings: RunSettings, io: Io, host?: TargetMachine): Promise<PlannedBatch> {
   const found = findScenarios(settings.file, settings.tag, io);
   const rejected = [...found.rejected];
   const plannedRuns: PlannedRun[] = [];

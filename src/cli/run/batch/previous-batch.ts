@@ -56,8 +56,7 @@ export async function findResumableRun(
   directory: string,
   context: ResumeContext,
 ): Promise<FinishedRun | undefined> {
-  if (!exists(join(directory, UNFINISHED_BATCH_MARKER)) || !isRunDirectory(directory))
-    return undefined;
+  if (!exists(join(directory, UNFINISHED_BATCH_MARKER)) || !isRunDirectory(directory)) return undefined;
   const run = readRunFile(directory);
   const hasSameInputs =
     run.scenarioText === plannedRun.inputs.scenario.text &&
@@ -77,18 +76,10 @@ export async function findResumableRun(
   return { directory, report, result, bug: null };
 }
 
-async function usesSameComponents(
-  run: RunFile,
-  plannedRun: PlannedRun,
-  context: ResumeContext,
-): Promise<boolean> {
+async function usesSameComponents(run: RunFile, plannedRun: PlannedRun, context: ResumeContext): Promise<boolean> {
   const { settings, runner, io, interrupts } = context;
-  const current = await runner.resolveSetup?.(
-    toRunRequest(plannedRun, settings),
-    createCaller(io, interrupts),
-  );
-  if (current === undefined || current.driver === 'attach' || current.docker?.place === 'host')
-    return false;
+  const current = await runner.resolveSetup?.(toRunRequest(plannedRun, settings), createCaller(io, interrupts));
+  if (current === undefined || current.driver === 'attach' || current.docker?.place === 'host') return false;
   const pickComponents = ({ driver, kernel, clock, docker, build, versions }: RunSetup): unknown =>
     Object.entries({ driver, kernel, clock, docker: docker?.place, build, versions });
   return isDeepStrictEqual(pickComponents(current), pickComponents(run));
@@ -109,11 +100,7 @@ export function movePreviousBatch(
   for (const plannedRun of plannedRuns) {
     const directory = resolve(io.cwd, batchDirectory, plannedRun.name);
     // A directory that is in use or has pending undo actions causes an error later, when its run starts.
-    if (
-      !isRunDirectory(directory) ||
-      activeDirectories.includes(directory) ||
-      isRunDirectoryLocked(directory)
-    )
+    if (!isRunDirectory(directory) || activeDirectories.includes(directory) || isRunDirectoryLocked(directory))
       continue;
     const destination = previousPath(directory);
     if (exists(destination)) {

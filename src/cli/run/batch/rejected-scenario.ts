@@ -12,10 +12,7 @@ export interface RejectedScenario {
 }
 
 /** Prints an error with `printError`, and returns the exit code and the printed text. */
-export function printAndCaptureError(
-  error: unknown,
-  io: Io,
-): { readonly code: number; readonly errorOutput: string } {
+export function printAndCaptureError(error: unknown, io: Io): { readonly code: number; readonly errorOutput: string } {
   let errorOutput = '';
   const err = (text: string): void => {
     errorOutput += text;

@@ -41,8 +41,7 @@ export async function runBatch(
   writeSummary({ outcomes, rejected }, settings, io);
   removeOldBatches(outcomes, settings, io);
   const dashboard = updateDashboardAfterBatch({ outcomes, rejected }, settings, io);
-  if (dashboard !== undefined && !settings.json)
-    io.out(`${formatLabeledLine('dashboard', dashboard)}\n`);
+  if (dashboard !== undefined && !settings.json) io.out(`${formatLabeledLine('dashboard', dashboard)}\n`);
   const exitCodes = [...rejected, ...outcomes].map(({ code }) => code);
   // `--last-failed` found nothing to rerun.
   return exitCodes.length === 0 ? EXIT.pass : combineExitCodes(exitCodes);
@@ -71,8 +70,7 @@ async function runAll(
     reportOutcomes({ outcomes, rejected }, settings, undefined, io);
     return outcomes;
   }
-  const batchDirectory =
-    out ?? createUniqueDirectory('reports', formatDirectoryTimestamp(new Date()));
+  const batchDirectory = out ?? createUniqueDirectory('reports', formatDirectoryTimestamp(new Date()));
   try {
     if (!settings.quiet && runner.isDetached !== true && runner.connectionLost?.aborted !== true)
       printBatchHeader(plannedRuns, jobs, batchDirectory, io);
@@ -90,12 +88,7 @@ export function removeStaleJunit(directory: string): void {
   readOrDefault(undefined, () => rmSync(join(directory, 'junit.xml'), { force: true }));
 }
 
-function printBatchHeader(
-  plannedRuns: readonly PlannedRun[],
-  jobs: number,
-  batchDirectory: string,
-  io: Io,
-): void {
+function printBatchHeader(plannedRuns: readonly PlannedRun[], jobs: number, batchDirectory: string, io: Io): void {
   const minutes = plannedRuns.reduce((sum, { inputs }) => sum + inputs.plan.longestNs, 0) / 60e9;
   io.err(
     `${plannedRuns.length.toString()} runs, ${jobs.toString()} at a time, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
@@ -108,15 +101,9 @@ function printBatchHeader(
  * Removes old batches as `--keep` requests. Nothing is removed after an interrupt, so that an incomplete batch cannot
  * push out a complete one.
  */
-function removeOldBatches(
-  outcomes: readonly PlannedRunOutcome[],
-  { keep, out }: RunSettings,
-  io: Io,
-): void {
+function removeOldBatches(outcomes: readonly PlannedRunOutcome[], { keep, out }: RunSettings, io: Io): void {
   if (keep === undefined) return;
-  const wasInterrupted = outcomes.some(
-    ({ code }) => code === EXIT.interrupted || code === EXIT.terminated,
-  );
+  const wasInterrupted = outcomes.some(({ code }) => code === EXIT.interrupted || code === EXIT.terminated);
   const root = findReportsRoot(out, outcomes.length > 1, io.cwd);
   if (root === undefined) {
     io.err(`--keep: nothing was removed, because ${out ?? ''} contains only this run\n`);

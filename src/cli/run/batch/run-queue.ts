@@ -7,22 +7,13 @@ import { combineExitCodes, EXIT, exitCodeForOutcome } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import { printError } from '../../print-error.ts';
 import type { PlannedRun } from '../../../runner/read/planned-runs.ts';
-import {
-  findResumableRun,
-  finishBatch,
-  markAsResumable,
-  movePreviousBatch,
-} from './previous-batch.ts';
+import { findResumableRun, finishBatch, markAsResumable, movePreviousBatch } from './previous-batch.ts';
 import { mayPauseOrKeepLab } from '../hold-options.ts';
 import { printAndCaptureError } from './rejected-scenario.ts';
 import type { ProcessSignals } from '../../process-signals.ts';
 import { runWithRetries, type PlannedRunContext } from './run-with-retries.ts';
 import { compressEvents } from '../../../runner/compress-log.ts';
-import {
-  findReportPath,
-  shortenPath,
-  UNFINISHED_BATCH_MARKER,
-} from '../../../runner/run-directory.ts';
+import { findReportPath, shortenPath, UNFINISHED_BATCH_MARKER } from '../../../runner/run-directory.ts';
 import type { FinishedRun, Runner } from '../../../runner/run.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { openBatchProgress, type BatchProgress } from '../progress/batch-progress.ts';
@@ -69,9 +60,7 @@ export async function runQueue(
   const { settings, batchDirectory } = initialContext;
   // A directory that the user named may contain runs from an earlier batch.
   const isRestart = batchDirectory !== undefined && settings.out !== undefined;
-  const reusableRuns = isRestart
-    ? await prepareBatchDirectory(plannedRuns, batchDirectory, initialContext)
-    : undefined;
+  const reusableRuns = isRestart ? await prepareBatchDirectory(plannedRuns, batchDirectory, initialContext) : undefined;
   // A resumed batch keeps its original start time.
   const invokedAt = [...(reusableRuns?.values() ?? [])][0]?.report.run.invokedAt;
   const context = { ...initialContext, invokedAt: invokedAt ?? initialContext.invokedAt };
@@ -111,9 +100,7 @@ async function openProgressIfNeeded(
   { batchDirectory, settings, io }: BatchContext,
 ): Promise<BatchProgress | undefined> {
   const usesSingleRunDisplay = batchDirectory === undefined || mayPauseOrKeepLab(settings);
-  return usesSingleRunDisplay
-    ? undefined
-    : await openBatchProgress(plannedRuns.length, io, settings.quiet);
+  return usesSingleRunDisplay ? undefined : await openBatchProgress(plannedRuns.length, io, settings.quiet);
 }
 
 /** Returns the reusable runs of an interrupted batch, and moves all other earlier runs aside. */
@@ -125,20 +112,15 @@ async function prepareBatchDirectory(
   const { settings, io, interrupts } = context;
   const reusableRuns = new Map<PlannedRun, FinishedRun>();
   for (const plannedRun of plannedRuns) {
-    const run = await findResumableRun(plannedRun, join(parent, plannedRun.name), context).catch(
-      ignoreChaosError,
-    );
+    const run = await findResumableRun(plannedRun, join(parent, plannedRun.name), context).catch(ignoreChaosError);
     if (run !== undefined) reusableRuns.set(plannedRun, run);
     if (interrupts.receivedSignal !== undefined) return reusableRuns;
   }
   // Only the lab host can confirm that a finished run is reusable. While the host is unreachable, such runs stay in
   // place.
   const needsLabHost = ({ name }: PlannedRun): boolean =>
-    context.runner.connectionLost?.aborted === true &&
-    exists(join(parent, name, UNFINISHED_BATCH_MARKER));
-  const runsToReplace = plannedRuns.filter(
-    (plannedRun) => !reusableRuns.has(plannedRun) && !needsLabHost(plannedRun),
-  );
+    context.runner.connectionLost?.aborted === true && exists(join(parent, name, UNFINISHED_BATCH_MARKER));
+  const runsToReplace = plannedRuns.filter((plannedRun) => !reusableRuns.has(plannedRun) && !needsLabHost(plannedRun));
   const previousDirectory = movePreviousBatch(runsToReplace, parent, io);
   if (settings.quiet) return reusableRuns;
   if (reusableRuns.size > 0) {
@@ -182,9 +164,7 @@ async function runOrReuse(
   if (interruptedBefore !== undefined) return interruptedBefore;
   if (reusableRun !== undefined) {
     const note = `kept from an interrupted batch (started ${reusableRun.report.run.startedAt})`;
-    batchProgress?.reportFinished(
-      `${formatOutcomeWord(reusableRun.report)}  ${plannedRun.label}  ${note}`,
-    );
+    batchProgress?.reportFinished(`${formatOutcomeWord(reusableRun.report)}  ${plannedRun.label}  ${note}`);
     return {
       plannedRun,
       code: exitCodeForRun(reusableRun, context),
@@ -244,8 +224,7 @@ function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchCo
   const { endReason } = finished.result;
   // With `--keep-on-failure`, the user presses Ctrl-C to stop the lab after the run. That must not change the exit
   // code.
-  const wasLabKept =
-    settings['keep-on-failure'] && ['never-ready', 'lab-failed'].includes(endReason);
+  const wasLabKept = settings['keep-on-failure'] && ['never-ready', 'lab-failed'].includes(endReason);
   if (endReason !== 'completed' && !wasLabKept && exitCode !== undefined) return exitCode;
   const allowInconclusive = settings['allow-inconclusive'];
   return exitCodeForOutcome(finished.result.outcome, { allowInconclusive });
@@ -257,12 +236,7 @@ function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchCo
 function printFinishedRun(
   finished: FinishedRun,
   plannedRun: PlannedRun,
-  {
-    settings,
-    io,
-    batchDirectory,
-    batchProgress,
-  }: BatchContext & Pick<PlannedRunContext, 'batchProgress'>,
+  { settings, io, batchDirectory, batchProgress }: BatchContext & Pick<PlannedRunContext, 'batchProgress'>,
 ): void {
   const { directory, report, bug } = finished;
   if (bug !== null) io.err(`chaos: internal error in the engine\n  details: ${bug}\n`);

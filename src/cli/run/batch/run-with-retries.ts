@@ -4,12 +4,7 @@ import type { ProgressFactory } from '../../../runner/caller.ts';
 import type { Interrupts } from '../../../runner/interrupts.ts';
 import { createRunRequest, type PlannedRun } from '../../../runner/read/planned-runs.ts';
 import { shortenPath } from '../../../runner/run-directory.ts';
-import {
-  isInvalidatedByHost,
-  type RunRequest,
-  type FinishedRun,
-  type Runner,
-} from '../../../runner/run.ts';
+import { isInvalidatedByHost, type RunRequest, type FinishedRun, type Runner } from '../../../runner/run.ts';
 import type { Io } from '../../io.ts';
 import { createCaller } from '../../process-signals.ts';
 import { startProgress } from '../progress/progress.ts';
@@ -32,10 +27,7 @@ export interface PlannedRunContext {
 /**
  * Executes one planned run. If the host was too slow for a valid result, retries the run up to `--retry-stalled` times.
  */
-export async function runWithRetries(
-  plannedRun: PlannedRun,
-  context: PlannedRunContext,
-): Promise<FinishedRun> {
+export async function runWithRetries(plannedRun: PlannedRun, context: PlannedRunContext): Promise<FinishedRun> {
   const { settings, runner, io, interrupts, invokedAt, batchProgress } = context;
   let { out } = context;
   const createProgress: ProgressFactory = (runFile, nowMs) =>
@@ -59,12 +51,8 @@ export async function runWithRetries(
     // An earlier batch may have left a directory with this name.
     removeTree(stalledDirectory);
     if (existsSync(out)) renameSync(out, stalledDirectory);
-    io.err(
-      `${plannedRun.label}: invalid run because of a problem on the host (${host.problems.join('; ')})\n`,
-    );
-    io.err(
-      `  kept as ${stalledDirectory}; retry ${retry.toString()} of ${settings['retry-stalled'].toString()}\n`,
-    );
+    io.err(`${plannedRun.label}: invalid run because of a problem on the host (${host.problems.join('; ')})\n`);
+    io.err(`  kept as ${stalledDirectory}; retry ${retry.toString()} of ${settings['retry-stalled'].toString()}\n`);
   }
 }
 

@@ -9,11 +9,7 @@ import { makeDirectory } from '../../../linux/fs/make-directory.ts';
  * @param defaultName the file name to suggest if the path is a directory
  * @returns the file's stats, or undefined if it does not exist yet
  */
-export function checkWritable(
-  option: string,
-  path: string,
-  defaultName: string,
-): Stats | undefined {
+export function checkWritable(option: string, path: string, defaultName: string): Stats | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats?.isDirectory() === true) {
     throw new ChaosError('usage', `${option}: ${path} is a directory`, {

@@ -53,8 +53,7 @@ function formatNotRun(notRun: readonly PlannedRunOutcome[]): readonly string[] {
     errorOutput === '' ? note : `${note}: ${firstErrorLine(errorOutput)}`;
   return [...groupBy(notRun, reasonFor)].map(([reason, group]) => {
     const [first] = group;
-    const label =
-      group.length === 1 ? (first?.plannedRun.label ?? '') : formatCount(group.length, 'run');
+    const label = group.length === 1 ? (first?.plannedRun.label ?? '') : formatCount(group.length, 'run');
     return `NOT RUN  ${label}  ${reason}`;
   });
 }
@@ -75,12 +74,8 @@ function formatRun(
   const omittedCount = failed.length - MAX_LISTED_CHECKS;
   return [
     `${formatOutcomeWord(report)}  ${label}  ${formatRunHeadline(report)}${formatNote(note)}`,
-    ...(isShort ? [] : failed.slice(0, MAX_LISTED_CHECKS)).map(
-      ({ name, observed }) => `      ✗  ${name}: ${observed}`,
-    ),
-    ...(isShort || omittedCount <= 0
-      ? []
-      : [`      and ${formatCount(omittedCount, 'more check')}`]),
+    ...(isShort ? [] : failed.slice(0, MAX_LISTED_CHECKS)).map(({ name, observed }) => `      ✗  ${name}: ${observed}`),
+    ...(isShort || omittedCount <= 0 ? [] : [`      and ${formatCount(omittedCount, 'more check')}`]),
     `      ${shortenPath(findReportPath(directory), io.cwd)}`,
   ];
 }

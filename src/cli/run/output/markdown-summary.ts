@@ -32,32 +32,23 @@ export function writeSummary(results: BatchResults, { summary: path }: RunSettin
     return;
   }
   const existingBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  appendFileSync(
-    path,
-    `\n${renderBatchMarkdown(entries, Math.max(0, MAX_SUMMARY_BYTES - existingBytes))}`,
-  );
+  appendFileSync(path, `\n${renderBatchMarkdown(entries, Math.max(0, MAX_SUMMARY_BYTES - existingBytes))}`);
 }
 
 function isGithubStepSummary(path: string, { env }: Io): boolean {
   return path === env['GITHUB_STEP_SUMMARY'];
 }
 
-function toSummaryEntries(
-  { outcomes, rejected }: BatchResults,
-  cwd: string,
-): readonly BatchSummaryEntry[] {
+function toSummaryEntries({ outcomes, rejected }: BatchResults, cwd: string): readonly BatchSummaryEntry[] {
   const stripProgramName = (errorOutput: string): string =>
-    [firstErrorLine(errorOutput), ...errorOutput.split('\n').slice(1)]
-      .map(replaceControlCharacters)
-      .join('\n');
+    [firstErrorLine(errorOutput), ...errorOutput.split('\n').slice(1)].map(replaceControlCharacters).join('\n');
   return [
     ...rejected.map(({ file, errorOutput }) => ({
       label: file,
       message: stripProgramName(errorOutput),
     })),
     ...outcomes.map(({ plannedRun: { label }, finished, note, errorOutput = '' }) => {
-      if (finished === undefined)
-        return { label, message: errorOutput === '' ? note : stripProgramName(errorOutput) };
+      if (finished === undefined) return { label, message: errorOutput === '' ? note : stripProgramName(errorOutput) };
       const { report, directory } = finished;
       return { label, report, path: shortenPath(findReportPath(directory), cwd) };
     }),

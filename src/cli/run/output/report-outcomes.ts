@@ -82,19 +82,14 @@ function printOpenHint(run: FinishedRun | undefined, io: Io): void {
 }
 
 /** Builds a table for each scenario that ran more than once. */
-function buildTables(
-  finished: readonly FinishedRun[],
-  batchDirectory: string,
-): readonly RunTable[] {
+function buildTables(finished: readonly FinishedRun[], batchDirectory: string): readonly RunTable[] {
   return [...groupBy(finished, ({ report }) => report.run.scenario).values()]
     .filter((group) => group.length > 1)
     .map((group) => buildTable(group, batchDirectory));
 }
 
 function buildTable(runs: readonly FinishedRun[], batchDirectory: string): RunTable {
-  const links = runs.map(({ directory }) =>
-    relative(batchDirectory, join(directory, 'report.html')),
-  );
+  const links = runs.map(({ directory }) => relative(batchDirectory, join(directory, 'report.html')));
   return buildRunTable(
     runs.map(({ report }) => report),
     links,

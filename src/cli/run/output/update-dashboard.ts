@@ -20,25 +20,17 @@ const DEFAULT_REPORTS_DIRECTORY = 'reports';
  * Updates the dashboard after a batch. A failure to write it is printed, and does not affect the result of the runs.
  * @returns the shortest form of its path, or undefined if there is no dashboard
  */
-export function updateDashboardAfterBatch(
-  results: BatchResults,
-  settings: RunSettings,
-  io: Io,
-): string | undefined {
+export function updateDashboardAfterBatch(results: BatchResults, settings: RunSettings, io: Io): string | undefined {
   const isBatch = results.outcomes.length > 1;
   const hasFinishedRun = results.outcomes.some(({ finished }) => finished !== undefined);
-  const wasStoppedBeforeAnyRun =
-    !hasFinishedRun && results.outcomes.some(({ errorOutput = '' }) => errorOutput === '');
+  const wasStoppedBeforeAnyRun = !hasFinishedRun && results.outcomes.some(({ errorOutput = '' }) => errorOutput === '');
   // Runs that never started are recorded in the history, with two exceptions: a single new scenario that was rejected
   // (probably a typo), and a command that was interrupted immediately. A scenario that has run before is always
   // recorded, so that its old result does not count as the latest.
-  const hasSeveralEntries =
-    results.outcomes.length + results.rejected.length > 1 && !wasStoppedBeforeAnyRun;
+  const hasSeveralEntries = results.outcomes.length + results.rejected.length > 1 && !wasStoppedBeforeAnyRun;
   const notRunEntries = listNotRun(results);
   const notRun =
-    hasSeveralEntries || hasRunBefore(notRunEntries, findReportsRoot(settings.out, true, io.cwd))
-      ? notRunEntries
-      : [];
+    hasSeveralEntries || hasRunBefore(notRunEntries, findReportsRoot(settings.out, true, io.cwd)) ? notRunEntries : [];
   if (!hasFinishedRun && notRun.length === 0) return undefined;
   const dashboardPath = updateDashboard(
     { out: settings.out, isBatch: isBatch || (!hasFinishedRun && hasHistory(settings, io)) },
@@ -72,11 +64,7 @@ interface OutputLocation {
 }
 
 /** Updates the dashboard for the runs of any command. Returns its path, or undefined if it was not written. */
-export function updateDashboard(
-  location: OutputLocation,
-  notRun: readonly NotRun[],
-  io: Io,
-): string | undefined {
+export function updateDashboard(location: OutputLocation, notRun: readonly NotRun[], io: Io): string | undefined {
   const root = findReportsRoot(location.out, location.isBatch, io.cwd);
   if (root === undefined) return undefined;
   try {
@@ -84,20 +72,14 @@ export function updateDashboard(
     const path = writeDashboard(root, notRun);
     return path === undefined ? undefined : shortenPath(path, io.cwd);
   } catch (error) {
-    const reason = errorMessage(
-      toFileError(error, { operation: 'write', path: join(root, 'index.html') }) ?? error,
-    );
+    const reason = errorMessage(toFileError(error, { operation: 'write', path: join(root, 'index.html') }) ?? error);
     io.err(`the dashboard was not updated: ${reason}\n`);
     return undefined;
   }
 }
 
 /** Returns the directory that gets the dashboard. A single run outside reports/ has none. */
-export function findReportsRoot(
-  out: string | undefined,
-  isBatch: boolean,
-  cwd: string,
-): string | undefined {
+export function findReportsRoot(out: string | undefined, isBatch: boolean, cwd: string): string | undefined {
   const reports = join(cwd, DEFAULT_REPORTS_DIRECTORY);
   if (out === undefined) return reports;
   const outDirectory = resolve(cwd, out);

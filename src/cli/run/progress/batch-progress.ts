@@ -20,11 +20,7 @@ export interface BatchProgress extends Disposable {
   reportFinished(line: string): void;
 }
 
-export async function openBatchProgress(
-  totalRuns: number,
-  io: Io,
-  quiet: boolean,
-): Promise<BatchProgress> {
+export async function openBatchProgress(totalRuns: number, io: Io, quiet: boolean): Promise<BatchProgress> {
   if (quiet) {
     return {
       ...{ io, trackRun: () => silentProgress, reportFinished: () => undefined },
@@ -48,20 +44,14 @@ function createBatchProgress(totalRuns: number, screen: Screen, io: Io): BatchPr
     return `${String(finishedCount)} of ${String(totalRuns)} runs done; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
   };
   const formatRunLine = ([label, tracker]: readonly [string, RunTracker]): string => {
-    const activeSteps = tracker.steps.filter(
-      ({ startedNs, endedNs }) => startedNs !== null && endedNs === null,
-    );
+    const activeSteps = tracker.steps.filter(({ startedNs, endedNs }) => startedNs !== null && endedNs === null);
     const steps = activeSteps.map(({ name }) => name).join(', ');
     const labTimeProgress = `${formatClockDuration(tracker.nowNs / 1e6)} of about ${formatClockDuration(tracker.estimatedDurationNs / 1e6)}`;
-    return tracker.isReady
-      ? `${label}  ${labTimeProgress}  ${steps}`.trimEnd()
-      : `${label}  ${tracker.phase}`;
+    return tracker.isReady ? `${label}  ${labTimeProgress}  ${steps}`.trimEnd() : `${label}  ${tracker.phase}`;
   };
   const draw = (): void => {
     const lines = [...activeRuns].map((entry) => `▸  ${formatRunLine(entry)}`);
-    screen.draw(
-      [...lines, `   ${formatTotals()}`].map((line) => truncateLine(line, screen.columns)),
-    );
+    screen.draw([...lines, `   ${formatTotals()}`].map((line) => truncateLine(line, screen.columns)));
   };
   const timer = screen.isLive
     ? setInterval(draw, REDRAW_MS)

@@ -117,15 +117,13 @@ function describeStep(event: StepEvent): string | undefined {
       return `guard ${event.guard} triggered: ${event.text}${event.then === 'stop' ? '; stopping the timeline' : ''}`;
     case 'act': {
       const status = event.problem ?? `exit code ${String(event.rc)}`;
-      const expectation =
-        event.rc === event.expected ? '' : ` (expected ${String(event.expected)})`;
+      const expectation = event.rc === event.expected ? '' : ` (expected ${String(event.expected)})`;
       return `  ${event.argv.join(' ')} (as ${event.node}): ${status}${expectation}`;
     }
     case 'target':
       return `step ${event.step} selected ${event.names.join(', ')} (${event.by})`;
     case 'skipped': {
-      const unmetConditions =
-        event.conditions === undefined ? '' : `: ${formatUnmetConditions(event.conditions)}`;
+      const unmetConditions = event.conditions === undefined ? '' : `: ${formatUnmetConditions(event.conditions)}`;
       return `step ${event.step} was skipped: ${event.reason}${unmetConditions}`;
     }
     case 'node-fault':

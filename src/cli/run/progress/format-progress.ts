@@ -23,57 +23,36 @@ export function formatRunHeader(run: RunFile): readonly string[] {
 }
 
 /** Formats a finished step. Appends as many as fit of the signals that differed from their baseline during the step. */
-export function formatFinishedStep(
-  tracker: RunTracker,
-  step: TrackedStep,
-  columns: number,
-): string {
+export function formatFinishedStep(tracker: RunTracker, step: TrackedStep, columns: number): string {
   const { name, startedNs, endedNs, skipped } = step;
   if (skipped !== undefined) return `-  ${padStepName(tracker, name)}  skipped: ${skipped}`;
-  if (startedNs === null || endedNs === null)
-    return `-  ${padStepName(tracker, name)}  did not finish`;
+  if (startedNs === null || endedNs === null) return `-  ${padStepName(tracker, name)}  did not finish`;
   const head = `•  ${padStepName(tracker, name)}  ${formatClockDuration((endedNs - startedNs) / 1e6).padStart(6)}`;
   return appendWhileFitting(head, tracker.signals.describePeriod(startedNs, endedNs), columns);
 }
 
 /** Formats the lines that are redrawn in a terminal: active steps, upcoming steps and overall progress. */
-export function formatLiveLines(
-  tracker: RunTracker,
-  wallTimes: WallTimes,
-  columns: number,
-): readonly string[] {
-  if (tracker.isHeld)
-    return [truncateLine(`▸  ${formatTimeProgress(tracker, wallTimes)}`, columns)];
+export function formatLiveLines(tracker: RunTracker, wallTimes: WallTimes, columns: number): readonly string[] {
+  if (tracker.isHeld) return [truncateLine(`▸  ${formatTimeProgress(tracker, wallTimes)}`, columns)];
   const now = tracker.nowNs;
   if (!tracker.isReady) {
     const pending = tracker.getPendingConditions();
     const isWaiting = tracker.phase === 'waiting until the lab is ready' && pending.length > 0;
     const activity = isWaiting ? `waiting for ${pending.join(', ')}` : tracker.phase;
-    return [
-      truncateLine(`▸  ${activity}`, columns),
-      `   ${formatClockDuration(wallTimes.elapsedMs)} elapsed`,
-    ];
+    return [truncateLine(`▸  ${activity}`, columns), `   ${formatClockDuration(wallTimes.elapsedMs)} elapsed`];
   }
-  const activeSteps = tracker.steps.filter(
-    ({ startedNs, endedNs }) => startedNs !== null && endedNs === null,
-  );
+  const activeSteps = tracker.steps.filter(({ startedNs, endedNs }) => startedNs !== null && endedNs === null);
   const upcoming = tracker.steps.filter(
-    ({ startedNs, endedNs, skipped }) =>
-      startedNs === null && endedNs === null && skipped === undefined,
+    ({ startedNs, endedNs, skipped }) => startedNs === null && endedNs === null && skipped === undefined,
   );
   const changedSignals = tracker.signals.describeCurrent();
   const lines = activeSteps.map(({ name, startedNs, maxDurationNs }, i) => {
     const progress = `${formatClockDuration((now - (startedNs ?? now)) / 1e6).padStart(6)} of ${formatClockDuration(maxDurationNs / 1e6)}`;
-    return appendWhileFitting(
-      `▸  ${padStepName(tracker, name)}  ${progress}`,
-      i === 0 ? changedSignals : [],
-      columns,
-    );
+    return appendWhileFitting(`▸  ${padStepName(tracker, name)}  ${progress}`, i === 0 ? changedSignals : [], columns);
   });
   if (activeSteps.length === 0) {
     const pending = tracker.getPendingConditions();
-    const activity =
-      pending.length > 0 ? `waiting for ${pending.join(', ')}` : changedSignals.join('  ');
+    const activity = pending.length > 0 ? `waiting for ${pending.join(', ')}` : changedSignals.join('  ');
     const name = tracker.isRecovering ? 'recovery' : 'no fault';
     lines.push(truncateLine(`▸  ${padStepName(tracker, name)}  ${activity}`.trimEnd(), columns));
   }
@@ -97,18 +76,13 @@ export interface WallTimes {
 }
 
 /** Formats the overall progress: '5m21s of about 7m30s; 0m10s elapsed, about 0m08s left'. */
-export function formatTimeProgress(
-  tracker: RunTracker,
-  { elapsedMs, sinceReadyMs }: WallTimes,
-): string {
+export function formatTimeProgress(tracker: RunTracker, { elapsedMs, sinceReadyMs }: WallTimes): string {
   const { nowNs, estimatedDurationNs, isReady } = tracker;
   if (tracker.isHeld) return 'paused; the lab is still running';
   if (!isReady) return `${tracker.phase}; ${formatClockDuration(elapsedMs)} elapsed`;
   const remainingNs = estimatedDurationNs - nowNs;
   const canEstimate = sinceReadyMs !== null && nowNs > 0 && remainingNs > 0;
-  const remaining = canEstimate
-    ? `, about ${formatClockDuration((sinceReadyMs / nowNs) * remainingNs)} left`
-    : '';
+  const remaining = canEstimate ? `, about ${formatClockDuration((sinceReadyMs / nowNs) * remainingNs)} left` : '';
   return `${formatClockDuration(nowNs / 1e6)} of about ${formatClockDuration(estimatedDurationNs / 1e6)}; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
 }
 
@@ -124,10 +98,8 @@ function appendWhileFitting(head: string, texts: readonly string[], columns: num
   for (const [i, text] of texts.entries()) {
     const remainingCount = texts.length - i - 1;
     const extendedLine = `${line}${i === 0 ? '  ' : '; '}${text}`;
-    const available =
-      columns - (remainingCount > 0 ? `; ${formatCount(remainingCount, 'more signal')}`.length : 0);
-    if (extendedLine.length > available && i > 0)
-      return `${line}; ${formatCount(remainingCount + 1, 'more signal')}`;
+    const available = columns - (remainingCount > 0 ? `; ${formatCount(remainingCount, 'more signal')}`.length : 0);
+    if (extendedLine.length > available && i > 0) return `${line}; ${formatCount(remainingCount + 1, 'more signal')}`;
     line = extendedLine;
   }
   return line;
@@ -137,8 +109,7 @@ function appendWhileFitting(head: string, texts: readonly string[], columns: num
 export function formatClockDuration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   const pad = (n: number): string => String(n).padStart(2, '0');
-  if (seconds >= 3600)
-    return `${String(Math.floor(seconds / 3600))}h${pad(Math.floor(seconds / 60) % 60)}m`;
+  if (seconds >= 3600) return `${String(Math.floor(seconds / 3600))}h${pad(Math.floor(seconds / 60) % 60)}m`;
   return `${String(Math.floor(seconds / 60))}m${pad(seconds % 60)}s`;
 }
 

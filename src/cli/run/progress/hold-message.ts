@@ -4,12 +4,7 @@ import type { EngineMessage } from '../../../events/engine-message.ts';
  * Formats the message for a lab that is paused or kept after a failure. It gives the reason, and explains how to open a
  * shell and how to continue.
  */
-export function formatHoldMessage({
-  cause,
-  lab,
-  why,
-  on = '',
-}: Extract<EngineMessage, { type: 'lab-open' }>): string {
+export function formatHoldMessage({ cause, lab, why, on = '' }: Extract<EngineMessage, { type: 'lab-open' }>): string {
   const shell = `   To enter a node from another terminal: chaos lab shell NODE --lab ${lab}${on}`;
   const lines =
     cause === 'pause'
@@ -18,11 +13,6 @@ export function formatHoldMessage({
           shell,
           '   The run cannot pass if it is paused after the first step has started, or if you open a shell or run a command.',
         ]
-      : [
-          why,
-          '   The lab is still up.',
-          shell,
-          `   To stop the lab: Enter, Ctrl-C, or chaos lab down ${lab}`,
-        ];
+      : [why, '   The lab is still up.', shell, `   To stop the lab: Enter, Ctrl-C, or chaos lab down ${lab}`];
   return lines.join('\n');
 }

@@ -89,25 +89,20 @@ function createStepProgress(run: RunFile, screen: Screen, nowMs: () => number): 
   const draw = (): void => screen.draw(formatLiveLines(tracker, getWallTimes(), screen.columns));
   const timer = screen.isLive
     ? setInterval(draw, REDRAW_MS)
-    : setInterval(
-        () => screen.print(`   ... ${formatTimeProgress(tracker, getWallTimes())}`),
-        HEARTBEAT_MS,
-      );
+    : setInterval(() => screen.print(`   ... ${formatTimeProgress(tracker, getWallTimes())}`), HEARTBEAT_MS);
   timer.unref();
   const print = (line: string): void => {
     screen.print(line);
     if (!screen.isLive) timer.refresh();
   };
   const printFinishedSteps = (includeAll = false): void => {
-    for (const step of tracker.takeFinishedSteps(includeAll))
-      print(formatFinishedStep(tracker, step, screen.columns));
+    for (const step of tracker.takeFinishedSteps(includeAll)) print(formatFinishedStep(tracker, step, screen.columns));
   };
   return {
     handleMessage(message) {
       const wasReady = tracker.isReady;
       tracker.update(message);
-      if (tracker.isReady && !wasReady)
-        print(`•  ready after ${formatClockDuration(getWallTimes().elapsedMs)}`);
+      if (tracker.isReady && !wasReady) print(`•  ready after ${formatClockDuration(getWallTimes().elapsedMs)}`);
       const urgentMessage = formatUrgentMessage(message);
       if (message.type === 'lab-open') printFinishedSteps(message.cause === 'end');
       if (urgentMessage !== undefined) print(`!  ${urgentMessage}`);

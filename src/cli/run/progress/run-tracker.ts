@@ -45,10 +45,7 @@ export class RunTracker {
       ...new Set(plan.checks.flatMap(({ expression }) => getSignalPaths(expression))),
     ]);
     const { recovery } = plan;
-    const lastStepEndNs = Math.max(
-      0,
-      ...plan.steps.map(({ endNs, latest }) => latest?.endNs ?? endNs),
-    );
+    const lastStepEndNs = Math.max(0, ...plan.steps.map(({ endNs, latest }) => latest?.endNs ?? endNs));
     const recoveryNs = recovery.type === 'time' ? recovery.forNs : recovery.holdNs;
     this.estimatedDurationNs = Math.max(lastStepEndNs + recoveryNs, plan.watchUntilNs ?? 0);
   }
@@ -85,9 +82,7 @@ export class RunTracker {
     }
     const dueSteps = [...this.#unreportedSteps].filter(
       ({ endedNs, skipped }) =>
-        all ||
-        skipped !== undefined ||
-        (endedNs !== null && this.nowNs >= endedNs + REPORT_DELAY_NS),
+        all || skipped !== undefined || (endedNs !== null && this.nowNs >= endedNs + REPORT_DELAY_NS),
     );
     for (const step of dueSteps) this.#unreportedSteps.delete(step);
     return dueSteps;
@@ -102,9 +97,7 @@ export class RunTracker {
         ? recovery.conditions
         : [];
     return conditions
-      .filter(
-        ({ expression }) => evaluate(expression, (path) => this.signals.getValue(path)) !== true,
-      )
+      .filter(({ expression }) => evaluate(expression, (path) => this.signals.getValue(path)) !== true)
       .map(({ text }) => text);
   }
 

@@ -49,9 +49,7 @@ async function createLiveScreen(io: Io): Promise<Screen> {
     }
     // Lines must not wrap, and the block must not be taller than the terminal.
     const maxRows = terminal.rows > 1 ? terminal.rows - 1 : 1;
-    drawnLines = lines
-      .slice(-maxRows)
-      .map((line) => truncateLine(replaceControlCharacters(line), columns() - 1));
+    drawnLines = lines.slice(-maxRows).map((line) => truncateLine(replaceControlCharacters(line), columns() - 1));
     logUpdate(drawnLines.join('\n'));
   };
   return {

@@ -44,8 +44,7 @@ export class SignalDeviationTracker {
 
   /** Uses the current values as the baseline. */
   setBaseline(): void {
-    for (const [path, value] of this.#currentValues)
-      if (value.value !== null) this.#baseline.set(path, value);
+    for (const [path, value] of this.#currentValues) if (value.value !== null) this.#baseline.set(path, value);
   }
 
   getValue(path: string): SignalValue {
@@ -65,18 +64,14 @@ export class SignalDeviationTracker {
   /** Describes the signals that differed in a time range: 'gw.masters = 2 for 1.9 s in 5 episodes'. */
   describePeriod(fromNs: number, toNs: number): readonly string[] {
     return this.#paths.flatMap((path) => {
-      const periods = (this.#periods.get(path) ?? []).filter(
-        (period) => period.fromNs < toNs && period.toNs > fromNs,
-      );
+      const periods = (this.#periods.get(path) ?? []).filter((period) => period.fromNs < toNs && period.toNs > fromNs);
       if (periods.length === 0) return [];
       const totalNs = periods.reduce((sum, period) => {
         return sum + Math.min(toNs, period.toNs) - Math.max(fromNs, period.fromNs);
       }, 0);
       const episodes = periods.filter((item, i) => periods[i - 1]?.toNs !== item.fromNs).length;
       const episodeSuffix = episodes === 1 ? '' : ` in ${String(episodes)} episodes`;
-      return [
-        `${formatState(path, periods)} for ${formatNs(roundDuration(totalNs))}${episodeSuffix}`,
-      ];
+      return [`${formatState(path, periods)} for ${formatNs(roundDuration(totalNs))}${episodeSuffix}`];
     });
   }
 

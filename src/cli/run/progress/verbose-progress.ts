@@ -83,20 +83,14 @@ function applyMessage(status: StatusLineState, message: EngineMessage): string |
 }
 
 /** Returns the lines to print for a message, after any pending summaries of suppressed signals. */
-function formatMessage(
-  status: StatusLineState,
-  message: EngineMessage,
-  elapsed: string,
-): readonly string[] {
+function formatMessage(status: StatusLineState, message: EngineMessage, elapsed: string): readonly string[] {
   const text = applyMessage(status, message);
   const { throttle } = status;
   const event = message.type === 'event' ? message.event : undefined;
-  const isSuppressed =
-    event?.type === 'signal' && text !== undefined && throttle.shouldSuppress(event, text);
+  const isSuppressed = event?.type === 'signal' && text !== undefined && throttle.shouldSuppress(event, text);
   // Print all pending summaries before a step starts or ends.
   const isBoundary =
-    event?.type === 'run-ended' ||
-    (event?.type === 'edge' && (event.edge === 'start' || event.edge === 'end'));
+    event?.type === 'run-ended' || (event?.type === 'edge' && (event.edge === 'start' || event.edge === 'end'));
   const nowNs = isBoundary ? undefined : (status.labMs ?? -Infinity) * 1e6;
   const messageLines = text === undefined || isSuppressed ? [] : [text];
   return [...throttle.takeSummaries(nowNs), ...messageLines].map(

@@ -17,13 +17,7 @@ export interface ArpFrameFields {
 }
 
 /** Builds a broadcast ARP frame. With equal IP addresses, it is a gratuitous ARP (RFC 5227 2.3). */
-export function buildArpFrame({
-  operation,
-  senderMac,
-  senderIp,
-  targetIp,
-  bytes,
-}: ArpFrameFields): CraftedFrame {
+export function buildArpFrame({ operation, senderMac, senderIp, targetIp, bytes }: ArpFrameFields): CraftedFrame {
   const payload = Buffer.concat([
     HEADER,
     encodeU16BE(operation === 'request' ? 1 : 2),

@@ -39,12 +39,7 @@ export function buildEthernetFrame(
   payload: Buffer,
   bytes: number = MIN_ETHERNET_FRAME_BYTES,
 ): CraftedFrame {
-  const frame = Buffer.concat([
-    macToBytes(destination),
-    macToBytes(source),
-    encodeU16BE(typeOrLength),
-    payload,
-  ]);
+  const frame = Buffer.concat([macToBytes(destination), macToBytes(source), encodeU16BE(typeOrLength), payload]);
   return {
     hex: frame.toString('hex'),
     bytes: Math.max(bytes, frame.length, MIN_ETHERNET_FRAME_BYTES),

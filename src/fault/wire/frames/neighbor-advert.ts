@@ -27,17 +27,8 @@ export function buildNeighborAdvert({
   const body = Buffer.concat([FLAGS, target, OPTION_HEADER, macToBytes(mac)]);
   const length = encodeU16BE(ICMP_TYPE_AND_CODE.length + 2 + body.length);
   const [source, destination] = [target, addressBytes(ALL_NODES.ip)];
-  const pseudoHeader = [
-    source,
-    destination,
-    encodeU16BE(0),
-    length,
-    encodeU16BE(0),
-    encodeU16BE(ICMPV6),
-  ];
-  const checksum = encodeU16BE(
-    internetChecksum(...pseudoHeader, ICMP_TYPE_AND_CODE, encodeU16BE(0), body),
-  );
+  const pseudoHeader = [source, destination, encodeU16BE(0), length, encodeU16BE(0), encodeU16BE(ICMPV6)];
+  const checksum = encodeU16BE(internetChecksum(...pseudoHeader, ICMP_TYPE_AND_CODE, encodeU16BE(0), body));
   // IP version 6. Neighbor discovery requires a hop limit of 255.
   const header = Buffer.concat([Buffer.of(0x60, 0, 0, 0), length, Buffer.of(ICMPV6, 255)]);
   const packet = Buffer.concat([header, source, destination, ICMP_TYPE_AND_CODE, checksum, body]);

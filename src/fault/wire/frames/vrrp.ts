@@ -52,8 +52,7 @@ function buildIpv4Packet(advert: VrrpAdvert, sequence: number): Buffer {
   const [source, group] = [addressBytes(advert.source), addressBytes(MULTICAST_IP.ipv4)];
   const length = encodeVrrp(advert, 0).length;
   // The version 2 checksum has no pseudo-header.
-  const pseudoHeader =
-    advert.version === 2 ? [] : [source, group, Buffer.of(0, VRRP), encodeU16BE(length)];
+  const pseudoHeader = advert.version === 2 ? [] : [source, group, Buffer.of(0, VRRP), encodeU16BE(length)];
   const payload = encodeVrrp(advert, internetChecksum(...pseudoHeader, encodeVrrp(advert, 0)));
   const isSigned = advert.isSigned === true;
   const header = (checksum: number, precedence = INTERNETWORK_CONTROL): Buffer =>
@@ -89,21 +88,9 @@ function buildIpv6Packet(advert: VrrpAdvert): Buffer {
   const [source, group] = [addressBytes(advert.source), addressBytes(MULTICAST_IP.ipv6)];
   const length = encodeVrrp(advert, 0).length;
   // RFC 8200 8.1
-  const pseudoHeader = [
-    source,
-    group,
-    encodeU16BE(0),
-    encodeU16BE(length),
-    Buffer.of(0, 0, 0, VRRP),
-  ];
+  const pseudoHeader = [source, group, encodeU16BE(0), encodeU16BE(length), Buffer.of(0, 0, 0, VRRP)];
   const payload = encodeVrrp(advert, internetChecksum(...pseudoHeader, encodeVrrp(advert, 0)));
-  const header = Buffer.concat([
-    Buffer.of(0x6c, 0, 0, 0),
-    encodeU16BE(length),
-    Buffer.of(VRRP, TTL),
-    source,
-    group,
-  ]);
+  const header = Buffer.concat([Buffer.of(0x6c, 0, 0, 0), encodeU16BE(length), Buffer.of(VRRP, TTL), source, group]);
   return Buffer.concat([header, payload]);
 }
 
@@ -113,10 +100,7 @@ function encodeVrrp(
 ): Buffer {
   const interval =
     version === 2
-      ? Buffer.of(
-          isSigned ? 2 : password === undefined ? 0 : 1,
-          Math.max(1, Math.round(intervalNs / 1e9)),
-        )
+      ? Buffer.of(isSigned ? 2 : password === undefined ? 0 : 1, Math.max(1, Math.round(intervalNs / 1e9)))
       : encodeU16BE(Math.min(0x0fff, Math.max(1, Math.round(intervalNs / 1e7))));
   return Buffer.concat([
     Buffer.of((version << 4) | ADVERTISEMENT, group, priority, addresses.length),

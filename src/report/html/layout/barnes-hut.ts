@@ -36,11 +36,7 @@ export class BarnesHutTree {
   }
 }
 
-function addClusterForce(
-  cluster: PointCluster,
-  target: NodePosition,
-  totalForce: NodePosition,
-): void {
+function addClusterForce(cluster: PointCluster, target: NodePosition, totalForce: NodePosition): void {
   const [dx, dy] = [target.x - cluster.x, target.y - cluster.y];
   const distanceSquared = dx * dx + dy * dy;
   if (cluster.width * cluster.width < FAR_DISTANCE_RATIO * FAR_DISTANCE_RATIO * distanceSquared) {
@@ -51,8 +47,7 @@ function addClusterForce(
     addClusterForce(cluster.children[0], target, totalForce);
     addClusterForce(cluster.children[1], target, totalForce);
   } else {
-    for (const point of cluster.points)
-      if (point !== target) addPointForce(point, target, totalForce);
+    for (const point of cluster.points) if (point !== target) addPointForce(point, target, totalForce);
   }
 }
 
@@ -80,8 +75,7 @@ function buildCluster(points: readonly NodePosition[]): PointCluster {
     right - left >= bottom - top
       ? (point: NodePosition) => point.x < (left + right) / 2
       : (point: NodePosition) => point.y < (top + bottom) / 2;
-  const halves =
-    count <= MAX_LEAF_POINTS || width === 0 ? undefined : splitCluster(points, isInFirstHalf);
+  const halves = count <= MAX_LEAF_POINTS || width === 0 ? undefined : splitCluster(points, isInFirstHalf);
   return { x: x / count, y: y / count, count, width, children: halves, points };
 }
 

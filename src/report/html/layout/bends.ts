@@ -34,9 +34,7 @@ export function computeBends(
       usedBends.every((other) => Math.abs(other - bend * sign) >= PARALLEL_LINK_GAP_PX) &&
       !positions.some((position, i) => {
         const box = boxes[i];
-        return (
-          i !== a && i !== b && box !== undefined && crossesNode(from, to, bend, position, box)
-        );
+        return i !== a && i !== b && box !== undefined && crossesNode(from, to, bend, position, box);
       });
     const chosenBend = CANDIDATE_BENDS.find(isFree) ?? 0;
     usedBends.push(chosenBend * sign);
@@ -71,10 +69,7 @@ function crossesNode(
 ): boolean {
   // Fast path: most nodes are far from the link.
   const maxDistance = Math.abs(bend) + width / 2;
-  if (
-    position.x < Math.min(from.x, to.x) - maxDistance ||
-    position.x > Math.max(from.x, to.x) + maxDistance
-  ) {
+  if (position.x < Math.min(from.x, to.x) - maxDistance || position.x > Math.max(from.x, to.x) + maxDistance) {
     return false;
   }
   for (let i = 1; i < SAMPLE_POINTS; i += 1) {

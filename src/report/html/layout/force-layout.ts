@@ -32,12 +32,8 @@ function coarsen(graph: Graph): CoarsenedGraph {
     for (const member of [node, ...adjacent]) if (isUngrouped(member)) join(member, group);
   }
   for (const node of order.filter(isUngrouped)) {
-    const groups = (neighbors[node] ?? [])
-      .map((each) => groupOf[each] ?? -1)
-      .filter((group) => group >= 0);
-    const smallest = groups.reduce((best, group) =>
-      (sizes[group] ?? 0) < (sizes[best] ?? 0) ? group : best,
-    );
+    const groups = (neighbors[node] ?? []).map((each) => groupOf[each] ?? -1).filter((group) => group >= 0);
+    const smallest = groups.reduce((best, group) => ((sizes[group] ?? 0) < (sizes[best] ?? 0) ? group : best));
     join(node, smallest);
   }
   const groupEdges = new Map<number, readonly [number, number]>();
@@ -70,8 +66,7 @@ export function layoutConnectedGraph(graph: Graph): readonly NodePosition[] {
     const [angle, radius] = [n * GOLDEN_ANGLE, 0.4 * Math.sqrt(n)];
     return { x: x * scale + radius * Math.cos(angle), y: y * scale + radius * Math.sin(angle) };
   });
-  for (let round = 0; round < ROUNDS; round += 1)
-    applyForces(positions, graph.edges, 1 - round / ROUNDS);
+  for (let round = 0; round < ROUNDS; round += 1) applyForces(positions, graph.edges, 1 - round / ROUNDS);
   return positions;
 }
 
@@ -79,17 +74,12 @@ export function layoutConnectedGraph(graph: Graph): readonly NodePosition[] {
  * Moves each node one step along the sum of its forces: repulsion from all nodes, and attraction along its links.
  * `temperature` limits the step length.
  */
-function applyForces(
-  positions: readonly NodePosition[],
-  edges: Graph['edges'],
-  temperature: number,
-): void {
+function applyForces(positions: readonly NodePosition[], edges: Graph['edges'], temperature: number): void {
   const tree = new BarnesHutTree(positions);
   const forces = positions.map((position) => tree.repulsionAt(position));
   for (const [a, b] of edges) {
     const [from, to, fromForce, toForce] = [positions[a], positions[b], forces[a], forces[b]];
-    if (from === undefined || to === undefined || fromForce === undefined || toForce === undefined)
-      continue;
+    if (from === undefined || to === undefined || fromForce === undefined || toForce === undefined) continue;
     const [dx, dy] = [to.x - from.x, to.y - from.y];
     const force = Math.sqrt(dx * dx + dy * dy);
     fromForce.x += dx * force;

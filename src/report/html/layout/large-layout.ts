@@ -13,18 +13,14 @@ export function layoutLargeGraph(graph: Graph): GraphLayout {
     part: component,
     box: rotateToHorizontal(layoutConnectedGraph(component.graph)),
   }));
-  const area = components.reduce(
-    (sum, { box }) => sum + (box.width + COMPONENT_GAP) * (box.height + COMPONENT_GAP),
-    0,
-  );
+  const area = components.reduce((sum, { box }) => sum + (box.width + COMPONENT_GAP) * (box.height + COMPONENT_GAP), 0);
   const maxWidth = components.reduce((max, { box }) => Math.max(max, box.width), 0);
   const rowWidth = Math.max(maxWidth, Math.sqrt((area * FRAME.width) / FRAME.height));
   const positions = Array.from({ length: graph.nodeCount }, (): NodePosition => ({ x: 0, y: 0 }));
   // Pack the components in rows, tallest first.
   let [left, top, rowHeight, width] = [0, 0, 0, 0];
   for (const { part: component, box } of components.sort((a, b) => b.box.height - a.box.height)) {
-    if (left > 0 && left + box.width > rowWidth)
-      [left, top, rowHeight] = [0, top + rowHeight + COMPONENT_GAP, 0];
+    if (left > 0 && left + box.width > rowWidth) [left, top, rowHeight] = [0, top + rowHeight + COMPONENT_GAP, 0];
     for (const [i, node] of component.nodes.entries()) {
       const { x = 0, y = 0 } = box.positions[i] ?? {};
       positions[node] = { x: left + x, y: top + y };
@@ -62,8 +58,7 @@ function findComponents(graph: Graph): readonly GraphComponent[] {
   }
   for (const [a, b] of graph.edges) {
     const [from, to] = [locationByNode.get(a), locationByNode.get(b)];
-    if (from !== undefined && to !== undefined)
-      components[from.part]?.edges.push([from.number, to.number]);
+    if (from !== undefined && to !== undefined) components[from.part]?.edges.push([from.number, to.number]);
   }
   return components.map(({ nodes, edges }) => ({
     nodes,
@@ -107,10 +102,7 @@ function scaleToFrame({ width, height, positions }: GraphLayout): GraphLayout {
     width: FRAME.width - 2 * FRAME.margin,
     height: FRAME.height - 2 * FRAME.margin,
   };
-  const scale = Math.min(
-    available.width / Math.max(width, 1),
-    available.height / Math.max(height, 1),
-  );
+  const scale = Math.min(available.width / Math.max(width, 1), available.height / Math.max(height, 1));
   const offsetX = (FRAME.width - width * scale) / 2;
   const roundToTenths = (value: number): number => Math.round(value * 10) / 10;
   return {

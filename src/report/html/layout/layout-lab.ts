@@ -13,10 +13,7 @@ const SPACING_PX = 90;
  * `graph-posY`. Nodes without a position go in a bottom row, under their neighbors. Returns undefined if half of the
  * nodes or more have no position, or if two positions are equal.
  */
-function findManualPositions(
-  { nodes, drawing }: Topology,
-  graph: Graph,
-): NodePosition[] | undefined {
+function findManualPositions({ nodes, drawing }: Topology, graph: Graph): NodePosition[] | undefined {
   const positions = nodes.map(({ name, labels }): NodePosition | undefined => {
     const annotatedPositions = drawing?.places ?? {};
     if (Object.hasOwn(annotatedPositions, name)) return annotatedPositions[name];
@@ -85,22 +82,16 @@ export function layoutLab(topology: Topology, options: LabLayoutOptions = {}): L
   const { clientNodes = new Set<string>(), getLabelLength = () => 0 } = options;
   const { nodes, links } = topology;
   const index = new Map(nodes.map((node, i) => [node.name, i]));
-  const edges = links.map(({ a, b }): readonly [number, number] => [
-    index.get(a.node) ?? 0,
-    index.get(b.node) ?? 0,
-  ]);
+  const edges = links.map(({ a, b }): readonly [number, number] => [index.get(a.node) ?? 0, index.get(b.node) ?? 0]);
   const graph = { nodeCount: nodes.length, edges: edges.filter(([a, b]) => a !== b) };
   const isLarge = nodes.length > MAX_NAMED_NODES;
-  const boxes = nodes.map((node) =>
-    isLarge ? DOT_SIZE : getCardSize(node, getLabelLength(node.name)),
-  );
+  const boxes = nodes.map((node) => (isLarge ? DOT_SIZE : getCardSize(node, getLabelLength(node.name))));
   const manualPositions = findManualPositions(topology, graph);
   const separate = (found: readonly Readonly<NodePosition>[]): readonly Readonly<NodePosition>[] =>
     isLarge ? found : scaleToSeparate(found, boxes);
   const positions =
     manualPositions === undefined
-      ? (tryTieredLayout(nodes, clientNodes, graph, boxes) ??
-        separate(layoutLargeGraph(graph).positions))
+      ? (tryTieredLayout(nodes, clientNodes, graph, boxes) ?? separate(layoutLargeGraph(graph).positions))
       : separate(manualPositions);
   const bends = isLarge ? edges.map(() => 0) : computeBends(positions, boxes, edges);
   return { ...fitFrame(positions, boxes, bends), isLarge, boxes, bends };
@@ -108,10 +99,7 @@ export function layoutLab(topology: Topology, options: LabLayoutOptions = {}): L
 
 function getCardSize({ name }: TopologyNode, textBelow: number): NodeBox {
   // The page truncates longer texts.
-  const text = Math.max(
-    Math.min(MAX_CARD_CHARACTERS, name.length) * 7,
-    Math.min(MAX_CARD_CHARACTERS, textBelow) * 6,
-  );
+  const text = Math.max(Math.min(MAX_CARD_CHARACTERS, name.length) * 7, Math.min(MAX_CARD_CHARACTERS, textBelow) * 6);
   const width = Math.max(MIN_CARD_WIDTH, text + 18);
   return { width, height: CARD_HEIGHT };
 }
@@ -147,8 +135,7 @@ function tryTieredLayout(
     (size, tier) => size > MAX_RING_NODES_IN_ROW && (linkCountByTier[tier] ?? 0) >= size,
   );
   const maxRowSize = Math.max(...nodeCountByTier);
-  if (hasLargeRing || maxRowSize > MAX_ROW_NODES || nodeCountByTier.length > MAX_ROWS)
-    return undefined;
+  if (hasLargeRing || maxRowSize > MAX_ROW_NODES || nodeCountByTier.length > MAX_ROWS) return undefined;
   const rows = nodes.map(({ labels }, i) => {
     const tier = tiers[i] ?? 0;
     const nodeWidth = (boxes[i]?.width ?? 0) + (isLarge ? 4 : CARD_GAP_PX.x);
@@ -168,20 +155,16 @@ function scaleToSeparate(
   positions: readonly Readonly<NodePosition>[],
   boxes: readonly NodeBox[],
 ): readonly NodePosition[] {
-  const order = [...positions.keys()].sort(
-    (a, b) => (positions[a]?.x ?? 0) - (positions[b]?.x ?? 0),
-  );
+  const order = [...positions.keys()].sort((a, b) => (positions[a]?.x ?? 0) - (positions[b]?.x ?? 0));
   let scale = 0;
   for (const [at, i] of order.entries()) {
     for (const j of order.slice(at + 1)) {
       const [one, other, box, next] = [positions[i], positions[j], boxes[i], boxes[j]];
       if (one === undefined || other === undefined || !box || !next) continue;
-      const horizontalScale =
-        ((box.width + next.width) / 2 + CARD_GAP_PX.x) / Math.abs(other.x - one.x);
+      const horizontalScale = ((box.width + next.width) / 2 + CARD_GAP_PX.x) / Math.abs(other.x - one.x);
       // The remaining nodes are even farther away.
       if (horizontalScale <= scale) break;
-      const verticalScale =
-        ((box.height + next.height) / 2 + CARD_GAP_PX.y) / Math.abs(other.y - one.y);
+      const verticalScale = ((box.height + next.height) / 2 + CARD_GAP_PX.y) / Math.abs(other.y - one.y);
       scale = Math.max(scale, Math.min(horizontalScale, verticalScale));
     }
   }

@@ -45,10 +45,7 @@ export function layoutInTiers(
       if (pass < LAYOUT_PASSES / 2) {
         const means = new Map(row.map((node) => [node, meanNeighborX(node)]));
         row.sort(
-          (a, b) =>
-            (siteOrder[a] ?? 0) - (siteOrder[b] ?? 0) ||
-            (means.get(a) ?? 0) - (means.get(b) ?? 0) ||
-            a - b,
+          (a, b) => (siteOrder[a] ?? 0) - (siteOrder[b] ?? 0) || (means.get(a) ?? 0) - (means.get(b) ?? 0) || a - b,
         );
       }
       const distances = row.map((node, i) => {
@@ -57,8 +54,7 @@ export function layoutInTiers(
         const isOtherSite = nodes[before]?.site !== nodes[node]?.site;
         return spacing + (isOtherSite || neighbors[node]?.includes(before) === true ? extraGap : 0);
       });
-      for (const [i, at] of enforceSpacing(row.map(meanNeighborX), distances).entries())
-        x[row[i] ?? 0] = at;
+      for (const [i, at] of enforceSpacing(row.map(meanNeighborX), distances).entries()) x[row[i] ?? 0] = at;
     }
   }
   return nodes.map(({ tier }, i) => ({ x: x[i] ?? 0, y: tier * rowHeight }));
@@ -68,10 +64,7 @@ export function layoutInTiers(
  * Returns a left-to-right sort key for each node. Sites are ordered by name. A node that has no site, or is alone at
  * its site, goes between the sites of its neighbors.
  */
-function computeSiteOrder(
-  nodes: readonly RowNode[],
-  neighbors: readonly (readonly number[])[],
-): readonly number[] {
+function computeSiteOrder(nodes: readonly RowNode[], neighbors: readonly (readonly number[])[]): readonly number[] {
   const sizes = new Map<string, number>();
   for (const { site } of nodes) sizes.set(site, (sizes.get(site) ?? 0) + 1);
   const names = [...sizes].filter(([name, size]) => name !== '' && size > 1).map(([name]) => name);
@@ -79,9 +72,7 @@ function computeSiteOrder(
   const siteIndexes = nodes.map(({ site }) => names.indexOf(site));
   return siteIndexes.map((siteIndex, node) => {
     if (siteIndex >= 0) return siteIndex;
-    const neighborSites = (neighbors[node] ?? [])
-      .map((other) => siteIndexes[other] ?? -1)
-      .filter((s) => s >= 0);
+    const neighborSites = (neighbors[node] ?? []).map((other) => siteIndexes[other] ?? -1).filter((s) => s >= 0);
     return neighborSites.length === 0
       ? (names.length - 1) / 2
       : neighborSites.reduce((sum, each) => sum + each, 0) / neighborSites.length;
@@ -92,10 +83,7 @@ function computeSiteOrder(
  * Returns the positions closest to the desired ones that keep the order and the minimum distances. Uses least squares
  * with the pool adjacent violators algorithm (Kruskal 1964).
  */
-function enforceSpacing(
-  desired: readonly number[],
-  distances: readonly number[],
-): readonly number[] {
+function enforceSpacing(desired: readonly number[], distances: readonly number[]): readonly number[] {
   let before = 0;
   const offsets = distances.map((distance, i) => (before += i === 0 ? 0 : distance));
   const pools: { sum: number; count: number }[] = [];
@@ -108,8 +96,6 @@ function enforceSpacing(
     }
     pools.push(pool);
   }
-  const pooledPositions = pools.flatMap(({ sum, count }) =>
-    new Array<number>(count).fill(sum / count),
-  );
+  const pooledPositions = pools.flatMap(({ sum, count }) => new Array<number>(count).fill(sum / count));
   return pooledPositions.map((at, i) => at + (offsets[i] ?? 0));
 }

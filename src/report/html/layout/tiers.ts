@@ -33,9 +33,7 @@ export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonl
   };
   const clientsByRole = nodes.flatMap(({ role }, i) => (CLIENT_ROLE_PATTERN.test(role) ? [i] : []));
   // A node also counts as a client if it has a single link and the same image as a probe source.
-  const probeSourceImages = new Set(
-    nodes.flatMap(({ isProbeSource, image }) => (isProbeSource ? image : [])),
-  );
+  const probeSourceImages = new Set(nodes.flatMap(({ isProbeSource, image }) => (isProbeSource ? image : [])));
   const clientsByProbe = nodes.flatMap(({ isProbeSource, image }, i) =>
     isProbeSource || (probeSourceImages.has(image) && neighbors[i]?.length === 1) ? [i] : [],
   );
@@ -61,10 +59,7 @@ function toRanks(levels: readonly number[]): readonly number[] {
   return levels.map((level) => rankOf.get(level) ?? 0);
 }
 
-function findReachable(
-  start: number,
-  neighbors: readonly (readonly number[])[],
-): readonly number[] {
+function findReachable(start: number, neighbors: readonly (readonly number[])[]): readonly number[] {
   const reachable = new Set([start]);
   for (const node of reachable) for (const next of neighbors[node] ?? []) reachable.add(next);
   return [...reachable];

@@ -18,11 +18,7 @@ const MAX_LABEL_LENGTH = 24;
  * Returns a label that fits in the middle of a link, such as 'cut' or 'loss 30%, delay 20 ms'.
  * @param description the fault's description from the plan
  */
-function toFaultLabel(
-  kind: FaultKind<unknown>,
-  params: unknown,
-  description: string,
-): DiagramSignalState {
+function toFaultLabel(kind: FaultKind<unknown>, params: unknown, description: string): DiagramSignalState {
   const effects = tolerateOldParams(() => kind.asks?.(params)) ?? [];
   const isTotalOutage =
     effects.some(({ quantity }) => quantity === 'cut' || quantity === 'carrier') ||
@@ -77,12 +73,7 @@ export function buildFaultOverlays(
   return plan.steps.flatMap(({ id, faults, describe, describeEach }) => {
     const active = times.steps.get(id)?.active ?? [];
     if (active.length === 0) return [];
-    const steps: PageSteps = active.flatMap(({ fromNs, toNs }) => [
-      fromNs / 1e6,
-      true,
-      toNs / 1e6,
-      null,
-    ]);
+    const steps: PageSteps = active.flatMap(({ fromNs, toNs }) => [fromNs / 1e6, true, toNs / 1e6, null]);
     return faults.flatMap(({ kind: name, params, target }, fault): readonly PageOverlay[] => {
       const kind = Object.hasOwn(faultKinds, name) ? faultKinds[name] : undefined;
       if (kind === undefined) return [];
@@ -124,9 +115,7 @@ function toOverlayTargets(
     ...directions.map(({ link, direction }) => ({ type: 'direction', link, direction }) as const),
     ...endpoints.flatMap((name) => {
       const end = endpointsByName.get(name);
-      return end === undefined
-        ? []
-        : [{ type: 'port', node: end.node, interface: end.interface } as const];
+      return end === undefined ? [] : [{ type: 'port', node: end.node, interface: end.interface } as const];
     }),
   ];
 }

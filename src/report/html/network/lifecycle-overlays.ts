@@ -17,10 +17,7 @@ export function buildLifecycleOverlays(
   hasNodeFault: (node: string, atNs: number) => boolean,
   internStates: (as: Readonly<Record<string, DiagramSignalState>>) => number,
 ): readonly PageOverlay[] {
-  const histories = new Map<
-    string,
-    { readonly node: string; readonly steps: (number | string | null)[] }
-  >();
+  const histories = new Map<string, { readonly node: string; readonly steps: (number | string | null)[] }>();
   const recordChange = (node: string, service: string, t: number, value: string | null): void => {
     const key = JSON.stringify([node, service]);
     const history = histories.get(key) ?? { node, steps: [] };
@@ -32,14 +29,12 @@ export function buildLifecycleOverlays(
     // Ignore the exits during teardown.
     if (event.t > span.toNs) break;
     if (event.type === 'node-down') {
-      const reason =
-        event.end !== undefined ? 'exited' : hasNodeFault(event.node, event.t) ? 'off' : FENCED;
+      const reason = event.end !== undefined ? 'exited' : hasNodeFault(event.node, event.t) ? 'off' : FENCED;
       recordChange(event.node, '', event.t, reason);
     } else if (event.type === 'node-up') recordChange(event.node, '', event.t, null);
     else if (event.type === 'service-exited') {
       recordChange(event.node, event.service, event.t, `${event.service} exited`);
-    } else if (event.type === 'service-started')
-      recordChange(event.node, event.service, event.t, null);
+    } else if (event.type === 'service-started') recordChange(event.node, event.service, event.t, null);
   }
   return [...histories.values()].map(({ node, steps }) => {
     const labels = [...new Set(steps.filter((value) => typeof value === 'string'))];

@@ -32,16 +32,11 @@ export function buildSignalOverlays(
     const history = histories.get(signal);
     if (history === undefined) return [];
     const values = getLaneSteps(history, span).filter((_, i) => i % 2 === 1);
-    const states = values.flatMap((value) =>
-      Object.hasOwn(as, String(value)) ? as[String(value)] : [],
-    );
+    const states = values.flatMap((value) => (Object.hasOwn(as, String(value)) ? as[String(value)] : []));
     // Skip ports that always forward, nodes that are never master, and routers that were never neighbors.
-    const isRelevant =
-      at.type === 'neighbours' ? states.some((state) => state?.look === 'good') : states.length > 0;
+    const isRelevant = at.type === 'neighbours' ? states.some((state) => state?.look === 'good') : states.length > 0;
     if (!isRelevant) return [];
-    const steps = laneNames.has(signal)
-      ? undefined
-      : limitSteps(getLaneSteps(history, span), span, MAX_OVERLAY_STEPS);
+    const steps = laneNames.has(signal) ? undefined : limitSteps(getLaneSteps(history, span), span, MAX_OVERLAY_STEPS);
     return [
       {
         at,
@@ -58,19 +53,14 @@ export function buildSignalOverlays(
  * Returns the overlay definitions of all observers and probes. The definitions come from the current plug-in code and
  * not from the stored run, so they also work for runs that another chaos version recorded.
  */
-export function collectOverlayDefinitions({
-  observers,
-  probes,
-  topology,
-}: Plan): readonly DiagramSignal[] {
+export function collectOverlayDefinitions({ observers, probes, topology }: Plan): readonly DiagramSignal[] {
   const nodes = new Set(topology.nodes.map(({ name }) => name));
   return [
     ...observers.map((each) => ({ ...each, found: findObserverKind(each.kind) })),
     ...probes.map((each) => ({ ...each, found: findProbeKind(each.kind) })),
   ]
     .flatMap(
-      ({ id, params, found: watchKind }) =>
-        tolerateOldParams(() => watchKind?.shows?.(id, params, topology)) ?? [],
+      ({ id, params, found: watchKind }) => tolerateOldParams(() => watchKind?.shows?.(id, params, topology)) ?? [],
     )
     .filter(({ at }) => at.type === 'link' || nodes.has('from' in at ? at.from : at.node));
 }

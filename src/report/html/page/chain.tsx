@@ -1,20 +1,10 @@
-import {
-  formatChainEvent,
-  formatChainEventTime,
-  formatOmittedEvents,
-} from '../../chain/format-chain.ts';
+import { formatChainEvent, formatChainEventTime, formatOmittedEvents } from '../../chain/format-chain.ts';
 import type { ReportChain } from '../../report.ts';
 import { focusSpan } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
 /** Shows the chain of events under a failed check. Each time links to the timeline. */
-export function EventChain({
-  chain,
-  isOpen,
-}: {
-  readonly chain: ReportChain;
-  readonly isOpen: boolean;
-}) {
+export function EventChain({ chain, isOpen }: { readonly chain: ReportChain; readonly isOpen: boolean }) {
   return (
     <details class="chain print-open" open={isOpen}>
       <summary>Chain of events</summary>

@@ -33,11 +33,7 @@ export function FailedChecks() {
     <>
       <ExpandedChecks id="checks" title="Failed checks" outcome="fail" />
       {data.isInProgress !== true && (
-        <ExpandedChecks
-          id="inconclusive-checks"
-          title="Inconclusive checks"
-          outcome="inconclusive"
-        />
+        <ExpandedChecks id="inconclusive-checks" title="Inconclusive checks" outcome="inconclusive" />
       )}
     </>
   );
@@ -105,10 +101,8 @@ function CheckCard({ check }: { readonly check: ReportCheck }) {
     <li class={`check ${check.outcome}`}>
       <div class="check-text">
         <h3>
-          <span class={`badge ${check.outcome}`}>
-            {isPending ? 'Pending' : CHECK_OUTCOME_LABELS[check.outcome]}
-          </span>{' '}
-          “{check.name}”
+          <span class={`badge ${check.outcome}`}>{isPending ? 'Pending' : CHECK_OUTCOME_LABELS[check.outcome]}</span> “
+          {check.name}”
         </h3>
         <p class="expected">
           Expected: <code>{withNonBreakingUnits(check.expected)}</code>
@@ -132,9 +126,7 @@ function CheckCard({ check }: { readonly check: ReportCheck }) {
         <WindowStrip check={check} />
         <ViolationButtons check={check} />
       </div>
-      {check.chain !== undefined && (
-        <EventChain chain={check.chain} isOpen={check.outcome === 'known'} />
-      )}
+      {check.chain !== undefined && <EventChain chain={check.chain} isOpen={check.outcome === 'known'} />}
       {check.excerpt.length > 0 && (
         <details class="excerpt">
           <summary>Packets and signals around the first violation</summary>
@@ -165,19 +157,14 @@ interface BudgetMeterProps {
 function BudgetMeter({ budgetUse, outcome }: BudgetMeterProps) {
   const observed = budgetUse.observed ?? Infinity;
   const isOverLimit = observed > budgetUse.allowed;
-  const scaleMax =
-    Math.max(budgetUse.allowed, Number.isFinite(observed) ? observed : budgetUse.allowed * 1.25) *
-    1.12;
+  const scaleMax = Math.max(budgetUse.allowed, Number.isFinite(observed) ? observed : budgetUse.allowed * 1.25) * 1.12;
   const percent = Math.min(1, observed / scaleMax) * 100;
   return (
     <div class={`meter ${isOverLimit ? 'over' : 'within'} ${outcome}`}>
       <span class="meter-name">{LIMIT_LABELS[budgetUse.of]}</span>
       <span class="meter-bar" aria-hidden="true">
         <span class="meter-fill" style={{ width: `${String(percent)}%` }} />
-        <span
-          class="meter-limit"
-          style={{ left: `${String((budgetUse.allowed / scaleMax) * 100)}%` }}
-        />
+        <span class="meter-limit" style={{ left: `${String((budgetUse.allowed / scaleMax) * 100)}%` }} />
       </span>
       <span class="meter-text">{formatBudgetUse(budgetUse)}</span>
     </div>
@@ -209,13 +196,7 @@ function WindowStrip({ check }: { readonly check: ReportCheck }) {
   return (
     <div class="meter">
       <span class="meter-name">{isInstant ? 'At' : 'Window'}</span>
-      <svg
-        class="strip"
-        viewBox="0 0 400 12"
-        preserveAspectRatio="none"
-        role="img"
-        aria-label={label}
-      >
+      <svg class="strip" viewBox="0 0 400 12" preserveAspectRatio="none" role="img" aria-label={label}>
         <rect class="strip-run" x="0" y="5" width="400" height="2" />
         <rect
           class="strip-window"
@@ -242,8 +223,7 @@ function formatPx(px: number): string {
 function ViolationButtons({ check }: { readonly check: ReportCheck }) {
   const { violations } = check;
   if (violations.length === 0) return null;
-  const omittedCount =
-    violations.length + getOmittedViolations(check).count - MAX_VIOLATION_BUTTONS;
+  const omittedCount = violations.length + getOmittedViolations(check).count - MAX_VIOLATION_BUTTONS;
   return (
     <p class="when">
       <span>{`${violations.length === 1 ? 'Violation' : 'Violations'}${check.outcome === 'pass' ? ' within the limits,' : ''} at`}</span>

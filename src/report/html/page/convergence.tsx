@@ -12,12 +12,7 @@ import {
   STAGE_LABELS,
 } from '../../format-convergence.ts';
 import { formatMs } from '../../format-values.ts';
-import type {
-  ReportConvergenceEvent,
-  ReportFlow,
-  ReportPhase,
-  ReportTables,
-} from '../../report.ts';
+import type { ReportConvergenceEvent, ReportFlow, ReportPhase, ReportTables } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { isPrinting } from './printing.ts';
 import { data } from './state.ts';
@@ -90,12 +85,7 @@ function EventTable(event: ReportConvergenceEvent) {
             <FlowRow key={flow.name} flow={flow} event={event} scaleMs={scaleMs} />
           ))}
           {tables.map((routeTables) => (
-            <ForwardingTableRows
-              key={routeTables.name}
-              tables={routeTables}
-              event={event}
-              scaleMs={scaleMs}
-            />
+            <ForwardingTableRows key={routeTables.name} tables={routeTables} event={event} scaleMs={scaleMs} />
           ))}
         </tbody>
       </table>
@@ -128,10 +118,7 @@ function FlowRow({ flow, event, scaleMs }: ConvergenceRowProps & { flow: ReportF
   return (
     <tr>
       <th scope="row">{name}</th>
-      <td
-        class={loss !== null && loss.count > 0 ? 'lost' : 'dim'}
-        data-label="Loss of connectivity"
-      >
+      <td class={loss !== null && loss.count > 0 ? 'lost' : 'dim'} data-label="Loss of connectivity">
         {withNonBreakingUnits(formatFlowLoss(flow))}
       </td>
       <td data-label="First route">{formatFirstRouteTime(flow)}</td>
@@ -148,11 +135,7 @@ function FlowRow({ flow, event, scaleMs }: ConvergenceRowProps & { flow: ReportF
   );
 }
 
-function ForwardingTableRows({
-  tables,
-  event,
-  scaleMs,
-}: ConvergenceRowProps & { tables: ReportTables }) {
+function ForwardingTableRows({ tables, event, scaleMs }: ConvergenceRowProps & { tables: ReportTables }) {
   const isExpanded = useSignal(false);
   const { name, nodes } = tables;
   const shown = isExpanded.value ? nodes : nodes.slice(0, INITIAL_NODES);
@@ -160,9 +143,7 @@ function ForwardingTableRows({
     <>
       <tr>
         <th scope="row">{name}</th>
-        <td data-label="Loss of connectivity">
-          {withNonBreakingUnits(formatRoutingImpact(tables))}
-        </td>
+        <td data-label="Loss of connectivity">{withNonBreakingUnits(formatRoutingImpact(tables))}</td>
         <td data-label="First route">{formatFirstRouteTime(tables)}</td>
         <FullConvergenceCell of={tables} event={event} />
         <td class="dim">
@@ -181,9 +162,7 @@ function ForwardingTableRows({
           </th>
           <td />
           <td data-label="First route">{formatFirstRouteTime(each)}</td>
-          <td data-label="Full convergence">
-            {tables.outcome === 'converged' ? formatMs(each.lastMs) : '-'}
-          </td>
+          <td data-label="Full convergence">{tables.outcome === 'converged' ? formatMs(each.lastMs) : '-'}</td>
           <td>
             <PhaseBar phases={each.phases} endMs={each.lastMs} scaleMs={scaleMs} />
           </td>

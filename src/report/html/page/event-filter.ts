@@ -32,10 +32,7 @@ export function filterEventLines(
   return lines.filter(
     (line) =>
       kinds.has(line.kind) &&
-      (nodePattern === undefined ||
-        line.kind === 'fault' ||
-        line.node === node ||
-        nodePattern.test(line.text)) &&
+      (nodePattern === undefined || line.kind === 'fault' || line.node === node || nodePattern.test(line.text)) &&
       (query === '' || line.text.toLowerCase().includes(query)),
   );
 }

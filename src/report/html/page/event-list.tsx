@@ -4,15 +4,7 @@ import { formatMs } from '../../format-values.ts';
 import type { PageLine } from '../page-data.ts';
 import { isShownByDefault, findLineIndex, filterEventLines } from './event-filter.ts';
 import { formatAxisTime } from './scale.ts';
-import {
-  cursorMs,
-  data,
-  visibleSpan,
-  hoverMs,
-  isEventPanelOpen,
-  pickTime,
-  pickedItem,
-} from './state.ts';
+import { cursorMs, data, visibleSpan, hoverMs, isEventPanelOpen, pickTime, pickedItem } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
 /** The number of rows that are rendered on each side of the cursor. */
@@ -43,12 +35,9 @@ export function EventList() {
   const cursorTimeMs = cursorMs.value;
   const [search, setSearch] = useState('');
   const [node, setNode] = useState('');
-  const [kindOverrides, setKindOverrides] = useState<Partial<Record<PageLine['kind'], boolean>>>(
-    {},
-  );
+  const [kindOverrides, setKindOverrides] = useState<Partial<Record<PageLine['kind'], boolean>>>({});
   const view = { hasCursor: cursorTimeMs !== null, isFiltered: search !== '' || node !== '' };
-  const isHidden = (kind: PageLine['kind']): boolean =>
-    !(kindOverrides[kind] ?? isShownByDefault(kind, view));
+  const isHidden = (kind: PageLine['kind']): boolean => !(kindOverrides[kind] ?? isShownByDefault(kind, view));
   const { log } = data;
   const kinds = KIND_FILTERS.filter(([kind]) => log.some((line) => line.kind === kind));
   const shownKinds = kinds.map(([kind]) => kind).filter((kind) => !isHidden(kind));
@@ -60,9 +49,7 @@ export function EventList() {
   return (
     <section aria-labelledby="log" class={isOpen ? 'events open' : 'events'}>
       <div class="events-head">
-        <h2 id="log">
-          Events{cursorTimeMs !== null && <span> around {formatTime(cursorTimeMs)}</span>}
-        </h2>
+        <h2 id="log">Events{cursorTimeMs !== null && <span> around {formatTime(cursorTimeMs)}</span>}</h2>
         {isOpen && (
           <button
             type="button"
@@ -109,21 +96,15 @@ export function EventList() {
       )}
       {data.logLeftOut > 0 && (
         <p class="note">
-          This report omits {formatCount(data.logLeftOut, 'event')} far from any fault or violation.
-          The run directory has the complete logs.
+          This report omits {formatCount(data.logLeftOut, 'event')} far from any fault or violation. The run directory
+          has the complete logs.
         </p>
       )}
     </section>
   );
 }
 
-function NodeFilter({
-  node,
-  choose: onSelect,
-}: {
-  readonly node: string;
-  readonly choose: (to: string) => void;
-}) {
+function NodeFilter({ node, choose: onSelect }: { readonly node: string; readonly choose: (to: string) => void }) {
   const { nodes } = data.network;
   if (nodes.length < 2) return null;
   return (

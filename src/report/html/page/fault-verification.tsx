@@ -1,10 +1,6 @@
 import { formatVerificationValue } from '../../../check/format-verification.ts';
 import { formatCount } from '../../../check/format.ts';
-import {
-  getRelevantMeasurements,
-  getSampleFrameCount,
-  formatMeasuredEffect,
-} from '../../fault-measurements.ts';
+import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from '../../fault-measurements.ts';
 import { formatSpanMs } from '../../format-values.ts';
 import type { ReportDose, ReportFault } from '../../report.ts';
 import { formatEffectName, formatVerificationResult } from '../../verification-labels.ts';
@@ -16,8 +12,7 @@ import { VERIFICATION_LABELS } from './labels.ts';
 export function FaultVerificationSection() {
   const { report } = data;
   if (report.faults.length === 0) return null;
-  const result =
-    data.isInProgress === true ? ' so far' : `: ${VERIFICATION_LABELS[report.dose.outcome]}`;
+  const result = data.isInProgress === true ? ' so far' : `: ${VERIFICATION_LABELS[report.dose.outcome]}`;
   return (
     <CollapsedSection
       id="dose"
@@ -25,9 +20,7 @@ export function FaultVerificationSection() {
       title="Fault verification"
       summary={`${formatCount(report.faults.length, 'fault')}${result}`}
     >
-      <p class="lead">
-        chaos measures the effect of each fault and compares it with the configured value.
-      </p>
+      <p class="lead">chaos measures the effect of each fault and compares it with the configured value.</p>
       <div class="scroll" tabIndex={0} role="group" aria-label="Configured and measured faults">
         <table class="stacked">
           <thead>

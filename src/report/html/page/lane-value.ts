@@ -12,10 +12,7 @@ export interface LaneEpisode extends ReportSpan {
 }
 
 /** Returns the episodes of a lane (a signal's row in the timeline), clipped to a span. */
-export function getEpisodesInSpan(
-  { steps }: PageLane,
-  { fromMs, toMs }: ReportSpan,
-): readonly LaneEpisode[] {
+export function getEpisodesInSpan({ steps }: PageLane, { fromMs, toMs }: ReportSpan): readonly LaneEpisode[] {
   const episodes: LaneEpisode[] = [];
   for (let i = Math.max(0, findStepIndex(steps, fromMs)); i < steps.length; i += 2) {
     const start = Number(steps[i]);
@@ -33,11 +30,7 @@ export function getEpisodesInSpan(
  * Returns the episodes to draw. Adjacent episodes that are narrower than one pixel column are merged into one episode
  * with the value `MIXED_VALUE`. A single short episode is always kept.
  */
-export function mergeThinEpisodes(
-  lane: PageLane,
-  span: ReportSpan,
-  columnMs: number,
-): readonly LaneEpisode[] {
+export function mergeThinEpisodes(lane: PageLane, span: ReportSpan, columnMs: number): readonly LaneEpisode[] {
   const drawn: LaneEpisode[] = [];
   let isThin = false;
   for (const episode of getEpisodesInSpan(lane, span)) {
@@ -58,10 +51,7 @@ export function mergeThinEpisodes(
 }
 
 /** Returns true if the episode is an outage or contains one. */
-export function isBadEpisode(
-  { type, badValues = [] }: PageLane,
-  { value, includesBad }: LaneEpisode,
-): boolean {
+export function isBadEpisode({ type, badValues = [] }: PageLane, { value, includesBad }: LaneEpisode): boolean {
   if (value !== MIXED_VALUE) return badValues.includes(value);
   // The original values of a downsampled bucket are not stored. A boolean that changed must have had both values,
   // including the bad one.
@@ -83,9 +73,7 @@ const distinctValuesCache = new WeakMap<PageLane, readonly LaneValue[]>();
 
 /** Returns the distinct values of a lane, in order of first appearance. */
 export function getDistinctLaneValues(lane: PageLane): readonly LaneValue[] {
-  const values = distinctValuesCache.get(lane) ?? [
-    ...new Set(lane.steps.filter((_, i) => i % 2 === 1)),
-  ];
+  const values = distinctValuesCache.get(lane) ?? [...new Set(lane.steps.filter((_, i) => i % 2 === 1))];
   distinctValuesCache.set(lane, values);
   return values;
 }

@@ -132,8 +132,7 @@ function LaneName({ lane }: { readonly lane: PageLane }) {
         const current = episodeAt(lane, cursorMs.value ?? visibleSpan.value.fromMs);
         if (current === undefined) return;
         if (key === 'ArrowRight' && current.toMs < data.span.toMs) pickAt(current.toMs);
-        if (key === 'ArrowLeft' && current.fromMs > data.span.fromMs)
-          pickAt(current.fromMs - EPSILON_MS);
+        if (key === 'ArrowLeft' && current.fromMs > data.span.fromMs) pickAt(current.fromMs - EPSILON_MS);
       }}
     >
       {lane.name}
@@ -159,9 +158,7 @@ interface EpisodesProps {
 function BooleanEpisodes({ lane, episodes, x }: EpisodesProps) {
   const [badValue] = lane.badValues ?? [];
   if (badValue !== undefined) {
-    return (
-      <path class="healthy" d={spansToPath(filterByValue(episodes, badValue === false), x, 9, 4)} />
-    );
+    return <path class="healthy" d={spansToPath(filterByValue(episodes, badValue === false), x, 9, 4)} />;
   }
   return (
     <>
@@ -177,23 +174,14 @@ function Outages({ lane, episodes, x, height }: EpisodesProps & { readonly heigh
     spansToPath(episodes.filter(predicate), x, 3, height - 8, minWidth);
   return (
     <>
-      <path
-        class="many"
-        d={bars((episode) => episode.value === MIXED_VALUE && !isBadEpisode(lane, episode))}
-      />
+      <path class="many" d={bars((episode) => episode.value === MIXED_VALUE && !isBadEpisode(lane, episode))} />
       <path
         class="outage-many"
-        d={bars(
-          (episode) => episode.value === MIXED_VALUE && isBadEpisode(lane, episode),
-          MIN_OUTAGE_PX,
-        )}
+        d={bars((episode) => episode.value === MIXED_VALUE && isBadEpisode(lane, episode), MIN_OUTAGE_PX)}
       />
       <path
         class="outage"
-        d={bars(
-          (episode) => episode.value !== MIXED_VALUE && isBadEpisode(lane, episode),
-          MIN_OUTAGE_PX,
-        )}
+        d={bars((episode) => episode.value !== MIXED_VALUE && isBadEpisode(lane, episode), MIN_OUTAGE_PX)}
       />
     </>
   );
@@ -209,12 +197,7 @@ function ValueLabels({ lane, episodes, x }: EpisodesProps) {
   return (
     <>
       {episodesWithLabelSpace(shown, x).map(({ episode, left }) => (
-        <text
-          key={episode.fromMs}
-          class={isBadEpisode(lane, episode) ? 'on-outage' : ''}
-          x={left + 5}
-          y={y}
-        >
+        <text key={episode.fromMs} class={isBadEpisode(lane, episode) ? 'on-outage' : ''} x={left + 5} y={y}>
           {String(episode.value)}
         </text>
       ))}
@@ -264,9 +247,7 @@ function CountEpisodes({ lane, episodes, x }: EpisodesProps) {
 }
 
 function StateEpisodes({ lane, episodes, x }: EpisodesProps) {
-  const states = getDistinctLaneValues(lane).filter(
-    (value) => value !== null && value !== MIXED_VALUE,
-  );
+  const states = getDistinctLaneValues(lane).filter((value) => value !== null && value !== MIXED_VALUE);
   return (
     <>
       {states.map((state, i) => (
@@ -296,12 +277,8 @@ function ViolationMarks({
       spans: [...violations, ...(data.omittedViolations[i]?.spans ?? [])],
     }))
     .filter((_, i) => data.blamed[i]?.includes(lane.name));
-  const failedSpans = blamingChecks
-    .filter(({ outcome }) => outcome === 'fail')
-    .flatMap(({ spans }) => spans);
-  const toleratedSpans = blamingChecks
-    .filter(({ outcome }) => outcome !== 'fail')
-    .flatMap(({ spans }) => spans);
+  const failedSpans = blamingChecks.filter(({ outcome }) => outcome === 'fail').flatMap(({ spans }) => spans);
+  const toleratedSpans = blamingChecks.filter(({ outcome }) => outcome !== 'fail').flatMap(({ spans }) => spans);
   return (
     <>
       <path class="tolerated" d={spansToPath(toleratedSpans, x, height - 3, 2)} />
@@ -321,9 +298,7 @@ function episodesWithLabelSpace(
       left: Math.max(0, x(episode.fromMs)),
       right: x(episode.toMs),
     }))
-    .filter(
-      ({ episode, left, right }) => right - left > String(episode.value).length * CHARACTER_PX + 12,
-    )
+    .filter(({ episode, left, right }) => right - left > String(episode.value).length * CHARACTER_PX + 12)
     .slice(0, MAX_LABELS);
 }
 

@@ -25,13 +25,7 @@ function LedgerSection({ name, clients, members, registers, records }: ReportLed
           <thead>
             <tr>
               <th scope="col">Client</th>
-              {[
-                'Acknowledged',
-                'Acknowledged but lost',
-                'Rejected',
-                'Unknown',
-                'Longest outage',
-              ].map((title) => (
+              {['Acknowledged', 'Acknowledged but lost', 'Rejected', 'Unknown', 'Longest outage'].map((title) => (
                 <th scope="col" class="num" key={title}>
                   {title}
                 </th>

@@ -4,13 +4,7 @@ import { data } from './state.ts';
 /** The CSS class of the swatch in styles/legend.css, its label, and whether this report uses that symbol. */
 type LegendEntry = readonly [sample: string, text: string, isUsed: boolean];
 
-function LegendList({
-  label,
-  entries,
-}: {
-  readonly label: string;
-  readonly entries: readonly LegendEntry[];
-}) {
+function LegendList({ label, entries }: { readonly label: string; readonly entries: readonly LegendEntry[] }) {
   const usedEntries = entries.filter(([, , isUsed]) => isUsed);
   if (usedEntries.length === 0) return null;
   return (
@@ -31,8 +25,7 @@ export function TimelineLegend() {
   const booleans = lanes.filter(({ type }) => type === 'boolean');
   const hasNeutral = !booleans.every(hasBadValues);
   const underlinedChecks = report.checks.filter(
-    ({ violations }, i) =>
-      violations.length > 0 && lanes.some(({ name }) => blamed[i]?.includes(name)),
+    ({ violations }, i) => violations.length > 0 && lanes.some(({ name }) => blamed[i]?.includes(name)),
   );
   return (
     <LegendList
@@ -66,8 +59,7 @@ export function TopologyLegend() {
   const hasOverlay = (types: readonly string[], ...styles: readonly string[]): boolean =>
     overlays.some(
       ({ at, as }) =>
-        types.includes(at.type) &&
-        Object.values(states[as] ?? {}).some(({ look }) => styles.includes(look)),
+        types.includes(at.type) && Object.values(states[as] ?? {}).some(({ look }) => styles.includes(look)),
     );
   return (
     <LegendList

@@ -29,9 +29,7 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
   const rows = groupBy(pairs, ({ from }) => from);
   const receivers = new Set(pairs.map(({ to }) => to));
   // Order the columns like the rows, so that the cells from a node to itself are on the diagonal.
-  const columns = [...new Set([...rows.keys(), ...receivers])].filter((node) =>
-    receivers.has(node),
-  );
+  const columns = [...new Set([...rows.keys(), ...receivers])].filter((node) => receivers.has(node));
   const isDense = columns.length > MAX_WIDE_COLUMNS;
   const outagePairCount = pairs.filter(({ cutMs }) => cutMs > 0).length;
   return (
@@ -68,8 +66,7 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
       </div>
       <p class="hint">
         ✓ reachable, ✕ unreachable, ~ changing rapidly, ? unknown.{' '}
-        {isDense ? 'Hover over a cell to see' : 'The time in a cell is'} the pair’s total outage
-        during the run.
+        {isDense ? 'Hover over a cell to see' : 'The time in a cell is'} the pair’s total outage during the run.
       </p>
     </CollapsedSection>
   );
@@ -77,17 +74,10 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
 
 function MatrixCell({ pair, ms }: { readonly pair: PagePair | undefined; readonly ms: number }) {
   if (pair === undefined) return <td />;
-  const {
-    look: className,
-    mark: symbol,
-    say: label,
-  } = getCellAppearance(episodeAt(pair, ms)?.value ?? null);
+  const { look: className, mark: symbol, say: label } = getCellAppearance(episodeAt(pair, ms)?.value ?? null);
   const outage = pair.cutMs > 0 ? withNonBreakingUnits(formatMs(pair.cutMs)) : '';
   return (
-    <td
-      class={className}
-      title={`${pair.from} to ${pair.to}: ${label}${outage && `; total outage ${outage}`}`}
-    >
+    <td class={className} title={`${pair.from} to ${pair.to}: ${label}${outage && `; total outage ${outage}`}`}>
       <span role="img" aria-label={label}>
         {symbol}
       </span>

@@ -17,14 +17,8 @@ export function MeasuresSection() {
   const grid = buildMeasureGrid(measures);
   const notes = distinctNotes(measures);
   return (
-    <CollapsedSection
-      id="measures"
-      title="Measures"
-      summary={formatCount(measures.length, 'value')}
-    >
-      <p class="lead">
-        Below each value: its resolution (±) and the number of samples or episodes (n).
-      </p>
+    <CollapsedSection id="measures" title="Measures" summary={formatCount(measures.length, 'value')}>
+      <p class="lead">Below each value: its resolution (±) and the number of samples or episodes (n).</p>
       {grid.rows.length > 0 && <MeasuresByStep grid={grid} />}
       {grid.ungroupedMeasures.length > 0 && <OtherMeasures measures={grid.ungroupedMeasures} />}
       {notes.length > 0 && (
@@ -117,9 +111,7 @@ function MeasureCell({ measure }: { readonly measure: ReportMeasure }) {
   return (
     <>
       <span class="value">{withNonBreakingUnits(formatMeasure(measure))}</span>
-      {measure.notes.length > 0 && (
-        <sup>{measure.notes.map((note) => notes.indexOf(note) + 1).join(', ')}</sup>
-      )}
+      {measure.notes.length > 0 && <sup>{measure.notes.map((note) => notes.indexOf(note) + 1).join(', ')}</sup>}
       <span class="fault-kind">
         {resolution !== '' && `${resolution}, `}n = {measure.n}
       </span>

@@ -27,11 +27,7 @@ const overlayTracks: ReadonlySignal<readonly OverlayTrack[]> = computed(() => {
   const lanesByName = new Map(lanes.map((lane) => [lane.name, lane]));
   return network.overlays.map((overlay) => {
     const stateTable = network.states[overlay.as] ?? {};
-    return buildTrack(
-      overlay,
-      overlay.steps ?? lanesByName.get(overlay.by)?.steps ?? [],
-      stateTable,
-    );
+    return buildTrack(overlay, overlay.steps ?? lanesByName.get(overlay.by)?.steps ?? [], stateTable);
   });
 });
 
@@ -45,11 +41,7 @@ function buildTrack(
   for (let i = 0; i < steps.length; i += 2) {
     const value = String(steps[i + 1]);
     const state =
-      value === MIXED_VALUE
-        ? RAPIDLY_CHANGING_STATE
-        : Object.hasOwn(stateTable, value)
-          ? stateTable[value]
-          : undefined;
+      value === MIXED_VALUE ? RAPIDLY_CHANGING_STATE : Object.hasOwn(stateTable, value) ? stateTable[value] : undefined;
     if (state === states.at(-1)) continue;
     fromMs.push(Number(steps[i]));
     states.push(state);
@@ -110,15 +102,11 @@ export const activeStates: ReadonlySignal<readonly ActiveOverlayState[]> = compu
     return state === undefined ? [] : [{ ...state, overlay }];
   });
   const counts = new Map<string, number>();
-  const getKey = ({ say, overlay }: (typeof currentStates)[number]): string =>
-    `${overlay.sole ?? ''} ${say}`;
+  const getKey = ({ say, overlay }: (typeof currentStates)[number]): string => `${overlay.sole ?? ''} ${say}`;
   for (const each of currentStates) counts.set(getKey(each), (counts.get(getKey(each)) ?? 0) + 1);
   return currentStates.map((each) => ({
     ...each,
-    isConflict:
-      each.overlay.sole !== undefined &&
-      each.look === 'lead' &&
-      (counts.get(getKey(each)) ?? 0) > 1,
+    isConflict: each.overlay.sole !== undefined && each.look === 'lead' && (counts.get(getKey(each)) ?? 0) > 1,
   }));
 });
 

@@ -73,28 +73,20 @@ function getPlaybackRate(ms: number): number {
   const { toMs } = visibleSpan.value;
   const changes = changeTimesMs.value;
   const index = findLastIndexAtOrBefore(changes, ms);
-  const gapMs = Math.max(
-    0.001,
-    (changes[index + 1] ?? toMs) - (changes[index] ?? visibleSpan.value.fromMs),
-  );
+  const gapMs = Math.max(0.001, (changes[index + 1] ?? toMs) - (changes[index] ?? visibleSpan.value.fromMs));
   return gapMs / getDisplayDurationMs(gapMs);
 }
 
 function getDisplayDurationMs(gapMs: number): number {
   if (playbackSpeed.value === 'real time') return gapMs;
   const { maxMs, minMs, totalMs } = DISPLAY_TIMES_BY_SPEED[playbackSpeed.value];
-  return Math.min(
-    maxMs,
-    Math.max(gapMs, Math.min(minMs, totalMs / (changeTimesMs.value.length + 1))),
-  );
+  return Math.min(maxMs, Math.max(gapMs, Math.min(minMs, totalMs / (changeTimesMs.value.length + 1))));
 }
 
 /**
  * Returns the next cursor time for readers who prefer reduced motion. Playback then jumps from one change to the next.
  */
 function nextTimeWithoutMotion(from: number, waitedMs: number): number {
-  const next =
-    changeTimesMs.value[findLastIndexAtOrBefore(changeTimesMs.value, from) + 1] ??
-    visibleSpan.value.toMs;
+  const next = changeTimesMs.value[findLastIndexAtOrBefore(changeTimesMs.value, from) + 1] ?? visibleSpan.value.toMs;
   return waitedMs >= getDisplayDurationMs(next - from) ? next : from;
 }

@@ -1,11 +1,4 @@
-import {
-  isPlaying,
-  playbackSpeed,
-  PLAYBACK_SPEEDS,
-  stepToChange,
-  togglePlay,
-  type PlaybackSpeed,
-} from './playback.ts';
+import { isPlaying, playbackSpeed, PLAYBACK_SPEEDS, stepToChange, togglePlay, type PlaybackSpeed } from './playback.ts';
 import { changeTimesMs, findLastIndexAtOrBefore, diagramTime } from './network-state.ts';
 
 /**

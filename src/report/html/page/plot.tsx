@@ -28,12 +28,7 @@ export function SignalPlot({ plot, width }: SignalPlotProps) {
           {plot.name} {plot.unit !== '' && <span class="unit">({plot.unit})</span>}
         </span>
         {plot.series.map((series, i) => (
-          <SeriesLegend
-            key={series.name}
-            series={series}
-            index={i}
-            showName={series.name !== plot.name}
-          />
+          <SeriesLegend key={series.name} series={series} index={i} showName={series.name !== plot.name} />
         ))}
         {highest !== null && (
           <span class="unit">
@@ -45,12 +40,7 @@ export function SignalPlot({ plot, width }: SignalPlotProps) {
         height={PLOT_HEIGHT_PX}
         ticks={tickValues.map((value) => ({ y: y(value), label: formatTickLabel(value) }))}
       />
-      <svg
-        width={width}
-        height={PLOT_HEIGHT_PX}
-        role="img"
-        aria-label={`${plot.name}, ${plot.summary}`}
-      >
+      <svg width={width} height={PLOT_HEIGHT_PX} role="img" aria-label={`${plot.name}, ${plot.summary}`}>
         <g class="grid">
           {tickValues.map((value) => (
             <line key={value} x1="0" x2={width} y1={y(value)} y2={y(value)} />
@@ -83,9 +73,7 @@ function SeriesLegend({ series, index, showName }: SeriesLegendProps) {
         <path class="line" d="M0 4H16" />
       </svg>
       {showName && series.name}
-      {value !== undefined && (
-        <span class="lane-value">{value === null ? 'unknown' : formatDecimal(value, 2)}</span>
-      )}
+      {value !== undefined && <span class="lane-value">{value === null ? 'unknown' : formatDecimal(value, 2)}</span>}
     </span>
   );
 }
@@ -93,8 +81,7 @@ function SeriesLegend({ series, index, showName }: SeriesLegendProps) {
 function valueAt({ fromMs, value, toMs }: PageSeries, ms: number): number | null {
   if (ms > toMs) return null;
   let found: number | null = null;
-  for (let i = 0; i < fromMs.length && (fromMs[i] ?? Infinity) <= ms; i += 1)
-    found = value[i] ?? null;
+  for (let i = 0; i < fromMs.length && (fromMs[i] ?? Infinity) <= ms; i += 1) found = value[i] ?? null;
   return found;
 }
 
@@ -117,12 +104,7 @@ function computeAxisTop(plot: PagePlot): { readonly top: number; readonly highes
 }
 
 /** Returns a step line with one value per second. Unknown values leave a gap. */
-function buildLinePath(
-  series: PageSeries,
-  x: TimeScale,
-  y: (value: number) => number,
-  width: number,
-): string {
+function buildLinePath(series: PageSeries, x: TimeScale, y: (value: number) => number, width: number): string {
   let path = '';
   let isLineStarted = false;
   forEachVisiblePoint(series, x, width, (left, right, i) => {
@@ -139,12 +121,7 @@ function buildLinePath(
   return path;
 }
 
-function buildBandPath(
-  series: PageSeries,
-  x: TimeScale,
-  y: (value: number) => number,
-  width: number,
-): string {
+function buildBandPath(series: PageSeries, x: TimeScale, y: (value: number) => number, width: number): string {
   const { low, high } = series;
   if (low === undefined || high === undefined) return '';
   let path = '';

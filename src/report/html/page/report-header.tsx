@@ -29,8 +29,7 @@ export function ReportHeader() {
         {data.isInProgress !== true && <ResultTiles />}
         <RunProblemList />
         <p class="run-info">
-          {withNonBreakingUnits(formatRunSpeed(run))} · {formatKernelAndClock(run)} · seed{' '}
-          {run.seed}
+          {withNonBreakingUnits(formatRunSpeed(run))} · {formatKernelAndClock(run)} · seed {run.seed}
           {run.variant.length > 0 && ` · ${run.variant.join(', ')}`}
           {run.noFaults && ' · control run, no faults'}
         </p>
@@ -41,9 +40,7 @@ export function ReportHeader() {
 
 /** Shows a breadcrumb if the run has a dashboard, and plain text otherwise. */
 function ReportBreadcrumb() {
-  const recordedPath = document
-    .querySelector(`meta[name="${DASHBOARD_META_NAME}"]`)
-    ?.getAttribute('content');
+  const recordedPath = document.querySelector(`meta[name="${DASHBOARD_META_NAME}"]`)?.getAttribute('content');
   const href = getDashboardHref(recordedPath ?? '', location);
   return (
     <p class="brand">
@@ -97,9 +94,7 @@ function ResultSummary() {
   ];
   return (
     <>
-      <p class={otherSentences.length === 0 ? 'answer alone' : 'answer'}>
-        {withNonBreakingUnits(firstSentence)}
-      </p>
+      <p class={otherSentences.length === 0 ? 'answer alone' : 'answer'}>{withNonBreakingUnits(firstSentence)}</p>
       {otherSentences.map((text) => (
         <p class="judgement" key={text}>
           {withNonBreakingUnits(text)}
@@ -146,8 +141,7 @@ function ResultTile({ name, outcome, children }: ResultTileProps) {
 function formatCheckCounts(): string {
   const { checks } = data.report;
   if (checks.length === 0) return 'none defined';
-  const count = (outcome: string): number =>
-    checks.filter((check) => check.outcome === outcome).length;
+  const count = (outcome: string): number => checks.filter((check) => check.outcome === outcome).length;
   return [
     `${String(count('fail'))} failed`,
     `${String(count('inconclusive'))} inconclusive`,

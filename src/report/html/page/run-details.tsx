@@ -23,35 +23,21 @@ export function RunDetails() {
   const linux = kernel === undefined ? '' : `, Linux ${kernel}`;
   const rows: readonly DetailRow[] = [
     ['Scenario', run.file],
-    [
-      'Lab',
-      `${run.lab.file} (${formatCount(run.lab.nodes, 'node')}, ${formatCount(run.lab.links, 'link')})`,
-    ],
+    ['Lab', `${run.lab.file} (${formatCount(run.lab.nodes, 'node')}, ${formatCount(run.lab.links, 'link')})`],
     ['Seed', String(run.seed)],
     ['Started', run.startedAt],
     ['Lab time', formatMs(run.durationMs)],
     ['Wall-clock time', run.wallMs === null ? 'not recorded' : formatMs(run.wallMs)],
     ['Kernel', `${run.kernel}${linux}`],
-    [
-      'Clock',
-      `${run.clock === 'warp' ? 'warp clock' : 'real time'}${run.why === '' ? '' : ` (${run.why})`}`,
-    ],
+    ['Clock', `${run.clock === 'warp' ? 'warp clock' : 'real time'}${run.why === '' ? '' : ` (${run.why})`}`],
     ['Driver', run.driver],
     ...(run.git === null
       ? []
-      : [
-          [
-            'Git commit',
-            `${run.git.head}${run.git.dirty ? ', with uncommitted changes' : ''}`,
-          ] as const,
-        ]),
+      : [['Git commit', `${run.git.head}${run.git.dirty ? ', with uncommitted changes' : ''}`] as const]),
   ];
   const build: readonly DetailRow[] = [
     ['Run checksum', report.digest],
-    ...Object.entries(run.build).map(([name, value]): DetailRow => [
-      BUILD_LABELS[name] ?? name,
-      value,
-    ]),
+    ...Object.entries(run.build).map(([name, value]): DetailRow => [BUILD_LABELS[name] ?? name, value]),
     ...(node === undefined ? [] : [['Node.js version', node] as const]),
   ];
   return (

@@ -1,14 +1,7 @@
 import { signal, type Signal } from '@preact/signals';
 import { copyViewLink } from './copy-link.ts';
 import { stepToChange, togglePlay } from './playback.ts';
-import {
-  cursorMs,
-  visibleSpan,
-  isEventPanelOpen,
-  moveCursor,
-  showWholeRun,
-  zoom,
-} from './state.ts';
+import { cursorMs, visibleSpan, isEventPanelOpen, moveCursor, showWholeRun, zoom } from './state.ts';
 import { showViolation } from './violations.ts';
 
 /** A shortcut that works everywhere on the page except in text inputs. */
@@ -34,8 +27,7 @@ export const KEYBOARD_SHORTCUTS: readonly KeyboardShortcut[] = [
     description: 'Move the cursor. Hold Shift for larger steps.',
     onPress: ({ key, shiftKey }) => {
       const { fromMs, toMs } = visibleSpan.value;
-      const stepMs =
-        (toMs - fromMs) * (shiftKey ? LARGE_CURSOR_STEP_FRACTION : CURSOR_STEP_FRACTION);
+      const stepMs = (toMs - fromMs) * (shiftKey ? LARGE_CURSOR_STEP_FRACTION : CURSOR_STEP_FRACTION);
       const ms = cursorMs.value ?? fromMs;
       moveCursor(key === 'ArrowRight' ? ms + stepMs : ms - stepMs);
     },

@@ -37,11 +37,8 @@ export const cursorMs: Signal<number | null> = signal(null);
 /** The time under the pointer. */
 export const hoverMs: Signal<number | null> = signal(null);
 /** The time for which signal values are shown next to the signal names: the hover time, or else the cursor time. */
-export const readoutMs: ReadonlySignal<number | null> = computed(
-  () => hoverMs.value ?? cursorMs.value,
-);
-const lastPick: Signal<{ readonly atMs: number; readonly item: TimelineItem } | null> =
-  signal(null);
+export const readoutMs: ReadonlySignal<number | null> = computed(() => hoverMs.value ?? cursorMs.value);
+const lastPick: Signal<{ readonly atMs: number; readonly item: TimelineItem } | null> = signal(null);
 /** The timeline item that the reader selected ("picked"). It becomes null when the cursor moves away. */
 export const pickedItem: ReadonlySignal<TimelineItem | null> = computed(() => {
   const pick = lastPick.value;

@@ -81,23 +81,13 @@ export function StepRows({ width }: WidthProps) {
   const rows = packIntoRows(data.steps);
   const x = createTimeScale(visibleSpan.value, width);
   const height = Math.max(1, rows.length) * STEP_ROW_HEIGHT_PX + 4;
-  const labels = data.steps.map(
-    (step) => `${step.id}: ${step.describe}, ${formatSpanMs(step.span)}`,
-  );
+  const labels = data.steps.map((step) => `${step.id}: ${step.describe}, ${formatSpanMs(step.span)}`);
   return (
     <div class="tl-row steps">
       <div class="tl-label">Steps</div>
       <svg width={width} height={height} role="img" aria-label={labels.join('; ') || 'no steps'}>
         {rows.flatMap((row, i) =>
-          row.map((step) => (
-            <StepBar
-              key={step.id}
-              step={step}
-              x={x}
-              top={i * STEP_ROW_HEIGHT_PX + 2}
-              width={width}
-            />
-          )),
+          row.map((step) => <StepBar key={step.id} step={step} x={x} top={i * STEP_ROW_HEIGHT_PX + 2} width={width} />),
         )}
         {rows.length === 0 && (
           <text x="4" y="17">
@@ -122,23 +112,11 @@ function StepBar({ step, x, top, width }: StepBarProps) {
   if (right <= 0 || left >= width) return null;
   const availablePx = right - left - 12;
   const fullLabel = `${step.id}  ${step.describe}`;
-  const label =
-    fullLabel.length * 5.8 < availablePx
-      ? fullLabel
-      : step.id.length * 6.6 < availablePx
-        ? step.id
-        : '';
+  const label = fullLabel.length * 5.8 < availablePx ? fullLabel : step.id.length * 6.6 < availablePx ? step.id : '';
   return (
     <g class="step-bar" data-row={`step ${step.id}`}>
       <title>{`${step.id}: ${step.describe}, on ${step.target}, ${formatSpanMs(step.span)}`}</title>
-      <rect
-        class="step-window"
-        x={left}
-        y={top}
-        width={right - left}
-        height={STEP_ROW_HEIGHT_PX - 4}
-        rx="3"
-      />
+      <rect class="step-window" x={left} y={top} width={right - left} height={STEP_ROW_HEIGHT_PX - 4} rx="3" />
       <path class="step-active" d={spansToPath(step.active, x, top, STEP_ROW_HEIGHT_PX - 4)} />
       {label !== '' && (
         <text x={left + 6} y={top + 13}>
@@ -161,15 +139,11 @@ function packIntoRows(steps: readonly PageStep[]): readonly (readonly PageStep[]
 }
 
 /** Shows the cursor as a line through all rows, with a slider for touch and keyboard input. */
-export function TimelineCursor({
-  width,
-  selection,
-}: WidthProps & { readonly selection: DragSelection | null }) {
+export function TimelineCursor({ width, selection }: WidthProps & { readonly selection: DragSelection | null }) {
   const span = visibleSpan.value;
   const at = cursorMs.value;
   const x = createTimeScale(span, width);
-  const isVisible = (ms: number | null): ms is number =>
-    ms !== null && ms >= span.fromMs && ms <= span.toMs;
+  const isVisible = (ms: number | null): ms is number => ms !== null && ms >= span.fromMs && ms <= span.toMs;
   const hover = hoverMs.value;
   return (
     <>

@@ -28,11 +28,7 @@ export function hitTestTimeline(
   return { atMs: isLong ? ms : item.fromMs, item };
 }
 
-function findItem(
-  rowKey: string | undefined,
-  ms: number,
-  toleranceMs: number,
-): TimelineItem | null {
+function findItem(rowKey: string | undefined, ms: number, toleranceMs: number): TimelineItem | null {
   const [, kind, name] = /^(\w+) (.*)$/su.exec(rowKey ?? '') ?? [];
   const hasName = (candidate: { readonly name: string }): boolean => candidate.name === name;
   const lane = kind === 'lane' ? data.lanes.find(hasName) : undefined;
@@ -84,9 +80,7 @@ function findTrackItem(track: PageTrack, ms: number, toleranceMs: number): Timel
     ...track.unknownMs.map((at) => ({ at, outcome: 'delivery unknown', rank: 1 })),
     ...track.passedMs.map((at) => ({ at, outcome: 'delivered', rank: 2 })),
   ].filter(({ at }) => Math.abs(at - ms) <= toleranceMs);
-  const [first] = marks.sort(
-    (a, b) => a.rank - b.rank || Math.abs(a.at - ms) - Math.abs(b.at - ms),
-  );
+  const [first] = marks.sort((a, b) => a.rank - b.rank || Math.abs(a.at - ms) - Math.abs(b.at - ms));
   if (first === undefined) return null;
   return {
     fromMs: first.at,

@@ -58,12 +58,7 @@ function TimelineToolbar() {
       <button type="button" aria-label="Zoom in" onClick={() => zoom(0.5)}>
         +
       </button>
-      <button
-        type="button"
-        aria-label="Zoom out"
-        onClick={() => zoom(2)}
-        disabled={!isZoomed.value}
-      >
+      <button type="button" aria-label="Zoom out" onClick={() => zoom(2)} disabled={!isZoomed.value}>
         −
       </button>
       <span class="gap" />
@@ -90,15 +85,10 @@ function TimelineToolbar() {
 
 function CursorTime() {
   const at = readoutMs.value;
-  const linkError =
-    invalidFragment.value === ''
-      ? ''
-      : `The link’s time “${invalidFragment.value}” is not in this run`;
+  const linkError = invalidFragment.value === '' ? '' : `The link’s time “${invalidFragment.value}” is not in this run`;
   const status = copyStatus.value === '' ? linkError : copyStatus.value;
   return (
-    <output class="at">
-      {status !== '' ? status : at === null ? '' : formatAxisTime(at, visibleSpan.value)}
-    </output>
+    <output class="at">{status !== '' ? status : at === null ? '' : formatAxisTime(at, visibleSpan.value)}</output>
   );
 }
 
@@ -111,12 +101,7 @@ function Lanes({ width }: { readonly width: number }) {
   return (
     <>
       {owners.map((owner) => (
-        <LaneGroup
-          key={owner}
-          name={owner}
-          lanes={data.lanes.filter((lane) => lane.owner === owner)}
-          width={width}
-        />
+        <LaneGroup key={owner} name={owner} lanes={data.lanes.filter((lane) => lane.owner === owner)} width={width} />
       ))}
     </>
   );
@@ -141,12 +126,7 @@ function LaneGroup({ name, lanes, width }: LaneGroupProps) {
       ))}
       {unreferenced.length > maxUncollapsed && (
         <div class="tl-row more">
-          <button
-            type="button"
-            class="link"
-            aria-expanded={isExpanded}
-            onClick={() => setExpanded(!isExpanded)}
-          >
+          <button type="button" class="link" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
             {isExpanded
               ? `Show fewer ${name} signals`
               : `Show ${formatCount(unreferenced.length, `${referenced.length === 0 ? '' : 'more '}${name} signal`)}`}

@@ -60,9 +60,7 @@ function getNetworkIndex(network: PageNetwork): NetworkIndex {
       nodes: new Map(network.nodes.map((node) => [node.name, node])),
       links: new Map(network.links.map((link) => [link.id, link])),
       linksByEndpoint: new Map(
-        network.links.flatMap((link) =>
-          [link.a, link.b].map((end) => [`${end.node} ${end.interface}`, link] as const),
-        ),
+        network.links.flatMap((link) => [link.a, link.b].map((end) => [`${end.node} ${end.interface}`, link] as const)),
       ),
     };
   }
@@ -71,9 +69,7 @@ function getNetworkIndex(network: PageNetwork): NetworkIndex {
 
 /** Draws all links as one static path, because there may be thousands. */
 function PlainLinks({ network }: NetworkProps) {
-  return (
-    <path class="link-plain" d={network.links.map((link) => linkPath(link, network)).join('')} />
-  );
+  return <path class="link-plain" d={network.links.map((link) => linkPath(link, network)).join('')} />;
 }
 
 function linkEndPoints(link: PageLink, network: PageNetwork): readonly [Point, Point] {
@@ -135,19 +131,11 @@ function NodeCard({
       : allLabels.length <= maxCharacters
         ? allLabels
         : `${first.say}${others.length > 0 ? ` +${String(others.length)}` : ''}`;
-  const flows = currentStates.filter(
-    ({ overlay }) => overlay.at.type === 'flow' && overlay.at.from === node.name,
-  );
+  const flows = currentStates.filter(({ overlay }) => overlay.at.type === 'flow' && overlay.at.from === node.name);
   return (
     <g class={`card look-${first?.look ?? 'plain'}`}>
       <title>{[node.name, node.image, ...nodeStates.map(({ say }) => say)].join(', ')}</title>
-      <rect
-        x={node.x - node.width / 2}
-        y={node.y - CARD_HEIGHT / 2}
-        width={node.width}
-        height={CARD_HEIGHT}
-        rx="7"
-      />
+      <rect x={node.x - node.width / 2} y={node.y - CARD_HEIGHT / 2} width={node.width} height={CARD_HEIGHT} rx="7" />
       <text class="card-name" x={node.x} y={text === '' ? node.y + 4 : node.y - 3}>
         {truncate(node.name, 24)}
       </text>
@@ -164,22 +152,12 @@ function truncate(text: string, maxLength: number): string {
 }
 
 /** Shows in the corner of a client node whether all its probes succeed. */
-function ProbeBadge({
-  node,
-  flows,
-}: {
-  readonly node: PageNode;
-  readonly flows: readonly ActiveOverlayState[];
-}) {
+function ProbeBadge({ node, flows }: { readonly node: PageNode; readonly flows: readonly ActiveOverlayState[] }) {
   const failingFlows = flows.filter(({ look }) => look !== 'good');
   const [x, y] = [node.x + node.width / 2, node.y - CARD_HEIGHT / 2];
   return (
     <g class={`served ${failingFlows.length === 0 ? 'good' : 'bad'}`}>
-      <title>
-        {flows
-          .map(({ say, overlay }) => `${overlay.by.split(/[.[]/u, 1)[0] ?? ''}: ${say}`)
-          .join(', ')}
-      </title>
+      <title>{flows.map(({ say, overlay }) => `${overlay.by.split(/[.[]/u, 1)[0] ?? ''}: ${say}`).join(', ')}</title>
       <circle cx={x} cy={y} r="8" />
       <path
         transform={`translate(${String(x)} ${String(y)})`}
@@ -199,9 +177,7 @@ function LinkStates({ network, currentStates }: CurrentStateProps) {
         const look = (states: readonly ActiveOverlayState[]): string =>
           states.some((state) => state.look === 'bad') ? 'bad' : 'wait';
         if (a.length > 0 && b.length > 0 && look(a) === look(b)) {
-          return (
-            <path key={link.id} class={`link-now look-${look(a)}`} d={curvePath(from, to, bend)} />
-          );
+          return <path key={link.id} class={`link-now look-${look(a)}`} d={curvePath(from, to, bend)} />;
         }
         if (whole.length > 0) {
           return <path key={link.id} class="link-now look-bad" d={curvePath(from, to, bend)} />;
@@ -230,10 +206,7 @@ function groupStatesByLink(
   network: PageNetwork,
   currentStates: readonly ActiveOverlayState[],
 ): readonly LinkStateGroup[] {
-  const groups = new Map<
-    string,
-    { a: ActiveOverlayState[]; b: ActiveOverlayState[]; whole: ActiveOverlayState[] }
-  >();
+  const groups = new Map<string, { a: ActiveOverlayState[]; b: ActiveOverlayState[]; whole: ActiveOverlayState[] }>();
   for (const each of currentStates) {
     const { at } = each.overlay;
     if (at.type !== 'direction' && at.type !== 'link') continue;
@@ -275,9 +248,7 @@ function Arrow({ from, to, bend, look }: ArrowProps) {
 
 /** Labels each affected link near its middle. A label that would overlap something appears only in the state list. */
 function LinkLabels({ network, currentStates }: CurrentStateProps) {
-  const occupied: BoundingBox[] = network.nodes.map(({ x, y, width }) =>
-    boxAround(x, y, width, CARD_HEIGHT),
-  );
+  const occupied: BoundingBox[] = network.nodes.map(({ x, y, width }) => boxAround(x, y, width, CARD_HEIGHT));
   return (
     <>
       {groupStatesByLink(network, currentStates).map(({ link, a, b, whole }) => {
@@ -321,11 +292,7 @@ function LinkLabels({ network, currentStates }: CurrentStateProps) {
                 .join('; ')}
             </title>
             {lines.map((line, i) => (
-              <tspan
-                key={line}
-                x={position.x}
-                y={position.y - height / 2 + (i + 0.78) * LINE_HEIGHT_PX}
-              >
+              <tspan key={line} x={position.x} y={position.y - height / 2 + (i + 0.78) * LINE_HEIGHT_PX}>
                 {line}
               </tspan>
             ))}
@@ -361,10 +328,7 @@ function linkCrossesBox(link: PageLink, box: BoundingBox, network: PageNetwork):
   return false;
 }
 
-function isInsideDiagram(
-  { left, right, top, bottom }: BoundingBox,
-  { width, height }: PageNetwork,
-): boolean {
+function isInsideDiagram({ left, right, top, bottom }: BoundingBox, { width, height }: PageNetwork): boolean {
   return left >= 0 && top >= 0 && right <= width && bottom <= height;
 }
 
@@ -378,12 +342,7 @@ function PortMarks({ network, currentStates }: CurrentStateProps) {
         const link = linksByEndpoint.get(`${at.node} ${at.interface}`);
         if (link === undefined) return null;
         const { x, y } = pointNextToCard(link, at.node, network);
-        const mark =
-          look === 'wait'
-            ? 'M-3.5 0h.1M0 0h.1M3.5 0h.1'
-            : look === 'off'
-              ? 'M-4 0H4'
-              : 'M-3-3 3 3M3-3-3 3';
+        const mark = look === 'wait' ? 'M-3.5 0h.1M0 0h.1M3.5 0h.1' : look === 'off' ? 'M-4 0H4' : 'M-3-3 3 3M3-3-3 3';
         return (
           <g
             key={`${at.node} ${at.interface} ${say}`}
@@ -453,14 +412,10 @@ function NodeDots({ network }: NetworkProps) {
   const { nodes } = getNetworkIndex(network);
   const currentStates = activeStates.value;
   const scale = Math.max(1, network.width / DISPLAY_WIDTH_PX);
-  const statesByNode = new Map<
-    string,
-    { readonly node: PageNode; readonly states: readonly ActiveOverlayState[] }
-  >();
+  const statesByNode = new Map<string, { readonly node: PageNode; readonly states: readonly ActiveOverlayState[] }>();
   for (const each of currentStates) {
     const { at } = each.overlay;
-    const name =
-      at.type === 'node' || at.type === 'port' ? at.node : at.type === 'flow' ? at.from : '';
+    const name = at.type === 'node' || at.type === 'port' ? at.node : at.type === 'flow' ? at.from : '';
     const node = nodes.get(name);
     if (node !== undefined) {
       statesByNode.set(name, { node, states: [...(statesByNode.get(name)?.states ?? []), each] });

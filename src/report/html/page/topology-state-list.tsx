@@ -40,9 +40,7 @@ function toListItems(states: readonly ActiveOverlayState[]): readonly StateListI
     const about = [lines.get(key)?.source ?? '', line.source].filter((text) => text !== '');
     lines.set(key, { ...line, source: [...new Set(about)].join(', ') });
   }
-  return [...lines.values()].sort(
-    (a, b) => SORT_ORDER_BY_STYLE[a.look] - SORT_ORDER_BY_STYLE[b.look],
-  );
+  return [...lines.values()].sort((a, b) => SORT_ORDER_BY_STYLE[a.look] - SORT_ORDER_BY_STYLE[b.look]);
 }
 
 function toListItem(
@@ -82,9 +80,7 @@ function toListItem(
     // List routing neighbors only if their session has a problem. Healthy pairs would add a line for every link.
     case 'neighbours': {
       const pair = [at.from, at.to].sort().join(' and ');
-      return look === 'good'
-        ? undefined
-        : { look, subject: pair, label: `neighbor state is ${say}`, source: '' };
+      return look === 'good' ? undefined : { look, subject: pair, label: `neighbor state is ${say}`, source: '' };
     }
     case 'flow':
       return {

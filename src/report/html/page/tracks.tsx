@@ -22,12 +22,7 @@ export function FrameTracks({ width }: { readonly width: number }) {
       ))}
       {tracks.length > INITIAL_TRACKS + 1 && (
         <div class="tl-row more">
-          <button
-            type="button"
-            class="link"
-            aria-expanded={isExpanded}
-            onClick={() => setExpanded(!isExpanded)}
-          >
+          <button type="button" class="link" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
             {isExpanded
               ? 'Show fewer control packet rows'
               : `Show ${String(tracks.length - INITIAL_TRACKS)} more control packet rows`}
@@ -45,12 +40,7 @@ function FrameTrackRow({ track, width }: { readonly track: PageTrack; readonly w
       <div class="tl-label" title={track.about}>
         <span class="lane-name">{track.name}</span>
       </div>
-      <svg
-        width={width}
-        height={TRACK_HEIGHT_PX}
-        role="img"
-        aria-label={`${track.name}: ${track.summary}`}
-      >
+      <svg width={width} height={TRACK_HEIGHT_PX} role="img" aria-label={`${track.name}: ${track.summary}`}>
         <path class="tick-passed" d={ticksToPath(track.passedMs, x, width, [8, 6])} />
         <path class="tick-unknown" d={ticksToPath(track.unknownMs, x, width, [3, 4])} />
         <path class="tick-lost" d={ticksToPath(track.lostMs, x, width, [3, 16])} />

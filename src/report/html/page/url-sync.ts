@@ -1,14 +1,6 @@
 import { batch, effect, signal, type Signal } from '@preact/signals';
 import { formatViewFragment, parseViewFragment } from './view-fragment.ts';
-import {
-  zoomedSpan,
-  cursorMs,
-  data,
-  isEventPanelOpen,
-  pickCount,
-  showWholeRun,
-  showSpan,
-} from './state.ts';
+import { zoomedSpan, cursorMs, data, isEventPanelOpen, pickCount, showWholeRun, showSpan } from './state.ts';
 
 /** Cursor moves within this time cause one URL update. Browsers allow only a few updates per second. */
 const DEBOUNCE_MS = 300;

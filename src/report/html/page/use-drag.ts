@@ -39,8 +39,7 @@ export function useTimelinePointer(body: ElementRef, ruler: ElementRef): DragSel
     const onPointerDown = (event: PointerEvent): void => {
       const targetElement = event.target instanceof Element ? event.target : element;
       const { px, isInside } = locate(event);
-      if (event.button !== 0 || targetElement.closest('button, input') !== null || !isInside)
-        return;
+      if (event.button !== 0 || targetElement.closest('button, input') !== null || !isInside) return;
       start = {
         px,
         rowKey: targetElement.closest('[data-row]')?.getAttribute('data-row') ?? undefined,
@@ -52,8 +51,7 @@ export function useTimelinePointer(body: ElementRef, ruler: ElementRef): DragSel
     const onPointerMove = (event: PointerEvent): void => {
       if (event.pointerType === 'touch') return;
       const { px, ms, isInside } = locate(event);
-      if (start !== null)
-        setSelection({ from: Math.min(start.px, px), to: Math.max(start.px, px) });
+      if (start !== null) setSelection({ from: Math.min(start.px, px), to: Math.max(start.px, px) });
       hoverMs.value = isInside ? ms : null;
     };
     const onPointerUp = (event: PointerEvent): void => {

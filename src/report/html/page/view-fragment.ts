@@ -14,9 +14,7 @@ const TIME_PATTERN = /^(-?\d+(?:\.\d+)?)(ms|s|min|m|h)?$/u;
 export function formatViewFragment({ atMs, span }: TimelineView): string {
   const parts = [
     ...(atMs === null ? [] : [`t=${formatSeconds(atMs, 6)}`]),
-    ...(span === null
-      ? []
-      : [`from=${formatSeconds(span.fromMs, 3)}`, `to=${formatSeconds(span.toMs, 3)}`]),
+    ...(span === null ? [] : [`from=${formatSeconds(span.fromMs, 3)}`, `to=${formatSeconds(span.toMs, 3)}`]),
   ];
   return parts.length === 0 ? '' : `#${parts.join('&')}`;
 }
@@ -25,10 +23,7 @@ export function formatViewFragment({ atMs, span }: TimelineView): string {
  * Parses a URL fragment. Returns undefined if it does not describe a timeline view. Returns 'wrong' if its times are
  * invalid or outside this run.
  */
-export function parseViewFragment(
-  hash: string,
-  runSpan: ReportSpan,
-): TimelineView | 'wrong' | undefined {
+export function parseViewFragment(hash: string, runSpan: ReportSpan): TimelineView | 'wrong' | undefined {
   const params = new URLSearchParams(hash.replace(/^#/u, ''));
   const [at, from, to] = [params.get('t'), params.get('from'), params.get('to')];
   if (at === null && from === null && to === null) return undefined;

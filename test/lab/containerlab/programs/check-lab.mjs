@@ -15,10 +15,7 @@ const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAh
 const notices = [];
 const lab = await drivers[driver].start(read('topology.json'), {
   ...{ linkNamespace, runDirectory, signal: new AbortController().signal },
-  ...locateImageLayers(
-    JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')),
-    process.env.CHAOS_LAYERS,
-  ),
+  ...locateImageLayers(JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')), process.env.CHAOS_LAYERS),
   onEvent: (event) => {
     if (event.type === 'notice') notices.push(event);
   },

@@ -13,18 +13,13 @@ const events = [];
 const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
 const lab = await drivers[driver].start(topology, {
   ...{ linkNamespace, runDirectory, signal: new AbortController().signal },
-  ...locateImageLayers(
-    JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')),
-    process.env.CHAOS_LAYERS,
-  ),
+  ...locateImageLayers(JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')), process.env.CHAOS_LAYERS),
   onEvent: (event) => events.push(event),
 });
 
 /** Returns the files that the lab binds and those that the image writes. */
 function listConfigFiles({ topology, services }) {
-  const written = services.some(({ name }) => name === 'keepalived')
-    ? ['/etc/keepalived/node.conf']
-    : [];
+  const written = services.some(({ name }) => name === 'keepalived') ? ['/etc/keepalived/node.conf'] : [];
   return [...topology.binds.map(({ target }) => target), ...written].sort();
 }
 
@@ -42,16 +37,11 @@ async function inspectNode(name) {
     files: Object.fromEntries(listConfigFiles(node).map((path) => [path, read(root + path)])),
     running: isRouter ? await readStdout('vtysh', '-c', 'show running-config') : '',
     rules: await readStdout('nft', 'list', 'ruleset'),
-    links: JSON.parse(await readStdout('ip', '-details', '-json', 'link', 'show')).map(
-      describeLink,
-    ),
+    links: JSON.parse(await readStdout('ip', '-details', '-json', 'link', 'show')).map(describeLink),
     routes: await readStdout('ip', 'route', 'show', 'proto', 'boot'),
     sysctls: node.inNet(() =>
       Object.fromEntries(
-        Object.keys(sysctlBaseline).map((key) => [
-          key,
-          read(`/proc/sys/${key.replaceAll('.', '/')}`),
-        ]),
+        Object.keys(sysctlBaseline).map((key) => [key, read(`/proc/sys/${key.replaceAll('.', '/')}`)]),
       ),
     ),
   };

@@ -17,10 +17,7 @@ const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAh
 let events = [];
 const lab = await drivers[driver].start(topology, {
   ...{ linkNamespace, runDirectory, signal: new AbortController().signal },
-  ...locateImageLayers(
-    JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')),
-    process.env.CHAOS_LAYERS,
-  ),
+  ...locateImageLayers(JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')), process.env.CHAOS_LAYERS),
   onEvent: (event) => events.push(event),
 });
 const [a, b] = ['a', 'b'].map((name) => lab.node(name));
@@ -55,9 +52,7 @@ async function readState() {
     neighborLinks: await readLinks(b),
     sysctls: [sysctl('conf/eth1/forwarding'), sysctl('tcp_fin_timeout')],
     bound: await readStdout(a, 'cat', '/etc/pair.txt'),
-    leftovers: (await readStdout(a, 'ls', '/run', '/etc'))
-      .split('\n')
-      .filter((name) => name === 'left'),
+    leftovers: (await readStdout(a, 'ls', '/run', '/etc')).split('\n').filter((name) => name === 'left'),
     routes: (await readStdout(a, 'ip', 'route', 'show')).trim().split('\n'),
     ping: (await a.exec(['ping', '-c1', '-W2', '10.0.0.2'])).code,
   };
@@ -74,11 +69,7 @@ async function waitUntil(condition) {
 }
 
 const waitUntilDown = () =>
-  waitUntil(() =>
-    ['node-down', 'service-exited'].every((expected) =>
-      events.some(({ type }) => type === expected),
-    ),
-  );
+  waitUntil(() => ['node-down', 'service-exited'].every((expected) => events.some(({ type }) => type === expected)));
 
 /** A single probe from a to b runs throughout. It must follow a into each new network namespace. */
 const values = new Map();

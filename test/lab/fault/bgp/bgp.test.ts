@@ -89,10 +89,7 @@ describe('BGP faults with FRR and BIRD', function () {
   /** Returns the lowest session count that the observer reported in the five seconds from `atS`. */
   function minSessions(atS: number): number {
     const counts = run.events.flatMap((event) =>
-      event.type === 'signal' &&
-      event.signal === 'peers.sessions' &&
-      event.t >= atS * 1e9 &&
-      event.t < (atS + 5) * 1e9
+      event.type === 'signal' && event.signal === 'peers.sessions' && event.t >= atS * 1e9 && event.t < (atS + 5) * 1e9
         ? [Number(event.value)]
         : [],
     );
@@ -108,11 +105,7 @@ describe('BGP faults with FRR and BIRD', function () {
   });
 
   it('withdraws static and direct routes of BIRD, also in a VRF toward a dynamic neighbor', () => {
-    assert.deepEqual(getMissingPrefixes('during-both', 'frr'), [
-      '10.2.1.0/24',
-      '10.2.3.1',
-      '10.2.4.0/24',
-    ]);
+    assert.deepEqual(getMissingPrefixes('during-both', 'frr'), ['10.2.1.0/24', '10.2.3.1', '10.2.4.0/24']);
   });
 
   it('keeps a prefix withdrawn from BIRD when an earlier withdrawal ends', () => {
@@ -121,18 +114,12 @@ describe('BGP faults with FRR and BIRD', function () {
 
   it('announces everything again, and no session flaps', () => {
     run.assertCompleted();
-    assert.deepEqual(
-      [...getMissingPrefixes('after-bird', 'frr'), ...getMissingPrefixes('after-frr', 'bird')],
-      [],
-    );
+    assert.deepEqual([...getMissingPrefixes('after-bird', 'frr'), ...getMissingPrefixes('after-frr', 'bird')], []);
     for (const atS of [1, 6, 11, 16]) assert.ok(minSessions(atS) >= 2, `${atS} s`);
   });
 
   it('leaves a disabled protocol of BIRD disabled', () => {
-    assert.doesNotMatch(
-      run.actionOutput('during-both') + run.actionOutput('after-bird'),
-      /10\.2\.9\.0/u,
-    );
+    assert.doesNotMatch(run.actionOutput('during-both') + run.actionOutput('after-bird'), /10\.2\.9\.0/u);
   });
 
   it('is inconclusive when a withdrawal or another fault changes nothing', () => {
@@ -150,9 +137,7 @@ describe('BGP faults with FRR and BIRD', function () {
   });
 
   it('explains why it cannot leak or withdraw a prefix', () => {
-    const problems = run.events.flatMap((each) =>
-      each.type === 'node-fault' ? each.problems : [],
-    );
+    const problems = run.events.flatMap((each) => (each.type === 'node-fault' ? each.problems : []));
     assert.deepEqual(problems, [
       'frr already announces 10.1.2.1/32',
       'bird: BIRD does not export 10.2.9.0/24 to any neighbor',
@@ -175,10 +160,7 @@ describe('BGP faults with FRR and BIRD', function () {
   }
 
   it('resets only the named neighbor, in its VRF', () => {
-    assert.equal(
-      run.nodeFaultEvent('reset-one').readBack,
-      'frr: session with 10.0.2.2 in VRF red dropped',
-    );
+    assert.equal(run.nodeFaultEvent('reset-one').readBack, 'frr: session with 10.0.2.2 in VRF red dropped');
     assert.equal(minSessions(50), 1);
   });
 });

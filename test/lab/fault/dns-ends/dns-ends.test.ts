@@ -17,9 +17,6 @@ describe('the end of a DNS fault', function () {
   });
 
   it('lets a client that keeps its source port reach the real server again', () => {
-    assert.deepEqual(
-      [run.actionOutput('during'), run.actionOutput('after')],
-      ['10.9.9.9\n', '10.0.0.80\n'],
-    );
+    assert.deepEqual([run.actionOutput('during'), run.actionOutput('after')], ['10.9.9.9\n', '10.0.0.80\n']);
   });
 });

@@ -110,9 +110,7 @@ describe('healing', function () {
     it('injects and undoes every fault without a problem', () => {
       run.assertCompleted();
       assert.deepEqual([...run.injectedKinds()].sort(), Object.keys(faultKinds).sort());
-      const problems = run.events.flatMap((each) =>
-        each.type === 'node-fault' ? each.problems : [],
-      );
+      const problems = run.events.flatMap((each) => (each.type === 'node-fault' ? each.problems : []));
       assert.deepEqual(problems, []);
     });
 
@@ -123,11 +121,7 @@ describe('healing', function () {
     CASES.forEach(({ name, nodes = ['router'] }, k) => {
       it(`is restored after ${name}`, () => {
         for (const node of nodes) {
-          assert.equal(
-            run.actionOutput(`after-${k}-${node}`),
-            run.actionOutput(`before-${node}`),
-            node,
-          );
+          assert.equal(run.actionOutput(`after-${k}-${node}`), run.actionOutput(`before-${node}`), node);
         }
       });
     });

@@ -8,9 +8,7 @@ describe('frames behind two VLAN tags, in the embedded kernel', function () {
   it('are counted exactly once by the fault for their class', () => {
     const run = new RunEvents('two-tags/two-tags.yml');
     assert.equal(run.exitCode, 0, run.output);
-    const verifications = run.events.filter(
-      ({ type, direction }) => type === 'dose' && direction === 'a>b',
-    );
+    const verifications = run.events.filter(({ type, direction }) => type === 'dose' && direction === 'a>b');
     for (const [step, sent] of Object.entries({ icmp: 100, udp: 50, ipv4: 150, large: 50 })) {
       const { seen } = verifications.find((verification) => verification.step === step);
       // One packet of each probe may fall on a step boundary.

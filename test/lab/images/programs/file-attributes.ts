@@ -29,9 +29,7 @@ for (const [layerMode, option] of Object.entries(OVERLAY_OPTIONS)) {
   fc.assert(
     fc.property(tree, (files) => {
       const directory = `${MOUNT_POINT}/${String(counter++)}`;
-      const [layer, attributes, root] = ['layer', 'attributes', 'root'].map(
-        (one) => `${directory}/${one}`,
-      );
+      const [layer, attributes, root] = ['layer', 'attributes', 'root'].map((one) => `${directory}/${one}`);
       mkdirSync(directory);
       for (const name of ['root', 'upper', 'work']) mkdirSync(`${directory}/${name}`);
       writeFileTree(layer!, files);
@@ -39,9 +37,7 @@ for (const [layerMode, option] of Object.entries(OVERLAY_OPTIONS)) {
       convertToPlainLayer(layer!, true);
       assert(createAttributeLayer(layer!, attributes!, layerMode as AttributeLayerMode));
       const lower = formatLowerdirOption([attributes!, layer!]);
-      const data = [lower, `upperdir=${directory}/upper`, `workdir=${directory}/work`, option].join(
-        ',',
-      );
+      const data = [lower, `upperdir=${directory}/upper`, `workdir=${directory}/work`, option].join(',');
       libc.mount('node', root!, 'overlay', 0, data);
       try {
         assert.equal(layerDigest(root!), digest);

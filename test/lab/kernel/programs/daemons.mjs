@@ -24,29 +24,10 @@ for (const [node, dev, n] of [
   run('ip', '-n', node, 'addr', 'add', `10.0.0.${n}/24`, 'dev', dev);
   run('ip', '-n', node, 'link', 'set', 'dev', dev, 'up');
   run('ip', '-n', node, 'link', 'set', 'dev', 'lo', 'up');
-  run(
-    'tc',
-    '-n',
-    node,
-    'qdisc',
-    'add',
-    'dev',
-    dev,
-    'root',
-    'netem',
-    'delay',
-    '5ms',
-    '2ms',
-    'loss',
-    '40%',
-  );
+  run('tc', '-n', node, 'qdisc', 'add', 'dev', dev, 'root', 'netem', 'delay', '5ms', '2ms', 'loss', '40%');
 }
 // Write unbuffered, because the capture must be complete without a final flush.
-start(
-  'ra',
-  ['tcpdump', '-i', 'wa', '-l', '-n', '-XX', '-tt', '-Z', 'root', '-w', '/tmp/capture', '-U'],
-  'tcpdump',
-);
+start('ra', ['tcpdump', '-i', 'wa', '-l', '-n', '-XX', '-tt', '-Z', 'root', '-w', '/tmp/capture', '-U'], 'tcpdump');
 
 const passwd = readFileSync('/etc/passwd', 'utf8');
 const frr = /^frr:x:(\d+):(\d+):/m.exec(passwd);
@@ -80,8 +61,7 @@ vrrp_instance i {\n state BACKUP\n interface ${dev}\n virtual_router_id 51\n pri
   if (frr === null) continue;
   for (const directory of [`/run/frr/${node}`, `/var/tmp/frr/${node}`]) {
     mkdirSync(directory, { recursive: true });
-    for (const at of [directory, directory.replace(/\/[^/]*$/, '')])
-      chownSync(at, Number(frr[1]), Number(frr[2]));
+    for (const at of [directory, directory.replace(/\/[^/]*$/, '')]) chownSync(at, Number(frr[1]), Number(frr[2]));
   }
   writeFileSync(
     `/tmp/${node}.ospfd`,
@@ -91,27 +71,13 @@ vrrp_instance i {\n state BACKUP\n interface ${dev}\n virtual_router_id 51\n pri
   const common = ['--vty_socket', `/run/frr/${node}`, '-z', `/run/frr/${node}/zserv.api`];
   start(
     node,
-    [
-      '/usr/lib/frr/zebra',
-      '-f',
-      `/tmp/${node}.zebra`,
-      '-i',
-      `/run/frr/${node}/zebra.pid`,
-      ...common,
-    ],
+    ['/usr/lib/frr/zebra', '-f', `/tmp/${node}.zebra`, '-i', `/run/frr/${node}/zebra.pid`, ...common],
     'zebra',
   );
   await sleep(500);
   start(
     node,
-    [
-      '/usr/lib/frr/ospfd',
-      '-f',
-      `/tmp/${node}.ospfd`,
-      '-i',
-      `/run/frr/${node}/ospfd.pid`,
-      ...common,
-    ],
+    ['/usr/lib/frr/ospfd', '-f', `/tmp/${node}.ospfd`, '-i', `/run/frr/${node}/ospfd.pid`, ...common],
     'ospfd',
   );
 }
@@ -123,9 +89,6 @@ for (let second = 1; second <= 60; second++) {
 }
 const capture = readFileSync('/tmp/capture');
 const routes = run('ip', '-n', 'ra', 'route');
-appendFileSync(
-  `${runDirectory}/out`,
-  `${createHash('sha256').update(capture).digest('hex')}\n${routes}`,
-);
+appendFileSync(`${runDirectory}/out`, `${createHash('sha256').update(capture).digest('hex')}\n${routes}`);
 emit({ frr: frr !== null, captured: capture.length });
 process.exit(0);

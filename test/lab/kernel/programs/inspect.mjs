@@ -17,9 +17,7 @@ console.log(
     environment: Object.keys(process.env).sort(),
     hostname: readFileSync('/proc/sys/kernel/hostname', 'utf8').trim(),
     interfaces: list('/proc/self/net/dev_snmp6'),
-    empty: Object.fromEntries(
-      ['/tmp', '/root', '/home', '/var/tmp', '/var/lib', '/run'].map((at) => [at, list(at)]),
-    ),
+    empty: Object.fromEntries(['/tmp', '/root', '/home', '/var/tmp', '/var/lib', '/run'].map((at) => [at, list(at)])),
     // On the host kernel, these would be the host's files.
     ...(runDirectory === '/run-dir' && {
       writeToDist: attempt(() => writeFileSync('/chaos/dist/intruder', '')),

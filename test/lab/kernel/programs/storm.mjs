@@ -13,8 +13,7 @@ for (const n of [1, 2]) {
   }
 }
 console.log(JSON.stringify({ type: 'beat', labMs: 0 }));
-for (const dev of ['p1-1', 'p2-1', 'p1-2', 'p2-2', 'sw1', 'sw2'])
-  run('ip', 'link', 'set', 'dev', dev, 'up');
+for (const dev of ['p1-1', 'p2-1', 'p1-2', 'p2-2', 'sw1', 'sw2']) run('ip', 'link', 'set', 'dev', dev, 'up');
 let beats = 0;
 setInterval(() => {
   const frames = Number(readFileSync('/sys/class/net/p1-1/statistics/rx_packets', 'utf8'));

@@ -76,8 +76,7 @@ describe('an existing lab', function () {
     const state: Record<string, string> = {};
     for (const node of NODES) {
       const parts = (await inNode(node, script)).split('@@@\n');
-      for (const [k, aspect] of Object.keys(STATE_COMMANDS).entries())
-        state[`${node} ${aspect}`] = parts[k] ?? '';
+      for (const [k, aspect] of Object.keys(STATE_COMMANDS).entries()) state[`${node} ${aspect}`] = parts[k] ?? '';
     }
     return state;
   }
@@ -106,10 +105,7 @@ describe('an existing lab', function () {
   it('is planned with its limitations, without being modified', async () => {
     const plan = await machine().chaos('plan', `${HERE}/faults.yml`);
     assertExitCode(plan, 0);
-    assert.match(
-      plan.stdout,
-      /attached {2}lab ring is already running: chaos does not deploy or destroy it/,
-    );
+    assert.match(plan.stdout, /attached {2}lab ring is already running: chaos does not deploy or destroy it/);
     assert.match(plan.stdout, /r3:eth2: delay, jitter and rate are not supported: r3:eth2 already has a root qdisc \(pfifo 7:\), which chaos does not replace/); // prettier-ignore
     assert.deepEqual(await readNodeState(), untouched);
   });
@@ -121,12 +117,8 @@ describe('an existing lab', function () {
     assertRunPassed(report, result);
     assert.equal(report.run.driver, 'attach');
     assert.ok(report.notes.some((note) => note.startsWith('Lab ring is already running')));
-    const verifications = report.faults.flatMap((fault) =>
-      fault.doses.map((dose) => ({ step: fault.step, ...dose })),
-    );
-    const lossy = verifications.filter(
-      ({ step, quantity }) => step === 'lossy' && quantity === 'loss',
-    );
+    const verifications = report.faults.flatMap((fault) => fault.doses.map((dose) => ({ step: fault.step, ...dose })));
+    const lossy = verifications.filter(({ step, quantity }) => step === 'lossy' && quantity === 'loss');
     assert.deepEqual(
       lossy.map(({ judged }) => judged),
       ['as-asked', 'as-asked'],
@@ -187,13 +179,7 @@ describe('an existing lab', function () {
       'table inet cut { chain in { type filter hook input priority 0; tcp dport 22 drop; tcp sport 22 drop; }; }',
     );
     assertExitCode(await run.ended, 69);
-    await runOk(
-      'timeout',
-      '60',
-      'sh',
-      '-c',
-      'while pgrep -f [s]erver-relay-main; do sleep 0.5; done',
-    );
+    await runOk('timeout', '60', 'sh', '-c', 'while pgrep -f [s]erver-relay-main; do sleep 0.5; done');
     assert.deepEqual(await readNodeState(), untouched);
     const remoteDirectory = await runOk('sh', '-c', 'printf %s /root/reports/*-long-1');
     assert.deepEqual((await readReport(remoteDirectory)).clean, { outcome: 'clean', left: [] });
@@ -219,9 +205,6 @@ recovery: 1s
     const paused = await machine().chaos('validate', '/root/right.yml');
     await runOk('docker', 'unpause', 'clab-ring-r2');
     assertExitCode(paused, 69);
-    assert.match(
-      paused.output,
-      /some containers of lab 'ring' are not running: clab-ring-r2 \(paused\)/,
-    );
+    assert.match(paused.output, /some containers of lab 'ring' are not running: clab-ring-r2 \(paused\)/);
   });
 });

@@ -32,16 +32,8 @@ describe('ledger records in an existing lab', function () {
 
   /** A busy machine may invalidate the measurements, but must not affect the cleanup. */
   async function run(out: string, ...set: readonly string[]): Promise<void> {
-    const result = await machine().chaos(
-      'run',
-      `${HERE}/ledger.yml`,
-      '--out',
-      `/root/${out}`,
-      ...set,
-    );
-    const { verdict, clean } = JSON.parse(
-      await machine().read(`/root/${out}/report.json`),
-    ) as ReportFields;
+    const result = await machine().chaos('run', `${HERE}/ledger.yml`, '--out', `/root/${out}`, ...set);
+    const { verdict, clean } = JSON.parse(await machine().read(`/root/${out}/report.json`)) as ReportFields;
     assert.deepEqual(clean, { outcome: 'clean', left: [] }, result.output);
     assert.match(result.output, /None of the \d+ acknowledged orders was lost/);
     assert.match(verdict.outcome, /^(pass|inconclusive)$/, result.output);

@@ -89,9 +89,7 @@ function start({ id, argv, env, cwd }) {
   for (const name of ['stdout', 'stderr']) {
     child[name].setEncoding('utf8').on('data', (text) => emit({ id, [name]: text }));
   }
-  child.once('error', (error) =>
-    emit({ id, stderr: `${error.message}\n`, code: 127, signal: null }),
-  );
+  child.once('error', (error) => emit({ id, stderr: `${error.message}\n`, code: 127, signal: null }));
   child.once('spawn', () => emit({ id, pid: child.pid }));
   child.once('close', (code, signal) => emit({ id, code, signal }));
 }
@@ -123,9 +121,7 @@ function listProcesses() {
     .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
     .flatMap((pid) => {
       try {
-        const commandLine = readFileSync(`/proc/${pid}/cmdline`, 'utf8')
-          .replaceAll('\0', ' ')
-          .trim();
+        const commandLine = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ').trim();
         return commandLine === '' ? [] : [commandLine];
       } catch {
         return []; // The process has exited.
@@ -146,9 +142,7 @@ async function reportState(id) {
     volumes: volumes.map(({ Name }) => Name).sort(),
     images: images.flatMap(({ RepoTags }) => RepoTags ?? []).sort(),
     links: outputLines('ip', '-o', 'link', 'show').map((line) => line.replace(/^\d+: /, '')),
-    bridges: outputLines('ip', '-o', 'link', 'show', 'type', 'bridge').map(
-      (line) => line.split(' ')[1],
-    ),
+    bridges: outputLines('ip', '-o', 'link', 'show', 'type', 'bridge').map((line) => line.split(' ')[1]),
     addresses: outputLines('ip', '-br', 'address', 'show'),
     namespaces: listNames('/run/netns'),
     rules: outputLines('nft', 'list', 'ruleset'),
@@ -162,11 +156,7 @@ async function reportState(id) {
     controlGroups: outputLines('find', '/sys/fs/cgroup', '-type', 'd').sort(),
     processes: listProcesses(),
     run: listRecursively('/run').filter((name) => !/^(docker|containerd)\//.test(name)),
-    temporary: [
-      ...listRecursively('/tmp'),
-      ...listRecursively('/var/tmp'),
-      ...listRecursively('/dev/shm'),
-    ],
+    temporary: [...listRecursively('/tmp'), ...listRecursively('/var/tmp'), ...listRecursively('/dev/shm')],
     forwarding: readFileSync('/proc/sys/net/ipv4/ip_forward', 'utf8').trim(),
   };
   emit({ id, state });

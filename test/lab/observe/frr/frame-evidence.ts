@@ -51,11 +51,7 @@ function getExchangeEnd(frames): number[] {
   const ends = [filterSent(last)[0], filterReceived(last)[0]];
   const request = filterByType(filterSent(frames), OSPF_PACKET_TYPE.request).at(-1);
   if (request !== undefined) {
-    ends.push(
-      filterByType(filterReceived(frames), OSPF_PACKET_TYPE.update).find(
-        ({ at }) => at >= request.at,
-      ),
-    );
+    ends.push(filterByType(filterReceived(frames), OSPF_PACKET_TYPE.update).find(({ at }) => at >= request.at));
   }
   return ends.includes(undefined) ? [] : [Math.max(...getTimes(ends))];
 }
@@ -63,9 +59,7 @@ function getExchangeEnd(frames): number[] {
 function getOspfEvidence(frames): NeighborFrameEvidence {
   const hellos = filterByType(frames, OSPF_PACKET_TYPE.hello);
   const oneWay = hellos.filter(({ listsNeighbor }) => !listsNeighbor);
-  const starts = getTimes(
-    frames.filter(({ descriptionFlags }) => descriptionFlags & DB_DESCRIPTION_FLAG.init),
-  );
+  const starts = getTimes(frames.filter(({ descriptionFlags }) => descriptionFlags & DB_DESCRIPTION_FLAG.init));
   const up = starts.flatMap((start, i) =>
     getExchangeEnd(frames.filter(({ at }) => at >= start && at < (starts[i + 1] ?? Infinity))),
   );
@@ -77,11 +71,7 @@ function getOspfEvidence(frames): NeighborFrameEvidence {
     mayRise: up,
     mayFall: [...silences, ...getTimes(filterReceived(oneWay)), ...starts],
     up,
-    down: [
-      ...getExpiries(filterReceived(frames), HOLD_TIME_S.ospf, MAX_REACTION_S),
-      ...getTimes(oneWay),
-      ...starts,
-    ],
+    down: [...getExpiries(filterReceived(frames), HOLD_TIME_S.ospf, MAX_REACTION_S), ...getTimes(oneWay), ...starts],
   };
 }
 
@@ -113,9 +103,7 @@ function getBgpEvidence(frames): NeighborFrameEvidence {
   );
   const opened = connections.filter((each) => filterByType(each, BGP_MESSAGE_TYPE.open).length > 0);
   return {
-    mayRise: opened.flatMap((each) =>
-      getTimes(filterByType(each, BGP_MESSAGE_TYPE.keepalive).slice(0, 1)),
-    ),
+    mayRise: opened.flatMap((each) => getTimes(filterByType(each, BGP_MESSAGE_TYPE.keepalive).slice(0, 1))),
     mayFall: [
       ...connections.flatMap((each) => getExpiries(each, HOLD_TIME_S.bgp, -MAX_REACTION_S)),
       ...getTimes(filterByType(frames, BGP_MESSAGE_TYPE.notification)),
@@ -151,10 +139,7 @@ export function assertMatchesFrames(transitions, frames, { protocol, end, isInRu
     const hasCause = (isUp ? mayRise : mayFall).some((cause) => isNear(cause, at));
     assert.ok(hasCause, `${text(isUp, at)} has no cause in the frames`);
   }
-  const certain = [
-    ...up.map((at) => ({ at, isUp: true })),
-    ...down.map((at) => ({ at, isUp: false })),
-  ];
+  const certain = [...up.map((at) => ({ at, isUp: true })), ...down.map((at) => ({ at, isUp: false }))];
   for (const { at, isUp } of certain.filter(isInRun)) {
     const observed = transitions.findLast((transition) => transition.at <= at)?.isUp ?? true;
     const isChanging = transitions.some((transition) => isNear(transition.at, at));

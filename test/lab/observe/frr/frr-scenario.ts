@@ -56,9 +56,7 @@ export class FrrScenarioRun {
   }
 
   steps(node, protocol, stage) {
-    return this.events.filter(
-      (each) => each.node === node && each.protocol === protocol && each.stage === stage,
-    );
+    return this.events.filter((each) => each.node === node && each.protocol === protocol && each.stage === stage);
   }
 
   /**
@@ -86,14 +84,8 @@ export class FrrScenarioRun {
     ];
     const argv = ['-r', join(this.#out, 'frames.pcapng'), '-Y', filter, '-T', 'fields'];
     // Each segment is in the file twice, as sent and as received, and must not count as a retransmission.
-    argv.push(
-      '-o',
-      'tcp.analyze_sequence_numbers:false',
-      ...fields.flatMap((name) => ['-e', name]),
-    );
-    const lines = execFileSync('tshark', argv, { encoding: 'utf8', stdio: 'pipe' })
-      .trim()
-      .split('\n');
+    argv.push('-o', 'tcp.analyze_sequence_numbers:false', ...fields.flatMap((name) => ['-e', name]));
+    const lines = execFileSync('tshark', argv, { encoding: 'utf8', stdio: 'pipe' }).trim().split('\n');
     return lines.map((line) => {
       const values = line.split('\t');
       const field = (name) => values[fields.indexOf(name)] ?? '';
@@ -117,8 +109,5 @@ export class FrrScenarioRun {
 }
 
 export function assertNear(actual, expected, tolerance, label = 'time') {
-  assert.ok(
-    Math.abs(actual - expected) <= tolerance,
-    `${label}: ${actual}, not ${expected} ± ${tolerance}`,
-  );
+  assert.ok(Math.abs(actual - expected) <= tolerance, `${label}: ${actual}, not ${expected} ± ${tolerance}`);
 }

@@ -14,27 +14,11 @@ const FAULT_GENERATORS = {
   'total loss': (lab) => ({ impair: { link: pickLink(lab).name, loss: '100%' } }),
   delay: (lab) => ({ impair: { link: pickLink(lab).name, delay: '5ms' } }),
   'class drop': (lab) => {
-    const protocol = lab.pick([
-      'arp',
-      'arp-reply',
-      'ndp',
-      'ipv4',
-      'ipv6',
-      'udp',
-      'ospf',
-      'broadcast',
-      'multicast',
-    ]);
+    const protocol = lab.pick(['arp', 'arp-reply', 'ndp', 'ipv4', 'ipv6', 'udp', 'ospf', 'broadcast', 'multicast']);
     return { drop: { link: pickLink(lab).name, protocol } };
   },
   partition: (lab) => {
-    const order = [
-      lab.hosts[0],
-      lab.routers[0],
-      ...lab.routers.slice(2),
-      lab.routers[1],
-      lab.hosts[1],
-    ];
+    const order = [lab.hosts[0], lab.routers[0], ...lab.routers.slice(2), lab.routers[1], lab.hosts[1]];
     const at = 1 + lab.pick([...order.keys()].slice(0, -1));
     const groups = [order.slice(0, at), order.slice(at)];
     return {
@@ -62,14 +46,10 @@ const FAULT_GENERATORS = {
     return { node, on: `ip route del ${text}`, off: `ip route replace ${text}` };
   },
   'discard route': (lab) =>
-    createHostRoute(
-      lab,
-      (to) => `${lab.pick(['blackhole', 'unreachable', 'prohibit', 'throw'])} ${to}`,
-    ),
+    createHostRoute(lab, (to) => `${lab.pick(['blackhole', 'unreachable', 'prohibit', 'throw'])} ${to}`),
   'route to a random neighbor': (lab) => createHostRoute(lab, (to, via) => `${to} ${via}`),
   'expiring route': (lab) => createHostRoute(lab, (to, via) => `${to} ${via} expires 3`, 1),
-  'source-specific route': (lab) =>
-    createHostRoute(lab, (to) => `blackhole ${to} from fd00::/16`, 1),
+  'source-specific route': (lab) => createHostRoute(lab, (to) => `blackhole ${to} from fd00::/16`, 1),
   'mpls route': (lab) => createHostRoute(lab, (to, via) => `${to} encap mpls 100 ${via}`),
   'policy rule': (lab) => {
     const rule = 'pref 5 from 10.0.0.0/8 prohibit';
@@ -118,9 +98,7 @@ function pickLink(lab) {
 /** Adds a more specific route for one of the service addresses on a random router. */
 function createHostRoute(lab, route, family = lab.pick([0, 1])) {
   const node = lab.pick(lab.routers);
-  const { device, peer } = lab.pick(
-    lab.segments.flatMap(({ ends }) => ends).filter((end) => end.node === node),
-  );
+  const { device, peer } = lab.pick(lab.segments.flatMap(({ ends }) => ends).filter((end) => end.node === node));
   const text = `${route(lab.pick(SERVICE_ADDRESSES)[family], `via ${peer.addresses[family]} dev ${device}`)} ${lab.tableOf(node)}`;
   const ip = `ip -${family === 0 ? 4 : 6} route`;
   return { node, on: `${ip} add ${text}`, off: `${ip} del ${text}` };
@@ -133,12 +111,10 @@ export function createRandomFault(lab, id, atS, forS) {
   // In a routing loop, a broadcast bond doubles each packet on every pass. That flood would overflow the kernel's receive
   // backlog, which all labs of the run share.
   const mayFlood =
-    LOOP_CAUSING_FAULTS.includes(kind) &&
-    lab.segments.some((each) => each.kind.startsWith('bond:broadcast'));
+    LOOP_CAUSING_FAULTS.includes(kind) && lab.segments.some((each) => each.kind.startsWith('bond:broadcast'));
   const fault = mayFlood ? { ...chosen, on: 'true' } : chosen;
   const description = { kind, atS, forS, text: JSON.stringify(fault) };
-  if (fault.on === undefined)
-    return { ...description, steps: [{ id, at: `${atS}s`, for: `${forS}s`, ...fault }] };
+  if (fault.on === undefined) return { ...description, steps: [{ id, at: `${atS}s`, for: `${forS}s`, ...fault }] };
   // A command can fail because an earlier fault removed its target. The lab is then just in another random state.
   const createAction = (phase, s) => ({
     id: `${id}-${phase}`,

@@ -45,8 +45,7 @@ export class RandomLab {
     this.hosts = ['left', 'right'].map((name, side) => this.#addHost(name, side));
     this.routers = ['r1', 'r2'].map((name) => this.#addRouter(name));
     const [r1, r2] = this.routers;
-    for (const router of this.routers)
-      if (this.vrfs.has(router) && this.chance(0.4)) this.leaks.add(router);
+    for (const router of this.routers) if (this.vrfs.has(router) && this.chance(0.4)) this.leaks.add(router);
     const access = this.hosts.map((host, side) => this.#addSegment(host, this.routers[side]));
     const core = this.#addSegment(r1, r2);
     const paths = [[core.ends[1]], [core.ends[0]]];
@@ -69,10 +68,7 @@ export class RandomLab {
       this.#addRoutes(host.node, 1 - side, [router]);
       this.#addRoutes(router.node, side, [host]);
       if (this.leaks.has(router.node))
-        this.#addIpCommands(
-          router.node,
-          ...getServiceNetworks(1 - side).map((to) => `route add ${to} dev ${VRF}`),
-        );
+        this.#addIpCommands(router.node, ...getServiceNetworks(1 - side).map((to) => `route add ${to} dev ${VRF}`));
       if (isEcmp) this.#addRoutes(router.node, 1 - side, paths[side]);
       else paths[side].forEach((path, i) => this.#addRoutes(router.node, 1 - side, [path], 10 + i));
     }
@@ -113,11 +109,7 @@ export class RandomLab {
     const [v4, v6] = SERVICE_ADDRESSES[side];
     this.#maybeAddVrf(node, 0.25);
     if (this.vrfs.has(node)) {
-      this.#addIpCommands(
-        node,
-        `address add ${v4}/32 dev ${VRF}`,
-        `address add ${v6}/128 dev ${VRF}`,
-      );
+      this.#addIpCommands(node, `address add ${v4}/32 dev ${VRF}`, `address add ${v6}/128 dev ${VRF}`);
     } else if (this.chance(0.5)) {
       const [network4, network6] = getServiceNetworks(side);
       this.#addIpCommands(
@@ -144,10 +136,7 @@ export class RandomLab {
     ]);
     const ignoresLinkDown = String(Number(this.chance(0.5)));
     const linkDown = ['ipv4', 'ipv6'].flatMap((family) =>
-      ['all', 'default'].map((scope) => [
-        `net.${family}.conf.${scope}.ignore_routes_with_linkdown`,
-        ignoresLinkDown,
-      ]),
+      ['all', 'default'].map((scope) => [`net.${family}.conf.${scope}.ignore_routes_with_linkdown`, ignoresLinkDown]),
     );
     const sysctls = {
       'net.ipv6.conf.all.forwarding': '1',
@@ -163,9 +152,7 @@ export class RandomLab {
     const localDevice = (gateway) => gateway.peer.device;
     const prefixes = getServiceNetworks(side);
     const texts = prefixes.map((prefix, family) => {
-      const hops = gateways.map(
-        (gateway) => `via ${gateway.addresses[family]} dev ${localDevice(gateway)}`,
-      );
+      const hops = gateways.map((gateway) => `via ${gateway.addresses[family]} dev ${localDevice(gateway)}`);
       const path = hops.length > 1 ? hops.map((hop) => `nexthop ${hop}`).join(' ') : hops[0];
       return `${prefix} ${this.tableOf(node)} metric ${metric} ${path}`;
     });
@@ -180,26 +167,13 @@ export class RandomLab {
     const overlay =
       segment.kind === 'vlan-filtering'
         ? 'none'
-        : this.pick([
-            ...Array(11).fill('none'),
-            ...Array(5).fill('vlan'),
-            'qinq',
-            'macvlan',
-            'macvlan',
-            'vxlan',
-          ]);
-    devices = [a, b].map((node, side) =>
-      this.#addOverlay(node, devices[side], overlay, number, side),
-    );
+        : this.pick([...Array(11).fill('none'), ...Array(5).fill('vlan'), 'qinq', 'macvlan', 'macvlan', 'vxlan']);
+    devices = [a, b].map((node, side) => this.#addOverlay(node, devices[side], overlay, number, side));
     segment.kind += overlay === 'none' ? '' : `+${overlay}`;
     segment.ends = [a, b].map((node, side) => {
-      const [device, addresses] = [
-        devices[side],
-        [`10.0.${number}.${side + 1}`, `fd00:${number}::${side + 1}`],
-      ];
+      const [device, addresses] = [devices[side], [`10.0.${number}.${side + 1}`, `fd00:${number}::${side + 1}`]];
       const isLeaking = this.leaks.has(node) && this.hosts.includes(a);
-      if (this.vrfs.has(node) && !isLeaking)
-        this.#addIpCommands(node, `link set ${device} master ${VRF}`);
+      if (this.vrfs.has(node) && !isLeaking) this.#addIpCommands(node, `link set ${device} master ${VRF}`);
       this.#addIpCommands(
         node,
         `address add ${addresses[0]}/24 dev ${device}`,
@@ -215,9 +189,7 @@ export class RandomLab {
   /** Connects two nodes directly, or through switches or bonds. Returns the interface name at each node. */
   #addUnderlay(segment, a, b) {
     const addLink = (from, to) => {
-      const devices = [from, to].map(
-        (node) => `eth${(this.#portCounts[node] = (this.#portCounts[node] ?? 0) + 1)}`,
-      );
+      const devices = [from, to].map((node) => `eth${(this.#portCounts[node] = (this.#portCounts[node] ?? 0) + 1)}`);
       const endpoints = [`${from}:${devices[0]}`, `${to}:${devices[1]}`];
       const name = `s${this.seed}-l${this.links.length}`;
       this.links.push({ endpoints, vars: { chaos: { name } } });
@@ -257,9 +229,7 @@ export class RandomLab {
       const picked = this.pick(['active-backup', ...Object.keys(BOND_OPTIONS)]);
       // Round-robin sends a broadcast bond's two copies over different members, which would hide a failed member.
       const conflict = { broadcast: 'round-robin', 'round-robin': 'broadcast' }[picked];
-      const mode = this.segments.some(({ kind }) => kind.startsWith(`bond:${conflict}`))
-        ? 'xor'
-        : picked;
+      const mode = this.segments.some(({ kind }) => kind.startsWith(`bond:${conflict}`)) ? 'xor' : picked;
       segment.kind = `bond:${mode}`;
       const wires = [addLink(a, b), addLink(a, b)];
       return [a, b].map((node, side) =>

@@ -42,12 +42,7 @@ async function runRunner() {
   const { dieWithParent } = await load('linux/process/die-with-parent');
   const watchdog = await startWatchdog({ runDirectory, registry: new ActiveRunRegistry(registry) });
   const rest = process.argv.slice(3);
-  const [program, ...argv] = dieWithParent([
-    process.execPath,
-    fileURLToPath(import.meta.url),
-    'engine',
-    ...rest,
-  ]);
+  const [program, ...argv] = dieWithParent([process.execPath, fileURLToPath(import.meta.url), 'engine', ...rest]);
   const stdio = ['pipe', 'inherit', 'inherit'];
   const engine = spawn(program, argv, { detached: true, stdio });
   watchdog.registerEngine(engine.pid);
@@ -73,10 +68,7 @@ async function runEngine() {
   for (let round = 1; ; round++) {
     const names = [];
     // Frozen processes do not answer commands, so freeze them last and thaw them first.
-    for (const [name, kind, input] of [
-      ...shuffled(CHANGING_FAULTS),
-      ...shuffled(FREEZING_FAULTS),
-    ]) {
+    for (const [name, kind, input] of [...shuffled(CHANGING_FAULTS), ...shuffled(FREEZING_FAULTS)]) {
       const { endpoints = [], ...params } = input;
       const target = {
         directions: [],

@@ -12,8 +12,7 @@ import { composeNetem } from '../../../../src/desired-state/compose.ts';
 import { encodeNetemOptions } from '../../../../src/wire/queue/netem-options.ts';
 import type { Impairment } from '../../../../src/desired-state/desired-effect.ts';
 
-const run = (...argv: string[]): string =>
-  execFileSync(argv[0] ?? '', argv.slice(1), { encoding: 'utf8' });
+const run = (...argv: string[]): string => execFileSync(argv[0] ?? '', argv.slice(1), { encoding: 'utf8' });
 const print = (name: string, value: unknown): void => console.log(JSON.stringify({ name, value }));
 
 interface Arrival {
@@ -87,10 +86,7 @@ class NetemPath {
 
   /** Times are relative to the kernel's start time, because 1.7e18 ns exceeds 2^53. */
   #sinceStart(timespec: Buffer, offset: number): number {
-    return (
-      (readTimespecSeconds(timespec, offset) - 1_700_000_000) * 1e9 +
-      timespec.readUInt32LE(offset + 8)
-    );
+    return (readTimespecSeconds(timespec, offset) - 1_700_000_000) * 1e9 + timespec.readUInt32LE(offset + 8);
   }
 
   drain(): void {
@@ -159,9 +155,7 @@ function summarize(sent: number, arrivals: readonly Arrival[]): NetemResult {
   const delays = arrivals.filter(({ delayNs }) => Number.isFinite(delayNs)).map((a) => a.delayNs);
   const mean = delays.reduce((a, b) => a + b, 0) / delays.length;
   const variance = delays.reduce((sum, x) => sum + (x - mean) ** 2, 0) / delays.length;
-  const covariance = delays
-    .slice(1)
-    .reduce((sum, x, i) => sum + (x - mean) * ((delays[i] ?? mean) - mean), 0);
+  const covariance = delays.slice(1).reduce((sum, x, i) => sum + (x - mean) * ((delays[i] ?? mean) - mean), 0);
   const receivedSequences = new Set(arrivals.map(({ sequence }) => sequence));
   return {
     sent,

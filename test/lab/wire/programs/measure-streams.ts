@@ -29,9 +29,7 @@ let port = 7000;
 async function stream(
   name: string,
   seconds: number,
-  plan: (
-    startNs: number,
-  ) => readonly { readonly atNs: number; readonly effects: readonly DesiredEffect[] }[],
+  plan: (startNs: number) => readonly { readonly atNs: number; readonly effects: readonly DesiredEffect[] }[],
   raw = false,
 ): Promise<void> {
   const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', ++port);
@@ -61,25 +59,18 @@ async function stream(
         readBack: boundaries[0]?.readBacks[0]?.readBack,
         verifications: streamReports.filter((r) => r.type === 'dose'),
         ...countWrongSide(lab.stream(name), boundaries),
-        ...(raw &&
-          packetOutcomes(lab.stream(name), boundaries[0]?.toNs ?? 0, all[1]?.fromNs ?? Infinity)),
+        ...(raw && packetOutcomes(lab.stream(name), boundaries[0]?.toNs ?? 0, all[1]?.fromNs ?? Infinity)),
       },
     }),
   );
 }
 
 /** Returns the outcome of each packet sent while the first boundary's state was active. */
-function packetOutcomes(
-  stream: ReturnType<LinkLab['stream']>,
-  fromNs: number,
-  toNs: number,
-): object {
+function packetOutcomes(stream: ReturnType<LinkLab['stream']>, fromNs: number, toNs: number): object {
   const sent = [...stream.sent.entries()].filter(([, ns]) => ns >= fromNs && ns < toNs);
   return {
     outcomes: sent.map(([k]) => (stream.received.has(k) ? '.' : 'x')).join(''),
-    delaysNs: sent.flatMap(([k, ns]) =>
-      stream.received.has(k) ? stream.received.get(k)! - ns : [],
-    ),
+    delaysNs: sent.flatMap(([k, ns]) => (stream.received.has(k) ? stream.received.get(k)! - ns : [])),
   };
 }
 
@@ -111,10 +102,7 @@ function summarize(stream: ReturnType<LinkLab['stream']>, fromNs: number, toNs: 
 }
 
 /** Counts the packets with the wrong outcome, for boundaries that alternate between cut and open. */
-function countWrongSide(
-  stream: ReturnType<LinkLab['stream']>,
-  boundaries: readonly BoundaryReport[],
-): object {
+function countWrongSide(stream: ReturnType<LinkLab['stream']>, boundaries: readonly BoundaryReport[]): object {
   let wrong = 0;
   let duringBoundary = 0;
   for (const [sequence, sentNs] of stream.sent.entries()) {
@@ -127,20 +115,18 @@ function countWrongSide(
 }
 
 const once = (effects: readonly DesiredEffect[]) => (atNs: number) => [{ atNs, effects }];
-const alternate =
-  (count: number, everyNs: number, effects: readonly DesiredEffect[]) => (t0: number) =>
-    Array.from({ length: count }, (_, k) => ({
-      atNs: t0 + k * everyNs,
-      effects: k % 2 === 0 ? effects : [],
-    }));
+const alternate = (count: number, everyNs: number, effects: readonly DesiredEffect[]) => (t0: number) =>
+  Array.from({ length: count }, (_, k) => ({
+    atNs: t0 + k * everyNs,
+    effects: k % 2 === 0 ? effects : [],
+  }));
 
 /** Repeatedly injects, changes and removes a fault. */
-const cycles =
-  (count: number, everyNs: number, a: DesiredEffect, b: DesiredEffect) => (t0: number) =>
-    Array.from({ length: 3 * count }, (_, k) => ({
-      atNs: t0 + k * everyNs,
-      effects: [[a], [b], []][k % 3] ?? [],
-    }));
+const cycles = (count: number, everyNs: number, a: DesiredEffect, b: DesiredEffect) => (t0: number) =>
+  Array.from({ length: 3 * count }, (_, k) => ({
+    atNs: t0 + k * everyNs,
+    effects: [[a], [b], []][k % 3] ?? [],
+  }));
 
 console.log(JSON.stringify({ name: 'qdiscSupport', value: await lab.linkNamespace.started }));
 await stream('neutral', 1, () => []);
@@ -149,12 +135,7 @@ await stream('delay', 2, once([impair({ delayNs: DELAY })]));
 // Reports each packet separately, for statistical tests.
 const statistics = (name: string, effects: readonly DesiredEffect[]): Promise<void> =>
   // Counters accumulate per fault name, so each case needs unique names.
-  stream(
-    name,
-    10.2,
-    once(effects.map((effect) => ({ ...effect, fault: `${name}-${effect.fault}` }))),
-    true,
-  );
+  stream(name, 10.2, once(effects.map((effect) => ({ ...effect, fault: `${name}-${effect.fault}` }))), true);
 await statistics('loss', [{ ...AB, kind: 'drop', match: {}, ratio: 0.3 }]);
 const gemodel = { p: 0.05, r: 0.2, lossBad: 0.9, lossGood: 0.01 };
 await statistics('gemodel', [impair({ gemodel })]);

@@ -1,11 +1,7 @@
 // Runs in the embedded kernel with the warp clock. It prints the measured delay, jitter and rate together with the
 // receiving node's own timestamps. Some cases first change the wire externally with tc.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type {
-  FrameClass,
-  Impairment,
-  DesiredEffect,
-} from '../../../../src/desired-state/desired-effect.ts';
+import type { FrameClass, Impairment, DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
 import { LinkLab, type VerificationReport } from '../link-lab.ts';
 
 const AB = { link: 'l1', direction: 'a>b' } as const;
@@ -50,8 +46,7 @@ async function stream(name: string, { effects, ...options }: StreamCase): Promis
   // Measurements accumulate per fault name, so each case needs unique names.
   const namedEffects = effects.map((effect) => ({ ...effect, fault: `${name} ${effect.fault}` }));
   const boundary = await lab.applyBoundary(name, namedEffects);
-  if (tampered !== undefined)
-    lab.runInLinkNamespace('tc', 'qdisc', 'change', 'dev', 'w1b', ...tampered);
+  if (tampered !== undefined) lab.runInLinkNamespace('tc', 'qdisc', 'change', 'dev', 'w1b', ...tampered);
   const firstAtNs = Math.ceil(boundary.toNs / 1e6 + 20) * 1e6;
   lab.linkNamespace.startStream({
     id: name, sendFd: send, receiveFds: [receive], firstAtNs, intervalNs: 1e9 / perSecond, packet: new Uint8Array(bytes),
@@ -67,9 +62,7 @@ async function stream(name: string, { effects, ...options }: StreamCase): Promis
   await sleep(15_000);
   const { sent, received } = lab.stream(name);
   const delays = [...received].map(([k, atNs]) => atNs - (sent[k] ?? NaN));
-  const verifications = lab.reports
-    .slice(from)
-    .filter((r): r is VerificationReport => r.type === 'dose');
+  const verifications = lab.reports.slice(from).filter((r): r is VerificationReport => r.type === 'dose');
   const value = { verifications, sent: sent.length, delays, arrived: receivedFrames() - before };
   console.log(JSON.stringify({ name, value }));
 }
@@ -109,17 +102,6 @@ await stream('unsaturated rate', { effects: [impair({ rateBitPerSec: 4e6 })] });
 await stream('tampered rate', {
   ...full,
   effects: [impair({ rateBitPerSec: 4e6 })],
-  tampered: [
-    'root',
-    'handle',
-    'ca01:',
-    'tbf',
-    'rate',
-    '6mbit',
-    'burst',
-    '9518',
-    'limit',
-    '1000000',
-  ],
+  tampered: ['root', 'handle', 'ca01:', 'tbf', 'rate', '6mbit', 'burst', '9518', 'limit', '1000000'],
 });
 await lab.close();

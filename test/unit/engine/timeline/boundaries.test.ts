@@ -9,12 +9,7 @@ import type { WireDirection } from '../../../../src/desired-state/desired-effect
 const ab: WireDirection = { link: 'dci', direction: 'a>b' };
 const ba: WireDirection = { link: 'dci', direction: 'b>a' };
 
-function fault(
-  kind: string,
-  input: unknown,
-  directions = [ab],
-  endpoints: string[] = [],
-): PlannedFault {
+function fault(kind: string, input: unknown, directions = [ab], endpoints: string[] = []): PlannedFault {
   return { kind, params: faultKinds[kind]?.schema.parse(input), target: { directions, endpoints } };
 }
 
@@ -36,11 +31,7 @@ function step(
 }
 
 const hole = fault('black-hole', {});
-const bursts = fault(
-  'impair',
-  { delay: '20ms', loss: { burst: { mean: '30%', length: '200ms' } } },
-  [ab, ba],
-);
+const bursts = fault('impair', { delay: '20ms', loss: { burst: { mean: '30%', length: '200ms' } } }, [ab, ba]);
 
 /** Formats each boundary as its time, its desired states and its changes. */
 function summarize(steps: PlacedStep[], seed = 1): string[] {
@@ -56,10 +47,7 @@ function summarize(steps: PlacedStep[], seed = 1): string[] {
 
 describe('computeBoundaries', () => {
   it('returns the complete desired state and the step changes at each time', () => {
-    const steps = [
-      step('one', 10, 30, [hole]),
-      step('two', 20, 40, [fault('drop', { protocol: 'vrrp' })]),
-    ];
+    const steps = [step('one', 10, 30, [hole]), step('two', 20, 40, [fault('drop', { protocol: 'vrrp' })])];
     assert.deepEqual(summarize(steps), [
       '10s one=cut one.start one.on',
       '20s one=cut+two=drop two.start two.on',
@@ -117,12 +105,7 @@ describe('computeBoundaries', () => {
     assert.ok(inner.length > 100);
     assert.ok(inner.every(({ stepChanges }) => stepChanges.length === 0));
     for (const { effects } of inner) {
-      assert.deepEqual(effects.map(({ kind }) => kind).sort(), [
-        'drop',
-        'drop',
-        'impair',
-        'impair',
-      ]);
+      assert.deepEqual(effects.map(({ kind }) => kind).sort(), ['drop', 'drop', 'impair', 'impair']);
     }
     const lost = (direction: string): number[] =>
       inner
@@ -142,10 +125,7 @@ describe('computeBoundaries', () => {
 
   it("does not move a step's boundaries when another step is added", () => {
     const alone = computeBoundaries([step('bursts', 0, 60, [bursts])], 7).map(({ atNs }) => atNs);
-    const both = computeBoundaries(
-      [step('other', 5, 6, [hole]), step('bursts', 0, 60, [bursts])],
-      7,
-    );
+    const both = computeBoundaries([step('other', 5, 6, [hole]), step('bursts', 0, 60, [bursts])], 7);
     const inBoth = new Set(both.map(({ atNs }) => atNs));
     assert.ok(alone.every((atNs) => inBoth.has(atNs)));
   });

@@ -14,14 +14,12 @@ describe('warmUpDesiredStates', () => {
     const linkNamespace: Pick<LinkNamespace, 'warmUp'> = {
       warmUp: (effects) => prepared.push(effects),
     };
-    const boundaries = [[cut], [cut, delay], [], [cut], [delay]].map(
-      (effects, k): TimelineBoundary => ({
-        atNs: k,
-        effects,
-        stepChanges: [],
-        nodeChanges: [],
-      }),
-    );
+    const boundaries = [[cut], [cut, delay], [], [cut], [delay]].map((effects, k): TimelineBoundary => ({
+      atNs: k,
+      effects,
+      stepChanges: [],
+      nodeChanges: [],
+    }));
     warmUpDesiredStates(linkNamespace as LinkNamespace, boundaries);
     assert.deepEqual(prepared, [[cut], [cut, delay], [delay]]);
   });

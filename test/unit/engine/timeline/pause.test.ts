@@ -14,15 +14,9 @@ const times = (...boundaries: readonly (readonly TimelineBoundary[])[]): readonl
 describe('timeline pause', () => {
   it('blocks later items during the pause, and then delays them by its length', () => {
     const ongoing = { fromNs: 10, durationNs: null };
-    assert.deepEqual(
-      times(shiftByPause(boundary(9), ongoing), shiftByPause(boundary(10), ongoing)),
-      [9],
-    );
+    assert.deepEqual(times(shiftByPause(boundary(9), ongoing), shiftByPause(boundary(10), ongoing)), [9]);
     const resumed = { fromNs: 10, durationNs: 5 };
-    assert.deepEqual(
-      times(shiftByPause(boundary(9), resumed), shiftByPause(boundary(10), resumed)),
-      [9, 15],
-    );
+    assert.deepEqual(times(shiftByPause(boundary(9), resumed), shiftByPause(boundary(10), resumed)), [9, 15]);
     assert.deepEqual(times(shiftByPause(boundary(10), null)), [10]);
   });
 

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import type { PlannedStart, PlannedStep } from '../../../../src/plan/plan.ts';
-import {
-  placeSteps,
-  type StepPlacementInputs,
-} from '../../../../src/engine/timeline/place-steps.ts';
+import { placeSteps, type StepPlacementInputs } from '../../../../src/engine/timeline/place-steps.ts';
 
 const position = { file: 's.yml', line: 1, column: 1 };
 const S = 1e9;
@@ -55,10 +52,7 @@ describe('placeSteps', () => {
   });
 
   it('makes a step and its followers wait for a trigger', () => {
-    const steps = [
-      step('a', 0, 2, { starts: when() }),
-      step('b', 0, 1, { starts: edge('a', 'end', 3) }),
-    ];
+    const steps = [step('a', 0, 2, { starts: when() }), step('b', 0, 1, { starts: edge('a', 'end', 3) })];
     assert.deepEqual(summarize(steps), ['a waits until 60', 'b waits until 60']);
     assert.deepEqual(summarize(steps, { getTriggerTimeNs: () => 7 * S }), ['a 7..9', 'b 12..13']);
   });
@@ -79,10 +73,7 @@ describe('placeSteps', () => {
 
   it('evaluates a trigger from the time at which it is armed', () => {
     const armedTimes: number[] = [];
-    const steps = [
-      step('a', 0, 2, { starts: when() }),
-      step('b', 0, 1, { starts: when(edge('a', 'end')) }),
-    ];
+    const steps = [step('a', 0, 2, { starts: when() }), step('b', 0, 1, { starts: when(edge('a', 'end')) })];
     summarize(steps, {
       getTriggerTimeNs: ({ id }, armedNs) => {
         armedTimes.push(armedNs / S);
@@ -93,14 +84,8 @@ describe('placeSteps', () => {
   });
 
   it('places repetitions relative to the first one', () => {
-    const steps = [
-      step('a[1]', 0, 2, { starts: when() }),
-      step('a[2]', 5, 7, { starts: edge('a[1]', 'start') }),
-    ];
-    assert.deepEqual(summarize(steps, { getTriggerTimeNs: () => 10 * S }), [
-      'a[1] 10..12',
-      'a[2] 15..17',
-    ]);
+    const steps = [step('a[1]', 0, 2, { starts: when() }), step('a[2]', 5, 7, { starts: edge('a[1]', 'start') })];
+    assert.deepEqual(summarize(steps, { getTriggerTimeNs: () => 10 * S }), ['a[1] 10..12', 'a[2] 15..17']);
   });
 
   it("shifts the periods of a flap, and truncates them at an early end", () => {
@@ -114,10 +99,7 @@ describe('placeSteps', () => {
   }); // prettier-ignore
 
   it('ends a step with another step, or when that step is skipped', () => {
-    const steps = [
-      step('bg', 5, 90, { ends: edge('a', 'end', 1) }),
-      step('a', 0, 2, { starts: when(undefined, 40) }),
-    ];
+    const steps = [step('bg', 5, 90, { ends: edge('a', 'end', 1) }), step('a', 0, 2, { starts: when(undefined, 40) })];
     assert.equal(summarize(steps)[0], 'bg 5..90');
     assert.equal(summarize(steps, { getTriggerTimeNs: () => 7 * S })[0], 'bg 5..10');
     assert.equal(summarize(steps, { nowNs: 41 * S })[0], 'bg 5..41');
@@ -126,10 +108,7 @@ describe('placeSteps', () => {
   });
 
   it('keeps the times of steps that have started or ended', () => {
-    const steps = [
-      step('a', 0, 2, { starts: when() }),
-      step('b', 0, 1, { starts: edge('a', 'end') }),
-    ];
+    const steps = [step('a', 0, 2, { starts: when() }), step('b', 0, 1, { starts: edge('a', 'end') })];
     const started = new Map([['a', 3 * S]]);
     const ended = new Map([['a', 4 * S]]);
     assert.deepEqual(

@@ -40,12 +40,7 @@ function formatPlacement(tracker: StepTracker, nowS: number): string[] {
 }
 
 /** Sets the signal's value from `atS` on. */
-function set(
-  signals: SignalBoard,
-  tracker: StepTracker,
-  value: number | string,
-  atS: number,
-): void {
+function set(signals: SignalBoard, tracker: StepTracker, value: number | string, atS: number): void {
   signals.set(typeof value === 'string' ? 'x.name' : 'x.n', value, atS * S);
   tracker.updateFromSignals(atS * S);
 }

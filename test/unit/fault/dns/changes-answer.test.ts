@@ -14,8 +14,7 @@ describe('changesAnswer', () => {
   const question = readQuestion(query) ?? assert.fail();
   const found = buildAddressAnswer(query, question, '10.0.0.80', 30) ?? assert.fail();
   const missing = buildErrorAnswer(query, question, RCODE.nxdomain);
-  const changes = (input: object, reply: Buffer): boolean =>
-    changesAnswer(dns.schema.parse(input), reply);
+  const changes = (input: object, reply: Buffer): boolean => changesAnswer(dns.schema.parse(input), reply);
 
   it('does not count an answer that the daemon gives anyway', () => {
     assert.equal(changes({ answer: 'wrong', address: '10.0.0.80' }, found), false);

@@ -7,17 +7,11 @@ describe('findDnsDaemonAddress', () => {
 
   it('keeps the resolver if the daemon listens there', () => {
     assert.equal(findDnsDaemonAddress('127.0.0.1', table('00000000:0035')), '127.0.0.1');
-    assert.equal(
-      findDnsDaemonAddress('10.0.0.2', table('0100000A:0035', '0200000A:0035')),
-      '10.0.0.2',
-    );
+    assert.equal(findDnsDaemonAddress('10.0.0.2', table('0100000A:0035', '0200000A:0035')), '10.0.0.2');
   });
 
   it('finds the only address of the daemon', () => {
-    assert.equal(
-      findDnsDaemonAddress('127.0.0.1', table('0100000A:0035', '00000000:007B')),
-      '10.0.0.1',
-    );
+    assert.equal(findDnsDaemonAddress('127.0.0.1', table('0100000A:0035', '00000000:007B')), '10.0.0.1');
   });
 
   it('does not choose among several addresses', () => {

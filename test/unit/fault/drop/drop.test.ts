@@ -22,10 +22,7 @@ describe('drop', () => {
   });
 
   it('rejects a class that no frame can match', () => {
-    assert.match(
-      getError({ protocol: 'bpdu', 'larger-than': '100B' }),
-      /applies only to IP packets/,
-    );
+    assert.match(getError({ protocol: 'bpdu', 'larger-than': '100B' }), /applies only to IP packets/);
     assert.match(getError({ flow: {} }), /'flow' is empty/);
   });
 
@@ -60,10 +57,7 @@ describe('drop', () => {
     for (const protocol of ['udp', 'arp', 'vrrp', 'vxlan']) {
       assert.match(getError({ protocol, connections: 'new' }), /applies only to TCP/, protocol);
     }
-    assert.match(
-      getError({ flow: { protocol: 'udp' }, connections: 'new' }),
-      /applies only to TCP/,
-    );
+    assert.match(getError({ flow: { protocol: 'udp' }, connections: 'new' }), /applies only to TCP/);
     assert.notEqual(getError({ connections: 'old' }), '');
   });
 

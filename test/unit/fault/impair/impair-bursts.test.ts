@@ -26,9 +26,7 @@ describe('generateBursts', () => {
   it('returns sorted bursts in whole nanoseconds', () => {
     let at = 0;
     for (const { fromNs, toNs } of bursts) {
-      assert.ok(
-        Number.isInteger(fromNs) && Number.isInteger(toNs) && fromNs >= at && toNs > fromNs,
-      );
+      assert.ok(Number.isInteger(fromNs) && Number.isInteger(toNs) && fromNs >= at && toNs > fromNs);
       at = toNs;
     }
   });

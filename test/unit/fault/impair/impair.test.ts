@@ -63,11 +63,7 @@ describe('impair', () => {
     ['reorder without a delay', { reorder: '1%' }, /^reorder: 'reorder' needs 'delay'/],
     ['a gap without reorder', { delay: '1ms', gap: 3 }, /^gap: /],
     ['a queue limit for a class', { limit: 5, match: 'vrrp' }, /^limit: /],
-    [
-      'delay correlation',
-      { delay: '1ms', correlation: '25%' },
-      /^correlation: delay correlation is not supported/,
-    ],
+    ['delay correlation', { delay: '1ms', correlation: '25%' }, /^correlation: delay correlation is not supported/],
     [
       'loss correlation',
       { loss: '1%', 'loss-correlation': '25%' },
@@ -83,11 +79,7 @@ describe('impair', () => {
       { loss: { burst: { mean: '1%', length: '1s' }, gemodel: { p: '1%', r: '1%' } } },
       /^loss: 'loss' needs exactly one/,
     ],
-    [
-      'a burst without a length',
-      { loss: { burst: { mean: '30%' } } },
-      /^loss.burst.length: missing/,
-    ],
+    ['a burst without a length', { loss: { burst: { mean: '30%' } } }, /^loss.burst.length: missing/],
     [
       'a model that never changes state',
       { loss: { gemodel: { p: '0%', r: '0%' } } },
@@ -99,11 +91,7 @@ describe('impair', () => {
       { delay: '1ms', match: { protocol: 'arp', flow: { 'source-port': 1 } } },
       /^match.flow: .*no ports/,
     ],
-    [
-      'an invalid address',
-      { delay: '1ms', match: { flow: { source: 'me' } } },
-      /^match.flow.source: expected an IP/,
-    ],
+    ['an invalid address', { delay: '1ms', match: { flow: { source: 'me' } } }, /^match.flow.source: expected an IP/],
     [
       'mixed IP versions',
       { delay: '1ms', match: { flow: { source: '10.0.0.1', destination: 'fd00::1' } } },
@@ -123,22 +111,11 @@ describe('impair', () => {
   it('needs netem only for impairments that nftables and the link cannot provide', () => {
     const needs = (input: unknown): boolean => impair.wants(parse(input), at, 'f').some(needsNetem);
     const burst = { mean: '30%', length: '200ms' };
-    for (const input of [
-      { loss: '1%' },
-      { loss: { burst } },
-      { duplicate: '1%' },
-      { rate: '1mbit' },
-      { limit: 5 },
-    ]) {
+    for (const input of [{ loss: '1%' }, { loss: { burst } }, { duplicate: '1%' }, { rate: '1mbit' }, { limit: 5 }]) {
       assert.equal(needs(input), false, JSON.stringify(input));
     }
     const gemodel = { p: '1%', r: '10%' };
-    for (const input of [
-      { delay: '1ms' },
-      { corrupt: '1%' },
-      { loss: { gemodel } },
-      { rate: '1mbit', match: 'bgp' },
-    ]) {
+    for (const input of [{ delay: '1ms' }, { corrupt: '1%' }, { loss: { gemodel } }, { rate: '1mbit', match: 'bgp' }]) {
       assert.equal(needs(input), true, JSON.stringify(input));
     }
   });
@@ -149,36 +126,19 @@ describe('impair', () => {
       return effect !== undefined && 'ratio' in effect ? (effect.ratio ?? NaN) : NaN;
     };
     const assertNear = (actual: number, expected: number): void => {
-      assert.ok(
-        Math.abs(actual - expected) < 1e-12,
-        `${String(actual)} is not ${String(expected)}`,
-      );
+      assert.ok(Math.abs(actual - expected) < 1e-12, `${String(actual)} is not ${String(expected)}`);
     };
     assertNear(expectedLoss('1%'), 0.01);
     assertNear(expectedLoss({ burst: { mean: '30%', length: '1s' } }), 0.3);
     assertNear(expectedLoss({ gemodel: { p: '1%', r: '9%' } }), 0.1);
-    assertNear(
-      expectedLoss({ gemodel: { p: '1%', r: '9%', 'loss-bad': '50%', 'loss-good': '10%' } }),
-      0.14,
-    );
-    assertNear(
-      expectedLoss({ state: { p13: '1%', p31: '9%', p32: '0%', p23: '0%', p14: '0%' } }),
-      0.1,
-    );
-    assertNear(
-      expectedLoss({ state: { p13: '0%', p31: '0%', p32: '0%', p23: '0%', p14: '25%' } }),
-      0.2,
-    );
+    assertNear(expectedLoss({ gemodel: { p: '1%', r: '9%', 'loss-bad': '50%', 'loss-good': '10%' } }), 0.14);
+    assertNear(expectedLoss({ state: { p13: '1%', p31: '9%', p32: '0%', p23: '0%', p14: '0%' } }), 0.1);
+    assertNear(expectedLoss({ state: { p13: '0%', p31: '0%', p32: '0%', p23: '0%', p14: '25%' } }), 0.2);
   });
 
   it('keeps a counting rule that drops nothing between bursts', () => {
     const params = parse({ loss: { burst: { mean: '30%', length: '200ms' } } });
-    assert.deepEqual(impair.wants(params, at, 'f'), [
-      { ...at, kind: 'drop', fault: 'f', match: {}, ratio: 0 },
-    ]);
-    assert.equal(
-      impair.phases?.(parse({ loss: '1%' }), at, 'f', { fromNs: 0, toNs: 1 }, null as never),
-      undefined,
-    );
+    assert.deepEqual(impair.wants(params, at, 'f'), [{ ...at, kind: 'drop', fault: 'f', match: {}, ratio: 0 }]);
+    assert.equal(impair.phases?.(parse({ loss: '1%' }), at, 'f', { fromNs: 0, toNs: 1 }, null as never), undefined);
   });
 });

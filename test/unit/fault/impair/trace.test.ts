@@ -43,11 +43,9 @@ describe('impair with a trace', () => {
     assert.deepEqual(formatPhases(found), ['10-11 1', '11-13 2', '13-13.5 3']);
     assert.deepEqual(
       found.map(({ wants }) => wants),
-      [{ delayNs: 20e6, lossRatio: 0 }, { delayNs: 50e6, lossRatio: 0.1 }, { lossRatio: 0 }].map(
-        (impairment) => [
-          { ...at, kind: 'impair', fault: 'f', match: {}, impairment, changes: true },
-        ],
-      ),
+      [{ delayNs: 20e6, lossRatio: 0 }, { delayNs: 50e6, lossRatio: 0.1 }, { lossRatio: 0 }].map((impairment) => [
+        { ...at, kind: 'impair', fault: 'f', match: {}, impairment, changes: true },
+      ]),
     );
   });
 
@@ -57,9 +55,7 @@ describe('impair with a trace', () => {
     const looped = resolveWithCsv({ trace: { file: 'drive.csv', 'at-end': 'loop' } });
     const rounds = ['0-1 1', '1-3 2', '3-5 3', '5-6 1', '6-8 2', '8-9 3'];
     assert.deepEqual(formatPhases(getPhases(looped, 0, 9)), rounds);
-    const longest = [resolveWithCsv({ trace: 'drive.csv' }), held, looped].map(
-      (params) => impair.longest?.(params).ns,
-    );
+    const longest = [resolveWithCsv({ trace: 'drive.csv' }), held, looped].map((params) => impair.longest?.(params).ns);
     assert.deepEqual(longest, [5e9, Infinity, 5e9 * Math.floor(20_000 / 3)]);
   });
 

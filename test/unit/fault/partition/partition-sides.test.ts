@@ -10,8 +10,7 @@ import {
 } from '../../../../src/fault/partition/partition-sides.ts';
 import type { BlockedSenders } from '../../../../src/fault/partition/partition-sides.ts';
 
-const nodes = (n: number): readonly string[] =>
-  Array.from({ length: n }, (_, i) => `n${String(i + 1)}`);
+const nodes = (n: number): readonly string[] => Array.from({ length: n }, (_, i) => `n${String(i + 1)}`);
 
 /** Returns a line such as 'n1: n4 n5' for each node that has blocked senders. */
 function formatBlocked(blocked: BlockedSenders): readonly string[] {
@@ -25,31 +24,19 @@ const countReachable = (blocked: BlockedSenders, receiver: string): number =>
 
 describe('partition shapes', () => {
   it('isolates groups from each other', () => {
-    assert.deepEqual(formatBlocked(isolateSides([['n1'], ['n2', 'n3']])), [
-      'n1: n2 n3',
-      'n2: n1',
-      'n3: n1',
-    ]);
+    assert.deepEqual(formatBlocked(isolateSides([['n1'], ['n2', 'n3']])), ['n1: n2 n3', 'n2: n1', 'n3: n1']);
   });
 
   it('blocks only the named receivers in a one-way partition', () => {
-    assert.deepEqual(
-      formatBlocked(restrictToReceivers(isolateSides([['n1'], ['n2', 'n3']]), ['n1'])),
-      ['n1: n2 n3'],
-    );
+    assert.deepEqual(formatBlocked(restrictToReceivers(isolateSides([['n1'], ['n2', 'n3']]), ['n1'])), ['n1: n2 n3']);
   });
 
   it('puts the extra node in the first half', () => {
-    assert.deepEqual(formatBlocked(divideNodes(nodes(3), 'halves')), [
-      'n1: n3',
-      'n2: n3',
-      'n3: n1 n2',
-    ]);
+    assert.deepEqual(formatBlocked(divideNodes(nodes(3), 'halves')), ['n1: n3', 'n2: n3', 'n3: n1 n2']);
   });
 
   it('cuts off the largest minority', () => {
-    const minority = (n: number): number =>
-      n - countReachable(divideNodes(nodes(n), 'majority'), 'n1');
+    const minority = (n: number): number => n - countReachable(divideNodes(nodes(n), 'majority'), 'n1');
     assert.deepEqual([3, 4, 5, 6, 7].map(minority), [1, 1, 2, 2, 3]);
   });
 
@@ -62,13 +49,11 @@ describe('partition shapes', () => {
   it('gives every node in a ring a different majority', () => {
     for (const n of [4, 5, 6, 7, 8, 9]) {
       const ring = divideNodes(nodes(n), 'ring');
-      for (const node of nodes(n))
-        assert.ok(countReachable(ring, node) > n / 2, `${node} of ${String(n)}`);
+      for (const node of nodes(n)) assert.ok(countReachable(ring, node) > n / 2, `${node} of ${String(n)}`);
       const views = [...ring.values()].map((senders) => [...senders].sort().join());
       assert.equal(new Set(views).size, n);
       for (const [receiver, senders] of ring) {
-        for (const sender of senders)
-          assert.ok(ring.get(sender)?.has(receiver), 'the block is symmetric');
+        for (const sender of senders) assert.ok(ring.get(sender)?.has(receiver), 'the block is symmetric');
       }
     }
   });

@@ -9,10 +9,7 @@ import { faultLab, createFaultTopology } from '../fault-lab.ts';
 
 type ResolveResult = ResolvedFaultParams<PartitionParams> | ParamRejection | undefined;
 
-function resolvePartition(
-  lab: ReturnType<typeof createFaultTopology>,
-  input: object,
-): ResolveResult {
+function resolvePartition(lab: ReturnType<typeof createFaultTopology>, input: object): ResolveResult {
   const nodes = (name: string): readonly string[] | undefined =>
     lab.nodes.some((node) => node.name === name) ? [name] : undefined;
   const random = xoroshiro128plus(1);
@@ -23,9 +20,7 @@ function resolvePartition(
 /** Returns `link direction: cut` or `link direction: addresses` for each affected direction. */
 function formatCuts(found: ResolveResult): readonly string[] {
   assert.ok(found !== undefined && 'params' in found, JSON.stringify(found));
-  const desiredStates = (found.directions ?? []).flatMap((at) =>
-    partition.wants(found.params, at, 'p'),
-  );
+  const desiredStates = (found.directions ?? []).flatMap((at) => partition.wants(found.params, at, 'p'));
   return desiredStates.map((desired) => {
     const effect = desired.kind === 'drop' ? desired.match.sourceMacs?.join(' ') : desired.kind;
     return `${desired.link} ${desired.direction}: ${effect ?? ''}`;
@@ -36,10 +31,7 @@ const getError = (found: ResolveResult): string =>
   found !== undefined && 'message' in found ? found.message : 'accepted';
 
 describe('partition', () => {
-  const mesh = createFaultTopology(
-    ['n1', 'n2', 'n3', 'n4'],
-    ['n1 n2', 'n1 n3', 'n1 n4', 'n2 n3', 'n2 n4', 'n3 n4'],
-  );
+  const mesh = createFaultTopology(['n1', 'n2', 'n3', 'n4'], ['n1 n2', 'n1 n3', 'n1 n4', 'n2 n3', 'n2 n4', 'n3 n4']);
   const { star } = faultLab;
 
   it('cuts only the links between the sides, in both directions', () => {
@@ -51,9 +43,7 @@ describe('partition', () => {
 
   it('cuts only the direction toward the named side', () => {
     const pair = createFaultTopology(['n1', 'n2'], ['n1 n2']);
-    assert.deepEqual(formatCuts(resolvePartition(pair, { groups: ['n1', 'n2'], toward: 'n2' })), [
-      'n1~n2 a>b: cut',
-    ]);
+    assert.deepEqual(formatCuts(resolvePartition(pair, { groups: ['n1', 'n2'], toward: 'n2' })), ['n1~n2 a>b: cut']);
   });
 
   it('blocks the opposite node in a ring of four', () => {
@@ -125,10 +115,7 @@ describe('partition', () => {
       ['a', 'b', 'r', 's', 'sw1', 'sw2'],
       ['a sw1', 'b sw1', 'r sw1', 'r sw2', 's sw2', 's sw1'],
     );
-    assert.match(
-      getError(resolvePartition(around, { groups: ['a', 'b'] })),
-      /b can also reach a through r/,
-    );
+    assert.match(getError(resolvePartition(around, { groups: ['a', 'b'] })), /b can also reach a through r/);
   });
 
   it('rejects a node on two sides, too few nodes, a node on no side, and unconnected sides', () => {
@@ -136,14 +123,8 @@ describe('partition', () => {
       getError(resolvePartition(mesh, { groups: [['n1', 'n2'], 'n2'] })),
       'n2 is on two sides of the partition',
     );
-    assert.match(
-      getError(resolvePartition(mesh, { of: ['n1', 'n2', 'n3'], into: 'ring' })),
-      /at least 4/,
-    );
-    assert.match(
-      getError(resolvePartition(mesh, { groups: ['n1', 'n2'], toward: 'n3' })),
-      /n3 is not on any side/,
-    );
+    assert.match(getError(resolvePartition(mesh, { of: ['n1', 'n2', 'n3'], into: 'ring' })), /at least 4/);
+    assert.match(getError(resolvePartition(mesh, { groups: ['n1', 'n2'], toward: 'n3' })), /n3 is not on any side/);
     assert.match(
       getError(resolvePartition(mesh, { of: ['n1', 'n2', 'n3'], into: 'bridge', middle: 'n4' })),
       /n4 is not one of the nodes/,
@@ -173,9 +154,7 @@ describe('partition', () => {
     const wide = createFaultTopology([...names, 'sw'], names.map((name) => `${name} sw`)); // prettier-ignore
     const found = resolvePartition(wide, { of: names, into: 'halves' });
     assert.ok(found !== undefined && 'params' in found);
-    const desiredStates = (found.directions ?? []).flatMap((at) =>
-      partition.wants(found.params, at, 'p'),
-    );
+    const desiredStates = (found.directions ?? []).flatMap((at) => partition.wants(found.params, at, 'p'));
     const states = composeStates(desiredStates);
     assert.equal(states.size, 100);
     for (const { drops } of states.values()) assert.equal(drops[0]?.match.sourceMacs?.length, 50);

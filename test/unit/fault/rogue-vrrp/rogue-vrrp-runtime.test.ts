@@ -39,9 +39,7 @@ describe('rogue-vrrp verification', () => {
     assert.equal(attached.measure(), null);
     // A router with equal priority on another LAN does not affect the result.
     const both = await withMaster();
-    both.monitor.onFrame(
-      createFrame(2, ['core', 'a>b', 'in'], { ...advert(255), source: '10.9.9.9' }),
-    );
+    both.monitor.onFrame(createFrame(2, ['core', 'a>b', 'in'], { ...advert(255), source: '10.9.9.9' }));
     assert.deepEqual(both.measure(), { seen: 1, hit: 0 });
   });
 

@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
-import {
-  inlineIncludes,
-  prependExportRules,
-} from '../../../../src/fault/route/bird-export-rules.ts';
+import { inlineIncludes, prependExportRules } from '../../../../src/fault/route/bird-export-rules.ts';
 
-const rewritten = (config: string): string =>
-  prependExportRules(config, 'RULES').replaceAll(/\s+/g, ' ');
+const rewritten = (config: string): string => prependExportRules(config, 'RULES').replaceAll(/\s+/g, ' ');
 
 describe('BIRD export rules', () => {
   const bgp = (channel: string): string => `protocol bgp a { ipv4 { ${channel} }; }`;

@@ -49,10 +49,7 @@ describe('route leak', () => {
       return ['router bgp 65001', ...applied.map((line) => ` ${line}`)].join('\n');
     });
     assert.deepEqual(applied, ['no bgp network import-check', 'network 10.98.0.0/16']);
-    assert.deepEqual(getNetworkLines(undo), [
-      'bgp network import-check',
-      'no network 10.98.0.0/16',
-    ]);
+    assert.deepEqual(getNetworkLines(undo), ['bgp network import-check', 'no network 10.98.0.0/16']);
   });
 
   /** Returns the configuration lines without their enclosing blocks. */

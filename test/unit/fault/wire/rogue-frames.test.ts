@@ -34,9 +34,7 @@ describe('VRRP advertisements with an authentication header', () => {
   });
 
   it('uses increasing sequence numbers, also across steps', () => {
-    const numbers = [...buildFrames(5e9, 15e9), ...buildFrames(20e9, 30e9)].map((frame) =>
-      frame.readUInt32BE(14 + 28),
-    );
+    const numbers = [...buildFrames(5e9, 15e9), ...buildFrames(20e9, 30e9)].map((frame) => frame.readUInt32BE(14 + 28));
     assert.equal(numbers.length, 22);
     assert.ok(numbers.every((number, k) => k === 0 || number > numbers[k - 1]));
   });
@@ -66,10 +64,7 @@ describe('rogue-vrrp', () => {
 
   it('accepts a password only for version 2', () => {
     assert.equal(parseParams(rogueVrrp, { ...base, password: 'secret12' }).password, 'secret12');
-    assert.match(
-      parseParams(rogueVrrp, { ...base, password: 'secret123' })[0],
-      /1 to 8 ASCII characters/,
-    );
+    assert.match(parseParams(rogueVrrp, { ...base, password: 'secret123' })[0], /1 to 8 ASCII characters/);
     assert.deepEqual(parseParams(rogueVrrp, { ...base, version: 3, password: 'x' }), [
       'password: VRRP version 3 has no authentication',
     ]);

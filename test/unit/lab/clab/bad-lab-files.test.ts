@@ -8,8 +8,7 @@ const NODES = 'nodes: {a: {kind: linux, image: linux}, b: {kind: linux, image: l
 const topology = (...lines: string[]): string =>
   ['name: lab', 'topology:', ...lines.map((line) => `  ${line}`), ''].join('\n');
 
-const links = (...lines: string[]): string =>
-  topology(NODES, 'links:', ...lines.map((line) => `  ${line}`));
+const links = (...lines: string[]): string => topology(NODES, 'links:', ...lines.map((line) => `  ${line}`));
 
 interface BadLabCase {
   readonly label: string;

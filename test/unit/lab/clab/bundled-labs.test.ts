@@ -19,8 +19,7 @@ describe('bundled labs', () => {
       });
       assert.deepEqual(topology.notHonoured, []);
       assert.equal(file, `labs/${topology.name}/${topology.name}.clab.yml`);
-      for (const node of topology.nodes)
-        assert.equal(findBuiltInImage(node.image)?.isExact, true, node.name);
+      for (const node of topology.nodes) assert.equal(findBuiltInImage(node.image)?.isExact, true, node.name);
     });
   }
 });

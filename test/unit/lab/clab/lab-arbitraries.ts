@@ -57,8 +57,7 @@ export function arbitraryValue(shape: ValueShape): fc.Arbitrary<DocumentValue> {
       return anyLink;
     default:
       if ('fields' in shape) return arbitraryRecord(shape.fields, 3);
-      if ('list' in shape)
-        return fc.array(arbitraryValue(getElementShape(shape)), { maxLength: 3 });
+      if ('list' in shape) return fc.array(arbitraryValue(getElementShape(shape)), { maxLength: 3 });
       return fc.dictionary(anyKey, arbitraryValue(getElementShape(shape)), {
         maxKeys: 3,
         noNullPrototype: true,
@@ -67,21 +66,15 @@ export function arbitraryValue(shape: ValueShape): fc.Arbitrary<DocumentValue> {
 }
 
 /** Generates a map with some of the fields. */
-function arbitraryRecord(
-  fields: FieldShapes,
-  maxKeys: number,
-): fc.Arbitrary<Record<string, DocumentValue>> {
+function arbitraryRecord(fields: FieldShapes, maxKeys: number): fc.Arbitrary<Record<string, DocumentValue>> {
   return fc
     .shuffledSubarray(Object.keys(fields), {
       maxLength: Math.min(maxKeys, Object.keys(fields).length),
     })
     .chain((keys) =>
-      fc.record(
-        Object.fromEntries(keys.map((name) => [name, arbitraryValue(fields[name] ?? 'any')])),
-        {
-          noNullPrototype: true,
-        },
-      ),
+      fc.record(Object.fromEntries(keys.map((name) => [name, arbitraryValue(fields[name] ?? 'any')])), {
+        noNullPrototype: true,
+      }),
     );
 }
 
@@ -94,14 +87,10 @@ const anyLink: fc.Arbitrary<DocumentValue> = fc
     );
   });
 
-const anyNodeMap = fc.dictionary(
-  fc.stringMatching(/^[a-zA-Z0-9][\w.-]{0,6}$/),
-  arbitraryValue(nodeShape),
-  {
-    maxKeys: 4,
-    noNullPrototype: true,
-  },
-);
+const anyNodeMap = fc.dictionary(fc.stringMatching(/^[a-zA-Z0-9][\w.-]{0,6}$/), arbitraryValue(nodeShape), {
+  maxKeys: 4,
+  noNullPrototype: true,
+});
 
 /** Generates a lab file with a valid structure. Its content need not make sense. */
 export const anyLab: fc.Arbitrary<LabDocument> = fc

@@ -3,9 +3,7 @@ import type { LabDocument } from '../../../../src/lab/clab/document.ts';
 import { readDocument, readTopology } from '../../../../src/lab/clab/read-topology.ts';
 
 const readNodes = (...lines: string[]): unknown => {
-  const text = ['name: x', 'topology:', '  nodes:', ...lines.map((line) => `    ${line}`)].join(
-    '\n',
-  );
+  const text = ['name: x', 'topology:', '  nodes:', ...lines.map((line) => `    ${line}`)].join('\n');
   const document: LabDocument = readDocument(text, 'x.clab.yml', { environment: {} });
   return (document['topology'] as { readonly nodes: unknown }).nodes;
 };

@@ -2,11 +2,7 @@ import assert from 'node:assert/strict';
 import { ChaosError } from '../../../../src/errors/chaos-error.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 import { parseByteSize } from '../../../../src/lab/clab/node-settings.ts';
-import {
-  getSettingsIgnoredBy,
-  type NodeSettings,
-  type Topology,
-} from '../../../../src/lab/topology.ts';
+import { getSettingsIgnoredBy, type NodeSettings, type Topology } from '../../../../src/lab/topology.ts';
 
 function read(nodes: string): Topology {
   const text = `name: x\ntopology:\n  defaults: { kind: linux, image: linux }\n  nodes:\n${nodes}`;
@@ -39,8 +35,7 @@ describe('node settings', () => {
   });
 
   it("reads a health check with Docker's defaults, and uses a shell for CMD-SHELL", () => {
-    const { healthcheck } =
-      readFirstNodeSettings(`{ healthcheck: { test: [CMD-SHELL, a, b], retries: 2 } }`) ?? {};
+    const { healthcheck } = readFirstNodeSettings(`{ healthcheck: { test: [CMD-SHELL, a, b], retries: 2 } }`) ?? {};
     assert.deepEqual(healthcheck, {
       ...{ argv: ['/bin/sh', '-c', 'a b'], intervalS: 30, timeoutS: 30 },
       ...{ retries: 2, startPeriodS: 0 },
@@ -49,8 +44,7 @@ describe('node settings', () => {
   });
 
   it('reads each wait-for with the stage that it delays', () => {
-    const wait = (stage: string): string =>
-      `{ stages: { create: { wait-for: [{ node: b, stage: ${stage} }] } } }`;
+    const wait = (stage: string): string => `{ stages: { create: { wait-for: [{ node: b, stage: ${stage} }] } } }`;
     const waitsFor = (stage: string): unknown =>
       read(`    a: ${wait(stage)}\n    b: { cmd: sleep 1 }`).nodes[0]?.settings?.waitFor;
     const before = 'created';
@@ -58,18 +52,15 @@ describe('node settings', () => {
     assert.deepEqual(waitsFor('configure'), [{ node: 'b', until: 'configured', before }]);
     assert.deepEqual(waitsFor('exit'), [{ node: 'b', until: 'exited', before }]);
     const late = '{ stages: { configure: { wait-for: [{ node: b, stage: create }] } } }';
-    assert.deepEqual(read(`    a: ${late}\n    b: {}`).nodes[0]?.settings?.waitFor, [
-      { node: 'b', until: 'created' },
-    ]);
+    assert.deepEqual(read(`    a: ${late}\n    b: {}`).nodes[0]?.settings?.waitFor, [{ node: 'b', until: 'created' }]);
   });
 
   it('rejects circular waits, unknown nodes, and waiting for a node that never exits', () => {
     const wait = (node: string, stage: string): string =>
       `{ stages: { configure: { wait-for: [{ node: ${node}, stage: ${stage} }] } } }`;
-    assert.deepEqual(
-      readProblems(`    a: ${wait('b', 'healthy')}\n    b: ${wait('a', 'healthy')}`),
-      ["circular wait-for: 'a' waits for a node that waits for 'a'"],
-    );
+    assert.deepEqual(readProblems(`    a: ${wait('b', 'healthy')}\n    b: ${wait('a', 'healthy')}`), [
+      "circular wait-for: 'a' waits for a node that waits for 'a'",
+    ]);
     assert.deepEqual(readProblems(`    a: ${wait('nobody', 'healthy')}`), [
       "'a' cannot wait for 'nobody': wait-for must name another node in the lab",
     ]);
@@ -104,16 +95,13 @@ describe('node settings', () => {
 
   it('parses sizes like go-humanize', () => {
     const sizes = { '64mb': 64e6, '1Gb': 1e9, '512 KiB': 524288, '1,000': 1000, '1.5k': 1500 };
-    for (const [text, bytes] of Object.entries(sizes))
-      assert.equal(parseByteSize(text), bytes, text);
-    for (const text of ['', 'x', '1 furlong', '-1'])
-      assert.equal(parseByteSize(text), undefined, text);
+    for (const [text, bytes] of Object.entries(sizes)) assert.equal(parseByteSize(text), bytes, text);
+    for (const text of ['', 'x', '1 furlong', '-1']) assert.equal(parseByteSize(text), undefined, text);
   });
 
   it('reports the ignored keys per driver', () => {
     const topology = read('    a: { memory: 1Gb, ports: ["80:80"], privileged: true }');
-    const keys = (driver: string): readonly string[] =>
-      getSettingsIgnoredBy(topology, driver).map(({ key }) => key);
+    const keys = (driver: string): readonly string[] => getSettingsIgnoredBy(topology, driver).map(({ key }) => key);
     assert.deepEqual(keys('netns'), ['memory', 'ports']);
     assert.deepEqual(keys('containerlab'), ['ports']);
   });

@@ -3,8 +3,7 @@ import { ChaosError } from '../../../../src/errors/chaos-error.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 
 const options = { environment: {}, directory: '/lab' };
-const packagesConfig = (...packages) =>
-  `config: {vars: {chaos: {packages: [${packages.join(', ')}]}}}`;
+const packagesConfig = (...packages) => `config: {vars: {chaos: {packages: [${packages.join(', ')}]}}}`;
 
 function read(lines, more = {}) {
   const text = ['name: x', 'topology:', ...lines.map((line) => `  ${line}`), ''].join('\n');
@@ -49,20 +48,14 @@ describe('added packages', () => {
 
   it('reports config as ignored only if it has other variables', () => {
     const ignoredKeys = (config) =>
-      read([`nodes: {a: {kind: linux, image: linux, ${config}}}`]).notHonoured.map(
-        ({ key }) => key,
-      );
+      read([`nodes: {a: {kind: linux, image: linux, ${config}}}`]).notHonoured.map(({ key }) => key);
     assert.deepEqual(ignoredKeys(packagesConfig('mtr-tiny')), []);
-    assert.deepEqual(ignoredKeys('config: {vars: {chaos: {packages: [mtr-tiny]}, role: spine}}'), [
-      'config',
-    ]);
+    assert.deepEqual(ignoredKeys('config: {vars: {chaos: {packages: [mtr-tiny]}, role: spine}}'), ['config']);
   });
 
   it('rejects an unknown package and suggests a similar name', () => {
     const archive = new Set(['haproxy', 'keepalived']);
-    const lines = [
-      `nodes: {a: {kind: linux, image: linux, ${packagesConfig('keepalived', 'haproxi')}}}`,
-    ];
+    const lines = [`nodes: {a: {kind: linux, image: linux, ${packagesConfig('keepalived', 'haproxi')}}}`];
     const [problem, ...others] = readProblems(lines, { packageNames: () => archive });
     assert.deepEqual(others, []);
     assert.equal(problem?.message, "Debian has no package 'haproxi'");
@@ -75,9 +68,7 @@ describe('added packages', () => {
     const lines = [`nodes: {a: {kind: linux, image: 'alpine:3', ${packagesConfig('haproxy')}}}`];
     const messages = (more) => readProblems(lines, more).map(({ message }) => message);
     assert.deepEqual(messages({ foreignImages: true }), ['packages cannot be added to containers']);
-    assert.deepEqual(messages({ isPulled: () => true }), [
-      "packages cannot be added to the pulled image 'alpine:3'",
-    ]);
+    assert.deepEqual(messages({ isPulled: () => true }), ["packages cannot be added to the pulled image 'alpine:3'"]);
   });
 
   it('ignores packages in an existing lab', () => {
@@ -87,9 +78,9 @@ describe('added packages', () => {
 
   it('warns about a daemon that is neither configured nor started', () => {
     const idle = (more) =>
-      read([
-        `nodes: {a: {kind: linux, image: linux, ${packagesConfig('haproxy')}${more}}}`,
-      ]).notHonoured.map(({ message }) => message);
+      read([`nodes: {a: {kind: linux, image: linux, ${packagesConfig('haproxy')}${more}}}`]).notHonoured.map(
+        ({ message }) => message,
+      );
     assert.deepEqual(idle(''), [
       'haproxy is installed but not started: bind /etc/haproxy/haproxy.cfg, or start it in exec',
     ]);
@@ -100,18 +91,15 @@ describe('added packages', () => {
 
   it('suggests a package when the configuration of a missing daemon is bound', () => {
     const notices = (image, target, packages = '') =>
-      read([
-        `nodes: {a: {kind: linux, image: ${image}, binds: ['x:${target}'] ${packages}}}`,
-      ]).notHonoured.map(({ message }) => message);
+      read([`nodes: {a: {kind: linux, image: ${image}, binds: ['x:${target}'] ${packages}}}`]).notHonoured.map(
+        ({ message }) => message,
+      );
     assert.deepEqual(notices('keepalived', '/etc/haproxy/haproxy.cfg'), [
       '/etc/haproxy/haproxy.cfg configures haproxy, which is not installed in the node; add it with config: {vars: {chaos: {packages: [haproxy]}}}',
     ]);
     assert.match(notices('linux', '/etc/frr').join(), /packages: \[frr\]/);
     assert.deepEqual(notices('haproxy', '/etc/haproxy/haproxy.cfg'), []);
-    assert.deepEqual(
-      notices('keepalived', '/etc/haproxy/haproxy.cfg', `, ${packagesConfig('haproxy')}`),
-      [],
-    );
+    assert.deepEqual(notices('keepalived', '/etc/haproxy/haproxy.cfg', `, ${packagesConfig('haproxy')}`), []);
     assert.deepEqual(notices('firewall', '/etc/frr/daemons'), []);
     assert.deepEqual(notices('linux', '/etc'), []);
   });

@@ -300,10 +300,7 @@ topology:
     a: {kind: linux, image: 'alpine:\${TAG}', exec: ['sh -c "echo $HOSTNAME"'], env: {A: $A}}
 `);
     assert.deepEqual(
-      notHonoured.map(({ message, position }) => [
-        /variable (\w+)/.exec(message)?.[1],
-        position.column,
-      ]),
+      notHonoured.map(({ message, position }) => [/variable (\w+)/.exec(message)?.[1], position.column]),
       [
         ['TAG', 37],
         ['A', 89],
@@ -318,8 +315,7 @@ topology:
   defaults: {kind: linux, image: alpine, env-files: [bad.env, none.env]}
   nodes: {a: , b: }
 `;
-    const readFile = (path: string): string | undefined =>
-      path === '/lab/bad.env' ? 'A=1\nno' : undefined;
+    const readFile = (path: string): string | undefined => (path === '/lab/bad.env' ? 'A=1\nno' : undefined);
     assert.throws(
       () => readTopology(text, 'x.yml', { environment: {}, directory: '/lab', readFile }),
       ({ problems }: ChaosError) => {
@@ -340,13 +336,7 @@ describe('readTopology: links', () => {
   const nodes = 'nodes: {a: , b: , c: {network-mode: none}}';
   const withLinks = (...links: string[]): Topology =>
     read(
-      [
-        'name: lab',
-        'topology:',
-        '  defaults: {kind: linux, image: alpine}',
-        `  ${nodes}`,
-        '  links:',
-      ]
+      ['name: lab', 'topology:', '  defaults: {kind: linux, image: alpine}', `  ${nodes}`, '  links:']
         .concat(links.map((link) => `    ${link}`))
         .join('\n'),
     );
@@ -356,10 +346,7 @@ describe('readTopology: links', () => {
       "- endpoints: ['a:eth1', 'b:eth1']",
       "- endpoints: ['b:eth2', 'a:eth2']",
       "- endpoints: ['a:eth3', 'c:eth0']",
-      '- {type: veth, endpoints: [{node: b, interface: e.1}, {node: c, interface: x:y}]}'.replace(
-        'x:y',
-        'xy',
-      ),
+      '- {type: veth, endpoints: [{node: b, interface: e.1}, {node: c, interface: x:y}]}'.replace('x:y', 'xy'),
       "- {endpoints: ['a:eth4', 'b:eth4'], vars: {chaos: {name: wan}}}",
     );
     assert.deepEqual(

@@ -7,8 +7,7 @@ import { readDocument } from '../../../../src/lab/clab/read-topology.ts';
 import { serializeLabDocument } from '../../../../src/lab/clab/write-document.ts';
 import { anyLab } from './lab-arbitraries.ts';
 
-const read = (text: string): LabDocument =>
-  readDocument(text, 'x.clab.yml', { environment: { HOME: '/h', X: '1' } });
+const read = (text: string): LabDocument => readDocument(text, 'x.clab.yml', { environment: { HOME: '/h', X: '1' } });
 
 describe('lab file round trip', () => {
   it('reads a written document back unchanged (2,000 topologies)', () => {

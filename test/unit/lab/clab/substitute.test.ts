@@ -73,16 +73,7 @@ describe('substitute', () => {
   });
 
   it('maps each copied character back to its source offset', () => {
-    const part = fc.constantFrom(
-      'a',
-      ' b: ',
-      '\n',
-      '\r\n',
-      '$$',
-      '${BAR}',
-      '${NOTSET:=x y}',
-      '$FOO',
-    );
+    const part = fc.constantFrom('a', ' b: ', '\n', '\r\n', '$$', '${BAR}', '${NOTSET:=x y}', '$FOO');
     fc.assert(
       fc.property(fc.array(part, { maxLength: 20 }), (parts) => {
         // The marker occurs only once, so its offset is known in both texts.

@@ -14,8 +14,7 @@ const data: TemplateValue = {
   map: { b: 2, a: 1 },
 };
 
-const render = (text: string, given: TemplateValue = data): string =>
-  renderTemplate(text, given, 'f').text;
+const render = (text: string, given: TemplateValue = data): string => renderTemplate(text, given, 'f').text;
 
 /** The expected values were obtained by running Go's text/template with containerlab's functions. */
 const cases: readonly (readonly [string, string])[] = [
@@ -57,10 +56,7 @@ describe('renderTemplate', () => {
   });
 
   it('rejects comparing a number with a string', () => {
-    assert.equal(
-      render('{{ eq .num 2 }} {{ ne .prefix "leaf" }} {{ eq .missing 2 }}'),
-      'true false false',
-    );
+    assert.equal(render('{{ eq .num 2 }} {{ ne .prefix "leaf" }} {{ eq .missing 2 }}'), 'true false false');
     for (const given of ['{{ eq .num "2" }}', '{{ ne .num "2" }}']) {
       assert.throws(() => render(given), { code: 'invalid' });
     }

@@ -16,11 +16,7 @@ const all: DockerAvailabilities = { host: available, own: available, guest: avai
 const auto: DockerRequest = { docker: 'auto', kernel: 'auto', clock: 'auto' };
 
 describe('chooseDocker', () => {
-  const choices: readonly (readonly [
-    Partial<DockerRequest>,
-    Partial<DockerAvailabilities>,
-    string,
-  ])[] = [
+  const choices: readonly (readonly [Partial<DockerRequest>, Partial<DockerAvailabilities>, string])[] = [
     [{}, {}, 'host'],
     [{}, { host: unavailable('no daemon answers') }, 'own'],
     [{}, { host: unavailable('no daemon answers'), own: unavailable('no /proc/modules') }, 'guest'],
@@ -62,13 +58,10 @@ describe('chooseDocker', () => {
       message: /sandbox on the host kernel: dockerd is not installed$/,
       hint: 'apt-get install -y docker.io\n  or: --kernel embedded\n  or: --driver netns',
     });
-    assert.throws(
-      () => chooseDocker({ ...auto, docker: 'host' }, { ...all, host: unavailable('none') }),
-      {
-        code: 'cannot-run-here',
-        message: /the host's Docker: none$/,
-      },
-    );
+    assert.throws(() => chooseDocker({ ...auto, docker: 'host' }, { ...all, host: unavailable('none') }), {
+      code: 'cannot-run-here',
+      message: /the host's Docker: none$/,
+    });
   });
 
   it('rejects impossible combinations', () => {

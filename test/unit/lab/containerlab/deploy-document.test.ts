@@ -66,10 +66,7 @@ describe('createDeployDocument', () => {
   });
 
   it("binds the run's copies and keeps the read-only flag", () => {
-    assert.deepEqual(nodes['a']?.['binds'], [
-      '/run/binds/a/0:/data',
-      '/run/binds/a/1:/etc/frr/frr.conf:ro',
-    ]);
+    assert.deepEqual(nodes['a']?.['binds'], ['/run/binds/a/0:/data', '/run/binds/a/1:/etc/frr/frr.conf:ro']);
   });
 
   it('survives writing and reading', () => {

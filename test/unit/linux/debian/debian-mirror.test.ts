@@ -1,12 +1,8 @@
 import assert from 'node:assert/strict';
-import {
-  resolveDebianMirror,
-  formatAptSource,
-} from '../../../../src/linux/debian/debian-mirror.ts';
+import { resolveDebianMirror, formatAptSource } from '../../../../src/linux/debian/debian-mirror.ts';
 
 const TIME = '20240102T030405Z';
-const line = (environment, suite, time?) =>
-  formatAptSource(resolveDebianMirror(environment), suite, time);
+const line = (environment, suite, time?) => formatAptSource(resolveDebianMirror(environment), suite, time);
 
 describe('the Debian mirror settings', () => {
   it('have one variable for each archive', () => {
@@ -32,13 +28,7 @@ describe('the Debian mirror settings', () => {
   });
 
   it('reject values that would change the meaning of a source line', () => {
-    for (const value of [
-      'yes',
-      'http://',
-      '[trusted=yes] http://a',
-      'http://a b',
-      'http://a\ndeb',
-    ]) {
+    for (const value of ['yes', 'http://', '[trusted=yes] http://a', 'http://a b', 'http://a\ndeb']) {
       for (const name of ['MIRROR', 'SECURITY_MIRROR', 'SNAPSHOT']) {
         assert.throws(() => resolveDebianMirror({ [`CHAOS_DEBIAN_${name}`]: value }), {
           code: 'invalid',

@@ -32,8 +32,7 @@ describe('makeDirectory', () => {
   it('fails instead of hanging when directories cannot be created', () => {
     assert.throws(() => makeDirectory('/proc/no-such/a'), {
       code: 'cannot-run-here',
-      message:
-        /cannot create the directory \/proc\/no-such\/a \(\/proc\/no-such\): directories cannot/,
+      message: /cannot create the directory \/proc\/no-such\/a \(\/proc\/no-such\): directories cannot/,
     });
   });
 

@@ -1,14 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  chmodSync,
-  chownSync,
-  constants,
-  linkSync,
-  lstatSync,
-  mkdirSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, chownSync, constants, linkSync, lstatSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   isTrustedDirectory,
@@ -16,10 +7,7 @@ import {
   listOwnedEntries,
   openOwnedFile,
 } from '../../../../src/linux/fs/ownership.ts';
-import {
-  userRuntimePath,
-  runtimeDirectory,
-} from '../../../../src/linux/paths/runtime-directory.ts';
+import { userRuntimePath, runtimeDirectory } from '../../../../src/linux/paths/runtime-directory.ts';
 import { asUser } from '../../../as-user.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 

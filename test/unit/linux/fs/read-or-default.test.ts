@@ -28,9 +28,7 @@ describe('missing files and processes', () => {
     mkdirSync(at('directory'));
     symlinkSync('loop', at('loop'));
     symlinkSync('nowhere', at('dangling'));
-    const found = ['file', 'directory', 'dangling', 'none', 'file/below'].map((each) =>
-      exists(at(each)),
-    );
+    const found = ['file', 'directory', 'dangling', 'none', 'file/below'].map((each) => exists(at(each)));
     assert.deepEqual(found, [true, true, false, false, false]);
     assert.throws(() => exists(at('loop')), { code: 'ELOOP' });
   });

@@ -58,22 +58,10 @@ describe('decodeText', () => {
       Buffer.concat([Buffer.from('\uFFFDé\nb'), Buffer.of(0x80)]),
       /^a\.yml:2:2: .* byte 0x80, which is '€'/,
     ],
-    [
-      'truncated UTF-16',
-      Buffer.from(`\uFEFFab\nc`, 'utf16le').subarray(0, 9),
-      /:2:1: invalid UTF-16LE data/,
-    ],
+    ['truncated UTF-16', Buffer.from(`\uFEFFab\nc`, 'utf16le').subarray(0, 9), /:2:1: invalid UTF-16LE data/],
     ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 97, 0, 0, 0]), /:1:1: the file is encoded as UTF-32/],
-    [
-      'an Excel workbook',
-      Buffer.from('PK\x03\x04\x14\0\x80', 'latin1'),
-      /:1:1: .*\.xlsx[^]*as CSV/,
-    ],
-    [
-      'a NUL byte',
-      Buffer.from('ab\nc\0d and more'),
-      /:2:2: this is not a text file: it contains a NUL byte/,
-    ],
+    ['an Excel workbook', Buffer.from('PK\x03\x04\x14\0\x80', 'latin1'), /:1:1: .*\.xlsx[^]*as CSV/],
+    ['a NUL byte', Buffer.from('ab\nc\0d and more'), /:2:2: this is not a text file: it contains a NUL byte/],
   ] as const) {
     it(`rejects ${name} with a specific message`, () => {
       const [problem = ''] = decodeProblems(bytes);
@@ -124,10 +112,7 @@ describe('readTextFile', () => {
   it('reports a permission error with different codes for reading and writing', () => {
     const cause = Object.assign(new Error('EACCES'), { code: 'EACCES', path: '/x' });
     const read = toFileError(cause, { operation: 'read', label: 'the lab' });
-    assert.deepEqual(
-      [read?.code, read?.message],
-      ['not-found', 'the lab /x is not accessible: permission denied'],
-    );
+    assert.deepEqual([read?.code, read?.message], ['not-found', 'the lab /x is not accessible: permission denied']);
     assert.equal(toFileError(cause, { operation: 'write' })?.code, 'cannot-run-here');
   });
 });

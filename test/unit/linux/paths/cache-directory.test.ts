@@ -2,11 +2,7 @@ import assert from 'node:assert/strict';
 import { chownSync, mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import {
-  cacheDirectory,
-  userCacheDirectory,
-  SHARED_CACHE,
-} from '../../../../src/linux/paths/cache-directory.ts';
+import { cacheDirectory, userCacheDirectory, SHARED_CACHE } from '../../../../src/linux/paths/cache-directory.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
 describe('the cache directory', () => {

@@ -10,20 +10,8 @@ const V1 = [
 
 describe('cgroupAncestry', () => {
   const cases = [
-    [
-      'lists the ancestors with cgroup v2',
-      '0::/user.slice/me',
-      V2,
-      ['', '/user.slice', '/user.slice/me'],
-      '',
-    ],
-    [
-      'lists the ancestors with cgroup v1',
-      '4:memory:/a/b\n0::/',
-      V1,
-      ['', '/a', '/a/b'],
-      '/memory',
-    ],
+    ['lists the ancestors with cgroup v2', '0::/user.slice/me', V2, ['', '/user.slice', '/user.slice/me'], ''],
+    ['lists the ancestors with cgroup v1', '4:memory:/a/b\n0::/', V1, ['', '/a', '/a/b'], '/memory'],
     ['returns only the root in a cgroup namespace', '0::/', V2, [''], ''],
     [
       'returns only the mount point if the cgroup itself is mounted',

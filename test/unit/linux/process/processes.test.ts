@@ -62,8 +62,7 @@ describe('process information from /proc', () => {
 
 describe('handlesSignal', () => {
   it('detects which signals have a handler', async () => {
-    const program =
-      "process.on('SIGUSR2', () => undefined); console.log('ready'); setInterval(() => undefined, 1000);";
+    const program = "process.on('SIGUSR2', () => undefined); console.log('ready'); setInterval(() => undefined, 1000);";
     const child = spawn(process.execPath, ['-e', program], { stdio: ['ignore', 'pipe', 'ignore'] });
     try {
       await once(child.stdout, 'data');

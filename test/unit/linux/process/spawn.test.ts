@@ -2,10 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
-import {
-  collectCommandResult,
-  spawnInCurrentNamespaces,
-} from '../../../../src/linux/process/spawn.ts';
+import { collectCommandResult, spawnInCurrentNamespaces } from '../../../../src/linux/process/spawn.ts';
 import { isAlive, readProcess } from '../../../../src/linux/process/processes.ts';
 
 describe('collectCommandResult', () => {
@@ -37,10 +34,7 @@ describe('collectCommandResult', () => {
   for (const [name, script] of [
     ['a child', 'sleep 1000 & echo $! >&3'],
     ['an orphan', '(sleep 1000 & echo $! >&3)'],
-    [
-      'an orphan in another process group',
-      '(timeout 1000 sh -c "echo \\$$ >&3; exec sleep 1000" &)',
-    ],
+    ['an orphan in another process group', '(timeout 1000 sh -c "echo \\$$ >&3; exec sleep 1000" &)'],
     ['a child in another session', 'setsid sh -c "echo \\$$ >&3; exec sleep 1000" &'],
   ]) {
     it(`kills ${name} of a command that times out`, async () => {

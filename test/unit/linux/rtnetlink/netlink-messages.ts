@@ -56,14 +56,10 @@ export const priorityBands: Buffer = message(
 );
 
 /** `ip link set w1a down` */
-export const linkDown: Buffer = message(
-  '2000000010000500a7a0016b0000000000000000e90300000000000001000000',
-);
+export const linkDown: Buffer = message('2000000010000500a7a0016b0000000000000000e90300000000000001000000');
 
 /** `ip netns set A 7`, with descriptor 6. */
-export const assignNsid: Buffer = message(
-  '2400000058000500a7a0016b000000000000000008000300060000000800010007000000',
-);
+export const assignNsid: Buffer = message('2400000058000500a7a0016b000000000000000008000300060000000800010007000000');
 
 /** The reply to `ip -d link show` for eth1, a port of br0 (index 2) whose peer is down. */
 export const portLink: Buffer = message(

@@ -1,9 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  decodeAttributes,
-  decodeMessages,
-  encodeMessage,
-} from '../../../../src/linux/netlink/message.ts';
+import { decodeAttributes, decodeMessages, encodeMessage } from '../../../../src/linux/netlink/message.ts';
 import type { NetlinkMessage, NetlinkRequest } from '../../../../src/linux/netlink/message.ts';
 import {
   TC_ROOT,
@@ -56,10 +52,7 @@ describe('rtnetlink requests, compared with iproute2', () => {
     assert.equal(actual.flags | 4, expected.flags);
     assert.deepEqual(actual.body.subarray(0, 16), expected.body.subarray(0, 16));
     const without = [IFLA_LINKINFO, IFLA_NET_NS_FD];
-    assert.deepEqual(
-      attributesAsHex(actual.body, 16, without),
-      attributesAsHex(expected.body, 16, without),
-    );
+    assert.deepEqual(attributesAsHex(actual.body, 16, without), attributesAsHex(expected.body, 16, without));
     const [peer, expectedPeer] = [actual, expected].map(({ body }) => {
       const info = decodeAttributes(decodeAttributes(body, 16).get(IFLA_LINKINFO) ?? body);
       assert.match(info.get(1)?.toString() ?? '', /^veth\0?$/);
@@ -67,10 +60,7 @@ describe('rtnetlink requests, compared with iproute2', () => {
     });
     assert.ok(peer !== undefined && expectedPeer !== undefined);
     assert.deepEqual(peer.subarray(0, 16), expectedPeer.subarray(0, 16));
-    assert.deepEqual(
-      attributesAsHex(peer, 16, [IFLA_NET_NS_FD]),
-      attributesAsHex(expectedPeer, 16, [IFLA_NET_NS_FD]),
-    );
+    assert.deepEqual(attributesAsHex(peer, 16, [IFLA_NET_NS_FD]), attributesAsHex(expectedPeer, 16, [IFLA_NET_NS_FD]));
   });
 
   it('sets a link down', () => {
@@ -88,28 +78,20 @@ describe('rtnetlink requests, compared with iproute2', () => {
 
   it('adds pfifo and prio qdiscs', () => {
     const fifo = { ifindex: 1001, handle: classId(0x20, 0), parent: classId(1, 1) };
-    assert.deepEqual(
-      roundTrip(addQdisc(fifo, packetFifo(1000))).body,
-      decodeSingle(captured.packetFifo).body,
-    );
-    const bands = roundTrip(
-      addQdisc({ ...LOCATION, handle: classId(0xca05, 0) }, priorityBands(16)),
-    );
+    assert.deepEqual(roundTrip(addQdisc(fifo, packetFifo(1000))).body, decodeSingle(captured.packetFifo).body);
+    const bands = roundTrip(addQdisc({ ...LOCATION, handle: classId(0xca05, 0) }, priorityBands(16)));
     const expected = decodeSingle(captured.priorityBands);
     assert.deepEqual(bands.body.subarray(0, 20), expected.body.subarray(0, 20));
-    const [actualOptions, expectedOptions] = [bands, expected].map(({ body }) =>
-      decodeAttributes(body, 20).get(2),
-    );
+    const [actualOptions, expectedOptions] = [bands, expected].map(({ body }) => decodeAttributes(body, 20).get(2));
     // Ignore the empty attribute that iproute2 appends.
     assert.deepEqual(actualOptions, expectedOptions?.subarray(0, 20));
   });
 
   it('adds a token bucket with the same rate, limit and burst', () => {
     const bucket = tokenBucket({ rateBitPerSec: 100e6, burstBytes: 12500, queueBytes: 5000 });
-    const [actual, expected] = [
-      roundTrip(addQdisc(LOCATION, bucket)),
-      decodeSingle(captured.tokenBucket),
-    ].map(({ body }) => decodeAttributes(decodeAttributes(body, 20).get(2) ?? body));
+    const [actual, expected] = [roundTrip(addQdisc(LOCATION, bucket)), decodeSingle(captured.tokenBucket)].map(
+      ({ body }) => decodeAttributes(decodeAttributes(body, 20).get(2) ?? body),
+    );
     assert.deepEqual(actual?.get(6), expected?.get(6), 'burst');
     const [parameters, expectedParameters] = [actual?.get(1), expected?.get(1)];
     assert.equal(parameters?.length, expectedParameters?.length);

@@ -34,10 +34,7 @@ describe('DatagramReceiver', () => {
     const after = monotonicNs();
     for (let k = 0; k < 4; k++) {
       const at = receiver.dataOffset(k);
-      assert.equal(
-        receiver.data.toString('utf8', at, at + receiver.length(k)),
-        `packet ${String(k)}`,
-      );
+      assert.equal(receiver.data.toString('utf8', at, at + receiver.length(k)), `packet ${String(k)}`);
       assert.equal(receiver.senderAddresses.readUInt16LE(receiver.senderAddressOffset(k)), AF_INET);
       const tNs = clock.toLabNs(receiver.control, receiver.timestampOffset(k));
       // Allow for the small error in synchronizing the two clocks.

@@ -18,10 +18,7 @@ describe('shortSocketPath', () => {
       await once(server.listen(shortSocketPath(path, server)), 'listening');
       const [data] = await once(client.connect(shortSocketPath(path, client)), 'data');
       assert.equal(String(data), 'hello');
-      assert.deepEqual(
-        [readdirSync(top), readdirSync(join(top, name))],
-        [[name], ['control.sock']],
-      );
+      assert.deepEqual([readdirSync(top), readdirSync(join(top, name))], [[name], ['control.sock']]);
     } finally {
       client.destroy();
       await once(server.close(), 'close');

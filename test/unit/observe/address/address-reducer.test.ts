@@ -1,12 +1,7 @@
 import assert from 'node:assert/strict';
 import { address, type AddressParams } from '../../../../src/observe/address/address.ts';
 import { AddressReducer } from '../../../../src/observe/address/address-reducer.ts';
-import {
-  createAddressObservation,
-  SignalRecorder,
-  lab,
-  createLinkObservation,
-} from '../two-site-lab.ts';
+import { createAddressObservation, SignalRecorder, lab, createLinkObservation } from '../two-site-lab.ts';
 
 const PAIR = { address: '10.0.0.100', nodes: ['fw-a', 'fw-b'] };
 
@@ -57,12 +52,10 @@ describe('AddressReducer', () => {
     };
     const startWithAllNodes = (): ReturnType<typeof start> => {
       const started = start({ address: '10.0.0.100' });
-      for (const { name } of lab.nodes)
-        started.reducer.onLink(createLinkObservation(0, `${name}:eth1`));
+      for (const { name } of lab.nodes) started.reducer.onLink(createLinkObservation(0, `${name}:eth1`));
       return started;
     };
-    const holders = (recorder: SignalRecorder) =>
-      recorder.history('vip.holders').map(([count]) => count);
+    const holders = (recorder: SignalRecorder) => recorder.history('vip.holders').map(([count]) => count);
 
     it('does not report a conflict for the same address in separate networks', () => {
       const { board: recorder, reducer } = startWithAllNodes();
@@ -70,10 +63,7 @@ describe('AddressReducer', () => {
       setAddress(reducer, 2, 'fw-b:eth2');
       assert.deepEqual(holders(recorder), [0, 1]);
       assert.equal(recorder.get('vip.holder'), null);
-      assert.match(
-        reducer.notices.get('apart') ?? '',
-        /^fw-a, fw-b have 10\.0\.0\.100 in separate networks/,
-      );
+      assert.match(reducer.notices.get('apart') ?? '', /^fw-a, fw-b have 10\.0\.0\.100 in separate networks/);
       // Only one of the two networks has the address now, so neither 1 nor 0 describes both.
       setAddress(reducer, 3, 'fw-a:eth2', false);
       assert.equal(recorder.get('vip.holders'), null);

@@ -2,13 +2,7 @@ import assert from 'node:assert/strict';
 import { arp } from '../../../../src/observe/arp/arp.ts';
 import { NeighborCacheReducer } from '../../../../src/observe/arp/neighbor-cache-reducer.ts';
 import { MacTablesReducer } from '../../../../src/observe/arp/mac-tables-reducer.ts';
-import {
-  createAddressObservation,
-  SignalRecorder,
-  lab,
-  createLinkObservation,
-  S,
-} from '../two-site-lab.ts';
+import { createAddressObservation, SignalRecorder, lab, createLinkObservation, S } from '../two-site-lab.ts';
 
 const address = '10.0.0.1';
 const [A, B, VIRTUAL] = ['02:00:00:00:00:0a', '02:00:00:00:00:0b', '00:00:5e:00:01:33'];
@@ -23,12 +17,10 @@ describe('arp', () => {
 
 describe('NeighborCacheReducer', () => {
   let recorder, reducer;
-  const learn = (host, mac) =>
-    reducer.onEntry(host, { key: 'k', address, mac, index: 2, present: mac !== '' }, S);
+  const learn = (host, mac) => reducer.onEntry(host, { key: 'k', address, mac, index: 2, present: mac !== '' }, S);
   const setAddress = (end, present = true) =>
     reducer.onAddress(createAddressObservation(1, end, `${address}/24`, present));
-  const readSignals = () =>
-    ['owner["r1"]', 'conflict', 'misled', 'moves'].map((name) => recorder.get(`gw.${name}`));
+  const readSignals = () => ['owner["r1"]', 'conflict', 'misled', 'moves'].map((name) => recorder.get(`gw.${name}`));
 
   beforeEach(() => {
     const nodes = ['r1', 'r2'];
@@ -59,8 +51,7 @@ describe('NeighborCacheReducer', () => {
   });
 
   it('attributes a virtual MAC address to the nodes that hold the IP address', () => {
-    for (const end of ['fw-a:vrrp', 'fw-b:vrrp'])
-      reducer.onLink(createLinkObservation(1, end, { mac: VIRTUAL }));
+    for (const end of ['fw-a:vrrp', 'fw-b:vrrp']) reducer.onLink(createLinkObservation(1, end, { mac: VIRTUAL }));
     learn('r1', VIRTUAL);
     setAddress('fw-b:vrrp');
     assert.deepEqual(readSignals(), ['several', true, 0, 1]);
@@ -87,8 +78,7 @@ describe('MacTablesReducer', () => {
         { key, address: null, mac: A, index, bridge: 5, vlan: Number(key.slice(5)), present: true },
         S,
       );
-    const readSignals = (node) =>
-      ['port', 'macs', 'mac-moves'].map((name) => recorder.get(`l2.${name}["${node}"]`));
+    const readSignals = (node) => ['port', 'macs', 'mac-moves'].map((name) => recorder.get(`l2.${name}["${node}"]`));
     reducer.onLink(createLinkObservation(0, 'sw-a:eth1', { ifindex: 1, portState: 3 }));
     reducer.onLink(createLinkObservation(0, 'sw-a:vxlan0', { ifindex: 9, portState: 3 }));
     reducer.onLink(createLinkObservation(0, 'sw-b:eth1', { ifindex: 1, bridge: 'ovs-system' }));
@@ -106,13 +96,8 @@ describe('MacTablesReducer', () => {
     const recorder = new SignalRecorder(arp.signals('l2', { mac: A }, lab));
     const reducer = new MacTablesReducer('l2', { mac: A }, lab, recorder.set);
     const learn = (vlan, index) =>
-      reducer.onEntry(
-        'sw-a',
-        { key: `${vlan}`, address: null, mac: A, index, bridge: 5, vlan, present: true },
-        S,
-      );
-    const readSignals = () =>
-      ['port', 'mac-moves'].map((name) => recorder.get(`l2.${name}["sw-a"]`));
+      reducer.onEntry('sw-a', { key: `${vlan}`, address: null, mac: A, index, bridge: 5, vlan, present: true }, S);
+    const readSignals = () => ['port', 'mac-moves'].map((name) => recorder.get(`l2.${name}["sw-a"]`));
     for (const ifindex of [1, 2])
       reducer.onLink(createLinkObservation(0, `sw-a:eth${ifindex}`, { ifindex, portState: 3 }));
     reducer.onKnown('sw-a', 0);

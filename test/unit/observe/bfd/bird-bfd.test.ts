@@ -1,20 +1,13 @@
 import assert from 'node:assert/strict';
 import { birdBfdDialect } from '../../../../src/observe/bfd/bird-bfd.ts';
 
-const upSince = (since) =>
-  `bfd1:\nfd00:12::2                eth1       Up         ${since}    0.300    0.900\n`;
+const upSince = (since) => `bfd1:\nfd00:12::2                eth1       Up         ${since}    0.300    0.900\n`;
 
 describe('BIRD BFD sessions', () => {
   it('are unknown if a row has an unknown state or format', () => {
     const response = upSince('22:13:20.999');
-    assert.throws(
-      () => birdBfdDialect.table.parse(response.replace('Up', 'Drained')),
-      /state 'Drained'/,
-    );
-    assert.throws(
-      () => birdBfdDialect.table.parse(response.replace('0.900', '0.900 echo')),
-      /unknown format/,
-    );
+    assert.throws(() => birdBfdDialect.table.parse(response.replace('Up', 'Drained')), /state 'Drained'/);
+    assert.throws(() => birdBfdDialect.table.parse(response.replace('0.900', '0.900 echo')), /unknown format/);
   });
 
   it('have flapped if their start time changed by more than the jitter between two responses', () => {

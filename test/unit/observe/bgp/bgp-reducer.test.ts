@@ -2,18 +2,10 @@ import assert from 'node:assert/strict';
 import { BgpReducer } from '../../../../src/observe/bgp/bgp-reducer.ts';
 import { bgp } from '../../../../src/observe/bgp/bgp.ts';
 import { parseBgpSessions } from '../../../../src/observe/bgp/frr-bgp.ts';
-import {
-  createAddressObservation,
-  SignalRecorder,
-  lab,
-  createLinkObservation,
-  S,
-} from '../two-site-lab.ts';
+import { createAddressObservation, SignalRecorder, lab, createLinkObservation, S } from '../two-site-lab.ts';
 
 /** Parses a shortened response. FRR 8.4.4 and 10.3 both use these keys. */
-function createSessions(
-  neighbors: Readonly<Record<string, readonly [state: string, ...ends: unknown[]]>>,
-) {
+function createSessions(neighbors: Readonly<Record<string, readonly [state: string, ...ends: unknown[]]>>) {
   const lines = Object.entries(neighbors).map(([name, [bgpState, ...ends]]) => {
     const [hostLocal = 'Unknown', portLocal = -1, hostForeign = 'Unknown', portForeign = -1] = ends;
     return [name, { remoteAs: 65002, bgpState, hostLocal, portLocal, hostForeign, portForeign }];
@@ -31,9 +23,7 @@ function start(nodes?: readonly string[]) {
   const params = { nodes, poll: S };
   const board = new SignalRecorder(bgp.signals('core', params, lab));
   const reasons = new Map();
-  const core = new BgpReducer('core', params, lab, board.set, (key, reason) =>
-    reasons.set(key, reason),
-  );
+  const core = new BgpReducer('core', params, lab, board.set, (key, reason) => reasons.set(key, reason));
   core.onAddress(createAddressObservation(0, 'r1:eth2', '10.0.12.1/30'));
   core.onAddress(createAddressObservation(0, 'r2:eth2', '10.0.12.2/30'));
   return { board, core, reasons };
@@ -114,8 +104,7 @@ describe('BgpReducer', () => {
     const { board, core } = start();
     core.onResponse('r1', createSessions({ eth2: ['Idle'] }), 1 * S);
     assert.equal(board.get('core.state["r1","r2"]'), 'idle');
-    for (const end of ['client-a:eth1', 'r2:eth3'])
-      core.onAddress(createAddressObservation(1, end, '10.0.9.2/30'));
+    for (const end of ['client-a:eth1', 'r2:eth3']) core.onAddress(createAddressObservation(1, end, '10.0.9.2/30'));
     core.onResponse('r1', createSessions({ '10.0.9.2': ['Active'] }), 2 * S);
     assert.equal(board.get('core.state["r1","r2"]'), 'active');
   });
@@ -128,9 +117,7 @@ describe('BgpReducer with dynamic neighbors', () => {
     peerSubnetRangeGroup: '10.0.0.0/16',
   });
   const table = (...hosts: string[]) =>
-    parseBgpSessions(
-      JSON.stringify({ default: Object.fromEntries(hosts.map((host) => [host, spoke(host)])) }),
-    );
+    parseBgpSessions(JSON.stringify({ default: Object.fromEntries(hosts.map((host) => [host, spoke(host)])) }));
 
   it('is not established while a dynamic neighbor is missing, even across a daemon restart', () => {
     const { board, core } = start(['r1']);
@@ -159,8 +146,7 @@ describe('BgpReducer with the same address on two nodes', () => {
     parseBgpSessions(JSON.stringify({ [vrf]: { '10.0.9.2': { bgpState: 'Established' } } }));
   function startWithDuplicateAddress() {
     const started = start(['r1', 'r2']);
-    for (const end of ['fw-a:eth2', 'r2:eth3'])
-      started.core.onAddress(createAddressObservation(0, end, '10.0.9.2/30'));
+    for (const end of ['fw-a:eth2', 'r2:eth3']) started.core.onAddress(createAddressObservation(0, end, '10.0.9.2/30'));
     started.core.onResponse('r2', [], 0);
     return started;
   }
@@ -177,9 +163,7 @@ describe('BgpReducer with the same address on two nodes', () => {
   it('is unknown if nothing distinguishes the two nodes, and names both', () => {
     const { board, core, reasons } = startWithDuplicateAddress();
     core.onResponse('r1', inVrf('default'), S);
-    const values = ['state["r1","r2"]', 'sessions', 'established'].map((name) =>
-      board.get(`core.${name}`),
-    );
+    const values = ['state["r1","r2"]', 'sessions', 'established'].map((name) => board.get(`core.${name}`));
     assert.deepEqual(values, [null, null, null]);
     assert.match(reasons.get('peers of r1'), /could be fw-a or r2/);
   });
@@ -200,8 +184,7 @@ describe('bgp observer', () => {
     assert.deepEqual(bgp.refuse({ vrf: 'red', poll: S }, lab).path, ['vrf']);
     assert.deepEqual(bgp.refuse({ prefix, vrf: { r3: 'red' }, poll: S }, lab).path, ['vrf', 'r3']);
     assert.equal(bgp.refuse({ prefix, vrf: { r1: 'red' }, poll: S }, lab), undefined);
-    for (const vrf of ['all', 'red json', ''])
-      assert.ok(!bgp.schema.safeParse({ prefix, vrf }).success, vrf);
+    for (const vrf of ['all', 'red json', '']) assert.ok(!bgp.schema.safeParse({ prefix, vrf }).success, vrf);
   });
 });
 

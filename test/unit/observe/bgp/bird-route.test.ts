@@ -3,12 +3,7 @@ import { BirdRouteReader } from '../../../../src/observe/bgp/bird-route.ts';
 
 const PREFIX = '192.0.2.0/24';
 const route = (head, type, asPath?) =>
-  [
-    head,
-    '\tvia 10.0.0.2 on eth1',
-    `\tType: ${type} univ`,
-    ...(asPath ? [`\tBGP.as_path: ${asPath}`] : []),
-  ].join('\n');
+  [head, '\tvia 10.0.0.2 on eth1', `\tType: ${type} univ`, ...(asPath ? [`\tBGP.as_path: ${asPath}`] : [])].join('\n');
 const table = (name, ...routes) => `Table ${name}:\n${PREFIX}${routes.join('\n')}\n`;
 const defaultTable = (...routes) => table('master4', ...routes);
 const second = route('  unicast [b 12:00:00.000] (100) [AS7i]', 'BGP', '4 5 6 7');
@@ -49,16 +44,8 @@ function readRoute(routes, { vrf = undefined, protocols = session('Established')
 
 describe('BirdRouteReader', () => {
   it('counts the paths with a reachable next hop, and names the sender of the best path', async () => {
-    const best = route(
-      '  unicast [a 12:00:00.000 from 10.9.9.9] * (100/10) [AS3i]',
-      'BGP',
-      '(8 9) 1 {2 3}',
-    );
-    const unreachable = route(
-      '  unreachable [c 12:00:00.000 from 10.8.8.8] (100) [AS1i]',
-      'BGP',
-      '1',
-    );
+    const best = route('  unicast [a 12:00:00.000 from 10.9.9.9] * (100/10) [AS3i]', 'BGP', '(8 9) 1 {2 3}');
+    const unreachable = route('  unreachable [c 12:00:00.000 from 10.8.8.8] (100) [AS1i]', 'BGP', '1');
     const found = await readRoute(defaultTable(best, second, unreachable));
     assert.equal(found.paths, 2);
     assert.deepEqual(found.best, { neighbor: { address: '10.9.9.9' }, asPathLength: 2 });
@@ -72,10 +59,7 @@ describe('BirdRouteReader', () => {
 
   it('rejects an error, an unknown source and a path without an AS path', async () => {
     await assert.rejects(readRoute('syntax error, unexpected END'), /unknown format/);
-    await assert.rejects(
-      readRoute(defaultTable(second.replace('BGP univ', 'L3VPN univ'))),
-      /'L3VPN'/,
-    );
+    await assert.rejects(readRoute(defaultTable(second.replace('BGP univ', 'L3VPN univ'))), /'L3VPN'/);
     await assert.rejects(readRoute(BIRD_3.replace('bgp_path', 'bgp_route')), /unknown format/);
   });
 
@@ -89,8 +73,7 @@ describe('BirdRouteReader', () => {
 
   it('counts the paths that graceful restart and LLGR retain', async () => {
     const restart = '    Neighbor graceful restart active';
-    const stale = async (routes, protocols) =>
-      (await readRoute(routes, { protocols })).stalePathCount;
+    const stale = async (routes, protocols) => (await readRoute(routes, { protocols })).stalePathCount;
     assert.equal(await stale(BIRD_3, session('Active', restart)), 1);
     assert.equal(await stale(BIRD_3, session('Established', restart)), null);
     assert.equal(await stale(BIRD_3.replace('(100)', '(100s)'), session('Established')), 1);
@@ -98,8 +81,7 @@ describe('BirdRouteReader', () => {
 
   it('finds the table of a VRF, and requires `vrf` if the prefix is only in that table', async () => {
     const routes = table('t_green', second);
-    for (const vrf of ['green', 't_green'])
-      assert.equal((await readRoute(routes, { vrf })).paths, 1);
+    for (const vrf of ['green', 't_green']) assert.equal((await readRoute(routes, { vrf })).paths, 1);
     assert.equal((await readRoute(routes, { vrf: 'default' })).paths, 0);
     await assert.rejects(readRoute(routes), /only in the table 't_green'/);
     await assert.rejects(readRoute(routes, { vrf: 'gren' }), /named 'gren'/);

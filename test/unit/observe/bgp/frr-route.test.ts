@@ -59,10 +59,7 @@ describe('FrrRouteReader', () => {
       default: [leakedFrom('red')],
       red: [{ ...LEARNED, stale: true }],
     });
-    assert.deepEqual(
-      [fromVrf.best.neighbor.address, fromVrf.best.neighbor.vrf],
-      ['10.0.9.9', 'red'],
-    );
+    assert.deepEqual([fromVrf.best.neighbor.address, fromVrf.best.neighbor.vrf], ['10.0.9.9', 'red']);
     assert.equal(fromVrf.stalePathCount, 1);
     const fromVpn = await createReader('red')({
       default: [],
@@ -70,10 +67,7 @@ describe('FrrRouteReader', () => {
       vpn: [LEARNED],
     });
     assert.equal(fromVpn.best.neighbor.address, '10.0.9.9');
-    assert.equal(
-      (await createReader()({ default: [leakedFrom('red')], red: [LOCAL] })).best.neighbor,
-      null,
-    );
+    assert.equal((await createReader()({ default: [leakedFrom('red')], red: [LOCAL] })).best.neighbor, null);
   });
 
   it('keeps the sender of a leaked path that outlives its original, and does not guess one', async () => {
@@ -96,8 +90,7 @@ describe('FrrRouteReader', () => {
 
   it('does not treat an unknown response as an empty table', async () => {
     const { query } = new FrrRouteReader({ prefix: PREFIX, vrf: undefined });
-    const sendCommand = async (command) =>
-      command.includes('vrfs') ? '{"vrfs":{"default":{}}}' : '{"routes":[]}';
+    const sendCommand = async (command) => (command.includes('vrfs') ? '{"vrfs":{"default":{}}}' : '{"routes":[]}');
     await assert.rejects(query(sendCommand), /unknown format/);
   });
 });

@@ -26,10 +26,7 @@ describe('cluster membership', () => {
     );
     assert.equal(quorum.refuse?.({ ...params, nodes: ['e1', 'e2'] }, two), undefined);
     const servers = createLab(createNode('pg', 'postgres'), createNode('cache', 'redis'));
-    assert.match(
-      replication.refuse?.(params, servers)?.message ?? '',
-      /^the nodes form several clusters: pg /,
-    );
+    assert.match(replication.refuse?.(params, servers)?.message ?? '', /^the nodes form several clusters: pg /);
     assert.equal(replication.refuse?.({ ...params, nodes: ['cache'] }, servers), undefined);
   });
 
@@ -37,11 +34,7 @@ describe('cluster membership', () => {
     const apart = createLab(etcd('a1', 'a1', 'a2'), etcd('a2', 'a1', 'a2'), etcd('b1', 'b1'));
     assert.match(quorum.refuse?.(params, apart)?.message ?? '', /a1, a2 \(etcd\); b1 \(etcd\)/);
     // A member that joins later lists more members, and another is not configured through its environment.
-    const one = createLab(
-      etcd('a1', 'a1', 'a2'),
-      etcd('a3', 'a1', 'a2', 'a3'),
-      createNode('a4', 'etcd'),
-    );
+    const one = createLab(etcd('a1', 'a1', 'a2'), etcd('a3', 'a1', 'a2', 'a3'), createNode('a4', 'etcd'));
     assert.equal(quorum.refuse?.(params, one), undefined);
     // The node that lists both others comes last.
     const late = createLab(etcd('a1', 'a1'), etcd('a2', 'a2'), etcd('a3', 'a1', 'a2', 'a3'));
@@ -57,32 +50,19 @@ describe('cluster membership', () => {
       galera('b1', '10.0.0.1'),
       galera('b2', '10.0.0.2'),
     );
-    assert.match(
-      quorum.refuse?.(params, two)?.message ?? '',
-      /^a1 and b1 both have the member ID 10\.0\.0\.1, /,
-    );
+    assert.match(quorum.refuse?.(params, two)?.message ?? '', /^a1 and b1 both have the member ID 10\.0\.0\.1, /);
     assert.equal(quorum.refuse?.({ ...params, nodes: ['b1', 'b2'] }, two), undefined);
   });
 
   it('detects different clusters from the memberships that daemons report', () => {
     const one = { node: 'r1', clusterKeys: ['10.0.0.1', '10.0.0.2'], memberId: '1' };
-    assert.equal(
-      describeClusterMismatch([one, { node: 'r2', clusterKeys: ['10.0.0.2'], memberId: '2' }]),
-      undefined,
-    );
-    assert.equal(
-      describeClusterMismatch([one, { node: 'r2', clusterKeys: [], memberId: '1' }]),
-      undefined,
-    );
+    assert.equal(describeClusterMismatch([one, { node: 'r2', clusterKeys: ['10.0.0.2'], memberId: '2' }]), undefined);
+    assert.equal(describeClusterMismatch([one, { node: 'r2', clusterKeys: [], memberId: '1' }]), undefined);
     assert.match(
-      describeClusterMismatch([one, { node: 'r2', clusterKeys: ['10.0.0.3'], memberId: '2' }]) ??
-        '',
+      describeClusterMismatch([one, { node: 'r2', clusterKeys: ['10.0.0.3'], memberId: '2' }]) ?? '',
       /^r1 and r2 are different clusters; .*: nodes: \[r1\]$/,
     );
     // Two standalone etcd servers have the same IDs.
-    assert.match(
-      describeClusterMismatch([one, { ...one, node: 'r2' }]) ?? '',
-      /^r1 and r2 both have the member ID /,
-    );
+    assert.match(describeClusterMismatch([one, { ...one, node: 'r2' }]) ?? '', /^r1 and r2 both have the member ID /);
   });
 });

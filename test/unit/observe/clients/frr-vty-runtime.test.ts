@@ -44,8 +44,7 @@ class VtyServer {
   }
 }
 
-const reply = (text: string, code = 0): Buffer =>
-  Buffer.concat([Buffer.from(text), Buffer.of(0, 0, 0, code)]);
+const reply = (text: string, code = 0): Buffer => Buffer.concat([Buffer.from(text), Buffer.of(0, 0, 0, code)]);
 
 describe('FrrVty', () => {
   let server: VtyServer;

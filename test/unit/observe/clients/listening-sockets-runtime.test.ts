@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  parseListeningPaths,
-  parseRedisAddress,
-} from '../../../../src/observe/clients/listening-sockets-runtime.ts';
+import { parseListeningPaths, parseRedisAddress } from '../../../../src/observe/clients/listening-sockets-runtime.ts';
 
 describe('listening sockets', () => {
   it('finds the paths of listening sockets', () => {

@@ -46,8 +46,7 @@ const full = (upTimeInMsec = 60_000) =>
       neighbors: { '2.2.2.2': [{ nbrState: 'Full/DR', ifaceName: 'eth1:10.0.0.1', upTimeInMsec }] },
     },
   });
-const nsm = (from, to) =>
-  `NSM[eth1:10.0.0.1:2.2.2.2:default]: State change ${from} -> ${to} (KillNbr)`;
+const nsm = (from, to) => `NSM[eth1:10.0.0.1:2.2.2.2:default]: State change ${from} -> ${to} (KillNbr)`;
 
 const adjacency = (ago, name = 'r2') => `Area a:
  ${name.padEnd(20)}
@@ -76,8 +75,7 @@ const full6 = (duration) =>
   JSON.stringify({
     neighbors: [{ neighborId: '2.2.2.2', interfaceName: 'eth1', state: 'Full', duration }],
   });
-const established = (portLocal) =>
-  JSON.stringify({ default: { eth1: { bgpState: 'Established', portLocal } } });
+const established = (portLocal) => JSON.stringify({ default: { eth1: { bgpState: 'Established', portLocal } } });
 
 describe('NeighborHistory', () => {
   for (const [dialect, first, later] of [
@@ -151,10 +149,7 @@ describe('NeighborHistory', () => {
   it('parses an IS-IS neighbor with a long name', () => {
     const name = 'frankfurt-core-router-02';
     const rows = frrIsisDialect.table.parse(adjacency('1s', name) + adjacency('1s'));
-    assert.deepEqual(rows.map(frrIsisDialect.table.formatName), [
-      `neighbor ${name} on eth1`,
-      'neighbor r2 on eth1',
-    ]);
+    assert.deepEqual(rows.map(frrIsisDialect.table.formatName), [`neighbor ${name} on eth1`, 'neighbor r2 on eth1']);
   });
 
   it('reports a logged flap that no response shows', () => {
@@ -242,9 +237,7 @@ describe('isSupportedFrrVersion', () => {
 
 describe('NeighborHistory with unsupported responses', () => {
   const bgp = (...states) =>
-    JSON.stringify(
-      Object.fromEntries(states.map((bgpState, i) => [`vrf${i}`, { '10.0.0.2': { bgpState } }])),
-    );
+    JSON.stringify(Object.fromEntries(states.map((bgpState, i) => [`vrf${i}`, { '10.0.0.2': { bgpState } }])));
 
   it('is unknown until the next valid response, and names the state or the command', () => {
     const { respond, changes, unsupported } = createHistory(frrBgpDialect, bgp('Idle'));
@@ -261,20 +254,14 @@ describe('NeighborHistory with unsupported responses', () => {
   });
 
   it('detects the loss of one of two sessions with the same address', () => {
-    const { respond, line, calls } = createHistory(
-      frrBgpDialect,
-      bgp('Established', 'Established'),
-    );
+    const { respond, line, calls } = createHistory(frrBgpDialect, bgp('Established', 'Established'));
     line(500, '10.0.0.2 went from Established to Clearing');
     respond(501, bgp('Established', 'Idle'));
     assert.deepEqual(calls.detected, ['session with 10.0.0.2 went down']);
   });
 
   it('dates the change of an OSPF neighbor in a VRF by its log line', () => {
-    const { respond, line, changes } = createHistory(
-      frrOspfDialect,
-      full().replace('default', 'red'),
-    );
+    const { respond, line, changes } = createHistory(frrOspfDialect, full().replace('default', 'red'));
     line(500, nsm('Full', 'Deleted').replace('default', 'red'));
     respond(501, '{}');
     assert.equal(changes(), 'empty@500');

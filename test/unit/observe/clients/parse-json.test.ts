@@ -3,9 +3,7 @@ import { splitJsonObjects } from '../../../../src/observe/clients/parse-json.ts'
 
 describe('splitJsonObjects', () => {
   it('finds the same objects for every split position, including strings with braces and quotes', () => {
-    const objects = [{ a: { b: '}"{' } }, { c: '\\', d: '}}' }, {}].map((each) =>
-      JSON.stringify(each),
-    );
+    const objects = [{ a: { b: '}"{' } }, { c: '\\', d: '}}' }, {}].map((each) => JSON.stringify(each));
     const stream = objects.join('');
     for (let at = 0; at <= stream.length; at += 1) {
       const first = splitJsonObjects(stream.slice(0, at));

@@ -11,13 +11,7 @@ interface PollSimulation {
 }
 
 /** Polls two daemons. Both respond immediately, except that b hangs from the poll `silentFrom` on. */
-async function simulatePolling({
-  silentFrom,
-  polls,
-  lateAt,
-  isRound = true,
-  groupingProblem,
-}: PollSimulation) {
+async function simulatePolling({ silentFrom, polls, lateAt, isRound = true, groupingProblem }: PollSimulation) {
   const events: string[] = [];
   let now = 0;
   let tick = (): void => undefined;
@@ -42,8 +36,7 @@ async function simulatePolling({
           else if (!isRound) events.push(`${node} at ${tNs}`);
         },
         ...(isRound && {
-          onRound: (tNs: number, sinceNs: number) =>
-            void events.push(`round of ${sinceNs} at ${tNs}`),
+          onRound: (tNs: number, sinceNs: number) => void events.push(`round of ${sinceNs} at ${tNs}`),
         }),
       },
     },

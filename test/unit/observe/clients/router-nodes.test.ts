@@ -14,40 +14,22 @@ describe('getRouterNodes', () => {
       ...['/etc/frr', '/etc/frr/frr.conf', '/etc/frrouting'].map(binding),
       ...['frr', 'bird3', 'birdfont'].map(adding),
     ];
-    assert.deepEqual(getRouterNodes(undefined, { ...lab, nodes }), [
-      '/etc/frr',
-      '/etc/frr/frr.conf',
-      'frr',
-      'bird3',
-    ]);
+    assert.deepEqual(getRouterNodes(undefined, { ...lab, nodes }), ['/etc/frr', '/etc/frr/frr.conf', 'frr', 'bird3']);
   });
 });
 
 describe('unobserved routing daemons', () => {
   it('are found by their sockets', () => {
-    assert.equal(
-      findProtocolSpeaker(['/run/frr/ospfd-1.vty'], frrOspfDialect),
-      'ospfd (/run/frr/ospfd-1.vty)',
-    );
+    assert.equal(findProtocolSpeaker(['/run/frr/ospfd-1.vty'], frrOspfDialect), 'ospfd (/run/frr/ospfd-1.vty)');
     assert.match(findProtocolSpeaker(['/run/frr/blue/ospf6d.vty'], frrOspf6Dialect), /^ospf6d/);
     assert.match(findProtocolSpeaker(['/run/bird/bird.ctl'], frrOspfDialect), /^BIRD/);
     assert.match(findProtocolSpeaker(['/run/frr/fabricd.vty'], frrIsisDialect), /^OpenFabric/);
-    assert.equal(
-      findProtocolSpeaker(['/run/bird/bird.ctl', '/run/frr/ospfd.vty'], frrIsisDialect),
-      undefined,
-    );
+    assert.equal(findProtocolSpeaker(['/run/bird/bird.ctl', '/run/frr/ospfd.vty'], frrIsisDialect), undefined);
   });
 
   it('include a BIRD OSPFv3 instance that carries IPv4', () => {
-    const table = (address) => () =>
-      `core:\n0.0.0.2\t  1\tFull/PtP  \t3.512\teth1       ${address}\n`;
-    assert.match(
-      createBirdOspfDialect(3).describeUnobservedNeighbors(table('fe80::2')),
-      /RFC 5838/,
-    );
-    assert.equal(
-      createBirdOspfDialect(3).describeUnobservedNeighbors(table('10.0.0.2')),
-      undefined,
-    );
+    const table = (address) => () => `core:\n0.0.0.2\t  1\tFull/PtP  \t3.512\teth1       ${address}\n`;
+    assert.match(createBirdOspfDialect(3).describeUnobservedNeighbors(table('fe80::2')), /RFC 5838/);
+    assert.equal(createBirdOspfDialect(3).describeUnobservedNeighbors(table('10.0.0.2')), undefined);
   });
 });

@@ -28,8 +28,7 @@ describe('conntrack', () => {
 
 describe('ConntrackReducer', () => {
   let recorder, reducer;
-  const reportEntry = (tS, node, overrides = {}) =>
-    reducer.onEntry(node, { ...SESSION, ...overrides }, tS * S);
+  const reportEntry = (tS, node, overrides = {}) => reducer.onEntry(node, { ...SESSION, ...overrides }, tS * S);
   const reportEgress = (tS, node, flows, isComplete = true) =>
     reducer.onEgress(node, { flows: new Set(flows), isComplete }, tS * S);
   const readSignals = (...names) => names.map((name) => recorder.get(`ct.${name}`));

@@ -1,10 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import {
-  decodeFrame,
-  summarizeFrame,
-  type UndecodedFrame,
-} from '../../../../src/observe/decode/decode.ts';
+import { decodeFrame, summarizeFrame, type UndecodedFrame } from '../../../../src/observe/decode/decode.ts';
 import type { ControlFrame } from '../../../../src/observe/decode/frame.ts';
 
 // Captured with tcpdump -xx from a Linux 6.18 bridge with forward_delay 4 s, keepalived 2.2.7 and FRR 8.4.4 ospfd.
@@ -15,17 +11,14 @@ const CONFIG_TC_ACK =
 const TCN = '0180c200000082f311587a27000742420300000080';
 const VRRP2 =
   '01005e000012aac1ab000001080045c0002800010000ff70c4910a000c01e000001221349601000132630a000c660000000000000000';
-const VRRP3 =
-  '01005e000012aac1ab000001080045c0002000010000ff70c4990a000c01e00000123135960100322ba00a000c67';
+const VRRP3 = '01005e000012aac1ab000001080045c0002000010000ff70c4990a000c01e00000123135960100322ba00a000c67';
 // Captured from keepalived 2.2.7: IPv6, v3_checksum_as_v2, auth_type AH, unicast, and password authentication.
 const VRRP6 =
   '3333000000127ab045e8666286dd6c0fb5ed002870fffe8000000000000078b045fffee86662ff020000000000000000000000000012313c96020032e9c3fe80000000000000000000000000006020010db8000700000000000000000001';
-const VRRP3_AS_2 =
-  '01005e0000127ab045e86662080045c0002000010000ff70d0980a000002e0000012313d9601003243c10a00003d';
+const VRRP3_AS_2 = '01005e0000127ab045e86662080045c0002000010000ff70d0980a000002e0000012313d9601003243c10a00003d';
 const VRRP_AH =
   '01005e0000127ab045e86662080045c0004000010000ff33d0b50a000002e0000012700400000a00000200000001be04da1eaa34086ccf140c4b213e960102013c810a00003e0000000000000000';
-const VRRP_UNICAST =
-  '0200000000037ab045e86662080045c00020000b0000ff70a69e0a0000020a000003313f9601003219cd0a00003f';
+const VRRP_UNICAST = '0200000000037ab045e86662080045c00020000b0000ff70a69e0a0000020a000003313f9601003219cd0a00003f';
 const VRRP_PASSWORD =
   '01005e0000127ab045e86662080045c0002800010000ff70d0900a000002e000001221409601010101310a0000407365637265740000';
 // Captured from FRR 8.4.4 ospf6d.
@@ -41,12 +34,9 @@ const UPDATE =
   '01005e000005aac1ab000001080045c0005496e6000001592ba50a000c01e00000050204004001010101000000007c37000000000000000000000000000100010201010101010101010180000003e1470024000000010a000c00ffffff000300000a';
 const LINK_STATE_ACK =
   'aac1ab000002aac1ab000001080045c0004096ed00000159f5b50a000c010a000c020205002c0101010100000000dc0f0000000000000000000000010201020202020202020280000003958b0024';
-const ARP_REQUEST =
-  'ffffffffffffaac1ab00000108060001080006040001aac1ab0000010a000c010000000000000a000c03';
-const ARP_REPLY =
-  'aac1ab000001aac1ab00000308060001080006040002aac1ab0000030a000c03aac1ab0000010a000c01';
-const GRATUITOUS =
-  'ffffffffffffaac1ab00000108060001080006040001aac1ab0000010a000c67ffffffffffff0a000c67';
+const ARP_REQUEST = 'ffffffffffffaac1ab00000108060001080006040001aac1ab0000010a000c010000000000000a000c03';
+const ARP_REPLY = 'aac1ab000001aac1ab00000308060001080006040002aac1ab0000030a000c03aac1ab0000010a000c01';
+const GRATUITOUS = 'ffffffffffffaac1ab00000108060001080006040001aac1ab0000010a000c67ffffffffffff0a000c67';
 const ALL = [
   CONFIG, CONFIG_TC_ACK, TCN, VRRP2, VRRP3, VRRP6, VRRP_AH, HELLO, HELLO6, DATABASE_DESCRIPTION, UPDATE, LINK_STATE_ACK,
   ARP_REQUEST, ARP_REPLY, GRATUITOUS,
@@ -237,10 +227,7 @@ describe('decodeFrame', () => {
 
   it('decodes tagged frames and reports their VLANs, ignoring priority-only tags', () => {
     for (const hex of [VRRP2, VRRP6, HELLO, ARP_REPLY, CONFIG]) {
-      const [one, two] = [
-        decode(addVlanTags(hex, '8100')),
-        decode(addVlanTags(hex, '88a8', '8100')),
-      ];
+      const [one, two] = [decode(addVlanTags(hex, '8100')), decode(addVlanTags(hex, '88a8', '8100'))];
       for (const frame of [one, two]) assert.deepEqual(frame?.body, decode(hex)?.body);
       assert.deepEqual([one?.vlans, two?.vlans], [[10], [10, 10]]);
       const priorityTagged = decode(`${hex.slice(0, 24)}8100e000${hex.slice(24)}`);
@@ -259,8 +246,7 @@ describe('decodeFrame', () => {
       for (let at = hex === VRRP6 ? 22 : 14; at < end; at += 1) {
         const bytes = Buffer.from(hex, 'hex');
         bytes[at] = (bytes[at] ?? 0) ^ 0x10;
-        const inAuthentication =
-          ![VRRP2, VRRP3, VRRP6].includes(hex) && at >= 14 + 20 + 16 && at < 14 + 20 + 24;
+        const inAuthentication = ![VRRP2, VRRP3, VRRP6].includes(hex) && at >= 14 + 20 + 16 && at < 14 + 20 + 24;
         if (inAuthentication) continue; // The checksum does not cover these bytes (RFC 2328 D.4).
         assert.equal(decodeFrame(toCapturedFrame(bytes)), undefined, `byte ${at} of ${hex}`);
       }

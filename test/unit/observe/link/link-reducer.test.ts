@@ -31,8 +31,7 @@ describe('LinkReducer', () => {
   it('observes every link by default', () => {
     const { board, reducer } = start({});
     for (const { a, b } of lab.links) {
-      for (const end of [a, b])
-        reducer.onLink(createLinkObservation(1, `${end.node}:${end.interface}`));
+      for (const end of [a, b]) reducer.onLink(createLinkObservation(1, `${end.node}:${end.interface}`));
     }
     assert.equal(board.get('l.up'), true);
     reducer.onLink(createLinkObservation(2, 'r1:eth3', { carrier: false }));

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  parseOspf6Neighbors,
-  parseOspfNeighbors,
-} from '../../../../src/observe/ospf/ospf-neighbors.ts';
+import { parseOspf6Neighbors, parseOspfNeighbors } from '../../../../src/observe/ospf/ospf-neighbors.ts';
 
 // Output from FRR 8.4.4, shortened to one of two neighbors.
 const FRR_8 = `{
@@ -53,11 +50,7 @@ describe('parseOspfNeighbors', () => {
   });
 
   it('parses the output of FRR 10, including several adjacencies with one router', () => {
-    const found = parseOspfNeighbors(inVrf(FRR_10))?.map((n) => [
-      n.interface,
-      n.localAddress,
-      n.state,
-    ]);
+    const found = parseOspfNeighbors(inVrf(FRR_10))?.map((n) => [n.interface, n.localAddress, n.state]);
     assert.deepEqual(found, [
       ['bond15.4093', '10.0.13.1', 'two-way'],
       ['eth2', '10.0.23.1', 'exstart'],
@@ -82,10 +75,7 @@ describe('parseOspfNeighbors', () => {
   });
 
   it('rejects an unknown state instead of dropping the neighbor', () => {
-    assert.throws(
-      () => parseOspfNeighbors(inVrf(FRR_10.replace('ExStart', 'Resync'))),
-      /unknown OSPF state 'Resync'/,
-    );
+    assert.throws(() => parseOspfNeighbors(inVrf(FRR_10.replace('ExStart', 'Resync'))), /unknown OSPF state 'Resync'/);
   });
 
   it('returns undefined for an invalid response', () => {
@@ -117,9 +107,7 @@ describe('parseOspf6Neighbors', () => {
   });
 
   it('reads one JSON object for each VRF', () => {
-    const found = parseOspf6Neighbors(
-      `${response('Full')}\n{"neighbors":[]}\n${response('Init')}\n`,
-    );
+    const found = parseOspf6Neighbors(`${response('Full')}\n{"neighbors":[]}\n${response('Init')}\n`);
     assert.deepEqual(
       found?.map(({ state }) => state),
       ['full', 'init'],

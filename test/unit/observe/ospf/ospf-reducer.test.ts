@@ -81,15 +81,11 @@ describe('OspfReducer', () => {
     };
     core.onResponse('r1', [], 1 * S);
     core.onResponse('r2', [rowOnR2('init')], 1 * S);
-    core.onFrame(
-      createFrame(1, ['core', 'a>b', 'in'], helloBody({ 'hello interval': '1 s' }, '0.0.0.0')),
-    );
+    core.onFrame(createFrame(1, ['core', 'a>b', 'in'], helloBody({ 'hello interval': '1 s' }, '0.0.0.0')));
     assert.deepEqual(core.describeMissing(), [
       'r1 and r2 are not adjacent (none, init): no hellos were seen from r2:eth2',
     ]);
-    core.onFrame(
-      createFrame(1, ['core', 'b>a', 'in'], helloBody({ 'hello interval': '10 s' }, '0.0.0.7')),
-    );
+    core.onFrame(createFrame(1, ['core', 'b>a', 'in'], helloBody({ 'hello interval': '10 s' }, '0.0.0.7')));
     assert.deepEqual(core.describeMissing(), [
       'r1 and r2 are not adjacent (none, init): their hello intervals are 1 s and 10 s, their areas are 0 and 7',
     ]);
@@ -200,10 +196,8 @@ describe('OspfReducer', () => {
 
   it('measures the time between delivered hellos', () => {
     const { board, core } = start();
-    for (const t of [1, 2, 3, 4])
-      core.onFrame(createFrame(t, ['core', 'b>a', 'in'], hello('2.2.2.2')));
-    for (const t of [1, 4.5])
-      core.onFrame(createFrame(t, ['core', 'b>a', 'out'], hello('2.2.2.2')));
+    for (const t of [1, 2, 3, 4]) core.onFrame(createFrame(t, ['core', 'b>a', 'in'], hello('2.2.2.2')));
+    for (const t of [1, 4.5]) core.onFrame(createFrame(t, ['core', 'b>a', 'out'], hello('2.2.2.2')));
     assert.deepEqual(board.history('core.hello-gap["r1","r2"]'), [[3.5 * S, 4.5]]);
     assert.equal(board.get('core.hello-gap["r2","r1"]'), undefined);
   });

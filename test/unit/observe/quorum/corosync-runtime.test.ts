@@ -1,15 +1,8 @@
 import assert from 'node:assert/strict';
-import {
-  parseCorosyncClusterKeys,
-  QuorumtoolReader,
-} from '../../../../src/observe/quorum/corosync-runtime.ts';
+import { parseCorosyncClusterKeys, QuorumtoolReader } from '../../../../src/observe/quorum/corosync-runtime.ts';
 
 /** A block of output from corosync-quorumtool 3.1.7. */
-const block = (
-  ring: string,
-  quorate: string,
-  members: readonly number[] = [2],
-): string => `Quorum information
+const block = (ring: string, quorate: string, members: readonly number[] = [2]): string => `Quorum information
 ------------------
 Date:             Tue Nov 14 22:14:07 2023
 Quorum provider:  corosync_votequorum
@@ -70,8 +63,7 @@ describe('corosync status parsing', () => {
 
   it('identifies the cluster by its configured members, or else by its name', () => {
     const name = 'totem {\n  cluster_name: lab\n}\n';
-    const list =
-      'nodelist {\n  node {\n    ring0_addr: 10.0.1.1\n    # ring1_addr: 10.0.2.1\n  }\n}\n';
+    const list = 'nodelist {\n  node {\n    ring0_addr: 10.0.1.1\n    # ring1_addr: 10.0.2.1\n  }\n}\n';
     assert.deepEqual(parseCorosyncClusterKeys(name + list), ['10.0.1.1']);
     assert.deepEqual(parseCorosyncClusterKeys(name), ['lab']);
     assert.deepEqual(parseCorosyncClusterKeys(''), []);

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import type { DaemonResponse } from '../../../../src/observe/clients/daemon-session.ts';
-import {
-  QuorumReducer,
-  type QuorumMemberStatus,
-} from '../../../../src/observe/quorum/quorum-reducer.ts';
+import { QuorumReducer, type QuorumMemberStatus } from '../../../../src/observe/quorum/quorum-reducer.ts';
 import { quorum } from '../../../../src/observe/quorum/quorum.ts';
 import { SignalRecorder, lab, S } from '../two-site-lab.ts';
 
@@ -33,8 +30,7 @@ describe('QuorumReducer', () => {
   it('does not count leaders while a member is not observed', () => {
     const recorder = new SignalRecorder(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, recorder.set);
-    for (const [i, node] of params.nodes.entries())
-      reducer.onResponse(node, parseResponse(`${i}>1@5`), 0);
+    for (const [i, node] of params.nodes.entries()) reducer.onResponse(node, parseResponse(`${i}>1@5`), 0);
     reducer.onRound(0);
     reducer.onUnobserved('db-4 is not observed', S);
     reducer.onRound(2 * S);
@@ -62,11 +58,7 @@ describe('QuorumReducer', () => {
   });
 
   it('ignores election attempts, but counts the same leader in a later term as an election', () => {
-    const recorder = runRounds(
-      ['1>1@2', '2>1@2', '3>1@2'],
-      ['1>1@2', '2>1@2', '3>@9'],
-      ['1>1@10', '2>1@10', '3>1@10'],
-    );
+    const recorder = runRounds(['1>1@2', '2>1@2', '3>1@2'], ['1>1@2', '2>1@2', '3>@9'], ['1>1@10', '2>1@10', '3>1@10']);
     assert.deepEqual(recorder.history('db.term'), [
       [2, 0],
       [9, 1],

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { DatabaseGroups } from '../../../../src/observe/replication/database-groups.ts';
-import {
-  parseRedisInfo,
-  toRedisServerStatus,
-} from '../../../../src/observe/replication/redis-info.ts';
+import { parseRedisInfo, toRedisServerStatus } from '../../../../src/observe/replication/redis-info.ts';
 
 /** Records the 'replication' section of INFO, abbreviated as 'master aa 900', 'master bb 900 aa' or 'slave aa 900'. */
 function recordInfo(databases: DatabaseGroups, server: string, text: string): void {
@@ -17,9 +14,7 @@ function recordInfo(databases: DatabaseGroups, server: string, text: string): vo
   databases.record(server, status);
 }
 
-function createGroups(
-  ...responses: readonly (readonly [server: string, text: string])[]
-): DatabaseGroups {
+function createGroups(...responses: readonly (readonly [server: string, text: string])[]): DatabaseGroups {
   const databases = new DatabaseGroups(false);
   for (const [server, text] of responses) recordInfo(databases, server, text);
   return databases;
@@ -50,21 +45,13 @@ describe('DatabaseGroups with Redis', () => {
   });
 
   it('keeps the database of a master that restarts with an empty history', () => {
-    const groups = createGroups(
-      ['a-1', 'master aa 900'],
-      ['a-2', 'slave aa 900'],
-      ['a-1', 'master cc 0'],
-    );
+    const groups = createGroups(['a-1', 'master aa 900'], ['a-2', 'slave aa 900'], ['a-1', 'master cc 0']);
     recordInfo(groups, 'a-2', 'master bb 950 aa');
     assert.deepEqual(groups.serverGroups, [['a-1', 'a-2']]);
   });
 
   it('waits for a replica that has copied nothing yet, and follows a replica that changes its master', () => {
-    const groups = createGroups(
-      ['a-1', 'master aa 900'],
-      ['a-2', 'slave xx 1'],
-      ['b-1', 'master bb 9'],
-    );
+    const groups = createGroups(['a-1', 'master aa 900'], ['a-2', 'slave xx 1'], ['b-1', 'master bb 9']);
     assert.deepEqual(groups.serverGroups, [['a-1'], ['b-1']]);
     recordInfo(groups, 'a-2', 'slave bb 9');
     assert.deepEqual(groups.serverGroups, [['a-1'], ['b-1', 'a-2']]);

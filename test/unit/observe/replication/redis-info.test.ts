@@ -19,10 +19,7 @@ describe('Redis INFO parsing', () => {
   it('reads a replica', () => {
     const text = 'role:slave\nmaster_replid:aa\nslave_repl_offset:70\nsecond_repl_offset:-1\n';
     const status = toRedisServerStatus(parseRedisInfo(text));
-    assert.deepEqual(
-      [status?.role, status?.position, status?.branchPositions.size],
-      ['replica', 70, 0],
-    );
+    assert.deepEqual([status?.role, status?.position, status?.branchPositions.size], ['replica', 70, 0]);
   });
 
   it('returns null for an empty response', () => {

@@ -8,11 +8,7 @@ import { SignalRecorder, lab, S } from '../two-site-lab.ts';
 
 const params = { nodes: ['pg-a', 'pg-b'], poll: S };
 
-function primary(
-  timeline: number,
-  position: number,
-  branches: [number, number][] = [],
-): ReplicationStatus {
+function primary(timeline: number, position: number, branches: [number, number][] = []): ReplicationStatus {
   const left = new Map(branches.map(([history, at]) => [String(history), at]));
   return {
     role: 'primary',
@@ -35,10 +31,7 @@ function replica(timeline: number, position: number): ReplicationStatus {
 
 /** Runs one round per second. */
 function runRounds(
-  ...rounds: readonly (readonly [
-    DaemonResponse<ReplicationStatus>,
-    DaemonResponse<ReplicationStatus>,
-  ])[]
+  ...rounds: readonly (readonly [DaemonResponse<ReplicationStatus>, DaemonResponse<ReplicationStatus>])[]
 ): SignalRecorder {
   const recorder = new SignalRecorder(replication.signals('db', params, lab));
   const reducer = new ReplicationReducer('db', params.nodes, recorder.set);
@@ -64,10 +57,7 @@ describe('ReplicationReducer', () => {
   });
 
   it("is in sync when a replica has the primary's data from the previous round", () => {
-    const recorder = runRounds(
-      [primary(1, 100), replica(1, 90)],
-      [primary(1, 200), replica(1, 100)],
-    );
+    const recorder = runRounds([primary(1, 100), replica(1, 90)], [primary(1, 200), replica(1, 100)]);
     assert.deepEqual(recorder.history('db.in-sync'), [
       [false, 0],
       [true, 1],
@@ -111,19 +101,13 @@ describe('ReplicationReducer', () => {
   });
 
   it('reports an unknown lag for data written before the first poll', () => {
-    const recorder = runRounds(
-      [primary(1, 100), replica(1, 40)],
-      [primary(1, 100), replica(1, 50)],
-    );
+    const recorder = runRounds([primary(1, 100), replica(1, 40)], [primary(1, 100), replica(1, 50)]);
     assert.equal(recorder.get('db.lag["pg-b"]'), null);
     assert.equal(recorder.get('db.behind["pg-b"]'), 50);
   });
 
   it('reports two primaries, and the diverged writes of the old one', () => {
-    const recorder = runRounds(
-      [primary(1, 100), replica(1, 100)],
-      [primary(1, 180), primary(2, 130, [[1, 110]])],
-    );
+    const recorder = runRounds([primary(1, 100), replica(1, 100)], [primary(1, 180), primary(2, 130, [[1, 110]])]);
     assert.equal(recorder.get('db.primaries'), 2);
     assert.equal(recorder.get('db.primary'), 'pg-b');
     assert.equal(recorder.get('db.diverged'), 1);
@@ -161,11 +145,7 @@ describe('ReplicationReducer', () => {
   it('reports the lag of a diverged server', () => {
     const before = [primary(1, 100), replica(1, 100)] as const;
     const promoted = (position: number) => primary(2, position, [[1, 100]]);
-    const recorder = runRounds(
-      before,
-      [primary(1, 900), promoted(200)],
-      [primary(1, 950), promoted(300)],
-    );
+    const recorder = runRounds(before, [primary(1, 900), promoted(200)], [primary(1, 950), promoted(300)]);
     assert.equal(recorder.get('db.lag["pg-a"]'), S);
     assert.equal(recorder.get('db.parted["pg-a"]'), 850);
   });

@@ -1,10 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import {
-  ForwardingGraph,
-  PATH_PROBLEM,
-  NO_ROUTE_FORWARDING,
-} from '../../../../src/observe/routes/forwarding-graph.ts';
+import { ForwardingGraph, PATH_PROBLEM, NO_ROUTE_FORWARDING } from '../../../../src/observe/routes/forwarding-graph.ts';
 
 const NODES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
@@ -22,9 +18,7 @@ function walk(all, node, passed = []) {
 
 function getOutcomeByWalk(all, node) {
   if ((all.get(node) ?? NO_ROUTE_FORWARDING) === NO_ROUTE_FORWARDING) return 'no-route';
-  return [null, 'loop', 'black-hole', 'delivered'].find((outcome) =>
-    walk(all, node).includes(outcome),
-  );
+  return [null, 'loop', 'black-hole', 'delivered'].find((outcome) => walk(all, node).includes(outcome));
 }
 
 describe('ForwardingGraph', () => {
@@ -33,10 +27,7 @@ describe('ForwardingGraph', () => {
       next: fc.subarray(NODES, { maxLength: 2 }),
       problems: fc.constantFrom(0, 0, 0, 0, PATH_PROBLEM.DROP, PATH_PROBLEM.UNKNOWN),
     });
-    const change = fc.tuple(
-      fc.constantFrom(...NODES),
-      fc.option(forwarding, { nil: NO_ROUTE_FORWARDING }),
-    );
+    const change = fc.tuple(fc.constantFrom(...NODES), fc.option(forwarding, { nil: NO_ROUTE_FORWARDING }));
     const batches = fc.array(fc.array(change, { maxLength: 3 }), { minLength: 20 });
     const agrees = fc.property(batches, (each) => {
       const [graph, all] = [new ForwardingGraph(), new Map()];

@@ -53,18 +53,8 @@ function createBondedLab(sharing, spare) {
 
 describe('the path to a next hop', () => {
   for (const [description, direction, match, expected] of [
-    [
-      "frames from the sender's MAC address",
-      'a>b',
-      { sourceMacs: [getEndpointMac('client-a:eth1')] },
-      'black-hole',
-    ],
-    [
-      'frames from another MAC address',
-      'a>b',
-      { sourceMacs: [getEndpointMac('fw-a:eth1')] },
-      'delivered',
-    ],
+    ["frames from the sender's MAC address", 'a>b', { sourceMacs: [getEndpointMac('client-a:eth1')] }, 'black-hole'],
+    ['frames from another MAC address', 'a>b', { sourceMacs: [getEndpointMac('fw-a:eth1')] }, 'delivered'],
     ['IPv4', 'a>b', { protocol: 'ipv4' }, 'black-hole'],
     ['IPv4 in the other direction', 'b>a', { protocol: 'ipv4' }, 'delivered'],
     ['IPv6', 'a>b', { protocol: 'ipv6' }, 'delivered'],
@@ -164,10 +154,7 @@ describe('the path to a next hop', () => {
   it('is unknown in a layer 2 loop', () => {
     const { reducer, notices, outcome } = createRoutedLab();
     const copiedTo = [{ link: 'client-a~sw-a', direction: 'a>b' }];
-    reducer.onObstacles(
-      [{ link: 'fw-b~sw-b', direction: 'b>a', lost: [], mayBeLost: [], copiedTo }],
-      0,
-    );
+    reducer.onObstacles([{ link: 'fw-b~sw-b', direction: 'b>a', lost: [], mayBeLost: [], copiedTo }], 0);
     assert.equal(outcome(), null);
     assert.match(notices[0], /a layer 2 loop through sw-a:br0/u);
   });

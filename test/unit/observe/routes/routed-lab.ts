@@ -31,8 +31,7 @@ export const DEFAULT_NODE_SETTINGS = {
 };
 export const FORWARDING_BRIDGE_PORT = { forwards: true, isIsolated: false, hairpin: false };
 export const getEndpointMac = (end) =>
-  lab.links.flatMap(({ a, b }) => [a, b]).find((each) => `${each.node}:${each.interface}` === end)
-    .mac;
+  lab.links.flatMap(({ a, b }) => [a, b]).find((each) => `${each.node}:${each.interface}` === end).mac;
 
 const ADDRESSES = {
   ...{ 'client-a:eth1': '10.0.0.9/24', 'fw-b:eth1': '10.0.0.2/24', 'fw-b:eth2': '10.0.1.1/24' },
@@ -102,21 +101,16 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
   const board = new SignalRecorder(routes.signals('fib', params, lab));
   const reducer = new RoutesReducer('fib', params, lab, board.set);
   const networks = new Map(lab.nodes.map(({ name }) => [name, createNodeNetwork(name)]));
-  const report = (node, overrides) =>
-    reducer.onRoutes({ tNs: 0, node, state: 'read', changes: [], ...overrides });
+  const report = (node, overrides) => reducer.onRoutes({ tNs: 0, node, state: 'read', changes: [], ...overrides });
   const inTable = (number, changes) => Object.entries(changes).map((change) => [number, ...change]);
-  const table = (node, changes, number = ROUTE_TABLE.MAIN) =>
-    report(node, { changes: inTable(number, changes) });
+  const table = (node, changes, number = ROUTE_TABLE.MAIN) => report(node, { changes: inTable(number, changes) });
   const configure = (node, change) => {
     const before = networks.get(node);
     const network = { ...before, ...change };
     networks.set(node, network);
     report(node, {
       network,
-      changes: [
-        ...createLocalRouteChanges(before, null),
-        ...createLocalRouteChanges(network, LOCAL_ROUTE),
-      ],
+      changes: [...createLocalRouteChanges(before, null), ...createLocalRouteChanges(network, LOCAL_ROUTE)],
     });
   };
   /** Changes an interface, or adds it. */
@@ -129,21 +123,13 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
     };
     configure(node, { devices: [...devices.filter((each) => each.name !== name), changed] });
   };
-  const addRule = (node, added) =>
-    configure(node, { rules: networks.get(node).rules.toSpliced(1, 0, added) });
+  const addRule = (node, added) => configure(node, { rules: networks.get(node).rules.toSpliced(1, 0, added) });
   for (const [node, network] of networks) {
-    assert.equal(
-      board.get('fib.complete'),
-      undefined,
-      'no signal is set before all tables are read',
-    );
+    assert.equal(board.get('fib.complete'), undefined, 'no signal is set before all tables are read');
     reducer.onKnown(node, 0);
     report(node, {
       network,
-      changes: [
-        ...createLocalRouteChanges(network, LOCAL_ROUTE),
-        ...inTable(ROUTE_TABLE.MAIN, ROUTES[node] ?? {}),
-      ],
+      changes: [...createLocalRouteChanges(network, LOCAL_ROUTE), ...inTable(ROUTE_TABLE.MAIN, ROUTES[node] ?? {})],
     });
   }
   const notices = [];
@@ -160,8 +146,7 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
       0,
     );
   const totals = () => ['complete', 'black-holes', 'loops'].map((name) => board.get(`fib.${name}`));
-  const viaAndOutcome = (node) =>
-    ['via', 'fate'].map((name) => board.get(`fib.${name}["${node}","${DESTINATION}"]`));
+  const viaAndOutcome = (node) => ['via', 'fate'].map((name) => board.get(`fib.${name}["${node}","${DESTINATION}"]`));
   const outcome = () => viaAndOutcome('client-a')[1];
   return {
     board,

@@ -29,9 +29,7 @@ describe('RoutesReducer', () => {
     const { reducer, setLosses, totals } = createRoutedLab();
     setLosses(['dci', 'a>b']);
     assert.deepEqual(totals(), [false, 1, 0]);
-    assert.deepEqual(reducer.explain(), [
-      `packets from client-a to ${DESTINATION}/32 are dropped along the path`,
-    ]);
+    assert.deepEqual(reducer.explain(), [`packets from client-a to ${DESTINATION}/32 are dropped along the path`]);
     setLosses();
     assert.deepEqual(totals(), [true, 0, 0]);
   });
@@ -53,21 +51,18 @@ describe('RoutesReducer', () => {
   });
 
   for (const [construct, change] of Object.entries({
-    'a rule with "from" (fw-b)': ({ addRule }) =>
-      addRule('fw-b', createRule(7, { unsupported: 'a rule with "from"' })),
+    'a rule with "from" (fw-b)': ({ addRule }) => addRule('fw-b', createRule(7, { unsupported: 'a rule with "from"' })),
     'a node that cannot be read (fw-b)': ({ report }) => report('fw-b', { state: 'unreadable' }),
     'a label (fw-b)': ({ table }) =>
       table('fw-b', {
         [`${DESTINATION}/32`]: { action: 'other', hops: [], unsupported: 'a label' },
       }),
-    'a tunnel (fw-b:eth2)': ({ device }) =>
-      device('fw-b:eth2', { type: { kind: 'other' }, unsupported: 'a tunnel' }),
+    'a tunnel (fw-b:eth2)': ({ device }) => device('fw-b:eth2', { type: { kind: 'other' }, unsupported: 'a tunnel' }),
     'a firewall (fw-b)': ({ configure }) =>
       configure('fw-b', {
         settings: { ...DEFAULT_NODE_SETTINGS, filters: { ipv4: 'a firewall' } },
       }),
-    'rp_filter (fw-b:eth1)': ({ device }) =>
-      device('fw-b:eth1', { ip: { ...DEFAULT_IP_SETTINGS, rpFilter: true } }),
+    'rp_filter (fw-b:eth1)': ({ device }) => device('fw-b:eth1', { ip: { ...DEFAULT_IP_SETTINGS, rpFilter: true } }),
   })) {
     it(`reports unknown and one notice for ${construct}`, () => {
       const routedLab = createRoutedLab();
@@ -145,10 +140,7 @@ describe('RoutesReducer', () => {
     device('r2:red', RED);
     addRule('r2', createRule('vrf'));
     table('r2', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
-    assert.deepEqual(
-      [viaAndOutcome('client-a')[1], viaAndOutcome('r2')[1]],
-      ['delivered', 'black-hole'],
-    );
+    assert.deepEqual([viaAndOutcome('client-a')[1], viaAndOutcome('r2')[1]], ['delivered', 'black-hole']);
   });
 
   it('discovers prefixes, and stays incomplete when all routers withdraw one', () => {

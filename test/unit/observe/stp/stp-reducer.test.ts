@@ -107,8 +107,7 @@ describe('StpReducer', () => {
     const { board, receive } = start();
     receive(overDci(1, { root: A, bridge: A }));
     receive([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
-    for (const t of [3, 5, 7, 9, 11, 13, 15, 17, 19])
-      receive(overDci(t, { root: A, bridge: A }, false));
+    for (const t of [3, 5, 7, 9, 11, 13, 15, 17, 19]) receive(overDci(t, { root: A, bridge: A }, false));
     receive([toHost(21.5, { root: B, bridge: B })]);
     assert.deepEqual(board.history('tree.roots'), [[1, 1], [2, 21.5]]); // prettier-ignore
     assert.equal(board.get('tree.root'), 'several');
@@ -183,10 +182,7 @@ describe('StpReducer', () => {
     const { board, receive } = start();
     const tcn: FrameBody = { ...bpdu({ root: '', bridge: '' }), bpduType: 'tcn' } as FrameBody;
     receive(overDci(1, { root: A, bridge: A }));
-    receive([
-      createFrame(2, ['dci', 'b>a', 'in'], tcn),
-      createFrame(2, ['dci', 'b>a', 'out'], tcn),
-    ]);
+    receive([createFrame(2, ['dci', 'b>a', 'in'], tcn), createFrame(2, ['dci', 'b>a', 'out'], tcn)]);
     receive(overDci(2.1, { root: A, bridge: A, change: true }));
     receive([toHost(2.2, { root: A, bridge: B, cost: 4, ageMs: 1000, change: true })]);
     receive(overDci(4, { root: A, bridge: A, change: true }));

@@ -13,8 +13,7 @@ function startDump(...keys) {
 describe('TableMirror', () => {
   it('does not let a dump overwrite concurrent events', () => {
     const mirror = startDump('goes', 'changes', 'stays');
-    for (const each of [entry('goes', 0, false), entry('changes', 1), entry('comes')])
-      mirror.apply(each);
+    for (const each of [entry('goes', 0, false), entry('changes', 1), entry('comes')]) mirror.apply(each);
     const dump = [entry('goes'), entry('changes'), entry('stays')];
     assert.deepEqual(mirror.endDump(dump), { entries: [entry('stays')], missed: 0 });
   });

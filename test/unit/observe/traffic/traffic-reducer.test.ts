@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { traffic, getTrafficLinks } from '../../../../src/observe/traffic/traffic.ts';
-import {
-  TrafficReducer,
-  type TrafficSample,
-} from '../../../../src/observe/traffic/traffic-reducer.ts';
+import { TrafficReducer, type TrafficSample } from '../../../../src/observe/traffic/traffic-reducer.ts';
 import { SignalRecorder, lab } from '../two-site-lab.ts';
 
 function start(): { board: SignalRecorder; reducer: TrafficReducer } {
@@ -26,9 +23,7 @@ describe('TrafficReducer', () => {
     const { board, reducer } = start();
     reducer.onTraffic(sample(1, segment('dci', 100), segment('dci', 10), segment('core', 5)));
     assert.equal(board.get('t.rate'), undefined, 'one sample gives no rate');
-    reducer.onTraffic(
-      sample(3, segment('dci', 140, 8, 0, 4), segment('dci', 20), segment('core', 5)),
-    );
+    reducer.onTraffic(sample(3, segment('dci', 140, 8, 0, 4), segment('dci', 20), segment('core', 5)));
     assert.equal(board.get('t.rate["dci"]'), 25);
     assert.equal(board.get('t.rate["core"]'), 0);
     assert.equal(board.get('t.rate'), 25);

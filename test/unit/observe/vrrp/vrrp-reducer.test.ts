@@ -233,10 +233,7 @@ describe('VrrpReducer with several groups that share a VRID', () => {
     const { gw } = startHealthy({ group: 51 });
     assert.equal(gw.tick(2 * S), undefined, 'the groups may still be merged');
     const notice = gw.tick(7 * S) ?? '';
-    assert.match(
-      notice,
-      /2 VRRP groups use VRID 51: 10\.0\.0\.1 \(ipv4, on fw-a~sw-a\); 192\.0\.2\.1 /,
-    );
+    assert.match(notice, /2 VRRP groups use VRID 51: 10\.0\.0\.1 \(ipv4, on fw-a~sw-a\); 192\.0\.2\.1 /);
     assert.match(notice, /set address, family, vlan or on/);
     assert.equal(gw.tick(8 * S), undefined);
   });

@@ -8,10 +8,7 @@ import type { PlannedStep } from '../../../../src/plan/plan.ts';
 import { createFaultTopology } from '../../fault/fault-lab.ts';
 
 /** The chain a - sw1 - sw2 - b, with c attached to sw2. */
-const line = createFaultTopology(
-  ['a', 'sw1', 'sw2', 'b', 'c'],
-  ['a sw1', 'sw1 sw2', 'sw2 b', 'sw2 c'],
-);
+const line = createFaultTopology(['a', 'sw1', 'sw2', 'b', 'c'], ['a sw1', 'sw1 sw2', 'sw2 b', 'sw2 c']);
 /** Three switches in a ring, each with one host. */
 const ring = createFaultTopology(
   ['h1', 'h2', 'h3', 'sw1', 'sw2', 'sw3'],
@@ -24,10 +21,7 @@ const oneWay = (link: string, direction: 'a>b' | 'b>a'): FaultTarget => ({
   endpoints: [],
 });
 const bothDirections = (...links: readonly string[]): FaultTarget => ({
-  directions: links.flatMap((link) => [
-    { link, direction: 'a>b' } as const,
-    { link, direction: 'b>a' } as const,
-  ]),
+  directions: links.flatMap((link) => [{ link, direction: 'a>b' } as const, { link, direction: 'b>a' } as const]),
   endpoints: [],
 });
 const blackHole = (target: FaultTarget): PlannedFault => ({
@@ -48,37 +42,29 @@ function step(id: string, fromS: number, toS: number, ...faults: readonly Planne
 } // prettier-ignore
 
 /** Formats a two-way cut as 'a b | c d', and a one-way cut as 'a > b'. */
-function describeWorstCase(
-  topology: Topology,
-  ...steps: readonly PlannedStep[]
-): readonly string[] {
+function describeWorstCase(topology: Topology, ...steps: readonly PlannedStep[]): readonly string[] {
   const found = computeBlastRadius(steps, topology, allKinds).worst;
   if (found === null) return [];
   return [
     found.steps.join(' '),
-    ...found.severed.map(
-      ({ from, to, isMutual }) => `${from.join(' ')} ${isMutual ? '|' : '>'} ${to.join(' ')}`,
-    ),
+    ...found.severed.map(({ from, to, isMutual }) => `${from.join(' ')} ${isMutual ? '|' : '>'} ${to.join(' ')}`),
   ];
 }
 
 describe('the blast radius of a plan', () => {
   it('reports which nodes are disconnected', () => {
-    assert.deepEqual(
-      describeWorstCase(line, step('s', 1, 2, blackHole(bothDirections('sw1~sw2')))),
-      ['s', 'a sw1 | sw2 b c'],
-    );
-    assert.deepEqual(
-      describeWorstCase(line, step('s', 1, 2, blackHole(oneWay('sw1~sw2', 'a>b')))),
-      ['s', 'a sw1 > sw2 b c'],
-    );
+    assert.deepEqual(describeWorstCase(line, step('s', 1, 2, blackHole(bothDirections('sw1~sw2')))), [
+      's',
+      'a sw1 | sw2 b c',
+    ]);
+    assert.deepEqual(describeWorstCase(line, step('s', 1, 2, blackHole(oneWay('sw1~sw2', 'a>b')))), [
+      's',
+      'a sw1 > sw2 b c',
+    ]);
   });
 
   it('reports no disconnection when another path exists', () => {
-    assert.deepEqual(
-      describeWorstCase(ring, step('s', 1, 2, blackHole(bothDirections('sw1~sw2')))),
-      [],
-    );
+    assert.deepEqual(describeWorstCase(ring, step('s', 1, 2, blackHole(bothDirections('sw1~sw2')))), []);
     assert.deepEqual(describeWorstCase(ring, step('s', 1, 2, loss(bothDirections('h1~sw1')))), []);
   });
 
@@ -104,10 +90,7 @@ describe('the blast radius of a plan', () => {
       ...blackHole(emptyTarget),
       live: { key: 'link', signal: 'x', choices },
     };
-    assert.deepEqual(describeWorstCase(ring, step('s', 1, 2, live)), [
-      's',
-      'h1 h3 sw1 sw2 sw3 | h2',
-    ]);
+    assert.deepEqual(describeWorstCase(ring, step('s', 1, 2, live)), ['s', 'h1 h3 sw1 sw2 sw3 | h2']);
   });
 
   it("treats carrier loss, a stopped node, a disabled interface and total loss as cuts", () => {

@@ -35,15 +35,9 @@ time      at most 1m of lab time until ready, then at most 9m25s
   });
 
   it('names the endpoints of carrier faults and node faults', () => {
-    const carrier = replaceInBase(
-      'black-hole: { link: dci, toward: west }',
-      'carrier-loss: { end: "sw-b:eth1" }',
-    );
+    const carrier = replaceInBase('black-hole: { link: dci, toward: west }', 'carrier-loss: { end: "sw-b:eth1" }');
     assert.match(describePlan(plan(carrier), kinds), /carrier-loss dci at sw-b:eth1: /);
-    const down = replaceInBase(
-      'black-hole: { link: dci, toward: west }',
-      'admin-down: { end: fw-a }',
-    );
+    const down = replaceInBase('black-hole: { link: dci, toward: west }', 'admin-down: { end: fw-a }');
     assert.match(describePlan(plan(down), kinds), /admin-down fw-a:eth1: shut down/);
   });
 
@@ -51,8 +45,7 @@ time      at most 1m of lab time until ready, then at most 9m25s
     const measures = {
       'time: not users-a.ok': 'total time with users-a.ok = false',
       'longest: users-a.ok': 'longest period with users-a.ok = true',
-      'count: not users-a.ok or gw.masters > 1':
-        'how often not users-a.ok or gw.masters > 1 becomes true or changes',
+      'count: not users-a.ok or gw.masters > 1': 'how often not users-a.ok or gw.masters > 1 becomes true or changes',
       'max: users-a.loss': 'maximum of users-a.loss',
     };
     for (const [written, described] of Object.entries(measures)) {

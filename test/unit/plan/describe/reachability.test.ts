@@ -12,38 +12,33 @@ interface Case {
 const makeMac = (link: number, end: 'a' | 'b'): string => `${String(link)}${end}`;
 
 const cases: fc.Arbitrary<Case> = fc.integer({ min: 1, max: 9 }).chain((size) =>
-  fc
-    .array(fc.tuple(fc.nat(size - 1), fc.nat(size - 1)), { minLength: 1, maxLength: 14 })
-    .chain((links) => {
-      const link = fc.nat(links.length - 1);
-      const end = fc.constantFrom('a' as const, 'b' as const);
-      const sources = fc.array(
-        fc.tuple(link, end).map(([at, side]) => makeMac(at, side)),
-        { minLength: 1, maxLength: 3 },
-      );
-      const blocked = fc.record(
-        {
-          link: link.map((at) => `l${String(at)}`),
-          direction: fc.constantFrom('a>b' as const, 'b>a' as const),
-          sources,
-        },
-        { requiredKeys: ['link', 'direction'] },
-      );
-      return fc.record({
-        size: fc.constant(size),
-        links: fc.constant(links),
-        blocked: fc.array(blocked, { maxLength: 8 }),
-      });
-    }),
+  fc.array(fc.tuple(fc.nat(size - 1), fc.nat(size - 1)), { minLength: 1, maxLength: 14 }).chain((links) => {
+    const link = fc.nat(links.length - 1);
+    const end = fc.constantFrom('a' as const, 'b' as const);
+    const sources = fc.array(
+      fc.tuple(link, end).map(([at, side]) => makeMac(at, side)),
+      { minLength: 1, maxLength: 3 },
+    );
+    const blocked = fc.record(
+      {
+        link: link.map((at) => `l${String(at)}`),
+        direction: fc.constantFrom('a>b' as const, 'b>a' as const),
+        sources,
+      },
+      { requiredKeys: ['link', 'direction'] },
+    );
+    return fc.record({
+      size: fc.constant(size),
+      links: fc.constant(links),
+      blocked: fc.array(blocked, { maxLength: 8 }),
+    });
+  }),
 );
 
 /** A naive reference implementation, which scans all links until no new node is reached. */
 function findReachable(from: number, { links, blocked }: Case): ReadonlySet<number> {
   const ownMacs = new Set(
-    links.flatMap(([a, b], i) => [
-      ...(a === from ? [makeMac(i, 'a')] : []),
-      ...(b === from ? [makeMac(i, 'b')] : []),
-    ]),
+    links.flatMap(([a, b], i) => [...(a === from ? [makeMac(i, 'a')] : []), ...(b === from ? [makeMac(i, 'b')] : [])]),
   );
   const passes = (link: number, direction: string): boolean =>
     !blocked.some(
@@ -81,9 +76,7 @@ describe('Reachability', () => {
           return before.filter((to) => !now.has(to)).map((to) => `${String(from)} ${String(to)}`);
         });
         const actual = severed.flatMap(({ from, to, isMutual }) =>
-          from.flatMap((one) =>
-            to.flatMap((other) => [`${one} ${other}`, ...(isMutual ? [`${other} ${one}`] : [])]),
-          ),
+          from.flatMap((one) => to.flatMap((other) => [`${one} ${other}`, ...(isMutual ? [`${other} ${one}`] : [])])),
         );
         assert.deepEqual(actual.sort(), expected.sort());
         assert.equal(pairs, expected.length);

@@ -4,11 +4,10 @@ import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 import { makePlan } from '../../../../src/plan/make-plan.ts';
 import { readScenario } from '../../../../src/scenario/read-scenario.ts';
 
-const lab = readTopology(
-  'name: l\ntopology: {nodes: {a: {kind: linux, image: alpine}}}\n',
-  'l.clab.yml',
-  { environment: {}, directory: '/' },
-);
+const lab = readTopology('name: l\ntopology: {nodes: {a: {kind: linux, image: alpine}}}\n', 'l.clab.yml', {
+  environment: {},
+  directory: '/',
+});
 
 function planCommands(argv: string): { fault: unknown; act: unknown } {
   const text = `name: s
@@ -61,8 +60,7 @@ describe('the command line of an action', () => {
   }
 
   it('reports one problem for a timeout without a unit', () => {
-    const text =
-      'name: s\nlab: l\ntimeline:\n  - { id: a, at: 1s, act: { as: a, argv: [x], within: 5 } }\n';
+    const text = 'name: s\nlab: l\ntimeline:\n  - { id: a, at: 1s, act: { as: a, argv: [x], within: 5 } }\n';
     assert.throws(
       () => makePlan(readScenario(text, 's.yml'), lab, { seed: 1 }),
       ({ problems }: ChaosError) => problems.length === 1 && problems[0]?.position.column === 55,

@@ -2,14 +2,8 @@ import assert from 'node:assert/strict';
 import { replaceInBase, getPlanError, plan } from '../fixture.ts';
 
 const fault = 'for: 5m, impair: { link: dci, delay: 20ms, loss: $loss }';
-const withAction = replaceInBase(
-  fault,
-  'act: { argv: [systemctl, stop, vrrp], as: fw-a, rc: 3, within: 10s }',
-);
-const withGuard = replaceInBase(
-  'for: 5m',
-  'for: 5m, guard: { when: gw.masters > 1, for: 2s, then: stop }',
-);
+const withAction = replaceInBase(fault, 'act: { argv: [systemctl, stop, vrrp], as: fw-a, rc: 3, within: 10s }');
+const withGuard = replaceInBase('for: 5m', 'for: 5m, guard: { when: gw.masters > 1, for: 2s, then: stop }');
 
 describe('planned actions', () => {
   it('run a command in a node, and end when it exits', () => {

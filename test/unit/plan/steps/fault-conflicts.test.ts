@@ -26,9 +26,7 @@ function delayFaults(...classes: readonly string[]): string {
 describe('concurrent faults', () => {
   it('allows four traffic classes in any number of steps', () => {
     const steps = ['arp', 'icmp', 'tcp', 'udp', 'udp', 'arp'];
-    const timeline = steps.map(
-      (name, k) => `id: s${String(k)}, at: ${String(k)}s, for: 1m, ${delayFaults(name)}`,
-    );
+    const timeline = steps.map((name, k) => `id: s${String(k)}, at: ${String(k)}s, for: 1m, ${delayFaults(name)}`);
     assert.deepEqual(getProblems(...timeline), []);
   });
 
@@ -59,18 +57,11 @@ describe('concurrent faults', () => {
   it('allows five classes if their flaps never overlap', () => {
     const flap = 'for: 10s, flap: { on: 1s, off: 3s }';
     const steps = ['arp, icmp', 'tcp, udp', 'vrrp, ospf'].map(
-      (classes, k) =>
-        `id: s${String(k)}, at: ${String(k + 1)}s, ${flap}, ${delayFaults(...classes.split(', '))}`,
+      (classes, k) => `id: s${String(k)}, at: ${String(k + 1)}s, ${flap}, ${delayFaults(...classes.split(', '))}`,
     );
     assert.deepEqual(getProblems(...steps), []);
-    const [problem] = getProblems(
-      ...steps,
-      `id: last, at: 1500ms, for: 5s, ${delayFaults('bfd', 'bgp', 'tcp')}`,
-    );
-    assert.match(
-      problem?.message ?? '',
-      /^steps 'last' .* and 's2' cannot be active at the same time/,
-    );
+    const [problem] = getProblems(...steps, `id: last, at: 1500ms, for: 5s, ${delayFaults('bfd', 'bgp', 'tcp')}`);
+    assert.match(problem?.message ?? '', /^steps 'last' .* and 's2' cannot be active at the same time/);
   });
 
   it('reports each of several conflicts', () => {

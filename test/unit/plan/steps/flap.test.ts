@@ -12,9 +12,7 @@ interface Lengths {
  */
 function lengths(on: string, off: string, seed = 1): Lengths {
   const text = replaceInBase('flap: { on: 2s, off: 4s }', `flap: { on: '${on}', off: '${off}' }`);
-  const step = plan(text.replace('for: 1m', 'for: 1440m'), { seed }).steps.find(
-    ({ id }) => id === 'flapping',
-  );
+  const step = plan(text.replace('for: 1m', 'for: 1440m'), { seed }).steps.find(({ id }) => id === 'flapping');
   const active = step?.active ?? [];
   const whole = active.slice(0, -1);
   return {

@@ -92,15 +92,9 @@ describe('steps that are timed at run time', () => {
     const model = (text: string): string =>
       text
         .replace('delay: 20ms, loss: $loss', 'model: { p: 1% }')
-        .replace(
-          'flap: { on: 2s, off: 4s }, black-hole: { link: dci }',
-          'impair: { link: dci, model: { p: 5% } }',
-        );
+        .replace('flap: { on: 2s, off: 4s }, black-hole: { link: dci }', 'impair: { link: dci, model: { p: 5% } }');
     assert.doesNotThrow(() => plan(model(triggered)));
     const overlapping = model(triggered).replace('after: bursts + 20s', 'at: 20s');
-    assert.match(
-      getPlanError(overlapping).problems[0]?.message ?? '',
-      /cannot be active at the same time/,
-    );
+    assert.match(getPlanError(overlapping).problems[0]?.message ?? '', /cannot be active at the same time/);
   });
 });

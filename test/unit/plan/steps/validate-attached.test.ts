@@ -88,18 +88,12 @@ describe('a plan for an existing lab', () => {
         'rogue-vrrp: { link: a~b, toward: b, group: 51, source: 10.0.0.9, addresses: 10.0.0.1 }',
         /rogue-vrrp is not supported: chaos cannot inject packets/,
       ],
-      [
-        'node-stop: { node: a }',
-        /node-stop is not supported, because a restarted container loses its links/,
-      ],
+      ['node-stop: { node: a }', /node-stop is not supported, because a restarted container loses its links/],
       [
         'clock-skew: { node: a, service: bgpd, ahead: 1h }',
         /clock-skew is not supported, .*a daemon that is already running/,
       ],
-      [
-        'kill: { node: sw, process: x }',
-        /kill cannot be applied to 'sw', which is not a container/,
-      ],
+      ['kill: { node: sw, process: x }', /kill cannot be applied to 'sw', which is not a container/],
     ] as const)
       // prettier-ignore
       assert.match(getErrors(fault), reason, fault);
@@ -114,22 +108,13 @@ describe('a plan for an existing lab', () => {
   });
 
   it('rejects faults on a link to a node that is not a container', () => {
-    assert.match(
-      getErrors('black-hole: { link: a~sw }'),
-      /cannot be applied to link a~sw: sw is not a container/,
-    );
+    assert.match(getErrors('black-hole: { link: a~sw }'), /cannot be applied to link a~sw: sw is not a container/);
   });
 
   it('describes its limitations', () => {
     const text = describePlan(planFault('black-hole: { link: a~b }'));
-    assert.match(
-      text,
-      /^attached {2}lab pair is already running: chaos does not deploy or destroy it/mu,
-    );
-    assert.match(
-      text,
-      /a:eth2, sw:eth1: faults are not supported: sw is not a container of the lab/,
-    );
+    assert.match(text, /^attached {2}lab pair is already running: chaos does not deploy or destroy it/mu);
+    assert.match(text, /a:eth2, sw:eth1: faults are not supported: sw is not a container of the lab/);
     assert.match(text, /b:eth1: delay, jitter and rate are not supported/);
   });
 });

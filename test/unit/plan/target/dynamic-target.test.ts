@@ -13,9 +13,7 @@ function faultWith(text: string, seed = 1): PlannedFault {
 
 /** Returns the picked names of each window. */
 function picks(text: string, seed: number): string[] {
-  const repeated = baseScenario
-    .replace('for: 45s', 'for: 1s, times: 20, every: 2s')
-    .replace(target, text);
+  const repeated = baseScenario.replace('for: 45s', 'for: 1s, times: 20, every: 2s').replace(target, text);
   return plan(repeated, { seed })
     .steps.filter(({ id }) => id.startsWith('deaf['))
     .flatMap(({ faults }) => faults.map(({ picked }) => picked?.[0]?.names.join(' ') ?? ''));

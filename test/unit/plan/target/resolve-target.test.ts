@@ -42,8 +42,7 @@ describe('resolveTarget', () => {
     ['end: [fw-a, fw-b], direction: in', ['fw-a~sw-a b>a', 'fw-b~sw-b b>a']],
   ];
   for (const [written, expected] of cases) {
-    it(`resolves ${written}`, () =>
-      assert.deepEqual([...target(written)].sort(), [...expected].sort()));
+    it(`resolves ${written}`, () => assert.deepEqual([...target(written)].sort(), [...expected].sort()));
   }
 
   it('maps a carrier fault on an end to the direction that enters there', () => {
@@ -79,9 +78,7 @@ describe('resolveTarget', () => {
   ] as const) {
     it(`rejects ${kind} { ${written} }`, () => {
       const line = `${kind}: ${written === '{}' ? '{}' : `{ ${written} }`}`;
-      const { problems } = getPlanError(
-        replaceInBase('black-hole: { link: dci, toward: west }', line),
-      );
+      const { problems } = getPlanError(replaceInBase('black-hole: { link: dci, toward: west }', line));
       assert.match(problems.map((problem) => problem.message).join('; '), message);
     });
   }

@@ -3,15 +3,8 @@ import { spawn } from 'node:child_process';
 import { collectCommandResult } from '../../../../src/linux/process/spawn.ts';
 import { evaluateCommand } from '../../../../src/probe/command/command-result.ts';
 
-async function evaluate(
-  script: string,
-  params: { exit?: number; expect?: string } = {},
-  shell = 'sh',
-) {
-  const result = await collectCommandResult(
-    spawn(shell, ['-c', script], { env: { PATH: '/usr/bin:/bin' } }),
-    [],
-  );
+async function evaluate(script: string, params: { exit?: number; expect?: string } = {}, shell = 'sh') {
+  const result = await collectCommandResult(spawn(shell, ['-c', script], { env: { PATH: '/usr/bin:/bin' } }), []);
   return evaluateCommand(result, { exit: 0, ...params });
 }
 
@@ -51,8 +44,7 @@ describe('evaluateCommand', () => {
   ]) {
     it(`has no result after the message ${stderr}`, () => {
       const result = { code: 2, signal: null, stdout: '', stderr: `${stderr}\n` };
-      for (const exit of [0, 2])
-        assert.equal(evaluateCommand(result, { exit })?.problem, 'not-started');
+      for (const exit of [0, 2]) assert.equal(evaluateCommand(result, { exit })?.problem, 'not-started');
     });
   }
 

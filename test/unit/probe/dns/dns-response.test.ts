@@ -28,11 +28,7 @@ describe('evaluateDnsResponse', () => {
 
   for (const [name, message, problem] of [
     ['NXDOMAIN', buildErrorAnswer(query, question, 3), 'answer'],
-    [
-      'REFUSED without the question',
-      patched(buildErrorAnswer(query, question, 5), 4, 0).subarray(0, 12),
-      'answer',
-    ],
+    ['REFUSED without the question', patched(buildErrorAnswer(query, question, 5), 4, 0).subarray(0, 12), 'answer'],
     ['an empty answer', buildErrorAnswer(query, question, 0), 'answer'],
     ['the TC flag', patched(answer, 2, 0x8380), 'truncated'],
     ['a record that is cut short', answer.subarray(0, -2), 'not-understood'],

@@ -28,10 +28,7 @@ describe('dns probe', () => {
     assert.equal(served(), null);
     caches.store(0, 1e9, { address: '10.0.0.1', ttlS: 5 });
     caches.store(0, 0, undefined);
-    assert.deepEqual(
-      [served(), caches.findExpiredClients(5e9), caches.findExpiredClients(6e9)],
-      [1, [], [0]],
-    );
+    assert.deepEqual([served(), caches.findExpiredClients(5e9), caches.findExpiredClients(6e9)], [1, [], [0]]);
     caches.store(0, 6e9, undefined);
     assert.deepEqual([served(), caches.findExpiredClients(7e9)], [0, [0]]);
   });

@@ -10,9 +10,7 @@ import { classifyRequestError } from '../../../../src/probe/requests/classify-er
 async function evaluate(head: string, body: string | Buffer) {
   const server = createServer((socket) => {
     socket.on('error', () => undefined);
-    socket.once('data', () =>
-      socket.end(Buffer.concat([Buffer.from(`${head}\r\n\r\n`), Buffer.from(body)])),
-    );
+    socket.once('data', () => socket.end(Buffer.concat([Buffer.from(`${head}\r\n\r\n`), Buffer.from(body)])));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   try {

@@ -29,10 +29,7 @@ describe('matrix probe', () => {
   it('reports how long each pair was unreachable', () => {
     const plan = { probes: [{ id: 'mesh', kind: 'matrix', params }] };
     const histories = new Map([
-      [
-        pairs[0].signal,
-        { name: pairs[0].signal, fromNs: [-1e9, 1e9, 8e9], values: [false, true, false] },
-      ],
+      [pairs[0].signal, { name: pairs[0].signal, fromNs: [-1e9, 1e9, 8e9], values: [false, true, false] }],
     ]);
     const [drawn] = buildMatrices(plan, histories, { fromNs: 0, toNs: 10e9 });
     assert.deepEqual(
@@ -44,13 +41,7 @@ describe('matrix probe', () => {
   it('rejects a single node, and addresses that match no pair', () => {
     const from = ['client-a', 'server'];
     assert.match(getProbeError(matrix, { from: 'server' }), /0 pairs/);
-    assert.match(
-      getProbeError(matrix, { from, addresses: { 'fw-a': '10.0.0.1' } }),
-      /not a receiver/,
-    );
-    assert.match(
-      getProbeError(matrix, { from, family: 'ipv6', addresses: { server: '10.0.0.1' } }),
-      /not an ipv6/,
-    );
+    assert.match(getProbeError(matrix, { from, addresses: { 'fw-a': '10.0.0.1' } }), /not a receiver/);
+    assert.match(getProbeError(matrix, { from, family: 'ipv6', addresses: { server: '10.0.0.1' } }), /not an ipv6/);
   });
 });

@@ -141,10 +141,7 @@ describe('PacketTracker', () => {
     tracker.add(batch(0, [0, 10, 20], [[0, 1], [2, 21]], 30, [1])); // prettier-ignore
     assert.deepEqual(steps(recorder.answeredSteps), [[true, 0], [false, 10], [true, 20]]); // prettier-ignore
     tracker.finish(30 * MS);
-    assert.deepEqual(
-      [recorder.closedSeconds[0]?.sent, recorder.closedSeconds[0]?.received],
-      [3, 2],
-    );
+    assert.deepEqual([recorder.closedSeconds[0]?.sent, recorder.closedSeconds[0]?.received], [3, 2]);
   });
 
   it('rejects a report that skips sequence numbers', () => {
@@ -157,10 +154,7 @@ describe('PacketTracker', () => {
     const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0], [[7, 5], [4_000_000_000, 6]], 10)); // prettier-ignore
     tracker.finish(10 * MS);
-    assert.deepEqual(
-      [recorder.closedSeconds[0]?.sent, recorder.closedSeconds[0]?.received],
-      [0, 0],
-    );
+    assert.deepEqual([recorder.closedSeconds[0]?.sent, recorder.closedSeconds[0]?.received], [0, 0]);
   });
 
   it('reports the time up to which all packets are evaluated', () => {
@@ -176,10 +170,7 @@ describe('PacketTracker', () => {
     const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0, 500, 600, 700], [[0, 10], [2, 610]], 1200)); // prettier-ignore
     tracker.finish(1200 * MS);
-    assert.deepEqual(
-      [recorder.closedSeconds[0]?.sent, recorder.closedSeconds[0]?.received],
-      [2, 2],
-    );
+    assert.deepEqual([recorder.closedSeconds[0]?.sent, recorder.closedSeconds[0]?.received], [2, 2]);
     assert.deepEqual(steps(recorder.answeredSteps), [[true, 0]]);
   });
 });

@@ -7,8 +7,7 @@ const MS = 1e6;
 /** One packet per 100 ms: `.` arrives, `x` is lost, `?` has no result. Returns the changes of each signal. */
 function trackPattern(outcomes: string, ok = { lossBelow: 1, windowNs: 0 }) {
   const signals = {};
-  const set = (path, value, _knownNs, sinceNs) =>
-    (signals[path] ??= []).push([sinceNs / MS, value]);
+  const set = (path, value, _knownNs, sinceNs) => (signals[path] ??= []).push([sinceNs / MS, value]);
   const tracker = new PacketTracker(
     { timeoutNs: 50 * MS, ...ok },
     createTrackerSink({ id: 'p', set, emit: () => undefined }, 'latency'),

@@ -27,12 +27,7 @@ function signalsAfter(
 ) {
   const signals = {};
   const params = { from: 'a', to: 'b', rate: 1, timeout: 1e9 };
-  const tracker = new PathTracker(
-    'flow',
-    params,
-    { links },
-    (path, value) => (signals[path] = value),
-  );
+  const tracker = new PathTracker('flow', params, { links }, (path, value) => (signals[path] = value));
   tracker.addLinkEvent({ tNs: 0, node: 't', interface: blocked, portState: 4 });
   const empty = {
     firstSequence: 1,
@@ -68,33 +63,21 @@ describe('PathTracker', () => {
 
   it('reports the path of a flooded packet immediately and waits for its other copies', () => {
     const next = { completeToNs: 10 };
-    assert.deepEqual(signalsAfter(flood, { blocked: 'lower', next }), [
-      'first > upper > last',
-      undefined,
-    ]);
-    assert.deepEqual(signalsAfter(['first', 'upper', 'last'], { next }), [
-      'first > upper > last',
-      false,
-    ]);
+    assert.deepEqual(signalsAfter(flood, { blocked: 'lower', next }), ['first > upper > last', undefined]);
+    assert.deepEqual(signalsAfter(['first', 'upper', 'last'], { next }), ['first > upper > last', false]);
   });
 
   it('finds a copy that loops after the first copy has arrived', () => {
     const rounds = Array.from({ length: 70 }, () => ['<lower', 'upper']).flat();
     const later = sightingsOn(rounds, 5);
-    assert.deepEqual(signalsAfter(['first', 'upper', 'last', '<lower'], { later }), [
-      'first > upper > last',
-      true,
-    ]);
+    assert.deepEqual(signalsAfter(['first', 'upper', 'last', '<lower'], { later }), ['first > upper > last', true]);
     assert.notEqual(signalsAfter(flood, { later })[1], false);
   });
 
   it('returns unknown for a copy that is still on a link when the run ends', () => {
     const next = { completeToNs: 10, isLast: true };
     assert.deepEqual(signalsAfter(flood, { next }), [null, false]);
-    assert.deepEqual(signalsAfter(flood, { next, later: sightingsOn(['<lower'], 5, ['in']) }), [
-      null,
-      null,
-    ]);
+    assert.deepEqual(signalsAfter(flood, { next, later: sightingsOn(['<lower'], 5, ['in']) }), [null, null]);
   });
 
   it('does not rule out a loop where the packet was not seen', () => {

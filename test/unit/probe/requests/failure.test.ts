@@ -4,8 +4,7 @@ import { FailureLogFilter } from '../../../../src/probe/requests/failure-log.ts'
 
 describe('failed requests', () => {
   it('count as failures only for errors of the network or the peer', () => {
-    const classify = (code?: string) =>
-      classifyRequestError(Object.assign(new Error('x'), { code }), true).problem;
+    const classify = (code?: string) => classifyRequestError(Object.assign(new Error('x'), { code }), true).problem;
     assert.deepEqual(['ECONNREFUSED', 'EHOSTDOWN', 'EMFILE', 'ENOMEM', undefined].map(classify), [
       'refused',
       'unreachable',
@@ -20,13 +19,7 @@ describe('failed requests', () => {
     const add = (atS: number, detail: string, output: string) =>
       log.recordFailure({ problem: 'exit', detail, output }, atS * 1e9);
     assert.deepEqual(
-      [
-        add(0, 'a', 'x'),
-        add(5, 'a', 'x'),
-        add(5.1, 'a', 'y'),
-        add(5.2, 'a', 'z'),
-        add(5.3, 'b', 'z'),
-      ],
+      [add(0, 'a', 'x'), add(5, 'a', 'x'), add(5.1, 'a', 'y'), add(5.2, 'a', 'z'), add(5.3, 'b', 'z')],
       [true, false, true, false, true],
     );
     log.recordSuccess();

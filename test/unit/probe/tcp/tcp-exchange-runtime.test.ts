@@ -6,11 +6,7 @@ import { runTcpExchange } from '../../../../src/probe/tcp/tcp-exchange-runtime.t
 /** Delivers a response in the given segments. */
 async function runExchange(expect: string, segments: readonly string[], end: string) {
   const socket = new PassThrough();
-  const result = runTcpExchange(
-    socket as unknown as Socket,
-    { expect },
-    end === 'open' ? 0 : 60_000,
-  );
+  const result = runTcpExchange(socket as unknown as Socket, { expect }, end === 'open' ? 0 : 60_000);
   for (const segment of segments) socket.emit('data', Buffer.from(segment));
   if (end === 'closed') socket.emit('close');
   if (end === 'reset') socket.emit('error', new Error('ECONNRESET'));

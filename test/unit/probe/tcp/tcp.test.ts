@@ -10,10 +10,7 @@ describe('tcp probe', () => {
     assert.equal(problemFor({ to: '10.0.0.1', port: 22, expect: '^SSH' }), '');
     assert.match(problemFor({ to: '10.0.0.1' }), /without 'port', 'to' must be a node/);
     assert.match(problemFor({ send: 'PING' }), /'send' needs 'port'/);
-    assert.match(
-      problemFor({ port: 22, session: true }),
-      /'session' with 'port' needs both 'send' and 'expect'/,
-    );
+    assert.match(problemFor({ port: 22, session: true }), /'session' with 'port' needs both 'send' and 'expect'/);
     assert.match(problemFor({ port: 22, expect: '(' }), /expected a regular expression/);
     const plain = tcp.schema.parse({ from: 'client-a', to: 'fw-b' });
     assert.ok(tcp.signals('s', plain, probeLab).every(({ path }) => path !== 's.lost'));

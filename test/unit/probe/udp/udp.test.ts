@@ -3,10 +3,7 @@ import { listSourcePorts } from '../../../../src/probe/udp/udp-runtime.ts';
 
 describe('udp probe', () => {
   it('spreads source ports evenly, so that probes hash to different paths', () => {
-    const ports = Array.from(
-      { length: 64 },
-      (_, i) => listSourcePorts(`u${String(i + 1)}`)[0] ?? 0,
-    );
+    const ports = Array.from({ length: 64 }, (_, i) => listSourcePorts(`u${String(i + 1)}`)[0] ?? 0);
     assert.ok(ports.every((port) => port >= 32768 && port < 61000));
     // The lowest three bits select among up to eight paths.
     for (const bit of [1, 2, 4]) {

@@ -17,20 +17,14 @@ describe('LabHostInstaller', () => {
     mkdirSync(images, { recursive: true });
     writeFileSync(join(images, 'own.json'), JSON.stringify(manifest));
 
-    const installer = new LabHostInstaller(
-      { name: 'labhost' },
-      { kernelDigests: [], trees: { host } },
-    );
+    const installer = new LabHostInstaller({ name: 'labhost' }, { kernelDigests: [], trees: { host } });
     const install = (nodes, interrupts) =>
       installer.installImages({ nodes }, 'host', { environment, interrupts, log: () => undefined });
     const interrupted = new Interrupts();
     interrupted.interrupt('SIGINT');
-    await assert.rejects(
-      install([{ kind: 'linux', image: manifest.name, foreign: {} }], interrupted),
-      {
-        code: 'interrupted',
-      },
-    );
+    await assert.rejects(install([{ kind: 'linux', image: manifest.name, foreign: {} }], interrupted), {
+      code: 'interrupted',
+    });
     await install([], new Interrupts());
   });
 });

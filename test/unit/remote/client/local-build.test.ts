@@ -24,13 +24,9 @@ describe('listBuildMembers', () => {
       mkdirSync(join(modules, name), { recursive: true });
       writeFileSync(join(modules, name, 'package.json'), JSON.stringify(manifest));
     }
-    const files = [...listBuildArchiveMembers('id', join(modules, 'chaos'))].filter(({ stats }) =>
-      stats.isFile(),
-    );
+    const files = [...listBuildArchiveMembers('id', join(modules, 'chaos'))].filter(({ stats }) => stats.isFile());
     assert.deepEqual(
-      files.map((file) =>
-        `${file.name} < ${relative(modules, file.path)}`.replaceAll('/package.json', ''),
-      ),
+      files.map((file) => `${file.name} < ${relative(modules, file.path)}`.replaceAll('/package.json', '')),
       [
         'id < chaos',
         'id/node_modules/a < a',

@@ -19,13 +19,7 @@ function toSignalValues(bySecond) {
 }
 
 /** Builds the chain for a run in which `cut` is active from 10 s to 30 s, and `x.n` is 2 from 14 s to 31 s. */
-function chainFor({
-  kind = 'vrrp',
-  params = { group: 51 },
-  signals = {},
-  isProbe = false,
-  ...spec
-} = {}) {
+function chainFor({ kind = 'vrrp', params = { group: 51 }, signals = {}, isProbe = false, ...spec } = {}) {
   const watched = [{ id: 'x', kind, params, ok: { lossBelow: 1, windowNs: 0 } }];
   const all = Object.entries({ n: { 0: 1, 14: 2, 31: 1 }, ...signals });
   const { run, events } = makeRun({
@@ -44,12 +38,7 @@ function observedTexts(spec) {
     .map(({ text }) => text);
 }
 
-function frameEvents(
-  stage,
-  seconds,
-  summary = 'VRRPv2 vrid 51 prio 150 from 10.0.0.2',
-  protocol = 'vrrp',
-) {
+function frameEvents(stage, seconds, summary = 'VRRPv2 vrid 51 prio 150 from 10.0.0.2', protocol = 'vrrp') {
   return seconds.map((at) => ({
     t: at * S,
     type: 'frame',
@@ -109,13 +98,10 @@ describe('the chain of events for a check', () => {
   });
 
   it('includes events before the window, and marks the deadline', () => {
-    const text = formatChainLines(
-      chainFor({ checks: [back('x.n == 1', edge('cut', 'end'), 0.5)], more: lost }),
-    ).join('\n');
-    assert.match(
-      text,
-      /3 consecutive VRRP advertisements[^]*30\.500 s {2}the time limit \(500 ms\) expires/,
+    const text = formatChainLines(chainFor({ checks: [back('x.n == 1', edge('cut', 'end'), 0.5)], more: lost })).join(
+      '\n',
     );
+    assert.match(text, /3 consecutive VRRP advertisements[^]*30\.500 s {2}the time limit \(500 ms\) expires/);
   });
 
   it('does not report the end of the window or of the known data as the end of the violation', () => {
@@ -184,17 +170,12 @@ describe('the chain of events for a check', () => {
       'holds["b"]': { 0: false, 11: null, 13: true },
       'holds["c"]': { 13: true },
     };
-    assert.deepEqual(observedTexts({ signals }), [
-      'b became master for VRID 51 (or earlier: no data since 11 s)',
-    ]);
+    assert.deepEqual(observedTexts({ signals }), ['b became master for VRID 51 (or earlier: no data since 11 s)']);
   });
 
   it('limits its length and counts the omitted events', () => {
     const signals = Object.fromEntries(
-      Array.from({ length: 50 }, (_, i) => [
-        `holds["r${i}"]`,
-        { 0: false, [i === 49 ? 14 : 20]: true },
-      ]),
+      Array.from({ length: 50 }, (_, i) => [`holds["r${i}"]`, { 0: false, [i === 49 ? 14 : 20]: true }]),
     );
     assert.equal(chainFor({ signals }).omitted, 43);
     assert.match(observedTexts({ signals })[0], /^r49 became master/);
@@ -208,13 +189,7 @@ describe('the chain of events for a check', () => {
   const rules = [
     ['address', 'holds["a"]', false, true, 'a acquired 2001:db8::1'],
     ['link', 'up["dci"]', true, false, 'link dci went down'],
-    [
-      'stp',
-      'state["s","e1"]',
-      'blocking',
-      'listening',
-      'port s:e1 changed from blocking to listening',
-    ],
+    ['stp', 'state["s","e1"]', 'blocking', 'listening', 'port s:e1 changed from blocking to listening'],
     ['stp', 'root', 's', 'several', 'the bridges disagreed on the STP root'],
     ['quorum', 'leader', 'a', 'b', 'a majority followed b'],
     ['replication', 'role["b"]', 'replica', 'primary', 'b changed from replica to primary'],
@@ -222,13 +197,7 @@ describe('the chain of events for a check', () => {
     ['ospf', 'state["a","b"]', 'full', 'init', 'a lost its OSPF adjacency with b'],
     ['isis', 'state["a","b"]', 'initializing', 'up', 'a established its IS-IS adjacency with b'],
     ['bgp', 'state["a","b"]', 'established', 'idle', 'a lost its BGP session with b'],
-    [
-      'bfd',
-      'diagnostic["a","b"]',
-      'none',
-      'path-down',
-      'a reported BFD diagnostic path-down for b',
-    ],
+    ['bfd', 'diagnostic["a","b"]', 'none', 'path-down', 'a reported BFD diagnostic path-down for b'],
     ['routes', 'via["a","::/0"]', 'b', 'c', 'a now has the next hop c for ::/0'],
     ['arp', 'owner["h"]', 'a', 'b', 'h resolved 2001:db8::1 to b'],
     ['conntrack', 'survived', 0, 2, 'a session continued through the other firewall'],
@@ -236,13 +205,7 @@ describe('the chain of events for a check', () => {
     ['dns', 'answer', '::1', '::2', 'a DNS lookup returned ::2'],
     ['matrix', 'cut', 'none', 'a > b', 'unreachable (sender > receiver): a > b'],
     ['http', 'problem', 'none', 'refused', 'a request failed: refused'],
-    [
-      'command',
-      'problem',
-      'none',
-      'exit',
-      'a request failed: the command had an unexpected exit code',
-    ],
+    ['command', 'problem', 'none', 'exit', 'a request failed: the command had an unexpected exit code'],
     ['bgp', 'reason["a","b"]', 'none', 'bfd', "a's session with b went down (reason: bfd)"],
     ['ledger', 'told["c"]', 'acked', 'failed', 'a request from c failed'],
   ];
@@ -250,10 +213,7 @@ describe('the chain of events for a check', () => {
     it(`describes a ${kind} change as: ${text}`, () => {
       const signals = { [path]: { 0: from, 12: to } };
       const isProbe = findProbeKind(kind) !== undefined;
-      assert.deepEqual(
-        observedTexts({ kind, isProbe, params: { address: '2001:db8::1' }, signals }),
-        [text],
-      );
+      assert.deepEqual(observedTexts({ kind, isProbe, params: { address: '2001:db8::1' }, signals }), [text]);
     });
   }
 });

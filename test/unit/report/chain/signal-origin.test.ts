@@ -39,9 +39,7 @@ function failedCheck(condition, value, requests, { records = '', electedS = 12 }
         faults: [],
       })),
       observers: [{ id: 'db', kind: 'quorum', params: {} }],
-      probes: [
-        { id: 'orders', kind: 'ledger', params: { from: [] }, ok: { lossBelow: 1, windowNs: 0 } },
-      ],
+      probes: [{ id: 'orders', kind: 'ledger', params: { from: [] }, ok: { lossBelow: 1, windowNs: 0 } }],
     },
   });
   const [check] = evaluateLogs({ run, events, digest: '', host: undefined }).report.checks;
@@ -80,11 +78,7 @@ describe('the chain of events for a signal that is only known at the end of the 
 
   const appends = [append(1, 11), append(2, 14), append(3, 15), timedOut(append(4, 16))];
   const cases = [
-    [
-      'lost',
-      '1',
-      /14\.100 s {2}orders: record 2 from writer to db was acknowledged and later lost \(first of 2\)/,
-    ],
+    ['lost', '1', /14\.100 s {2}orders: record 2 from writer to db was acknowledged and later lost \(first of 2\)/],
     ['lost-span', '1', /15\.100 s {2}orders: record 3 .* lost \(last of 2\)/],
     ['recovered', '1-4', /16\.100 s {2}orders: record 4 .* was not acknowledged but was stored/],
     ['duplicated', '1-2,2-3', /14\.100 s {2}orders: record 2 .* more than once/],

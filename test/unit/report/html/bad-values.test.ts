@@ -37,9 +37,7 @@ describe('the bad values of a lane', () => {
   });
 
   it('ignore checks that disagree or allow both values', () => {
-    assert.deepEqual(badBooleanValues('ping.ok', always('not ping.ok'), always('ping.ok')), [
-      false,
-    ]);
+    assert.deepEqual(badBooleanValues('ping.ok', always('not ping.ok'), always('ping.ok')), [false]);
     assert.deepEqual(badBooleanValues('ping.ok', always('not ping.ok or arp.conflict')), [false]);
   });
 
@@ -49,9 +47,7 @@ describe('the bad values of a lane', () => {
   });
 
   it('include bad states, but not a growing total', () => {
-    assert.deepEqual(badValuesAmong('gw.master', 'state', ['fw-a', 'several', 'fw-b']), [
-      'several',
-    ]);
+    assert.deepEqual(badValuesAmong('gw.master', 'state', ['fw-a', 'several', 'fw-b']), ['several']);
     assert.deepEqual(badValuesAmong('gw.transitions', 'count', [0, 1, 2]), []);
   });
 });

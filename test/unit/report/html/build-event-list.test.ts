@@ -38,9 +38,7 @@ describe('the event list of a report', () => {
 
   it('lists a fault separately only if it changes during its step', () => {
     const t = 15 * S;
-    const more: RunEvent[] = [
-      { t, type: 'edge', step: 'cut', edge: 'off', scheduled: t, from: t, to: t },
-    ];
+    const more: RunEvent[] = [{ t, type: 'edge', step: 'cut', edge: 'off', scheduled: t, from: t, to: t }];
     assert.deepEqual(eventLines({ steps: { cut: [10, 20] }, more }, 'fault'), [
       '10 step "cut" started',
       '15 step "cut": fault cleared',
@@ -50,9 +48,7 @@ describe('the event list of a report', () => {
 
   it('lists an nftables rule as a fault detail', () => {
     const readBack = 'numgen random mod 1000000 < 100000 drop';
-    const more = [
-      { t: S, type: 'in-force', step: 'lossy', link: 'dci', direction: 'a>b', readBack },
-    ];
+    const more = [{ t: S, type: 'in-force', step: 'lossy', link: 'dci', direction: 'a>b', readBack }];
     const spec = { more: more as RunEvent[] };
     assert.deepEqual(eventLines(spec, 'fault'), []);
     assert.match(eventLines(spec, 'detail').join(), /numgen random/);

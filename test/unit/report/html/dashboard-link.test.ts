@@ -26,10 +26,7 @@ describe('the link from a report to the dashboard', () => {
   });
 
   it('records one escaped path in the page', () => {
-    const html = renderHtmlPage(
-      { title: '', data: {}, noscriptHtml: '' },
-      { script: '', style: '' },
-    );
+    const html = renderHtmlPage({ title: '', data: {}, noscriptHtml: '' }, { script: '', style: '' });
     const linked = withDashboardPath(withDashboardPath(html, ['old', 'run']), ['"><$&', 'run']);
     assert.deepEqual(linked.match(/<meta name="chaos-dashboard".*/gu), [
       '<meta name="chaos-dashboard" content="%22%3E%3C%24%26/run">',

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  getDelayIntervals,
-  getLossIntervals,
-} from '../../../../src/report/html/probe-intervals.ts';
+import { getDelayIntervals, getLossIntervals } from '../../../../src/report/html/probe-intervals.ts';
 
 const S = 1e9;
 const MS = 1e6;
@@ -23,12 +20,10 @@ describe('a probe second in which a fault starts or ends', () => {
     const fault = [{ fromNs: 2 * S, toNs: 3 * S }];
     const history = answered([0, true], [2.05, false], [2.25, true], [2.95, false], [3.05, true]);
     const parts = (since: number, received: number) =>
-      getLossIntervals(second(since, { received }), fault, history).map(
-        ({ fromNs, toNs, value }) => [
-          ...[fromNs / S, toNs / S],
-          value === null ? null : Math.round(value * 100),
-        ],
-      );
+      getLossIntervals(second(since, { received }), fault, history).map(({ fromNs, toNs, value }) => [
+        ...[fromNs / S, toNs / S],
+        value === null ? null : Math.round(value * 100),
+      ]);
     assert.deepEqual(parts(1.55, 8), [
       [1.55, 2, 0],
       [2, 2.55, 40],

@@ -36,9 +36,7 @@ describe('the network settings of a node', () => {
       .replace('"hairpin":false', '"hairpin":true')
       .replace('"mtu":1500,"master":"br0"', '"mtu":1400')
       .replace('"MULTICAST","UP","LOWER_UP"', '"MULTICAST"');
-    const [before, after] = [BRIDGE.listening, other].map((text) =>
-      formatLinkSettings(parseJsonLists(text)),
-    );
+    const [before, after] = [BRIDGE.listening, other].map((text) => formatLinkSettings(parseJsonLists(text)));
     assert.deepEqual(diffLines(before, after).toSorted(), [
       '+ br0: bridge stp_state 0',
       '+ p0: mtu 1400',
@@ -77,9 +75,7 @@ describe('the network settings of a node', () => {
     const output = (count: number): string =>
       `[{"kind":"htb","handle":"1:","dev":"eth1","root":true,"refcnt":3,"options":{"r2q":10,"default":"0x1","direct_packets_stat":${String(count)},"direct_qlen":1000}}]`;
     const lines = formatQdiscSettings(parseJsonLists(output(0)));
-    assert.deepEqual(lines, [
-      'kind htb handle 1: dev eth1 root r2q 10 default 0x1 direct_qlen 1000',
-    ]);
+    assert.deepEqual(lines, ['kind htb handle 1: dev eth1 root r2q 10 default 0x1 direct_qlen 1000']);
     assert.deepEqual(formatQdiscSettings(parseJsonLists(output(12))), lines);
   });
 

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  diffLabSnapshots,
-  type NodeSnapshot,
-} from '../../../../src/runner/attached/node-snapshot.ts';
+import { diffLabSnapshots, type NodeSnapshot } from '../../../../src/runner/attached/node-snapshot.ts';
 
 const lab = (nodes: Readonly<Record<string, NodeSnapshot>>): ReadonlyMap<string, NodeSnapshot> =>
   new Map(Object.entries(nodes));
@@ -15,8 +12,7 @@ describe('diffLabSnapshots', () => {
   });
 
   it('ignores transient processes such as check scripts', () => {
-    const at = (...processes: readonly string[]): ReadonlyMap<string, NodeSnapshot> =>
-      lab({ r1: { processes } });
+    const at = (...processes: readonly string[]): ReadonlyMap<string, NodeSnapshot> => lab({ r1: { processes } });
     const before = [at('keepalived', 'pidof haproxy'), at('keepalived', 'sleep 1')];
     assert.deepEqual(diffLabSnapshots(before, [at('keepalived')]), []);
     assert.deepEqual(diffLabSnapshots(before, [at('curl', 'keepalived'), at('keepalived')]), []);
@@ -38,8 +34,7 @@ describe('diffLabSnapshots', () => {
   });
 
   it('reports a change in the order of rules', () => {
-    const rules = (...lines: readonly string[]): ReadonlyMap<string, NodeSnapshot> =>
-      lab({ a: { rules: lines } });
+    const rules = (...lines: readonly string[]): ReadonlyMap<string, NodeSnapshot> => lab({ a: { rules: lines } });
     const changes = diffLabSnapshots([rules('drop', 'accept')], [rules('accept', 'drop')]);
     assert.deepEqual(changes, ['a: rules: the order has changed']);
   });
@@ -49,8 +44,6 @@ describe('diffLabSnapshots', () => {
       a: { container: ['running, pid 7'], addresses: ['10.0.0.1/24 on eth1'] },
     });
     const after = lab({ a: { container: ['exited'] } });
-    assert.deepEqual(diffLabSnapshots([before], [after]), [
-      'a: container: - running, pid 7; + exited',
-    ]);
+    assert.deepEqual(diffLabSnapshots([before], [after]), ['a: container: - running, pid 7; + exited']);
   });
 });

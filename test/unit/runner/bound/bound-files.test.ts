@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  normalizeBoundFiles,
-  getBoundFileNotices,
-} from '../../../../src/runner/bound/bound-files.ts';
+import { normalizeBoundFiles, getBoundFileNotices } from '../../../../src/runner/bound/bound-files.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
 const TEXT = 'vrrp_instance gateway {\n\tpriority 150 # für alle\n}\n';
@@ -20,9 +17,7 @@ describe('bound configuration files', () => {
   };
   const normalize = (bytes, target) => {
     const lab = createLab(bytes, target);
-    const notices = getBoundFileNotices(lab).map(({ message }) =>
-      message.replace(/^.* is saved /, ''),
-    );
+    const notices = getBoundFileNotices(lab).map(({ message }) => message.replace(/^.* is saved /, ''));
     normalizeBoundFiles(lab, directory.path());
     return { notice: notices.join(), bytes: readFileSync(lab.nodes[0].binds[0].source) };
   };
@@ -44,10 +39,7 @@ describe('bound configuration files', () => {
   it('leaves a file in another encoding unchanged, with a warning', () => {
     const latin1 = Buffer.from(TEXT, 'latin1');
     const result = normalize(latin1, '/etc/frr/frr.conf');
-    assert.match(
-      result.notice,
-      /^in an encoding other than UTF-8 .*; the node receives it unchanged$/,
-    );
+    assert.match(result.notice, /^in an encoding other than UTF-8 .*; the node receives it unchanged$/);
     assert.deepEqual(result.bytes, latin1);
   });
 

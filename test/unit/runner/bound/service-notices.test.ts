@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  getHostProgramNotices,
-  getServiceNotices,
-} from '../../../../src/runner/bound/service-notices.ts';
+import { getHostProgramNotices, getServiceNotices } from '../../../../src/runner/bound/service-notices.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
 describe('serviceNotices', () => {
@@ -14,8 +11,7 @@ describe('serviceNotices', () => {
     ...{ name: 'a', kind: 'linux', image: 'frr', mappedImage: 'frr', exec: [], binds: [] },
     ...{ env: {}, labels: {}, sysctls: {}, position, ...more },
   });
-  const notices = (more) =>
-    getServiceNotices({ nodes: [createNode(more)] }).map(({ message }) => message);
+  const notices = (more) => getServiceNotices({ nodes: [createNode(more)] }).map(({ message }) => message);
   const bind = (source, target) => ({ source, target, readOnly: false });
 
   it('checks the configuration in a bound directory, and lets later binds override its files', () => {
@@ -23,10 +19,7 @@ describe('serviceNotices', () => {
     writeFileSync(join(etc, 'frr.conf'), 'router bgp 65001\r\n');
     writeFileSync(join(etc, 'daemons'), 'bgpd=no\n');
     const binds = [bind(etc, '/etc/frr')];
-    assert.match(
-      notices({ binds })[0] ?? '',
-      /needs bgpd, which \/etc\/frr\/daemons does not enable/,
-    );
+    assert.match(notices({ binds })[0] ?? '', /needs bgpd, which \/etc\/frr\/daemons does not enable/);
     const on = join(directory.path(), 'on');
     writeFileSync(on, 'bgpd=yes\n');
     assert.deepEqual(notices({ binds: [...binds, bind(on, '/etc/frr/daemons')] }), []);
@@ -39,10 +32,7 @@ describe('serviceNotices', () => {
     chmodSync(script, 0o644);
     const binds = [bind(script, '/begin.sh')];
     const command = ['/begin.sh'];
-    assert.match(
-      notices({ binds, settings: { command } })[0] ?? '',
-      /begin\.sh is not executable; run chm/,
-    );
+    assert.match(notices({ binds, settings: { command } })[0] ?? '', /begin\.sh is not executable; run chm/);
     assert.equal(notices({ binds, exec: [command, command] }).length, 1);
     chmodSync(script, 0o755);
     assert.deepEqual(notices({ binds, settings: { command } }), []);
@@ -53,10 +43,7 @@ describe('serviceNotices', () => {
     ]);
     const plan = (binds) => ({
       topology: { nodes: [createNode({ binds })] },
-      steps: [
-        { act: { node: 'a', argv: [script, '-x'] } },
-        { act: { node: 'a', argv: ['/bin/sh'] } },
-      ],
+      steps: [{ act: { node: 'a', argv: [script, '-x'] } }, { act: { node: 'a', argv: ['/bin/sh'] } }],
     });
     assert.equal(getHostProgramNotices(plan([])).length, 1);
     mkdirSync(join(root, 'empty'));

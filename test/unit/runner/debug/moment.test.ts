@@ -4,12 +4,7 @@ import { chooseMoment, findUnfinishedSteps } from '../../../../src/runner/debug/
 const edge = (seconds, step, edge) => ({ t: seconds * 1e9, type: 'edge', step, edge });
 const events = [
   { t: 0, type: 'ready' },
-  ...[
-    edge(2, 'hole', 'start'),
-    edge(2, 'hole', 'on'),
-    edge(4, 'hole', 'off'),
-    edge(4, 'hole', 'end'),
-  ],
+  ...[edge(2, 'hole', 'start'), edge(2, 'hole', 'on'), edge(4, 'hole', 'off'), edge(4, 'hole', 'end')],
   ...[edge(10, 'flap', 'start'), edge(10, 'flap', 'on'), edge(11, 'flap', 'off')],
   ...[edge(12, 'flap', 'on'), edge(13, 'flap', 'off'), edge(14, 'flap', 'end')],
   { t: 16e9, type: 'act', step: 'reload', from: 15e9, to: 16e9 },

@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
-import {
-  imageSetBuildCommand,
-  listContainerImages,
-} from '../../../../src/lab/containerlab/image-sets.ts';
+import { imageSetBuildCommand, listContainerImages } from '../../../../src/lab/containerlab/image-sets.ts';
 import { dockerImageName } from '../../../../src/lab/containerlab/deploy-document.ts';
 import type { TopologyNode } from '../../../../src/lab/topology.ts';
-import {
-  findMissingImages,
-  requireContainerImages,
-} from '../../../../src/runner/docker/container-images.ts';
+import { findMissingImages, requireContainerImages } from '../../../../src/runner/docker/container-images.ts';
 
 describe('the container images of a lab', () => {
   const build = 'chaos lab images build';
@@ -32,19 +26,14 @@ describe('the container images of a lab', () => {
     ] as unknown as readonly TopologyNode[];
     const needed = listContainerImages({ nodes });
     assert.deepEqual(needed, ['frr', 'frr@trixie', 'linux', 'acme/web:1']);
-    assert.equal(
-      imageSetBuildCommand(needed).join(' '),
-      `${build} acme/web:1 frr frr@trixie linux`,
-    );
+    assert.equal(imageSetBuildCommand(needed).join(' '), `${build} acme/web:1 frr frr@trixie linux`);
     assert.deepEqual(nodes.map(dockerImageName), [
       'chaos/frr:latest',
       'chaos/frr:trixie',
       'chaos/linux:latest',
       'acme/web:1',
     ]);
-    assert.deepEqual(findMissingImages({}, [...needed, 'acme/nobody-has-it:7']).slice(-1), [
-      'acme/nobody-has-it:7',
-    ]);
+    assert.deepEqual(findMissingImages({}, [...needed, 'acme/nobody-has-it:7']).slice(-1), ['acme/nobody-has-it:7']);
   });
 
   it('suggests the build command if they are missing', () => {

@@ -14,14 +14,11 @@ const kernelOutput = [
 describe('detectOutOfMemory', () => {
   it('detects any OOM kill in the output of the embedded kernel', () => {
     const end = { exit: { code: 0, signal: null, stall: null }, killReason: null };
-    assert.deepEqual(
-      detectOutOfMemory(kernelOutput, end, { guestMemoryMb: 2048, hostOomKills: 0 }),
-      {
-        type: 'out-of-memory',
-        guestMemoryMb: 2048,
-        killed: ['node', 'ospfd'],
-      },
-    );
+    assert.deepEqual(detectOutOfMemory(kernelOutput, end, { guestMemoryMb: 2048, hostOomKills: 0 }), {
+      type: 'out-of-memory',
+      guestMemoryMb: 2048,
+      killed: ['node', 'ospfd'],
+    });
   });
 
   const machine = { guestMemoryMb: null, hostOomKills: 1 };

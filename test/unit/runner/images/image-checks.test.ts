@@ -20,10 +20,7 @@ describe('imageChecks', () => {
 
   it('checks the images of the named scenarios, and suggests a command for missing ones', () => {
     const checks = selectImageChecks(
-      checkBuiltInImages(
-        [plan(nodes)],
-        [frr, { ...frr, name: 'base' }, { ...frr, name: 'engine' }],
-      ),
+      checkBuiltInImages([plan(nodes)], [frr, { ...frr, name: 'base' }, { ...frr, name: 'engine' }]),
     );
     assert.deepEqual(
       checks.map(({ name, ok, fix }) => [name, ok, fix?.join(' ')]),

@@ -1,8 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import {
-  diffHostSettings,
-  readHostSettings,
-} from '../../../../src/runner/machine/host-settings.ts';
+import { diffHostSettings, readHostSettings } from '../../../../src/runner/machine/host-settings.ts';
 
 /**
  * A test program that runs these commands in its network namespace. It prints the differences that `diffHostSettings`
@@ -20,10 +17,7 @@ const commands = [
 ];
 
 // Not every kernel supports these.
-const optionalCommands = [
-  'tc qdisc add dev e0 clsact',
-  'tc filter add dev e0 ingress matchall action drop',
-];
+const optionalCommands = ['tc qdisc add dev e0 clsact', 'tc filter add dev e0 ingress matchall action drop'];
 
 const changes: Record<string, readonly string[]> = {};
 let before = await readHostSettings();

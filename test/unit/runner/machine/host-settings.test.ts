@@ -2,11 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { withSystemPath } from '../../../../src/linux/paths/system-path.ts';
-import {
-  diffHostSettings,
-  readHostSettings,
-  type HostSettings,
-} from '../../../../src/runner/machine/host-settings.ts';
+import { diffHostSettings, readHostSettings, type HostSettings } from '../../../../src/runner/machine/host-settings.ts';
 
 const before: HostSettings = {
   link: ['eth0 UP mtu 1500', 'lo UP mtu 65536'],
@@ -52,10 +48,7 @@ describe('the host settings', () => {
       route: [...(before['route'] ?? []), 'veth12 172.17.0.0/16'],
       nft: [...(before['nft'] ?? []), '{"table":{"name":"docker"}}', '{"table":{"name":"chaos"}}'],
     };
-    assert.deepEqual(diffHostSettings(before, after), [
-      '+ link w1a UP mtu 1500',
-      '+ nft {"table":{"name":"chaos"}}',
-    ]);
+    assert.deepEqual(diffHostSettings(before, after), ['+ link w1a UP mtu 1500', '+ nft {"table":{"name":"chaos"}}']);
   });
 
   it('ignores removed mounts, and reports a category that became unreadable', () => {
@@ -71,16 +64,7 @@ describe('the host settings', () => {
     }
     const program = fileURLToPath(new URL('host-settings-program.ts', import.meta.url));
     const script = `sysctl -qw net.ipv4.ip_forward=0; ip link add e0 type veth peer name e1; exec "$0" --import tsx "$1"`;
-    const argv = [
-      '--user',
-      '--map-root-user',
-      '--net',
-      'sh',
-      '-c',
-      script,
-      process.execPath,
-      program,
-    ];
+    const argv = ['--user', '--map-root-user', '--net', 'sh', '-c', script, process.execPath, program];
     const output = execFileSync('unshare', argv, { encoding: 'utf8', env: withSystemPath() });
     const detected = JSON.parse(output) as Record<string, string[]>;
     for (const [command, changes] of Object.entries(detected)) {

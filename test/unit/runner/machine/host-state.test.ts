@@ -26,16 +26,8 @@ describe('the leftovers of a run', () => {
     const after = await readHostState('/nowhere');
     for (const kind of ['files', 'mounts', 'namespaces', 'interfaces'] as const) {
       const before = { ...after, [kind]: [...after[kind], 'chaos-theirs'] };
-      assert.equal(
-        hashHostState(withoutUnrelatedChanges(before, after)),
-        hashHostState(before),
-        kind,
-      );
-      assert.notEqual(
-        hashHostState(withoutUnrelatedChanges(after, before)),
-        hashHostState(after),
-        kind,
-      );
+      assert.equal(hashHostState(withoutUnrelatedChanges(before, after)), hashHostState(before), kind);
+      assert.notEqual(hashHostState(withoutUnrelatedChanges(after, before)), hashHostState(after), kind);
     }
   });
 

@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import {
-  listBundledScenarios,
-  findScenarioFile,
-} from '../../../../src/runner/read/named-scenarios.ts';
+import { listBundledScenarios, findScenarioFile } from '../../../../src/runner/read/named-scenarios.ts';
 import { readScenarioFile } from '../../../../src/runner/read/read-plan.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
@@ -12,8 +9,7 @@ describe('a scenario argument', () => {
   const directory = useTempDirectory();
   const notices = [];
   beforeEach(() => notices.splice(0));
-  const find = (given) =>
-    findScenarioFile(given, { cwd: directory.path(), log: (line) => notices.push(line) });
+  const find = (given) => findScenarioFile(given, { cwd: directory.path(), log: (line) => notices.push(line) });
   const write = (name, text = 'not: [valid') => {
     const path = join(directory.path(), name);
     mkdirSync(dirname(path), { recursive: true });
@@ -24,9 +20,7 @@ describe('a scenario argument', () => {
   for (const given of FORMS) {
     it(`${given} selects the bundled scenario with a notice`, () => {
       assert.equal(resolve(directory.path(), find(given)), resolve('scenarios/flaky-wan.yml'));
-      assert.deepEqual(notices, [
-        `Using the bundled scenario flaky-wan (there is no file ${given}).`,
-      ]);
+      assert.deepEqual(notices, [`Using the bundled scenario flaky-wan (there is no file ${given}).`]);
     });
 
     it(`${given} is kept if it is a dangling link`, () => {
@@ -52,17 +46,10 @@ describe('a scenario argument', () => {
     write('flaky-wan.log');
     write('flaky-wan.clab.yml');
     find('flaky-wan');
-    assert.deepEqual(notices, [
-      'Using the bundled scenario flaky-wan (there is no file flaky-wan.yml).',
-    ]);
+    assert.deepEqual(notices, ['Using the bundled scenario flaky-wan (there is no file flaky-wan.yml).']);
   });
 
-  for (const similar of [
-    'Flaky-WAN.yml',
-    'flaky-wan.YML',
-    'flaky_wan.yaml',
-    'scenarios/flaky-wan.yml.txt',
-  ]) {
+  for (const similar of ['Flaky-WAN.yml', 'flaky-wan.YML', 'flaky_wan.yaml', 'scenarios/flaky-wan.yml.txt']) {
     it(`does not select the bundled scenario next to ${similar}`, () => {
       write(similar);
       for (const given of ['flaky-wan', 'flaky-wan.yml']) {

@@ -46,8 +46,7 @@ describe('the variables files of a lab template', () => {
       assert.throws(
         () => readLab(lab, {}),
         ({ problems: [problem] }) =>
-          problem.message === 'undefined value' &&
-          problem.hint.endsWith('in z.clab_vars.yml next to the lab file'),
+          problem.message === 'undefined value' && problem.hint.endsWith('in z.clab_vars.yml next to the lab file'),
         field,
       );
     }

@@ -1,14 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import type {
-  BinaryOperator,
-  Expression,
-  SignalValue,
-} from '../../../../src/scenario/expression/ast.ts';
-import {
-  checkExpression,
-  evaluateParamExpression,
-} from '../../../../src/scenario/expression/type-check.ts';
+import type { BinaryOperator, Expression, SignalValue } from '../../../../src/scenario/expression/ast.ts';
+import { checkExpression, evaluateParamExpression } from '../../../../src/scenario/expression/type-check.ts';
 import { evaluate, getSignalPaths } from '../../../../src/scenario/expression/evaluate.ts';
 import { ExpressionError } from '../../../../src/scenario/expression/expression-error.ts';
 import { parseExpression, parseWindow } from '../../../../src/scenario/expression/parse.ts';
@@ -160,12 +153,7 @@ describe('expressions', () => {
       ['gw.gap + 1 > 2s', 9, /'\+' needs the same type/],
       ['gw.gap * gw.gap > 1s', 0, /cannot multiply a duration/],
       ['flow.rate > 100/s', 12, /right side is a rate/],
-      [
-        'users-a.ok and gw.masters',
-        15,
-        /^gw.masters is a plain number, not a condition$/,
-        /condition/,
-      ],
+      ['users-a.ok and gw.masters', 15, /^gw.masters is a plain number, not a condition$/, /condition/],
       ['not gw.masters', 4, /^gw.masters is a plain number, not a condition$/],
       ['users-a.ok < true', 0, /^users-a.ok is a condition, not a number$/],
       ['tree.state["sw-a","eth3"] == fowarding', 29, /not a state/, /forwarding/],
@@ -190,10 +178,7 @@ describe('expressions', () => {
     const quantity = evaluateParamExpression(parseExpression('4 * $advert'), params);
     assert.deepEqual(quantity, { dimension: 'duration', value: 4e9, text: '4 * $advert' });
     assert.equal(evaluateParamExpression(parseExpression('$loss > 10%'), params), true);
-    assert.match(
-      catchError(() => evaluateParamExpression(parseExpression('1s / 0'), params)).message,
-      /no value/,
-    );
+    assert.match(catchError(() => evaluateParamExpression(parseExpression('1s / 0'), params)).message, /no value/);
   });
 
   describe('time', () => {
@@ -208,8 +193,7 @@ describe('expressions', () => {
       ['ready + 5s', { type: 'edge', of: 'ready', edge: 'start', offsetNs: 5e9 }],
     ];
     for (const [source, expected] of cases) {
-      it(`evaluates ${source}`, () =>
-        assert.deepEqual(evaluateTime(parseExpression(source), scope), expected));
+      it(`evaluates ${source}`, () => assert.deepEqual(evaluateTime(parseExpression(source), scope), expected));
     }
     const mistakes: readonly (readonly [string, number, RegExp])[] = [
       ['burst + 20s', 0, /unknown step 'burst'/],
@@ -244,11 +228,7 @@ describe('expressions', () => {
     fc.assert(
       fc.property(arbitraryExpression(), (expression) => {
         const text = printExpression(expression);
-        assert.deepEqual(
-          withoutPositions(parseExpression(text)),
-          withoutPositions(expression),
-          text,
-        );
+        assert.deepEqual(withoutPositions(parseExpression(text)), withoutPositions(expression), text);
       }),
       { numRuns: 300, seed: 1 },
     );
@@ -257,9 +237,7 @@ describe('expressions', () => {
 
 function withoutPositions(expression: Expression): unknown {
   return JSON.parse(
-    JSON.stringify(expression, (key, value: unknown) =>
-      key === 'offset' || key === 'length' ? undefined : value,
-    ),
+    JSON.stringify(expression, (key, value: unknown) => (key === 'offset' || key === 'length' ? undefined : value)),
   );
 }
 

@@ -8,10 +8,7 @@ describe('FloodGate', () => {
   const report = (each: LinkNamespaceReport): void => void reports.push(each);
   const frame = (tNs: number, byte: number, stage: 'in' | 'out' = 'in'): void => {
     const bytes = new Uint8Array([byte]);
-    gate.reportUnlessDuplicate(
-      { type: 'frame', tNs, link: 'dci', direction: 'a>b', stage, bytes },
-      report,
-    );
+    gate.reportUnlessDuplicate({ type: 'frame', tNs, link: 'dci', direction: 'a>b', stage, bytes }, report);
   };
   beforeEach(() => {
     gate = new FloodGate();

@@ -8,15 +8,8 @@ import { MeterWindow, type TransitEpoch } from '../../../../src/wire/meter/meter
 import { expectedBlockedDelay } from '../../../../src/wire/meter/netem-delay.ts';
 import { jitterTable } from '../../../../src/wire/queue/netem-options.ts';
 import type { VerificationReport } from '../../../../src/wire/link-namespace.ts';
-import {
-  assignClassBits,
-  type LinkDirectionState,
-} from '../../../../src/desired-state/steering.ts';
-import type {
-  FrameClass,
-  Impairment,
-  DesiredEffect,
-} from '../../../../src/desired-state/desired-effect.ts';
+import { assignClassBits, type LinkDirectionState } from '../../../../src/desired-state/steering.ts';
+import type { FrameClass, Impairment, DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
 
 const at = { link: 'dci', direction: 'a>b' } as const;
 const impair = (fault: string, impairment: Impairment, match: FrameClass = {}): DesiredEffect => ({
@@ -83,10 +76,7 @@ function simulate(
   return evaluateWindow(effects, window);
 }
 
-function evaluateWindow(
-  effects: readonly DesiredEffect[],
-  window: MeterWindow,
-): VerificationReport[] {
+function evaluateWindow(effects: readonly DesiredEffect[], window: MeterWindow): VerificationReport[] {
   const state = composeState(effects);
   const link = { ...LINK, rateBitPerSec: state.rateBitPerSec || LINK.rateBitPerSec };
   const expected = expectedTransit(state, link);
@@ -110,11 +100,7 @@ function poisson(perSecond: number, n: number): readonly SentFrame[] {
   });
 }
 
-function findReport(
-  reports: readonly VerificationReport[],
-  quantity: string,
-  fault = 'f',
-): VerificationReport {
+function findReport(reports: readonly VerificationReport[], quantity: string, fault = 'f'): VerificationReport {
   const found = reports.find((each) => each.quantity === quantity && each.fault === fault);
   assert.ok(found, `no ${quantity} of ${fault}`);
   return found;
@@ -162,18 +148,12 @@ describe('delay and jitter measurement', () => {
       const effect = impair('f', { ...jittered, distribution });
       const jitters = [{ jitterNs: 5e6, distribution }];
       const denseTraffic = every(1e6, 5000);
-      const delay = findReport(
-        simulate([effect], { delayNs: 20e6, jitters }, denseTraffic),
-        'delay',
-      );
+      const delay = findReport(simulate([effect], { delayNs: 20e6, jitters }, denseTraffic), 'delay');
       assert.ok(delay.hit > 500, String(delay.hit));
       assertInInterval(delay);
       const [low = 0, high = 0] = delay.interval ?? [];
       assert.ok(high - low < 4e6, String(high - low));
-      const late = findReport(
-        simulate([effect], { delayNs: 24e6, jitters }, denseTraffic),
-        'delay',
-      );
+      const late = findReport(simulate([effect], { delayNs: 24e6, jitters }, denseTraffic), 'delay');
       assert.ok((late.interval?.[0] ?? 0) > 20.5e6, String(late.interval));
     });
   }
@@ -226,10 +206,7 @@ describe('delay and jitter measurement', () => {
 
   it('takes no samples when frames are reordered', () => {
     const effect = impair('f', { delayNs: 20e6, reorderRatio: 0.1, reorderGap: 1 });
-    const { seen, hit } = findReport(
-      simulate([effect], { delayNs: 20e6 }, every(1e6, 100)),
-      'delay',
-    );
+    const { seen, hit } = findReport(simulate([effect], { delayNs: 20e6 }, every(1e6, 100)), 'delay');
     assert.deepEqual([seen, hit], [100, 0]);
   });
 });
@@ -265,10 +242,7 @@ describe('expectedTransit', () => {
     for (const impairment of [{ lossRatio: 0.1 }, { corruptRatio: 0.1 }]) {
       assert.equal(expectedTransit(composeState([impair('f', impairment)]), LINK), undefined);
     }
-    assert.equal(
-      expectedTransit(composeState([{ ...at, kind: 'cut', fault: 'f' }]), LINK),
-      undefined,
-    );
+    assert.equal(expectedTransit(composeState([{ ...at, kind: 'cut', fault: 'f' }]), LINK), undefined);
   });
 
   it('is cached for equal impairments, and differs for another link rate', () => {
@@ -290,16 +264,11 @@ describe('expectedBlockedDelay', () => {
     for (const jitters of tables) {
       const { jitterNs, table } = jitterTable(jitters);
       for (const blockedNs of [1e3, 12e6, 20e6, 23e6, 80e6]) {
-        const left = [...table].map((t) =>
-          Math.max(blockedNs, 20e6 + (jitterNs * t) / TABLE_SCALE),
-        );
+        const left = [...table].map((t) => Math.max(blockedNs, 20e6 + (jitterNs * t) / TABLE_SCALE));
         const mean = left.reduce((sum, ns) => sum + ns) / left.length;
         const variance = left.reduce((sum, ns) => sum + (ns - mean) ** 2, 0) / left.length;
         const blocked = expectedBlockedDelay({ delayNs: 20e6, jitters }, blockedNs);
-        assert.equal(
-          blocked.unblockedProbability,
-          left.filter((ns) => ns > blockedNs).length / left.length,
-        );
+        assert.equal(blocked.unblockedProbability, left.filter((ns) => ns > blockedNs).length / left.length);
         assert.ok(Math.abs(blocked.meanNs - mean) < 1, `${blocked.meanNs} ${mean}`);
         assert.ok(
           Math.abs(blocked.varianceNs2 - variance) <= 1e-6 * variance + 1,

@@ -7,12 +7,7 @@ function cut(fault: string): DesiredEffect {
   return { kind: 'cut', link: 'dci', direction: 'a>b', fault };
 }
 
-function boundary(
-  id: string,
-  atNs: number,
-  effects: DesiredEffect[] = [],
-  key?: string,
-): ScheduledBoundary {
+function boundary(id: string, atNs: number, effects: DesiredEffect[] = [], key?: string): ScheduledBoundary {
   return { id, atNs, effects, ...(key !== undefined && { key }) };
 }
 

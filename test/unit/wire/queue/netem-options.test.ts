@@ -23,14 +23,12 @@ function netem(changes: Partial<NetemSettings>): Buffer {
   return encodeNetemOptions({ ...NEUTRAL_NETEM, ...changes });
 }
 
-const bytesPerSec = (options: Buffer): bigint =>
-  attributes(options).get(8)?.readBigUInt64LE(0) ?? -1n;
+const bytesPerSec = (options: Buffer): bigint => attributes(options).get(8)?.readBigUInt64LE(0) ?? -1n;
 
 describe('encodeNetemOptions', () => {
   it('always includes every attribute, because omitted ones keep their old values', () => {
     for (const options of [netem({}), netem({ delayNs: 5e6, corruptRatio: 0.1 })]) {
-      for (const type of ALWAYS)
-        assert.ok(attributes(options).has(type), `attribute ${String(type)}`);
+      for (const type of ALWAYS) assert.ok(attributes(options).has(type), `attribute ${String(type)}`);
     }
   });
 
@@ -50,10 +48,7 @@ describe('encodeNetemOptions', () => {
     assert.equal(attributes(options).get(10)?.readBigInt64LE(0), 10_500_001n);
     assert.equal(options.readUInt32LE(0), Math.round(10_500_001 / 64));
     assert.equal(bytesPerSec(options), 1_250_000_000n);
-    assert.equal(
-      bytesPerSec(encodeNetemOptions(NEUTRAL_NETEM, { keepOrder: true })),
-      1_250_000_000n,
-    );
+    assert.equal(bytesPerSec(encodeNetemOptions(NEUTRAL_NETEM, { keepOrder: true })), 1_250_000_000n);
     assert.equal(bytesPerSec(netem({ delayNs: 1, rateBitPerSec: 8000 })), 1000n);
   });
 

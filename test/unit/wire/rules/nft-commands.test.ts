@@ -1,15 +1,8 @@
 import assert from 'node:assert/strict';
-import {
-  NOT_DOUBLE_TAGGED_MATCH,
-  DOUBLE_TAGGED_MATCH,
-} from '../../../../src/wire/rules/double-tag.ts';
+import { NOT_DOUBLE_TAGGED_MATCH, DOUBLE_TAGGED_MATCH } from '../../../../src/wire/rules/double-tag.ts';
 import fc from 'fast-check';
 import { composeStates } from '../../../../src/desired-state/compose.ts';
-import {
-  baseRuleset,
-  addChainCommands,
-  hookRules,
-} from '../../../../src/wire/rules/nft-commands.ts';
+import { baseRuleset, addChainCommands, hookRules } from '../../../../src/wire/rules/nft-commands.ts';
 import { listFaultCounters } from '../../../../src/wire/rules/fault-counters.ts';
 import type { WireDevices } from '../../../../src/wire/rules/nft-commands.ts';
 import type { LinkDirectionState } from '../../../../src/desired-state/steering.ts';
@@ -21,17 +14,13 @@ import { arbitraryEffects } from '../arbitrary-effects.ts';
 
 const lookUpDevices = (link: string, direction: Direction): WireDevices => {
   const name = link === 'dci' ? 'w1' : 'w2';
-  const [enters, leaves] =
-    direction === 'a>b' ? [`${name}a`, `${name}b`] : [`${name}b`, `${name}a`];
+  const [enters, leaves] = direction === 'a>b' ? [`${name}a`, `${name}b`] : [`${name}b`, `${name}a`];
   return { ingressDevice: enters, egressDevice: `"${leaves}"`, location: LINK_NAMESPACE_RULES };
 };
 
 function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, LinkDirectionState> {
   return new Map(
-    [...composeStates(effects)].map(([key, state]) => [
-      key,
-      { ...state, steered: assignClassBits([], state) },
-    ]),
+    [...composeStates(effects)].map(([key, state]) => [key, { ...state, steered: assignClassBits([], state) }]),
   );
 }
 
@@ -113,8 +102,7 @@ describe('fault rules', () => {
   });
 
   it('only count at 0% loss, and drop without numgen at 100%', () => {
-    const rule = (ratio: number): string =>
-      rulesByHook([{ ...ospf, ratio }]).get('f_w1a')?.[0] ?? '';
+    const rule = (ratio: number): string => rulesByHook([{ ...ospf, ratio }]).get('f_w1a')?.[0] ?? '';
     assert.doesNotMatch(rule(0), /drop|numgen/);
     assert.match(rule(1), /counter name "h_[^"]*" drop$/);
     assert.doesNotMatch(rule(1), /numgen/);
@@ -134,16 +122,7 @@ describe('fault rules', () => {
     ];
     const chains = rulesByHook(effects);
     const verdicts = (chains.get('f_w1a') ?? []).map((rule) => rule.split(' ').at(-1));
-    assert.deepEqual(verdicts, [
-      '}',
-      '0x80000000',
-      '}',
-      '"c_w1a_hole"',
-      'drop',
-      'drop',
-      '"i_w1a_slow"',
-      '1',
-    ]);
+    assert.deepEqual(verdicts, ['}', '0x80000000', '}', '"c_w1a_hole"', 'drop', 'drop', '"i_w1a_slow"', '1']);
     assert.match(chains.get('d_w1a')?.at(-1) ?? '', /dup to "w1b"$/);
   });
 

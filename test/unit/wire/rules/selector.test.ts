@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  NOT_DOUBLE_TAGGED_MATCH,
-  DOUBLE_TAGGED_MATCH,
-} from '../../../../src/wire/rules/double-tag.ts';
+import { NOT_DOUBLE_TAGGED_MATCH, DOUBLE_TAGGED_MATCH } from '../../../../src/wire/rules/double-tag.ts';
 import { buildFrameMatches } from '../../../../src/wire/rules/selector.ts';
 
 /** Returns the matches for frames with at most one VLAN tag. */
@@ -17,10 +14,7 @@ describe('selectFrames', () => {
   });
 
   it('matches a port in either direction with two disjoint rules', () => {
-    assert.deepEqual(singleTagMatches({ protocol: 'bgp' }), [
-      'tcp dport 179',
-      'tcp sport 179 tcp dport != 179',
-    ]);
+    assert.deepEqual(singleTagMatches({ protocol: 'bgp' }), ['tcp dport 179', 'tcp sport 179 tcp dport != 179']);
   });
 
   it('excludes neighbor discovery from icmp, as a class and as a flow', () => {
@@ -45,10 +39,9 @@ describe('selectFrames', () => {
   });
 
   it('matches an ARP flow by the addresses in the ARP packet', () => {
-    assert.deepEqual(
-      singleTagMatches({ protocol: 'arp-request', flow: { destination: '10.0.0.9' } }),
-      ['arp operation request arp daddr ip 10.0.0.9'],
-    );
+    assert.deepEqual(singleTagMatches({ protocol: 'arp-request', flow: { destination: '10.0.0.9' } }), [
+      'arp operation request arp daddr ip 10.0.0.9',
+    ]);
   });
 
   it('matches ports of any transport if no protocol is given', () => {
@@ -56,8 +49,7 @@ describe('selectFrames', () => {
   });
 
   it('matches double-tagged frames by raw offsets', () => {
-    const doubleTagMatches = (match) =>
-      buildFrameMatches(match).filter((text) => text.includes(DOUBLE_TAGGED_MATCH));
+    const doubleTagMatches = (match) => buildFrameMatches(match).filter((text) => text.includes(DOUBLE_TAGGED_MATCH));
     assert.deepEqual(doubleTagMatches({}), []);
     assert.deepEqual(doubleTagMatches({ protocol: 'ipv4', flow: { source: '10.1.0.0/16' } }), [
       `${DOUBLE_TAGGED_MATCH} @ll,160,16 0x0800 @ll,272,32 & 0xffff0000 == 0xa010000`,

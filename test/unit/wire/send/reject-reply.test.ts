@@ -22,11 +22,7 @@ function segment(flags: number, dataBytes = 0): Buffer {
   return tcp;
 }
 
-function ipv4(
-  protocol: number,
-  payload: Buffer,
-  options: Partial<{ to: string; at: number }> = {},
-) {
+function ipv4(protocol: number, payload: Buffer, options: Partial<{ to: string; at: number }> = {}) {
   const header = Buffer.from(`4500000000000000400000000a000001${options.to ?? '0a000002'}`, 'hex');
   header.writeUInt16BE(20 + payload.length, 2);
   header.writeUInt16BE(options.at ?? 0, 6);

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  chooseConcurrency,
-  chooseStartOrder,
-} from '../../../../../src/cli/run/batch/concurrency.ts';
+import { chooseConcurrency, chooseStartOrder } from '../../../../../src/cli/run/batch/concurrency.ts';
 
 const plannedRun = (attached?: object, routers = 2) => {
   const nodes = Array.from({ length: routers }, () => ({ mappedImage: 'frr' }));
@@ -16,22 +13,10 @@ describe('chooseConcurrency', () => {
     ['starts one run per core', four, {}, machine, 3],
     ['does not exceed the number of runs', four.slice(0, 1), {}, machine, 1],
     ['is limited by the free memory', four, {}, { ...machine, freeMb: 1000 }, 2],
-    [
-      'starts fewer runs if a lab is large',
-      [...four, plannedRun(undefined, 300)],
-      {},
-      { ...machine, freeMb: 9000 },
-      2,
-    ],
+    ['starts fewer runs if a lab is large', [...four, plannedRun(undefined, 300)], {}, { ...machine, freeMb: 9000 }, 2],
     ['starts at least one run', four, {}, { ...machine, freeMb: 1 }, 1],
     ['uses the value of --jobs', four, { jobs: 4 }, machine, 4],
-    [
-      'starts one run at a time on an existing lab',
-      [...four, plannedRun({ lab: 'x' })],
-      {},
-      machine,
-      1,
-    ],
+    ['starts one run at a time on an existing lab', [...four, plannedRun({ lab: 'x' })], {}, machine, 1],
     ['starts one run at a time with --pause-at', four, { 'pause-at': 'dead' }, machine, 1],
   ];
   for (const [title, plannedRuns, settings, capacity, expected] of cases)
@@ -49,6 +34,5 @@ describe('chooseStartOrder', () => {
   it('starts the longest parallel run first, and keeps the order of equal runs', () =>
     assert.deepEqual(chooseStartOrder(plannedRuns, 2), [2, 1, 0, 3]));
 
-  it('keeps the order of sequential runs', () =>
-    assert.deepEqual(chooseStartOrder(plannedRuns, 1), [0, 1, 2, 3]));
+  it('keeps the order of sequential runs', () => assert.deepEqual(chooseStartOrder(plannedRuns, 1), [0, 1, 2, 3]));
 });

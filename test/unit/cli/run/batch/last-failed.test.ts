@@ -22,11 +22,7 @@ describe('--last-failed', () => {
   });
   beforeEach(() => messages.splice(0));
 
-  function writeRun(
-    name,
-    day,
-    { outcome, seed = 1, set = [], minute = 0, place = {}, scenario = 'two-nodes' },
-  ) {
+  function writeRun(name, day, { outcome, seed = 1, set = [], minute = 0, place = {}, scenario = 'two-nodes' }) {
     const path = join(directory.path(), name);
     mkdirSync(path, { recursive: true });
     const file = `scenarios/${scenario}.yml`;
@@ -38,10 +34,7 @@ describe('--last-failed', () => {
     writeFileSync(join(path, 'engine.json'), '{}');
     const verdict = { ...report.verdict, outcome };
     const reportRun = { ...report.run, ...times, ...place, seed, scenario, file };
-    writeFileSync(
-      join(path, 'report.json'),
-      JSON.stringify({ ...report, run: reportRun, verdict }),
-    );
+    writeFileSync(join(path, 'report.json'), JSON.stringify({ ...report, run: reportRun, verdict }));
   }
 
   it('selects every seed that did not pass, and scenarios that could not run', async () => {
@@ -85,8 +78,7 @@ describe('--last-failed', () => {
     assert.match(messages.join(''), /Nothing to rerun/u);
   });
 
-  const names = ({ plannedRuns }) =>
-    plannedRuns.map(({ inputs: { plan } }) => `${plan.name} ${plan.seed}`);
+  const names = ({ plannedRuns }) => plannedRuns.map(({ inputs: { plan } }) => `${plan.name} ${plan.seed}`);
 
   it('still selects a failure after another scenario was rerun', async () => {
     writeRun('a', 1, { outcome: 'fail' });
@@ -125,10 +117,7 @@ describe('--last-failed', () => {
     writeRun('a', 1, { outcome: 'fail', place: { noFaults: true } });
     assert.equal((await planLastFailed(settings({ 'no-faults': true }), io)).plannedRuns.length, 1);
     writeRun('b', 2, { outcome: 'fail', seed: 2, place: { noFaults: false } });
-    await assert.rejects(
-      planLastFailed(settings({ 'no-faults': true }), io),
-      /--no-faults cannot be used/u,
-    );
+    await assert.rejects(planLastFailed(settings({ 'no-faults': true }), io), /--no-faults cannot be used/u);
   });
 
   it('rejects --tag without files instead of ignoring it', async () => {
@@ -143,9 +132,6 @@ describe('--last-failed', () => {
     const own = await planLastFailed(settings({ file: ['./scenarios/two-nodes.yml'] }), io);
     assert.equal(own.plannedRuns.length, 1);
     assert.equal(own.settings.out, join(directory.path(), 'two-nodes-1'));
-    await assert.rejects(
-      planLastFailed(settings({ seeds: '1..3' }), io),
-      /--seeds cannot be used with --last-failed/u,
-    );
+    await assert.rejects(planLastFailed(settings({ seeds: '1..3' }), io), /--seeds cannot be used with --last-failed/u);
   });
 });

@@ -32,10 +32,7 @@ interface ParsedTestCase {
   };
 }
 
-function parseJunit(
-  outcomes: readonly PlannedRunOutcome[],
-  rejected: readonly RejectedScenario[] = [],
-) {
+function parseJunit(outcomes: readonly PlannedRunOutcome[], rejected: readonly RejectedScenario[] = []) {
   const parser = new XMLParser({
     ...{ ignoreAttributes: false, attributeNamePrefix: '@', parseAttributeValue: false },
     isArray: (name) => name === 'testcase' || name === 'testsuite',
@@ -67,12 +64,7 @@ describe('formatBatchJunit', () => {
       [{ scenario: 'bad', file: 'bad.yml', code: 64, errorOutput }],
     );
     assert.deepEqual(
-      cases.map((one) => [
-        one['@classname'],
-        one['@name'],
-        one.error?.['@type'],
-        one.error?.['@message'],
-      ]),
+      cases.map((one) => [one['@classname'], one['@name'], one.error?.['@type'], one.error?.['@message']]),
       [
         ['bad', 'run', 'invalid', 'bad.yml:3:4: expected a duration'],
         ['flaky-wan', 'run, seed 1', 'did not run', 'nft is missing'],
@@ -104,10 +96,7 @@ describe('formatBatchJunit', () => {
 
   it('includes the run directory in each test case, and marks reused runs', () => {
     const why = 'kept from an interrupted batch (started 2026-11-21T09:30:00.000Z)';
-    const { cases } = parseJunit([
-      outcome(1, finished(1)),
-      outcome(2, { ...finished(2), reuseNote: why }),
-    ]);
+    const { cases } = parseJunit([outcome(1, finished(1)), outcome(2, { ...finished(2), reuseNote: why })]);
     assert.equal(cases.length, 16);
     for (const one of cases) {
       const text = JSON.stringify(one);

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  formatProblemRuns,
-  formatPassedSummary,
-} from '../../../../../src/cli/run/output/format-outcomes.ts';
+import { formatProblemRuns, formatPassedSummary } from '../../../../../src/cli/run/output/format-outcomes.ts';
 import type { PlannedRunOutcome } from '../../../../../src/cli/run/batch/run-queue.ts';
 import { renderReports } from '../../../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
@@ -29,10 +26,7 @@ describe('the summary of a batch', () => {
       '      out/x-2/report.json',
     ]);
     assert.equal(formatPassedSummary(all), '2 of 3 runs passed.');
-    assert.equal(
-      formatPassedSummary(toResults([finishedRun(1, 'pass'), finishedRun(2, 'pass')])),
-      'Both runs passed.',
-    );
+    assert.equal(formatPassedSummary(toResults([finishedRun(1, 'pass'), finishedRun(2, 'pass')])), 'Both runs passed.');
   });
 
   it('prints only two lines per run when many runs fail', () => {
@@ -43,11 +37,7 @@ describe('the summary of a batch', () => {
 
   it('prints a shared reason for not running once, and does not count those runs as passed', () => {
     const none = { finished: undefined, note: 'not started: interrupted' };
-    const all = toResults([
-      finishedRun(1, 'pass'),
-      finishedRun(2, 'pass', none),
-      finishedRun(3, 'pass', none),
-    ]);
+    const all = toResults([finishedRun(1, 'pass'), finishedRun(2, 'pass', none), finishedRun(3, 'pass', none)]);
     assert.equal(formatProblemRuns(all, io), 'NOT RUN  2 runs  not started: interrupted');
     assert.equal(formatPassedSummary(all), '1 of 3 runs passed.');
     const unwritten = toResults([finishedRun(1, 'pass', { note: 'reports not written' })]);
@@ -57,10 +47,7 @@ describe('the summary of a batch', () => {
   it('does not nest parentheses in a note', () => {
     const note = 'kept from an interrupted batch (started 2026)';
     const failed = toResults([{ ...finishedRun(1), note, reuseNote: note }]);
-    assert.match(
-      formatProblemRuns(failed, io),
-      / \(kept from an interrupted batch, started 2026\)\n/,
-    );
+    assert.match(formatProblemRuns(failed, io), / \(kept from an interrupted batch, started 2026\)\n/);
   });
 
   it("lists an unreadable scenario and a reused run", () => {

@@ -27,10 +27,7 @@ const cases: readonly (readonly [RunEventBody, string | undefined])[] = [
     'fw-a: keepalived exited (code 1)',
   ],
   [{ type: 'run-ended', reason: 'completed' }, 'completed'],
-  [
-    { type: 'run-ended', reason: 'lab-failed', message: 'r-a: zebra is not ready' },
-    'ended: r-a: zebra is not ready',
-  ],
+  [{ type: 'run-ended', reason: 'lab-failed', message: 'r-a: zebra is not ready' }, 'ended: r-a: zebra is not ready'],
   [{ type: 'node-up', node: 'a', level: 'net' }, undefined],
 ];
 
@@ -43,10 +40,7 @@ describe('describeEvent', () => {
 
   it('shows when a signal changed if the change was detected later', () => {
     const change = { type: 'signal', signal: 'ping.answered', value: false, t: 3.5e9 } as const;
-    assert.equal(
-      describeEvent({ ...change, since: 2e9 }),
-      'ping.answered = false (since +0:02.000)',
-    );
+    assert.equal(describeEvent({ ...change, since: 2e9 }), 'ping.answered = false (since +0:02.000)');
     assert.equal(describeEvent({ ...change, since: 3.5e9 - 100 }), 'ping.answered = false');
   });
 });

@@ -11,8 +11,7 @@ const messages = events
   .trimEnd()
   .split('\n')
   .map((line): EngineMessage => ({ type: 'event', event: JSON.parse(line) as RunEvent }));
-const messagesUntil = (endS: number) =>
-  messages.filter((one) => one.type === 'event' && one.event.t <= endS * 1e9);
+const messagesUntil = (endS: number) => messages.filter((one) => one.type === 'event' && one.event.t <= endS * 1e9);
 const defaultOptions = { quiet: false, verbose: false };
 
 describe('the progress of a run', () => {
@@ -26,14 +25,8 @@ describe('the progress of a run', () => {
     assert.match(lines[0] ?? '', /^flaky-wan {2}What happens to a firewall pair.*\?$/);
     assert.match(lines[1] ?? '', /^9 nodes, seed 1; embedded kernel, warp clock: /);
     assert.equal(lines.length, 7, output());
-    assert.match(
-      lines[4] ?? '',
-      /^• {2}bursts {4} 5m00s {2}gw\.masters = 2 for 5\.7 s in 7 episodes/,
-    );
-    assert.match(
-      lines[5] ?? '',
-      /^• {2}flapping {2} 1m00s {2}users-b\.ok = false for 29 s in 10 episodes/,
-    );
+    assert.match(lines[4] ?? '', /^• {2}bursts {4} 5m00s {2}gw\.masters = 2 for 5\.7 s in 7 episodes/);
+    assert.match(lines[5] ?? '', /^• {2}flapping {2} 1m00s {2}users-b\.ok = false for 29 s in 10 episodes/);
     assert.match(lines[6] ?? '', /^• {2}deaf {6} 0m4\ds {2}gw\.masters = 2 for 42 s/);
     assert.doesNotMatch(output(), /\u001b/);
   });
@@ -44,18 +37,14 @@ describe('the progress of a run', () => {
     for (const message of messagesUntil(440)) progress.handleMessage(message);
     await new Promise((resolve) => setTimeout(resolve, 600));
     const text = screenLines().join('\n');
-    assert.match(
-      text,
-      /^▸ {2}deaf {6} 0m\d\ds of 0m4\ds {2}gw\.masters = 2; users-a\.ok = false; 1 more signal$/m,
-    );
+    assert.match(text, /^▸ {2}deaf {6} 0m\d\ds of 0m4\ds {2}gw\.masters = 2; users-a\.ok = false; 1 more signal$/m);
     assert.match(text, /^ {3}7m20s of about 8m\d\ds; .* elapsed, about .* left$/m);
     assert.ok(
       screenLines()
         .slice(3)
         .every((line) => line.length <= 80),
     );
-    for (const message of messages.slice(messagesUntil(440).length))
-      progress.handleMessage(message);
+    for (const message of messages.slice(messagesUntil(440).length)) progress.handleMessage(message);
     progress[Symbol.dispose]();
     assert.doesNotMatch(screenLines().join('\n'), /▸| left/);
     assert.equal(screenLines().filter((line) => line.startsWith('•')).length, 4);

@@ -4,10 +4,7 @@ import { SignalThrottle } from '../../../../../src/cli/run/progress/signal-throt
 const S = 1e9;
 
 describe('SignalThrottle', () => {
-  const printedLines = (
-    changes: readonly (readonly [s: number, signal: string])[],
-    untilS: number,
-  ) => {
+  const printedLines = (changes: readonly (readonly [s: number, signal: string])[], untilS: number) => {
     const signals = new SignalThrottle();
     const lines: string[] = [];
     changes.forEach(([s, signal], i) => {

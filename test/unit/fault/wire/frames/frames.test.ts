@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { buildArpFrame } from '../../../../../src/fault/wire/frames/arp.ts';
-import {
-  buildConfigBpdu,
-  buildTopologyChangeBpdu,
-} from '../../../../../src/fault/wire/frames/bpdu.ts';
+import { buildConfigBpdu, buildTopologyChangeBpdu } from '../../../../../src/fault/wire/frames/bpdu.ts';
 import { internetChecksum } from '../../../../../src/fault/wire/frames/ethernet.ts';
 import { addressBytes } from '../../../../../src/net/ip-address.ts';
 import { buildNeighborAdvert } from '../../../../../src/fault/wire/frames/neighbor-advert.ts';
@@ -42,10 +39,7 @@ describe('crafted frames', () => {
   });
 
   it('encodes a Topology Change Notification (802.1D-1998 9.3.2)', () => {
-    assert.equal(
-      buildTopologyChangeBpdu(MAC).hex,
-      hex('0180c2000000 02ca06000001 0007 424203 0000 00 80'),
-    );
+    assert.equal(buildTopologyChangeBpdu(MAC).hex, hex('0180c2000000 02ca06000001 0007 424203 0000 00 80'));
   });
 
   it('encodes an ARP announcement (RFC 826, RFC 5227)', () => {
@@ -75,10 +69,7 @@ describe('crafted frames', () => {
     assert.equal(bytes, 86);
     // The checksum over the whole message, including the checksum field, is zero.
     const whole = Buffer.from(frame, 'hex').subarray(14);
-    assert.equal(
-      internetChecksum(whole.subarray(8, 40), Buffer.of(0, 32, 0, 58), whole.subarray(40)),
-      0,
-    );
+    assert.equal(internetChecksum(whole.subarray(8, 40), Buffer.of(0, 32, 0, 58), whole.subarray(40)), 0);
   });
 
   it('encodes a VRRPv2 advertisement with TTL 255 and both checksums (RFC 3768 5.1)', () => {
@@ -123,9 +114,7 @@ describe('crafted frames', () => {
       assert.deepEqual(body, { ...expected, version, advertIntervalMs });
     }
     const ipv6Fields = { source: 'fe80::9', addresses: ['fe80::1', '2001:db8::1'] };
-    const body = decodeBody(
-      buildVrrpAdvert({ ...advert, ...ipv6Fields, version: 3, intervalNs: 1e9 }),
-    );
+    const body = decodeBody(buildVrrpAdvert({ ...advert, ...ipv6Fields, version: 3, intervalNs: 1e9 }));
     assert.deepEqual(body, {
       ...expected,
       ...ipv6Fields,

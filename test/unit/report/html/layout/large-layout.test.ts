@@ -15,10 +15,7 @@ const graphs: fc.Arbitrary<Graph> = fc
 function assertValidLayout(graph: Graph): void {
   const { width, height, positions } = layoutLargeGraph(graph);
   assert.equal(positions.length, graph.nodeCount);
-  assert.equal(
-    new Set(positions.map(({ x, y }) => `${String(x)} ${String(y)}`)).size,
-    graph.nodeCount,
-  );
+  assert.equal(new Set(positions.map(({ x, y }) => `${String(x)} ${String(y)}`)).size, graph.nodeCount);
   for (const { x, y } of positions) assert.ok(x > 0 && x < width && y > 0 && y < height);
 }
 

@@ -9,10 +9,7 @@ import { createNode } from '../../../observe/two-site-lab.ts';
 
 const labs = globSync('labs/*/*.clab.yml').sort();
 
-function makeLab(
-  names: readonly string[],
-  links: readonly (readonly [string, string])[],
-): Topology {
+function makeLab(names: readonly string[], links: readonly (readonly [string, string])[]): Topology {
   const end = (name: string, i: number) => ({ node: name, interface: `eth${String(i)}`, mac: '' });
   const [position, common] = [{ file: '', line: 1, column: 1 }, { mtu: 1500, rateBitPerSec: 1e8, queueLimitPackets: 1000 }]; // prettier-ignore
   return {
@@ -94,13 +91,7 @@ describe('layoutLab', () => {
       const { topology } = readLab(resolve(`labs/${name}/${name}.clab.yml`), {});
       return nodeRows(topology, layoutLab(topology));
     };
-    assert.deepEqual(rows('two-site-firewall'), [
-      'client-a client-b',
-      'sw-a sw-b',
-      'fw-a fw-b',
-      'r-a r-b',
-      'server',
-    ]);
+    assert.deepEqual(rows('two-site-firewall'), ['client-a client-b', 'sw-a sw-b', 'fw-a fw-b', 'r-a r-b', 'server']);
     assert.deepEqual(rows('etcd-sites'), ['users-a users-b', 'etcd-a etcd-b', 'witness']);
   });
 
@@ -152,9 +143,6 @@ describe('layoutLab', () => {
     const { a } = places;
     assert.deepEqual(layoutLab({ ...lab, drawing: { places: { a } } }), layoutLab(lab));
     // An editor saved all nodes at the same position.
-    assert.deepEqual(
-      layoutLab({ ...lab, drawing: { places: { a, b: a, new: a } } }),
-      layoutLab(lab),
-    );
+    assert.deepEqual(layoutLab({ ...lab, drawing: { places: { a, b: a, new: a } } }), layoutLab(lab));
   });
 });

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  findLineIndex,
-  filterEventLines,
-} from '../../../../../src/report/html/page/event-filter.ts';
+import { findLineIndex, filterEventLines } from '../../../../../src/report/html/page/event-filter.ts';
 
 const lines = [
   { t: 1, kind: 'frame', text: 'r1:eth1 -> r10:eth1  OSPF hello' },

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  formatViewFragment,
-  parseViewFragment,
-} from '../../../../../src/report/html/page/view-fragment.ts';
+import { formatViewFragment, parseViewFragment } from '../../../../../src/report/html/page/view-fragment.ts';
 
 const whole = { fromMs: -2000, toMs: 497_000.0004 };
 
@@ -27,18 +24,9 @@ describe('the view in the URL fragment', () => {
   });
 
   it('rejects invalid times and times outside the run, and ignores other fragments', () => {
-    for (const text of [
-      't=498s',
-      't=-3s',
-      't=',
-      't=soon',
-      't=1e3',
-      't=5s&from=9s&to=9s',
-      'to=%ZZ',
-    ]) {
+    for (const text of ['t=498s', 't=-3s', 't=', 't=soon', 't=1e3', 't=5s&from=9s&to=9s', 'to=%ZZ']) {
       assert.equal(parseViewFragment(`#${text}`, whole), 'wrong', text);
     }
-    for (const text of ['', '#', '#checks', '#time=5s'])
-      assert.equal(parseViewFragment(text, whole), undefined);
+    for (const text of ['', '#', '#checks', '#time=5s']) assert.equal(parseViewFragment(text, whole), undefined);
   });
 });
