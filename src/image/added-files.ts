@@ -1,11 +1,14 @@
 import { existsSync, lstatSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** Files that chaos adds to those of a Debian package. Paths are relative to the image's root. */
+/**
+ * Files that chaos adds to those of a Debian package. Paths are relative to the image's root. The field names are part
+ * of each recipe's digest, so renaming one rebuilds all images.
+ */
 export interface AddedFiles {
   /** Symbolic link targets by path. An existing file is not replaced. */
-  readonly symlinks?: Readonly<Record<string, string>>;
-  readonly scripts?: Readonly<Record<string, string>>;
+  readonly links?: Readonly<Record<string, string>>;
+  readonly programs?: Readonly<Record<string, string>>;
 }
 
 /** BusyBox applets that scripts written for Alpine call, and that no base package provides. */
@@ -20,14 +23,14 @@ const BUSYBOX_APPLETS = [
  */
 export const ADDED_FILES: Readonly<Record<string, AddedFiles>> = {
   busybox: {
-    symlinks: Object.fromEntries(BUSYBOX_APPLETS.map((name) => [`usr/bin/${name}`, 'busybox'])),
+    links: Object.fromEntries(BUSYBOX_APPLETS.map((name) => [`usr/bin/${name}`, 'busybox'])),
   },
   // The frrouting/frr image runs tini from this path, and labs use the same path to start their own scripts.
-  tini: { symlinks: { 'usr/sbin/tini': '../bin/tini' } },
+  tini: { links: { 'usr/sbin/tini': '../bin/tini' } },
   frr: {
     // Debian 13 has only a systemd unit.
-    symlinks: { 'etc/init.d/frr': '/usr/lib/frr/frrinit.sh' },
-    scripts: {
+    links: { 'etc/init.d/frr': '/usr/lib/frr/frrinit.sh' },
+    programs: {
       'usr/lib/frr/docker-start': `#!/bin/bash
 # The daemons that /etc/frr/daemons turns on, watched in the foreground.
 . /usr/lib/frr/frrcommon.sh
@@ -40,13 +43,13 @@ exec /usr/lib/frr/watchfrr $(daemon_list)
 
 /** Adds the extra files for packages that are installed in `root`. */
 export function addPackageFiles(root: string, packages: readonly string[]): void {
-  for (const { symlinks = {}, scripts = {} } of packages.flatMap((name) => ADDED_FILES[name] ?? [])) {
-    for (const [name, target] of Object.entries(symlinks)) {
+  for (const { links = {}, programs = {} } of packages.flatMap((name) => ADDED_FILES[name] ?? [])) {
+    for (const [name, target] of Object.entries(links)) {
       if (entryExists(join(root, name))) continue;
       mkdirSync(dirname(join(root, name)), { recursive: true });
       symlinkSync(target, join(root, name));
     }
-    for (const [name, text] of Object.entries(scripts)) {
+    for (const [name, text] of Object.entries(programs)) {
       if (!existsSync(join(root, name))) writeFileSync(join(root, name), text, { mode: 0o755 });
     }
   }

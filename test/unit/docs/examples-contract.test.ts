@@ -16,12 +16,12 @@ const families = await importWithExamples<Record<string, readonly [KindRegistry,
   import { faultKinds } from './src/fault/registry.ts';
   import { observerKinds } from './src/observe/registry.ts';
   import { probeKinds } from './src/probe/registry.ts';
-  import { describeFault } from './test/contract/fault-contract.ts';
-  import { describeObserver } from './test/contract/observer-contract.ts';
-  import { describeProbe } from './test/contract/probe-contract.ts';
-  export const fault = [faultKinds, describeFault];
-  export const observer = [observerKinds, describeObserver];
-  export const probe = [probeKinds, describeProbe];
+  import { defineFaultTests } from './test/contract/fault-contract.ts';
+  import { defineObserverTests } from './test/contract/observer-contract.ts';
+  import { defineProbeTests } from './test/contract/probe-contract.ts';
+  export const fault = [faultKinds, defineFaultTests];
+  export const observer = [observerKinds, defineObserverTests];
+  export const probe = [probeKinds, defineProbeTests];
   ${tests.map((path) => `import '${path}';`).join('\n')}
 `);
 

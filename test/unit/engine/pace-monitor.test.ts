@@ -10,7 +10,8 @@ describe('PaceMonitor', () => {
     clock.busyMs += busyMs;
     pace.sample();
   };
-  const reportSends = (lateSends, maxLateMs) => pace.report({ type: 'stream', lateSends, maxLateNs: maxLateMs * 1e6 });
+  const reportSends = (lateSends, maxLateMs) =>
+    pace.onReport({ type: 'stream', lateSends, maxLateNs: maxLateMs * 1e6 });
 
   beforeEach(() => {
     clock = { ns: 5e9, busyMs: 0 };
