@@ -88,7 +88,7 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
     .fail((message: string | null, error: Error | undefined) => {
       throw new ChaosError('usage', message ?? error?.message ?? 'invalid arguments');
     });
-  return parser.parseSync(checkOptionWords(command, argv)) as YargsResult;
+  return parser.parseSync(checkOptionWords(command, argv));
 }
 
 function parseOptionValue(name: string, spec: OptionSpec, value: unknown): unknown {
