@@ -138,9 +138,13 @@ function checkLayer({ canChown }: StoreWorkspace, directory: string): void {
   if (stats === undefined) throw new Error(`layer ${digest} is missing from the archive`);
   if (!stats.isDirectory()) throw new Error(`layer ${digest} is not a directory`);
   if (!canChown && !isPlain(directory)) {
-    throw new ChaosError('cannot-run-here', `files of layer ${digest} belong to several users`, {
-      hint: 'give this user subordinate UIDs and GIDs, or export the image again with this version of chaos',
-    });
+    throw new ChaosError(
+      'cannot-run-here',
+      `cannot import layer ${digest}: its files have several owners, and this user cannot change file owners`,
+      {
+        hint: 'give this user subordinate UIDs and GIDs, or export the image again with this version of chaos',
+      },
+    );
   }
   const actual = layerDigest(directory);
   if (actual !== digest) throw new Error(`layer ${digest} was modified: its digest is now ${actual}`);

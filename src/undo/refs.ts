@@ -1,7 +1,7 @@
 import { readProcess, type ProcessInfo } from '../linux/process/processes.ts';
 import type { ContainerRef, NodeRef, ProcessRef } from './undo-action.ts';
 
-/** Returns a reference with which another process can find this one, even if PIDs are reused. */
+/** Returns a reference that identifies the given process, even if its PID is reused. */
 export function toProcessRef({ pid, startTicks, command }: ProcessInfo): ProcessRef {
   return { pid, startTicks, command };
 }

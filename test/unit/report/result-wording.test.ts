@@ -127,7 +127,7 @@ describe('the description of a check', () => {
     );
   });
 
-  it('leaves changes that are too small to show out of the excerpt', () => {
+  it('omits very small changes from the excerpt', () => {
     const signals = {
       rtt: [
         [-1, 100],
@@ -258,7 +258,7 @@ describe('the result of a run', () => {
     assert.match(renderTerminalSummary(report, OPTIONS), /^PASS {2}1 of 2 checks passed, 1 expected failure\.$/mu);
   });
 
-  it('blames the speed of the host only for lateness', () => {
+  it('reports a slow host only for timing problems', () => {
     const reasonWith = (event: HostEvent): string => makeReport({}, [...healthyHostEvents, event]).verdict.reason;
     assert.match(
       reasonWith({ wall: 1500, type: 'late', count: 1, maxMs: 2000 }),

@@ -141,7 +141,7 @@ const gemodel = { p: 0.05, r: 0.2, lossBad: 0.9, lossGood: 0.01 };
 await statistics('gemodel', [impair({ gemodel })]);
 const fourState = { p13: 0.04, p31: 0.2, p32: 0.1, p23: 0.3, p14: 0.02 };
 await statistics('four-state', [impair({ fourState })]);
-// Four jitters are less than half of the packet interval, so no packet waits for another.
+// Four times the jitter is less than half of the packet interval, so no packet waits for another.
 for (const distribution of ['uniform', 'normal', 'pareto', 'paretonormal'] as const) {
   const jitterNs = JITTERS_NS[distribution];
   await statistics(distribution, [impair({ delayNs: 1e6, jitterNs, distribution })]);

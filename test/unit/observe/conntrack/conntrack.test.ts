@@ -56,7 +56,7 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(readSignals('missing'), [0]);
   });
 
-  it('does not treat the leftover of an earlier connection as a synchronized session', () => {
+  it('does not treat a stale entry as a synchronized session', () => {
     for (const node of params.pair) reportEntry(1, node, { tcpState: FIN_WAIT });
     reportEntry(2, 'fw-a', { tcpState: SYN_SENT, isCausedByPacket: true });
     reportEntry(2, 'fw-a');
@@ -91,7 +91,7 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(recorder.history('ct.survived').slice(-2), [[0, 0], [1, 4]]); // prettier-ignore
   });
 
-  it('does not count a session whose replies a firewall counts and then drops', () => {
+  it('does not mark a session as survived if the firewall drops its replies', () => {
     reportEntry(1, 'fw-a', { packets: [5, 5] });
     reportEgress(1, 'fw-a', ['request', 'answer']);
     reportEgress(2, 'fw-b', ['request']);
@@ -99,7 +99,7 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(readSignals('survived'), [0]);
   });
 
-  it('is unknown while a counted session may have left unseen', () => {
+  it('reports `survived` as unknown while the egress capture is incomplete', () => {
     reportEntry(1, 'fw-a', { packets: [5, 5] });
     reportEgress(1, 'fw-a', ['request', 'answer']);
     reportEgress(2, 'fw-b', ['request'], false);
@@ -116,7 +116,7 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(readSignals('survived'), [0]);
   });
 
-  it('reports unknown survivors without packet counters', () => {
+  it('reports `survived` as unknown if conntrack accounting is disabled', () => {
     reducer.onAccountingDisabled();
     reportEntry(1, 'fw-a');
     assert.deepEqual(readSignals('survived', 'missing'), [null, 1]);
