@@ -18,8 +18,8 @@ import { chainTopology } from './chain-topology.ts';
 const imageWithInit: ImageDefinition = {
   name: 'bench-init',
   about: '',
-  standsFor: [],
-  level: 'pid',
+  replaces: [],
+  isolation: 'pid',
   packages: [],
   programs: [],
   privateDirectories: (images['frr'] ?? images['linux'])?.privateDirectories ?? [],

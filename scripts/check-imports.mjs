@@ -18,7 +18,7 @@ const CORE = 'scenario desired-state topology event-types';
  * pure layer lists no built-in module that does I/O.
  */
 const LAYERS = [
-  { name: 'index', files: /^index\.ts$/, may: '*' },
+  { name: 'index', files: /^(index\.ts$|api\/)/, may: '*' },
   // Errors, collections and addresses, which every layer may import.
   { name: 'base', files: /^((collections|errors|net)\/|linux\/process\/environment\.ts$)/ },
 

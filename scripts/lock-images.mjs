@@ -20,7 +20,7 @@ const src = join(dirname(fileURLToPath(import.meta.url)), '..', 'src');
 const images = join(src, 'image');
 
 const { stdout: architecture } = await execa('dpkg', ['--print-architecture']);
-const hasSeparateLock = (name) => RECIPES[name].lockedAlone === true;
+const hasSeparateLock = (name) => RECIPES[name].hasOwnLockFile === true;
 
 async function startApt(directory, release, { packages }) {
   const apt = await loadPackageLists(directory, release, { locks: [], times: [] }, console.error);
@@ -107,7 +107,7 @@ async function inTempDirectory(action) {
 const requested = process.argv.slice(2);
 if (requested.length === 0 || requested[0] === 'keys') await inTempDirectory(writeKeys);
 if (requested[0] === 'keys') process.exit();
-const invalid = requested.find((name) => !RELEASES.includes(name) && !RECIPES[name]?.lockedAlone);
+const invalid = requested.find((name) => !RELEASES.includes(name) && !RECIPES[name]?.hasOwnLockFile);
 if (invalid !== undefined)
   throw new Error(`'${invalid}' is neither a Debian release nor an image with its own lock file`);
 const releases = requested.filter((name) => RELEASES.includes(name));

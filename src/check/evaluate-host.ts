@@ -17,7 +17,7 @@ const STORM_LOOKBACK_NS = 2e9;
 function findLabStorm(run: RunFile, events: readonly RunEvent[], atNs: number): string | undefined {
   const stormSteps = new Set(
     run.plan.steps
-      .filter(({ faults }) => faults.some(({ kind }) => faultKinds[kind]?.storms === true))
+      .filter(({ faults }) => faults.some(({ kind }) => faultKinds[kind]?.canCauseStorm === true))
       .map(({ id }) => id),
   );
   const activeSteps = new Set<string>();

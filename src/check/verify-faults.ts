@@ -149,7 +149,8 @@ function toFaultResult({ step, fault, index, measurements, nodeEvents, run, time
     failures: nodeEvents.flatMap(({ problems }) => problems),
     unheeded: findNoEffectReasons(nodeEvents),
     needsFrames:
-      faultKinds[fault.kind]?.ofClass?.(fault.params) === true && measurements.every(({ near = 0 }) => near === 0),
+      faultKinds[fault.kind]?.hasTrafficFilter?.(fault.params) === true &&
+      measurements.every(({ near = 0 }) => near === 0),
   };
 }
 
@@ -161,7 +162,7 @@ function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string
     return times.reason === 'completed' ? [`step '${fault.step}' was not injected`] : [];
   }
   const kind = faultKinds[fault.kind];
-  const reactionMessages = kind?.acts === 'wire' ? kind.heeded : undefined;
+  const reactionMessages = kind?.scope === 'wire' ? kind.reactionCheck : undefined;
   const failed = fault.failures.map((failure) => `${fault.step}: ${failure}`);
   const mismatches = fault.doses
     .filter((measurement) => measurement.judged === 'off')

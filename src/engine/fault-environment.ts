@@ -15,7 +15,7 @@ export function getFaultEnvironment({
       );
       const environments = nodeFaults.map(({ kind: name, params }) => {
         const kind = faultKinds[name];
-        return kind?.acts === 'node' ? kind.environmentOf?.(params, service) : undefined;
+        return kind?.scope === 'node' ? kind.getServiceEnvironment?.(params, service) : undefined;
       });
       return Object.assign({}, ...environments) as Readonly<Record<string, string>>;
     },

@@ -229,7 +229,7 @@ interface NodeFaultPartResult {
 
 function dropsCarrier({ kind: name }: PlannedFault): boolean {
   const kind = faultKinds[name];
-  return kind?.takesCarrier === true;
+  return kind?.dropsCarrier === true;
 }
 
 function splitByNode({ faultName, fault }: NodeChange): readonly NodeFaultPart[] {

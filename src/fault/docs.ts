@@ -101,8 +101,8 @@ function renderSection(kind: FaultKind<unknown>): readonly string[] {
     '',
     ...formatParameterTable(kind.schema),
     '',
-    `- **Applied:** ${kind.acts === 'wire' ? 'on the link, outside the nodes.' : 'inside the node.'}`,
-    `- **Verification:** ${kind.knownBy}.`,
+    `- **Applied:** ${kind.scope === 'wire' ? 'on the link, outside the nodes.' : 'inside the node.'}`,
+    `- **Verification:** ${kind.verificationMethod}.`,
     ...renderMeasurements(kind),
   ];
 }
@@ -111,9 +111,9 @@ function renderSection(kind: FaultKind<unknown>): readonly string[] {
 function renderMeasurements(kind: FaultKind<unknown>): readonly string[] {
   const example = load(kind.example) as Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   const params = Object.entries(example[kind.name] ?? {}).filter(
-    ([key]) => kind.saysWhere === true || !TARGET_KEYS.includes(key),
+    ([key]) => kind.selectsOwnTarget === true || !TARGET_KEYS.includes(key),
   );
-  const expectedEffects = kind.asks?.(kind.schema.parse(Object.fromEntries(params))) ?? [];
+  const expectedEffects = kind.getExpectedEffects?.(kind.schema.parse(Object.fromEntries(params))) ?? [];
   if (expectedEffects.length === 0) return [];
   const texts = expectedEffects.map(({ quantity }) => MEASUREMENT_DESCRIPTIONS[quantity]);
   return [`- **Measured for this example:** ${texts.join('; ')}.`];

@@ -69,47 +69,47 @@ interface FaultKindBase<P> {
    * Preprocesses the raw YAML parameters before `schema` parses them. It expands shorthands, such as a profile name, or
    * returns a validation error.
    */
-  unfold?(input: Readonly<Record<string, unknown>>): ExpandedFaultInput | ParamRejectionDetails;
+  expandShorthands?(input: Readonly<Record<string, unknown>>): ExpandedFaultInput | ParamRejectionDetails;
   /** A working YAML example, shown in the docs and by `chaos list faults`. */
   readonly example: string;
   /**
    * The verification method: a sentence for the documentation about how chaos confirms the effect, such as 'chaos
    * counts the dropped packets'.
    */
-  readonly knownBy: string;
+  readonly verificationMethod: string;
   /** Returns one line for the timeline, such as 'delay 20ms ±5ms, loss 30% in bursts of 200ms'. */
   describe(params: P): string;
   /**
    * Validates the parameter combinations that the schema does not check. Returns a validation error, or undefined if
    * the parameters are valid. A plain string is an error message about the parameters as a whole.
    */
-  refuse?(params: P): ParamRejectionInput | undefined;
+  validate?(params: P): ParamRejectionInput | undefined;
   /**
    * Resolves the parameters that refer to nodes, ports or files. The planner calls it. Returns the resolved parameters
    * or a validation error. Returns undefined if an error was already reported through `lab`.
    */
-  inLab?(params: P, lab: FaultResolveContext): ResolvedFaultParams<P> | ParamRejectionDetails | undefined;
+  resolve?(params: P, lab: FaultResolveContext): ResolvedFaultParams<P> | ParamRejectionDetails | undefined;
   /**
-   * True if the fault kind selects its own target: `inLab` returns the affected link directions. Such a kind accepts
+   * True if the fault kind selects its own target: `resolve` returns the affected link directions. Such a kind accepts
    * none of the target keys link, end, toward and direction.
    */
-  readonly saysWhere?: true;
+  readonly selectsOwnTarget?: true;
   /**
    * Returns the maximum duration of the fault. A longer step is rejected, either as a safeguard or because the fault's
    * input data (such as a trace) is too short.
    */
-  longest?(params: P): FaultDurationLimit;
+  getMaxDuration?(params: P): FaultDurationLimit;
   /**
    * Returns whether the fault has a traffic filter, so that it affects only some frames, such as VRRP. Such a fault has
    * no effect on a link that carries no matching frames.
    */
-  ofClass?(params: P): boolean;
+  hasTrafficFilter?(params: P): boolean;
   /**
    * True if the fault makes interfaces lose carrier. The kernel then deletes the next-hop objects of those interfaces.
    */
-  readonly takesCarrier?: true;
+  readonly dropsCarrier?: true;
   /** True if the fault can cause a broadcast storm or a forwarding loop, which needs a lot of CPU time. */
-  readonly storms?: true;
+  readonly canCauseStorm?: true;
 }
 
 /**
@@ -117,19 +117,19 @@ interface FaultKindBase<P> {
  * of each link direction, and the engine applies that state.
  */
 export interface WireFaultKind<P> extends FaultKindBase<P> {
-  readonly acts: 'wire';
+  readonly scope: 'wire';
   /**
    * Returns the expected effects, such as a loss ratio. Fault verification compares them with the measurements on each
    * link direction.
    */
-  asks(params: P): readonly ExpectedEffect[];
+  getExpectedEffects(params: P): readonly ExpectedEffect[];
   /** The reaction check of a fault that sends protocol frames. It verifies that the receivers acted on the frames. */
-  readonly heeded?: FrameReactionCheck<P>;
+  readonly reactionCheck?: FrameReactionCheck<P>;
   /**
    * Returns the desired states for one link direction, such as "drop all frames". Each state must be tagged with
    * `fault`, the name of the fault. If the kind defines `phases`, these states apply whenever no phase is active.
    */
-  wants(params: P, direction: WireDirection, fault: string): readonly DesiredEffect[];
+  getDesiredEffects(params: P, direction: WireDirection, fault: string): readonly DesiredEffect[];
   /**
    * Returns the phases of a fault that changes over time, such as loss bursts, or undefined if the fault is constant.
    * Phases are sorted by time, do not overlap, and lie within `span`, the fault's active period. Each combination of
@@ -162,7 +162,7 @@ export interface FaultSpan {
 
 /** A part of a fault's active period with different desired states, such as one loss burst or one row of a trace. */
 export interface FaultPhase extends FaultSpan {
-  /** The desired states during the phase. They replace the states that `WireFaultKind.wants` returns. */
+  /** The desired states during the phase. They replace the states that `WireFaultKind.getDesiredEffects` returns. */
   readonly wants: readonly DesiredEffect[];
   /** The 1-based row number, if the phase comes from a CSV trace. The start of such a phase is logged as an event. */
   readonly row?: number;
@@ -170,42 +170,42 @@ export interface FaultPhase extends FaultSpan {
 
 /** Defines a type of fault that is injected inside a node, such as `kill`. */
 export interface NodeFaultKind<P> extends FaultKindBase<P> {
-  readonly acts: 'node';
+  readonly scope: 'node';
   /** Lazily imports the function that injects the fault. Only the engine calls this. */
   load(): Promise<InjectNodeFault>;
   /** The target type: interfaces (`end:`, `link:`) or nodes (`node:`). */
-  readonly on: 'ends' | 'nodes';
+  readonly targetType: 'ends' | 'nodes';
   /**
    * Returns the names of the daemons that every target node must run. A nested list holds alternatives:
    * `[['bgpd', 'bird']]` requires either bgpd or BIRD.
    */
-  services?(params: P): readonly (string | readonly string[])[];
+  getRequiredServices?(params: P): readonly (string | readonly string[])[];
   /**
    * Returns the extra environment variables for the daemon `service` on a target node. They are set when the lab
    * starts, for example to preload a library that the fault needs.
    */
-  environmentOf?(params: P, service: string): Readonly<Record<string, string>>;
+  getServiceEnvironment?(params: P, service: string): Readonly<Record<string, string>>;
   /** Returns the programs and libraries that the fault requires. */
-  needs?(): readonly RequiredFile[];
+  getRequiredFiles?(): readonly RequiredFile[];
   /**
    * Checks whether the run's driver, kernel and clock support the fault. Returns the reason if they do not, and
    * undefined otherwise.
    */
-  refuseWhere?(params: P, runTarget: FaultRunTarget): string | undefined;
+  checkSupport?(params: P, runTarget: FaultRunTarget): string | undefined;
   /**
    * The element that the fault takes offline, together with its links: a whole node, or one interface ('end'). The plan
    * uses it to describe the impact on the topology.
    */
-  readonly takes?: 'node' | 'end';
+  readonly disconnects?: 'node' | 'end';
   /**
    * Returns the desired states for the links of the target nodes, if the fault also affects them. For example,
    * `node-pause` drops all frames.
    */
-  wants?(params: P, direction: WireDirection, fault: string): readonly DesiredEffect[];
+  getDesiredEffects?(params: P, direction: WireDirection, fault: string): readonly DesiredEffect[];
   /**
-   * Returns the expected effects of the states from `wants`. Fault verification compares them with the link counters.
+   * Returns the expected effects of the states from `getDesiredEffects`. Fault verification compares them with the link counters.
    */
-  asks?(params: P): readonly ExpectedEffect[];
+  getExpectedEffects?(params: P): readonly ExpectedEffect[];
 }
 
 /** A program or library, and the Debian package that provides it. */

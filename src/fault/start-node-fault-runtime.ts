@@ -4,7 +4,7 @@ import { faultKinds } from './registry.ts';
 /** Loads the injector of a fault kind. Returns undefined if it is not a node fault. */
 export async function loadNodeFault(name: string): Promise<InjectNodeFault | undefined> {
   const kind = Object.hasOwn(faultKinds, name) ? faultKinds[name] : undefined;
-  return kind?.acts === 'node' ? kind.load() : undefined;
+  return kind?.scope === 'node' ? kind.load() : undefined;
 }
 
 /** The callbacks that a caller may omit if it does not need the fault's outcome. */

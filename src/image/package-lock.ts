@@ -38,7 +38,7 @@ export const architecture: string = NODE_ARCHITECTURES[process.arch] ?? process.
  */
 export function getPackageLock(release: DebianRelease, image?: string): PackageLock {
   const shared = readLockCached(release);
-  if (image === undefined || RECIPES[image]?.lockedAlone !== true) return shared;
+  if (image === undefined || RECIPES[image]?.hasOwnLockFile !== true) return shared;
   const { packages } = readLockCached(release, image);
   return { ...shared, packages: { ...shared.packages, ...packages } };
 }

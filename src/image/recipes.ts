@@ -13,7 +13,7 @@ interface ImageRecipe {
   /** The Debian packages on top of the base. If there are none, the image is the base. */
   readonly packages: readonly string[];
   readonly mainPackage?: ImageDefinition['mainPackage'] | undefined;
-  readonly lockedAlone?: ImageDefinition['lockedAlone'] | undefined;
+  readonly hasOwnLockFile?: ImageDefinition['hasOwnLockFile'] | undefined;
 }
 
 /**
@@ -64,9 +64,9 @@ export const RECIPES: Readonly<Record<string, ImageRecipe>> = {
     packages: [],
   },
   ...Object.fromEntries(
-    Object.values(images).map(({ name, about, packages, mainPackage, lockedAlone }) => [
+    Object.values(images).map(({ name, about, packages, mainPackage, hasOwnLockFile }) => [
       name,
-      { about, packages, mainPackage, lockedAlone },
+      { about, packages, mainPackage, hasOwnLockFile },
     ]),
   ),
 };

@@ -41,7 +41,7 @@ export function applyNodeCommand(
     name: COMMAND_SERVICE,
     argv: command,
     readyPath: null,
-    complaints: shellWarningPatterns,
+    warningPatterns: shellWarningPatterns,
   };
   return { ...withoutServices, services: [{ ...service, ...(user !== undefined && { user }) }] };
 }

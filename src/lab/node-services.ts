@@ -61,7 +61,7 @@ export async function startServices(node: ServiceNode, startPlan: ImageStartPlan
   node.services = services;
   for (const argv of startPlan.setUp) await execOrThrow(node, argv, 'set-up');
   for (const service of services.filter(({ spec }) => spec.afterExec !== true)) await service.launch(context.signal);
-  for (const argv of startPlan.configure) await runConfigureCommand(node, argv, context, startPlan.configureSays);
+  for (const argv of startPlan.configure) await runConfigureCommand(node, argv, context, startPlan.configureWarnings);
   await runExecLinesWithServices(node, services, context);
 }
 
@@ -71,13 +71,13 @@ export async function startServices(node: ServiceNode, startPlan: ImageStartPlan
  */
 function canStart(
   node: ServiceNode,
-  { ifPresent, lostWithout, argv: [program = ''] }: ServiceSpec,
+  { isOptional, missingProgramNotice, argv: [program = ''] }: ServiceSpec,
   context: LabContext,
 ): boolean {
-  if (ifPresent !== true && lostWithout === undefined) return true;
+  if (isOptional !== true && missingProgramNotice === undefined) return true;
   if (hasProgram(node.initPid, program)) return true;
-  if (lostWithout !== undefined) {
-    const message = `${program} is not included in this version: ${lostWithout}`;
+  if (missingProgramNotice !== undefined) {
+    const message = `${program} is not included in this version: ${missingProgramNotice}`;
     const notice = { type: 'notice', node: node.name, key: 'configuration', message } as const;
     context.onEvent({ ...notice, otherLab: true });
   }
@@ -117,7 +117,7 @@ class RunningService implements NodeService {
   }
 
   getWarnings(): readonly ServiceWarning[] {
-    const { name, complaints: patterns } = this.spec;
+    const { name, warningPatterns: patterns } = this.spec;
     const log = readLogStart(this.logPath);
     return [...findLogWarnings(log, patterns), ...this.#unexpectedExitWarnings(log)].map((warning) => {
       return { ...warning, message: `${name}: ${warning.message}` };
@@ -187,8 +187,8 @@ class RunningService implements NodeService {
   }
 
   async #waitUntilReady(exitReason: () => string | undefined, logPath: string, signal: AbortSignal): Promise<void> {
-    const { readyPath, readyPort, readyWithinS = READY_TIMEOUT_S } = this.spec;
-    const attempts = (readyWithinS * 1000) / READY_POLL_MS;
+    const { readyPath, readyPort, readyTimeoutS = READY_TIMEOUT_S } = this.spec;
+    const attempts = (readyTimeoutS * 1000) / READY_POLL_MS;
     for (let attempt = 0; attempt < attempts; attempt++) {
       const exit = exitReason();
       if (exit !== undefined) throw notReadyError(this.#node, this.spec, `exited (${exit})`, logPath);
@@ -198,7 +198,7 @@ class RunningService implements NodeService {
     }
     const missing = readyPort === undefined ? `has not created ${readyPath}` : `is not listening on port ${readyPort}`;
     const hasReadyFile = readyPath !== null && existsSync(this.#toHostPath(readyPath));
-    const description = `${hasReadyFile ? 'is not ready' : missing} after ${readyWithinS} s`;
+    const description = `${hasReadyFile ? 'is not ready' : missing} after ${readyTimeoutS} s`;
     throw notReadyError(this.#node, this.spec, description, logPath);
   }
 

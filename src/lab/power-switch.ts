@@ -54,7 +54,7 @@ export function openPowerSwitches(lab: StartedLab, context: Pick<LabContext, 'on
     return action(power, name, requester);
   };
   const servers = lab.topology.nodes
-    .filter(({ mappedImage }) => images[mappedImage]?.fences === true)
+    .filter(({ mappedImage }) => images[mappedImage]?.supportsFencing === true)
     .map(({ name }) => servePowerSocket(lab.node(name), (line) => handleRequest(line, name)));
   return {
     close() {

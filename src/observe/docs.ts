@@ -58,7 +58,7 @@ export function formatKindSections(
       getExampleSignals(kind, topology).map((signal) => [
         `\`${signal.path}\``,
         formatValueType(signal),
-        formatPreference(kind.better[getSignalName(signal.path)], signal),
+        formatPreference(kind.preferences[getSignalName(signal.path)], signal),
         formatQuantity({ dimension: 'duration', value: signal.resolutionNs }),
         signal.about,
       ]),

@@ -37,23 +37,23 @@ export interface WatchKind<P> {
   /**
    * The preferred values or direction for each signal of the kind. They distinguish a regression from an improvement.
    */
-  readonly better: SignalPreferences;
+  readonly preferences: SignalPreferences;
   /** Returns all signals of an instance with this ID in this lab. */
   signals(id: string, params: P, topology: Topology): readonly SignalSpec[];
   /** Maps signals to elements of the topology diagram. Absent if the kind has nothing to draw. */
-  shows?(id: string, params: P, topology: Topology): readonly DiagramSignal[];
+  getDiagramSignals?(id: string, params: P, topology: Topology): readonly DiagramSignal[];
   /** Returns this kind's entries for the chain of events, which a report shows under a failed check. */
-  chain?(log: ChainLog, params: P): readonly ChainEvent[];
+  buildChain?(log: ChainLog, params: P): readonly ChainEvent[];
   /**
    * Returns when the problem behind the signal `<id>.<name>` happened, for a signal whose value is known only at the
    * end of the run. Returns undefined if the signal's changes already give the time.
    */
-  origin?(id: string, name: string, events: readonly RunEvent[]): SignalOrigin | undefined;
+  findOrigin?(id: string, name: string, events: readonly RunEvent[]): SignalOrigin | undefined;
   /**
    * Validates the parameters against the lab, for example that the nodes exist. Returns the reason for rejecting them,
    * or undefined if they are valid. A plain string applies to the parameters as a whole.
    */
-  refuse?(params: P, topology: Topology): ParamRejectionInput | undefined;
+  validate?(params: P, topology: Topology): ParamRejectionInput | undefined;
 }
 
 /** A kind that monitors a protocol without sending traffic. */

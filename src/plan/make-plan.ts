@@ -23,7 +23,7 @@ import { getObservationEndNs } from './observation-end.ts';
 import { planSignalSources } from './signal-sources.ts';
 import { getLastStepEndNs, WindowResolver } from './window-resolver.ts';
 
-export interface PlanOptions {
+export interface MakePlanOptions {
   /** An integer from 0 to 2^53 - 1. */
   readonly seed: number;
   /** The values from `--set name=value`. */
@@ -39,7 +39,7 @@ export interface PlanOptions {
  * @throws ChaosError 'invalid' with all problems, 'not-yet' for valid but unsupported features, or 'usage' for invalid
  * options
  */
-export function makePlan(scenario: Scenario, topology: Topology, options: PlanOptions): Plan {
+export function makePlan(scenario: Scenario, topology: Topology, options: MakePlanOptions): Plan {
   const { seed, set = {}, kinds = allKinds, files = noFiles } = options;
   if (!Number.isSafeInteger(seed) || seed < 0) {
     throw new ChaosError('usage', `${String(seed)} is not a valid seed; expected an integer from 0 to 2^53 - 1`);

@@ -56,7 +56,7 @@ export function getSignalDirection(path: string, { observers, probes }: SignalSo
   // A guard's signal is true once the guard has tripped.
   if (id === 'guard' && (observer ?? probe) === undefined) return 'lower';
   const kind = observer === undefined ? findProbeKind(probe?.kind ?? '') : findObserverKind(observer.kind);
-  return kind?.better[getSignalName(path)] ?? 'depends';
+  return kind?.preferences[getSignalName(path)] ?? 'depends';
 }
 
 function binarySign(expression: BinaryExpression, sources: SignalSources): BetterSign {

@@ -15,7 +15,7 @@ export function scenarioJsonSchema(kinds: PluginKinds = allKinds): JsonSchemaObj
   // All fault kinds share the target keys, so they are defined once.
   const targets = asJson(toJsonSchema(targetInputSchema)['properties']);
   const target = Object.fromEntries(Object.keys(targets).map((key) => [key, { $ref: `#/$defs/${key}` }]));
-  const fault = kindProperties(kinds.faults, (kindSchema, { saysWhere: definesOwnTarget }) =>
+  const fault = kindProperties(kinds.faults, (kindSchema, { selectsOwnTarget: definesOwnTarget }) =>
     definesOwnTarget === true ? kindSchema : withProperties(kindSchema, target),
   );
   const probe = kindProperties(kinds.probes, (kindSchema) =>

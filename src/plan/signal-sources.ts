@@ -1,12 +1,11 @@
 import { z } from 'zod';
-import type { SignalSpec } from '../observe/observer.ts';
+import type { SignalSpec, WatchKind } from '../observe/observer.ts';
 import { evaluateDuration } from '../scenario/expression/time.ts';
 import { evaluateParamExpression } from '../scenario/expression/type-check.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import { getDefaultRange, type KnownSignal } from '../scenario/expression/scope.ts';
 import { isMap } from '../scenario/is-map.ts';
 import { substituteParams } from '../scenario/params.ts';
-import type { ParamRejectionInput } from '../scenario/rejection.ts';
 import { addSchemaIssues, addUnknownKey } from '../scenario/schema-problems.ts';
 import { durationField } from '../scenario/schema-fields.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
@@ -54,17 +53,11 @@ export function getProbeLags(probes: readonly Pick<PlannedProbe, 'id' | 'ok'>[])
   return new Map(probes.map(({ id, ok }) => [`${id}.ok`, ok.windowNs]));
 }
 
-interface SignalSourceKind {
-  readonly schema: z.ZodType;
-  signals(id: string, params: unknown, topology: PlanContext['topology']): readonly SignalSpec[];
-  refuse?(params: unknown, topology: PlanContext['topology']): ParamRejectionInput | undefined;
-}
-
 function planSource(
   context: PlanContext,
   path: YamlPath,
   entry: Readonly<Record<string, unknown>>,
-  kinds: Readonly<Record<string, SignalSourceKind>>,
+  kinds: Readonly<Record<string, WatchKind<unknown>>>,
   specs: SignalSpec[],
   extraKeys: readonly string[] = [],
 ): { readonly kind: string; readonly params: unknown } | undefined {
@@ -82,7 +75,7 @@ function planSource(
     addSchemaIssues(problems, kindPath, result.error, kind.schema, extraKeys);
     return undefined;
   }
-  const problem = kind.refuse?.(result.data, topology);
+  const problem = kind.validate?.(result.data, topology);
   if (problem !== undefined) {
     problems.addRejection(kindPath, problem);
     return undefined;

@@ -28,7 +28,7 @@ export interface ReachSignal {
 /** A kind of probe, which sends traffic to measure a service. */
 export interface ProbeKind<P> extends WatchKind<P> {
   /** Returns the signals that a report draws as a matrix, if any. */
-  reaches?(id: string, params: P): readonly ReachSignal[];
+  getReachSignals?(id: string, params: P): readonly ReachSignal[];
   /** Loads the code that runs the probe. Only the engine process, which runs the lab, calls this. */
   load(): Promise<StartProbe<P>>;
 }

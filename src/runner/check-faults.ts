@@ -22,7 +22,7 @@ function listNodeFaults(plan: Plan): readonly NodeFaultInStep[] {
   return plan.steps.flatMap((step) =>
     step.faults.flatMap(({ kind: name, params, target }): NodeFaultInStep[] => {
       const kind = faultKinds[name];
-      if (kind?.acts !== 'node') return [];
+      if (kind?.scope !== 'node') return [];
       return [{ step, kind, params, nodes: target.nodes ?? [] }];
     }),
   );
@@ -36,7 +36,7 @@ export function checkFaultServices(plan: Plan): void {
   const problems = listNodeFaults(plan).flatMap(({ step, kind, params, nodes }): Problem[] =>
     nodes.flatMap((name) => {
       const services = listNodeServices(name, plan.topology);
-      const missing = (kind.services?.(params) ?? [])
+      const missing = (kind.getRequiredServices?.(params) ?? [])
         .map((item) => [item].flat())
         .filter((alternatives) => !alternatives.some((item) => services.includes(item)));
       return missing.map((alternatives): Problem => {
@@ -71,7 +71,7 @@ export function listNodeServices(name: string, topology: Topology): readonly str
   if (node === undefined || image === undefined) return [];
   const links = topology.links.filter(({ a, b }) => a.node === name || b.node === name);
   const start = image.start(node, links, createBoundFileReader(node));
-  const started = start.services.filter((service) => !service.ifPresent).map((item) => item.name);
+  const started = start.services.filter((service) => !service.isOptional).map((item) => item.name);
   // If the built-in image does not contain the command, the image's own services start instead, so both are listed.
   return hasCommand ? [COMMAND_SERVICE, ...started] : started;
 }
@@ -79,7 +79,7 @@ export function listNodeServices(name: string, topology: Topology): readonly str
 /** Returns the reasons why faults of the plan are not supported with this kernel and clock. */
 export function findUnsupportedFaults(plan: Plan, runTarget: FaultRunTarget): readonly string[] {
   return listNodeFaults(plan).flatMap(({ step, kind, params }) => {
-    const reason = kind.refuseWhere?.(params, runTarget);
+    const reason = kind.checkSupport?.(params, runTarget);
     return reason === undefined ? [] : [`step '${step.id}': ${kind.name} ${reason}`];
   });
 }
@@ -91,7 +91,7 @@ export function findUnsupportedFaults(plan: Plan, runTarget: FaultRunTarget): re
 export function checkFaultRequirements(plan: Plan, runTarget?: FaultRunTarget): void {
   const faults = listNodeFaults(plan);
   const missing = faults.flatMap(({ step, kind }) =>
-    (kind.needs?.() ?? [])
+    (kind.getRequiredFiles?.() ?? [])
       .filter((file) => isNeededOnHost(file, runTarget) && !exists(file.path))
       .map((file) => ({ ...file, reason: `step '${step.id}': ${kind.name} needs ${file.path}` })),
   );
@@ -115,8 +115,8 @@ function isNeededOnHost(file: RequiredFile, runTarget: FaultRunTarget | undefine
 /** Lists every host file that a fault kind may use, for `chaos doctor`. */
 export function listFaultRequirements(): readonly FaultProgram[] {
   return Object.values(faultKinds).flatMap((kind) => {
-    if (kind.acts !== 'node') return [];
-    return (kind.needs?.() ?? [])
+    if (kind.scope !== 'node') return [];
+    return (kind.getRequiredFiles?.() ?? [])
       .filter(({ inNode }) => inNode !== true)
       .map((file) => ({ ...file, fault: kind.name }));
   });

@@ -57,6 +57,6 @@ export function maxLabSize(sizes: readonly LabSize[]): LabSize {
 
 function estimateNodeUsage(node: TopologyNode): NodeFootprint {
   const image = getNodeImageDefinition(node);
-  if (image?.level === 'net' && node.settings?.command === undefined) return BARE_NODE_USAGE;
-  return image?.takes ?? DEFAULT_NODE_USAGE;
+  if (image?.isolation === 'net' && node.settings?.command === undefined) return BARE_NODE_USAGE;
+  return image?.footprint ?? DEFAULT_NODE_USAGE;
 }

@@ -66,10 +66,14 @@ export function withAddedDaemons(image: ImageDefinition, packages: readonly stri
   const directories = [image, ...addedImages].flatMap((each) => each.privateDirectories);
   return {
     ...image,
-    level: 'pid',
-    takes: {
-      memoryMb: sum([image, ...addedImages].map(({ takes }) => takes?.memoryMb ?? DEFAULT_FOOTPRINT.memoryMb)),
-      processes: sum([image, ...addedImages].map(({ takes }) => takes?.processes ?? DEFAULT_FOOTPRINT.processes)),
+    isolation: 'pid',
+    footprint: {
+      memoryMb: sum(
+        [image, ...addedImages].map(({ footprint: takes }) => takes?.memoryMb ?? DEFAULT_FOOTPRINT.memoryMb),
+      ),
+      processes: sum(
+        [image, ...addedImages].map(({ footprint: takes }) => takes?.processes ?? DEFAULT_FOOTPRINT.processes),
+      ),
     },
     programs: [image, ...addedImages].flatMap((each) => each.programs),
     privateDirectories: [...new Map(directories.map((each) => [each.path, each])).values()],

@@ -11,8 +11,8 @@ const CONFIG_PATHS = ['/etc/bird/bird.conf', '/etc/bird.conf', '/usr/local/etc/b
 export const bird: ImageDefinition = {
   name: 'bird',
   about: 'a BIRD 2 router, configured by a bind to /etc/bird/bird.conf',
-  standsFor: ['pierky/bird', 'bird2', 'bird-router'],
-  level: 'pid',
+  replaces: ['pierky/bird', 'bird2', 'bird-router'],
+  isolation: 'pid',
   packages: ['bird2'],
   programs: ['/usr/sbin/bird', '/usr/sbin/birdc'],
   privateDirectories: [{ path: '/run/bird', mode: 0o755, user: 'bird', group: 'bird' }],

@@ -10,8 +10,8 @@ const BATCH_FILE = '/run/bridge.ip';
 export const bridge: ImageDefinition = {
   name: 'bridge',
   about: "a switch: a Linux bridge (br0) across all of the node's links, with optional STP",
-  standsFor: [],
-  level: 'pid',
+  replaces: [],
+  isolation: 'pid',
   packages: [],
   programs: ['/bin/ip'],
   privateDirectories: [],
@@ -30,7 +30,7 @@ export const bridge: ImageDefinition = {
     'net.ipv6.conf.all.disable_ipv6': '1',
     'net.ipv6.conf.default.disable_ipv6': '1',
   },
-  refuse: validateEnvironment,
+  validate: validateEnvironment,
   start: startBridge,
 };
 

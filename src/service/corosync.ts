@@ -8,17 +8,17 @@ const CIB_PATH = '/var/lib/pacemaker/cib/cib.xml';
 export const corosync: ImageDefinition = {
   name: 'corosync',
   about: `a corosync cluster member, configured by a bind to ${CONFIG_PATH}; also runs pacemaker if ${RESOURCES_PATH} is bound`,
-  standsFor: [],
-  level: 'pid',
-  takes: { memoryMb: 30, processes: 5 },
+  replaces: [],
+  isolation: 'pid',
+  footprint: { memoryMb: 30, processes: 5 },
   packages: ['corosync', 'corosync-qdevice', 'pacemaker', 'pacemaker-cli-utils', 'resource-agents'],
   mainPackage: 'corosync',
-  lockedAlone: true,
+  hasOwnLockFile: true,
   programs: ['/usr/sbin/corosync', '/usr/sbin/pacemakerd'],
   privateDirectories: [],
   environment: {},
   sysctls: {},
-  fences: true,
+  supportsFencing: true,
   start: (_node, _links, files) => startMember(files),
 };
 

@@ -10,21 +10,21 @@ const CLUSTER_VARIABLE = 'ETCD_INITIAL_CLUSTER';
 export const etcdImage: ImageDefinition = {
   name: 'etcd',
   about: 'an etcd cluster member, named after the node',
-  standsFor: ['coreos/etcd', 'etcd-development/etcd', 'bitnami/etcd'],
-  level: 'pid',
-  takes: { memoryMb: 40, processes: 3 },
+  replaces: ['coreos/etcd', 'etcd-development/etcd', 'bitnami/etcd'],
+  isolation: 'pid',
+  footprint: { memoryMb: 40, processes: 3 },
   packages: ['etcd-client', 'etcd-server'],
   mainPackage: 'etcd-server',
-  lockedAlone: true,
+  hasOwnLockFile: true,
   programs: ['/usr/bin/etcd', '/usr/bin/etcdctl'],
-  privateDirectories: [{ path: '/var/lib/etcd', mode: 0o700, outlivesPower: true }],
+  privateDirectories: [{ path: '/var/lib/etcd', mode: 0o700, survivesPowerLoss: true }],
   environment: {
     [CLUSTER_VARIABLE]:
       'the cluster members, such as n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380 (default: only this node)',
     'ETCD_<option>': 'any etcd option, such as ETCD_HEARTBEAT_INTERVAL or ETCD_ELECTION_TIMEOUT (both in ms)',
   },
   sysctls: {},
-  refuse: validateCluster,
+  validate: validateCluster,
   start: (node, _links, files) => startEtcd(node, files),
 };
 
@@ -92,7 +92,7 @@ function startEtcd(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
         argv: ['/usr/bin/etcd'],
         env: Object.fromEntries(missing),
         // etcd logs this for an option that is invalid or belongs to another etcd version.
-        complaints: { stamp: /^.*?(?=unrecognized env)/, messages: [[/./, 'other-lab']] },
+        warningPatterns: { stamp: /^.*?(?=unrecognized env)/, messages: [[/./, 'other-lab']] },
         readyPath: null,
         // Only check that the port is open. Requests need a leader, which a single member may never get.
         readyPort: parsePort(node.env['ETCD_LISTEN_CLIENT_URLS']) ?? CLIENT_PORT,

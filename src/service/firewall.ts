@@ -19,9 +19,9 @@ const CONNTRACKD_CONFIG_PATH = '/etc/conntrackd/conntrackd.conf';
 export const firewall: ImageDefinition = {
   name: 'firewall',
   about: 'a firewall that runs each of nftables, conntrackd, FRRouting and keepalived whose configuration is bound',
-  standsFor: [],
-  level: 'pid',
-  takes: { memoryMb: 25, processes: 6 },
+  replaces: [],
+  isolation: 'pid',
+  footprint: { memoryMb: 25, processes: 6 },
   packages: ['conntrackd', 'frr', 'keepalived'],
   programs: ['/usr/sbin/nft', '/usr/sbin/conntrackd', ...keepalivedPrograms, ...frrPrograms],
   privateDirectories: [
@@ -51,7 +51,7 @@ export const firewall: ImageDefinition = {
 const conntrackdService: ServiceSpec = {
   name: 'conntrackd',
   argv: ['/usr/sbin/conntrackd', '-C', CONNTRACKD_CONFIG_PATH],
-  complaints: { stamp: /^.*?\b(?=warning|error)/i, messages: [[/./, 'notice']] },
+  warningPatterns: { stamp: /^.*?\b(?=warning|error)/i, messages: [[/./, 'notice']] },
   readyPath: null,
   afterExec: true,
 };
@@ -69,6 +69,6 @@ function startFirewall(node: TopologyNode, _links: unknown, files: BoundFileRead
       ...(isBound(KEEPALIVED_CONFIG_PATH) ? [createKeepalivedService(files)] : []),
     ],
     configure: frrPlan?.configure ?? [],
-    ...(frrPlan?.configureSays && { configureSays: frrPlan.configureSays }),
+    ...(frrPlan?.configureWarnings && { configureWarnings: frrPlan.configureWarnings }),
   };
 }

@@ -101,10 +101,10 @@ export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageS
   const settings = parseDaemonsFile(files(FRR_DAEMONS_PATH) ?? defaultDaemonsFile);
   const services = DAEMONS.filter((daemon) => shouldStart(daemon, settings, config ?? '')).map((daemon) => ({
     ...createFrrService(daemon, settings),
-    complaints: USES_MPLS.test(config ?? '') ? mplsWarningPatterns : daemonWarningPatterns,
+    warningPatterns: USES_MPLS.test(config ?? '') ? mplsWarningPatterns : daemonWarningPatterns,
     ...(daemon === 'mgmtd'
-      ? { ifPresent: true as const }
-      : daemon !== 'zebra' && { lostWithout: 'its configuration has no effect' }),
+      ? { isOptional: true as const }
+      : daemon !== 'zebra' && { missingProgramNotice: 'its configuration has no effect' }),
     reconfigure: buildReloadCommand(daemon, config !== undefined),
   }));
   return {
@@ -117,7 +117,7 @@ export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageS
     setUp: [],
     services,
     configure: config === undefined ? [] : [['vtysh', '-b']],
-    configureSays: vtyshWarningPatterns,
+    configureWarnings: vtyshWarningPatterns,
   };
 }
 

@@ -6,7 +6,7 @@ export const frr: ImageDefinition = {
   name: 'frr',
   about:
     'an FRRouting router; runs the daemons enabled in a bound /etc/frr/daemons, or otherwise the daemons that frr.conf needs',
-  standsFor: [
+  replaces: [
     'frrouting/frr',
     'frrouting/frr-debian',
     'ajones17/frr',
@@ -16,8 +16,8 @@ export const frr: ImageDefinition = {
     'frr-debian',
     'frrouting',
   ],
-  level: 'pid',
-  takes: { memoryMb: 13, processes: 3 },
+  isolation: 'pid',
+  footprint: { memoryMb: 13, processes: 3 },
   packages: ['frr', 'tini'],
   mainPackage: 'frr',
   programs: frrPrograms,

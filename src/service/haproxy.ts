@@ -10,8 +10,8 @@ const PID_FILE = '/run/haproxy.pid';
 export const haproxy: ImageDefinition = {
   name: 'haproxy',
   about: 'an HAProxy load balancer, configured by a bind to haproxy.cfg in /usr/local/etc/haproxy or /etc/haproxy',
-  standsFor: ['haproxytech/haproxy-debian', 'haproxytech/haproxy-alpine', 'bitnami/haproxy'],
-  level: 'pid',
+  replaces: ['haproxytech/haproxy-debian', 'haproxytech/haproxy-alpine', 'bitnami/haproxy'],
+  isolation: 'pid',
   packages: ['haproxy'],
   programs: ['/usr/sbin/haproxy'],
   // Most configurations put the stats socket here.
@@ -29,7 +29,7 @@ function startHaproxy(files: BoundFileReader): ImageStartPlan {
     // Run a master process in the foreground, so that `kill -USR2` reloads the configuration.
     argv: ['/usr/sbin/haproxy', '-W', '-db', '-p', PID_FILE, '-f', configuration ?? ''],
     readyPath: PID_FILE,
-    complaints: {
+    warningPatterns: {
       stamp: /^\[(?:WARNING|ALERT)\]\s+\(\d+\) : config : /,
       messages: [
         [/not (?:supported|available|compiled|built)|without .* support/, 'other-lab'],

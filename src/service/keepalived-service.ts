@@ -41,7 +41,7 @@ export function createKeepalivedService(files: BoundFileReader): ServiceSpec {
     argv: ['/usr/sbin/keepalived', '-n', '-l', '-G', '-D', '-f', KEEPALIVED_CONFIG_PATH],
     readyPath: isBalancerOnly ? '/run/checkers.pid' : '/run/vrrp.pid',
     afterExec: true,
-    complaints: warningPatterns,
+    warningPatterns,
   };
 }
 

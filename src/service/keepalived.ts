@@ -5,8 +5,8 @@ import { routerSysctls } from './sysctl.ts';
 export const keepalived: ImageDefinition = {
   name: 'keepalived',
   about: 'a keepalived VRRP router, configured by a bind to /etc/keepalived/keepalived.conf',
-  standsFor: ['osixia/keepalived'],
-  level: 'pid',
+  replaces: ['osixia/keepalived'],
+  isolation: 'pid',
   packages: ['keepalived'],
   programs: keepalivedPrograms,
   // /etc/keepalived must stay visible, because keepalived 2.3 reads keepalived.config-opts from it.

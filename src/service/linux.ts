@@ -4,8 +4,8 @@ import type { ImageDefinition } from './service.ts';
 export const linux: ImageDefinition = {
   name: 'linux',
   about: 'a plain Linux host without services',
-  standsFor: [],
-  level: 'net',
+  replaces: [],
+  isolation: 'net',
   packages: [],
   programs: ['/bin/ip'],
   privateDirectories: [],

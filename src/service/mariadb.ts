@@ -12,15 +12,15 @@ const CLIENT_PROGRAM_PATTERN = /^(?:mariadb|mysql)(?:-?(?:admin|check|dump|impor
 export const mariadbImage: ImageDefinition = {
   name: 'mariadb',
   about: 'a standalone MariaDB server, a Galera cluster member or a Galera arbitrator',
-  standsFor: ['mysql', 'bitnami/mariadb', 'bitnami/mariadb-galera'],
-  level: 'pid',
-  takes: { memoryMb: 200, processes: 5 },
+  replaces: ['mysql', 'bitnami/mariadb', 'bitnami/mariadb-galera'],
+  isolation: 'pid',
+  footprint: { memoryMb: 200, processes: 5 },
   packages: ['galera-arbitrator-4', 'mariadb-server'],
   mainPackage: 'mariadb-server',
-  lockedAlone: true,
+  hasOwnLockFile: true,
   programs: ['/usr/sbin/mariadbd', '/usr/bin/garbd'],
   privateDirectories: [
-    { path: '/var/lib/mysql', mode: 0o755, user: 'mysql', group: 'mysql', outlivesPower: true },
+    { path: '/var/lib/mysql', mode: 0o755, user: 'mysql', group: 'mysql', survivesPowerLoss: true },
     { path: '/run/mysqld', mode: 0o755, user: 'mysql', group: 'mysql' },
   ],
   environment: {
@@ -31,7 +31,7 @@ export const mariadbImage: ImageDefinition = {
     MARIADB_RESTART: 'restart the server this many seconds after it aborts (systemd uses 5; default: no restart)',
   },
   sysctls: {},
-  refuse: validateEnvironment,
+  validate: validateEnvironment,
   start: (node, _links, files) => startMariadb(node, files),
 };
 
@@ -114,7 +114,7 @@ function startMariadb(node: TopologyNode, files: BoundFileReader): ImageStartPla
     const argv = ['/usr/bin/garbd', '--group', 'lab', '--address', address, '--name', name];
     const service: ServiceSpec = {
       ...{ name: 'garbd', argv, readyPath: null, readyPort: GALERA_PORT, afterExec: true },
-      readyWithinS: 300,
+      readyTimeoutS: 300,
     };
     return { files: {}, setUp: [], services: [service], configure: [] };
   }
@@ -128,7 +128,7 @@ function startMariadb(node: TopologyNode, files: BoundFileReader): ImageStartPla
       RESTART: env['MARIADB_RESTART'] ?? '',
     },
     user: 'mysql',
-    complaints: {
+    warningPatterns: {
       stamp: /^(?:[\d-]+ +[\d:]+ \d+ )?\[(?:Warning|ERROR)\] /,
       messages: [
         [/[Cc]ouldn't load plugin|Can't open shared library/, 'other-lab'],
@@ -137,7 +137,7 @@ function startMariadb(node: TopologyNode, files: BoundFileReader): ImageStartPla
     },
     readyPath: null,
     readyPort: SQL_PORT,
-    readyWithinS: 600,
+    readyTimeoutS: 600,
     afterExec: true,
     ...startBeforeFirstClient(node, files, CLIENT_PROGRAM_PATTERN),
   };

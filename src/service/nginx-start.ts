@@ -22,7 +22,7 @@ export function planNginxStart(files: BoundFileReader, extraFiles: Readonly<Reco
       {
         name: 'nginx',
         argv: ['/usr/sbin/nginx', '-g', 'daemon off;'],
-        complaints: {
+        warningPatterns: {
           stamp: /^[\d/]+ [\d:]+ \[(?:warn|emerg)\] [\d#]+: /,
           messages: [[/./, 'notice']],
         },

@@ -10,8 +10,8 @@ export const nginx: ImageDefinition = {
   name: 'nginx',
   about:
     'an nginx web server, configured by a bind to /etc/nginx/nginx.conf or conf.d; serves a page on port 80 by default',
-  standsFor: ['nginxinc/nginx-unprivileged', 'nginxdemos/hello', 'bitnami/nginx', 'linuxserver/nginx', 'nginx-light'],
-  level: 'pid',
+  replaces: ['nginxinc/nginx-unprivileged', 'nginxdemos/hello', 'bitnami/nginx', 'linuxserver/nginx', 'nginx-light'],
+  isolation: 'pid',
   packages: ['nginx-light'],
   programs: nginxPrograms,
   privateDirectories: [],

@@ -10,15 +10,15 @@ const CLIENT_PROGRAM_PATTERN = /^(?:psql|pgbench|pg-node|pg_(?:dump|isready|rest
 export const postgresImage: ImageDefinition = {
   name: 'postgres',
   about: 'a PostgreSQL primary or standby; use the pg-node command to promote or rebuild it',
-  standsFor: ['postgresql', 'bitnami/postgresql'],
-  level: 'pid',
-  takes: { memoryMb: 100, processes: 9 },
+  replaces: ['postgresql', 'bitnami/postgresql'],
+  isolation: 'pid',
+  footprint: { memoryMb: 100, processes: 9 },
   // Use the metapackage, because the server package has the version in its name.
   packages: ['postgresql'],
-  lockedAlone: true,
+  hasOwnLockFile: true,
   programs: ['/usr/bin/psql'],
   privateDirectories: [
-    { path: '/var/lib/postgresql', mode: 0o700, ...postgresOwner(), outlivesPower: true },
+    { path: '/var/lib/postgresql', mode: 0o700, ...postgresOwner(), survivesPowerLoss: true },
     { path: '/run/postgresql', mode: 0o775, ...postgresOwner() },
   ],
   environment: {
@@ -31,7 +31,7 @@ export const postgresImage: ImageDefinition = {
     POSTGRES_DB: 'a database to create in addition to postgres',
   },
   sysctls: {},
-  refuse: validateSettings,
+  validate: validateSettings,
   start: (node, _links, files) => startPostgres(node, files),
 };
 
@@ -78,7 +78,7 @@ function startPostgres(node: TopologyNode, files: BoundFileReader): ImageStartPl
         argv: ['/bin/sh', SERVER_SCRIPT_PATH],
         env: { NODE: name, FOLLOWS: env['POSTGRES_FOLLOWS'] ?? '' },
         user: 'postgres',
-        complaints: {
+        warningPatterns: {
           stamp: /^.*?\b(?:WARNING|LOG): +/,
           messages: [
             [/^invalid configuration parameter|^unrecognized configuration/, 'notice'],
@@ -88,7 +88,7 @@ function startPostgres(node: TopologyNode, files: BoundFileReader): ImageStartPl
         readyPath: POSTMASTER_FILE,
         readyText: /^(ready|standby) *$/m,
         // A standby must wait for its primary and for a full base backup.
-        readyWithinS: 600,
+        readyTimeoutS: 600,
         afterExec: true,
         ...startBeforeFirstClient(node, files, CLIENT_PROGRAM_PATTERN),
       },

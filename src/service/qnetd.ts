@@ -4,10 +4,10 @@ import type { ImageDefinition } from './service.ts';
 export const qnetd: ImageDefinition = {
   name: 'qnetd',
   about: 'a quorum device server (corosync-qnetd) without TLS',
-  standsFor: [],
-  level: 'pid',
+  replaces: [],
+  isolation: 'pid',
   packages: ['corosync-qnetd'],
-  lockedAlone: true,
+  hasOwnLockFile: true,
   programs: ['/usr/bin/corosync-qnetd'],
   privateDirectories: [],
   environment: {},

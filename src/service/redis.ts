@@ -13,14 +13,14 @@ const MASTER_NAME = 'mymaster';
 export const redisImage: ImageDefinition = {
   name: 'redis',
   about: 'a Redis master or replica, with an optional sentinel',
-  standsFor: ['bitnami/redis', 'bitnami/redis-sentinel', 'redis-sentinel'],
-  level: 'pid',
+  replaces: ['bitnami/redis', 'bitnami/redis-sentinel', 'redis-sentinel'],
+  isolation: 'pid',
   packages: ['redis-server'],
-  lockedAlone: true,
+  hasOwnLockFile: true,
   programs: ['/usr/bin/redis-server', '/usr/bin/redis-cli'],
   // Servers and sentinels rewrite their configuration files when roles change, so those files are also kept in this
   // persistent directory.
-  privateDirectories: [{ path: '/var/lib/redis', mode: 0o750, user: 'redis', group: 'redis', outlivesPower: true }],
+  privateDirectories: [{ path: '/var/lib/redis', mode: 0o750, user: 'redis', group: 'redis', survivesPowerLoss: true }],
   environment: {
     REDIS_FOLLOWS: 'the address of the initial master, which makes this node a replica (default: a master)',
     REDIS_SETTINGS: 'extra redis.conf settings, separated by semicolons: min-replicas-to-write 1; maxmemory 64mb',
@@ -31,7 +31,7 @@ export const redisImage: ImageDefinition = {
       'sentinel settings for the monitored master, separated by semicolons: down-after-milliseconds 5000; failover-timeout 60000',
   },
   sysctls: {},
-  refuse: validateEnvironment,
+  validate: validateEnvironment,
   start: (node, _links, files) => startRedis(node, files),
 };
 
@@ -107,7 +107,7 @@ function createService(name: string, options: readonly string[], readyPort: numb
     name,
     argv: ['/bin/sh', SCRIPT_PATH, name, ...options],
     user: 'redis',
-    complaints: {
+    warningPatterns: {
       stamp: /^\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ # /,
       messages: [[/has been reduced|is ignored|deprecated/, 'notice']],
     },

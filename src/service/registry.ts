@@ -44,7 +44,7 @@ export const images: Readonly<Record<string, ImageDefinition>> = {
  */
 export const foreignImage: ImageDefinition = {
   ...linux,
-  ...{ name: '', about: 'an unmodified image', standsFor: [], level: 'pid' },
+  ...{ name: '', about: 'an unmodified image', replaces: [], isolation: 'pid' },
   ...{ packages: [], programs: [], privateDirectories: [] },
 };
 
@@ -71,12 +71,12 @@ export function findBuiltInImage(reference: string): ImageMatch | undefined {
   const name = getRepository(reference);
   const exactMatch = Object.entries(images).find(([key]) => name === key || name === `${BUILT_IN_NAMESPACE}/${key}`);
   if (exactMatch !== undefined) return { image: exactMatch[1], isExact: true };
-  // An alias (`standsFor`) without a slash matches in any namespace, such as acme/netshoot.
+  // An alias (`replaces`) without a slash matches in any namespace, such as acme/netshoot.
   const baseName = name.split('/').at(-1) ?? '';
   const candidates = Object.values(images);
   const image =
-    candidates.find(({ standsFor }) => standsFor.includes(name)) ??
-    candidates.find((candidate) => candidate.standsFor.includes(baseName)) ??
+    candidates.find(({ replaces }) => replaces.includes(name)) ??
+    candidates.find((candidate) => candidate.replaces.includes(baseName)) ??
     candidates.find((candidate) => candidate.name === baseName && NAMES_IN_ANY_NAMESPACE.includes(baseName));
   return image && { image, isExact: false };
 }
@@ -86,6 +86,6 @@ export function listKnownImageNames(): readonly string[] {
   return Object.values(images).flatMap((image) => [
     image.name,
     `${BUILT_IN_NAMESPACE}/${image.name}`,
-    ...image.standsFor,
+    ...image.replaces,
   ]);
 }

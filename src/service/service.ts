@@ -13,16 +13,16 @@ export interface ImageDefinition {
    * Aliases: the public Docker images that this image replaces, as repository names without registry and tag
    * ('frrouting/frr').
    */
-  readonly standsFor: readonly string[];
+  readonly replaces: readonly string[];
   /**
    * The isolation that its nodes need: only a network namespace (`net`), or also a root file system and a PID namespace
    * (`pid`).
    */
-  readonly level: NodeLevel;
+  readonly isolation: NodeLevel;
   /**
    * The measured memory use and process count of a node with running daemons. Default: the values of one small daemon.
    */
-  readonly takes?: NodeFootprint;
+  readonly footprint?: NodeFootprint;
   /** The Debian packages on top of the shared base image (src/image/recipes.ts). */
   readonly packages: readonly string[];
   /** The package that determines the image's version. Default: the only package. */
@@ -31,7 +31,7 @@ export interface ImageDefinition {
    * Whether its packages have a separate lock file (scripts/lock-images.mjs), so that changing them rebuilds no other
    * image. This is meant for rarely used images.
    */
-  readonly lockedAlone?: true;
+  readonly hasOwnLockFile?: true;
   /** The absolute paths of the programs that it requires. */
   readonly programs: readonly string[];
   /** The initially empty in-memory directories that its services own. */
@@ -41,9 +41,9 @@ export interface ImageDefinition {
   /** The sysctls on top of `sysctlBaseline`. The lab reader merges them into the node's `sysctls`. */
   readonly sysctls: Readonly<Record<string, string>>;
   /** Whether it supports fencing: its daemons may turn other nodes off and on (fence-agent.ts). */
-  readonly fences?: true;
+  readonly supportsFencing?: true;
   /** Validates a node's environment variables when the lab file is read. */
-  refuse?(node: TopologyNode, links: readonly TopologyLink[]): readonly EnvironmentProblem[];
+  validate?(node: TopologyNode, links: readonly TopologyLink[]): readonly EnvironmentProblem[];
   /**
    * Returns warnings about mounted configuration files that have no effect or an unexpected one. They are printed
    * before the run.
@@ -74,7 +74,7 @@ export interface TmpfsDirectory {
   /** Additional tmpfs options for mount(8), such as 'size=64m,noexec'. */
   readonly options?: string;
   /** Whether the contents survive a power loss, like a disk. */
-  readonly outlivesPower?: true;
+  readonly survivesPowerLoss?: true;
 }
 
 /** Returns the text of a bind-mounted file by its path in the node, or undefined if the lab mounts no file there. */
@@ -91,7 +91,7 @@ export interface ImageStartPlan {
   /** Commands such as `vtysh -b` that run once, in order, when the services are ready. A failure becomes a notice. */
   readonly configure: readonly (readonly string[])[];
   /** Classifies the output of failed `configure` commands. */
-  readonly configureSays?: WarningPatterns;
+  readonly configureWarnings?: WarningPatterns;
 }
 
 /** Describes how to start a daemon and how to detect that it is ready. */
@@ -109,15 +109,15 @@ export interface ServiceSpec {
   /** If set, the content of the readiness file must also match this pattern. */
   readonly readyText?: RegExp;
   /** The readiness timeout. Default: 30 s. */
-  readonly readyWithinS?: number;
+  readonly readyTimeoutS?: number;
   /** If set, the service is instead ready when the node listens on this TCP port. */
   readonly readyPort?: number;
   /** Skips the service silently if the image lacks its program, as some versions do. */
-  readonly ifPresent?: true;
+  readonly isOptional?: true;
   /** If set, the service is skipped when the image lacks its program, and this text tells the user the consequence. */
-  readonly lostWithout?: string;
+  readonly missingProgramNotice?: string;
   /** The patterns that find configuration warnings in its log. */
-  readonly complaints?: WarningPatterns;
+  readonly warningPatterns?: WarningPatterns;
   /** The command that reloads the configuration after this service alone was restarted. */
   readonly reconfigure?: readonly string[];
   /**

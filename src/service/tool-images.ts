@@ -5,7 +5,7 @@ import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPl
 export const toolsImage: ImageDefinition = {
   name: 'tools',
   about: 'a plain Linux host with common network tools',
-  standsFor: [
+  replaces: [
     'alpine',
     'busybox',
     'debian',
@@ -35,7 +35,7 @@ export const toolsImage: ImageDefinition = {
     'ipspace/python',
     'aninchat/host',
   ],
-  level: 'net',
+  isolation: 'net',
   packages: [
     'apache2-utils',
     'ca-certificates',
@@ -81,21 +81,21 @@ export const multitool: ImageDefinition = {
   ...toolsImage,
   name: 'multitool',
   about: 'the tools image plus a web server whose page shows the node name',
-  standsFor: [
+  replaces: [
     'network-multitool',
     'wbitt/network-multitool',
     'praqma/network-multitool',
     'srl-labs/network-multitool',
     'hellt/network-multitool',
   ],
-  level: 'pid',
+  isolation: 'pid',
   packages: [...toolsImage.packages, 'nginx-light'],
   programs: nginxPrograms,
   environment: {
     HTTP_PORT: `the HTTP port of the web server (default ${DEFAULT_PORTS.HTTP_PORT})`,
     HTTPS_PORT: `the HTTPS port, with a self-signed certificate (default ${DEFAULT_PORTS.HTTPS_PORT})`,
   },
-  refuse: validatePorts,
+  validate: validatePorts,
   start: (node, _links, files) => startMultitool(node, files),
 };
 

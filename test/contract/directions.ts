@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { getSignalName } from '../../src/observe/signal-preference.ts';
 
 /**
- * Asserts that a probe or observer kind declares, in `better`, which values of each signal are better. State signals
+ * Asserts that a probe or observer kind declares, in `preferences`, which values of each signal are better. State signals
  * list good or bad states, and other signals say 'higher' or 'lower'. Any signal may say 'depends'.
  */
 export function assertSignalPreferences(kind, specs) {
   for (const { path, valueType, states } of specs) {
-    const preference = kind.better[getSignalName(path)];
+    const preference = kind.preferences[getSignalName(path)];
     assert.ok(preference !== undefined, `${path} is missing in \`better\``);
     if (preference === 'depends') continue;
     assert.equal(typeof preference === 'object', valueType === 'state', path);

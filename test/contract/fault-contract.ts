@@ -13,7 +13,7 @@ const defaultDirection: WireDirection = { link: 'dci', direction: 'a>b' };
 const span = { fromNs: 5e9, toNs: 65e9 };
 
 /**
- * Splits a kind's example into its parameters and the keys that select its target. A kind with `saysWhere` selects the
+ * Splits a kind's example into its parameters and the keys that select its target. A kind with `selectsOwnTarget` selects the
  * target through its own parameters.
  */
 function parseExample(kind: FaultKind<unknown>): {
@@ -23,7 +23,7 @@ function parseExample(kind: FaultKind<unknown>): {
   const step = load(kind.example) as Record<string, Record<string, unknown>>;
   assert.deepEqual(Object.keys(step), [kind.name], 'the example is one fault of this kind');
   const entries = Object.entries(step[kind.name] ?? {});
-  const targetKeys = kind.saysWhere === true ? [] : TARGET_KEYS;
+  const targetKeys = kind.selectsOwnTarget === true ? [] : TARGET_KEYS;
   return {
     input: Object.fromEntries(entries.filter(([key]) => !targetKeys.includes(key))),
     target: entries.map(([key]) => key).filter((key) => TARGET_KEYS.includes(key)),
@@ -46,7 +46,7 @@ function resolveParams(kind: FaultKind<unknown>, params: unknown): ResolvedFault
     groups[name] ?? (topology.nodes.some((node) => node.name === name) ? [name] : undefined);
   const random = xoroshiro128plus(1);
   const found =
-    kind.inLab === undefined ? { params } : kind.inLab(params, { topology, nodes, random, read: () => undefined });
+    kind.resolve === undefined ? { params } : kind.resolve(params, { topology, nodes, random, read: () => undefined });
   assert.ok(found !== undefined && 'params' in found, JSON.stringify(found));
   return found;
 }
@@ -59,12 +59,12 @@ export function defineFaultTests(kind: FaultKind<unknown>): void {
 
     it('describes itself', () => {
       assert.match(kind.about, /^[A-Z].{20,}\.$/);
-      assert.match(kind.knownBy, /^\S.{10,}[^.]$/);
+      assert.match(kind.verificationMethod, /^\S.{10,}[^.]$/);
       assert.ok(kind.describe(params()).length > 3);
     });
 
     it('has an example with a target', () => {
-      if (kind.saysWhere === true) assert.ok((resolveParams(kind, params()).directions ?? []).length > 0);
+      if (kind.selectsOwnTarget === true) assert.ok((resolveParams(kind, params()).directions ?? []).length > 0);
       else assert.ok(parseExample(kind).target.length > 0);
     });
 
@@ -74,7 +74,7 @@ export function defineFaultTests(kind: FaultKind<unknown>): void {
     });
 
     it('accepts its example', () => {
-      assert.equal(kind.refuse?.(params()), undefined);
+      assert.equal(kind.validate?.(params()), undefined);
     });
 
     it('has parameters that survive a JSON round trip', () => {
@@ -82,16 +82,16 @@ export function defineFaultTests(kind: FaultKind<unknown>): void {
     });
 
     it('expects ratios between 0 and 1', () => {
-      for (const effect of kind.asks?.(params()) ?? []) {
+      for (const effect of kind.getExpectedEffects?.(params()) ?? []) {
         if ('ratio' in effect && effect.ratio !== null) assert.ok(effect.ratio >= 0 && effect.ratio <= 1);
       }
     });
 
-    if (kind.acts !== 'wire') return;
+    if (kind.scope !== 'wire') return;
 
     it('returns desired states only for the given direction', () => {
       const { link, direction } = targetDirection();
-      const states = kind.wants(params(), { link, direction }, 'step#1');
+      const states = kind.getDesiredEffects(params(), { link, direction }, 'step#1');
       assert.ok(states.length > 0);
       for (const desired of states) {
         assert.deepEqual([desired.link, desired.direction, desired.fault], [link, direction, 'step#1']);

@@ -43,7 +43,7 @@ export function defineObserverTests(kind: ObserverKind<unknown>): void {
     });
 
     it('has an example that fits the lab', () => {
-      assert.equal(kind.refuse?.(kind.schema.parse(params), lab), undefined);
+      assert.equal(kind.validate?.(kind.schema.parse(params), lab), undefined);
     });
 
     it('describes its signals', () => {
@@ -55,14 +55,14 @@ export function defineObserverTests(kind: ObserverKind<unknown>): void {
     });
 
     it('shows only valid signal values and existing nodes and links in the diagram', () => {
-      assertValidDiagramSignals(kind.shows?.(id, kind.schema.parse(params), lab) ?? [], signals(), lab);
+      assertValidDiagramSignals(kind.getDiagramSignals?.(id, kind.schema.parse(params), lab) ?? [], signals(), lab);
     });
 
     for (const [key, name] of Object.entries(UNKNOWN_NAMES)) {
       const { success, data } = kind.schema.safeParse({ ...params, [key]: name });
       if (!success) continue;
       it(`rejects an unknown '${key}' and suggests a similar name`, () => {
-        const rejection = kind.refuse?.(data, lab);
+        const rejection = kind.validate?.(data, lab);
         assert.notEqual(rejection?.near, undefined);
         assert.equal(rejection?.path?.[0], key);
       });

@@ -26,7 +26,7 @@ function parseExample(kind: ProbeKind<unknown>): { id: string; params: Record<st
 export function getProbeError(kind: ProbeKind<unknown>, params: object): string {
   const result = kind.schema.safeParse(params);
   if (!result.success) return result.error.issues[0]?.message ?? '';
-  return kind.refuse?.(result.data, probeLab)?.message ?? '';
+  return kind.validate?.(result.data, probeLab)?.message ?? '';
 }
 
 /** Defines the contract tests for a probe kind. */
@@ -45,7 +45,7 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
     });
 
     it('has an example that fits the lab', () => {
-      assert.equal(kind.refuse?.(parsed, probeLab), undefined);
+      assert.equal(kind.validate?.(parsed, probeLab), undefined);
     });
 
     it('describes its signals, including `ok`', () => {
@@ -58,7 +58,7 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
 
     it('shows only valid signal values and existing nodes and links in the diagram', () => {
       const specs = kind.signals(id, parsed, probeLab);
-      assertValidDiagramSignals(kind.shows?.(id, parsed, probeLab) ?? [], specs, probeLab);
+      assertValidDiagramSignals(kind.getDiagramSignals?.(id, parsed, probeLab) ?? [], specs, probeLab);
     });
 
     if (accepts({ rate: '8/s' })) {
@@ -77,7 +77,7 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
       assert.ok(endpointKeys.includes('from'));
       for (const key of endpointKeys) {
         const other = kind.schema.parse({ ...params, [key]: 'clint-a' });
-        const { message, path, near } = kind.refuse?.(other, probeLab) ?? {};
+        const { message, path, near } = kind.validate?.(other, probeLab) ?? {};
         assert.match(message ?? '', /no node 'clint-a'/);
         assert.deepEqual([path?.[0], near], [key, 'client-a']);
       }
@@ -87,7 +87,7 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
     if (endpointKeys.includes('to') && kind.name !== 'ledger') {
       it('rejects a probe from a node to itself', () => {
         const same = kind.schema.parse({ ...params, to: params['from'] });
-        assert.match(kind.refuse?.(same, probeLab)?.message ?? '', /both/);
+        assert.match(kind.validate?.(same, probeLab)?.message ?? '', /both/);
       });
     }
 

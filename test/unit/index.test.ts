@@ -67,6 +67,64 @@ describe('the public API', () => {
     );
   });
 
+  it('plans the same with the exported kinds as with the default kinds', () => {
+    const scenario = chaos.readScenario(read(file), file);
+    const topology = chaos.readTopology(read(labFile), labFile, { environment: chaos.labEnvironment(scenario) });
+    const kinds = { faults: chaos.faultKinds, observers: chaos.observerKinds, probes: chaos.probeKinds };
+    assert.deepEqual(
+      chaos.makePlan(scenario, topology, { seed: 1, kinds }),
+      chaos.makePlan(scenario, topology, { seed: 1 }),
+    );
+  });
+
+  it('accepts a kind that is a class instance with private fields', () => {
+    const scenario = chaos.readScenario(read(file), file);
+    const topology = chaos.readTopology(read(labFile), labFile, { environment: chaos.labEnvironment(scenario) });
+    class Vrrp {
+      readonly #reason = 'rejected by a class';
+      refuse(): string {
+        return this.#reason;
+      }
+    }
+    const { refuse: _, ...members } = chaos.observerKinds['vrrp']!;
+    const observers = { ...chaos.observerKinds, vrrp: Object.assign(new Vrrp(), members) };
+    const kinds = { faults: chaos.faultKinds, observers, probes: chaos.probeKinds };
+    assert.throws(
+      () => chaos.makePlan(scenario, topology, { seed: 1, kinds }),
+      ({ problems: [first] }: chaos.ChaosError) => first?.message === 'rejected by a class',
+    );
+  });
+
+  it('keeps the released member names of kinds and images', () => {
+    const listMembers = (objects: readonly object[]): string =>
+      [...new Set(objects.flatMap(Object.keys))].sort().join(' ');
+    const images = Object.values(chaos.images);
+    assert.equal(
+      listMembers(Object.values(chaos.faultKinds)),
+      'about acts asks describe environmentOf example heeded inLab knownBy load longest name needs ofClass on phases refuse refuseWhere saysWhere schema services storms takes takesCarrier unfold wants',
+    );
+    assert.equal(
+      listMembers(Object.values(chaos.observerKinds)),
+      'about better chain example load name refuse schema shows signals',
+    );
+    assert.equal(
+      listMembers(Object.values(chaos.probeKinds)),
+      'about better chain example load name origin reaches refuse schema shows signals',
+    );
+    assert.equal(
+      listMembers(images),
+      'about environment fences level lockedAlone mainPackage name notices packages privateDirectories programs refuse standsFor start sysctls takes',
+    );
+    assert.equal(chaos.images['redis']!.privateDirectories[0]!.outlivesPower, true);
+
+    const { nodes } = chaos.readTopology(
+      '{name: t, topology: {nodes: {r: {kind: linux, image: chaos/frr}}}}',
+      't.clab.yml',
+    );
+    const plan = chaos.images['frr']!.start(nodes[0]!, [], () => undefined);
+    assert.ok(plan.configureSays !== undefined && plan.services.some(({ ifPresent }) => ifPresent));
+  });
+
   it('reads a log that ends in the middle of a line', () => {
     const { records, cut } = chaos.readEvents('{"t":1,"type":"ready"}\n{"t":2,"ty');
     assert.deepEqual([records.length, cut], [1, true]);

@@ -8,7 +8,7 @@ import { images } from '../../service/registry.ts';
 // The lists for `chaos list` come directly from the plug-in registries, so they always match the implementation.
 
 export function listFaults(): ListItem[] {
-  return Object.values(faultKinds).map(({ name, about, acts, example, schema }) => ({
+  return Object.values(faultKinds).map(({ name, about, scope: acts, example, schema }) => ({
     name,
     description: about,
     acts,
@@ -51,7 +51,7 @@ export function listServices(): ListItem[] {
   return Object.values(images).map((image) => ({
     name: image.name,
     description: image.about,
-    standsFor: image.standsFor,
+    replaces: image.replaces,
     packages: image.packages,
     programs: image.programs,
     environment: image.environment,

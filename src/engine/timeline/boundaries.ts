@@ -74,12 +74,12 @@ function addFault(
   const kind = getFaultKind(planned);
   const fault = formatFaultName(step, index);
   const spans = step.active.filter(({ fromNs, toNs }) => toNs > fromNs);
-  if (kind.acts === 'node') {
+  if (kind.scope === 'node') {
     for (const { fromNs, toNs } of spans) {
       builder.addNodeChange(fromNs, { faultName: fault, fault: planned, on: true });
       builder.addNodeChange(toNs, { faultName: fault, fault: planned, on: false });
       for (const direction of planned.target.directions) {
-        const desiredStates = kind.wants?.(planned.params, direction, fault) ?? [];
+        const desiredStates = kind.getDesiredEffects?.(planned.params, direction, fault) ?? [];
         builder.addPhase({ fromNs, toNs, wants: desiredStates });
       }
     }
@@ -96,7 +96,7 @@ function addFault(
     );
     for (const span of spans) {
       const phases = kind.phases?.(planned.params, direction, fault, span, random);
-      const regularStates = kind.wants(planned.params, direction, fault);
+      const regularStates = kind.getDesiredEffects(planned.params, direction, fault);
       for (const phase of fillGaps(span, phases ?? [], regularStates)) {
         builder.addPhase(phase);
         if (phase.row !== undefined) builder.addTraceRow(phase.fromNs, step.id, index, phase.row);

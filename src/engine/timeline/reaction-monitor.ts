@@ -30,8 +30,8 @@ export class ReactionMonitor {
     for (const step of steps) {
       for (const [index, fault] of step.faults.entries()) {
         const kind = faultKinds[fault.kind];
-        if (kind?.acts !== 'wire' || kind.heeded === undefined) continue;
-        const startCheck = await kind.heeded.load();
+        if (kind?.scope !== 'wire' || kind.reactionCheck === undefined) continue;
+        const startCheck = await kind.reactionCheck.load();
         for (const target of getPossibleTargets(fault).flatMap(({ directions }) => directions)) {
           this.#checks.set(
             getCheckKey(formatFaultName(step, index), target),

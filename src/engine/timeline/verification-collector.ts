@@ -21,7 +21,7 @@ export class VerificationCollector {
     this.#reactions = reactions;
     for (const step of steps) {
       for (const [index, fault] of step.faults.entries()) {
-        const effects = faultKinds[fault.kind]?.asks?.(fault.params) ?? [];
+        const effects = faultKinds[fault.kind]?.getExpectedEffects?.(fault.params) ?? [];
         this.#expectedEffects.set(formatFaultName(step, index), effects);
       }
     }

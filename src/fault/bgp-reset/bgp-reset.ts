@@ -13,15 +13,15 @@ export type BgpResetParams = Readonly<z.output<typeof schema>>;
 
 export const bgpReset: NodeFaultKind<BgpResetParams> = {
   name: 'bgp-reset',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Resets BGP sessions once, at the start of the fault. chaos runs `clear bgp` in FRR or `restart` in BIRD. The neighbor receives a Cease notification, the routes are removed, and the session reconnects automatically.',
   schema,
   example: 'bgp-reset: { node: r1, neighbor: 10.0.12.2 }',
-  knownBy:
+  verificationMethod:
     'the daemon must report that every established session went down. If no session was established, the run is inconclusive',
   describe: ({ neighbor }) => (neighbor === '*' ? 'all sessions' : `the session with ${neighbor}`),
-  services: () => [['bgpd', 'bird']],
+  getRequiredServices: () => [['bgpd', 'bird']],
   load: async () => (await import('./bgp-reset-runtime.ts')).injectBgpReset,
 };

@@ -6,12 +6,12 @@ const schema: z.ZodType<Record<string, never>> = z.strictObject({});
 /** Drops all frames. It has no parameters, because the target selects the links and directions. */
 export const blackHole: WireFaultKind<Record<string, never>> = {
   name: 'black-hole',
-  acts: 'wire',
+  scope: 'wire',
   about: 'Silently drops every packet on a link. Both ends keep carrier, so the nodes get no link-down event.',
   schema,
   example: 'black-hole: { link: dci, toward: west }',
-  knownBy: 'chaos counts the dropped packets',
+  verificationMethod: 'chaos counts the dropped packets',
   describe: () => 'all packets dropped, carrier stays up',
-  asks: () => [{ quantity: 'cut' }],
-  wants: (_, { link, direction }, fault) => [{ kind: 'cut', link, direction, fault }],
+  getExpectedEffects: () => [{ quantity: 'cut' }],
+  getDesiredEffects: (_, { link, direction }, fault) => [{ kind: 'cut', link, direction, fault }],
 };

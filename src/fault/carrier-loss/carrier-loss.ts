@@ -6,14 +6,14 @@ const schema: z.ZodType<Record<string, never>> = z.strictObject({});
 /** Simulates a pulled cable. For each target direction, the sending interface loses carrier. */
 export const carrierLoss: WireFaultKind<Record<string, never>> = {
   name: 'carrier-loss',
-  acts: 'wire',
+  scope: 'wire',
   about:
     'Removes carrier from a link, like a pulled cable. No traffic passes the affected ends. Use `end` to remove carrier on one side only.',
   schema,
-  takesCarrier: true,
+  dropsCarrier: true,
   example: 'carrier-loss: { link: dci }',
-  knownBy: 'chaos takes the peer interface down outside the node, so the node cannot keep its carrier',
+  verificationMethod: 'chaos takes the peer interface down outside the node, so the node cannot keep its carrier',
   describe: () => 'no carrier',
-  asks: () => [{ quantity: 'carrier' }],
-  wants: (_, { link, direction }, fault) => [{ kind: 'carrier', link, direction, fault }],
+  getExpectedEffects: () => [{ quantity: 'carrier' }],
+  getDesiredEffects: (_, { link, direction }, fault) => [{ kind: 'carrier', link, direction, fault }],
 };

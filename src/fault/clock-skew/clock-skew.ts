@@ -22,16 +22,16 @@ export function skewFilePath(service: string): string {
 
 export const clockSkew: NodeFaultKind<ClockSkewParams> = {
   name: 'clock-skew',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Shifts the wall clock of one daemon. The clock jumps within one second of the start of the fault, and jumps back at the end. The monotonic clock, which timers use, does not change. chaos preloads libfaketime when the lab starts, so the daemon is not restarted.',
   schema,
   example: 'clock-skew: { node: r1, service: keepalived, ahead: 1h }',
-  knownBy: 'if the daemon does not read the clock during the fault, the run is inconclusive',
+  verificationMethod: 'if the daemon does not read the clock during the fault, the run is inconclusive',
   describe: ({ service, ahead, behind }) =>
     `${service} is ${formatDuration(ahead ?? behind ?? 0)} ${ahead === undefined ? 'behind' : 'ahead'}`,
-  refuse({ service, ahead, behind }) {
+  validate({ service, ahead, behind }) {
     if (service === 'etcd') {
       const message =
         'cannot skew the clock of etcd: Go programs get the time directly from the kernel and bypass libfaketime';
@@ -41,8 +41,8 @@ export const clockSkew: NodeFaultKind<ClockSkewParams> = {
       ? { message: "clock-skew needs exactly one of 'ahead' and 'behind'" }
       : undefined;
   },
-  services: ({ service }) => [service],
-  refuseWhere: ({ service }, { clock, driver }) => {
+  getRequiredServices: ({ service }) => [service],
+  checkSupport: ({ service }, { clock, driver }) => {
     if (driver === 'attach') {
       return 'is not supported, because libfaketime cannot be loaded into a daemon that is already running';
     }
@@ -50,8 +50,8 @@ export const clockSkew: NodeFaultKind<ClockSkewParams> = {
       ? 'is not supported for bgpd with the warp clock: bgpd busy-waits under libfaketime, so lab time almost stops. Use --clock real'
       : undefined;
   },
-  environmentOf: (params, service) => (params.service === service ? skewEnvironment(service) : {}),
-  needs: () => [{ path: faketimeLibraryPath(), package: 'libfaketime', inNode: true }],
+  getServiceEnvironment: (params, service) => (params.service === service ? skewEnvironment(service) : {}),
+  getRequiredFiles: () => [{ path: faketimeLibraryPath(), package: 'libfaketime', inNode: true }],
   load: async () => (await import('./clock-skew-runtime.ts')).injectClockSkew,
 };
 

@@ -48,8 +48,8 @@ function validateParams({ file, text, reload, vtysh, undo }: ConfigParams): Para
 
 export const config: NodeFaultKind<ConfigParams> = {
   name: 'config',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Changes the configuration of a node by replacing a file or by running FRR commands. When the fault ends, chaos restores the file byte for byte, or runs the `undo` commands and checks that the running configuration matches the original.',
   schema,
@@ -57,11 +57,11 @@ export const config: NodeFaultKind<ConfigParams> = {
   node: r1
   vtysh: [interface eth1, ip ospf cost 1000]
   undo: [interface eth1, no ip ospf cost]`,
-  knownBy:
+  verificationMethod:
     'with `vtysh`, the running configuration must change. With `file`, a process in the node must read the file; otherwise the run is inconclusive',
   describe: ({ file, vtysh = [] }) => (file === undefined ? vtysh.join(' / ') : `replace ${file}`),
-  refuse: validateParams,
-  services: ({ reload, vtysh }) => [
+  validate: validateParams,
+  getRequiredServices: ({ reload, vtysh }) => [
     ...(reload === undefined ? [] : [reload]),
     ...(vtysh === undefined ? [] : ['zebra']),
   ],

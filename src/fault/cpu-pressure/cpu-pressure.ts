@@ -14,17 +14,17 @@ export type CpuPressureParams = Readonly<z.output<typeof schema>>;
 
 export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
   name: 'cpu-pressure',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Throttles the processes of a node. They run for a percentage of each period and are frozen for the rest, as under an exhausted `cpu.max` quota. This also works with the warp clock, where computation takes no lab time.',
   schema,
   example: 'cpu-pressure: { node: r1, share: 10% }',
-  knownBy: 'chaos measures how long the processes were frozen',
+  verificationMethod: 'chaos measures how long the processes were frozen',
   describe: ({ service, share, period }) => {
     const shareLabel = formatQuantity({ dimension: 'ratio', value: share });
     return `${service ?? 'all processes'}: throttled to ${shareLabel} of each ${formatDuration(period)}`;
   },
-  services: ({ service }) => (service === undefined ? [] : [service]),
+  getRequiredServices: ({ service }) => (service === undefined ? [] : [service]),
   load: async () => (await import('./cpu-pressure-runtime.ts')).injectCpuPressure,
 };

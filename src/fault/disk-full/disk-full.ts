@@ -12,16 +12,16 @@ export type DiskFullParams = Readonly<z.output<typeof schema>>;
 
 export const diskFull: NodeFaultKind<DiskFullParams> = {
   name: 'disk-full',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Makes a filesystem of a node full, so that writes fail with ENOSPC. chaos shrinks the filesystem to the size of its content. The private directories of a node are in memory, so the fault uses no disk space on the host. In a container, you can fill `/run`, `/tmp` and the `tmpfs` mounts from the lab file.',
   schema,
   example: 'disk-full: { node: r1, path: /run }',
-  knownBy: 'chaos reads back the free space. It does not detect whether a process tried to write',
+  verificationMethod: 'chaos reads back the free space. It does not detect whether a process tried to write',
   describe: ({ path, free }) =>
     `${path} full${free === 0 ? '' : ` except for ${formatQuantity({ dimension: 'size', value: free })}`}`,
-  refuseWhere: (_params, { driver }) =>
+  checkSupport: (_params, { driver }) =>
     driver === 'attach'
       ? 'is not supported, because the containers of an existing lab share one filesystem'
       : undefined,

@@ -14,16 +14,16 @@ export type DiskSlowParams = Readonly<z.output<typeof schema>>;
 
 export const diskSlow: NodeFaultKind<DiskSlowParams> = {
   name: 'disk-slow',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Simulates a slow disk by delaying the sync calls of a daemon. Ordinary reads and writes use the page cache and are not delayed. chaos uses strace, so the daemon can see that it is traced.',
   schema,
   example: 'disk-slow: { node: db1, process: etcd, delay: 50ms }',
-  knownBy: 'chaos counts the delayed calls. If there were none, the run is inconclusive',
+  verificationMethod: 'chaos counts the delayed calls. If there were none, the run is inconclusive',
   describe: (params) => `${formatProcessTarget(params)}: sync calls take ${formatDuration(params.delay)} longer`,
-  refuse: validateProcessTarget,
-  services: ({ service }) => (service === undefined ? [] : [service]),
-  needs: () => [{ path: '/usr/bin/strace', package: 'strace', trialArguments: ['-o', '/dev/null', 'true'] }],
+  validate: validateProcessTarget,
+  getRequiredServices: ({ service }) => (service === undefined ? [] : [service]),
+  getRequiredFiles: () => [{ path: '/usr/bin/strace', package: 'strace', trialArguments: ['-o', '/dev/null', 'true'] }],
   load: async () => (await import('./disk-slow-runtime.ts')).injectDiskSlow,
 };

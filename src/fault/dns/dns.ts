@@ -48,13 +48,13 @@ function validateParams({ answer, address, delay, ttl }: DnsFaultParams): ParamR
 
 export const dns: NodeFaultKind<DnsFaultParams> = {
   name: 'dns',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Makes a DNS server return wrong answers, late answers or errors. UDP queries from other nodes to an address of this node are redirected to a proxy, which asks the real daemon and changes the answer. TCP and routed queries are not affected. The daemon sees the address of the proxy instead of the client, so GeoDNS, views and ACLs can answer differently during the fault.',
   schema,
   example: 'dns: { node: ns1, answer: wrong, name: www.lab, address: 10.9.9.9 }',
-  knownBy:
+  verificationMethod:
     'chaos compares each answer with the real answer of the daemon. If none differs, or if the daemon does not answer at `resolver`, the run is inconclusive',
   describe: ({ answer, name, address, delay, ttl }) => {
     const subject = name === undefined ? 'every name' : name;
@@ -72,6 +72,6 @@ export const dns: NodeFaultKind<DnsFaultParams> = {
         return answer satisfies never;
     }
   },
-  refuse: validateParams,
+  validate: validateParams,
   load: async () => (await import('./dns-runtime.ts')).injectDns,
 };

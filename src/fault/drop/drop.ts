@@ -39,22 +39,22 @@ function validateParams({ match, ratio: dropRatio }: DropParams): ParamRejection
 
 export const drop: WireFaultKind<DropParams> = {
   name: 'drop',
-  acts: 'wire',
-  ofClass: ({ match }) => !isEmptyFrameClass(match),
+  scope: 'wire',
+  hasTrafficFilter: ({ match }) => !isEmptyFrameClass(match),
   about:
     'Silently drops all or some of the packets that match a filter. Other traffic passes. Use `larger-than` to simulate an MTU black hole.',
   schema,
   example: 'drop: { link: dci, protocol: vrrp, ratio: 30% }',
-  knownBy:
+  verificationMethod:
     'chaos counts the dropped packets. If no packet matched, the run is inconclusive, unless the senders reduced their packet size to fit `larger-than`',
   describe({ match, ratio: dropRatio }) {
     const ratioPrefix = dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
     const packets = describeFrameClass(match).replace(/^larger than/u, 'packets larger than');
     return `drop ${ratioPrefix}${packets}`;
   },
-  refuse: validateParams,
-  asks: ({ ratio: dropRatio }) => [{ quantity: 'loss', ratio: dropRatio }],
-  wants: ({ match, ratio: dropRatio }, { link, direction }, fault) => [
+  validate: validateParams,
+  getExpectedEffects: ({ ratio: dropRatio }) => [{ quantity: 'loss', ratio: dropRatio }],
+  getDesiredEffects: ({ match, ratio: dropRatio }, { link, direction }, fault) => [
     { kind: 'drop', link, direction, fault, match, ratio: dropRatio },
   ],
 };

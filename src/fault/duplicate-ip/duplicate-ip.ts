@@ -35,20 +35,20 @@ export type DuplicateIpParams = Readonly<z.output<typeof schema>>;
  */
 export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
   name: 'duplicate-ip',
-  acts: 'wire',
+  scope: 'wire',
   about:
     'Simulates a rogue host that claims an IP address, so that traffic for the address goes to the wrong MAC address. For IPv4, each announcement is a gratuitous ARP request and reply. For IPv6, it is a neighbor advertisement.',
   schema,
   example: 'duplicate-ip: { link: dci, toward: sw-b, address: 10.0.0.1, every: 1s }',
-  knownBy: 'the rogue MAC address must appear in the ARP or neighbor cache of a node',
+  verificationMethod: 'the rogue MAC address must appear in the ARP or neighbor cache of a node',
   describe: ({ address, mac, everyNs }) => `${address} is at ${mac}, announced ${formatSendInterval(everyNs)}`,
-  heeded: {
+  reactionCheck: {
     ignored:
       'no node accepted the announcement: no other node has the address in its ARP cache, or the entry is static',
     load: async () => (await import('./duplicate-ip-runtime.ts')).verifyDuplicateIp,
   },
-  asks: (params) => expectedSendRate(params.everyNs / buildFrames(params).length),
-  wants: (params, direction, fault) => {
+  getExpectedEffects: (params) => expectedSendRate(params.everyNs / buildFrames(params).length),
+  getDesiredEffects: (params, direction, fault) => {
     const frames = buildFrames(params);
     return [toSendDesiredState({ frames, everyNs: params.everyNs / frames.length }, direction, fault)];
   },

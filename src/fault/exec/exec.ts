@@ -12,8 +12,8 @@ export type ExecParams = Readonly<z.output<typeof schema>>;
 
 export const exec: NodeFaultKind<ExecParams> = {
   name: 'exec',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Runs a command in a node when the fault starts, and an undo command when it ends. Use it when no other fault fits.',
   schema,
@@ -21,7 +21,7 @@ export const exec: NodeFaultKind<ExecParams> = {
   node: r1
   argv: [ip, link, set, eth1, mtu, '600']
   undo: [ip, link, set, eth1, mtu, '1500']`,
-  knownBy: 'chaos checks the exit code. It does not verify what the command changed',
+  verificationMethod: 'chaos checks the exit code. It does not verify what the command changed',
   describe: ({ argv }) => argv.join(' '),
   load: async () => (await import('./exec-runtime.ts')).injectExec,
 };

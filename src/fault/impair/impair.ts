@@ -18,28 +18,28 @@ import { describeTrace, maxTraceDurationNs } from './trace.ts';
  */
 export const impair: WireFaultKind<ImpairParams> = {
   name: 'impair',
-  acts: 'wire',
-  ofClass: ({ match }) => !isEmptyFrameClass(match),
+  scope: 'wire',
+  hasTrafficFilter: ({ match }) => !isEmptyFrameClass(match),
   about: 'Degrades a link with delay, jitter, loss, duplication, corruption, reordering or a bandwidth limit.',
   schema: impairSchema,
-  unfold: expandProfile,
+  expandShorthands: expandProfile,
   example: `impair:
   link: dci
   delay: 20ms
   jitter: 5ms
   loss: { burst: { mean: 30%, length: 200ms } }`,
-  knownBy: 'chaos counts lost packets, and measures delay and rate on the existing traffic',
+  verificationMethod: 'chaos counts lost packets, and measures delay and rate on the existing traffic',
   describe,
-  asks: getExpectedEffects,
-  inLab: (params, lab) => (params.trace === undefined ? { params } : loadTrace(params, params.trace, lab, ['trace'])),
-  longest: ({ trace }) => ({
+  getExpectedEffects,
+  resolve: (params, lab) => (params.trace === undefined ? { params } : loadTrace(params, params.trace, lab, ['trace'])),
+  getMaxDuration: ({ trace }) => ({
     ns: trace === undefined ? Infinity : maxTraceDurationNs(trace),
     hint: (duration) =>
       trace?.atEnd === 'loop'
         ? `the trace would change the link too many times; use longer rows, or a step shorter than ${duration}`
         : 'set what happens after the last row: trace: {file: ..., at-end: hold} or at-end: loop',
   }),
-  wants: (params, direction, fault) =>
+  getDesiredEffects: (params, direction, fault) =>
     params.trace === undefined
       ? [...constantDesiredStates(params, direction, fault), ...burstDesiredStates(params, direction, fault, 0)]
       : traceDesiredStates(params, params.trace, direction, fault),

@@ -23,15 +23,16 @@ export type KillParams = Readonly<z.output<typeof schema>>;
 
 export const kill: NodeFaultKind<KillParams> = {
   name: 'kill',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Sends a signal (SIGKILL by default) to a daemon or another process. If the process exits, it stays down until the fault ends.',
   schema,
   example: 'kill: { node: r1, service: keepalived }',
-  knownBy: 'the process must exit or have a handler for the signal. If it ignores the signal, the run is inconclusive',
+  verificationMethod:
+    'the process must exit or have a handler for the signal. If it ignores the signal, the run is inconclusive',
   describe: (params) => `SIG${params.signal} to ${formatProcessTarget(params)}${params.restart ? '' : ', no restart'}`,
-  refuse: validateProcessTarget,
-  services: ({ service }) => (service === undefined ? [] : [service]),
+  validate: validateProcessTarget,
+  getRequiredServices: ({ service }) => (service === undefined ? [] : [service]),
   load: async () => (await import('./kill-runtime.ts')).injectKill,
 };

@@ -55,21 +55,21 @@ const schema: z.ZodType<LoopParams> = z
 /** Creates a switching loop, with an extra cable or with a port that receives no BPDUs. */
 export const loop: WireFaultKind<LoopParams> = {
   name: 'loop',
-  acts: 'wire',
+  scope: 'wire',
   about:
     'Creates a layer 2 loop. `join` connects two switch ports, and spanning tree may block the resulting loop. `deaf` drops the BPDUs toward a port, which defeats spanning tree.',
   schema,
   example: "loop: { join: ['sw-a:eth1', 'sw-b:eth2'] }",
-  knownBy:
+  verificationMethod:
     'with `join`, chaos counts the frames between the two ports. With `deaf`, it counts the dropped BPDUs; if there were none, the run is inconclusive',
-  saysWhere: true,
-  storms: true,
-  ofClass: ({ deaf }) => deaf !== undefined,
+  selectsOwnTarget: true,
+  canCauseStorm: true,
+  hasTrafficFilter: ({ deaf }) => deaf !== undefined,
   describe: ({ join, deaf }) =>
     join === undefined ? `${deaf ?? ''} receives no BPDUs` : `a cable between ${join.join(' and ')}`,
-  inLab: (params, { topology }) => resolveLoop(params, topology),
-  asks: ({ join }) => (join === undefined ? [{ quantity: 'loss', ratio: 1 }] : [{ quantity: 'joined' }]),
-  wants({ inLab: resolvedLoop }, wireDirection, fault) {
+  resolve: (params, { topology }) => resolveLoop(params, topology),
+  getExpectedEffects: ({ join }) => (join === undefined ? [{ quantity: 'loss', ratio: 1 }] : [{ quantity: 'joined' }]),
+  getDesiredEffects({ inLab: resolvedLoop }, wireDirection, fault) {
     const { link, direction } = wireDirection;
     if (resolvedLoop?.type === 'deaf') {
       return [{ kind: 'drop', link, direction, fault, match: { protocol: 'bpdu' }, ratio: 1 }];

@@ -26,14 +26,14 @@ const schema: z.ZodType<MacFlappingParams> = z
 /** Broadcasts frames with another host's source address, so that every switch learns the address on the wrong port. */
 export const macFlapping: WireFaultKind<MacFlappingParams> = {
   name: 'mac-flapping',
-  acts: 'wire',
+  scope: 'wire',
   about:
     "Sends frames with another host's source MAC address. The switches learn the address on the wrong port and misdirect that host's traffic until it sends a frame itself.",
   schema,
   example: "mac-flapping: { link: dci, toward: sw-b, of: 'h1:eth1', every: 100ms }",
-  knownBy: 'the switch at the end of the link must learn the address on that port',
+  verificationMethod: 'the switch at the end of the link must learn the address on that port',
   describe: ({ of, everyNs }) => `frames from ${of}, ${formatSendInterval(everyNs)}`,
-  inLab(params, { topology }) {
+  resolve(params, { topology }) {
     const mac = normalizeMac(params.of);
     if (mac !== undefined) return { params: { ...params, of: mac } };
     const ends = topology.links.flatMap(({ a, b }) => [a, b]);
@@ -42,13 +42,13 @@ export const macFlapping: WireFaultKind<MacFlappingParams> = {
     const message = `'${params.of}' is neither a link endpoint nor a MAC address`;
     return { message, path: ['of'], near: suggestName(params.of, ends.map(endpointName)) };
   },
-  heeded: {
+  reactionCheck: {
     ignored:
       'the MAC address did not move: it was already on that port, learning is off on the port, or the node is not a switch',
     load: async () => (await import('./mac-flapping-runtime.ts')).verifyMacFlapping,
   },
-  asks: ({ everyNs }) => expectedSendRate(everyNs),
-  wants: ({ of, everyNs }, direction, fault) => {
+  getExpectedEffects: ({ everyNs }) => expectedSendRate(everyNs),
+  getDesiredEffects: ({ of, everyNs }, direction, fault) => {
     const payload = Buffer.alloc(46);
     const frame = buildEthernetFrame('ff:ff:ff:ff:ff:ff', of, ETHER_TYPE.experimental, payload);
     return [toSendDesiredState({ frames: [frame], everyNs }, direction, fault)];

@@ -14,17 +14,17 @@ export type MemoryPressureParams = Readonly<z.output<typeof schema>>;
 
 export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
   name: 'memory-pressure',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Limits a daemon to the memory that it already uses. Further allocations fail with ENOMEM. chaos sets RLIMIT_AS for that daemon only, so the fault uses no memory on the host.',
   schema,
   example: 'memory-pressure: { node: r1, service: bgpd, headroom: 1MiB }',
-  knownBy: 'chaos reads back the limit. It does not detect whether the daemon tried to allocate more',
+  verificationMethod: 'chaos reads back the limit. It does not detect whether the daemon tried to allocate more',
   describe: (params) =>
     `${formatProcessTarget(params)}: allocations fail after ${formatQuantity({ dimension: 'size', value: params.headroom })} more`,
-  refuse: validateProcessTarget,
-  services: ({ service }) => (service === undefined ? [] : [service]),
-  needs: () => [{ path: '/usr/bin/prlimit', package: 'util-linux' }],
+  validate: validateProcessTarget,
+  getRequiredServices: ({ service }) => (service === undefined ? [] : [service]),
+  getRequiredFiles: () => [{ path: '/usr/bin/prlimit', package: 'util-linux' }],
   load: async () => (await import('./memory-pressure-runtime.ts')).injectMemoryPressure,
 };

@@ -5,17 +5,17 @@ const schema: z.ZodType<Record<string, never>> = z.strictObject({});
 
 export const nodePause: NodeFaultKind<Record<string, never>> = {
   name: 'node-pause',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Freezes a whole node, like a paused virtual machine. Its links keep carrier, but packets sent to it are lost. chaos freezes the processes as in `pause`, or uses `docker pause` for a container.',
   schema,
   example: 'node-pause: { node: r1 }',
-  knownBy: 'chaos checks that the processes are frozen, and counts the dropped packets',
+  verificationMethod: 'chaos checks that the processes are frozen, and counts the dropped packets',
   describe: () => 'paused',
   // Freezing processes does not stop the kernel from answering and forwarding packets, so the node's links also drop
   // all frames.
-  asks: () => [{ quantity: 'cut' }],
-  wants: (_, { link, direction }, fault) => [{ kind: 'cut', link, direction, fault }],
+  getExpectedEffects: () => [{ quantity: 'cut' }],
+  getDesiredEffects: (_, { link, direction }, fault) => [{ kind: 'cut', link, direction, fault }],
   load: async () => (await import('./node-pause-runtime.ts')).injectNodePause,
 };

@@ -90,17 +90,17 @@ const schema: z.ZodType<PartitionParams> = z
 /** Isolates groups of nodes from each other, regardless of the topology between them. */
 export const partition: WireFaultKind<PartitionParams> = {
   name: 'partition',
-  acts: 'wire',
+  scope: 'wire',
   about:
     'Splits nodes into sides that cannot reach each other. All affected links change at the same time and keep carrier. A link between two sides drops all packets. If the sides are connected through a switch that is on no side, frames are dropped by source MAC address.',
   schema,
   example: 'partition: { groups: [east, west] }',
-  knownBy: 'chaos counts the dropped packets',
-  saysWhere: true,
+  verificationMethod: 'chaos counts the dropped packets',
+  selectsOwnTarget: true,
   describe,
-  inLab: resolvePartition,
-  asks: getExpectedEffects,
-  wants: ({ inLab: resolved }, { link, direction }, fault) => {
+  resolve: resolvePartition,
+  getExpectedEffects,
+  getDesiredEffects: ({ inLab: resolved }, { link, direction }, fault) => {
     const cut = resolved?.silences.find((candidate) => candidate.link === link && candidate.direction === direction);
     return cut === undefined ? [] : [toDesiredState(cut, fault)];
   },

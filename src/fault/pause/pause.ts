@@ -7,15 +7,15 @@ const schema: z.ZodType<ProcessTarget> = z.strictObject(processTargetKeys);
 
 export const pause: NodeFaultKind<ProcessTarget> = {
   name: 'pause',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Freezes a daemon and its child processes, as on a stalled host. Its sockets stay open and their buffers fill up. The embedded kernel uses the cgroup freezer, which the processes cannot detect. The host kernel uses SIGSTOP, because a cgroup would outlive the sandbox.',
   schema,
   example: 'pause: { node: r1, service: keepalived }',
-  knownBy: 'chaos checks that the processes are frozen',
+  verificationMethod: 'chaos checks that the processes are frozen',
   describe: (params) => `${formatProcessTarget(params)} paused`,
-  refuse: validateProcessTarget,
-  services: ({ service }) => (service === undefined ? [] : [service]),
+  validate: validateProcessTarget,
+  getRequiredServices: ({ service }) => (service === undefined ? [] : [service]),
   load: async () => (await import('./pause-runtime.ts')).injectPause,
 };

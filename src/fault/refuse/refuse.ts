@@ -40,8 +40,8 @@ const schema: z.ZodType<RefuseParams> = z
 
 export const refuse: WireFaultKind<RefuseParams> = {
   name: 'refuse',
-  acts: 'wire',
-  ofClass: ({ match }) => !isEmptyFrameClass(match),
+  scope: 'wire',
+  hasTrafficFilter: ({ match }) => !isEmptyFrameClass(match),
   about:
     'Rejects matching packets, like a firewall REJECT rule. The packet is dropped, and the sender receives a TCP reset or an ICMP error. Without a filter, the fault applies to all TCP traffic.',
   schema,
@@ -49,19 +49,20 @@ export const refuse: WireFaultKind<RefuseParams> = {
   link: dci
   flow: { protocol: tcp, destination-port: 5432 }
   connections: new`,
-  knownBy: 'chaos counts the rejected packets and the replies. If either count is zero, the run is inconclusive',
+  verificationMethod:
+    'chaos counts the rejected packets and the replies. If either count is zero, the run is inconclusive',
   describe({ match, ratio: dropRatio, answer }) {
     const ratioPrefix = dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
     return `refuse ${ratioPrefix}${describeFrameClass(match)} (${answer})`;
   },
-  refuse({ match }) {
+  validate({ match }) {
     const { protocol } = match;
     if (protocol === undefined || REJECTABLE_PROTOCOLS.includes(protocol)) return validateFrameClass(match);
     const message = `${protocol} cannot be rejected with a TCP reset or an ICMP error; use drop instead`;
     return { message, path: ['protocol'] };
   },
-  asks: ({ ratio: dropRatio }) => [{ quantity: 'loss', ratio: dropRatio }, { quantity: 'refused' }],
-  wants: ({ match, ratio: dropRatio, answer }, { link, direction }, fault) => [
+  getExpectedEffects: ({ ratio: dropRatio }) => [{ quantity: 'loss', ratio: dropRatio }, { quantity: 'refused' }],
+  getDesiredEffects: ({ match, ratio: dropRatio, answer }, { link, direction }, fault) => [
     { kind: 'drop', link, direction, fault, match, ratio: dropRatio, answer },
   ],
 };

@@ -9,14 +9,14 @@ export type RestartParams = Readonly<z.output<typeof schema>>;
 
 export const restart: NodeFaultKind<RestartParams> = {
   name: 'restart',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about:
     'Restarts a daemon once, at the start of the fault. chaos sends SIGTERM (and SIGKILL after 10 s), then starts the daemon again immediately.',
   schema,
   example: 'restart: { node: r1, service: keepalived }',
-  knownBy: 'chaos checks that the old process exits and that the new process becomes ready',
+  verificationMethod: 'chaos checks that the old process exits and that the new process becomes ready',
   describe: ({ service }) => `${service} is restarted`,
-  services: ({ service }) => [service],
+  getRequiredServices: ({ service }) => [service],
   load: async () => (await import('./restart-runtime.ts')).injectRestart,
 };

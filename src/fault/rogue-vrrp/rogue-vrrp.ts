@@ -81,7 +81,7 @@ const schema: z.ZodType<VrrpAdvert> = z
 /** Simulates a rogue router with the highest priority. The real master steps down, and no router forwards traffic. */
 export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   name: 'rogue-vrrp',
-  acts: 'wire',
+  scope: 'wire',
   about:
     'Sends VRRP advertisements from a rogue router with a higher priority. The real master becomes a backup, and no router serves the virtual address.',
   schema,
@@ -91,18 +91,18 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   group: 51
   source: 10.0.0.9
   addresses: 10.0.0.1`,
-  knownBy:
+  verificationMethod:
     'the master must release the virtual address. If the LAN has no router with this VRID, the run is inconclusive',
   describe: ({ version, group, priority, source, intervalNs }) =>
     `VRRPv${version.toString()} group ${group.toString()} priority ${priority.toString()} from ${source}, ${formatSendInterval(intervalNs)}`,
-  heeded: {
+  reactionCheck: {
     ignored:
       'the VRRP master did not step down: it discards advertisements with a different version, interval, authentication or address list',
     unheard: 'no VRRP router with this VRID was seen on the LAN: check the VRID, the link and the IP version',
     load: async () => (await import('./rogue-vrrp-runtime.ts')).verifyRogueVrrp,
   },
-  asks: ({ intervalNs }) => expectedSendRate(intervalNs),
-  wants: (params, direction, fault) => [
+  getExpectedEffects: ({ intervalNs }) => expectedSendRate(intervalNs),
+  getDesiredEffects: (params, direction, fault) => [
     toSendDesiredState({ frames: [buildVrrpAdvert(params)], everyNs: params.intervalNs }, direction, fault),
   ],
   phases(params, direction, fault, span) {
@@ -118,7 +118,7 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
       },
     ];
   },
-  longest: (params) => ({
+  getMaxDuration: (params) => ({
     ns: params.isSigned === true ? MAX_SIGNED_ADVERTS * params.intervalNs : Infinity,
     hint: () => 'split the fault into several consecutive steps',
   }),

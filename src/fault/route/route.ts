@@ -39,12 +39,12 @@ function validateParams(params: RouteParams): ParamRejection | undefined {
 
 export const route: NodeFaultKind<RouteParams> = {
   name: 'route',
-  acts: 'node',
-  on: 'nodes',
+  scope: 'node',
+  targetType: 'nodes',
   about: 'Makes a router withdraw a prefix, leak a prefix, or black-hole the traffic for a prefix.',
   schema,
   example: 'route: { node: r1, withdraw: 10.0.3.0/24 }',
-  knownBy:
+  verificationMethod:
     'chaos reads back the configuration or the routing table. When the fault ends, a withdrawn prefix must be gone from the advertisements of the node and from the routes of its neighbors, and a leaked prefix must be advertised. Otherwise the run is inconclusive',
   describe: ({ withdraw, leak, 'black-hole': blackHole }) =>
     withdraw !== undefined
@@ -52,7 +52,7 @@ export const route: NodeFaultKind<RouteParams> = {
       : leak === undefined
         ? `black hole for ${blackHole ?? ''}`
         : `leaks ${leak}`,
-  refuse: validateParams,
-  services: ({ leak }) => (leak === undefined ? [] : ['bgpd']),
+  validate: validateParams,
+  getRequiredServices: ({ leak }) => (leak === undefined ? [] : ['bgpd']),
   load: async () => (await import('./route-runtime.ts')).injectRoute,
 };

@@ -55,31 +55,31 @@ export type StormParams = Readonly<z.output<typeof schema>>;
 /** Simulates a faulty port that floods frames toward one end of a link, or toward both if only `link:` is set. */
 export const storm: WireFaultKind<StormParams> = {
   name: 'storm',
-  acts: 'wire',
+  scope: 'wire',
   about:
     'Injects a broadcast, multicast, unknown unicast or ARP storm, like a faulty port. Every switch floods these frames. chaos counts how often they cross each segment.',
   schema,
   example: "storm: { end: 'h1:eth1', direction: out, of: broadcast, rate: 2k/s, size: 100B }",
-  knownBy:
+  verificationMethod:
     'chaos counts the frames on every link. If spanning tree blocks the port where the storm enters, the run is inconclusive',
   describe({ of, perSecond, bytes }) {
     const frameSize = formatQuantity({ dimension: 'size', value: bytes });
     return `${of} storm, ${formatQuantity({ dimension: 'rate', value: perSecond })}, ${frameSize} frames`;
   },
-  storms: true,
-  inLab(params, { topology }) {
+  canCauseStorm: true,
+  resolve(params, { topology }) {
     return validateLoopRates(findRingLinks(topology)) ?? { params };
   },
-  longest: ({ atMostNs }) => ({
+  getMaxDuration: ({ atMostNs }) => ({
     ns: atMostNs,
     hint: (stepDuration) => `to allow a longer storm, set at-most: ${stepDuration}`,
   }),
-  heeded: {
+  reactionCheck: {
     ignored: 'the storm did not spread, because spanning tree blocked the port where it entered',
     load: async () => (await import('./storm-runtime.ts')).verifyStorm,
   },
-  asks: ({ perSecond }) => [{ quantity: 'sent', perSecond }],
-  wants: (params, { link, direction }, fault) => [
+  getExpectedEffects: ({ perSecond }) => [{ quantity: 'sent', perSecond }],
+  getDesiredEffects: (params, { link, direction }, fault) => [
     {
       kind: 'send',
       link,

@@ -68,22 +68,22 @@ const schema: z.ZodType<ConfigBpdu> = z
 /** Simulates a root hijack by a rogue switch that claims the best bridge ID. */
 export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
   name: 'superior-bpdu',
-  acts: 'wire',
+  scope: 'wire',
   about:
     'Sends superior BPDUs from a rogue root bridge. The spanning tree reconverges toward the rogue, and again after the BPDUs stop.',
   schema,
   example: 'superior-bpdu: { link: dci, toward: sw-b, priority: 0 }',
-  knownBy:
+  verificationMethod:
     'the switch at the end of the link must stop sending BPDUs on that port, as it does on a root port. If no switch runs spanning tree, the run is inconclusive',
   describe: ({ priority, mac, version, helloNs }) =>
     `${version} root ${priority.toString(16).padStart(4, '0')}.${mac}, ${formatSendInterval(helloNs)}`,
-  heeded: {
+  reactionCheck: {
     ignored: 'the switch kept its root bridge: that root has a better bridge ID, or the port has a guard enabled',
     unheard: 'no switch in the lab runs spanning tree',
     load: async () => (await import('./superior-bpdu-runtime.ts')).verifySuperiorBpdu,
   },
-  asks: ({ helloNs }) => expectedSendRate(helloNs),
-  wants: (params, direction, fault) => [
+  getExpectedEffects: ({ helloNs }) => expectedSendRate(helloNs),
+  getDesiredEffects: (params, direction, fault) => [
     toSendDesiredState({ frames: [buildConfigBpdu(params)], everyNs: params.helloNs }, direction, fault),
   ],
 };

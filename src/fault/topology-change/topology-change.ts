@@ -15,21 +15,21 @@ export type TopologyChangeParams = Readonly<z.output<typeof schema>>;
 /** Simulates a flapping downstream port. Each notification makes all switches age out their MAC tables quickly. */
 export const topologyChange: WireFaultKind<TopologyChangeParams> = {
   name: 'topology-change',
-  acts: 'wire',
+  scope: 'wire',
   about:
     'Sends STP topology change notifications (TCNs) from a rogue switch. While they arrive, all switches age out their MAC tables quickly and flood traffic.',
   schema,
   example: 'topology-change: { link: dci, toward: sw-a, every: 500ms }',
-  knownBy: 'the switch at the end of the link must acknowledge the notifications',
+  verificationMethod: 'the switch at the end of the link must acknowledge the notifications',
   describe: ({ everyNs }) => `topology change notification ${formatSendInterval(everyNs)}`,
-  heeded: {
+  reactionCheck: {
     ignored:
       'the switch ignored the notifications: it accepts them only on a designated port, not on a port toward the root',
     unheard: 'no switch in the lab runs spanning tree',
     load: async () => (await import('./topology-change-runtime.ts')).verifyTopologyChange,
   },
-  asks: ({ everyNs }) => expectedSendRate(everyNs),
-  wants: ({ everyNs }, direction, fault) => [
+  getExpectedEffects: ({ everyNs }) => expectedSendRate(everyNs),
+  getDesiredEffects: ({ everyNs }, direction, fault) => [
     toSendDesiredState({ frames: [buildTopologyChangeBpdu(ROGUE_MAC)], everyNs }, direction, fault),
   ],
 };

@@ -233,7 +233,7 @@ function checkImageEnvironments(lab: LabFile, nodes: readonly ParsedNode[], link
   );
   for (const { node, image } of nodes) {
     const nodeLinks = (linksByNode.get(node.name) ?? []).map(({ link }) => link);
-    for (const { variable, ...problem } of image.refuse?.(node, nodeLinks) ?? []) {
+    for (const { variable, ...problem } of image.validate?.(node, nodeLinks) ?? []) {
       const entry = new InheritedNode(lab, node.name).getMap('env').get(variable);
       const path = entry?.path ?? ['topology', 'nodes', node.name];
       lab.reportProblem(path, problem, entry === undefined ? 'key' : 'value');

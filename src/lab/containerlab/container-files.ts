@@ -49,7 +49,7 @@ export function prepareContainerFiles(node: ContainerNode, topology: Topology, c
 /** Returns the directories whose files survive a power loss. */
 export function getPersistentDirectories(node: TopologyNode): readonly string[] {
   const { privateDirectories } = getImageDefinition(node);
-  return privateDirectories.filter(({ outlivesPower }) => outlivesPower).map(({ path }) => path);
+  return privateDirectories.filter(({ survivesPowerLoss }) => survivesPowerLoss).map(({ path }) => path);
 }
 
 function getImageDefinition({ mappedImage, foreign }: TopologyNode): ImageDefinition {

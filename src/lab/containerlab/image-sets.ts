@@ -9,7 +9,7 @@ import type { Topology } from '../topology.ts';
  */
 function listDefaultImages(): readonly string[] {
   return Object.values(images)
-    .filter(({ lockedAlone }) => lockedAlone !== true)
+    .filter(({ hasOwnLockFile }) => hasOwnLockFile !== true)
     .map(({ name }) => name);
 }
 

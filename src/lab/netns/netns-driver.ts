@@ -128,7 +128,7 @@ function createNode(topology: TopologyNode, env: TopologyNode['env'], context: L
     setInitialSysctls(mergeSysctls(topology, image), toSysctlNode(topology, image), context);
   });
   // A node with a command needs its root file system now, because the command is looked up there.
-  if (image.level === 'pid' || topology.settings?.command !== undefined) node.boot();
+  if (image.isolation === 'pid' || topology.settings?.command !== undefined) node.boot();
   context.onEvent({ type: 'node-up', node: node.name, level: node.level });
   return { node, image, files };
 }

@@ -29,7 +29,7 @@ export interface NodeDisk {
 /** Creates empty in-memory disks. Call it once per node, in the engine's mount namespace. */
 export function createNodeDisks(node: string, directories: readonly TmpfsDirectory[]): readonly NodeDisk[] {
   return directories
-    .filter(({ outlivesPower }) => outlivesPower === true)
+    .filter(({ survivesPowerLoss }) => survivesPowerLoss === true)
     .map((directory, index) => {
       const source = `${DISKS_DIRECTORY}/${node}/${String(index)}`;
       mkdirSync(source, { recursive: true });
@@ -99,7 +99,7 @@ export function mountNodeRoot(
   // A new sysfs shows the node's interfaces instead of the engine's.
   libc.mount('sysfs', '/sys', 'sysfs', 0, null);
   for (const { directory } of disks) setDirectoryOwner(directory);
-  const inMemory = directories.filter(({ outlivesPower }) => outlivesPower !== true);
+  const inMemory = directories.filter(({ survivesPowerLoss }) => survivesPowerLoss !== true);
   const all = new Map([...DEFAULT_TMPFS, ...inMemory].map((directory) => [directory.path, directory]));
   for (const directory of [...all.values()].sort((a, b) => (a.path < b.path ? -1 : 1))) mountTmpfs(directory);
   writeFileSync('/etc/hostname', `${hostname}\n`);

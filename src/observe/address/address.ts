@@ -23,7 +23,7 @@ export const address: ObserverKind<AddressParams> = {
   about: 'tracks which nodes hold an IP address, regardless of which program assigned it',
   schema,
   example: 'floating: { address: { address: 10.0.10.100 } }',
-  better: { holders: 'one', holder: { bad: ['none', 'several'] }, holds: 'depends' },
+  preferences: { holders: 'one', holder: { bad: ['none', 'several'] }, holds: 'depends' },
   signals(id, params, topology) {
     const event = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
     const nodes = getAddressNodes(params, topology);
@@ -53,15 +53,15 @@ export const address: ObserverKind<AddressParams> = {
       })),
     ];
   },
-  shows: (id, params, topology) =>
+  getDiagramSignals: (id, params, topology) =>
     toNodeDiagramSignals(
       `${id}.holds`,
       getAddressNodes(params, topology),
       { true: { say: `has ${params.address}`, look: 'lead' } },
       id,
     ),
-  refuse: ({ nodes }, topology) => validateNodeNames(nodes, topology, ['nodes']),
-  chain: addressChain,
+  validate: ({ nodes }, topology) => validateNodeNames(nodes, topology, ['nodes']),
+  buildChain: addressChain,
   load: async () => (await import('./address-runtime.ts')).startAddress,
 };
 

@@ -31,7 +31,7 @@ export const arp: ObserverKind<ArpParams> = {
   about: 'tracks how each host resolves an IP address (ARP or IPv6 neighbor discovery), and the MAC tables of switches',
   schema,
   example: "gateway: { arp: { address: 10.0.10.1, mac: 'fw-a:eth1' } }",
-  better: {
+  preferences: {
     conflict: 'lower',
     misled: 'lower',
     owner: { bad: ['none', 'several'] },
@@ -44,12 +44,12 @@ export const arp: ObserverKind<ArpParams> = {
     ...buildHostSignals(id, params, topology),
     ...buildSwitchSignals(id, params, topology),
   ],
-  refuse: (params, topology) =>
+  validate: (params, topology) =>
     validateNodeNames(params.nodes, topology, ['nodes']) ??
     validateNodeNames(params.bridges, topology, ['bridges']) ??
     validateMac(params, topology) ??
     validateHasTargets(params, topology),
-  chain: arpChain,
+  buildChain: arpChain,
   load: async () => (await import('./arp-runtime.ts')).startArp,
 };
 

@@ -47,7 +47,7 @@ export const bfd: ObserverKind<BfdParams> = {
   about: 'tracks BFD sessions, their detection times, and why they went down',
   schema,
   example: 'fast: { bfd: {} }',
-  better: {
+  preferences: {
     sessions: 'higher',
     up: 'higher',
     flaps: 'lower',
@@ -87,13 +87,13 @@ export const bfd: ObserverKind<BfdParams> = {
       },
     ]),
   ],
-  shows: (id, params, topology) =>
+  getDiagramSignals: (id, params, topology) =>
     toNeighborDiagramSignals(`${id}.state`, getBfdPairs(params, topology), BFD_STATES, {
       good: 'up',
       none: ['none', 'admin-down', 'down'],
     }),
-  refuse: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
-  chain: bfdChain,
+  validate: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
+  buildChain: bfdChain,
   load: async () => (await import('./bfd-runtime.ts')).startBfd,
 };
 

@@ -60,7 +60,7 @@ export const bgp: ObserverKind<BgpParams> = {
   about: 'tracks BGP sessions as the daemons at both ends report them',
   schema,
   example: 'core: { bgp: { prefix: 10.0.10.0/24 } }',
-  better: {
+  preferences: {
     sessions: 'higher',
     established: 'higher',
     paths: 'higher',
@@ -92,14 +92,14 @@ export const bgp: ObserverKind<BgpParams> = {
       ...buildPrefixSignals(id, params, topology),
     ];
   },
-  shows: (id, params, topology) =>
+  getDiagramSignals: (id, params, topology) =>
     toNeighborDiagramSignals(`${id}.state`, getBgpPairs(params, topology), BGP_STATES, {
       good: 'established',
       none: ['none', 'idle'],
     }),
-  refuse: (params, topology) =>
+  validate: (params, topology) =>
     validateRouterNodes(params.nodes, topology) ?? validatePrefix(params) ?? validateVrf(params, topology),
-  chain: bgpChain,
+  buildChain: bgpChain,
   load: async () => (await import('./bgp-runtime.ts')).startBgp,
 };
 

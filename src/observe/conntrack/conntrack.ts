@@ -28,7 +28,7 @@ export const conntrack: ObserverKind<ConntrackParams> = {
     'tracks the conntrack tables of firewalls, the synchronization lag within a pair, and the sessions that survive a failover',
   schema,
   example: 'state: { conntrack: { pair: [fw-a, fw-b] } }',
-  better: {
+  preferences: {
     sessions: 'higher',
     survived: 'higher',
     invalid: 'lower',
@@ -57,11 +57,11 @@ export const conntrack: ObserverKind<ConntrackParams> = {
     ]),
     ...buildPairSignals(id, params),
   ],
-  refuse: (params, topology) =>
+  validate: (params, topology) =>
     validateNodeNames(params.nodes, topology, ['nodes']) ??
     validateNodeNames(params.pair, topology, ['pair']) ??
     validateNodeCount(params, topology),
-  chain: conntrackChain,
+  buildChain: conntrackChain,
   load: async () => (await import('./conntrack-runtime.ts')).startConntrack,
 };
 

@@ -24,7 +24,7 @@ export const isis: ObserverKind<IsisParams> = {
   about: 'tracks IS-IS adjacencies as the daemons at both ends report them',
   schema,
   example: 'core: { isis: {} }',
-  better: { neighbors: 'higher', up: 'higher', flaps: 'lower', state: { good: ['up'] } },
+  preferences: { neighbors: 'higher', up: 'higher', flaps: 'lower', state: { good: ['up'] } },
   signals: (id, params, topology) => [
     {
       ...ROUTING_LOG_SIGNAL,
@@ -44,14 +44,14 @@ export const isis: ObserverKind<IsisParams> = {
       buildSessionPairSignals(id, pair, 'adjacency', ADJACENCY_STATES),
     ),
   ],
-  shows: (id, params, topology) =>
+  getDiagramSignals: (id, params, topology) =>
     toNeighborDiagramSignals(
       `${id}.state`,
       findConnectedPairs(getFrrNodes(params.nodes, topology), topology),
       ADJACENCY_STATES,
       { good: 'up', none: ['none'] },
     ),
-  refuse: ({ nodes }, topology) => validateFrrNodes(nodes, topology),
-  chain: isisChain,
+  validate: ({ nodes }, topology) => validateFrrNodes(nodes, topology),
+  buildChain: isisChain,
   load: async () => (await import('./isis-runtime.ts')).startIsis,
 };

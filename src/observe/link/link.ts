@@ -19,7 +19,7 @@ export const link: ObserverKind<LinkParams> = {
   about: 'tracks the carrier and administrative state of links, as the nodes see them',
   schema,
   example: 'dci: { link: { link: dci } }',
-  better: { up: 'higher', carrier: 'higher' },
+  preferences: { up: 'higher', carrier: 'higher' },
   signals(id, params, topology) {
     const booleanSignal = {
       valueType: 'boolean',
@@ -47,17 +47,17 @@ export const link: ObserverKind<LinkParams> = {
         })),
     ];
   },
-  shows: (id, params, topology) =>
+  getDiagramSignals: (id, params, topology) =>
     getObservedLinks(params, topology).map((each): DiagramSignal => ({
       signal: instancePath(`${id}.up`, each.id),
       at: { type: 'link', link: each.id },
       as: { false: { say: 'no carrier', look: 'bad' } },
     })),
-  refuse(params, topology) {
+  validate(params, topology) {
     if (topology.links.length === 0) return { message: 'the lab has no links' };
     return validateLinkNames(params.link, topology, ['link']);
   },
-  chain: linkChain,
+  buildChain: linkChain,
   load: async () => (await import('./link-runtime.ts')).startLink,
 };
 

@@ -42,7 +42,7 @@ export const ospf: ObserverKind<OspfParams> = {
   about: 'tracks OSPF adjacencies as the daemons report them, and hello packets on the links',
   schema,
   example: 'core: { ospf: { poll: 1s } }',
-  better: { neighbors: 'higher', full: 'higher', 'hello-gap': 'lower', state: { good: ['full'] } },
+  preferences: { neighbors: 'higher', full: 'higher', 'hello-gap': 'lower', state: { good: ['full'] } },
   signals(id, params, topology) {
     const specs: SignalSpec[] = [
       {
@@ -79,14 +79,14 @@ export const ospf: ObserverKind<OspfParams> = {
     }
     return specs;
   },
-  shows: (id, params, topology) =>
+  getDiagramSignals: (id, params, topology) =>
     toNeighborDiagramSignals(
       `${id}.state`,
       findConnectedPairs(getRouterNodes(params.nodes, topology), topology),
       OSPF_NEIGHBOR_STATES,
       { good: 'full', none: ['none', 'down'] },
     ),
-  refuse: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
-  chain: ospfChain,
+  validate: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
+  buildChain: ospfChain,
   load: async () => (await import('./ospf-runtime.ts')).startOspf,
 };

@@ -34,7 +34,7 @@ export const quorum: ObserverKind<QuorumParams> = {
   about: 'tracks the leader and the quorum of a cluster, as each member reports them',
   schema,
   example: 'db: { quorum: { poll: 500ms } }',
-  better: {
+  preferences: {
     quorate: 'higher',
     term: 'lower',
     changes: 'lower',
@@ -80,7 +80,7 @@ export const quorum: ObserverKind<QuorumParams> = {
       })),
     ];
   },
-  shows: (id, params, topology) =>
+  getDiagramSignals: (id, params, topology) =>
     toNodeDiagramSignals(
       `${id}.role`,
       getQuorumMemberNodes(params, topology),
@@ -91,7 +91,7 @@ export const quorum: ObserverKind<QuorumParams> = {
       },
       id,
     ),
-  refuse(params, topology) {
+  validate(params, topology) {
     const rejection = validateNodeNames(params.nodes, topology, ['nodes'], (node) =>
       getQuorumImage(node) === undefined
         ? `'${node.name}' does not run any of ${QUORUM_IMAGES.join(', ')} (its image is '${node.image}')`
@@ -107,7 +107,7 @@ export const quorum: ObserverKind<QuorumParams> = {
       getConfiguredMembership,
     );
   },
-  chain: quorumChain,
+  buildChain: quorumChain,
   load: async () => (await import('./quorum-runtime.ts')).startQuorum,
 };
 

@@ -29,7 +29,7 @@ export const replication: ObserverKind<ReplicationParams> = {
   about: 'tracks the primaries and replicas of a database: their roles, replication lag and diverged histories',
   schema,
   example: 'copies: { replication: { poll: 500ms } }',
-  better: {
+  preferences: {
     'in-sync': 'higher',
     diverged: 'lower',
     lag: 'lower',
@@ -83,7 +83,7 @@ export const replication: ObserverKind<ReplicationParams> = {
         })),
     ];
   },
-  shows: (id, params, topology) =>
+  getDiagramSignals: (id, params, topology) =>
     toNodeDiagramSignals(
       `${id}.role`,
       getServerNodes(params, topology),
@@ -93,7 +93,7 @@ export const replication: ObserverKind<ReplicationParams> = {
       },
       id,
     ),
-  refuse(params, topology) {
+  validate(params, topology) {
     const images = REPLICATING_IMAGES.join(', ');
     const rejection = validateNodeNames(params.nodes, topology, ['nodes'], (node) =>
       getReplicatingImage(node) === undefined
@@ -105,7 +105,7 @@ export const replication: ObserverKind<ReplicationParams> = {
     if (servers.length === 0) return { message: `no node in the lab runs any of ${images}` };
     return validateSingleCluster(topology.nodes.filter(({ name }) => servers.includes(name)));
   },
-  chain: replicationChain,
+  buildChain: replicationChain,
   load: async () => (await import('./replication-runtime.ts')).startReplication,
 };
 

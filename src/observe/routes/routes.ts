@@ -48,7 +48,7 @@ export const routes: ObserverKind<RoutesParams> = {
   about: 'tracks the forwarding tables of all nodes, and detects black holes and routing loops after every change',
   schema,
   example: 'fib: { routes: { prefixes: [10.0.10.0/24] } }',
-  better: {
+  preferences: {
     complete: 'higher',
     'black-holes': 'lower',
     loops: 'lower',
@@ -110,7 +110,7 @@ export const routes: ObserverKind<RoutesParams> = {
       ]),
     ];
   },
-  shows: (id, params, topology) =>
+  getDiagramSignals: (id, params, topology) =>
     getSourceNodes(params, topology).flatMap((node) =>
       (params.prefixes ?? []).map((to) => ({
         signal: instancePath(`${id}.fate`, node, to),
@@ -122,9 +122,9 @@ export const routes: ObserverKind<RoutesParams> = {
         },
       })),
     ),
-  refuse: ({ nodes, prefixes = [] }, topology) =>
+  validate: ({ nodes, prefixes = [] }, topology) =>
     validateNodeNames(nodes, topology, ['nodes']) ?? validatePrefixes(prefixes),
-  chain: routesChain,
+  buildChain: routesChain,
   load: async () => (await import('./routes-runtime.ts')).startRoutes,
 };
 

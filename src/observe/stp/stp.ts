@@ -41,7 +41,7 @@ export const stp: ObserverKind<StpParams> = {
   about: 'tracks spanning tree (STP and RSTP): root bridges, port states, root ports and topology changes',
   schema,
   example: 'tree: { stp: {} }',
-  better: {
+  preferences: {
     changing: 'lower',
     'topology-change': 'lower',
     'topology-changes': 'lower',
@@ -128,15 +128,15 @@ export const stp: ObserverKind<StpParams> = {
     }
     return all;
   },
-  shows: getDiagramSignals,
-  refuse(params, topology) {
+  getDiagramSignals,
+  validate(params, topology) {
     const known = getStpBridges({}, topology);
     if (known.length === 0) return { message: 'the lab has no bridge' };
     return validateNodeNames(params.bridges, topology, ['bridges'], ({ name }) =>
       known.includes(name) ? undefined : `'${name}' is not a bridge (bridges: ${known.join(', ')})`,
     );
   },
-  chain: stpChain,
+  buildChain: stpChain,
   load: async () => (await import('./stp-runtime.ts')).startStp,
 };
 

@@ -24,7 +24,7 @@ export const traffic: ObserverKind<TrafficParams> = {
   about: 'tracks the frame rate on each link, storm amplification and queue overflows',
   schema,
   example: 'flood: { traffic: { every: 1s } }',
-  better: { 'storm-rate': 'lower', overflow: 'lower', amplification: 'lower', rate: 'depends' },
+  preferences: { 'storm-rate': 'lower', overflow: 'lower', amplification: 'lower', rate: 'depends' },
   signals(id, params, topology) {
     const { every } = params;
     const rateFields = { valueType: 'rate', unit: '/s', resolutionNs: every } as const;
@@ -81,8 +81,8 @@ export const traffic: ObserverKind<TrafficParams> = {
       ]),
     ];
   },
-  refuse: ({ links }, topology) => validateLinkNames(links, topology, ['links']),
-  chain: trafficChain,
+  validate: ({ links }, topology) => validateLinkNames(links, topology, ['links']),
+  buildChain: trafficChain,
   load: async () => (await import('./traffic-runtime.ts')).startTraffic,
 };
 

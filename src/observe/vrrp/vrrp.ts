@@ -44,7 +44,7 @@ export const vrrp: ObserverKind<VrrpParams> = {
   about: 'tracks which routers hold a VRRP virtual address, and which routers advertise as master',
   schema,
   example: 'gw: { vrrp: { group: 51 } }',
-  better: {
+  preferences: {
     transitions: 'lower',
     masters: 'one',
     claimants: 'one',
@@ -100,9 +100,9 @@ export const vrrp: ObserverKind<VrrpParams> = {
       ]),
     ];
   },
-  shows: (id, params, topology) =>
+  getDiagramSignals: (id, params, topology) =>
     toNodeDiagramSignals(`${id}.holds`, getVrrpNodes(params, topology), { true: { say: 'master', look: 'lead' } }, id),
-  refuse(params, topology) {
+  validate(params, topology) {
     const { nodes, on, address, family } = params;
     const rejection =
       validateNodeNames(nodes, topology, ['nodes'], (node) =>
@@ -116,7 +116,7 @@ export const vrrp: ObserverKind<VrrpParams> = {
       ? { message: 'no node in the lab can be a VRRP router' }
       : undefined;
   },
-  chain: vrrpChain,
+  buildChain: vrrpChain,
   load: async () => (await import('./vrrp-runtime.ts')).startVrrp,
 };
 

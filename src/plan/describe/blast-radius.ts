@@ -127,8 +127,10 @@ function findImpacts(
   topology: Topology,
 ): readonly DirectionImpact[] {
   if (kind === undefined) return [];
-  const desiredEffects = directions.flatMap((wireDirection) => kind.wants?.(fault.params, wireDirection, '') ?? []);
-  const disabledPart = kind.acts === 'node' ? kind.takes : undefined;
+  const desiredEffects = directions.flatMap(
+    (wireDirection) => kind.getDesiredEffects?.(fault.params, wireDirection, '') ?? [],
+  );
+  const disabledPart = kind.scope === 'node' ? kind.disconnects : undefined;
   const downNames = new Set(disabledPart === 'node' ? nodes : disabledPart === 'end' ? endpoints : []);
   const getName = disabledPart === 'node' ? ({ node }: TopologyEndpoint) => node : endpointName;
   const downLinks =

@@ -27,7 +27,7 @@ function formatSlowerLinkNote(
   kind: FaultKind<unknown> | undefined,
 ): string {
   const [first] = target.directions;
-  const desiredEffects = (first === undefined ? undefined : kind?.wants?.(params, first, '')) ?? [];
+  const desiredEffects = (first === undefined ? undefined : kind?.getDesiredEffects?.(params, first, '')) ?? [];
   const rates = desiredEffects.flatMap((desired) =>
     desired.kind === 'impair' ? (desired.impairment.rateBitPerSec ?? []) : [],
   );
@@ -61,9 +61,9 @@ export function describeTarget(
   if (target.directions.length === 0) return target.endpoints.join(', ');
   const faultKind = kinds[kind];
   const isCarrierFault =
-    faultKind?.acts === 'wire' &&
+    faultKind?.scope === 'wire' &&
     target.directions.every((direction) =>
-      faultKind.wants(params, direction, '').some((desired) => desired.kind === 'carrier'),
+      faultKind.getDesiredEffects(params, direction, '').some((desired) => desired.kind === 'carrier'),
     );
   const links = new Map<string, WireDirection[]>();
   for (const direction of target.directions) {

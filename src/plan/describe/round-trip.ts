@@ -39,9 +39,9 @@ function getImpairment(
   kinds: PluginKinds,
 ): PathImpairment | undefined {
   const kind = kinds.faults[fault.kind];
-  if (kind?.acts !== 'wire') return undefined;
+  if (kind?.scope !== 'wire') return undefined;
   const impairment: PathImpairment = { delayNs: 0, jitterNs: 0, lossRatio: 0 };
-  for (const desired of kind.wants(fault.params, direction, '')) {
+  for (const desired of kind.getDesiredEffects(fault.params, direction, '')) {
     if (desired.kind === 'carrier') return undefined;
     if (desired.kind === 'cut') impairment.lossRatio = 1;
     else if (desired.kind === 'send' || desired.kind === 'join') return undefined;
@@ -53,7 +53,7 @@ function getImpairment(
       impairment.jitterNs += desired.impairment.jitterNs ?? 0;
     }
   }
-  for (const configured of kind.asks(fault.params)) {
+  for (const configured of kind.getExpectedEffects(fault.params)) {
     if (configured.quantity === 'loss' || configured.quantity === 'impair') {
       impairment.lossRatio = combineLossRatios(impairment.lossRatio, configured.ratio ?? 0);
     }

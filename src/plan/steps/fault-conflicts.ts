@@ -82,7 +82,7 @@ export function getStepImpairments({ kinds }: PlanContext, step: PlannedStep): r
     // A signal may select any of the choices.
     const liveDirections = Object.values(fault.live?.choices ?? {}).flatMap(({ directions }) => directions);
     return [...fault.target.directions, ...liveDirections]
-      .flatMap((direction) => kind.wants?.(fault.params, direction, name) ?? [])
+      .flatMap((direction) => kind.getDesiredEffects?.(fault.params, direction, name) ?? [])
       .filter((desired) => desired.kind === 'impair');
   });
 }

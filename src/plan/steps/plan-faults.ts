@@ -74,19 +74,20 @@ function planFault(
   const substituted = substituteParams(problems, path, value, params) as Readonly<Record<string, unknown>>;
   // Stop here, or a value that failed to substitute would also be reported as missing.
   if (problems.count > problemCount) return undefined;
-  const isTarget = ([key]: readonly [string, unknown]): boolean => kind.saysWhere !== true && targetKeys.includes(key);
+  const isTarget = ([key]: readonly [string, unknown]): boolean =>
+    kind.selectsOwnTarget !== true && targetKeys.includes(key);
   const faultParams = Object.fromEntries(Object.entries(substituted).filter((entry) => !isTarget(entry)));
-  const expanded = kind.unfold?.(faultParams) ?? { written: faultParams };
+  const expanded = kind.expandShorthands?.(faultParams) ?? { written: faultParams };
   if (!('written' in expanded)) {
     problems.addRejection(path, expanded);
     return undefined;
   }
   const result = kind.schema.safeParse(expanded.written, USER_ERROR_MESSAGES);
   if (!result.success) {
-    addSchemaIssues(problems, path, result.error, kind.schema, kind.saysWhere ? [] : targetKeys);
+    addSchemaIssues(problems, path, result.error, kind.schema, kind.selectsOwnTarget ? [] : targetKeys);
     return undefined;
   }
-  const problem = kind.refuse?.(result.data);
+  const problem = kind.validate?.(result.data);
   if (problem !== undefined) {
     problems.addRejection(path, problem);
     return undefined;
@@ -115,9 +116,9 @@ function resolveLabReferences(
   kind: FaultKind<unknown>,
   params: unknown,
 ): ResolvedFaultParams<unknown> | undefined {
-  if (kind.inLab === undefined) return { params };
+  if (kind.resolve === undefined) return { params };
   const { problems, groups, topology, seed } = context;
-  const resolved = kind.inLab(params, {
+  const resolved = kind.resolve(params, {
     topology,
     nodes: (name, subPath) => groups.find(name, problems, [...path, ...subPath]),
     random: createRandomStream(seed, 'in-lab', ...path.map(String)),

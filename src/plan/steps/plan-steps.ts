@@ -78,7 +78,7 @@ function isTooLong(
 ): boolean {
   const activeNs = Math.max(...active.map(({ fromNs, toNs }) => toNs - fromNs));
   for (const { kind, params } of faults) {
-    const maxDuration = kinds.faults[kind]?.longest?.(params);
+    const maxDuration = kinds.faults[kind]?.getMaxDuration?.(params);
     if (maxDuration === undefined || activeNs <= maxDuration.ns) continue;
     problems.add([...path, 'id'], `${kind} would be active for ${formatDuration(activeNs)}, which is too long`, {
       expected: `at most ${formatDuration(maxDuration.ns)}`,

@@ -48,13 +48,15 @@ function findUnsupportedReasons(
   lab: { readonly topology: Topology; readonly attached: AttachedLab },
 ): readonly string[] {
   const targets = getPossibleTargets(fault);
-  const kindReason = kind.acts === 'node' ? (kind.refuseWhere?.(fault.params, ATTACHED_ENVIRONMENT) ?? null) : null;
+  const kindReason = kind.scope === 'node' ? (kind.checkSupport?.(fault.params, ATTACHED_ENVIRONMENT) ?? null) : null;
   const missingNodes = targets
     .flatMap(({ nodes = [], endpoints }) => [...nodes, ...endpoints.map((end) => end.split(':')[0])])
     .filter((node) => !lab.attached.nodes.some((item) => item.name === node))
     .map((node) => `cannot be applied to '${String(node)}', which is not a container`);
   const directions = targets.flatMap((target) => target.directions);
-  const desiredEffects = directions.flatMap((direction) => kind.wants?.(fault.params, direction, name) ?? []);
+  const desiredEffects = directions.flatMap(
+    (direction) => kind.getDesiredEffects?.(fault.params, direction, name) ?? [],
+  );
   return [
     ...(kindReason === null ? [] : [kindReason]),
     ...missingNodes,

@@ -83,7 +83,7 @@ export function resolveTarget(
   }
   const spec = result.data;
   const input = { context, path, kind, params, spec };
-  if (kind.acts === 'node' && kind.on === 'nodes') return resolveNodesTarget(input, kind);
+  if (kind.scope === 'node' && kind.targetType === 'nodes') return resolveNodesTarget(input, kind);
   if (spec.node !== undefined) {
     const end = findNodeEnds(input);
     return end && resolveEndsTarget({ ...input, spec: { ...spec, end } });
@@ -128,7 +128,7 @@ function resolveNodesTarget(
   const nodes = groups.findAll(spec.node, problems, [...path, 'node']);
   if (nodes === undefined) return undefined;
   const links = topology.links.filter(({ a, b }) => nodes.has(a.node) || nodes.has(b.node));
-  const directions = kind.wants === undefined ? [] : links.flatMap(bothDirections);
+  const directions = kind.getDesiredEffects === undefined ? [] : links.flatMap(bothDirections);
   return { directions, endpoints: [], nodes: [...nodes] };
 }
 
@@ -155,7 +155,7 @@ function resolveLinksTarget(input: TargetResolutionInput): FaultTarget | undefin
   if (links === undefined) return undefined;
   if (spec.toward === undefined) {
     const ends = links.flatMap((link) => [endpointName(link.a), endpointName(link.b)]);
-    if (kind.acts === 'node') return { directions: [], endpoints: ends };
+    if (kind.scope === 'node') return { directions: [], endpoints: ends };
     return { directions: links.flatMap(bothDirections), endpoints: [] };
   }
   if (reportIfDirectionUnsupported(input, 'toward')) return undefined;
@@ -180,7 +180,7 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
   const found = ends.filter((end) => end !== undefined);
   if (found.length < ends.length) return undefined;
   if (spec.direction !== undefined && reportIfDirectionUnsupported(input, 'direction')) return undefined;
-  if (kind.acts === 'node') {
+  if (kind.scope === 'node') {
     const endpoints = new Set(found.map(({ link, side }) => endpointName(link[side])));
     return { directions: [], endpoints: [...endpoints] };
   }
@@ -213,7 +213,7 @@ function reportIfDirectionUnsupported(
   { context: { problems }, path, kind, params }: TargetResolutionInput,
   key: 'toward' | 'direction',
 ): boolean {
-  if (kind.acts === 'wire' && !isCarrierFault(kind, params)) return false;
+  if (kind.scope === 'wire' && !isCarrierFault(kind, params)) return false;
   const hint = "to affect only one side, name that end, for example end: 'leaf1:eth1'";
   problems.addAtKey([...path, key], `'${kind.name}' affects link ends and has no direction`, {
     hint,
@@ -222,8 +222,8 @@ function reportIfDirectionUnsupported(
 }
 
 function isCarrierFault(kind: FaultKind<unknown>, params: unknown): boolean {
-  if (kind.acts !== 'wire') return false;
-  const desiredEffects = kind.wants(params, { link: '', direction: 'a>b' }, '');
+  if (kind.scope !== 'wire') return false;
+  const desiredEffects = kind.getDesiredEffects(params, { link: '', direction: 'a>b' }, '');
   return desiredEffects.some((desired) => desired.kind === 'carrier');
 }
 

@@ -21,9 +21,9 @@ export const command: ProbeKind<CommandParams> = {
   about: 'runs a program in a node repeatedly, and checks its exit code, output and duration',
   schema,
   example: 'db: { command: { from: client-a, run: [pg_isready, -h, 10.0.0.5], rate: 1/s } }',
-  better: REQUEST_SIGNAL_PREFERENCES,
+  preferences: REQUEST_SIGNAL_PREFERENCES,
   signals: (id, params) => requestSignals(id, params, `'${params.run.join(' ')}'`),
-  refuse: ({ from }, topology) => validateNodeNames(from, topology, ['from']),
-  chain: requestsChain,
+  validate: ({ from }, topology) => validateNodeNames(from, topology, ['from']),
+  buildChain: requestsChain,
   load: async () => (await import('./command-runtime.ts')).startCommandProbe,
 };

@@ -54,7 +54,7 @@ export const dns: ProbeKind<DnsProbeParams> = {
   about: 'simulates clients that resolve and cache a DNS name, and reports which address they use and when they switch',
   schema,
   example: 'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100 } }',
-  better: { ...REQUEST_SIGNAL_PREFERENCES, answer: { bad: ['none'] }, moved: 'depends' },
+  preferences: { ...REQUEST_SIGNAL_PREFERENCES, answer: { bad: ['none'] }, moved: 'depends' },
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const ratioSpec = { valueType: 'ratio', unit: '%', resolutionNs } as const;
@@ -80,8 +80,8 @@ export const dns: ProbeKind<DnsProbeParams> = {
       })),
     ];
   },
-  shows: getFlowDisplay,
-  refuse(params, topology) {
+  getDiagramSignals: getFlowDisplay,
+  validate(params, topology) {
     const { type, sites, clients, rate } = params;
     for (const [site, address] of Object.entries(sites)) {
       const requiredType = getIpFamily(address) === 'ipv4' ? 'A' : 'AAAA';
@@ -97,7 +97,7 @@ export const dns: ProbeKind<DnsProbeParams> = {
     }
     return validateEndpoints(params, topology);
   },
-  chain: dnsChain,
+  buildChain: dnsChain,
   load: async () => (await import('./dns-runtime.ts')).startDns,
 };
 

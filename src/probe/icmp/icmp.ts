@@ -19,9 +19,9 @@ export const icmp: ProbeKind<IcmpParams> = {
   about: 'sends ICMP echo requests (pings) at a fixed rate, and measures loss and round-trip time',
   schema: z.strictObject(packetProbeShape),
   example: 'ping: { icmp: { from: client-a, to: server, rate: 100/s } }',
-  better: { ...PACKET_SIGNAL_PREFERENCES, rtt: 'lower', 'rtt-max': 'lower' },
+  preferences: { ...PACKET_SIGNAL_PREFERENCES, rtt: 'lower', 'rtt-max': 'lower' },
   signals: (id, params) => packetSignals(id, params, 'rtt', 'round-trip time'),
-  shows: getFlowDisplay,
-  refuse: validatePacketParams,
+  getDiagramSignals: getFlowDisplay,
+  validate: validatePacketParams,
   load: async () => (await import('./icmp-runtime.ts')).startIcmp,
 };

@@ -112,7 +112,7 @@ export const ledger: ProbeKind<LedgerParams> = {
       .describe('keep the records after the run, if the database is part of an existing lab (default `false`)'),
   }),
   example: 'orders: { ledger: { store: etcd, from: client-a, to: server, rate: 10/s } }',
-  better: {
+  preferences: {
     ...PACKET_SIGNAL_PREFERENCES,
     writes: 'higher',
     acked: 'higher',
@@ -129,10 +129,10 @@ export const ledger: ProbeKind<LedgerParams> = {
     recovered: 'depends',
   },
   signals: ledgerSignals,
-  shows: getClientDisplays,
-  refuse: (params, topology) => validateLedger(params, topology) ?? validateReadOnly(params),
-  chain: ledgerChain,
-  origin: findLedgerOrigin,
+  getDiagramSignals: getClientDisplays,
+  validate: (params, topology) => validateLedger(params, topology) ?? validateReadOnly(params),
+  buildChain: ledgerChain,
+  findOrigin: findLedgerOrigin,
   load: async () => (await import('./ledger-runtime.ts')).startLedger,
 };
 

@@ -55,7 +55,7 @@ export const matrix: ProbeKind<MatrixParams> = {
   about: 'sends UDP packets between all pairs of nodes, and reports which nodes can reach each other',
   schema,
   example: 'mesh: { matrix: { from: [client-a, fw-a, server], rate: 2/s } }',
-  better: { ok: 'higher', reaches: 'higher', unreachable: 'lower', cut: { good: ['none'] } },
+  preferences: { ok: 'higher', reaches: 'higher', unreachable: 'lower', cut: { good: ['none'] } },
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const pairs = listMatrixPairs(id, params);
@@ -85,8 +85,8 @@ export const matrix: ProbeKind<MatrixParams> = {
       })),
     ];
   },
-  reaches: listMatrixPairs,
-  refuse(params, topology) {
+  getReachSignals: listMatrixPairs,
+  validate(params, topology) {
     const unknownNodeError =
       validateNodeNames(params.from, topology, ['from']) ?? validateNodeNames(params.to, topology, ['to']);
     if (unknownNodeError !== undefined) return unknownNodeError;
@@ -118,6 +118,6 @@ export const matrix: ProbeKind<MatrixParams> = {
     }
     return undefined;
   },
-  chain: matrixChain,
+  buildChain: matrixChain,
   load: async () => (await import('./matrix-runtime.ts')).startMatrix,
 };

@@ -50,7 +50,7 @@ export const path: ProbeKind<PathParams> = {
     over: nameListParam.describe('links on which to count crossings; each link gets an `over` signal (default: none)'),
   }),
   example: 'flow: { path: { from: client-a, to: server, rate: 100/s } }',
-  better: {
+  preferences: {
     ...PACKET_SIGNAL_PREFERENCES,
     delay: 'lower',
     'delay-max': 'lower',
@@ -104,14 +104,14 @@ export const path: ProbeKind<PathParams> = {
       })),
     ];
   },
-  shows(id, params) {
+  getDiagramSignals(id, params) {
     const [first, ...others] = getReceivers(params);
     return getFlowDisplay(id, {
       from: params.from,
       to: others.length === 0 ? first! : params.address!,
     });
   },
-  refuse(params, topology) {
+  validate(params, topology) {
     if (topology.attached !== undefined) {
       return `the path probe is not supported in an existing lab, because chaos cannot trace packets on links that it did not create; use 'udp'`;
     }
@@ -124,10 +124,10 @@ export const path: ProbeKind<PathParams> = {
     }
     return (
       (typeof params.to === 'string' ? undefined : validateNodeNames(params.to, topology, ['to'])) ??
-      receivers.map((to) => udp.refuse?.(toUdpParams(to, params), topology)).find(Boolean) ??
+      receivers.map((to) => udp.validate?.(toUdpParams(to, params), topology)).find(Boolean) ??
       validateLinkNames(params.over, topology, ['over'])
     );
   },
-  chain: pathChain,
+  buildChain: pathChain,
   load: async () => (await import('./path-runtime.ts')).startPath,
 };

@@ -32,13 +32,13 @@ export const tcp: ProbeKind<TcpParams> = {
   about: 'opens TCP connections, and measures failures, latency and whether a long-lived session survives',
   schema,
   example: 'ssh: { tcp: { from: client-a, to: server, session: true, rate: 10/s } }',
-  better: { ...REQUEST_SIGNAL_PREFERENCES, lost: 'lower', session: { good: ['open'] } },
+  preferences: { ...REQUEST_SIGNAL_PREFERENCES, lost: 'lower', session: { good: ['open'] } },
   signals(id, params) {
     const port = params.port === undefined ? '' : ` port ${String(params.port)}`;
     return requestSignals(id, params, `connections to ${params.to}${port}`);
   },
-  shows: getFlowDisplay,
-  refuse(params, topology) {
+  getDiagramSignals: getFlowDisplay,
+  validate(params, topology) {
     const { to, port, send, expect, session } = params;
     if (port === undefined && isAddress(to)) {
       const message = `without 'port', 'to' must be a node, because chaos starts an echo server in it; set 'port' to connect to an address`;
@@ -53,6 +53,6 @@ export const tcp: ProbeKind<TcpParams> = {
     }
     return validateEndpoints(params, topology);
   },
-  chain: requestsChain,
+  buildChain: requestsChain,
   load: async () => (await import('./tcp-runtime.ts')).startTcp,
 };

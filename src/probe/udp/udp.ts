@@ -30,10 +30,10 @@ export const udp: ProbeKind<UdpParams> = {
   about: 'sends one-way UDP packets at a fixed rate, and measures loss and one-way delay',
   schema: z.strictObject(udpShape),
   example: 'users-a: { udp: { from: client-a, to: server, rate: 100/s } }',
-  better: { ...PACKET_SIGNAL_PREFERENCES, delay: 'lower', 'delay-max': 'lower' },
+  preferences: { ...PACKET_SIGNAL_PREFERENCES, delay: 'lower', 'delay-max': 'lower' },
   signals: (id, params) => packetSignals(id, params, 'delay', 'one-way delay'),
-  shows: getFlowDisplay,
-  refuse(params, topology) {
+  getDiagramSignals: getFlowDisplay,
+  validate(params, topology) {
     if (isAddress(params.to)) {
       const message = `'to' must be a node, because chaos opens the receiving socket in it; use 'address' to select the destination address`;
       return { message, path: ['to'] };

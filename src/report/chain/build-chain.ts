@@ -143,7 +143,7 @@ function findFirstOrigin(
   ]);
   const origins = blamedSignals.flatMap(({ name }) => {
     const by = getSignalOwner(name);
-    const origin = tolerateOldParams(() => kinds.get(by)?.origin?.(by, name.slice(by.length + 1), events));
+    const origin = tolerateOldParams(() => kinds.get(by)?.findOrigin?.(by, name.slice(by.length + 1), events));
     return origin === undefined ? [] : [{ ...origin, by }];
   });
   return origins.sort((a, b) => a.fromNs - b.fromNs)[0];
@@ -205,7 +205,8 @@ function collectObservedEvents(
     ...probes.filter(({ id }) => blamedOwners.has(id)).map((each) => ({ ...each, found: findProbeKind(each.kind) })),
   ].map(({ id, params, found: watchKind }) => {
     const extendedSpan = { ...span, toNs: span.toNs + getReportingDelayNs(id) };
-    const events = tolerateOldParams(() => watchKind?.chain?.(createChainLog(id, extendedSpan, source), params)) ?? [];
+    const events =
+      tolerateOldParams(() => watchKind?.buildChain?.(createChainLog(id, extendedSpan, source), params)) ?? [];
     return events.map((event): TypedChainEvent => ({ ...event, type: 'seen', by: id }));
   });
   const labWideEvents = collectLabEvents(span, source).map((event): TypedChainEvent => ({

@@ -11,7 +11,7 @@ const MAX_STEPS = 200_000;
 /** Builds a reachability matrix for each probe that tests pairs of nodes. */
 export function buildMatrices(plan: Plan, histories: SignalHistories, span: TimeSpan): PageMatrix[] {
   return plan.probes.flatMap(({ id, kind, params }) => {
-    const signals = findProbeKind(kind)?.reaches?.(id, params);
+    const signals = findProbeKind(kind)?.getReachSignals?.(id, params);
     if (signals === undefined) return [];
     const pairs = signals.map(({ from, to, signal }) => {
       const history = histories.get(signal);

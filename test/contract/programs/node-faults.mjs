@@ -77,14 +77,14 @@ const lab = await drivers[driver].start(topology, {
     signal: new AbortController().signal,
     onEvent: () => undefined,
   },
-  extraEnvironment: (_, service) => clockSkew.environmentOf({ service: 'bgpd' }, service),
+  extraEnvironment: (_, service) => clockSkew.getServiceEnvironment({ service: 'bgpd' }, service),
 });
 const r1 = lab.node('r1');
 const undoContext = new EngineUndoContext();
 undoContext.lab = lab;
 let isUndoFailing = false;
 
-for (const name of Object.keys(faultKinds).filter((kind) => faultKinds[kind].acts === 'node')) {
+for (const name of Object.keys(faultKinds).filter((kind) => faultKinds[kind].scope === 'node')) {
   const result = await checkKind(name).catch((error) => ({ failed: error.stack }));
   console.log(JSON.stringify({ kind: name, ...result }));
 }

@@ -53,12 +53,12 @@ describe('node fault contract in containers', function () {
 
   it('rejects only the listed faults', () => {
     const rejected = Object.values(faultKinds).filter(
-      (kind) => kind.acts === 'node' && kind.refuseWhere?.({}, RUN_ENVIRONMENT) !== undefined,
+      (kind) => kind.scope === 'node' && kind.checkSupport?.({}, RUN_ENVIRONMENT) !== undefined,
     );
     assert.deepEqual(rejected.map(({ name }) => name).sort(), REJECTED_FAULTS);
   });
 
-  for (const { name, acts } of Object.values(faultKinds)) {
+  for (const { name, scope: acts } of Object.values(faultKinds)) {
     if (acts !== 'node' || REJECTED_FAULTS.includes(name)) continue;
     it(name, () => {
       const result = results.get(name);

@@ -21,9 +21,9 @@ function toPcap({ hex, bytes }: CraftedFrame): Buffer {
 /** Returns tcpdump's output for the frames that a fault sends. */
 function decodeWithTcpdump(kind: string, params: object): string {
   const fault = faultKinds[kind];
-  assert.ok(fault?.acts === 'wire');
+  assert.ok(fault?.scope === 'wire');
   const at = { link: 'l', direction: 'a>b' } as const;
-  const states = fault.wants(fault.schema.parse(params), at, 'f');
+  const states = fault.getDesiredEffects(fault.schema.parse(params), at, 'f');
   const frames = states.flatMap((desired) => (desired.kind === 'send' ? desired.frames : []));
   assert.ok(frames.length > 0);
   return frames

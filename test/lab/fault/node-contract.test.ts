@@ -18,7 +18,7 @@ import {
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 const kinds = [
-  ...Object.values(faultKinds).filter(({ acts }) => acts === 'node'),
+  ...Object.values(faultKinds).filter(({ scope: acts }) => acts === 'node'),
   ...[...readDocExamples().keys()].flatMap((path) => {
     const [, name] = /\/src\/fault\/(.+)\/\1-runtime\.ts$/.exec(path) ?? [];
     return name === undefined ? [] : [{ name }];

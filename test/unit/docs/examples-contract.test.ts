@@ -44,7 +44,7 @@ describe("the guides' examples, registered as documented", () => {
 
   it('include an image whose names do not conflict with other images', async () => {
     const { iperf3 } = await importWithExamples<{ iperf3: ImageDefinition }>(`export * from './src/service/iperf3.ts'`);
-    const names = [iperf3.name, ...iperf3.standsFor];
+    const names = [iperf3.name, ...iperf3.replaces];
     assert.deepEqual(
       names.filter((name) => listKnownImageNames().includes(name)),
       [],

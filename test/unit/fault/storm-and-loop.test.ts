@@ -18,7 +18,7 @@ function resolveFault(kind: string, input: object, topology: Topology): Resolved
   const fault = faultKinds[kind];
   const random = xoroshiro128plus(1);
   const names = { topology, nodes: () => undefined, random, read: () => undefined };
-  const found = fault?.inLab?.(fault.schema.parse(input), names);
+  const found = fault?.resolve?.(fault.schema.parse(input), names);
   assert.ok(found !== undefined);
   return found;
 }
@@ -47,8 +47,8 @@ describe('storms and loops', () => {
     const found = resolveFault('loop', { join: ['sw1:eth1', 'sw2:eth2'] }, tree);
     assert.ok('params' in found);
     const loop = faultKinds['loop'];
-    assert.ok(loop?.acts === 'wire');
-    const states = (found.directions ?? []).flatMap((at) => loop.wants(found.params, at, 'f'));
+    assert.ok(loop?.scope === 'wire');
+    const states = (found.directions ?? []).flatMap((at) => loop.getDesiredEffects(found.params, at, 'f'));
     assert.deepEqual(states, [
       { kind: 'join', fault: 'f', link: 'h1~sw1', direction: 'b>a', to: { link: 'sw2~h2', direction: 'b>a' } },
       { kind: 'join', fault: 'f', link: 'sw2~h2', direction: 'a>b', to: { link: 'h1~sw1', direction: 'a>b' } },
@@ -59,9 +59,9 @@ describe('storms and loops', () => {
     const found = resolveFault('loop', { deaf: 'sw3:eth1' }, ring);
     assert.ok('params' in found);
     const loop = faultKinds['loop'];
-    assert.ok(loop?.acts === 'wire');
+    assert.ok(loop?.scope === 'wire');
     assert.deepEqual(
-      (found.directions ?? []).flatMap((at) => loop.wants(found.params, at, 'f')),
+      (found.directions ?? []).flatMap((at) => loop.getDesiredEffects(found.params, at, 'f')),
       [{ kind: 'drop', fault: 'f', link: 'sw2~sw3', direction: 'a>b', match: { protocol: 'bpdu' }, ratio: 1 }],
     ); // prettier-ignore
   });

@@ -8,7 +8,7 @@ import { validateNodeNames } from '../../../src/observe/topology-queries.ts';
 import type { ObserverKind } from '../../../src/observe/observer.ts';
 import type { PluginKinds } from '../../../src/plan/kinds.ts';
 import { makePlan } from '../../../src/plan/make-plan.ts';
-import type { PlanOptions } from '../../../src/plan/make-plan.ts';
+import type { MakePlanOptions } from '../../../src/plan/make-plan.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { ProbeKind } from '../../../src/probe/probe.ts';
 import { labEnvironment } from '../../../src/scenario/lab-environment.ts';
@@ -81,7 +81,7 @@ interface Impair {
 
 const impair: FaultKind<Impair> = {
   name: 'impair',
-  acts: 'wire',
+  scope: 'wire',
   about: 'delays and drops packets',
   schema: z.strictObject({
     delay: duration().optional(),
@@ -90,10 +90,10 @@ const impair: FaultKind<Impair> = {
   }),
   example: 'impair: { link: dci, delay: 20ms }',
   describe: ({ delay = 0, loss = 0 }) => `delay ${String(delay)} loss ${String(loss)}`,
-  refuse: ({ delay, loss, model }) =>
+  validate: ({ delay, loss, model }) =>
     delay === undefined && loss === undefined && model === undefined ? { message: 'needs an impairment' } : undefined,
-  asks: ({ loss }) => (loss === undefined ? [] : [{ quantity: 'loss', ratio: loss }]),
-  wants: ({ delay, model }, direction, fault) => [
+  getExpectedEffects: ({ loss }) => (loss === undefined ? [] : [{ quantity: 'loss', ratio: loss }]),
+  getDesiredEffects: ({ delay, model }, direction, fault) => [
     {
       ...direction,
       fault,
@@ -109,26 +109,26 @@ const impair: FaultKind<Impair> = {
 
 const blackHole: FaultKind<object> = {
   name: 'black-hole',
-  acts: 'wire',
+  scope: 'wire',
   about: 'drops all packets',
   schema: z.strictObject({}),
   example: 'black-hole: { link: dci }',
   describe: () => 'all packets dropped',
-  asks: () => [{ quantity: 'cut' }],
-  wants: (_, direction, fault) => [{ ...direction, fault, kind: 'cut' }],
+  getExpectedEffects: () => [{ quantity: 'cut' }],
+  getDesiredEffects: (_, direction, fault) => [{ ...direction, fault, kind: 'cut' }],
 };
 
 const carrierLoss: FaultKind<object> = {
   ...blackHole,
   name: 'carrier-loss',
-  acts: 'wire',
-  wants: (_, direction, fault) => [{ ...direction, fault, kind: 'carrier' }],
+  scope: 'wire',
+  getDesiredEffects: (_, direction, fault) => [{ ...direction, fault, kind: 'carrier' }],
 };
 
 const adminDown: FaultKind<object> = {
   name: 'admin-down',
-  acts: 'node',
-  on: 'ends',
+  scope: 'node',
+  targetType: 'ends',
   about: 'shut down',
   schema: z.strictObject({}),
   example: 'admin-down: { end: "sw-a:eth1" }',
@@ -138,9 +138,9 @@ const adminDown: FaultKind<object> = {
 const nodePause: FaultKind<object> = {
   ...adminDown,
   name: 'node-pause',
-  acts: 'node',
-  on: 'nodes',
-  wants: (_, direction, fault) => [{ ...direction, fault, kind: 'cut' }],
+  scope: 'node',
+  targetType: 'nodes',
+  getDesiredEffects: (_, direction, fault) => [{ ...direction, fault, kind: 'cut' }],
 };
 
 const vrrp: ObserverKind<{
@@ -182,7 +182,7 @@ const vrrp: ObserverKind<{
       resolutionNs: 1,
     },
   ],
-  refuse: ({ nodes }, lab) => validateNodeNames(nodes, lab, ['nodes']),
+  validate: ({ nodes }, lab) => validateNodeNames(nodes, lab, ['nodes']),
 };
 
 const udp: ProbeKind<{ readonly from: string; readonly to: string; readonly rate: number }> = {
@@ -232,7 +232,7 @@ expect:
   - { name: one master, always: gw.masters <= 1, during: bursts + 10s, budget: { longest: 4 * $advert } }
 `;
 
-type Options = Partial<PlanOptions> & { readonly topology?: Topology };
+type Options = Partial<MakePlanOptions> & { readonly topology?: Topology };
 
 export function plan(text: string, { topology: lab = topology, ...options }: Options = {}): Plan {
   const scenario = readScenario(text, 's.yml');

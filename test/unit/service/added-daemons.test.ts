@@ -17,7 +17,7 @@ function startedServices(mappedImage, packages, bound) {
   const node = { ...plain, mappedImage, packages, binds };
   const files = (path) => (bound.includes(path) ? CONFIGURATIONS[path] : undefined);
   const start = getNodeImageDefinition(node)?.start(node, [], files);
-  return start?.services.filter(({ ifPresent }) => !ifPresent).map(({ name }) => name);
+  return start?.services.filter(({ isOptional }) => !isOptional).map(({ name }) => name);
 }
 
 const KEEPALIVED = '/etc/keepalived/keepalived.conf';

@@ -14,8 +14,8 @@ function classifyLog(image: string, service: string, log: string, files = {}): r
   const bound = new Map(Object.entries({ '/etc/haproxy/haproxy.cfg': '', ...files }));
   const { services = [] } = images[image]?.start(node, [], (path) => bound.get(path)) ?? {};
   const spec = services.find(({ name }) => name === service);
-  assert.ok(spec?.complaints, service);
-  return findLogWarnings(log, spec.complaints).map(
+  assert.ok(spec?.warningPatterns, service);
+  return findLogWarnings(log, spec.warningPatterns).map(
     ({ message, makesRunInconclusive }) => `${makesRunInconclusive ? 'x' : '-'} ${message}`,
   );
 }
@@ -54,9 +54,9 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
   });
 
   it('treats unknown FRR commands as inconclusive, except for logging and management', () => {
-    const { configureSays } = images['frr']?.start(node, [], () => undefined) ?? {};
+    const { configureWarnings } = images['frr']?.start(node, [], () => undefined) ?? {};
     const isInconclusive = (line: string): boolean =>
-      findLogWarnings(line, configureSays).some(({ makesRunInconclusive }) => makesRunInconclusive);
+      findLogWarnings(line, configureWarnings).some(({ makesRunInconclusive }) => makesRunInconclusive);
     assert.ok(isInconclusive('line 13: % Unknown command[17]:  ip ospf nonsense'));
     assert.ok(!isInconclusive('line 3: % Unknown command[17]: log commands'));
     assert.ok(!isInconclusive('line 29: Failure to communicate[13] to bgpd, line:  neighbor x peer-group y'));

@@ -49,10 +49,10 @@ describe('variables of a replaced image', () => {
   }
 
   it('accepts the variables of each built-in image under every name that it replaces', () => {
-    for (const { name, standsFor, environment } of Object.values(images)) {
+    for (const { name, replaces, environment } of Object.values(images)) {
       const names = Object.keys(environment).filter((variable) => !variable.includes('<'));
       const env = Object.fromEntries([...names, 'TZ'].map((variable) => [variable, '1']));
-      for (const image of standsFor) {
+      for (const image of replaces) {
         const found = findImageReplacementNotices({ ...createNode({ image }), env }, () => new Map());
         assert.deepEqual(
           found.filter(({ key }) => key === 'env'),

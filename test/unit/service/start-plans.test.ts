@@ -35,7 +35,7 @@ function start(name: string, files: Record<string, string>, topologyNode = node(
 
 /** Returns the names of the services that every version has. */
 const names = (started: ImageStartPlan): readonly string[] =>
-  started.services.filter((s) => s.ifPresent !== true).map((s) => s.name);
+  started.services.filter((s) => s.isOptional !== true).map((s) => s.name);
 
 describe('bridge image', () => {
   const links = [link('eth2', 'aa:c1:ab:00:00:02'), link('eth10', 'aa:c1:ab:00:00:01')];
@@ -71,7 +71,7 @@ describe('bridge image', () => {
 
   it('rejects invalid values', () => {
     const validate = (env: Record<string, string>): readonly string[] =>
-      (image('bridge').refuse?.(node(env), links) ?? []).map((c) => c.message);
+      (image('bridge').validate?.(node(env), links) ?? []).map((c) => c.message);
     assert.deepEqual(validate({ STP: 'on', HELLO_TIME: '1', PORT_PRIORITY_eth2: '63', OTHER: 'x' }), []);
     assert.deepEqual(validate({ STP: 'true' }), ["invalid value 'true' for STP"]);
     assert.deepEqual(validate({ MAX_AGE: '41' }), ["invalid value '41' for MAX_AGE"]);
@@ -108,7 +108,7 @@ describe('frr image', () => {
   it('starts zebra and then the enabled daemons, in the foreground', () => {
     const started = start('frr', { '/etc/frr/daemons': daemons });
     assert.deepEqual(names(started), ['zebra', 'ospfd', 'bfdd']);
-    assert.deepEqual(started.services[0]?.ifPresent, true, 'mgmtd is optional');
+    assert.deepEqual(started.services[0]?.isOptional, true, 'mgmtd is optional');
     assert.deepEqual(started.services[2]?.argv, [
       '/usr/lib/frr/ospfd', '-A', '10.0.0.1', '-P', '0', '--log', 'stdout', '--log-level', 'info',
     ]); // prettier-ignore
@@ -247,7 +247,7 @@ describe('keepalived and firewall images', () => {
 describe('etcd image', () => {
   const CLUSTER = 'etcd-a=http://10.0.0.1:2380,n=http://10.0.0.2:2380';
   const validate = (cluster: string): readonly string[] =>
-    (image('etcd').refuse?.(node({ ETCD_INITIAL_CLUSTER: cluster }), []) ?? []).map(({ message }) => message);
+    (image('etcd').validate?.(node({ ETCD_INITIAL_CLUSTER: cluster }), []) ?? []).map(({ message }) => message);
 
   it("uses the node's name and advertises its address from the cluster list", () => {
     const [service] = start('etcd', {}, node({ ETCD_INITIAL_CLUSTER: CLUSTER })).services;
@@ -276,7 +276,7 @@ describe('postgres image', () => {
   const files = (env: Record<string, string>): Readonly<Record<string, string>> =>
     start('postgres', {}, node(env)).files;
   const findProblems = (env: Record<string, string>): readonly string[] =>
-    (image('postgres').refuse?.(node(env), []) ?? []).map(({ message }) => message);
+    (image('postgres').validate?.(node(env), []) ?? []).map(({ message }) => message);
 
   it("writes the lab's settings last, so that they override the defaults", () => {
     const env = { POSTGRES_SYNCHRONOUS: 'pg-b', POSTGRES_SETTINGS: 'jit=on; work_mem = 8MB' };
@@ -301,7 +301,7 @@ describe('postgres image', () => {
 describe('redis image', () => {
   const services = (env: Record<string, string>): readonly string[] => names(start('redis', {}, node(env)));
   const findProblems = (env: Record<string, string>): readonly (string | undefined)[] =>
-    (image('redis').refuse?.(node(env), []) ?? []).map(({ variable }) => variable);
+    (image('redis').validate?.(node(env), []) ?? []).map(({ variable }) => variable);
 
   it('runs a server, a sentinel, or both', () => {
     assert.deepEqual(services({}), ['redis']);
@@ -333,7 +333,7 @@ describe('redis image', () => {
 
 describe('mariadb image', () => {
   const findProblems = (env: Record<string, string>): readonly string[] =>
-    (image('mariadb').refuse?.(node(env), []) ?? []).map(({ variable }) => variable);
+    (image('mariadb').validate?.(node(env), []) ?? []).map(({ variable }) => variable);
 
   it('rejects an invalid restart delay and a node that is not a member', () => {
     const member = { GALERA_MEMBERS: '10.0.0.1,10.0.0.2', GALERA_ADDRESS: '10.0.0.2' };

@@ -19,12 +19,12 @@ const MAX_LABEL_LENGTH = 24;
  * @param description the fault's description from the plan
  */
 function toFaultLabel(kind: FaultKind<unknown>, params: unknown, description: string): DiagramSignalState {
-  const effects = tolerateOldParams(() => kind.asks?.(params)) ?? [];
+  const effects = tolerateOldParams(() => kind.getExpectedEffects?.(params)) ?? [];
   const isTotalOutage =
     effects.some(({ quantity }) => quantity === 'cut' || quantity === 'carrier') ||
-    (kind.acts === 'node' && kind.takes !== undefined);
+    (kind.scope === 'node' && kind.disconnects !== undefined);
   const look = isTotalOutage ? 'bad' : 'wait';
-  if (kind.acts === 'wire' && tolerateOldParams(() => kind.ofClass?.(params)) !== true) {
+  if (kind.scope === 'wire' && tolerateOldParams(() => kind.hasTrafficFilter?.(params)) !== true) {
     const labels = effects.flatMap((effect) => formatEffect(effect, isTotalOutage));
     if (labels.length > 0) return { say: labels.join(', '), look };
   }

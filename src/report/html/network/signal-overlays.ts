@@ -60,7 +60,8 @@ export function collectOverlayDefinitions({ observers, probes, topology }: Plan)
     ...probes.map((each) => ({ ...each, found: findProbeKind(each.kind) })),
   ]
     .flatMap(
-      ({ id, params, found: watchKind }) => tolerateOldParams(() => watchKind?.shows?.(id, params, topology)) ?? [],
+      ({ id, params, found: watchKind }) =>
+        tolerateOldParams(() => watchKind?.getDiagramSignals?.(id, params, topology)) ?? [],
     )
     .filter(({ at }) => at.type === 'link' || nodes.has('from' in at ? at.from : at.node));
 }

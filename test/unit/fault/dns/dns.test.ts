@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { dns } from '../../../../src/fault/dns/dns.ts';
 
 describe('dns fault', () => {
-  const getError = (input: object): string | undefined => dns.refuse?.(dns.schema.parse(input))?.message;
+  const getError = (input: object): string | undefined => dns.validate?.(dns.schema.parse(input))?.message;
 
   it('rejects parameters that do not apply to the answer type', () => {
     assert.equal(

@@ -3,7 +3,7 @@ import { drop } from '../../../../src/fault/drop/drop.ts';
 
 function getError(input: unknown): string {
   const result = drop.schema.safeParse(input);
-  const problem = result.success ? drop.refuse?.(result.data) : result.error.issues[0];
+  const problem = result.success ? drop.validate?.(result.data) : result.error.issues[0];
   return problem?.message ?? '';
 }
 

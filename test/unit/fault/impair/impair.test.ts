@@ -25,7 +25,7 @@ describe('impair', () => {
       match: { protocol: 'udp', 'larger-than': '100B' },
     }; // prettier-ignore
     const { limit: _, ...selective } = input;
-    const [desired] = impair.wants(parse(selective), at, 'f');
+    const [desired] = impair.getDesiredEffects(parse(selective), at, 'f');
     assert.deepEqual(desired, {
       ...at,
       kind: 'impair',
@@ -109,7 +109,7 @@ describe('impair', () => {
   }
 
   it('needs netem only for impairments that nftables and the link cannot provide', () => {
-    const needs = (input: unknown): boolean => impair.wants(parse(input), at, 'f').some(needsNetem);
+    const needs = (input: unknown): boolean => impair.getDesiredEffects(parse(input), at, 'f').some(needsNetem);
     const burst = { mean: '30%', length: '200ms' };
     for (const input of [{ loss: '1%' }, { loss: { burst } }, { duplicate: '1%' }, { rate: '1mbit' }, { limit: 5 }]) {
       assert.equal(needs(input), false, JSON.stringify(input));
@@ -122,7 +122,7 @@ describe('impair', () => {
 
   it('expects the long-term loss of its model', () => {
     const expectedLoss = (loss: unknown): number => {
-      const [effect] = impair.asks(parse({ loss }));
+      const [effect] = impair.getExpectedEffects(parse({ loss }));
       return effect !== undefined && 'ratio' in effect ? (effect.ratio ?? NaN) : NaN;
     };
     const assertNear = (actual: number, expected: number): void => {
@@ -138,7 +138,9 @@ describe('impair', () => {
 
   it('keeps a counting rule that drops nothing between bursts', () => {
     const params = parse({ loss: { burst: { mean: '30%', length: '200ms' } } });
-    assert.deepEqual(impair.wants(params, at, 'f'), [{ ...at, kind: 'drop', fault: 'f', match: {}, ratio: 0 }]);
+    assert.deepEqual(impair.getDesiredEffects(params, at, 'f'), [
+      { ...at, kind: 'drop', fault: 'f', match: {}, ratio: 0 },
+    ]);
     assert.equal(impair.phases?.(parse({ loss: '1%' }), at, 'f', { fromNs: 0, toNs: 1 }, null as never), undefined);
   });
 });

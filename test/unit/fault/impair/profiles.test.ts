@@ -4,7 +4,7 @@ import type { ImpairParams } from '../../../../src/fault/impair/impair-schema.ts
 import { impairProfiles } from '../../../../src/fault/impair/profiles.ts';
 
 function parseWithProfile(input: Readonly<Record<string, unknown>>): ImpairParams {
-  const expanded = impair.unfold?.(input);
+  const expanded = impair.expandShorthands?.(input);
   assert.ok(expanded && 'written' in expanded);
   return impair.schema.parse(expanded.written);
 }
@@ -38,7 +38,7 @@ describe('impair profiles', () => {
   });
 
   it('rejects an unknown profile and suggests a similar name', () => {
-    const rejection = impair.unfold?.({ profile: 'satelite-geo' });
+    const rejection = impair.expandShorthands?.({ profile: 'satelite-geo' });
     assert.ok(rejection && 'message' in rejection);
     assert.equal(rejection.near, 'satellite-geo');
   });

@@ -14,7 +14,7 @@ const at = { link: 'dci', direction: 'a>b' } as const;
 const csv = 'time in s,delay in ms,loss in %\n0,20,0\n1,50,10\n3,0,0\n';
 
 function resolveWithCsv(input: Record<string, unknown>, text = csv): ImpairParams {
-  const found = impair.inLab?.(impair.schema.parse(input), {
+  const found = impair.resolve?.(impair.schema.parse(input), {
     topology: faultLab.star,
     nodes: () => undefined,
     random: xoroshiro128plus(1),
@@ -55,7 +55,9 @@ describe('impair with a trace', () => {
     const looped = resolveWithCsv({ trace: { file: 'drive.csv', 'at-end': 'loop' } });
     const rounds = ['0-1 1', '1-3 2', '3-5 3', '5-6 1', '6-8 2', '8-9 3'];
     assert.deepEqual(formatPhases(getPhases(looped, 0, 9)), rounds);
-    const longest = [resolveWithCsv({ trace: 'drive.csv' }), held, looped].map((params) => impair.longest?.(params).ns);
+    const longest = [resolveWithCsv({ trace: 'drive.csv' }), held, looped].map(
+      (params) => impair.getMaxDuration?.(params).ns,
+    );
     assert.deepEqual(longest, [5e9, Infinity, 5e9 * Math.floor(20_000 / 3)]);
   });
 
@@ -82,7 +84,7 @@ describe('impair with a trace', () => {
   });
 
   it('expects the time-weighted mean of each column', () => {
-    assert.deepEqual(impair.asks(resolveWithCsv({ trace: 'drive.csv' })), [
+    assert.deepEqual(impair.getExpectedEffects(resolveWithCsv({ trace: 'drive.csv' })), [
       { quantity: 'loss', ratio: (0.1 * 2) / 5 },
       { quantity: 'delay', ns: (20e6 + 2 * 50e6) / 5 },
       { quantity: 'impair', ratio: null },
@@ -112,7 +114,7 @@ describe('impair with a trace', () => {
 
   it('needs netem for delays, and for a rate limit on a class', () => {
     const needs = (text: string, input = {}): boolean =>
-      impair.wants(resolveWithCsv({ trace: 'a.csv', ...input }, text), at, 'f').some(needsNetem);
+      impair.getDesiredEffects(resolveWithCsv({ trace: 'a.csv', ...input }, text), at, 'f').some(needsNetem);
     assert.equal(needs(csv), true);
     const rates = 'time in s,rate in mbit\n0,1\n1,2\n';
     assert.equal(needs(rates), false);

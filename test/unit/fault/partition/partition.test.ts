@@ -14,13 +14,13 @@ function resolvePartition(lab: ReturnType<typeof createFaultTopology>, input: ob
     lab.nodes.some((node) => node.name === name) ? [name] : undefined;
   const random = xoroshiro128plus(1);
   const names = { topology: lab, nodes, random, read: () => undefined };
-  return partition.inLab?.(partition.schema.parse(input), names);
+  return partition.resolve?.(partition.schema.parse(input), names);
 }
 
 /** Returns `link direction: cut` or `link direction: addresses` for each affected direction. */
 function formatCuts(found: ResolveResult): readonly string[] {
   assert.ok(found !== undefined && 'params' in found, JSON.stringify(found));
-  const desiredStates = (found.directions ?? []).flatMap((at) => partition.wants(found.params, at, 'p'));
+  const desiredStates = (found.directions ?? []).flatMap((at) => partition.getDesiredEffects(found.params, at, 'p'));
   return desiredStates.map((desired) => {
     const effect = desired.kind === 'drop' ? desired.match.sourceMacs?.join(' ') : desired.kind;
     return `${desired.link} ${desired.direction}: ${effect ?? ''}`;
@@ -154,7 +154,7 @@ describe('partition', () => {
     const wide = createFaultTopology([...names, 'sw'], names.map((name) => `${name} sw`)); // prettier-ignore
     const found = resolvePartition(wide, { of: names, into: 'halves' });
     assert.ok(found !== undefined && 'params' in found);
-    const desiredStates = (found.directions ?? []).flatMap((at) => partition.wants(found.params, at, 'p'));
+    const desiredStates = (found.directions ?? []).flatMap((at) => partition.getDesiredEffects(found.params, at, 'p'));
     const states = composeStates(desiredStates);
     assert.equal(states.size, 100);
     for (const { drops } of states.values()) assert.equal(drops[0]?.match.sourceMacs?.length, 50);

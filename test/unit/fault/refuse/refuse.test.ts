@@ -3,7 +3,7 @@ import { refuse } from '../../../../src/fault/refuse/refuse.ts';
 
 function getError(input: unknown): string {
   const result = refuse.schema.safeParse(input);
-  const problem = result.success ? refuse.refuse?.(result.data) : result.error.issues[0];
+  const problem = result.success ? refuse.validate?.(result.data) : result.error.issues[0];
   return problem?.message ?? '';
 }
 

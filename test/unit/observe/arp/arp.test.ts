@@ -9,9 +9,9 @@ const [A, B, VIRTUAL] = ['02:00:00:00:00:0a', '02:00:00:00:00:0b', '00:00:5e:00:
 
 describe('arp', () => {
   it('rejects an invalid MAC address, hosts without an address, and a lab with nothing to observe', () => {
-    assert.equal(arp.refuse({ mac: 'fw-a:eht1' }, lab).near, 'fw-a:eth1');
-    assert.deepEqual(arp.refuse({ nodes: ['r1'] }, lab).path, ['nodes']);
-    assert.match(arp.refuse({}, { ...lab, nodes: lab.nodes.slice(2) }).message, /no bridge/);
+    assert.equal(arp.validate({ mac: 'fw-a:eht1' }, lab).near, 'fw-a:eth1');
+    assert.deepEqual(arp.validate({ nodes: ['r1'] }, lab).path, ['nodes']);
+    assert.match(arp.validate({}, { ...lab, nodes: lab.nodes.slice(2) }).message, /no bridge/);
   });
 });
 

@@ -181,16 +181,16 @@ describe('bgp observer', () => {
 
   it('rejects a VRF without a prefix, for a node that is not a router, or with an invalid name', () => {
     const prefix = '10.0.0.0/8';
-    assert.deepEqual(bgp.refuse({ vrf: 'red', poll: S }, lab).path, ['vrf']);
-    assert.deepEqual(bgp.refuse({ prefix, vrf: { r3: 'red' }, poll: S }, lab).path, ['vrf', 'r3']);
-    assert.equal(bgp.refuse({ prefix, vrf: { r1: 'red' }, poll: S }, lab), undefined);
+    assert.deepEqual(bgp.validate({ vrf: 'red', poll: S }, lab).path, ['vrf']);
+    assert.deepEqual(bgp.validate({ prefix, vrf: { r3: 'red' }, poll: S }, lab).path, ['vrf', 'r3']);
+    assert.equal(bgp.validate({ prefix, vrf: { r1: 'red' }, poll: S }, lab), undefined);
     for (const vrf of ['all', 'red json', '']) assert.ok(!bgp.schema.safeParse({ prefix, vrf }).success, vrf);
   });
 });
 
 describe('bgp observer prefix', () => {
   it('is rejected if it has host bits', () => {
-    const validate = (prefix) => bgp.refuse({ prefix, poll: S }, lab);
+    const validate = (prefix) => bgp.validate({ prefix, poll: S }, lab);
     assert.deepEqual(validate('10.5.0.1/24'), {
       path: ['prefix'],
       message: "'10.5.0.1/24' has host bits set",

@@ -21,24 +21,24 @@ describe('cluster membership', () => {
       member('db', 'mariadb', { GALERA_MEMBERS: '10.0.0.1' }),
     );
     assert.equal(
-      quorum.refuse?.(params, two)?.message,
+      quorum.validate?.(params, two)?.message,
       'the nodes form several clusters: e1, e2 (etcd); db (mariadb); list the members of one cluster: nodes: [e1, e2]',
     );
-    assert.equal(quorum.refuse?.({ ...params, nodes: ['e1', 'e2'] }, two), undefined);
+    assert.equal(quorum.validate?.({ ...params, nodes: ['e1', 'e2'] }, two), undefined);
     const servers = createLab(createNode('pg', 'postgres'), createNode('cache', 'redis'));
-    assert.match(replication.refuse?.(params, servers)?.message ?? '', /^the nodes form several clusters: pg /);
-    assert.equal(replication.refuse?.({ ...params, nodes: ['cache'] }, servers), undefined);
+    assert.match(replication.validate?.(params, servers)?.message ?? '', /^the nodes form several clusters: pg /);
+    assert.equal(replication.validate?.({ ...params, nodes: ['cache'] }, servers), undefined);
   });
 
   it('distinguishes clusters of the same daemon by their configured members', () => {
     const apart = createLab(etcd('a1', 'a1', 'a2'), etcd('a2', 'a1', 'a2'), etcd('b1', 'b1'));
-    assert.match(quorum.refuse?.(params, apart)?.message ?? '', /a1, a2 \(etcd\); b1 \(etcd\)/);
+    assert.match(quorum.validate?.(params, apart)?.message ?? '', /a1, a2 \(etcd\); b1 \(etcd\)/);
     // A member that joins later lists more members, and another is not configured through its environment.
     const one = createLab(etcd('a1', 'a1', 'a2'), etcd('a3', 'a1', 'a2', 'a3'), createNode('a4', 'etcd'));
-    assert.equal(quorum.refuse?.(params, one), undefined);
+    assert.equal(quorum.validate?.(params, one), undefined);
     // The node that lists both others comes last.
     const late = createLab(etcd('a1', 'a1'), etcd('a2', 'a2'), etcd('a3', 'a1', 'a2', 'a3'));
-    assert.equal(quorum.refuse?.(params, late), undefined);
+    assert.equal(quorum.validate?.(params, late), undefined);
   });
 
   it('rejects identically configured clusters in two networks', () => {
@@ -50,8 +50,8 @@ describe('cluster membership', () => {
       galera('b1', '10.0.0.1'),
       galera('b2', '10.0.0.2'),
     );
-    assert.match(quorum.refuse?.(params, two)?.message ?? '', /^a1 and b1 both have the member ID 10\.0\.0\.1, /);
-    assert.equal(quorum.refuse?.({ ...params, nodes: ['b1', 'b2'] }, two), undefined);
+    assert.match(quorum.validate?.(params, two)?.message ?? '', /^a1 and b1 both have the member ID 10\.0\.0\.1, /);
+    assert.equal(quorum.validate?.({ ...params, nodes: ['b1', 'b2'] }, two), undefined);
   });
 
   it('detects different clusters from the memberships that daemons report', () => {

@@ -20,9 +20,9 @@ const SESSION = {
 describe('conntrack', () => {
   it('rejects an invalid pair, and a lab without firewalls', () => {
     for (const pair of [['fw-a'], ['fw-a', 'fw-a'], ['fw-a', 'fw-b', 'r1']]) {
-      assert.match(conntrack.refuse({ pair }, lab).message, /is not a valid pair/);
+      assert.match(conntrack.validate({ pair }, lab).message, /is not a valid pair/);
     }
-    assert.match(conntrack.refuse({}, lab).message, /chaos\/firewall/);
+    assert.match(conntrack.validate({}, lab).message, /chaos\/firewall/);
   });
 });
 

@@ -186,7 +186,7 @@ describe('RoutesReducer', () => {
   });
 
   it('rejects a prefix with host bits, and a duplicate prefix', () => {
-    const validate = (...prefixes) => routes.refuse({ prefixes }, lab);
+    const validate = (...prefixes) => routes.validate({ prefixes }, lab);
     assert.equal(validate('10.0.0.129/25').expected, '10.0.0.128/25 or 10.0.0.129');
     assert.deepEqual(validate('fd00::1', 'FD00:0::1/128').path, ['prefixes', 1]);
     assert.equal(validate('0.0.0.0/0', '::/0', 'fd00:8000::/17'), undefined);

@@ -118,7 +118,7 @@ describe('the blast radius of a plan', () => {
         ...allKinds.faults,
         partition: {
           ...allKinds.faults['black-hole'],
-          wants: (_: unknown, at: { link: string; direction: 'a>b' | 'b>a' }) => [
+          getDesiredEffects: (_: unknown, at: { link: string; direction: 'a>b' | 'b>a' }) => [
             { ...at, fault: '', kind: 'drop', match: { sourceMacs: [mac] }, ratio: 1 },
           ],
         },

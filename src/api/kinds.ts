@@ -1,0 +1,67 @@
+import { mapValues } from '../collections/map-values.ts';
+import type { NodeFaultKind, WireFaultKind } from '../fault/fault.ts';
+import type { ObserverKind } from '../observe/observer.ts';
+import { allKinds, type PluginKinds } from '../plan/kinds.ts';
+import type { ProbeKind } from '../probe/probe.ts';
+import { fromPublicNames, toPublicNames, type WithPublicNames } from './public-names.ts';
+
+const FAULT_NAMES = {
+  canCauseStorm: 'storms',
+  checkSupport: 'refuseWhere',
+  disconnects: 'takes',
+  dropsCarrier: 'takesCarrier',
+  expandShorthands: 'unfold',
+  getDesiredEffects: 'wants',
+  getExpectedEffects: 'asks',
+  getMaxDuration: 'longest',
+  getRequiredFiles: 'needs',
+  getRequiredServices: 'services',
+  getServiceEnvironment: 'environmentOf',
+  hasTrafficFilter: 'ofClass',
+  reactionCheck: 'heeded',
+  resolve: 'inLab',
+  scope: 'acts',
+  selectsOwnTarget: 'saysWhere',
+  targetType: 'on',
+  validate: 'refuse',
+  verificationMethod: 'knownBy',
+} as const;
+
+/** The public names of the members of observer kinds and probe kinds. */
+const WATCH_NAMES = {
+  buildChain: 'chain',
+  findOrigin: 'origin',
+  getDiagramSignals: 'shows',
+  getReachSignals: 'reaches',
+  preferences: 'better',
+  validate: 'refuse',
+} as const;
+
+type PublicFaultKind = WithPublicNames<WireFaultKind<unknown> | NodeFaultKind<unknown>, typeof FAULT_NAMES>;
+
+/** The plug-ins that a scenario can name, as library users see them. */
+export interface PublicKinds {
+  readonly faults: Readonly<Record<string, PublicFaultKind>>;
+  readonly observers: Readonly<Record<string, WithPublicNames<ObserverKind<unknown>, typeof WATCH_NAMES>>>;
+  readonly probes: Readonly<Record<string, WithPublicNames<ProbeKind<unknown>, typeof WATCH_NAMES>>>;
+}
+
+/** All fault kinds, by their key in a step. */
+export const faultKinds: PublicKinds['faults'] = mapValues(allKinds.faults, (kind) => toPublicNames(kind, FAULT_NAMES));
+
+/** All observer kinds, by their key under `observe`. */
+export const observerKinds: PublicKinds['observers'] = mapValues(allKinds.observers, (kind) =>
+  toPublicNames(kind, WATCH_NAMES),
+);
+
+/** All probe kinds, by their key under `probes`. */
+export const probeKinds: PublicKinds['probes'] = mapValues(allKinds.probes, (kind) => toPublicNames(kind, WATCH_NAMES));
+
+/** Converts the kinds that a library user supplies, so that the planner can use them. */
+export function fromPublicKinds({ faults, observers, probes }: PublicKinds): PluginKinds {
+  return {
+    faults: mapValues(faults, (kind) => fromPublicNames(kind, FAULT_NAMES)),
+    observers: mapValues(observers, (kind) => fromPublicNames(kind, WATCH_NAMES)),
+    probes: mapValues(probes, (kind) => fromPublicNames(kind, WATCH_NAMES)),
+  } as PluginKinds;
+}
