@@ -7,8 +7,16 @@ export function chainTopology(n: number, image: string): Topology {
   const nodes = Array.from({ length: n }, (_, i): TopologyNode => {
     const name = `n${i}`;
     return {
-      ...{ name, kind: 'linux', image, mappedImage: image, position },
-      ...{ binds: [], exec: [], env: {}, labels: {}, sysctls: {} },
+      name,
+      kind: 'linux',
+      image,
+      mappedImage: image,
+      position,
+      binds: [],
+      exec: [],
+      env: {},
+      labels: {},
+      sysctls: {},
     };
   });
   const mac = (i: number, end: number): string => {

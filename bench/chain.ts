@@ -58,7 +58,11 @@ export async function measureChain(program: string, kind: ChainKind, n: number):
   const runDirectory = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
     const sandbox = await startSandbox({
-      ...{ kernel: 'host', clock: 'real', seed: 1, memoryMb: 0, stallAfterMs: Infinity },
+      kernel: 'host',
+      clock: 'real',
+      seed: 1,
+      memoryMb: 0,
+      stallAfterMs: Infinity,
       runDirectory,
       layers: await routerLayers(runDirectory),
       module: program,

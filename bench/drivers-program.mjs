@@ -12,7 +12,10 @@ const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAh
 const signal = new AbortController().signal;
 const images = JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8'));
 const context = {
-  ...{ linkNamespace, runDirectory, signal, onEvent: () => undefined },
+  linkNamespace,
+  runDirectory,
+  signal,
+  onEvent: () => undefined,
   ...locateImageLayers(images, process.env.CHAOS_LAYERS),
 };
 const lab = await drivers[driver].start(topology, context);

@@ -27,8 +27,14 @@ async function measureDriver(driver: string, programs: string, disk: string): Pr
     writeFileSync(join(runDirectory, 'topology.json'), JSON.stringify(topology));
     const layers = await prepareLabImages(topology, runDirectory);
     const sandbox = await startSandbox({
-      ...{ kernel: 'embedded', clock: 'real', seed: 1, memoryMb: 2048, stallAfterMs: Infinity },
-      ...{ runDirectory, module: '/run-dir/program.mjs', args: [driver] },
+      kernel: 'embedded',
+      clock: 'real',
+      seed: 1,
+      memoryMb: 2048,
+      stallAfterMs: Infinity,
+      runDirectory,
+      module: '/run-dir/program.mjs',
+      args: [driver],
       docker: { programsDirectory: programs, diskImage: disk },
       layers,
     });

@@ -145,8 +145,12 @@ function kernelSources({ info, path }: RecordedKernel, run: RunFile): readonly A
 function layerSources({ base, node, directories }: RecordedLayers): readonly ArchiveSource[] {
   const toManifestSource = (name: string, layer: string): ArchiveSource => {
     const manifest: ImageManifest = {
-      ...{ name, release: ENGINE_RELEASE, recipe: 'archived' },
-      ...{ layers: [layer], packages: {}, config: {} },
+      name,
+      release: ENGINE_RELEASE,
+      recipe: 'archived',
+      layers: [layer],
+      packages: {},
+      config: {},
     };
     return {
       name: join(ARCHIVE_PATHS.images, manifestFileName(manifest)),

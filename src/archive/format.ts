@@ -81,13 +81,13 @@ export function describeExceededLimit({
   members,
   bytes,
 }: Pick<ArchiveManifest, 'members' | 'bytes'>): string | undefined {
-  if (members > MAX_MEMBERS) return `${String(members)} files (limit ${String(MAX_MEMBERS)})`;
+  if (members > MAX_MEMBERS) return `${members} files (limit ${MAX_MEMBERS})`;
   if (bytes <= MAX_TOTAL_BYTES) return undefined;
   return `${formatArchiveSize(bytes)} (limit ${formatArchiveSize(MAX_TOTAL_BYTES)})`;
 }
 
 export function formatArchiveSize(bytes: number): string {
-  return `${String(Math.ceil(bytes / 2 ** 20))} MB`;
+  return `${Math.ceil(bytes / 2 ** 20)} MB`;
 }
 
 /** Returns one line of SHA256SUMS, escaped as sha256sum(1) expects. */

@@ -93,7 +93,7 @@ function diskEntry({ path, name, stats }: ArchiveMember, nameByInode: Map<string
   if (!stats.isFile()) throw unsupportedFileError(path, 'is a device');
   if (size > MAX_FILE_BYTES) throw unsupportedFileError(path, `exceeds ${formatArchiveSize(MAX_FILE_BYTES)}`);
   if (stats.nlink > 1) {
-    const inode = `${String(stats.dev)}:${String(stats.ino)}`;
+    const inode = `${stats.dev}:${stats.ino}`;
     const linkname = nameByInode.get(inode);
     if (linkname !== undefined) return { header: { ...header, type: 'link', linkname } };
     nameByInode.set(inode, name);

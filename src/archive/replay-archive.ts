@@ -30,8 +30,5 @@ export async function replayArchive(
     // earlier replay.
     if (differences.length > 0 || exitCode === 0) return { differences };
   }
-  throw new ChaosError(
-    'cannot-run-here',
-    `the archive's copy of chaos ended without a result (exit code ${String(exitCode)})`,
-  );
+  throw new ChaosError('cannot-run-here', `the archive's copy of chaos ended without a result (exit code ${exitCode})`);
 }

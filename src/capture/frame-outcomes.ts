@@ -28,7 +28,7 @@ class FrameComments {
     const at = 2 * (index % CHUNK_FRAMES);
     const text = this.#texts[chunk?.[at] ?? 0];
     const delayUs = chunk?.[at + 1] ?? 0;
-    return text === undefined || delayUs === 0 ? text : `${text}: ${String(delayUs / 1e3)} ms`;
+    return text === undefined || delayUs === 0 ? text : `${text}: ${delayUs / 1e3} ms`;
   }
 }
 

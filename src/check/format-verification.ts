@@ -11,7 +11,7 @@ export function formatVerificationValue(quantity: string, value: number | null):
     const rounded = Number(value.toPrecision(4));
     return formatQuantity({ dimension: 'bit-rate', value: rounded });
   }
-  if (quantity === 'sent') return `${String(Number(value.toPrecision(4)))}/s`;
+  if (quantity === 'sent') return `${Number(value.toPrecision(4))}/s`;
   return value >= 0 && value <= 1 ? formatPercent(value) : String(value);
 }
 

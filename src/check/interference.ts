@@ -15,7 +15,7 @@ export function findInterferences(run: RunFile, events: readonly RunEvent[]): re
       return [`guard '${event.guard}' ${effect} at ${formatNs(event.t)}, because its condition was met: ${event.text}`];
     }
     if (event.type === 'act' && event.rc !== event.expected) {
-      const exitCodeMismatch = `exit code ${String(event.rc)} (expected ${String(event.expected)})`;
+      const exitCodeMismatch = `exit code ${String(event.rc)} (expected ${event.expected})`;
       const lastLine = event.output.trim().split('\n').at(-1) ?? '';
       const suffix = lastLine === '' ? '' : `: ${lastLine}`;
       return [`action '${event.step}' on ${event.node}: ${event.problem ?? exitCodeMismatch}${suffix}`];

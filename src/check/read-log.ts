@@ -134,7 +134,7 @@ function invalidFieldError(file: string, { line, raw, record, mismatch }: Invali
   const { key, expected } = mismatch;
   const json = JSON.stringify(record[key]) as string | undefined;
   const excerpt = json !== undefined && json.length > 60 ? `${json.slice(0, 60)}...` : json;
-  return new ChaosError('invalid', `${file} is damaged at line ${String(line)}`, {
+  return new ChaosError('invalid', `${file} is damaged at line ${line}`, {
     problems: [
       {
         position: { file, line, column: Math.max(0, raw.indexOf(`"${key}":`)) + 1 },
@@ -147,7 +147,7 @@ function invalidFieldError(file: string, { line, raw, record, mismatch }: Invali
 }
 
 function invalidLineError(file: string, line: number): ChaosError {
-  return new ChaosError('invalid', `${file} is damaged at line ${String(line)}`, {
+  return new ChaosError('invalid', `${file} is damaged at line ${line}`, {
     problems: [
       {
         position: { file, line, column: 1 },

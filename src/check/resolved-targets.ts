@@ -9,7 +9,7 @@ import type { RunFile } from '../events/run-file.ts';
 export function withResolvedTargets(run: RunFile, events: readonly RunEvent[]): RunFile {
   const targets = new Map<string, TargetResolvedEvent>();
   for (const event of events) {
-    if (event.type === 'target') targets.set(`${event.step} ${String(event.fault)}`, event);
+    if (event.type === 'target') targets.set(`${event.step} ${event.fault}`, event);
   }
   if (targets.size === 0) return run;
   const steps = run.plan.steps.map((step) => resolveStepTargets(step, targets));
@@ -18,7 +18,7 @@ export function withResolvedTargets(run: RunFile, events: readonly RunEvent[]): 
 
 function resolveStepTargets(step: PlannedStep, targets: ReadonlyMap<string, TargetResolvedEvent>): PlannedStep {
   const faults = step.faults.map((fault, index) => {
-    const found = targets.get(`${step.id} ${String(index)}`);
+    const found = targets.get(`${step.id} ${index}`);
     if (found === undefined || fault.live === undefined) return fault;
     const { directions, endpoints, nodes } = found;
     return { ...fault, target: { directions, endpoints, ...(nodes && { nodes }) } };

@@ -20,8 +20,8 @@ export function formatOutOfMemory({ guestMemoryMb, killed }: OutOfMemory): strin
   const killedSuffix =
     killed.length === 0 ? '' : `, and ${formatList(killed)} ${killed.length === 1 ? 'was' : 'were'} killed`;
   if (guestMemoryMb === null) return `out of memory: the host has no free memory${killedSuffix}`;
-  const suggestion = `needs: {memory: ${String(Math.round(guestMemoryMb / 512))}GB}`;
-  return `out of memory: the lab needs more than the embedded kernel's ${String(guestMemoryMb)} MB${killedSuffix} (add '${suggestion}' to the scenario)`;
+  const suggestion = `needs: {memory: ${Math.round(guestMemoryMb / 512)}GB}`;
+  return `out of memory: the lab needs more than the embedded kernel's ${guestMemoryMb} MB${killedSuffix} (add '${suggestion}' to the scenario)`;
 }
 
 /** Explains why an event log has no `run-ended` event. */

@@ -184,7 +184,7 @@ function formatPassReason(checks: readonly CheckResult[]): string {
   const expectedFailures = checks.filter((check) => check.outcome === 'known');
   const total = formatCount(checks.length, 'check');
   if (expectedFailures.length === 0) return `${[total, 'both checks'][checks.length - 1] ?? `all ${total}`} passed`;
-  const passed = `${String(checks.length - expectedFailures.length)} of ${total} passed`;
+  const passed = `${checks.length - expectedFailures.length} of ${total} passed`;
   return `${passed}, ${formatCount(expectedFailures.length, 'expected failure')}${formatExpectedFailures(expectedFailures)}`;
 }
 

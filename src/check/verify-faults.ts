@@ -173,7 +173,7 @@ function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string
       }
       const configured = formatVerificationValue(measurement.quantity, measurement.asked);
       const measured = formatVerificationValue(measurement.quantity, measurement.measured);
-      const n = `n = ${String(measurement.interval !== null && isTimedQuantity(measurement.quantity) ? measurement.hit : measurement.seen)}`;
+      const n = `n = ${measurement.interval !== null && isTimedQuantity(measurement.quantity) ? measurement.hit : measurement.seen}`;
       return `${fault.step}: measured ${measurement.quantity} ${measured}, configured ${configured} (${n}) on ${measurement.way}`;
     });
   return [...failed, ...mismatches];
@@ -183,7 +183,7 @@ function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string
 function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[] {
   const byStep = new Map<string, FaultResult[]>();
   for (const fault of faults.filter(({ window }) => window !== null)) {
-    const key = `${fault.step.replace(/\[\d+\]$/, '')} ${String(fault.index)}`;
+    const key = `${fault.step.replace(/\[\d+\]$/, '')} ${fault.index}`;
     byStep.set(key, [...(byStep.get(key) ?? []), fault]);
   }
   return [...byStep.values()].flatMap((repetitions) => {

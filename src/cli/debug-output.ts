@@ -33,7 +33,7 @@ function formatActiveFaults({ unfinishedSteps, run }: PausedReplay): readonly st
     if (step?.act !== undefined) return `Running command "${id}": ${step.describe}`;
     const flaps = (step?.active.length ?? 0) > 1;
     const state = flaps ? ` (flapping has stopped, and it stays ${isActive ? 'on' : 'off'})` : '';
-    const trace = row === undefined ? '' : ` (the trace has stopped at row ${String(row)})`;
+    const trace = row === undefined ? '' : ` (the trace has stopped at row ${row})`;
     return `${isActive ? 'Active' : 'Inactive'} fault "${id}": ${step?.describe ?? ''}${state}${trace}`;
   });
 }

@@ -78,7 +78,10 @@ export async function runDoctor({ plans, driver, fix, json, connection }: Doctor
  */
 async function runContainerChecks(plans: readonly Plan[]): Promise<readonly DoctorCheck[]> {
   const installedCheck = (name: string, path: string | undefined, fix: readonly string[]): DoctorCheck => ({
-    ...{ name, ok: path !== undefined, optional: true, onlyFor: CONTAINERLAB_DRIVER_FLAG },
+    name,
+    ok: path !== undefined,
+    optional: true,
+    onlyFor: CONTAINERLAB_DRIVER_FLAG,
     detail: path ?? `not found (only ${CONTAINERLAB_DRIVER_FLAG} needs it)`,
     ...(path === undefined && { fix }),
   });

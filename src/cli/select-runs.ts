@@ -61,9 +61,9 @@ function missingBatchError(directory: string, name: string, batches: readonly Ru
 function describeUnreadableRecords(directory: string, history: FoundHistory, newestBatch: RunBatch): readonly string[] {
   const lines = history.storedLines.unreadable
     .filter(({ nextInvokedAt }) => nextInvokedAt === undefined || newestBatch.commandStartTimes.includes(nextInvokedAt))
-    .map(({ lineNumber }) => `${join(directory, HISTORY_FILE)}:${String(lineNumber)}`);
+    .map(({ lineNumber }) => `${join(directory, HISTORY_FILE)}:${lineNumber}`);
   const [lineNumber] = lines;
-  const more = lines.length > 1 ? ` (and ${String(lines.length - 1)} more lines)` : '';
+  const more = lines.length > 1 ? ` (and ${lines.length - 1} more lines)` : '';
   return [
     ...(lineNumber === undefined
       ? []

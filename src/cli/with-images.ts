@@ -6,7 +6,8 @@ import { ProcessSignals } from './process-signals.ts';
 export async function runImageOperation<T>(io: Io, action: (options: StoreOptions) => Promise<T>): Promise<T> {
   using signals = new ProcessSignals();
   return await action({
-    ...{ environment: io.env, signal: signals.signal },
+    environment: io.env,
+    signal: signals.signal,
     progress: (line) => io.err(`images: ${line}\n`),
   });
 }

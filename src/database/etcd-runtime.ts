@@ -53,7 +53,7 @@ export const etcdAdapter: DatabaseAdapter = {
     if (!(error instanceof EtcdError)) return undefined;
     const codeName = NOT_APPLIED_CODES[error.code];
     return codeName === undefined
-      ? { told: 'unknown', problem: `gRPC ${String(error.code)}` }
+      ? { told: 'unknown', problem: `gRPC ${error.code}` }
       : { told: 'failed', problem: codeName };
   },
 };
@@ -70,7 +70,7 @@ class EtcdSession implements DatabaseSession {
   }
 
   async append({ client, record }: { client: string; record: number }): Promise<void> {
-    await this.#put(`${this.#prefix}/records/${client}/${String(record)}`, String(record));
+    await this.#put(`${this.#prefix}/records/${client}/${record}`, String(record));
   }
 
   async write(register: string, value: string): Promise<void> {

@@ -48,7 +48,7 @@ export const redisAdapter: DatabaseAdapter = {
 function createSession(client: Redis, prefix: string): DatabaseSession {
   return {
     async append({ client: name, record }) {
-      await client.rpush(`${prefix}:records`, `${name}/${String(record)}`);
+      await client.rpush(`${prefix}:records`, `${name}/${record}`);
     },
     async write(register, value) {
       await client.set(`${prefix}:register:${register}`, value);

@@ -140,7 +140,9 @@ function createRun(file: EngineFile, resources: LabResources, runner: RunnerChan
   const timeline = new TimelinePlayer({ file, linkNamespace, log, board, nodeFaults });
   const pace = file.clock === 'real' ? createPaceMonitor(linkNamespace, runner) : undefined;
   const hold = new LabHold({
-    ...{ file, runner, directory: resources.directory },
+    file,
+    runner,
+    directory: resources.directory,
     freezeTimeline: () => timeline.freeze(),
     flushEvents: () => log.flush(linkNamespace.now()),
     end: (reason) => abort.abort(reason),

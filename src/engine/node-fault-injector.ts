@@ -194,13 +194,11 @@ export class NodeFaultInjector {
     const { step, index } = parseFaultName(faultName);
     const noEffectReasons = results.flatMap((each) => each.noEffectReasons ?? []);
     log.add(nowNs, {
-      ...{
-        type: 'node-fault',
-        step,
-        fault: index,
-        edge: on ? 'on' : 'off',
-        scheduled: scheduledNs,
-      },
+      type: 'node-fault',
+      step,
+      fault: index,
+      edge: on ? 'on' : 'off',
+      scheduled: scheduledNs,
       from: Math.min(nowNs, ...results.map(({ fromNs }) => fromNs)),
       to: Math.max(...results.map(({ toNs }) => toNs), results.length === 0 ? nowNs : 0),
       readBack: results.flatMap(({ messages }) => messages).join('; '),

@@ -80,6 +80,12 @@ export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** Returns the `code` of a thrown value, such as 'ENOENT', or undefined if it has none. */
+export function errorCode(error: unknown): string | undefined {
+  const code = (error as { readonly code?: unknown } | null | undefined)?.code;
+  return typeof code === 'string' ? code : undefined;
+}
+
 /**
  * Matches control characters that are unsafe in a terminal: they can move the cursor, change colors or reverse the text
  * direction.

@@ -28,7 +28,11 @@ export function serializeEngineFile(run: RunFile): string {
   const checks = plan.checks.map(({ formerly: _formerly, ...check }) => check);
   const file: EngineFile = {
     plan: { ...plan, file: '', about: '', topology, checks },
-    ...{ kernel, clock, driver, noFaults, pauseAt },
+    kernel,
+    clock,
+    driver,
+    noFaults,
+    pauseAt,
     ...(images !== undefined && { images }),
     // With the warp clock, the hold time is passed to the kernel instead. Reading it in the engine would change the
     // run's timing.

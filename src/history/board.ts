@@ -68,7 +68,7 @@ export function buildDashboardGrid(
   runs: readonly DashboardRun[],
   { notRun, texts }: Pick<PackedHistory, 'notRun' | 'texts'>,
 ): ReadonlyMap<number, readonly DashboardCell[]> {
-  const toKey = (row: number, batch: number): string => `${String(batch)} ${String(row)}`;
+  const toKey = (row: number, batch: number): string => `${batch} ${row}`;
   const runsByKey = groupBy(runs, ({ row, batch }) => toKey(row, batch));
   const notRunByKey = groupBy(notRun, ([row, batch]) => toKey(row, batch));
   const cells = [...new Set([...runsByKey.keys(), ...notRunByKey.keys()])].map((key): DashboardCell => {

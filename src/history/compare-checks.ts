@@ -29,12 +29,10 @@ export function compareChecks(before: readonly RunEntry[], after: readonly RunEn
       all.map((outcome) => Number(outcome !== 'pass'));
     const isComparable = earlierOutcomes.length > 0 && laterOutcomes.length > 0;
     return {
-      ...{
-        name,
-        before: countOutcomes(earlierOutcomes),
-        after: countOutcomes(laterOutcomes),
-        judged: 'unknown',
-      },
+      name,
+      before: countOutcomes(earlierOutcomes),
+      after: countOutcomes(laterOutcomes),
+      judged: 'unknown',
       difference: isComparable
         ? compareMeans(toFailureIndicators(earlierOutcomes), toFailureIndicators(laterOutcomes))
         : null,

@@ -19,7 +19,10 @@ export function compareMeasures(before: readonly RunEntry[], after: readonly Run
     const isComparable = earlierValues.length > 0 && laterValues.length > 0;
     const isConvergence = measures.some(({ status }) => status === 'no-change');
     return {
-      ...{ name, before: earlierValues, after: laterValues, judged: 'unknown' },
+      name,
+      before: earlierValues,
+      after: laterValues,
+      judged: 'unknown',
       unit: measures.find(({ unit }) => unit !== '')?.unit ?? (isConvergence ? 's' : ''),
       better: measures[0]?.better ?? null,
       difference: isComparable

@@ -39,7 +39,7 @@ export const RESULT_LABELS: Readonly<Record<string, string>> = {
 /** Returns, for example, '10 runs: 8 passed, 2 failed'. */
 export function formatComparedRuns({ runs, outcomes }: ComparedRuns): string {
   const counts = Object.entries(outcomes).map(([outcome, count]) => {
-    return `${String(count)} ${RESULT_LABELS[outcome] ?? outcome}`;
+    return `${count} ${RESULT_LABELS[outcome] ?? outcome}`;
   });
   return `${formatCount(runs.length, 'run')}: ${counts.join(', ')}`;
 }
@@ -50,7 +50,7 @@ export function formatMeanOrCounts(values: readonly ComparedValue[], unit: strin
   const numbers = values.filter((value) => typeof value === 'number');
   if (numbers.length === values.length) return formatMeasure({ value: mean(numbers), unit });
   const counts = [...groupBy(values, String)].sort(([, a], [, b]) => b.length - a.length);
-  return counts.map(([value, group]) => `${value} in ${String(group.length)} of ${String(values.length)}`).join(', ');
+  return counts.map(([value, group]) => `${value} in ${group.length} of ${values.length}`).join(', ');
 }
 
 /** Returns, for example, '1.91 s → 3.4 s'. */
@@ -94,7 +94,7 @@ function formatCheckCount({ held: passed, failed, known }: CheckCount): string {
   const total = passed + failed + known;
   if (total === 0) return 'no result';
   const count = failed + known;
-  const runs = (n: number): string => (total === 1 ? '1 run' : `${String(n)} of ${String(total)} runs`);
+  const runs = (n: number): string => (total === 1 ? '1 run' : `${n} of ${total} runs`);
   if (count === 0) return `passed in ${runs(total)}`;
   return `${failed === 0 ? 'failed as expected' : 'failed'} in ${runs(count)}`;
 }
@@ -215,7 +215,7 @@ export function hasNothingToReport(scenario: ComparedScenario, classified: Class
 /** Returns, for example, 'about 6 seeds are needed on each side'. */
 export function formatSeedsNeeded(...items: readonly ComparedItem[]): string {
   const maxSeeds = Math.max(...items.map(({ seedsNeeded = 0 }) => seedsNeeded));
-  return `about ${String(maxSeeds)} seeds are needed on each side`;
+  return `about ${maxSeeds} seeds are needed on each side`;
 }
 
 /** Returns, for example, '2 regressions and 1 improvement in 14 scenarios'. */
@@ -262,12 +262,10 @@ export function formatUnchangedCounts(
   tolerance: number,
 ): string {
   const parts = [
-    ...(withinToleranceCount > 0
-      ? [`${String(withinToleranceCount)} within the ${formatPercent(tolerance)} tolerance`]
-      : []),
-    ...(tooFewRunsCount > 0 ? [`${String(tooFewRunsCount)} with too few runs to tell`] : []),
-    ...(notSignificantCount > 0 ? [`${String(notSignificantCount)} with no significant change`] : []),
-    ...(unknown > 0 ? [`${String(unknown)} with no result before or after`] : []),
+    ...(withinToleranceCount > 0 ? [`${withinToleranceCount} within the ${formatPercent(tolerance)} tolerance`] : []),
+    ...(tooFewRunsCount > 0 ? [`${tooFewRunsCount} with too few runs to tell`] : []),
+    ...(notSignificantCount > 0 ? [`${notSignificantCount} with no significant change`] : []),
+    ...(unknown > 0 ? [`${unknown} with no result before or after`] : []),
   ];
   return parts.length === 0 ? '' : `other checks and measures: ${parts.join(', ')}`;
 }

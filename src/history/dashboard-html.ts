@@ -43,7 +43,7 @@ ${items.map((run) => `<li>${renderNoscriptItem(run)}</li>`).join('\n')}
 
 function renderNoscriptItem({ directory, report, scenario, variant, seed, outcome, reason }: RunEntry): string {
   const escape = (text: string): string => escapeMarkupAndQuotes(replaceControlCharacters(text));
-  const name = escape([scenario, ...variant, `seed ${String(seed)}`].join(' '));
+  const name = escape([scenario, ...variant, `seed ${seed}`].join(' '));
   const link =
     report === null ? name : `<a href="${escapeMarkupAndQuotes(encodePathAsUrl(directory, report))}">${name}</a>`;
   const label = outcome === 'unfinished' ? 'Unfinished' : OUTCOME_LABELS[outcome];

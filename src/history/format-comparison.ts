@@ -113,7 +113,7 @@ export function formatChangedInputs({ changed, inputs, repeated, after }: Compar
       : `${parts.join(', ')}; the runs have the same events as earlier ones`;
   }
   const unknown = changed.unknown.map(getInputLabel);
-  const unknownLabels = unknown.length > 3 ? [...unknown.slice(0, 2), `${String(unknown.length - 2)} others`] : unknown;
+  const unknownLabels = unknown.length > 3 ? [...unknown.slice(0, 2), `${unknown.length - 2} others`] : unknown;
   if (unknownLabels.length > 0) parts.push(`not recorded: ${formatList(unknownLabels)}`);
   return parts.length === 0 ? 'nothing, except possibly the seeds' : parts.join(', ');
 }

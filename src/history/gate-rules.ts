@@ -20,7 +20,7 @@ export function findCheckObjection(check: ComparedCheck): GateObjection | undefi
   const { before, after, judged, difference } = check;
   // Expected failures do not fail the gate.
   if (after.failed === 0) return undefined;
-  const failureText = `failed in ${String(after.failed)} of ${formatCount(countCheckRuns(after), 'run')}`;
+  const failureText = `failed in ${after.failed} of ${formatCount(countCheckRuns(after), 'run')}`;
   if (difference === null) {
     return { kind: 'suspect', why: `${failureText}, and the baseline has no result for it` };
   }
@@ -31,7 +31,7 @@ export function findCheckObjection(check: ComparedCheck): GateObjection | undefi
       why: `${failureText}, but never in the baseline (${formatCount(baselineRunCount, 'run')})`,
     };
   }
-  const comparisonText = `${failureText}, and in ${String(baselineRunCount - before.held)} of ${String(baselineRunCount)} in the baseline`;
+  const comparisonText = `${failureText}, and in ${baselineRunCount - before.held} of ${baselineRunCount} in the baseline`;
   const isMoreFrequent = after.held * baselineRunCount < before.held * countCheckRuns(after);
   if (isMoreFrequent && judged === 'moved') return { kind: 'worse', why: comparisonText };
   const why = `${comparisonText}: too few runs to rule out chance; ${formatSeedsNeeded(check)}`;
@@ -50,7 +50,7 @@ export function findMeasureObjection(measure: ComparedMeasure, tolerance: number
   if (better === 'neither' || difference === null) return undefined;
   const newValues = new Set(after.filter((value) => typeof value === 'string' && !before.includes(value)));
   if (newValues.size > 0) {
-    const values = formatList([...newValues].map((value) => `'${String(value)}'`));
+    const values = formatList([...newValues].map((value) => `'${value}'`));
     return {
       kind: 'suspect',
       why: `the baseline never had the value ${values}. ${TEXT_VALUE_HINT}`,
@@ -78,7 +78,7 @@ export function findMeasureObjection(measure: ComparedMeasure, tolerance: number
   }
   const worstCaseRegression = Math.max(toRegression(difference.low), toRegression(difference.high));
   if (judged === 'moved' || worstCaseRegression <= MARGIN_IN_TOLERANCES * allowedChange) return undefined;
-  const runs = `${String(before.length)} before, ${String(after.length)} now`;
+  const runs = `${before.length} before, ${after.length} now`;
   const margin = formatPercent(MARGIN_IN_TOLERANCES * tolerance);
   const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin} (twice the tolerance); ${formatSeedsNeeded(measure)}`;
   return { kind: 'imprecise', why };

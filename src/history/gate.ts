@@ -196,7 +196,8 @@ function findLastingObjections(
   const before = groupRunsByScenario(baseline.filter(isConclusive));
   return [...groupRunsByScenario(candidate.filter(isConclusive))].flatMap(([key, runs]) =>
     findLastingRegressions(before.get(key) ?? [], runs, tolerance).map((regression) => ({
-      ...{ scenario: formatScenarioName(runs[0]!), kind: 'worse' as const },
+      scenario: formatScenarioName(runs[0]!),
+      kind: 'worse' as const,
       ...regression,
     })),
   );
@@ -262,7 +263,7 @@ function findNewScenarioProblems(
   const problems = [...findInconclusiveRuns(runs)];
   const failed = runs.filter((run) => isConclusive(run) && run.outcome !== 'pass').length;
   if (failed > 0) {
-    const why = `failed in ${String(failed)} of ${formatCount(runs.length, 'run')}, and the baseline has no runs of this scenario`;
+    const why = `failed in ${failed} of ${formatCount(runs.length, 'run')}, and the baseline has no runs of this scenario`;
     problems.push({ what: 'scenario', why });
   }
   const notRunEntry = notRunBefore.find(({ scenario, file }) =>

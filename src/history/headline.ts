@@ -44,13 +44,13 @@ export function buildDashboardHeadline(
   const noun = scenarios.length === 1 ? 'scenario ' : `of ${total} `;
   const problems = PROBLEM_CATEGORIES.filter((problem) => worstProblems.includes(problem)).map((problem, i) => {
     const count = worstProblems.filter((candidate) => candidate === problem).length;
-    return `${String(count)} ${i === 0 ? noun : ''}${problem.label}`;
+    return `${count} ${i === 0 ? noun : ''}${problem.label}`;
   });
   const allPassText = ['The scenario passes', 'Both scenarios pass'][scenarios.length - 1] ?? `All ${total} pass`;
   const parts = problems.length > 0 ? problems : [allPassText];
   const isFailing = results.some(({ state }) => isFailingState(state));
   return {
-    text: [...parts, ...(runningCount > 0 ? [`${String(runningCount)} running`] : [])].join(', '),
+    text: [...parts, ...(runningCount > 0 ? [`${runningCount} running`] : [])].join(', '),
     outcome: isFailing ? 'fail' : problems.length > 0 ? 'inconclusive' : 'pass',
   };
 }

@@ -65,8 +65,8 @@ export function findInconclusiveRuns(runs: RunEntries): readonly MissingEvidence
   const inconclusive = runs.filter((run) => !isConclusive(run));
   const [first] = inconclusive;
   if (first === undefined) return [];
-  const count = `${String(inconclusive.length)} of ${formatCount(runs.length, 'run')}`;
-  const why = `no conclusive result in ${count} (seed ${String(first.seed)}: ${first.reason})`;
+  const count = `${inconclusive.length} of ${formatCount(runs.length, 'run')}`;
+  const why = `no conclusive result in ${count} (seed ${first.seed}: ${first.reason})`;
   return [{ what: 'runs', why }];
 }
 
@@ -74,7 +74,7 @@ function findSeedShortfall(before: RunEntries, after: RunEntries): readonly Miss
   const seedCount = (runs: RunEntries): number => new Set(runs.map(({ seed }) => seed)).size;
   const [expected, actual] = [seedCount(getNewestBatchRuns(before)), seedCount(after)];
   if (actual >= expected) return [];
-  const why = `only ${formatCount(actual, 'seed')} ran, but the baseline has ${String(expected)}; run at least ${String(expected)} seeds`;
+  const why = `only ${formatCount(actual, 'seed')} ran, but the baseline has ${expected}; run at least ${expected} seeds`;
   return [{ what: 'runs', why }];
 }
 
@@ -85,7 +85,7 @@ function findMissingChecks(before: RunEntries, after: RunEntries): readonly Miss
   return [...names].flatMap((what) => {
     const undecided = after.filter(hasCheck(what)).filter((run) => decided.get(run)?.has(what) !== true);
     if (undecided.length > 0) {
-      const why = `inconclusive in ${String(undecided.length)} of ${formatCount(after.length, 'run')}`;
+      const why = `inconclusive in ${undecided.length} of ${formatCount(after.length, 'run')}`;
       return [{ what, why }];
     }
     const why = explainAbsence(before, after, hasCheck(what));
@@ -119,7 +119,7 @@ function explainAbsence(
 ): string | undefined {
   const [earlierCount, laterCount] = [before.filter(hasItem).length, after.filter(hasItem).length];
   if (laterCount * before.length >= earlierCount * after.length) return undefined;
-  return `missing in ${String(after.length - laterCount)} of ${formatCount(after.length, 'run')}, although the baseline has it`;
+  return `missing in ${after.length - laterCount} of ${formatCount(after.length, 'run')}, although the baseline has it`;
 }
 
 function findMissingMeasures(before: RunEntries, after: RunEntries, tolerance: number): readonly MissingEvidence[] {
@@ -149,7 +149,7 @@ function explainInexact(before: EntryMeasureList, after: EntryMeasureList): stri
   if (laterCount === after.length && (earlierCount > 0 || before.length === 0)) return undefined;
   const partial = after.filter(({ status }) => status === 'partial').length;
   return [
-    `has a value in ${String(earlierCount)} of ${formatCount(before.length, 'run')} before, and in ${String(laterCount)} of ${String(after.length)} now`,
+    `has a value in ${earlierCount} of ${formatCount(before.length, 'run')} before, and in ${laterCount} of ${after.length} now`,
     ...(partial > 0 ? [`part of its window was not observed in ${formatCount(partial, 'run')}`] : []),
   ].join('; ');
 }
@@ -163,7 +163,7 @@ function explainRerouteChange(before: EntryMeasureList, after: EntryMeasureList)
     (side) => side.filter(({ status }) => status === 'no-reroute').length,
   );
   if (earlierCount * after.length === laterCount * before.length) return undefined;
-  return `traffic was lost without a reroute in ${String(earlierCount)} of ${formatCount(before.length, 'run')} before, and in ${String(laterCount)} of ${String(after.length)} now`;
+  return `traffic was lost without a reroute in ${earlierCount} of ${formatCount(before.length, 'run')} before, and in ${laterCount} of ${after.length} now`;
 }
 
 function explainIncomparable(before: EntryMeasureList, after: EntryMeasureList, tolerance: number): string | undefined {

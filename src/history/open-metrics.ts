@@ -170,7 +170,7 @@ function formatFamily({ name, unit, help, samples }: MetricFamily): readonly str
     `# HELP ${name} ${help}`,
     ...samples.map(({ labels, value }) => {
       const pairs = Object.entries(labels).map(([label, text]) => `${label}="${escapeLabelValue(text)}"`);
-      return `${name}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${String(value)}`;
+      return `${name}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${value}`;
     }),
   ];
 }

@@ -88,16 +88,22 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
   const { run, verdict } = report;
   const isMeasured = ranAsConfigured(report);
   return {
-    ...{ id: run.id, directory, report: reportFileName, scenario: run.scenario, about: run.about },
-    ...{
-      variant: getVariantWithControlFlag(run),
-      seed: run.seed,
-      clock: run.clock,
-      digest: report.digest,
-    },
-    ...{ startedAt: run.startedAt, invokedAt: run.invokedAt ?? run.startedAt },
-    ...{ durationMs: run.durationMs, wallMs: run.wallMs },
-    ...{ outcome: verdict.outcome, reason: verdict.reason },
+    id: run.id,
+    directory,
+    report: reportFileName,
+    scenario: run.scenario,
+    about: run.about,
+
+    variant: getVariantWithControlFlag(run),
+    seed: run.seed,
+    clock: run.clock,
+    digest: report.digest,
+    startedAt: run.startedAt,
+    invokedAt: run.invokedAt ?? run.startedAt,
+    durationMs: run.durationMs,
+    wallMs: run.wallMs,
+    outcome: verdict.outcome,
+    reason: verdict.reason,
     ...(verdict.answer !== undefined && { answer: verdict.answer }),
     file: run.file,
     ...(run.why.startsWith('replay of ') && { isReplay: true }),
@@ -111,7 +117,10 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
       const { name, unit, value, better = null, answered } = measure;
       const status = isMeasured ? (measure.status ?? inferStatusFromNotes(measure)) : 'unknown';
       return {
-        ...{ name, unit, value: isMeasured ? value : null, better },
+        name,
+        unit,
+        value: isMeasured ? value : null,
+        better,
         definition: `${measure.form}: ${measure.text}, ${measure.window}`,
         ...(status !== 'exact' && { status }),
         ...(answered !== undefined && { answered }),
@@ -149,9 +158,16 @@ interface RunInputSources extends Pick<Report['run'], 'driver' | 'clock'> {
 function collectInputs({ build, versions, driver, clock, sources }: RunInputSources): RunEntry['madeOf'] {
   const { kernel, ...others } = versions;
   const inputs = {
-    ...{ scenario: sources?.scenario, lab: sources?.lab, 'files of the lab': sources?.files },
-    ...{ chaos: build['chaos'], engine: build['engine'], 'kernel build': build['kernel'] },
-    ...{ images: build['root'], driver, clock, kernel },
+    scenario: sources?.scenario,
+    lab: sources?.lab,
+    'files of the lab': sources?.files,
+    chaos: build['chaos'],
+    engine: build['engine'],
+    'kernel build': build['kernel'],
+    images: build['root'],
+    driver,
+    clock,
+    kernel,
     ...others,
   };
   return Object.fromEntries(Object.entries(inputs).filter((part): part is [string, string] => (part[1] ?? '') !== ''));
@@ -164,11 +180,25 @@ function collectInputs({ build, versions, driver, clock, sources }: RunInputSour
 export function toUnfinishedEntry(run: RunFile, directory: string, reason: string): RunEntry {
   const { plan } = run;
   return {
-    ...{ id: run.id, directory, report: null, scenario: plan.name, about: plan.about },
+    id: run.id,
+    directory,
+    report: null,
+    scenario: plan.name,
+    about: plan.about,
     variant: getVariantWithControlFlag({ variant: getRunVariant(run), noFaults: run.noFaults }),
-    ...{ file: plan.file, seed: plan.seed, clock: run.clock, digest: '' },
-    ...{ startedAt: run.startedAt, invokedAt: run.invokedAt ?? run.startedAt },
-    ...{ durationMs: 0, wallMs: null, outcome: 'unfinished', reason, isAsAsked: false },
-    ...{ checks: [], measures: [], madeOf: collectInputs(run) },
+    file: plan.file,
+    seed: plan.seed,
+    clock: run.clock,
+    digest: '',
+    startedAt: run.startedAt,
+    invokedAt: run.invokedAt ?? run.startedAt,
+    durationMs: 0,
+    wallMs: null,
+    outcome: 'unfinished',
+    reason,
+    isAsAsked: false,
+    checks: [],
+    measures: [],
+    madeOf: collectInputs(run),
   };
 }

@@ -109,7 +109,9 @@ export async function runApt(
 ): Promise<string> {
   const { stdout } = await execa('apt-get', ['--quiet=2', '--yes', ...argv], {
     env: { ...INSTALL_ENVIRONMENT, APT_CONFIG: apt.config, ...env },
-    ...{ extendEnv: !runsScripts, stdin: 'ignore', timeout: timeoutMs },
+    extendEnv: !runsScripts,
+    stdin: 'ignore',
+    timeout: timeoutMs,
   });
   return stdout;
 }

@@ -69,9 +69,12 @@ export async function buildLayers(
     }
     const statusFile = join(workspace.layers, layers[0] ?? base.layers[0] ?? '', DPKG_STATUS_PATH);
     const manifest = {
-      ...{ name, layers: [...base.layers, ...layers], release },
+      name,
+      layers: [...base.layers, ...layers],
+      release,
       recipe: imageRecipeDigest({ name, release }),
-      ...{ packages: readPackageVersions(statusFile, packages), config: {} },
+      packages: readPackageVersions(statusFile, packages),
+      config: {},
     };
     storeManifest(workspace, manifest, report);
   }
@@ -109,9 +112,12 @@ async function buildBase(
   await moveRunpathsToLdConfig(root, root);
   const layer = await finishAndStoreLayer(workspace, root, startedMs);
   const manifest = {
-    ...{ name: BASE_IMAGE, layers: [layer], release },
+    name: BASE_IMAGE,
+    layers: [layer],
+    release,
     recipe: imageRecipeDigest({ name: BASE_IMAGE, release }),
-    ...{ packages: versions, config: {} },
+    packages: versions,
+    config: {},
   };
   storeManifest(workspace, manifest, report);
   return manifest;
@@ -139,7 +145,7 @@ export async function buildLayer(
   const startedMs = Date.now();
   const lower = base.layers.map((layer) => join(workspace.layers, layer)).reverse();
   const lowerDirectories = lower.flatMap((layer, index) => {
-    const attributes = pathTo(`attributes-${String(index)}`);
+    const attributes = pathTo(`attributes-${index}`);
     return createAttributeLayer(layer, attributes, 'copy') ? [attributes, layer] : [layer];
   });
   mountOverlay(workspace, pathTo(), lowerDirectories);

@@ -79,7 +79,12 @@ export async function buildPackages(
   // The new layer may have upgraded or removed packages of the image below.
   const reportedPackages = [...Object.keys(baseImage.packages), ...packages];
   const manifest = {
-    ...{ name, layers: [...baseImage.layers, layer], release, recipe, added, config: {} },
+    name,
+    layers: [...baseImage.layers, layer],
+    release,
+    recipe,
+    added,
+    config: {},
     packages: readPackageVersions(join(workspace.layers, layer, DPKG_STATUS_PATH), reportedPackages),
   };
   storeManifest(workspace, manifest, report);
@@ -100,7 +105,7 @@ async function copyLowerLayer(workspace: StoreWorkspace, directory: string): Pro
 function requireLockedVersions(added: LockedPackages, { locked, ...request }: AddPackagesCommand): void {
   const [first, ...more] = findLockDifferences(added, selectMandatoryPackages(locked));
   if (first === undefined) return;
-  const others = more.length === 0 ? '' : ` (and ${String(more.length)} more)`;
+  const others = more.length === 0 ? '' : ` (and ${more.length} more)`;
   const image = formatImageName({
     name: extendedImageName(request),
     release: request.below.release,

@@ -36,7 +36,7 @@ export async function runTrialBuild(workspace: StoreWorkspace): Promise<void> {
     copyFileSync('/bin/true', pathTo('true'));
     await execa(pathTo('true'));
   });
-  const idsHint = `an image needs ${String(MAX_BASE_ID + 2)} subordinate IDs in /etc/subuid and /etc/subgid; or ${LOCAL_DISK_HINT}`;
+  const idsHint = `an image needs ${MAX_BASE_ID + 2} subordinate IDs in /etc/subuid and /etc/subgid; or ${LOCAL_DISK_HINT}`;
   await tryStep("cannot change file ownership to the image's users", idsHint, () => {
     chownSync(pathTo('true'), MAX_BASE_ID, MAX_BASE_ID);
   });

@@ -35,7 +35,7 @@ export async function checkDebianArchive(): Promise<ImageFailure | undefined> {
   } catch (error) {
     if (error instanceof ChaosError) return { reason: error.message };
     if (!(error instanceof ExecaError)) throw error;
-    if (error.timedOut) return { reason: `no response within ${String(TIMEOUT_MS / 1000)} s` };
+    if (error.timedOut) return { reason: `no response within ${TIMEOUT_MS / 1000} s` };
     return explainImageFailure(getFailureOutput(error));
   } finally {
     rmSync(directory, { recursive: true, force: true });

@@ -136,7 +136,7 @@ function unresolvedError({ packages }: AptInstallRequest, explanation: string, h
 const MAX_LISTED = 12;
 
 function formatShortList(items: readonly string[]): string {
-  const more = items.length > MAX_LISTED ? ` and ${String(items.length - MAX_LISTED)} more` : '';
+  const more = items.length > MAX_LISTED ? ` and ${items.length - MAX_LISTED} more` : '';
   return `${items.slice(0, MAX_LISTED).join(', ')}${more}`;
 }
 

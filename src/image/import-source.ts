@@ -80,7 +80,7 @@ function parseDockerArchive(path: string, saved: readonly DockerSaveEntry[]): re
     const source: ImageFileSource = {
       transport: 'docker-archive',
       path,
-      selector: `@${String(index)}`,
+      selector: `@${index}`,
     };
     const tags = RepoTags ?? [];
     return (tags.length === 0 ? [imageNameFromPath(path)] : tags).map((name) => ({ name, source }));

@@ -141,7 +141,7 @@ function lockKey(release: string): string {
  */
 export function writeLabLock({ file, packages }: LabLock, report: (line: string) => void, isRequired = false): void {
   if (file === undefined) return;
-  const temporary = `${file}.${String(process.pid)}`;
+  const temporary = `${file}.${process.pid}`;
   try {
     writeFileSync(temporary, `${JSON.stringify({ format: FORMAT, packages: sortPackages(packages) }, null, 2)}\n`);
     renameSync(temporary, file);

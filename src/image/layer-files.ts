@@ -83,7 +83,9 @@ function attributesOnDisk(path: string, stats: Stats): FileAttributes {
   const capability = stats.isFile() ? getXattr(path, 'security.capability') : undefined;
   const isDevice = stats.isCharacterDevice() || stats.isBlockDevice();
   return {
-    ...{ mode, uid, gid },
+    mode,
+    uid,
+    gid,
     ...(capability !== undefined && { capability: capability.toString('hex') }),
     ...(isDevice && !isWhiteout(stats) && { device: stats.rdev }),
   };

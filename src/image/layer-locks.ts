@@ -80,7 +80,7 @@ export function lockUnusedLayers(directories: readonly string[], optional: reado
 /** Lists the lock holders from /proc/locks, such as 'chaos run a.yml (pid 7)' or 'the lab pair (pid 9)'. */
 function describeLockHolders(directory: string): readonly string[] {
   const { ino } = statSync(directory);
-  const lock = new RegExp(`^\\d+: FLOCK +\\S+ +READ +(\\d+) \\S+:${String(ino)} `, 'gm');
+  const lock = new RegExp(`^\\d+: FLOCK +\\S+ +READ +(\\d+) \\S+:${ino} `, 'gm');
   return [...readFileSync('/proc/locks', 'utf8').matchAll(lock)].map(([, pid = '']) => {
     const argv = readArgv(Number(pid));
     const program = argv.findIndex((word) => /(?:main\.js|chaos|chaoslab)$/.test(word));

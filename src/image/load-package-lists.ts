@@ -48,7 +48,7 @@ export async function loadPackageLists(
   for (const time of new Set([...times, ...dayAfter])) {
     const { length } = findUnavailablePackages(apt, listLockedPackageIds(locks));
     if (length === 0) break;
-    report(`reading the snapshot of ${time} (locked versions still missing: ${String(length)})`);
+    report(`reading the snapshot of ${time} (locked versions still missing: ${length})`);
     const lines = formatReleaseSources(apt.mirror, release, time).filter((line) => !sources.includes(line));
     sources.push(...lines);
     writeSources(apt, lines);

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 const MAN_DIRECTORY = 'usr/share/man';
-const MAN_SECTIONS = [1, 2, 3, 4, 5, 6, 7, 8, 9].map((section) => `${MAN_DIRECTORY}/man${String(section)}`);
+const MAN_SECTIONS = [1, 2, 3, 4, 5, 6, 7, 8, 9].map((section) => `${MAN_DIRECTORY}/man${section}`);
 
 /**
  * Images leave out everything in /usr/share/man, including its directories. Some package scripts, such as those of OpenJDK,

@@ -74,7 +74,10 @@ export async function fetchForeignImages(
     const digest = layerDigest(root);
     await storeLayer(workspace, root, digest);
     const manifest = {
-      ...{ name: image.name, layers: [digest], release: '', packages: {} },
+      name: image.name,
+      layers: [digest],
+      release: '',
+      packages: {},
       config: toImageConfig(config),
     };
     storeManifest(workspace, manifest, report);

@@ -46,7 +46,8 @@ export async function runStoreCommand(
   const [file, ...argv] = dieWithParent([...sandboxArgv, process.execPath, program, ...jsonArgs]);
   const { execa } = await import('execa');
   const child = execa(file, argv, {
-    ...{ stdin: 'ignore', reject: false },
+    stdin: 'ignore',
+    reject: false,
     ...(INSTALLING_COMMANDS.includes(command.action) && {
       env: createBuildEnvironment(environment),
       extendEnv: false,

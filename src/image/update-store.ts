@@ -133,8 +133,11 @@ export async function runOnStoreFileSystem(command: StoreCommand, options: Store
 function createWorkspace(store: string, work: string, sandboxArgv: readonly string[]): StoreWorkspace {
   const isRoot = process.getuid?.() === 0;
   return {
-    ...{ work, layers: join(store, 'layers'), images: join(store, 'images') },
-    ...{ isRoot, canChown: isRoot || sandboxArgv.length > 0 },
+    work,
+    layers: join(store, 'layers'),
+    images: join(store, 'images'),
+    isRoot,
+    canChown: isRoot || sandboxArgv.length > 0,
   };
 }
 

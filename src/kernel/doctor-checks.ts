@@ -34,8 +34,11 @@ const TIMEOUT_MS = 60_000;
 /** Runs a program once. Returns undefined if it exits with code 0. */
 function tryProgram([program, ...args]: Argv, { path, cwd }: ProgramTestOptions = {}): ProgramFailure | undefined {
   const { error, status, signal, stderr } = spawnSync(program, args, {
-    ...{ cwd, encoding: 'utf8', stdio: ['ignore', 'ignore', 'pipe'] },
-    ...{ timeout: TIMEOUT_MS, killSignal: 'SIGKILL' },
+    cwd,
+    encoding: 'utf8',
+    stdio: ['ignore', 'ignore', 'pipe'],
+    timeout: TIMEOUT_MS,
+    killSignal: 'SIGKILL',
     env: { ...process.env, LC_ALL: 'C', ...(path !== undefined && { PATH: path }) },
   });
   if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT') {
@@ -246,7 +249,7 @@ export function checkGuestMemory({ guestMemoryMb }: LabSize): DoctorCheck {
   const problem = tryWriteAndRun(directory);
   if (problem !== undefined) return { ...check, ok: false, detail: problem };
   const slow = directory === '/dev/shm' ? '' : ' (slower: /dev/shm is too small or noexec)';
-  return { ...check, ok: true, detail: `${String(guestMemoryMb)} MB in ${directory}${slow}` };
+  return { ...check, ok: true, detail: `${guestMemoryMb} MB in ${directory}${slow}` };
 }
 
 /** Compares the limits of the user, the cgroup and the machine with the needs of a lab of this size. */

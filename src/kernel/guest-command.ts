@@ -65,7 +65,7 @@ export function buildKernelArguments(options: GuestOptions): readonly string[] {
   const { kernel, clock, memoryMb, engine, docker, layers = [] } = options;
   for (const word of engine) assert.match(word, /^[\w./:=,@+-]+$/, 'cannot be quoted for the kernel');
   const startNs = BigInt(Date.parse(options.labDate ?? DEFAULT_LAB_DATE)) * 1_000_000n;
-  const timeTravelArguments = [`time-travel-start=${String(startNs)}`, 'time-travel=inf-cpu'];
+  const timeTravelArguments = [`time-travel-start=${startNs}`, 'time-travel=inf-cpu'];
   const toFdPath = (number: number): string => `/proc/self/fd/${number}/.`;
   // A guest with a private Docker daemon uses the host's root filesystem, which has the Docker programs.
   const usesHostRoot = layers.length === 0 || docker !== undefined;

@@ -99,7 +99,7 @@ function toAttemptArguments(feature: KernelFeature, index: number): string {
   const parent = STACKED_DEVICES.includes(name) ? 'link cw1 ' : '';
   const command =
     type === 'link'
-      ? `ip link add ${parent}name cp${String(index)} type ${rest}`
+      ? `ip link add ${parent}name cp${index} type ${rest}`
       : `tc qdisc replace dev cw1 ${['ingress', 'clsact'].includes(name) ? '' : 'root '}${rest}`;
   return `${featureKey(feature)} ${command}`;
 }

@@ -75,43 +75,51 @@ export function findResourceShortages(
     readonly available: number;
   })[] = [
     {
-      ...{ needed: addressSpaceMb, available: limits.addressSpaceMb },
+      needed: addressSpaceMb,
+      available: limits.addressSpaceMb,
       message: `${formatMb(addressSpaceMb)} of address space, but ulimit -v allows only ${formatMb(limits.addressSpaceMb)}`,
       fix: raiseLimitHint('-v', 'as', kB(addressSpaceMb)),
     },
     {
-      ...{ needed: isGuest ? guestMemoryMb : 0, available: limits.fileMb },
+      needed: isGuest ? guestMemoryMb : 0,
+      available: limits.fileMb,
       message: `a ${formatMb(guestMemoryMb)} file for guest memory, but ulimit -f allows only ${formatMb(limits.fileMb)}`,
       fix: raiseLimitHint('-f', 'fsize', 'unlimited'),
     },
     {
-      ...{ needed: files, available: limits.openFiles },
-      message: `${String(files)} open files, but ulimit -Hn allows only ${String(limits.openFiles)}`,
+      needed: files,
+      available: limits.openFiles,
+      message: `${files} open files, but ulimit -Hn allows only ${limits.openFiles}`,
       fix: raiseLimitHint('-n', 'nofile', files),
     },
     {
-      ...{ needed: processes, available: limits.processes },
-      message: `${String(processes)} processes, but ulimit -u allows only ${String(limits.processes)} more`,
+      needed: processes,
+      available: limits.processes,
+      message: `${processes} processes, but ulimit -u allows only ${limits.processes} more`,
       fix: raiseLimitHint('-u', 'nproc', 'unlimited'),
     },
     {
-      ...{ needed: processes, available: limits.groupProcesses },
-      message: `${String(processes)} processes, but the cgroup's pids.max allows only ${String(limits.groupProcesses)} more`,
+      needed: processes,
+      available: limits.groupProcesses,
+      message: `${processes} processes, but the cgroup's pids.max allows only ${limits.groupProcesses} more`,
       fix: 'increase pids.max (Docker: --pids-limit; systemd: TasksMax=)',
     },
     {
-      ...{ needed: memoryMb, available: limits.groupMemoryMb },
+      needed: memoryMb,
+      available: limits.groupMemoryMb,
       message: `${formatMb(memoryMb)} of memory, but the cgroup's limit allows only ${formatMb(limits.groupMemoryMb)} more`,
       fix: 'increase the memory limit (Docker: --memory; systemd: MemoryMax=)',
     },
     {
-      ...{ needed: memoryMb, available: limits.machineMemoryMb },
+      needed: memoryMb,
+      available: limits.machineMemoryMb,
       message: `${formatMb(memoryMb)} of memory, but only ${formatMb(limits.machineMemoryMb)} is available`,
       fix: 'use fewer parallel runs (--jobs), a smaller lab, or a machine with more memory',
     },
     {
-      ...{ needed: isGuest ? openFiles : 0, available: MAX_GUEST_OPEN_FILES },
-      message: `${String(openFiles)} open files in the engine, but the embedded kernel allows only ${String(MAX_GUEST_OPEN_FILES)}`,
+      needed: isGuest ? openFiles : 0,
+      available: MAX_GUEST_OPEN_FILES,
+      message: `${openFiles} open files in the engine, but the embedded kernel allows only ${MAX_GUEST_OPEN_FILES}`,
       fix: '--kernel host',
     },
   ];
@@ -121,13 +129,13 @@ export function findResourceShortages(
 }
 
 function formatMb(megabytes: number): string {
-  return `${String(Math.floor(megabytes))} MB`;
+  return `${Math.floor(megabytes)} MB`;
 }
 
 /** Returns the command that raises a ulimit. It includes a sudo variant, because only root can raise a hard limit. */
 function raiseLimitHint(flag: string, resource: string, to: number | 'unlimited'): string {
   const bytes = resource === 'as' && to !== 'unlimited' ? to * 1024 : to;
-  return `ulimit ${flag} ${String(to)} (if that is not permitted: sudo prlimit --pid $$ --${resource}=${String(bytes)})`;
+  return `ulimit ${flag} ${to} (if that is not permitted: sudo prlimit --pid $$ --${resource}=${bytes})`;
 }
 
 /** Reads the current limits. They are not cached, because other processes use the machine too. */

@@ -21,10 +21,10 @@ export function requireMemoryDirectory(memoryMb: number): string {
 /** Returns the problem if no directory can hold the guest's memory. */
 export function findGuestMemoryShortage(memoryMb: number): ResourceShortage | undefined {
   if (findDirectoryWithSpace(memoryMb) !== undefined) return undefined;
-  const details = candidateDirectories().map((path) => `${path} has ${String(Math.floor(freeMb(path)))} MB`);
+  const details = candidateDirectories().map((path) => `${path} has ${Math.floor(freeMb(path))} MB`);
   return {
-    message: `no directory has room for ${String(memoryMb)} MB of guest memory (${details.join(', ')})`,
-    fix: `one of these directories needs that much free space and must not be mounted noexec, for example: mount -o remount,size=${String(memoryMb + 64)}M,exec /dev/shm`,
+    message: `no directory has room for ${memoryMb} MB of guest memory (${details.join(', ')})`,
+    fix: `one of these directories needs that much free space and must not be mounted noexec, for example: mount -o remount,size=${memoryMb + 64}M,exec /dev/shm`,
   };
 }
 

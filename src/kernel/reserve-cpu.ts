@@ -37,7 +37,7 @@ export async function reserveCpu(lockNamespace: string = 'chaos runs'): Promise<
   let lock: CpuLock | undefined;
   let otherRunCount = 0;
   while (cpus.length > 1 && lock === undefined && otherRunCount < MAX_RUNS_PER_CPU) {
-    lock = await lockFirstFreeCpu(cpus, `${lockNamespace} beside ${String(otherRunCount)}`);
+    lock = await lockFirstFreeCpu(cpus, `${lockNamespace} beside ${otherRunCount}`);
     if (lock === undefined) otherRunCount++;
   }
   if (lock === undefined) {
@@ -102,7 +102,7 @@ interface CpuLock {
 
 async function lockFirstFreeCpu(cpus: readonly number[], lockNamespace: string): Promise<CpuLock | undefined> {
   for (const cpu of cpus) {
-    const server = await bindAbstractSocket(`${lockNamespace} on CPU ${String(cpu)} `);
+    const server = await bindAbstractSocket(`${lockNamespace} on CPU ${cpu} `);
     if (server !== undefined) return { cpu, server };
   }
   return undefined;

@@ -10,8 +10,13 @@ import type { EmbeddedKernel } from './find-kernel.ts';
 
 /** A placeholder with the features of the kernel that is being built. */
 const FUTURE_KERNEL: EmbeddedKernel = {
-  ...{ path: '', digest: '', version: '', source: 'built' },
-  ...{ warp: true, wires: true, seccomp: true },
+  path: '',
+  digest: '',
+  version: '',
+  source: 'built',
+  warp: true,
+  wires: true,
+  seccomp: true,
 };
 
 /** The assumed remaining time of a build that has no estimate yet. */

@@ -36,7 +36,7 @@ function createUnconnectedInterface({ interface: name, mac, mtu }: UnconnectedIn
     });
   } catch (error) {
     if (!(error instanceof NetlinkError) || error.errno !== ERRNO.EOPNOTSUPP) throw error;
-    const peer = { name: `loose${String(index)}`, index, mtu, netnsFd: getEngineNetnsFd() };
+    const peer = { name: `loose${index}`, index, mtu, netnsFd: getEngineNetnsFd() };
     withNetlink((socket) => {
       socket.request([createVeth(end, peer), setLinkUp(index, true, peer.name)]);
     });

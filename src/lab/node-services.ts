@@ -262,7 +262,9 @@ async function runConfigureCommand(
   if (result.code === 0) return;
   const warnings = findLogWarnings(`${result.stdout}\n${result.stderr}`, patterns);
   context.onEvent({
-    ...{ type: 'notice', node: node.name, key: 'configuration' },
+    type: 'notice',
+    node: node.name,
+    key: 'configuration',
     message: formatCommandFailure({
       ...result,
       stdout: dedupeLines(result.stdout),

@@ -218,7 +218,7 @@ export function mergeEqualNotices(notices: readonly IgnoredSetting[]): readonly 
     const { node: _, ...labNotice } = first;
     const more = names.length - MAX_LISTED_NODES;
     const listedNames = more > 1 ? names.slice(0, MAX_LISTED_NODES) : names;
-    const rest = more > 1 ? ` and ${String(more)} more` : '';
+    const rest = more > 1 ? ` and ${more} more` : '';
     return [{ ...labNotice, message: `${first.message} (${listedNames.join(', ')}${rest})` }];
   });
 }

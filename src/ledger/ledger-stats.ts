@@ -219,7 +219,7 @@ function findReorderedOnMember({ order }: MemberContent, outcomes: readonly Reco
   for (const [client, numbers] of order) {
     let highest = 0;
     for (const number of new Set(numbers)) {
-      const outcome = acked.get(`${String(number)} ${client}`);
+      const outcome = acked.get(`${number} ${client}`);
       // An unacknowledged record may have arrived after the client's next record.
       if (outcome === undefined) continue;
       if (number < highest) reordered.push(outcome);

@@ -73,7 +73,7 @@ export function classifyRecords(
   const areAllMembersRead = log.contents.length > 0 && readContents.length === log.contents.length;
   const attempts = groupBy(
     log.requests.filter((request) => request.does === 'append'),
-    ({ record, client }) => `${String(record)} ${client}`,
+    ({ record, client }) => `${record} ${client}`,
   );
   return [...attempts.values()]
     .map((recordAttempts) => toRecordOutcome(recordAttempts, readContents, areAllMembersRead))

@@ -25,9 +25,9 @@ export function precedes(a: RegisterOperation, b: RegisterOperation): boolean {
 export function formatRegisterOperation(operation: RegisterOperation): string {
   const { client, register, action, invokedNs, completedNs, revision } = operation;
   const verb = action.type === 'read' ? 'read' : 'wrote';
-  const version = revision === undefined ? '' : `, revision ${String(revision)}`;
+  const version = revision === undefined ? '' : `, revision ${revision}`;
   const end = completedNs === Infinity ? 'no answer' : formatSeconds(completedNs);
-  return `${client} ${verb} ${register} = ${String(action.value ?? 'nothing')}${version} (${formatSeconds(invokedNs)} .. ${end})`;
+  return `${client} ${verb} ${register} = ${action.value ?? 'nothing'}${version} (${formatSeconds(invokedNs)} .. ${end})`;
 }
 
 function formatSeconds(ns: number): string {

@@ -85,7 +85,7 @@ function formatPreference(preference: SignalPreference | undefined, { valueType 
   if (preference === undefined || preference === 'depends') return 'depends';
   if (preference === 'one') return 'exactly 1';
   if (typeof preference === 'string') {
-    return valueType === 'boolean' ? `\`${String(preference === 'higher')}\`` : preference;
+    return valueType === 'boolean' ? `\`${preference === 'higher'}\`` : preference;
   }
   const quoted = (states: readonly string[]): string => states.map((state) => `\`${state}\``).join(' ');
   return 'good' in preference ? quoted(preference.good) : `not ${quoted(preference.bad)}`;

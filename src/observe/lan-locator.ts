@@ -99,5 +99,5 @@ export function stripVlanTags(location: LanLocation): string {
 }
 
 function formatLocation(lan: number, vlans: readonly number[]): LanLocation {
-  return vlans.length === 0 ? String(lan) : `${String(lan)}/${vlans.join('.')}`;
+  return vlans.length === 0 ? String(lan) : `${lan}/${vlans.join('.')}`;
 }

@@ -70,7 +70,7 @@ export function validateLinkNames(
     if (found.length === 1) return undefined;
     const ids = links.map(({ id }) => id);
     if (found.length === 0) return rejectUnknownName('link', name, links.flatMap(listLinkNames), ids);
-    const message = `'${name}' is ambiguous: it matches ${String(found.length)} links`;
+    const message = `'${name}' is ambiguous: it matches ${found.length} links`;
     return { message, expected: `one of ${found.map(formatLinkWithEnds).join(', ')}` };
   });
 }

@@ -42,7 +42,7 @@ export interface MakePlanOptions {
 export function makePlan(scenario: Scenario, topology: Topology, options: MakePlanOptions): Plan {
   const { seed, set = {}, kinds = allKinds, files = noFiles } = options;
   if (!Number.isSafeInteger(seed) || seed < 0) {
-    throw new ChaosError('usage', `${String(seed)} is not a valid seed; expected an integer from 0 to 2^53 - 1`);
+    throw new ChaosError('usage', `${seed} is not a valid seed; expected an integer from 0 to 2^53 - 1`);
   }
   rejectUnsupportedFeatures(scenario);
   const params = resolveParams(scenario, set);

@@ -121,7 +121,7 @@ export function planChecks(context: SignalPlanContext, windows: WindowResolver):
   const names = new Set<string>();
   const uniquelyNamed = checks.map(({ check, ...origin }): CheckWithOrigin => {
     let { name } = check;
-    for (let n = 2; names.has(name); n++) name = `${check.name} (${String(n)})`;
+    for (let n = 2; names.has(name); n++) name = `${check.name} (${n})`;
     names.add(name);
     return { ...origin, check: { ...check, name } };
   });

@@ -40,7 +40,7 @@ export function renderBatchMarkdown(
     ([kind, label]) => [kind, label, entriesWithOutcome(kind).length] as const,
   ).filter(([, , count]) => count > 0);
   const worst = counts[0]?.[0] ?? 'not run';
-  const countLabels = counts.map(([, label, count]) => `${String(count)} ${label}`);
+  const countLabels = counts.map(([, label, count]) => `${count} ${label}`);
   const notPassed = OUTCOMES_BY_PRIORITY.flatMap(([kind]) => (kind === 'pass' ? [] : entriesWithOutcome(kind)));
   const blocks: readonly MarkdownBlock[] = [
     {

@@ -222,10 +222,10 @@ function toReportFault(fault: FaultResult, run: RunFile): ReportFault {
   const faultCount = run.plan.steps.find(({ id }) => id === fault.step)?.faults.length ?? 1;
   const measured = fault.doses.map(
     (dose) =>
-      `${dose.quantity} ${formatVerificationValue(dose.quantity, dose.measured)} on ${dose.way} (n = ${String(dose.seen)})`,
+      `${dose.quantity} ${formatVerificationValue(dose.quantity, dose.measured)} on ${dose.way} (n = ${dose.seen})`,
   );
   return {
-    id: faultCount > 1 ? `${fault.step}#${String(fault.index)}` : fault.step,
+    id: faultCount > 1 ? `${fault.step}#${fault.index}` : fault.step,
     step: fault.step,
     kind: fault.kind,
     target: fault.target,
@@ -275,7 +275,7 @@ function collectNotes(run: RunFile, events: readonly RunEvent[], skipped: Readon
   }
   const gaps = events.filter((event) => event.type === 'gap');
   for (const gap of gaps) {
-    const period = `${String(toMs(gap.since))} to ${String(toMs(gap.t))} ms`;
+    const period = `${toMs(gap.since)} to ${toMs(gap.t)} ms`;
     notes.push(`Lost ${formatCount(gap.lost, 'record')} from ${gap.source} in the period from ${period}.`);
   }
   return [...new Set(notes)];

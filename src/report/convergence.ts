@@ -52,7 +52,10 @@ function toReportFlow(name: string, event: TimeSpan, context: CheckContext): Rep
   const flow = computeFlowConvergence(name, event, context);
   const { outcome, losses, ways } = flow;
   return {
-    ...{ name, outcome, ways, resolutionMs: toMs(flow.resolutionNs) },
+    name,
+    outcome,
+    ways,
+    resolutionMs: toMs(flow.resolutionNs),
     loss: losses && {
       count: losses.length,
       totalMs: toMs(totalNs(losses)),
@@ -67,13 +70,18 @@ function toReportFlow(name: string, event: TimeSpan, context: CheckContext): Rep
 function toReportTables(name: string, event: ConvergenceEvent, context: CheckContext): ReportTables {
   const tables = computeTableConvergence(name, event, context);
   return {
-    ...{ name, outcome: tables.outcome, resolutionMs: toMs(tables.resolutionNs) },
+    name,
+    outcome: tables.outcome,
+    resolutionMs: toMs(tables.resolutionNs),
     firstMs: toMsOrNull(tables.firstNs),
     fullMs: toMsOrNull(tables.fullNs),
     unreachableMs: toMsOrNull(tables.unreachableNs),
     loopsMs: toMsOrNull(tables.loopsNs),
     nodes: tables.nodes.map(({ node, changes, firstNs, lastNs, milestones }) => ({
-      ...{ node, changes, firstMs: toMsOrNull(firstNs), lastMs: toMs(lastNs) },
+      node,
+      changes,
+      firstMs: toMsOrNull(firstNs),
+      lastMs: toMs(lastNs),
       phases: milestones.map(toReportPhase),
     })),
   };

@@ -18,7 +18,7 @@ const BOUNDARY_LABELS: Readonly<Record<StepBoundaryEvent['edge'], string>> = {
 
 /** Returns, for example, 'is active' or 'row 3'. */
 function formatBoundaryLabel({ edge, row }: StepBoundaryEvent): string {
-  return row === undefined ? BOUNDARY_LABELS[edge] : `${BOUNDARY_LABELS[edge]} ${String(row)}`;
+  return row === undefined ? BOUNDARY_LABELS[edge] : `${BOUNDARY_LABELS[edge]} ${row}`;
 }
 
 /** The time that the excerpt covers before and after the violation. */
@@ -79,7 +79,7 @@ export function buildExcerpt(source: ExcerptSource): string[] {
     `${formatTime(violation.fromNs)}  ------ the violation begins`,
   );
   const omitted = lines.length - keptLines.length;
-  if (omitted > 0) textLines.push(`${' '.repeat(13)}(${String(omitted)} more in events.ndjson)`);
+  if (omitted > 0) textLines.push(`${' '.repeat(13)}(${omitted} more in events.ndjson)`);
   return [...describePrecedingFaults(source), ...textLines];
 }
 
@@ -197,7 +197,7 @@ function buildFrameLines(
   }
   return lines.map(({ times, text, ...line }) => ({
     ...line,
-    text: times === 1 ? text : `${text}, ${String(times)} times`,
+    text: times === 1 ? text : `${text}, ${times} times`,
   }));
 }
 

@@ -90,7 +90,7 @@ function sumByMember(acknowledgedBy: readonly AcknowledgedRecords[]): readonly A
 
 function formatPeriods({ fromNs, toNs, periodCount = 1 }: AcceptedWritesSummary): string {
   const [from, to] = [formatSeconds(fromNs), formatSeconds(toNs)];
-  if (periodCount > 1) return `in ${String(periodCount)} periods between ${from} and ${to}`;
+  if (periodCount > 1) return `in ${periodCount} periods between ${from} and ${to}`;
   return from === to ? `at ${from}` : `${from} to ${to}`;
 }
 

@@ -27,7 +27,7 @@ export function formatMargin(margin: ReportCheck['margin']): string {
   }[margin.of];
   if (margin.unit === 'episodes') {
     const plural = Math.abs(margin.value) === 1 ? 'episode' : 'episodes';
-    return `${sign}${String(margin.value)} ${plural}`;
+    return `${sign}${margin.value} ${plural}`;
   }
   return `${sign}${formatMs(margin.value)}${suffix}`;
 }
@@ -42,7 +42,7 @@ export function formatSpanMs({ fromMs, toMs }: ReportSpan): string {
 export function formatViolationTimes(violations: readonly ReportSpan[], maxShown = 3): string {
   const shown = violations.slice(0, maxShown).map(formatSpanMs);
   const omittedCount = violations.length - shown.length;
-  return shown.join(', ') + (omittedCount > 0 ? `, and ${String(omittedCount)} more` : '');
+  return shown.join(', ') + (omittedCount > 0 ? `, and ${omittedCount} more` : '');
 }
 
 /**
@@ -66,7 +66,7 @@ export function formatValueWithLimit(
   { unit, observed, allowed }: ReportCheck['budget'][number],
   missingLabel = 'not reached',
 ): string {
-  if (unit === 'episodes') return `${formatCount(observed ?? 0, 'episode')} (limit ${String(allowed)})`;
+  if (unit === 'episodes') return `${formatCount(observed ?? 0, 'episode')} (limit ${allowed})`;
   return `${observed === null ? missingLabel : formatMs(observed)} (limit ${formatMs(allowed)})`;
 }
 

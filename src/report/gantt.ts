@@ -44,7 +44,7 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
     'displayMode: compact',
     'config:',
     '  gantt:',
-    `    leftPadding: ${String(24 + 7 * characters)}`,
+    `    leftPadding: ${24 + 7 * characters}`,
     '---',
     'gantt',
     '  dateFormat YYYY-MM-DD HH:mm:ss.SSS',
@@ -82,8 +82,17 @@ function renderRowLines({ name, spans, style }: GanttRow, durationMs: number): r
  * characters that look similar.
  */
 const LOOKALIKE_CHARACTERS: Readonly<Record<string, string>> = {
-  ...{ ':': '∶', ';': ',', '#': '♯', '<': '‹', '>': '›', '"': '”', '`': '‘', '{': '(', '}': ')' },
-  ...{ '\\': '∖', '%%': '%' },
+  ':': '∶',
+  ';': ',',
+  '#': '♯',
+  '<': '‹',
+  '>': '›',
+  '"': '”',
+  '`': '‘',
+  '{': '(',
+  '}': ')',
+  '\\': '∖',
+  '%%': '%',
 };
 
 function escapeLabel(name: string): string {

@@ -151,7 +151,7 @@ function toSuiteWithoutReport(entry: Exclude<JunitEntry, { report: Report }>): J
 }
 
 function formatSeedSuffix(seed: number): string {
-  return `, seed ${String(seed)}`;
+  return `, seed ${seed}`;
 }
 
 /** Returns `scenario` or `scenario[loss=30%]`. */
@@ -169,7 +169,7 @@ class UniqueCaseNames {
 
   reserve(classname: string, name: string): string {
     for (let count = 1; ; count++) {
-      const candidate = count === 1 ? name : `${name} (${String(count)})`;
+      const candidate = count === 1 ? name : `${name} (${count})`;
       const key = `${classname}_${candidate}`.replaceAll(/[^0-9A-Za-z]/g, '-').toLowerCase();
       if (this.#usedKeys.has(key)) continue;
       this.#usedKeys.add(key);
@@ -180,7 +180,7 @@ class UniqueCaseNames {
 
 function formatCounts(cases: readonly JunitCase[]): string {
   const count = (result: JunitCase['result']): string => String(cases.filter((each) => each.result === result).length);
-  return `tests="${String(cases.length)}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"`;
+  return `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"`;
 }
 
 function renderSuiteLines(suite: JunitSuite, uniqueNames: UniqueCaseNames): readonly string[] {

@@ -90,7 +90,14 @@ export function evaluateLogs(logs: RunLogs): EvaluatedRun {
   const ledgers = computeRunLedgerStats(events, context.times);
   const { daemonLines } = logs;
   const source = {
-    ...{ run, events, hostEvents: host, result, digest, context, frames, ledgers },
+    run,
+    events,
+    hostEvents: host,
+    result,
+    digest,
+    context,
+    frames,
+    ledgers,
     ...(daemonLines && { daemonLines }),
   };
   return { reportSource: source, report: buildReport(source), result };

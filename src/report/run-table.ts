@@ -71,7 +71,7 @@ export function buildRunTable(reports: readonly Report[], links: readonly string
 function toRow(report: Report, link: string | null, measures: RunTable['measures']): RunTableRow {
   const { run, verdict } = report;
   return {
-    label: [`seed ${String(run.seed)}`, ...run.variant].join(', '),
+    label: [`seed ${run.seed}`, ...run.variant].join(', '),
     id: run.id,
     seed: run.seed,
     variant: run.variant,
@@ -135,7 +135,7 @@ function formatHeadline({ scenario, rows }: RunTable): string {
 function formatOutcomeCounts(rows: readonly RunTableRow[]): string {
   const counts = OUTCOMES_WORST_FIRST.map((outcome) => {
     const count = rows.filter((row) => row.outcome === outcome).length;
-    return count === 0 ? '' : `${String(count)} ${OUTCOME_COUNT_LABELS[outcome]}`;
+    return count === 0 ? '' : `${count} ${OUTCOME_COUNT_LABELS[outcome]}`;
   });
   return counts.filter((text) => text !== '').join(', ');
 }
@@ -179,7 +179,7 @@ function buildStatisticsCells(table: RunTable, index: number): readonly string[]
   }
   const values = table.rows.map((row) => row.values[index] ?? null).filter((each) => each !== null);
   const counts = [...new Set(values)].map((value) => {
-    return `${String(value)} ${String(values.filter((each) => each === value).length)}x`;
+    return `${value} ${values.filter((each) => each === value).length}x`;
   });
   return [name, counts.length === 0 ? '-' : counts.join(', '), '', '', '', '', String(values.length)];
 }

@@ -69,7 +69,7 @@ function buildSummaryBlocks(report: Report): readonly MarkdownBlock[] {
       ...codeFenceLayout,
     },
     {
-      text: `${escapeMarkdown(formatRunSpeed(run))} · ${formatKernelAndClock(run)} · seed ${String(run.seed)}`,
+      text: `${escapeMarkdown(formatRunSpeed(run))} · ${formatKernelAndClock(run)} · seed ${run.seed}`,
     },
     { text: renderGanttChart(report), ...codeFenceLayout },
     {
@@ -133,7 +133,7 @@ function renderExcerpt(report: Report): string {
 function renderMeasureTables({ measures }: Report): string[] {
   const { steps, rows, ungroupedMeasures } = buildMeasureGrid(measures);
   const formatCell = (measure: ReportMeasure | undefined): string =>
-    measure === undefined ? '' : `${formatMeasure(measure)} ${formatResolution(measure)} (n = ${String(measure.n)})`;
+    measure === undefined ? '' : `${formatMeasure(measure)} ${formatResolution(measure)} (n = ${measure.n})`;
   return [
     renderMarkdownTable(
       ['measure per step', ...steps],

@@ -54,7 +54,7 @@ export function renderTerminalDetails(rawReport: Report, options: TerminalOption
       ...report.notes.map((note) => paint('dim', `note: ${toPrintableLine(note)}`)),
     ],
     [
-      formatLabeledLine('run', `${formatRunSpeed(run)}, ${formatKernelAndClock(run)}, seed ${String(run.seed)}`),
+      formatLabeledLine('run', `${formatRunSpeed(run)}, ${formatKernelAndClock(run)}, seed ${run.seed}`),
       formatLabeledLine('checksum', report.digest),
       formatLabeledLine('reproduce', paint('bold', formatShellCommand(run.command))),
       formatLabeledLine('report', paint('bold', options.reportPath)),
@@ -152,7 +152,7 @@ function formatMeasureLines(report: Report): string[] {
 function formatMeasureCell(measure: ReportMeasure | undefined): string {
   if (measure === undefined) return '';
   const value = `${formatMeasure(measure)} ${formatResolution(measure)}`.trimEnd();
-  return `${value} (n = ${String(measure.n)})`;
+  return `${value} (n = ${measure.n})`;
 }
 
 /** Formats the convergence table. Phases are too long for a column, so they go below their row. */
@@ -182,7 +182,7 @@ function formatVerificationLines(report: Report): string[] {
         : [
             `${formatEffectName(measurement)}: configured ${formatVerificationValue(measurement.quantity, measurement.asked)}`,
             `measured ${formatMeasuredEffect(measurement)}`,
-            `n = ${String(getSampleFrameCount(measurement))}`,
+            `n = ${getSampleFrameCount(measurement)}`,
           ]),
       measurement.judged === 'as-asked' ? '' : formatVerificationResult(measurement),
     ]);
@@ -193,7 +193,7 @@ function formatVerificationLines(report: Report): string[] {
 function formatLatePacketLines({ host }: Report): string[] {
   if (host.outcome !== 'valid' || host.lateCount === 0) return [];
   const count = formatCount(host.lateCount, 'packet was', 'packets were');
-  return [`host: ${count} sent late, by up to ${String(host.lateMaxMs)} ms`];
+  return [`host: ${count} sent late, by up to ${host.lateMaxMs} ms`];
 }
 
 function formatSection(title: string, lines: readonly string[], paint: Paint): string[] {

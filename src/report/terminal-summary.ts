@@ -74,7 +74,7 @@ function canDebug({ run, checks }: Report): boolean {
 /** Renders the lines that introduce a run, for readers who did not see it start. */
 export function renderTerminalHeader(report: Report): string {
   const { scenario, about, seed, variant, lab } = sanitizeStrings(report.run);
-  const details = [formatCount(lab.nodes, 'node'), `seed ${String(seed)}`, ...variant];
+  const details = [formatCount(lab.nodes, 'node'), `seed ${seed}`, ...variant];
   const question = extractQuestion(about);
   return `${[
     toPrintableLine(`${scenario}${question === '' ? '' : `  ${question}`}`),
@@ -105,7 +105,7 @@ export function formatRunHeadline(report: Report): string {
   if (ledgerSummary !== '') return ledgerSummary;
   if (outcome === 'pass') return formatPassReason(report);
   const failed = report.checks.filter((check) => check.outcome === 'fail').length;
-  return `${String(failed)} of ${formatCount(report.checks.length, 'check')} failed`;
+  return `${failed} of ${formatCount(report.checks.length, 'check')} failed`;
 }
 
 /**

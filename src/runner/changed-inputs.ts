@@ -98,6 +98,6 @@ function createDiff(name: string, before?: InputFile, after?: InputFile): string
   const options = { context: 3, maxEditLength: MAX_DIFF_LINES, headerOptions: FILE_HEADERS_ONLY };
   return (
     createTwoFilesPatch(`before/${name}`, `after/${name}`, from, to, undefined, undefined, options) ??
-    `${name}: more than ${String(MAX_DIFF_LINES)} lines differ\n`
+    `${name}: more than ${MAX_DIFF_LINES} lines differ\n`
   );
 }

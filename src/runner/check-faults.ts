@@ -52,7 +52,7 @@ export function checkFaultServices(plan: Plan): void {
     }),
   );
   if (problems.length === 0) return;
-  const count = problems.length === 1 ? '1 problem' : `${String(problems.length)} problems`;
+  const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
   throw new ChaosError('invalid', `${count} in ${plan.file}`, { problems });
 }
 

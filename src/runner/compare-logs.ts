@@ -70,7 +70,7 @@ export async function describeReplayDifferences(original: string, replayed: stri
     ...describeBuildDifferences(stored, readRunFile(replayed)),
   ];
   return [
-    `not identical: line ${String(difference.line)} of events.ndjson differs`,
+    `not identical: line ${difference.line} of events.ndjson differs`,
     `  stored  ${difference.stored ?? '(end of log)'}`,
     `  replay  ${difference.replayed ?? '(end of log)'}`,
     ...explanations.map((part) => `  ${part}`),

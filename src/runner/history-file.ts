@@ -203,7 +203,11 @@ function hasRequiredFields({ id, directory, scenario, startedAt, invokedAt }: Pa
 export function serializeRun({ run, ...line }: HistoryRunLine, writtenRecordIds: Set<string>): readonly string[] {
   const { scenario, file, about, variant, clock, madeOf, checks, measures, ...perRun } = run;
   const kind: SharedRunFields = {
-    ...{ scenario, about, variant, clock, madeOf },
+    scenario,
+    about,
+    variant,
+    clock,
+    madeOf,
     ...(file !== undefined && { file }),
     checks: checks.map(({ name }) => name),
     ...(checks.some(({ formerly }) => formerly !== undefined) && {
@@ -261,7 +265,7 @@ export function replaceHistoryLines(directory: string, lines: readonly string[])
 
 /** Replaces a file atomically. Readers see either the old or the new content. */
 export function replaceFile(path: string, text: string): void {
-  const temporary = `${path}.${String(process.pid)}.new`;
+  const temporary = `${path}.${process.pid}.new`;
   try {
     writeFileWithPathInError(temporary, text);
     renameSync(temporary, path);

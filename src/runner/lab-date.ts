@@ -73,9 +73,7 @@ function getCertificateNotices({ topology }: Plan, labDate?: string): readonly I
         ? `is not yet valid at the lab's date, ${date} (valid from ${formatIsoSeconds(first.validFromMs)})`
         : `has expired at the lab's date, ${date} (valid until ${formatIsoSeconds(first.validToMs)})`;
       const countSuffix =
-        certificatesInFile.length > 1
-          ? `; ${String(certificatesInFile.length)} certificates in the file are invalid`
-          : '';
+        certificatesInFile.length > 1 ? `; ${certificatesInFile.length} certificates in the file are invalid` : '';
       const message = `the certificate ${first.path} (${first.subject}) ${problem}${countSuffix}`;
       const notice = { node: node.name, key: NOTICE_KEY, message, position: node.position };
       if (labDate !== undefined || !isNotYetValid(first)) return [notice];

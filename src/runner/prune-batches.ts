@@ -52,9 +52,7 @@ export function pruneBatches(
       lastFailures.get(scenario) === run
         ? `it is the last failure of ${scenario}`
         : (findReasonToKeep(resolve(root, directory), pendingUndoDirectories) ??
-          (latestNotPassed.has(run)
-            ? `the latest run of ${scenario} with seed ${String(seed)} did not pass`
-            : undefined));
+          (latestNotPassed.has(run) ? `the latest run of ${scenario} with seed ${seed} did not pass` : undefined));
     if (reason !== undefined) retained.push({ directory, reason });
     return reason === undefined;
   });

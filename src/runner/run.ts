@@ -146,7 +146,11 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   );
   caller.interrupts.signal.throwIfAborted();
   return {
-    ...{ ...planWithDate, scenarioText, labText, noFaults, pauseAt },
+    ...planWithDate,
+    scenarioText,
+    labText,
+    noFaults,
+    pauseAt,
     ...placement,
     ...(request.holdAtNs !== undefined && { holdAtNs: request.holdAtNs }),
     ...(request.repeats && { why: `replay of ${request.repeats.id}` }),

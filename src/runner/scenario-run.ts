@@ -45,7 +45,12 @@ export function toScenarioRun(
     throw new ChaosError('not-found', `the ${noun} '${name}' has no reliable result\n${summary}`);
   };
   return {
-    ...{ verdict, checks, measures, summary, directory, reportPath },
+    verdict,
+    checks,
+    measures,
+    summary,
+    directory,
+    reportPath,
     check: (name) => findByName('check', name, checks),
     measure: (name) => {
       const measure = findByName('measure', name, measures);
@@ -73,7 +78,7 @@ function toNumericValue({ name, value, notes }: ReportMeasure, isPartlyUnknown: 
     throw new ChaosError('not-found', `the value of the measure '${name}' is unknown: ${notes.join('; ')}`);
   }
   if (typeof value === 'number') return value;
-  throw new ChaosError('usage', `the measure '${name}' is not a number: its value is ${String(value)}`, {
+  throw new ChaosError('usage', `the measure '${name}' is not a number: its value is ${value}`, {
     hint: 'read it from `measures` in the result',
   });
 }

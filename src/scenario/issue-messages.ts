@@ -61,7 +61,7 @@ function formatIssue(issue: RawIssue): string {
     case 'invalid_key':
       return `invalid name: ${issue.issues[0]?.message ?? 'it is not allowed'}`;
     case 'not_multiple_of':
-      return `the value must be a multiple of ${String(issue.divisor)}`;
+      return `the value must be a multiple of ${issue.divisor}`;
     case 'invalid_element':
     case 'custom':
       return formatExpectedValue(undefined);
@@ -75,7 +75,7 @@ function formatExpectedValue(expected: string | undefined): string {
 }
 
 function formatBound(origin: string, side: 'least' | 'most', bound: number | bigint): string {
-  const limit = `at ${side} ${String(bound)}`;
+  const limit = `at ${side} ${bound}`;
   if (origin !== 'array' && origin !== 'string') return `the value must be ${limit}`;
   const [subject, part] = origin === 'array' ? ['list', 'item'] : ['value', 'character'];
   if (side === 'least' && bound === 1) return `the ${subject} must not be empty`;

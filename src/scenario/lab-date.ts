@@ -13,7 +13,7 @@ export const labDateSchema: z.ZodType<string> = z
   .transform((text, context) => {
     const date = text === LAB_DATE_NOW ? LAB_DATE_NOW : parseDate(text);
     if (date !== undefined) return date;
-    const years = `${String(FIRST_YEAR)} to ${String(LAST_YEAR)}`;
+    const years = `${FIRST_YEAR} to ${LAST_YEAR}`;
     const message = `'${text}' is not a valid date; expected now, 2030-01-31 or 2030-01-31T12:00:00Z, in the years ${years}`;
     context.addIssue({ code: 'custom', message });
     return z.NEVER;

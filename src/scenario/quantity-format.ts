@@ -250,7 +250,7 @@ export function formatDuration(ns: number): string {
 
 function formatWholeNs(ns: number): string {
   if (ns === 0) return '0s';
-  if (ns < 1e3) return `${String(ns)}ns`;
+  if (ns < 1e3) return `${ns}ns`;
   if (ns < 1e6) return `${formatScaled(ns, 1e3)}us`;
   if (ns < 1e9) return `${formatScaled(ns, 1e6)}ms`;
   let text = '';
@@ -258,7 +258,7 @@ function formatWholeNs(ns: number): string {
   for (const name of ['d', 'h', 'm']) {
     const factor = units[name]?.factor ?? 1;
     const n = Math.floor(rest / factor);
-    if (n > 0) text += `${String(n)}${name}`;
+    if (n > 0) text += `${n}${name}`;
     rest -= n * factor;
   }
   if (rest === 0) return text;
@@ -269,7 +269,7 @@ function formatWholeNs(ns: number): string {
 function formatSize(bytes: number): string {
   for (const name of ['GB', 'GiB', 'MB', 'MiB', 'kB', 'KiB']) {
     const n = bytes / (units[name]?.factor ?? 1);
-    if (n >= 1 && Number.isInteger(n)) return `${String(n)}${name}`;
+    if (n >= 1 && Number.isInteger(n)) return `${n}${name}`;
   }
   return `${formatPlain(bytes)}B`;
 }
@@ -296,12 +296,12 @@ function formatScaled(value: number, factor: number): string {
 /** Multiplies a decimal string by a factor. A power of ten is applied as an exponent, to avoid rounding errors. */
 function parseScaled(digits: string, factor: number): number {
   const exponent = decimalExponent(factor);
-  return exponent === undefined ? Number(digits) * factor : Number(`${digits}e${String(exponent)}`);
+  return exponent === undefined ? Number(digits) * factor : Number(`${digits}e${exponent}`);
 }
 
 function decimalExponent(factor: number): number | undefined {
   const exponent = Math.round(Math.log10(factor));
-  return Number(`1e${String(exponent)}`) === factor ? exponent : undefined;
+  return Number(`1e${exponent}`) === factor ? exponent : undefined;
 }
 
 /** Formats a number in decimal notation without an exponent. */

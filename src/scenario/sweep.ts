@@ -51,7 +51,7 @@ export function expandSweep(scenario: Scenario, options: SweepOptions = {}): rea
   const seeds = options.seeds === undefined ? fileSeeds : parseSeeds(options.seeds, 'usage');
   const size = axes.reduce((product, [, axisValues]) => product * axisValues.length, seeds.length);
   if (size > MAX_SWEEP_RUNS) {
-    throw new ChaosError('usage', `the sweep has too many runs: ${String(size)} (limit ${String(MAX_SWEEP_RUNS)})`);
+    throw new ChaosError('usage', `the sweep has too many runs: ${size} (limit ${MAX_SWEEP_RUNS})`);
   }
   let points: Omit<SweepCell, 'seed'>[] = [{ params: { ...set }, values }];
   for (const [name, axisValues] of axes) {
@@ -138,7 +138,7 @@ function parseAxis(
   if (!(step.value > 0) || n < 1 || n > MAX_SWEEP_RUNS) {
     problems.add(
       path,
-      `invalid range from ${from.text} to ${to.text}: it must ascend with a positive step and have at most ${String(MAX_SWEEP_RUNS)} values`,
+      `invalid range from ${from.text} to ${to.text}: it must ascend with a positive step and have at most ${MAX_SWEEP_RUNS} values`,
     );
     return [];
   }

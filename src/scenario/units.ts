@@ -54,7 +54,7 @@ export function count(bounds: QuantityBounds = {}): z.ZodType<number> {
     .transform((input, context) => {
       const value = resolveQuantity(input, 'count', context);
       if (value === undefined) return z.NEVER;
-      if (!Number.isInteger(value)) return addError(context, `${String(value)} is not a whole number`);
+      if (!Number.isInteger(value)) return addError(context, `${value} is not a whole number`);
       return checkBounds(value, 'count', bounds, context);
     });
 }

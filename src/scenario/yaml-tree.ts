@@ -125,7 +125,7 @@ class YamlTreeBuilder {
       const existing = mapping.entries.get(name);
       if (existing !== undefined && !existing.merged) {
         const line = this.#text.slice(0, existing.keyOffset).split(/\r\n|\n|\r/u).length;
-        throw new YamlParseError(key.offset, `duplicate key '${name}' (first used on line ${String(line)})`);
+        throw new YamlParseError(key.offset, `duplicate key '${name}' (first used on line ${line})`);
       }
       mapping.entries.set(name, { ...value, keyOffset: key.offset, merged: false });
     }

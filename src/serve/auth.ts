@@ -29,7 +29,7 @@ export function isAllowedHostHeader(host: string | undefined, allowedHostNames: 
  * host.
  */
 export function getTokenCookieName(port: number): string {
-  return `chaos-${String(port)}`;
+  return `chaos-${port}`;
 }
 
 export function getCookie({ cookie = '' }: IncomingHttpHeaders, name: string): string {

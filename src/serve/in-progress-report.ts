@@ -11,7 +11,10 @@ export function toInProgressReport(report: Report, { unknown }: Pick<RunResult, 
   return {
     ...report,
     verdict: {
-      ...{ outcome: 'inconclusive', reason: REASON, judgement: REASON, details: [] },
+      outcome: 'inconclusive',
+      reason: REASON,
+      judgement: REASON,
+      details: [],
       checks: 'inconclusive',
     },
     checks: report.checks.map(toPendingCheck),

@@ -79,6 +79,6 @@ export class LiveRun {
 
   #getRunFileFingerprint(): string {
     const stats = readOrDefault(undefined, () => statSync(join(this.#directory, 'run.json')));
-    return stats === undefined ? '' : `${String(stats.ino)} ${String(stats.mtimeMs)}`;
+    return stats === undefined ? '' : `${stats.ino} ${stats.mtimeMs}`;
   }
 }

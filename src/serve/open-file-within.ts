@@ -18,7 +18,7 @@ export async function openFileWithin(root: string, pathSegments: readonly string
     return undefined;
   }
   try {
-    const isExpectedPath = (await readlink(`/proc/self/fd/${String(file.fd)}`)) === path;
+    const isExpectedPath = (await readlink(`/proc/self/fd/${file.fd}`)) === path;
     if (isExpectedPath && (await file.stat()).isFile()) return file;
   } catch (error) {
     await file.close();

@@ -139,7 +139,7 @@ function withRenderedReport(run: RunEntry, isRunning: boolean): RunEntry {
 }
 
 function toRunningLink({ directory, scenario, variant, seed }: RunEntry): RunningRunLink {
-  return { directory, text: [scenario, ...variant, `seed ${String(seed)}`].join(', ') };
+  return { directory, text: [scenario, ...variant, `seed ${seed}`].join(', ') };
 }
 
 function hashVersion(text: string): string {

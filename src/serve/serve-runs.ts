@@ -48,7 +48,7 @@ export async function serveRuns({ directory, address, token }: ServeOptions): Pr
   const [host = ''] = address.hosts;
   const query = token === undefined ? '' : `?token=${token}`;
   return {
-    url: `http://${formatUrlHost(host)}:${String(getBoundPort(servers))}/${query}`,
+    url: `http://${formatUrlHost(host)}:${getBoundPort(servers)}/${query}`,
     async [Symbol.asyncDispose]() {
       for (const server of servers) {
         server.close();
@@ -147,7 +147,7 @@ async function listen(address: ServeListenAddress, listener: HttpRequestHandler)
 }
 
 function createPortInUseError({ port }: ServeListenAddress, cause: unknown): ChaosError {
-  return new ChaosError('cannot-run-here', `port ${String(port)} is already in use`, {
+  return new ChaosError('cannot-run-here', `port ${port} is already in use`, {
     hint: 'chaos serve may be running in another terminal. Use --port 8643, or --port 0 for any free port',
     cause,
   });
@@ -171,7 +171,7 @@ function listenOn(host: string, port: number, listener: HttpRequestHandler): Pro
 }
 
 function createPortForbiddenError(port: number, cause: unknown): ChaosError {
-  return new ChaosError('cannot-run-here', `you are not permitted to listen on port ${String(port)}`, {
+  return new ChaosError('cannot-run-here', `you are not permitted to listen on port ${port}`, {
     hint: 'ports below 1024 require root; use --port 8642',
     cause,
   });

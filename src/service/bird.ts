@@ -25,7 +25,9 @@ function startBird(files: BoundFileReader): ImageStartPlan {
   const configuration = CONFIG_PATHS.find((path) => files(path) !== undefined);
   const configArgs = configuration === undefined ? [] : ['-c', configuration];
   return {
-    ...{ files: {}, setUp: [], configure: [] },
+    files: {},
+    setUp: [],
+    configure: [],
     services: [
       {
         name: 'bird',

@@ -83,7 +83,7 @@ function validateTimers(env: Readonly<Record<string, string>>): readonly Environ
   const minimum = getMinimumMaxAge(Number(helloTime));
   if (env['STP'] !== 'on' || maxAge === undefined || Number(maxAge) >= minimum) return [];
   const message = `MAX_AGE ${maxAge} is too short for a HELLO_TIME of ${helloTime}`;
-  const expected = `at least 2 x (HELLO_TIME + 1), which is ${String(minimum)}`;
+  const expected = `at least 2 x (HELLO_TIME + 1), which is ${minimum}`;
   return [{ variable: 'MAX_AGE', message, expected }];
 }
 

@@ -38,7 +38,9 @@ function startHaproxy(files: BoundFileReader): ImageStartPlan {
     },
   };
   return {
-    ...{ files: {}, setUp: [], configure: [] },
+    files: {},
+    setUp: [],
+    configure: [],
     services: configuration === undefined ? [] : [service],
   };
 }

@@ -42,7 +42,7 @@ export function findLogWarnings(log: string, patterns: WarningPatterns | undefin
   return [
     ...warnings.slice(0, MAX_WARNINGS),
     {
-      message: `${String(omittedCount)} more lines like these in its log`,
+      message: `${omittedCount} more lines like these in its log`,
       makesRunInconclusive: false,
     },
   ];

@@ -113,7 +113,11 @@ function startMariadb(node: TopologyNode, files: BoundFileReader): ImageStartPla
     const address = `gcomm://${members.map((member) => `${member}:${GALERA_PORT}`).join(',')}`;
     const argv = ['/usr/bin/garbd', '--group', 'lab', '--address', address, '--name', name];
     const service: ServiceSpec = {
-      ...{ name: 'garbd', argv, readyPath: null, readyPort: GALERA_PORT, afterExec: true },
+      name: 'garbd',
+      argv,
+      readyPath: null,
+      readyPort: GALERA_PORT,
+      afterExec: true,
       readyTimeoutS: 300,
     };
     return { files: {}, setUp: [], services: [service], configure: [] };

@@ -13,7 +13,9 @@ export const qnetd: ImageDefinition = {
   environment: {},
   sysctls: {},
   start: () => ({
-    ...{ files: {}, setUp: [], configure: [] },
+    files: {},
+    setUp: [],
+    configure: [],
     services: [
       {
         name: 'qnetd',

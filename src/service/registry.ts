@@ -44,8 +44,13 @@ export const images: Readonly<Record<string, ImageDefinition>> = {
  */
 export const foreignImage: ImageDefinition = {
   ...linux,
-  ...{ name: '', about: 'an unmodified image', replaces: [], isolation: 'pid' },
-  ...{ packages: [], programs: [], privateDirectories: [] },
+  name: '',
+  about: 'an unmodified image',
+  replaces: [],
+  isolation: 'pid',
+  packages: [],
+  programs: [],
+  privateDirectories: [],
 };
 
 /** The namespace of the built-in images, as in `image: chaos/frr`. `chaos lab images build` tags them with it. */

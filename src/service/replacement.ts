@@ -91,7 +91,10 @@ export function findImageReplacementNotices(
   const publicImage = getPublicImage(node);
   const command = node.settings?.command;
   const replacement = {
-    ...{ node, builtInImage: builtIn, publicImage, readBoundFiles },
+    node,
+    builtInImage: builtIn,
+    publicImage,
+    readBoundFiles,
     isEntrypointUnknown:
       publicImage !== undefined && !IMAGES_WITH_KNOWN_ENTRYPOINT.includes(getRepository(publicImage)),
     hasOwnCommand: command !== undefined && !isDefaultCommand(builtIn.name, command),
@@ -248,7 +251,7 @@ function createNotices(
   const harmful = ignored.filter((name) => !accepted.includes(name));
   const maxNames = key === 'binds' ? MAX_LISTED_PATHS : Infinity;
   const formatIgnored = (names: readonly string[]): string => {
-    const more = names.length > maxNames ? ` and ${String(names.length - maxNames)} more files` : '';
+    const more = names.length > maxNames ? ` and ${names.length - maxNames} more files` : '';
     return `${describeReplacement(replacement)} ignores ${names.slice(0, maxNames).join(', ')}${more}`;
   };
   const others = describeAlternatives(replacement.node, harmful.slice(0, maxNames));

@@ -14,7 +14,7 @@ export async function withUndoTimeout<T>(body: () => Promise<T>, timeoutMs: numb
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
-      reject(new UndoTimeoutError(`the undo timed out after ${String(timeoutMs / 1000)} s`));
+      reject(new UndoTimeoutError(`the undo timed out after ${timeoutMs / 1000} s`));
     }, timeoutMs);
   });
   try {

@@ -18,7 +18,9 @@ describe('convergence in report.html', () => {
       more: [...others, routingStep(13, 'r1', 'flooded', MARKUP)],
     });
     const { files } = renderReports({
-      ...{ run, host: '', page: await bundlePage('src/report/html/page') },
+      run,
+      host: '',
+      page: await bundlePage('src/report/html/page'),
       events: events.map((event) => `${JSON.stringify(event)}\n`).join(''),
     });
     reportSchema.parse(JSON.parse(files['report.json']));

@@ -19,7 +19,11 @@ interface BadFileCase {
 }
 
 const scenario = (from: string, to: string, at: string, message: RegExp, near?: string): BadFileCase => ({
-  ...{ file: SCENARIO, from, to, at, message },
+  file: SCENARIO,
+  from,
+  to,
+  at,
+  message,
   ...(near !== undefined && { near }),
 });
 const lab = (from: string, to: string, at: string, message: RegExp, near?: string): BadFileCase => ({

@@ -120,6 +120,7 @@ describe('the public API', () => {
     const { nodes } = chaos.readTopology(
       '{name: t, topology: {nodes: {r: {kind: linux, image: chaos/frr}}}}',
       't.clab.yml',
+      { environment: {} },
     );
     const plan = chaos.images['frr']!.start(nodes[0]!, [], () => undefined);
     assert.ok(plan.configureSays !== undefined && plan.services.some(({ ifPresent }) => ifPresent));

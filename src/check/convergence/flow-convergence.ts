@@ -98,7 +98,8 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
   const sinceEvent = (ns: number): number => Math.max(0, ns - event.fromNs);
   const [firstTransitionNs = Infinity] = transitionsNs;
   const partial = {
-    ...{ ...defaults, losses },
+    ...defaults,
+    losses,
     firstNs: firstTransitionNs < span.toNs ? sinceEvent(firstTransitionNs) : null,
     ways: paths,
   };

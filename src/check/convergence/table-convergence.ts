@@ -54,7 +54,9 @@ export function computeTableConvergence(
   const nodes = [...groupBy(changes, ({ node }) => node)].map(([node, tableChanges]): NodeConvergence => {
     const last = tableChanges.at(-1)!;
     return {
-      ...{ node, firstNs: timeToFirstRouteNs(tableChanges), lastNs: last.t - event.fromNs },
+      node,
+      firstNs: timeToFirstRouteNs(tableChanges),
+      lastNs: last.t - event.fromNs,
       changes: tableChanges.flatMap(({ routes }) => routes).reduce((n, { prefixes }) => n + prefixes.length, 0),
       milestones: routing().milestones(last, formatRoutes(last.routes), event.fromNs),
     };
@@ -90,7 +92,9 @@ export function computeTableConvergence(
     else outcome = wasInterrupted ? 'unknown' : 'too-early';
   }
   return {
-    ...{ outcome, nodes, firstNs: timeToFirstRouteNs(changes) },
+    outcome,
+    nodes,
+    firstNs: timeToFirstRouteNs(changes),
     fullNs: outcome === 'converged' ? stableFromNs - event.fromNs : null,
     resolutionNs: histories.get(`${observer}.changes`)?.declared?.resolutionNs ?? 0,
     unreachableNs: unreachable && totalNs(unreachable),

@@ -29,7 +29,7 @@ export const command = defineCommand({
     const { path, latestRun } = findReport(run);
     if (latestRun !== undefined) {
       const { scenario, seed, startedAt, outcome } = latestRun;
-      io.err(`Latest run: ${scenario}, seed ${String(seed)}, started ${startedAt}: ${outcome}\n`);
+      io.err(`Latest run: ${scenario}, seed ${seed}, started ${startedAt}: ${outcome}\n`);
     }
     const absolute = resolve(path);
     accessSync(absolute, constants.R_OK);

@@ -132,9 +132,7 @@ function writeCapture(directory: string, request: PcapRequest, path: string, io:
   // Standard output may carry the pcapng data.
   const print = path === '-' ? io.err : io.out;
   if (lost > 0)
-    print(
-      `${String(lost)} packets are missing: the capture buffer overflowed, or the capture reached its size limit\n`,
-    );
+    print(`${lost} packets are missing: the capture buffer overflowed, or the capture reached its size limit\n`);
   if (!isComplete) print('the last packets are missing: the run was killed, or the disk was full\n');
   for (const [label, count] of countsByEffect) print(`${String(count).padStart(9)}  ${label}\n`);
   print(`${String(frameCount).padStart(9)}  packets in ${path === '-' ? 'total' : path}\n`);

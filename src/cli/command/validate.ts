@@ -102,7 +102,7 @@ function printLabNotes({ file, notHonoured, drawing }: Topology, io: Io): void {
 function printScenarioWarnings(plan: Plan, io: Io): void {
   for (const { position, message, hint } of findPitfalls(plan)) {
     const { file, line, column } = position;
-    io.err(`${file}:${String(line)}:${String(column)}: note: ${message}\n  hint: ${hint}\n`);
+    io.err(`${file}:${line}:${column}: note: ${message}\n  hint: ${hint}\n`);
   }
 }
 

@@ -38,7 +38,7 @@ export async function execInNode({ lab, ...command }: ExecInNodeOptions, io: Io,
 function withTerminalSize(argv: readonly string[]): readonly string[] {
   if (!process.stdout.isTTY) return argv;
   const { rows, columns } = process.stdout;
-  const script = `stty rows ${String(rows)} cols ${String(columns)} 2>/dev/null; exec "$@"`;
+  const script = `stty rows ${rows} cols ${columns} 2>/dev/null; exec "$@"`;
   return ['sh', '-c', script, 'sh', ...argv];
 }
 

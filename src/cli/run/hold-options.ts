@@ -65,7 +65,7 @@ function checkPauseTarget(plan: Plan, pauseAt: string): void {
   if (atNs > endNs) {
     throw new ChaosError(
       'usage',
-      `--pause-at: ${pauseAt} is after the last step of ${plan.file}, which ends at ${String(endNs / 1e9)}s`,
+      `--pause-at: ${pauseAt} is after the last step of ${plan.file}, which ends at ${endNs / 1e9}s`,
     );
   }
 }

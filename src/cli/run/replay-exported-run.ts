@@ -70,7 +70,7 @@ export async function replayExportedRun(
  */
 function createReplayDirectory(archive: UnpackedArchive): string {
   const { name, seed } = readRunFile(archive.runDirectory).plan;
-  const id = `${formatDirectoryTimestamp(new Date())}-replay-${name}-${String(seed)}`;
+  const id = `${formatDirectoryTimestamp(new Date())}-replay-${name}-${seed}`;
   return createUniqueDirectory('reports', id.replaceAll('/', '-'));
 }
 

@@ -86,7 +86,7 @@ export class BoundarySender {
 
 /** Identifies a boundary by its time and its step changes. */
 function getBoundaryKey({ atNs, stepChanges }: TimelineBoundary): string {
-  return `${String(atNs)} ${stepChanges.map(({ step, edge }) => `${step} ${edge}`).join(', ')}`;
+  return `${atNs} ${stepChanges.map(({ step, edge }) => `${step} ${edge}`).join(', ')}`;
 }
 
 /**

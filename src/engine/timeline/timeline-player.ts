@@ -72,7 +72,9 @@ export class TimelinePlayer {
     );
     this.#nodeChangeRunner = new NodeChangeRunner(context.nodeFaults);
     this.#actionRunner = new ActionRunner({
-      ...{ steps: this.#steps, linkNamespace: context.linkNamespace, log: context.log },
+      steps: this.#steps,
+      linkNamespace: context.linkNamespace,
+      log: context.log,
       sleepUntil: (atNs, signal) => this.sleepUntil(atNs, signal),
       toLabNs: (atNs) => (this.#originNs ?? 0) + atNs,
       onStepStart: (id, atNs) => {

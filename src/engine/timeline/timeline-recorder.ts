@@ -76,7 +76,7 @@ export class TimelineRecorder {
     for (const [fault, { target, live, picked = [] }] of faults.entries()) {
       const base = { type: 'target', step: id, fault, ...target } as const;
       for (const { key, names, of: candidateCount } of picked) {
-        const selectionLabel = `${key}: pick ${String(names.length)} of ${String(candidateCount)}`;
+        const selectionLabel = `${key}: pick ${names.length} of ${candidateCount}`;
         this.#log.add(labNs, { ...base, by: selectionLabel, names });
       }
       if (live === undefined) continue;

@@ -31,7 +31,11 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
         if (findLink(node, name)?.adminUp !== false) throw new Error(`${endpoint} is still up`);
       },
       undo: {
-        ...{ do: 'interface-up', node: toNodeRef(node), interface: name, index, wasUp },
+        do: 'interface-up',
+        node: toNodeRef(node),
+        interface: name,
+        index,
+        wasUp,
         ...withNodeNetlink(node, (socket) => saveInterface(socket, index)),
       },
     });

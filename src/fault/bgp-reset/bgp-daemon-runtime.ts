@@ -56,7 +56,9 @@ function createFrrDaemon(node: StartedNode): BgpDaemon {
           if (typeof each !== 'object') return [];
           const { bgpState, hostForeign = 'Unknown', portLocal, portForeign } = each;
           return {
-            ...{ name, vrf, isEstablished: bgpState === 'Established' },
+            name,
+            vrf,
+            isEstablished: bgpState === 'Established',
             address: hostForeign === 'Unknown' ? name : hostForeign,
             // When a dynamic neighbor disconnects, bgpd deletes it together with its drop counter. The TCP ports still
             // distinguish the new connection from the old one.
@@ -81,7 +83,9 @@ function createBirdDaemon(node: StartedNode): BgpDaemon {
         const address = /^\s+Neighbor address:\s+([^\s%]+)/mu.exec(text)?.[1];
         if (type !== 'BGP' || address === undefined) return [];
         return {
-          ...{ name, address, vrf: /^\s+VRF:\s+(\S+)/mu.exec(text)?.[1] ?? DEFAULT_VRF_NAME },
+          name,
+          address,
+          vrf: /^\s+VRF:\s+(\S+)/mu.exec(text)?.[1] ?? DEFAULT_VRF_NAME,
           isEstablished: /^\s+BGP state:\s+Established/mu.test(text),
           connectionId: / up +(.*?) +Established/u.exec(text)?.[1] ?? '',
         };

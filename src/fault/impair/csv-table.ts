@@ -65,8 +65,15 @@ interface ParsedCsvRecord {
 
 function parseRows(text: string, start: number, separator: string): readonly (readonly CsvCell[])[] {
   const options: Options = {
-    ...{ delimiter: separator, comment: '#', comment_no_infix: true, record_delimiter: '\n' },
-    ...{ relax_column_count: true, skip_empty_lines: true, trim: true, info: true, raw: true },
+    delimiter: separator,
+    comment: '#',
+    comment_no_infix: true,
+    record_delimiter: '\n',
+    relax_column_count: true,
+    skip_empty_lines: true,
+    trim: true,
+    info: true,
+    raw: true,
   };
   const records = parse(text.slice(start), options) as unknown as readonly ParsedCsvRecord[];
   const width = Math.max(0, ...records.map(({ record }) => lengthWithoutEmptyTail(record)));

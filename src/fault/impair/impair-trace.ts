@@ -64,7 +64,9 @@ export function tracePhases(
   span: FaultSpan,
 ): readonly FaultPhase[] {
   return getTraceSegments(trace, span).map(({ fromNs, toNs, row, rowNumber }) => ({
-    ...{ fromNs, toNs, row: rowNumber },
+    fromNs,
+    toNs,
+    row: rowNumber,
     wants: [rowDesiredState(params, row, direction, fault)],
   }));
 }

@@ -155,7 +155,7 @@ function describe({ match, loss, profile, trace, impairment }: ImpairParams): st
   if (duplicateRatio !== undefined) parts.push(`duplicate ${format('ratio', duplicateRatio)}`);
   if (corruptRatio !== undefined) parts.push(`corrupt ${format('ratio', corruptRatio)}`);
   if (reorderRatio !== undefined) {
-    const gap = reorderGap === 1 ? '' : ` (every ${String(reorderGap)}th)`;
+    const gap = reorderGap === 1 ? '' : ` (every ${reorderGap}th)`;
     parts.push(`reorder ${format('ratio', reorderRatio)}${gap}`);
   }
   if (rateBitPerSec !== undefined) parts.push(`rate ${format('bit-rate', rateBitPerSec)}`);

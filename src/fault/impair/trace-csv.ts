@@ -77,8 +77,8 @@ export interface TraceCsv {
  */
 export function readTraceCsv(text: string): TraceCsv {
   if (text.length > MAX_CHARACTERS) {
-    const message = `the trace has ${String(text.length)} characters`;
-    const expected = `at most ${String(MAX_CHARACTERS)}`;
+    const message = `the trace has ${text.length} characters`;
+    const expected = `at most ${MAX_CHARACTERS}`;
     return { rows: [], problems: [{ line: 1, column: 1, message, expected }], ignoredColumns: [] };
   }
   const reader = new TraceReader(parseCsvTable(text));
@@ -130,8 +130,8 @@ class TraceReader {
       if (this.problems.length >= MAX_PROBLEMS) return;
       const [first] = line;
       if (index === MAX_ROWS && first !== undefined) {
-        const expected = `at most ${String(MAX_ROWS)}`;
-        this.#report(first, `the trace has ${String(body.length)} rows`, { expected });
+        const expected = `at most ${MAX_ROWS}`;
+        this.#report(first, `the trace has ${body.length} rows`, { expected });
         return;
       }
       this.#readRow(columns, line, header.length);
@@ -227,7 +227,7 @@ class TraceReader {
       const expected = columns.map(({ name }) => name).join(', ');
       const errorCell = cells[width] ?? first;
       const mayHaveDecimalComma = this.#table.separator === ',' && cells.length > width;
-      const count = cells.length === 1 ? 'one cell' : `${String(cells.length)} cells`;
+      const count = cells.length === 1 ? 'one cell' : `${cells.length} cells`;
       this.#report(errorCell, `the row has ${count}`, {
         expected,
         ...(mayHaveDecimalComma && {
@@ -368,7 +368,7 @@ function parseClockDuration(text: string): CsvNumber | undefined {
   const [, hours, minutes, seconds, fraction] = match;
   const whole = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
   return {
-    decimalText: `${String(whole)}${fraction === undefined ? '' : `.${fraction}`}`,
+    decimalText: `${whole}${fraction === undefined ? '' : `.${fraction}`}`,
     unit: 's',
   };
 }

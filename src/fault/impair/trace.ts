@@ -139,7 +139,7 @@ export function describeTrace(trace: ImpairTrace): string {
     const [min, max] = [Math.min(...values), Math.max(...values)].map((value) => formatQuantity({ dimension, value }));
     return min === max ? `${label} ${min}` : `${label} ${min} to ${max}`;
   });
-  const count = `${String(rows.length)} row${rows.length === 1 ? '' : 's'}`;
+  const count = `${rows.length} row${rows.length === 1 ? '' : 's'}`;
   const rest = trace.unused === undefined ? '' : `; ignored columns: ${trace.unused.join(', ')}`;
   return `trace ${name} (${count}, ${length}${end}): ${ranges.join(', ')}${rest}`;
 }

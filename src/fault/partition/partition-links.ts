@@ -130,7 +130,7 @@ function findMembersBehind(
     const isSwitch = switches.has(hop.node);
     const router = hop.router ?? (isSwitch ? null : hop.node);
     const ingressNetwork = networkByLink.get(hop.viaLink.id);
-    const key = `${hop.node} ${String(ingressNetwork)} ${String(router !== null)}`;
+    const key = `${hop.node} ${String(ingressNetwork)} ${router !== null}`;
     if (visited.has(key)) continue;
     visited.add(key);
     const forwardsInNetwork = isSwitch || isRouterOnAStick(hop.node, topology);

@@ -184,7 +184,7 @@ function resolveShape(
   const nodes = resolveMembers(of, ['of'], lab);
   if (nodes === undefined) return undefined;
   if (nodes.length < MIN_NODES_BY_SHAPE[into]) {
-    const message = `'into: ${into}' needs at least ${String(MIN_NODES_BY_SHAPE[into])} nodes, but 'of' has ${String(nodes.length)}`;
+    const message = `'into: ${into}' needs at least ${MIN_NODES_BY_SHAPE[into]} nodes, but 'of' has ${nodes.length}`;
     return { message, path: ['of'] };
   }
   if (middle !== undefined && !nodes.includes(middle)) {

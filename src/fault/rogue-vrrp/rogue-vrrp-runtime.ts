@@ -59,7 +59,7 @@ class VrrpRouterTracker implements ReactionListener {
   }
 
   getPriorities(group: number, source: string, link: string): Map<string, number> {
-    const key = `${String(this.#lans.get(link))} ${String(group)} ${getIpFamily(source)}`;
+    const key = `${String(this.#lans.get(link))} ${group} ${getIpFamily(source)}`;
     const routers = this.#prioritiesByGroup.get(key) ?? new Map<string, number>();
     this.#prioritiesByGroup.set(key, routers);
     return routers;
@@ -67,7 +67,7 @@ class VrrpRouterTracker implements ReactionListener {
 
   trackHolders({ group, source }: VrrpAdvert, link: string): VirtualAddressChanges {
     const family = getIpFamily(source);
-    const key = `${link} ${String(group)} ${family}`;
+    const key = `${link} ${group} ${family}`;
     const existing = this.#groups.get(key);
     if (existing !== undefined) return existing.addressChanges;
     const addressChanges: VirtualAddressChanges = [];

@@ -39,7 +39,7 @@ const schema: z.ZodType<VrrpAdvert> = z
       ),
     password: z
       .string()
-      .regex(/^[ -~]{1,8}$/, `expected 1 to ${String(PASSWORD_BYTES)} ASCII characters`)
+      .regex(/^[ -~]{1,8}$/, `expected 1 to ${PASSWORD_BYTES} ASCII characters`)
       .optional()
       .describe(
         'version 2 password (the first 8 characters of `auth_pass` in keepalived); routers that have a password discard advertisements without it',

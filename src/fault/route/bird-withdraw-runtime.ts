@@ -77,7 +77,10 @@ export async function withdrawFromBird(
       throw new Error(`${node.name}: BIRD did not load the export rule: ${summarizeOutput(result)}`);
     },
     undo: {
-      ...{ do: 'run', node: toNodeRef(node), argv: [...reconfigure, ruleFileName], rc: 0 },
+      do: 'run',
+      node: toNodeRef(node),
+      argv: [...reconfigure, ruleFileName],
+      rc: 0,
       shown: `${node.name}: BIRD no longer filters ${prefix}`,
     },
   });

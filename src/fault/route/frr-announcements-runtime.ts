@@ -23,7 +23,9 @@ const bgpPrefixSchema = z.object({
   paths: z
     .array(
       z.object({
-        ...{ advertisedTo, sourced: flag, local: flag },
+        advertisedTo,
+        sourced: flag,
+        local: flag,
         importedFrom: z.string().optional(),
         bestpath: z.object({ overall: flag }).optional(),
       }),
@@ -55,7 +57,8 @@ export async function queryBgpAnnouncements(
     const localPaths = answer.paths.filter(({ sourced, local }) => sourced || local);
     const neighbors = [answer, ...answer.paths].flatMap((each) => Object.keys(each.advertisedTo));
     announcements.push({
-      ...{ routerBlock: router, advertisedTo: [...new Set(neighbors)] },
+      routerBlock: router,
+      advertisedTo: [...new Set(neighbors)],
       isLocallyOriginated: localPaths.some(({ bestpath }) => bestpath?.overall === true),
       isRedistributed: localPaths.some(({ local, importedFrom }) => !local && importedFrom === undefined),
     });

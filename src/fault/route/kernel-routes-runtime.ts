@@ -58,11 +58,9 @@ export async function deleteRoutes(
   { undo }: NodeFaultContext,
 ): Promise<string> {
   const requests = routes.map((route) => ({
-    ...{
-      description: `${node.name}: delete the route to ${prefix}`,
-      type: RTM_ROUTE.DEL,
-      flags: 0,
-    },
+    description: `${node.name}: delete the route to ${prefix}`,
+    type: RTM_ROUTE.DEL,
+    flags: 0,
     body: encodeRoute({ ...route, expiresS: null }),
   }));
   await undo.step({

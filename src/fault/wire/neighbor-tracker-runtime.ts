@@ -81,7 +81,7 @@ export class NeighborTracker implements ReactionListener {
       this.#hasAllUpdates &&= isComplete;
       for (const each of updates) {
         const { address, mac, vlan, index } = each;
-        const key = `${node} ${String(vlan)} ${address === null ? mac : `${String(index)} ${address}`}`;
+        const key = `${node} ${vlan} ${address === null ? mac : `${index} ${address}`}`;
         const before = this.#currentEntries.get(key);
         if (each.present) this.#currentEntries.set(key, { ...each, node });
         else this.#currentEntries.delete(key);

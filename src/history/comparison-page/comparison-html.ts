@@ -135,12 +135,12 @@ ${others.length === 0 ? '' : `<details><summary>${formatCount(others.length, 'ot
 /** Renders a link to each report, labeled with its seed. */
 function renderRunLinks({ runs }: ComparedRuns, { path }: ComparedLocation): string {
   const links = runs.map(({ seed, outcome, directory, report }) => {
-    const name = `seed ${String(seed)}: ${RESULT_LABELS[outcome] ?? outcome}`;
+    const name = `seed ${seed}: ${RESULT_LABELS[outcome] ?? outcome}`;
     const label = `class="${outcome}" title="${name}" aria-label="${name}"`;
-    if (report === null) return `<li><span class="${outcome}" title="${name}">${String(seed)}</span></li>`;
+    if (report === null) return `<li><span class="${outcome}" title="${name}">${seed}</span></li>`;
     const target = [path, directory, report].filter((part) => part !== '').join('/');
     const href = target.split('/').map(encodeURIComponent).join('/');
-    return `<li><a ${label} href="${text(href)}">${String(seed)}</a></li>`;
+    return `<li><a ${label} href="${text(href)}">${seed}</a></li>`;
   });
   return `<ul class="runs">${links.join('')}</ul>`;
 }

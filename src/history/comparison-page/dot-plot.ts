@@ -20,15 +20,15 @@ export function renderDotPlot({ before, after }: ComparedMeasure): string {
   };
   const rows = samples.map((values, i) => {
     const y = i === 0 ? HEIGHT / 4 : (3 * HEIGHT) / 4;
-    const dots = downsample(values).map((value) => `<circle cx="${x(value)}" cy="${String(y)}" r="3.5"/>`);
+    const dots = downsample(values).map((value) => `<circle cx="${x(value)}" cy="${y}" r="3.5"/>`);
     const meanX = values.length === 0 ? undefined : x(mean(values));
     const [top, bottom] = [String(y - 8), String(y + 8)];
     const meanLine =
       meanX === undefined ? '' : `<line class="mean" x1="${meanX}" x2="${meanX}" y1="${top}" y2="${bottom}"/>`;
-    const axis = `<line x1="0" x2="${String(WIDTH)}" y1="${String(y)}" y2="${String(y)}"/>`;
+    const axis = `<line x1="0" x2="${WIDTH}" y1="${y}" y2="${y}"/>`;
     return `<g class="${i === 0 ? 'before' : 'after'}">${axis}${dots.join('')}${meanLine}</g>`;
   });
-  const viewBox = `0 0 ${String(WIDTH)} ${String(HEIGHT)}`;
+  const viewBox = `0 0 ${WIDTH} ${HEIGHT}`;
   // Hide the plot from screen readers. The table cells next to it have the same information.
   return `<svg class="spread" viewBox="${viewBox}" aria-hidden="true">${rows.join('')}</svg>`;
 }

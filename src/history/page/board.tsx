@@ -143,7 +143,7 @@ function BatchTile({ cell, row, isTabStop }: BatchTileProps) {
   const stateCounts = notRun.length > 0 ? [...counts, ['not-run', notRun.length] as const] : counts;
   const labels = stateCounts.map(([state, n]) => {
     const stateLabel = STATE_LABELS[state].toLowerCase();
-    return runs.length + notRun.length === 1 ? stateLabel : `${String(n)} ${stateLabel}`;
+    return runs.length + notRun.length === 1 ? stateLabel : `${n} ${stateLabel}`;
   });
   const label = `${formatBatchName(batch)}: ${labels.join(', ')}`;
   return (

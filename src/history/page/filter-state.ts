@@ -24,7 +24,12 @@ export interface DashboardFilter {
 export const NO_PARAMETERS = '-';
 
 export const NO_FILTER: DashboardFilter = {
-  ...{ scenario: '', variant: '', states: [], text: '', batchStart: '', last: 0 },
+  scenario: '',
+  variant: '',
+  states: [],
+  text: '',
+  batchStart: '',
+  last: 0,
 };
 
 export const currentFilter: Signal<DashboardFilter> = signal(parseFilterHash(location.hash));
@@ -38,12 +43,10 @@ export function parseFilterHash(hash: string): DashboardFilter {
   const outcomes = getParam('outcome').split(',');
   const last = Number(getParam('last'));
   return {
-    ...{
-      scenario: getParam('scenario'),
-      variant: getParam('variant'),
-      text: getParam('text'),
-      batchStart: getParam('night'),
-    },
+    scenario: getParam('scenario'),
+    variant: getParam('variant'),
+    text: getParam('text'),
+    batchStart: getParam('night'),
     states: CELL_STATES_BY_SEVERITY.filter((state) => outcomes.includes(state)),
     last: Number.isSafeInteger(last) && last > 0 ? last : 0,
   };

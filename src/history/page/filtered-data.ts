@@ -62,7 +62,7 @@ function matchesSearch(texts: readonly string[], { scenario, variant }: Dashboar
 }
 
 function runMatchesSearch({ seed, answer, judgement, failedChecks }: DashboardRun, row: DashboardRow): boolean {
-  return matchesSearch([`seed ${String(seed)}`, answer, judgement, failedChecks], row);
+  return matchesSearch([`seed ${seed}`, answer, judgement, failedChecks], row);
 }
 
 /** The runs that match the filter, sorted by newest batch and then by severity. */

@@ -65,7 +65,7 @@ export function FilterBar() {
           ['0', 'All batches'],
           ['1', 'Latest batch'],
           ...BATCH_COUNT_OPTIONS.filter((last) => last < batches.length).map(
-            (last) => [String(last), `Last ${String(last)} batches`] as const,
+            (last) => [String(last), `Last ${last} batches`] as const,
           ),
           ...(selectedBatch < 0 ? [] : [[filter.batchStart, `Batch of ${formatBatchName(selectedBatch)}`] as const]),
         ]}

@@ -114,7 +114,7 @@ function RecentChanges() {
     })
     .filter(({ trend, batch }) => batch >= 0 && batch > recentAfterBatch && visibleRowIndexes.has(trend.row.index))
     .sort((a, b) => b.batch - a.batch);
-  const changeByMeasure = new Map(recent.map((item) => [`${String(item.trend.row.index)} ${item.trend.name}`, item]));
+  const changeByMeasure = new Map(recent.map((item) => [`${item.trend.row.index} ${item.trend.name}`, item]));
   if (changeByMeasure.size === 0) return null;
   return (
     <section aria-labelledby="moved">

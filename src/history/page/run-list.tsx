@@ -128,7 +128,7 @@ function SeedLinks({ group, name }: RunGroupProps & { readonly name: string }) {
 }
 
 function SeedLink({ run, name }: { readonly run: DashboardRun; readonly name: string }) {
-  const seed = `seed ${String(run.seed)}${dashboard.value.replays.includes(run.index) ? ' (replay)' : ''}`;
+  const seed = `seed ${run.seed}${dashboard.value.replays.includes(run.index) ? ' (replay)' : ''}`;
   if (run.href === null) {
     return <span class="dim">{run.outcome === 'unfinished' ? seed : `${seed} (removed)`}</span>;
   }

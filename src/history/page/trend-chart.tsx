@@ -51,7 +51,7 @@ export function TrendChart({ trend, changes }: TrendChartProps) {
       </div>
       <div class="trend">
         <svg
-          viewBox={`0 0 ${String(WIDTH)} ${String(HEIGHT)}`}
+          viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
           height={HEIGHT}
           preserveAspectRatio="none"
           role="img"

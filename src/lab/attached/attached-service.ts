@@ -12,7 +12,7 @@ const RESTART_TIMEOUT_S = 5;
  * Waits for a supervisor (watchfrr, an init) to restart the program `$1`. After the timeout, it runs the remaining
  * arguments to start the program. A zombie does not count as running.
  */
-const START_UNLESS_RUNNING_SCRIPT = `name=$1; shift; tries=$((${String(RESTART_TIMEOUT_S)} * 10))
+const START_UNLESS_RUNNING_SCRIPT = `name=$1; shift; tries=$((${RESTART_TIMEOUT_S} * 10))
 while [ $tries -gt 0 ]; do
   for status in /proc/[0-9]*/status; do
     seen=; state=

@@ -86,7 +86,7 @@ class ContainerNetwork {
   readonly #socket: NetlinkSocket;
 
   constructor(pid: number) {
-    this.#netnsFd = openSync(`/proc/${String(pid)}/ns/net`, 'r');
+    this.#netnsFd = openSync(`/proc/${pid}/ns/net`, 'r');
     const nft = inNetns(this.#netnsFd, () => new Nftables());
     this.#socket = inNetns(this.#netnsFd, () => new NetlinkSocket());
     this.snapshot = {

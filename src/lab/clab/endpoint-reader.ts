@@ -93,7 +93,7 @@ export class EndpointReader {
     const firstLine = this.#firstUseLines.get(id);
     if (firstLine !== undefined) {
       this.#file.reportProblem(interfacePath, {
-        message: `endpoint '${id}' is used by two links (first on line ${String(firstLine)})`,
+        message: `endpoint '${id}' is used by two links (first on line ${firstLine})`,
       });
       return undefined;
     }

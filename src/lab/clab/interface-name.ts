@@ -28,12 +28,12 @@ export function validateInterfaceName(name: string): LabFileProblem | undefined 
     return { message, expected: "a name without spaces or ':'" };
   }
   if (!isAscii && bytes > MAX_NAME_BYTES) {
-    const message = `the interface name '${name}' is too long: ${String(bytes)} bytes`;
-    return { message, expected: `at most ${String(MAX_NAME_BYTES)} (IFNAMSIZ)` };
+    const message = `the interface name '${name}' is too long: ${bytes} bytes`;
+    return { message, expected: `at most ${MAX_NAME_BYTES} (IFNAMSIZ)` };
   }
   if (bytes > MAX_ALT_NAME_BYTES) {
-    const message = `the interface name '${name}' is too long: ${String(bytes)} characters`;
-    return { message, expected: `at most ${String(MAX_ALT_NAME_BYTES)} (ALTIFNAMSIZ)` };
+    const message = `the interface name '${name}' is too long: ${bytes} characters`;
+    return { message, expected: `at most ${MAX_ALT_NAME_BYTES} (ALTIFNAMSIZ)` };
   }
   return undefined;
 }

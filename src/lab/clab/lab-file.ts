@@ -171,7 +171,7 @@ export class LabFile {
       ({ position: a }, { position: b }) =>
         Number(a.file !== this.file) - Number(b.file !== this.file) || a.line - b.line || a.column - b.column,
     );
-    const count = problems.length === 1 ? '1 problem' : `${String(problems.length)} problems`;
+    const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
     throw new ChaosError('invalid', `the lab file ${this.file} has ${count}`, { problems });
   }
 }

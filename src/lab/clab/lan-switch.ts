@@ -19,12 +19,19 @@ export function createLanSwitch(
   while (existingNodeNames.includes(name)) name += '-lan';
   const position = file.positionOf(ends[0]?.path ?? ['topology', 'links']);
   const node: TopologyNode = {
-    ...{ name, kind: 'bridge', image: '', mappedImage: 'bridge', binds: [], exec: [] },
-    ...{ env: {}, labels: {}, position },
+    name,
+    kind: 'bridge',
+    image: '',
+    mappedImage: 'bridge',
+    binds: [],
+    exec: [],
+    env: {},
+    labels: {},
+    position,
     sysctls: findBuiltInImage('bridge')?.image.sysctls ?? {},
   };
   const links = ends.map(({ endpoint, path, mtu, rateBitPerSec, queueLimitPackets, name: linkName }, n) => {
-    const port = `port${String(n + 1)}`;
+    const port = `port${n + 1}`;
     const b = { node: name, interface: port, mac: deriveMac(name, port) };
     const vars = { mtu, rateBitPerSec, queueLimitPackets };
     return { ...vars, name: linkName, path, a: endpoint, b, position: file.positionOf(path) };

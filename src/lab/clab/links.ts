@@ -112,7 +112,7 @@ class LinkReader {
     const value = this.#file.valueAt(endpointsPath);
     if (!Array.isArray(value) || value.length !== 2) {
       const count = Array.isArray(value) ? value.length : undefined;
-      const found = count === undefined ? 'has no endpoint list' : `has ${String(count)}`;
+      const found = count === undefined ? 'has no endpoint list' : `has ${count}`;
       const expected = isBriefFormat
         ? "endpoints: ['a:eth1', 'b:eth1']"
         : 'two entries such as {node: a, interface: eth1}';

@@ -39,7 +39,7 @@ export function assignManagementAddresses(
         address = formatIpv4(next++);
       }
       const management = {
-        address: `${address}/${String(Math.min(prefixLength, maxPrefixLength))}`,
+        address: `${address}/${Math.min(prefixLength, maxPrefixLength)}`,
         mac: deriveMac(name, 'eth0'),
       };
       return [name, management] as const;

@@ -16,9 +16,6 @@ export function checkNodeName(file: LabFile, name: string): void {
   } else if (!/^[a-zA-Z0-9][a-zA-Z0-9._-]*$/.test(name)) {
     reject(`'${name}' is not a valid node name`, "a letter or digit, followed by letters, digits, '.', '_' or '-'");
   } else if (name.length > MAX_NAME_LENGTH) {
-    reject(
-      `the node name '${name}' is too long: ${String(name.length)} characters`,
-      `at most ${String(MAX_NAME_LENGTH)}`,
-    );
+    reject(`the node name '${name}' is too long: ${name.length} characters`, `at most ${MAX_NAME_LENGTH}`);
   }
 }

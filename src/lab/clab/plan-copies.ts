@@ -15,7 +15,7 @@ export interface PlannedCopies {
 export function planCopies(topology: Topology): PlannedCopies {
   const destinations = new Map<string, string>();
   for (const { source } of topology.nodes.flatMap((node) => node.binds)) {
-    if (!destinations.has(source)) destinations.set(source, `lab/${String(destinations.size)}/${basename(source)}`);
+    if (!destinations.has(source)) destinations.set(source, `lab/${destinations.size}/${basename(source)}`);
   }
   return {
     topology: mapBindSources(topology, (source) => destinations.get(source) ?? source),

@@ -211,7 +211,7 @@ function assignLinkIds(lab: LabFile, links: ParsedLinks['links']): readonly Topo
   return links.map(({ name, path, ...link }) => {
     const firstLine = firstLineByName.get(name ?? '');
     if (name !== undefined && firstLine !== undefined) {
-      const message = `duplicate link name '${name}' (first used on line ${String(firstLine)})`;
+      const message = `duplicate link name '${name}' (first used on line ${firstLine})`;
       lab.reportProblem([...path, 'vars', 'chaos', 'name'], { message });
     }
     if (name !== undefined && firstLine === undefined) firstLineByName.set(name, link.position.line);

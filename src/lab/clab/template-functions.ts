@@ -80,7 +80,7 @@ function sequence(values: readonly number[]): readonly number[] {
   const signed = end < start ? -Math.abs(step) : Math.abs(step);
   const count = Math.floor((end - start) / signed) + 1;
   if (count > MAX_SEQUENCE_LENGTH)
-    throw new RangeError(`seq: too many numbers: ${String(count)} (limit ${String(MAX_SEQUENCE_LENGTH)})`);
+    throw new RangeError(`seq: too many numbers: ${count} (limit ${MAX_SEQUENCE_LENGTH})`);
   return Array.from({ length: count }, (_, index) => start + index * signed);
 }
 
@@ -109,7 +109,7 @@ function getElement(value: TemplateValue, key: TemplateValue): TemplateValue {
   if (typeof value !== 'object') throw new RangeError('only lists and maps can be indexed');
   if (typeof key !== 'string' && typeof key !== 'number') throw new RangeError('an index must be a number or a string');
   if (Array.isArray(value) && (typeof key !== 'number' || key < 0 || key >= value.length)) {
-    throw new RangeError(`the list has no index ${String(key)}`);
+    throw new RangeError(`the list has no index ${key}`);
   }
   return (value as Readonly<Record<string, TemplateValue>>)[key];
 }

@@ -56,7 +56,7 @@ async function createExt4Image(dataRoot: string, path: string): Promise<void> {
   // Add room for inodes and partly used blocks. The file is sparse, so unused space costs nothing.
   const megabytes = Math.ceil(Number.parseInt(stdout, 10) * 1.3) + 64;
   const options = ['-q', '-O', '^has_journal', '-m', '0', '-d', dataRoot];
-  await execa('mkfs.ext4', [...options, path, `${String(megabytes)}M`]);
+  await execa('mkfs.ext4', [...options, path, `${megabytes}M`]);
 }
 
 // The files that root creates must be readable by all users.

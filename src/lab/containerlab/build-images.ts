@@ -30,8 +30,11 @@ export async function buildImagesInSandbox(
   const log = join(request.work, 'build.log');
   const argv = [...SANDBOX_ARGS, process.execPath, program, JSON.stringify(request)];
   const child = execa('setpriv', argv, {
-    ...{ stdin: 'ignore', reject: false, env: withSystemPath() },
-    ...{ stdout: 'pipe', stderr: { file: log } },
+    stdin: 'ignore',
+    reject: false,
+    env: withSystemPath(),
+    stdout: 'pipe',
+    stderr: { file: log },
   });
   for await (const line of child) onProgress(line);
   if ((await child).exitCode === 0) return;

@@ -9,7 +9,9 @@ import type Docker from 'dockerode';
 export async function streamContainerLog(container: Docker.Container, path: string): Promise<void> {
   const { Config, State } = await container.inspect();
   const stream = await container.logs({
-    ...{ follow: true, stdout: true, stderr: true },
+    follow: true,
+    stdout: true,
+    stderr: true,
     // Output from before the last restart is already in the file.
     since: Date.parse(State.StartedAt) / 1000,
   });

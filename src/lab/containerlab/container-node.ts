@@ -64,7 +64,7 @@ export class ContainerNode implements StartedNode, ServiceNode {
     const { State, Id } = await docker.getContainer(container).inspect();
     if (!State.Running) {
       const { ExitCode, Error: error } = State;
-      const reason = error === '' ? `exit code ${String(ExitCode)}` : error;
+      const reason = error === '' ? `exit code ${ExitCode}` : error;
       throw new ChaosError('lab-failed', `node '${topology.name}': the container exited (${reason})`);
     }
     // Events identify containers by their full ID.
@@ -149,7 +149,7 @@ export class ContainerNode implements StartedNode, ServiceNode {
 }
 
 function openNamespace(pid: number, namespace: string): number {
-  return openSync(`/proc/${String(pid)}/ns/${namespace}`, 'r');
+  return openSync(`/proc/${pid}/ns/${namespace}`, 'r');
 }
 
 function openOtherNamespaces(pid: number): Omit<NamespaceFds, 'net'> {

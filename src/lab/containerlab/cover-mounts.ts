@@ -22,7 +22,7 @@ export function coverWithTmpfs(path: string, visiblePaths: readonly string[]): v
   for (const { path: target, isDirectory, fd } of visibleEntries) {
     mkdirSync(isDirectory ? target : dirname(target), { recursive: true });
     if (!isDirectory) writeFileSync(target, '');
-    libc.mount(`/proc/self/fd/${String(fd)}`, target, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
+    libc.mount(`/proc/self/fd/${fd}`, target, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
     closeSync(fd);
   }
 }

@@ -36,7 +36,7 @@ export function builtInDockerTag(name: string, release: DebianRelease = DEFAULT_
 
 /** Returns the interface name for the host side of a veth pair. It has at most 15 characters (IFNAMSIZ). */
 export function hostDeviceName(link: number, side: 'a' | 'b'): string {
-  return `chaos${String(link)}${side}`;
+  return `chaos${link}${side}`;
 }
 
 /**

@@ -23,7 +23,9 @@ export async function openHostDocker(
   if (context.journal === undefined) throw new ChaosError('bug', 'cannot start containers without an undo journal');
   await context.journal(`remove ${directory}`, { do: 'remove-directories', paths: [directory] });
   await context.journal(`remove the containers of run ${run}`, {
-    ...{ do: 'remove-containers', docker: address, label: `${RUN_LABEL}=${run}` },
+    do: 'remove-containers',
+    docker: address,
+    label: `${RUN_LABEL}=${run}`,
   });
   mkdirSync(directory, { recursive: true });
   // Daemons that run as other users must be able to read this directory.
@@ -31,7 +33,11 @@ export async function openHostDocker(
   const host = createContainerlabHost([socket, directory, containerlab]);
   return {
     docker: await createDockerClient(address),
-    ...{ address, runId: run, containerlab, host, directory },
+    address,
+    runId: run,
+    containerlab,
+    host,
+    directory,
     stop: () => Promise.resolve(),
   };
 }

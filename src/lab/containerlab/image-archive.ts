@@ -31,7 +31,7 @@ export async function writeImageArchive(
     digests.set(layer, await hashArchiveFile(file));
   }
   const manifest = images.map(({ tag, config: imageConfig, layers }, index) => {
-    const config = `image-${String(index)}.json`;
+    const config = `image-${index}.json`;
     const text = JSON.stringify({
       architecture: ARCHITECTURES[process.arch] ?? process.arch,
       os: 'linux',

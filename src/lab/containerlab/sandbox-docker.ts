@@ -26,7 +26,8 @@ export async function openSandboxDocker(
   const { containerlab, archive, controlGroup: cgroup } = location;
   // The cgroup is the only resource that outlives the sandbox.
   await context.journal?.(`remove cgroup ${cgroup}`, {
-    ...{ do: 'remove-control-group', name: cgroup },
+    do: 'remove-control-group',
+    name: cgroup,
   });
   coverWithTmpfs('/run', [context.runDirectory]);
   coverWithOverlay(['/etc'], OVERLAY_DIRECTORY);
@@ -39,7 +40,9 @@ export async function openSandboxDocker(
     etc: false,
   });
   const daemon = await startPrivateDocker({
-    ...{ netnsFd: host.net, dataRoot, cgroupParent: cgroup },
+    netnsFd: host.net,
+    dataRoot,
+    cgroupParent: cgroup,
     logPath: join(context.runDirectory, 'logs', 'dockerd.log'),
     signal: context.signal,
   });

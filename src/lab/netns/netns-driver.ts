@@ -204,14 +204,18 @@ function createForeignImage(foreign: ForeignImageSettings, config: ImageConfig):
   const argv = resolveForeignCommand(foreign, config);
   const user = foreign.user ?? config.user;
   const service = {
-    ...{ name: COMMAND_SERVICE, argv, readyPath: null },
+    name: COMMAND_SERVICE,
+    argv,
+    readyPath: null,
     ...(user !== undefined && { user }),
     ...(config.workingDirectory !== undefined && { cwd: config.workingDirectory }),
   };
   return {
     ...foreignImage,
     start: () => ({
-      ...{ files: {}, setUp: [], configure: [] },
+      files: {},
+      setUp: [],
+      configure: [],
       services: argv.length === 0 || isInteractiveShell(argv) ? [] : [service],
     }),
   };

@@ -31,7 +31,7 @@ export function createNodeDisks(node: string, directories: readonly TmpfsDirecto
   return directories
     .filter(({ survivesPowerLoss }) => survivesPowerLoss === true)
     .map((directory, index) => {
-      const source = `${DISKS_DIRECTORY}/${node}/${String(index)}`;
+      const source = `${DISKS_DIRECTORY}/${node}/${index}`;
       mkdirSync(source, { recursive: true });
       const mode = `mode=${(directory.mode ?? 0o755).toString(8)}`;
       libc.mount('disk', source, 'tmpfs', 0, [mode, directory.options ?? []].flat().join(','));

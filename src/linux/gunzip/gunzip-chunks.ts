@@ -51,9 +51,7 @@ export function* gunzipChunks(path: string): Generator<Buffer, undefined> {
       if (state === SLOT_STATE.failed) throw decodeWorkerError(chunk, path);
       totalBytes += chunk.length;
       if (totalBytes > maxBytes) {
-        throw new CorruptGzipError(
-          `it would expand to more than ${String(MAX_EXPANSION_RATIO)} times its compressed size`,
-        );
+        throw new CorruptGzipError(`it would expand to more than ${MAX_EXPANSION_RATIO} times its compressed size`);
       }
       yield chunk;
       Atomics.store(states, slot * 2, SLOT_STATE.empty);

@@ -46,7 +46,9 @@ export class NflogSocket {
   readonly #socket = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
   readonly #clock: TimestampConverter;
   readonly #receiver = new DatagramReceiver({
-    ...{ batchSize: BATCH_SIZE, dataBytes: MESSAGE_BYTES, addressBytes: 0 },
+    batchSize: BATCH_SIZE,
+    dataBytes: MESSAGE_BYTES,
+    addressBytes: 0,
   });
   readonly #timespec = Buffer.alloc(16);
   #overflowCount = 0;
@@ -134,7 +136,7 @@ function restoreVlanTag(payload: Buffer, vlan: Buffer | undefined): Buffer {
 function configRequest(group: number, attributes: readonly Buffer[]): NetlinkRequest {
   const header = Buffer.of(0, 0, group >> 8, group & 0xff);
   return {
-    description: `subscribe to log group ${String(group)}`,
+    description: `subscribe to log group ${group}`,
     type: (SUBSYS_ULOG << 8) | NFULNL_MSG.CONFIG,
     flags: 0,
     body: Buffer.concat([header, ...attributes]),

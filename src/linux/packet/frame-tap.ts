@@ -43,12 +43,10 @@ export class FrameTap {
   readonly #fd: number;
   readonly #clock: TimestampConverter;
   readonly #receiver = new DatagramReceiver({
-    ...{
-      batchSize: BATCH_SIZE,
-      dataBytes: KEY_BYTES,
-      addressBytes: SOCKADDR_LL_BYTES,
-      wholeLength: true,
-    },
+    batchSize: BATCH_SIZE,
+    dataBytes: KEY_BYTES,
+    addressBytes: SOCKADDR_LL_BYTES,
+    wholeLength: true,
   });
   /** True if the kernel reports frame marks. */
   readonly #hasMarks: boolean;
@@ -84,7 +82,7 @@ export class FrameTap {
           isOutgoing: senderAddresses.readUInt8(nameOffset + 10) === PACKET_OUTGOING,
           bytes,
           mark: mark < 0 ? 0 : control.readUInt32LE(mark),
-          key: `${String(bytes)} ${data.toString('latin1', start, start + Math.min(bytes, KEY_BYTES))}`,
+          key: `${bytes} ${data.toString('latin1', start, start + Math.min(bytes, KEY_BYTES))}`,
         });
       }
       if (count < BATCH_SIZE) return;

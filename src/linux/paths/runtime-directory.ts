@@ -24,5 +24,5 @@ export function userRuntimePath(environment: Environment, name: string): string 
   const runtime = runtimeDirectory(environment);
   if (runtime !== undefined) return join(runtime, name);
   const temporary = readOrDefault(false, () => isTrustedDirectory(realpathSync(tmpdir()))) ? tmpdir() : '/tmp';
-  return join(temporary, `${name}-${String(process.geteuid?.() ?? 0)}`);
+  return join(temporary, `${name}-${process.geteuid?.() ?? 0}`);
 }

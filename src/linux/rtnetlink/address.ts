@@ -55,7 +55,7 @@ export function decodeAddress(message: NetlinkMessage): AddressMessage {
   return {
     index: body.readUInt32LE(4),
     present: message.type === RTM_ADDRESS.NEW,
-    address: `${text}/${String(body.readUInt8(1))}`,
+    address: `${text}/${body.readUInt8(1)}`,
   };
 }
 

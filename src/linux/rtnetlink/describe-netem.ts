@@ -65,13 +65,13 @@ function formatLossModel(model: string, names: readonly string[], values: Buffer
 
 function formatReorder(payload: Buffer | undefined, gap: number): string {
   const text = formatRatio('reorder', payload?.readUInt32LE(0) ?? 0);
-  return text === '' ? '' : `${text} gap ${String(gap)}`;
+  return text === '' ? '' : `${text} gap ${gap}`;
 }
 
 function formatRate(attributes: Map<number, Buffer>): string {
   const rate64 = attributes.get(TCA_NETEM.RATE64);
   const bytesPerSec = rate64?.readBigUInt64LE(0) ?? BigInt(attributes.get(TCA_NETEM.RATE)?.readUInt32LE(0) ?? 0);
-  return bytesPerSec === 0n ? '' : `rate ${String(bytesPerSec * 8n)}bit`;
+  return bytesPerSec === 0n ? '' : `rate ${bytesPerSec * 8n}bit`;
 }
 
 function formatSlot(payload: Buffer | undefined): string {
@@ -86,9 +86,9 @@ function formatRatio(name: string, probability: number): string {
 
 /** Four decimals are much more precise than any fault verification. */
 function formatProbability(probability: number): string {
-  return `${String(Number(((100 * probability) / U32_MAX).toFixed(4)))}%`;
+  return `${Number(((100 * probability) / U32_MAX).toFixed(4))}%`;
 }
 
 function formatMs(ns: number): string {
-  return `${String(ns / 1e6)}ms`;
+  return `${ns / 1e6}ms`;
 }

@@ -14,8 +14,14 @@ import { AF } from '../socket/socket-options.ts';
 export const RTM_VLAN = { NEW: 112, DEL: 113, GET: 114 } as const;
 
 const IFLA = {
-  ...{ ADDRESS: 1, IFNAME: 3, LINK: 5, MASTER: 10, LINKINFO: 18, AF_SPEC: 26 },
-  ...{ LINK_NETNSID: 37, XDP: 43 },
+  ADDRESS: 1,
+  IFNAME: 3,
+  LINK: 5,
+  MASTER: 10,
+  LINKINFO: 18,
+  AF_SPEC: 26,
+  LINK_NETNSID: 37,
+  XDP: 43,
 } as const;
 const INFO = { KIND: 1, DATA: 2, SLAVE_KIND: 4, SLAVE_DATA: 5 } as const;
 const IFF = { UP: 0x1, LOOPBACK: 0x8, NOARP: 0x80, LOWER_UP: 0x10000 } as const;
@@ -93,7 +99,10 @@ export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
     const unsupported =
       'unsupported' in type ? type.unsupported : (unsupportedOption(link) ?? unsupportedRole(role, port));
     return {
-      ...{ index, master, isUp, name: attributes.text(IFLA.IFNAME) },
+      index,
+      master,
+      isUp,
+      name: attributes.text(IFLA.IFNAME),
       mac: formatMac(attributes.bytes(IFLA.ADDRESS)),
       type: 'unsupported' in type ? { kind: 'other' } : type,
       addresses: addresses.get(index)?.map(({ address }) => address) ?? [],
@@ -222,7 +231,8 @@ function readVlans(socket: NetlinkSocket): readonly { index: number; vlan: Bridg
         const info = entry.bytes(VLANDB.INFO);
         const [flags, first] = [info.readUInt16LE(0), info.readUInt16LE(2)];
         const vlan = {
-          ...{ first, last: Math.max(first, entry.number(VLANDB.RANGE)) },
+          first,
+          last: Math.max(first, entry.number(VLANDB.RANGE)),
           isPvid: (flags & VLAN_FLAG.PVID) !== 0,
           isUntagged: (flags & VLAN_FLAG.UNTAGGED) !== 0,
           forwards: entry.number(VLANDB.STATE) === STATE_FORWARDING,

@@ -13,7 +13,7 @@ const NETNSA = { NSID: 1, FD: 3 } as const;
  */
 export function assignNsid(netnsFd: number, nsid: number): NetlinkRequest {
   return {
-    description: `give the namespace of fd ${String(netnsFd)} the id ${String(nsid)}`,
+    description: `give the namespace of fd ${netnsFd} the id ${nsid}`,
     type: RTM_NSID.NEW,
     flags: 0,
     body: Buffer.concat([
@@ -27,7 +27,7 @@ export function assignNsid(netnsFd: number, nsid: number): NetlinkRequest {
 /** Returns the ID of the namespace of `netnsFd`, or -1 if it has none. */
 export function lookUpNsid(socket: NetlinkSocket, netnsFd: number): number {
   const body = Buffer.concat([Buffer.alloc(4), attribute(NETNSA.FD, encodeU32(netnsFd))]);
-  const description = `look up the id of the namespace of fd ${String(netnsFd)}`;
+  const description = `look up the id of the namespace of fd ${netnsFd}`;
   const [nsid] = socket.get([{ description, type: RTM_NSID.GET, flags: 0, body }], (message) =>
     decodeAttributes(message.body, 4).get(NETNSA.NSID)?.readInt32LE(0),
   );

@@ -51,7 +51,7 @@ function tcHeader(location: QdiscLocation): Buffer {
 }
 
 function formatLocation(location: QdiscLocation): string {
-  return `${(location.handle >>> 16).toString(16)}: on interface ${String(location.ifindex)}`;
+  return `${(location.handle >>> 16).toString(16)}: on interface ${location.ifindex}`;
 }
 
 function buildQdiscRequest(verb: string, flags: number, location: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {

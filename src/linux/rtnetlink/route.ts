@@ -11,8 +11,20 @@ export const RTM_ROUTE = { NEW: 24, DEL: 25, GET: 26 } as const;
 
 /** The attributes that chaos supports, or that do not affect where a packet goes. */
 const RTA = {
-  ...{ DST: 1, OIF: 4, GATEWAY: 5, PRIORITY: 6, PREFSRC: 7, METRICS: 8, MULTIPATH: 9, FLOW: 11 },
-  ...{ CACHEINFO: 12, TABLE: 15, VIA: 18, PREF: 20, PAD: 24, NH_ID: 30 },
+  DST: 1,
+  OIF: 4,
+  GATEWAY: 5,
+  PRIORITY: 6,
+  PREFSRC: 7,
+  METRICS: 8,
+  MULTIPATH: 9,
+  FLOW: 11,
+  CACHEINFO: 12,
+  TABLE: 15,
+  VIA: 18,
+  PREF: 20,
+  PAD: 24,
+  NH_ID: 30,
 } as const;
 const KNOWN_ATTRIBUTES: ReadonlySet<number> = new Set(Object.values(RTA));
 const RTA_ENCAP_TYPE = 21;

@@ -20,8 +20,15 @@ const FRA = {
 const KNOWN_ATTRIBUTES: ReadonlySet<number> = new Set(Object.values(FRA));
 /** The ip-rule(8) keywords for common unsupported attributes. */
 const KEYWORDS: Readonly<Record<number, string>> = {
-  ...{ 2: 'from', 3: 'iif', 4: 'goto', 10: 'fwmark', 17: 'oif', 20: 'uidrange' },
-  ...{ 22: 'ipproto', 23: 'sport', 24: 'dport' },
+  2: 'from',
+  3: 'iif',
+  4: 'goto',
+  10: 'fwmark',
+  17: 'oif',
+  20: 'uidrange',
+  22: 'ipproto',
+  23: 'sport',
+  24: 'dport',
 };
 const FR_ACT_TO_TBL = 1;
 const FIB_RULE_INVERT = 2;

@@ -16,5 +16,5 @@ export function shortSocketPath(path: string, owner: EventEmitter): string {
   owner.once('close', () => {
     closeSync(fd);
   });
-  return `/proc/self/fd/${String(fd)}/${basename(path)}`;
+  return `/proc/self/fd/${fd}/${basename(path)}`;
 }

@@ -64,7 +64,7 @@ export class JsonHttpSession {
   #send(path: string, text: string): Promise<JsonHttpResponse> {
     return new Promise((resolve) => {
       const headers = {
-        host: `localhost:${String(this.#target.port)}`,
+        host: `localhost:${this.#target.port}`,
         'content-type': 'application/json',
         'content-length': Buffer.byteLength(text),
       };

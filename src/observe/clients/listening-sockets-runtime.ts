@@ -21,7 +21,7 @@ export function findListeningSocket(node: StartedNode, name: RegExp): string | n
 /** Returns the sorted paths of all listening Unix sockets in a node, as the node sees them. */
 export function listListeningSockets({ initPid }: StartedNode): readonly string[] {
   if (initPid === null) return [];
-  const table = readOrDefault('', () => readFileSync(`/proc/${String(initPid)}/net/unix`, 'utf8'));
+  const table = readOrDefault('', () => readFileSync(`/proc/${initPid}/net/unix`, 'utf8'));
   return parseListeningPaths(table).sort();
 }
 

@@ -59,7 +59,7 @@ function readAdjacencyParams(
     };
   }
   if (packetType !== 'hello') return {};
-  const formatSeconds = (seconds: number): string => `${String(seconds)} s`;
+  const formatSeconds = (seconds: number): string => `${seconds} s`;
   if (version === 3) {
     return {
       adjacencyParams: {

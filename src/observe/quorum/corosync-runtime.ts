@@ -65,7 +65,7 @@ export function openCorosyncSession(node: StartedNode): DaemonSession<QuorumMemb
 function readConfig({ initPid }: StartedNode): string {
   if (initPid === null) return '';
   try {
-    const path = resolveInRoot(`/proc/${String(initPid)}/root`, CONFIG_PATH);
+    const path = resolveInRoot(`/proc/${initPid}/root`, CONFIG_PATH);
     return readTextFileIfExists(path) ?? '';
   } catch {
     return '';

@@ -175,7 +175,7 @@ export class QuorumReducer {
     }
     const [leader, { term }] = found;
     publish('leader', this.#nodeByMemberId.get(leader) ?? null);
-    const elected = `${leader} ${String(term)}`;
+    const elected = `${leader} ${term}`;
     if (this.#lastElectedLeader !== undefined && this.#lastElectedLeader !== elected) this.#leaderChangeCount += 1;
     this.#lastElectedLeader = elected;
     publish('changes', this.#leaderChangeCount);
@@ -197,7 +197,7 @@ function countQuorateGroups(members: readonly QuorumMemberStatus[]): number {
 }
 
 function getGroupKey({ leader, term, view }: QuorumMemberStatus): string {
-  return view?.name ?? `${leader ?? ''} ${String(term)}`;
+  return view?.name ?? `${leader ?? ''} ${term}`;
 }
 
 type PublishQuorumSignal = (name: string, value: SignalValue) => void;

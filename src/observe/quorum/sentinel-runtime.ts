@@ -20,15 +20,12 @@ export function openSentinelSession(node: StartedNode): DaemonSession<QuorumMemb
     // Use the address that clients get. During a promotion, SENTINEL MASTERS still shows the old master.
     const address = await client.call('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name);
     return toSentinelStatus(node.name, {
-      ...{
-        masterAddress: address as readonly [string, string],
-        epoch: readSentinelField(master, 'config-epoch'),
-      },
-      ...{
-        otherSentinels: others,
-        id: await readSentinelId(client),
-        isQuorate: await isQuorate(client, name),
-      },
+      masterAddress: address as readonly [string, string],
+      epoch: readSentinelField(master, 'config-epoch'),
+
+      otherSentinels: others,
+      id: await readSentinelId(client),
+      isQuorate: await isQuorate(client, name),
     });
   });
 }

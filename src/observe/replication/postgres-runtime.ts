@@ -74,13 +74,12 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
       const branches = row.replica ? new Map<string, number>() : await this.#readBranches(client, timeline);
       return {
         role: row.replica ? 'replica' : 'primary',
-        ...{
-          databaseId: database,
-          historyId: String(timeline),
-          timeline,
-          position,
-          branchPositions: branches,
-        },
+
+        databaseId: database,
+        historyId: String(timeline),
+        timeline,
+        position,
+        branchPositions: branches,
       };
     } catch (error) {
       this.disconnect();
@@ -100,8 +99,11 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
     const socket = findListeningSocket(this.node, SOCKET_PATTERN);
     if (socket === null) return null;
     const client = new pg.Client({
-      ...{ host: dirname(socket), port: Number(extname(socket).slice(1)) },
-      ...{ user: 'postgres', database: 'postgres', application_name: 'chaos' },
+      host: dirname(socket),
+      port: Number(extname(socket).slice(1)),
+      user: 'postgres',
+      database: 'postgres',
+      application_name: 'chaos',
     });
     this.#client = client;
     // The next query detects the error.

@@ -61,7 +61,10 @@ export const routes: ObserverKind<RoutesParams> = {
   signals(id, params, topology) {
     const eventSignal = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
     const buildCountSignal = (path: string, unit: string, about: string, max?: number): SignalSpec => ({
-      ...{ ...eventSignal, path, unit, about },
+      ...eventSignal,
+      path,
+      unit,
+      about,
       valueType: 'count',
       ...(max !== undefined && { range: { min: 0, max, isInteger: true } }),
     });
@@ -71,19 +74,25 @@ export const routes: ObserverKind<RoutesParams> = {
     const viaStates = [...new Set(['local', 'none', 'several', ...topology.nodes.map(({ name }) => name)])];
     const buildPrefixSignals = (node: string, to: string): readonly SignalSpec[] => [
       {
-        ...{ ...eventSignal, valueType: 'state', states: viaStates },
+        ...eventSignal,
+        valueType: 'state',
+        states: viaStates,
         path: instancePath(`${id}.via`, node, to),
         about: `the next-hop node of ${node} for ${to}`,
       },
       {
-        ...{ ...eventSignal, valueType: 'state', states: ROUTING_OUTCOMES },
+        ...eventSignal,
+        valueType: 'state',
+        states: ROUTING_OUTCOMES,
         path: instancePath(`${id}.fate`, node, to),
         about: `what happens to packets from ${node} to ${to}; the worst outcome if it differs between paths or parts of the prefix`,
       },
     ];
     return [
       {
-        ...{ ...eventSignal, path: `${id}.complete`, valueType: 'boolean' },
+        ...eventSignal,
+        path: `${id}.complete`,
+        valueType: 'boolean',
         about: 'every node has a working route to every prefix, including prefixes that were routed earlier',
       },
       buildCountSignal(

@@ -78,7 +78,9 @@ export class TrackedPrefixes {
     if (known !== undefined) return known;
     const created: TracedPrefix = {
       ...toTraceDestination(prefix),
-      ...{ graph: new ForwardingGraph(), routers: new Set(), parents: [] },
+      graph: new ForwardingGraph(),
+      routers: new Set(),
+      parents: [],
     };
     this.#knownPrefixes.set(prefix, created);
     for (const cover of created.covering) {

@@ -287,7 +287,7 @@ function formatAmbiguousGroups(id: string, vrid: number, groups: readonly VrrpGr
     return `${[...addresses][0] ?? family} (${family}, on ${where})`;
   });
   return (
-    `${id}: ${String(groups.length)} VRRP groups use VRID ${String(vrid)}: ${each.join('; ')}. ` +
+    `${id}: ${groups.length} VRRP groups use VRID ${vrid}: ${each.join('; ')}. ` +
     `The signals show the group in the worst state. To select one group, set address, family, vlan or on`
   );
 }

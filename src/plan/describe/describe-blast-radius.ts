@@ -38,7 +38,7 @@ export function describeBlastRadius(radius: BlastRadius, topology: Topology): re
     `faults affect ${affected.join(' and ')}`,
     ...describeLinks([...links], directions, topology),
     ...(concurrentSteps.length > 1
-      ? [`at most ${String(concurrentSteps.length)} steps are active at the same time: ${formatNames(concurrentSteps)}`]
+      ? [`at most ${concurrentSteps.length} steps are active at the same time: ${formatNames(concurrentSteps)}`]
       : []),
     ...(worst === null
       ? ['link faults never disconnect two nodes completely']
@@ -92,9 +92,9 @@ function describeDisconnectedGroups(
 }
 
 function formatFraction(count: number, total: number, noun: string): string {
-  if (count !== total) return `${String(count)} of ${String(total)} ${noun}s`;
+  if (count !== total) return `${count} of ${total} ${noun}s`;
   if (total === 1) return `the only ${noun}`;
-  return total === 2 ? `both ${noun}s` : `all ${String(total)} ${noun}s`;
+  return total === 2 ? `both ${noun}s` : `all ${total} ${noun}s`;
 }
 
 function formatSteps(steps: readonly string[]): string {
@@ -112,5 +112,5 @@ function formatMore(count: number, noun: string): string {
 function formatNames(names: readonly string[]): string {
   const omittedCount = names.length - MAX_NAMES;
   const listedNames = names.slice(0, MAX_NAMES).join(', ');
-  return omittedCount > 0 ? `${listedNames} and ${String(omittedCount)} more` : listedNames;
+  return omittedCount > 0 ? `${listedNames} and ${omittedCount} more` : listedNames;
 }

@@ -42,7 +42,7 @@ function formatSlowerLinkNote(
 
 function formatRandomPicks({ picked = [] }: PlannedFault): string {
   const picks = picked.map(({ key, names, of }) => {
-    return `${key} ${names.join(', ')} picked from ${String(of)}`;
+    return `${key} ${names.join(', ')} picked from ${of}`;
   });
   return picks.length === 0 ? '' : ` (${picks.join('; ')})`;
 }

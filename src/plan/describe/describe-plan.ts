@@ -34,7 +34,7 @@ export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): re
   const { topology } = plan;
   const lab = `${topology.name}: ${formatCount(topology.nodes.length, 'node')}, ${formatCount(topology.links.length, 'link')} (${topology.file})`;
   return [
-    `${plan.name}, seed ${String(plan.seed)}${plan.about === '' ? '' : `: ${plan.about.trim()}`}`,
+    `${plan.name}, seed ${plan.seed}${plan.about === '' ? '' : `: ${plan.about.trim()}`}`,
     ...formatSection('lab', [lab]),
     ...formatSection('attached', describeAttachedLab(topology)),
     ...formatSection('params', [
@@ -199,7 +199,7 @@ function describeDuration({ ready, longestNs, wallLimitNs }: Plan): string {
 /** `not ping.ok` becomes `ping.ok = false`. Conditions with other operators stay as they were written. */
 function formatAsState(condition: string): string {
   const [, not, signal] = /^(not )?([\w.-]+(?:\[[^\]]*\])?)$/u.exec(condition) ?? [];
-  return signal === undefined ? condition : `${signal} = ${String(not === undefined)}`;
+  return signal === undefined ? condition : `${signal} = ${not === undefined}`;
 }
 
 function formatKinds(sources: readonly { readonly id: string; readonly kind: string }[]): string {

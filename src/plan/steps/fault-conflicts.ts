@@ -65,7 +65,7 @@ function reportConflict(
   if (reported.has(key) || last === undefined) return;
   reported.add(key);
   const others = steps.slice(0, -1).map(({ id, position: { line, column } }) => {
-    return `'${id}' (${scenario.file}:${String(line)}:${String(column)})`;
+    return `'${id}' (${scenario.file}:${line}:${column})`;
   });
   const subject =
     others.length === 0 ? `the faults of step '${last.id}'` : `steps ${others.join(', ')} and '${last.id}'`;

@@ -39,7 +39,7 @@ export function planActivePeriods(
     if (2 * spans.length > MAX_TRANSITIONS) {
       context.problems.add(
         flapPath,
-        `the fault would flap too often: a step can have at most ${String(MAX_TRANSITIONS)} changes`,
+        `the fault would flap too often: a step can have at most ${MAX_TRANSITIONS} changes`,
       );
       return undefined;
     }

@@ -55,7 +55,7 @@ export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
 }
 
 function describeAction({ node, argv, rc }: PlannedAction): string {
-  const expected = rc === 0 ? '' : `, expecting exit code ${String(rc)}`;
+  const expected = rc === 0 ? '' : `, expecting exit code ${rc}`;
   return `run on ${node}: ${argv.join(' ')}${expected}`;
 }
 

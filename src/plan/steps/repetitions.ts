@@ -40,7 +40,7 @@ function createRepetition(first: StepWindow, index: number, shiftNs: number): St
   const { id } = first;
   return {
     ...first,
-    id: `${id}[${String(index + 1)}]`,
+    id: `${id}[${index + 1}]`,
     ...(starts !== undefined &&
       index > 0 && {
         starts: { type: 'edge', of: `${id}[1]`, edge: 'start', offsetNs: 0 } as const,
@@ -55,7 +55,7 @@ function createRepetition(first: StepWindow, index: number, shiftNs: number): St
 export function getRepetitionNames({ id, times }: StepData, params: Params): readonly string[] {
   if (times === undefined) return [];
   try {
-    return Array.from({ length: parseRepetitionCount(times, params) }, (_, i) => `${id}[${String(i + 1)}]`);
+    return Array.from({ length: parseRepetitionCount(times, params) }, (_, i) => `${id}[${i + 1}]`);
   } catch (error) {
     // The error is reported when that step's times are resolved.
     if (error instanceof ExpressionError) return [];
@@ -69,6 +69,6 @@ function parseRepetitionCount(times: string, params: Params): number {
   const n = typeof count === 'object' && count.dimension === 'count' ? count.value : NaN;
   if (Number.isInteger(n) && n >= 1 && n <= MAX_REPETITIONS) return n;
   throw new ExpressionError(0, `'${times}' is not a valid number of repetitions`, {
-    expected: `a whole number from 1 to ${String(MAX_REPETITIONS)}`,
+    expected: `a whole number from 1 to ${MAX_REPETITIONS}`,
   });
 }

@@ -85,7 +85,7 @@ function pickTargets(
   }
   const n = typeof requested === 'number' ? requested : toCount(requested);
   if (n === undefined || !Number.isInteger(n) || n < 1 || n > names.length) {
-    const expected = `a whole number from 1 to ${String(names.length)}`;
+    const expected = `a whole number from 1 to ${names.length}`;
     problems.add([...path, 'pick'], 'cannot pick this number of targets', { expected });
     return undefined;
   }

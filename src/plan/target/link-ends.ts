@@ -31,7 +31,7 @@ export function findLinkEnd(
   if (second === undefined) {
     problems.add(path, `unknown link end '${text}'`, { near: suggestName(text, names), expected });
   } else {
-    const message = `'${text}' is ambiguous: the node has ${String(nodeEnds.length)} link ends`;
+    const message = `'${text}' is ambiguous: the node has ${nodeEnds.length} link ends`;
     problems.add(path, message, { expected });
   }
   return undefined;

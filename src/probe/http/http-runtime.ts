@@ -42,5 +42,5 @@ export const startHttp: StartProbe<HttpParams> = (params, ok, context) => {
 /** Returns the value of the Host header. It includes the port unless that is the default (RFC 9110, section 7.2). */
 export function formatAuthority({ address, family }: SocketAddress, port: number): string {
   const host = family === 'ipv6' ? `[${address}]` : address;
-  return port === DEFAULT_PORT ? host : `${host}:${String(port)}`;
+  return port === DEFAULT_PORT ? host : `${host}:${port}`;
 }

@@ -106,15 +106,15 @@ export class DatabaseClient {
     if (isReadOnlyClient(params, name)) {
       return {
         does: 'read',
-        register: `r${String((operationIndex + index) % params.registers)}`,
+        register: `r${(operationIndex + index) % params.registers}`,
         value: null,
       };
     }
     const round = Math.floor(operationIndex / 3);
     if (params.registers === 0 || operationIndex % 3 === 0) return { does: 'append', record: this.#nextRecordNumber };
-    const register = `r${String((round + index) % params.registers)}`;
+    const register = `r${(round + index) % params.registers}`;
     return operationIndex % 3 === 1
-      ? { does: 'write', register, value: `${name}/${String(round)}` }
+      ? { does: 'write', register, value: `${name}/${round}` }
       : { does: 'read', register, value: null };
   }
 

@@ -92,7 +92,7 @@ function findRecordsOrigin(records: readonly RecordOutcome[], description: strin
   if (first === undefined || last === undefined) return undefined;
   const toEvent = ({ record, client, member, completedNs }: RecordOutcome, suffix: string): ChainEvent => ({
     atNs: completedNs,
-    text: `record ${String(record)} from ${client} to ${member} ${description}${suffix}`,
+    text: `record ${record} from ${client} to ${member} ${description}${suffix}`,
   });
   const count = String(sorted.length);
   return {

@@ -46,8 +46,16 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
     const { beginRequest: onBegin, recordStalledRequest: onStalled, recordPoweredOffClient: onPoweredOff } = recorder;
     clients.push(
       new DatabaseClient({
-        ...{ name, index, port, params, adapter, ledgerKey, context },
-        ...{ onRequestStart: onBegin, onStalled, onPoweredOff },
+        name,
+        index,
+        port,
+        params,
+        adapter,
+        ledgerKey,
+        context,
+        onRequestStart: onBegin,
+        onStalled,
+        onPoweredOff,
       }),
     );
   }

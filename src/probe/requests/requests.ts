@@ -20,12 +20,10 @@ export function requestShape(defaults: { readonly rate: number; readonly timeout
   return {
     rate: rate({ min: 0.01, max: 1000 })
       .default(defaults.rate)
-      .describe(`requests per second, up to 1000/s (default ${String(defaults.rate)}/s)`),
+      .describe(`requests per second, up to 1000/s (default ${defaults.rate}/s)`),
     timeout: duration({ min: 1_000_000, max: 600 * NS_PER_S })
       .default(defaults.timeout)
-      .describe(
-        `time after which a request counts as failed, 1ms to 10m (default ${String(defaults.timeout / NS_PER_S)}s)`,
-      ),
+      .describe(`time after which a request counts as failed, 1ms to 10m (default ${defaults.timeout / NS_PER_S}s)`),
   };
 }
 

@@ -34,7 +34,7 @@ export const tcp: ProbeKind<TcpParams> = {
   example: 'ssh: { tcp: { from: client-a, to: server, session: true, rate: 10/s } }',
   preferences: { ...REQUEST_SIGNAL_PREFERENCES, lost: 'lower', session: { good: ['open'] } },
   signals(id, params) {
-    const port = params.port === undefined ? '' : ` port ${String(params.port)}`;
+    const port = params.port === undefined ? '' : ` port ${params.port}`;
     return requestSignals(id, params, `connections to ${params.to}${port}`);
   },
   getDiagramSignals: getFlowDisplay,

@@ -254,7 +254,7 @@ function collectCheckEvents(
   };
   if (fromNs === toNs) return [createEvent(fromNs, 'the check fails')];
   const isLastOfSeveral = form === 'back' && violations.length > 1;
-  const subject = isLastOfSeveral ? `the last of ${String(violations.length)} violations` : 'the violation';
+  const subject = isLastOfSeveral ? `the last of ${violations.length} violations` : 'the violation';
   // Nothing has gone wrong yet when an `eventually` check starts.
   const [startLabel, endLabel] =
     form === 'eventually'

@@ -57,7 +57,9 @@ export function buildEventList({ source, histories, report, lanes }: EventListSo
   const { plan } = source.run;
   const { topology } = plan;
   const context: EventLineContext = {
-    ...{ visibleSignals, histories, topology },
+    visibleSignals,
+    histories,
+    topology,
     lastingChangeTimes: findLastingChanges(histories, plan),
     stepDescriptions: new Map(plan.steps.map(({ id, describe }) => [id, describe])),
     stepBoundaryKeys: new Set(
@@ -94,7 +96,7 @@ interface EventLineContext {
 }
 
 function getBoundaryKey({ step, scheduled }: StepBoundaryEvent): string {
-  return `${step} ${String(scheduled)}`;
+  return `${step} ${scheduled}`;
 }
 
 function toStepLine(event: StepBoundaryEvent, context: EventLineContext): Omit<PageLine, 't'> {

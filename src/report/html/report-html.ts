@@ -14,7 +14,7 @@ export function renderReportHtml(data: PageData, assets: PageAssets): string {
   });
   const plain = `<h1>${escapeMarkupAndQuotes(title)}</h1>
 <p>${escapeMarkupAndQuotes(verdict.reason)}</p>
-<p>${escapeMarkupAndQuotes(`${formatRunSpeed(run)}, ${formatKernelAndClock(run)}, seed ${String(run.seed)}`)}</p>
+<p>${escapeMarkupAndQuotes(`${formatRunSpeed(run)}, ${formatKernelAndClock(run)}, seed ${run.seed}`)}</p>
 <ul>${items.join('')}</ul>
 <p>Enable JavaScript to see the timeline and the full report. No network access is needed.</p>`;
   return renderHtmlPage({ title, data: packPageData(data), noscriptHtml: plain }, assets);

@@ -42,7 +42,7 @@ function buildTrack(frames: readonly FrameTransit[], topology: Topology): PageTr
   const lostMs = timesMs(({ deliveredNs }) => deliveredNs === 'never');
   const unknownMs = timesMs(({ deliveredNs }) => deliveredNs === 'not-known');
   const deliveredMs = timesMs(({ deliveredNs }) => typeof deliveredNs === 'number');
-  const unknownSuffix = unknownMs.length === 0 ? '' : `, ${String(unknownMs.length)} unknown`;
+  const unknownSuffix = unknownMs.length === 0 ? '' : `, ${unknownMs.length} unknown`;
   const stride = Math.max(1, Math.ceil(deliveredMs.length / MAX_TICKS));
   return [
     {
@@ -51,7 +51,7 @@ function buildTrack(frames: readonly FrameTransit[], topology: Topology): PageTr
       passedMs: deliveredMs.filter((_, i) => i % stride === 0),
       lostMs,
       unknownMs,
-      summary: `${formatCount(frames.length, 'packet')}, ${String(lostMs.length)} dropped${unknownSuffix}`,
+      summary: `${formatCount(frames.length, 'packet')}, ${lostMs.length} dropped${unknownSuffix}`,
     },
   ];
 }

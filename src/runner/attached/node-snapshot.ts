@@ -133,9 +133,9 @@ async function readNodeSnapshot(
       return [category, lines] as const;
     }),
   );
-  const mounts = readFileSync(`/proc/${String(pid)}/mountinfo`, 'utf8').split('\n');
+  const mounts = readFileSync(`/proc/${pid}/mountinfo`, 'utf8').split('\n');
   return {
-    container: [`running, pid ${String(pid)}`],
+    container: [`running, pid ${pid}`],
     ...Object.fromEntries(results),
     mounts: mounts.map((line) => line.split(' ').slice(3).join(' ')),
     processes: listCommandLines(pid),
@@ -145,7 +145,7 @@ async function readNodeSnapshot(
 
 /** @throws ChaosError 'cannot-run-here' with the error output of the script */
 function runInNetworkNamespace(node: string, pid: number, script: string): Promise<string> {
-  const argv = [`--net=/proc/${String(pid)}/ns/net`, 'sh', '-c', script];
+  const argv = [`--net=/proc/${pid}/ns/net`, 'sh', '-c', script];
   return new Promise((resolve, reject) => {
     const done = (cause: ExecFileException | null, stdout: string, stderr: string): void => {
       if (cause === null) resolve(stdout);
@@ -184,7 +184,7 @@ function listChangedFiles(pid: number, changes: readonly DockerFileChange[]): re
       ({ Path, Kind }) =>
         !VARIABLE_DATA_PATH.test(Path) && (Kind !== CHANGE_KIND_MODIFIED || !parentDirectories.has(Path)),
     )
-    .map(({ Path }) => `${Path} ${describeFile(resolveInRoot(`/proc/${String(pid)}/root`, Path))}`)
+    .map(({ Path }) => `${Path} ${describeFile(resolveInRoot(`/proc/${pid}/root`, Path))}`)
     .sort();
 }
 
@@ -213,7 +213,7 @@ export function diffLabSnapshots(before: readonly LabSnapshot[], after: readonly
       ).filter((line) => category !== ADDRESS_CATEGORY || !floatingAddresses.has(extractAddress(line)));
       if (lines.length === 0) return [];
       const rest = lines.length - MAX_REPORTED_LINES;
-      const shownLines = rest > 0 ? [...lines.slice(0, MAX_REPORTED_LINES), `and ${String(rest)} more`] : lines;
+      const shownLines = rest > 0 ? [...lines.slice(0, MAX_REPORTED_LINES), `and ${rest} more`] : lines;
       return [`${node}: ${category}: ${shownLines.join('; ')}`];
     });
   });

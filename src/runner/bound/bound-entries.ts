@@ -79,7 +79,7 @@ function statFollowingLinks(path: string): Stats | undefined {
 }
 
 function inodeKey({ dev, ino }: Stats): string {
-  return `${String(dev)}:${String(ino)}`;
+  return `${dev}:${ino}`;
 }
 
 export function isRunDirectory(path: string): boolean {

@@ -52,7 +52,12 @@ export async function startEngine(
     imageLock = heldImages?.lock;
     const framesPath = join(runDirectory, FRAMES_FILE);
     sandbox = await startSandbox({
-      ...{ kernel, clock, seed: plan.seed, runDirectory, ...program, args: [] },
+      kernel,
+      clock,
+      seed: plan.seed,
+      runDirectory,
+      ...program,
+      args: [],
       ...(kernel === 'embedded' && { kernelDigest: build.kernel }),
       ...(clock === 'warp' && exists(framesPath) && { captureFile: framesPath }),
       labDate: run.labDate,
@@ -72,7 +77,9 @@ export async function startEngine(
     return (cleanupPromise ??= sandbox.exited.then(cleanUp));
   };
   return {
-    ...{ sandbox, hasWatchdog: watchdog !== undefined, end },
+    sandbox,
+    hasWatchdog: watchdog !== undefined,
+    end,
     [Symbol.asyncDispose]: async () => {
       await end();
     },

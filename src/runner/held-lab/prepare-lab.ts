@@ -33,8 +33,12 @@ export function createLabRunRequest(
     });
   }
   return {
-    ...{ name, plan: createEmptyPlan(topology), scenarioText: '', labText: text },
-    ...{ noFaults: true, pauseAt: null },
+    name,
+    plan: createEmptyPlan(topology),
+    scenarioText: '',
+    labText: text,
+    noFaults: true,
+    pauseAt: null,
     // The lab is used interactively, so it runs in real time.
     place: { driver, docker, kernel, clock: 'real' },
     command: ['chaos', 'lab', 'up', file, '--driver', driver],

@@ -21,7 +21,7 @@ export function registerRunAsLab(
   environment: Caller['environment'],
 ): RegisteredRun {
   for (let n = 1; ; n++) {
-    const name = n === 1 ? baseName : `${baseName}-${String(n)}`;
+    const name = n === 1 ? baseName : `${baseName}-${n}`;
     const path = join(makeLabsDirectory(environment), name);
     const lock = tryLockLab(path);
     if (lock === undefined) continue;

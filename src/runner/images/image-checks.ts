@@ -148,7 +148,8 @@ export async function checkImageBuildTools(
 
 export function checkImagePullTools(): DoctorCheck {
   const trials = ['skopeo', 'umoci'].map((name) => ({
-    ...{ argv: [name, '--version'] as const, package: name },
+    argv: [name, '--version'] as const,
+    package: name,
     path: withSystemPath()['PATH'] ?? SYSTEM_PATH,
   }));
   return { ...checkPrograms('tools for chaos images pull', trials), onlyFor: 'chaos images pull' };

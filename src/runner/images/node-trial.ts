@@ -46,8 +46,13 @@ async function runTestSandbox(options: NodeStartTestOptions, environment: Enviro
   try {
     images = lockImages({ trees: {}, ofNode: {} }, environment, options.kernel);
     const sandbox = await startSandbox({
-      ...{ ...options, ...images.sandboxOptions, runDirectory, seed: 1, stallAfterMs: TIMEOUT_MS },
-      ...{ module: 'engine/trial-main.js', args: [] },
+      ...options,
+      ...images.sandboxOptions,
+      runDirectory,
+      seed: 1,
+      stallAfterMs: TIMEOUT_MS,
+      module: 'engine/trial-main.js',
+      args: [],
     });
     const lines: string[] = [];
     sandbox.onLine((line) => lines.push(line));

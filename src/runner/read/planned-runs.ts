@@ -44,8 +44,8 @@ export function withUniqueNames(plannedRuns: readonly PlannedRun[]): readonly Pl
       return plannedRun;
     }
     let suffix = 2;
-    while (reservedNames.has(`${plannedRun.name}-${String(suffix)}`)) suffix += 1;
-    const name = `${plannedRun.name}-${String(suffix)}`;
+    while (reservedNames.has(`${plannedRun.name}-${suffix}`)) suffix += 1;
+    const name = `${plannedRun.name}-${suffix}`;
     reservedNames.add(name);
     return {
       ...plannedRun,
@@ -67,7 +67,8 @@ export async function planRun(
     label: `${scenario.data.name}${variant} seed ${seed}`,
     name: [scenario.data.name, ...assignments.map(toFileName), seed].join('-'),
     inputs: await planScenario(scenario, { driver, images, host, set: values, seed }),
-    ...{ set, images },
+    set,
+    images,
   };
 }
 
@@ -84,7 +85,13 @@ export function createRunRequest(
   const toOptionArgs = (option: string, values: Readonly<Record<string, string>>): readonly string[] =>
     Object.entries(values).flatMap(([key, value]) => [option, `${key}=${value}`]);
   return {
-    ...{ name, plan, scenarioText: scenario.text, labText, place: placement, noFaults, pauseAt },
+    name,
+    plan,
+    scenarioText: scenario.text,
+    labText,
+    place: placement,
+    noFaults,
+    pauseAt,
     command: [
       ...['chaos', 'run', plan.file, '--seed', plan.seed.toString()],
       ...toOptionArgs('--set', set),

@@ -35,8 +35,12 @@ export function readRerunRequest(directory: string): RerunRequest {
   const root = resolve(directory);
   const topology = mapBindSources(plan.topology, (source) => join(root, source));
   return {
-    ...{ repeats: originalRun, scenarioText, labText, noFaults, pauseAt },
-    name: `replay-${plan.name}-${String(plan.seed)}`,
+    repeats: originalRun,
+    scenarioText,
+    labText,
+    noFaults,
+    pauseAt,
+    name: `replay-${plan.name}-${plan.seed}`,
     plan: { ...plan, topology },
     place: { driver, kernel, clock, docker: toDockerOption(originalRun) },
     command: originalRun.command,

@@ -39,7 +39,9 @@ export function buildConnectedRouteDeletions(
   return listRoutes(socket)
     .filter((route) => subnets.some((subnet) => isConnectedRoute(route, subnet)))
     .map((route) => ({
-      ...{ description: `the deletion of route ${route.prefix}`, type: RTM_ROUTE.DEL, flags: 0 },
+      description: `the deletion of route ${route.prefix}`,
+      type: RTM_ROUTE.DEL,
+      flags: 0,
       body: encodeRoute({ ...route, expiresS: null }),
     }));
 }

@@ -6,8 +6,14 @@ import { dumpBodies, isStaticProtocol, NESTED, pickAttributes } from './messages
 const RTM_NEXTHOP = { NEW: 104, GET: 106 } as const;
 const HEADER_BYTES = 8;
 const NHA = {
-  ...{ ID: 1, GROUP: 2, GROUP_TYPE: 3, OIF: 5, GATEWAY: 6 },
-  ...{ ENCAP_TYPE: 7, ENCAP: 8, RES_GROUP: 12 },
+  ID: 1,
+  GROUP: 2,
+  GROUP_TYPE: 3,
+  OIF: 5,
+  GATEWAY: 6,
+  ENCAP_TYPE: 7,
+  ENCAP: 8,
+  RES_GROUP: 12,
 } as const;
 /** Buckets, idle timer and unbalanced timer. The other attributes of a resilient group are read-only. */
 const RES_GROUP_SETTINGS: readonly number[] = [1, 2, 3];

@@ -9,9 +9,23 @@ import { dumpBodies, isIpMessage, NESTED, pickAttributes } from './messages.ts';
 const HEADER_BYTES = 12;
 const HOP_HEADER_BYTES = 8;
 const RTA = {
-  ...{ DST: 1, SRC: 2, OIF: 4, GATEWAY: 5, PRIORITY: 6, PREFSRC: 7, METRICS: 8, MULTIPATH: 9 },
-  ...{ FLOW: 11, CACHEINFO: 12, TABLE: 15, VIA: 18, PREF: 20, ENCAP_TYPE: 21, ENCAP: 22 },
-  ...{ EXPIRES: 23, NH_ID: 30 },
+  DST: 1,
+  SRC: 2,
+  OIF: 4,
+  GATEWAY: 5,
+  PRIORITY: 6,
+  PREFSRC: 7,
+  METRICS: 8,
+  MULTIPATH: 9,
+  FLOW: 11,
+  CACHEINFO: 12,
+  TABLE: 15,
+  VIA: 18,
+  PREF: 20,
+  ENCAP_TYPE: 21,
+  ENCAP: 22,
+  EXPIRES: 23,
+  NH_ID: 30,
 } as const;
 const ROUTE_SETTINGS: readonly number[] = [
   ...[RTA.DST, RTA.SRC, RTA.PRIORITY, RTA.PREFSRC, RTA.METRICS, RTA.TABLE, RTA.PREF, RTA.NH_ID],
@@ -75,7 +89,12 @@ export function parseRoute(body: Buffer): RouteMessage {
   const preferredSource = attributes.get(RTA.PREFSRC);
   const expiresTicks = attributes.get(RTA.CACHEINFO)?.readInt32LE(8) ?? 0;
   return {
-    ...{ body, prefix, protocol, type, table: readU32(RTA.TABLE), nextHopId: readU32(RTA.NH_ID) },
+    body,
+    prefix,
+    protocol,
+    type,
+    table: readU32(RTA.TABLE),
+    nextHopId: readU32(RTA.NH_ID),
     key: [readU32(RTA.TABLE), prefix, source, tos, readU32(RTA.PRIORITY)].join(),
     isForOwnAddress: OWN_ADDRESS_TYPES.includes(type),
     preferredSource: preferredSource === undefined ? null : formatIpBytes(preferredSource),
@@ -102,7 +121,9 @@ function parseHops(body: Buffer, attributes: ReadonlyMap<number, Buffer>): reado
 function parseHop(index: number, flags: number, weight: number, attributes: ReadonlyMap<number, Buffer>): RouteHop {
   const gateway = attributes.get(RTA.GATEWAY) ?? attributes.get(RTA.VIA)?.subarray(2);
   return {
-    ...{ interfaceIndex: index, weightMinusOne: weight, flags: flags & RTNH_F_ONLINK },
+    interfaceIndex: index,
+    weightMinusOne: weight,
+    flags: flags & RTNH_F_ONLINK,
     gateway: gateway === undefined ? null : formatIpBytes(gateway),
     encodedAttributes: pickAttributes(attributes, HOP_SETTINGS),
   };

@@ -61,8 +61,12 @@ export class FloodGate {
     if (states === undefined) this.#floods.set(link, (states = []));
     const index = (direction === 'a>b' ? 0 : 2) + (stage === 'in' ? 0 : 1);
     return (states[index] ??= {
-      ...{ capturePoint: { link, direction, stage }, windowStartNs: tNs, firstOmittedNs: tNs },
-      ...{ frameCount: 0, lastReportedNsByContent: new Map(), omittedCount: 0 },
+      capturePoint: { link, direction, stage },
+      windowStartNs: tNs,
+      firstOmittedNs: tNs,
+      frameCount: 0,
+      lastReportedNsByContent: new Map(),
+      omittedCount: 0,
     });
   }
 

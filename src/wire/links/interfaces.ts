@@ -126,7 +126,7 @@ export class AddressTable {
   apply(nsid: number, message: AddressMessage, name: string): AddressState | undefined {
     const addresses = this.#byNsid.get(nsid) ?? new Map<string, AddressState>();
     this.#byNsid.set(nsid, addresses);
-    const key = `${String(message.index)}/${message.address}`;
+    const key = `${message.index}/${message.address}`;
     this.#missingFromDump.get(nsid)?.delete(key);
     const existing = addresses.get(key);
     if (message.present === (existing !== undefined)) return undefined;

@@ -48,7 +48,11 @@ function openNetnsHandle(node: string | null, rules: RuleLocation): NetnsHandle 
   const netfilterSocket = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
   const nft = new Nftables();
   return {
-    ...{ node, ruleLocation: rules, socket, netfilter: netfilterSocket, nft },
+    node,
+    ruleLocation: rules,
+    socket,
+    netfilter: netfilterSocket,
+    nft,
     switchChains: (switches) => {
       // A table with the nftables `owner` flag accepts changes only from the libnftables socket that created it.
       if (rules.isOwned) nft.run(switchChainCommands(rules.table, switches));

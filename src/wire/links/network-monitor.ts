@@ -123,7 +123,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
 
   onAddress(nsid: number, message: AddressMessage): void {
     if (this.nodes.byNsid(nsid) === undefined) return;
-    const name = this.interfaces.get(nsid, message.index)?.name ?? `if${String(message.index)}`;
+    const name = this.interfaces.get(nsid, message.index)?.name ?? `if${message.index}`;
     const state = this.#addresses.apply(nsid, message, name);
     if (state !== undefined) this.#reportAddress(nsid, state, message.present);
   }

@@ -107,8 +107,12 @@ export class RouteMonitor {
 
   #markChanged(node: WatchedNode): NodeRoutingState {
     const routing = this.#nodes.get(node) ?? {
-      ...{ mirror: new RouteMirror(), staleParts: new Set(ALL_PARTS) },
-      ...{ network: undefined, state: undefined, expiringUntilNs: -Infinity, hasRedirects: false },
+      mirror: new RouteMirror(),
+      staleParts: new Set(ALL_PARTS),
+      network: undefined,
+      state: undefined,
+      expiringUntilNs: -Infinity,
+      hasRedirects: false,
     };
     this.#nodes.set(node, routing);
     this.#changedNodes.add(node);

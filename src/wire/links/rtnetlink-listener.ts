@@ -170,7 +170,7 @@ export class RtnetlinkListener {
   /** EINVAL means that the namespace was deleted and has lost its ID, so stop watching it. */
   #handleDumpError({ nsid, kind }: PendingDump, errno: number, kernelMessage: string): void {
     if (errno === ERRNO.EINVAL && nsid !== LOCAL_NSID) this.#watchedNsids.delete(nsid);
-    else throw new NetlinkError(`list the ${kind} of namespace ${String(nsid)}`, errno, kernelMessage);
+    else throw new NetlinkError(`list the ${kind} of namespace ${nsid}`, errno, kernelMessage);
   }
 
   #resynchronize(): void {

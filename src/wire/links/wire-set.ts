@@ -141,7 +141,7 @@ export class WireSet {
       const endpoint = this.#byDevice.get(change.after?.name ?? change.before?.name ?? '');
       if (endpoint !== undefined) this.#onDeviceChanged(endpoint, index, change);
     } else {
-      const endpoint = this.#byNodeIndex.get(`${String(nsid)} ${String(index)}`);
+      const endpoint = this.#byNodeIndex.get(`${nsid} ${index}`);
       if (endpoint !== undefined && !this.#isBuilding) this.syncAdminState([endpoint.wire]);
     }
   }
@@ -208,7 +208,7 @@ export class WireSet {
 }
 
 function nodeKey({ nsid, nodeIfindex }: WireEnd): string {
-  return `${String(nsid)} ${String(nodeIfindex)}`;
+  return `${nsid} ${nodeIfindex}`;
 }
 
 /** Ignores ENODEV. The device has just been deleted, and the event about it will follow. */

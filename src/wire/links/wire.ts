@@ -55,7 +55,7 @@ export interface WireEndpoint {
 }
 
 export function createWire(spec: WireSpec, number: number, getNetns: (end: WireEndSpec) => NetnsHandle): Wire {
-  const name = `w${String(number)}`;
+  const name = `w${number}`;
   const first = FIRST_IFINDEX + 4 * (number - 1);
   const end = (side: WireSide, deviceIndex: number, nodeIndex: number): WireEnd => ({
     side,

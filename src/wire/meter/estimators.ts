@@ -104,7 +104,9 @@ export class DelayEstimator {
     const scaled = (value: number): number =>
       configured * Math.sqrt(Math.max(0, value - otherVariance) / faultVariance);
     return {
-      ...{ configured, frameCount, sampleCount: count },
+      configured,
+      frameCount,
+      sampleCount: count,
       measured: scaled(variance),
       interval: [scaled(variance - halfWidth), scaled(variance + halfWidth)],
     };

@@ -102,7 +102,10 @@ function toFaultTiming({ fault, match, impairment }: ImpairRule, state: LinkDire
   const bit = state.steered.find((each) => each.key === key)?.bit ?? null;
   const minRate = key === '' ? state.rateBitPerSec : minClassRate(state, key);
   return {
-    ...{ fault, markBit: bit, delayNs, jitterNs },
+    fault,
+    markBit: bit,
+    delayNs,
+    jitterNs,
     varianceNs2: jitterNs > 0 ? jitterVariance({ jitterNs, distribution }) : 0,
     rateBitPerSec: rateBitPerSec === minRate ? rateBitPerSec : 0,
   };

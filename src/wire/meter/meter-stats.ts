@@ -87,7 +87,11 @@ function toReport(
   return {
     type: 'dose',
     ...wireDirection,
-    ...{ fault, quantity, seen: frameCount, hit: sampleCount, measured },
+    fault,
+    quantity,
+    seen: frameCount,
+    hit: sampleCount,
+    measured,
     ...(sampleCount > 0 && { asked: configured }),
     ...(interval !== null && { interval }),
   };

@@ -229,7 +229,7 @@ export class DirectionQueue {
       ...(ingressEnd.isCarrierLost ? [`${ingressEnd.device} down`] : []),
       ...rules.readBack(this),
       ...options.filter((text) => text !== '').map((text) => `netem ${text}`),
-      ...(this.#rateBitPerSec === wire.spec.rateBitPerSec ? [] : [`rate ${String(this.#rateBitPerSec)}bit`]),
+      ...(this.#rateBitPerSec === wire.spec.rateBitPerSec ? [] : [`rate ${this.#rateBitPerSec}bit`]),
     ];
     return parts.length === 0 ? 'no faults' : parts.join('; ');
   }

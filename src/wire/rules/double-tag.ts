@@ -35,24 +35,22 @@ interface IpHeaderLayout {
 }
 
 const IPV4: IpHeaderLayout = {
-  ...{
-    etherType: '0x0800',
-    protocolOffset: 9,
-    sourceOffset: 12,
-    destinationOffset: 16,
-    addressBytes: 4,
-  },
-  ...{ noOptionsMatch: ` ${rawField(NETWORK_OFFSET, 1)} 0x45`, transportOffset: 20 },
+  etherType: '0x0800',
+  protocolOffset: 9,
+  sourceOffset: 12,
+  destinationOffset: 16,
+  addressBytes: 4,
+  noOptionsMatch: ` ${rawField(NETWORK_OFFSET, 1)} 0x45`,
+  transportOffset: 20,
 };
 const IPV6: IpHeaderLayout = {
-  ...{
-    etherType: '0x86dd',
-    protocolOffset: 6,
-    sourceOffset: 8,
-    destinationOffset: 24,
-    addressBytes: 16,
-  },
-  ...{ noOptionsMatch: '', transportOffset: 40 },
+  etherType: '0x86dd',
+  protocolOffset: 6,
+  sourceOffset: 8,
+  destinationOffset: 24,
+  addressBytes: 16,
+  noOptionsMatch: '',
+  transportOffset: 40,
 };
 const ARP = { etherType: '0x0806', operationAt: 6, source: 14, destination: 24 } as const;
 
@@ -189,7 +187,7 @@ export function doubleTaggedMatches({ protocol, flow, opens }: FrameClass): read
 
 function innerMatches({ protocol, has: fields = [] }: InnerMatch, family: IpHeaderLayout): readonly string[] {
   if (protocol === undefined) return [];
-  const protocolMatch = `${rawField(NETWORK_OFFSET + family.protocolOffset, 1)} ${String(protocol)}`;
+  const protocolMatch = `${rawField(NETWORK_OFFSET + family.protocolOffset, 1)} ${protocol}`;
   if (fields.length === 0) return [protocolMatch];
   const transport = NETWORK_OFFSET + family.transportOffset;
   return [
@@ -206,10 +204,10 @@ function flowMatches(flow: FlowClass, family: IpHeaderLayout): readonly string[]
   return [
     ...(source === undefined ? [] : [address(family.sourceOffset, source)]),
     ...(destination === undefined ? [] : [address(family.destinationOffset, destination)]),
-    ...(sourcePort === undefined ? [] : [`${rawField(transport, 2)} ${String(sourcePort)}`]),
+    ...(sourcePort === undefined ? [] : [`${rawField(transport, 2)} ${sourcePort}`]),
     ...(destinationPort === undefined
       ? []
-      : [`${rawField(transport + DESTINATION_PORT_OFFSET, 2)} ${String(destinationPort)}`]),
+      : [`${rawField(transport + DESTINATION_PORT_OFFSET, 2)} ${destinationPort}`]),
   ];
 }
 
@@ -230,7 +228,7 @@ function doubleTaggedArpMatches(protocol: ProtocolClass | undefined, flow: FlowC
 
 /** Returns a raw payload expression relative to the link-layer header, in bits, such as '@ll,160,16'. */
 function rawField(offsetBytes: number, bytes: number): string {
-  return `@ll,${String(8 * offsetBytes)},${String(8 * bytes)}`;
+  return `@ll,${8 * offsetBytes},${8 * bytes}`;
 }
 
 /** Matches an address or prefix, such as '10.0.0.1', '10.0.0.0/8' or 'fd00::2/64'. */

@@ -95,7 +95,7 @@ export class FaultRules {
         const hook = this.#getHookState(name);
         const key = rules.join('\n');
         if (rules.length === 0 || findChainAndMarkUsed(hook, key) !== undefined) return '';
-        const chain = `${name}_${String(++hook.chainCount)}`;
+        const chain = `${name}_${++hook.chainCount}`;
         hook.chains.set(key, chain);
         const newCounters = stateCounterNames(state, ingressDevice).filter((each) => !this.#createdCounters.has(each));
         for (const each of newCounters) this.#createdCounters.add(each);

@@ -201,7 +201,7 @@ export class FrameInjector {
       .filter(({ wireDirection }) => wireDirection.link === link && wireDirection.direction === direction)
       .map(({ rule, frames }) => {
         const sizes = [...new Set(frames.map(({ length }) => length))].join(' and ');
-        return `sends ${String(Number(rule.perSecond.toPrecision(4)))}/s of ${sizes} bytes`;
+        return `sends ${Number(rule.perSecond.toPrecision(4))}/s of ${sizes} bytes`;
       })
       .join('; ');
   }

@@ -76,7 +76,12 @@ function parsePacket(etherType: number, bytes: Buffer): RejectedPacket | null {
     // Skip later fragments, multicast and broadcast destinations, and unspecified sources.
     if (isLaterFragment || (destination[0] ?? 0) >= 224 || source[0] === 0) return null;
     return {
-      ...{ version: 4, protocol: bytes[9] ?? 0, source, destination, bytes, transportOffset },
+      version: 4,
+      protocol: bytes[9] ?? 0,
+      source,
+      destination,
+      bytes,
+      transportOffset,
       transportBytes: bytes.readUInt16BE(2) - transportOffset,
     };
   }
@@ -84,7 +89,12 @@ function parsePacket(etherType: number, bytes: Buffer): RejectedPacket | null {
   const [source, destination] = [bytes.subarray(8, 24), bytes.subarray(24, 40)];
   if (destination[0] === 0xff || source.every((byte) => byte === 0)) return null;
   return {
-    ...{ version: 6, protocol: bytes[6] ?? 0, source, destination, bytes, transportOffset: 40 },
+    version: 6,
+    protocol: bytes[6] ?? 0,
+    source,
+    destination,
+    bytes,
+    transportOffset: 40,
     transportBytes: bytes.readUInt16BE(4),
   };
 }

@@ -117,7 +117,7 @@ export class Rejecter {
   #send({ link, direction }: WireDirection, frame: Buffer): boolean {
     const wire = this.#context.wires.get(link);
     const end = getQdiscEnd(wire, oppositeDirection(direction));
-    const key = `${end.device} ${String(end.deviceIfindex)}`;
+    const key = `${end.device} ${end.deviceIfindex}`;
     let fd = this.#sockets.get(key);
     if (fd === undefined) {
       // In an existing lab, which has no link namespace, the reply is sent from the peer node. Its packet mark bypasses
@@ -137,14 +137,12 @@ export class Rejecter {
     return [...this.#tallies.values()]
       .filter(({ fault, wireDirection }) => isSelected(fault, wireDirection))
       .map(({ wireDirection, fault, rejectedCount, repliedCount }) => ({
-        ...{
-          type: 'dose',
-          ...wireDirection,
-          fault,
-          quantity: 'refused',
-          seen: rejectedCount,
-          hit: repliedCount,
-        },
+        type: 'dose',
+        ...wireDirection,
+        fault,
+        quantity: 'refused',
+        seen: rejectedCount,
+        hit: repliedCount,
       }));
   }
 

@@ -14,7 +14,11 @@ export async function wrapExistingRouter(dist, pid, services = []) {
   const found = await new ExternalUndoContext().node({ name: 'r1', init: readProcess(pid) });
   if (found.absent) throw new Error('the router is gone');
   const node = {
-    ...{ name: 'r1', initPid: found.initPid, level: 'pid', services, power: null },
+    name: 'r1',
+    initPid: found.initPid,
+    level: 'pid',
+    services,
+    power: null,
     netnsFd: openSync(`/proc/${pid}/ns/net`, 'r'),
     inNet: (body) => found.inNet(body),
     exec: (argv, options) => found.exec(argv, { timeoutMs: 30_000, ...options }),

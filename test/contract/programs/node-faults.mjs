@@ -48,21 +48,35 @@ process.stdin.on('end', () => process.exit(9)).resume();
 
 const position = { file: 'lab.clab.yml', line: 1, column: 1 };
 const router = (n) => ({
-  ...{ name: `r${n}`, kind: 'linux', image: 'frr', mappedImage: 'frr', labels: {}, env: {} },
+  name: `r${n}`,
+  kind: 'linux',
+  image: 'frr',
+  mappedImage: 'frr',
+  labels: {},
+  env: {},
   binds: [
     { source: 'daemons', target: '/etc/frr/daemons', readOnly: true },
     { source: `r${n}.frr.conf`, target: '/etc/frr/frr.conf', readOnly: true },
   ],
   exec: [['ip', 'address', 'add', `10.0.12.${n}/30`, 'dev', 'eth1']],
-  ...{ sysctls: {}, position },
+  sysctls: {},
+  position,
 });
 const end = (n) => ({ node: `r${n}`, interface: 'eth1', mac: `aa:c1:ab:00:00:0${n}` });
 const topology = {
-  ...{ name: 'pair', file: 'lab.clab.yml', notHonoured: [], nodes: [router(1), router(2)] },
+  name: 'pair',
+  file: 'lab.clab.yml',
+  notHonoured: [],
+  nodes: [router(1), router(2)],
   links: [
     {
-      ...{ id: 'core', a: end(1), b: end(2), mtu: 1500 },
-      ...{ rateBitPerSec: 1e8, queueLimitPackets: 1000, position },
+      id: 'core',
+      a: end(1),
+      b: end(2),
+      mtu: 1500,
+      rateBitPerSec: 1e8,
+      queueLimitPackets: 1000,
+      position,
     },
   ],
 };
@@ -71,12 +85,11 @@ const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAh
 const images = join(runDirectory, 'images.json');
 const lab = await drivers[driver].start(topology, {
   ...(existsSync(images) && locateImageLayers(JSON.parse(readFileSync(images, 'utf8')), process.env.CHAOS_LAYERS)),
-  ...{
-    linkNamespace,
-    runDirectory,
-    signal: new AbortController().signal,
-    onEvent: () => undefined,
-  },
+
+  linkNamespace,
+  runDirectory,
+  signal: new AbortController().signal,
+  onEvent: () => undefined,
   extraEnvironment: (_, service) => clockSkew.getServiceEnvironment({ service: 'bgpd' }, service),
 });
 const r1 = lab.node('r1');
@@ -163,7 +176,8 @@ async function replayed(fault, before) {
   const program = fileURLToPath(new URL('./inject-and-wait.mjs', import.meta.url));
   const argv = [program, dist, path, String(r1.initPid), JSON.stringify({ fault, services })];
   const child = spawn(process.execPath, argv, {
-    ...{ detached: true, stdio: ['ignore', 'pipe', 'inherit'] },
+    detached: true,
+    stdio: ['ignore', 'pipe', 'inherit'],
   });
   const leader = readProcess(child.pid);
   const firstEvent = await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]);

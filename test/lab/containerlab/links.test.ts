@@ -15,11 +15,14 @@ interface LinkCheck {
 }
 
 const ping = (node: string, to: string, code = 0): LinkCheck => ({
-  ...{ node, code },
+  node,
+  code,
   argv: ['ping', '-c1', '-W1', to],
 });
 const isUp = (name: string): LinkCheck => ({
-  ...{ node: 'alone', code: 0, stdoutPattern: '<[^>]*UP' },
+  node: 'alone',
+  code: 0,
+  stdoutPattern: '<[^>]*UP',
   argv: ['ip', '-o', 'link', 'show', 'dev', name],
 });
 

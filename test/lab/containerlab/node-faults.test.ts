@@ -36,8 +36,14 @@ describe('node fault contract in containers', function () {
         copyFileSync(join(programs, name), join(runDirectory, name));
       }
       const sandbox = await startSandbox({
-        ...{ kernel: 'embedded', clock: 'real', seed: 1, memoryMb: 2048, stallAfterMs: 60_000 },
-        ...{ runDirectory, module: '/run-dir/node-faults.mjs', docker },
+        kernel: 'embedded',
+        clock: 'real',
+        seed: 1,
+        memoryMb: 2048,
+        stallAfterMs: 60_000,
+        runDirectory,
+        module: '/run-dir/node-faults.mjs',
+        docker,
         args: ['containerlab', '/chaos/dist'],
       });
       sandbox.onLine((line) => {

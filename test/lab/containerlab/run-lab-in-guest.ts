@@ -46,8 +46,14 @@ export async function runLabInGuest(options: GuestLabOptions): Promise<readonly 
     if (layers.length === 0) writeFileSync(join(directory, 'images.json'), 'null');
     const docker = findTestGuestDocker();
     const sandbox = await startSandbox({
-      ...{ kernel: 'embedded', clock: 'real', seed: 1, memoryMb: 2048, stallAfterMs: 60_000 },
-      ...{ runDirectory: directory, module: `/run-dir/${options.program}`, args: [options.driver] },
+      kernel: 'embedded',
+      clock: 'real',
+      seed: 1,
+      memoryMb: 2048,
+      stallAfterMs: 60_000,
+      runDirectory: directory,
+      module: `/run-dir/${options.program}`,
+      args: [options.driver],
       ...(docker !== undefined && { docker }),
       layers,
     });

@@ -36,11 +36,20 @@ describe('a private Docker on the host kernel', function () {
       copyFileSync(program, join(runDirectory, 'sandbox-docker.mjs'));
       const containerlab = '/nonexistent';
       writeDockerLocation(runDirectory, {
-        ...{ place: 'own', containerlab, archive: images.archive, controlGroup },
+        place: 'own',
+        containerlab,
+        archive: images.archive,
+        controlGroup,
       });
       const sandbox = await startSandbox({
-        ...{ kernel: 'host', clock: 'real', seed: 1, memoryMb: 0, stallAfterMs: Infinity },
-        ...{ runDirectory, module: join(runDirectory, 'sandbox-docker.mjs'), args: [dist] },
+        kernel: 'host',
+        clock: 'real',
+        seed: 1,
+        memoryMb: 0,
+        stallAfterMs: Infinity,
+        runDirectory,
+        module: join(runDirectory, 'sandbox-docker.mjs'),
+        args: [dist],
         containers: 'own',
       });
       const lines: string[] = [];

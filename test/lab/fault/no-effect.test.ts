@@ -48,8 +48,14 @@ describe('a fault without effect', function () {
       event.type === 'dose' && event.quantity === 'heeded' ? [[event.step, event.measured]] : [],
     );
     assert.deepEqual(Object.fromEntries(reactions), {
-      ...{ taken: 1, unused: 0, moved: 1, 'same-port': 0, 'not-a-switch': 0, blocked: 0 },
-      ...{ 'taken-again': 1, 'taken-ipv6': 1 },
+      taken: 1,
+      unused: 0,
+      moved: 1,
+      'same-port': 0,
+      'not-a-switch': 0,
+      blocked: 0,
+      'taken-again': 1,
+      'taken-ipv6': 1,
     });
   });
 });

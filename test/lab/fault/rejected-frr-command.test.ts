@@ -24,12 +24,16 @@ describe('a config fault with a rejected FRR command', function () {
       ready: { within: '60s', that: ['there.ok'] },
       timeline: [
         {
-          ...{ id: 'unknown', at: '1s', for: '3s' },
+          id: 'unknown',
+          at: '1s',
+          for: '3s',
           config: { node: 'r1', vtysh: [...BANDWIDTH, 'bandwidht 8'], undo: NO_BANDWIDTH },
         },
         { id: 'after-unknown', at: '2s', for: '1ms', exec: SHOW },
         {
-          ...{ id: 'refused', at: '5s', for: '3s' },
+          id: 'refused',
+          at: '5s',
+          for: '3s',
           config: {
             node: 'r1',
             vtysh: [...BANDWIDTH, ...NEIGHBOR],

@@ -137,7 +137,9 @@ describe('packages from a Debian mirror that changes', function () {
     const environment = {
       ...server.environment,
       XDG_CACHE_HOME: path(),
-      ...{ PATH: `${dirname(process.execPath)}:/usr/bin:/bin`, TMPDIR: path(), ftp_proxy: 'x' },
+      PATH: `${dirname(process.execPath)}:/usr/bin:/bin`,
+      TMPDIR: path(),
+      ftp_proxy: 'x',
     };
     assert.equal(await tryImageBuild(environment), undefined);
     assert.equal(existsSync(join(path(), 'chaos')), false);

@@ -71,8 +71,15 @@ export class MachineWithDocker {
     writeFileSync(join(directory, 'machine.json'), JSON.stringify({ mounts, docker }));
     copyFileSync(program, join(directory, 'machine.mjs'));
     const sandbox = await startSandbox({
-      ...{ kernel: 'embedded', clock: 'real', seed: 1, memoryMb: 3072, stallAfterMs: 60_000 },
-      ...{ runDirectory: directory, module: '/run-dir/machine.mjs', args: [], docker: guest },
+      kernel: 'embedded',
+      clock: 'real',
+      seed: 1,
+      memoryMb: 3072,
+      stallAfterMs: 60_000,
+      runDirectory: directory,
+      module: '/run-dir/machine.mjs',
+      args: [],
+      docker: guest,
       // The guest mounts these at /layers, before it disables further host mounts.
       layers: mounts.map(({ from }) => from),
     });

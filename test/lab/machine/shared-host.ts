@@ -121,7 +121,9 @@ export class SharedHost {
     const { name, id } = user;
     const home = `/srv/${name}`;
     const env = {
-      ...{ HOME: home, PATH: process.env['PATH'] ?? '', LANG: 'C.UTF-8' },
+      HOME: home,
+      PATH: process.env['PATH'] ?? '',
+      LANG: 'C.UTF-8',
       ...(user.hasRuntimeDirectory && { XDG_RUNTIME_DIR: `${home}/run` }),
       ...environment,
     };

@@ -2,13 +2,21 @@ import { lab } from '../observe/two-site-lab.ts';
 import { edge, makeRun, makeMeasure, S } from './make-run.ts';
 
 export const routeChange = (atS, node, prefix = '10.0.2.0/24', via = '10.0.0.1 eth1') => ({
-  ...{ t: atS * S, type: 'routes-changed', observer: 'fib', node },
+  t: atS * S,
+  type: 'routes-changed',
+  observer: 'fib',
+  node,
   routes: [{ via, prefixes: [prefix] }],
 });
 
 export const routingStep = (atS, node, stage, what = stage) => ({
-  ...{ t: atS * S, type: 'routing-step', since: atS * S },
-  ...{ node, protocol: 'ospf', stage, what },
+  t: atS * S,
+  type: 'routing-step',
+  since: atS * S,
+  node,
+  protocol: 'ospf',
+  stage,
+  what,
 });
 
 /**
@@ -35,7 +43,11 @@ export function makeConvergingRun({ signals = {}, more = [], reroutes = true, ..
     ...signals,
   }; // prettier-ignore
   return makeRun({
-    ...{ steps: { cut: [10, 30] }, endS: 50, resolutionMs: 10, measures, ...rest },
+    steps: { cut: [10, 30] },
+    endS: 50,
+    resolutionMs: 10,
+    measures,
+    ...rest,
     signals: Object.fromEntries(Object.entries(allSignals).filter(([, values]) => values !== undefined)),
     plan: {
       topology: lab,

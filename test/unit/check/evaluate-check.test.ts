@@ -119,7 +119,9 @@ describe('always, with and without a budget', () => {
   it('reports a note only once for several budget components', () => {
     const spec = {
       ...x(withViolations()),
-      ...{ steps: { cut: [20, null] }, endS: 30, reason: 'interrupted' },
+      steps: { cut: [20, null] },
+      endS: 30,
+      reason: 'interrupted',
     } as const;
     const budget = { longest: 4, total: 9, episodes: 2 };
     const { notes } = runCheck(always('x <= 1', budget, during('cut')), spec);

@@ -50,7 +50,7 @@ const withMeasurement = (dose: Partial<FaultVerificationEvent>): RunSpec => ({
 
 /** A measurement that is derived from frame timestamps. */
 const timedMeasurement = (quantity: string, asked: number, measured: number, half: number): Partial<FaultVerificationEvent> => ({
-  ...{ quantity, asked, measured, hit: 500 },
+   quantity, asked, measured, hit: 500,
   interval: [measured - half, measured + half],
 }); // prettier-ignore
 
@@ -65,7 +65,11 @@ describe('the combined outcome of a run', () => {
     message,
   });
   const ignoredConfig: RunEvent = {
-    ...{ t: 0, type: 'notice', node: 'r1', key: 'configuration', otherLab: true },
+    t: 0,
+    type: 'notice',
+    node: 'r1',
+    key: 'configuration',
+    otherLab: true,
     message: 'keepalived: Disabling track script up since not found/accessible',
   };
   const leftover: HostEvent = { wall: 2001, type: 'left-behind', what: ['veth w1a'] };
@@ -342,8 +346,16 @@ describe('node faults', () => {
   const evaluateNodeFault = (act: Partial<NodeFaultEvent>, ...more: readonly RunEvent[]): RunResult => {
     const t = 20 * S;
     const event: RunEvent = {
-      ...{ t, type: 'node-fault', step: 'cut', fault: 0, edge: 'on' },
-      ...{ scheduled: t, from: t, to: t, readBack: 'r1: zebra exited', problems: [] },
+      t,
+      type: 'node-fault',
+      step: 'cut',
+      fault: 0,
+      edge: 'on',
+      scheduled: t,
+      from: t,
+      to: t,
+      readBack: 'r1: zebra exited',
+      problems: [],
       ...act,
     };
     const plan = { steps: [node] };

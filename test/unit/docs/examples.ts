@@ -74,8 +74,13 @@ export async function importWithExamples<T>(contents: string): Promise<T> {
     const outfile = join(directory, 'examples.mjs');
     await build({
       stdin: { contents, resolveDir: root, loader: 'ts' },
-      ...{ outfile, bundle: true, platform: 'node', format: 'esm' },
-      ...{ plugins: [examplesPlugin(readDocExamples())], sourcemap: 'inline', logLevel: 'error' },
+      outfile,
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      plugins: [examplesPlugin(readDocExamples())],
+      sourcemap: 'inline',
+      logLevel: 'error',
     });
     return (await import(pathToFileURL(outfile).href)) as T;
   } finally {

@@ -6,7 +6,8 @@ describe('engine.json', () => {
   it('does not depend on the descriptive fields of the plan', () => {
     const { run } = makeRun({});
     const descriptiveFields = {
-      ...{ about: 'another question', file: 'elsewhere.yml' },
+      about: 'another question',
+      file: 'elsewhere.yml',
       answers: [{ when: null, parts: ['It held for ', { measure: 'outage' }] }],
     };
     const text = serializeEngineFile(run);

@@ -42,8 +42,14 @@ function makeBatch(history, { level, failingSeeds, build }, index) {
       const outcome = i < failingSeeds ? 'fail' : 'pass';
       const value = level * (1 + history.noise * Math.sin(7 * i + 3 * build));
       return makeRunEntry({
-        ...{ batch: `n${index}`, scenario, seed: i + 1, invokedAt, startedAt: invokedAt, outcome },
-        ...{ clock: history.clock, digest: [scenario, i, level, outcome, build].join() },
+        batch: `n${index}`,
+        scenario,
+        seed: i + 1,
+        invokedAt,
+        startedAt: invokedAt,
+        outcome,
+        clock: history.clock,
+        digest: [scenario, i, level, outcome, build].join(),
         checks: [
           { name: 'flaky', outcome },
           { name: 'solid', outcome: 'pass' },

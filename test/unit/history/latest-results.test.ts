@@ -16,14 +16,12 @@ const run = (day, scenario, outcome, more = {}) =>
     ...more,
   });
 const rejected = (day, scenario, more = {}) => ({
-  ...{
-    scenario,
-    variant: [],
-    seed: null,
-    invokedAt: timestampOnDay(day),
-    reason: 'no such image',
-    ...more,
-  },
+  scenario,
+  variant: [],
+  seed: null,
+  invokedAt: timestampOnDay(day),
+  reason: 'no such image',
+  ...more,
 });
 
 function latest(runs, notRun = [], running = []) {

@@ -4,12 +4,25 @@ export function makeRunEntry(overrides = {}) {
   const scenario = overrides.scenario ?? 'flaky-wan';
   const batch = overrides.batch ?? 'a';
   return {
-    ...{ id: `${batch}-${scenario}-${seed}`, directory: `${batch}/${scenario}-${seed}` },
-    ...{ report: 'report.html', scenario, about: '', variant: [], seed },
-    ...{ invokedAt: '2026-12-20T02:00:00.000Z', startedAt: '2026-12-20T02:00:00.000Z' },
-    ...{ durationMs: 1000, wallMs: 100, outcome: 'pass', reason: '', isAsAsked: true },
-    ...{ checks: [{ name: 'holds', outcome: 'pass' }], clock: 'warp' },
-    ...{ measures: [], digest: `${batch}-${scenario}-${seed}`, madeOf: { chaos: '1' } },
+    id: `${batch}-${scenario}-${seed}`,
+    directory: `${batch}/${scenario}-${seed}`,
+    report: 'report.html',
+    scenario,
+    about: '',
+    variant: [],
+    seed,
+    invokedAt: '2026-12-20T02:00:00.000Z',
+    startedAt: '2026-12-20T02:00:00.000Z',
+    durationMs: 1000,
+    wallMs: 100,
+    outcome: 'pass',
+    reason: '',
+    isAsAsked: true,
+    checks: [{ name: 'holds', outcome: 'pass' }],
+    clock: 'warp',
+    measures: [],
+    digest: `${batch}-${scenario}-${seed}`,
+    madeOf: { chaos: '1' },
     ...overrides,
   };
 }

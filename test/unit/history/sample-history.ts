@@ -105,9 +105,9 @@ export function makeSampleHistory({ batches = 14, seeds = 2, scenarios = Object.
           : 'All 4 checks passed';
         runs.push({
           ...entry,
-          ...{ id: `${String(batch)}-${name}-${String(seed)}`, scenario: name, about, seed, invokedAt },
+           id: `${String(batch)}-${name}-${String(seed)}`, scenario: name, about, seed, invokedAt,
           startedAt: new Date(batchStartMs + i * 40_000 + seed * 9_000).toISOString(),
-          ...{ outcome, isAsAsked: !isKilled, wallMs: 19_000, durationMs: 450_000 },
+           outcome, isAsAsked: !isKilled, wallMs: 19_000, durationMs: 450_000,
           ...(isKilled
             ? { report: null, reason: 'the run was killed', answer: undefined }
             : { answer: answerText, reason: `${answerText}. ${judgement}` }),
@@ -116,9 +116,9 @@ export function makeSampleHistory({ batches = 14, seeds = 2, scenarios = Object.
           digest: name === 'stp-carrier-cut' && batch === lastBatch && seed === 1 ? 'another' : name,
           plan: `${name} ${String(seed)}`,
           madeOf: {
-            ...{ scenario: '1f', lab: '2a', 'files of the lab': '3b', chaos: '0.2.0', engine: '4c' },
-            ...{ 'kernel build': '5d', images: isAfterUpgrade ? '7f' : '6e', kernel: '7.3.4', node: 'v20.20.2' },
-            ...{ driver: 'netns', clock: 'warp', keepalived: isAfterUpgrade ? '2.2.8' : '2.2.7', frr: '8.4.4' },
+             scenario: '1f', lab: '2a', 'files of the lab': '3b', chaos: '0.2.0', engine: '4c',
+             'kernel build': '5d', images: isAfterUpgrade ? '7f' : '6e', kernel: '7.3.4', node: 'v20.20.2',
+             driver: 'netns', clock: 'warp', keepalived: isAfterUpgrade ? '2.2.8' : '2.2.7', frr: '8.4.4',
           },
         }); // prettier-ignore
       }

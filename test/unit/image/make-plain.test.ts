@@ -81,7 +81,9 @@ describe(`${ATTRIBUTES_FILE}`, () => {
     const attributes: fc.Arbitrary<FileAttributes> = fc.record(
       {
         mode: fc.integer({ min: 0o10000, max: 0o177777 }),
-        ...{ uid: id, gid: id, device: id },
+        uid: id,
+        gid: id,
+        device: id,
         capability: fc.constant('0100000200200000000000000000000000000000'),
       },
       { requiredKeys: ['mode', 'uid', 'gid'], noNullPrototype: true },

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { findStoredImages } from '../../../src/image/manage-images.ts';
 
 const storedImage = (name, release) => ({
-  ...{ store: '/x', manifest: { name, release, layers: ['1'], packages: {}, config: {} } },
+  store: '/x',
+  manifest: { name, release, layers: ['1'], packages: {}, config: {} },
 });
 
 describe('findStoredImages', () => {

@@ -9,7 +9,8 @@ import { RECIPES } from '../../../src/image/recipes.ts';
 import { RELEASES } from '../../../src/service/release.ts';
 
 const lock: PackageLock = {
-  ...{ release: 'bookworm', architecture: 'amd64' },
+  release: 'bookworm',
+  architecture: 'amd64',
   packages: { keepalived: { version: '1:2.2.7-1+b2', sha256: 'aa' } },
 };
 const file = 'keepalived_1%3a2.2.7-1+b2_amd64.deb';

@@ -17,8 +17,16 @@ const versions: Readonly<Record<string, string>> = {
 const lookUpVersion = ({ name, release }: BuiltInImageName): string | undefined => versions[`${name}@${release}`];
 
 const node = (image: string, mappedImage: string) => ({
-  ...{ name: 'r', kind: 'linux', image, mappedImage, position: { file: 'l', line: 1, column: 1 } },
-  ...{ binds: [], exec: [], env: {}, labels: {}, sysctls: {} },
+  name: 'r',
+  kind: 'linux',
+  image,
+  mappedImage,
+  position: { file: 'l', line: 1, column: 1 },
+  binds: [],
+  exec: [],
+  env: {},
+  labels: {},
+  sysctls: {},
 });
 
 describe('built-in image resolution', () => {

@@ -32,7 +32,9 @@ describe('the kernel build over several series', () => {
     };
     return buildFirstWorkingSeries(
       {
-        ...{ cache, recipe: 'recipe', candidates },
+        cache,
+        recipe: 'recipe',
+        candidates,
         onStep: (line) => progress.push(line),
         steps: {
           download: (work) => step('download')(work).then(() => `${work.series.name}.1-1`),

@@ -37,13 +37,11 @@ describe('fixCommands', () => {
   const checks: DoctorCheck[] = [
     { name: 'n', ok: false, optional: true, detail: '', fix: ['chaos', 'kernel', 'build'] },
     {
-      ...{
-        name: 'c',
-        ok: false,
-        optional: true,
-        detail: '',
-        fix: ['chaos', 'lab', 'containerlab'],
-      },
+      name: 'c',
+      ok: false,
+      optional: true,
+      detail: '',
+      fix: ['chaos', 'lab', 'containerlab'],
       onlyFor: '--driver containerlab',
     },
   ];

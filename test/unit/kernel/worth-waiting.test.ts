@@ -6,12 +6,22 @@ import { shouldWaitForKernelBuild } from '../../../src/kernel/worth-waiting.ts';
 
 const SECOND_MS = 1000;
 const capableHost: HostFeatures = {
-  ...{ namespaces: 'root', veth: true, bridge: true, netem: false, nftNetdev: true },
+  namespaces: 'root',
+  veth: true,
+  bridge: true,
+  netem: false,
+  nftNetdev: true,
   errors: {},
 };
 const building: BuildProgress = {
-  ...{ schema: 'chaos.kernel-progress/1', recipe: 'r', pid: 1, startTicks: '1', beat: 1 },
-  ...{ doing: 'compiling', share: 0.42, leftMs: 420 * SECOND_MS },
+  schema: 'chaos.kernel-progress/1',
+  recipe: 'r',
+  pid: 1,
+  startTicks: '1',
+  beat: 1,
+  doing: 'compiling',
+  share: 0.42,
+  leftMs: 420 * SECOND_MS,
 };
 const availability: KernelAvailability = {
   host: capableHost,

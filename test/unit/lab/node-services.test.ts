@@ -52,7 +52,9 @@ describe('node services', () => {
     const netns = openSync('/proc/self/ns/net', 'r');
     let notifyExit;
     const node = {
-      ...{ name: 'r1', topology: { exec: [] }, netnsFd: netns },
+      name: 'r1',
+      topology: { exec: [] },
+      netnsFd: netns,
       startDaemon(_argv, { logPath }, onEnd) {
         writeFileSync(logPath, log);
         notifyExit = onEnd;

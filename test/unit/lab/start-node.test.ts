@@ -12,7 +12,9 @@ describe('startNodeInStages', () => {
     await Promise.all(
       nodes.map(({ name, takesMs = 0, ...settings }) => {
         const node = {
-          ...{ name, topology: { exec: [['born']], settings }, services: [] },
+          name,
+          topology: { exec: [['born']], settings },
+          services: [],
           async exec(argv) {
             if (argv[0] === 'born') order.push(name);
             await new Promise((resolve) => setTimeout(resolve, takesMs));

@@ -2,8 +2,14 @@
 function request(client: string, startS: number, operation: object, revision?: number) {
   const since = Math.round(startS * 1e9);
   return {
-    ...{ type: 'store-request', ledger: 'orders', client, member: 'db', told: 'acked' },
-    ...{ since, t: since + 1e8, ...operation },
+    type: 'store-request',
+    ledger: 'orders',
+    client,
+    member: 'db',
+    told: 'acked',
+    since,
+    t: since + 1e8,
+    ...operation,
     ...(revision !== undefined && { revision }),
   };
 }

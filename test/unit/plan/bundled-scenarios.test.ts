@@ -89,7 +89,7 @@ describe("the answers of bundled scenarios", () => {
         const isBoolean = form === 'value' && (isState || text.endsWith('.ok'));
         const one = isBoolean ? value(form) !== 0 : value(form);
         const unit = ['time', 'longest'].includes(form) ? 's' : '';
-        return { ...{ name, form, text, unit, windowText: '', window: null }, value: one, resolution: 0, n: 1, notes: [], unknownNs: 0 };
+        return {  name, form, text, unit, windowText: '', window: null, value: one, resolution: 0, n: 1, notes: [], unknownNs: 0 };
       });
       return selectAnswer(plan, { outcome: 'fail', measures });
     };

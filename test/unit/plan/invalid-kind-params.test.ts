@@ -25,7 +25,9 @@ const ringLab: Topology = {
   links: ['sw-a sw-b', 'sw-b sw-c', 'sw-c sw-a'].map((text, i) => {
     const [a = '', b = ''] = text.split(' ');
     const end = (name: string, port: number) => ({
-      ...{ node: name, interface: `eth${port}`, mac: `02:00:00:00:0${i}:0${port}` },
+      node: name,
+      interface: `eth${port}`,
+      mac: `02:00:00:00:0${i}:0${port}`,
     });
     return { ...lab.links[0]!, id: `${a}~${b}`, a: end(a, 1), b: end(b, 2) };
   }),

@@ -14,7 +14,12 @@ const planned = plan(replaceInBase('measure:', answers));
 const resultWith = (values, outcome = 'pass') => ({
   outcome,
   measures: planned.measures.map((measure) => ({
-    ...{ ...measure, resolution: 0, n: 1, notes: [], window: null, windowText: '' },
+    ...measure,
+    resolution: 0,
+    n: 1,
+    notes: [],
+    window: null,
+    windowText: '',
     ...(measure.name === 'lost' ? { unit: '%' } : { unit: 's' }),
     value: values[measure.name] ?? null,
   })),

@@ -28,7 +28,8 @@ describe('the batch summary', () => {
 
   it('stays within the size limit with thousands of runs', () => {
     const entries = Array.from({ length: 10_000 }, (_, i) => ({
-      ...{ label: `flaky-wan seed ${String(i)}`, path: `reports/nightly/${String(i)}/report.html` },
+      label: `flaky-wan seed ${String(i)}`,
+      path: `reports/nightly/${String(i)}/report.html`,
       report: answered(i % 2 === 0 ? 'fail' : 'pass'),
     }));
     for (const maxBytes of [900 * 1024, 10_000, 0]) {

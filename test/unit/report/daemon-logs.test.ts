@@ -64,7 +64,10 @@ describe('daemon log lines', () => {
 
   it('are limited to those near faults and violations if the log is too large', () => {
     const chunks = Array.from({ length: 1000 }, (_, i) => ({
-      ...{ log: 'a/x.log', tMs: i * 1000, fromByte: i * 100, toByte: (i + 1) * 100 },
+      log: 'a/x.log',
+      tMs: i * 1000,
+      fromByte: i * 100,
+      toByte: (i + 1) * 100,
     }));
     assert.equal(selectLogChunks(chunks, EMPTY_REPORT, 100_000), chunks);
     const report = {
@@ -93,7 +96,8 @@ describe('daemon log lines', () => {
 describe('secrets in daemon logs', () => {
   const run = (env, labText = '') => ({
     plan: { topology: { nodes: [{ name: 'db-1', kind: 'linux', image: 'postgres', env }] } },
-    ...{ labText, scenarioText: '' },
+    labText,
+    scenarioText: '',
   });
   const masked = (line, env, labText) => createSecretMasker(collectRunSecrets(run(env, labText)))(line);
 

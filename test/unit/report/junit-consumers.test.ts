@@ -15,13 +15,20 @@ const location = { directory: 'reports/nightly/flaky-wan-1', report: REPORT, art
 const xml = renderJunit([
   { report: answered, location },
   {
-    ...{ scenario: 'bad', file: '/abs/bad.yml', variant: [], seed: null },
-    ...{ type: 'invalid', reason: 'a problem', details: 'a problem\nbad.yml:3' },
+    scenario: 'bad',
+    file: '/abs/bad.yml',
+    variant: [],
+    seed: null,
+    type: 'invalid',
+    reason: 'a problem',
+    details: 'a problem\nbad.yml:3',
   },
 ]);
 
 const parser = new XMLParser({
-  ...{ ignoreAttributes: false, attributeNamePrefix: '@', parseAttributeValue: false },
+  ignoreAttributes: false,
+  attributeNamePrefix: '@',
+  parseAttributeValue: false,
   isArray: (name) => ['testcase', 'testsuite', 'system-out', 'failure', 'error'].includes(name),
 });
 const suites = parser.parse(xml, true).testsuites.testsuite;

@@ -84,7 +84,10 @@ describe('junit.xml', () => {
   it('repeats the reason in the element text, which is all that some tools show', () => {
     const reason = 'the lab never became ready: gw.masters == 1';
     const verdict = {
-      ...{ outcome: 'inconclusive', checks: 'inconclusive', reason, details: [] },
+      outcome: 'inconclusive',
+      checks: 'inconclusive',
+      reason,
+      details: [],
     } as Report['verdict'];
     const run = { ...report.run, endReason: 'never-ready' };
     const checks = report.checks.map((check) => ({ ...check, outcome: 'inconclusive' as const }));

@@ -25,12 +25,15 @@ describe('summary.md', () => {
   it('stays below 1 MiB, keeps the failures, and says how much was omitted', () => {
     const many = Array.from({ length: 2000 }, (_, i) => ({
       ...check,
-      ...{ name: `check ${String(i)} ${'<é>'.repeat(300)}`, excerpt: [] },
+      name: `check ${String(i)} ${'<é>'.repeat(300)}`,
+      excerpt: [],
       outcome: i === 1999 ? 'fail' : 'pass',
     }));
     const details = Array.from({ length: 10_000 }, () => 'output of daemon '.repeat(9));
     const text = renderSummaryMarkdown({
-      ...{ ...report, checks: many, notes: details },
+      ...report,
+      checks: many,
+      notes: details,
       verdict: { ...report.verdict, details },
     });
     assert.ok(Buffer.byteLength(text) < MIB);
@@ -65,7 +68,10 @@ describe('summary.md', () => {
   it("escapes names in the chart, and stays within Mermaid's size limit", () => {
     const [fault] = report.faults;
     const faults = Array.from({ length: 3000 }, (_, i) => ({
-      ...{ ...fault, step: `a:b;c#d%%{x}\n"${String(i)}"`, startMs: i * 10, endMs: i * 10 + 5 },
+      ...fault,
+      step: `a:b;c#d%%{x}\n"${String(i)}"`,
+      startMs: i * 10,
+      endMs: i * 10 + 5,
     }));
     const chart = renderGanttChart({ ...report, faults });
     assert.ok(chart.length < 50_000);

@@ -106,12 +106,18 @@ describe('the terminal summary', () => {
   it('removes control characters that come from a daemon or a scenario', () => {
     const evil = 'x\u001b[2Jy\u009b1m\rz';
     const checks = report.checks.map((check) => ({
-      ...{ ...check, name: evil, observed: evil, known: evil, notes: [evil] },
+      ...check,
+      name: evil,
+      observed: evil,
+      known: evil,
+      notes: [evil],
       excerpt: [` 1.000 s  ${evil}`, ' 1.000 s  ------ the violation begins'],
       chain: { events: [{ atMs: 1, type: 'seen', by: evil, text: evil }], omitted: 0 },
     }));
     const one = {
-      ...{ ...report, checks, notes: [evil] },
+      ...report,
+      checks,
+      notes: [evil],
       run: { ...report.run, about: `${evil}?`, scenario: evil, variant: [evil] },
       verdict: { ...report.verdict, answer: evil, reason: evil, details: [evil] },
     };

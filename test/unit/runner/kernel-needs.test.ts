@@ -9,8 +9,16 @@ const position = { file: 'x.clab.yml', line: 1, column: 1 };
 
 function lab(node: Partial<TopologyNode>): Topology {
   const plain = {
-    ...{ name: 'a', kind: 'linux', image: '', mappedImage: 'linux', position },
-    ...{ binds: [], exec: [], env: {}, labels: {}, sysctls: {} },
+    name: 'a',
+    kind: 'linux',
+    image: '',
+    mappedImage: 'linux',
+    position,
+    binds: [],
+    exec: [],
+    env: {},
+    labels: {},
+    sysctls: {},
   };
   const nodes: TopologyNode[] = [{ ...plain, ...node }];
   return { name: 'x', file: 'x.clab.yml', nodes, links: [], notHonoured: [] };

@@ -21,7 +21,9 @@ describe('formatSignalValue', () => {
     const event = { t: 0, type: 'signal', signal: 'p.rtt', value: 60_000_681 };
     assert.equal(describeEvent(event, '60.001 ms'), 'p.rtt = 60.001 ms');
     const condition = {
-      ...{ text: 'p.rtt < 50ms', value: false, signals: { 'p.rtt': 60_000_681 } },
+      text: 'p.rtt < 50ms',
+      value: false,
+      signals: { 'p.rtt': 60_000_681 },
       shown: { 'p.rtt': '60.001 ms' },
     };
     assert.equal(formatConditionState(condition), 'p.rtt < 50ms is false (p.rtt = 60.001 ms)');

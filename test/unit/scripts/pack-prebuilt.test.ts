@@ -33,7 +33,8 @@ console.log(JSON.stringify(${change}));
       const env = { ...process.env, PATH: `${at('bin')}${delimiter}${process.env.PATH}` };
       const argv = [program, 'images', at('images.tar'), at('out')];
       const { status, stdout, stderr } = spawnSync(process.execPath, argv, {
-        ...{ env, encoding: 'utf8' },
+        env,
+        encoding: 'utf8',
       });
       assert.equal(status, 0, stderr);
       const tarball = stdout.trim();

@@ -13,7 +13,10 @@ describe('a run in progress', () => {
     it(`has no result after ${String(fraction * 100)} % of its events`, () => {
       const text = lines.slice(0, Math.floor(lines.length * fraction)).join('\n');
       const { report, result } = evaluateLogs({
-        ...{ run, host, digest: '', isInProgress: true },
+        run,
+        host,
+        digest: '',
+        isInProgress: true,
         events: readEvents(`${text}\n`).records,
       });
       const shown = toInProgressReport(report, result);

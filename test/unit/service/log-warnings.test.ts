@@ -5,8 +5,16 @@ import { images } from '../../../src/service/registry.ts';
 
 const position = { file: 'lab.yml', line: 1, column: 1 };
 const node: TopologyNode = {
-  ...{ name: 'n', kind: 'linux', image: 'x', mappedImage: 'x', binds: [], exec: [] },
-  ...{ env: {}, labels: {}, sysctls: {}, position },
+  name: 'n',
+  kind: 'linux',
+  image: 'x',
+  mappedImage: 'x',
+  binds: [],
+  exec: [],
+  env: {},
+  labels: {},
+  sysctls: {},
+  position,
 };
 
 /** Returns the warnings in a log, prefixed with 'x' if they make the run inconclusive and '-' otherwise. */

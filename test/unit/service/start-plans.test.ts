@@ -312,8 +312,10 @@ describe('redis image', () => {
 
   it('writes the server and sentinel settings to their files', () => {
     const env = {
-      ...{ REDIS_FOLLOWS: '10.0.0.1:6380', REDIS_SETTINGS: 'min-replicas-to-write 1' },
-      ...{ SENTINEL_WATCHES: '10.0.0.1', SENTINEL_SETTINGS: 'down-after-milliseconds 5000' },
+      REDIS_FOLLOWS: '10.0.0.1:6380',
+      REDIS_SETTINGS: 'min-replicas-to-write 1',
+      SENTINEL_WATCHES: '10.0.0.1',
+      SENTINEL_SETTINGS: 'down-after-milliseconds 5000',
     };
     const { files } = start('redis', {}, node(env));
     const server = files['/etc/redis/redis.conf'] ?? '';

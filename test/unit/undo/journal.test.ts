@@ -203,7 +203,10 @@ describe('undo journal', () => {
         apply: () => {
           const planned = JSON.parse(readFileSync(path, 'utf8')) as JournalEntry;
           assert.deepEqual(planned, {
-            ...{ id: 1, owner: 'cut', state: 'planned', about: 'bring eth1 up' },
+            id: 1,
+            owner: 'cut',
+            state: 'planned',
+            about: 'bring eth1 up',
             undo: { do: 'nothing' },
           });
         },

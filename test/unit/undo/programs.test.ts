@@ -49,7 +49,9 @@ describe('startPrograms', () => {
     const script = join(directory, 'a-script-with-a-name');
     writeFileSync(script, '#!/bin/sh -e\nsleep 95\n', { mode: 0o755 });
     const program = {
-      ...{ command: 'a-script-with-a', argv: ['/bin/sh', '-e', script], env: [] },
+      command: 'a-script-with-a',
+      argv: ['/bin/sh', '-e', script],
+      env: [],
       directory: '/',
     };
     const action = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [program] };

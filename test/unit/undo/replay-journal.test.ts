@@ -200,7 +200,10 @@ describe('replayJournal', () => {
     if (!canEnterNamespaces) this.skip();
     const sleeper = await spawnProcess('sleep', ['60']);
     const undo: UndoAction = {
-      ...{ do: 'run', node: { name: 'r1', init: sleeper.ref }, argv: ['false'], rc: 0 },
+      do: 'run',
+      node: { name: 'r1', init: sleeper.ref },
+      argv: ['false'],
+      rc: 0,
     };
     try {
       await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a', undo));

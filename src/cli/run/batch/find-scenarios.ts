@@ -46,9 +46,7 @@ function expandPath(path: string, io: Io): readonly string[] {
   if (otherFiles.length > 0) {
     const omittedCount = otherFiles.length - MAX_LISTED_FILES;
     const names = otherFiles.slice(0, MAX_LISTED_FILES).join(', ');
-    io.err(
-      `skipped files that are not scenarios: ${names}${omittedCount > 0 ? ` and ${String(omittedCount)} more` : ''}\n`,
-    );
+    io.err(`skipped files that are not scenarios: ${names}${omittedCount > 0 ? ` and ${omittedCount} more` : ''}\n`);
   }
   if (scenarios.length === 0) {
     throw new ChaosError('not-found', `there are no scenarios in ${path}`);

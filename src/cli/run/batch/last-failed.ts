@@ -89,7 +89,9 @@ function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
   if (entry.isGone !== true && isRunDirectory(directory)) {
     const run = readRunFile(directory);
     return {
-      ...{ scenario, file: run.plan.file, seed },
+      scenario,
+      file: run.plan.file,
+      seed,
       set: getOptionValues(run.command, '--set'),
       images: getOptionValues(run.command, '--image'),
       originalSettings: toOriginalSettings(run, settings),
@@ -99,7 +101,10 @@ function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
   // now.
   const { driver, kernel, clock } = settings;
   return {
-    ...{ scenario, file: entry.file ?? scenario, seed, images: [] },
+    scenario,
+    file: entry.file ?? scenario,
+    seed,
+    images: [],
     set: variant.filter((entry) => !entry.startsWith('--')),
     originalSettings: { driver, kernel, clock, noFaults: variant.includes('--no-faults') },
   };

@@ -114,7 +114,7 @@ function removeOldBatches(outcomes: readonly PlannedRunOutcome[], { keep, out }:
     const { removed, retained } = pruneBatches(root, keep, io.env, tableFileNames);
     const shortRoot = shortenPath(root, io.cwd);
     if (removed.length > 0) {
-      io.err(`--keep ${String(keep)}: removed ${formatCount(removed.length, 'run')} of older batches from ${shortRoot}\n`); // prettier-ignore
+      io.err(`--keep ${keep}: removed ${formatCount(removed.length, 'run')} of older batches from ${shortRoot}\n`); // prettier-ignore
       for (const directory of removed) io.err(`  ${join(shortRoot, directory)}\n`);
     }
     for (const { directory, reason } of retained) {

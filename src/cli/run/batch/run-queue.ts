@@ -124,9 +124,7 @@ async function prepareBatchDirectory(
   const previousDirectory = movePreviousBatch(runsToReplace, parent, io);
   if (settings.quiet) return reusableRuns;
   if (reusableRuns.size > 0) {
-    io.err(
-      `resuming an interrupted batch: ${String(reusableRuns.size)} of ${String(plannedRuns.length)} runs already finished\n`,
-    );
+    io.err(`resuming an interrupted batch: ${reusableRuns.size} of ${plannedRuns.length} runs already finished\n`);
   }
   if (previousDirectory !== undefined) {
     io.err(`moved the previous batch to ${previousDirectory} until the new runs finish\n`);

@@ -22,8 +22,13 @@ export function formatBatchJunit(
   }
   return renderJunit([
     ...rejected.map(({ scenario, file, errorOutput }): JunitEntry => ({
-      ...{ scenario, file, variant: [], seed: null, type: 'invalid' },
-      ...{ reason: firstErrorLine(errorOutput), details: errorOutput },
+      scenario,
+      file,
+      variant: [],
+      seed: null,
+      type: 'invalid',
+      reason: firstErrorLine(errorOutput),
+      details: errorOutput,
     })),
     ...outcomes.map((outcome): JunitEntry => {
       const { plannedRun, finished, note, errorOutput = '' } = outcome;
@@ -41,13 +46,11 @@ export function formatBatchJunit(
       }
       const { name: scenario, file, seed } = plannedRun.inputs.plan;
       return {
-        ...{
-          scenario,
-          file,
-          variant: formatAssignments(plannedRun),
-          seed,
-          namesSeed: includeSeedInName,
-        },
+        scenario,
+        file,
+        variant: formatAssignments(plannedRun),
+        seed,
+        namesSeed: includeSeedInName,
         type: errorOutput === '' ? 'not started' : 'did not run',
         reason: errorOutput === '' ? note : firstErrorLine(errorOutput),
         details: errorOutput,

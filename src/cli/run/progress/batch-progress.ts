@@ -23,7 +23,9 @@ export interface BatchProgress extends Disposable {
 export async function openBatchProgress(totalRuns: number, io: Io, quiet: boolean): Promise<BatchProgress> {
   if (quiet) {
     return {
-      ...{ io, trackRun: () => silentProgress, reportFinished: () => undefined },
+      io,
+      trackRun: () => silentProgress,
+      reportFinished: () => undefined,
       [Symbol.dispose]: () => undefined,
     };
   }
@@ -41,7 +43,7 @@ function createBatchProgress(totalRuns: number, screen: Screen, io: Io): BatchPr
       finishedCount === 0
         ? ''
         : `, about ${formatClockDuration((elapsedMs / finishedCount) * (totalRuns - finishedCount))} left`;
-    return `${String(finishedCount)} of ${String(totalRuns)} runs done; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
+    return `${finishedCount} of ${totalRuns} runs done; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
   };
   const formatRunLine = ([label, tracker]: readonly [string, RunTracker]): string => {
     const activeSteps = tracker.steps.filter(({ startedNs, endedNs }) => startedNs !== null && endedNs === null);

@@ -117,7 +117,7 @@ function describeStep(event: StepEvent): string | undefined {
       return `guard ${event.guard} triggered: ${event.text}${event.then === 'stop' ? '; stopping the timeline' : ''}`;
     case 'act': {
       const status = event.problem ?? `exit code ${String(event.rc)}`;
-      const expectation = event.rc === event.expected ? '' : ` (expected ${String(event.expected)})`;
+      const expectation = event.rc === event.expected ? '' : ` (expected ${event.expected})`;
       return `  ${event.argv.join(' ')} (as ${event.node}): ${status}${expectation}`;
     }
     case 'target':

@@ -16,7 +16,7 @@ export function formatRunHeader(run: RunFile): readonly string[] {
   const question = extractQuestion(plan.about);
   return [
     `${plan.name}${question === '' ? '' : `  ${question}`}`,
-    `${formatCount(plan.topology.nodes.length, 'node')}, seed ${String(plan.seed)}; ${formatKernelChoice(run)}`,
+    `${formatCount(plan.topology.nodes.length, 'node')}, seed ${plan.seed}; ${formatKernelChoice(run)}`,
     ...(docker ? [`docker: ${docker.why}`] : []),
     ...(noFaults ? ['control run: no faults are injected (--no-faults)'] : []),
   ];
@@ -109,8 +109,8 @@ function appendWhileFitting(head: string, texts: readonly string[], columns: num
 export function formatClockDuration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   const pad = (n: number): string => String(n).padStart(2, '0');
-  if (seconds >= 3600) return `${String(Math.floor(seconds / 3600))}h${pad(Math.floor(seconds / 60) % 60)}m`;
-  return `${String(Math.floor(seconds / 60))}m${pad(seconds % 60)}s`;
+  if (seconds >= 3600) return `${Math.floor(seconds / 3600)}h${pad(Math.floor(seconds / 60) % 60)}m`;
+  return `${Math.floor(seconds / 60)}m${pad(seconds % 60)}s`;
 }
 
 function formatKernelLine({ kernel, clock, why }: RunFile): string {

@@ -79,7 +79,10 @@ export function truncateLine(line: string, columns: number): string {
 /** Returns an `Io` whose `err` prints above the redrawn block. */
 export function createScreenIo(screen: Screen, io: Io): Io {
   return {
-    ...{ out: io.out, outIsTty: io.outIsTty, errIsTty: io.errIsTty, env: io.env },
+    out: io.out,
+    outIsTty: io.outIsTty,
+    errIsTty: io.errIsTty,
+    env: io.env,
     ...(io.writeRaw !== undefined && { writeRaw: io.writeRaw }),
     err: (text) => screen.print(text.replace(/\n$/u, '')),
     get cwd() {

@@ -53,7 +53,7 @@ export class SignalThrottle {
       const { suppressedCount, firstSuppressedNs, lastChangeNs, lastLine } = changes;
       if (suppressedCount === 0 || nowNs - lastChangeNs < QUIET_PERIOD_NS) continue;
       changes.suppressedCount = 0;
-      const count = `${String(suppressedCount)} more changes in ${formatNs(lastChangeNs - firstSuppressedNs)}`;
+      const count = `${suppressedCount} more changes in ${formatNs(lastChangeNs - firstSuppressedNs)}`;
       lines.push(suppressedCount === 1 ? lastLine : `${signal}: ${count}, then ${lastLine}`);
     }
     return lines;

@@ -70,7 +70,7 @@ export class SignalDeviationTracker {
         return sum + Math.min(toNs, period.toNs) - Math.max(fromNs, period.fromNs);
       }, 0);
       const episodes = periods.filter((item, i) => periods[i - 1]?.toNs !== item.fromNs).length;
-      const episodeSuffix = episodes === 1 ? '' : ` in ${String(episodes)} episodes`;
+      const episodeSuffix = episodes === 1 ? '' : ` in ${episodes} episodes`;
       return [`${formatState(path, periods)} for ${formatNs(roundDuration(totalNs))}${episodeSuffix}`];
     });
   }
@@ -88,7 +88,7 @@ export class SignalDeviationTracker {
 function formatState(path: string, values: readonly DisplayedValue[]): string {
   const [first] = values;
   if (first === undefined) return path;
-  if (typeof first.value === 'boolean') return `${path} = ${String(first.value)}`;
+  if (typeof first.value === 'boolean') return `${path} = ${first.value}`;
   const shown = new Set(values.map((item) => item.formatted));
   if (shown.size === 1) return `${path} = ${first.formatted}`;
   if (typeof first.value !== 'number') return `${path} = ${[...shown].slice(0, 3).join(', ')}`;

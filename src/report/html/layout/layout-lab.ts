@@ -23,7 +23,7 @@ function findManualPositions({ nodes, drawing }: Topology, graph: Graph): NodePo
     return Number.isFinite(x) && Number.isFinite(y) ? { x: x ?? 0, y: y ?? 0 } : undefined;
   });
   const known = positions.filter((position) => position !== undefined);
-  const distinct = new Set(known.map(({ x, y }) => `${String(x)} ${String(y)}`));
+  const distinct = new Set(known.map(({ x, y }) => `${x} ${y}`));
   if (distinct.size < known.length || 2 * known.length <= nodes.length) return undefined;
   const bottomRowY = known.reduce((max, { y }) => Math.max(max, y), -Infinity) + SPACING_PX;
   const neighbors = buildAdjacencyLists(graph);

@@ -78,7 +78,7 @@ export function buildFaultOverlays(
       const kind = Object.hasOwn(faultKinds, name) ? faultKinds[name] : undefined;
       if (kind === undefined) return [];
       const description = describeEach?.[fault] ?? describe;
-      const key = `${id}#${String(fault)}`;
+      const key = `${id}#${fault}`;
       const { say, look } = toFaultLabel(kind, params, description);
       // A trace fault applies a series of rows with changing values. Its label shows the average over all rows.
       const stateTableIndex = internStates({
@@ -99,9 +99,7 @@ export function buildFaultOverlays(
 /** Returns the targets that were selected during the run, by signals or at random. */
 function collectSelectedTargets(events: readonly RunEvent[]): ReadonlyMap<string, FaultTarget> {
   return new Map(
-    events.flatMap((event) =>
-      event.type === 'target' ? [[`${event.step}#${String(event.fault)}`, event] as const] : [],
-    ),
+    events.flatMap((event) => (event.type === 'target' ? [[`${event.step}#${event.fault}`, event] as const] : [])),
   );
 }
 

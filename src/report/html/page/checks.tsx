@@ -72,7 +72,7 @@ function ExpandedChecks({ id, title, outcome }: CheckGroupProps) {
 function CollapsedChecks({ id, title, outcome }: CheckGroupProps) {
   const checks = getChecksWithOutcome(outcome);
   if (checks.length === 0) return null;
-  const summary = `${String(checks.length)} of ${formatCount(data.report.checks.length, 'check')}`;
+  const summary = `${checks.length} of ${formatCount(data.report.checks.length, 'check')}`;
   return (
     <CollapsedSection id={id} title={title} summary={summary}>
       <CheckList checks={checks} />
@@ -163,8 +163,8 @@ function BudgetMeter({ budgetUse, outcome }: BudgetMeterProps) {
     <div class={`meter ${isOverLimit ? 'over' : 'within'} ${outcome}`}>
       <span class="meter-name">{LIMIT_LABELS[budgetUse.of]}</span>
       <span class="meter-bar" aria-hidden="true">
-        <span class="meter-fill" style={{ width: `${String(percent)}%` }} />
-        <span class="meter-limit" style={{ left: `${String((budgetUse.allowed / scaleMax) * 100)}%` }} />
+        <span class="meter-fill" style={{ width: `${percent}%` }} />
+        <span class="meter-limit" style={{ left: `${(budgetUse.allowed / scaleMax) * 100}%` }} />
       </span>
       <span class="meter-text">{formatBudgetUse(budgetUse)}</span>
     </div>
@@ -172,7 +172,7 @@ function BudgetMeter({ budgetUse, outcome }: BudgetMeterProps) {
 }
 
 function formatBudgetUse(use: ReportCheck['budget'][number]): string {
-  if (use.unit === 'episodes') return `${String(use.observed ?? 0)} (limit ${String(use.allowed)})`;
+  if (use.unit === 'episodes') return `${use.observed ?? 0} (limit ${use.allowed})`;
   const missingLabel = data.isInProgress === true ? 'pending' : 'never';
   return `${use.observed === null ? missingLabel : formatMs(use.observed)} (limit ${formatMs(use.allowed)})`;
 }

@@ -136,7 +136,7 @@ function EventsInView({ lines }: { readonly lines: readonly PageLine[] }) {
       <p class="note" role="status">
         {matchCount === 0 && 'No events match the filters in this time range.'}
         {matchCount > shown.length &&
-          `Showing the first ${String(shown.length)} of ${String(matchCount)} events. Zoom in or click the timeline to see others.`}
+          `Showing the first ${shown.length} of ${matchCount} events. Zoom in or click the timeline to see others.`}
       </p>
     </>
   );
@@ -181,7 +181,7 @@ function EventRows({ before, after, cursorTimeMs }: EventRowsProps) {
         </thead>
         <tbody>
           {before.map((line, i) => (
-            <EventRow key={`${String(line.t)} ${String(i - before.length)}`} line={line} />
+            <EventRow key={`${line.t} ${i - before.length}`} line={line} />
           ))}
           {cursorTimeMs !== undefined && (
             <tr class="here" ref={cursorRow}>
@@ -193,7 +193,7 @@ function EventRows({ before, after, cursorTimeMs }: EventRowsProps) {
             </tr>
           )}
           {after.map((line, i) => (
-            <EventRow key={`${String(line.t)} ${String(i)}`} line={line} />
+            <EventRow key={`${line.t} ${i}`} line={line} />
           ))}
         </tbody>
       </table>

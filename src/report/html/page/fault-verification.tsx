@@ -52,7 +52,7 @@ function renderFaultRows(fault: ReportFault) {
   const measurements = getRelevantMeasurements(fault);
   const rows = measurements.length === 0 ? [undefined] : measurements;
   return rows.map((measurement, i) => (
-    <tr key={`${fault.id} ${String(i)}`} class={i === 0 ? 'first' : ''}>
+    <tr key={`${fault.id} ${i}`} class={i === 0 ? 'first' : ''}>
       {i === 0 && (
         <>
           <th scope="rowgroup" rowSpan={rows.length}>

@@ -253,7 +253,7 @@ function StateEpisodes({ lane, episodes, x }: EpisodesProps) {
       {states.map((state, i) => (
         <path
           key={String(state)}
-          class={`state ${lane.isLedger === true ? `write-${String(state)}` : `state-${String(i % 6)}`}`}
+          class={`state ${lane.isLedger === true ? `write-${String(state)}` : `state-${i % 6}`}`}
           d={spansToPath(filterByValue(episodes, state), x, 3, STATE_PX - 8)}
         />
       ))}

@@ -37,7 +37,7 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
       id={id}
       class={isDense ? 'matrix dense' : 'matrix'}
       title={`Reachability: ${probe}`}
-      summary={`${String(outagePairCount)} of ${formatCount(pairs.length, 'pair')} had an outage`}
+      summary={`${outagePairCount} of ${formatCount(pairs.length, 'pair')} had an outage`}
     >
       <DiagramTimeLabel />
       <div class="scroll" tabIndex={0} role="group" aria-label={`Reachability matrix of ${probe}`}>

@@ -47,7 +47,7 @@ export function SignalPlot({ plot, width }: SignalPlotProps) {
           ))}
         </g>
         {plot.series.map((series, i) => (
-          <g key={series.name} class={`series series-${String(i % 4)}`}>
+          <g key={series.name} class={`series series-${i % 4}`}>
             <path class="band" d={buildBandPath(series, x, y, width)} />
             <path class="line" d={buildLinePath(series, x, y, width)} />
           </g>
@@ -68,7 +68,7 @@ function SeriesLegend({ series, index, showName }: SeriesLegendProps) {
   const at = readoutMs.value;
   const value = at === null ? undefined : valueAt(series, at);
   return (
-    <span class={`legend series-${String(index % 4)}`}>
+    <span class={`legend series-${index % 4}`}>
       <svg width="16" height="8" aria-hidden="true">
         <path class="line" d="M0 4H16" />
       </svg>

@@ -143,10 +143,10 @@ function formatCheckCounts(): string {
   if (checks.length === 0) return 'none defined';
   const count = (outcome: string): number => checks.filter((check) => check.outcome === outcome).length;
   return [
-    `${String(count('fail'))} failed`,
-    `${String(count('inconclusive'))} inconclusive`,
+    `${count('fail')} failed`,
+    `${count('inconclusive')} inconclusive`,
     formatCount(count('known'), 'expected failure'),
-    `${String(count('pass'))} passed`,
+    `${count('pass')} passed`,
   ]
     .filter((text) => !text.startsWith('0 '))
     .join(', ');

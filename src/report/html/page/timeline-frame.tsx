@@ -17,13 +17,7 @@ export function FaultShading({ width }: WidthProps) {
   const spans = data.steps.flatMap(({ active }) => active);
   const recoveryStartMs = data.recoveryFromMs;
   return (
-    <svg
-      class="tl-shades"
-      width={width}
-      viewBox={`0 0 ${String(width)} 100`}
-      preserveAspectRatio="none"
-      aria-hidden="true"
-    >
+    <svg class="tl-shades" width={width} viewBox={`0 0 ${width} 100`} preserveAspectRatio="none" aria-hidden="true">
       <path class="shade" d={spansToPath(spans, x, 0, 100)} />
       {recoveryStartMs !== null && (
         <line class="recovery" x1={x(recoveryStartMs)} x2={x(recoveryStartMs)} y1="0" y2="100" />
@@ -46,7 +40,7 @@ export function spansToPath(
     const right = Math.min(1e5, Math.max(left + minWidth, x(toMs)));
     if (right < 0 || left >= right) continue;
     const barWidth = (right - left).toFixed(2);
-    path += `M${left.toFixed(2)} ${String(top)}h${barWidth}v${String(height)}h-${barWidth}z`;
+    path += `M${left.toFixed(2)} ${top}h${barWidth}v${height}h-${barWidth}z`;
   }
   return path;
 }
@@ -148,14 +142,14 @@ export function TimelineCursor({ width, selection }: WidthProps & { readonly sel
   return (
     <>
       <div class="tl-over" aria-hidden="true">
-        {isVisible(hover) && <div class="tl-hover" style={{ left: `${String(x(hover))}px` }} />}
-        {isVisible(at) && <div class="tl-cursor" style={{ left: `${String(x(at))}px` }} />}
+        {isVisible(hover) && <div class="tl-hover" style={{ left: `${x(hover)}px` }} />}
+        {isVisible(at) && <div class="tl-cursor" style={{ left: `${x(at)}px` }} />}
         {selection !== null && (
           <div
             class="tl-selection"
             style={{
-              left: `${String(selection.from)}px`,
-              width: `${String(selection.to - selection.from)}px`,
+              left: `${selection.from}px`,
+              width: `${selection.to - selection.from}px`,
             }}
           />
         )}

@@ -22,8 +22,8 @@ export function TopologyDiagram() {
   return (
     <svg
       class={network.isLarge ? 'net large' : 'net'}
-      viewBox={`0 0 ${String(network.width)} ${String(network.height)}`}
-      style={{ maxWidth: `${String(Math.round(network.width * 1.35))}px` }}
+      viewBox={`0 0 ${network.width} ${network.height}`}
+      style={{ maxWidth: `${Math.round(network.width * 1.35)}px` }}
       role="img"
       aria-label={`Topology with ${formatCount(network.nodes.length, 'node')} and ${formatCount(network.links.length, 'link')}. The list that follows describes its state.`}
     >
@@ -84,10 +84,10 @@ function linkPath(link: PageLink, network: PageNetwork): string {
 }
 
 function curvePath(a: Point, b: Point, bend: number): string {
-  const from = `M${String(a.x)} ${String(a.y)}`;
-  if (bend === 0) return `${from}L${String(b.x)} ${String(b.y)}`;
+  const from = `M${a.x} ${a.y}`;
+  if (bend === 0) return `${from}L${b.x} ${b.y}`;
   const { x, y } = pointOnLink(a, b, 2 * bend, 0.5);
-  return `${from}Q${x.toFixed(1)} ${y.toFixed(1)} ${String(b.x)} ${String(b.y)}`;
+  return `${from}Q${x.toFixed(1)} ${y.toFixed(1)} ${b.x} ${b.y}`;
 }
 
 function NodeCards({ network }: NetworkProps) {
@@ -130,7 +130,7 @@ function NodeCard({
       ? node.image
       : allLabels.length <= maxCharacters
         ? allLabels
-        : `${first.say}${others.length > 0 ? ` +${String(others.length)}` : ''}`;
+        : `${first.say}${others.length > 0 ? ` +${others.length}` : ''}`;
   const flows = currentStates.filter(({ overlay }) => overlay.at.type === 'flow' && overlay.at.from === node.name);
   return (
     <g class={`card look-${first?.look ?? 'plain'}`}>
@@ -160,7 +160,7 @@ function ProbeBadge({ node, flows }: { readonly node: PageNode; readonly flows: 
       <title>{flows.map(({ say, overlay }) => `${overlay.by.split(/[.[]/u, 1)[0] ?? ''}: ${say}`).join(', ')}</title>
       <circle cx={x} cy={y} r="8" />
       <path
-        transform={`translate(${String(x)} ${String(y)})`}
+        transform={`translate(${x} ${y})`}
         d={failingFlows.length === 0 ? 'M-3.5 0 -1 3 4-3' : 'M-3-3 3 3M3-3-3 3'}
       />
     </g>
@@ -461,7 +461,7 @@ function NodeDots({ network }: NetworkProps) {
         <path
           key={link.id}
           class={`link-now look-${look}`}
-          style={{ strokeWidth: `${String(4 * scale)}px` }}
+          style={{ strokeWidth: `${4 * scale}px` }}
           d={linkPath(link, network)}
         >
           <title>{`${link.id}: ${text}`}</title>
@@ -505,7 +505,7 @@ function DotLabels({ network, labels, scale }: DotLabelsProps) {
             class={`dot-name look-${look}`}
             x={labelPosition.x}
             y={labelPosition.y + 4 * scale}
-            style={{ fontSize: `${String(11 * scale)}px`, strokeWidth: `${String(4 * scale)}px` }}
+            style={{ fontSize: `${11 * scale}px`, strokeWidth: `${4 * scale}px` }}
           >
             {text}
           </text>

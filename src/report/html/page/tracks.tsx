@@ -25,7 +25,7 @@ export function FrameTracks({ width }: { readonly width: number }) {
           <button type="button" class="link" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
             {isExpanded
               ? 'Show fewer control packet rows'
-              : `Show ${String(tracks.length - INITIAL_TRACKS)} more control packet rows`}
+              : `Show ${tracks.length - INITIAL_TRACKS} more control packet rows`}
           </button>
         </div>
       )}
@@ -58,7 +58,7 @@ function ticksToPath(
   let path = '';
   for (const ms of timesMs) {
     const at = x(ms);
-    if (at >= -1 && at <= width + 1) path += `M${at.toFixed(1)} ${String(top)}v${String(height)}`;
+    if (at >= -1 && at <= width + 1) path += `M${at.toFixed(1)} ${top}v${height}`;
   }
   return path;
 }

@@ -24,5 +24,5 @@ export function YAxis({ height, ticks }: YAxisProps) {
 /** Formats any usual value in at most five characters: 0.25, 1500, 25k, 1.5M. */
 export function formatTickLabel(value: number): string {
   const [divisor, suffix] = value >= 1e9 ? [1e9, 'G'] : value >= 1e6 ? [1e6, 'M'] : value >= 1e4 ? [1e3, 'k'] : [1, ''];
-  return `${String(Number((value / divisor).toPrecision(4)))}${suffix}`;
+  return `${Number((value / divisor).toPrecision(4))}${suffix}`;
 }

@@ -14,7 +14,9 @@ const read = (name) => JSON.parse(readFileSync(`${runDirectory}/${name}`, 'utf8'
 const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
 const notices = [];
 const lab = await drivers[driver].start(read('topology.json'), {
-  ...{ linkNamespace, runDirectory, signal: new AbortController().signal },
+  linkNamespace,
+  runDirectory,
+  signal: new AbortController().signal,
   ...locateImageLayers(JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')), process.env.CHAOS_LAYERS),
   onEvent: (event) => {
     if (event.type === 'notice') notices.push(event);

@@ -12,7 +12,9 @@ const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'
 const events = [];
 const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
 const lab = await drivers[driver].start(topology, {
-  ...{ linkNamespace, runDirectory, signal: new AbortController().signal },
+  linkNamespace,
+  runDirectory,
+  signal: new AbortController().signal,
   ...locateImageLayers(JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')), process.env.CHAOS_LAYERS),
   onEvent: (event) => events.push(event),
 });
@@ -60,7 +62,9 @@ function describeLink({ ifname, mtu, address, gso_max_segs, linkinfo }) {
   const bridge = linkinfo?.info_data;
   const port = linkinfo?.info_slave_data;
   return {
-    ...{ ifname, mtu, address },
+    ifname,
+    mtu,
+    address,
     ...(ifname === 'lo' ? {} : { gso_max_segs }),
     ...(ifname === 'br0' && {
       stp: bridge.stp_state,

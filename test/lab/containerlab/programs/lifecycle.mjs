@@ -16,7 +16,9 @@ const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'
 const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: true });
 let events = [];
 const lab = await drivers[driver].start(topology, {
-  ...{ linkNamespace, runDirectory, signal: new AbortController().signal },
+  linkNamespace,
+  runDirectory,
+  signal: new AbortController().signal,
   ...locateImageLayers(JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')), process.env.CHAOS_LAYERS),
   onEvent: (event) => events.push(event),
 });
@@ -38,7 +40,10 @@ async function readLinks(node) {
   const all = JSON.parse(await readStdout(node, 'ip', '-details', '-json', 'address', 'show'));
   return all
     .map(({ ifname, mtu, address, operstate, gso_max_segs, addr_info }) => ({
-      ...{ ifname, mtu, address, operstate },
+      ifname,
+      mtu,
+      address,
+      operstate,
       ...(ifname !== 'lo' && { gso_max_segs }),
       addresses: addr_info.filter(({ family }) => family === 'inet').map(({ local }) => local),
     }))
@@ -78,7 +83,10 @@ const probe = await startIcmp(
   icmp.schema.parse({ from: 'a', to: 'b', rate: '20/s', timeout: '200ms' }),
   { lossBelow: 0.5, windowNs: 0 },
   {
-    ...{ id: 'p', lab, linkNamespace, signal: abort.signal },
+    id: 'p',
+    lab,
+    linkNamespace,
+    signal: abort.signal,
     set: (path, value) => values.set(path, value),
     emit: () => undefined,
     every: (periodNs, body) => setInterval(body, periodNs / 1e6).unref(),

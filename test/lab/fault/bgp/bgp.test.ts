@@ -9,15 +9,20 @@ const LEARNED = {
 } as const;
 
 const withdraw = (id: string, atS: number, forS: number, node: string, ...prefixes: string[]) => ({
-  ...{ id, at: `${atS}s`, for: `${forS}s` },
+  id,
+  at: `${atS}s`,
+  for: `${forS}s`,
   faults: prefixes.map((prefix) => ({ route: { node, withdraw: prefix } })),
 });
 const reset = (id: string, atS: number, params: object) => ({
-  ...{ id, at: `${atS}s`, for: '1s' },
+  id,
+  at: `${atS}s`,
+  for: '1s',
   'bgp-reset': params,
 });
 const routes = (id: string, atS: number, as: string) => ({
-  ...{ id, at: `${atS}s` },
+  id,
+  at: `${atS}s`,
   act: { as, argv: ['ip', '-4', 'route', 'show', 'table', 'all', 'type', 'unicast'] },
 });
 

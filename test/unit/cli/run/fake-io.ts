@@ -22,7 +22,12 @@ export function createFakeIo(size?: { columns: number; rows: number }, env = {})
   const terminal = Object.assign(new PassThrough(), { ...size, isTTY: true, write });
   const isTty = size !== undefined;
   const io = {
-    ...{ out: write, err: write, outIsTty: isTty, errIsTty: isTty, env, cwd: '/' },
+    out: write,
+    err: write,
+    outIsTty: isTty,
+    errIsTty: isTty,
+    env,
+    cwd: '/',
     terminal: terminal as unknown as NodeJS.WriteStream,
   };
   return { io, output: () => output, screenLines: () => renderScreen(output) };

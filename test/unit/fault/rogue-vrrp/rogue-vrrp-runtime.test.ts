@@ -5,8 +5,14 @@ import { createReactionFixture } from '../reaction-fixture.ts';
 describe('rogue-vrrp verification', () => {
   const params = { version: 2, group: 51, priority: 255, intervalNs: 1e9, source: '10.0.0.9' };
   const advert = (priority) => ({
-    ...{ protocol: 'vrrp', version: 2, family: 'ipv4', vrid: 51, priority },
-    ...{ advertIntervalMs: 1000, source: '10.0.0.2', addresses: ['10.0.0.1'] },
+    protocol: 'vrrp',
+    version: 2,
+    family: 'ipv4',
+    vrid: 51,
+    priority,
+    advertIntervalMs: 1000,
+    source: '10.0.0.2',
+    addresses: ['10.0.0.1'],
   });
   const withMaster = async (priority = 150) => {
     const fixture = await createReactionFixture('rogue-vrrp', params);

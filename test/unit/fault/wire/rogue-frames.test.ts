@@ -10,8 +10,11 @@ const parseParams = (kind, input) => {
 
 describe('VRRP advertisements with an authentication header', () => {
   const params = rogueVrrp.schema.parse({
-    ...{ group: 51, source: '10.0.0.9', addresses: '10.0.0.1' },
-    ...{ password: 'geheim', authentication: 'ah' },
+    group: 51,
+    source: '10.0.0.9',
+    addresses: '10.0.0.1',
+    password: 'geheim',
+    authentication: 'ah',
   });
   const at = { link: 'l', direction: 'a>b' };
   const buildFrames = (fromNs, toNs) =>

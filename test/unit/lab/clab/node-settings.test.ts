@@ -37,8 +37,11 @@ describe('node settings', () => {
   it("reads a health check with Docker's defaults, and uses a shell for CMD-SHELL", () => {
     const { healthcheck } = readFirstNodeSettings(`{ healthcheck: { test: [CMD-SHELL, a, b], retries: 2 } }`) ?? {};
     assert.deepEqual(healthcheck, {
-      ...{ argv: ['/bin/sh', '-c', 'a b'], intervalS: 30, timeoutS: 30 },
-      ...{ retries: 2, startPeriodS: 0 },
+      argv: ['/bin/sh', '-c', 'a b'],
+      intervalS: 30,
+      timeoutS: 30,
+      retries: 2,
+      startPeriodS: 0,
     });
     assert.equal(readFirstNodeSettings('{ healthcheck: { test: [NONE] } }'), undefined);
   });

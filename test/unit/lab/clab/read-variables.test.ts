@@ -7,7 +7,14 @@ describe('readVariables', () => {
   it('returns the values that Go reads', () => {
     const text = 'a: 010\nb: 1_0\nc: 0x10\nd: yes\ne: "010"\nf: 1.50\ng: [1, {h: n}]\ni:\n';
     assert.deepEqual(read(text), {
-      ...{ a: 8, b: 10, c: 16, d: true, e: '010', f: 1.5, g: [1, { h: false }], i: undefined },
+      a: 8,
+      b: 10,
+      c: 16,
+      d: true,
+      e: '010',
+      f: 1.5,
+      g: [1, { h: false }],
+      i: undefined,
     });
   });
 

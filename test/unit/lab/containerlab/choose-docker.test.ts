@@ -8,7 +8,8 @@ import {
 
 const available: DockerAvailability = { works: true, detail: 'answers' };
 const unavailable = (detail: string, ...fix: readonly string[]): DockerAvailability => ({
-  ...{ works: false, detail },
+  works: false,
+  detail,
   ...(fix.length > 0 && { fix }),
 });
 

@@ -4,8 +4,13 @@ import { bfd } from '../../../../src/observe/bfd/bfd.ts';
 import { createAddressObservation, SignalRecorder, lab, S } from '../two-site-lab.ts';
 
 const session = (neighbor, overrides = {}) => ({
-  ...{ name: neighbor, neighbor, interface: '', state: 'up' },
-  ...{ detectionTimeNs: S, diagnostic: 'none', ...overrides },
+  name: neighbor,
+  neighbor,
+  interface: '',
+  state: 'up',
+  detectionTimeNs: S,
+  diagnostic: 'none',
+  ...overrides,
 });
 
 describe('BfdReducer', () => {

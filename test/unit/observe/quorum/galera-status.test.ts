@@ -2,9 +2,14 @@ import assert from 'node:assert/strict';
 import { parseGaleraStatus } from '../../../../src/observe/quorum/galera-status.ts';
 
 const STATUS = {
-  ...{ wsrep_gcomm_uuid: 'aa', wsrep_cluster_conf_id: '4', wsrep_cluster_status: 'Primary' },
-  ...{ wsrep_ready: 'ON', wsrep_incoming_addresses: ',10.0.0.1:0,10.0.0.2:0' },
-  ...{ wsrep_cluster_size: '3', wsrep_local_index: '2', wsrep_cluster_state_uuid: 'ff' },
+  wsrep_gcomm_uuid: 'aa',
+  wsrep_cluster_conf_id: '4',
+  wsrep_cluster_status: 'Primary',
+  wsrep_ready: 'ON',
+  wsrep_incoming_addresses: ',10.0.0.1:0,10.0.0.2:0',
+  wsrep_cluster_size: '3',
+  wsrep_local_index: '2',
+  wsrep_cluster_state_uuid: 'ff',
 };
 const member = (changed: Record<string, string> = {}): ReturnType<typeof parseGaleraStatus> =>
   parseGaleraStatus(new Map(Object.entries({ ...STATUS, ...changed })));

@@ -138,7 +138,10 @@ describe('QuorumReducer', () => {
     const recorder = new SignalRecorder(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, recorder.set);
     const createLeader = (id: string, cluster: string): QuorumMemberStatus => ({
-      ...{ id, leader: id, term: 2, clusterKeys: [cluster] },
+      id,
+      leader: id,
+      term: 2,
+      clusterKeys: [cluster],
     });
     reducer.onResponse('db-1', createLeader('1', 'x'), S);
     reducer.onResponse('db-2', createLeader('2', 'y'), S);

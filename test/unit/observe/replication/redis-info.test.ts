@@ -11,7 +11,9 @@ describe('Redis INFO parsing', () => {
       '# Replication\r\nrole:master\r\nmaster_replid:bb\r\nmaster_replid2:aa\r\n' +
       'master_repl_offset:900\r\nsecond_repl_offset:501\r\n';
     assert.deepEqual(toRedisServerStatus(parseRedisInfo(text)), {
-      ...{ role: 'primary', historyId: 'bb', position: 900 },
+      role: 'primary',
+      historyId: 'bb',
+      position: 900,
       branchPositions: new Map([['aa', 500]]),
     });
   });

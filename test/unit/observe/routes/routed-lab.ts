@@ -23,20 +23,29 @@ export const createRule = (action, overrides) => ({
 export const DEFAULT_IP_SETTINGS = {
   forwards: { ipv4: true, ipv6: true },
   proxies: { ipv4: false, ipv6: false },
-  ...{ rpFilter: false, arpFilter: false, arpIgnore: 0 },
+  rpFilter: false,
+  arpFilter: false,
+  arpIgnore: 0,
 };
 export const DEFAULT_NODE_SETTINGS = {
   all: { ...DEFAULT_IP_SETTINGS, forwards: { ipv4: false, ipv6: true } },
-  ...{ avoidsDeadNeighbors: false, filters: {}, trafficControl: {} },
+  avoidsDeadNeighbors: false,
+  filters: {},
+  trafficControl: {},
 };
 export const FORWARDING_BRIDGE_PORT = { forwards: true, isIsolated: false, hairpin: false };
 export const getEndpointMac = (end) =>
   lab.links.flatMap(({ a, b }) => [a, b]).find((each) => `${each.node}:${each.interface}` === end).mac;
 
 const ADDRESSES = {
-  ...{ 'client-a:eth1': '10.0.0.9/24', 'fw-b:eth1': '10.0.0.2/24', 'fw-b:eth2': '10.0.1.1/24' },
-  ...{ 'r2:eth1': '10.0.1.2/24', 'r1:eth2': '10.0.2.1/24', 'r1:lo': `${DESTINATION}/32` },
-  ...{ 'r1:eth3': 'fe80::1/64', 'fw-a:eth1': 'fe80::1/64' },
+  'client-a:eth1': '10.0.0.9/24',
+  'fw-b:eth1': '10.0.0.2/24',
+  'fw-b:eth2': '10.0.1.1/24',
+  'r2:eth1': '10.0.1.2/24',
+  'r1:eth2': '10.0.2.1/24',
+  'r1:lo': `${DESTINATION}/32`,
+  'r1:eth3': 'fe80::1/64',
+  'fw-a:eth1': 'fe80::1/64',
 };
 const ROUTES = {
   'client-a': { '0.0.0.0/0': routeVia([1, '10.0.0.2']) },

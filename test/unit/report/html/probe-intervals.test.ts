@@ -4,13 +4,22 @@ import { getDelayIntervals, getLossIntervals } from '../../../../src/report/html
 const S = 1e9;
 const MS = 1e6;
 const second = (s: number, more = {}) => ({
-  ...{ t: 0, type: 'probe' as const, probe: 'ping', since: s * S, sent: 10, received: 10, late: 0 },
-  ...{ delayMinNs: 0, delayMeanNs: 0, delayMaxNs: 0 },
+  t: 0,
+  type: 'probe' as const,
+  probe: 'ping',
+  since: s * S,
+  sent: 10,
+  received: 10,
+  late: 0,
+  delayMinNs: 0,
+  delayMeanNs: 0,
+  delayMaxNs: 0,
   ...more,
 });
 /** Builds a history of `answered`. Packets are sent every 100 ms from `since`. */
 const answered = (...steps: readonly (readonly [s: number, value: boolean])[]) => ({
-  ...{ name: 'ping.answered', declared: null },
+  name: 'ping.answered',
+  declared: null,
   fromNs: steps.map(([s]) => s * S),
   values: steps.map(([, value]) => value),
 });

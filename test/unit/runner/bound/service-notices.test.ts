@@ -8,8 +8,17 @@ describe('serviceNotices', () => {
   const directory = useTempDirectory();
   const position = { file: 'lab.yml', line: 1, column: 1 };
   const createNode = (more) => ({
-    ...{ name: 'a', kind: 'linux', image: 'frr', mappedImage: 'frr', exec: [], binds: [] },
-    ...{ env: {}, labels: {}, sysctls: {}, position, ...more },
+    name: 'a',
+    kind: 'linux',
+    image: 'frr',
+    mappedImage: 'frr',
+    exec: [],
+    binds: [],
+    env: {},
+    labels: {},
+    sysctls: {},
+    position,
+    ...more,
   });
   const notices = (more) => getServiceNotices({ nodes: [createNode(more)] }).map(({ message }) => message);
   const bind = (source, target) => ({ source, target, readOnly: false });

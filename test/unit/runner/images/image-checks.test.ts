@@ -3,8 +3,16 @@ import { execFileSync } from 'node:child_process';
 import { checkBuiltInImages } from '../../../../src/runner/images/image-checks.ts';
 
 const node = (image: string, mappedImage: string) => ({
-  ...{ name: 'r', kind: 'linux', image, mappedImage, position: { file: 'l', line: 1, column: 1 } },
-  ...{ binds: [], exec: [], env: {}, labels: {}, sysctls: {} },
+  name: 'r',
+  kind: 'linux',
+  image,
+  mappedImage,
+  position: { file: 'l', line: 1, column: 1 },
+  binds: [],
+  exec: [],
+  env: {},
+  labels: {},
+  sysctls: {},
 });
 const plan = (nodes, more = {}) => ({ topology: { name: 'l', nodes, links: [], ...more } });
 const frr = { name: 'frr', release: 'bookworm', layers: [], packages: {}, config: {} };

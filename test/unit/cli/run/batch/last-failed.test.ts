@@ -17,8 +17,17 @@ describe('--last-failed', () => {
   const messages = [];
   const io = { cwd: process.cwd(), env: {}, out: () => {}, err: (text) => messages.push(text) };
   const settings = (more = {}) => ({
-    ...{ file: [], tag: [], set: [], image: [], out: directory.path(), quiet: false },
-    ...{ driver: 'netns', kernel: 'auto', clock: 'auto', 'no-faults': false, ...more },
+    file: [],
+    tag: [],
+    set: [],
+    image: [],
+    out: directory.path(),
+    quiet: false,
+    driver: 'netns',
+    kernel: 'auto',
+    clock: 'auto',
+    'no-faults': false,
+    ...more,
   });
   beforeEach(() => messages.splice(0));
 

@@ -34,7 +34,9 @@ interface ParsedTestCase {
 
 function parseJunit(outcomes: readonly PlannedRunOutcome[], rejected: readonly RejectedScenario[] = []) {
   const parser = new XMLParser({
-    ...{ ignoreAttributes: false, attributeNamePrefix: '@', parseAttributeValue: false },
+    ignoreAttributes: false,
+    attributeNamePrefix: '@',
+    parseAttributeValue: false,
     isArray: (name) => name === 'testcase' || name === 'testsuite',
   });
   const { testsuites } = parser.parse(formatBatchJunit(outcomes, rejected, '/ci'), true) as {

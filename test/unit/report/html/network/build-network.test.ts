@@ -8,11 +8,17 @@ import { lab } from '../../../observe/two-site-lab.ts';
 
 const directions = [{ link: 'dci', direction: 'a>b' }] as const;
 const fault = (kind: string, params: unknown, target: object) => ({
-  ...{ kind, params },
+  kind,
+  params,
   target: { directions: [], endpoints: [], ...target },
 });
 const step = (id: string, ...faults: ReturnType<typeof fault>[]) => ({
-  ...{ id, position, startNs: 0, endNs: 0, active: [], describe: 'planned description' },
+  id,
+  position,
+  startNs: 0,
+  endNs: 0,
+  active: [],
+  describe: 'planned description',
   faults,
 });
 

@@ -1,0 +1,15 @@
+/** Returns the value for a key. If the key is missing, creates the value and stores it first. */
+export function getOrCreate<Key, Value>(map: Map<Key, Value>, key: Key, create: () => NoInfer<Value>): Value {
+  if (!map.has(key)) map.set(key, create());
+  return map.get(key) as Value;
+}
+
+/** Appends an item to the list for a key. */
+export function appendTo<Key, Item>(map: Map<Key, Item[]>, key: Key, item: Item): void {
+  getOrCreate(map, key, () => []).push(item);
+}
+
+/** Adds to the counter for a key, which starts at 0. */
+export function increment<Key>(counters: Map<Key, number>, key: Key, amount: number = 1): void {
+  counters.set(key, (counters.get(key) ?? 0) + amount);
+}
