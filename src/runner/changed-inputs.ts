@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
+import { getOrCreate } from '../collections/maps.ts';
 import type { ChangedFile, ChangedInputs } from '../history/input-changes.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { createSecretMasker, collectRunSecrets } from '../report/mask-secrets.ts';
@@ -70,8 +71,7 @@ function readInputFiles(run: RunFile, directory: string): ReadonlyMap<string, In
         const location = `${node.name}:${join(target, entry.relativePath)}`;
         const path = boundPaths?.[source];
         const name = path === undefined ? location : join(path, entry.relativePath);
-        const content = contentCache.get(entry.path) ?? readContent(entry);
-        contentCache.set(entry.path, content);
+        const content = getOrCreate(contentCache, entry.path, () => readContent(entry));
         files.set(location, { ...content, name });
       }
     }

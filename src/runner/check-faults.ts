@@ -1,3 +1,5 @@
+import { formatCount } from '../scenario/format-count.ts';
+import { unique } from '../collections/lists.ts';
 import { ChaosError, type Problem } from '../errors/chaos-error.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
 import type { RequiredFile, NodeFaultKind, FaultRunTarget } from '../fault/fault.ts';
@@ -52,8 +54,7 @@ export function checkFaultServices(plan: Plan): void {
     }),
   );
   if (problems.length === 0) return;
-  const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
-  throw new ChaosError('invalid', `${count} in ${plan.file}`, { problems });
+  throw new ChaosError('invalid', `${formatCount(problems.length, 'problem')} in ${plan.file}`, { problems });
 }
 
 /**
@@ -96,14 +97,11 @@ export function checkFaultRequirements(plan: Plan, runTarget?: FaultRunTarget): 
       .map((file) => ({ ...file, reason: `step '${step.id}': ${kind.name} needs ${file.path}` })),
   );
   const unsupported = runTarget === undefined ? [] : findUnsupportedFaults(plan, runTarget);
-  const reasons = [...new Set([...missing.map(({ reason }) => reason), ...unsupported])];
+  const reasons = unique([...missing.map(({ reason }) => reason), ...unsupported]);
   if (reasons.length === 0) return;
-  const packages = [...new Set(missing.map((file) => file.package))];
-  throw new ChaosError('cannot-run-here', reasons.join('; '), {
-    ...(packages.length > 0 && {
-      hint: `apt-get install --no-install-recommends ${packages.join(' ')}`,
-    }),
-  });
+  const packages = unique(missing.map((file) => file.package));
+  const hint = packages.length > 0 ? `apt-get install --no-install-recommends ${packages.join(' ')}` : undefined;
+  throw new ChaosError('cannot-run-here', reasons.join('; '), { hint });
 }
 
 /** Returns true if the run takes this file from the host instead of an image. */

@@ -23,8 +23,7 @@ export async function findFirstDifference(stored: string, replayed: string): Pro
     for (let line = 1; ; line++) {
       const [a, b] = await Promise.all([storedLines.next(), replayedLines.next()]);
       if (a.done === true && b.done === true) return undefined;
-      const [previous, current] = [a, b].map(({ done, value }) => (done === true ? undefined : value));
-      if (previous !== current) return { line, stored: previous, replayed: current };
+      if (a.value !== b.value) return { line, stored: a.value, replayed: b.value };
     }
   } finally {
     await Promise.all([storedLines.return(undefined), replayedLines.return(undefined)]);
@@ -78,7 +77,7 @@ export async function describeReplayDifferences(original: string, replayed: stri
   ];
 }
 
-type BuildInfo = Pick<RunFile, 'build' | 'versions' | 'images'>;
+type BuildInfo = Pick<RunFile, 'build' | 'versions'>;
 
 /** Returns one line for each build component that differs. */
 export function describeBuildDifferences(stored: BuildInfo, replayed: BuildInfo): readonly string[] {

@@ -1,5 +1,6 @@
 import { closeSync, lstatSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { join } from 'node:path';
+import { getOrCreate } from '../collections/maps.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
 import { readTextFile } from '../linux/fs/text-file.ts';
 import type { RunEvent } from '../events/events.ts';
@@ -29,8 +30,22 @@ export function readDaemonLines(
   if (startEvent === undefined || !exists(timesPath)) return [];
   const chunks = selectLogChunks(toLogChunks(readLogTimes(timesPath), startEvent.t), report);
   const mask = createSecretMasker([...collectRunSecrets(run), ...findBoundPasswords(directory)]);
-  using logs = new DaemonLogReader(join(directory, 'logs'));
-  return toDaemonPageLines(chunks, (chunk) => logs.read(chunk), mask);
+  const descriptorsByLog = new Map<string, number | undefined>();
+  const readChunk = ({ log, fromByte, toByte }: DaemonLogChunk): string => {
+    const file = getOrCreate(descriptorsByLog, log, () => openIfExists(join(directory, 'logs', log)));
+    if (file === undefined) return '';
+    const bytes = Buffer.alloc(toByte - fromByte);
+    return bytes.toString('latin1', 0, readSync(file, bytes, 0, bytes.length, fromByte));
+  };
+  try {
+    return toDaemonPageLines(chunks, readChunk, mask);
+  } finally {
+    for (const file of descriptorsByLog.values()) if (file !== undefined) closeSync(file);
+  }
+}
+
+function openIfExists(path: string): number | undefined {
+  return exists(path) ? openSync(path, 'r') : undefined;
 }
 
 function* readLogTimes(path: string): Generator<LogTime> {
@@ -58,34 +73,4 @@ function findBoundPasswords(directory: string): readonly string[] {
     if (!stats.isFile() || stats.size > MAX_CONFIGURATION_BYTES) return [];
     return findPasswords(readFileSync(path, 'utf8'));
   });
-}
-
-/** Reads byte ranges from the daemon logs of a run. Keeps each file open until it is disposed. */
-class DaemonLogReader implements Disposable {
-  readonly #logsDirectory: string;
-  readonly #descriptorsByLog = new Map<string, number | undefined>();
-
-  constructor(root: string) {
-    this.#logsDirectory = root;
-  }
-
-  /** Returns '' if the log file no longer exists. */
-  read({ log, fromByte, toByte }: DaemonLogChunk): string {
-    const file = this.#open(log);
-    if (file === undefined) return '';
-    const bytes = Buffer.alloc(toByte - fromByte);
-    return bytes.toString('latin1', 0, readSync(file, bytes, 0, bytes.length, fromByte));
-  }
-
-  #open(log: string): number | undefined {
-    if (!this.#descriptorsByLog.has(log)) {
-      const path = join(this.#logsDirectory, log);
-      this.#descriptorsByLog.set(log, exists(path) ? openSync(path, 'r') : undefined);
-    }
-    return this.#descriptorsByLog.get(log);
-  }
-
-  [Symbol.dispose](): void {
-    for (const file of this.#descriptorsByLog.values()) if (file !== undefined) closeSync(file);
-  }
 }

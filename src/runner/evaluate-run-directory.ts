@@ -29,19 +29,19 @@ export function evaluateRunDirectory(runDirectory: string, options: EvaluateDire
   if (eventsPath === undefined && !exists(hostLogPath)) {
     throw new ChaosError('not-found', `the run in ${runDirectory} never started`);
   }
-  const { records, ...log }: EventsFile = eventsPath === undefined ? NO_EVENTS : readEventsFile(eventsPath);
+  const { records, digest, damage } = eventsPath === undefined ? NO_EVENTS : readEventsFile(eventsPath);
   return evaluateLogs({
     run,
     events: records,
-    digest: log.digest,
-    readError: log.damage,
+    digest,
+    readError: damage,
     host: options.host ?? (exists(hostLogPath) ? readText(hostLogPath) : undefined),
     isInProgress: options.isFinished !== true && isRunDirectoryLocked(runDirectory),
     daemonLines: (report) => readDaemonLines(runDirectory, run, records, report),
   });
 }
 
-const NO_EVENTS = { records: [], cut: false, digest: computeLogChecksum('') };
+const NO_EVENTS: EventsFile = { records: [], cut: false, digest: computeLogChecksum('') };
 
 /**
  * Reads the bundled script and stylesheet of an HTML page. Returns undefined if chaos runs from source without a build.

@@ -1,6 +1,7 @@
-import { createHash } from 'node:crypto';
 import { appendFileSync, closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { tryParseJson } from './try-parse-json.ts';
+import { shortChecksum } from './short-checksum.ts';
 import type { NotRun } from '../history/history-data.ts';
 import type { EntryMeasure, RunEntry } from '../history/run-entry.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
@@ -104,11 +105,11 @@ export function readHistoryLines(directory: string): HistoryLines {
     for (const line of pendingLineNumbers) unreadable.push({ lineNumber: line, nextInvokedAt: invokedAt });
     pendingLineNumbers = [];
   };
-  let count = 0;
+  let lineCount = 0;
   for (const [i, line] of text.split('\n').entries()) {
     if (line.trim() === '') continue;
-    count += 1;
-    const record = parseLine(line);
+    lineCount += 1;
+    const record = tryParseJson(line) as StoredHistoryLine | undefined;
     if (record?.version !== FORMAT_VERSION) {
       if (typeof record?.version === 'number') otherVersionLines.push(line);
       pendingLineNumbers.push(i + 1);
@@ -132,7 +133,7 @@ export function readHistoryLines(directory: string): HistoryLines {
     notRun,
     otherVersionLines,
     sharedRecordIds: new Set(sharedRecords.keys()),
-    lineCount: count,
+    lineCount,
     unreadable,
   };
 }
@@ -174,26 +175,20 @@ function toRunEntry(perRun: PerRunFields | undefined, kind: SharedRunFields | un
 const CHECK_OUTCOMES = ['pass', 'fail', 'known'] as const;
 
 function isNameList(names: unknown): names is readonly string[] {
-  return Array.isArray(names) && names.length > 0 && names.every((item) => typeof item === 'string');
+  return Array.isArray(names) && names.length > 0 && areStrings(names);
 }
 
 function isNotRun(entry: Partial<NotRun> | null | undefined): entry is NotRun {
-  const texts = [entry?.scenario, entry?.invokedAt, entry?.reason];
-  return texts.every((text) => typeof text === 'string') && Array.isArray(entry?.variant);
+  return areStrings([entry?.scenario, entry?.invokedAt, entry?.reason]) && Array.isArray(entry?.variant);
 }
 
-function parseLine(line: string): StoredHistoryLine | undefined {
-  try {
-    return JSON.parse(line) as StoredHistoryLine | undefined;
-  } catch {
-    return undefined;
-  }
+function areStrings(values: readonly unknown[]): boolean {
+  return values.every((value) => typeof value === 'string');
 }
 
 /** Checks the fields that the dashboard requires, because the file may have been edited. */
 function hasRequiredFields({ id, directory, scenario, startedAt, invokedAt }: Partial<RunEntry>): boolean {
-  const texts = [id, directory, scenario, startedAt, invokedAt];
-  return texts.every((text) => typeof text === 'string');
+  return areStrings([id, directory, scenario, startedAt, invokedAt]);
 }
 
 /**
@@ -219,7 +214,7 @@ export function serializeRun({ run, ...line }: HistoryRunLine, writtenRecordIds:
     ...(status !== undefined && { status }),
     ...(answered !== undefined && { answered }),
   }));
-  const id = createHash('sha256').update(JSON.stringify(kind)).digest('hex').slice(0, 16);
+  const id = shortChecksum(JSON.stringify(kind));
   const perRunFields: PerRunFields = {
     ...perRun,
     outcomes: checks.map(({ outcome }) => outcome),
@@ -276,6 +271,7 @@ export function replaceFile(path: string, text: string): void {
 }
 
 const LOCK_TIMEOUT_MS = 10_000;
+const LOCK_RETRY_MS = 50;
 
 /**
  * Locks a directory's history, so that a later command sees the runs of an earlier one. Continues without the lock if
@@ -284,8 +280,8 @@ const LOCK_TIMEOUT_MS = 10_000;
 export function lockHistory(directory: string): Disposable {
   const fd = openSync(directory, 'r');
   const sleepBuffer = new Int32Array(new SharedArrayBuffer(4));
-  for (let waitedMs = 0; waitedMs < LOCK_TIMEOUT_MS && tryLock(fd) === 'busy'; waitedMs += 50) {
-    Atomics.wait(sleepBuffer, 0, 0, 50);
+  for (let waitedMs = 0; waitedMs < LOCK_TIMEOUT_MS && tryLock(fd) === 'busy'; waitedMs += LOCK_RETRY_MS) {
+    Atomics.wait(sleepBuffer, 0, 0, LOCK_RETRY_MS);
   }
   return { [Symbol.dispose]: () => closeSync(fd) };
 }

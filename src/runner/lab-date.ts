@@ -1,3 +1,4 @@
+import { createNodeNotice } from './bound/bound-files.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { DEFAULT_LAB_DATE } from '../kernel/guest-command.ts';
@@ -75,7 +76,7 @@ function getCertificateNotices({ topology }: Plan, labDate?: string): readonly I
       const countSuffix =
         certificatesInFile.length > 1 ? `; ${certificatesInFile.length} certificates in the file are invalid` : '';
       const message = `the certificate ${first.path} (${first.subject}) ${problem}${countSuffix}`;
-      const notice = { node: node.name, key: NOTICE_KEY, message, position: node.position };
+      const notice = createNodeNotice(node, NOTICE_KEY, message);
       if (labDate !== undefined || !isNotYetValid(first)) return [notice];
       const advice = `The warp clock starts at this date by default. Add "date: ${LAB_DATE_NOW}" or a fixed date to the scenario`;
       return [{ ...notice, message: `${message}. ${advice}`, otherLab: true as const }];

@@ -1,3 +1,4 @@
+import { sumBy } from '../collections/lists.ts';
 import { DEFAULT_LAB_SIZE, type LabSize } from '../kernel/limits.ts';
 import type { TopologyNode } from '../lab/topology.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -29,15 +30,15 @@ const DEFAULT_NODE_USAGE: NodeFootprint = { memoryMb: 8, processes: 3 };
  */
 export function estimateLabSize({ topology, needs }: Pick<Plan, 'topology' | 'needs'>): LabSize {
   const nodes = topology.nodes.map(estimateNodeUsage);
-  const sum = (select: (node: NodeFootprint) => number): number =>
-    nodes.reduce((total, node) => total + select(node), 0);
   const requestedMb = Math.ceil((needs.memoryBytes ?? 0) / MEGABYTE);
-  const memoryMb = ENGINE_USAGE.memoryMb + Math.max(requestedMb, Math.ceil(sum((node) => node.memoryMb)));
+  const nodesMb = Math.ceil(sumBy(nodes, (node) => node.memoryMb));
+  const memoryMb = ENGINE_USAGE.memoryMb + Math.max(requestedMb, nodesMb);
+  const nodeOpenFiles = sumBy(nodes, (node) => (node === BARE_NODE_USAGE ? BARE_NODE_OPEN_FILES : NODE_OPEN_FILES));
   return {
     memoryMb,
     guestMemoryMb: GUEST_MEMORY_STEP_MB * Math.ceil(memoryMb / GUEST_MEMORY_STEP_MB),
-    processes: ENGINE_USAGE.processes + sum((node) => node.processes),
-    openFiles: ENGINE_OPEN_FILES + sum((node) => (node === BARE_NODE_USAGE ? BARE_NODE_OPEN_FILES : NODE_OPEN_FILES)),
+    processes: ENGINE_USAGE.processes + sumBy(nodes, (node) => node.processes),
+    openFiles: ENGINE_OPEN_FILES + nodeOpenFiles,
   };
 }
 

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { toShortHex } from './short-checksum.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
 import type { LabImages } from '../image/manifest.ts';
 import { findKernel } from '../kernel/find-kernel.ts';
@@ -81,7 +82,7 @@ export function engineDigest(): string {
   const directory = join(distDirectory(), 'engine');
   for (const name of listDirectory(directory).filter((file) => SANDBOX_MODULES.test(file)))
     hash.update(readFileSync(join(directory, name)));
-  return hash.digest('hex').slice(0, 16);
+  return toShortHex(hash);
 }
 
 /**
@@ -98,7 +99,7 @@ function imagesDigest(images: LabImages, environment: Environment): string {
  */
 export function createLayersHasher(): (layers: readonly string[]) => string {
   const guest = computeGuestSetupDigest();
-  return (layers) => createHash('sha256').update(guest).update(layers.join(' ')).digest('hex').slice(0, 16);
+  return (layers) => toShortHex(createHash('sha256').update(guest).update(layers.join(' ')));
 }
 
 /** Returns the package versions of the daemons that the nodes run. */

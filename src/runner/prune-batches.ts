@@ -45,15 +45,19 @@ export function pruneBatches(
   const lastFailures = new Map(runs.filter(({ outcome }) => outcome === 'fail').map((run) => [run.scenario, run]));
   const latestNotPassed = new Set(selectLatestResults(history).runs.filter(({ outcome }) => outcome !== 'pass'));
   const pendingUndoDirectories = new Set(listPendingUndoDirectories(environment));
+  const findReasonToKeep = (run: RunEntry): string | undefined => {
+    const { directory, scenario, seed } = run;
+    const path = resolve(root, directory);
+    if (lastFailures.get(scenario) === run) return `it is the last failure of ${scenario}`;
+    if (lstatSync(path).uid !== process.geteuid?.()) return 'it belongs to another user';
+    if (pendingUndoDirectories.has(path)) return 'its changes have not been undone yet (run chaos cleanup)';
+    if (isRunDirectoryLocked(path)) return 'another process is writing to it';
+    return latestNotPassed.has(run) ? `the latest run of ${scenario} with seed ${seed} did not pass` : undefined;
+  };
   const retained: { directory: string; reason: string }[] = [];
   const toRemove = expiredRuns.filter((run) => {
-    const { directory, scenario, seed } = run;
-    const reason =
-      lastFailures.get(scenario) === run
-        ? `it is the last failure of ${scenario}`
-        : (findReasonToKeep(resolve(root, directory), pendingUndoDirectories) ??
-          (latestNotPassed.has(run) ? `the latest run of ${scenario} with seed ${seed} did not pass` : undefined));
-    if (reason !== undefined) retained.push({ directory, reason });
+    const reason = findReasonToKeep(run);
+    if (reason !== undefined) retained.push({ directory: run.directory, reason });
     return reason === undefined;
   });
   if (toRemove.length === 0) return { removed: [], retained };
@@ -72,12 +76,6 @@ export function pruneBatches(
   });
   removeTables(root, removed, getTableFiles);
   return { removed: removed.map(({ directory }) => directory), retained };
-}
-
-function findReasonToKeep(path: string, pendingUndoDirectories: ReadonlySet<string>): string | undefined {
-  if (lstatSync(path).uid !== process.geteuid?.()) return 'it belongs to another user';
-  if (pendingUndoDirectories.has(path)) return 'its changes have not been undone yet (run chaos cleanup)';
-  return isRunDirectoryLocked(path) ? 'another process is writing to it' : undefined;
 }
 
 /** Removes the tables and the directory of each batch that has no runs left. */

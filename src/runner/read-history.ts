@@ -76,9 +76,9 @@ function byStart({ run: a }: HistoryRunLine, { run: b }: HistoryRunLine): number
  * may restore only that file. In that case, a missing run directory does not mean that the user deleted it.
  */
 function isHistoryWithoutRuns(directory: string, { runs }: HistoryLines): boolean {
-  return [...runs.values()].every(({ run, isKept }) => {
-    return isKept === true || !exists(join(directory, originalDirectory(run.directory)));
-  });
+  return [...runs.values()].every(
+    ({ run, isKept }) => isKept === true || !exists(join(directory, originalDirectory(run.directory))),
+  );
 }
 
 /**
@@ -101,13 +101,11 @@ function findRetainedLines(
       seenIds.add(id);
       return isKept === true || hasOnlyHistory || exists(join(directory, originalDirectory(run.directory)));
     })
-    .map((line) => {
-      return {
-        ...line,
-        ...(hasOnlyHistory && { isKept: true }),
-        run: { ...line.run, report: null, isGone: true },
-      };
-    });
+    .map((line) => ({
+      ...line,
+      ...(hasOnlyHistory && { isKept: true }),
+      run: { ...line.run, report: null, isGone: true },
+    }));
 }
 
 function runIdentity({ id, startedAt }: RunEntry): string {
@@ -140,13 +138,14 @@ function readRun(
       failure = `its report cannot be read: ${errorMessage(error)}`;
     }
   }
-  return readOrDefault(undefined, () => readUnevaluatedRun(directory, relativePath, { stamp, failure }));
+  return readOrDefault(undefined, () => readUnevaluatedRun(directory, relativePath, stamp, failure));
 }
 
 function readUnevaluatedRun(
   directory: string,
   relativePath: string,
-  { stamp, failure }: { readonly stamp: string; readonly failure: string },
+  stamp: string,
+  failure: string,
 ): HistoryRunLine | undefined {
   const isInProgress = isRunDirectoryLocked(directory);
   const reason = isInProgress ? 'the run was still in progress when this page was written' : failure;

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
+import { errorCode } from '../errors/chaos-error.ts';
 import { createEventReader, type ParsedLog, type LogReader } from '../check/read-log.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
@@ -36,7 +37,7 @@ export function readEventsFile(path: string): EventsFile {
   } catch (cause) {
     const compressedPath = `${path}.gz`;
     // The log may have been compressed just now.
-    if ((cause as NodeJS.ErrnoException).code === 'ENOENT' && exists(compressedPath)) {
+    if (errorCode(cause) === 'ENOENT' && exists(compressedPath)) {
       return readEventsFile(compressedPath);
     }
     throw toFileError(cause, { operation: 'read', path }) ?? cause;
@@ -98,12 +99,13 @@ class HashingLogReader {
   }
 }
 
-function* readChunks(path: string): Generator<Buffer, undefined> {
+/** Reads a file of any size. All chunks share one buffer, so use each chunk before you request the next. */
+export function* readChunks(path: string, chunkBytes: number = CHUNK_BYTES): Generator<Buffer, undefined> {
   const file = openSync(path, 'r');
   try {
-    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+    const chunk = Buffer.allocUnsafe(chunkBytes);
     for (;;) {
-      const length = readSync(file, chunk, 0, CHUNK_BYTES, null);
+      const length = readSync(file, chunk, 0, chunkBytes, null);
       if (length === 0) return undefined;
       yield chunk.subarray(0, length);
     }

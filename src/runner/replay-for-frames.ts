@@ -2,8 +2,7 @@ import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
-import type { RunFile } from '../events/run-file.ts';
-import type { Caller, RunProgress } from './caller.ts';
+import type { Caller, ProgressFactory } from './caller.ts';
 import { describeReplayDifferences } from './compare-logs.ts';
 import { readReplayRequest } from './read/rerun-request.ts';
 import { FRAMES_REPLAY_DIRECTORY, lockRunDirectory, readRunFile } from './run-directory.ts';
@@ -18,7 +17,7 @@ import { executeRun } from './run.ts';
 export async function replayForFrames(
   directory: string,
   caller: Caller,
-  createProgress: (run: RunFile) => Promise<RunProgress>,
+  createProgress: ProgressFactory,
 ): Promise<readonly string[]> {
   if (readRunFile(directory).clock === 'real') {
     throw new ChaosError('usage', `${directory} has no packet capture, and a run in real time cannot be replayed`, {

@@ -1,6 +1,6 @@
 import { closeSync, constants, mkdirSync, openSync, readdirSync, rmdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { ChaosError } from '../errors/chaos-error.ts';
+import { errorCode, ChaosError } from '../errors/chaos-error.ts';
 import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
 import { tryLock } from '../linux/fs/file-lock.ts';
 import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
@@ -84,7 +84,7 @@ const RUN_FILES = [
 /** Formats a date in local time: `20261121-123705`. */
 export function formatDirectoryTimestamp(date: Date): string {
   const pad = (n: number): string => n.toString().padStart(2, '0');
-  const day = `${date.getFullYear().toString()}${pad(date.getMonth() + 1)}${pad(date.getDate())}`;
+  const day = `${date.getFullYear()}${pad(date.getMonth() + 1)}${pad(date.getDate())}`;
   return `${day}-${pad(date.getHours())}${pad(date.getMinutes())}${pad(date.getSeconds())}`;
 }
 
@@ -92,12 +92,12 @@ export function formatDirectoryTimestamp(date: Date): string {
 export function createUniqueDirectory(parent: string, name: string): string {
   makeDirectory(parent);
   for (let n = 1; ; n++) {
-    const path = join(parent, n === 1 ? name : `${name}-${n.toString()}`);
+    const path = join(parent, n === 1 ? name : `${name}-${n}`);
     try {
       mkdirSync(path, { mode: RUN_DIRECTORY_MODE });
       return path;
     } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
+      const code = errorCode(error);
       if (code === 'EACCES') throw notWritableError(parent, error);
       if (code !== 'EEXIST') throw error;
     }
@@ -125,7 +125,7 @@ export function removeIfEmpty(path: string): void {
   try {
     rmdirSync(path);
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
+    const code = errorCode(error);
     if (code !== 'ENOTEMPTY' && code !== 'ENOENT') throw error;
   }
 }
@@ -298,7 +298,7 @@ function checkRunReadable(runDirectory: string, path: string): void {
   try {
     closeSync(openSync(path, constants.O_NONBLOCK));
   } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code !== 'EACCES') return;
+    if (errorCode(cause) !== 'EACCES') return;
     const { uid } = readOrDefault(undefined, () => statSync(path)) ?? statSync(runDirectory);
     throw new ChaosError('not-found', `only ${describeFileOwner(uid)} can read ${path}`, {
       hint: `use sudo chaos ..., or open ${join(runDirectory, 'report.html')}`,
@@ -325,5 +325,6 @@ export function findReportPath(runDirectory: string): string {
 /** Returns the path relative to `cwd`, unless that goes up more than one level. */
 export function shortenPath(path: string, cwd: string): string {
   const relativePath = relative(cwd, path);
-  return relativePath === '' ? '.' : relativePath.startsWith('../..') ? path : relativePath;
+  if (relativePath === '') return '.';
+  return relativePath.startsWith('../..') ? path : relativePath;
 }

@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
+import { mapValues } from '../collections/map-values.ts';
 import { ChaosError, withFullMessage, errorMessage } from '../errors/chaos-error.ts';
 import { formatKernelChoice } from '../kernel/format-choice.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
@@ -121,7 +122,7 @@ async function runOnce(scenario: Scenario, options: z.output<typeof optionsSchem
   const { driver, kernel, clock, docker } = options;
   const placement = { driver, kernel, clock, docker };
   await checkDriver(placement);
-  const set = Object.fromEntries(Object.entries(options.set).map(([name, value]) => [name, String(value)]));
+  const set = mapValues(options.set, String);
   const values = resolveParams(scenario, set);
   const plannedRun = await planRun(scenario, { params: set, values, seed }, { driver });
   const interrupts = new Interrupts();

@@ -1,9 +1,13 @@
 import { createHash, type Hash } from 'node:crypto';
-import { closeSync, constants, openSync, readdirSync, readlinkSync, readSync, statSync } from 'node:fs';
+import { constants, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { shortChecksum, toShortHex } from './short-checksum.ts';
+import { readChunks } from './read-log-file.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { serializeEngineFile } from '../events/engine-file.ts';
 import type { RunFile, RunSources } from '../events/run-file.ts';
+
+const HASH_CHUNK_BYTES = 2 ** 20;
 
 /**
  * Computes checksums of a run's inputs. When results differ between runs, the checksums show which input changed.
@@ -18,19 +22,11 @@ export function hashRunSources(run: RunFile, labDirectory: string): RunSources {
     return true;
   });
   return {
-    scenario: hashText(run.scenarioText),
-    lab: hashText(run.labText),
-    ...(isReadable && { files: shortDigest(files), executables: shortDigest(executables) }),
-    plan: hashText(serializeEngineFile(run) + (run.labDate ?? '')),
+    scenario: shortChecksum(run.scenarioText),
+    lab: shortChecksum(run.labText),
+    ...(isReadable && { files: toShortHex(files), executables: toShortHex(executables) }),
+    plan: shortChecksum(serializeEngineFile(run) + (run.labDate ?? '')),
   };
-}
-
-function hashText(text: string): string {
-  return shortDigest(createHash('sha256').update(text));
-}
-
-function shortDigest(hash: Hash): string {
-  return hash.digest('hex').slice(0, 16);
 }
 
 /**
@@ -59,14 +55,5 @@ function addDirectoryToHashes(
 }
 
 export function addFileToHash(hash: Hash, path: string): void {
-  const file = openSync(path, 'r');
-  try {
-    const chunk = Buffer.allocUnsafe(2 ** 20);
-    for (let length = -1; length !== 0;) {
-      length = readSync(file, chunk);
-      hash.update(chunk.subarray(0, length));
-    }
-  } finally {
-    closeSync(file);
-  }
+  for (const chunk of readChunks(path, HASH_CHUNK_BYTES)) hash.update(chunk);
 }

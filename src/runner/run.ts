@@ -98,50 +98,34 @@ export async function executeRun(
   const startedAt = new Date();
   const id = `${formatDirectoryTimestamp(startedAt)}-${request.name}`;
   using runDirectory = acquireRunDirectory(out, id, caller.environment);
-  const preparedRun = fillRunDirectory(
-    runDirectory.path,
-    {
-      ...setup,
-      id,
-      startedAt: startedAt.toISOString(),
-      invokedAt: request.invokedAt ?? startedAt.toISOString(),
-    },
-    request.home?.links,
-  );
-  if (request.keepsFrames === true) requestFrameCapture(preparedRun.directory);
-  using _keepLab = request.keepsLab === true ? requestKeepLab(preparedRun.directory) : undefined;
+  const times = { startedAt: startedAt.toISOString(), invokedAt: request.invokedAt ?? startedAt.toISOString() };
+  const preparedRun = fillRunDirectory(runDirectory.path, { ...setup, id, ...times }, request.home?.links);
+  const { directory, run } = preparedRun;
+  if (request.keepsFrames === true) requestFrameCapture(directory);
+  using _keepLab = request.keepsLab === true ? requestKeepLab(directory) : undefined;
   prepareDocker(preparedRun, caller.environment);
-  using progress = await createProgress(preparedRun.run);
+  using progress = await createProgress(run);
   caller.interrupts.signal.throwIfAborted();
-  const hostLog = new HostLog(preparedRun.directory, Date.now);
-  hostLog.add({ type: 'started', argv: preparedRun.run.command, pid: process.pid });
+  const hostLog = new HostLog(directory, Date.now);
+  hostLog.add({ type: 'started', argv: run.command, pid: process.pid });
   const checkLeftovers = await startLeftoverCheck(preparedRun, hostLog);
   const engineResult = await runEngineInSandbox(preparedRun, caller, progress, hostLog);
-  await checkLeftovers(engineResult.footprint);
+  await checkLeftovers(engineResult.processTracker);
   hostLog.end(engineResult.eventsChecksum);
-  const evaluated = evaluateRunDirectory(preparedRun.directory, {
-    host: hostLog.readText(),
-    isFinished: true,
-  });
-  return { ...finishWithReports(preparedRun.directory, evaluated), bug: engineResult.bug };
+  const evaluated = evaluateRunDirectory(directory, { host: hostLog.readText(), isFinished: true });
+  return { ...finishWithReports(directory, evaluated), bug: engineResult.bug };
 }
 
 /** Chooses where a run executes, prepares its images, and records its build. `chaos lab up` also uses these steps. */
 export async function resolveRunSetup(request: RunRequest, caller: Caller): Promise<RunSetup> {
-  const { plan, scenarioText, labText, noFaults, pauseAt } = request;
+  const { plan, scenarioText, labText, noFaults, pauseAt, holdAtNs, repeats, home: client } = request;
   const { environment } = caller;
   const placement = await choosePlacement(plan, request.place, noFaults, environment);
   checkFaultRequirements(plan, placement);
-  const planWithDate = resolveLabDate(plan, placement, Date.now(), request.repeats);
+  const planWithDate = resolveLabDate(plan, placement, Date.now(), repeats);
   const images = await prepareLabImages(plan.topology, placement, caller, request);
   const provenance = await readProvenance(
-    {
-      ...placement,
-      topology: plan.topology,
-      images,
-      client: request.home,
-      repeats: request.repeats,
-    },
+    { ...placement, topology: plan.topology, images, client, repeats },
     environment,
   );
   caller.interrupts.signal.throwIfAborted();
@@ -152,11 +136,11 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
     noFaults,
     pauseAt,
     ...placement,
-    ...(request.holdAtNs !== undefined && { holdAtNs: request.holdAtNs }),
-    ...(request.repeats && { why: `replay of ${request.repeats.id}` }),
+    ...(holdAtNs !== undefined && { holdAtNs }),
+    ...(repeats && { why: `replay of ${repeats.id}` }),
     ...(images && { images }),
     ...provenance,
-    command: request.repeats?.command ?? buildReproduceCommand(request, placement),
+    command: repeats?.command ?? buildReproduceCommand(request, placement),
   };
 }
 

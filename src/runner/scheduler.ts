@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { sumBy } from '../collections/lists.ts';
 import { readResourceLimits } from '../kernel/limits.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Interrupts } from './interrupts.ts';
@@ -27,8 +28,8 @@ export class Scheduler {
   readonly #running = new Set<SlotRequest>();
   readonly #waiting: { readonly request: SlotRequest; readonly start: () => void }[] = [];
 
-  constructor(machine: () => MachineCapacity = readMachineCapacity) {
-    this.#getCapacity = machine;
+  constructor(getCapacity: () => MachineCapacity = readMachineCapacity) {
+    this.#getCapacity = getCapacity;
   }
 
   /**
@@ -80,7 +81,7 @@ export class Scheduler {
     if (running.length === 0) return true;
     if ([...running, request].some(({ mustRunAlone }) => mustRunAlone)) return false;
     const { cores, freeMb } = this.#getCapacity();
-    const neededMb = running.reduce((sum, other) => sum + other.neededMb, request.neededMb);
+    const neededMb = request.neededMb + sumBy(running, (other) => other.neededMb);
     return running.length < cores && neededMb <= freeMb;
   }
 }

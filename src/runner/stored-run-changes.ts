@@ -3,6 +3,7 @@ import { createReadStream, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
+import { errorCode } from '../errors/chaos-error.ts';
 import { readHostEvents } from '../check/read-log.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import type { HostEvent } from '../events/events.ts';
@@ -47,7 +48,7 @@ async function computeEventsChecksum(directory: string): Promise<string | undefi
   try {
     await (isCompressed(path) ? pipeline(file, createGunzip(), hash) : pipeline(file, hash));
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code?.startsWith('Z_') === true) return undefined;
+    if (errorCode(error)?.startsWith('Z_') === true) return undefined;
     throw error;
   }
   return hash.digest('hex');

@@ -49,7 +49,7 @@ export class TrialRuns implements Disposable {
     const pending = listPendingUndoDirectories(caller.environment);
     if (pending.some((path) => dirname(path) === resolve(directory))) {
       throw new ChaosError('usage', `${directory} contains a run whose changes have not been undone yet`, {
-        hint: 'chaos cleanup',
+        hint: 'run: chaos cleanup',
       });
     }
     this.#lock = lockRunDirectory(directory);

@@ -1,5 +1,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { increment } from '../collections/maps.ts';
 import { FrameOutcomes } from '../capture/frame-outcomes.ts';
 import {
   encodeFrameBlock,
@@ -8,7 +9,7 @@ import {
   encodeSectionBlock,
 } from '../capture/pcapng.ts';
 import { WireFaultTimeline } from '../capture/fault-timeline.ts';
-import { ChaosError } from '../errors/chaos-error.ts';
+import { errorCode, ChaosError } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
 import { FRAMES_FILE, readFrameFile, type StoredFrame } from '../linux/packet/frame-file.ts';
 import type { Topology } from '../lab/topology.ts';
@@ -78,7 +79,7 @@ export function writePcapng(capturedRun: CapturedRun, request: PcapRequest, path
   try {
     const comment = `${run.id}: timestamps are seconds since ready, as in the report`;
     file.add(encodeSectionBlock({ program: `chaos ${run.build.chaos}`, comment }));
-    const selectedLinks = topology.links.filter(({ id }) => isLinkSelected(request, id));
+    const selectedLinks = topology.links.filter(({ id }) => request.links.length === 0 || request.links.includes(id));
     for (const { id, a, b } of selectedLinks) {
       for (const end of [a, b]) {
         const description = `${id}: ${a.node}:${a.interface} - ${b.node}:${b.interface}`;
@@ -87,19 +88,20 @@ export function writePcapng(capturedRun: CapturedRun, request: PcapRequest, path
     }
     if (names.nodesByAddress.size > 0) file.add(encodeNameResolutionBlock(names.nodesByAddress));
     const firstInterfaceByLink = new Map(selectedLinks.map(({ id }, index) => [id, 2 * index]));
-    const affected = new Map<string, number>();
-    let [index, frames] = [0, 0];
+    const countsByEffect = new Map<string, number>();
+    let frameIndex = 0;
+    let frameCount = 0;
     for (const record of readFrameFile(source)) {
       if (record.type !== 'frame') continue;
       const link = topology.links[record.wireNumber - 1]?.id;
       if (link === undefined) continue;
-      const comment = outcomes.getComment(index++);
+      const comment = outcomes.getComment(frameIndex++);
       const tNs = record.tNs - originNs;
       const firstInterface = firstInterfaceByLink.get(link);
       if (firstInterface === undefined || tNs < fromNs || tNs > request.toNs) continue;
-      frames++;
-      const [effect] = (comment ?? '').split(':');
-      if (effect !== undefined && effect !== '') affected.set(effect, (affected.get(effect) ?? 0) + 1);
+      frameCount++;
+      const [effect = ''] = (comment ?? '').split(':');
+      if (effect !== '') increment(countsByEffect, effect);
       // Each frame is recorded when it enters the link and again if it leaves it. A frame from a to b enters at a and
       // leaves at b.
       const isAtB = (record.direction === 'a>b') === record.isLeaving;
@@ -108,16 +110,12 @@ export function writePcapng(capturedRun: CapturedRun, request: PcapRequest, path
         encodeFrameBlock({ interface: firstInterface + (isAtB ? 1 : 0), tNs, direction, comment }, record.bytes),
       );
     }
-    return { frameCount: frames, countsByEffect: affected, lost, isComplete: endNs !== undefined };
+    return { frameCount, countsByEffect, lost, isComplete: endNs !== undefined };
   } catch (cause) {
     throw toFileError(cause, { operation: 'write', path }) ?? cause;
   } finally {
     file.close();
   }
-}
-
-function isLinkSelected({ links }: PcapRequest, id: string): boolean {
-  return links.length === 0 || links.includes(id);
 }
 
 /**
@@ -133,8 +131,12 @@ function findOriginNs(directory: string, events: readonly RunEvent[]): number {
   return startedNs - started.t;
 }
 
+/** Byte offsets in an Ethernet frame that carries an ARP packet for IPv4 (RFC 826). */
+const ARP_OFFSET = { etherType: 12, senderMac: 22, senderAddress: 28, targetMac: 32, end: 42 } as const;
+
 /** Learns the node of each IPv4 address from ARP senders. An address that moves between nodes gets no name. */
 class AddressNames {
+  readonly nodesByAddress = new Map<string, string>();
   readonly #nodesByMac = new Map<string, string>();
   readonly #ambiguousAddresses = new Set<string>();
 
@@ -144,13 +146,12 @@ class AddressNames {
     }
   }
 
-  readonly nodesByAddress = new Map<string, string>();
-
   learn({ isLeaving, bytes }: StoredFrame): void {
-    if (isLeaving || bytes.length < 42) return;
-    if (bytes[12] !== 0x08 || bytes[13] !== 0x06) return;
-    const node = this.#nodesByMac.get(Buffer.from(bytes.subarray(22, 28)).toString('hex'));
-    const address = bytes.subarray(28, 32).join('.');
+    const { etherType, senderMac, senderAddress, targetMac, end } = ARP_OFFSET;
+    const isArp = bytes.length >= end && bytes[etherType] === 0x08 && bytes[etherType + 1] === 0x06;
+    if (isLeaving || !isArp) return;
+    const node = this.#nodesByMac.get(Buffer.from(bytes.subarray(senderMac, senderAddress)).toString('hex'));
+    const address = bytes.subarray(senderAddress, targetMac).join('.');
     if (node === undefined || address === '0.0.0.0' || this.#ambiguousAddresses.has(address)) return;
     const knownNode = this.nodesByAddress.get(address);
     if (knownNode === undefined) this.nodesByAddress.set(address, node);
@@ -190,7 +191,7 @@ class BufferedFileWriter {
     try {
       return writeSync(this.#fd, chunk, offset);
     } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
+      const code = errorCode(error);
       if (code === 'EPIPE') return chunk.length - offset;
       if (code !== 'EAGAIN') throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);

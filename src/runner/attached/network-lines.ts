@@ -2,7 +2,6 @@
  * One object in the JSON output of iproute2. It mixes settings with protocol state, timers and counters. This file
  * converts only the settings to stable text lines that can be compared.
  */
-
 type IprouteObject = Readonly<Record<string, unknown>>;
 
 /** Parses the output of consecutive `ip -j` or `tc -j` calls. Each call prints one JSON array on a separate line. */
@@ -51,20 +50,15 @@ const STATE_KEYS_BY_KIND: Readonly<Record<string, readonly string[]>> = {
   tun: ['numqueues', 'numdisabled'],
 };
 
-interface LinkInfoKinds {
-  readonly info_kind?: string;
-  readonly info_slave_kind?: string;
-}
-
 /** Converts the output of `ip -j -details link show` to lines such as 'br0: up' and 'br0: bridge stp_state 0'. */
 export function formatLinkSettings(links: readonly IprouteObject[]): readonly string[] {
   return links.flatMap((link) => {
     const { linkinfo = {}, flags } = link as {
-      readonly linkinfo?: IprouteObject;
+      readonly linkinfo?: IprouteObject & { readonly info_kind?: string; readonly info_slave_kind?: string };
       readonly flags?: string[];
     };
     const configuredFlags = (flags ?? []).filter((flag) => !CARRIER_FLAGS.includes(flag));
-    const { info_kind: kind = 'plain', info_slave_kind: masterKind = '' } = linkinfo as LinkInfoKinds;
+    const { info_kind: kind = 'plain', info_slave_kind: masterKind = '' } = linkinfo;
     const settings = [
       `${kind} link`,
       ...configuredFlags.map((flag) => flag.toLowerCase()),

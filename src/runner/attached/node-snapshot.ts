@@ -1,8 +1,9 @@
 import { execFile, type ExecFileException } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { lstatSync, readFileSync } from 'node:fs';
+import { constants, lstatSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { unique } from '../../collections/lists.ts';
+import { shortChecksum } from '../short-checksum.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readArgv, processesSharingNetns } from '../../linux/process/processes.ts';
@@ -33,8 +34,12 @@ interface NetworkQuery {
   readonly parseOutput: (stdout: string) => readonly string[];
 }
 
-const sorted = (lines: readonly string[]): readonly string[] => [...lines].sort();
 const splitLines = (stdout: string): readonly string[] => stdout.trimEnd().split('\n');
+
+/** Creates a query for a script that prints iproute2 JSON. `format` converts the objects to lines. */
+function jsonQuery(script: string, format: typeof formatLinkSettings): NetworkQuery {
+  return { script, parseOutput: (stdout) => format(parseJsonLists(stdout)).toSorted() };
+}
 
 /** Lists only persistent routes, not those from routing protocols, DHCP or router advertisements. */
 const ROUTES_SCRIPT = ['-4', '-6']
@@ -55,23 +60,11 @@ const ADDRESS_CATEGORY = 'addresses';
 /** The commands that read a node's network state, by category. The changes in one category are reported as one line. */
 const NETWORK_QUERIES: Readonly<Record<string, NetworkQuery>> = {
   'nftables rules': { script: 'nft --stateless list ruleset', parseOutput: formatNftRules },
-  'queueing disciplines': {
-    script: 'tc -j qdisc show',
-    parseOutput: (stdout) => sorted(formatQdiscSettings(parseJsonLists(stdout))),
-  },
+  'queueing disciplines': jsonQuery('tc -j qdisc show', formatQdiscSettings),
   'tc filters': { script: FILTERS_SCRIPT, parseOutput: splitLines },
-  links: {
-    script: 'ip -j -details link show',
-    parseOutput: (stdout) => sorted(formatLinkSettings(parseJsonLists(stdout))),
-  },
-  [ADDRESS_CATEGORY]: {
-    script: 'ip -j address show',
-    parseOutput: (stdout) => sorted(formatAddressSettings(parseJsonLists(stdout))),
-  },
-  routes: {
-    script: ROUTES_SCRIPT,
-    parseOutput: (stdout) => sorted(formatRouteSettings(parseJsonLists(stdout))),
-  },
+  links: jsonQuery('ip -j -details link show', formatLinkSettings),
+  [ADDRESS_CATEGORY]: jsonQuery('ip -j address show', formatAddressSettings),
+  routes: jsonQuery(ROUTES_SCRIPT, formatRouteSettings),
   'routing rules': { script: 'ip -4 rule show && ip -6 rule show', parseOutput: splitLines },
   'kernel settings': {
     // The list of available congestion control algorithms is excluded, because the host loads them on demand.
@@ -151,7 +144,9 @@ function runInNetworkNamespace(node: string, pid: number, script: string): Promi
       if (cause === null) resolve(stdout);
       else {
         const message = `cannot read the network state of node '${node}': ${stderr.trim() || cause.message}`;
-        reject(new ChaosError('cannot-run-here', message, { hint: `nsenter ${argv.join(' ')}`, cause }));
+        reject(
+          new ChaosError('cannot-run-here', message, { hint: `the command was: nsenter ${argv.join(' ')}`, cause }),
+        );
       }
     };
     execFile('nsenter', argv, { maxBuffer: MAX_OUTPUT_BYTES, env: withSystemPath() }, done);
@@ -166,13 +161,13 @@ const PROCESS_TITLE_PREFIX = /^[^ /]+(?=: )/u;
 
 /** Returns the distinct command lines in a node. PIDs are omitted, so a restarted process counts as unchanged. */
 function listCommandLines(pid: number): readonly string[] {
-  const all = processesSharingNetns(pid).flatMap((entry) => {
+  const titles = processesSharingNetns(pid).flatMap((entry) => {
     const argv = readArgv(entry.pid);
     const line = argv.join(' ').trim();
     const title = (argv.length === 1 && PROCESS_TITLE_PREFIX.exec(line)?.[0]) || line;
     return title === '' ? [] : [`${title}${entry.state === 'T' ? ' (stopped)' : ''}`];
   });
-  return [...new Set(all)].sort();
+  return unique(titles).sort();
 }
 
 /** Lists the files that differ from the image, with their metadata and checksums. */
@@ -192,8 +187,9 @@ function describeFile(path: string): string {
   return readOrDefault('was removed', () => {
     const { mode, uid, gid, size } = lstatSync(path);
     const metadata = [mode.toString(8), uid, gid].join(' ');
-    if ((mode & 0o170000) !== 0o100000 || size > MAX_HASHED_FILE_BYTES) return metadata;
-    return `${metadata} ${createHash('sha256').update(readFileSync(path)).digest('hex').slice(0, 16)}`;
+    const isRegularFile = (mode & constants.S_IFMT) === constants.S_IFREG;
+    if (!isRegularFile || size > MAX_HASHED_FILE_BYTES) return metadata;
+    return `${metadata} ${shortChecksum(readFileSync(path))}`;
   });
 }
 
@@ -207,13 +203,12 @@ export function diffLabSnapshots(before: readonly LabSnapshot[], after: readonly
   return [...(before[0]?.keys() ?? [])].flatMap((node) => {
     const categories = Object.keys(after.at(-1)?.get(node) ?? {});
     return categories.flatMap((category) => {
-      const lines = changedLines(
-        linesPerSnapshot(before, node, category),
-        linesPerSnapshot(after, node, category),
-      ).filter((line) => category !== ADDRESS_CATEGORY || !floatingAddresses.has(extractAddress(line)));
+      const lines = changedLines(before, after, node, category).filter(
+        (line) => category !== ADDRESS_CATEGORY || !floatingAddresses.has(extractAddress(line)),
+      );
       if (lines.length === 0) return [];
-      const rest = lines.length - MAX_REPORTED_LINES;
-      const shownLines = rest > 0 ? [...lines.slice(0, MAX_REPORTED_LINES), `and ${rest} more`] : lines;
+      const omittedCount = lines.length - MAX_REPORTED_LINES;
+      const shownLines = omittedCount > 0 ? [...lines.slice(0, MAX_REPORTED_LINES), `and ${omittedCount} more`] : lines;
       return [`${node}: ${category}: ${shownLines.join('; ')}`];
     });
   });
@@ -223,12 +218,15 @@ const MAX_REPORTED_LINES = 4;
 
 type SnapshotLines = readonly string[];
 
-function linesPerSnapshot(snapshots: readonly LabSnapshot[], node: string, category: string): readonly SnapshotLines[] {
-  return snapshots.map((state) => state.get(node)?.[category] ?? []);
-}
-
-/** Returns the differences as '- old' and '+ new'. */
-function changedLines(before: readonly SnapshotLines[], after: readonly SnapshotLines[]): readonly string[] {
+/** Returns the differences in one category of one node, as '- old' and '+ new'. */
+function changedLines(
+  labBefore: readonly LabSnapshot[],
+  labAfter: readonly LabSnapshot[],
+  node: string,
+  category: string,
+): readonly string[] {
+  const selectLines = (snapshot: LabSnapshot): SnapshotLines => snapshot.get(node)?.[category] ?? [];
+  const [before, after] = [labBefore.map(selectLines), labAfter.map(selectLines)];
   const lines = [
     ...onlyIn(before, after).map((line) => `- ${line.trim()}`),
     ...onlyIn(after, before).map((line) => `+ ${line.trim()}`),
@@ -255,9 +253,7 @@ const extractAddress = (line: string): string => line.split(' ')[1] ?? '';
  * move them, and may not move them back.
  */
 function findFloatingAddresses(before: readonly LabSnapshot[], after: readonly LabSnapshot[]): ReadonlySet<string> {
-  const lines = [...(before[0]?.keys() ?? [])].flatMap((node) =>
-    changedLines(linesPerSnapshot(before, node, ADDRESS_CATEGORY), linesPerSnapshot(after, node, ADDRESS_CATEGORY)),
-  );
+  const lines = [...(before[0]?.keys() ?? [])].flatMap((node) => changedLines(before, after, node, ADDRESS_CATEGORY));
   const [removed, added] = ['-', '+'].map((sign) => lines.filter((line) => line.startsWith(sign)).map(extractAddress));
   return new Set(removed?.filter((address) => added?.includes(address)));
 }

@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import type { Stats } from 'node:fs';
 import { join, relative } from 'node:path';
+import { errorCode } from '../../errors/chaos-error.ts';
 import type { Topology, TopologyBind, TopologyNode } from '../../lab/topology.ts';
 
 /**
@@ -73,7 +74,7 @@ function statFollowingLinks(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ELOOP') return undefined;
+    if (errorCode(error) === 'ELOOP') return undefined;
     throw error;
   }
 }

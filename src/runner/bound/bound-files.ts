@@ -21,7 +21,7 @@ const MAX_TEXT_BYTES = 2 ** 20;
 const MAX_BOUND_FILE_BYTES = 2 ** 31 - 1;
 const MAX_FILES_PER_BIND = 5000;
 const OWNER_WRITE = 0o200;
-const ANY_EXECUTE = 0o111;
+export const ANY_EXECUTE = 0o111;
 
 /** A bound file: a host file that a lab mounts into a node with `binds`. */
 interface BoundFile {
@@ -63,11 +63,20 @@ export function getBoundFileNotices(topology: Topology): readonly IgnoredSetting
     visited.add(id);
     const notice = withBindErrors(boundFile, () => describeProblem(boundFile));
     if (notice === undefined) continue;
-    const name = relative(process.cwd(), file);
-    const message = `${name.startsWith('..') ? file : name} ${notice}`;
-    notices.set(file, { node: node.name, key: 'binds', message, position: node.position });
+    notices.set(file, createNodeNotice(node, 'binds', `${formatHostPath(file)} ${notice}`));
   }
   return [...notices.values()];
+}
+
+/** Creates a warning about a node's setting. `key` is the name of that setting in the lab file. */
+export function createNodeNotice({ name, position }: TopologyNode, key: string, message: string): IgnoredSetting {
+  return { node: name, key, message, position };
+}
+
+/** Returns the path relative to the working directory, or the path unchanged if it is outside that directory. */
+export function formatHostPath(path: string): string {
+  const relativePath = relative(process.cwd(), path);
+  return relativePath.startsWith('..') ? path : relativePath;
 }
 
 function describeProblem({ file, pathInNode, type, sizeBytes }: BoundFile): string | undefined {

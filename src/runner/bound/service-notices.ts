@@ -1,13 +1,17 @@
 import { existsSync } from 'node:fs';
-import { relative } from 'node:path';
 import type { IgnoredSetting, Topology, TopologyNode } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { images } from '../../service/registry.ts';
 import { findImageReplacementNotices, type BoundFileContents } from '../../service/replacement.ts';
 import { findBoundFile } from './bound-entries.ts';
-import { createBoundFileReader, readBoundContents } from './bound-files.ts';
+import {
+  createNodeNotice,
+  ANY_EXECUTE,
+  formatHostPath,
+  createBoundFileReader,
+  readBoundContents,
+} from './bound-files.ts';
 
-const ANY_EXECUTE = 0o111;
 /** Matches the directories in which images install their programs. */
 const IMAGE_PROGRAM_PATH = /^\/(?:s?bin|lib|usr\/(?!local\/))/;
 
@@ -21,9 +25,7 @@ export function getServiceNotices({ nodes }: Topology): readonly IgnoredSetting[
 
 function getConfigurationNotices(node: TopologyNode): readonly IgnoredSetting[] {
   const messages = images[node.mappedImage]?.notices?.(node, createBoundFileReader(node)) ?? [];
-  return messages.map((message) => {
-    return { node: node.name, key: 'configuration', message, position: node.position };
-  });
+  return messages.map((message) => createNodeNotice(node, 'configuration', message));
 }
 
 /** Warns about scripts that a node runs but that are not executable. Downloads often lose the file mode. */
@@ -33,10 +35,8 @@ function getScriptNotices(node: TopologyNode): readonly IgnoredSetting[] {
     const file = findBoundFile(node, program);
     if (file === undefined) return checkHostProgram(node, program);
     if ((file.stats.mode & ANY_EXECUTE) !== 0) return [];
-    const name = relative(process.cwd(), file.path);
-    const displayPath = name.startsWith('..') ? file.path : name;
-    const message = `${displayPath} is not executable; run chmod +x ${displayPath}`;
-    return [{ node: node.name, key: 'binds', message, position: node.position }];
+    const path = formatHostPath(file.path);
+    return [createNodeNotice(node, 'binds', `${path} is not executable; run chmod +x ${path}`)];
   });
 }
 
@@ -53,7 +53,7 @@ function checkHostProgram(node: TopologyNode, program: string): readonly Ignored
   if (node.foreign !== undefined || !program.startsWith('/') || IMAGE_PROGRAM_PATH.test(program)) return [];
   if (findBoundFile(node, program) !== undefined || !existsSync(program)) return [];
   const message = `${program} exists on this machine but not in the node; add binds: [${program}:${program}]`;
-  return [{ node: node.name, key: 'binds', message, position: node.position }];
+  return [createNodeNotice(node, 'binds', message)];
 }
 
 /**

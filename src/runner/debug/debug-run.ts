@@ -63,8 +63,8 @@ export async function readDebugTarget(directory: string, at: string | undefined)
   }
   const { checks } = evaluateRunDirectory(directory).report;
   const events = readRunEvents(directory);
-  const steps = rerun.plan.steps.map(({ id }) => id);
-  return { rerun, events, moment: chooseMoment({ events, checks, stepIds: steps }, at) };
+  const stepIds = rerun.plan.steps.map(({ id }) => id);
+  return { rerun, events, moment: chooseMoment({ events, checks, stepIds }, at) };
 }
 
 /**
@@ -128,9 +128,7 @@ function endedEarlyError({ rerun }: DebugTarget, replay: RunFile, reason: string
     changes.length > 0
       ? `the build has changed since the stored run (${changes.join('; ')}); run the scenario again, and debug the new run`
       : 'run the scenario again with --keep-on-failure';
-  return new ChaosError('lab-failed', `the replay ended before the requested time: ${reason}`, {
-    hint,
-  });
+  return new ChaosError('lab-failed', `the replay ended before the requested time: ${reason}`, { hint });
 }
 
 function readRunEvents(directory: string): readonly RunEvent[] {

@@ -38,16 +38,15 @@ export function chooseMoment(run: RunToDebug, at: string | undefined): DebugMome
   const hasEvent = (type: RunEvent['type']): boolean => run.events.some((event) => event.type === type);
   if (!hasEvent('ready')) return momentWithoutReady(hasEvent('never-ready'), at);
   const endNs = findEndNs(run.events);
-  const step = at === undefined ? undefined : resolveStepName(run, at);
-  const { atNs, description } =
-    at === undefined
-      ? momentInFirstViolation(run)
-      : step === undefined
-        ? momentAtTime(run, at)
-        : momentInStep(run, step);
+  const { atNs, description } = at === undefined ? momentInFirstViolation(run) : momentAtStepOrTime(run, at);
   const latestNs = Math.max(0, endNs - MARGIN_NS);
   if (atNs > latestNs) return { atNs: latestNs, description: 'just before the end of the run' };
   return { atNs: Math.round(Math.max(0, atNs)), description };
+}
+
+function momentAtStepOrTime(run: RunToDebug, at: string): DebugMoment {
+  const step = resolveStepName(run, at);
+  return step === undefined ? momentAtTime(run, at) : momentInStep(run, step);
 }
 
 /** For a repeated step, whose ids are `cut[1]`, `cut[2]` and so on, the plain name means the last one that started. */
@@ -78,6 +77,7 @@ function findEndNs(events: readonly RunEvent[]): number {
 }
 
 function momentInFirstViolation(run: RunToDebug): DebugMoment {
+  // Prefer a real failure to an expected one (`known`).
   for (const targetOutcome of ['fail', 'known']) {
     const [first] = run.checks
       .filter(({ outcome }) => outcome === targetOutcome)

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { toShortHex } from '../short-checksum.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { cacheDirectory, makeCacheDirectory, SHARED_CACHE } from '../../linux/paths/cache-directory.ts';
 import { snapshotServer } from '../../linux/debian/debian-mirror.ts';
@@ -84,7 +85,7 @@ function imageSetDigest(names: readonly string[], environment: Environment): str
     const source = builtIn ? imageRecipeDigest(builtIn) : findPulledImage(name, environment)?.layers.join(' ');
     digest.update(`${name} ${source ?? 'is not here'}\n`);
   }
-  return digest.digest('hex').slice(0, 16);
+  return toShortHex(digest);
 }
 
 /** Returns the third-party images that have not been pulled or imported. */

@@ -31,10 +31,14 @@ export async function checkDockerAvailability(
   const hostDocker = await queryHostDocker(environment);
   const isolation = detectDockerIsolation();
   const { containerlab, missingImages, dockerd } = findInstallationProblems(images, environment);
+  const missingKernel = {
+    message: 'no embedded kernel with Docker support is installed',
+    fix: kernelBuildHint('full').split(' '),
+  };
   return {
     host:
       'problem' in hostDocker
-        ? toUnavailable([{ message: hostDocker.problem }])
+        ? { works: false, detail: hostDocker.problem }
         : toAvailability(`Docker ${hostDocker.version} is running at ${hostDocker.socket}`, [
             ...findPrivilegeProblems(),
             ...kernelProblems,
@@ -49,14 +53,7 @@ export async function checkDockerAvailability(
     ]),
     guest: toAvailability('Docker runs inside the embedded kernel and stops with the run', [
       ...dockerd,
-      ...(kernel?.wires === true
-        ? []
-        : [
-            {
-              message: 'no embedded kernel with Docker support is installed',
-              fix: kernelBuildHint('full').split(' '),
-            },
-          ]),
+      ...(kernel?.wires === true ? [] : [missingKernel]),
       ...containerlab,
       ...missingImages,
     ]),
@@ -64,13 +61,10 @@ export async function checkDockerAvailability(
 }
 
 function toAvailability(detail: string, problems: readonly DockerProblem[]): DockerAvailability {
-  return problems.length === 0 ? { works: true, detail } : toUnavailable(problems);
-}
-
-function toUnavailable(problems: readonly DockerProblem[]): DockerAvailability {
+  if (problems.length === 0) return { works: true, detail };
   const fix = problems.find((problem) => problem.fix !== undefined)?.fix;
-  const detail = problems.map(({ message }) => message).join(', ');
-  return { works: false, detail, ...(fix !== undefined && { fix }) };
+  const messages = problems.map(({ message }) => message);
+  return { works: false, detail: messages.join(', '), ...(fix !== undefined && { fix }) };
 }
 
 /** Checks the components that are built or installed once. */

@@ -35,8 +35,8 @@ function createDockerConfig(location: DockerLocationName, lab: Topology, environ
       return { place: location };
     case 'own': {
       const { archive } = requireContainerImages(environment, listContainerImages(lab));
-      const cgroup = `chaos-${randomBytes(3).toString('hex')}`;
-      return { place: location, containerlab, archive, controlGroup: cgroup };
+      const controlGroup = `chaos-${randomBytes(3).toString('hex')}`;
+      return { place: location, containerlab, archive, controlGroup };
     }
     case 'host': {
       const runId = randomBytes(4).toString('hex');

@@ -36,12 +36,12 @@ export class ClockJumpDetector {
   /** Preemption between the two clock reads distorts the offset, so the fastest of several attempts is used. */
   #measureOffset(): number {
     const { wall, monotonic } = this.#clocks;
-    let best = { tookMs: Infinity, offsetMs: 0 };
+    let best = { durationMs: Infinity, offsetMs: 0 };
     for (let attempt = 0; attempt < SAMPLE_ATTEMPTS; attempt += 1) {
       const before = monotonic();
       const offsetMs = wall() - before;
       const durationMs = monotonic() - before;
-      if (durationMs < best.tookMs) best = { tookMs: durationMs, offsetMs };
+      if (durationMs < best.durationMs) best = { durationMs, offsetMs };
     }
     return best.offsetMs;
   }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { unique } from '../../collections/lists.ts';
 import type { OutOfMemory } from '../../events/events.ts';
 import type { SandboxEnd } from './supervise-sandbox.ts';
 
@@ -18,8 +19,7 @@ export function detectOutOfMemory(
 ): OutOfMemory | undefined {
   const oomMatches = [...kernelOutput.matchAll(/Out of memory: Killed process \d+ \((.*?)\)/g)];
   if (guestMemoryMb !== null && oomMatches.length > 0) {
-    const victims = new Set(oomMatches.map(([, name = '']) => name));
-    return { type: 'out-of-memory', guestMemoryMb, killed: [...victims] };
+    return { type: 'out-of-memory', guestMemoryMb, killed: unique(oomMatches.map(([, name = '']) => name)) };
   }
   // The counter covers the whole machine, so it is evidence only if the engine itself was killed.
   if (exit.signal !== 'SIGKILL' || killReason !== null || hostOomKills === 0) return undefined;

@@ -21,7 +21,7 @@ const STALL_TIMEOUT_MS = 30_000;
 const STALL_TIMEOUT_PER_NODE_MS = 200;
 
 export interface EngineRunResult {
-  readonly footprint: SandboxProcessTracker;
+  readonly processTracker: SandboxProcessTracker;
   /** The SHA-256 of events.ndjson, as the engine wrote it. */
   readonly eventsChecksum: string | null;
   /** The path of the details file if the engine had an internal error. */
@@ -43,7 +43,7 @@ export async function runEngineInSandbox(
   const program = { module: 'engine/engine-main.js', stallAfterMs };
   await using engine = await startEngine(preparedRun, program, environment);
   const { sandbox, hasWatchdog } = engine;
-  const footprint = new SandboxProcessTracker(sandbox.pid, existingNamespaces);
+  const processTracker = new SandboxProcessTracker(sandbox.pid, existingNamespaces);
   hostLog.add({ type: 'engine-started', kernel, clock });
   const sandboxEnd = await superviseSandbox({
     directory,
@@ -51,7 +51,7 @@ export async function runEngineInSandbox(
     environment,
     sandbox,
     hasWatchdog,
-    footprint,
+    processTracker,
     hostLog,
     interrupts,
     progress,
@@ -63,7 +63,7 @@ export async function runEngineInSandbox(
   });
   if (oomEvent !== undefined) hostLog.add(oomEvent);
   return {
-    footprint,
+    processTracker,
     eventsChecksum: sandboxEnd.done?.digest ?? null,
     bug: saveEngineOutput(directory, sandbox, sandboxEnd),
   };

@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -34,7 +34,7 @@ export interface WatchdogOptions {
  * end of the session.
  */
 export async function startWatchdog({ runDirectory, registry }: WatchdogOptions): Promise<Watchdog> {
-  const run: ActiveRun = { runDirectory, runner: identifyProcess(process.pid), engine: null };
+  let run: ActiveRun = { runDirectory, runner: identifyProcess(process.pid), engine: null };
   const file = registry.add(run);
   const program = join(distDirectory(), 'undo', 'watchdog-main.js');
   const child = spawn(process.execPath, [program, file], {
@@ -51,47 +51,28 @@ export async function startWatchdog({ runDirectory, registry }: WatchdogOptions)
   await Promise.race([once(lines, 'line'), once(child, 'exit'), once(child, 'error')]);
   if (output.length === 0) throw new ChaosError('bug', 'the watchdog failed to start');
   child.unref();
-  return new WatchdogProcess(child, output, file, run);
-}
-
-class WatchdogProcess implements Watchdog {
-  readonly pid: number;
-  readonly #child: ChildProcess;
-  readonly #outputLines: readonly string[];
-  readonly #registryFile: string;
-  #run: ActiveRun;
-
-  constructor(child: ChildProcess, output: readonly string[], file: string, run: ActiveRun) {
-    this.pid = child.pid ?? 0;
-    this.#child = child;
-    this.#outputLines = output;
-    this.#registryFile = file;
-    this.#run = run;
-  }
-
-  registerEngine(pid: number): void {
-    const engine = readProcess(pid);
-    // An engine that has already exited has made no changes.
-    if (engine === undefined) return;
-    this.#run = { ...this.#run, engine: toProcessRef(engine) };
-    writeActiveRun(this.#registryFile, this.#run);
-  }
-
-  async end(): Promise<JournalReplayResult> {
-    const child = this.#child;
-    if (child.exitCode === null && child.signalCode === null) {
-      const closed = once(child, 'close');
-      child.ref();
-      child.stdin?.end();
-      await closed;
-    }
-    const lastMessage = JSON.parse(this.#outputLines.at(-1) ?? '{}') as JournalReplayResult & {
-      readonly type: string;
-    };
-    if (lastMessage.type === 'undone') return { undone: lastMessage.undone, failures: lastMessage.failures };
-    // The watchdog was killed, so undo the changes here.
-    return cleanUpAbandonedRun(this.#registryFile, this.#run, 'runner');
-  }
+  return {
+    pid: child.pid ?? 0,
+    registerEngine(pid) {
+      const engine = readProcess(pid);
+      // An engine that has already exited has made no changes.
+      if (engine === undefined) return;
+      run = { ...run, engine: toProcessRef(engine) };
+      writeActiveRun(file, run);
+    },
+    async end() {
+      if (child.exitCode === null && child.signalCode === null) {
+        const closed = once(child, 'close');
+        child.ref();
+        child.stdin.end();
+        await closed;
+      }
+      const lastMessage = JSON.parse(output.at(-1) ?? '{}') as JournalReplayResult & { readonly type: string };
+      if (lastMessage.type === 'undone') return { undone: lastMessage.undone, failures: lastMessage.failures };
+      // The watchdog was killed, so undo the changes here.
+      return cleanUpAbandonedRun(file, run, 'runner');
+    },
+  };
 }
 
 function identifyProcess(pid: number): ActiveRun['runner'] {

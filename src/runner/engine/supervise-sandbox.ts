@@ -1,9 +1,8 @@
+import { tryParseJson } from '../try-parse-json.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { EngineMessage } from '../../events/engine-message.ts';
-import type { Sandbox, SandboxExit } from '../../kernel/sandbox.ts';
-import type { RunFile } from '../../events/run-file.ts';
-import type { Caller, RunProgress } from '../caller.ts';
-import { LabHoldController } from '../held-lab/run-holds.ts';
+import type { SandboxExit } from '../../kernel/sandbox.ts';
+import { LabHoldController, type HoldControllerContext } from '../held-lab/run-holds.ts';
 import { ClockJumpDetector } from './clock-jump-detector.ts';
 import type { SandboxProcessTracker } from '../machine/host-state.ts';
 import type { HostLog } from '../host-log.ts';
@@ -31,16 +30,9 @@ const TIME_LIMIT_MARGIN_PER_NODE_MS = 10_000;
  */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-export interface SupervisionContext {
-  /** The path of the run directory on the host, for messages. */
-  readonly directory: string;
-  readonly run: RunFile;
-  readonly environment: Caller['environment'];
-  readonly sandbox: Sandbox;
-  readonly footprint: SandboxProcessTracker;
-  readonly hostLog: HostLog;
+export interface SupervisionContext extends Omit<HoldControllerContext, 'onRelease'> {
+  readonly processTracker: SandboxProcessTracker;
   readonly interrupts: Interrupts;
-  readonly progress: RunProgress;
   /** True if the run makes changes outside its sandbox, which a watchdog undoes. */
   readonly hasWatchdog: boolean;
 }
@@ -60,7 +52,7 @@ export interface SandboxEnd {
  * and forwards interrupts to the engine.
  */
 export async function superviseSandbox(context: SupervisionContext): Promise<SandboxEnd> {
-  const { run, sandbox, footprint, hostLog, interrupts, progress } = context;
+  const { run, sandbox, processTracker, hostLog, interrupts, progress } = context;
   let done: SandboxEnd['done'] = null;
   const stopper = new EngineStopper(context);
   const recordMessage = createMessageRecorder(hostLog, context.directory);
@@ -74,7 +66,8 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
     },
   });
   sandbox.onLine((line) => {
-    const message = parseMessage(line);
+    const message = tryParseJson(line) as EngineMessage | undefined;
+    // A kill may have truncated the line.
     if (message === undefined) return;
     limits.handleMessage(message);
     if (holds.handleMessage(message)) return;
@@ -82,13 +75,13 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
     progress.handleMessage(message);
     if (message.type === 'done') done = message;
   });
-  footprint.scan();
+  processTracker.scan();
   const clock = new ClockJumpDetector();
   let nextScanMs = 0;
   const pollTimer = setInterval(() => {
     const startMs = performance.now();
     if (startMs >= nextScanMs) {
-      footprint.scan();
+      processTracker.scan();
       const endMs = performance.now();
       nextScanMs = endMs + SCAN_PAUSE_FACTOR * (endMs - startMs);
     }
@@ -177,14 +170,6 @@ class RunTimeLimits implements Disposable {
       () => this.#stopper.requestStop('wall-clock limit reached'),
       Math.max(0, this.#remainingWallMs),
     );
-  }
-}
-
-function parseMessage(line: string): EngineMessage | undefined {
-  try {
-    return JSON.parse(line) as EngineMessage;
-  } catch {
-    return undefined; // The line was truncated by a kill.
   }
 }
 

@@ -29,7 +29,7 @@ export interface BackgroundLab {
 interface LabOwnerRecord {
   readonly pid: number;
   readonly startedAt: string;
-  readonly failure: string | null;
+  readonly failure?: string | null;
 }
 
 /** Returns the directory that contains one subdirectory per background lab. */
@@ -48,7 +48,7 @@ export function listBackgroundLabs(environment: Environment): BackgroundLab[] {
   const parent = labsDirectory(environment);
   return listOwnedEntries(parent)
     .filter((name) => !name.startsWith('.'))
-    .flatMap((name) => readBackgroundLab(join(parent, name), name));
+    .map((name) => readBackgroundLab(join(parent, name), name));
 }
 
 /** Records this process as the owner of a lab. */
@@ -57,22 +57,17 @@ export function writeOwnerRecord(directory: string, startedAt: string, failure: 
   writeFileSync(join(directory, 'holder.json'), JSON.stringify(owner));
 }
 
-function readBackgroundLab(directory: string, name: string): BackgroundLab[] {
+function readBackgroundLab(directory: string, name: string): BackgroundLab {
   const isHeld = isLocked(labLockPath(directory));
   const common = { name, directory, isHeld, socket: join(directory, 'control.sock') };
+  const readJson = (file: string): unknown => JSON.parse(readFileSync(join(directory, file), 'utf8'));
   try {
-    const {
-      pid,
-      startedAt,
-      failure = null,
-    } = JSON.parse(readFileSync(join(directory, 'holder.json'), 'utf8')) as Partial<LabOwnerRecord> &
-      Omit<LabOwnerRecord, 'failure'>;
-    const run = JSON.parse(readFileSync(join(directory, 'run.json'), 'utf8')) as RunFile;
-    const { file } = run.plan.topology;
-    return [{ ...common, pid: isHeld ? pid : null, file, startedAt, failure }];
+    const { pid, startedAt, failure = null } = readJson('holder.json') as LabOwnerRecord;
+    const { file } = (readJson('run.json') as RunFile).plan.topology;
+    return { ...common, pid: isHeld ? pid : null, file, startedAt, failure };
   } catch (error) {
     if (isResourceExhausted(error)) throw error;
-    return [{ ...common, pid: null, file: '', startedAt: '', failure: null }];
+    return { ...common, pid: null, file: '', startedAt: '', failure: null };
   }
 }
 

@@ -29,7 +29,7 @@ export function createLabRunRequest(
 ): RunRequest {
   if (topology.attached !== undefined) {
     throw new ChaosError('usage', `the lab ${topology.attached.lab} is already running`, {
-      hint: 'containerlab inspect',
+      hint: 'to see its nodes, run: containerlab inspect',
     });
   }
   return {
@@ -50,8 +50,8 @@ export async function prepareLab(request: RunRequest, caller: Caller): Promise<P
   const { name, command, home: client } = request;
   const setup = await resolveRunSetup(request, caller);
   const path = join(makeLabsDirectory(caller.environment), name);
-  const lock = tryLockLab(path);
-  if (lock === undefined) {
+  const lockFd = tryLockLab(path);
+  if (lockFd === undefined) {
     throw new ChaosError('usage', `a lab named ${name} is already running`, {
       hint: `chaos lab down ${name}, or choose another name with --name`,
     });
@@ -62,7 +62,7 @@ export async function prepareLab(request: RunRequest, caller: Caller): Promise<P
   if (setup.kernel === 'embedded') caller.log(`embedded kernel: ${setup.why}`);
   if (setup.docker) caller.log(`docker: ${setup.docker.why}`);
   prepareDocker(prepared, caller.environment);
-  return { ...prepared, lockFd: lock };
+  return { ...prepared, lockFd };
 }
 
 /** Returns a plan without observers, probes, steps or checks. */

@@ -1,5 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { tryParseJson } from '../try-parse-json.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import { KEEP_LAB_FILE, type EngineMessage, type HoldCause } from '../../events/engine-message.ts';
@@ -18,6 +19,7 @@ import { LabSocketRelay } from './relay.ts';
 const UNRECORDED_REQUESTS: readonly LabRequest['type'][] = ['list', 'down', 'input', 'end-of-input'];
 
 export interface HoldControllerContext {
+  /** The path of the run directory on the host. */
   readonly directory: string;
   readonly run: RunFile;
   readonly sandbox: Sandbox;
@@ -145,10 +147,6 @@ export class LabHoldController implements Disposable {
 }
 
 function parseRequest(line: string): LabRequest | undefined {
-  try {
-    const request = JSON.parse(line) as LabRequest;
-    return request.type === 'exec' && typeof request.node !== 'string' ? undefined : request;
-  } catch {
-    return undefined;
-  }
+  const request = (tryParseJson(line) ?? undefined) as LabRequest | undefined;
+  return request?.type === 'exec' && typeof request.node !== 'string' ? undefined : request;
 }

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { unique } from '../../collections/lists.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { SYSTEM_PATH, withSystemPath } from '../../linux/paths/system-path.ts';
 import { findStoreSandboxProblem } from '../../image/store-sandbox.ts';
@@ -91,14 +92,10 @@ function allImages(): readonly BuiltInImageName[] {
 
 function imagesUsedByPlans(plans: readonly Plan[]): readonly BuiltInImageName[] {
   // An existing lab needs no images from chaos.
-  const labs = plans.map(({ topology }) => topology).filter((lab) => lab.attached === undefined);
-  const names = labs.flatMap(({ nodes }) =>
-    nodes.flatMap((node) => {
-      const builtIn = resolveBuiltInImage(node, builtInImageVersion);
-      return builtIn === undefined ? [] : [formatImageName(builtIn)];
-    }),
-  );
-  return [...new Set(names)].sort().flatMap((name) => parseBuiltInName(name) ?? []);
+  const nodes = plans.flatMap(({ topology }) => (topology.attached === undefined ? topology.nodes : []));
+  const builtInImages = nodes.flatMap((node) => resolveBuiltInImage(node, builtInImageVersion) ?? []);
+  const names = unique(builtInImages.map(formatImageName)).sort();
+  return names.flatMap((name) => parseBuiltInName(name) ?? []);
 }
 
 /** Checks that the Debian archive is reachable. Images and the embedded kernel are built from its packages. */

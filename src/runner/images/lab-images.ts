@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { unique } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { extendedImageName, packagesNotInImage } from '../../image/added-packages.ts';
 import { ensureBuiltInImages } from '../../image/ensure-images.ts';
@@ -73,7 +74,7 @@ export async function ensureNodeImages(topology: Topology, options: StoreOptions
   }));
   const names = nodeImages.flatMap(({ builtIn }) => (builtIn === undefined ? [] : [formatImageName(builtIn)]));
   const engineImages = [BASE_IMAGE, ENGINE_IMAGE].map((name) => formatImageName({ name, release: ENGINE_RELEASE }));
-  const imageNames = [...new Set([...engineImages, ...names])];
+  const imageNames = unique([...engineImages, ...names]);
   const builtImages = await ensureBuiltInImages(imageNames, options);
   const thirdPartyImages = listUsableImages(options.environment, options.kernel).filter(
     ({ release }) => release === '',
@@ -148,5 +149,5 @@ export function layerDirectories(images: LabImages, environment: Environment, ke
 /** Returns a run's layers in the order in which the embedded kernel receives them. Each layer occurs once. */
 export function orderLayers(base: readonly string[], images: LabImages): readonly string[] {
   const nodeLayers = Object.values(images.trees).flatMap(({ layers }) => layers);
-  return [...new Set([...base, ...nodeLayers.sort()])];
+  return unique([...base, ...nodeLayers.sort()]);
 }

@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { unique } from '../../collections/lists.ts';
+import { tryParseJson } from '../try-parse-json.ts';
 import { listDirectory } from '../../linux/fs/list-directory.ts';
 import { isResourceExhausted } from '../../linux/fs/read-or-default.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';
@@ -18,18 +20,18 @@ type CommandJsonObject = Readonly<Record<string, unknown>>;
 
 export async function readHostSettings(): Promise<HostSettings> {
   const settings = await collectSettings();
-  cachedSettings = { facts: settings, atMs: performance.now() };
+  cache = { settings, readAtMs: performance.now() };
   return settings;
 }
 
 /** For consecutive runs, the state after one run is reused as the state before the next. */
 const CACHE_MAX_AGE_MS = 200;
-let cachedSettings: { readonly facts: HostSettings; readonly atMs: number } | undefined;
+let cache: { readonly settings: HostSettings; readonly readAtMs: number } | undefined;
 
 /** Returns the settings that were read a moment ago, or reads them now. */
 export async function readRecentHostSettings(): Promise<HostSettings> {
-  return cachedSettings !== undefined && performance.now() < cachedSettings.atMs + CACHE_MAX_AGE_MS
-    ? cachedSettings.facts
+  return cache !== undefined && performance.now() < cache.readAtMs + CACHE_MAX_AGE_MS
+    ? cache.settings
     : readHostSettings();
 }
 
@@ -48,16 +50,14 @@ async function collectSettings(): Promise<HostSettings> {
     address: links?.flatMap(formatAddressLines),
     route: v4 && v6 && [...v4.routes, ...v6.routes].map(formatRouteLine),
     rule: v4 && v6 && [...v4.rules, ...v6.rules].map((rule) => JSON.stringify(rule)),
-    qdisc: qdiscs?.map((qdisc) => formatDeviceLine(qdisc, 'dev')),
+    qdisc: qdiscs?.map(formatQdiscLine),
     filter: qdiscs && filters.flat(),
     nft: nft?.flatMap(formatNftLines),
     sysctl: SYSCTL_DIRECTORIES.flatMap(readSysctlLines),
     mount: readMountLines(),
   };
   return Object.fromEntries(
-    Object.entries(values).flatMap(([name, lines]) =>
-      lines === undefined ? [] : [[name, [...new Set(lines)].sort()]],
-    ),
+    Object.entries(values).flatMap(([name, lines]) => (lines === undefined ? [] : [[name, unique(lines).sort()]])),
   );
 }
 
@@ -94,7 +94,7 @@ function isAttributableToRun(name: string, line: string, knownDevices: readonly 
 
 async function runForJson(argv: readonly string[], member?: string): Promise<readonly CommandJsonObject[] | undefined> {
   const text = await runTool(argv);
-  const value = text === undefined ? undefined : tryParseJson(text);
+  const value = text === undefined ? undefined : parseToolOutput(text);
   return (member === undefined ? value : (value as CommandJsonObject | undefined)?.[member]) as
     readonly CommandJsonObject[] | undefined;
 }
@@ -108,16 +108,13 @@ interface RoutesAndRules {
 async function readRouting(family: '-4' | '-6'): Promise<RoutesAndRules | undefined> {
   const commands = 'route show table all\nrule show\n';
   const text = await runTool(['ip', family, '-j', '-batch', '-'], commands);
-  const [routes, rules] = (text ?? '').trim().split('\n').map(tryParseJson);
+  const [routes, rules] = (text ?? '').trim().split('\n').map(parseToolOutput);
   return Array.isArray(routes) && Array.isArray(rules) ? { routes, rules } : undefined;
 }
 
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text === '' ? '[]' : text);
-  } catch {
-    return undefined;
-  }
+/** Empty output counts as an empty list. Returns undefined for invalid JSON. */
+function parseToolOutput(text: string): unknown {
+  return text === '' ? [] : tryParseJson(text);
 }
 
 function runTool(argv: readonly string[], input?: string): Promise<string | undefined> {
@@ -156,9 +153,9 @@ function formatRouteLine(route: CommandJsonObject): string {
   );
 }
 
-function formatDeviceLine(object: CommandJsonObject, key: string): string {
-  const { [key]: device, refcnt: _, ...rest } = object;
-  return joinFields(device, JSON.stringify(rest));
+/** Omits the reference count, which is not a setting. */
+function formatQdiscLine({ dev, refcnt: _, ...rest }: CommandJsonObject): string {
+  return joinFields(dev, JSON.stringify(rest));
 }
 
 const QDISCS_WITH_FILTERS: readonly unknown[] = [
@@ -244,6 +241,6 @@ function readMountLines(): readonly string[] {
 function joinFields(...values: readonly unknown[]): string {
   return values
     .filter((part) => part !== undefined && part !== '')
-    .map((part) => String(part))
+    .map(String)
     .join(' ');
 }

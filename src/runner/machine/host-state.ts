@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { shortChecksum } from '../short-checksum.ts';
 import { diffHostSettings, CHAOS_INTERFACE, readHostSettings, type HostSettings } from './host-settings.ts';
 import { listDirectory } from '../../linux/fs/list-directory.ts';
 import { isOwnedEntry } from '../../linux/fs/ownership.ts';
@@ -54,9 +54,8 @@ export function withoutUnrelatedChanges(before: HostState, after: HostState): Ho
   return findLeftovers(before, after).length === 0 ? before : after;
 }
 
-/** Returns the first 16 hex digits of the state's SHA-256. */
 export function hashHostState(state: HostState): string {
-  return createHash('sha256').update(JSON.stringify(state)).digest('hex').slice(0, 16);
+  return shortChecksum(JSON.stringify(state));
 }
 
 function listChaosTempFiles(directory: string): string[] {
@@ -159,7 +158,7 @@ export async function readStateAfterRun(
     const processes = processTracker?.listRemainingProcesses() ?? [];
     const state = await readHostState(runDirectory);
     const leftovers = [
-      ...processes.map((entry) => `process ${entry.pid.toString()} (${entry.command})`),
+      ...processes.map((entry) => `process ${entry.pid} (${entry.command})`),
       ...findLeftovers(before, state),
     ];
     const areAllExiting = leftovers.length === processes.length && processes.every(isExiting);

@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { unique } from '../../collections/lists.ts';
+import { errorCode, ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readTextFile } from '../../linux/fs/text-file.ts';
 import { packageRoot } from '../../kernel/package-paths.ts';
@@ -67,7 +68,7 @@ export function findScenarioFile(argument: string, { cwd = process.cwd(), log }:
   const matchesByNameKey = localScenarios.filter((scenario) => scenario.name === name).map(({ file }) => file);
   const nestedPaths = localPaths.filter((path) => stripYamlExtension(basename(path)) === name);
   const matchesByFileName = [...findLocalFiles(name, cwd), ...nestedPaths.map((path) => relative(cwd, path))];
-  const localMatches = [...new Set([...matchesByNameKey, ...matchesByFileName])].filter(
+  const localMatches = unique([...matchesByNameKey, ...matchesByFileName]).filter(
     (file) => dirname(resolve(cwd, file)) !== BUNDLED_DIRECTORY,
   );
   const [first, ...others] = localMatches;
@@ -133,7 +134,7 @@ function mayExist(path: string): boolean {
     const parent = dirname(path);
     return lstatSync(parent, { throwIfNoEntry: false }) !== undefined && !existsSync(parent);
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code !== 'ENOTDIR';
+    return errorCode(error) !== 'ENOTDIR';
   }
 }
 
@@ -147,14 +148,14 @@ function suggestScenario(argument: string, name: string, cwd: string, localNames
   const file = files.find((candidate) => stripYamlExtension(candidate) === stem);
   if (file !== undefined) return `did you mean ${join(folder, file)}?`;
   const toPath = (match: string): string => join(folder, match + basename(argument).slice(name.length));
-  return didYouMean(name, [...localNames, ...listBundledScenarios().keys()], toPath) ?? 'chaos list scenarios';
+  return didYouMean(name, [...localNames, ...listBundledScenarios().keys()], toPath) ?? 'run: chaos list scenarios';
 }
 
 function notFoundError(argument: string, hint: string): ChaosError {
   return new ChaosError('not-found', `the scenario ${argument} does not exist`, { hint });
 }
 
-function stripYamlExtension(file: string): string {
+export function stripYamlExtension(file: string): string {
   return file.replace(/\.ya?ml$/iu, '');
 }
 

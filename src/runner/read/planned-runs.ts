@@ -61,7 +61,7 @@ export async function planRun(
   { params: set, values, seed }: SweepCell,
   { driver, images = {}, host }: LabInputs,
 ): Promise<PlannedRun> {
-  const assignments = Object.entries(set).map(([name, value]) => `${name}=${value}`);
+  const assignments = formatAssignments(set);
   const variant = assignments.length === 0 ? '' : `[${assignments.join(',')}]`;
   return {
     label: `${scenario.data.name}${variant} seed ${seed}`,
@@ -70,6 +70,11 @@ export async function planRun(
     set,
     images,
   };
+}
+
+/** Formats parameters or image replacements as NAME=VALUE, as on the command line. */
+export function formatAssignments(values: Readonly<Record<string, string>>): string[] {
+  return Object.entries(values).map(([name, value]) => `${name}=${value}`);
 }
 
 function toFileName(text: string): string {
@@ -82,8 +87,6 @@ export function createRunRequest(
   { noFaults, pauseAt }: Pick<RunRequest, 'noFaults' | 'pauseAt'>,
 ): RunRequest {
   const { plan, scenario, labText } = inputs;
-  const toOptionArgs = (option: string, values: Readonly<Record<string, string>>): readonly string[] =>
-    Object.entries(values).flatMap(([key, value]) => [option, `${key}=${value}`]);
   return {
     name,
     plan,
@@ -94,8 +97,8 @@ export function createRunRequest(
     pauseAt,
     command: [
       ...['chaos', 'run', plan.file, '--seed', plan.seed.toString()],
-      ...toOptionArgs('--set', set),
-      ...toOptionArgs('--image', images),
+      ...formatAssignments(set).flatMap((assignment) => ['--set', assignment]),
+      ...formatAssignments(images).flatMap((assignment) => ['--image', assignment]),
     ],
   };
 }

@@ -39,10 +39,9 @@ export function readUserFile(path: string, description: string): string {
   try {
     return readTextFile(path, { label: description });
   } catch (error) {
-    const suggestion = error instanceof ChaosError ? findSimilarFile(path) : undefined;
-    if (!(error instanceof ChaosError) || error.code !== 'not-found' || suggestion === undefined) {
-      throw error;
-    }
+    if (!(error instanceof ChaosError)) throw error;
+    const suggestion = findSimilarFile(path);
+    if (error.code !== 'not-found' || suggestion === undefined) throw error;
     throw new ChaosError(error.code, error.message, {
       hint: `did you mean ${suggestion}?`,
       cause: error,

@@ -53,7 +53,10 @@ export async function planScenario(scenario: Scenario, inputs: PlanInputs): Prom
   const plan = makePlan(scenario, topology, {
     seed: inputs.seed ?? DEFAULT_SEED,
     set,
-    files: (name) => readRelativeFile(scenario, name),
+    files(name) {
+      const path = resolveFromScenario(scenario, name);
+      return { path, text: readUserFile(path, 'the file') };
+    },
   });
   checkFaultServices(plan);
   const notHonoured = [
@@ -68,10 +71,9 @@ export async function planScenario(scenario: Scenario, inputs: PlanInputs): Prom
   };
 }
 
-/** Reads a file whose path is relative to the scenario. */
-function readRelativeFile({ file }: Scenario, name: string): { path: string; text: string } {
-  const path = isAbsolute(name) ? name : join(dirname(file), name);
-  return { path, text: readUserFile(path, 'the file') };
+/** Relative paths in a scenario start at the directory of the scenario file. */
+function resolveFromScenario({ file }: Scenario, path: string): string {
+  return isAbsolute(path) ? path : join(dirname(file), path);
 }
 
 /** Reads a scenario's lab. A missing lab file is reported at its position in the scenario. */
@@ -80,30 +82,25 @@ export async function readScenarioLab(
   { set = {}, driver, images, host }: PlanInputs,
 ): Promise<LoadedLab> {
   const environment = labEnvironment(scenario, set);
-  const { file, lab } = scenario;
+  const { lab } = scenario;
   if (lab.type === 'attach') {
     if (host !== undefined) return host.readRunningLab(lab.name, environment);
     // Imported lazily, because only an existing lab needs Docker and access to container interfaces.
     const { readRunningLab } = await import('./read-running-lab.ts');
     return readRunningLab(lab.name, environment);
   }
-  const path = isAbsolute(lab.file) ? lab.file : join(dirname(file), lab.file);
+  const path = resolveFromScenario(scenario, lab.file);
   try {
     return readLab(path, environment, driver, { ...resolveLabImages(scenario, set), ...images }, host);
   } catch (error) {
     if (!(error instanceof ChaosError && error.code === 'not-found')) throw error;
     const keyPath = typeof scenario.data.lab === 'string' ? ['lab'] : ['lab', 'file'];
-    const position = scenario.document.positionOf(keyPath);
-    throw new ChaosError('invalid', `${scenario.file}: 1 problem`, {
-      problems: [
-        {
-          position,
-          message: error.message,
-          expected: 'a containerlab topology file',
-          ...(error.hint !== undefined && { hint: error.hint }),
-        },
-      ],
-      cause: error,
-    });
+    const problem = {
+      position: scenario.document.positionOf(keyPath),
+      message: error.message,
+      expected: 'a containerlab topology file',
+      ...(error.hint !== undefined && { hint: error.hint }),
+    };
+    throw new ChaosError('invalid', `${scenario.file}: 1 problem`, { problems: [problem], cause: error });
   }
 }

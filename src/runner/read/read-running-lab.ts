@@ -27,6 +27,7 @@ export async function readRunningLab(name: string, environment: Readonly<Record<
   const containers = await findLabContainers(docker, name, backgroundLab?.file);
   if (process.getuid?.() !== 0) {
     throw new ChaosError('cannot-run-here', `accessing the nodes of lab '${name}' requires root`, {
+      // src/remote/client/connection.ts recognizes this exact text.
       hint: 'sudo chaos ...',
     });
   }

@@ -21,8 +21,11 @@ export type RerunRequest = RunRequest & { readonly repeats: RunFile };
  */
 export function readReplayRequest(directory: string): RerunRequest {
   const request = readRerunRequest(directory);
-  checkRepeatable(request.repeats, directory);
-  return request;
+  const reason = explainNotRepeatable(request.repeats, directory);
+  if (reason === undefined) return request;
+  throw new ChaosError('usage', `${directory} cannot be replayed: ${reason}`, {
+    hint: 'only runs on the warp clock without a pause can be replayed or exported. The original command is in run.json. To share the result, send report.html',
+  });
 }
 
 /** Creates a request that repeats a stored run. It reads only the run directory, not the original scenario files. */
@@ -57,12 +60,4 @@ function explainNotRepeatable({ clock, driver, pauseAt }: RunFile, directory: st
   if (typeof pauseAt === 'string') return 'it was paused, and a pause runs in real time';
   if (findEventsFile(directory) === undefined) return 'it never started, or its events.ndjson is missing';
   return undefined;
-}
-
-function checkRepeatable(run: RunFile, directory: string): void {
-  const reason = explainNotRepeatable(run, directory);
-  if (reason === undefined) return;
-  throw new ChaosError('usage', `${directory} cannot be replayed: ${reason}`, {
-    hint: 'only runs on the warp clock without a pause can be replayed or exported. The original command is in run.json. To share the result, send report.html',
-  });
 }

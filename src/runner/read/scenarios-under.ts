@@ -23,16 +23,14 @@ export function findScenariosUnder(directory: string): ScenarioSearchResult {
     .map((name) => `${dirname(name)}/`)
     .filter((run) => isRunDirectory(join(directory, run)));
   const scenarios: string[] = [];
-  const others: string[] = [];
-  for (const name of globSync('**/*.{yml,yaml}', {
-    ...options,
-    ignore: [...ignore, ...LAB_FILE_PATTERNS],
-  }).sort()) {
+  const otherFiles: string[] = [];
+  const yamlFiles = globSync('**/*.{yml,yaml}', { ...options, ignore: [...ignore, ...LAB_FILE_PATTERNS] });
+  for (const name of yamlFiles.sort()) {
     if (runs.some((run) => name.startsWith(run))) continue;
     const path = join(directory, name);
-    (isScenario(path) ? scenarios : others).push(path);
+    (isScenario(path) ? scenarios : otherFiles).push(path);
   }
-  return { scenarios, otherFiles: others };
+  return { scenarios, otherFiles };
 }
 
 /**

@@ -49,13 +49,8 @@ export function readFailure(directory: string, name: string | undefined): Stored
       "choose a check that tests the guard's condition directly",
     );
   }
-  const rerun = readRerunRequest(directory);
-  const executedPlan = { ...rerun.plan, steps: run.plan.steps };
-  return {
-    directory,
-    check: check.name,
-    digest,
-    rerunRequest: rerun,
-    pinnedPlan: toPinnedPlan(executedPlan, events, context.times, check),
-  };
+  const rerunRequest = readRerunRequest(directory);
+  const executedPlan = { ...rerunRequest.plan, steps: run.plan.steps };
+  const pinnedPlan = toPinnedPlan(executedPlan, events, context.times, check);
+  return { directory, check: check.name, digest, rerunRequest, pinnedPlan };
 }

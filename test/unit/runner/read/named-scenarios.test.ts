@@ -86,7 +86,7 @@ describe('a scenario argument', () => {
     }
     write('flaky-lan.yaml');
     assert.throws(() => find('flaky-lam.yml'), { hint: 'did you mean flaky-lan.yaml?' });
-    assert.throws(() => find('zzz.yml'), { hint: 'chaos list scenarios' });
+    assert.throws(() => find('zzz.yml'), { hint: 'run: chaos list scenarios' });
   });
 
   it('finds each bundled scenario under the name that it declares', () => {
