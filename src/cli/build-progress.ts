@@ -27,14 +27,14 @@ async function createProgressBar(io: Io): Promise<BuildListener & Disposable> {
 }
 
 function createProgressLog(io: Io): BuildListener & Disposable {
-  let tenths = 0;
+  let completedTenths = 0;
   return {
     onStep: (line) => io.err(`kernel: ${line}\n`),
     onProgress(completedFraction, remainingMs) {
-      const previousTenths = tenths;
+      const previousTenths = completedTenths;
       // Progress goes back down when the build restarts with another kernel series.
-      tenths = Math.floor(completedFraction * 10);
-      if (tenths <= previousTenths) return;
+      completedTenths = Math.floor(completedFraction * 10);
+      if (completedTenths <= previousTenths) return;
       io.err(`kernel: compiling: ${formatBuildProgress(completedFraction, remainingMs)}\n`);
     },
     [Symbol.dispose]: () => undefined,

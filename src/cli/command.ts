@@ -15,7 +15,8 @@ export interface Command<A = unknown> extends CommandSyntax, LabHostSupport {
   prepare?(args: A, io: Io): void | Promise<void>;
   /** Called if the lab host is unreachable, before the error is reported. */
   onUnreachable?(args: A): void;
-  run(args: A, io: Io, host?: LabHost): Promise<number>;
+  /** Returns the exit code. */
+  run(args: A, io: Io, host?: LabHost): number | Promise<number>;
 }
 
 /**

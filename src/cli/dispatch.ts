@@ -1,12 +1,13 @@
+import { splitRest } from './option-words.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
-import type { Command, CommandEntry, CommandLeaf } from './command.ts';
+import type { Command, CommandEntry } from './command.ts';
 import { commands } from './commands.ts';
 import { containerlabHint } from './containerlab-hints.ts';
 import { EXIT } from './exit-code.ts';
 import { formatCommandHelp, formatGroupHelp, formatMainHelp } from './help.ts';
 import type { Io } from './io.ts';
-import { parseArgv, splitRest } from './parse-argv.ts';
+import { parseArgv } from './parse-argv.ts';
 import { printError } from './print-error.ts';
 import { splitLabHostOptions } from './lab-host-options.ts';
 import { runRemoteCommand } from './remote-command.ts';
@@ -29,12 +30,16 @@ async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
   const entry = findEntry(name, commands, 'command', containerlabHint(name, rest) ?? getSubcommandHint(name));
   if (!('commands' in entry)) return runCommand(entry.name, await entry.load(), rest, io);
   const [subcommand, ...subcommandArgs] = rest;
-  if (subcommand === undefined || subcommand === '--help' || subcommand === '-h') {
-    (subcommand === undefined ? io.err : io.out)(formatGroupHelp(entry));
-    return subcommand === undefined ? EXIT.usage : EXIT.pass;
+  if (subcommand === undefined) {
+    io.err(formatGroupHelp(entry));
+    return EXIT.usage;
+  }
+  if (subcommand === '--help' || subcommand === '-h') {
+    io.out(formatGroupHelp(entry));
+    return EXIT.pass;
   }
   const hint = entry.name === 'lab' ? containerlabHint(subcommand, subcommandArgs) : undefined;
-  const leaf: CommandLeaf = findEntry(subcommand, entry.commands, `"chaos ${entry.name}" command`, hint);
+  const leaf = findEntry(subcommand, entry.commands, `"chaos ${entry.name}" command`, hint);
   return runCommand(`${entry.name} ${leaf.name}`, await leaf.load(), subcommandArgs, io);
 }
 
@@ -67,14 +72,14 @@ async function runCommand(path: string, command: Command, argv: readonly string[
     io.out(formatCommandHelp(path, command));
     return EXIT.pass;
   }
-  const { args, labHost: options } = splitLabHostOptions(command, parseArgv(command, argv));
+  const { args, labHost } = splitLabHostOptions(command, parseArgv(command, argv));
   await command.prepare?.(args, io);
-  if (options === undefined) return command.run(args, io);
+  if (labHost === undefined) return command.run(args, io);
   const { LabHost } = await import('../remote/client/lab-host.ts');
-  await using host = await LabHost.connect(options, (line) => io.err(`${line}\n`));
+  await using host = await LabHost.connect(labHost, (line) => io.err(`${line}\n`));
   if (host.connectionLost.aborted) command.onUnreachable?.(args);
-  if (command.labHostMode !== 'runs') host.connectionLost.throwIfAborted();
-  return command.labHostMode === 'whole'
+  if (command.labHostMode !== 'start-runs') host.connectionLost.throwIfAborted();
+  return command.labHostMode === 'forward-command'
     ? await runRemoteCommand(host, { type: 'command', path, args }, io)
     : await command.run(args, io, host);
 }

@@ -6,15 +6,15 @@ export function formatLabTimestamp(ms: number): string {
   const rounded = Math.round(Math.abs(ms));
   const minutes = Math.floor(rounded / 60_000);
   const seconds = ((rounded % 60_000) / 1000).toFixed(3).padStart(6, '0');
-  return `${sign}${minutes.toString()}:${seconds}`;
+  return `${sign}${minutes}:${seconds}`;
 }
 
 /** Formats a duration: `850 ms`, `3.2 s`, `4 min 5 s`, `2 h 5 min`. */
 export function formatElapsedMs(ms: number): string {
-  if (ms < 1000) return `${Math.round(ms).toString()} ms`;
+  if (ms < 1000) return `${Math.round(ms)} ms`;
   const seconds = Math.round(ms / 1000);
   if (seconds < 60) return `${(ms / 1000).toFixed(1)} s`;
   const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) return `${minutes.toString()} min ${(seconds % 60).toString()} s`;
-  return `${Math.floor(minutes / 60).toString()} h ${(minutes % 60).toString()} min`;
+  if (minutes < 60) return `${minutes} min ${seconds % 60} s`;
+  return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }

@@ -2,6 +2,9 @@ import { listFlagSpellings, type OptionSpec, type PositionalSpec } from './argum
 import type { Command, CommandGroup } from './command.ts';
 import { commands } from './commands.ts';
 
+/** If the left column of a row is wider than this, the right column moves to the next line. */
+const MAX_LEFT_COLUMN_WIDTH = 30;
+
 /** Formats `chaos --help` from the command table, without loading a command or yargs. */
 export function formatMainHelp(): string {
   return [
@@ -69,7 +72,7 @@ function describePositional(spec: PositionalSpec): string {
 }
 
 function formatColumns(rows: readonly (readonly string[])[]): string[] {
-  const width = Math.min(30, Math.max(...rows.map(([left = '']) => left.length)));
+  const width = Math.min(MAX_LEFT_COLUMN_WIDTH, Math.max(...rows.map(([left = '']) => left.length)));
   return rows.map(([left = '', right = '']) =>
     left.length > width ? `  ${left}\n  ${' '.repeat(width)}  ${right}` : `  ${left.padEnd(width)}  ${right}`,
   );

@@ -8,11 +8,12 @@ import type { OptionSpecs, OptionValues } from './arguments.ts';
 export interface LabHostSupport {
   /**
    * Set if the command accepts `--on`.
-   * - 'whole': the whole command runs on the lab host.
-   * - 'parts': the command runs locally and receives the connection.
-   * - 'runs': like 'parts', and the command starts runs on the lab host.
+   * - 'forward-command': the whole command runs on the lab host.
+   * - 'pass-connection': the command runs locally, and its `run` method receives the connection.
+   * - 'start-runs': like 'pass-connection', but the command also accepts `--remote-reports`. It starts even if the lab
+   *   host is unreachable, and reports the connection error itself.
    */
-  readonly labHostMode?: 'whole' | 'parts' | 'runs';
+  readonly labHostMode?: 'forward-command' | 'pass-connection' | 'start-runs';
   readonly requiresLabHost?: true;
 }
 
@@ -56,7 +57,7 @@ const ALL_OPTIONS = {
 /** Returns the declarations of `--on` and the related options that a command accepts. */
 export function labHostOptionSpecs({ labHostMode }: LabHostSupport): OptionSpecs {
   if (labHostMode === undefined) return {};
-  return labHostMode === 'runs' ? ALL_OPTIONS : CONNECTION_OPTIONS;
+  return labHostMode === 'start-runs' ? ALL_OPTIONS : CONNECTION_OPTIONS;
 }
 
 type ParsedArguments = Partial<OptionValues<typeof ALL_OPTIONS>> & { readonly detach?: boolean };

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { errorCode } from '../errors/chaos-error.ts';
 import { formatMainHelp } from './help.ts';
 import { createProcessIo } from './io.ts';
 
@@ -45,12 +46,10 @@ function canOpenFiles(): boolean {
     while (descriptors.length < 64) descriptors.push(openSync('/dev/null', 'r'));
     return true;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EMFILE') return false;
+    if (errorCode(error) === 'EMFILE') return false;
     throw error;
   } finally {
-    descriptors.forEach((fd) => {
-      closeSync(fd);
-    });
+    for (const fd of descriptors) closeSync(fd);
   }
 }
 

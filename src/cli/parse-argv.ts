@@ -1,8 +1,8 @@
 import yargs from 'yargs';
+import { splitRest, checkOptionWords } from './option-words.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
 import { formatFlag, type CommandSyntax, type OptionSpec, type OptionSpecs, type OptionValues } from './arguments.ts';
-import { checkOptionWords } from './check-option-words.ts';
 import { USER_ERROR_MESSAGES } from '../scenario/issue-messages.ts';
 
 /** Parses and validates the arguments of a command. yargs alone would accept `--seed` without a value, or twice. */
@@ -28,30 +28,6 @@ export function readOptionValues<O extends OptionSpecs>(
     if (value !== undefined) values[name] = value;
   }
   return values as OptionValues<O>;
-}
-
-/**
- * Separates a command's own arguments from those of the program that it runs (`rest`). As with `docker exec`, the rest
- * starts after `--` or after the last positional argument.
- */
-export function splitRest(
-  command: CommandSyntax,
-  argv: readonly string[],
-): { readonly ownArgs: readonly string[]; readonly rest: readonly string[] } {
-  if (command.rest === undefined) return { ownArgs: argv, rest: [] };
-  let missingPositionals = command.positionals.length;
-  for (let index = 0; index < argv.length; index++) {
-    const word = argv[index] ?? '';
-    if (word === '--') return { ownArgs: argv.slice(0, index), rest: argv.slice(index + 1) };
-    const [flag = '', value] = word.split('=', 2);
-    const name = /^--?(.+)$/u.exec(flag)?.[1];
-    const option = name !== undefined && Object.hasOwn(command.options, name) ? command.options[name] : undefined;
-    if (option !== undefined) {
-      if (option.type !== 'boolean' && value === undefined) index += 1;
-    } else if (missingPositionals === 0) return { ownArgs: argv.slice(0, index), rest: argv.slice(index) };
-    else if (name === undefined) missingPositionals -= 1;
-  }
-  return { ownArgs: argv, rest: [] };
 }
 
 type YargsResult = { readonly _: readonly (string | number)[] } & Readonly<Record<string, unknown>>;
@@ -96,12 +72,12 @@ function parseOptionValue(name: string, spec: OptionSpec, value: unknown): unkno
   if (spec.type !== 'list' && Array.isArray(value)) {
     throw new ChaosError('usage', `${flag} is given more than once`);
   }
-  const values = (Array.isArray(value) ? value : [value]) as readonly unknown[];
   if (spec.type === 'boolean') return value;
+  const values = [value].flat();
   if (values.length === 0) throw new ChaosError('usage', `${flag} needs a value`);
   const parsed = values.map((text) => {
     if (typeof text !== 'string' || text === '') throw new ChaosError('usage', `${flag} needs a value`);
-    if (spec.choices !== undefined && !spec.choices.includes(text)) throw invalidChoiceError(flag, text, spec.choices);
+    checkChoice(flag, text, spec.choices);
     if (spec.schema === undefined) return text;
     const result = spec.schema.safeParse(text, USER_ERROR_MESSAGES);
     if (result.success) return result.data;
@@ -121,11 +97,7 @@ function readPositionals(command: CommandSyntax, words: readonly string[]): Reco
       const expected = spec.choices === undefined ? spec.about : `one of ${spec.choices.join(', ')}`;
       throw new ChaosError('usage', `missing argument ${spec.name.toUpperCase()}: ${expected}`);
     }
-    for (const word of consumed) {
-      if (spec.choices !== undefined && !spec.choices.includes(word)) {
-        throw invalidChoiceError('invalid argument', word, spec.choices);
-      }
-    }
+    for (const word of consumed) checkChoice('invalid argument', word, spec.choices);
     if (spec.many === true) values[spec.name] = consumed;
     else if (consumed.length > 0) values[spec.name] = consumed[0];
     else if (spec.default !== undefined) values[spec.name] = spec.default;
@@ -134,8 +106,9 @@ function readPositionals(command: CommandSyntax, words: readonly string[]): Reco
   return values;
 }
 
-function invalidChoiceError(subject: string, value: string, choices: readonly string[]): ChaosError {
-  return new ChaosError('usage', `${subject}: ${JSON.stringify(value)} is not one of ${choices.join(', ')}`, {
+function checkChoice(subject: string, value: string, choices: readonly string[] | undefined): void {
+  if (choices === undefined || choices.includes(value)) return;
+  throw new ChaosError('usage', `${subject}: ${JSON.stringify(value)} is not one of ${choices.join(', ')}`, {
     hint: didYouMean(value, choices),
   });
 }

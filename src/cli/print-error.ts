@@ -31,15 +31,14 @@ function printChaosError(error: ChaosError, io: Io): void {
   const printedProblems = error.problems.slice(0, MAX_PROBLEMS);
   for (const problem of printedProblems) io.err(`${formatProblem(problem)}\n`);
   const omittedCount = error.problems.length - printedProblems.length;
-  if (omittedCount > 0) io.err(`... and ${omittedCount.toString()} more\n`);
+  if (omittedCount > 0) io.err(`... and ${omittedCount} more\n`);
   io.err(`chaos: ${error.message}\n`);
   if (error.hint !== undefined) io.err(`  hint: ${error.hint}\n`);
 }
 
 function printInternalError(error: unknown, io: Io): void {
-  const message = errorMessage(error);
   const details = isDebugEnabled(io) ? undefined : writeDetails(error, io);
-  const [firstLine = ''] = message.split('\n');
+  const [firstLine = ''] = errorMessage(error).split('\n');
   io.err(`chaos: internal error: ${firstLine}\n`);
   if (details !== undefined) io.err(`  details: ${details}\n`);
   if (isDebugEnabled(io)) io.err(`${formatStack(error)}\n`);
@@ -47,8 +46,7 @@ function printInternalError(error: unknown, io: Io): void {
 
 function writeDetails(error: unknown, io: Io): string | undefined {
   try {
-    const { XDG_STATE_HOME } = io.env;
-    const stateDirectory = XDG_STATE_HOME ?? join(homedir(), '.local', 'state');
+    const stateDirectory = io.env['XDG_STATE_HOME'] ?? join(homedir(), '.local', 'state');
     if (belongsToOtherUser(stateDirectory)) return DEBUG_HINT;
     const directory = join(stateDirectory, 'chaos');
     makeDirectory(directory);
@@ -61,7 +59,7 @@ function writeDetails(error: unknown, io: Io): string | undefined {
 }
 
 function isDebugEnabled(io: Io): boolean {
-  return io.env['CHAOS_DEBUG'] !== undefined && io.env['CHAOS_DEBUG'] !== '';
+  return (io.env['CHAOS_DEBUG'] ?? '') !== '';
 }
 
 /** Returns the stack trace of an error and of its causes. */

@@ -46,19 +46,24 @@ export async function runDoctor({ plans, driver, fix, json, connection }: Doctor
     : checkChaosOnPath();
   const runChecks = async (): Promise<DoctorReport> => {
     // The checks run in parallel because they wait for the network.
-    const [archive, containers, build] = await Promise.all([
+    const [archive, containerChecks, buildTools] = await Promise.all([
       checkArchiveAccess(),
       runContainerChecks(plans ?? []),
       driver === 'netns' ? checkImageBuildTools(io.env) : undefined,
     ]);
-    const images = build
-      ? [...checkBuiltInImages(plans, listUsableImages(io.env), build.builder), build.check, checkImagePullTools()]
+    const imageChecks = buildTools
+      ? [
+          ...checkBuiltInImages(plans, listUsableImages(io.env), buildTools.builder),
+          buildTools.check,
+          checkImagePullTools(),
+        ]
       : [];
+    const canBuildImages = buildTools?.check.ok === true && archive.ok;
     return checkMachine({
       faultPrograms: faults,
-      additionalChecks: [installationCheck, checkCache(io.env), archive, ...images, ...containers],
+      additionalChecks: [installationCheck, checkCache(io.env), archive, ...imageChecks, ...containerChecks],
       labSize: maxLabSize((plans ?? []).map(estimateLabSize)),
-      tryStartNode: build && ((location) => testNodeStartup(location, plans, build.check.ok && archive.ok, io.env)),
+      tryStartNode: buildTools && ((location) => testNodeStartup(location, plans, canBuildImages, io.env)),
     });
   };
   const getPendingFixes = (): readonly (readonly string[])[] => [

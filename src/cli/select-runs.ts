@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { RunSet } from '../history/gate.ts';
 import { selectLatestResults, withoutReplays } from '../history/latest-results.ts';
@@ -19,11 +20,7 @@ export function selectRuns(selector: string): RunSet {
   const { notRun = [] } = history.data;
   const runs = withoutReplays(history.data.runs);
   const batches = groupIntoBatches(runs, notRun);
-  if (batches.length === 0) {
-    throw new ChaosError('usage', `there are no runs in ${directory}`, {
-      hint: 'give a run directory, or a directory of runs',
-    });
-  }
+  if (batches.length === 0) throw noRunsError(directory);
   const selected = batch === undefined ? batches : selectBatches(batches, batch);
   if (selected.length === 0) throw missingBatchError(directory, batch ?? '', batches);
   const invocationTimes = new Set(selected.flatMap((entry) => entry.commandStartTimes));
@@ -42,18 +39,26 @@ export function selectRuns(selector: string): RunSet {
   };
 }
 
+export function noRunsError(directory: string): ChaosError {
+  return new ChaosError('usage', `there are no runs in ${directory}`, {
+    hint: 'give a run directory, or a directory of runs',
+  });
+}
+
 function missingBatchError(directory: string, name: string, batches: readonly RunBatch[]): ChaosError {
   if (name === 'previous' || name === 'earlier') {
     return new ChaosError('usage', `${directory} has only one batch, so there is no earlier batch to compare with`, {
       hint: 'commands less than an hour apart form one batch, unless they repeat a run; to compare runs of one batch, give their run directories',
     });
   }
+  // Suggest the start times of the last five batches. Show seconds only if two of them started in the same minute.
   const starts = batches.slice(-5).map(({ startedAt }) => startedAt);
-  const minutes = starts.map((startedAt) => startedAt.slice(0, 16));
-  const times = new Set(minutes).size === minutes.length ? minutes : starts.map((startedAt) => startedAt.slice(0, 19));
-  const names = new Set(['last', ...(batches.length > 1 ? ['previous', 'earlier'] : []), ...times]);
+  const minutes = starts.map((startedAt) => startedAt.slice(0, 'YYYY-MM-DDThh:mm'.length));
+  const seconds = starts.map((startedAt) => startedAt.slice(0, 'YYYY-MM-DDThh:mm:ss'.length));
+  const times = unique(minutes).length === minutes.length ? minutes : seconds;
+  const names = unique(['last', ...(batches.length > 1 ? ['previous', 'earlier'] : []), ...times]);
   return new ChaosError('usage', `${directory} has no batch '${name}'`, {
-    hint: `after the @, use one of ${[...names].join(', ')}`,
+    hint: `after the @, use one of ${names.join(', ')}`,
   });
 }
 
@@ -62,12 +67,12 @@ function describeUnreadableRecords(directory: string, history: FoundHistory, new
   const lines = history.storedLines.unreadable
     .filter(({ nextInvokedAt }) => nextInvokedAt === undefined || newestBatch.commandStartTimes.includes(nextInvokedAt))
     .map(({ lineNumber }) => `${join(directory, HISTORY_FILE)}:${lineNumber}`);
-  const [lineNumber] = lines;
+  const [firstLine] = lines;
   const more = lines.length > 1 ? ` (and ${lines.length - 1} more lines)` : '';
   return [
-    ...(lineNumber === undefined
+    ...(firstLine === undefined
       ? []
-      : [`${lineNumber}${more} is damaged or was written by a newer version, so a run may be missing`]),
+      : [`${firstLine}${more} is damaged or was written by a newer version, so a run may be missing`]),
     ...history.unreadableDirectories.map(
       (relativePath) => `${join(directory, relativePath)} has no readable report.json or run.json`,
     ),

@@ -41,7 +41,7 @@ export const command = defineCommand({
   ],
   options,
   examples: [['chaos attach --on user@labhost', 'get the progress, reports and exit code of the detached runs']],
-  labHostMode: 'parts',
+  labHostMode: 'pass-connection',
   requiresLabHost: true,
   prepare(settings, io) {
     if (settings.junit !== undefined) prepareJunit(settings.junit);
@@ -64,6 +64,7 @@ async function attach(
   options: RunSettings,
   io: Io,
 ): Promise<number> {
+  // `atOnce` is the number of parallel runs, and `note` holds the scenarios that `chaos run --detach` rejected.
   const { id, atOnce, retries, note } = detachedJob.job;
   const plannedRuns = detachedJob.runs.map(toPlannedRun);
   const rejected = (note as readonly StoredRejectedScenario[]).map(({ said, ...rest }) => ({

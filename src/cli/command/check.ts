@@ -1,10 +1,9 @@
 import { toSafeJson } from '../../errors/chaos-error.ts';
 import { renderTerminalHeader } from '../../report/terminal-summary.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';
-import { combineExitCodes } from '../exit-code.ts';
+import { combineExitCodes, exitCodeForOutcome } from '../exit-code.ts';
 import { defineCommand } from '../command.ts';
 import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
-import { exitCodeForOutcome } from '../exit-code.ts';
 import { join } from 'node:path';
 import { printReport } from '../run/output/print-report.ts';
 
@@ -32,6 +31,6 @@ export const command = defineCommand({
       }
       return exitCodeForOutcome(result.outcome, { allowInconclusive: args['allow-inconclusive'] });
     });
-    return Promise.resolve(combineExitCodes(exitCodes));
+    return combineExitCodes(exitCodes);
   },
 });

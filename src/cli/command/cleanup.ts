@@ -12,7 +12,7 @@ export const command = defineCommand({
   positionals: [],
   options: { 'dry-run': { type: 'boolean', about: 'print the actions without performing them' } },
   examples: [],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run({ 'dry-run': dryRun }, io) {
     const failures: string[] = [];
     const runs = findDeadRuns(io);

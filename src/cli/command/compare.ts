@@ -63,10 +63,10 @@ export const command = defineCommand({
     };
     io.out(args.json ? toSafeJson(comparison) : renderComparisonText(comparison, { isVerbose: args.verbose }));
     if (args.html !== undefined) {
-      writeComparisonPage(args.html, { comparison, before, after });
+      writeComparisonPage(args.html, comparison, before, after);
       io.err(`page  ${args.html}\n`);
     }
-    return Promise.resolve(0);
+    return 0;
   },
 });
 
@@ -97,17 +97,12 @@ function withChangedInputs(
   }
 }
 
-interface ComparisonPageInput {
-  readonly comparison: RunComparison;
-  readonly before: string;
-  readonly after: string;
-}
-
-function writeComparisonPage(file: string, { comparison, before, after }: ComparisonPageInput): void {
+/** `before` and `after` are the run selectors, as the user gave them. */
+function writeComparisonPage(file: string, comparison: RunComparison, before: string, after: string): void {
   const assets = readPageAssets('history/comparison-page');
   if (assets === undefined) {
     throw new ChaosError('cannot-run-here', 'cannot write the HTML page: chaos has not been built', {
-      hint: 'npm run build',
+      hint: 'run: npm run build',
     });
   }
   const pageDirectory = dirname(resolve(file));

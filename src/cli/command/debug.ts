@@ -41,9 +41,7 @@ export const command = defineCommand({
     const target = await readDebugTarget(directory, at);
     const { plan, repeats } = target.rerun;
     if (requestedNode !== undefined) checkNodeExists(plan, requestedNode);
-    const print = (line: string): void => {
-      io.err(`${toPrintableLine(line)}\n`);
-    };
+    const print = (line: string): void => io.err(`${toPrintableLine(line)}\n`);
     const clockSuffix = repeats.clock === 'real' ? ' in real time' : '';
     print(`Replaying ${directory}${clockSuffix} up to ${formatDebugMoment(target)}.`);
     using signals = new ProcessSignals();

@@ -32,7 +32,7 @@ export const command = defineCommand({
     json: { type: 'boolean', about: 'print the result as JSON' },
   },
   examples: [['chaos doctor --fix scenarios/flaky-wan.yml', 'install the requirements of this scenario']],
-  labHostMode: 'parts',
+  labHostMode: 'pass-connection',
   async run({ file, driver, fix, json }, io, host) {
     const plans = file.length === 0 ? undefined : await loadPlans(file, { driver, host }, io);
     if (host === undefined) return runDoctor({ plans, driver, fix, json }, io);
@@ -40,18 +40,8 @@ export const command = defineCommand({
       await withCaller(io, (caller) => host.installImages(topology, { driver, kernel: 'embedded' }, caller));
     }
     const { description, commandSuffix } = host.connection;
-    return runRemoteCommand(
-      host,
-      {
-        type: 'doctor',
-        plans,
-        driver,
-        fix,
-        json,
-        connection: { about: description, commandSuffix },
-      },
-      io,
-    );
+    const connection = { about: description, commandSuffix };
+    return runRemoteCommand(host, { type: 'doctor', plans, driver, fix, json, connection }, io);
   },
 });
 

@@ -28,14 +28,14 @@ export const command = defineCommand({
   run(args, io) {
     if (args.baseline === undefined) {
       throw new ChaosError('usage', 'gate needs --baseline RUNS', {
-        hint: `chaos gate ${args.runs} --baseline known-good-runs`,
+        hint: `for example: chaos gate ${args.runs} --baseline known-good-runs`,
       });
     }
     const tolerance = parseTolerance(args.tolerance);
     const [baseline, candidate] = [selectRuns(args.baseline), selectRuns(args.runs)];
     const gate = evaluateGate(baseline, candidate, { tolerance });
     io.out(args.json ? toSafeJson(gate) : `${renderGateText(gate)}\n${formatComparedSets(baseline, candidate)}`);
-    return Promise.resolve(gateExitCode(gate, args['allow-inconclusive']));
+    return gateExitCode(gate, args['allow-inconclusive']);
   },
 });
 

@@ -30,7 +30,7 @@ export const command = defineCommand({
     ['sudo chaos images build', 'build the images for all users of this machine'],
     ['chaos images build frr --release trixie', 'build FRRouting 10, and keep FRRouting 8 from bookworm'],
   ],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run({ names, release }, io) {
     const { ensureBuiltInImages } = await import('../../image/ensure-images.ts');
     const imageNames = (names.length === 0 ? BUILT_IN_IMAGE_NAMES : names).map((name) => `${name}@${release}`);

@@ -8,7 +8,7 @@ export const command = defineCommand({
   positionals: [],
   options: { json: { type: 'boolean', about: 'print the list as JSON' } },
   examples: [],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run({ json }, io) {
     const { listStoredImages } = await import('../../image/manage-images.ts');
     const images = listStoredImages(io.env);
@@ -21,7 +21,7 @@ export const command = defineCommand({
       const rows = images.map(({ manifest, store }) => {
         const versions = Object.entries(manifest.packages).map(([name, version]) => `${name} ${version}`);
         // Some images have dozens of packages, which would not fit into the table.
-        const summary = versions.length > 4 ? `${versions.length.toString()} packages` : versions.join(', ');
+        const summary = versions.length > 4 ? `${versions.length} packages` : versions.join(', ');
         return [formatImageName(manifest), manifest.layers.at(-1) ?? '', store, summary];
       });
       io.out(`${alignColumns([['IMAGE', 'DIGEST', 'STORE', 'VERSIONS'], ...rows]).join('\n')}\n`);

@@ -17,7 +17,7 @@ export const command = defineCommand({
     ['chaos images pull quay.io/frrouting/frr:10.2.1', 'pull from a registry (needs skopeo and umoci)'],
     ['chaos images pull docker-daemon:acme/router:7', 'copy from the local Docker daemon'],
   ],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run({ references }, io) {
     const { pullImages } = await import('../../image/manage-images.ts');
     await runImageOperation(io, (options) => pullImages(references, options));

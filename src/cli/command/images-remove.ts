@@ -7,7 +7,7 @@ export const command = defineCommand({
   positionals: [{ name: 'names', about: 'the images to remove', required: true, many: true }],
   options: {},
   examples: [['chaos images remove frr@trixie', 'remove the trixie build of frr']],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run({ names }, io) {
     const { removeImages } = await import('../../image/manage-images.ts');
     await runImageOperation(io, (options) => removeImages(names, options));

@@ -36,7 +36,7 @@ export const command = defineCommand({
     ['chaos init flaky-wan wan-tests', 'copy it into the directory wan-tests'],
   ],
   async run(args, io) {
-    const { bundledScenarioFile, directory, note } = parseInitRequest(args);
+    const { bundledScenarioFile, directory, note } = parseInitRequest(args.name, args.directory);
     const template =
       bundledScenarioFile === undefined ? STARTER_TEMPLATE : await loadBundledTemplate(bundledScenarioFile);
     const { writtenPaths, outdatedSchema } = writeTemplate(template, directory);
@@ -62,13 +62,7 @@ interface InitRequest {
  * Interprets the arguments of `chaos init`. A single argument is the target directory for the starter scenario, unless
  * it is the name of a bundled scenario.
  */
-function parseInitRequest({
-  name: argument,
-  directory,
-}: {
-  name: string | undefined;
-  directory: string | undefined;
-}): InitRequest {
+function parseInitRequest(argument: string | undefined, directory: string | undefined): InitRequest {
   if (argument === undefined) return { directory: '.' };
   const scenarios = listBundledScenarios();
   const name = parseScenarioName(argument) ?? '';
@@ -82,14 +76,13 @@ function parseInitRequest({
   }
   if (directory !== undefined || (hasYamlExtension(argument) && suggestion !== undefined && !isDirectory)) {
     throw new ChaosError('not-found', `there is no bundled scenario ${argument}`, {
-      hint: suggestion === undefined ? 'chaos list scenarios' : `did you mean ${suggestion}?`,
+      hint: suggestion === undefined ? 'run: chaos list scenarios' : `did you mean ${suggestion}?`,
     });
   }
   if (suggestion === undefined && isDirectory) return { directory: argument };
-  if (suggestion === undefined) {
-    const note = `${argument} is not a bundled scenario, so it was used as a directory name. To see the bundled ones: chaos list scenarios`;
-    return { directory: argument, note };
-  }
-  const note = `${argument} was used as a directory name. Did you mean the bundled scenario ${suggestion}? To copy it: chaos init ${suggestion} .`;
+  const note =
+    suggestion === undefined
+      ? `${argument} is not a bundled scenario, so it was used as a directory name. To see the bundled ones: chaos list scenarios`
+      : `${argument} was used as a directory name. Did you mean the bundled scenario ${suggestion}? To copy it: chaos init ${suggestion} .`;
   return { directory: argument, note };
 }

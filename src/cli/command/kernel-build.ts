@@ -33,7 +33,7 @@ export const command = defineCommand({
     },
   },
   examples: [['chaos kernel build --series 6.12', 'to use this kernel, set CHAOS_KERNEL_SERIES=6.12']],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run({ jobs, into, full, series: name }, io) {
     const series = name === undefined ? undefined : requireSeries(name, '--series');
     const { buildKernel } = await import('../../kernel/build.ts');
@@ -50,7 +50,7 @@ export const command = defineCommand({
       ...(into !== undefined && { into: resolve(io.cwd, into) }),
     }).finally(() => progressDisplay[Symbol.dispose]());
     const seconds = Math.round((performance.now() - startMs) / 1000);
-    io.out(`${formatEmbeddedKernel(kernel)}${seconds > 1 ? `, built in ${seconds.toString()} s` : ''}\n`);
+    io.out(`${formatEmbeddedKernel(kernel)}${seconds > 1 ? `, built in ${seconds} s` : ''}\n`);
     io.err(formatFallbackNotice(kernel));
     return 0;
   },

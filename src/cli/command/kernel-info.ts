@@ -11,7 +11,7 @@ export const command = defineCommand({
     full: { type: 'boolean', about: 'show the full kernel, which can also run Docker' },
   },
   examples: [],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run({ json, full }, io) {
     const config = full ? 'full' : 'lab';
     const { kernelBuildHint, findKernel } = await import('../../kernel/find-kernel.ts');

@@ -6,12 +6,10 @@ export const command = defineCommand({
   positionals: [],
   options: {},
   examples: [['$(chaos lab containerlab) validate -t LAB.clab.yml', 'validate a lab with containerlab itself']],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run(_args, io) {
     const { buildContainerlab } = await import('../../lab/containerlab/binary.ts');
-    const path = await buildContainerlab(process.env, (line) => {
-      io.err(`containerlab: ${line}\n`);
-    });
+    const path = await buildContainerlab(process.env, (line) => io.err(`containerlab: ${line}\n`));
     io.out(`${path}\n`);
     return 0;
   },

@@ -14,13 +14,14 @@ import {
 import { findDeadRuns } from '../lab/undo-dead-runs.ts';
 
 const STOP_TIMEOUT_MS = 90_000;
+
 export const command = defineCommand({
   name: 'down',
   about: 'stop a lab that is running in the background',
   positionals: [{ name: 'lab', about: 'the lab name (default: the only running lab)', required: false }],
   options: {},
   examples: [],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run({ lab: name }, io) {
     const deadLab = listBackgroundLabs(io.env).find((lab) => lab.name === name && !lab.isHeld);
     if (deadLab !== undefined && removeDeadLab(deadLab, io)) return EXIT.pass;
@@ -38,7 +39,7 @@ export const command = defineCommand({
     while (listBackgroundLabs(io.env).some((candidate) => candidate.name === lab.name && candidate.isHeld)) {
       if (performance.now() > deadline) {
         throw new ChaosError('lab-failed', `timed out waiting for the lab ${lab.name} to stop`, {
-          hint: `kill ${lab.pid?.toString() ?? ''}`,
+          hint: `to stop its process, run: kill ${lab.pid ?? ''}`,
         });
       }
       await sleep(50);

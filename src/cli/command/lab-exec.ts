@@ -12,11 +12,11 @@ export const command = defineCommand({
   },
   rest: 'COMMAND [ARGUMENTS]',
   examples: [['chaos lab exec fw-a -- ip -br address', 'show the addresses of the node fw-a']],
-  labHostMode: 'parts',
+  labHostMode: 'pass-connection',
   async run({ node, lab, rest }, io, host) {
     if (rest.length === 0 || rest[0] === '') {
       throw new ChaosError('usage', 'no command was given', {
-        hint: `chaos lab exec ${node} -- COMMAND`,
+        hint: `run: chaos lab exec ${node} -- COMMAND`,
       });
     }
     return execInNode({ lab, node, argv: rest, terminal: false }, io, host);

@@ -32,17 +32,14 @@ export const command = defineCommand({
     ['sudo chaos lab images build acme/web:1 frr@trixie', 'include a pulled or imported image'],
     ['sudo chaos lab images build --docker host', "also load them into the host's Docker daemon"],
   ],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run({ what: action, names, docker }, io) {
+    const { buildContainerImages, requireContainerImages } = await import('../../runner/docker/container-images.ts');
     if (action === 'path') {
-      const { requireContainerImages } = await import('../../runner/docker/container-images.ts');
       io.out(`${requireContainerImages(process.env, names).disk}\n`);
       return 0;
     }
-    const { buildContainerImages } = await import('../../runner/docker/container-images.ts');
-    const imageSet = await buildContainerImages(process.env, names, (line) => {
-      io.err(`images: ${line}\n`);
-    });
+    const imageSet = await buildContainerImages(process.env, names, (line) => io.err(`images: ${line}\n`));
     if (docker === 'host') {
       const { loadIntoHostDocker } = await import('../../lab/containerlab/load-images.ts');
       for (const name of await loadIntoHostDocker(process.env, imageSet)) io.err(`loaded into Docker: ${name}\n`);

@@ -40,6 +40,6 @@ export const command = defineCommand({
     }
     if (to === undefined) io.out(text);
     else writeFileSync(to, text, { flag: 'wx' });
-    return Promise.resolve(0);
+    return 0;
   },
 });

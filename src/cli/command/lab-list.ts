@@ -14,7 +14,7 @@ export const command = defineCommand({
   positionals: [],
   options: { json: { type: 'boolean', about: 'print the list as JSON' } },
   examples: [],
-  labHostMode: 'whole',
+  labHostMode: 'forward-command',
   async run({ json }, io) {
     const labs = [];
     for (const lab of listBackgroundLabs(io.env)) labs.push({ lab, nodes: await queryNodes(lab) });

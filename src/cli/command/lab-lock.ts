@@ -26,10 +26,7 @@ export const command = defineCommand({
     const nodes = await runImageOperation(io, async (options) =>
       withAddedPackages(await ensureNodeImages(topology, options), lock, options, true),
     );
-    const added = Object.assign({}, ...nodes.map(({ manifest }) => manifest.added)) as Record<
-      string,
-      { readonly version: string }
-    >;
+    const added = Object.fromEntries(nodes.flatMap(({ manifest }) => Object.entries(manifest.added ?? {})));
     for (const [name, { version }] of Object.entries(added)) io.out(`${name} ${version}\n`);
     return 0;
   },

@@ -10,9 +10,6 @@ export const command = defineCommand({
     lab: labNameOption,
   },
   examples: [['chaos lab shell router-a', 'open a shell in router-a, for example to run vtysh']],
-  labHostMode: 'parts',
-  run({ node, lab }, io, host) {
-    const terminal = io.outIsTty;
-    return execInNode({ lab, node, argv: ['bash', '-i'], terminal }, io, host);
-  },
+  labHostMode: 'pass-connection',
+  run: ({ node, lab }, io, host) => execInNode({ lab, node, argv: ['bash', '-i'], terminal: io.outIsTty }, io, host),
 });

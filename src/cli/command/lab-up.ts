@@ -40,7 +40,7 @@ export const command = defineCommand({
     ['chaos lab up -d flaky-wan.yml', "start a scenario's lab in the background"],
     ['chaos lab up --driver containerlab LAB.clab.yml', 'run the nodes as Docker containers'],
   ],
-  labHostMode: 'parts',
+  labHostMode: 'pass-connection',
   async prepare(args) {
     if (args.d && args.hold) throw new ChaosError('usage', '-d and --hold cannot be used together');
     await checkDriver(args);

@@ -40,39 +40,22 @@ export const command = defineCommand({
 });
 
 async function listItems(category: ListCategory, file: string | undefined, io: Io): Promise<ListItem[]> {
-  const kinds = await import('../list/kinds.ts');
-  switch (category) {
-    case 'faults':
-      return kinds.listFaults();
-    case 'observers':
-      return kinds.listObservers();
-    case 'probes':
-      return kinds.listProbes();
-    case 'services':
-      return kinds.listServices();
-    case 'drivers':
-      return kinds.listDrivers();
-    case 'profiles':
-      return kinds.listProfiles();
-    case 'scenarios':
-      return (await import('../../runner/read/named-scenarios.ts'))
-        .listScenarios(io.cwd)
-        .map((scenario) => ({ ...scenario }));
-    case 'signals':
-      if (file === undefined) {
-        throw new ChaosError('usage', 'missing argument FILE: the scenario whose signals you want to list');
-      }
-      return (await import('../list/signals.ts')).listScenarioSignals(file, io);
-    default:
-      return category satisfies never;
+  if (category === 'scenarios') {
+    const { listScenarios } = await import('../../runner/read/named-scenarios.ts');
+    return listScenarios(io.cwd).map((scenario) => ({ ...scenario }));
   }
+  if (category !== 'signals') return (await import('../list/kinds.ts')).BUILT_IN_LISTS[category]();
+  if (file === undefined) {
+    throw new ChaosError('usage', 'missing argument FILE: the scenario whose signals you want to list');
+  }
+  return (await import('../list/signals.ts')).listScenarioSignals(file, io);
 }
 
 function printItems(category: ListCategory, items: readonly ListItem[], io: Io): void {
   if (items.length === 0) io.err(`there are no ${category}\n`);
   const rows = items.map((item) => {
-    const unit = typeof item['unit'] === 'string' ? [item['type'], item['unit'], item['resolution']] : [];
-    return [item.name, ...unit.map(String), item.description];
+    const signalColumns = typeof item['unit'] === 'string' ? [item['type'], item['unit'], item['resolution']] : [];
+    return [item.name, ...signalColumns.map(String), item.description];
   });
   const header = category === 'signals' && rows.length > 0 ? [['signal', 'type', 'unit', 'resolution', 'meaning']] : [];
   for (const line of alignColumns([...header, ...rows])) io.out(`${line}\n`);

@@ -1,10 +1,9 @@
-import { ChaosError } from '../../errors/chaos-error.ts';
 import type { LiveHistory } from '../../history/latest-results.ts';
 import { renderOpenMetrics } from '../../history/open-metrics.ts';
 import { replaceFile } from '../../runner/history-file.ts';
 import { findHistory, toLiveHistory } from '../../runner/read-history.ts';
 import { defineCommand } from '../command.ts';
-import { parseRunSelector, selectRuns } from '../select-runs.ts';
+import { noRunsError, parseRunSelector, selectRuns } from '../select-runs.ts';
 
 export const command = defineCommand({
   name: 'metrics',
@@ -27,7 +26,7 @@ export const command = defineCommand({
     const text = renderOpenMetrics(loadHistory(runs));
     if (out === undefined) io.out(text);
     else replaceFile(out, text);
-    return Promise.resolve(0);
+    return 0;
   },
 });
 
@@ -36,10 +35,6 @@ function loadHistory(selector: string): LiveHistory {
   const { directory, batch } = parseRunSelector(selector);
   const history = toLiveHistory(findHistory(directory));
   const { runs, notRun = [] } = history;
-  if (runs.length + notRun.length === 0) {
-    throw new ChaosError('usage', `there are no runs in ${directory}`, {
-      hint: 'give a run directory, or a directory of runs',
-    });
-  }
+  if (runs.length + notRun.length === 0) throw noRunsError(directory);
   return batch === undefined ? history : { ...history, ...selectRuns(selector) };
 }

@@ -87,16 +87,15 @@ function toPcapRequest({ run, link, from, to, around }: PcapArgs, { plan }: RunF
 
 function parseTimeOption(text: string | undefined, option: string): number | undefined {
   if (text === undefined) return undefined;
-  const [, sign = '', rest = ''] = /^([+-]?)(.*)$/su.exec(text) ?? [];
+  const [, sign = '', quantity = ''] = /^([+-]?)(.*)$/su.exec(text) ?? [];
+  const message = `${option}: expected a time such as 4m50s, not '${text}'`;
   try {
-    const { dimension, value } = parseQuantity(rest);
+    const { dimension, value } = parseQuantity(quantity);
     if (dimension === 'duration') return sign === '-' ? -value : value;
   } catch (cause) {
-    throw new ChaosError('usage', `${option}: expected a time such as 4m50s, not '${text}'`, {
-      cause,
-    });
+    throw new ChaosError('usage', message, { cause });
   }
-  throw new ChaosError('usage', `${option}: expected a time such as 4m50s, not '${text}'`);
+  throw new ChaosError('usage', message);
 }
 
 /** Returns the time span around a whole step, or around the first violation of a check. */

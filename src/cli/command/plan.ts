@@ -23,7 +23,7 @@ export const command = defineCommand({
     json: { type: 'boolean', about: 'print the plan as JSON, as it is stored in run.json' },
   },
   examples: [['chaos plan flaky-wan.yml', 'show each step and its start time']],
-  labHostMode: 'parts',
+  labHostMode: 'pass-connection',
   async run({ file, seed, set, image, driver, json }, io, host) {
     await checkDriver({ driver });
     const { plan, scenario } = await readPlan(resolveScenario(file, io), {

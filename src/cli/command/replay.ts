@@ -1,16 +1,14 @@
 import { realpathSync } from 'node:fs';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
-import type { RunFile } from '../../events/run-file.ts';
 import { isFile } from '../../runner/archive-signature.ts';
-import type { RunProgress } from '../../runner/caller.ts';
+import type { ProgressFactory } from '../../runner/caller.ts';
 import { describeReplayDifferences } from '../../runner/compare-logs.ts';
 import { readReplayRequest } from '../../runner/read/rerun-request.ts';
 import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
-import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { updateDashboard } from '../run/output/update-dashboard.ts';
 import { startProgress } from '../run/progress/progress.ts';
@@ -44,11 +42,11 @@ export const command = defineCommand({
     ['chaos replay reports/20261121-120000-flaky-wan-1', 'exit code 0: identical, 1: different'],
     ['chaos replay bug.tar.gz --trust', 'use the kernel, engine and images in the archive'],
   ],
-  labHostMode: 'runs',
+  labHostMode: 'start-runs',
   prepare({ run, trust }) {
     if (isFile(run)) checkTrusted(run, trust);
   },
-  async run(args, io: Io, host) {
+  async run(args, io, host) {
     const { run: directory, out, quiet, verbose } = args;
     if (isFile(directory)) {
       if (host === undefined) return replayExportedRun(directory, args, io);
@@ -59,7 +57,7 @@ export const command = defineCommand({
     const request = readReplayRequest(directory);
     checkOutputDirectory(directory, out);
     using signals = new ProcessSignals();
-    const createProgress = (runFile: RunFile): Promise<RunProgress> => startProgress(runFile, io, { quiet, verbose });
+    const createProgress: ProgressFactory = (runFile) => startProgress(runFile, io, { quiet, verbose });
     const replay = await (host ?? localRunner).run(request, createCaller(io, signals), out, createProgress);
     updateDashboard({ out, isBatch: false }, [], io);
     if (signals.exitCode !== undefined) return signals.exitCode;

@@ -14,7 +14,7 @@ function isDirectoryOfRuns(directory: string): boolean {
 
 function dashboardOutError(directory: string): ChaosError {
   return new ChaosError('usage', `--out cannot be used for a dashboard: it is always written to ${directory}`, {
-    hint: `chaos report ${directory}`,
+    hint: `run: chaos report ${directory}`,
   });
 }
 
@@ -54,6 +54,6 @@ export const command = defineCommand({
       makeDirectory(target);
       for (const path of writeReports(target, evaluated)) io.out(`${path}\n`);
     }
-    return Promise.resolve(0);
+    return 0;
   },
 });

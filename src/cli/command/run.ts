@@ -34,7 +34,7 @@ export const command = defineCommand({
     ['chaos run --tag nightly scenarios/ --junit out.xml', 'run all scenarios with a tag, for CI'],
     ['chaos run flaky-wan.yml --on user@labhost', 'run on a lab host and download the report'],
   ],
-  labHostMode: 'runs',
+  labHostMode: 'start-runs',
   prepare,
   run: runScenarios,
 });

@@ -34,13 +34,12 @@ export const command = defineCommand({
     driver: driverOption,
   },
   examples: [['chaos validate scenarios/', 'validate all scenarios in a directory']],
-  labHostMode: 'parts',
+  labHostMode: 'pass-connection',
   async run({ file, set, image, driver }, io, host) {
     await checkDriver({ driver });
     const values = parseAssignments(set);
     const images = parseAssignments(image, '--image');
-    const isLab = (path: string): boolean => !isDirectory(path) && isLabFile(path);
-    const labPaths = file.filter((path) => tryOrDefault(false, () => isLab(path)));
+    const labPaths = file.filter(isReadableLabFile);
     const labExitCodes = labPaths.map((path) =>
       runAndReportError(io, () => {
         printLabNotes(readLab(path, {}, driver, images, host).topology, io);
@@ -48,8 +47,7 @@ export const command = defineCommand({
       }),
     );
     const scenarioPaths = file.filter((path) => !labPaths.includes(path));
-    const { scenarios, rejected } =
-      scenarioPaths.length === 0 ? { scenarios: [], rejected: [] } : findScenarios(scenarioPaths, [], io);
+    const { scenarios, rejected } = findScenarios(scenarioPaths, [], io);
     const exitCodes = [...(await Promise.all(labExitCodes)), ...rejected.map(({ code }) => code)];
     for (const scenario of scenarios) {
       const code = await runAndReportError(io, async () => {
@@ -116,15 +114,11 @@ async function runAndReportError(io: Io, body: () => void | Promise<void>): Prom
   }
 }
 
-function tryOrDefault<T>(fallback: T, body: () => T): T {
+function isReadableLabFile(path: string): boolean {
   try {
-    return body();
+    return statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true && isLabFile(path);
   } catch {
     // The error is reported when the file is read again.
-    return fallback;
+    return false;
   }
-}
-
-function isDirectory(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }

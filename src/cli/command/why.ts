@@ -57,7 +57,7 @@ export const command = defineCommand({
       'exit code 0: answered, 1: the failure was not reproduced, 2: inconclusive',
     ],
   ],
-  labHostMode: 'parts',
+  labHostMode: 'pass-connection',
   prepare({ run, check }) {
     readFailure(run, check);
   },

@@ -3,22 +3,12 @@ import { toSafeJson } from '../../errors/chaos-error.ts';
 import { alignColumns } from '../../report/columns.ts';
 
 export const GRAPH_FORMATS = ['text', 'mermaid', 'dot', 'json'] as const;
-export type GraphFormat = (typeof GRAPH_FORMATS)[number];
+type GraphFormat = (typeof GRAPH_FORMATS)[number];
 
 /** Formats the nodes and links of a topology for `chaos lab graph`. */
 export function formatGraph(topology: Topology, format: GraphFormat): string {
-  switch (format) {
-    case 'text':
-      return formatTextGraph(topology);
-    case 'mermaid':
-      return formatMermaidGraph(topology);
-    case 'dot':
-      return formatDotGraph(topology);
-    case 'json':
-      return toSafeJson(topology);
-    default:
-      return format satisfies never;
-  }
+  const formatters = { text: formatTextGraph, mermaid: formatMermaidGraph, dot: formatDotGraph, json: toSafeJson };
+  return formatters[format](topology);
 }
 
 function formatTextGraph(topology: Topology): string {
@@ -29,18 +19,16 @@ function formatTextGraph(topology: Topology): string {
   const links = topology.links.map((link) => [
     `  ${link.id}`,
     `${endpointName(link.a)} -- ${endpointName(link.b)}`,
-    `${formatMegabits(link.rateBitPerSec)} Mbit/s`,
-    `MTU ${link.mtu.toString()}`,
+    `${link.rateBitPerSec / 1e6} Mbit/s`,
+    `MTU ${link.mtu}`,
   ]);
   return [topology.name, 'nodes', ...alignColumns(nodes), 'links', ...alignColumns(links), ''].join('\n');
 }
 
-const formatMegabits = (bitPerSec: number): string => (bitPerSec / 1e6).toString();
-
 const quote = (text: string): string => `"${text.replaceAll('"', "'")}"`;
 
 function formatMermaidGraph(topology: Topology): string {
-  const ids = new Map(topology.nodes.map((node, i) => [node.name, `n${i.toString()}`]));
+  const ids = new Map(topology.nodes.map((node, i) => [node.name, `n${i}`]));
   const nodes = topology.nodes.map(
     (node) => `  ${ids.get(node.name) ?? ''}[${quote(`${node.name}<br>${node.mappedImage}`)}]`,
   );

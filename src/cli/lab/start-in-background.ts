@@ -25,6 +25,7 @@ export async function startInBackground(lab: PreparedLab, io: Io, commandSuffix:
   });
   closeSync(log);
   closeSync(lab.lockFd);
+  // The result is undefined if the lab is ready. Otherwise it is the exit code or signal of the background process.
   const exitStatus = await new Promise<number | NodeJS.Signals | undefined>((resolve) => {
     child.once('message', () => resolve(undefined));
     child.once('exit', (code, signal) => resolve(code ?? signal ?? undefined));

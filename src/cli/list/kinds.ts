@@ -5,9 +5,29 @@ import { observerKinds } from '../../observe/registry.ts';
 import { probeKinds } from '../../probe/registry.ts';
 import { images } from '../../service/registry.ts';
 
-// The lists for `chaos list` come directly from the plug-in registries, so they always match the implementation.
+/** An item in the output of `chaos list`. Each category adds its own fields. */
+export interface ListItem {
+  readonly name: string;
+  readonly description: string;
+  readonly [member: string]: unknown;
+}
 
-export function listFaults(): ListItem[] {
+/** These lists come directly from the plug-in registries, so they always match the implementation. */
+export const BUILT_IN_LISTS: Readonly<
+  Record<
+    'faults' | 'observers' | 'probes' | 'services' | 'drivers' | 'profiles',
+    () => ListItem[] | Promise<ListItem[]>
+  >
+> = {
+  faults: listFaults,
+  observers: () => Object.values(observerKinds).map(toKindItem),
+  probes: () => Object.values(probeKinds).map(toKindItem),
+  services: listServices,
+  drivers: listDrivers,
+  profiles: listProfiles,
+};
+
+function listFaults(): ListItem[] {
   return Object.values(faultKinds).map(({ name, about, scope: acts, example, schema }) => ({
     name,
     description: about,
@@ -18,7 +38,7 @@ export function listFaults(): ListItem[] {
 }
 
 /** Lists the named impairment profiles, with the source of their values. */
-export function listProfiles(): ListItem[] {
+function listProfiles(): ListItem[] {
   return Object.entries(impairProfiles).map(([name, { about, source, impair }]) => ({
     name,
     description: about,
@@ -28,26 +48,12 @@ export function listProfiles(): ListItem[] {
   }));
 }
 
-export function listObservers(): ListItem[] {
-  return Object.values(observerKinds).map(({ name, about, example, schema }) => ({
-    name,
-    description: about,
-    example,
-    parameters: parameterSchema(schema),
-  }));
-}
-
-export function listProbes(): ListItem[] {
-  return Object.values(probeKinds).map(({ name, about, example, schema }) => ({
-    name,
-    description: about,
-    example,
-    parameters: parameterSchema(schema),
-  }));
+function toKindItem({ name, about, example, schema }: (typeof observerKinds | typeof probeKinds)[string]): ListItem {
+  return { name, description: about, example, parameters: parameterSchema(schema) };
 }
 
 /** Lists the built-in images, with the packages that each adds to the base image. */
-export function listServices(): ListItem[] {
+function listServices(): ListItem[] {
   return Object.values(images).map((image) => ({
     name: image.name,
     description: image.about,
@@ -58,16 +64,9 @@ export function listServices(): ListItem[] {
   }));
 }
 
-export async function listDrivers(): Promise<ListItem[]> {
+async function listDrivers(): Promise<ListItem[]> {
   const { drivers } = await import('../../lab/registry.ts'); // Imported lazily because it loads native bindings (FFI).
   return Object.values(drivers).map(({ name, about }) => ({ name, description: about }));
-}
-
-/** An item in the output of `chaos list`. Each category adds its own fields. */
-export interface ListItem {
-  readonly name: string;
-  readonly description: string;
-  readonly [member: string]: unknown;
 }
 
 /** Returns the JSON Schema for the parameters of a fault, observer or probe, as they are written in YAML. */

@@ -70,7 +70,7 @@ function findLatestReport(directories: readonly string[], location: string): Fou
   // The start time of an unreadable run is unknown. The modification time of its directory decides whether it may be
   // the latest run.
   const unreadable = histories
-    .flatMap(({ root, unreadableDirectories: runs }) => runs.map((run) => join(root, run)))
+    .flatMap(({ root, unreadableDirectories }) => unreadableDirectories.map((run) => join(root, run)))
     .find((run) => latest === undefined || statSync(run).mtimeMs > Date.parse(latest.startedAt));
   const previous = (unreadable === undefined ? older : [latest, ...older]).find(
     (run) => run !== undefined && exists(join(run.directory, REPORT_FILE)),

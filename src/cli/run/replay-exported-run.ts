@@ -14,12 +14,11 @@ import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { updateDashboard } from './output/update-dashboard.ts';
+import type { ProgressOptions } from './progress/progress.ts';
 
-interface ArchiveReplayOptions {
+interface ArchiveReplayOptions extends ProgressOptions {
   readonly out?: string | undefined;
   readonly trust: boolean;
-  readonly quiet: boolean;
-  readonly verbose: boolean;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../collections/lists.ts';
 import { waitForBuild, findRunningBuild, type RunningBuild } from '../../../kernel/build-progress.ts';
 import { listBuiltKernels } from '../../../kernel/find-kernel.ts';
 import { shouldWaitForKernelBuild } from '../../../kernel/worth-waiting.ts';
@@ -24,9 +25,10 @@ export async function waitForKernelBuild(
   }
   io.err('waiting for the embedded kernel build to finish (use --kernel host to run without it)\n');
   using progressDisplay = await createBuildProgress(io);
-  if ((await waitForBuild(build.cache, progressDisplay)) === 'silent')
-    progressDisplay.onStep('the build has made no progress for a minute; continuing without it');
-  else progressDisplay.onStep('the build has ended');
+  const hasStalled = (await waitForBuild(build.cache, progressDisplay)) === 'silent';
+  progressDisplay.onStep(
+    hasStalled ? 'the build has made no progress for a minute; continuing without it' : 'the build has ended',
+  );
 }
 
 async function findBuildToAwait(
@@ -34,8 +36,7 @@ async function findBuildToAwait(
   settings: RunSettings,
   jobs: number,
 ): Promise<RunningBuild | undefined> {
-  const plans = plannedRuns.map(({ inputs }) => inputs.plan);
-  const totalLabTimeNs = plans.reduce((sum, plan) => sum + plan.ready.holdNs + plan.longestNs, 0);
+  const totalLabTimeNs = sumBy(plannedRuns, ({ inputs: { plan } }) => plan.ready.holdNs + plan.longestNs);
   for (const plannedRun of plannedRuns) {
     const { plan, place, noFaults } = toRunRequest(plannedRun, settings);
     const driver = resolveDriver(plan.topology, place);

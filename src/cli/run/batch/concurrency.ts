@@ -25,7 +25,7 @@ export function chooseConcurrency(
  * multiplied by the number of nodes.
  */
 export function chooseStartOrder(plannedRuns: readonly Pick<PlannedRun, 'inputs'>[], jobs: number): number[] {
-  const indexes = plannedRuns.map((_, index) => index);
+  const indexes = [...plannedRuns.keys()];
   if (jobs === 1) return indexes;
   const estimatedCosts = plannedRuns.map(({ inputs: { plan } }) => {
     return (plan.ready.holdNs + plan.longestNs) * plan.topology.nodes.length;

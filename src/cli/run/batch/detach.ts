@@ -53,10 +53,9 @@ export async function submitDetachedJob(batch: BatchRequest, host: LabHost, io: 
   const { connection, reports } = host;
   const now = new Date();
   const concurrency = chooseConcurrency(plannedRuns, settings, host.getMachineCapacity());
+  const timestamp = formatDirectoryTimestamp(now);
   using channel = connection.open('detach', {
-    id: [formatDirectoryTimestamp(now), ...(plannedRuns.length === 1 ? plannedRuns.map(({ name }) => name) : [])].join(
-      '-',
-    ),
+    id: plannedRuns.length === 1 ? `${timestamp}-${plannedRuns[0]!.name}` : timestamp,
     reports,
     order: chooseStartOrder(plannedRuns, concurrency),
     atOnce: concurrency,

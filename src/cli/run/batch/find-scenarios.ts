@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
+import { stripYamlExtension } from '../../../runner/read/named-scenarios.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import type { Scenario } from '../../../scenario/read-scenario.ts';
 import type { Io } from '../../io.ts';
@@ -32,7 +33,7 @@ export function findScenarios(paths: readonly string[], tags: readonly string[],
       const scenarioTags = scenario.data.tags ?? [];
       if (tags.every((tag) => scenarioTags.includes(tag))) scenarios.push(scenario);
     } catch (error) {
-      const scenario = basename(file).replace(/\.ya?ml$/i, '');
+      const scenario = stripYamlExtension(basename(file));
       rejected.push({ scenario, file, ...printAndCaptureError(error, io) });
     }
   }

@@ -7,7 +7,7 @@ import { exists } from '../../../linux/fs/read-or-default.ts';
 import type { RunFile } from '../../../events/run-file.ts';
 import { getOptionValues } from '../../../report/build-report.ts';
 import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
-import type { PlannedRun } from '../../../runner/read/planned-runs.ts';
+import { formatAssignments, type PlannedRun } from '../../../runner/read/planned-runs.ts';
 import type { TargetMachine } from '../../../runner/read/read-lab.ts';
 import { findHistory, toLiveHistory } from '../../../runner/read-history.ts';
 import { readRunFile } from '../../../runner/run-directory.ts';
@@ -55,9 +55,13 @@ export async function planLastFailed(settings: RunSettings, io: Io, host?: Targe
     ...notPassed.map((run) => toRerun(run, root, settings)),
     ...notRun
       .filter((entry) => !notPassedSeeds.has(getSeedKey(entry)))
-      .map(({ file, scenario, seed, variant }) => {
-        return { scenario, file: file ?? scenario, seed, set: variant, images: [] };
-      }),
+      .map(({ file, scenario, seed, variant }) => ({
+        scenario,
+        file: file ?? scenario,
+        seed,
+        set: variant,
+        images: [],
+      })),
   ];
   const { reruns: selectedReruns, unreadable } = selectReruns(reruns, settings, io);
   if (settings['no-faults'] && selectedReruns.some((rerun) => rerun.originalSettings?.noFaults === false)) {
@@ -190,6 +194,5 @@ async function planReruns(
 }
 
 function plannedRunKey({ inputs: { plan }, set, originalSettings }: PlannedRun): string {
-  const parameters = Object.entries(set).map(([name, value]) => `${name}=${value}`);
-  return JSON.stringify([plan.name, plan.seed, parameters.sort(), originalSettings?.noFaults === true]);
+  return JSON.stringify([plan.name, plan.seed, formatAssignments(set).sort(), originalSettings?.noFaults === true]);
 }

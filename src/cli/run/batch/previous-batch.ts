@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { toSafeJson } from '../../../errors/chaos-error.ts';
+import { errorCode, toSafeJson } from '../../../errors/chaos-error.ts';
 import { exists, readOrDefault } from '../../../linux/fs/read-or-default.ts';
 import { isDiskFull } from '../../../linux/fs/full-disk.ts';
 import { removeTree } from '../../../linux/fs/remove-tree.ts';
@@ -110,13 +110,11 @@ export function movePreviousBatch(
     }
     if (tryMove(directory, destination)) previousDirectory = dirname(destination);
   }
-  for (const plannedRun of plannedRuns) {
-    for (const name of tableFileNames(plannedRun.inputs.plan.name)) {
-      const destination = join(batchDirectory, PREVIOUS_DIRECTORY, name);
-      if (previousDirectory !== undefined && !exists(destination))
-        readOrDefault(false, () => renameSync(join(batchDirectory, name), destination));
-      else rmSync(join(batchDirectory, name), { force: true });
-    }
+  for (const name of plannedRuns.flatMap(({ inputs }) => tableFileNames(inputs.plan.name))) {
+    const tableFile = join(batchDirectory, name);
+    const destination = join(batchDirectory, PREVIOUS_DIRECTORY, name);
+    if (previousDirectory === undefined || exists(destination)) rmSync(tableFile, { force: true });
+    else readOrDefault(false, () => renameSync(tableFile, destination));
   }
   return previousDirectory;
 }
@@ -140,7 +138,7 @@ function tryMove(directory: string, destination: string): boolean {
     renameSync(directory, destination);
     return true;
   } catch (error) {
-    if (!UNMOVABLE_ERRORS.includes((error as NodeJS.ErrnoException).code)) throw error;
+    if (!UNMOVABLE_ERRORS.includes(errorCode(error))) throw error;
     return false;
   }
 }

@@ -6,13 +6,14 @@ export interface RejectedScenario {
   /** The scenario name, or the file name if the file could not be read. */
   readonly scenario: string;
   readonly file: string;
+  /** The exit code for the error. */
   readonly code: number;
   /** The error text that was printed. */
   readonly errorOutput: string;
 }
 
 /** Prints an error with `printError`, and returns the exit code and the printed text. */
-export function printAndCaptureError(error: unknown, io: Io): { readonly code: number; readonly errorOutput: string } {
+export function printAndCaptureError(error: unknown, io: Io): Pick<RejectedScenario, 'code' | 'errorOutput'> {
   let errorOutput = '';
   const err = (text: string): void => {
     errorOutput += text;

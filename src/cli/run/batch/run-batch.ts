@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { sumBy } from '../../../collections/lists.ts';
 import { readOrDefault, exists } from '../../../linux/fs/read-or-default.ts';
 import { formatLabeledLine } from '../../../report/paint.ts';
 import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
@@ -56,27 +57,21 @@ async function runAll(
   const jobs = chooseConcurrency(plannedRuns, settings, runner.getMachineCapacity());
   if (runner === localRunner) await waitForKernelBuild(plannedRuns, settings, jobs, io);
   using interrupts = new ProcessSignals();
-  const baseContext = {
-    settings,
-    runner,
-    io,
-    interrupts,
-    invokedAt: new Date().toISOString(),
-    jobs,
+  const invokedAt = new Date().toISOString();
+  const runAndReport = async (batchDirectory: string | undefined): Promise<PlannedRunOutcome[]> => {
+    const outcomes = await runQueue(plannedRuns, { settings, runner, io, interrupts, invokedAt, jobs, batchDirectory });
+    reportOutcomes({ outcomes, rejected }, settings, batchDirectory, io);
+    return outcomes;
   };
   if (plannedRuns.length === 1) {
     if (out !== undefined) removeStaleJunit(out);
-    const outcomes = await runQueue(plannedRuns, { ...baseContext, batchDirectory: undefined });
-    reportOutcomes({ outcomes, rejected }, settings, undefined, io);
-    return outcomes;
+    return await runAndReport(undefined);
   }
   const batchDirectory = out ?? createUniqueDirectory('reports', formatDirectoryTimestamp(new Date()));
   try {
     if (!settings.quiet && runner.isDetached !== true && runner.connectionLost?.aborted !== true)
       printBatchHeader(plannedRuns, jobs, batchDirectory, io);
-    const outcomes = await runQueue(plannedRuns, { ...baseContext, batchDirectory });
-    reportOutcomes({ outcomes, rejected }, settings, batchDirectory, io);
-    return outcomes;
+    return await runAndReport(batchDirectory);
   } finally {
     if (out === undefined) removeIfEmpty(batchDirectory);
   }
@@ -89,9 +84,9 @@ export function removeStaleJunit(directory: string): void {
 }
 
 function printBatchHeader(plannedRuns: readonly PlannedRun[], jobs: number, batchDirectory: string, io: Io): void {
-  const minutes = plannedRuns.reduce((sum, { inputs }) => sum + inputs.plan.longestNs, 0) / 60e9;
+  const minutes = sumBy(plannedRuns, ({ inputs }) => inputs.plan.longestNs) / 60e9;
   io.err(
-    `${plannedRuns.length.toString()} runs, ${jobs.toString()} at a time, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
+    `${plannedRuns.length} runs, ${jobs} at a time, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
       `in ${batchDirectory}\n` +
       `(to resume after an interrupt, repeat the command with --out ${batchDirectory})\n`,
   );
@@ -114,7 +109,7 @@ function removeOldBatches(outcomes: readonly PlannedRunOutcome[], { keep, out }:
     const { removed, retained } = pruneBatches(root, keep, io.env, tableFileNames);
     const shortRoot = shortenPath(root, io.cwd);
     if (removed.length > 0) {
-      io.err(`--keep ${keep}: removed ${formatCount(removed.length, 'run')} of older batches from ${shortRoot}\n`); // prettier-ignore
+      io.err(`--keep ${keep}: removed ${formatCount(removed.length, 'run')} of older batches from ${shortRoot}\n`);
       for (const directory of removed) io.err(`  ${join(shortRoot, directory)}\n`);
     }
     for (const { directory, reason } of retained) {

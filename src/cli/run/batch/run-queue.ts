@@ -4,7 +4,6 @@ import { exists } from '../../../linux/fs/read-or-default.ts';
 import { formatRunHeadline } from '../../../report/terminal-summary.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { combineExitCodes, EXIT, exitCodeForOutcome } from '../../exit-code.ts';
-import type { Io } from '../../io.ts';
 import { printError } from '../../print-error.ts';
 import type { PlannedRun } from '../../../runner/read/planned-runs.ts';
 import { findResumableRun, finishBatch, markAsResumable, movePreviousBatch } from './previous-batch.ts';
@@ -14,8 +13,7 @@ import type { ProcessSignals } from '../../process-signals.ts';
 import { runWithRetries, type PlannedRunContext } from './run-with-retries.ts';
 import { compressEvents } from '../../../runner/compress-log.ts';
 import { findReportPath, shortenPath, UNFINISHED_BATCH_MARKER } from '../../../runner/run-directory.ts';
-import type { FinishedRun, Runner } from '../../../runner/run.ts';
-import type { RunSettings } from '../run-settings.ts';
+import type { FinishedRun } from '../../../runner/run.ts';
 import { openBatchProgress, type BatchProgress } from '../progress/batch-progress.ts';
 import { chooseStartOrder } from './concurrency.ts';
 import { formatOutcomeWord, printReport } from '../output/print-report.ts';
@@ -24,7 +22,8 @@ import { formatOutcomeWord, printReport } from '../output/print-report.ts';
 export interface PlannedRunOutcome {
   readonly plannedRun: PlannedRun;
   readonly code: number;
-  readonly finished: FinishedRun | undefined;
+  readonly finished?: FinishedRun | undefined;
+  /** A remark for the summary, such as 'did not run'. Empty for an ordinary finished run. */
   readonly note: string;
   /** The printed error that explains why the run has no result. */
   readonly errorOutput?: string;
@@ -32,13 +31,8 @@ export interface PlannedRunOutcome {
   readonly reuseNote?: string;
 }
 
-export interface BatchContext {
-  readonly settings: RunSettings;
-  readonly runner: Runner;
-  readonly io: Io;
+export interface BatchContext extends Omit<PlannedRunContext, 'out'> {
   readonly interrupts: ProcessSignals;
-  /** The time at which the command started. All of its runs share this value. */
-  readonly invokedAt: string;
   /** The number of parallel runs. */
   readonly jobs: number;
   /** The parent of the run directories, if there are several runs. */
@@ -143,76 +137,41 @@ function ignoreChaosError(error: unknown): undefined {
 async function runOrReuse(
   plannedRun: PlannedRun,
   reusableRun: FinishedRun | undefined,
-  context: BatchContext & Pick<PlannedRunContext, 'batchProgress'>,
+  context: BatchContext,
 ): Promise<PlannedRunOutcome> {
-  const { settings, runner, io, interrupts, invokedAt, batchDirectory, batchProgress } = context;
+  const { settings, runner, io, interrupts, batchDirectory, batchProgress } = context;
   const isBatch = batchDirectory !== undefined;
   const out = isBatch ? join(batchDirectory, plannedRun.name) : settings.out;
   const getInterruptedOutcome = (): PlannedRunOutcome | undefined =>
     interrupts.exitCode === undefined
       ? undefined
-      : {
-          plannedRun,
-          code: interrupts.exitCode,
-          finished: undefined,
-          note: 'not started: interrupted',
-        };
+      : { plannedRun, code: interrupts.exitCode, note: 'not started: interrupted' };
   // A detached run may have finished before the interrupt, so its result is still requested.
   const interruptedBefore = runner.isDetached === true ? undefined : getInterruptedOutcome();
   if (interruptedBefore !== undefined) return interruptedBefore;
   if (reusableRun !== undefined) {
     const note = `kept from an interrupted batch (started ${reusableRun.report.run.startedAt})`;
     batchProgress?.reportFinished(`${formatOutcomeWord(reusableRun.report)}  ${plannedRun.label}  ${note}`);
-    return {
-      plannedRun,
-      code: exitCodeForRun(reusableRun, context),
-      finished: reusableRun,
-      note,
-      reuseNote: note,
-    };
+    return { plannedRun, code: exitCodeForRun(reusableRun, context), finished: reusableRun, note, reuseNote: note };
   }
   try {
-    const finished = await runWithRetries(plannedRun, {
-      settings,
-      runner,
-      io,
-      interrupts,
-      invokedAt,
-      out,
-      batchProgress,
-    });
+    const finished = await runWithRetries(plannedRun, { ...context, out });
     if (isBatch) markAsResumable(finished);
     printFinishedRun(finished, plannedRun, context);
     if (isBatch) await compressEvents(finished.directory);
     const code = exitCodeForRun(finished, context);
     if (finished.writeError === undefined) return { plannedRun, code, finished, note: '' };
-    const codes = [code, printError(finished.writeError, io)];
-    return {
-      plannedRun,
-      code: combineExitCodes(codes),
-      finished,
-      note: 'reports not written',
-    };
+    const combinedCode = combineExitCodes([code, printError(finished.writeError, io)]);
+    return { plannedRun, code: combinedCode, finished, note: 'reports not written' };
   } catch (error) {
     const interruptedDuring = getInterruptedOutcome();
     if (interruptedDuring !== undefined) return interruptedDuring;
     if (runner.connectionLost?.aborted === true) {
       const errorOutput = errorMessage(runner.connectionLost.reason);
-      return {
-        plannedRun,
-        code: EXIT.cannotRunHere,
-        errorOutput,
-        finished: undefined,
-        note: CONNECTION_LOST_NOTE,
-      };
+      return { plannedRun, code: EXIT.cannotRunHere, errorOutput, note: CONNECTION_LOST_NOTE };
     }
     if (isBatch) io.err(`${plannedRun.label}:\n`);
-    return {
-      plannedRun,
-      ...printAndCaptureError(error, io),
-      finished: undefined,
-      note: 'did not run',
-    };
+    return { plannedRun, ...printAndCaptureError(error, io), note: 'did not run' };
   }
 }
 
@@ -234,7 +193,7 @@ function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchCo
 function printFinishedRun(
   finished: FinishedRun,
   plannedRun: PlannedRun,
-  { settings, io, batchDirectory, batchProgress }: BatchContext & Pick<PlannedRunContext, 'batchProgress'>,
+  { settings, io, batchDirectory, batchProgress }: BatchContext,
 ): void {
   const { directory, report, bug } = finished;
   if (bug !== null) io.err(`chaos: internal error in the engine\n  details: ${bug}\n`);

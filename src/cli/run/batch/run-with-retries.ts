@@ -16,12 +16,12 @@ export interface PlannedRunContext {
   readonly runner: Runner;
   readonly io: Io;
   readonly interrupts: Interrupts;
-  /** The time at which the command started. */
+  /** The time at which the command started. All of its runs share this value. */
   readonly invokedAt: string;
   /** The run directory. If undefined, a new one is created under reports/. */
   readonly out: string | undefined;
   /** The shared progress display of a batch. Undefined if this run is shown alone. */
-  readonly batchProgress: BatchProgress | undefined;
+  readonly batchProgress?: BatchProgress | undefined;
 }
 
 /**
@@ -37,22 +37,17 @@ export async function runWithRetries(plannedRun: PlannedRun, context: PlannedRun
   for (let retry = 1; ; retry++) {
     const request = { ...toRunRequest(plannedRun, settings), invokedAt };
     const finished = await runner.run(request, createCaller(io, interrupts), out, createProgress);
+    const hasRetriesLeft = retry <= settings['retry-stalled'];
+    if (!isInvalidatedByHost(finished) || !hasRetriesLeft || interrupts.receivedSignal !== undefined) return finished;
     const { host } = finished.result;
-    if (
-      !isInvalidatedByHost(finished) ||
-      retry > settings['retry-stalled'] ||
-      interrupts.receivedSignal !== undefined
-    ) {
-      return finished;
-    }
     // The retry uses the same directory.
     out ??= shortenPath(finished.directory, io.cwd);
-    const stalledDirectory = `${out}-stalled-${retry.toString()}`;
+    const stalledDirectory = `${out}-stalled-${retry}`;
     // An earlier batch may have left a directory with this name.
     removeTree(stalledDirectory);
     if (existsSync(out)) renameSync(out, stalledDirectory);
     io.err(`${plannedRun.label}: invalid run because of a problem on the host (${host.problems.join('; ')})\n`);
-    io.err(`  kept as ${stalledDirectory}; retry ${retry.toString()} of ${settings['retry-stalled'].toString()}\n`);
+    io.err(`  kept as ${stalledDirectory}; retry ${retry} of ${settings['retry-stalled']}\n`);
   }
 }
 

@@ -1,7 +1,10 @@
 import { isAbsolute } from 'node:path';
+import { formatAssignments } from '../../../runner/read/planned-runs.ts';
+import { increment } from '../../../collections/maps.ts';
+import { describeRejected, describeNotRun } from './not-run.ts';
 import { renderJunit, type JunitEntry } from '../../../report/junit.ts';
 import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
-import { firstErrorLine, type RejectedScenario } from '../batch/rejected-scenario.ts';
+import type { RejectedScenario } from '../batch/rejected-scenario.ts';
 import type { PlannedRunOutcome } from '../batch/run-queue.ts';
 
 /**
@@ -14,24 +17,17 @@ export function formatBatchJunit(
   cwd: string,
 ): string {
   const variantName = ({ plannedRun }: PlannedRunOutcome): string =>
-    [plannedRun.inputs.plan.name, ...formatAssignments(plannedRun)].join('\n');
+    [plannedRun.inputs.plan.name, ...formatAssignments(plannedRun.set)].join('\n');
   const runCountsByVariant = new Map<string, number>();
-  for (const outcome of outcomes) {
-    const name = variantName(outcome);
-    runCountsByVariant.set(name, (runCountsByVariant.get(name) ?? 0) + 1);
-  }
+  for (const outcome of outcomes) increment(runCountsByVariant, variantName(outcome));
   return renderJunit([
-    ...rejected.map(({ scenario, file, errorOutput }): JunitEntry => ({
-      scenario,
-      file,
-      variant: [],
-      seed: null,
+    ...rejected.map((rejection): JunitEntry => ({
+      ...describeRejected(rejection),
       type: 'invalid',
-      reason: firstErrorLine(errorOutput),
-      details: errorOutput,
+      details: rejection.errorOutput,
     })),
     ...outcomes.map((outcome): JunitEntry => {
-      const { plannedRun, finished, note, errorOutput = '' } = outcome;
+      const { finished, errorOutput = '' } = outcome;
       const includeSeedInName = (runCountsByVariant.get(variantName(outcome)) ?? 0) > 1;
       if (finished !== undefined) {
         const { report, directory } = finished;
@@ -44,22 +40,8 @@ export function formatBatchJunit(
         };
         return { report, namesSeed: includeSeedInName, location, kept: outcome.reuseNote };
       }
-      const { name: scenario, file, seed } = plannedRun.inputs.plan;
-      return {
-        scenario,
-        file,
-        variant: formatAssignments(plannedRun),
-        seed,
-        namesSeed: includeSeedInName,
-        type: errorOutput === '' ? 'not started' : 'did not run',
-        reason: errorOutput === '' ? note : firstErrorLine(errorOutput),
-        details: errorOutput,
-      };
+      const type = errorOutput === '' ? 'not started' : 'did not run';
+      return { ...describeNotRun(outcome), namesSeed: includeSeedInName, type, details: errorOutput };
     }),
   ]);
-}
-
-/** Returns a run's parameters as name=value, as on the command line. */
-export function formatAssignments({ set }: PlannedRunOutcome['plannedRun']): readonly string[] {
-  return Object.entries(set).map(([name, value]) => `${name}=${value}`);
 }

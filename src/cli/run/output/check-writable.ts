@@ -13,7 +13,7 @@ export function checkWritable(option: string, path: string, defaultName: string)
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats?.isDirectory() === true) {
     throw new ChaosError('usage', `${option}: ${path} is a directory`, {
-      hint: `${option} ${join(path, defaultName)}`,
+      hint: `give a file name, for example: ${option} ${join(path, defaultName)}`,
     });
   }
   if (stats === undefined) makeDirectory(dirname(path));

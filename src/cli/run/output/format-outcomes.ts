@@ -3,7 +3,6 @@ import { formatCount } from '../../../check/format.ts';
 import { formatRunHeadline } from '../../../report/terminal-summary.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
-import type { FinishedRun } from '../../../runner/run.ts';
 import type { Io } from '../../io.ts';
 import { firstErrorLine, type RejectedScenario } from '../batch/rejected-scenario.ts';
 import { formatOutcomeWord } from './print-report.ts';
@@ -29,16 +28,11 @@ const MAX_LISTED_CHECKS = 3;
 export function formatProblemRuns({ outcomes, rejected }: BatchResults, io: Io): string {
   const problemOutcomes = outcomes.filter((outcome) => !isPass(outcome));
   const notRun = problemOutcomes.filter(({ finished }) => finished === undefined);
-  const finishedProblems = problemOutcomes.flatMap((outcome) =>
-    outcome.finished === undefined ? [] : [{ ...outcome, ran: outcome.finished }],
-  );
-  const isShort = finishedProblems.length > MAX_DETAILED_RUNS;
+  const isShort = problemOutcomes.length - notRun.length > MAX_DETAILED_RUNS;
   return [
     ...rejected.map(({ file, errorOutput }) => `NOT RUN  ${file}  ${firstErrorLine(errorOutput)}`),
     ...formatNotRun(notRun),
-    ...finishedProblems.flatMap(({ plannedRun, ran: run, note }) =>
-      formatRun(plannedRun.label, run, note, { isShort, io }),
-    ),
+    ...problemOutcomes.flatMap((outcome) => formatFinishedRun(outcome, isShort, io)),
   ].join('\n');
 }
 
@@ -63,37 +57,35 @@ function formatNote(note: string): string {
   return note === '' ? '' : ` (${note.replace(/ \(([^()]*)\)$/u, ', $1')})`;
 }
 
-function formatRun(
-  label: string,
-  { report: rawReport, directory }: FinishedRun,
-  note: string,
-  { isShort, io }: { readonly isShort: boolean; readonly io: Io },
+/** Returns no lines for a run without a result. */
+function formatFinishedRun(
+  { plannedRun: { label }, finished, note }: PlannedRunOutcome,
+  isShort: boolean,
+  io: Io,
 ): readonly string[] {
-  const report = sanitizeStrings(rawReport);
+  if (finished === undefined) return [];
+  const report = sanitizeStrings(finished.report);
   const failed = report.checks.filter(({ outcome }) => outcome === 'fail');
   const omittedCount = failed.length - MAX_LISTED_CHECKS;
   return [
     `${formatOutcomeWord(report)}  ${label}  ${formatRunHeadline(report)}${formatNote(note)}`,
     ...(isShort ? [] : failed.slice(0, MAX_LISTED_CHECKS)).map(({ name, observed }) => `      ✗  ${name}: ${observed}`),
     ...(isShort || omittedCount <= 0 ? [] : [`      and ${formatCount(omittedCount, 'more check')}`]),
-    `      ${shortenPath(findReportPath(directory), io.cwd)}`,
+    `      ${shortenPath(findReportPath(finished.directory), io.cwd)}`,
   ];
 }
 
 /** Formats the number of passed runs, and lists the runs that were kept from an interrupted batch. */
 export function formatPassedSummary({ outcomes, rejected }: BatchResults): string {
-  const passed = outcomes.filter(isPass);
-  const reused = outcomes.filter((outcome) => outcome.reuseNote !== undefined);
-  const allPassed = passed.length === outcomes.length + rejected.length;
-  const count = String(passed.length);
-  return [
-    passed.length === 0
-      ? ''
-      : allPassed
-        ? `${passed.length === 2 ? 'Both' : `All ${count}`} runs passed.`
-        : `${count} of ${formatCount(outcomes.length + rejected.length, 'run')} passed.`,
-    ...reused.map(({ plannedRun, reuseNote: reason = '' }) => `${plannedRun.label}  ${reason}`),
-  ]
-    .filter((line) => line !== '')
-    .join('\n');
+  const passedCount = outcomes.filter(isPass).length;
+  const passedLines = passedCount === 0 ? [] : [formatPassedCount(passedCount, outcomes.length + rejected.length)];
+  const reusedLines = outcomes.flatMap(({ plannedRun, reuseNote }) =>
+    reuseNote === undefined ? [] : [`${plannedRun.label}  ${reuseNote}`],
+  );
+  return [...passedLines, ...reusedLines].join('\n');
+}
+
+function formatPassedCount(passedCount: number, totalCount: number): string {
+  if (passedCount < totalCount) return `${passedCount} of ${formatCount(totalCount, 'run')} passed.`;
+  return passedCount === 2 ? 'Both runs passed.' : `All ${passedCount} runs passed.`;
 }

@@ -89,11 +89,9 @@ function buildTables(finished: readonly FinishedRun[], batchDirectory: string): 
 }
 
 function buildTable(runs: readonly FinishedRun[], batchDirectory: string): RunTable {
+  const reports = runs.map(({ report }) => report);
   const links = runs.map(({ directory }) => relative(batchDirectory, join(directory, 'report.html')));
-  return buildRunTable(
-    runs.map(({ report }) => report),
-    links,
-  );
+  return buildRunTable(reports, links);
 }
 
 /** Writes the tables next to the run directories. */

@@ -1,4 +1,5 @@
 import { join, relative, resolve } from 'node:path';
+import { describeRejected, describeNotRun } from './not-run.ts';
 import { errorMessage } from '../../../errors/chaos-error.ts';
 import type { NotRun } from '../../../history/history-data.ts';
 import { exists } from '../../../linux/fs/read-or-default.ts';
@@ -9,8 +10,6 @@ import { addDashboardLink } from '../../../runner/link-dashboard.ts';
 import { shortenPath } from '../../../runner/run-directory.ts';
 import { writeDashboard } from '../../../runner/write-dashboard.ts';
 import type { Io } from '../../io.ts';
-import { formatAssignments } from './batch-junit.ts';
-import { firstErrorLine } from '../batch/rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 import type { BatchResults } from './format-outcomes.ts';
 
@@ -32,11 +31,8 @@ export function updateDashboardAfterBatch(results: BatchResults, settings: RunSe
   const notRun =
     hasSeveralEntries || hasRunBefore(notRunEntries, findReportsRoot(settings.out, true, io.cwd)) ? notRunEntries : [];
   if (!hasFinishedRun && notRun.length === 0) return undefined;
-  const dashboardPath = updateDashboard(
-    { out: settings.out, isBatch: isBatch || (!hasFinishedRun && hasHistory(settings, io)) },
-    notRun,
-    io,
-  );
+  const holdsSeveralRuns = isBatch || (!hasFinishedRun && hasHistory(settings, io));
+  const dashboardPath = updateDashboard({ out: settings.out, isBatch: holdsSeveralRuns }, notRun, io);
   // The first reports in a directory are written before the dashboard exists, so add their dashboard links now.
   for (const { finished } of results.outcomes) {
     if (dashboardPath !== undefined && finished !== undefined) addDashboardLink(finished.directory);
@@ -91,22 +87,7 @@ export function findReportsRoot(out: string | undefined, isBatch: boolean, cwd: 
 function listNotRun({ outcomes, rejected }: BatchResults): readonly NotRun[] {
   const invocationTimes = outcomes.flatMap(({ finished }) => finished?.report.run.invokedAt ?? []);
   const invokedAt = invocationTimes[0] ?? new Date().toISOString();
-  return [
-    ...rejected.map(({ scenario, file, errorOutput }) => {
-      return {
-        scenario,
-        file,
-        variant: [],
-        seed: null,
-        invokedAt,
-        reason: firstErrorLine(errorOutput),
-      };
-    }),
-    ...outcomes.flatMap(({ plannedRun, finished, note, errorOutput = '' }) => {
-      if (finished !== undefined) return [];
-      const { name: scenario, file, seed } = plannedRun.inputs.plan;
-      const reason = errorOutput === '' ? note : firstErrorLine(errorOutput);
-      return [{ scenario, file, variant: formatAssignments(plannedRun), seed, invokedAt, reason }];
-    }),
-  ];
+  const outcomesWithoutResult = outcomes.filter(({ finished }) => finished === undefined);
+  const descriptions = [...rejected.map(describeRejected), ...outcomesWithoutResult.map(describeNotRun)];
+  return descriptions.map(({ reason, ...run }) => ({ ...run, invokedAt, reason }));
 }

@@ -4,11 +4,8 @@ import { silentProgress, type RunProgress } from '../../../runner/caller.ts';
 import type { Io } from '../../io.ts';
 import { formatUrgentMessage } from './progress.ts';
 import { RunTracker } from './run-tracker.ts';
-import { truncateLine, createScreenIo, openScreen, type Screen } from './screen.ts';
-import { formatClockDuration } from './format-progress.ts';
-
-const HEARTBEAT_MS = 30_000;
-const REDRAW_MS = 250;
+import { startScreenUpdates, truncateLine, createScreenIo, openScreen, type Screen } from './screen.ts';
+import { formatLabTimeProgress, formatClockDuration } from './format-progress.ts';
 
 /** The progress display of a batch: a line per finished run and, in a terminal, a live line per active run. */
 export interface BatchProgress extends Disposable {
@@ -46,22 +43,20 @@ function createBatchProgress(totalRuns: number, screen: Screen, io: Io): BatchPr
     return `${finishedCount} of ${totalRuns} runs done; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
   };
   const formatRunLine = ([label, tracker]: readonly [string, RunTracker]): string => {
-    const activeSteps = tracker.steps.filter(({ startedNs, endedNs }) => startedNs !== null && endedNs === null);
-    const steps = activeSteps.map(({ name }) => name).join(', ');
-    const labTimeProgress = `${formatClockDuration(tracker.nowNs / 1e6)} of about ${formatClockDuration(tracker.estimatedDurationNs / 1e6)}`;
-    return tracker.isReady ? `${label}  ${labTimeProgress}  ${steps}`.trimEnd() : `${label}  ${tracker.phase}`;
+    if (!tracker.isReady) return `${label}  ${tracker.phase}`;
+    const steps = tracker.activeSteps.map(({ name }) => name).join(', ');
+    return `${label}  ${formatLabTimeProgress(tracker)}  ${steps}`.trimEnd();
   };
-  const draw = (): void => {
-    const lines = [...activeRuns].map((entry) => `▸  ${formatRunLine(entry)}`);
-    screen.draw([...lines, `   ${formatTotals()}`].map((line) => truncateLine(line, screen.columns)));
-  };
-  const timer = screen.isLive
-    ? setInterval(draw, REDRAW_MS)
-    : setInterval(() => {
-        const runs = [...activeRuns].map(formatRunLine).join('; ');
-        screen.print(`   ... ${formatTotals()}${runs === '' ? '' : ` (${runs})`}`);
-      }, HEARTBEAT_MS);
-  timer.unref();
+  const updates = startScreenUpdates(screen, {
+    formatLiveLines() {
+      const lines = [...activeRuns].map((entry) => `▸  ${formatRunLine(entry)}`);
+      return [...lines, `   ${formatTotals()}`].map((line) => truncateLine(line, screen.columns));
+    },
+    formatHeartbeat() {
+      const runs = [...activeRuns].map(formatRunLine).join('; ');
+      return `   ... ${formatTotals()}${runs === '' ? '' : ` (${runs})`}`;
+    },
+  });
   return {
     io: createScreenIo(screen, io),
     trackRun(label, run) {
@@ -87,11 +82,10 @@ function createBatchProgress(totalRuns: number, screen: Screen, io: Io): BatchPr
     reportFinished(line) {
       finishedCount += 1;
       // Truncate the line only in a terminal. A log file gets the full line.
-      screen.print(screen.isLive ? truncateLine(line, screen.columns) : line);
-      if (!screen.isLive) timer.refresh();
+      updates.print(screen.isLive ? truncateLine(line, screen.columns) : line);
     },
     [Symbol.dispose]() {
-      clearInterval(timer);
+      updates.stop();
       // Leave an empty line before the summary.
       screen.draw([]);
       screen.print('');

@@ -26,9 +26,9 @@ export function describeEvent(event: RunEvent, formattedValue?: string): string 
     case 'act':
       return describeStep(event);
     case 'gap':
-      return `lost ${event.lost.toString()} records from ${event.source}`;
+      return `lost ${event.lost} records from ${event.source}`;
     case 'storm-aborted':
-      return `${event.step}: storm stopped, each frame crossed ${event.segment.link} ${event.amplification.toFixed(1)} times (limit ${event.most.toString()})`;
+      return `${event.step}: storm stopped, each frame crossed ${event.segment.link} ${event.amplification.toFixed(1)} times (limit ${event.most})`;
     case 'recovered':
       return `recovered at ${(event.since / 1e9).toFixed(1)} s`;
     case 'not-recovered':
@@ -127,11 +127,8 @@ function describeStep(event: StepEvent): string | undefined {
       return `step ${event.step} was skipped: ${event.reason}${unmetConditions}`;
     }
     case 'node-fault':
-      return event.problems.length > 0
-        ? `  ${event.step} ${event.edge}: ${event.problems.join('; ')}`
-        : event.readBack === ''
-          ? undefined
-          : `    ${event.readBack}`;
+      if (event.problems.length > 0) return `  ${event.step} ${event.edge}: ${event.problems.join('; ')}`;
+      return event.readBack === '' ? undefined : `    ${event.readBack}`;
     default:
       return event satisfies never;
   }

@@ -35,13 +35,13 @@ export function formatFinishedStep(tracker: RunTracker, step: TrackedStep, colum
 export function formatLiveLines(tracker: RunTracker, wallTimes: WallTimes, columns: number): readonly string[] {
   if (tracker.isHeld) return [truncateLine(`▸  ${formatTimeProgress(tracker, wallTimes)}`, columns)];
   const now = tracker.nowNs;
+  const pending = tracker.getPendingConditions();
   if (!tracker.isReady) {
-    const pending = tracker.getPendingConditions();
     const isWaiting = tracker.phase === 'waiting until the lab is ready' && pending.length > 0;
     const activity = isWaiting ? `waiting for ${pending.join(', ')}` : tracker.phase;
     return [truncateLine(`▸  ${activity}`, columns), `   ${formatClockDuration(wallTimes.elapsedMs)} elapsed`];
   }
-  const activeSteps = tracker.steps.filter(({ startedNs, endedNs }) => startedNs !== null && endedNs === null);
+  const { activeSteps } = tracker;
   const upcoming = tracker.steps.filter(
     ({ startedNs, endedNs, skipped }) => startedNs === null && endedNs === null && skipped === undefined,
   );
@@ -51,7 +51,6 @@ export function formatLiveLines(tracker: RunTracker, wallTimes: WallTimes, colum
     return appendWhileFitting(`▸  ${padStepName(tracker, name)}  ${progress}`, i === 0 ? changedSignals : [], columns);
   });
   if (activeSteps.length === 0) {
-    const pending = tracker.getPendingConditions();
     const activity = pending.length > 0 ? `waiting for ${pending.join(', ')}` : changedSignals.join('  ');
     const name = tracker.isRecovering ? 'recovery' : 'no fault';
     lines.push(truncateLine(`▸  ${padStepName(tracker, name)}  ${activity}`.trimEnd(), columns));
@@ -83,7 +82,12 @@ export function formatTimeProgress(tracker: RunTracker, { elapsedMs, sinceReadyM
   const remainingNs = estimatedDurationNs - nowNs;
   const canEstimate = sinceReadyMs !== null && nowNs > 0 && remainingNs > 0;
   const remaining = canEstimate ? `, about ${formatClockDuration((sinceReadyMs / nowNs) * remainingNs)} left` : '';
-  return `${formatClockDuration(nowNs / 1e6)} of about ${formatClockDuration(estimatedDurationNs / 1e6)}; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
+  return `${formatLabTimeProgress(tracker)}; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
+}
+
+/** Formats the lab time so far and its estimated total: '5m21s of about 7m30s'. */
+export function formatLabTimeProgress({ nowNs, estimatedDurationNs }: RunTracker): string {
+  return `${formatClockDuration(nowNs / 1e6)} of about ${formatClockDuration(estimatedDurationNs / 1e6)}`;
 }
 
 function padStepName({ steps }: RunTracker, name: string): string {
@@ -113,13 +117,9 @@ export function formatClockDuration(ms: number): string {
   return `${Math.floor(seconds / 60)}m${pad(seconds % 60)}s`;
 }
 
-function formatKernelLine({ kernel, clock, why }: RunFile): string {
-  return `kernel    ${kernel}, ${formatClockName(clock)}: ${why}`;
-}
-
 /** Formats the `--verbose` header of a run: its timeline, where it runs and why, and its expected duration. */
 export function formatVerboseHeader(run: RunFile): string {
-  const { plan, clock, docker, noFaults } = run;
+  const { plan, kernel, clock, why, docker, noFaults } = run;
   const labTime = formatElapsedMs((plan.ready.holdNs + plan.longestNs) / 1e6);
   const expectedDuration =
     clock === 'warp'
@@ -127,7 +127,7 @@ export function formatVerboseHeader(run: RunFile): string {
       : `up to ${labTime}, the same as the lab time`;
   return [
     describePlan(plan).trimEnd(),
-    formatKernelLine(run),
+    `kernel    ${kernel}, ${formatClockName(clock)}: ${why}`,
     ...(docker ? [`docker    ${docker.why}`] : []),
     `duration  ${expectedDuration}`,
     ...(noFaults ? ['control   no faults are injected (--no-faults)'] : []),

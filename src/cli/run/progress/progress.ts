@@ -5,7 +5,7 @@ import type { Io } from '../../io.ts';
 import { describeEvent, describeStall } from './describe-event.ts';
 import { formatHoldMessage } from './hold-message.ts';
 import { RunTracker } from './run-tracker.ts';
-import { openScreen, type Screen } from './screen.ts';
+import { startScreenUpdates, openScreen, type Screen } from './screen.ts';
 import {
   formatClockDuration,
   formatFinishedStep,
@@ -16,9 +16,6 @@ import {
   type WallTimes,
 } from './format-progress.ts';
 import { createVerboseProgress, type ProgressView } from './verbose-progress.ts';
-
-const HEARTBEAT_MS = 30_000;
-const REDRAW_MS = 250;
 
 export interface ProgressOptions {
   readonly quiet: boolean;
@@ -34,10 +31,10 @@ export async function startProgress(
 ): Promise<RunProgress> {
   const enterListener = listenForEnter(run);
   if (quiet) {
-    const message = (engineMessage: EngineMessage): void => {
+    const handleMessage = (engineMessage: EngineMessage): void => {
       if (engineMessage.type === 'lab-open') io.err(`${formatHoldMessage(engineMessage)}\n`);
     };
-    return { ...silentProgress, ...enterListener, handleMessage: message };
+    return { ...silentProgress, ...enterListener, handleMessage };
   }
   const screen = await openScreen(io);
   if (verbose) screen.print(formatVerboseHeader(run));
@@ -86,15 +83,10 @@ function listenForEnter({ pauseAt }: RunFile): Pick<RunProgress, 'offerResume'> 
 function createStepProgress(run: RunFile, screen: Screen, nowMs: () => number): ProgressView {
   const tracker = new RunTracker(run.plan);
   const getWallTimes = createWallClock(tracker, nowMs);
-  const draw = (): void => screen.draw(formatLiveLines(tracker, getWallTimes(), screen.columns));
-  const timer = screen.isLive
-    ? setInterval(draw, REDRAW_MS)
-    : setInterval(() => screen.print(`   ... ${formatTimeProgress(tracker, getWallTimes())}`), HEARTBEAT_MS);
-  timer.unref();
-  const print = (line: string): void => {
-    screen.print(line);
-    if (!screen.isLive) timer.refresh();
-  };
+  const { print, stop } = startScreenUpdates(screen, {
+    formatLiveLines: () => formatLiveLines(tracker, getWallTimes(), screen.columns),
+    formatHeartbeat: () => `   ... ${formatTimeProgress(tracker, getWallTimes())}`,
+  });
   const printFinishedSteps = (includeAll = false): void => {
     for (const step of tracker.takeFinishedSteps(includeAll)) print(formatFinishedStep(tracker, step, screen.columns));
   };
@@ -110,7 +102,7 @@ function createStepProgress(run: RunFile, screen: Screen, nowMs: () => number): 
     },
     print,
     [Symbol.dispose]() {
-      clearInterval(timer);
+      stop();
       printFinishedSteps(true);
       // Leave an empty line before the result.
       screen.draw([]);

@@ -1,4 +1,5 @@
-import type { Plan, PlannedCondition } from '../../../plan/plan.ts';
+import { unique } from '../../../collections/lists.ts';
+import type { Plan } from '../../../plan/plan.ts';
 import type { EngineMessage } from '../../../events/engine-message.ts';
 import type { RunEvent } from '../../../events/events.ts';
 import { evaluate, getSignalPaths } from '../../../scenario/expression/evaluate.ts';
@@ -24,7 +25,7 @@ const REPORT_DELAY_NS = 3e9;
 /** Tracks the state of a run from the engine's messages. It produces no output. */
 export class RunTracker {
   readonly #plan: Plan;
-  readonly #steps: readonly TrackedStep[];
+  readonly steps: readonly TrackedStep[];
   readonly #unreportedSteps = new Set<TrackedStep>();
   readonly signals: SignalDeviationTracker;
   /** The estimated lab time of the run, including the recovery period after the last step. */
@@ -34,24 +35,24 @@ export class RunTracker {
   labTimeMs: number | null = null;
   isReady = false;
   isRecovering = false;
+  /** True while the lab is paused or kept up for the user. */
   isHeld = false;
 
   constructor(plan: Plan) {
     this.#plan = plan;
-    this.#steps = plan.steps.map(({ id, startNs, endNs }) => {
+    this.steps = plan.steps.map(({ id, startNs, endNs }) => {
       return { name: id, maxDurationNs: endNs - startNs, startedNs: null, endedNs: null };
     });
-    this.signals = new SignalDeviationTracker([
-      ...new Set(plan.checks.flatMap(({ expression }) => getSignalPaths(expression))),
-    ]);
+    const checkedSignals = unique(plan.checks.flatMap(({ expression }) => getSignalPaths(expression)));
+    this.signals = new SignalDeviationTracker(checkedSignals);
     const { recovery } = plan;
     const lastStepEndNs = Math.max(0, ...plan.steps.map(({ endNs, latest }) => latest?.endNs ?? endNs));
     const recoveryNs = recovery.type === 'time' ? recovery.forNs : recovery.holdNs;
     this.estimatedDurationNs = Math.max(lastStepEndNs + recoveryNs, plan.watchUntilNs ?? 0);
   }
 
-  get steps(): readonly TrackedStep[] {
-    return this.#steps;
+  get activeSteps(): readonly TrackedStep[] {
+    return this.steps.filter(({ startedNs, endedNs }) => startedNs !== null && endedNs === null);
   }
 
   get nowNs(): number {
@@ -75,9 +76,7 @@ export class RunTracker {
    */
   takeFinishedSteps(all = false): readonly TrackedStep[] {
     if (this.#unreportedSteps.size === 0) {
-      const activeStepStartsNs = this.#steps.flatMap(({ startedNs, endedNs }) =>
-        startedNs !== null && endedNs === null ? [startedNs] : [],
-      );
+      const activeStepStartsNs = this.activeSteps.flatMap(({ startedNs }) => startedNs ?? []);
       this.signals.discardBefore(Math.min(this.nowNs - REPORT_DELAY_NS, ...activeStepStartsNs));
     }
     const dueSteps = [...this.#unreportedSteps].filter(
@@ -91,12 +90,8 @@ export class RunTracker {
   /** Returns the ready or recovery conditions that are not met yet. */
   getPendingConditions(): readonly string[] {
     const { ready, recovery } = this.#plan;
-    const conditions: readonly PlannedCondition[] = !this.isReady
-      ? ready.that
-      : this.isRecovering && recovery.type === 'until'
-        ? recovery.conditions
-        : [];
-    return conditions
+    const recoveryConditions = this.isRecovering && recovery.type === 'until' ? recovery.conditions : [];
+    return (this.isReady ? recoveryConditions : ready.that)
       .filter(({ expression }) => evaluate(expression, (path) => this.signals.getValue(path)) !== true)
       .map(({ text }) => text);
   }
@@ -111,7 +106,7 @@ export class RunTracker {
       this.isRecovering = event.phase === 'recovery';
     }
     if (event.type !== 'edge' && event.type !== 'skipped') return;
-    const step = this.#steps.find(({ name }) => name === event.step);
+    const step = this.steps.find(({ name }) => name === event.step);
     if (step === undefined) return;
     if (event.type === 'skipped') step.skipped = event.reason;
     else if (event.edge === 'start') step.startedNs = event.t;

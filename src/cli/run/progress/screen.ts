@@ -1,3 +1,4 @@
+import { sumBy } from '../../../collections/lists.ts';
 import { replaceControlCharacters } from '../../../errors/chaos-error.ts';
 import { isLiveTerminal, type Io } from '../../io.ts';
 
@@ -12,6 +13,8 @@ export interface Screen extends Disposable {
 }
 
 const DEFAULT_COLUMNS = 80;
+const REDRAW_MS = 250;
+const DEFAULT_HEARTBEAT_MS = 30_000;
 
 export async function openScreen(io: Io): Promise<Screen> {
   return isLiveTerminal(io) ? await createLiveScreen(io) : createPlainScreen(io);
@@ -37,7 +40,8 @@ async function createLiveScreen(io: Io): Promise<Screen> {
   const clear = (): void => {
     const rows = drawnLines.map((line) => Math.max(1, Math.ceil(line.length / columns())));
     logUpdate.clear();
-    const extraRows = rows.reduce((sum, rowCount) => sum + rowCount - 1, 0);
+    const extraRows = sumBy(rows, (rowCount) => rowCount - 1);
+    // The escape codes move the cursor up one row and erase that row.
     if (extraRows > 0) terminal.write('\u001b[1A\u001b[2K'.repeat(extraRows));
     drawnLines = [];
   };
@@ -65,6 +69,33 @@ async function createLiveScreen(io: Io): Promise<Screen> {
     },
     draw,
     [Symbol.dispose]: clear,
+  };
+}
+
+interface ScreenContent {
+  readonly formatLiveLines: () => readonly string[];
+  readonly formatHeartbeat: () => string;
+  readonly heartbeatMs?: number;
+}
+
+/**
+ * Redraws the live lines in a terminal. Any other output gets a periodic heartbeat line instead, which shows that chaos
+ * is still working. The returned `print` prints a line and postpones the next heartbeat.
+ */
+export function startScreenUpdates(
+  screen: Screen,
+  { formatLiveLines, formatHeartbeat, heartbeatMs = DEFAULT_HEARTBEAT_MS }: ScreenContent,
+): { readonly print: (line: string) => void; readonly stop: () => void } {
+  const timer = screen.isLive
+    ? setInterval(() => screen.draw(formatLiveLines()), REDRAW_MS)
+    : setInterval(() => screen.print(formatHeartbeat()), heartbeatMs);
+  timer.unref();
+  return {
+    print(line) {
+      screen.print(line);
+      if (!screen.isLive) timer.refresh();
+    },
+    stop: () => clearInterval(timer),
   };
 }
 

@@ -29,14 +29,12 @@ export class SignalThrottle {
   shouldSuppress({ signal, t }: SignalEvent, text: string): boolean {
     const previous = this.#signals.get(signal);
     const recent = (previous?.recentTimesNs ?? []).filter((ns) => t - ns < QUIET_PERIOD_NS);
-    const recentNs = [...recent, t].slice(-MAX_CHANGES);
-    const isSuppressed = (previous?.suppressedCount ?? 0) > 0 || recent.length === MAX_CHANGES;
-    const suppressedCount = isSuppressed ? (previous?.suppressedCount ?? 0) + 1 : 0;
-    const firstNs = suppressedCount > 1 ? (previous?.firstSuppressedNs ?? t) : t;
+    const isAlreadySuppressed = previous !== undefined && previous.suppressedCount > 0;
+    const isSuppressed = isAlreadySuppressed || recent.length === MAX_CHANGES;
     this.#signals.set(signal, {
-      recentTimesNs: recentNs,
-      suppressedCount,
-      firstSuppressedNs: firstNs,
+      recentTimesNs: [...recent, t].slice(-MAX_CHANGES),
+      suppressedCount: isSuppressed ? (previous?.suppressedCount ?? 0) + 1 : 0,
+      firstSuppressedNs: isAlreadySuppressed ? previous.firstSuppressedNs : t,
       lastChangeNs: t,
       lastLine: text,
     });

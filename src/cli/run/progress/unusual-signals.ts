@@ -1,3 +1,5 @@
+import { appendTo } from '../../../collections/maps.ts';
+import { sumBy } from '../../../collections/lists.ts';
 import type { RunEvent } from '../../../events/events.ts';
 import type { SignalValue } from '../../../scenario/expression/ast.ts';
 import { formatNs } from '../../../check/format.ts';
@@ -37,9 +39,7 @@ export class SignalDeviationTracker {
     this.#currentValues.set(signal, { value, formatted: shown });
     const baseline = this.#baseline.get(signal);
     if (baseline === undefined || value === null || value === baseline.value) return;
-    const periods = this.#periods.get(signal) ?? [];
-    periods.push({ value, formatted: shown, fromNs: atNs, toNs: Infinity });
-    this.#periods.set(signal, periods);
+    appendTo(this.#periods, signal, { value, formatted: shown, fromNs: atNs, toNs: Infinity });
   }
 
   /** Uses the current values as the baseline. */
@@ -66,9 +66,7 @@ export class SignalDeviationTracker {
     return this.#paths.flatMap((path) => {
       const periods = (this.#periods.get(path) ?? []).filter((period) => period.fromNs < toNs && period.toNs > fromNs);
       if (periods.length === 0) return [];
-      const totalNs = periods.reduce((sum, period) => {
-        return sum + Math.min(toNs, period.toNs) - Math.max(fromNs, period.fromNs);
-      }, 0);
+      const totalNs = sumBy(periods, (period) => Math.min(toNs, period.toNs) - Math.max(fromNs, period.fromNs));
       const episodes = periods.filter((item, i) => periods[i - 1]?.toNs !== item.fromNs).length;
       const episodeSuffix = episodes === 1 ? '' : ` in ${episodes} episodes`;
       return [`${formatState(path, periods)} for ${formatNs(roundDuration(totalNs))}${episodeSuffix}`];
@@ -92,7 +90,7 @@ function formatState(path: string, values: readonly DisplayedValue[]): string {
   const shown = new Set(values.map((item) => item.formatted));
   if (shown.size === 1) return `${path} = ${first.formatted}`;
   if (typeof first.value !== 'number') return `${path} = ${[...shown].slice(0, 3).join(', ')}`;
-  const sorted = [...values].sort((a, b) => Number(a.value) - Number(b.value));
+  const sorted = values.toSorted((a, b) => Number(a.value) - Number(b.value));
   return `${path} = ${sorted[0]?.formatted ?? ''} to ${sorted.at(-1)?.formatted ?? ''}`;
 }
 

@@ -4,10 +4,9 @@ import { describeEvent, describeStall } from './describe-event.ts';
 import { formatHoldMessage } from './hold-message.ts';
 import type { RunProgress } from '../../../runner/caller.ts';
 import { SignalThrottle } from './signal-throttle.ts';
-import type { Screen } from './screen.ts';
+import { startScreenUpdates, type Screen } from './screen.ts';
 
 const HEARTBEAT_MS = 10_000;
-const REDRAW_MS = 250;
 
 export type ProgressView = Omit<RunProgress, 'offerResume'>;
 
@@ -22,32 +21,27 @@ interface StatusLineState {
 export function createVerboseProgress(screen: Screen): ProgressView {
   const startMs = performance.now();
   const elapsed = (): string => formatElapsedMs(performance.now() - startMs);
-  const status = createStatus();
-  const draw = (): void => screen.draw([`  ${formatStatus(status, elapsed())}`]);
-  const timer = screen.isLive
-    ? setInterval(draw, REDRAW_MS)
-    : setInterval(() => screen.print(`  ... ${formatStatus(status, elapsed())}`), HEARTBEAT_MS);
-  timer.unref();
-  return {
-    handleMessage(message) {
-      const lines = formatMessage(status, message, elapsed());
-      for (const line of lines) screen.print(line);
-      if (lines.length > 0 && !screen.isLive) timer.refresh();
-    },
-    print: (text) => screen.print(text),
-    [Symbol.dispose]: () => clearInterval(timer),
-  };
-}
-
-function createStatus(): StatusLineState {
-  return {
+  const status: StatusLineState = {
     labMs: null,
     phase: 'starting',
     activeSteps: new Set(),
     throttle: new SignalThrottle(),
   };
+  const updates = startScreenUpdates(screen, {
+    formatLiveLines: () => [`  ${formatStatus(status, elapsed())}`],
+    formatHeartbeat: () => `  ... ${formatStatus(status, elapsed())}`,
+    heartbeatMs: HEARTBEAT_MS,
+  });
+  return {
+    handleMessage(message) {
+      for (const line of formatMessage(status, message, elapsed())) updates.print(line);
+    },
+    print: (text) => screen.print(text),
+    [Symbol.dispose]: updates.stop,
+  };
 }
 
+/** Updates the status from a message. Returns the line that describes the message, if it is shown. */
 function applyMessage(status: StatusLineState, message: EngineMessage): string | undefined {
   switch (message.type) {
     case 'beat':
@@ -93,13 +87,10 @@ function formatMessage(status: StatusLineState, message: EngineMessage, elapsed:
     event?.type === 'run-ended' || (event?.type === 'edge' && (event.edge === 'start' || event.edge === 'end'));
   const nowNs = isBoundary ? undefined : (status.labMs ?? -Infinity) * 1e6;
   const messageLines = text === undefined || isSuppressed ? [] : [text];
-  return [...throttle.takeSummaries(nowNs), ...messageLines].map(
-    (line) => formatPrefix(status, message, elapsed) + line,
-  );
+  return [...throttle.takeSummaries(nowNs), ...messageLines].map((line) => formatPrefix(status, elapsed) + line);
 }
 
-function formatPrefix(status: StatusLineState, message: EngineMessage, elapsed: string): string {
-  const labMs = message.type === 'event' ? message.event.t / 1e6 : status.labMs;
+function formatPrefix({ labMs }: StatusLineState, elapsed: string): string {
   return `  ${(labMs === null ? '' : formatLabTimestamp(labMs)).padStart(11)}  ${elapsed.padStart(10)}  `;
 }
 
