@@ -61,7 +61,7 @@ export function checkFaultServices(plan: Plan): void {
  * Returns the names of the services that a node's image starts, which can depend on the mounted configuration files.
  * For an existing lab, returns the running programs.
  */
-export function listNodeServices(name: string, topology: Topology): readonly string[] {
+function listNodeServices(name: string, topology: Topology): readonly string[] {
   const attachedNode = topology.attached?.nodes.find((item) => item.name === name);
   if (attachedNode !== undefined) return attachedNode.programs;
   const node = topology.nodes.find((item) => item.name === name);

@@ -63,7 +63,7 @@ export async function readProvenance(
   };
 }
 
-export function chaosVersion(): string {
+function chaosVersion(): string {
   const text = readFileSync(join(packageRoot, 'package.json'), 'utf8');
   return (JSON.parse(text) as { version: string }).version;
 }

@@ -25,6 +25,9 @@ import { ARCHIVE_ROOT, detectArchiveEncoding, isFile } from './archive-signature
  */
 const MAX_RUN_FILE_BYTES = 512 * 2 ** 20;
 
+/** The parent of the run directories, unless `--out` is given. It is relative to the working directory. */
+export const DEFAULT_REPORTS_DIRECTORY = 'reports';
+
 /** A placeholder file that reserves disk space for the final records of a run. */
 export const RESERVE_FILE = '.spare';
 
@@ -152,7 +155,7 @@ export function acquireRunDirectory(
   id: string,
   environment: Environment,
 ): Disposable & { readonly path: string } {
-  const path = out ?? createUniqueDirectory('reports', id);
+  const path = out ?? createUniqueDirectory(DEFAULT_REPORTS_DIRECTORY, id);
   if (listPendingUndoDirectories(environment).includes(resolve(path))) {
     throw new ChaosError('usage', `${path} contains a run whose changes have not been undone yet`, {
       hint: 'chaos cleanup, or choose another directory with --out',

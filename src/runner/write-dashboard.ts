@@ -18,7 +18,7 @@ import { readPageAssets } from './evaluate-run-directory.ts';
 import { findHistory, toLiveHistory, type FoundHistory } from './read-history.ts';
 import { writeMetrics } from './write-metrics.ts';
 
-export const DASHBOARD_FILE = 'index.html';
+const DASHBOARD_FILE = 'index.html';
 
 /**
  * Writes the dashboard of a directory of runs.

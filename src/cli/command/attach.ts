@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/run-directory.ts';
 import { formatCount } from '../../check/format.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
@@ -74,7 +75,7 @@ async function attach(
   // The default directory depends only on the job ID, so a second download does not duplicate the runs.
   const settings = {
     ...options,
-    out: options.out ?? join('reports', id),
+    out: options.out ?? join(DEFAULT_REPORTS_DIRECTORY, id),
     jobs: atOnce,
     'retry-stalled': retries,
   };

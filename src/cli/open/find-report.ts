@@ -6,10 +6,9 @@ import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { isRunDirectory } from '../../runner/bound/bound-entries.ts';
 import { findHistory } from '../../runner/read-history.ts';
-import { isRunDirectoryLocked } from '../../runner/run-directory.ts';
+import { DEFAULT_REPORTS_DIRECTORY, isRunDirectoryLocked } from '../../runner/run-directory.ts';
 
 const REPORT_FILE = 'report.html';
-const DEFAULT_DIRECTORY = 'reports';
 
 /** How many levels below the working directory are searched for runs that were written with `--out`. */
 const SEARCH_DEPTH = 2;
@@ -29,11 +28,11 @@ export interface FoundReport {
  */
 export function findReport(target: string | undefined): FoundReport {
   if (target === undefined) {
-    const reports = exists(DEFAULT_DIRECTORY) ? [DEFAULT_DIRECTORY] : [];
+    const reports = exists(DEFAULT_REPORTS_DIRECTORY) ? [DEFAULT_REPORTS_DIRECTORY] : [];
     return findLatestReport([...reports, ...findRunDirectories('.', SEARCH_DEPTH)], 'the working directory');
   }
   if (!exists(target)) {
-    const inReports = join(DEFAULT_DIRECTORY, target);
+    const inReports = join(DEFAULT_REPORTS_DIRECTORY, target);
     throw new ChaosError('not-found', `${target} does not exist`, {
       hint: exists(inReports) ? `did you mean ${inReports}?` : 'without an argument, chaos open shows the latest run',
     });
@@ -109,6 +108,6 @@ function findRunDirectories(directory: string, depth: number): string[] {
   return readOrDefault([], () => readdirSync(directory, { withFileTypes: true }))
     .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'))
     .map(({ name }) => join(directory, name))
-    .filter((path) => path !== DEFAULT_DIRECTORY && path !== 'node_modules')
+    .filter((path) => path !== DEFAULT_REPORTS_DIRECTORY && path !== 'node_modules')
     .flatMap((path) => findRunDirectories(path, depth - 1));
 }

@@ -5,6 +5,7 @@ import { UnpackedArchive } from '../../archive/unpacked-archive.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import {
+  DEFAULT_REPORTS_DIRECTORY,
   createUniqueDirectory,
   readRunFile,
   removeIfEmpty,
@@ -70,7 +71,7 @@ export async function replayExportedRun(
 function createReplayDirectory(archive: UnpackedArchive): string {
   const { name, seed } = readRunFile(archive.runDirectory).plan;
   const id = `${formatDirectoryTimestamp(new Date())}-replay-${name}-${seed}`;
-  return createUniqueDirectory('reports', id.replaceAll('/', '-'));
+  return createUniqueDirectory(DEFAULT_REPORTS_DIRECTORY, id.replaceAll('/', '-'));
 }
 
 /** Prints the result of any replay, and returns its exit code. */

@@ -90,7 +90,7 @@ interface DockerFileChange {
 /** Docker's change kind for a modified file. The other kinds are added (1) and deleted (2). */
 const CHANGE_KIND_MODIFIED = 0;
 
-export async function readLabSnapshot(lab: AttachedLab): Promise<LabSnapshot> {
+async function readLabSnapshot(lab: AttachedLab): Promise<LabSnapshot> {
   const docker = await createDockerClient(`unix://${lab.socket}`);
   const snapshots = new Map<string, NodeSnapshot>();
   for (const { name, container } of lab.nodes) {

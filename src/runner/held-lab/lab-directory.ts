@@ -33,7 +33,7 @@ interface LabOwnerRecord {
 }
 
 /** Returns the directory that contains one subdirectory per background lab. */
-export function labsDirectory(environment: Environment): string {
+function labsDirectory(environment: Environment): string {
   return userRuntimePath(environment, 'chaos-labs');
 }
 

@@ -6,6 +6,7 @@ import { formatLabeledLine } from '../../../report/paint.ts';
 import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
 import { withUniqueNames, type PlannedRun } from '../../../runner/read/planned-runs.ts';
 import {
+  DEFAULT_REPORTS_DIRECTORY,
   createUniqueDirectory,
   removeIfEmpty,
   formatDirectoryTimestamp,
@@ -67,7 +68,7 @@ async function runAll(
     if (out !== undefined) removeStaleJunit(out);
     return await runAndReport(undefined);
   }
-  const batchDirectory = out ?? createUniqueDirectory('reports', formatDirectoryTimestamp(new Date()));
+  const batchDirectory = out ?? createUniqueDirectory(DEFAULT_REPORTS_DIRECTORY, formatDirectoryTimestamp(new Date()));
   try {
     if (!settings.quiet && runner.isDetached !== true && runner.connectionLost?.aborted !== true)
       printBatchHeader(plannedRuns, jobs, batchDirectory, io);

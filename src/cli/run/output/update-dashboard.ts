@@ -7,13 +7,11 @@ import { toFileError } from '../../../linux/fs/file-error.ts';
 import { makeDirectory } from '../../../linux/fs/make-directory.ts';
 import { HISTORY_FILE, readHistoryLines } from '../../../runner/history-file.ts';
 import { addDashboardLink } from '../../../runner/link-dashboard.ts';
-import { shortenPath } from '../../../runner/run-directory.ts';
+import { DEFAULT_REPORTS_DIRECTORY, shortenPath } from '../../../runner/run-directory.ts';
 import { writeDashboard } from '../../../runner/write-dashboard.ts';
 import type { Io } from '../../io.ts';
 import type { RunSettings } from '../run-settings.ts';
 import type { BatchResults } from './format-outcomes.ts';
-
-const DEFAULT_REPORTS_DIRECTORY = 'reports';
 
 /**
  * Updates the dashboard after a batch. A failure to write it is printed, and does not affect the result of the runs.
