@@ -25,7 +25,7 @@ export const linkFaults: MeasuredScenario = {
       kind: 'impair',
       about: 'delay: fping measures 20 ms in each direction',
       check: (run) => {
-        const { sent, received, min, max } = parseFping(run, 'late-fping');
+        const { sent, received, min, max } = parseFping(run, 'delay-fping');
         assert.deepEqual([sent, received], [50, 50]);
         assert.ok(min >= 40 && max < 41, `${min} to ${max} ms`);
       },
@@ -35,8 +35,8 @@ export const linkFaults: MeasuredScenario = {
       about: 'normal jitter: ping measures the mean and standard deviation, without loss',
       check: (run) => {
         const rtt = /rtt min\/avg\/max\/mdev = [\d.]+\/([\d.]+)\/[\d.]+\/([\d.]+) ms/;
-        const [, mean, deviation] = rtt.exec(run.actionOutput('uneven-ping')) ?? [];
-        assert.match(run.actionOutput('uneven-ping'), /360 received, 0% packet loss/);
+        const [, mean, deviation] = rtt.exec(run.actionOutput('jitter-ping')) ?? [];
+        assert.match(run.actionOutput('jitter-ping'), /360 received, 0% packet loss/);
         // Allow five standard errors for 360 samples.
         assert.ok(Math.abs(Number(mean) - 30) < (5 * 5) / Math.sqrt(360), mean);
         assert.ok(Math.abs(Number(deviation) - 5) < (5 * 5) / Math.sqrt(2 * 360), deviation);
@@ -55,17 +55,17 @@ export const linkFaults: MeasuredScenario = {
       kind: 'impair',
       about: 'duplicate: ping receives the configured fraction of replies twice',
       check: (run) => {
-        assert.match(run.actionOutput('twice-ping'), /150 received/);
-        assertRatio(matchNumber(run, 'twice-ping', /\+(\d+) duplicates/), 150, 0.2);
+        assert.match(run.actionOutput('duplicate-ping'), /150 received/);
+        assertRatio(matchNumber(run, 'duplicate-ping', /\+(\d+) duplicates/), 150, 0.2);
       },
     },
     {
       kind: 'impair',
       about: 'corrupt: fping loses the configured fraction, and nstat counts checksum errors',
       check: (run) => {
-        const lost = 300 - parseFping(run, 'damaged-fping').received;
+        const lost = 300 - parseFping(run, 'corrupt-fping').received;
         assertRatio(lost, 300, 0.2);
-        const checksumErrors = nstat(run, 'damaged-nstat', 'IcmpInCsumErrors');
+        const checksumErrors = nstat(run, 'corrupt-nstat', 'IcmpInCsumErrors');
         // Only 64 of the 92 relevant bytes are ICMP. A flipped bit in the Ethernet or IP header is not counted as an
         // ICMP error.
         assertRatio(checksumErrors, lost, 64 / 92);
@@ -75,13 +75,13 @@ export const linkFaults: MeasuredScenario = {
       kind: 'impair',
       about: 'reorder: iperf3 receives all datagrams, some out of order',
       check: (run) => {
-        // A datagram is late if it is delayed and the next one is not, so two neighbors are never both late. Allow five
+        // A datagram is late if it is delayed and the next one is not, so two consecutive datagrams are never both late. Allow five
         // standard deviations.
-        const outOfOrderCount = matchNumber(run, 'overtaken-iperf3', /(\d+) datagrams received out-of-order/);
+        const outOfOrderCount = matchNumber(run, 'reorder-iperf3', /(\d+) datagrams received out-of-order/);
         const ratio = 0.75 * 0.25;
         const deviation = Math.sqrt(200 * ratio * (1 - 3 * ratio));
         assert.ok(Math.abs(outOfOrderCount - 200 * ratio) < 5 * deviation, String(outOfOrderCount));
-        assert.match(run.actionOutput('overtaken-iperf3'), / 0\/\d+ \(0%\) +receiver/);
+        assert.match(run.actionOutput('reorder-iperf3'), / 0\/\d+ \(0%\) +receiver/);
       },
     },
     {
@@ -89,19 +89,22 @@ export const linkFaults: MeasuredScenario = {
       about: 'rate and limit: iperf3 measures 1 Mbit/s, and fping waits for a full queue',
       check: (run) => {
         // The rate counts 1000-byte frames, each with 958 bytes of data.
-        const rate = matchNumber(run, 'narrow-iperf3', /([\d.]+) Kbits\/sec .*receiver/);
+        const rate = matchNumber(run, 'rate-limit-iperf3', /([\d.]+) Kbits\/sec .*receiver/);
         assertNear(rate, 1000 * 0.958, 0.03);
-        const { max } = parseFping(run, 'narrow-fping');
+        const { max } = parseFping(run, 'rate-limit-fping');
         assert.ok(max > (18 * 8000) / 1000 && max < (22 * 8000) / 1000, `${max} ms`);
       },
     },
     {
       kind: 'impair',
-      about: 'slot: fping waits half a slot on average',
+      about: 'slot: fping waits until the end of each slot',
       check: (run) => {
         const { received, average, max } = parseFping(run, 'slotted-fping');
         assert.equal(received, 150);
-        assert.ok(max <= 51 && average > 20 && average < 35, `${average}, at most ${max} ms`);
+        // A 50 ms slot starts with its first packet. With one request every 13 ms, the requests of a slot wait 50, 37,
+        // 24 and 11 ms. Timers add up to 2 ms, while a request that missed its slot would wait at least 61 ms.
+        assert.ok(max >= 50 && max < 55, `the longest wait was ${max} ms`);
+        assertNear(average, 30.5, 0.1);
       },
     },
     {
@@ -128,7 +131,7 @@ export const linkFaults: MeasuredScenario = {
     },
     {
       kind: 'refuse',
-      about: 'new connections: bash is refused immediately, while iperf3 keeps its connection',
+      about: 'new connections: a new TCP connection is refused immediately, while iperf3 keeps its connection',
       check: (run) => {
         assert.match(run.actionOutput('refused-bash'), /Connection refused/);
         assertNear(matchNumber(run, 'old-iperf3', /([\d.]+) Mbits\/sec +receiver/), 1, 0.1);
@@ -138,7 +141,7 @@ export const linkFaults: MeasuredScenario = {
       kind: 'drop',
       about: 'new connections: bash gets no response',
       check: (run) => {
-        assert.equal(run.actionOutput('unopened-bash'), '');
+        assert.equal(run.actionOutput('new-connection-bash'), '');
       },
     },
     {
@@ -162,8 +165,8 @@ export const linkFaults: MeasuredScenario = {
       kind: 'carrier-loss',
       about: 'ip shows no carrier at either end, and carrier again afterwards',
       check: (run) => {
-        for (const step of ['pulled-h1', 'pulled-sw-a']) assert.match(run.actionOutput(step), NO_CARRIER);
-        assert.match(run.actionOutput('plugged-h1'), UP);
+        for (const step of ['carrier-down-h1', 'carrier-down-sw-a']) assert.match(run.actionOutput(step), NO_CARRIER);
+        assert.match(run.actionOutput('carrier-up-h1'), UP);
       },
     },
     {
@@ -228,9 +231,9 @@ export const linkFaults: MeasuredScenario = {
       kind: 'duplicate-ip',
       about: 'ip shows the rogue neighbor, and fping gets replies only afterwards',
       check: (run) => {
-        assert.match(run.actionOutput('twin-r1'), new RegExp(`^10\\.0\\.0\\.12 .*lladdr ${ROGUE_MAC}`));
-        assert.equal(parseFping(run, 'twin-fping').received, 0);
-        assert.equal(parseFping(run, 'known-again').received, 1);
+        assert.match(run.actionOutput('duplicate-ip-r1'), new RegExp(`^10\\.0\\.0\\.12 .*lladdr ${ROGUE_MAC}`));
+        assert.equal(parseFping(run, 'duplicate-ip-fping').received, 0);
+        assert.equal(parseFping(run, 'duplicate-ip-after').received, 1);
       },
     },
     {
@@ -239,7 +242,7 @@ export const linkFaults: MeasuredScenario = {
       check: (run) => {
         const port = (step: string, mac: string): string | undefined =>
           new RegExp(`^${mac} dev (\\S+) `, 'm').exec(run.actionOutput(step))?.[1];
-        const before = [...run.actionOutput('place-before').matchAll(/^(aa\S+) dev eth1 /gm)];
+        const before = [...run.actionOutput('fdb-before').matchAll(/^(aa\S+) dev eth1 /gm)];
         const moved = before.filter(([, mac]) => port('moving-sw-a', mac ?? '') === 'eth3');
         assert.equal(moved.length, 1, run.actionOutput('moving-sw-a'));
         assert.equal(parseFping(run, 'moving-fping').received, 0);
@@ -255,7 +258,7 @@ export const linkFaults: MeasuredScenario = {
     },
     {
       kind: 'loop',
-      about: 'deaf port: bridge shows it forwarding, and tcpdump sees looping frames',
+      about: 'port that receives no BPDUs: bridge shows it forwarding, and tcpdump sees looping frames',
       check: (run) => {
         assert.equal(getPortState(run, 'ports', 'eth2'), 'blocking');
         assert.equal(getPortState(run, 'deaf-ports', 'eth2'), 'forwarding');

@@ -20,14 +20,14 @@ timeline:
 
   # impair: between h1 and its switch, or in one direction.
   - { id: late, at: 2s, for: 2s, impair: { link: to-h1, delay: 20ms } }
-  - id: late-fping
+  - id: delay-fping
     at: 2500ms
     act: { as: h1, argv: [fping, -q, -c, '50', -i, '1', -p, '20', -t, '500', 10.0.0.12] }
   - id: uneven
     at: 5s
     for: 9s
     impair: { link: to-h1, toward: h1, delay: 30ms, jitter: 5ms, distribution: normal }
-  - id: uneven-ping
+  - id: jitter-ping
     at: 5500ms
     act: { as: h1, argv: [ping, -q, -c, '360', -i, '0.02', 10.0.0.12] }
   - { id: lost, at: 15s, for: 6s, impair: { link: to-h1, toward: sw-a, loss: 30% } }
@@ -35,29 +35,29 @@ timeline:
     at: 15500ms
     act: { as: h1, argv: [fping, -q, -c, '1000', -i, '1', -p, '5', -t, '100', 10.0.0.12] }
   - { id: twice, at: 22s, for: 4s, impair: { link: to-h1, toward: sw-a, duplicate: 20% } }
-  - id: twice-ping
+  - id: duplicate-ping
     at: 22500ms
     act: { as: h1, argv: [ping, -q, -c, '150', -i, '0.02', 10.0.0.12] }
   - { id: damaged, at: 27s, for: 4s, impair: { link: to-h1, toward: sw-a, corrupt: 20% } }
-  - id: damaged-fping
+  - id: corrupt-fping
     at: 27500ms
     act: { as: h1, argv: [fping, -q, -c, '300', -i, '1', -p, '10', -t, '100', 10.0.0.12] }
-  - { id: damaged-nstat, at: 32s, act: { as: h2, argv: [nstat, -asz, IcmpInCsumErrors] } }
+  - { id: corrupt-nstat, at: 32s, act: { as: h2, argv: [nstat, -asz, IcmpInCsumErrors] } }
   - id: overtaken
     at: 33s
     for: 4s
     # Datagrams are 10 ms apart, so one that is not delayed overtakes the previous delayed one.
     impair: { link: to-h1, toward: sw-a, delay: 15ms, reorder: 25% }
-  - id: overtaken-iperf3
+  - id: reorder-iperf3
     at: 33500ms
     act:
       as: h1
       argv: [iperf3, -u, -b, 80k, -l, '100', -t, '2', -c, 10.0.0.12, --get-server-output]
   - { id: narrow, at: 38s, for: 6s, impair: { link: to-h1, toward: sw-a, rate: 1mbit, limit: 20 } }
-  - id: narrow-iperf3
+  - id: rate-limit-iperf3
     at: 38500ms
     act: { as: h1, argv: [iperf3, -u, -b, 2M, -l, '958', -t, '3', -c, 10.0.0.12] }
-  - id: narrow-fping
+  - id: rate-limit-fping
     at: 39500ms
     act: { as: h1, argv: [fping, -q, -c, '40', -i, '1', -p, '23', -t, '500', 10.0.0.12] }
   - { id: slotted, at: 45s, for: 5s, impair: { link: to-h1, toward: sw-a, slot: 50ms } }
@@ -99,9 +99,9 @@ timeline:
   - { id: hole-h1, at: 68500ms, act: { as: h1, argv: [ip, -br, link, show, eth1] } }
   - { id: hole-sw-a, at: 68500ms, act: { as: sw-a, argv: [ip, -br, link, show, eth3] } }
   - { id: pulled, at: 71s, for: 2s, carrier-loss: { link: to-h1 } }
-  - { id: pulled-h1, at: 72500ms, act: { as: h1, argv: [ip, -br, link, show, eth1] } }
-  - { id: pulled-sw-a, at: 72500ms, act: { as: sw-a, argv: [ip, -br, link, show, eth3] } }
-  - { id: plugged-h1, at: 75s, act: { as: h1, argv: [ip, -br, link, show, eth1] } }
+  - { id: carrier-down-h1, at: 72500ms, act: { as: h1, argv: [ip, -br, link, show, eth1] } }
+  - { id: carrier-down-sw-a, at: 72500ms, act: { as: sw-a, argv: [ip, -br, link, show, eth3] } }
+  - { id: carrier-up-h1, at: 75s, act: { as: h1, argv: [ip, -br, link, show, eth1] } }
   - { id: shut, at: 79s, for: 2s, admin-down: { end: 'h1:eth1' } }
   - { id: shut-h1, at: 80500ms, act: { as: h1, argv: [ip, -br, link, show, eth1] } }
   - { id: shut-sw-a, at: 80500ms, act: { as: sw-a, argv: [ip, -br, link, show, eth3] } }
@@ -193,7 +193,7 @@ timeline:
     at: 146s
     for: 1500ms
     drop: { link: to-h1, connections: new }
-  - id: unopened-bash
+  - id: new-connection-bash
     at: 146200ms
     act: { as: h1, argv: [timeout, '1', bash, -c, 'echo >/dev/tcp/10.0.0.12/5201'], rc: 124 }
   - { id: changing-after, at: 154s, act: { as: sw-a, argv: [ip, -d, -j, link, show, br0] } }
@@ -218,14 +218,14 @@ timeline:
     at: 167s
     for: 2s
     duplicate-ip: { end: 'h1:eth1', direction: out, address: 10.0.0.12, every: 500ms }
-  - { id: twin-r1, at: 168s, act: { as: r1, argv: [ip, neighbor, show, 10.0.0.12] } }
-  - id: twin-fping
+  - { id: duplicate-ip-r1, at: 168s, act: { as: r1, argv: [ip, neighbor, show, 10.0.0.12] } }
+  - id: duplicate-ip-fping
     at: 168s
     act: { as: r1, argv: [fping, -q, -c, '5', -p, '50', 10.0.0.12], rc: 1 }
-  - id: known-again
+  - id: duplicate-ip-after
     at: 170s
     act: { as: r1, argv: [sh, -c, 'ip neighbor flush to 10.0.0.12; fping -q -c 1 10.0.0.12'] }
-  - { id: place-before, at: 171s, act: { as: sw-a, argv: [bridge, fdb, show, br, br0, dynamic] } }
+  - { id: fdb-before, at: 171s, act: { as: sw-a, argv: [bridge, fdb, show, br, br0, dynamic] } }
   - id: moving
     at: 172s
     for: 2s
