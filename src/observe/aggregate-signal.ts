@@ -41,6 +41,11 @@ export class AggregateSignal {
   }
 }
 
+/** Reduces a list of names to one signal value: the only name, 'none' or 'several'. */
+export function summarizeNames(names: readonly string[]): string {
+  return new Set(names).size > 1 ? 'several' : (names[0] ?? 'none');
+}
+
 /** Returns the value that all entries share, or null if they differ or the list is empty. */
 export function getCommonValue<T extends SignalValue>(values: readonly T[]): T | null {
   return values.every((value) => value === values[0]) ? (values[0] ?? null) : null;

@@ -1,4 +1,5 @@
 import { instancePath } from './signal-path.ts';
+import type { RouterPair } from './topology-queries.ts';
 
 /**
  * Describes how a signal is drawn in the topology diagram. It is plain JSON, and reports include it with the signal's
@@ -62,21 +63,20 @@ export function toNodeDiagramSignals(
 }
 
 /**
- * Draws each signal `<path>["<from>","<to>"]` between its two routers. `good` is the healthy state, and `none` lists
- * the states in which the routers have no contact. Other states are drawn as in transition.
+ * Draws each signal `<path>["<from>","<to>"]` between its two routers. `upState` is drawn as healthy, `downStates` as
+ * failing, and all other states as in transition.
  */
 export function toNeighborDiagramSignals(
   path: string,
-  pairs: readonly (readonly [string, string])[],
+  pairs: readonly RouterPair[],
   states: readonly string[],
-  { good, none }: { readonly good: string; readonly none: readonly string[] },
+  { upState, downStates }: { readonly upState: string; readonly downStates: readonly string[] },
 ): readonly DiagramSignal[] {
-  const as = Object.fromEntries(
-    states.map((state): [string, DiagramSignalState] => [
-      state,
-      { say: state, look: state === good ? 'good' : none.includes(state) ? 'bad' : 'wait' },
-    ]),
-  );
+  const getStyle = (state: string): DiagramSignalStyle => {
+    if (state === upState) return 'good';
+    return downStates.includes(state) ? 'bad' : 'wait';
+  };
+  const as = Object.fromEntries(states.map((state) => [state, { say: state, look: getStyle(state) }]));
   return pairs.map(([from, to]) => ({
     signal: instancePath(path, from, to),
     at: { type: 'neighbours', from, to },

@@ -5,6 +5,7 @@ import { formatQuantity } from '../scenario/units.ts';
 import { getSignalName, type SignalPreference } from './signal-preference.ts';
 import type { SignalSpec, WatchKind } from './observer.ts';
 import { observerKinds } from './registry.ts';
+import { listEndpoints, listNodeNames } from './topology-queries.ts';
 
 /** Generates the Markdown for docs/reference/observers.md, which lists every kind with its parameters and signals. */
 export function generateObserverDocs(topology: Topology): string {
@@ -87,8 +88,11 @@ function formatPreference(preference: SignalPreference | undefined, { valueType 
   if (typeof preference === 'string') {
     return valueType === 'boolean' ? `\`${preference === 'higher'}\`` : preference;
   }
-  const quoted = (states: readonly string[]): string => states.map((state) => `\`${state}\``).join(' ');
-  return 'good' in preference ? quoted(preference.good) : `not ${quoted(preference.bad)}`;
+  return 'good' in preference ? formatStates(preference.good) : `not ${formatStates(preference.bad)}`;
+}
+
+function formatStates(states: readonly string[]): string {
+  return states.map((state) => `\`${state}\``).join(' ');
 }
 
 /** Returns the signals of a kind's example. If several differ only in their node, port or link, it keeps the first. */
@@ -96,11 +100,11 @@ function getExampleSignals(kind: WatchKind<unknown>, topology: Topology): readon
   const entries = load(kind.example) as Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   const [[id, entry] = ['', {}]] = Object.entries(entries);
   const { ok: _, ...params } = entry[kind.name] as Readonly<Record<string, unknown>>;
-  const ends = topology.links.flatMap(({ a, b }) => [a, b]);
+  const ends = listEndpoints(topology);
   const names = [
     ...ends.map(endpointName),
     ...topology.links.map((link) => link.id),
-    ...topology.nodes.map((node) => node.name),
+    ...listNodeNames(topology),
     ...ends.map((end) => end.interface),
   ].sort((a, b) => b.length - a.length);
   const signalsByPattern = new Map<string, SignalSpec>();
@@ -114,7 +118,7 @@ function getExampleSignals(kind: WatchKind<unknown>, topology: Topology): readon
 
 function formatValueType({ valueType, unit, states, format }: SignalSpec): string {
   if (format !== undefined) return format === 'free-text' ? 'any string' : format.about;
-  if (states !== undefined) return states.map((state) => `\`${state}\``).join(' ');
+  if (states !== undefined) return formatStates(states);
   if (valueType === 'boolean') return '`true` `false`';
   return unit === '' ? valueType : `${valueType}, ${unit}`;
 }

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../collections/maps.ts';
 import { endpointName, type Topology } from '../lab/topology.ts';
 import type { ControlFrame } from './decode/frame.ts';
 import { getLanIndexByLink } from './topology-queries.ts';
@@ -43,8 +44,7 @@ export class LanLocator {
   }
 
   onLink(link: LinkObservation): void {
-    const interfaces = this.#interfaces.get(link.node) ?? new Map<string, InterfaceStackEntry>();
-    this.#interfaces.set(link.node, interfaces);
+    const interfaces = getOrCreate(this.#interfaces, link.node, () => new Map());
     if (link.gone) {
       interfaces.delete(link.interface);
       return;

@@ -6,7 +6,6 @@ import type { ParamRejectionInput } from '../scenario/rejection.ts';
 import type { SignalPreferences } from './signal-preference.ts';
 import type { ChainEvent, ChainLog, SignalOrigin } from './chain.ts';
 import type { DiagramSignal } from './diagram-signals.ts';
-import { EVENT_RESOLUTION_NS } from './time-resolution.ts';
 import type { StartWatch } from './watch.ts';
 
 /** The declaration of a signal that an observer or probe produces. It is known before the run starts. */
@@ -17,15 +16,6 @@ export interface SignalSpec extends SignalValues {
   readonly valueType: SignalType;
   readonly unit: string;
   readonly resolutionNs: number;
-}
-
-export function createCountSignal(
-  path: string,
-  unit: string,
-  about: string,
-  resolutionNs: number = EVENT_RESOLUTION_NS,
-): SignalSpec {
-  return { path, about, unit, valueType: 'count', resolutionNs };
 }
 
 /** The static definition of an observer or probe kind. "Watch" is the common term for observers and probes. */

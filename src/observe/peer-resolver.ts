@@ -1,7 +1,8 @@
+import { getOrCreate } from '../collections/maps.ts';
 import { toHostAddress } from '../net/ip-prefix.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../lab/topology.ts';
 import { getRouterNodes } from './clients/router-nodes.ts';
-import { findConnectedPairs, findLayer2Segments } from './topology-queries.ts';
+import { findConnectedPairs, findLayer2Segments, type RouterPair } from './topology-queries.ts';
 import { stripVlanTags, LanLocator, type LanLocation } from './lan-locator.ts';
 import type { AddressObservation, LinkObservation } from './observations.ts';
 
@@ -10,11 +11,11 @@ import type { AddressObservation, LinkObservation } from './observations.ts';
  * pair, because sessions can be multihop. Otherwise, only routers that share a network form a pair.
  */
 export function getSessionPairs(
-  nodes: readonly string[],
-  hasExplicitNodeList: boolean,
+  params: { readonly nodes?: readonly string[] | undefined },
   topology: Topology,
-): readonly (readonly [string, string])[] {
-  if (!hasExplicitNodeList) return findConnectedPairs(nodes, topology);
+): readonly RouterPair[] {
+  const nodes = getRouterNodes(params.nodes, topology);
+  if (params.nodes === undefined) return findConnectedPairs(nodes, topology);
   return nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => [from, to] as const));
 }
 
@@ -51,9 +52,8 @@ export class PeerResolver {
     for (const ends of findLayer2Segments(topology)) {
       for (const end of ends) {
         this.#segmentByEndpoint.set(endpointName(end), ends);
-        const adjacent = this.#adjacentNodes.get(end.node) ?? new Set();
+        const adjacent = getOrCreate(this.#adjacentNodes, end.node, () => new Set());
         for (const { node } of ends) adjacent.add(node);
-        this.#adjacentNodes.set(end.node, adjacent);
       }
     }
   }
@@ -66,9 +66,8 @@ export class PeerResolver {
   /** Records an IP address, with or without its prefix length, or a MAC address. */
   onAddress({ node, interface: name, address, present }: Omit<AddressObservation, 'tNs'>): void {
     if (!present) return;
-    const host = toHostAddress(address);
-    const owners = this.#addressOwners.get(host) ?? new Map<string, Set<string>>();
-    this.#addressOwners.set(host, owners.set(node, (owners.get(node) ?? new Set()).add(name)));
+    const owners = getOrCreate(this.#addressOwners, toHostAddress(address), () => new Map());
+    getOrCreate(owners, node, () => new Set()).add(name);
   }
 
   /**

@@ -4,6 +4,7 @@ import type { DaemonResponse } from './clients/daemon-session.ts';
 import { withMonotonicTime, type SetSignal } from './observations.ts';
 import { SessionTally } from './session-tally.ts';
 import { instancePath } from './signal-path.ts';
+import type { RouterPair } from './topology-queries.ts';
 import type { ReportUnknown } from './unknown-reasons.ts';
 
 /** One end of a session or adjacency, in a form that is independent of the daemon. */
@@ -35,7 +36,7 @@ export interface SessionDrop<Row> {
 /** The protocol-specific settings of a `SessionReducer`. */
 export interface SessionProtocol<Row extends RoutingSession> {
   readonly nodes: readonly string[];
-  readonly pairs: readonly (readonly [string, string])[];
+  readonly pairs: readonly RouterPair[];
   /** The states in order, from 'none' to the up state. */
   readonly states: readonly Row['state'][];
   /** The names of the two lab-wide signals: the number of sessions that are up, and whether all sessions are up. */
@@ -87,16 +88,6 @@ function canReplace({ interface: a = '' }: RoutingSession, { interface: b = '' }
   return a === '' || b === '' || a === b;
 }
 
-function addDrops<Row>(
-  { flaps }: RouterSessionState<Row>,
-  peer: string | undefined,
-  drops: number,
-  last: SessionDrop<Row>,
-): void {
-  const { count = 0 } = flaps.get(peer) ?? {};
-  flaps.set(peer, { count: count === null ? null : count + drops, last });
-}
-
 /**
  * Turns BGP, BFD or IS-IS session tables into the `state` and `flaps` signals of each pair of routers, and into the
  * lab-wide totals.
@@ -105,7 +96,7 @@ export class SessionReducer<Row extends RoutingSession> {
   readonly #id: string;
   readonly #protocol: SessionProtocol<Row>;
   readonly #setSignal: SetSignal;
-  readonly #pairsByNode: ReadonlyMap<string, readonly (readonly [string, string])[]>;
+  readonly #pairsByNode: ReadonlyMap<string, readonly RouterPair[]>;
   readonly #routers = new Map<string, RouterSessionState<Row>>();
   readonly #tally: SessionTally;
   readonly #reportUnknown: ReportUnknown;
@@ -200,10 +191,7 @@ export class SessionReducer<Row extends RoutingSession> {
     const reported = new Map((isDaemonDown ? [] : response).map((row) => [row.name, row]));
     if (router.hasGap) this.#closeGap(node, router, reported);
     this.#countDrops(router, reported, isDaemonDown);
-    const missingRows = this.#findMissing(router, reported).map((row) => ({
-      ...row,
-      state: 'none',
-    }));
+    const missingRows = this.#findMissing(router, reported).map((row) => ({ ...row, state: 'none' }));
     router.rows = [...reported.values(), ...missingRows];
     this.#assignPeers(node, router);
   }
@@ -271,7 +259,9 @@ export class SessionReducer<Row extends RoutingSession> {
         const row = reported.get(before.name);
         const observedDrops = this.#isUp(before) && !this.#isUp(row) ? 1 : 0;
         const drops = Math.max(observedDrops, (row?.dropCount ?? 0) - (before.dropCount ?? Infinity));
-        if (drops > 0) addDrops(router, peer, drops, { row, isDaemonDown });
+        if (drops <= 0) continue;
+        const { count = 0 } = router.flaps.get(peer) ?? {};
+        router.flaps.set(peer, { count: count === null ? null : count + drops, last: { row, isDaemonDown } });
       }
     }
   }

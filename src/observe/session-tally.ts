@@ -1,5 +1,6 @@
 import { AggregateSignal } from './aggregate-signal.ts';
 import type { SetSignal } from './observations.ts';
+import { setMembership } from './set-membership.ts';
 
 /** One router's contribution to the lab-wide signals. */
 export interface RouterContribution {
@@ -37,10 +38,8 @@ export class SessionTally {
     for (const session of this.#contributions.get(node)?.upSessions ?? []) this.#add(session, -1);
     for (const session of contribution?.upSessions ?? []) this.#add(session, 1);
     this.#contributions.set(node, contribution);
-    if (contribution === null) this.#unknownRouters.add(node);
-    else this.#unknownRouters.delete(node);
-    if (contribution?.isComplete === false) this.#incompleteRouters.add(node);
-    else this.#incompleteRouters.delete(node);
+    setMembership(this.#unknownRouters, node, contribution === null);
+    setMembership(this.#incompleteRouters, node, contribution?.isComplete === false);
   }
 
   /** Records that a router has been unknown since `sinceNs`. */

@@ -1,3 +1,4 @@
+import { appendTo, getOrCreate } from '../collections/maps.ts';
 import {
   endpointName,
   isBridge,
@@ -17,12 +18,27 @@ import { groupBySharedKeys, buildUnionFind } from './union-find.ts';
 
 export { isBridge };
 
+/** An ordered pair of routers. Signals of the pair show the view of the first router. */
+export type RouterPair = readonly [from: string, to: string];
+
+/** Returns the names of all nodes, or of the nodes that satisfy `predicate`. */
+export function listNodeNames(
+  { nodes }: Topology,
+  predicate: (node: TopologyNode) => boolean = () => true,
+): readonly string[] {
+  return nodes.filter(predicate).map(({ name }) => name);
+}
+
 export function getBridgeNames(topology: Topology): readonly string[] {
-  return topology.nodes.filter(isBridge).map((node) => node.name);
+  return listNodeNames(topology, isBridge);
+}
+
+export function listEndpoints({ links }: Topology): readonly TopologyEndpoint[] {
+  return links.flatMap(({ a, b }) => [a, b]);
 }
 
 export function getNodeEndpoints(topology: Topology, node: string): readonly TopologyEndpoint[] {
-  return topology.links.flatMap((link) => [link.a, link.b]).filter((end) => end.node === node);
+  return listEndpoints(topology).filter((end) => end.node === node);
 }
 
 /** Returns the endpoints at which a frame enters and leaves its link. */
@@ -49,7 +65,7 @@ export function validateNodeNames(
   path: YamlPath,
   validateNode: (node: TopologyNode) => string | undefined = () => undefined,
 ): ParamRejection | undefined {
-  const known = topology.nodes.map(({ name }) => name);
+  const known = listNodeNames(topology);
   return findFirstInvalid(names, path, (name) => {
     const node = topology.nodes.find((each) => each.name === name);
     if (node === undefined) return rejectUnknownName('node', name, known);
@@ -101,23 +117,17 @@ function formatLinkWithEnds({ id, a, b }: TopologyLink): string {
 export function findLayer2Segments(topology: Topology): readonly (readonly TopologyEndpoint[])[] {
   const bridges = new Set(getBridgeNames(topology));
   const getLan = createLanLookup(topology);
-  const ends = topology.links.flatMap((link) => [link.a, link.b]);
-  return groupBySharedKeys(
-    ends.filter(({ node }) => !bridges.has(node)),
-    (end) => [getLan(end)],
-  );
+  const hostEnds = listEndpoints(topology).filter(({ node }) => !bridges.has(node));
+  return groupBySharedKeys(hostEnds, (end) => [getLan(end)]);
 }
 
 /** Returns all ordered pairs of these nodes that share a segment. */
-export function findConnectedPairs(
-  nodes: readonly string[],
-  topology: Topology,
-): readonly (readonly [string, string])[] {
+export function findConnectedPairs(nodes: readonly string[], topology: Topology): readonly RouterPair[] {
   // Index the segments by node, because a fabric has thousands of them.
   const segmentsByNode = new Map<string, ReadonlySet<string>[]>();
   for (const ends of findLayer2Segments(topology)) {
     const members = new Set(ends.map((end) => end.node));
-    for (const node of members) segmentsByNode.set(node, [...(segmentsByNode.get(node) ?? []), members]);
+    for (const node of members) appendTo(segmentsByNode, node, members);
   }
   return nodes.flatMap((from) =>
     nodes
@@ -133,14 +143,7 @@ export function findConnectedPairs(
 export function getLanIndexByLink(topology: Topology): ReadonlyMap<string, number> {
   const getLan = createLanLookup(topology);
   const numbers = new Map<string, number>();
-  return new Map(
-    topology.links.map(({ id, a }) => {
-      const lan = getLan(a);
-      const number = numbers.get(lan) ?? numbers.size;
-      numbers.set(lan, number);
-      return [id, number];
-    }),
-  );
+  return new Map(topology.links.map(({ id, a }) => [id, getOrCreate(numbers, getLan(a), () => numbers.size)]));
 }
 
 /** Returns a function that maps an endpoint to a name that all endpoints of its LAN share. */

@@ -13,21 +13,19 @@ export function findFailedCheck({ checks }: RunResult, name: string | undefined)
   const [first] = failed;
   if (first === undefined) throw new ChaosError('usage', 'no check failed in this run');
   const groups = [
-    { outcome: 'fail', one: 'failed check', many: 'failed checks' },
-    { outcome: 'known', one: 'expected failure', many: 'expected failures' },
+    { outcome: 'fail', singular: 'failed check', plural: 'failed checks' },
+    { outcome: 'known', singular: 'expected failure', plural: 'expected failures' },
   ]
     .map((group) => ({
       ...group,
       names: failed.filter(({ outcome }) => outcome === group.outcome).map((check) => JSON.stringify(check.name)),
     }))
     .filter(({ names }) => names.length > 0);
-  const hint = groups.map(({ many, names }) => `${many}: ${names.join(', ')}`).join('; ');
+  const hint = groups.map(({ plural, names }) => `${plural}: ${names.join(', ')}`).join('; ');
   if (name === undefined) {
     if (failed.length === 1) return first;
-    const counts = formatList(groups.map(({ one, many, names }) => formatCount(names.length, one, many)));
-    throw new ChaosError('usage', `this run has ${counts}; specify which check to explain`, {
-      hint,
-    });
+    const counts = formatList(groups.map(({ singular, plural, names }) => formatCount(names.length, singular, plural)));
+    throw new ChaosError('usage', `this run has ${counts}; specify which check to explain`, { hint });
   }
   const check = checks.find((candidate) => candidate.name === name);
   if (check === undefined) {

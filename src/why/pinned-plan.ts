@@ -57,10 +57,7 @@ function toPinnedStep(step: PlannedStep, boundaries: readonly StepBoundaryEvent[
     startNs,
     endNs,
     active: getTimes('on').map((fromNs, i) => ({ fromNs, toNs: offTimes[i] ?? endNs })),
-    faults: step.faults.map(({ live: _live, ...fault }, index) => ({
-      drawnAs: { seed, index },
-      ...fault,
-    })),
+    faults: step.faults.map(({ live: _live, ...fault }, index) => ({ drawnAs: { seed, index }, ...fault })),
     ...(step.act !== undefined && { ends: { type: 'act' } }),
   };
 }

@@ -19,10 +19,5 @@ function withoutFaults(step: PlannedStep, removed: ReadonlySet<string>): Planned
   const isKept = (_: unknown, index: number): boolean => !removed.has(formatFaultName(step, index));
   if (step.faults.every(isKept)) return step;
   const describeEach = (step.describeEach ?? step.faults.map(({ kind }) => kind)).filter(isKept);
-  return {
-    ...step,
-    faults: step.faults.filter(isKept),
-    describeEach,
-    describe: describeEach.join('; '),
-  };
+  return { ...step, faults: step.faults.filter(isKept), describeEach, describe: describeEach.join('; ') };
 }

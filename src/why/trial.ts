@@ -26,15 +26,13 @@ export interface Trial {
 export function toTrialSample(result: RunResult, name: string, directory: string): TrialSample {
   const { outcome, checks, host, dose } = result;
   // The built-in check 'stopped programs restart' exists only when it fails.
-  const check = checks.find((candidate) => candidate.name === name) ?? {
-    outcome: 'pass',
-    observed: 'passed',
-  };
+  const check = checks.find((candidate) => candidate.name === name) ?? { outcome: 'pass', observed: 'passed' };
   const { observed } = check;
+  // The stored values mean: 'spoiled', the host was too slow; 'not-delivered', a fault did not have its configured
+  // effect; 'known', an expected failure.
   const isInvalid = host.outcome === 'spoiled' || dose.outcome === 'not-delivered';
-  if (check.outcome === 'known' ? !isInvalid : check.outcome === 'fail' && outcome === 'fail') {
-    return { outcome: 'fails', observed, directory };
-  }
+  const hasFailed = check.outcome === 'known' ? !isInvalid : check.outcome === 'fail' && outcome === 'fail';
+  if (hasFailed) return { outcome: 'fails', observed, directory };
   // If another check failed, the run's result is 'fail' even if the run would otherwise be inconclusive. So test those
   // conditions here.
   const hasCompleteEvidence = result.endReason === 'completed' && dose.outcome !== 'unknown' && result.unknown === '';
@@ -43,11 +41,7 @@ export function toTrialSample(result: RunResult, name: string, directory: string
   }
   if (check.outcome === 'pass' && outcome === 'fail') {
     const reason = dose.problems[0] ?? (result.unknown === '' ? 'the run ended early' : result.unknown);
-    return {
-      outcome: 'unknown',
-      observed: `the check passed, but the run does not count: ${reason}`,
-      directory,
-    };
+    return { outcome: 'unknown', observed: `the check passed, but the run does not count: ${reason}`, directory };
   }
   return { outcome: 'unknown', observed: result.reason, directory };
 }

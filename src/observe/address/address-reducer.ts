@@ -1,10 +1,18 @@
 import type { Topology } from '../../lab/topology.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
+import { summarizeNames } from '../aggregate-signal.ts';
+import { setMembership } from '../set-membership.ts';
 import { getAddressNodes, type AddressParams } from './address.ts';
 import { BroadcastDomains, type LanIndex } from './broadcast-domains.ts';
 import { canonicalAddress } from '../../net/ip-address.ts';
 import { groupBySharedKeys } from '../union-find.ts';
-import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
+import {
+  withMonotonicTime,
+  isLinkUp,
+  type AddressObservation,
+  type LinkObservation,
+  type SetSignal,
+} from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 
 interface NodeAddressState {
@@ -12,7 +20,6 @@ interface NodeAddressState {
   readonly interfacesWithAddress: Set<string>;
   /** The interfaces that are down or have no carrier, and therefore cannot answer. */
   readonly downInterfaces: Set<string>;
-  /** Whether at least one report has arrived from the node. */
   hasReported: boolean;
 }
 
@@ -20,6 +27,9 @@ interface AddressLocation {
   readonly node: string;
   readonly lans: readonly LanIndex[];
 }
+
+/** How the holders are counted: together as one conflict, or separately for each network. */
+type NoticeKind = 'counted-together' | 'counted-separately';
 
 interface HolderSummary {
   readonly count: number | null;
@@ -44,7 +54,7 @@ export class AddressReducer {
    * separately.
    */
   #isInSeveralNetworks = false;
-  readonly #notices = new Map<'together' | 'apart', string>();
+  readonly #notices = new Map<NoticeKind, string>();
 
   constructor(id: string, params: AddressParams, topology: Topology, set: SetSignal) {
     this.#id = id;
@@ -59,32 +69,25 @@ export class AddressReducer {
     );
   }
 
-  /**
-   * Notices that explain how holders are counted if the scenario does not list the nodes. 'together': the holders are
-   * counted as a conflict. 'apart': several networks use the address, so the totals may be unknown.
-   */
-  get notices(): ReadonlyMap<'together' | 'apart', string> {
+  /** Notices that explain how holders are counted if the scenario does not list the nodes. */
+  get notices(): ReadonlyMap<NoticeKind, string> {
     return this.#notices;
   }
 
   onAddress({ node, interface: name, address, present, tNs }: AddressObservation): void {
     const state = this.#nodes.get(node);
     if (state === undefined) return;
-    if (toHostAddress(address) === this.#address) {
-      if (present) state.interfacesWithAddress.add(name);
-      else state.interfacesWithAddress.delete(name);
-    }
+    if (toHostAddress(address) === this.#address) setMembership(state.interfacesWithAddress, name, present);
     this.#publish(state, tNs);
   }
 
   onLink(link: LinkObservation): void {
     this.#domains?.onLink(link);
-    const { node, interface: name, gone, adminUp, carrier, tNs } = link;
+    const { node, interface: name, gone, tNs } = link;
     const state = this.#nodes.get(node);
     if (state === undefined) return;
     if (gone) state.interfacesWithAddress.delete(name);
-    if (gone || (adminUp && carrier)) state.downInterfaces.delete(name);
-    else state.downInterfaces.add(name);
+    setMembership(state.downInterfaces, name, !gone && !isLinkUp(link));
     this.#publish(state, tNs);
   }
 
@@ -109,9 +112,9 @@ export class AddressReducer {
   }
 
   #summarizeHolders(holders: readonly string[]): HolderSummary {
-    const [first = 'none', ...others] = holders;
-    const combined = { count: holders.length, holder: others.length > 0 ? 'several' : first };
-    if (this.#domains === null || (others.length === 0 && !this.#isInSeveralNetworks)) return combined;
+    const [first = 'none'] = holders;
+    const combined = { count: holders.length, holder: summarizeNames(holders) };
+    if (this.#domains === null || (holders.length <= 1 && !this.#isInSeveralNetworks)) return combined;
     const networks = this.#groupNodesByNetwork(this.#domains);
     const holdersByNetwork = networks.map((nodes) => holders.filter((node) => nodes.has(node)));
     const counts = holdersByNetwork.map(({ length }) => length);
@@ -119,11 +122,17 @@ export class AddressReducer {
     const [min, max] = [Math.min(...counts), Math.max(...counts)];
     if (max > 1) {
       const conflicting = holdersByNetwork.find(({ length }) => length === max) ?? [];
-      this.#addNotice('together', `${this.#formatHolders(conflicting)} and appear to be in the same network, so they are counted together. If VLANs or tunnels separate them, list the nodes to observe: nodes: [${conflicting[0] ?? ''}]`); // prettier-ignore
+      this.#addNotice(
+        'counted-together',
+        `${this.#formatHolders(conflicting)} and appear to be in the same network, so they are counted together. If VLANs or tunnels separate them, list the nodes to observe: nodes: [${conflicting[0] ?? ''}]`,
+      );
     }
-    if (networks.length === 1) this.#notices.delete('apart');
+    if (networks.length === 1) this.#notices.delete('counted-separately');
     if (!this.#isInSeveralNetworks || networks.length === 1) return combined;
-    this.#addNotice('apart', `${this.#formatHolders(holders)} in separate networks, so each network is counted separately. To observe only one network, list its nodes: nodes: [${first}]`); // prettier-ignore
+    this.#addNotice(
+      'counted-separately',
+      `${this.#formatHolders(holders)} in separate networks, so each network is counted separately. To observe only one network, list its nodes: nodes: [${first}]`,
+    );
     if (max === 0) return combined;
     // One network has a holder and another has none. No single value describes both.
     if (min === 0) return { count: null, holder: null };
@@ -144,7 +153,7 @@ export class AddressReducer {
     return networks.map((network) => new Set(network.map(({ node }) => node)));
   }
 
-  #addNotice(kind: 'together' | 'apart', text: string): void {
+  #addNotice(kind: NoticeKind, text: string): void {
     if (!this.#notices.has(kind)) this.#notices.set(kind, text);
   }
 }

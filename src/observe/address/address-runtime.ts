@@ -16,22 +16,19 @@ export const startAddress: StartWatch<AddressParams> = (params, context) => {
     for (const [kind, text] of reducer.notices) {
       if (emittedKinds.has(kind)) continue;
       emittedKinds.add(kind);
-      context.emit(context.linkNamespace.now(), {
-        type: 'notice',
-        message: `${context.id}: ${text}`,
-      });
+      context.emit(context.linkNamespace.now(), { type: 'notice', message: `${context.id}: ${text}` });
     }
   };
   if (params.nodes === undefined) context.every(NOTICE_CHECK_INTERVAL_NS, emitNewNotices);
-  return Promise.resolve({
+  return {
     onReport(report) {
       if (report.type === 'address') reducer.onAddress(report);
       else if (report.type === 'link') reducer.onLink(report);
     },
     explain() {
-      const text = reducer.notices.get('apart');
+      const text = reducer.notices.get('counted-separately');
       return text === undefined ? [] : [text];
     },
     stop: () => Promise.resolve(),
-  });
+  };
 };

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import { validateNodeNames } from '../topology-queries.ts';
-import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
+import { eventSignal } from '../signal-builder.ts';
+import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
@@ -25,32 +25,17 @@ export const address: ObserverKind<AddressParams> = {
   example: 'floating: { address: { address: 10.0.10.100 } }',
   preferences: { holders: 'one', holder: { bad: ['none', 'several'] }, holds: 'depends' },
   signals(id, params, topology) {
-    const event = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
     const nodes = getAddressNodes(params, topology);
+    const scope = params.nodes === undefined ? ', in the network with the most holders' : '';
     return [
-      {
-        ...event,
-        path: `${id}.holders`,
-        valueType: 'count',
-        unit: 'nodes',
-        range: { min: 0, max: nodes.length, isInteger: true },
-        about:
-          `number of nodes that have ${params.address} on an interface that is up and has carrier` +
-          (params.nodes === undefined ? ', in the network with the most holders' : ''),
-      },
-      {
-        ...event,
-        path: `${id}.holder`,
-        valueType: 'state',
-        states: [...nodes, 'none', 'several'],
-        about: `the node that has ${params.address}`,
-      },
-      ...nodes.map((node) => ({
-        ...event,
-        path: instancePath(`${id}.holds`, node),
-        valueType: 'boolean' as const,
-        about: `${node} has ${params.address}`,
-      })),
+      eventSignal.count(
+        `${id}.holders`,
+        'nodes',
+        `number of nodes that have ${params.address} on an interface that is up and has carrier${scope}`,
+        nodes.length,
+      ),
+      eventSignal.state(`${id}.holder`, [...nodes, 'none', 'several'], `the node that has ${params.address}`),
+      ...nodes.map((node) => eventSignal.boolean(instancePath(`${id}.holds`, node), `${node} has ${params.address}`)),
     ];
   },
   getDiagramSignals: (id, params, topology) =>
@@ -66,5 +51,5 @@ export const address: ObserverKind<AddressParams> = {
 };
 
 export function getAddressNodes({ nodes }: AddressParams, topology: Topology): readonly string[] {
-  return nodes ?? topology.nodes.map(({ name }) => name);
+  return nodes ?? listNodeNames(topology);
 }

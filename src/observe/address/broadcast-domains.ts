@@ -23,8 +23,8 @@ const OPEN_VSWITCH = 'ovs-system';
 export class BroadcastDomains {
   readonly #topology: Topology;
   readonly #locator: LanLocator;
-  /** The bridge ports inside nodes, as [node, port, bridge], keyed by 'node:port'. */
-  readonly #ports = new Map<string, readonly [string, string, string]>();
+  /** The bridge ports inside nodes, keyed by 'node:port'. */
+  readonly #ports = new Map<string, { readonly node: string; readonly port: string; readonly bridge: string }>();
   #findDomain: ((key: LanIndex | string) => LanIndex | string) | null = null;
 
   constructor(topology: Topology) {
@@ -36,7 +36,7 @@ export class BroadcastDomains {
     this.#locator.onLink(link);
     const { node, interface: port, gone, bridge = null, portState } = link;
     const isPort = !gone && bridge !== null && (portState !== null || bridge === OPEN_VSWITCH);
-    if (isPort) this.#ports.set(`${node}:${port}`, [node, port, bridge]);
+    if (isPort) this.#ports.set(`${node}:${port}`, { node, port, bridge });
     else this.#ports.delete(`${node}:${port}`);
     this.#findDomain = null;
   }
@@ -54,7 +54,7 @@ export class BroadcastDomains {
 
   /** Returns the groups of LANs that a node connects or may connect. */
   #listBridgedLans(): readonly (readonly (LanIndex | string)[])[] {
-    const ports = [...this.#ports.values()].map(([node, port, bridge]) => {
+    const ports = [...this.#ports.values()].map(({ node, port, bridge }) => {
       const lans = this.getLans(node, port);
       return [`${node}:${bridge}`, ...(lans.length === 0 ? [TUNNEL_LAN] : lans)];
     });

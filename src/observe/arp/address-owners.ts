@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import { isLinkUp, type AddressObservation, type LinkObservation } from '../observations.ts';
 
 /** Tracks which nodes really have an IP address, and which node owns each MAC address. */
@@ -21,8 +22,7 @@ export class AddressOwners {
     const endpoint = `${link.node}:${link.interface}`;
     if (link.gone) this.#links.delete(endpoint);
     else this.#links.set(endpoint, link);
-    const endpoints = this.#macOwnerHistory.get(link.mac) ?? new Map<string, string>();
-    this.#macOwnerHistory.set(link.mac, endpoints.set(endpoint, link.node));
+    getOrCreate(this.#macOwnerHistory, link.mac, () => new Map()).set(endpoint, link.node);
   }
 
   onAddress({ node, interface: name, address, present }: AddressObservation): void {

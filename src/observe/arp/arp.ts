@@ -1,11 +1,19 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import { endpointName, isEndpoint, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
 import { normalizeMac } from '../../net/mac-address.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames } from '../topology-queries.ts';
-import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
-import { createCountSignal, type ObserverKind, type SignalSpec } from '../observer.ts';
+import { eventSignal } from '../signal-builder.ts';
+import {
+  getBridgeNames,
+  getNodeEndpoints,
+  isBridge,
+  validateNodeNames,
+  listNodeNames,
+  listEndpoints,
+} from '../topology-queries.ts';
+import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { arpChain } from './arp-chain.ts';
@@ -55,12 +63,11 @@ export const arp: ObserverKind<ArpParams> = {
 
 export function getArpHosts({ address, nodes }: ArpParams, topology: Topology): readonly string[] {
   if (address === undefined) return [];
-  const all = topology.nodes.filter((node) => !isBridge(node)).map(({ name }) => name);
-  return [...new Set(nodes ?? all)];
+  return unique(nodes ?? listNodeNames(topology, (node) => !isBridge(node)));
 }
 
 export function getArpSwitches({ bridges }: ArpParams, topology: Topology): readonly string[] {
-  return [...new Set(bridges ?? getBridgeNames(topology))];
+  return unique(bridges ?? getBridgeNames(topology));
 }
 
 /** Resolves the `mac` parameter to a MAC address, or to the endpoint whose address is tracked. */
@@ -72,39 +79,29 @@ export function resolveTrackedMac({ mac }: ArpParams, topology: Topology): strin
 function buildHostSignals(id: string, params: ArpParams, topology: Topology): readonly SignalSpec[] {
   const { address } = params;
   if (address === undefined) return [];
-  const owners = withSpecialStates(topology.nodes.map(({ name }) => name));
+  const hosts = getArpHosts(params, topology);
+  const owners = withSpecialStates(listNodeNames(topology));
+  const describeMoves = (host: string): string =>
+    `number of times that ${host} learned a different MAC address for ${address}, since the start`;
   return [
-    {
-      path: `${id}.conflict`,
-      valueType: 'boolean',
-      unit: '',
-      resolutionNs: EVENT_RESOLUTION_NS,
-      about: `more than one node has ${address} or appears as its owner in a neighbor cache`,
-    },
-    {
-      ...createCountSignal(
-        `${id}.misled`,
-        'hosts',
-        `number of hosts that resolve ${address} to a node that does not have it`,
-      ),
-      range: { min: 0, max: getArpHosts(params, topology).length, isInteger: true },
-    },
-    createCountSignal(
-      `${id}.moves`,
-      'moves',
-      `number of times that any host learned a different MAC address for ${address}, since the start`,
+    eventSignal.boolean(
+      `${id}.conflict`,
+      `more than one node has ${address} or appears as its owner in a neighbor cache`,
     ),
-    ...getArpHosts(params, topology).flatMap((host) => [
-      buildStateSignal(
+    eventSignal.count(
+      `${id}.misled`,
+      'hosts',
+      `number of hosts that resolve ${address} to a node that does not have it`,
+      hosts.length,
+    ),
+    eventSignal.count(`${id}.moves`, 'moves', describeMoves('any host')),
+    ...hosts.flatMap((host) => [
+      eventSignal.state(
         instancePath(`${id}.owner`, host),
         owners,
         `the node that ${host} resolves ${address} to; 'other' if the MAC address belongs to no node`,
       ),
-      createCountSignal(
-        instancePath(`${id}.moves`, host),
-        'moves',
-        `number of times that ${host} learned a different MAC address for ${address}, since the start`,
-      ),
+      eventSignal.count(instancePath(`${id}.moves`, host), 'moves', describeMoves(host)),
     ]),
   ];
 }
@@ -112,12 +109,12 @@ function buildHostSignals(id: string, params: ArpParams, topology: Topology): re
 function buildSwitchSignals(id: string, params: ArpParams, topology: Topology): readonly SignalSpec[] {
   return getArpSwitches(params, topology).flatMap((node) => {
     const macTableSignals = [
-      createCountSignal(
+      eventSignal.count(
         instancePath(`${id}.macs`, node),
         'addresses',
         `number of non-local addresses in the MAC table of ${node}`,
       ),
-      createCountSignal(
+      eventSignal.count(
         instancePath(`${id}.mac-moves`, node),
         'moves',
         `number of times that a MAC address moved to another port of ${node}, since the start`,
@@ -126,16 +123,12 @@ function buildSwitchSignals(id: string, params: ArpParams, topology: Topology): 
     if (params.mac === undefined) return macTableSignals;
     const ports = withSpecialStates(getNodeEndpoints(topology, node).map((end) => end.interface));
     const about = `the port where ${node} learned ${params.mac}; 'other' for a tunnel or a bond`;
-    return [...macTableSignals, buildStateSignal(instancePath(`${id}.port`, node), ports, about)];
+    return [...macTableSignals, eventSignal.state(instancePath(`${id}.port`, node), ports, about)];
   });
 }
 
 function withSpecialStates(stateNames: readonly string[]): readonly string[] {
-  return [...new Set([...stateNames, 'none', 'other', 'several'])];
-}
-
-function buildStateSignal(path: string, states: readonly string[], about: string): SignalSpec {
-  return { path, about, states, unit: '', valueType: 'state', resolutionNs: EVENT_RESOLUTION_NS };
+  return unique([...stateNames, 'none', 'other', 'several']);
 }
 
 function validateMac(params: ArpParams, topology: Topology): ParamRejection | undefined {
@@ -169,8 +162,4 @@ function validateHasTargets(params: ArpParams, topology: Topology): ParamRejecti
   const message = 'the lab has no bridge';
   if (mac !== undefined) return { path: ['mac'], message, expected: "'bridges' with a list of switches" };
   return address === undefined ? { message, expected: "'address' or 'bridges'" } : undefined;
-}
-
-function listEndpoints({ links }: Topology): readonly TopologyEndpoint[] {
-  return links.flatMap(({ a, b }) => [a, b]);
 }

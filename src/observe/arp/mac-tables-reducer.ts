@@ -1,11 +1,13 @@
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
+import { summarizeNames } from '../aggregate-signal.ts';
+import { setMembership } from '../set-membership.ts';
 import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import { getNodeEndpoints } from '../topology-queries.ts';
 import { withMonotonicTime, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import { resolveTrackedMac, getArpSwitches, type ArpParams } from './arp.ts';
-import { summarizeNames, type BridgeEntry } from './arp-entries.ts';
+import type { BridgeEntry } from './arp-entries.ts';
 
 interface SwitchMacState {
   readonly node: string;
@@ -34,7 +36,8 @@ interface SwitchMacState {
 function applyMacEntry(state: SwitchMacState, { key, mac, index, bridge, vlan, present }: NeighborEntry): void {
   const isUsed = present && state.vlanFilteringBridges.has(bridge) === (vlan !== 0);
   const ports = state.portsByMac.get(mac) ?? new Map<string, number>();
-  if (isUsed && (ports.get(key) ?? index) !== index && state.moveCount !== null) state.moveCount += 1;
+  const hasMoved = isUsed && (ports.get(key) ?? index) !== index;
+  if (hasMoved && state.moveCount !== null) state.moveCount += 1;
   if (isUsed) ports.set(key, index);
   else ports.delete(key);
   if (ports.size > 0) state.portsByMac.set(mac, ports);
@@ -95,8 +98,7 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
     const isFiltering = present && filtersVlans;
     this.#updateSwitch(node, tNs, (state) => {
       if (state.vlanFilteringBridges.has(index) === isFiltering) return;
-      if (isFiltering) state.vlanFilteringBridges.add(index);
-      else state.vlanFilteringBridges.delete(index);
+      setMembership(state.vlanFilteringBridges, index, isFiltering);
       for (const entry of state.entries.values()) applyMacEntry(state, entry);
     });
   }

@@ -1,8 +1,9 @@
+import { summarizeNames } from '../aggregate-signal.ts';
 import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
+import { setMembership } from '../set-membership.ts';
 import { instancePath } from '../signal-path.ts';
 import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
-import { summarizeNames } from './arp-entries.ts';
 import { AddressOwners } from './address-owners.ts';
 
 interface HostNeighborCache {
@@ -91,8 +92,7 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
       const macs = [...cache.macs.values()];
       // A node that has the address itself does not use its outdated cache entry to send packets.
       const isMisled = !this.#holders.has(cache.host) && macs.some((mac) => this.#findHoldersWithMac(mac).length === 0);
-      if (isMisled) this.#misledCaches.add(cache);
-      else this.#misledCaches.delete(cache);
+      setMembership(this.#misledCaches, cache, isMisled);
       const owner = summarizeNames(macs.flatMap((mac) => this.#findOwners(mac)));
       this.#setSignal(instancePath(`${this.#id}.owner`, cache.host), owner, tNs);
       this.#setSignal(instancePath(`${this.#id}.moves`, cache.host), cache.moves, tNs);

@@ -1,11 +1,11 @@
 import { getIpFamily } from '../../net/ip-address.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
-import { PeerResolver } from '../peer-resolver.ts';
+import { getSessionPairs, PeerResolver } from '../peer-resolver.ts';
 import type { AddressObservation, LinkObservation, SetSignal } from '../observations.ts';
 import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
-import { BFD_STATES, getBfdPairs, type BfdParams, type BfdState, type BfdDiagnostic } from './bfd.ts';
+import { BFD_STATES, type BfdParams, type BfdState, type BfdDiagnostic } from './bfd.ts';
 
 /** One row of a daemon's BFD session table. */
 export interface BfdSession extends RoutingSession {
@@ -42,7 +42,7 @@ export class BfdReducer extends SessionReducer<BfdSession> {
       id,
       {
         nodes: getRouterNodes(params.nodes, topology),
-        pairs: getBfdPairs(params, topology),
+        pairs: getSessionPairs(params, topology),
         states: BFD_STATES,
         totalSignalNames: { count: 'sessions', all: 'up' },
         listsConfiguredSessions: false,

@@ -11,24 +11,6 @@ export const startBfd: StartWatch<BfdParams> = (params, context) => {
   const { topology } = context.lab;
   const unknownReasons = new UnknownReasons(context);
   const reducer = new BfdReducer(context.id, params, topology, context.set, unknownReasons.report);
-  context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
   const nodes = getRouterNodes(params.nodes, topology);
-  return {
-    ...subscribeToRouters(
-      {
-        nodes,
-        dialect: frrBfdDialect,
-        hasExplicitNodeList: params.nodes !== undefined,
-        pollNs: params.poll,
-        reducer,
-        reportUnknown: unknownReasons.report,
-      },
-      context,
-    ),
-    onReport(report) {
-      if (report.type === 'address') reducer.onAddress(report);
-      else if (report.type === 'link') reducer.onLink(report);
-    },
-    explain: () => [...unknownReasons.all, ...reducer.describeMissing()],
-  };
+  return subscribeToRouters({ nodes, params, dialect: frrBfdDialect, reducer, unknownReasons }, context);
 };

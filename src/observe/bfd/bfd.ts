@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import type { Topology } from '../../lab/topology.ts';
-import { getRouterNodes, validateRouterNodes } from '../clients/router-nodes.ts';
-import type { ObserverKind, SignalSpec } from '../observer.ts';
+import { validateRouterNodes } from '../clients/router-nodes.ts';
+import type { ObserverKind } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { getSessionPairs } from '../peer-resolver.ts';
-import { ROUTING_LOG_SIGNAL, buildSessionPairSignals } from '../session-signals.ts';
+import { buildSessionPairSignals } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
+import { routingSignal, createSignalBuilder } from '../signal-builder.ts';
 import { instancePath } from '../signal-path.ts';
 import { bfdChain } from './bfd-chain.ts';
 
@@ -56,48 +56,31 @@ export const bfd: ObserverKind<BfdParams> = {
     diagnostic: { good: ['none'] },
   },
   signals: (id, params, topology) => [
-    {
-      ...ROUTING_LOG_SIGNAL,
-      path: `${id}.sessions`,
-      valueType: 'count',
-      unit: 'sessions',
-      about: 'number of sessions that are Up at both ends (at one end, if the peer is not observed)',
-    },
-    {
-      ...ROUTING_LOG_SIGNAL,
-      path: `${id}.up`,
-      valueType: 'boolean',
-      about: 'all sessions are Up, including every session that was Up earlier',
-    },
-    ...getBfdPairs(params, topology).flatMap(([from, to]): SignalSpec[] => [
+    routingSignal.count(
+      `${id}.sessions`,
+      'sessions',
+      'number of sessions that are Up at both ends (at one end, if the peer is not observed)',
+    ),
+    routingSignal.boolean(`${id}.up`, 'all sessions are Up, including every session that was Up earlier'),
+    ...getSessionPairs(params, topology).flatMap(([from, to]) => [
       ...buildSessionPairSignals(id, [from, to], 'session', BFD_STATES),
-      {
-        ...ROUTING_LOG_SIGNAL,
-        path: instancePath(`${id}.diagnostic`, from, to),
-        valueType: 'state',
-        states: DIAGNOSTICS,
-        about: `the diagnostic code from the last time that ${from} lost its session with ${to}`,
-      },
-      {
-        path: instancePath(`${id}.detection-time`, from, to),
-        valueType: 'duration',
-        unit: 'ms',
-        resolutionNs: params.poll,
-        about: `negotiated time that ${from} waits for a control packet from ${to}; unknown unless the session is Up`,
-      },
+      routingSignal.state(
+        instancePath(`${id}.diagnostic`, from, to),
+        DIAGNOSTICS,
+        `the diagnostic code from the last time that ${from} lost its session with ${to}`,
+      ),
+      createSignalBuilder(params.poll).duration(
+        instancePath(`${id}.detection-time`, from, to),
+        `negotiated time that ${from} waits for a control packet from ${to}; unknown unless the session is Up`,
+      ),
     ]),
   ],
   getDiagramSignals: (id, params, topology) =>
-    toNeighborDiagramSignals(`${id}.state`, getBfdPairs(params, topology), BFD_STATES, {
-      good: 'up',
-      none: ['none', 'admin-down', 'down'],
+    toNeighborDiagramSignals(`${id}.state`, getSessionPairs(params, topology), BFD_STATES, {
+      upState: 'up',
+      downStates: ['none', 'admin-down', 'down'],
     }),
   validate: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
   buildChain: bfdChain,
   load: async () => (await import('./bfd-runtime.ts')).startBfd,
 };
-
-/** Returns the pairs of routers that get per-session signals. */
-export function getBfdPairs({ nodes }: BfdParams, topology: Topology): readonly (readonly [string, string])[] {
-  return getSessionPairs(getRouterNodes(nodes, topology), nodes !== undefined, topology);
-}

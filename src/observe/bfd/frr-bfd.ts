@@ -8,7 +8,7 @@ import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState, BfdDiagnostic } from './bfd.ts';
 
 /** The spelling of each diagnostic in the log and in the table. */
-const DIAGNOSTIC_SPELLINGS: readonly (readonly [BfdDiagnostic, log: string, table: string])[] = [
+const DIAGNOSTIC_SPELLINGS: readonly (readonly [diagnostic: BfdDiagnostic, log: string, table: string])[] = [
   ['time-expired', 'control-expired', 'control detection time expired'],
   ['echo-failed', 'echo-failed', 'echo function failed'],
   ['neighbor-down', 'neighbor-down', 'neighbor signaled session down'],

@@ -1,13 +1,15 @@
+import { sumBy } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
 import { getRouterNodes, runsBird } from '../clients/router-nodes.ts';
-import { PeerResolver, type NeighborRef } from '../peer-resolver.ts';
+import { getSessionPairs, PeerResolver, type NeighborRef } from '../peer-resolver.ts';
 import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
 import { instancePath } from '../signal-path.ts';
+import { listNodeNames } from '../topology-queries.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { NO_BGP_ROUTE, type BgpRoute } from './bgp-route.ts';
-import { getBgpPairs, BGP_STATES, type BgpParams, type BgpDownReason, type BgpState } from './bgp.ts';
+import { BGP_STATES, type BgpParams, type BgpDownReason, type BgpState } from './bgp.ts';
 
 /** One row of a daemon's BGP session table. */
 export interface BgpSession extends RoutingSession {
@@ -56,12 +58,12 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     reportUnknown: ReportUnknown = () => undefined,
   ) {
     const peers = new PeerResolver(topology);
-    const birdNodes = new Set(topology.nodes.filter(runsBird).map(({ name }) => name));
+    const birdNodes = new Set(listNodeNames(topology, runsBird));
     super(
       id,
       {
         nodes: getRouterNodes(params.nodes, topology),
-        pairs: getBgpPairs(params, topology),
+        pairs: getSessionPairs(params, topology),
         states: BGP_STATES,
         totalSignalNames: { count: 'sessions', all: 'established' },
         listsConfiguredSessions: true,
@@ -71,8 +73,8 @@ export class BgpReducer extends SessionReducer<BgpSession> {
           birdNodes.has(peer) ? connection.replace(/ \d+(?=,|$)/g, '') : connection,
         extraPairSignals: {
           reason: (_upSessions, lastDrop) => (lastDrop === null ? null : getDownReason(lastDrop)),
-          received: (upSessions) => upSessions.reduce((sum, { received }) => sum + received, 0),
-          sent: (upSessions) => upSessions.reduce((sum, { sent }) => sum + sent, 0),
+          received: (upSessions) => sumBy(upSessions, ({ received }) => received),
+          sent: (upSessions) => sumBy(upSessions, ({ sent }) => sent),
         },
       },
       set,

@@ -1,3 +1,4 @@
+import { unique } from '../../collections/lists.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { openBirdSession } from '../clients/bird-control-runtime.ts';
 import type { DaemonSession } from '../clients/daemon-session.ts';
@@ -22,20 +23,8 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
   const { prefix, poll: pollNs } = params;
   const unknownReasons = new UnknownReasons(context);
   const reducer = new BgpReducer(context.id, params, topology, context.set, unknownReasons.report);
-  context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
   const nodes = getRouterNodes(params.nodes, topology);
-  const hasExplicitNodeList = params.nodes !== undefined;
-  const sessionWatch = subscribeToRouters(
-    {
-      nodes,
-      hasExplicitNodeList,
-      dialect: frrBgpDialect,
-      pollNs,
-      reducer,
-      reportUnknown: unknownReasons.report,
-    },
-    context,
-  );
+  const sessionWatch = subscribeToRouters({ nodes, params, dialect: frrBgpDialect, reducer, unknownReasons }, context);
   const routeWatch =
     prefix === undefined
       ? undefined
@@ -49,13 +38,9 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
           context,
         );
   return {
-    onReport(report) {
-      if (report.type === 'address') reducer.onAddress(report);
-      else if (report.type === 'link') reducer.onLink(report);
-    },
-    explain: (path) => [
-      ...new Set([...unknownReasons.all, ...(routeWatch?.explain?.(path) ?? []), ...reducer.describeMissing()]),
-    ],
+    ...sessionWatch,
+    explain: (path) =>
+      unique([...unknownReasons.all, ...(routeWatch?.explain?.(path) ?? []), ...reducer.describeMissing()]),
     async stop() {
       await Promise.all([sessionWatch.stop(), routeWatch?.stop()]);
     },

@@ -7,9 +7,11 @@ import { getRouterNodes, validateRouterNodes } from '../clients/router-nodes.ts'
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { getSessionPairs } from '../peer-resolver.ts';
-import { ROUTING_LOG_SIGNAL, buildSessionPairSignals } from '../session-signals.ts';
+import { buildSessionPairSignals } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
+import { routingSignal, createSignalBuilder } from '../signal-builder.ts';
 import { instancePath } from '../signal-path.ts';
+import { listNodeNames, type RouterPair } from '../topology-queries.ts';
 import { bgpChain } from './bgp-chain.ts';
 
 /**
@@ -17,6 +19,16 @@ import { bgpChain } from './bgp-chain.ts';
  */
 export const BGP_STATES = ['none', 'idle', 'connect', 'active', 'opensent', 'openconfirm', 'established'] as const;
 export type BgpState = (typeof BGP_STATES)[number];
+
+/** The RFC states, by the name that both FRR and BIRD print. */
+export const BGP_STATES_BY_NAME: Readonly<Record<string, BgpState>> = {
+  Idle: 'idle',
+  Connect: 'connect',
+  Active: 'active',
+  OpenSent: 'opensent',
+  OpenConfirm: 'openconfirm',
+  Established: 'established',
+};
 
 const DOWN_REASONS = [
   'none',
@@ -73,40 +85,29 @@ export const bgp: ObserverKind<BgpParams> = {
     sent: 'depends',
     'as-path-length': 'depends',
   },
-  signals(id, params, topology) {
-    return [
-      {
-        ...ROUTING_LOG_SIGNAL,
-        path: `${id}.sessions`,
-        valueType: 'count',
-        unit: 'sessions',
-        about: 'number of sessions that are Established at both ends (at one end, if the peer is not observed)',
-      },
-      {
-        ...ROUTING_LOG_SIGNAL,
-        path: `${id}.established`,
-        valueType: 'boolean',
-        about: 'all configured sessions are Established, and so is every dynamic session that was Established earlier',
-      },
-      ...getBgpPairs(params, topology).flatMap((pair) => buildSessionSignals(id, pair, params.poll)),
-      ...buildPrefixSignals(id, params, topology),
-    ];
-  },
+  signals: (id, params, topology) => [
+    routingSignal.count(
+      `${id}.sessions`,
+      'sessions',
+      'number of sessions that are Established at both ends (at one end, if the peer is not observed)',
+    ),
+    routingSignal.boolean(
+      `${id}.established`,
+      'all configured sessions are Established, and so is every dynamic session that was Established earlier',
+    ),
+    ...getSessionPairs(params, topology).flatMap((pair) => buildSessionSignals(id, pair, params.poll)),
+    ...buildPrefixSignals(id, params, topology),
+  ],
   getDiagramSignals: (id, params, topology) =>
-    toNeighborDiagramSignals(`${id}.state`, getBgpPairs(params, topology), BGP_STATES, {
-      good: 'established',
-      none: ['none', 'idle'],
+    toNeighborDiagramSignals(`${id}.state`, getSessionPairs(params, topology), BGP_STATES, {
+      upState: 'established',
+      downStates: ['none', 'idle'],
     }),
   validate: (params, topology) =>
     validateRouterNodes(params.nodes, topology) ?? validatePrefix(params) ?? validateVrf(params, topology),
   buildChain: bgpChain,
   load: async () => (await import('./bgp-runtime.ts')).startBgp,
 };
-
-/** Returns the pairs of routers that get per-session signals. */
-export function getBgpPairs({ nodes }: BgpParams, topology: Topology): readonly (readonly [string, string])[] {
-  return getSessionPairs(getRouterNodes(nodes, topology), nodes !== undefined, topology);
-}
 
 export function getNodeVrf({ vrf }: BgpParams, node: string): string | undefined {
   return typeof vrf === 'object' ? new Map(Object.entries(vrf)).get(node) : vrf;
@@ -141,63 +142,42 @@ function validateVrf({ nodes, prefix, vrf }: BgpParams, topology: Topology): Par
   };
 }
 
-function buildSessionSignals(id: string, [from, to]: readonly [string, string], pollNs: number): readonly SignalSpec[] {
-  const prefixes = { valueType: 'count', unit: 'prefixes', resolutionNs: pollNs } as const;
+function buildSessionSignals(id: string, [from, to]: RouterPair, pollNs: number): readonly SignalSpec[] {
+  const polledSignal = createSignalBuilder(pollNs);
+  const pairPath = (name: string): string => instancePath(`${id}.${name}`, from, to);
   return [
     ...buildSessionPairSignals(id, [from, to], 'session', BGP_STATES),
-    {
-      ...ROUTING_LOG_SIGNAL,
-      path: instancePath(`${id}.reason`, from, to),
-      valueType: 'state',
-      states: DOWN_REASONS,
-      about: `why ${from} last lost its session with ${to}`,
-    },
-    {
-      ...prefixes,
-      path: instancePath(`${id}.received`, from, to),
-      about: `number of prefixes that ${from} has accepted from ${to}`,
-    },
-    {
-      ...prefixes,
-      path: instancePath(`${id}.sent`, from, to),
-      about: `number of prefixes that ${from} advertises to ${to}`,
-    },
+    routingSignal.state(pairPath('reason'), DOWN_REASONS, `why ${from} last lost its session with ${to}`),
+    polledSignal.count(pairPath('received'), 'prefixes', `number of prefixes that ${from} has accepted from ${to}`),
+    polledSignal.count(pairPath('sent'), 'prefixes', `number of prefixes that ${from} advertises to ${to}`),
   ];
 }
 
 function buildPrefixSignals(id: string, params: BgpParams, topology: Topology): readonly SignalSpec[] {
   const { nodes, prefix } = params;
   if (prefix === undefined) return [];
-  const polled = { resolutionNs: params.poll, unit: '' };
-  const sources = ['none', ...topology.nodes.map(({ name }) => name)];
-  return getRouterNodes(nodes, topology).flatMap((node): SignalSpec[] => [
-    {
-      ...polled,
-      path: instancePath(`${id}.paths`, node),
-      valueType: 'count',
-      unit: 'paths',
-      about: `number of valid paths from ${node} to ${prefix}, including stale paths but not dampened paths`,
-    },
-    {
-      ...polled,
-      path: instancePath(`${id}.stale-paths`, node),
-      valueType: 'count',
-      unit: 'paths',
-      about: `number of paths from ${node} to ${prefix} that graceful restart retains for a lost session`,
-    },
-    {
-      ...polled,
-      path: instancePath(`${id}.via`, node),
-      valueType: 'state',
-      states: sources,
-      about: `the router from which ${node} learned its best path to ${prefix}; ${node} itself for a local route`,
-    },
-    {
-      ...polled,
-      path: instancePath(`${id}.as-path-length`, node),
-      valueType: 'count',
-      unit: 'hops',
-      about: `length of the AS path from ${node} to ${prefix}; unknown while there is no path`,
-    },
+  const polledSignal = createSignalBuilder(params.poll);
+  const sources = ['none', ...listNodeNames(topology)];
+  return getRouterNodes(nodes, topology).flatMap((node) => [
+    polledSignal.count(
+      instancePath(`${id}.paths`, node),
+      'paths',
+      `number of valid paths from ${node} to ${prefix}, including stale paths but not dampened paths`,
+    ),
+    polledSignal.count(
+      instancePath(`${id}.stale-paths`, node),
+      'paths',
+      `number of paths from ${node} to ${prefix} that graceful restart retains for a lost session`,
+    ),
+    polledSignal.state(
+      instancePath(`${id}.via`, node),
+      sources,
+      `the router from which ${node} learned its best path to ${prefix}; ${node} itself for a local route`,
+    ),
+    polledSignal.count(
+      instancePath(`${id}.as-path-length`, node),
+      'hops',
+      `length of the AS path from ${node} to ${prefix}; unknown while there is no path`,
+    ),
   ]);
 }

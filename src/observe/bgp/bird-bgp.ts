@@ -1,3 +1,4 @@
+import { sumBy } from '../../collections/lists.ts';
 import { toNetworkPrefix } from '../../net/ip-prefix.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import {
@@ -12,7 +13,7 @@ import { createTextTimerRule, parseNeighborState, type NeighborStateChange } fro
 import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BgpSession } from './bgp-reducer.ts';
-import type { BgpState } from './bgp.ts';
+import { BGP_STATES_BY_NAME, type BgpState } from './bgp.ts';
 
 interface BirdBgpSession extends BgpSession {
   /** The time at which the session came up, in BIRD's format. */
@@ -21,12 +22,7 @@ interface BirdBgpSession extends BgpSession {
 
 /** BIRD has 'Passive', 'Close' and 'Down' in addition to the RFC states. */
 const STATES: Readonly<Record<string, BgpState>> = {
-  Idle: 'idle',
-  Connect: 'connect',
-  Active: 'active',
-  OpenSent: 'opensent',
-  OpenConfirm: 'openconfirm',
-  Established: 'established',
+  ...BGP_STATES_BY_NAME,
   Passive: 'active',
   Close: 'idle',
   Down: 'idle',
@@ -43,8 +39,7 @@ export function parseBirdNeighbor({ text }: BirdInstance): NeighborRef | undefin
 }
 
 function parseRouteCounts(text: string): Pick<BgpSession, 'received' | 'sent'> {
-  const sumMatches = (counter: RegExp): number =>
-    [...text.matchAll(counter)].reduce((sum, [, count]) => sum + Number(count), 0);
+  const sumMatches = (counter: RegExp): number => sumBy(text.matchAll(counter), ([, count]) => Number(count));
   return {
     received: sumMatches(/^ +Routes: +(\d+) imported/gm),
     sent: sumMatches(/^ +Routes: .* (\d+) exported/gm),
@@ -107,7 +102,7 @@ const MAX_TRACED_ROUTES = 500;
 
 function getStepDebugFlags(instances: readonly BirdInstance[]): readonly string[] {
   const sessions = instances.map(({ text }) => parseRouteCounts(text));
-  const routes = sessions.reduce((sum, { received, sent }) => sum + received + sent, 0);
+  const routes = sumBy(sessions, ({ received, sent }) => received + sent);
   return routes > MAX_TRACED_ROUTES ? [] : ['routes'];
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { sumBy } from '../../collections/lists.ts';
 import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import {
   createJsonTimerRule,
@@ -9,7 +10,7 @@ import {
 import { BIRD_SPEAKER, createQueueTimerRule, type FrrDialect } from '../clients/frr-dialect.ts';
 import { parseDaemonJson } from '../clients/parse-json.ts';
 import type { BgpSession } from './bgp-reducer.ts';
-import { BGP_STATES, type BgpState } from './bgp.ts';
+import { BGP_STATES, BGP_STATES_BY_NAME, type BgpState } from './bgp.ts';
 
 export interface FrrBgpSession extends BgpSession {
   /** The address or interface that identifies the neighbor in the configuration and the log. */
@@ -23,16 +24,7 @@ export interface FrrBgpSession extends BgpSession {
 }
 
 /** 'Clearing' and 'Deleted' are transitions to Idle. */
-const STATES: Readonly<Record<string, BgpState>> = {
-  Idle: 'idle',
-  Connect: 'connect',
-  Active: 'active',
-  OpenSent: 'opensent',
-  OpenConfirm: 'openconfirm',
-  Established: 'established',
-  Clearing: 'idle',
-  Deleted: 'idle',
-};
+const STATES: Readonly<Record<string, BgpState>> = { ...BGP_STATES_BY_NAME, Clearing: 'idle', Deleted: 'idle' };
 
 /** A neighbor name that does not match is an interface name. */
 const IP_ADDRESS_PATTERN = /^\d+(?:\.\d+){3}$|:.*:/;
@@ -87,8 +79,8 @@ function toSession(vrf: string, host: string, neighbor: z.infer<typeof neighborS
     // The counter of a dynamic neighbor is deleted together with the neighbor.
     dropCount: isDynamic ? undefined : neighbor.connectionsDropped,
     reason: neighbor.lastNotificationReason ?? neighbor.lastResetDueTo,
-    received: families.reduce((sum, family) => sum + family.acceptedPrefixCounter, 0),
-    sent: families.reduce((sum, family) => sum + family.sentPrefixCounter, 0),
+    received: sumBy(families, (family) => family.acceptedPrefixCounter),
+    sent: sumBy(families, (family) => family.sentPrefixCounter),
   };
 }
 
@@ -143,13 +135,13 @@ function applyChange(
   { from, to }: NeighborStateChange<FrrBgpSession>,
 ): FrrBgpSession {
   if (before === undefined) return row;
-  const earlier = before.attempts ?? [before.state];
-  const index = earlier.findIndex((state) => state === from);
-  const others = to === 'established' ? [] : earlier.filter((_, at) => at !== index);
-  const attempts = [...others, to].filter((state) => state !== 'idle');
-  const state = BGP_STATES.findLast((each) => attempts.some((at) => at === each)) ?? 'idle';
-  const drops = before.dropCount === undefined ? undefined : before.dropCount + (from === 'established' ? 1 : 0);
-  return { ...row, state, attempts, dropCount: drops };
+  const oldAttempts = before.attempts ?? [before.state];
+  const changedIndex = oldAttempts.findIndex((state) => state === from);
+  const otherAttempts = to === 'established' ? [] : oldAttempts.filter((_, index) => index !== changedIndex);
+  const attempts: readonly BgpState[] = [...otherAttempts, to].filter((state) => state !== 'idle');
+  const state = BGP_STATES.findLast((each) => attempts.includes(each)) ?? 'idle';
+  const dropCount = before.dropCount === undefined ? undefined : before.dropCount + (from === 'established' ? 1 : 0);
+  return { ...row, state, attempts, dropCount };
 }
 
 /** Keeps the connection attempts that are known from the log, if they are consistent with the new table row. */

@@ -90,10 +90,7 @@ export class FrrRouteReader {
     if (!this.#wasFound && this.#target.vrf === undefined) await this.#checkOtherVrfs(sendCommand, vrfNames);
     const paths = allPaths.filter(isUsable);
     if (paths.length === 0) return NO_BGP_ROUTE;
-    const counts = {
-      paths: paths.length,
-      stalePathCount: await this.#countStale(sendCommand, paths),
-    };
+    const counts = { paths: paths.length, stalePathCount: await this.#countStale(sendCommand, paths) };
     const best = paths.find(isBest);
     if (best === undefined) return counts;
     const neighbor = isLeaked(best) ? await this.#findLeakSender(sendCommand, best) : getSender(best, vrf);

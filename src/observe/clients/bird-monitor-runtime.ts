@@ -139,10 +139,8 @@ export class BirdMonitor {
     const atNs = Math.min(this.#deadlineNs, ...ticksNs);
     if (atNs >= (this.#wakeTimer?.atNs ?? Infinity)) return;
     clearTimeout(this.#wakeTimer?.timer);
-    this.#wakeTimer = {
-      atNs,
-      timer: setTimeout(() => this.#onWakeTimer(), Math.ceil((atNs - nowNs) / NS_PER_MS)),
-    };
+    const timer = setTimeout(() => this.#onWakeTimer(), Math.ceil((atNs - nowNs) / NS_PER_MS));
+    this.#wakeTimer = { atNs, timer };
   }
 
   #onWakeTimer(): void {

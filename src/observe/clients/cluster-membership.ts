@@ -1,3 +1,4 @@
+import { groupBy } from '../../collections/group-by.ts';
 import type { TopologyNode } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { groupBySharedKeys } from '../union-find.ts';
@@ -22,13 +23,9 @@ export interface ClusterMembership {
  */
 export function validateSingleCluster(
   nodes: readonly TopologyNode[],
-  getMembership: (node: TopologyNode) => Omit<ClusterMembership, 'node'> = () => ({
-    clusterKeys: [],
-  }),
+  getMembership: (node: TopologyNode) => Omit<ClusterMembership, 'node'> = () => ({ clusterKeys: [] }),
 ): ParamRejection | undefined {
-  const daemons = [...new Set(nodes.map(({ mappedImage }) => mappedImage))];
-  const clusters = daemons.flatMap((daemon) => {
-    const daemonNodes = nodes.filter(({ mappedImage }) => mappedImage === daemon);
+  const clusters = [...groupBy(nodes, ({ mappedImage }) => mappedImage)].flatMap(([daemon, daemonNodes]) => {
     const members = daemonNodes.map((node) => ({ node: node.name, ...getMembership(node) }));
     const unassigned = members.filter(({ clusterKeys }) => clusterKeys.length === 0);
     const [first = [], ...others] = groupByCluster(members);
@@ -40,9 +37,9 @@ export function validateSingleCluster(
   if (duplicateMessage !== undefined) return { message: duplicateMessage };
   const [first, ...others] = clusters;
   if (first === undefined || others.length === 0) return undefined;
-  const each = clusters.map(({ daemon, members }) => `${formatNames(members)} (${daemon})`);
+  const clusterNames = clusters.map(({ daemon, members }) => `${formatNames(members)} (${daemon})`);
   return {
-    message: `the nodes form several clusters: ${each.join('; ')}; list the members of one cluster: nodes: [${formatNames(first.members)}]`,
+    message: `the nodes form several clusters: ${clusterNames.join('; ')}; list the members of one cluster: nodes: [${formatNames(first.members)}]`,
   };
 }
 

@@ -83,11 +83,11 @@ export function hasMinUptime({ uptimeNs }: NeighborRow, _before: NeighborRow, du
  * capture groups.
  */
 export function createTextTimerRule(name: string, pattern: RegExp, unitNs: number): RoutingTimerRule {
-  const readNs = (response: string): readonly number[] =>
+  const parseValuesNs = (response: string): readonly number[] =>
     [...response.matchAll(pattern)].map(([, ...factors]) =>
       factors.reduce((product, factor) => product * Number(factor), unitNs),
     );
-  return { name, parseValuesNs: readNs };
+  return { name, parseValuesNs };
 }
 
 /**

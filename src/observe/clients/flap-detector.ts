@@ -40,11 +40,10 @@ export class FlapDetector<Row extends NeighborRow> {
 
   /** Returns the rows that are up, by key. Rows that share a key are ambiguous and are skipped. */
   #getUpRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
-    const byKey = groupBy(rows, (row) => this.#dialect.getKey(row));
-    return new Map(
-      [...byKey].flatMap(([key, [row, duplicate]]) =>
-        row?.state === this.#dialect.up && !duplicate ? [[key, row] as const] : [],
-      ),
-    );
+    const upRows = new Map<string, Row>();
+    for (const [key, [row, duplicate]] of groupBy(rows, (each) => this.#dialect.getKey(each))) {
+      if (row?.state === this.#dialect.up && duplicate === undefined) upRows.set(key, row);
+    }
+    return upRows;
   }
 }

@@ -14,10 +14,7 @@ export interface ProtocolSpeaker {
   readonly name: string;
 }
 
-export const BIRD_SPEAKER: ProtocolSpeaker = {
-  socketPattern: /\/bird[^/]*\.(?:ctl|sock)$/,
-  name: 'BIRD',
-};
+export const BIRD_SPEAKER: ProtocolSpeaker = { socketPattern: /\/bird[^/]*\.(?:ctl|sock)$/, name: 'BIRD' };
 
 /** Describes how to query one FRR daemon and how to parse its output. */
 export interface FrrDialect<Row extends NeighborRow = NeighborRow> {
@@ -58,10 +55,7 @@ export function isSupportedFrrVersion(version: string): boolean {
 export function findProtocolSpeaker(sockets: readonly string[], dialect: FrrDialect): string | undefined {
   const { daemon, otherSpeakers = [] } = dialect;
   // The socket name of an OSPF instance contains the instance number.
-  const frrSpeaker: ProtocolSpeaker = {
-    socketPattern: new RegExp(`/${daemon}(?:-\\d+)?\\.vty$`),
-    name: daemon,
-  };
+  const frrSpeaker: ProtocolSpeaker = { socketPattern: new RegExp(`/${daemon}(?:-\\d+)?\\.vty$`), name: daemon };
   for (const { socketPattern, name } of [frrSpeaker, ...otherSpeakers]) {
     const path = sockets.find((each) => socketPattern.test(each));
     if (path !== undefined) return `${name} (${path})`;

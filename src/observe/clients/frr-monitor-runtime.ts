@@ -87,11 +87,10 @@ export class FrrMonitor {
       this.#neighborHistory?.onUnresponsive(this.#pendingQuery.queriedNs);
     }
     const isAbsent = this.#connection === undefined && !sockets.listVtyFiles().includes(`${this.#dialect.daemon}.vty`);
-    const unsupportedReason = this.#findUnsupportedReason(sockets, isAbsent);
-    this.#unsupportedReason = unsupportedReason;
+    this.#unsupportedReason = this.#findUnsupportedReason(sockets, isAbsent);
     if (isAbsent) {
-      if (unsupportedReason === undefined) this.#neighborHistory?.onDown(this.#context.now());
-      else this.#neighborHistory?.onUnsupported(unsupportedReason, this.#context.now());
+      if (this.#unsupportedReason === undefined) this.#neighborHistory?.onDown(this.#context.now());
+      else this.#neighborHistory?.onUnsupported(this.#unsupportedReason, this.#context.now());
       return;
     }
     if (this.#neighborHistory && this.#dialect.table?.usesWallClock === true) {
@@ -155,12 +154,7 @@ export class FrrMonitor {
   async #runQueryLoop(): Promise<void> {
     try {
       const connection = await (this.#connection ?? this.#connect());
-      for (
-        let pendingQuery = this.#startNextQuery(connection);
-        pendingQuery;
-        pendingQuery = this.#startNextQuery(connection)
-      )
-        await pendingQuery;
+      for (let query = this.#startNextQuery(connection); query; query = this.#startNextQuery(connection)) await query;
     } catch (error) {
       if (!(error instanceof DaemonDisconnectedError)) throw error;
     } finally {

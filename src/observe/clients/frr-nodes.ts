@@ -1,10 +1,10 @@
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { validateNodeNames } from '../topology-queries.ts';
+import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
 
 /** Returns the routers to query: those that the scenario lists, or else all that run FRR. */
 export function getFrrNodes(explicitNodes: readonly string[] | undefined, topology: Topology): readonly string[] {
-  return explicitNodes ?? topology.nodes.filter(runsFrr).map(({ name }) => name);
+  return explicitNodes ?? listNodeNames(topology, runsFrr);
 }
 
 /** Validates the `nodes` parameter of an observer that queries FRR. */

@@ -31,7 +31,11 @@ export function getVtyPath({ initPid }: StartedNode, daemon: string): string {
 
 /** Opens a session that queries one FRR daemon in a node, and reconnects after the daemon restarts. */
 export function openFrrSession<T>(node: StartedNode, daemon: string, query: DaemonQuery<T>): DaemonSession<T> {
-  if (node.initPid === null) throw new ChaosError('lab-failed', `node '${node.name}' runs no services`);
+  if (node.initPid === null)
+    throw new ChaosError(
+      'lab-failed',
+      `cannot query ${daemon} on node '${node.name}', because the node has no running processes`,
+    );
   const vty = new FrrVty(() => getVtyPath(node, daemon));
   return {
     query: () => runDaemonQuery(query, async (command) => (await vty.query(command))?.text),
@@ -47,18 +51,19 @@ export class FrrVty {
   readonly #getSocketPath: () => string;
   #socket: Socket | null = null;
   #receivedChunks: Buffer[] = [];
-  #pendingQuery: { resolve(response: VtyResponse | null): void } | null = null;
+  #resolvePendingQuery: ((response: VtyResponse | null) => void) | null = null;
 
-  /** @param path called for each connection, because a restarted node has a new file system */
-  constructor(path: () => string) {
-    this.#getSocketPath = path;
+  /** @param getSocketPath called for each connection, because a restarted node has a new file system */
+  constructor(getSocketPath: () => string) {
+    this.#getSocketPath = getSocketPath;
   }
 
   /** Sends a command. Resolves to null if the daemon is not running, or exits before it responds. */
   query(command: string): Promise<VtyResponse | null> {
-    if (this.#pendingQuery !== null) throw new Error(`a query is already in progress on ${this.#getSocketPath()}`);
+    if (this.#resolvePendingQuery !== null)
+      throw new Error(`a query is already in progress on ${this.#getSocketPath()}`);
     return new Promise((resolve) => {
-      this.#pendingQuery = { resolve };
+      this.#resolvePendingQuery = resolve;
       this.#socket ??= this.#open();
       this.#socket.write(`${command}\0`);
     });
@@ -76,9 +81,7 @@ export class FrrVty {
     });
     // The 'close' event follows and handles the failure.
     socket.on('error', () => undefined);
-    socket.on('close', () => {
-      this.#onClosed(socket);
-    });
+    socket.on('close', () => this.#onClosed(socket));
     return socket;
   }
 
@@ -98,9 +101,8 @@ export class FrrVty {
   }
 
   #finish(response: VtyResponse | null): void {
-    const waiting = this.#pendingQuery;
-    this.#pendingQuery = null;
-    waiting?.resolve(response);
+    this.#resolvePendingQuery?.(response);
+    this.#resolvePendingQuery = null;
   }
 }
 

@@ -1,6 +1,6 @@
 import { Agent, request } from 'node:http';
 import type { Socket } from 'node:net';
-import type { SocketAddress } from '../../linux/socket/socket-address.ts';
+import type { SocketEndpoints } from '../../linux/socket/socket-address.ts';
 import { connectTcpFrom, classifyConnectionError } from '../../linux/socket/tcp-socket.ts';
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import { parseDaemonJson } from './parse-json.ts';
@@ -8,34 +8,24 @@ import { parseDaemonJson } from './parse-json.ts';
 /** 'down': the connection was refused. null: there was no response, or it was not valid JSON. */
 export type JsonHttpResponse = { readonly body: unknown } | 'down' | null;
 
-/** The address at which a daemon accepts clients from inside its node. */
-export interface LocalListenAddress {
-  readonly address: SocketAddress;
-  readonly port: number;
-}
-
 /**
  * Queries a daemon's HTTP API from inside its node, over one persistent connection. It needs no process per query, and
  * no extra network that would bypass link faults. It supports one query at a time.
  */
 export class JsonHttpSession {
   readonly #node: StartedNode;
-  readonly #target: LocalListenAddress;
+  readonly #port: number;
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 1 });
   #socket: Socket | null = null;
-  #isBusy = false;
 
-  constructor(node: StartedNode, to: LocalListenAddress) {
+  /** @param endpoints the address and port at which the daemon accepts clients from inside its node */
+  constructor(node: StartedNode, endpoints: SocketEndpoints) {
     this.#node = node;
-    this.#target = to;
+    this.#port = endpoints.port;
     this.#agent.createConnection = () => {
-      this.#socket = connectTcpFrom(node, { target: to.address, port: to.port });
+      this.#socket = connectTcpFrom(node, endpoints);
       return this.#socket;
     };
-  }
-
-  get isBusy(): boolean {
-    return this.#isBusy;
   }
 
   async post(path: string, body: unknown): Promise<JsonHttpResponse> {
@@ -43,12 +33,7 @@ export class JsonHttpSession {
       this.#socket?.destroy();
       return 'down';
     }
-    this.#isBusy = true;
-    try {
-      return await this.#send(path, JSON.stringify(body));
-    } finally {
-      this.#isBusy = false;
-    }
+    return await this.#send(path, JSON.stringify(body));
   }
 
   /** Cancels the pending request. */
@@ -64,20 +49,16 @@ export class JsonHttpSession {
   #send(path: string, text: string): Promise<JsonHttpResponse> {
     return new Promise((resolve) => {
       const headers = {
-        host: `localhost:${this.#target.port}`,
+        host: `localhost:${this.#port}`,
         'content-type': 'application/json',
         'content-length': Buffer.byteLength(text),
       };
       const httpRequest = request({ method: 'POST', path, headers, agent: this.#agent });
-      httpRequest.once('error', (error) => {
-        resolve(classifyConnectionError(error) === 'refused' ? 'down' : null);
-      });
+      httpRequest.once('error', (error) => resolve(classifyConnectionError(error) === 'refused' ? 'down' : null));
       httpRequest.once('response', (response) => {
         const chunks: Buffer[] = [];
         response.on('data', (data: Buffer) => chunks.push(data));
-        response.once('error', () => {
-          resolve(null);
-        });
+        response.once('error', () => resolve(null));
         response.once('end', () => {
           const body = parseDaemonJson(Buffer.concat(chunks).toString('utf8'));
           resolve(body === undefined ? null : { body });

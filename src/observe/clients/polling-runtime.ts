@@ -112,7 +112,6 @@ class PolledDaemon<T> {
     this.#session = session;
   }
 
-  /** Whether the response is overdue. */
   get isOverdue(): boolean {
     return this.isPending && this.#unansweredPollCount > 0;
   }

@@ -4,7 +4,6 @@ import { hasResponseData, type DaemonResponse, type DaemonSession } from './daem
 /** Queries a server over one connection, and reconnects after the server has closed it. */
 export abstract class ReconnectingSession<T extends object> implements DaemonSession<T> {
   protected readonly node: StartedNode;
-  /** The number of canceled queries. */
   #cancelCount = 0;
 
   constructor(node: StartedNode) {
@@ -25,9 +24,8 @@ export abstract class ReconnectingSession<T extends object> implements DaemonSes
     const cancelCountBefore = this.#cancelCount;
     const response = await this.queryOnce();
     // Retry once. The server may have restarted or changed its role since the old connection was opened.
-    return !hasResponseData(response) && wasOpen && this.#cancelCount === cancelCountBefore
-      ? this.queryOnce()
-      : response;
+    const shouldRetry = !hasResponseData(response) && wasOpen && this.#cancelCount === cancelCountBefore;
+    return shouldRetry ? this.queryOnce() : response;
   }
 
   cancelQuery(): void {

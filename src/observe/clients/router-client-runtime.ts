@@ -4,13 +4,15 @@ import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { monotonicNs, TimestampConverter } from '../../linux/syscall/clock.ts';
 import type { StartedLab, StartedNode } from '../../lab/lab.ts';
 import type { RoutingProtocol } from '../../events/routing-events.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
 import { frrBfdDialect } from '../bfd/frr-bfd.ts';
 import { frrBgpDialect } from '../bgp/frr-bgp.ts';
 import { frrIsisDialect } from '../isis/frr-isis.ts';
+import type { LinkObservation, AddressObservation } from '../observations.ts';
 import { ROUTING_RESOLUTION_NS } from '../time-resolution.ts';
 import { frrOspf6Dialect, frrOspfDialect } from '../ospf/frr-ospf.ts';
 import { DEFAULT_POLL_NS } from '../parameters.ts';
-import type { ReportUnknown } from '../unknown-reasons.ts';
+import type { ReportUnknown, UnknownReasons } from '../unknown-reasons.ts';
 import type { Watch, WatchContext } from '../watch.ts';
 import { BirdMonitor } from './bird-monitor-runtime.ts';
 import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
@@ -29,18 +31,23 @@ interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
   onGap?(node: string): void;
   /** Called for a node that runs the protocol but is not observed. */
   onUnobserved(node: string, tNs: number): void;
+  onLink(report: LinkObservation): void;
+  onAddress?(report: AddressObservation): void;
+  /** Called when the lab is ready. */
+  resetFlaps?(tNs: number): void;
+  /** Returns readable reasons why not all neighbors are up. */
+  describeMissing(): readonly string[];
 }
 
 /** An observer's request for the neighbor tables of one routing protocol. */
 export interface RouterSubscription<Row extends NeighborRow> {
   readonly nodes: readonly string[];
-  /** True if the scenario lists the nodes. False if `nodes` is meant to include every router in the lab. */
-  readonly hasExplicitNodeList: boolean;
+  /** The observer's parameters. If they do not list `nodes`, every router in the lab should be observed. */
+  readonly params: { readonly nodes?: readonly string[] | undefined; readonly poll: number };
   readonly dialect: FrrDialect<Row>;
-  readonly pollNs: number;
   /** Receives the whole table at each change, with the daemon's timestamp as `sinceNs`, and again at each poll. */
   readonly reducer: NeighborTableReducer<Row>;
-  readonly reportUnknown: ReportUnknown;
+  readonly unknownReasons: UnknownReasons;
 }
 
 /**
@@ -55,25 +62,35 @@ export function monitorRouters(nodes: readonly string[], context: WatchContext):
 
 /**
  * Monitors these nodes, and feeds the neighbor table of one FRR daemon to a reducer. For BIRD, it uses the table of the
- * same protocol.
+ * same protocol. The reducer also receives the link and address reports.
  */
 export function subscribeToRouters<Row extends NeighborRow>(
   subscription: RouterSubscription<Row>,
   context: WatchContext,
 ): Watch {
-  const { nodes, dialect } = subscription;
-  const listener = {
-    ...subscription,
+  const { nodes, params, dialect, reducer, unknownReasons } = subscription;
+  const listener: RouterTableListener = {
     protocol: dialect.protocol,
+    pollNs: params.poll,
+    reducer,
+    reportUnknown: unknownReasons.report,
     context,
     hasWarnedAboutResolution: false,
   };
-  if (!subscription.hasExplicitNodeList) context.beforeTimeline(() => reportUnobservedRouters(subscription, context));
+  if (reducer.resetFlaps !== undefined) context.beforeTimeline(() => reducer.resetFlaps?.(context.linkNamespace.now()));
+  if (params.nodes === undefined) context.beforeTimeline(() => reportUnobservedRouters(subscription, context));
   for (const node of nodes) getClient(context).subscribe(node, dialect.daemon, listener);
   if (nodes.some((node) => runsBird(context.lab.node(node).topology))) {
     context.limitResolution(BIRD_RESOLUTION_NS);
   }
-  return monitorRouters(nodes, context);
+  return {
+    ...monitorRouters(nodes, context),
+    onReport(report) {
+      if (report.type === 'address') reducer.onAddress?.(report);
+      else if (report.type === 'link') reducer.onLink(report);
+    },
+    explain: () => [...unknownReasons.all, ...reducer.describeMissing()],
+  };
 }
 
 /**
@@ -81,16 +98,15 @@ export function subscribeToRouters<Row extends NeighborRow>(
  * daemons and their configuration.
  */
 function reportUnobservedRouters<Row extends NeighborRow>(
-  { nodes, dialect, reducer, reportUnknown }: RouterSubscription<Row>,
+  { nodes, dialect, reducer, unknownReasons }: RouterSubscription<Row>,
   { lab, linkNamespace }: WatchContext,
 ): void {
   for (const { name } of lab.topology.nodes) {
-    const speaker = nodes.includes(name)
-      ? undefined
-      : findProtocolSpeaker(listListeningSockets(lab.node(name)), dialect);
+    if (nodes.includes(name)) continue;
+    const speaker = findProtocolSpeaker(listListeningSockets(lab.node(name)), dialect);
     if (speaker === undefined) continue;
     reducer.onUnobserved(name, linkNamespace.now());
-    reportUnknown(
+    unknownReasons.report(
       `unwatched ${name}`,
       `${name} runs ${speaker} but is not observed. Bind its configuration, or list the other routers in \`nodes\``,
     );
@@ -236,12 +252,7 @@ class RouterClient {
       },
     };
     const daemon = dialect === BIRD_DAEMON ? new BirdMonitor(node, context) : new FrrMonitor(node, dialect, context);
-    const monitored: MonitoredDaemon = {
-      node: node.name,
-      daemon,
-      listeners: [],
-      noLogReasons: new Map(),
-    };
+    const monitored: MonitoredDaemon = { node: node.name, daemon, listeners: [], noLogReasons: new Map() };
     return monitored;
   }
 
@@ -259,15 +270,15 @@ class RouterClient {
     if (this.#isStopped) return;
     for (const [node, daemons] of this.#monitored) {
       let files: readonly string[] | undefined;
-      const vtyFiles = (): readonly string[] =>
+      const listVtyFiles = (): readonly string[] =>
         (files ??= readOrDefault([], () => readdirSync(getVtyDirectory(this.#context.lab.node(node)))));
       for (const monitored of daemons.values()) {
         if (!isDue(monitored)) continue;
         // The socket list is used to detect other programs that run the same protocol. That matters only if an observer
         // reads this daemon's table.
-        const listening = (): readonly string[] =>
+        const listListeningPaths = (): readonly string[] =>
           monitored.listeners.length === 0 ? [] : listListeningSockets(this.#context.lab.node(node));
-        monitored.daemon.poll({ listVtyFiles: vtyFiles, listListeningPaths: listening });
+        monitored.daemon.poll({ listVtyFiles, listListeningPaths });
       }
     }
   }
@@ -288,7 +299,7 @@ class RouterClient {
       this.#timer = undefined;
       this.#deliver(this.#context.linkNamespace.now() - ROUTING_RESOLUTION_NS);
       if (this.#bufferedUpdates.length > 0) this.#scheduleDelivery();
-    }, REORDER_BUFFER_NS / 1e6);
+    }, REORDER_BUFFER_NS / NS_PER_MS);
   }
 
   #deliver(upToNs: number): void {

@@ -1,11 +1,11 @@
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { validateNodeNames } from '../topology-queries.ts';
+import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import { runsFrr } from './frr-nodes.ts';
 
 /** Returns the routers to query: those that the scenario lists, or else all that run FRR or BIRD. */
 export function getRouterNodes(explicitNodes: readonly string[] | undefined, topology: Topology): readonly string[] {
-  return explicitNodes ?? topology.nodes.filter(isRouter).map(({ name }) => name);
+  return explicitNodes ?? listNodeNames(topology, isRouter);
 }
 
 /** Validates the `nodes` parameter of an observer that queries FRR and BIRD. */
@@ -13,9 +13,7 @@ export function validateRouterNodes(
   explicitNodes: readonly string[] | undefined,
   topology: Topology,
 ): ParamRejection | undefined {
-  if (getRouterNodes(explicitNodes, topology).length === 0) {
-    return { message: 'no node in the lab runs FRR or BIRD' };
-  }
+  if (getRouterNodes(explicitNodes, topology).length === 0) return { message: 'no node in the lab runs FRR or BIRD' };
   return validateNodeNames(explicitNodes, topology, ['nodes'], (node) =>
     isRouter(node) ? undefined : `'${node.name}' does not run FRR or BIRD (its image is '${node.image}')`,
   );

@@ -30,11 +30,7 @@ export class RoutingStepReader {
         return undefined;
       }
       this.#bursts.set(rule.stage, { firstNs: tNs, lastNs: tNs });
-      return {
-        stage: rule.stage,
-        what: rule.describe(match),
-        since: tNs - (rule.getDurationNs?.(match) ?? 0),
-      };
+      return { stage: rule.stage, what: rule.describe(match), since: tNs - (rule.getDurationNs?.(match) ?? 0) };
     }
     return undefined;
   }

@@ -8,10 +8,7 @@ export class RoutingTimerReader {
   readonly #rules: Readonly<Record<string, readonly RoutingTimerRule[]>>;
   #lastReportedTimers: ReadonlyMap<string, unknown> = new Map();
 
-  /**
-   * Creates a reader.
-   * @param rules the timer rules, by the command whose response contains the timers
-   */
+  /** @param rules the timer rules, by the command whose response contains the timers */
   constructor(rules: Readonly<Record<string, readonly RoutingTimerRule[]>>) {
     this.#rules = rules;
   }

@@ -61,10 +61,7 @@ export const startConntrack: StartWatch<ConntrackParams> = (params, context) => 
     .map((node) => `${node} has conntrack accounting disabled: set its sysctl net.netfilter.nf_conntrack_acct to 1`);
   if (accountingWarnings.length > 0) reducer.onAccountingDisabled();
   for (const warning of accountingWarnings) {
-    context.emit(linkNamespace.now(), {
-      type: 'notice',
-      message: `${id}.survived is unknown. ${warning}`,
-    });
+    context.emit(linkNamespace.now(), { type: 'notice', message: `${id}.survived is unknown. ${warning}` });
   }
 
   const tables = watchTables({ ...CONNTRACK_TABLE, pollNs: params.poll }, nodes, reducer, context);
@@ -131,7 +128,7 @@ function readInvalidPacketCount(node: StartedNode): number {
     return node.inNet(countInvalidPackets);
   } catch (cause) {
     const message = `cannot read the conntrack table of ${node.name}: ${errorMessage(cause)}`;
-    const hint = 'use --kernel embedded, or run modprobe nf_conntrack_netlink as root';
+    const hint = 'use --kernel embedded, or run as root: modprobe nf_conntrack_netlink';
     throw new ChaosError('cannot-run-here', message, { cause, hint });
   }
 }

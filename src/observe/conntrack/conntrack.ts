@@ -1,9 +1,10 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { validateNodeNames } from '../topology-queries.ts';
-import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
-import { createCountSignal, type ObserverKind, type SignalSpec } from '../observer.ts';
+import { eventSignal, createSignalBuilder } from '../signal-builder.ts';
+import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
+import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { conntrackChain } from './conntrack-chain.ts';
@@ -38,21 +39,20 @@ export const conntrack: ObserverKind<ConntrackParams> = {
   },
   signals: (id, params, topology) => [
     ...getConntrackNodes(params, topology).flatMap((node) => [
-      createCountSignal(
+      eventSignal.count(
         instancePath(`${id}.entries`, node),
         'entries',
         `number of conntrack entries on ${node}, including its own connections`,
       ),
-      createCountSignal(
+      eventSignal.count(
         instancePath(`${id}.sessions`, node),
         'sessions',
         `number of established TCP connections between other hosts that ${node} tracks`,
       ),
-      createCountSignal(
+      createSignalBuilder(params.poll).count(
         instancePath(`${id}.invalid`, node),
         'packets',
         `number of packets that ${node} classified as invalid (neither part of a connection nor the start of one), since the start`,
-        params.poll,
       ),
     ]),
     ...buildPairSignals(id, params),
@@ -66,28 +66,22 @@ export const conntrack: ObserverKind<ConntrackParams> = {
 };
 
 export function getConntrackNodes({ pair = [], nodes = [] }: ConntrackParams, topology: Topology): readonly string[] {
-  const listed = new Set([...pair, ...nodes]);
-  if (listed.size > 0) return [...listed];
-  return topology.nodes.filter(({ mappedImage }) => mappedImage === 'firewall').map(({ name }) => name);
+  const listed = unique([...pair, ...nodes]);
+  return listed.length > 0 ? listed : listNodeNames(topology, ({ mappedImage }) => mappedImage === 'firewall');
 }
 
 function buildPairSignals(id: string, { pair, poll: pollNs }: ConntrackParams): readonly SignalSpec[] {
   if (pair === undefined) return [];
   return [
-    createCountSignal(`${id}.missing`, 'sessions', 'number of sessions that only one node of the pair has'),
-    {
-      path: `${id}.lag`,
-      valueType: 'duration',
-      unit: 'ms',
-      resolutionNs: EVENT_RESOLUTION_NS,
-      about:
-        'how long the oldest missing session has been missing, updated when that ends or at the next poll; 0 if none is missing',
-    },
-    createCountSignal(
+    eventSignal.count(`${id}.missing`, 'sessions', 'number of sessions that only one node of the pair has'),
+    eventSignal.duration(
+      `${id}.lag`,
+      'how long the oldest missing session has been missing, updated when that ends or at the next poll; 0 if none is missing',
+    ),
+    createSignalBuilder(pollNs).count(
       `${id}.survived`,
       'sessions',
       'number of sessions that both nodes of the pair have forwarded in both directions, since the start',
-      pollNs,
     ),
   ];
 }

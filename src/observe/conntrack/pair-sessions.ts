@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import {
   getConnectionPhase,
   TCP_STATE,
@@ -43,7 +44,7 @@ interface PairSession {
 export class FirewallPairSessions {
   readonly #sessions = new Map<string, PairSession>();
   /** The time since which each session has been missing, oldest first. */
-  readonly #missingCount = new Map<string, number>();
+  readonly #missingSinceNsByKey = new Map<string, number>();
   /** The flows that left each firewall before the last poll. An entry can be reported after its first packets. */
   readonly #egressFlows: [Set<string>, Set<string>] = [new Set(), new Set()];
   /** For each firewall, false if the egress sample may have missed packets. */
@@ -56,12 +57,12 @@ export class FirewallPairSessions {
   #survivedCount = 0;
 
   get missingCount(): number {
-    return this.#missingCount.size;
+    return this.#missingSinceNsByKey.size;
   }
 
   /** The time since which the oldest missing session has been missing. */
   get missingSinceNs(): number | undefined {
-    return this.#missingCount.values().next().value;
+    return this.#missingSinceNsByKey.values().next().value;
   }
 
   /** The number of sessions that survived. Null if the egress samples may have missed one. */
@@ -78,19 +79,18 @@ export class FirewallPairSessions {
   onEntry(firewallIndex: 0 | 1, entry: TrackedConnection, tNs: number): void {
     const { key, tcpState, present, isCausedByPacket } = entry;
     if (tcpState === null && !this.#sessions.has(key)) return;
-    const session = this.#sessions.get(key) ?? {
+    const session = getOrCreate(this.#sessions, key, (): PairSession => ({
       sides: [createSide(), createSide()],
       hasSurvived: false,
-    };
-    this.#sessions.set(key, session);
+    }));
     if (present && isCausedByPacket && tcpState === TCP_STATE.SYN_SENT) this.#reopen(session);
     const { sides } = session;
     updateSide(sides[firewallIndex], entry);
     this.#evaluate(session, firewallIndex);
 
     const phases = sides.map(({ phase }) => phase);
-    if (!phases.includes('established') || !phases.includes('lacking')) this.#missingCount.delete(key);
-    else if (!this.#missingCount.has(key)) this.#missingCount.set(key, tNs);
+    if (!phases.includes('established') || !phases.includes('lacking')) this.#missingSinceNsByKey.delete(key);
+    else if (!this.#missingSinceNsByKey.has(key)) this.#missingSinceNsByKey.set(key, tNs);
     // A session that disappeared when one firewall lost power may still continue on the other.
     const mayContinue =
       !phases.includes('ended') &&
@@ -113,10 +113,10 @@ export class FirewallPairSessions {
     if (session.hasSurvived) return;
     const { sides } = session;
     const side = sides[firewallIndex];
-    const has = (direction: 0 | 1): boolean =>
+    const hasForwarded = (direction: 0 | 1): boolean =>
       side.forwardedByDirection[direction] ||
       (side.flows !== undefined && this.#egressFlows[firewallIndex].has(side.flows[direction]));
-    side.forwardedByDirection = [has(0), has(1)];
+    side.forwardedByDirection = [hasForwarded(0), hasForwarded(1)];
     session.hasSurvived = sides.every(hasForwardedBothDirections);
     if (session.hasSurvived) this.#survivedCount += 1;
     const mayHaveForwarded = (each: 0 | 1): boolean =>

@@ -21,11 +21,7 @@ const OFFSET = {
 const MSTP = { version: 3, bytes: 102 } as const;
 const CONFIG_BYTES = 35;
 const TCN_BYTES = 4;
-const BPDU_TYPES: Readonly<Record<number, BpduBody['bpduType']>> = {
-  0x00: 'config',
-  0x02: 'rst',
-  0x80: 'tcn',
-};
+const BPDU_TYPES: Readonly<Record<number, BpduBody['bpduType']>> = { 0x00: 'config', 0x02: 'rst', 0x80: 'tcn' };
 const FLAG_TOPOLOGY_CHANGE = 0x01;
 const FLAG_TOPOLOGY_CHANGE_ACK = 0x80;
 

@@ -1,4 +1,3 @@
-import type { Direction } from '../../desired-state/desired-effect.ts';
 import { decodeArp } from './arp.ts';
 import { decodeBpdu } from './bpdu.ts';
 import { readMacAddress, readUint16Be } from './bytes.ts';
@@ -8,11 +7,7 @@ import { decodeOspf } from './ospf.ts';
 import { decodeVrrp } from './vrrp.ts';
 
 /** A captured frame. A `LinkNamespaceReport` of type 'frame' has this shape. */
-export interface UndecodedFrame {
-  readonly tNs: number;
-  readonly link: string;
-  readonly direction: Direction;
-  readonly stage: 'in' | 'out';
+export interface UndecodedFrame extends Pick<ControlFrame, 'tNs' | 'link' | 'direction' | 'stage'> {
   /** The bytes from the start of the Ethernet header. They may be truncated. */
   readonly bytes: Uint8Array;
 }
@@ -96,7 +91,7 @@ function summarizeBody({ body, sourceMac }: ControlFrame): string {
     case 'vrrp':
       return `VRRPv${body.version} vrid ${body.vrid} prio ${body.priority} from ${body.source}`;
     case 'ospf': {
-      const neighborList = body.packetType === 'hello' ? `, neighbors: ${formatList(body.neighbors)}` : '';
+      const neighborList = body.packetType === 'hello' ? `, neighbors: ${body.neighbors.join(' ') || 'none'}` : '';
       return `OSPF${body.version === 3 ? 'v3' : ''} ${body.packetType} of ${body.routerId} area ${body.area} from ${body.source}${neighborList}`;
     }
     case 'arp':
@@ -125,8 +120,4 @@ function summarizeArp(body: ArpBody): string {
     default:
       return body.operation satisfies never;
   }
-}
-
-function formatList(names: readonly string[]): string {
-  return names.length === 0 ? 'none' : names.join(' ');
 }

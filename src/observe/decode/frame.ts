@@ -26,52 +26,51 @@ export interface OspfAdjacencyParams {
   readonly MTU?: string;
 }
 
-export type FrameBody =
-  | {
-      readonly protocol: 'bpdu';
-      readonly bpduType: 'config' | 'tcn' | 'rst';
-      readonly rootId: string;
-      readonly rootPathCost: number;
-      readonly bridgeId: string;
-      readonly portId: number;
-      readonly topologyChange: boolean;
-      readonly topologyChangeAck: boolean;
-      readonly messageAgeMs: number;
-      readonly maxAgeMs: number;
-      readonly helloTimeMs: number;
-      readonly forwardDelayMs: number;
-    }
-  | {
-      readonly protocol: 'vrrp';
-      readonly version: 2 | 3;
-      readonly family: IpFamily;
-      readonly vrid: number;
-      readonly priority: number;
-      readonly advertIntervalMs: number;
-      readonly source: string;
-      readonly addresses: readonly string[];
-    }
-  | {
-      readonly protocol: 'ospf';
-      readonly version: 2 | 3;
-      readonly packetType:
-        'hello' | 'database-description' | 'link-state-request' | 'link-state-update' | 'link-state-ack';
-      readonly routerId: string;
-      readonly area: string;
-      readonly source: string;
-      readonly neighbors: readonly string[];
-      /** The parameters that a neighbor must match, from a hello or a database description packet. */
-      readonly adjacencyParams?: OspfAdjacencyParams;
-    }
-  | {
-      readonly protocol: 'arp';
-      readonly operation: 'request' | 'reply' | 'gratuitous';
-      readonly senderMac: string;
-      readonly senderIp: string;
-      readonly targetIp: string;
-    };
+export type FrameBody = BpduBody | VrrpBody | OspfBody | ArpBody;
 
-export type ArpBody = Extract<FrameBody, { readonly protocol: 'arp' }>;
-export type BpduBody = Extract<FrameBody, { readonly protocol: 'bpdu' }>;
-export type OspfBody = Extract<FrameBody, { readonly protocol: 'ospf' }>;
-export type VrrpBody = Extract<FrameBody, { readonly protocol: 'vrrp' }>;
+export interface BpduBody {
+  readonly protocol: 'bpdu';
+  /** 'tcn' is a topology change notification, and 'rst' is a rapid spanning tree BPDU. */
+  readonly bpduType: 'config' | 'tcn' | 'rst';
+  readonly rootId: string;
+  readonly rootPathCost: number;
+  readonly bridgeId: string;
+  readonly portId: number;
+  readonly topologyChange: boolean;
+  readonly topologyChangeAck: boolean;
+  readonly messageAgeMs: number;
+  readonly maxAgeMs: number;
+  readonly helloTimeMs: number;
+  readonly forwardDelayMs: number;
+}
+
+export interface VrrpBody {
+  readonly protocol: 'vrrp';
+  readonly version: 2 | 3;
+  readonly family: IpFamily;
+  readonly vrid: number;
+  readonly priority: number;
+  readonly advertIntervalMs: number;
+  readonly source: string;
+  readonly addresses: readonly string[];
+}
+
+export interface OspfBody {
+  readonly protocol: 'ospf';
+  readonly version: 2 | 3;
+  readonly packetType: 'hello' | 'database-description' | 'link-state-request' | 'link-state-update' | 'link-state-ack';
+  readonly routerId: string;
+  readonly area: string;
+  readonly source: string;
+  readonly neighbors: readonly string[];
+  /** The parameters that a neighbor must match, from a hello or a database description packet. */
+  readonly adjacencyParams?: OspfAdjacencyParams;
+}
+
+export interface ArpBody {
+  readonly protocol: 'arp';
+  readonly operation: 'request' | 'reply' | 'gratuitous';
+  readonly senderMac: string;
+  readonly senderIp: string;
+  readonly targetIp: string;
+}

@@ -39,7 +39,8 @@ function decodeIpv4(bytes: Uint8Array): IpPacket | undefined {
   const totalBytes = readUint16Be(bytes, 2);
   if (first >> 4 !== 4 || headerBytes < IPV4_HEADER_BYTES) return undefined;
   if (bytes.length < headerBytes || totalBytes < headerBytes) return undefined;
-  if ((readUint16Be(bytes, 6) & 0x1fff) !== 0) return undefined;
+  const fragmentOffset = readUint16Be(bytes, 6) & 0x1fff;
+  if (fragmentOffset !== 0) return undefined;
   if (onesComplementSum(bytes, 0, headerBytes) !== 0xffff) return undefined;
   const payload = bytes.subarray(headerBytes, Math.min(totalBytes, bytes.length));
   const inner = skipExtensionHeaders(bytes[9] ?? 0, payload);

@@ -36,27 +36,21 @@ export function decodeOspf(packet: IpPacket): OspfBody | undefined {
     routerId: readIpv4Address(bytes, 4),
     area: readIpv4Address(bytes, 8),
     source: packet.source,
-    ...readAdjacencyParams(bytes, { version, packetType, headerBytes, end }),
+    ...readAdjacencyParams(bytes, version, packetType, end),
     neighbors: isHello ? readNeighbors(bytes, headerBytes + HELLO_BYTES, end) : [],
   };
-}
-
-interface OspfPacketLayout {
-  readonly version: 2 | 3;
-  readonly packetType: OspfBody['packetType'];
-  readonly headerBytes: number;
-  readonly end: number;
 }
 
 /** See RFC 2328 A.3.2 and A.3.3, and RFC 5340 A.3.2 and A.3.3. */
 function readAdjacencyParams(
   bytes: Uint8Array,
-  { version, packetType, headerBytes: offset, end }: OspfPacketLayout,
+  version: 2 | 3,
+  packetType: OspfBody['packetType'],
+  end: number,
 ): Pick<OspfBody, 'adjacencyParams'> {
+  const offset = HEADER_BYTES[version];
   if (packetType === 'database-description' && end >= offset + 8) {
-    return {
-      adjacencyParams: { MTU: String(readUint16Be(bytes, version === 2 ? offset : offset + 4)) },
-    };
+    return { adjacencyParams: { MTU: String(readUint16Be(bytes, version === 2 ? offset : offset + 4)) } };
   }
   if (packetType !== 'hello') return {};
   const formatSeconds = (seconds: number): string => `${seconds} s`;

@@ -51,12 +51,8 @@ function isChecksumValid(packet: IpPacket, version: 2 | 3, end: number): boolean
     return [bytes.length, end].some((to) => isValid(to, packet.pseudoHeaderSum(to)));
   }
   if (version === 2) return isValid(Math.min(end + AUTHENTICATION_BYTES, bytes.length)) || isValid(end);
-  const multicastAddressesSum = onesComplementSum(
-    Uint8Array.from(packet.source.split('.').map(Number)),
-    0,
-    4,
-    MULTICAST_ADDRESS_SUM,
-  );
+  const sourceBytes = Uint8Array.from(packet.source.split('.').map(Number));
+  const multicastAddressesSum = onesComplementSum(sourceBytes, 0, 4, MULTICAST_ADDRESS_SUM);
   return (
     isValid(end, packet.pseudoHeaderSum(end)) ||
     isValid(end) ||

@@ -1,3 +1,4 @@
+import { sumBy } from '../../collections/lists.ts';
 import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import {
   createTextTimerRule,
@@ -24,13 +25,7 @@ const STATES_BY_NAME: Readonly<Record<string, AdjacencyState>> = {
   Up: 'up',
 };
 
-const UNIT_SECONDS: Readonly<Record<string, number>> = {
-  w: 604_800,
-  d: 86_400,
-  h: 3600,
-  m: 60,
-  s: 1,
-};
+const UNIT_SECONDS: Readonly<Record<string, number>> = { w: 604_800, d: 86_400, h: 3600, m: 60, s: 1 };
 
 /**
  * Parses an uptime such as '1m5s', or '-' for zero, and returns a lower bound. isisd subtracts whole seconds, so its
@@ -38,8 +33,8 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
  */
 function parseMinUptimeNs(text: string): number | undefined {
   if (!/^(?:-|(?:\d+[wdhms])+)$/.test(text)) return undefined;
-  const parts = [...text.matchAll(/(\d+)(\D)/g)];
-  return parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNIT_SECONDS[unit!]!, -1) * NS_PER_S;
+  const seconds = sumBy(text.matchAll(/(\d+)(\D)/g), ([, count, unit]) => Number(count) * UNIT_SECONDS[unit!]!);
+  return (seconds - 1) * NS_PER_S;
 }
 
 /**
@@ -74,11 +69,7 @@ function parseLogLine(line: string): NeighborStateChange<IsisAdjacency> | undefi
   if (CIRCUIT_DOWN_LINE.test(line)) return { from: 'up', to: 'none', reason: 'interface down' };
   const [, from, to, reason] = STATE_LINE.exec(line) ?? [];
   if (reason === undefined) return undefined;
-  return {
-    from: STATES_BY_NUMBER[Number(from)] ?? 'none',
-    to: STATES_BY_NUMBER[Number(to)] ?? 'none',
-    reason,
-  };
+  return { from: STATES_BY_NUMBER[Number(from)] ?? 'none', to: STATES_BY_NUMBER[Number(to)] ?? 'none', reason };
 }
 
 /**

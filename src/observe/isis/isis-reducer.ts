@@ -36,11 +36,7 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
         totalSignalNames: { count: 'neighbors', all: 'up' },
         listsConfiguredSessions: false,
         findPeers(node, { lan, system, interface: name }) {
-          const candidates = peers.findCandidates(node, {
-            address: lan?.mac,
-            interface: name,
-            hostname: system,
-          });
+          const candidates = peers.findCandidates(node, { address: lan?.mac, interface: name, hostname: system });
           // On a tunnel, only the host name identifies the neighbor.
           return candidates.length === 0 && lan === undefined ? [system] : candidates;
         },

@@ -11,23 +11,6 @@ export const startIsis: StartWatch<IsisParams> = (params, context) => {
   const { topology } = context.lab;
   const unknownReasons = new UnknownReasons(context);
   const reducer = new IsisReducer(context.id, params, topology, context.set, unknownReasons.report);
-  context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
   const nodes = getFrrNodes(params.nodes, topology);
-  return {
-    ...subscribeToRouters(
-      {
-        nodes,
-        dialect: frrIsisDialect,
-        hasExplicitNodeList: params.nodes !== undefined,
-        pollNs: params.poll,
-        reducer,
-        reportUnknown: unknownReasons.report,
-      },
-      context,
-    ),
-    onReport(report) {
-      if (report.type === 'link') reducer.onLink(report);
-    },
-    explain: () => [...unknownReasons.all, ...reducer.describeMissing()],
-  };
+  return subscribeToRouters({ nodes, params, dialect: frrIsisDialect, reducer, unknownReasons }, context);
 };

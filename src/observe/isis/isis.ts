@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import { getFrrNodes, validateFrrNodes } from '../clients/frr-nodes.ts';
+import { routingSignal } from '../signal-builder.ts';
 import { findConnectedPairs } from '../topology-queries.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
-import { ROUTING_LOG_SIGNAL, buildSessionPairSignals } from '../session-signals.ts';
+import { buildSessionPairSignals } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { isisChain } from './isis-chain.ts';
 
@@ -26,20 +27,12 @@ export const isis: ObserverKind<IsisParams> = {
   example: 'core: { isis: {} }',
   preferences: { neighbors: 'higher', up: 'higher', flaps: 'lower', state: { good: ['up'] } },
   signals: (id, params, topology) => [
-    {
-      ...ROUTING_LOG_SIGNAL,
-      path: `${id}.neighbors`,
-      valueType: 'count',
-      unit: 'adjacencies',
-      about:
-        'number of adjacencies that are Up at both ends (at one end, if the neighbor is not observed); on a LAN, each level counts separately',
-    },
-    {
-      ...ROUTING_LOG_SIGNAL,
-      path: `${id}.up`,
-      valueType: 'boolean',
-      about: 'all adjacencies are Up, including every adjacency that was Up earlier',
-    },
+    routingSignal.count(
+      `${id}.neighbors`,
+      'adjacencies',
+      'number of adjacencies that are Up at both ends (at one end, if the neighbor is not observed); on a LAN, each level counts separately',
+    ),
+    routingSignal.boolean(`${id}.up`, 'all adjacencies are Up, including every adjacency that was Up earlier'),
     ...findConnectedPairs(getFrrNodes(params.nodes, topology), topology).flatMap((pair) =>
       buildSessionPairSignals(id, pair, 'adjacency', ADJACENCY_STATES),
     ),
@@ -49,7 +42,7 @@ export const isis: ObserverKind<IsisParams> = {
       `${id}.state`,
       findConnectedPairs(getFrrNodes(params.nodes, topology), topology),
       ADJACENCY_STATES,
-      { good: 'up', none: ['none'] },
+      { upState: 'up', downStates: ['none'] },
     ),
   validate: ({ nodes }, topology) => validateFrrNodes(nodes, topology),
   buildChain: isisChain,

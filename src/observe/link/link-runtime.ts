@@ -5,10 +5,10 @@ import type { StartWatch } from '../watch.ts';
 /** Starts the `link` observer. */
 export const startLink: StartWatch<LinkParams> = (params, context) => {
   const reducer = new LinkReducer(context.id, params, context.lab.topology, context.set);
-  return Promise.resolve({
+  return {
     onReport(report) {
       if (report.type === 'link') reducer.onLink(report);
     },
     stop: () => Promise.resolve(),
-  });
+  };
 };

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { endpointName, findLinksByName, type Topology, type TopologyLink } from '../../lab/topology.ts';
+import { eventSignal } from '../signal-builder.ts';
 import { validateLinkNames } from '../topology-queries.ts';
-import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind } from '../observer.ts';
 import type { DiagramSignal } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
@@ -21,30 +21,14 @@ export const link: ObserverKind<LinkParams> = {
   example: 'dci: { link: { link: dci } }',
   preferences: { up: 'higher', carrier: 'higher' },
   signals(id, params, topology) {
-    const booleanSignal = {
-      valueType: 'boolean',
-      unit: '',
-      resolutionNs: EVENT_RESOLUTION_NS,
-    } as const;
     const links = getObservedLinks(params, topology);
+    const endpoints = links.flatMap(({ a, b }) => [endpointName(a), endpointName(b)]);
     return [
-      {
-        ...booleanSignal,
-        path: `${id}.up`,
-        about: 'all observed links are up and have carrier at both ends',
-      },
-      ...links.map((l) => ({
-        ...booleanSignal,
-        path: instancePath(`${id}.up`, l.id),
-        about: `${l.id} is up`,
-      })),
-      ...links
-        .flatMap((l) => [endpointName(l.a), endpointName(l.b)])
-        .map((end) => ({
-          ...booleanSignal,
-          path: instancePath(`${id}.carrier`, end),
-          about: `${end} is up and has carrier`,
-        })),
+      eventSignal.boolean(`${id}.up`, 'all observed links are up and have carrier at both ends'),
+      ...links.map((each) => eventSignal.boolean(instancePath(`${id}.up`, each.id), `${each.id} is up`)),
+      ...endpoints.map((end) =>
+        eventSignal.boolean(instancePath(`${id}.carrier`, end), `${end} is up and has carrier`),
+      ),
     ];
   },
   getDiagramSignals: (id, params, topology) =>

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import { parseNeighborState } from '../clients/dialect.ts';
 import { parseJsonDocuments, parseDaemonJson } from '../clients/parse-json.ts';
 import type { OspfNeighborState } from './ospf.ts';
@@ -93,7 +94,7 @@ function toNeighbors(routerId: string, row: z.infer<typeof rowSchema>): readonly
       interface: colon < 0 ? label : label.slice(0, colon),
       localAddress: colon < 0 ? '' : label.slice(colon + 1),
       state: parseNeighborState(FRR_OSPF_STATES, name, 'OSPF'),
-      ...(uptimeMs !== undefined && { uptimeNs: uptimeMs * 1e6 }),
+      ...(uptimeMs !== undefined && { uptimeNs: uptimeMs * NS_PER_MS }),
     },
   ];
 }
@@ -103,5 +104,5 @@ function parseUptime(duration: string): Pick<OspfNeighbor, 'uptimeNs'> {
   const [, days = 0, hours, minutes, seconds] = /^(?:(\d+)d)?(\d+):(\d+):(\d+)$/.exec(duration) ?? [];
   if (seconds === undefined) return {};
   const wholeMinutes = (Number(days) * 24 + Number(hours)) * 60 + Number(minutes);
-  return { uptimeNs: (wholeMinutes * 60 + Number(seconds)) * 1e9 };
+  return { uptimeNs: (wholeMinutes * 60 + Number(seconds)) * NS_PER_S };
 }

@@ -1,4 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
 import type { DaemonResponse } from '../clients/daemon-session.ts';
@@ -9,6 +11,7 @@ import {
   findLayer2Segments,
   createLinkEndsLookup,
   type LinkEndsLookup,
+  type RouterPair,
 } from '../topology-queries.ts';
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
@@ -33,7 +36,7 @@ type AnnouncedOspfParams = OspfAdjacencyParams & { readonly area: string };
 export class OspfReducer {
   readonly #id: string;
   readonly #setSignal: SetSignal;
-  readonly #pairs: readonly (readonly [string, string])[];
+  readonly #pairs: readonly RouterPair[];
   /** The neighbor tables, by node. Null while the daemon does not respond. */
   readonly #tables = new Map<string, readonly OspfNeighbor[] | null>();
   readonly #locator: LanLocator;
@@ -55,31 +58,28 @@ export class OspfReducer {
    * The hello timing for each pair of receiver and sender, by signal path: the time of the last hello on any link, the
    * shortest gap so far, and the published gap.
    */
-  readonly #helloGaps = new Map<string, { readonly tNs: number; readonly usualNs: number; gapNs: number }>();
+  readonly #helloGaps = new Map<string, { readonly tNs: number; readonly shortestGapNs: number; gapNs: number }>();
   /** The parameters that each endpoint has announced, by endpoint name. */
   readonly #announcedParams = new Map<string, AnnouncedOspfParams>();
   /** For each node, the endpoints that have sent hellos on a segment where another router also sent hellos. */
   readonly #helloSenders = new Map<string, HelloSender[]>();
   /** Each node's adjacencies that have ever been Full. */
   readonly #everFullAdjacencies = new Map<string, Set<string>>();
-  readonly #pairsByNode: ReadonlyMap<string, readonly (readonly [string, string])[]>;
+  readonly #pairsByNode: ReadonlyMap<string, readonly RouterPair[]>;
   readonly #tally: SessionTally;
   /** The routers whose contribution to the totals must be recomputed. */
   readonly #dirtyNodes = new Set<string>();
 
   constructor(id: string, params: OspfParams, topology: Topology, set: SetSignal) {
+    const nodes = getRouterNodes(params.nodes, topology);
     this.#id = id;
     this.#setSignal = withMonotonicTime(set);
-    this.#pairs = findConnectedPairs(getRouterNodes(params.nodes, topology), topology);
+    this.#pairs = findConnectedPairs(nodes, topology);
     this.#pairsByNode = groupBy(this.#pairs, ([from]) => from);
-    this.#tally = new SessionTally(
-      getRouterNodes(params.nodes, topology),
-      { countSignal: `${id}.neighbors`, allUpSignal: `${id}.full` },
-      set,
-    );
+    this.#tally = new SessionTally(nodes, { countSignal: `${id}.neighbors`, allUpSignal: `${id}.full` }, set);
     this.#locator = new LanLocator(topology);
     this.#version = params.version;
-    for (const node of getRouterNodes(params.nodes, topology)) this.#tables.set(node, null);
+    for (const node of nodes) this.#tables.set(node, null);
     this.#getLinkEnds = createLinkEndsLookup(topology);
     for (const [index, ends] of findLayer2Segments(topology).entries()) {
       for (const end of ends) this.#segmentByEndpoint.set(endpointName(end), index);
@@ -166,9 +166,9 @@ export class OspfReducer {
     );
     const problems = pairs.flatMap(([from, to]) => {
       const states = [this.#getState(from, to), this.#getState(to, from)];
-      if (states.every((state) => isStableState(state))) return [];
+      if (states.every(isStableState)) return [];
       const reason = this.#explainNoAdjacency(from, to);
-      const observed = [...new Set(states)].join(', ');
+      const observed = unique(states).join(', ');
       return [`${from} and ${to} are not adjacent (${observed})${reason === '' ? '' : `: ${reason}`}`];
     });
     return [...unresponsive.map((node) => `the OSPF daemon on ${node} does not respond`), ...problems];
@@ -206,8 +206,7 @@ export class OspfReducer {
     const router = `${location} ${routerId}`;
     if (this.#nodeByRouterId.get(router) !== end.node) this.#markDirty(end.node);
     this.#nodeByRouterId.set(router, end.node);
-    const inLan = `${stripVlanTags(location)} ${routerId}`;
-    this.#nodesInLan.set(inLan, (this.#nodesInLan.get(inLan) ?? new Set()).add(end.node));
+    getOrCreate(this.#nodesInLan, `${stripVlanTags(location)} ${routerId}`, () => new Set()).add(end.node);
     this.#addSpeaker(end, undefined);
     this.#addSpeaker(end, location);
   }
@@ -216,10 +215,9 @@ export class OspfReducer {
     const name = endpointName(end);
     const segment = this.#segmentByEndpoint.get(name);
     if (segment === undefined) return;
-    const scope = `${segment} ${location ?? ''}`;
-    const speakers = this.#helloEndpointsByScope.get(scope) ?? new Map<string, TopologyEndpoint>();
+    const speakers = getOrCreate(this.#helloEndpointsByScope, `${segment} ${location ?? ''}`, () => new Map());
     if (speakers.has(name)) return;
-    this.#helloEndpointsByScope.set(scope, speakers.set(name, end));
+    speakers.set(name, end);
     if ([...speakers.values()].every(({ node }) => node === end.node)) return;
     for (const { node, interface: interfaceName } of speakers.values()) {
       const others = (this.#helloSenders.get(node) ?? []).filter(
@@ -239,8 +237,8 @@ export class OspfReducer {
     if (beforeNs === undefined) return;
     const path = instancePath(`${this.#id}.hello-gap`, end.node, sender);
     const gapNs = tNs - beforeNs;
-    const usualNs = Math.min(gapNs, this.#helloGaps.get(path)?.usualNs ?? Infinity);
-    this.#helloGaps.set(path, { tNs, usualNs, gapNs });
+    const shortestGapNs = Math.min(gapNs, this.#helloGaps.get(path)?.shortestGapNs ?? Infinity);
+    this.#helloGaps.set(path, { tNs, shortestGapNs, gapNs });
     this.#setSignal(path, gapNs, tNs);
   }
 
@@ -253,7 +251,7 @@ export class OspfReducer {
     if (last === undefined) return;
     const reportedUntilNs = nowNs - REPORT_DELAY_NS;
     const silentNs = reportedUntilNs - last.tNs;
-    if (silentNs < last.gapNs + last.usualNs) return;
+    if (silentNs < last.gapNs + last.shortestGapNs) return;
     last.gapNs = silentNs;
     this.#setSignal(path, silentNs, nowNs, reportedUntilNs);
   }
@@ -326,10 +324,8 @@ export class OspfReducer {
         : remoteRow.address === row.localAddress;
     if (!isMutual) return false;
     // VRFs and unnumbered links reuse addresses, so the location must match too, unless a switch changes the tags.
-    const [localLocations, remoteLocations] = [
-      this.#getLocations(node, row.interface),
-      this.#getLocations(other, remoteRow.interface),
-    ];
+    const localLocations = this.#getLocations(node, row.interface);
+    const remoteLocations = this.#getLocations(other, remoteRow.interface);
     if (localLocations.some((location) => remoteLocations.includes(location))) return true;
     const sharesTags = localLocations.some(
       (location) => this.#nodeByRouterId.get(`${location} ${row.routerId}`) === other,
@@ -408,7 +404,7 @@ function formatArea(area: string): string {
 
 /** Returns a text such as 'their areas are 0 and 7', or '' if all announced parameters match. */
 function describeMismatch(a: AnnouncedOspfParams, b: AnnouncedOspfParams): string {
-  const keys = [...new Set([...Object.keys(a), ...Object.keys(b)])] as (keyof AnnouncedOspfParams)[];
+  const keys = unique([...Object.keys(a), ...Object.keys(b)]) as (keyof AnnouncedOspfParams)[];
   return keys
     .filter((key) => a[key] !== undefined && b[key] !== undefined && a[key] !== b[key])
     .map((key) => `their ${key}s are ${a[key] ?? ''} and ${b[key] ?? ''}`)

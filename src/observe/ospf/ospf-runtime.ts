@@ -13,25 +13,8 @@ export const startOspf: StartWatch<OspfParams> = (params, context) => {
   const reducer = new OspfReducer(context.id, params, topology, context.set);
   const nodes = getRouterNodes(params.nodes, topology);
   const dialect = params.version === 2 ? frrOspfDialect : frrOspf6Dialect;
-  return Promise.resolve({
-    ...subscribeToRouters(
-      {
-        nodes,
-        dialect,
-        hasExplicitNodeList: params.nodes !== undefined,
-        pollNs: params.poll,
-        reducer,
-        reportUnknown: unknownReasons.report,
-      },
-      context,
-    ),
-    onReport(report) {
-      if (report.type === 'address') reducer.onAddress(report);
-      else if (report.type === 'link') reducer.onLink(report);
-    },
-    onFrame(frame) {
-      reducer.onFrame(frame);
-    },
-    explain: () => [...unknownReasons.all, ...reducer.describeMissing()],
-  });
+  return {
+    ...subscribeToRouters({ nodes, params, dialect, reducer, unknownReasons }, context),
+    onFrame: (frame) => reducer.onFrame(frame),
+  };
 };

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { getRouterNodes, validateRouterNodes } from '../clients/router-nodes.ts';
+import { routingSignal, createSignalBuilder } from '../signal-builder.ts';
 import { findConnectedPairs } from '../topology-queries.ts';
-import type { ObserverKind, SignalSpec } from '../observer.ts';
+import type { ObserverKind } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
-import { ROUTING_LOG_SIGNAL } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { ospfChain } from './ospf-chain.ts';
@@ -21,6 +21,9 @@ export const OSPF_NEIGHBOR_STATES = [
   'full',
 ] as const;
 export type OspfNeighborState = (typeof OSPF_NEIGHBOR_STATES)[number];
+
+/** The time between hellos is measured from the timestamps of captured frames. */
+const HELLO_GAP_RESOLUTION_NS = 1_000_000;
 
 const schema = z.strictObject({
   nodes: nameListParam.describe('routers to observe (default: all nodes that run FRR or BIRD)'),
@@ -43,48 +46,34 @@ export const ospf: ObserverKind<OspfParams> = {
   schema,
   example: 'core: { ospf: { poll: 1s } }',
   preferences: { neighbors: 'higher', full: 'higher', 'hello-gap': 'lower', state: { good: ['full'] } },
-  signals(id, params, topology) {
-    const specs: SignalSpec[] = [
-      {
-        ...ROUTING_LOG_SIGNAL,
-        path: `${id}.neighbors`,
-        valueType: 'count',
-        unit: 'adjacencies',
-        about: 'number of adjacencies that are Full at both ends (at one end, if the neighbor is not observed)',
-      },
-      {
-        ...ROUTING_LOG_SIGNAL,
-        path: `${id}.full`,
-        valueType: 'boolean',
-        about: 'all adjacencies that are announced in hellos, or that were Full earlier, are Full',
-      },
-    ];
-    for (const [from, to] of findConnectedPairs(getRouterNodes(params.nodes, topology), topology)) {
-      const path = instancePath(`${id}.state`, from, to);
-      const about = `state of neighbor ${to} on ${from}`;
-      specs.push({
-        ...ROUTING_LOG_SIGNAL,
-        path,
-        valueType: 'state',
-        states: OSPF_NEIGHBOR_STATES,
-        about,
-      });
-      specs.push({
-        path: instancePath(`${id}.hello-gap`, from, to),
-        about: `time between the last two hellos from ${to} that reached ${from}; it keeps growing while no hello arrives`,
-        valueType: 'duration',
-        unit: 'ms',
-        resolutionNs: 1_000_000,
-      });
-    }
-    return specs;
-  },
+  signals: (id, params, topology) => [
+    routingSignal.count(
+      `${id}.neighbors`,
+      'adjacencies',
+      'number of adjacencies that are Full at both ends (at one end, if the neighbor is not observed)',
+    ),
+    routingSignal.boolean(
+      `${id}.full`,
+      'all adjacencies that are announced in hellos, or that were Full earlier, are Full',
+    ),
+    ...findConnectedPairs(getRouterNodes(params.nodes, topology), topology).flatMap(([from, to]) => [
+      routingSignal.state(
+        instancePath(`${id}.state`, from, to),
+        OSPF_NEIGHBOR_STATES,
+        `state of neighbor ${to} on ${from}`,
+      ),
+      createSignalBuilder(HELLO_GAP_RESOLUTION_NS).duration(
+        instancePath(`${id}.hello-gap`, from, to),
+        `time between the last two hellos from ${to} that reached ${from}; it keeps growing while no hello arrives`,
+      ),
+    ]),
+  ],
   getDiagramSignals: (id, params, topology) =>
     toNeighborDiagramSignals(
       `${id}.state`,
       findConnectedPairs(getRouterNodes(params.nodes, topology), topology),
       OSPF_NEIGHBOR_STATES,
-      { good: 'full', none: ['none', 'down'] },
+      { upState: 'full', downStates: ['none', 'down'] },
     ),
   validate: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
   buildChain: ospfChain,

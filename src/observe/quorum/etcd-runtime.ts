@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import type { StartedNode } from '../../lab/lab.ts';
+import type { SocketEndpoints } from '../../linux/socket/socket-address.ts';
 import { toLocalAddress } from '../clients/listening-sockets-runtime.ts';
-import { JsonHttpSession, type LocalListenAddress } from '../clients/json-http-session-runtime.ts';
-import type { DaemonSession } from '../clients/daemon-session.ts';
+import { JsonHttpSession } from '../clients/json-http-session-runtime.ts';
+import { hasResponseData, type DaemonSession } from '../clients/daemon-session.ts';
 import { runsProgram } from '../clients/unobserved-daemons-runtime.ts';
 import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { QuorumMemberStatus } from './quorum-reducer.ts';
@@ -31,14 +32,10 @@ export function openEtcdSession(node: StartedNode): DaemonSession<QuorumMemberSt
           `runs etcd, but not on port ${listenAddress.port}. Set ETCD_LISTEN_CLIENT_URLS to its client URL`,
         );
       }
-      return response === null || response === 'down' ? response : parseEtcdStatus(response.body);
+      return hasResponseData(response) ? parseEtcdStatus(response.body) : response;
     },
-    cancelQuery: () => {
-      session.cancelQuery();
-    },
-    close: () => {
-      session.close();
-    },
+    cancelQuery: () => session.cancelQuery(),
+    close: () => session.close(),
   };
 }
 
@@ -55,8 +52,8 @@ export function parseEtcdStatus(body: unknown): QuorumMemberStatus | null {
 }
 
 /** Returns etcd's client address: the first URL in its environment, or the default of the built-in image. */
-function getClientAddress(urls = 'http://0.0.0.0:2379'): LocalListenAddress {
+function getClientAddress(urls = 'http://0.0.0.0:2379'): SocketEndpoints {
   const { hostname, port } = new URL(urls.split(',')[0] ?? '');
   const host = hostname.replace(/^\[|\]$/g, '');
-  return { address: toLocalAddress(host), port: Number(port || 2379) };
+  return { target: toLocalAddress(host), port: Number(port || 2379) };
 }

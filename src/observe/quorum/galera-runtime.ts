@@ -1,4 +1,5 @@
 import { createConnection, type Connection } from 'mysql2/promise';
+import { errorCode } from '../../errors/chaos-error.ts';
 import { isListening } from '../../linux/process/processes.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { parseGaleraStatus } from './galera-status.ts';
@@ -30,14 +31,11 @@ class GaleraSession extends ReconnectingSession<QuorumMemberStatus> {
       const connection = (this.#connection ??= await this.#connect());
       // Without a Unix socket, the server may still serve TCP clients.
       if (connection === null) return isListening(this.node.initPid, MYSQL_PORT) ? null : 'down';
-      const [rows] = await connection.query({
-        sql: "show status like 'wsrep%'",
-        rowsAsArray: true,
-      });
+      const [rows] = await connection.query({ sql: "show status like 'wsrep%'", rowsAsArray: true });
       return parseGaleraStatus(new Map(rows as unknown as readonly (readonly [string, string])[]));
     } catch (error) {
       this.disconnect();
-      return DOWN_ERROR_CODES.includes((error as { readonly code?: string }).code ?? '') ? 'down' : null;
+      return DOWN_ERROR_CODES.includes(errorCode(error) ?? '') ? 'down' : null;
     }
   }
 

@@ -133,14 +133,8 @@ export class QuorumReducer {
     const leaders = areSentinels
       ? new Set(membersWithLeader.map(({ leader }) => leader)).size
       : statuses.filter(({ id, leader }) => id === leader).length;
-    const counts = {
-      quorate: membersWithLeader.length,
-      majorities,
-      ...(this.#hasLeader && { leaders }),
-    };
-    for (const [name, count] of Object.entries(counts)) {
-      publish(name, isKnown ? count : null);
-    }
+    const counts = { quorate: membersWithLeader.length, majorities, ...(this.#hasLeader && { leaders }) };
+    for (const [name, count] of Object.entries(counts)) publish(name, isKnown ? count : null);
   }
 
   /**

@@ -39,9 +39,8 @@ const MEMBER_DETECTORS: Readonly<Record<QuorumImage, (node: StartedNode) => bool
 export const startQuorum: StartWatch<QuorumParams> = (params, context) => {
   const members = getQuorumMemberNodes(params, context.lab.topology);
   const nodeByAddress = new Map<string, string>();
-  const findNodeByAddress = (address: string): string | undefined => nodeByAddress.get(address);
   const reducer = new QuorumReducer(context.id, members, context.set, {
-    findNodeByAddress,
+    findNodeByAddress: (address) => nodeByAddress.get(address),
     hasLeader: hasLeader(members, context.lab.topology),
     getClusterKeys: (name) => getConfiguredMembership(context.lab.node(name).topology).clusterKeys,
   });
@@ -50,20 +49,13 @@ export const startQuorum: StartWatch<QuorumParams> = (params, context) => {
     const daemons = new Map(images.map((image) => [image, MEMBER_DETECTORS[image]]));
     reportUnobservedDaemons(members, daemons, reducer.onUnobserved.bind(reducer), context);
   }
-  const watch = startPolling(
-    {
-      nodes: members,
-      pollNs: params.poll,
-      openSession: (node) => SESSION_OPENERS[getQuorumImage(node.topology)!](node),
-      reducer,
-    },
-    context,
-  );
-  return Promise.resolve({
-    ...watch,
+  const openSession = (node: StartedNode): DaemonSession<QuorumMemberStatus> =>
+    SESSION_OPENERS[getQuorumImage(node.topology)!](node);
+  return {
+    ...startPolling({ nodes: members, pollNs: params.poll, openSession, reducer }, context),
     onReport(report) {
       if (report.type !== 'address' || !report.present) return;
       nodeByAddress.set(toHostAddress(report.address), report.node);
     },
-  });
+  };
 };

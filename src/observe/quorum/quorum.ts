@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { validateNodeNames } from '../topology-queries.ts';
-import type { ObserverKind, SignalSpec } from '../observer.ts';
+import { createSignalBuilder } from '../signal-builder.ts';
+import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
+import type { ObserverKind } from '../observer.ts';
 import { validateSingleCluster, type ClusterMembership } from '../clients/cluster-membership.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
@@ -44,40 +45,47 @@ export const quorum: ObserverKind<QuorumParams> = {
     role: { bad: ['no-leader'] },
   },
   signals(id, params, topology) {
-    const polledSignal = { resolutionNs: params.poll, unit: '' } as const;
+    const polledSignal = createSignalBuilder(params.poll);
     const members = getQuorumMemberNodes(params, topology);
+    // Sentinels report the Redis master as their leader.
+    const redisServers = listNodeNames(topology, ({ mappedImage }) => mappedImage === 'redis');
+    const leaderSignals = [
+      polledSignal.count(
+        `${id}.leaders`,
+        'members',
+        'number of members that claim to be the leader (for Sentinel, the number of different masters reported); more than 1 means that an old leader has not stepped down',
+      ),
+      polledSignal.state(
+        `${id}.leader`,
+        [...new Set([...members, ...redisServers]), 'none'],
+        "the leader that a majority of all members follows, or 'none'",
+      ),
+      polledSignal.count(
+        `${id}.changes`,
+        'elections',
+        'number of elections that a majority has accepted, not counting the first one observed',
+      ),
+    ];
     return [
-      ...(hasLeader(members, topology) ? buildLeaderSignals(id, members, topology, polledSignal) : []),
-      {
-        ...polledSignal,
-        path: `${id}.quorate`,
-        valueType: 'count',
-        unit: 'members',
-        range: { min: 0, max: members.length, isInteger: true },
-        about: 'number of members that report having quorum',
-      },
-      {
-        ...polledSignal,
-        path: `${id}.majorities`,
-        valueType: 'count',
-        unit: 'groups',
-        about: 'number of groups that each claim to be the majority; more than 1 means split brain',
-      },
-      {
-        ...polledSignal,
-        path: `${id}.term`,
-        valueType: 'count',
-        unit: 'terms',
-        about:
-          'the highest term of any member; it increases with each election attempt (in Galera, with each membership change)',
-      },
-      ...members.map((node): SignalSpec => ({
-        ...polledSignal,
-        path: instancePath(`${id}.role`, node),
-        valueType: 'state',
-        states: MEMBER_ROLES,
-        about: `the role that ${node} reports; 'no-leader' if it has no leader or no quorum`,
-      })),
+      ...(hasLeader(members, topology) ? leaderSignals : []),
+      polledSignal.count(`${id}.quorate`, 'members', 'number of members that report having quorum', members.length),
+      polledSignal.count(
+        `${id}.majorities`,
+        'groups',
+        'number of groups that each claim to be the majority; more than 1 means split brain',
+      ),
+      polledSignal.count(
+        `${id}.term`,
+        'terms',
+        'the highest term of any member; it increases with each election attempt (in Galera, with each membership change)',
+      ),
+      ...members.map((node) =>
+        polledSignal.state(
+          instancePath(`${id}.role`, node),
+          MEMBER_ROLES,
+          `the role that ${node} reports; 'no-leader' if it has no leader or no quorum`,
+        ),
+      ),
     ];
   },
   getDiagramSignals: (id, params, topology) =>
@@ -125,52 +133,14 @@ export function getConfiguredMembership({ name, env }: TopologyNode): Omit<Clust
   };
 }
 
-function buildLeaderSignals(
-  id: string,
-  members: readonly string[],
-  topology: Topology,
-  polledSignal: Pick<SignalSpec, 'resolutionNs' | 'unit'>,
-): readonly SignalSpec[] {
-  return [
-    {
-      ...polledSignal,
-      path: `${id}.leaders`,
-      valueType: 'count',
-      unit: 'members',
-      about:
-        'number of members that claim to be the leader (for Sentinel, the number of different masters reported); more than 1 means that an old leader has not stepped down',
-    },
-    {
-      ...polledSignal,
-      path: `${id}.leader`,
-      valueType: 'state',
-      states: [...new Set([...members, ...getRedisServers(topology)]), 'none'],
-      about: "the leader that a majority of all members follows, or 'none'",
-    },
-    {
-      ...polledSignal,
-      path: `${id}.changes`,
-      valueType: 'count',
-      unit: 'elections',
-      about: 'number of elections that a majority has accepted, not counting the first one observed',
-    },
-  ];
-}
-
 /** Returns false for a Galera cluster, in which every member accepts writes. */
-export function hasLeader(members: readonly string[], { nodes }: Topology): boolean {
-  const galera = nodes.filter(({ mappedImage }) => mappedImage === 'mariadb');
-  return members.some((member) => !galera.some(({ name }) => name === member));
+export function hasLeader(members: readonly string[], topology: Topology): boolean {
+  const galeraNodes = listNodeNames(topology, ({ mappedImage }) => mappedImage === 'mariadb');
+  return members.some((member) => !galeraNodes.includes(member));
 }
 
 export function getQuorumMemberNodes(params: QuorumParams, topology: Topology): readonly string[] {
-  if (params.nodes !== undefined) return params.nodes;
-  return topology.nodes.filter((node) => getQuorumImage(node) !== undefined).map((node) => node.name);
-}
-
-/** Returns the Redis nodes. They are possible leaders, because sentinels report the Redis master as their leader. */
-function getRedisServers({ nodes }: Topology): readonly string[] {
-  return nodes.filter(({ mappedImage }) => mappedImage === 'redis').map(({ name }) => name);
+  return params.nodes ?? listNodeNames(topology, (node) => getQuorumImage(node) !== undefined);
 }
 
 export function getQuorumImage({ mappedImage, env }: TopologyNode): QuorumImage | undefined {

@@ -16,14 +16,13 @@ export function openSentinelSession(node: StartedNode): DaemonSession<QuorumMemb
       throw new UnsupportedStateError('runs a sentinel that monitors several masters, and only one can be observed');
     }
     const name = readSentinelField(master, 'name');
-    const others = (await client.call('SENTINEL', 'SENTINELS', name)) as typeof masters;
+    const otherSentinels = (await client.call('SENTINEL', 'SENTINELS', name)) as typeof masters;
     // Use the address that clients get. During a promotion, SENTINEL MASTERS still shows the old master.
     const address = await client.call('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name);
     return toSentinelStatus(node.name, {
       masterAddress: address as readonly [string, string],
       epoch: readSentinelField(master, 'config-epoch'),
-
-      otherSentinels: others,
+      otherSentinels,
       id: await readSentinelId(client),
       isQuorate: await isQuorate(client, name),
     });

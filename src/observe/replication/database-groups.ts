@@ -22,11 +22,7 @@ export class DatabaseGroups {
   readonly #databasesWithPrimary = new Set<string>();
   readonly #hasExplicitServerList: boolean;
 
-  /**
-   * Creates an empty grouping.
-   * @param hasExplicitServerList true if the scenario lists the servers of one database. Redis replication IDs are then
-   * ignored.
-   */
+  /** @param hasExplicitServerList true if the scenario lists the servers. Redis replication IDs are then ignored. */
   constructor(hasExplicitServerList: boolean) {
     this.#hasExplicitServerList = hasExplicitServerList;
   }

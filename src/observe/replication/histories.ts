@@ -11,8 +11,8 @@ export class ReplicationHistories {
   addKnownAncestors(status: ReplicationStatus): ReplicationStatus {
     const branches = new Map(status.branchPositions);
     for (const [parentHistory, branchPosition] of status.branchPositions) {
-      for (const [ancestorHistory, at] of this.#branchesByHistoryId.get(parentHistory) ?? []) {
-        if (!branches.has(ancestorHistory)) branches.set(ancestorHistory, Math.min(at, branchPosition));
+      for (const [ancestorHistory, position] of this.#branchesByHistoryId.get(parentHistory) ?? []) {
+        if (!branches.has(ancestorHistory)) branches.set(ancestorHistory, Math.min(position, branchPosition));
       }
     }
     if (branches.size > 0) this.#branchesByHistoryId.set(status.historyId, branches);
@@ -39,11 +39,11 @@ function findSplitPosition(
   firstBranches: ReadonlyMap<string, number>,
   secondBranches: ReadonlyMap<string, number>,
 ): number | null {
-  const common = [...firstBranches].flatMap(([history, at]) => {
-    const branchPosition = secondBranches.get(history);
-    return branchPosition === undefined ? [] : [{ at, branchPosition }];
+  const positions = [...firstBranches].flatMap(([history, first]) => {
+    const second = secondBranches.get(history);
+    return second === undefined ? [] : [{ first, second }];
   });
-  const different = common.filter(({ at, branchPosition }) => at !== branchPosition);
-  if (different.length > 0) return Math.min(...different.flatMap(({ at, branchPosition }) => [at, branchPosition]));
-  return common.length === 0 ? null : Math.max(...common.map(({ at }) => at));
+  const different = positions.filter(({ first, second }) => first !== second);
+  if (different.length > 0) return Math.min(...different.flatMap(({ first, second }) => [first, second]));
+  return positions.length === 0 ? null : Math.max(...positions.map(({ first }) => first));
 }

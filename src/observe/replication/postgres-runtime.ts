@@ -1,5 +1,6 @@
 import { dirname, extname } from 'node:path';
 import pg from 'pg';
+import { errorCode } from '../../errors/chaos-error.ts';
 import { isListening } from '../../linux/process/processes.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { ReconnectingSession } from '../clients/reconnecting-session-runtime.ts';
@@ -50,13 +51,7 @@ export function openPostgresSession(node: StartedNode): DaemonSession<Replicatio
 class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
   #client: pg.Client | null = null;
   /** The cached history of the primary's timeline. A history file never changes. */
-  #cachedHistory: {
-    readonly timeline: number;
-    readonly readBranches: ReadonlyMap<string, number>;
-  } = {
-    timeline: 1,
-    readBranches: new Map(),
-  };
+  #cachedHistory: Pick<ReplicationStatus, 'timeline' | 'branchPositions'> = { timeline: 1, branchPositions: new Map() };
 
   protected isOpen(): boolean {
     return this.#client !== null;
@@ -71,19 +66,18 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
       const [row] = rows;
       if (row === undefined) return null;
       const { database, timeline, position } = row;
-      const branches = row.replica ? new Map<string, number>() : await this.#readBranches(client, timeline);
+      const branchPositions = row.replica ? new Map<string, number>() : await this.#readBranches(client, timeline);
       return {
         role: row.replica ? 'replica' : 'primary',
-
         databaseId: database,
         historyId: String(timeline),
         timeline,
         position,
-        branchPositions: branches,
+        branchPositions,
       };
     } catch (error) {
       this.disconnect();
-      return DOWN_ERROR_CODES.includes((error as { readonly code?: string }).code ?? '') ? 'down' : null;
+      return DOWN_ERROR_CODES.includes(errorCode(error) ?? '') ? 'down' : null;
     }
   }
 
@@ -115,11 +109,11 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
   }
 
   async #readBranches(client: pg.Client, timeline: number): Promise<ReadonlyMap<string, number>> {
-    if (this.#cachedHistory.timeline === timeline) return this.#cachedHistory.readBranches;
+    if (this.#cachedHistory.timeline === timeline) return this.#cachedHistory.branchPositions;
     const file = `pg_wal/${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
     const { rows } = await client.query<{ readonly text: string }>('select pg_read_file($1) as text', [file]);
-    this.#cachedHistory = { timeline, readBranches: parseTimelineHistory(rows[0]?.text ?? '') };
-    return this.#cachedHistory.readBranches;
+    this.#cachedHistory = { timeline, branchPositions: parseTimelineHistory(rows[0]?.text ?? '') };
+    return this.#cachedHistory.branchPositions;
   }
 }
 

@@ -1,3 +1,4 @@
+import { sumBy } from '../../collections/lists.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 
 /** Parses the output of Redis INFO, which has 'name:value' lines under section headings. */
@@ -42,10 +43,10 @@ export class RedisWriteDetector {
    * @returns a number that changes if data was written or may have been written
    */
   read(info: ReadonlyMap<string, string>, writeCommands: ReadonlySet<string>): number {
-    const calls = [...info].reduce((sum, [name, value]) => {
+    const calls = sumBy(info, ([name, value]) => {
       const isWriteCommand = name.startsWith('cmdstat_') && writeCommands.has(name.slice('cmdstat_'.length));
-      return isWriteCommand ? sum + Number(/^calls=(\d+)/.exec(value)?.[1]) : sum;
-    }, 0);
+      return isWriteCommand ? Number(/^calls=(\d+)/.exec(value)?.[1]) : 0;
+    });
     const counters = ['rdb_changes_since_last_save', 'rdb_saves', 'rdb_last_save_time'];
     const changes = counters.map((name) => info.get(name)).join(' ');
     // The counters start from zero after a restart.

@@ -42,10 +42,7 @@ export class ReplicationReducer {
   /** The start time of the round that is being published. */
   #roundStartNs = 0;
 
-  /**
-   * Creates a reducer.
-   * @param hasExplicitServerList true if the scenario lists the servers of one database
-   */
+  /** @param hasExplicitServerList true if the scenario lists the servers of one database */
   constructor(id: string, servers: readonly string[], set: SetSignal, hasExplicitServerList = false) {
     this.#id = id;
     this.#databases = new DatabaseGroups(hasExplicitServerList);
@@ -87,7 +84,7 @@ export class ReplicationReducer {
     this.#groupingProblem = this.#unobservedReason ?? this.#describeDatabaseMismatch();
     if (this.#groupingProblem !== undefined) {
       for (const name of ['primaries', 'primary', 'in-sync', 'diverged']) this.#publish(name, null, tNs);
-      for (const node of this.#responses.keys()) this.#publishGap(node, null, { primary: undefined, tNs });
+      for (const node of this.#responses.keys()) this.#publishGap(node, null, undefined, tNs);
       return;
     }
     const responses = [...this.#responses];
@@ -104,14 +101,14 @@ export class ReplicationReducer {
     const before = isSameWriter(this.#previousPrimary, primary) ? this.#previousPrimary : undefined;
     this.#previousPrimary = primary;
     this.#recordPositions(primary, tNs);
-    const others = responses.map(([node, response]) => {
+    const gaps = responses.map(([node, response]) => {
       const gap =
         primary === undefined || !hasResponseData(response) ? null : this.#computeGap({ node, ...response }, primary);
-      this.#publishGap(node, gap, { primary, tNs });
-      return { node, gap };
+      this.#publishGap(node, gap, primary, tNs);
+      return gap;
     });
-    const divergedCount = others.filter(({ gap }) => gap !== null && gap.divergedBytes > 0).length;
-    const areAllKnown = primary !== undefined && others.every(({ gap }) => gap !== null);
+    const divergedCount = gaps.filter((gap) => gap !== null && gap.divergedBytes > 0).length;
+    const areAllKnown = primary !== undefined && !gaps.includes(null);
     this.#publish('diverged', areAllKnown ? divergedCount : null, tNs);
     const isInSync =
       primaries.length === 1 &&
@@ -149,8 +146,8 @@ export class ReplicationReducer {
     // Sort the servers, because the order of the responses is random.
     const [first = [], ...others] = this.#databases.serverGroups.map((nodes) => [...nodes].sort()).sort();
     if (others.length === 0) return undefined;
-    const each = [first, ...others].map((nodes) => nodes.join(', ')).join(' and ');
-    return `${each} have different databases; list the servers of one database: nodes: [${first.join(', ')}]`;
+    const groupNames = [first, ...others].map((nodes) => nodes.join(', ')).join(' and ');
+    return `${groupNames} have different databases; list the servers of one database: nodes: [${first.join(', ')}]`;
   }
 
   #publish(name: string, value: SignalValue, tNs: number): void {
@@ -183,7 +180,8 @@ export class ReplicationReducer {
   #publishGap(
     node: string,
     gap: ReplicationGap | null,
-    { primary, tNs }: { readonly primary: NamedReplicationStatus | undefined; readonly tNs: number },
+    primary: NamedReplicationStatus | undefined,
+    tNs: number,
   ): void {
     const lagNs = gap === null || primary === undefined ? null : this.#computeLagNs(gap, primary, tNs);
     this.#publish(instancePath('lag', node), lagNs, tNs);

@@ -30,15 +30,7 @@ export const startReplication: StartWatch<ReplicationParams> = (params, context)
     const daemons = new Map(images.map((image) => [image, SERVER_DETECTORS[image]]));
     reportUnobservedDaemons(nodes, daemons, reducer.onUnobserved.bind(reducer), context);
   }
-  return Promise.resolve(
-    startPolling(
-      {
-        nodes,
-        pollNs: params.poll,
-        openSession: (node) => SESSION_OPENERS[getReplicatingImage(node.topology)!](node),
-        reducer,
-      },
-      context,
-    ),
-  );
+  const openSession = (node: StartedNode): DaemonSession<ReplicationStatus> =>
+    SESSION_OPENERS[getReplicatingImage(node.topology)!](node);
+  return startPolling({ nodes, pollNs: params.poll, openSession, reducer }, context);
 };

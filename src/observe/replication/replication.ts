@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { validateNodeNames } from '../topology-queries.ts';
-import type { ObserverKind, SignalSpec } from '../observer.ts';
+import { createSignalBuilder } from '../signal-builder.ts';
+import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
+import type { ObserverKind } from '../observer.ts';
 import { validateSingleCluster } from '../clients/cluster-membership.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
@@ -41,46 +42,54 @@ export const replication: ObserverKind<ReplicationParams> = {
     timeline: 'depends',
   },
   signals(id, params, topology) {
-    const polledSignal = { resolutionNs: params.poll, unit: '' } as const;
+    const polledSignal = createSignalBuilder(params.poll);
     const servers = getServerNodes(params, topology);
     return [
-      {
-        ...polledSignal,
-        path: `${id}.primaries`,
-        valueType: 'count',
-        unit: 'servers',
-        about: 'number of servers that accept writes; more than 1 means split brain',
-      },
-      {
-        ...polledSignal,
-        path: `${id}.primary`,
-        valueType: 'state',
-        states: [...servers, 'none'],
-        about: "the primary on the latest timeline; 'none' if no server accepts writes",
-      },
-      {
-        ...polledSignal,
-        path: `${id}.in-sync`,
-        valueType: 'boolean',
-        about: 'there is exactly one primary, and the other servers have all the data that it had at the previous poll',
-      },
-      {
-        ...polledSignal,
-        path: `${id}.diverged`,
-        valueType: 'count',
-        unit: 'servers',
-        about: 'number of servers with writes that the primary does not have and will never receive',
-      },
-      ...servers.flatMap((node) => buildServerSignals(id, node, polledSignal)),
+      polledSignal.count(
+        `${id}.primaries`,
+        'servers',
+        'number of servers that accept writes; more than 1 means split brain',
+      ),
+      polledSignal.state(
+        `${id}.primary`,
+        [...servers, 'none'],
+        "the primary on the latest timeline; 'none' if no server accepts writes",
+      ),
+      polledSignal.boolean(
+        `${id}.in-sync`,
+        'there is exactly one primary, and the other servers have all the data that it had at the previous poll',
+      ),
+      polledSignal.count(
+        `${id}.diverged`,
+        'servers',
+        'number of servers with writes that the primary does not have and will never receive',
+      ),
+      ...servers.flatMap((node) => [
+        polledSignal.state(instancePath(`${id}.role`, node), SERVER_ROLES, `the role that ${node} reports`),
+        polledSignal.duration(
+          instancePath(`${id}.lag`, node),
+          `replication lag of ${node}: the age of the oldest data on the primary that it does not have yet`,
+        ),
+        polledSignal.count(
+          instancePath(`${id}.behind`, node),
+          'bytes',
+          `amount of data that the primary has written and ${node} does not have yet`,
+        ),
+        polledSignal.count(
+          instancePath(`${id}.parted`, node),
+          'bytes',
+          `amount of data that ${node} has written since its history diverged from the primary`,
+        ),
+      ]),
       ...servers
         .filter((node) => hasNumberedTimelines(node, topology))
-        .map((node): SignalSpec => ({
-          ...polledSignal,
-          path: instancePath(`${id}.timeline`, node),
-          valueType: 'count',
-          unit: 'timelines',
-          about: `the timeline that ${node} writes or follows; each promotion starts a new timeline`,
-        })),
+        .map((node) =>
+          polledSignal.count(
+            instancePath(`${id}.timeline`, node),
+            'timelines',
+            `the timeline that ${node} writes or follows; each promotion starts a new timeline`,
+          ),
+        ),
     ];
   },
   getDiagramSignals: (id, params, topology) =>
@@ -109,46 +118,8 @@ export const replication: ObserverKind<ReplicationParams> = {
   load: async () => (await import('./replication-runtime.ts')).startReplication,
 };
 
-function buildServerSignals(
-  id: string,
-  node: string,
-  polledSignal: Pick<SignalSpec, 'resolutionNs' | 'unit'>,
-): readonly SignalSpec[] {
-  return [
-    {
-      ...polledSignal,
-      path: instancePath(`${id}.role`, node),
-      valueType: 'state',
-      states: SERVER_ROLES,
-      about: `the role that ${node} reports`,
-    },
-    {
-      ...polledSignal,
-      path: instancePath(`${id}.lag`, node),
-      valueType: 'duration',
-      unit: 'ms',
-      about: `replication lag of ${node}: the age of the oldest data on the primary that it does not have yet`,
-    },
-    {
-      ...polledSignal,
-      path: instancePath(`${id}.behind`, node),
-      valueType: 'count',
-      unit: 'bytes',
-      about: `amount of data that the primary has written and ${node} does not have yet`,
-    },
-    {
-      ...polledSignal,
-      path: instancePath(`${id}.parted`, node),
-      valueType: 'count',
-      unit: 'bytes',
-      about: `amount of data that ${node} has written since its history diverged from the primary`,
-    },
-  ];
-}
-
 export function getServerNodes(params: ReplicationParams, topology: Topology): readonly string[] {
-  if (params.nodes !== undefined) return params.nodes;
-  return topology.nodes.filter((node) => getReplicatingImage(node) !== undefined).map((node) => node.name);
+  return params.nodes ?? listNodeNames(topology, (node) => getReplicatingImage(node) !== undefined);
 }
 
 /**
@@ -159,8 +130,7 @@ function hasNumberedTimelines(name: string, { nodes }: Topology): boolean {
   return nodes.find((node) => node.name === name)?.mappedImage !== 'redis';
 }
 
-export function getReplicatingImage(node: TopologyNode): ReplicatingImage | undefined {
-  const { mappedImage, env } = node;
+export function getReplicatingImage({ mappedImage, env }: TopologyNode): ReplicatingImage | undefined {
   // The node runs only a sentinel.
   if (env['REDIS_SERVER'] === 'off') return undefined;
   return REPLICATING_IMAGES.find((name) => name === mappedImage);

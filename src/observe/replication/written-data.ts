@@ -1,3 +1,4 @@
+import { sumBy } from '../../collections/lists.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 
 interface LogPositionRange {
@@ -36,9 +37,8 @@ export class WrittenRangeTracker {
    * count.
    */
   bytesBetween(from: number, to: number): number {
-    const emptyBytes = this.#rangesWithoutWrites.reduce(
-      (sum, each) => sum + Math.max(0, Math.min(to, each.to) - Math.max(from, each.from)),
-      0,
+    const emptyBytes = sumBy(this.#rangesWithoutWrites, (range) =>
+      Math.max(0, Math.min(to, range.to) - Math.max(from, range.from)),
     );
     return Math.max(0, to - from - emptyBytes);
   }

@@ -1,3 +1,4 @@
+import { increment, getOrCreate } from '../../collections/maps.ts';
 import type { RoutingOutcome } from './routes.ts';
 
 /** Bit flags for the problems that some of a node's packets encounter. 0 means that all are delivered. */
@@ -15,11 +16,7 @@ export interface Forwarding {
   readonly unsupported?: string;
 }
 
-export const NO_ROUTE_FORWARDING: Forwarding = {
-  next: [],
-  problems: PATH_PROBLEM.DROP,
-  via: 'none',
-};
+export const NO_ROUTE_FORWARDING: Forwarding = { next: [], problems: PATH_PROBLEM.DROP, via: 'none' };
 
 interface ForwardingVertex {
   readonly node: string;
@@ -82,7 +79,7 @@ export class ForwardingGraph {
     const sorted = new Set([...upstream].filter((vertex) => pendingSuccessors.get(vertex) === 0));
     for (const { predecessors } of sorted) {
       for (const vertex of predecessors) {
-        pendingSuccessors.set(vertex, (pendingSuccessors.get(vertex) ?? 0) - 1);
+        increment(pendingSuccessors, vertex, -1);
         if (pendingSuccessors.get(vertex) === 0) sorted.add(vertex);
       }
     }
@@ -103,16 +100,11 @@ export class ForwardingGraph {
   }
 
   #getOrCreateVertex(node: string): ForwardingVertex {
-    let vertex = this.#vertices.get(node);
-    if (vertex === undefined) {
-      vertex = {
-        node,
-        forwarding: NO_ROUTE_FORWARDING,
-        predecessors: [],
-        problems: NO_ROUTE_FORWARDING.problems,
-      };
-      this.#vertices.set(node, vertex);
-    }
-    return vertex;
+    return getOrCreate(this.#vertices, node, () => ({
+      node,
+      forwarding: NO_ROUTE_FORWARDING,
+      predecessors: [],
+      problems: NO_ROUTE_FORWARDING.problems,
+    }));
   }
 }

@@ -1,7 +1,10 @@
+import { unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import type { IpFamily } from '../../net/ip-address.ts';
 import { toNetworkPrefix } from '../../net/ip-prefix.ts';
 import type { NetworkDevice } from '../../net/node-network.ts';
 import { ROUTE_TABLE, type NextHop } from '../../net/route.ts';
+import { summarizeNames } from '../aggregate-signal.ts';
 import { PATH_PROBLEM, NO_ROUTE_FORWARDING, type Forwarding } from './forwarding-graph.ts';
 import type { LabNetwork, NodeKernelState, DevicePort } from './lab-network.ts';
 import { findNextNodes } from './next-nodes.ts';
@@ -91,8 +94,8 @@ export class ForwardingTable {
       return this.#createUnknownForwarding(`a route of type ${action}`);
     if (action === 'local') {
       // The kernel accepts the packet, but delivers it only to sockets that accept packets from all VRFs.
-      const isForeign = match.table === ROUTE_TABLE.LOCAL && ingress.table !== ROUTE_TABLE.MAIN;
-      return isForeign
+      const isFromOtherVrf = match.table === ROUTE_TABLE.LOCAL && ingress.table !== ROUTE_TABLE.MAIN;
+      return isFromOtherVrf
         ? this.#createUnknownForwarding('an address of the default VRF that is used from another VRF')
         : DELIVERED_LOCALLY;
     }
@@ -154,13 +157,11 @@ export class ForwardingTable {
 
   #forwardToNeighbor(ifindex: number, address: string, family: IpFamily): Forwarding {
     const key = `${ifindex} ${address} ${family}`;
-    let hop = this.#resolvedHops.get(key);
-    if (hop === undefined) {
+    const hop = getOrCreate(this.#resolvedHops, key, () => {
       const neighbor = toTraceDestination(toNetworkPrefix(address));
       const resolve: ResolvedHop['resolve'] = () => this.#resolve(ifindex, neighbor, family);
-      hop = { resolve, ...resolve() };
-      this.#resolvedHops.set(key, hop);
-    }
+      return { resolve, ...resolve() };
+    });
     return hop.forwarding;
   }
 
@@ -168,24 +169,12 @@ export class ForwardingTable {
     const node = this.#node;
     const device = node.findDevice(ifindex);
     if (device === undefined) return { forwarding: DISCARDED, dependencies: new Set([node.name]) };
-    const { reachedPorts, hasLoss, unsupportedFeature, holders, visited } = findNextNodes(
-      this.#lab,
-      { node, device },
-      neighbor,
-      family,
-    );
-    const nodes = reachedPorts.length > 0 ? [...new Set(reachedPorts.map((end) => end.node.name))] : holders;
-    if (unsupportedFeature !== undefined) {
-      const via = reachedPorts.length > 0 ? summarizeVia(nodes) : null;
-      return {
-        forwarding: {
-          next: [],
-          problems: PATH_PROBLEM.UNKNOWN,
-          via,
-          unsupported: unsupportedFeature,
-        },
-        dependencies: visited,
-      };
+    const nextNodes = findNextNodes(this.#lab, { node, device }, neighbor, family);
+    const { reachedPorts, hasLoss, unsupportedFeature: unsupported, holders, visited: dependencies } = nextNodes;
+    const nodes = reachedPorts.length > 0 ? reachedPorts.map((end) => end.node.name) : holders;
+    if (unsupported !== undefined) {
+      const via = reachedPorts.length > 0 ? summarizeNames(nodes) : null;
+      return { forwarding: { next: [], problems: PATH_PROBLEM.UNKNOWN, via, unsupported }, dependencies };
     }
     const next = reachedPorts.map((end) =>
       toVertexKey(end.node.name, {
@@ -193,23 +182,12 @@ export class ForwardingTable {
         mayForward: isForwardingEnabled(end, family),
       }),
     );
-    return {
-      forwarding: {
-        next: [...new Set(next)],
-        problems: hasLoss ? PATH_PROBLEM.DROP : 0,
-        via: summarizeVia(nodes),
-      },
-      dependencies: visited,
-    };
+    const problems = hasLoss ? PATH_PROBLEM.DROP : 0;
+    return { forwarding: { next: unique(next), problems, via: summarizeNames(nodes) }, dependencies };
   }
 
   #createUnknownForwarding(feature: string): Forwarding {
-    return {
-      next: [],
-      problems: PATH_PROBLEM.UNKNOWN,
-      via: null,
-      unsupported: `${feature} (${this.#node.name})`,
-    };
+    return { next: [], problems: PATH_PROBLEM.UNKNOWN, via: null, unsupported: `${feature} (${this.#node.name})` };
   }
 }
 
@@ -225,16 +203,11 @@ function dropsPackets({ problems }: Forwarding): boolean {
 function mergeEcmpPaths(paths: readonly Forwarding[]): Forwarding {
   if (paths.length === 1 && paths[0] !== undefined) return paths[0];
   const unsupported = paths.find((path) => path.unsupported !== undefined)?.unsupported;
-  const vias = [...new Set(paths.map(({ via }) => via))];
+  const vias = paths.map(({ via }) => via);
   return {
-    next: [...new Set(paths.flatMap(({ next }) => next))],
+    next: unique(paths.flatMap(({ next }) => next)),
     problems: paths.reduce((all, { problems }) => all | problems, 0),
-    via: vias.includes(null) ? null : summarizeVia(vias),
+    via: vias.every((via) => via !== null) ? summarizeNames(vias) : null,
     ...(unsupported !== undefined && { unsupported }),
   };
-}
-
-function summarizeVia(nodes: readonly (string | null)[]): string | null {
-  const [first = 'none'] = nodes;
-  return nodes.length > 1 ? 'several' : first;
 }

@@ -91,10 +91,7 @@ class NeighborSearch {
     const delivery =
       paths.length > 0 ? this.#checkResolution(mergeBalancedPaths(paths), false) : this.#traceUnanswered();
     if (node.neighbors.isKnown || !device.isUp) return delivery;
-    return {
-      unsupportedFeature: `a neighbor cache that cannot be read (${node.name})`,
-      ...delivery,
-    };
+    return { unsupportedFeature: `a neighbor cache that cannot be read (${node.name})`, ...delivery };
   }
 
   #traceData(mac: string, usesMacTables: boolean): FrameDelivery {
@@ -109,11 +106,8 @@ class NeighborSearch {
     const { family } = this.#neighbor;
     const arrive = (port: DevicePort): FrameDelivery => {
       const { isSwitch, devices } = port.node;
-      if (
-        isSwitch &&
-        devices.some(({ type }) => type.kind === 'other') &&
-        !devices.some(({ bridgePort }) => bridgePort)
-      ) {
+      const hasUnknownDevice = devices.some(({ type }) => type.kind === 'other');
+      if (isSwitch && hasUnknownDevice && !devices.some(({ bridgePort }) => bridgePort)) {
         return createUntraceableDelivery(`a switch that does not use a Linux bridge (${port.node.name})`);
       }
       const isProxy = port.device.ip.proxies[family] || port.node.network?.settings.all.proxies[family] === true;

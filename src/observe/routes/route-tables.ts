@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import { getIpFamily, type IpFamily } from '../../net/ip-address.ts';
 import { coveringPrefixes, toHostAddress, isHostPrefix } from '../../net/ip-prefix.ts';
 import type { RoutingRule } from '../../net/node-network.ts';
@@ -34,8 +35,7 @@ export class RouteTables {
 
   /** Adds or replaces a route, or deletes it if `route` is null. Returns the previous route. */
   set(table: number, prefix: string, route: Route | null): Route | null {
-    const routes = this.#tables.get(table) ?? new Map<string, Route>();
-    this.#tables.set(table, routes);
+    const routes = getOrCreate(this.#tables, table, () => new Map());
     const before = routes.get(prefix) ?? null;
     if (route === null) routes.delete(prefix);
     else routes.set(prefix, route);
@@ -60,10 +60,7 @@ export class RouteTables {
       const isSuppressed = Number(match.prefix.split('/')[1]) <= rule.suppressLength;
       if (isSuppressed && match.route.action !== 'discard') continue;
       if (match.table !== ROUTE_TABLE.LOCAL || !this.#mayBeOverridden(match, rules, destination)) return match;
-      return {
-        ...match,
-        route: createUnsupportedRoute(`a route inside the local prefix ${match.prefix}`),
-      };
+      return { ...match, route: createUnsupportedRoute(`a route inside the local prefix ${match.prefix}`) };
     }
     return undefined;
   }

@@ -1,9 +1,12 @@
+import { unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { RoutesChanged } from '../../events/routing-events.ts';
 import { ROUTE_TABLE, type RouteChange, type RoutesReport } from '../../net/route.ts';
 import type { Obstacle } from '../../desired-state/obstacle.ts';
 import { withMonotonicTime, type SetSignal } from '../observations.ts';
+import { setMembership } from '../set-membership.ts';
 import { instancePath } from '../signal-path.ts';
 import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
@@ -117,15 +120,10 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       const moved = mayMoveHops ? this.#refreshNextHops([name]) : [];
       const nodes = wasVrfFound === this.#isVrfFound ? [name, ...moved] : [...this.#tables.keys()];
       const affectsAllPrefixes = isReconfigured || moved.length > 0;
-      this.#trace(affectsAllPrefixes ? this.#prefixes.traced : touched, [...new Set(nodes)], tNs);
+      this.#trace(affectsAllPrefixes ? this.#prefixes.traced : touched, unique(nodes), tNs);
     }
     if (logged.length === 0) return undefined;
-    return {
-      type: 'routes-changed',
-      observer: this.#id,
-      node: name,
-      routes: describeRouteChanges(node, logged),
-    };
+    return { type: 'routes-changed', observer: this.#id, node: name, routes: describeRouteChanges(node, logged) };
   }
 
   /**
@@ -173,10 +171,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   }
 
   #getStartVertex(node: string): string {
-    return toVertexKey(node, {
-      table: this.#getSourceTable(this.#getNode(node)),
-      mayForward: true,
-    });
+    return toVertexKey(node, { table: this.#getSourceTable(this.#getNode(node)), mayForward: true });
   }
 
   #recordDevices(node: NodeKernelState): void {
@@ -198,10 +193,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     const matched = this.#prefixes.findMatchedBy(prefix);
     for (const traced of matched) touched.add(traced);
     if (this.#hasExplicitPrefixList && matched.length === 0) return [];
-    const [oldRoute, newRoute] = [
-      isLoggedRoute(table, before) ? before : null,
-      isLoggedRoute(table, route) ? route : null,
-    ];
+    const oldRoute = isLoggedRoute(table, before) ? before : null;
+    const newRoute = isLoggedRoute(table, route) ? route : null;
     const isSame =
       oldRoute?.action === newRoute?.action && JSON.stringify(oldRoute?.hops) === JSON.stringify(newRoute?.hops);
     return isSame ? [] : [[table, prefix, newRoute]];
@@ -225,9 +218,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       const changed = untraced.has(traced) ? [...this.#tables.keys()] : nodes;
       const upstream = traced.graph.set(changed.flatMap((node) => this.#tables.get(node)!.listVertices(traced)));
       for (const parent of traced.parents) {
-        const affected = moved.get(parent) ?? new Set();
+        const affected = getOrCreate(moved, parent, () => new Set());
         for (const vertex of upstream) affected.add(getVertexNode(vertex));
-        moved.set(parent, affected);
       }
     }
     for (const [tracked, upstream] of moved) this.#evaluate(tracked, upstream, tNs);
@@ -236,8 +228,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
 
   #evaluate(tracked: TrackedPrefix, nodes: Iterable<string>, tNs: number): void {
     const { base, listedAs } = tracked;
-    const tally = this.#tallies.get(tracked) ?? { nodes: createSetsByProblem<string>(), pairs: 0 };
-    this.#tallies.set(tracked, tally);
+    const tally = getOrCreate(this.#tallies, tracked, () => ({ nodes: createSetsByProblem<string>(), pairs: 0 }));
     const nodesByProblem = tally.nodes;
     const graphs = getGraphs(tracked);
     const nodesWithFamily = this.#nodesByFamily[base.family];
@@ -253,11 +244,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       for (const problem of PROBLEMS)
         setMembership(nodesByProblem[problem], node, isCounted && encountered === problem);
       if (listedAs === undefined) continue;
-      this.#setSignal(
-        instancePath(`${this.#id}.via`, node, listedAs),
-        this.#isVrfFound ? base.graph.getVia(start) : null,
-        tNs,
-      );
+      const via = this.#isVrfFound ? base.graph.getVia(start) : null;
+      this.#setSignal(instancePath(`${this.#id}.via`, node, listedAs), via, tNs);
       this.#setSignal(instancePath(`${this.#id}.fate`, node, listedAs), outcome, tNs);
     }
     // A prefix that all routers have withdrawn is not a black hole, although default routes still lead toward it.
@@ -271,7 +259,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       const isCounted = problem !== 'black-hole' || !isWithdrawn;
       setMembership(this.#prefixesByProblem[problem], tracked, isCounted && encountered.includes(problem));
     }
-    setMembership(this.#unreachablePrefixes, tracked, encountered.some((problem) => problem !== 'unknown')); // prettier-ignore
+    const isUnreachable = encountered.some((problem) => problem !== 'unknown');
+    setMembership(this.#unreachablePrefixes, tracked, isUnreachable);
     if (nodesByProblem.unknown.size > 0) this.#reportUnsupportedFeatures(tracked, tNs);
   }
 
@@ -279,7 +268,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   #listUnsupportedFeatures(tracked: TrackedPrefix): readonly string[] {
     if (!this.#isVrfFound) return [`the missing VRF ${this.#vrf ?? ''}`];
     const starts = [...(this.#tallies.get(tracked)?.nodes.unknown ?? [])].map((node) => this.#getStartVertex(node));
-    return [...new Set(getGraphs(tracked).flatMap((graph) => graph.listUnsupportedFeatures(starts)))];
+    return unique(getGraphs(tracked).flatMap((graph) => graph.listUnsupportedFeatures(starts)));
   }
 
   #reportUnsupportedFeatures(tracked: TrackedPrefix, tNs: number): void {
@@ -319,9 +308,4 @@ function createSetsByProblem<T>(): SetsByProblem<T> {
     isolated: new Set(),
     unknown: new Set(),
   };
-}
-
-function setMembership<T>(set: Set<T>, member: T, isIn: boolean): void {
-  if (isIn) set.add(member);
-  else set.delete(member);
 }

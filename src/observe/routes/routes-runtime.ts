@@ -3,6 +3,7 @@ import { monitorRouters } from '../clients/router-client-runtime.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
 import { toNeighborEntries, type NeighborEntry } from '../tables/neighbor-entries.ts';
 import { watchTables, type KernelTable } from '../tables/watch-tables-runtime.ts';
+import { listNodeNames } from '../topology-queries.ts';
 import type { StartWatch } from '../watch.ts';
 import { RoutesReducer } from './routes-reducer.ts';
 import type { RoutesParams } from './routes.ts';
@@ -23,8 +24,7 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
   const { id, linkNamespace, set } = context;
   const { topology } = context.lab;
   const reducer = new RoutesReducer(id, params, topology, set);
-  const nodes = topology.nodes.map(({ name }) => name);
-  const neighborWatch = watchTables(NEIGHBOR_TABLE, nodes, reducer, context);
+  const neighborWatch = watchTables(NEIGHBOR_TABLE, listNodeNames(topology), reducer, context);
   // Also monitor the routing daemons. Reports use their log events, such as SPF runs, to split the convergence time
   // into phases.
   const routerWatch = monitorRouters(getRouterNodes(undefined, topology), context);
@@ -33,9 +33,7 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
     // no events.
     await linkNamespace.watchRoutes();
     await neighborWatch.waitUntilKnown(linkNamespace.now());
-    reducer.startNotices(linkNamespace.now(), (message, tNs) => {
-      context.emit(tNs, { type: 'notice', message });
-    });
+    reducer.startNotices(linkNamespace.now(), (message, tNs) => context.emit(tNs, { type: 'notice', message }));
   });
   await linkNamespace.watchRoutes();
   return {

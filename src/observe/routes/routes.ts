@@ -1,9 +1,10 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import { hasHostBits, toHostAddress, toNetworkPrefix } from '../../net/ip-prefix.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { isBridge, validateNodeNames } from '../topology-queries.ts';
-import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
+import { eventSignal } from '../signal-builder.ts';
+import { isBridge, validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
@@ -59,58 +60,39 @@ export const routes: ObserverKind<RoutesParams> = {
     size: 'depends',
   },
   signals(id, params, topology) {
-    const eventSignal = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
-    const buildCountSignal = (path: string, unit: string, about: string, max?: number): SignalSpec => ({
-      ...eventSignal,
-      path,
-      unit,
-      about,
-      valueType: 'count',
-      ...(max !== undefined && { range: { min: 0, max, isInteger: true } }),
-    });
     // The number of discovered prefixes is not known before the run.
     const prefixCount = params.prefixes?.length;
     const pairCount = prefixCount && prefixCount * getSourceNodes(params, topology).length;
-    const viaStates = [...new Set(['local', 'none', 'several', ...topology.nodes.map(({ name }) => name)])];
+    const viaStates = unique(['local', 'none', 'several', ...listNodeNames(topology)]);
     const buildPrefixSignals = (node: string, to: string): readonly SignalSpec[] => [
-      {
-        ...eventSignal,
-        valueType: 'state',
-        states: viaStates,
-        path: instancePath(`${id}.via`, node, to),
-        about: `the next-hop node of ${node} for ${to}`,
-      },
-      {
-        ...eventSignal,
-        valueType: 'state',
-        states: ROUTING_OUTCOMES,
-        path: instancePath(`${id}.fate`, node, to),
-        about: `what happens to packets from ${node} to ${to}; the worst outcome if it differs between paths or parts of the prefix`,
-      },
+      eventSignal.state(instancePath(`${id}.via`, node, to), viaStates, `the next-hop node of ${node} for ${to}`),
+      eventSignal.state(
+        instancePath(`${id}.fate`, node, to),
+        ROUTING_OUTCOMES,
+        `what happens to packets from ${node} to ${to}; the worst outcome if it differs between paths or parts of the prefix`,
+      ),
     ];
     return [
-      {
-        ...eventSignal,
-        path: `${id}.complete`,
-        valueType: 'boolean',
-        about: 'every node has a working route to every prefix, including prefixes that were routed earlier',
-      },
-      buildCountSignal(
+      eventSignal.boolean(
+        `${id}.complete`,
+        'every node has a working route to every prefix, including prefixes that were routed earlier',
+      ),
+      eventSignal.count(
         `${id}.black-holes`,
         'prefixes',
         'number of prefixes with a route that leads into a black hole',
         prefixCount,
       ),
-      buildCountSignal(`${id}.loops`, 'prefixes', 'number of prefixes with a routing loop', prefixCount),
-      buildCountSignal(
+      eventSignal.count(`${id}.loops`, 'prefixes', 'number of prefixes with a routing loop', prefixCount),
+      eventSignal.count(
         `${id}.unreachable`,
         'pairs',
         'number of node and prefix pairs where the node cannot reach the prefix; counts only nodes with a link up, and prefixes that are listed or still routed',
         pairCount,
       ),
-      buildCountSignal(`${id}.changes`, 'changes', 'number of routes added, removed or changed, since the start'),
+      eventSignal.count(`${id}.changes`, 'changes', 'number of routes added, removed or changed, since the start'),
       ...getSourceNodes(params, topology).flatMap((node) => [
-        buildCountSignal(
+        eventSignal.count(
           instancePath(`${id}.size`, node),
           'prefixes',
           `number of prefixes in the routing table of ${node}`,
@@ -138,8 +120,7 @@ export const routes: ObserverKind<RoutesParams> = {
 };
 
 export function getSourceNodes({ nodes }: RoutesParams, topology: Topology): readonly string[] {
-  const all = topology.nodes.filter((node) => !isBridge(node)).map(({ name }) => name);
-  return [...new Set(nodes ?? all)];
+  return unique(nodes ?? listNodeNames(topology, (node) => !isBridge(node)));
 }
 
 function validatePrefixes(prefixes: readonly string[]): ParamRejection | undefined {

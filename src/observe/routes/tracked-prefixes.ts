@@ -1,5 +1,7 @@
+import { appendTo } from '../../collections/maps.ts';
 import { toNetworkPrefix } from '../../net/ip-prefix.ts';
 import type { Route } from '../../net/route.ts';
+import { setMembership } from '../set-membership.ts';
 import { ForwardingGraph } from './forwarding-graph.ts';
 import { toTraceDestination, type TraceDestination } from './route-tables.ts';
 
@@ -55,12 +57,9 @@ export class TrackedPrefixes {
     const known = hasExplicitRoute ? this.#getOrCreate(prefix) : this.#knownPrefixes.get(prefix);
     if (known === undefined) return;
     const hadRouters = known.routers.size > 0;
-    if (hasExplicitRoute) known.routers.add(table);
-    else known.routers.delete(table);
+    setMembership(known.routers, table, hasExplicitRoute);
     const isDiscovered = isRouted && isSourceTable && !this.#hasExplicitPrefixList;
-    if (isDiscovered && !this.tracked.has(prefix) && !prefix.endsWith('/0')) {
-      this.#track(known, undefined);
-    }
+    if (isDiscovered && !this.tracked.has(prefix) && !prefix.endsWith('/0')) this.#track(known, undefined);
     if (hadRouters !== known.routers.size > 0 && this.traced.has(known)) this.#untraced.push(known);
   }
 
@@ -84,9 +83,7 @@ export class TrackedPrefixes {
     };
     this.#knownPrefixes.set(prefix, created);
     for (const cover of created.covering) {
-      const covered = this.#coveredByPrefix.get(cover) ?? [];
-      covered.push(created);
-      this.#coveredByPrefix.set(cover, covered);
+      appendTo(this.#coveredByPrefix, cover, created);
       const tracked = this.tracked.get(cover);
       if (tracked !== undefined) this.#attachToTracked(created, tracked);
     }

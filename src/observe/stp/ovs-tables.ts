@@ -136,20 +136,14 @@ function readRstpPort({ rstp_status: status }: PortRow): OvsPort | undefined {
   if (state === undefined) return undefined;
   const role = parseEnum(PORT_ROLES, status.get('rstp_port_role'));
   const isDiscarding = state === 'Discarding' && role !== null;
-  return {
-    state: isDiscarding ? DISCARDING_STATE_BY_ROLE[role] : parseEnum(PORT_STATES, state),
-    role,
-  };
+  return { state: isDiscarding ? DISCARDING_STATE_BY_ROLE[role] : parseEnum(PORT_STATES, state), role };
 }
 
 function readStpPort({ status }: PortRow): OvsPort | undefined {
   const state = status.get('stp_state');
   if (state === undefined) return undefined;
   if (state === 'disabled') return DISABLED_PORT;
-  return {
-    state: parseEnum(PORT_STATES, state),
-    role: parseEnum(PORT_ROLES, status.get('stp_role')),
-  };
+  return { state: parseEnum(PORT_STATES, state), role: parseEnum(PORT_ROLES, status.get('stp_role')) };
 }
 
 /** Returns the status of a port that does not run spanning tree. It forwards whenever its link is up. */

@@ -1,3 +1,4 @@
+import { compareText } from '../../collections/lists.ts';
 import type { PortState } from './stp.ts';
 
 /**
@@ -27,18 +28,13 @@ const MAX_MISSED_HELLOS = 3;
  * Returns a negative number if `a` is better. The identifiers are fixed-length hexadecimal, so they can be compared as
  * strings.
  */
-export function compareVectors(a: StpPriorityVector, b: StpPriorityVector): number {
+function compareVectors(a: StpPriorityVector, b: StpPriorityVector): number {
   return (
     compareText(a.rootId, b.rootId) ||
     a.rootPathCost - b.rootPathCost ||
     compareText(a.bridgeId, b.bridgeId) ||
     a.portId - b.portId
   );
-}
-
-function compareText(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
 }
 
 /**

@@ -1,4 +1,6 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
 import type { DaemonResponse } from '../clients/daemon-session.ts';
 import type { BpduBody, ControlFrame } from '../decode/frame.ts';
 import { createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.ts';
@@ -191,19 +193,13 @@ export class StpReducer {
   #getTreeMember(location: LanLocation, node: string): StpTreeMember | undefined {
     const states = this.#portStates.get(node);
     if (states === undefined) return undefined;
-    const tree = this.#trees.get(location) ?? new Map<string, StpTreeMember>();
-    this.#trees.set(location, tree);
-    const known = tree.get(node);
-    if (known !== undefined) return known;
-    const ports = new Map([...states].map(([port, state]) => [port, { state, received: null }]));
-    const bridge: StpTreeMember = {
-      ports,
+    const tree = getOrCreate(this.#trees, location, () => new Map());
+    return getOrCreate(tree, node, () => ({
+      ports: new Map([...states].map(([port, state]) => [port, { state, received: null }])),
       hasBpdu: false,
       advertised: null,
       setsTopologyChangeFlag: false,
-    };
-    tree.set(node, bridge);
-    return bridge;
+    }));
   }
 
   #getPortState(observed: LinkObservation, before: PortState | null): PortState | null {
@@ -317,7 +313,7 @@ export class StpReducer {
     if (this.#isIncomplete) return null;
     const roots = new Map<LanLocation, Set<string>>();
     const add = (location: LanLocation, rootId: string): void => {
-      roots.set(location, (roots.get(location) ?? new Set<string>()).add(rootId));
+      getOrCreate(roots, location, () => new Set()).add(rootId);
     };
     for (const [location, tree] of this.#trees) {
       for (const [node, { advertised }] of tree) {
@@ -372,12 +368,8 @@ function findOvsRootPort({ ports }: OvsStpStatus, linkPorts: ReadonlyMap<string,
 function toRootVector(bpdu: BpduBody, tNs: number): StpPriorityVector {
   const lifeMs = bpdu.maxAgeMs - bpdu.messageAgeMs + bpdu.helloTimeMs;
   const { rootId, rootPathCost, bridgeId, portId } = bpdu;
-  const times = {
-    seenNs: tNs,
-    expiresNs: tNs + Math.round(lifeMs * 1e6),
-    helloNs: bpdu.helloTimeMs * 1e6,
-  };
-  return { rootId, rootPathCost, bridgeId, portId, ...times };
+  const expiresNs = tNs + Math.round(lifeMs * NS_PER_MS);
+  return { rootId, rootPathCost, bridgeId, portId, seenNs: tNs, expiresNs, helloNs: bpdu.helloTimeMs * NS_PER_MS };
 }
 
 /** Returns 'aac1ab000001' for '8000.aac1ab000001'. */

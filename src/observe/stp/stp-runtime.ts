@@ -14,21 +14,17 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
   const reducer = new StpReducer(id, params, lab.topology, context.set, unknownReasons.report);
   const monitors = getOvsBridges(params, lab.topology).map(
     (node) =>
-      new OvsMonitor(lab.node(node), now, (response, sinceNs) => {
-        reducer.onOvsStatus(node, response, now(), sinceNs);
-      }),
+      new OvsMonitor(lab.node(node), now, (response, sinceNs) => reducer.onOvsStatus(node, response, now(), sinceNs)),
   );
   context.every(TICK_NS, () => {
     reducer.tick(now());
     for (const monitor of monitors) monitor.check();
   });
-  return Promise.resolve({
+  return {
     onReport(report) {
       if (report.type === 'link') reducer.onLink(report);
     },
-    onFrame(frame) {
-      reducer.onFrame(frame);
-    },
+    onFrame: (frame) => reducer.onFrame(frame),
     explain: () => [
       ...unknownReasons.all,
       ...monitors.flatMap(({ node, isAlive }) => (isAlive ? [] : [`Open vSwitch on ${node.name} does not respond`])),
@@ -37,5 +33,5 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
       for (const monitor of monitors.splice(0)) monitor.close();
       return Promise.resolve();
     },
-  });
+  };
 };

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames } from '../topology-queries.ts';
+import { createSignalBuilder } from '../signal-builder.ts';
+import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
-import type { ObserverKind, SignalSpec } from '../observer.ts';
+import type { ObserverKind } from '../observer.ts';
 import { nameListParam, vlanParam } from '../parameters.ts';
 import type { DiagramSignal, DiagramSignalState } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
@@ -55,78 +56,38 @@ export const stp: ObserverKind<StpParams> = {
   },
   signals(id, params, topology) {
     const bridges = getStpBridges(params, topology);
-    const ovs = new Set(getOvsBridges(params, topology));
-    const common = {
-      resolutionNs: ovs.size > 0 ? OVS_RESOLUTION_NS : EVENT_RESOLUTION_NS,
-      unit: '',
-    } as const;
-    const countFields = { ...common, valueType: 'count' } as const;
-    const booleanFields = { ...common, valueType: 'boolean' } as const;
-    const stateFields = { ...common, valueType: 'state' } as const;
-    const rootStates = [...bridges, 'none', 'several', 'other'];
-    const all: SignalSpec[] = [
-      {
-        ...countFields,
-        path: `${id}.roots`,
-        unit: 'roots',
-        about: 'number of different root bridges that the bridges of one tree report',
-      },
-      {
-        ...stateFields,
-        path: `${id}.root`,
-        states: rootStates,
-        about: "the root bridge, if all bridges agree; 'other' if the root is not an observed bridge",
-      },
-      {
-        ...countFields,
-        path: `${id}.forwarding`,
-        unit: 'ports',
-        about: 'number of ports in the forwarding state',
-      },
-      {
-        ...countFields,
-        path: `${id}.changing`,
-        unit: 'ports',
-        about: 'number of ports in the listening or learning state',
-      },
-      {
-        ...booleanFields,
-        path: `${id}.topology-change`,
-        about: 'a root bridge has the topology change flag set',
-      },
-      {
-        ...countFields,
-        path: `${id}.topology-changes`,
-        unit: 'changes',
-        about: 'number of times that a root bridge set the topology change flag, since the start',
-      },
-      {
-        ...countFields,
-        path: `${id}.tcns`,
-        unit: 'frames',
-        about: 'number of topology change notifications sent, since the start',
-      },
+    const ovsBridges = new Set(getOvsBridges(params, topology));
+    const signal = createSignalBuilder(ovsBridges.size > 0 ? OVS_RESOLUTION_NS : EVENT_RESOLUTION_NS);
+    const signals = [
+      signal.count(`${id}.roots`, 'roots', 'number of different root bridges that the bridges of one tree report'),
+      signal.state(
+        `${id}.root`,
+        [...bridges, 'none', 'several', 'other'],
+        "the root bridge, if all bridges agree; 'other' if the root is not an observed bridge",
+      ),
+      signal.count(`${id}.forwarding`, 'ports', 'number of ports in the forwarding state'),
+      signal.count(`${id}.changing`, 'ports', 'number of ports in the listening or learning state'),
+      signal.boolean(`${id}.topology-change`, 'a root bridge has the topology change flag set'),
+      signal.count(
+        `${id}.topology-changes`,
+        'changes',
+        'number of times that a root bridge set the topology change flag, since the start',
+      ),
+      signal.count(`${id}.tcns`, 'frames', 'number of topology change notifications sent, since the start'),
     ];
     for (const bridge of bridges) {
       const ports = getBridgeLinkPorts(bridge, topology);
+      const rootPortSignal = createSignalBuilder(ovsBridges.has(bridge) ? OVS_RESOLUTION_NS : HELLO_RESOLUTION_NS);
       const about = `the root port of ${bridge}; 'none' if it is the root or has no path to the root`;
-      const states = [...ports, 'none'];
-      const resolutionNs = ovs.has(bridge) ? OVS_RESOLUTION_NS : HELLO_RESOLUTION_NS;
-      all.push({ ...stateFields, path: rootPortPath(id, bridge), resolutionNs, states, about });
+      signals.push(rootPortSignal.state(rootPortPath(id, bridge), [...ports, 'none'], about));
       for (const port of ports) {
-        const portAbout = `STP state of port ${port} on ${bridge}`;
-        const path = instancePath(`${id}.state`, bridge, port);
-        all.push({ ...stateFields, path, states: PORT_STATES, about: portAbout });
-        if (!ovs.has(bridge)) continue;
-        all.push({
-          ...stateFields,
-          path: instancePath(`${id}.role`, bridge, port),
-          states: PORT_ROLES,
-          about: `STP role of port ${port} on ${bridge}`,
-        });
+        const portPath = (name: string): string => instancePath(`${id}.${name}`, bridge, port);
+        signals.push(signal.state(portPath('state'), PORT_STATES, `STP state of port ${port} on ${bridge}`));
+        if (!ovsBridges.has(bridge)) continue;
+        signals.push(signal.state(portPath('role'), PORT_ROLES, `STP role of port ${port} on ${bridge}`));
       }
     }
-    return all;
+    return signals;
   },
   getDiagramSignals,
   validate(params, topology) {
@@ -169,8 +130,8 @@ export function getStpBridges(params: StpParams, topology: Topology): readonly s
 
 /** Returns the observed bridges that run Open vSwitch. */
 export function getOvsBridges(params: StpParams, topology: Topology): readonly string[] {
-  const all = new Set(topology.nodes.filter(runsOvs).map(({ name }) => name));
-  return getStpBridges(params, topology).filter((name) => all.has(name));
+  const ovsNodes = new Set(listNodeNames(topology, runsOvs));
+  return getStpBridges(params, topology).filter((name) => ovsNodes.has(name));
 }
 
 /**

@@ -25,10 +25,7 @@ export class TableMirror<E extends TableEntry> {
   /** The keys that have had an event since the dump began. Null if no dump is in progress. */
   #keysChangedDuringDump: Set<string> | null = null;
 
-  /**
-   * Creates an empty mirror.
-   * @param hasChanged returns whether the two entries differ in a way that should have caused an event
-   */
+  /** @param hasChanged returns whether the two entries differ in a way that should have caused an event */
   constructor(hasChanged: (before: E, after: E) => boolean) {
     this.#hasChanged = hasChanged;
   }

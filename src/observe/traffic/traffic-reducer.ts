@@ -1,3 +1,5 @@
+import { sumBy } from '../../collections/lists.ts';
+import { NS_PER_S } from '../../scenario/units.ts';
 import { instancePath } from '../signal-path.ts';
 import type { SetSignal } from '../observations.ts';
 
@@ -39,7 +41,7 @@ export class TrafficReducer {
     this.#previousSample = sample;
     this.#publishAmplification(sample);
     if (previous === undefined || sample.tNs <= previous.tNs) return;
-    const seconds = (sample.tNs - previous.tNs) / 1e9;
+    const seconds = (sample.tNs - previous.tNs) / NS_PER_S;
     for (const [name, counter] of RATE_COUNTERS) {
       let total = 0;
       for (const link of this.#links) {
@@ -73,7 +75,7 @@ export class TrafficReducer {
 }
 
 function sumCounter({ segments }: TrafficSample, link: string, counter: (typeof RATE_COUNTERS)[number][1]): number {
-  return segments.reduce((sum, each) => (each.link === link ? sum + each[counter] : sum), 0);
+  return sumBy(segments, (segment) => (segment.link === link ? segment[counter] : 0));
 }
 
 function roundToThousandths(value: number): number {

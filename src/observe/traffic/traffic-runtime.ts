@@ -7,10 +7,10 @@ export const startTraffic: StartWatch<TrafficParams> = (params, context) => {
   const links = getTrafficLinks(params, context.lab.topology);
   const reducer = new TrafficReducer(context.id, links, context.set);
   context.linkNamespace.watchTraffic(params.every);
-  return Promise.resolve({
+  return {
     onReport(report) {
       if (report.type === 'traffic') reducer.onTraffic(report);
     },
     stop: () => Promise.resolve(),
-  });
+  };
 };

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { duration } from '../../scenario/units.ts';
 import { findLinksByName, type Topology } from '../../lab/topology.ts';
+import { createSignalBuilder } from '../signal-builder.ts';
 import { validateLinkNames } from '../topology-queries.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
@@ -26,58 +27,35 @@ export const traffic: ObserverKind<TrafficParams> = {
   example: 'flood: { traffic: { every: 1s } }',
   preferences: { 'storm-rate': 'lower', overflow: 'lower', amplification: 'lower', rate: 'depends' },
   signals(id, params, topology) {
-    const { every } = params;
-    const rateFields = { valueType: 'rate', unit: '/s', resolutionNs: every } as const;
-    const amplificationFields = {
-      valueType: 'count',
-      unit: 'times',
-      resolutionNs: every,
+    const resolutionNs = params.every;
+    const rateSignal = (path: string, about: string): SignalSpec => ({
+      path,
+      about,
+      valueType: 'rate',
+      unit: '/s',
+      resolutionNs,
+    });
+    const amplificationSignal = (path: string, about: string): SignalSpec => ({
+      ...createSignalBuilder(resolutionNs).count(path, 'times', about),
       range: { min: 0 },
-    } as const;
-    const linkPath = (path: string, link: string): string => instancePath(`${id}.${path}`, link);
+    });
+    const linkPath = (name: string, link: string): string => instancePath(`${id}.${name}`, link);
     return [
-      {
-        ...rateFields,
-        path: `${id}.rate`,
-        about: 'frames per second that enter the observed links',
-      },
-      {
-        ...rateFields,
-        path: `${id}.storm-rate`,
-        about: 'storm frames per second that enter the observed links',
-      },
-      {
-        ...rateFields,
-        path: `${id}.overflow`,
-        about: 'frames per second that are dropped because a link queue is full',
-      },
-      {
-        ...amplificationFields,
-        path: `${id}.amplification`,
-        about:
-          'number of times that storm frames crossed the busiest segment, divided by the number of storm frames sent so far',
-      },
-      ...getTrafficLinks(params, topology).flatMap((link): SignalSpec[] => [
-        {
-          ...rateFields,
-          path: linkPath('rate', link),
-          about: `frames per second that enter ${link}, in both directions`,
-        },
-        {
-          ...rateFields,
-          path: linkPath('storm-rate', link),
-          about: `storm frames per second that enter ${link}`,
-        },
-        {
-          ...rateFields,
-          path: linkPath('overflow', link),
-          about: `frames per second that are dropped because the queue of ${link} is full`,
-        },
-        {
-          ...amplificationFields,
-          path: linkPath('amplification', link),
-          about: `storm amplification on ${link}`,
-        },
+      rateSignal(`${id}.rate`, 'frames per second that enter the observed links'),
+      rateSignal(`${id}.storm-rate`, 'storm frames per second that enter the observed links'),
+      rateSignal(`${id}.overflow`, 'frames per second that are dropped because a link queue is full'),
+      amplificationSignal(
+        `${id}.amplification`,
+        'number of times that storm frames crossed the busiest segment, divided by the number of storm frames sent so far',
+      ),
+      ...getTrafficLinks(params, topology).flatMap((link) => [
+        rateSignal(linkPath('rate', link), `frames per second that enter ${link}, in both directions`),
+        rateSignal(linkPath('storm-rate', link), `storm frames per second that enter ${link}`),
+        rateSignal(
+          linkPath('overflow', link),
+          `frames per second that are dropped because the queue of ${link} is full`,
+        ),
+        amplificationSignal(linkPath('amplification', link), `storm amplification on ${link}`),
       ]),
     ];
   },

@@ -1,13 +1,22 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import { findLinksByName, type Topology } from '../../lab/topology.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
-import { getCommonValue } from '../aggregate-signal.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
+import { getCommonValue, summarizeNames } from '../aggregate-signal.ts';
 import type { ControlFrame, VrrpBody } from '../decode/frame.ts';
 import { canonicalAddress } from '../../net/ip-address.ts';
+import { setMembership } from '../set-membership.ts';
 import { getLanIndexByLink, createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.ts';
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import { LanLocator, type LanLocation } from '../lan-locator.ts';
-import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
+import {
+  withMonotonicTime,
+  isLinkUp,
+  type AddressObservation,
+  type LinkObservation,
+  type SetSignal,
+} from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { VrrpGroups, type VrrpGroup } from './vrrp-groups.ts';
@@ -78,11 +87,8 @@ export class VrrpReducer {
       this.#unobservedAddresses.add(`${report.node} ${toHostAddress(report.address)}`);
       return;
     }
-    const entries = router.addresses.get(report.interface) ?? new Set();
-    router.addresses.set(report.interface, entries);
-    const address = toHostAddress(report.address);
-    if (report.present) entries.add(address);
-    else entries.delete(address);
+    const addresses = getOrCreate(router.addresses, report.interface, () => new Set());
+    setMembership(addresses, toHostAddress(report.address), report.present);
     this.#initialize(report.tNs);
     this.#updateHolders(report.tNs);
   }
@@ -92,8 +98,7 @@ export class VrrpReducer {
     if (router === undefined) return;
     this.#locator.onLink(report);
     if (report.gone) router.addresses.delete(report.interface);
-    if (report.gone || (report.adminUp && report.carrier)) router.downInterfaces.delete(report.interface);
-    else router.downInterfaces.add(report.interface);
+    setMembership(router.downInterfaces, report.interface, !report.gone && !isLinkUp(report));
     this.#initialize(report.tNs);
     this.#updateHolders(report.tNs);
   }
@@ -114,12 +119,13 @@ export class VrrpReducer {
     const { group, isNew } = this.#groups.onSent(frame, body, location);
     if (isNew) this.#updateHolders(frame.tNs);
     const wasClaiming = group.claims.has(node);
-    const intervalNs = body.advertIntervalMs * 1e6;
-    const claim = { dueNs: frame.tNs + intervalNs, graceNs: intervalNs / 2 };
-    const claims = body.priority > 0;
-    if (claims) group.claims.set(node, { source: body.source, ...claim });
+    const intervalNs = body.advertIntervalMs * NS_PER_MS;
+    const claim = { source: body.source, dueNs: frame.tNs + intervalNs, graceNs: intervalNs / 2 };
+    // A master that resigns advertises priority 0.
+    const isClaiming = body.priority > 0;
+    if (isClaiming) group.claims.set(node, claim);
     else group.claims.delete(node);
-    if (claims !== wasClaiming || isNew) this.#setClaims(frame.tNs);
+    if (isClaiming !== wasClaiming || isNew) this.#setClaims(frame.tNs);
   }
 
   /**
@@ -144,11 +150,7 @@ export class VrrpReducer {
     // A fault can forge the source address, but only a real router acquires the virtual address.
     const isOwnAdvert = hasAddress(advert.source) && advert.addresses.some(hasAddress);
     if (this.#params.nodes !== undefined || !isOwnAdvert) return;
-    const group = {
-      family: advert.family,
-      locations: new Set([location]),
-      addresses: new Set(advert.addresses),
-    };
+    const group = { family: advert.family, locations: new Set([location]), addresses: new Set(advert.addresses) };
     const joinsSelected = this.#getSelectedGroups().some(
       ({ family, locations }) => family === advert.family && locations.has(location),
     );
@@ -235,9 +237,7 @@ export class VrrpReducer {
       const holds = getCommonValue(groups.map(({ holders }) => holders.has(node)));
       this.#setSignal(instancePath(`${this.#id}.holds`, node), holds, tNs);
     }
-    const masters = groups.map(({ holders: [first, ...others] }) =>
-      others.length > 0 ? 'several' : (first ?? 'none'),
-    );
+    const masters = groups.map(({ holders }) => summarizeNames([...holders]));
     this.#setTotal('masters', getWorstCount(groups.map(({ holders }) => holders.size)), tNs);
     this.#setTotal('master', getCommonValue(masters), tNs);
     const transitions = Math.max(...groups.map((group) => group.transitions));
@@ -256,8 +256,8 @@ export class VrrpReducer {
 
   /** If several groups use an address, it belongs to the group in the interface's location. */
   #belongsToGroup(group: VrrpGroup, address: string, node: string, name: string): boolean {
-    const others = this.#groups.all.filter((each) => each.addresses.has(address));
-    if (others.length < 2) return true;
+    const groupsWithAddress = this.#groups.all.filter((each) => each.addresses.has(address));
+    if (groupsWithAddress.length < 2) return true;
     const locations = this.#locator.locateInterface(node, name);
     return locations.length === 0 || locations.some((location) => group.locations.has(location));
   }
@@ -281,13 +281,13 @@ function findLan(on: string | undefined, topology: Topology): string | undefined
 }
 
 function formatAmbiguousGroups(id: string, vrid: number, groups: readonly VrrpGroup[]): string {
-  const each = groups.map(({ family, locations, link, addresses }) => {
+  const descriptions = groups.map(({ family, locations, link, addresses }) => {
     const vlans = [...locations].map((location) => location.split('/')[1]).find((vlan) => vlan !== undefined);
     const where = vlans === undefined ? link : `${link}, VLAN ${vlans}`;
     return `${[...addresses][0] ?? family} (${family}, on ${where})`;
   });
   return (
-    `${id}: ${groups.length} VRRP groups use VRID ${vrid}: ${each.join('; ')}. ` +
+    `${id}: ${groups.length} VRRP groups use VRID ${vrid}: ${descriptions.join('; ')}. ` +
     `The signals show the group in the worst state. To select one group, set address, family, vlan or on`
   );
 }

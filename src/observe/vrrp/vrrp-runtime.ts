@@ -14,15 +14,13 @@ export const startVrrp: StartWatch<VrrpParams> = (params, context) => {
     const notice = reducer.tick(nowNs);
     if (notice !== undefined) context.emit(nowNs, { type: 'notice', message: notice });
   });
-  return Promise.resolve({
+  return {
     onReport(report) {
       if (report.type === 'link') reducer.onLink(report);
       else if (report.type === 'address') reducer.onAddress(report);
     },
-    onFrame(frame) {
-      reducer.onFrame(frame);
-    },
+    onFrame: (frame) => reducer.onFrame(frame),
     explain: () => unknownReasons.all,
     stop: () => Promise.resolve(),
-  });
+  };
 };

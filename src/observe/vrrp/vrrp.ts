@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { Topology } from '../../lab/topology.ts';
+import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { count } from '../../scenario/units.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
-import { isBridge, validateLinkNames, validateNodeNames } from '../topology-queries.ts';
-import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
+import { createSignalBuilder, eventSignal } from '../signal-builder.ts';
+import { isBridge, validateLinkNames, validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam, vlanParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
@@ -54,49 +54,19 @@ export const vrrp: ObserverKind<VrrpParams> = {
   },
   signals(id, params, topology) {
     const nodes = getVrrpNodes(params, topology);
-    const common = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
-    const stateFields = {
-      ...common,
-      valueType: 'state',
-      states: [...nodes, 'none', 'several'],
-    } as const;
-    const booleanFields = { ...common, valueType: 'boolean' } as const;
-    const advertResolution = { resolutionNs: ADVERT_RESOLUTION_NS };
-    const countFields = { ...common, valueType: 'count' } as const;
+    const advertSignal = createSignalBuilder(ADVERT_RESOLUTION_NS);
     return [
-      {
-        ...countFields,
-        path: `${id}.masters`,
-        unit: 'masters',
-        range: { min: 0, max: nodes.length, isInteger: true },
-        about: 'number of routers that hold the virtual address',
-      },
-      { ...stateFields, path: `${id}.master`, about: 'the router that holds the virtual address' },
-      {
-        ...countFields,
-        path: `${id}.transitions`,
-        unit: 'transitions',
-        about: 'number of times that a router acquired the virtual address, since the start',
-      },
-      {
-        ...countFields,
-        ...advertResolution,
-        path: `${id}.claimants`,
-        unit: 'routers',
-        about: 'number of routers that advertise as master',
-      },
+      eventSignal.count(`${id}.masters`, 'masters', 'number of routers that hold the virtual address', nodes.length),
+      eventSignal.state(`${id}.master`, [...nodes, 'none', 'several'], 'the router that holds the virtual address'),
+      eventSignal.count(
+        `${id}.transitions`,
+        'transitions',
+        'number of times that a router acquired the virtual address, since the start',
+      ),
+      advertSignal.count(`${id}.claimants`, 'routers', 'number of routers that advertise as master'),
       ...nodes.flatMap((node) => [
-        {
-          ...booleanFields,
-          path: instancePath(`${id}.holds`, node),
-          about: `${node} holds the virtual address`,
-        },
-        {
-          ...booleanFields,
-          ...advertResolution,
-          path: instancePath(`${id}.advertising`, node),
-          about: `${node} advertises as master`,
-        },
+        eventSignal.boolean(instancePath(`${id}.holds`, node), `${node} holds the virtual address`),
+        advertSignal.boolean(instancePath(`${id}.advertising`, node), `${node} advertises as master`),
       ]),
     ];
   },
@@ -125,12 +95,11 @@ export const vrrp: ObserverKind<VrrpParams> = {
  */
 export function getVrrpNodes(params: VrrpParams, topology: Topology): readonly string[] {
   if (params.nodes !== undefined) return params.nodes;
-  const routers = topology.nodes.filter(
-    (node) =>
-      node.mappedImage === 'keepalived' ||
-      node.packages?.includes('keepalived') === true ||
-      node.binds.some((bind) => bind.target.startsWith('/etc/keepalived')),
-  );
-  const nodes = routers.length > 0 ? routers : topology.nodes.filter((node) => !isBridge(node));
-  return nodes.map((node) => node.name);
+  const routers = listNodeNames(topology, runsKeepalived);
+  return routers.length > 0 ? routers : listNodeNames(topology, (node) => !isBridge(node));
+}
+
+function runsKeepalived({ mappedImage, packages = [], binds }: TopologyNode): boolean {
+  const isConfigured = binds.some(({ target }) => target.startsWith('/etc/keepalived'));
+  return mappedImage === 'keepalived' || packages.includes('keepalived') || isConfigured;
 }

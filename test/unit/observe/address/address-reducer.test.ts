@@ -63,7 +63,10 @@ describe('AddressReducer', () => {
       setAddress(reducer, 2, 'fw-b:eth2');
       assert.deepEqual(holders(recorder), [0, 1]);
       assert.equal(recorder.get('vip.holder'), null);
-      assert.match(reducer.notices.get('apart') ?? '', /^fw-a, fw-b have 10\.0\.0\.100 in separate networks/);
+      assert.match(
+        reducer.notices.get('counted-separately') ?? '',
+        /^fw-a, fw-b have 10\.0\.0\.100 in separate networks/,
+      );
       // Only one of the two networks has the address now, so neither 1 nor 0 describes both.
       setAddress(reducer, 3, 'fw-a:eth2', false);
       assert.equal(recorder.get('vip.holders'), null);
@@ -86,7 +89,7 @@ describe('AddressReducer', () => {
       setAddress(reducer, 2, 'fw-b:eth1');
       assert.deepEqual(holders(recorder), [0, 1, 2]);
       assert.equal(recorder.get('vip.holder'), 'several');
-      assert.match(reducer.notices.get('together') ?? '', /counted together\. If VLANs or tunnels/);
+      assert.match(reducer.notices.get('counted-together') ?? '', /counted together\. If VLANs or tunnels/);
     });
 
     it('treats LANs as one network if a bridge or tunnel in a node may connect them', () => {
@@ -103,7 +106,7 @@ describe('AddressReducer', () => {
         setAddress(reducer, 2, 'fw-a:eth2');
         setAddress(reducer, 3, 'fw-b:eth2');
         assert.equal(recorder.get('vip.holder'), 'several');
-        assert.equal(reducer.notices.get('apart'), undefined);
+        assert.equal(reducer.notices.get('counted-separately'), undefined);
       }
     });
   });

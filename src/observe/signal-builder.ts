@@ -1,0 +1,29 @@
+import type { SignalSpec } from './observer.ts';
+import { EVENT_RESOLUTION_NS, ROUTING_RESOLUTION_NS } from './time-resolution.ts';
+
+/** Declares signals that have the same time resolution. In each method, `about` is the signal's description. */
+export interface SignalBuilder {
+  boolean(path: string, about: string): SignalSpec;
+  /** Declares a whole number. Pass `max` if the highest possible value is known before the run. */
+  count(path: string, unit: string, about: string, max?: number): SignalSpec;
+  duration(path: string, about: string): SignalSpec;
+  state(path: string, states: readonly string[], about: string): SignalSpec;
+}
+
+export function createSignalBuilder(resolutionNs: number): SignalBuilder {
+  return {
+    boolean: (path, about) => ({ path, about, valueType: 'boolean', unit: '', resolutionNs }),
+    count(path, unit, about, max) {
+      const signal: SignalSpec = { path, about, valueType: 'count', unit, resolutionNs };
+      return max === undefined ? signal : { ...signal, range: { min: 0, max, isInteger: true } };
+    },
+    duration: (path, about) => ({ path, about, valueType: 'duration', unit: 'ms', resolutionNs }),
+    state: (path, states, about) => ({ path, about, valueType: 'state', unit: '', resolutionNs, states }),
+  };
+}
+
+/** Declares signals that are derived from kernel events. */
+export const eventSignal: SignalBuilder = createSignalBuilder(EVENT_RESOLUTION_NS);
+
+/** Declares signals that are derived from a routing daemon's log. */
+export const routingSignal: SignalBuilder = createSignalBuilder(ROUTING_RESOLUTION_NS);
