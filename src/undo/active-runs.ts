@@ -1,5 +1,6 @@
 import { readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { errorCode } from '../errors/chaos-error.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { makePrivateDirectory, listOwnedEntries } from '../linux/fs/ownership.ts';
 import { isAlive } from '../linux/process/processes.ts';
@@ -20,6 +21,9 @@ export interface ActiveRun {
   readonly engine: ProcessRef | null;
 }
 
+/** Keeps file names unique, because one runner process may have several runs. */
+let runCounter = 0;
+
 /**
  * A registry of active runs, stored as one small file per run. The directory must be private to the user, because
  * cleanup executes the undo journals that these files point to.
@@ -34,7 +38,7 @@ export class ActiveRunRegistry {
   /** Registers a run and returns the path of its file. */
   add(run: ActiveRun): string {
     const { pid, startTicks } = run.runner;
-    const file = join(this.#directory, `${pid}-${startTicks}-${nextNumber()}`);
+    const file = join(this.#directory, `${pid}-${startTicks}-${++runCounter}`);
     for (;;) {
       // Retry, because another process may remove the directory at any time when its last run ends.
       try {
@@ -42,7 +46,7 @@ export class ActiveRunRegistry {
         writeActiveRun(file, run);
         return file;
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+        if (errorCode(error) !== 'ENOENT') throw error;
       }
     }
   }
@@ -56,13 +60,6 @@ export class ActiveRunRegistry {
         return run === undefined ? [] : [{ file, run }];
       });
   }
-}
-
-let lastNumber = 0;
-
-/** Returns a counter that keeps file names unique, because one runner process may have several runs. */
-function nextNumber(): number {
-  return ++lastNumber;
 }
 
 /** Writes the file atomically. */
@@ -84,7 +81,7 @@ export function removeActiveRun(file: string): void {
   try {
     rmdirSync(dirname(file));
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
+    const code = errorCode(error);
     // Another run has been added, or another process has removed the directory.
     if (code !== 'ENOTEMPTY' && code !== 'ENOENT') throw error;
   }

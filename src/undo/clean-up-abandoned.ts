@@ -24,13 +24,7 @@ export async function cleanUpAbandonedRun(
   const logErrors: string[] = [];
   // If the run directory is gone, so is its journal.
   if (undone.length + failures.length > 0 && existsSync(runDirectory)) {
-    const event: HostEvent = {
-      wall: Date.now(),
-      type: 'undone',
-      by: cleanedBy,
-      what: undone,
-      failures,
-    };
+    const event: HostEvent = { wall: Date.now(), type: 'undone', by: cleanedBy, what: undone, failures };
     try {
       appendLine(join(runDirectory, 'host.ndjson'), JSON.stringify(event));
     } catch (error) {

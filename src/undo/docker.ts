@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Dockerode from 'dockerode';
+import { formatCount } from '../scenario/format-count.ts';
 import type { UndoActionOf } from './undo-action.ts';
 
 /** Matches directories created by chaos, or by containerlab for a chaos lab. */
@@ -65,8 +66,12 @@ export async function removeContainers({ docker: address, label }: UndoActionOf<
   }
   const networks = await docker.listNetworks({ filters });
   for (const { Id } of networks) await nullIfGone(docker.getNetwork(Id).remove());
-  const count = removed.size;
-  return `${count} container${count === 1 ? '' : 's'} with label ${label} removed`;
+  return `${formatCount(removed.size, 'container')} with label ${label} removed`;
+}
+
+/** Returns the HTTP status of a failed Docker request. */
+export function dockerStatusCode(error: unknown): number | undefined {
+  return (error as { readonly statusCode?: number }).statusCode;
 }
 
 /** Resolves to null if the Docker object does not exist or is already being removed. */
@@ -74,7 +79,7 @@ export async function nullIfGone<T>(request: Promise<T>): Promise<T | null> {
   try {
     return await request;
   } catch (error) {
-    const { statusCode } = error as { readonly statusCode?: number };
+    const statusCode = dockerStatusCode(error);
     if (statusCode === 404 || statusCode === 409) return null;
     throw error;
   }

@@ -7,6 +7,7 @@ import type { NodeRef, ProcessRef } from './undo-action.ts';
 import type { AbsentNode, UndoNode, UndoContext } from './undo-context.ts';
 
 const NAMESPACE_KINDS = ['mnt', 'uts', 'pid'] as const;
+const GONE_NODE: AbsentNode = { absent: true, reason: 'no longer exists', keepsFiles: false };
 
 /**
  * Gives undo actions access to nodes from outside the engine, as in the watchdog or `chaos cleanup`. It finds each node
@@ -36,8 +37,6 @@ export class ExternalUndoContext implements UndoContext {
     for (const node of this.#nodes) node.close();
   }
 }
-
-const GONE_NODE: AbsentNode = { absent: true, reason: 'no longer exists', keepsFiles: false };
 
 /** Returns a node's init process. If its container was restarted, returns the new one. */
 async function findInitProcess({ init, container }: NodeRef): Promise<ProcessRef | AbsentNode> {

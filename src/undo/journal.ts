@@ -79,23 +79,20 @@ export interface JournalFile {
   close(): void;
 }
 
-/** `executeUndo`, bound to a context. */
-export type ExecuteUndo = (action: UndoAction) => Promise<string>;
-
 /**
  * A write-ahead journal of changes and their undo actions. Steps are undone in reverse order, each with a separate
  * timeout. If one undo fails, the others still run. Steps are undone whether the run passed, failed or was interrupted.
  */
 export class UndoJournal {
   readonly #file: JournalFile;
-  readonly #execute: ExecuteUndo;
+  readonly #execute: (action: UndoAction) => Promise<string>;
   readonly #stepTimeoutMs: number | undefined;
   #pendingSteps: PendingUndoStep[] = [];
   #lastId = 0;
   /** Serializes undos per owner, because a step boundary and the end of the run may both request one. */
   readonly #mutex = new KeyedMutex();
 
-  constructor(file: JournalFile, execute: ExecuteUndo, stepTimeoutMs?: number) {
+  constructor(file: JournalFile, execute: (action: UndoAction) => Promise<string>, stepTimeoutMs?: number) {
     this.#file = file;
     this.#execute = execute;
     this.#stepTimeoutMs = stepTimeoutMs;
@@ -105,12 +102,7 @@ export class UndoJournal {
     return {
       step: async (step) => {
         signal.throwIfAborted();
-        const pending: PendingUndoStep = {
-          id: ++this.#lastId,
-          owner,
-          step,
-          applySettled: Promise.resolve(),
-        };
+        const pending: PendingUndoStep = { id: ++this.#lastId, owner, step, applySettled: Promise.resolve() };
         // Track the step first, because a change that fails halfway needs undoing too.
         this.#pendingSteps.push(pending);
         this.#write(pending, 'planned');
@@ -159,9 +151,10 @@ export class UndoJournal {
         this.#write(pending, 'undone');
       } catch (error) {
         this.#write(pending, 'undo-failed', error);
-        const category = isRestartAction(pending.step.undo) ? notRecovered : failures;
-        const list = category === notRecovered && error instanceof UndoTimeoutError ? notReady : category;
-        list.push(`${pending.step.about}: ${errorMessage(error)}`);
+        const problem = `${pending.step.about}: ${errorMessage(error)}`;
+        if (!isRestartAction(pending.step.undo)) failures.push(problem);
+        else if (error instanceof UndoTimeoutError) notReady.push(problem);
+        else notRecovered.push(problem);
       }
     }
     return { messages, failures, notRecovered, notReady };

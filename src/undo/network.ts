@@ -63,24 +63,15 @@ export function removeQdisc(action: UndoActionOf<'remove-qdisc'>, node: UndoNode
   withNodeNetlink(node, (socket) => {
     const links = socket.dump(dumpLinks(), decodeLink);
     const device = links.find(({ name }) => name === action.interface)?.index;
-    // EINVAL means that the qdisc has another handle, so chaos did not create it.
-    const ignoredCodes = ['ENOENT', 'EINVAL'];
     if (device === undefined) return;
-    requestIgnoring(socket, deleteQdisc({ ifindex: device, handle, parent }), ignoredCodes);
+    try {
+      socket.request([deleteQdisc({ ifindex: device, handle, parent })]);
+    } catch (error) {
+      // EINVAL means that the qdisc has another handle, so chaos did not create it.
+      if (!(error instanceof NetlinkError) || !['ENOENT', 'EINVAL'].includes(error.code)) throw error;
+    }
     if (action.queueLength !== undefined)
       socket.request([setQueueLength(device, action.queueLength, action.interface)]);
   });
   return `${node.name}:${action.interface}: fault qdisc removed`;
-}
-
-function requestIgnoring(
-  socket: NetlinkSocket,
-  message: Parameters<NetlinkSocket['request']>[0][number],
-  ignoredCodes: readonly string[],
-): void {
-  try {
-    socket.request([message]);
-  } catch (error) {
-    if (!(error instanceof NetlinkError) || !ignoredCodes.includes(error.code)) throw error;
-  }
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, rmdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
+import { errorCode } from '../errors/chaos-error.ts';
 import type { CommandResult } from '../linux/process/spawn.ts';
 import { resolveNodePath } from '../linux/fs/node-path.ts';
 import { sendSignal } from '../linux/process/processes.ts';
@@ -75,10 +76,8 @@ async function diffAgainstSnapshot(
   const { stdout } = await execOrThrow(node, argv);
   const isCompared = (line: string): boolean =>
     keywords === undefined || line.split(' ').some((word) => keywords.includes(word));
-  const [before, current] = [
-    toNestedLines(originalOutput).filter(isCompared),
-    toNestedLines(stdout).filter(isCompared),
-  ];
+  const before = toNestedLines(originalOutput).filter(isCompared);
+  const current = toNestedLines(stdout).filter(isCompared);
   return [
     ...subtractLines(current, before).map((line) => `+ ${line.trim()}`),
     ...subtractLines(before, current).map((line) => `- ${line.trim()}`),
@@ -119,7 +118,7 @@ export async function restoreFile(
 ): Promise<string> {
   const { path, base64, made: createdDirectories, meanwhile: interimContent } = action;
   const hostPath = resolveNodePath(node, path);
-  if (interimContent !== undefined && fileExists(hostPath)) {
+  if (interimContent !== undefined && readFileOrNull(hostPath) !== null) {
     writeFileSync(hostPath, interimContent.text);
     await wait(interimContent.ms);
   }
@@ -147,20 +146,16 @@ export function readFileOrNull(path: string): Buffer | null {
   try {
     return readFileSync(path);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    if (errorCode(error) !== 'ENOENT') throw error;
     return null;
   }
-}
-
-function fileExists(path: string): boolean {
-  return readFileOrNull(path) !== null;
 }
 
 function removeIfEmpty(directory: string): void {
   try {
     if (readdirSync(directory).length === 0) rmdirSync(directory);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    if (errorCode(error) !== 'ENOENT') throw error;
   }
 }
 

@@ -2,6 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, rmdirSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { unique } from '../collections/lists.ts';
+import { errorCode } from '../errors/chaos-error.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { readArgv, isAlive, readProcess, sendSignal } from '../linux/process/processes.ts';
 import type { FrozenCgroup, ProcessRef, UndoActionOf } from './undo-action.ts';
@@ -42,7 +44,7 @@ export function moveToCgroup(directory: string, pid: number): void {
   try {
     writeSync(fd, pid.toString());
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+    if (errorCode(error) !== 'ESRCH') throw error;
   } finally {
     closeSync(fd);
   }
@@ -50,7 +52,7 @@ export function moveToCgroup(directory: string, pid: number): void {
 
 export async function detachTracers({ processes }: UndoActionOf<'untrace'>): Promise<string> {
   for (let waitedMs = 0; ; waitedMs += POLL_INTERVAL_MS) {
-    const tracers = [...new Set(processes.filter(isAlive).map(readTracerPid))].filter(isChaosTracer);
+    const tracers = unique(processes.filter(isAlive).map(readTracerPid)).filter(isChaosTracer);
     if (tracers.length === 0) break;
     if (waitedMs >= DETACH_TIMEOUT_MS) throw new Error('strace did not detach');
     // strace detaches from its tracees on SIGTERM.

@@ -148,7 +148,8 @@ async function ensureRunning(
   let stablePolls = 0;
   let hasLaunched = false;
   while (performance.now() < deadlineMs) {
-    const found = findRunningInstance(program, node, claimedPids);
+    // A claimed process belongs to another program with the same command line.
+    const found = findProgramInstances(program, node).find(({ pid }) => !claimedPids.includes(pid));
     // If chaos cannot start the program, keep polling, because a supervisor may restart it.
     if (found === undefined && !hasLaunched && program.unknown === undefined) {
       hasLaunched = true;
@@ -166,24 +167,12 @@ async function ensureRunning(
 }
 
 export function isProgramRunning(program: ProgramRef, node: UndoNode): boolean {
-  return findRunningInstance(program, node) !== undefined;
+  return findProgramInstances(program, node).length > 0;
 }
 
 /** Returns whether the node has a process with this name (`comm` in proc(5)). */
 export function hasProcessNamed(name: string, node: UndoNode): boolean {
   return listNodeProcesses(node).some(({ command, state }) => command === name && state !== 'Z');
-}
-
-/**
- * Returns a running process of the program.
- * @param claimedPids processes already matched to another program with the same command line
- */
-function findRunningInstance(
-  program: ProgramRef,
-  node: UndoNode,
-  claimedPids: readonly number[] = [],
-): ProcessInfo | undefined {
-  return findProgramInstances(program, node).find(({ pid }) => !claimedPids.includes(pid));
 }
 
 /** Returns the running processes with the name and arguments of a program. */

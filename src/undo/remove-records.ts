@@ -16,10 +16,10 @@ const RETRY_INTERVAL_MS = 500;
 type RemoveRecordsUndo = UndoActionOf<'remove-records'>;
 
 /**
- * The state of one database member: 'none' if it has no records left, and 'held' if it still has some. `problem` is the
- * reason why the member could not be queried.
+ * The state of one database member: whether it still has records. `problem` is the reason why the member could not be
+ * queried.
  */
-type RecordRemovalStatus = 'none' | 'held' | { readonly problem: string };
+type RecordRemovalStatus = 'empty' | 'has-records' | { readonly problem: string };
 
 /**
  * Deletes the test records that a ledger probe wrote, and repeats until no database member has any left. Writable
@@ -40,7 +40,7 @@ export async function removeRecords(action: RemoveRecordsUndo, context: UndoCont
       );
     }
     const all = [...statuses.values()];
-    const isGone = all.includes('none') && !all.includes('held');
+    const isGone = all.includes('empty') && !all.includes('has-records');
     if (isGone) return `${[...statuses.keys()].join(', ')}: records of ${action.ledger} removed`;
     if (performance.now() > deadlineMs)
       throw new Error(`could not remove the records of ${action.ledger}: ${formatStatuses(statuses)}`);
@@ -50,9 +50,9 @@ export async function removeRecords(action: RemoveRecordsUndo, context: UndoCont
 
 function formatStatuses(statuses: ReadonlyMap<string, RecordRemovalStatus>): string {
   return [...statuses]
-    .map(([name, each]) => {
-      if (typeof each === 'object') return `${name}: ${each.problem}`;
-      return each === 'held' ? `${name} still has them` : `${name} has none`;
+    .map(([name, status]) => {
+      if (typeof status === 'object') return `${name}: ${status.problem}`;
+      return status === 'has-records' ? `${name} still has them` : `${name} has none`;
     })
     .join(', ');
 }
@@ -90,7 +90,7 @@ async function removeInSession(session: DatabaseSession, adapter: DatabaseAdapte
     if (adapter.classifyError(error) === undefined) throw error;
   }
   try {
-    return (await session.records()).length === 0 ? 'none' : 'held';
+    return (await session.records()).length === 0 ? 'empty' : 'has-records';
   } finally {
     session.close();
   }

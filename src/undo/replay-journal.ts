@@ -4,7 +4,7 @@ import { errorMessage } from '../errors/chaos-error.ts';
 import { executeUndo } from './execute.ts';
 import { ExternalUndoContext } from './external-undo-context.ts';
 import { JournalBusyError, openJournal, readJournal } from './journal-file.ts';
-import type { JournalEntry, JournalFile } from './journal.ts';
+import type { JournalEntry } from './journal.ts';
 import { parseRemainingSteps, type RemainingUndoStep } from './remaining-steps.ts';
 import { RestartTracker } from './restart-tracker.ts';
 import type { UndoAction } from './undo-action.ts';
@@ -39,14 +39,37 @@ export async function replayJournal(path: string, options: JournalReplayOptions 
   if (!existsSync(path)) return { undone: [], failures: [] };
   const deadlineMs = performance.now() + (options.totalTimeoutMs ?? TOTAL_TIMEOUT_MS);
   const { file, text } = await acquireJournal(path, deadlineMs);
-  const nodes = new ExternalUndoContext();
+  const context = new ExternalUndoContext();
+  const undone: string[] = [];
+  const failures: string[] = [];
   try {
-    const replay = new JournalReplay(file, nodes, deadlineMs, options.stepTimeoutMs ?? UNDO_STEP_TIMEOUT_MS);
-    for (const step of parseRemainingSteps(text)) await replay.undo(step);
-    const { undone, failures } = replay;
+    for (const { id, owner, about, undo, isFullyApplied } of parseRemainingSteps(text)) {
+      const writeEntry = (state: JournalEntry['state'], message?: string): void => {
+        file.write({ id, owner, state, about, ...(message !== undefined && { message }) });
+      };
+      const timeoutMs = Math.min(options.stepTimeoutMs ?? UNDO_STEP_TIMEOUT_MS, deadlineMs - performance.now());
+      try {
+        if (timeoutMs <= 0) throw new Error('skipped because the cleanup ran out of time');
+        writeEntry('undoing');
+        const message = await withUndoTimeout(() => executeAndVerify(undo, context), timeoutMs);
+        if (message !== '') undone.push(message);
+        writeEntry('undone');
+      } catch (error) {
+        const message = errorMessage(error);
+        // If the engine died during the change or its undo, there may be nothing to undo, and the undo command may fail
+        // for that reason. Accept the failure, unless the action has a snapshot (`look`) to verify the node's state.
+        if (!isFullyApplied && undo.do === 'run' && undo.look === undefined) {
+          undone.push(`${about}: the engine died during this step, and the undo command reported: ${message}`);
+          writeEntry('undone', message);
+        } else {
+          failures.push(`${about}: ${message}`);
+          writeEntry('undo-failed', message);
+        }
+      }
+    }
     return { undone, failures };
   } finally {
-    nodes.close();
+    context.close();
     file.close();
   }
 }
@@ -67,60 +90,12 @@ async function acquireJournal(path: string, deadlineMs: number): Promise<ReturnT
   }
 }
 
-class JournalReplay {
-  readonly undone: string[] = [];
-  readonly failures: string[] = [];
-  readonly #file: JournalFile;
-  readonly #context: UndoContext;
-  readonly #deadlineMs: number;
-  readonly #stepTimeoutMs: number;
-
-  constructor(file: JournalFile, context: UndoContext, deadlineMs: number, stepTimeoutMs: number) {
-    this.#file = file;
-    this.#context = context;
-    this.#deadlineMs = deadlineMs;
-    this.#stepTimeoutMs = stepTimeoutMs;
-  }
-
-  async undo(step: RemainingUndoStep): Promise<void> {
-    const timeoutMs = Math.min(this.#stepTimeoutMs, this.#deadlineMs - performance.now());
-    try {
-      if (timeoutMs <= 0) throw new Error('skipped because the cleanup ran out of time');
-      this.#write(step, 'undoing');
-      const message = await withUndoTimeout(() => this.#execute(step.undo), timeoutMs);
-      if (message !== '') this.undone.push(message);
-      this.#write(step, 'undone');
-    } catch (error) {
-      this.#handleFailure(step, errorMessage(error));
-    }
-  }
-
-  async #execute(action: UndoAction): Promise<string> {
-    const message = await executeUndo(action, this.#context);
-    const restarts = new RestartTracker(this.#context);
-    await restarts.track(action);
-    const [exitMessage] = await restarts.findExited();
-    if (exitMessage !== undefined) throw new Error(exitMessage);
-    return message;
-  }
-
-  /**
-   * Records a failed undo. If the engine died during the change or its undo, there may be nothing to undo, and the undo
-   * command may fail for that reason. Such a failure is accepted, unless the action has a snapshot that can verify the
-   * node's state.
-   */
-  #handleFailure(step: RemainingUndoStep, message: string): void {
-    const { undo, isFullyApplied, about } = step;
-    if (!isFullyApplied && undo.do === 'run' && undo.look === undefined) {
-      this.undone.push(`${about}: the engine died during this step, and the undo command reported: ${message}`);
-      this.#write(step, 'undone', message);
-      return;
-    }
-    this.failures.push(`${about}: ${message}`);
-    this.#write(step, 'undo-failed', message);
-  }
-
-  #write({ id, owner, about }: RemainingUndoStep, state: JournalEntry['state'], message?: string): void {
-    this.#file.write({ id, owner, state, about, ...(message !== undefined && { message }) });
-  }
+/** Executes an undo action, and throws if a program that it restarted exits again. */
+async function executeAndVerify(action: UndoAction, context: UndoContext): Promise<string> {
+  const message = await executeUndo(action, context);
+  const restarts = new RestartTracker(context);
+  await restarts.track(action);
+  const [exitMessage] = await restarts.findExited();
+  if (exitMessage !== undefined) throw new Error(exitMessage);
+  return message;
 }

@@ -1,5 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
 import { isProgramRunning, hasProcessNamed } from './programs.ts';
 import { describeRestartDifference } from './restart-differences.ts';
 import type { SavedProgram } from './saved-program.ts';
@@ -69,7 +70,7 @@ export class RestartTracker {
       const text = node.absent === true ? undefined : describeDifference(node);
       if (text !== undefined) messages.push(text);
     }
-    return [...new Set(messages)];
+    return unique(messages);
   }
 
   /** Waits for the restarted programs to settle, and returns a message for each one that has exited. */

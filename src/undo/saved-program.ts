@@ -2,11 +2,11 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } fro
 import { posix } from 'node:path';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { resolveInRoot } from '../linux/fs/resolve-in-root.ts';
+import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 import { readProcFile, readProcLink, readStatField, readStatusField } from '../linux/process/process-details.ts';
 import { listAncestors, readArgv, processesSharingNetns, type ProcessInfo } from '../linux/process/processes.ts';
 import type { ProgramRef } from './undo-action.ts';
 
-const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 /** Keys of the auxiliary vector, getauxval(3). */
 const AT_UID = 11n;
 const AT_GID = 13n;
@@ -137,7 +137,7 @@ function explainUnrestartable(
   if (user === undefined) return undefined;
   if (/[^0]/u.test(readStatusField(pid, 'CapAmb')[0] ?? '')) return 'it has ambient capabilities';
   // The setpriv of BusyBox cannot change the user.
-  const hasSetpriv = DEFAULT_PATH.split(':')
+  const hasSetpriv = SYSTEM_PATH.split(':')
     .map((directory) => resolveInRoot(root, `${directory}/setpriv`))
     .some((path) => path.endsWith('/setpriv') && existsSync(path));
   return hasSetpriv ? undefined : `it ran as user ${user.uid}, and the node has no setpriv`;
@@ -165,7 +165,7 @@ function argv0ResolvesToExecutable(
   executable: string,
   root: string,
 ): boolean {
-  const directories = name.includes('/') ? ['.'] : (getVariable(env, 'PATH') ?? DEFAULT_PATH).split(':');
+  const directories = name.includes('/') ? ['.'] : (getVariable(env, 'PATH') ?? SYSTEM_PATH).split(':');
   return directories
     .map((each) => posix.resolve(directory, each, name))
     .some((path) => existsInRoot(root, path) && resolveInRoot(root, path) === root + executable);

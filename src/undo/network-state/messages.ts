@@ -9,6 +9,12 @@ import { AF } from '../../linux/socket/socket-options.ts';
 export const NESTED = 0x8000;
 
 /**
+ * The only next-hop flag that is configuration. The other flags are state: the kernel reports them, but rejects them in
+ * a request.
+ */
+export const RTNH_F_ONLINK = 4;
+
+/**
  * The route protocol numbers (linux/rtnetlink.h, FRR's rt_protos) of the kernel, router advertisements and routing
  * daemons. These owners add their routes and next hops again when an interface comes back up. If chaos also restored
  * them, stale copies would remain.

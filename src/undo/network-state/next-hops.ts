@@ -1,24 +1,14 @@
 import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
 import { attribute, decodeAttributes, NLM_F, type NetlinkRequest } from '../../linux/netlink/message.ts';
-import { dumpBodies, isStaticProtocol, NESTED, pickAttributes } from './messages.ts';
+import { dumpBodies, isStaticProtocol, NESTED, pickAttributes, RTNH_F_ONLINK } from './messages.ts';
 
 /** From linux/nexthop.h. */
 const RTM_NEXTHOP = { NEW: 104, GET: 106 } as const;
 const HEADER_BYTES = 8;
-const NHA = {
-  ID: 1,
-  GROUP: 2,
-  GROUP_TYPE: 3,
-  OIF: 5,
-  GATEWAY: 6,
-  ENCAP_TYPE: 7,
-  ENCAP: 8,
-  RES_GROUP: 12,
-} as const;
+const NHA = { ID: 1, GROUP: 2, GROUP_TYPE: 3, OIF: 5, GATEWAY: 6, ENCAP_TYPE: 7, ENCAP: 8, RES_GROUP: 12 } as const;
 /** Buckets, idle timer and unbalanced timer. The other attributes of a resilient group are read-only. */
 const RES_GROUP_SETTINGS: readonly number[] = [1, 2, 3];
 const MEMBER_BYTES = 8;
-const RTNH_F_ONLINK = 4;
 
 /** A next-hop object (`ip nexthop`), or a group of them. */
 export interface NextHopObject {

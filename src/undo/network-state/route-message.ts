@@ -3,7 +3,7 @@ import { align4, attribute, decodeAttributes, encodeU32 } from '../../linux/netl
 import { formatIpBytes } from '../../linux/rtnetlink/address.ts';
 import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
 import { AF } from '../../linux/socket/socket-options.ts';
-import { dumpBodies, isIpMessage, NESTED, pickAttributes } from './messages.ts';
+import { dumpBodies, isIpMessage, NESTED, pickAttributes, RTNH_F_ONLINK } from './messages.ts';
 
 /** From linux/rtnetlink.h. */
 const HEADER_BYTES = 12;
@@ -27,15 +27,8 @@ const RTA = {
   EXPIRES: 23,
   NH_ID: 30,
 } as const;
-const ROUTE_SETTINGS: readonly number[] = [
-  ...[RTA.DST, RTA.SRC, RTA.PRIORITY, RTA.PREFSRC, RTA.METRICS, RTA.TABLE, RTA.PREF, RTA.NH_ID],
-];
+const ROUTE_SETTINGS = [RTA.DST, RTA.SRC, RTA.PRIORITY, RTA.PREFSRC, RTA.METRICS, RTA.TABLE, RTA.PREF, RTA.NH_ID];
 const HOP_SETTINGS = [RTA.GATEWAY, RTA.VIA, RTA.FLOW, RTA.ENCAP_TYPE, RTA.ENCAP | NESTED];
-/**
- * The only next-hop flag that is configuration. The other flags are state: the kernel reports them, but rejects them in
- * a new route.
- */
-const RTNH_F_ONLINK = 4;
 const RTM_F_CLONED = 0x200;
 const TICKS_PER_S = 100;
 /** RTN_LOCAL to RTN_MULTICAST, the types of routes for the node's own addresses. */
@@ -45,7 +38,6 @@ export interface RouteHop {
   readonly interfaceIndex: number;
   readonly gateway: string | null;
   readonly flags: number;
-  /** The weight minus one. */
   readonly weightMinusOne: number;
   readonly encodedAttributes: Buffer;
 }

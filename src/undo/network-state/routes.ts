@@ -1,3 +1,4 @@
+import { groupBy } from '../../collections/group-by.ts';
 import { NLM_F, type NetlinkRequest } from '../../linux/netlink/message.ts';
 import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
 import { encodeRoute, type RouteHop, type RouteMessage } from './route-message.ts';
@@ -7,7 +8,6 @@ const NLM_F_APPEND = 0x800;
 
 interface CurrentRoutingState {
   readonly currentRoutes: readonly RouteMessage[];
-  /** The interfaces that are up. */
   readonly upInterfaces: ReadonlySet<number>;
   /** Next-hop objects that are missing because their interfaces are still down. */
   readonly missingNextHops: ReadonlySet<number>;
@@ -22,7 +22,7 @@ export function buildRouteRequests(
   saved: readonly RouteMessage[],
   { currentRoutes, upInterfaces, missingNextHops, elapsedS }: CurrentRoutingState,
 ): readonly NetlinkRequest[] {
-  const byKey = groupByKey(currentRoutes);
+  const byKey = groupBy(currentRoutes, ({ key }) => key);
   const seenKeys = new Set<string>();
   const isUp = ({ interfaceIndex }: RouteHop): boolean => upInterfaces.has(interfaceIndex);
   return saved.flatMap((route) => {
@@ -57,10 +57,4 @@ export function isSameRoute(a: RouteMessage, b: RouteMessage): boolean {
 
 function hasHop({ hops }: RouteMessage, { interfaceIndex, gateway }: RouteHop): boolean {
   return hops.some((hop) => hop.interfaceIndex === interfaceIndex && hop.gateway === gateway);
-}
-
-function groupByKey(routes: readonly RouteMessage[]): ReadonlyMap<string, readonly RouteMessage[]> {
-  const groups = new Map<string, readonly RouteMessage[]>();
-  for (const route of routes) groups.set(route.key, [...(groups.get(route.key) ?? []), route]);
-  return groups;
 }

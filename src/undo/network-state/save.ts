@@ -34,11 +34,7 @@ export function monotonicMs(): number {
 export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwork {
   const links = listLinks(socket);
   // VLANs go down with their parent. A bridge or a bond only loses carrier, which deletes its next-hop objects.
-  const stacked = findAffectedInterfaces(
-    index,
-    links,
-    ({ index: lowerIndex }, other) => other.parentIndex === lowerIndex,
-  );
+  const stacked = findAffectedInterfaces(index, links, (link, other) => other.parentIndex === link.index);
   const withoutCarrier = findAffectedInterfaces(
     index,
     links,
@@ -55,12 +51,10 @@ export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwor
   const routes = listRoutes(socket).filter((route) => isStaticProtocol(route.protocol) || isManualKernelRoute(route));
   const up = links.filter((link) => link.adminUp && stacked.has(link.index));
   // Competing routes are saved too, because their order decides which one is used.
-  const keys = new Set(routes.filter(isAffected).map(({ key }) => key));
+  const affectedKeys = new Set(routes.filter(isAffected).map(({ key }) => key));
+  const routesToSave = routes.filter(({ key }) => affectedKeys.has(key));
   return {
-    ...saveRoutes(
-      routes.filter(({ key }) => keys.has(key)),
-      nextHops,
-    ),
+    ...saveRoutes(routesToSave, nextHops),
     addresses: addresses.map(toBase64),
     neighbors: saveNeighbors(socket, stacked).map(toBase64),
     withoutConnectedRoute: findSubnetsWithoutRoute(socket, new Set(up.map((link) => link.index))),
@@ -73,7 +67,7 @@ export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwor
 export function saveRoutes(routes: readonly RouteMessage[], nextHops: readonly NextHopObject[] = []): SavedNetwork {
   return {
     addresses: [],
-    routes: routes.map(({ body: netlinkBody }) => toBase64(netlinkBody)),
+    routes: routes.map(({ body }) => toBase64(body)),
     nextHops: nextHops.map(({ netlinkBody }) => toBase64(netlinkBody)),
     savedAtMs: monotonicMs(),
   };
@@ -102,13 +96,7 @@ function findAffectedInterfaces(
 }
 
 function getAddress(body: Buffer): string {
-  const { address } = decodeAddress({
-    type: RTM_ADDRESS.NEW,
-    flags: 0,
-    sequence: 0,
-    portId: 0,
-    body,
-  });
+  const { address } = decodeAddress({ type: RTM_ADDRESS.NEW, flags: 0, sequence: 0, portId: 0, body });
   return address.slice(0, address.indexOf('/'));
 }
 
