@@ -1,4 +1,5 @@
-import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
+import { accessSync, constants, statSync } from 'node:fs';
+import { readFileStart } from '../linux/fs/read-file-start.ts';
 
 const FIRST_LINE_BYTES = 256;
 
@@ -11,7 +12,8 @@ export function diagnoseStartFailure(initPid: number | null, program: string): s
   if (stats === undefined) return undefined;
   if (stats.isDirectory()) return `${program} is a directory`;
   if (!isExecutable(file)) return `${program} is not executable: run chmod +x on the source file of the bind`;
-  const [, interpreter] = /^#!\s*(\/\S+)/.exec(readFirstLine(file)) ?? [];
+  const [firstLine = ''] = readFileStart(file, FIRST_LINE_BYTES).toString('latin1').split('\n');
+  const [, interpreter] = /^#!\s*(\/\S+)/.exec(firstLine) ?? [];
   if (interpreter === undefined) return undefined;
   return statSync(`${root}${interpreter}`, { throwIfNoEntry: false }) === undefined
     ? `${program} needs the interpreter ${interpreter}, which is not in the image`
@@ -24,15 +26,5 @@ function isExecutable(file: string): boolean {
     return true;
   } catch {
     return false;
-  }
-}
-
-function readFirstLine(file: string): string {
-  const text = Buffer.alloc(FIRST_LINE_BYTES);
-  const fd = openSync(file, 'r');
-  try {
-    return text.toString('latin1', 0, readSync(fd, text)).split('\n')[0] ?? '';
-  } finally {
-    closeSync(fd);
   }
 }

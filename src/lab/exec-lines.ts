@@ -14,6 +14,9 @@ const EXEC_TIMEOUT_MIN = 6;
 
 type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec'>;
 
+/** One `exec` line, split into arguments. */
+type ExecLine = readonly string[];
+
 interface LaunchableService {
   readonly spec: ServiceSpec;
   launch(signal: AbortSignal): Promise<void>;
@@ -30,17 +33,9 @@ export async function runExecLinesWithServices(
   let nextLine = 0;
   const runUpTo = async (end: number): Promise<void> => {
     if (end === nextLine) return;
-    const partialNode = {
-      name: node.name,
-      topology: { ...node.topology, exec: exec.slice(nextLine, end) },
-      // Use a getter, because a node without services has no init process until its first command runs.
-      get initPid() {
-        return node.initPid;
-      },
-      exec: node.exec.bind(node),
-    };
+    const lines = exec.slice(nextLine, end);
     nextLine = end;
-    await runExecLines(partialNode, context);
+    await runExecLines(node, context, lines);
   };
   const lateServices = services.filter(({ spec }) => spec.afterExec === true);
   for (const service of lateServices.sort((a, b) => startPosition(a) - startPosition(b))) {
@@ -55,12 +50,14 @@ export async function runExecLinesWithServices(
  * assign addresses and a process costs 20-40 ms in the embedded kernel. A failed line is logged as an event, and the
  * following lines still run, as in containerlab.
  */
-export async function runExecLines(node: ExecNode, context: LabContext): Promise<void> {
-  for (const lines of groupExecLines(node.topology.exec)) {
-    const message = await runGroup(node, lines, context);
-    if (message !== undefined) {
-      context.onEvent({ type: 'notice', node: node.name, key: 'exec', message });
-    }
+export async function runExecLines(
+  node: ExecNode,
+  context: LabContext,
+  lines: readonly ExecLine[] = node.topology.exec,
+): Promise<void> {
+  for (const group of groupExecLines(lines)) {
+    const message = await runGroup(node, group, context);
+    if (message !== undefined) context.onEvent({ type: 'notice', node: node.name, key: 'exec', message });
   }
 }
 
@@ -85,11 +82,8 @@ function ensureNewline(text: string): string {
   return text === '' || text.endsWith('\n') ? text : `${text}\n`;
 }
 
-async function runGroup(
-  node: ExecNode,
-  lines: readonly (readonly string[])[],
-  context: LabContext,
-): Promise<string | undefined> {
+/** Returns the failure message, or undefined if all lines succeeded. */
+async function runGroup(node: ExecNode, lines: readonly ExecLine[], context: LabContext): Promise<string | undefined> {
   const [firstLine] = lines;
   if (firstLine === undefined) return undefined;
   if (lines.length === 1) return runLine(node, firstLine, context);
@@ -106,7 +100,7 @@ async function runGroup(
   return output.trim();
 }
 
-async function runLine(node: ExecNode, line: readonly string[], context: LabContext): Promise<string | undefined> {
+async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Promise<string | undefined> {
   let result: CommandResult;
   const startMs = performance.now();
   try {
@@ -143,8 +137,8 @@ function userOption({ topology }: ExecNode): Pick<NodeExecOptions, 'user'> {
 }
 
 /** Groups consecutive lines that can share a process. Every other line forms a group by itself. */
-export function groupExecLines(lines: readonly (readonly string[])[]): readonly (readonly (readonly string[])[])[] {
-  const groups: (readonly string[])[][] = [];
+export function groupExecLines(lines: readonly ExecLine[]): readonly (readonly ExecLine[])[] {
+  const groups: ExecLine[][] = [];
   for (const line of lines) {
     const last = groups.at(-1);
     const previous = last?.at(-1);
@@ -159,11 +153,8 @@ export function groupExecLines(lines: readonly (readonly string[])[]): readonly 
  * Checks whether a line can run in `ip -batch`: it must be an `ip` command without options and without arguments that
  * need quotes.
  */
-function isBatchable(line: readonly string[]): boolean {
-  const [program, object, ...words] = line;
-  return (
-    program === 'ip' && object !== undefined && [object, ...words].every((w) => /^[^-\s"'\\#][^\s"'\\#]*$/.test(w))
-  );
+function isBatchable([program, ...words]: ExecLine): boolean {
+  return program === 'ip' && words.length > 0 && words.every((word) => /^[^-\s"'\\#][^\s"'\\#]*$/.test(word));
 }
 
 /** Example: `ip link add x: exit code 2: RTNETLINK answers: File exists`. */

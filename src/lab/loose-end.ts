@@ -3,6 +3,7 @@ import { ERRNO } from '../linux/syscall/libc.ts';
 import { inNetns } from '../linux/syscall/namespaces.ts';
 import { NetlinkError, withNetlink } from '../linux/netlink/socket.ts';
 import { addAddressRequest } from '../linux/rtnetlink/address.ts';
+import type { NetlinkRequest } from '../linux/netlink/message.ts';
 import { createDummy, createVeth, setLinkUp } from '../linux/rtnetlink/link.ts';
 import { addThrowDefaultRoute } from '../linux/rtnetlink/route.ts';
 import type { UnconnectedInterface, ManagementInterface, TopologyNode } from './topology.ts';
@@ -21,6 +22,11 @@ function getEngineNetnsFd(): number {
   return engineNetnsFd;
 }
 
+/** Sends requests in the current network namespace. */
+function sendRequests(requests: readonly NetlinkRequest[]): void {
+  withNetlink((socket) => socket.request(requests));
+}
+
 /**
  * Creates an interface that is up but leads nowhere, and returns its index. It is a dummy device. If the kernel has no
  * dummy driver, it is a veth pair whose peer is in the engine's namespace.
@@ -29,17 +35,11 @@ function createUnconnectedInterface({ interface: name, mac, mtu }: UnconnectedIn
   const index = nextIndex++;
   const end = { name, index, mac, mtu, netnsFd };
   try {
-    inNetns(netnsFd, () => {
-      withNetlink((socket) => {
-        socket.request([createDummy(end)]);
-      });
-    });
+    inNetns(netnsFd, () => sendRequests([createDummy(end)]));
   } catch (error) {
     if (!(error instanceof NetlinkError) || error.errno !== ERRNO.EOPNOTSUPP) throw error;
     const peer = { name: `loose${index}`, index, mtu, netnsFd: getEngineNetnsFd() };
-    withNetlink((socket) => {
-      socket.request([createVeth(end, peer), setLinkUp(index, true, peer.name)]);
-    });
+    sendRequests([createVeth(end, peer), setLinkUp(index, true, peer.name)]);
   }
   return index;
 }
@@ -53,11 +53,8 @@ function createManagementInterface({ address, mac }: ManagementInterface, netnsF
   const index = createUnconnectedInterface({ interface: 'eth0', mac, mtu: 1500 }, netnsFd);
   const [text = '', length] = address.split('/');
   const bytes = Uint8Array.from(text.split('.').map(Number));
-  inNetns(netnsFd, () => {
-    withNetlink((socket) => {
-      socket.request([addAddressRequest(index, bytes, Number(length)), addThrowDefaultRoute(LAST_RESORT_METRIC)]);
-    });
-  });
+  const requests = [addAddressRequest(index, bytes, Number(length)), addThrowDefaultRoute(LAST_RESORT_METRIC)];
+  inNetns(netnsFd, () => sendRequests(requests));
 }
 
 /** Creates a node's management interface and other unconnected interfaces. They must not exist yet in the namespace. */

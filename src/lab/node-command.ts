@@ -37,12 +37,7 @@ export function applyNodeCommand(
     context.onEvent({ type: 'notice', node: node.name, ...missingCommandNotice(node.topology) });
     return startPlan;
   }
-  const service = {
-    name: COMMAND_SERVICE,
-    argv: command,
-    readyPath: null,
-    warningPatterns: shellWarningPatterns,
-  };
+  const service = { name: COMMAND_SERVICE, argv: command, readyPath: null, warningPatterns: shellWarningPatterns };
   return { ...withoutServices, services: [{ ...service, ...(user !== undefined && { user }) }] };
 }
 

@@ -1,14 +1,17 @@
-import { closeSync, existsSync, fstatSync, mkdirSync, openSync, readFileSync, readSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { findCrashSignal, findStopSignal } from '../errors/exit-status.ts';
+import { readFileStart } from '../linux/fs/read-file-start.ts';
 import { isListening, processesInNetns, readProcess, type ProcessInfo } from '../linux/process/processes.ts';
 import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.ts';
 import type { ImageStartPlan, ServiceSpec } from '../service/service.ts';
 import { formatCommandFailure, runExecLinesWithServices } from './exec-lines.ts';
 import { createFaketimeSharedMemory } from './faketime-memory.ts';
 import type { LabContext, NodeService, ServiceWarning, StartedNode } from './lab.ts';
+import { readLogTail } from './log-tail.ts';
 import { COMMAND_SERVICE, hasProgram } from './node-command.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 
@@ -59,7 +62,7 @@ export async function startServices(node: ServiceNode, startPlan: ImageStartPlan
     .filter((spec) => canStart(node, spec, context))
     .map((spec) => new RunningService(node, spec, context));
   node.services = services;
-  for (const argv of startPlan.setUp) await execOrThrow(node, argv, 'set-up');
+  for (const argv of startPlan.setUp) await runSetUpCommand(node, argv);
   for (const service of services.filter(({ spec }) => spec.afterExec !== true)) await service.launch(context.signal);
   for (const argv of startPlan.configure) await runConfigureCommand(node, argv, context, startPlan.configureWarnings);
   await runExecLinesWithServices(node, services, context);
@@ -78,8 +81,7 @@ function canStart(
   if (hasProgram(node.initPid, program)) return true;
   if (missingProgramNotice !== undefined) {
     const message = `${program} is not included in this version: ${missingProgramNotice}`;
-    const notice = { type: 'notice', node: node.name, key: 'configuration', message } as const;
-    context.onEvent({ ...notice, otherLab: true });
+    context.onEvent({ type: 'notice', node: node.name, key: 'configuration', message, otherLab: true });
   }
   return false;
 }
@@ -158,12 +160,7 @@ class RunningService implements NodeService {
     let code = null as number | null;
     this.#daemon = await this.#node.startDaemon(
       argv,
-      {
-        env,
-        logPath,
-        ...(user !== undefined && { user }),
-        ...(cwd !== undefined && { cwd }),
-      },
+      { env, logPath, ...(user !== undefined && { user }), ...(cwd !== undefined && { cwd }) },
       (exit) => {
         this.#daemon = null;
         this.#lastExit = exit;
@@ -182,24 +179,30 @@ class RunningService implements NodeService {
       const mayExit = name === COMMAND_SERVICE && code !== null && !START_FAILURE_CODES.includes(code);
       if (mayExit) exitReason = undefined;
     }
-    await this.#waitUntilReady(() => exitReason, logPath, signal);
+    await this.#waitUntilReady(() => exitReason, signal);
     context.onEvent({ type: 'service-started', node: this.#node.name, service: name });
   }
 
-  async #waitUntilReady(exitReason: () => string | undefined, logPath: string, signal: AbortSignal): Promise<void> {
+  async #waitUntilReady(exitReason: () => string | undefined, signal: AbortSignal): Promise<void> {
     const { readyPath, readyPort, readyTimeoutS = READY_TIMEOUT_S } = this.spec;
     const attempts = (readyTimeoutS * 1000) / READY_POLL_MS;
     for (let attempt = 0; attempt < attempts; attempt++) {
       const exit = exitReason();
-      if (exit !== undefined) throw notReadyError(this.#node, this.spec, `exited (${exit})`, logPath);
+      if (exit !== undefined) throw this.#notReadyError(`exited (${exit})`);
       signal.throwIfAborted();
       if (this.#isReady()) return;
       await sleep(READY_POLL_MS);
     }
     const missing = readyPort === undefined ? `has not created ${readyPath}` : `is not listening on port ${readyPort}`;
     const hasReadyFile = readyPath !== null && existsSync(this.#toHostPath(readyPath));
-    const description = `${hasReadyFile ? 'is not ready' : missing} after ${readyTimeoutS} s`;
-    throw notReadyError(this.#node, this.spec, description, logPath);
+    throw this.#notReadyError(`${hasReadyFile ? 'is not ready' : missing} after ${readyTimeoutS} s`);
+  }
+
+  #notReadyError(problem: string): ChaosError {
+    const tail = readLogTail(this.logPath, 10);
+    return new ChaosError('lab-failed', `node '${this.#node.name}': service '${this.name}' ${problem}`, {
+      hint: tail === '' ? 'its log is empty' : `last lines of its log:\n${tail}`,
+    });
   }
 
   #isReady(): boolean {
@@ -221,13 +224,7 @@ class RunningService implements NodeService {
 
 function readLogStart(path: string): string {
   try {
-    const file = openSync(path, 'r');
-    try {
-      const text = Buffer.alloc(Math.min(fstatSync(file).size, MAX_LOG_BYTES));
-      return text.toString('utf8', 0, readSync(file, text));
-    } finally {
-      closeSync(file);
-    }
+    return readFileStart(path, MAX_LOG_BYTES).toString('utf8');
   } catch {
     return '';
   }
@@ -239,13 +236,6 @@ function tryReadFile(path: string): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function notReadyError(node: ServiceNode, service: ServiceSpec, description: string, logPath: string): ChaosError {
-  const tail = readFileSync(logPath, 'utf8').trimEnd().split('\n').slice(-10).join('\n');
-  return new ChaosError('lab-failed', `node '${node.name}': service '${service.name}' ${description}`, {
-    hint: tail === '' ? 'its log is empty' : `last lines of its log:\n${tail}`,
-  });
 }
 
 /**
@@ -276,12 +266,12 @@ async function runConfigureCommand(
 
 /** Removes repeated lines. vtysh sends each command to every daemon, and all daemons print the same error. */
 function dedupeLines(text: string): string {
-  return [...new Set(text.split('\n').filter((line) => line.trim() !== ''))].join('\n');
+  return unique(text.split('\n').filter((line) => line.trim() !== '')).join('\n');
 }
 
-async function execOrThrow(node: ServiceNode, argv: readonly string[], description: string): Promise<void> {
+async function runSetUpCommand(node: ServiceNode, argv: readonly string[]): Promise<void> {
   const result = await node.exec(argv);
   if (result.code !== 0) {
-    throw new ChaosError('lab-failed', `node '${node.name}': ${description} failed: ${formatCommandFailure(result)}`);
+    throw new ChaosError('lab-failed', `node '${node.name}': set-up failed: ${formatCommandFailure(result)}`);
   }
 }

@@ -9,6 +9,27 @@ import {
 import { NetlinkError, withNetlink } from '../linux/netlink/socket.ts';
 import { Nftables } from '../linux/nftables/nftables.ts';
 import { decodeLink, deleteLink, dumpLinks, moveLink, setLinkUp } from '../linux/rtnetlink/link.ts';
+import { createNamespaces, inNetns } from '../linux/syscall/namespaces.ts';
+import type { NodeInitExit } from './lab.ts';
+
+/** The callbacks that every driver provides for powering a node off and on. */
+export interface PowerHooks {
+  /** The node's interfaces that are link endpoints. */
+  readonly linkInterfaces: readonly string[];
+  /** Sets whether the peers of the node's links have carrier. */
+  setPeerCarrier(alive: boolean): void;
+  /** Sets the sysctls, before the interfaces exist. */
+  prepareNetns(): void;
+  /** Writes the files, starts the daemons and runs the `exec` lines. */
+  startServices(): Promise<void>;
+  /** Logs a power change. `exit` is set only if the node went down without chaos turning it off. */
+  onPowerChange(isOn: boolean, exit?: NodeInitExit): void;
+}
+
+/** Creates the network namespace that holds a node's link interfaces while it is powered off. Returns its descriptor. */
+export function createParkingNamespace(): number {
+  return createNamespaces({ files: false, pid: false }, () => undefined).net;
+}
 
 /**
  * Reads the settings of the given interfaces and of the loopback in the current network namespace. Call it before the
@@ -68,11 +89,19 @@ export function clearNetworkNamespace(parkingNetnsFd: number, initialSettings: r
   }
 }
 
-/** Moves the named interfaces to another network namespace. They stay connected to their veth peers. */
-export function moveInterfaces(toNetnsFd: number, interfaceNames: readonly string[]): void {
-  withNetlink((socket) => {
-    const links = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => interfaceNames.includes(name));
-    socket.request(links.map(({ index, name }) => moveLink(index, toNetnsFd, name)));
+/** Resets the parked interfaces and moves them back to their node. They stay connected to their veth peers. */
+export function unparkInterfaces(
+  parkingNetnsFd: number,
+  nodeNetnsFd: number,
+  initialSettings: readonly LinkSettings[],
+  interfaceNames: readonly string[],
+): void {
+  inNetns(parkingNetnsFd, () => {
+    resetLinks(initialSettings);
+    withNetlink((socket) => {
+      const links = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => interfaceNames.includes(name));
+      socket.request(links.map(({ index, name }) => moveLink(index, nodeNetnsFd, name)));
+    });
   });
 }
 

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { errorMessage } from '../errors/chaos-error.ts';
+import { errorCode, errorMessage } from '../errors/chaos-error.ts';
 import type { ImageDefinition } from '../service/service.ts';
 import { sysctlBaseline } from '../service/sysctl.ts';
 import type { LabContext } from './lab.ts';
@@ -37,12 +37,7 @@ export function setSysctl(
   context: LabContext,
 ): void {
   const reportSkipped = (reason: string, noticeKey = 'sysctls'): void => {
-    context.onEvent({
-      type: 'notice',
-      node,
-      key: noticeKey,
-      message: `${key} = ${value}: ${reason}`,
-    });
+    context.onEvent({ type: 'notice', node, key: noticeKey, message: `${key} = ${value}: ${reason}` });
   };
   if (!isNetworkSysctl(key)) {
     reportSkipped('skipped, because only net.* sysctls are per node; this one would affect the whole machine');
@@ -53,8 +48,7 @@ export function setSysctl(
   } catch (error) {
     // The notice key is 'sysctl' for a value from the lab file and 'sysctls' for a default. Result evaluation relies on
     // this difference.
-    const { code } = error as NodeJS.ErrnoException;
-    const reason = code === 'ENOENT' ? 'the kernel has no such sysctl' : errorMessage(error);
+    const reason = errorCode(error) === 'ENOENT' ? 'the kernel has no such sysctl' : errorMessage(error);
     reportSkipped(reason, configuredKeys.has(key) ? 'sysctl' : 'sysctls');
   }
 }

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { appendTo } from '../collections/maps.ts';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import type { ImageStartPlan } from '../service/service.ts';
 import { formatCommandFailure } from './exec-lines.ts';
-import type { LabContext } from './lab.ts';
+import type { LabContext, LabEvent } from './lab.ts';
 import { COMMAND_SERVICE, applyNodeCommand } from './node-command.ts';
 import { startServices, type ServiceNode } from './node-services.ts';
 import type { DnsSettings, HealthCheck, WaitFor } from './topology.ts';
@@ -13,13 +14,13 @@ import type { DnsSettings, HealthCheck, WaitFor } from './topology.ts';
  */
 export class StartupStageTracker {
   readonly #reached = new Set<string>();
-  #waiters: readonly { readonly key: string; readonly resolve: () => void }[] = [];
+  readonly #waitersByStage = new Map<string, (() => void)[]>();
 
   markReached(node: string, state: WaitFor['until']): void {
     const key = stageKey({ node, until: state });
     this.#reached.add(key);
-    for (const waiting of this.#waiters) if (waiting.key === key) waiting.resolve();
-    this.#waiters = this.#waiters.filter((waiting) => waiting.key !== key);
+    for (const resolve of this.#waitersByStage.get(key) ?? []) resolve();
+    this.#waitersByStage.delete(key);
   }
 
   async wait(wait: Pick<WaitFor, 'node' | 'until'>, signal: AbortSignal): Promise<void> {
@@ -34,7 +35,7 @@ export class StartupStageTracker {
         signal.removeEventListener('abort', abort);
       };
       signal.addEventListener('abort', abort);
-      this.#waiters = [...this.#waiters, { key, resolve }];
+      appendTo(this.#waitersByStage, key, resolve);
     });
     stopListening();
   }
@@ -65,34 +66,28 @@ export async function startNodeInStages(
   await waitBefore('linked');
   stages.markReached(node.name, 'linked');
   await waitBefore(undefined);
-  await startNodeServices(
-    node,
-    startPlan,
-    {
-      ...context,
-      onEvent: (event) => {
-        if (event.type === 'service-exited' && event.service === COMMAND_SERVICE) {
-          stages.markReached(node.name, 'exited');
-        }
-        context.onEvent(event);
-      },
-    },
-    () => {
-      stages.markReached(node.name, 'configured');
-    },
-  );
+  const onEvent = (event: LabEvent): void => {
+    if (event.type === 'service-exited' && event.service === COMMAND_SERVICE) stages.markReached(node.name, 'exited');
+    context.onEvent(event);
+  };
+  await startNodeServices(node, startPlan, { ...context, onEvent }, () => stages.markReached(node.name, 'configured'));
   stages.markReached(node.name, 'healthy');
 }
 
-/** Starts a node's daemons and `exec` lines without waiting for other nodes, as after a reboot. */
-export async function startNodeServices(
+/** Starts a node's daemons and `exec` lines after a power loss, without waiting for other nodes. */
+export function restartNodeServices(node: ServiceNode, startPlan: ImageStartPlan, context: LabContext): Promise<void> {
+  // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
+  return startNodeServices(node, startPlan, { ...context, signal: new AbortController().signal });
+}
+
+async function startNodeServices(
   node: ServiceNode,
   startPlan: ImageStartPlan,
   context: LabContext,
-  onConfigured: () => void = () => undefined,
+  onConfigured?: () => void,
 ): Promise<void> {
   await startServices(node, applyNodeCommand(node, startPlan, context), context);
-  onConfigured();
+  onConfigured?.();
   const { healthcheck } = node.topology.settings ?? {};
   if (healthcheck !== undefined) await waitUntilHealthy(node, healthcheck, context.signal);
 }

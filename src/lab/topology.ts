@@ -1,4 +1,6 @@
 import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
+import { appendTo } from '../collections/maps.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 
 /** A lab file with all inheritance resolved, ready for a driver to start. It is plain JSON, stored in run.json. */
@@ -212,7 +214,7 @@ export function getSettingsIgnoredBy(topology: Topology, driver: string): readon
 export function mergeEqualNotices(notices: readonly IgnoredSetting[]): readonly IgnoredSetting[] {
   const groups = groupBy(notices, ({ key, message, driver }) => JSON.stringify([key, message, driver]));
   return [...groups.values()].flatMap((equalNotices) => {
-    const names = [...new Set(equalNotices.flatMap(({ node }) => node ?? []))];
+    const names = unique(equalNotices.flatMap(({ node }) => node ?? []));
     const [first] = equalNotices;
     if (first === undefined || names.length < 2) return first ?? [];
     const { node: _, ...labNotice } = first;
@@ -242,6 +244,26 @@ export function isEndpoint(text: string, endpoint: TopologyEndpoint): boolean {
 /** Returns `node:interface`. */
 export function endpointName(endpoint: Pick<TopologyEndpoint, 'node' | 'interface'>): string {
   return `${endpoint.node}:${endpoint.interface}`;
+}
+
+/** Returns the links of each node, by node name. */
+export function groupLinksByNode(links: readonly TopologyLink[]): ReadonlyMap<string, readonly TopologyLink[]> {
+  const linksByNode = new Map<string, TopologyLink[]>();
+  for (const link of links) {
+    for (const node of unique([link.a.node, link.b.node])) appendTo(linksByNode, node, link);
+  }
+  return linksByNode;
+}
+
+/** Returns the names of a node's interfaces on these links. */
+export function listNodeInterfaces(
+  node: string,
+  links: readonly Record<'a' | 'b', Pick<TopologyEndpoint, 'node' | 'interface'>>[],
+): readonly string[] {
+  return links
+    .flatMap(({ a, b }) => [a, b])
+    .filter((end) => end.node === node)
+    .map((end) => end.interface);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { sumBy } from '../collections/lists.ts';
 import type { TopologyBind, TopologyNode } from '../lab/topology.ts';
 import { images } from './registry.ts';
 import type { BoundFileReader, ImageDefinition, ImageStartPlan } from './service.ts';
@@ -35,10 +36,7 @@ const DAEMONS: readonly AddedDaemon[] = [
     packages: ['haproxy'],
     configFiles: ['/etc/haproxy/haproxy.cfg', '/usr/local/etc/haproxy/haproxy.cfg'],
   }),
-  defineDaemon(keepalived, {
-    packages: ['keepalived'],
-    configFiles: ['/etc/keepalived/keepalived.conf'],
-  }),
+  defineDaemon(keepalived, { packages: ['keepalived'], configFiles: ['/etc/keepalived/keepalived.conf'] }),
 ];
 
 function defineDaemon(image: ImageDefinition | undefined, daemon: Omit<AddedDaemon, 'image'>): AddedDaemon {
@@ -63,19 +61,17 @@ export function withAddedDaemons(image: ImageDefinition, packages: readonly stri
   const added = findAddedDaemons(image, packages);
   if (added.length === 0) return image;
   const addedImages = added.map((daemon) => daemon.image);
-  const directories = [image, ...addedImages].flatMap((each) => each.privateDirectories);
+  const allImages = [image, ...addedImages];
+  const directories = allImages.flatMap((each) => each.privateDirectories);
+  const footprints = allImages.map(({ footprint }) => footprint ?? DEFAULT_FOOTPRINT);
   return {
     ...image,
     isolation: 'pid',
     footprint: {
-      memoryMb: sum(
-        [image, ...addedImages].map(({ footprint: takes }) => takes?.memoryMb ?? DEFAULT_FOOTPRINT.memoryMb),
-      ),
-      processes: sum(
-        [image, ...addedImages].map(({ footprint: takes }) => takes?.processes ?? DEFAULT_FOOTPRINT.processes),
-      ),
+      memoryMb: sumBy(footprints, ({ memoryMb }) => memoryMb),
+      processes: sumBy(footprints, ({ processes }) => processes),
     },
-    programs: [image, ...addedImages].flatMap((each) => each.programs),
+    programs: allImages.flatMap((each) => each.programs),
     privateDirectories: [...new Map(directories.map((each) => [each.path, each])).values()],
     sysctls: Object.assign({}, ...addedImages.map((each) => each.sysctls), image.sysctls) as Record<string, string>,
     start: (node, links, files) => {
@@ -97,21 +93,17 @@ function isStartedBy(imageStart: ImageStartPlan, other: ImageStartPlan): boolean
 
 const DEFAULT_FOOTPRINT = { memoryMb: 8, processes: 3 };
 
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((a, b) => a + b, 0);
-}
-
 function findAddedDaemons(image: ImageDefinition, packages: readonly string[]): readonly AddedDaemon[] {
   return DAEMONS.filter((daemon) => daemon.image !== image && daemon.packages.some((name) => packages.includes(name)));
 }
 
 function isConfigured(
-  { configFiles: paths, configDirectory }: AddedDaemon,
+  { configFiles, configDirectory }: AddedDaemon,
   binds: readonly TopologyBind[],
   files: BoundFileReader,
 ): boolean {
   return (
-    paths.some((path) => files(path) !== undefined) ||
+    configFiles.some((path) => files(path) !== undefined) ||
     (configDirectory !== undefined && binds.some(({ target }) => isWithin(configDirectory, target)))
   );
 }

@@ -1,4 +1,4 @@
-import type { BoundFileReader, ImageDefinition, ImageStartPlan } from './service.ts';
+import { EMPTY_START_PLAN, type BoundFileReader, type ImageDefinition, type ImageStartPlan } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
 const SOCKET = '/run/bird/bird.ctl';
@@ -24,16 +24,6 @@ export const bird: ImageDefinition = {
 function startBird(files: BoundFileReader): ImageStartPlan {
   const configuration = CONFIG_PATHS.find((path) => files(path) !== undefined);
   const configArgs = configuration === undefined ? [] : ['-c', configuration];
-  return {
-    files: {},
-    setUp: [],
-    configure: [],
-    services: [
-      {
-        name: 'bird',
-        argv: ['/usr/sbin/bird', '-f', '-u', 'bird', '-g', 'bird', '-s', SOCKET, ...configArgs],
-        readyPath: SOCKET,
-      },
-    ],
-  };
+  const argv = ['/usr/sbin/bird', '-f', '-u', 'bird', '-g', 'bird', '-s', SOCKET, ...configArgs];
+  return { ...EMPTY_START_PLAN, services: [{ name: 'bird', argv, readyPath: SOCKET }] };
 }

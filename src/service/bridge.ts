@@ -1,4 +1,5 @@
 import type { TopologyLink, TopologyNode } from '../lab/topology.ts';
+import { invalidValueProblem } from './variables.ts';
 import type { EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
 
 const BATCH_FILE = '/run/bridge.ip';
@@ -35,7 +36,7 @@ export const bridge: ImageDefinition = {
 };
 
 /** The inclusive ranges that the kernel accepts (net/bridge/br_stp.c, br_private_stp.h). */
-const RANGES: Readonly<Record<string, readonly [number, number]>> = {
+const RANGES: Readonly<Record<string, readonly [min: number, max: number]>> = {
   BRIDGE_PRIORITY: [0, 65535],
   HELLO_TIME: [1, 10],
   MAX_AGE: [6, 40],
@@ -50,8 +51,7 @@ function validateEnvironment(node: TopologyNode, links: readonly TopologyLink[])
   const ports = listBridgePorts(node, links).map((port) => port.interface);
   const problems = Object.entries(node.env).flatMap(([variable, value]) => {
     if (variable === 'STP') {
-      const message = `invalid value '${value}' for STP`;
-      return ['on', 'off'].includes(value) ? [] : [{ variable, message, expected: 'on or off' }];
+      return ['on', 'off'].includes(value) ? [] : [invalidValueProblem(variable, value, 'on or off')];
     }
     const [, portVariable, port] = /^(PORT_COST|PORT_PRIORITY)_(.+)$/.exec(variable) ?? [];
     if (port !== undefined && !ports.includes(port)) {
@@ -61,15 +61,8 @@ function validateEnvironment(node: TopologyNode, links: readonly TopologyLink[])
     const range = RANGES[portVariable ?? variable];
     if (range === undefined) return [];
     const isInteger = INTEGER_VARIABLES.includes(portVariable ?? variable);
-    return inRange(value, range, isInteger)
-      ? []
-      : [
-          {
-            variable,
-            message: `invalid value '${value}' for ${variable}`,
-            expected: describeRange(range, isInteger),
-          },
-        ];
+    if (inRange(value, range, isInteger)) return [];
+    return [invalidValueProblem(variable, value, describeRange(range, isInteger))];
   });
   return problems.length > 0 ? problems : validateTimers(node.env);
 }

@@ -6,7 +6,7 @@ import {
   keepalivedPrograms,
   createKeepalivedService,
 } from './keepalived-service.ts';
-import { FRR_CONFIG_PATH as FRR, FRR_DAEMONS_PATH } from './frr-required-daemons.ts';
+import { FRR_CONFIG_PATH, FRR_DAEMONS_PATH } from './frr-required-daemons.ts';
 import type { BoundFileReader, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
@@ -58,7 +58,7 @@ const conntrackdService: ServiceSpec = {
 
 function startFirewall(node: TopologyNode, _links: unknown, files: BoundFileReader): ImageStartPlan {
   const isBound = (path: string): boolean => files(path) !== undefined;
-  const frrPlan = isBound(FRR_DAEMONS_PATH) || isBound(FRR) ? planFrrStart(node, files) : undefined;
+  const frrPlan = isBound(FRR_DAEMONS_PATH) || isBound(FRR_CONFIG_PATH) ? planFrrStart(node, files) : undefined;
   return {
     files: { ...frrPlan?.files, ...createKeepalivedFiles(node) },
     // Load the rules first, so that nothing is forwarded before the policy is active.

@@ -1,3 +1,4 @@
+import { EMPTY_START_PLAN } from './service.ts';
 import type { BoundFileReader, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 
 /**
@@ -24,10 +25,11 @@ export const haproxy: ImageDefinition = {
 /** As in the public image, HAProxy does not run without a configuration. */
 function startHaproxy(files: BoundFileReader): ImageStartPlan {
   const configuration = CONFIG_PATHS.find((path) => files(path) !== undefined);
+  if (configuration === undefined) return EMPTY_START_PLAN;
   const service: ServiceSpec = {
     name: 'haproxy',
     // Run a master process in the foreground, so that `kill -USR2` reloads the configuration.
-    argv: ['/usr/sbin/haproxy', '-W', '-db', '-p', PID_FILE, '-f', configuration ?? ''],
+    argv: ['/usr/sbin/haproxy', '-W', '-db', '-p', PID_FILE, '-f', configuration],
     readyPath: PID_FILE,
     warningPatterns: {
       stamp: /^\[(?:WARNING|ALERT)\]\s+\(\d+\) : config : /,
@@ -37,10 +39,5 @@ function startHaproxy(files: BoundFileReader): ImageStartPlan {
       ],
     },
   };
-  return {
-    files: {},
-    setUp: [],
-    configure: [],
-    services: configuration === undefined ? [] : [service],
-  };
+  return { ...EMPTY_START_PLAN, services: [service] };
 }

@@ -1,4 +1,4 @@
-import type { ImageDefinition } from './service.ts';
+import { EMPTY_START_PLAN, type ImageDefinition } from './service.ts';
 
 /** A plain host, configured only by its `exec` lines. */
 export const linux: ImageDefinition = {
@@ -11,5 +11,5 @@ export const linux: ImageDefinition = {
   privateDirectories: [],
   environment: {},
   sysctls: {},
-  start: () => ({ files: {}, setUp: [], services: [], configure: [] }),
+  start: () => EMPTY_START_PLAN,
 };

@@ -39,11 +39,6 @@ export function findLogWarnings(log: string, patterns: WarningPatterns | undefin
   );
   const omittedCount = warnings.length - MAX_WARNINGS;
   if (omittedCount <= 1) return warnings;
-  return [
-    ...warnings.slice(0, MAX_WARNINGS),
-    {
-      message: `${omittedCount} more lines like these in its log`,
-      makesRunInconclusive: false,
-    },
-  ];
+  const summary = { message: `${omittedCount} more lines like these in its log`, makesRunInconclusive: false };
+  return [...warnings.slice(0, MAX_WARNINGS), summary];
 }

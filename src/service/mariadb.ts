@@ -1,7 +1,8 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { startBeforeFirstClient } from './first-client-line.ts';
+import { EMPTY_START_PLAN } from './service.ts';
 import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
-import { splitVariableList } from './variable-list.ts';
+import { invalidValueProblem, splitVariableList } from './variables.ts';
 
 const SCRIPT_PATH = '/usr/local/lib/mariadb-node';
 const CONFIG_PATH = '/etc/mysql/node.cnf';
@@ -41,16 +42,9 @@ function parseMembers({ GALERA_MEMBERS: text }: TopologyNode['env']): readonly s
 
 function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem[] {
   const members = parseMembers(env);
-  const { GALERA_ADDRESS: address, GALERA_ARBITRATOR: arbitrator = 'off' } = env;
-  const { MARIADB_RESTART: restart = '' } = env;
-  if (!/^\d*$/.test(restart)) {
-    const message = `invalid value '${restart}' for MARIADB_RESTART`;
-    return [{ variable: 'MARIADB_RESTART', message, expected: 'seconds, such as 5' }];
-  }
-  if (!['on', 'off'].includes(arbitrator)) {
-    const message = `invalid value '${arbitrator}' for GALERA_ARBITRATOR`;
-    return [{ variable: 'GALERA_ARBITRATOR', message, expected: 'on or off' }];
-  }
+  const { GALERA_ADDRESS: address, GALERA_ARBITRATOR: arbitrator = 'off', MARIADB_RESTART: restart = '' } = env;
+  if (!/^\d*$/.test(restart)) return [invalidValueProblem('MARIADB_RESTART', restart, 'seconds, such as 5')];
+  if (!['on', 'off'].includes(arbitrator)) return [invalidValueProblem('GALERA_ARBITRATOR', arbitrator, 'on or off')];
   if (arbitrator === 'on') {
     if (members.length > 0) return [];
     const message = 'an arbitrator needs a cluster to join';
@@ -120,7 +114,7 @@ function startMariadb(node: TopologyNode, files: BoundFileReader): ImageStartPla
       afterExec: true,
       readyTimeoutS: 300,
     };
-    return { files: {}, setUp: [], services: [service], configure: [] };
+    return { ...EMPTY_START_PLAN, services: [service] };
   }
   const isBootstrapNode = members.length > 0 && members[0] === env['GALERA_ADDRESS'];
   const service: ServiceSpec = {

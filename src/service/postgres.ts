@@ -2,9 +2,10 @@ import type { TopologyNode } from '../lab/topology.ts';
 import { startBeforeFirstClient } from './first-client-line.ts';
 import { OPERATOR_SCRIPT, POSTMASTER_FILE, SERVER_SCRIPT } from './postgres-scripts.ts';
 import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
-import { splitVariableList } from './variable-list.ts';
+import { splitVariableList } from './variables.ts';
 
 const SERVER_SCRIPT_PATH = '/usr/local/lib/postgres-node';
+const OWNER = { user: 'postgres', group: 'postgres' };
 const CLIENT_PROGRAM_PATTERN = /^(?:psql|pgbench|pg-node|pg_(?:dump|isready|restore)|(?:create|drop)(?:db|user))$/;
 
 export const postgresImage: ImageDefinition = {
@@ -18,8 +19,8 @@ export const postgresImage: ImageDefinition = {
   hasOwnLockFile: true,
   programs: ['/usr/bin/psql'],
   privateDirectories: [
-    { path: '/var/lib/postgresql', mode: 0o700, ...postgresOwner(), survivesPowerLoss: true },
-    { path: '/run/postgresql', mode: 0o775, ...postgresOwner() },
+    { path: '/var/lib/postgresql', mode: 0o700, ...OWNER, survivesPowerLoss: true },
+    { path: '/run/postgresql', mode: 0o775, ...OWNER },
   ],
   environment: {
     POSTGRES_FOLLOWS:
@@ -35,10 +36,6 @@ export const postgresImage: ImageDefinition = {
   start: (node, _links, files) => startPostgres(node, files),
 };
 
-function postgresOwner(): { readonly user: string; readonly group: string } {
-  return { user: 'postgres', group: 'postgres' };
-}
-
 function validateSettings({ env }: TopologyNode): readonly EnvironmentProblem[] {
   const invalid = parseSettings(env).find((setting) => !/^[a-z_.]+\s*=\s*\S/i.test(setting));
   const problems: EnvironmentProblem[] = [];
@@ -49,11 +46,7 @@ function validateSettings({ env }: TopologyNode): readonly EnvironmentProblem[] 
   const { POSTGRES_FOLLOWS: primaryAddress } = env;
   if (primaryAddress !== undefined && !/^[\w.:-]+$/.test(primaryAddress)) {
     const message = `'${primaryAddress}' is not a valid address`;
-    problems.push({
-      variable: 'POSTGRES_FOLLOWS',
-      message,
-      expected: '10.0.0.1 or 10.0.0.1:5432',
-    });
+    problems.push({ variable: 'POSTGRES_FOLLOWS', message, expected: '10.0.0.1 or 10.0.0.1:5432' });
   }
   return problems;
 }

@@ -1,4 +1,4 @@
-import type { ImageDefinition } from './service.ts';
+import { EMPTY_START_PLAN, type ImageDefinition } from './service.ts';
 
 /** A quorum server that provides the tie-breaking vote for two-node corosync clusters. */
 export const qnetd: ImageDefinition = {
@@ -13,9 +13,7 @@ export const qnetd: ImageDefinition = {
   environment: {},
   sysctls: {},
   start: () => ({
-    files: {},
-    setUp: [],
-    configure: [],
+    ...EMPTY_START_PLAN,
     services: [
       {
         name: 'qnetd',

@@ -1,7 +1,7 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { startBeforeFirstClient } from './first-client-line.ts';
 import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
-import { splitVariableList } from './variable-list.ts';
+import { invalidValueProblem, splitVariableList } from './variables.ts';
 
 const SCRIPT_PATH = '/usr/local/lib/redis-node';
 const SERVER_PORT = 6379;
@@ -47,17 +47,9 @@ function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem
   }
   const { SENTINEL_QUORUM: quorum = '2', REDIS_SERVER: server = 'on' } = env;
   if (!/^[1-9]\d*$/.test(quorum)) {
-    const message = `invalid value '${quorum}' for SENTINEL_QUORUM`;
-    problems.push({
-      variable: 'SENTINEL_QUORUM',
-      message,
-      expected: 'a whole number of at least 1',
-    });
+    problems.push(invalidValueProblem('SENTINEL_QUORUM', quorum, 'a whole number of at least 1'));
   }
-  if (!['on', 'off'].includes(server)) {
-    const message = `invalid value '${server}' for REDIS_SERVER`;
-    problems.push({ variable: 'REDIS_SERVER', message, expected: 'on or off' });
-  }
+  if (!['on', 'off'].includes(server)) problems.push(invalidValueProblem('REDIS_SERVER', server, 'on or off'));
   if (server === 'off' && env['SENTINEL_WATCHES'] === undefined) {
     const message = 'the node would run neither a server nor a sentinel';
     problems.push({ variable: 'REDIS_SERVER', message, expected: 'SENTINEL_WATCHES to be set' });

@@ -46,11 +46,8 @@ export const foreignImage: ImageDefinition = {
   ...linux,
   name: '',
   about: 'an unmodified image',
-  replaces: [],
   isolation: 'pid',
-  packages: [],
   programs: [],
-  privateDirectories: [],
 };
 
 /** The namespace of the built-in images, as in `image: chaos/frr`. `chaos lab images build` tags them with it. */

@@ -14,7 +14,7 @@ import {
 import { parseImageRelease, getRepository } from './image-reference.ts';
 import { findBuiltInImage, images } from './registry.ts';
 import type { ImageDefinition } from './service.ts';
-import { splitVariableList } from './variable-list.ts';
+import { splitVariableList } from './variables.ts';
 
 const REDIS_SERVER = /\bredis-server\b/;
 const INSTALLED_REDIS_SERVER = /^(?:\/usr\/bin\/)?redis-server$/;
@@ -22,33 +22,29 @@ const INSTALLED_REDIS_SERVER = /^(?:\/usr\/bin\/)?redis-server$/;
 const GENERATED_REDIS_FILES = ['/etc/redis/redis.conf', '/etc/redis/sentinel.conf'];
 
 /** How a Redis server that a node's `cmd` starts differs from the server that the built-in image starts. */
-export interface RedisCommandAnalysis {
+interface RedisCommandAnalysis {
   /** The server reads a configuration file that the built-in image generates from its variables. */
   readonly usesGeneratedConfig: boolean;
   /** The server rejects remote clients, which is Debian's default without a password. */
   readonly isProtectedMode: boolean;
 }
 
-/**
- * Analyzes how a node's `cmd` starts Redis. Returns undefined unless the node has a `cmd` and starts Redis directly.
- * @param texts The node's commands, and the contents of the mounted files that they name.
- * @param boundFiles The contents of all files that the node mounts, by path.
- */
-function analyzeRedisCommand(
-  { settings }: TopologyNode,
-  texts: readonly string[],
-  boundFiles: ReadonlyMap<string, string>,
-): RedisCommandAnalysis | undefined {
-  const { command = [] } = settings ?? {};
+/** Analyzes how a node's `cmd` starts Redis. Returns undefined unless the node has a `cmd` and starts Redis directly. */
+function analyzeRedisCommand(replacement: ImageReplacement): RedisCommandAnalysis | undefined {
+  const { node, builtInImage, readBoundFiles } = replacement;
+  const command = node.settings?.command;
+  if (builtInImage.name !== 'redis' || command === undefined) return undefined;
+  const texts = collectStartupTexts(replacement);
+  const boundFiles = readBoundFiles();
   const [program] = command;
   if (program === undefined || !texts.some((text) => REDIS_SERVER.test(text))) return undefined;
   // The built-in image starts as usual when the program of a default command is missing.
   if (isDefaultCommand('redis', command) && !INSTALLED_REDIS_SERVER.test(program)) return undefined;
-  const readsVariables = GENERATED_REDIS_FILES.some(
+  const usesGeneratedConfig = GENERATED_REDIS_FILES.some(
     (path) => !boundFiles.has(path) && texts.some((text) => text.includes(path)),
   );
   const isConfigured = texts.some((text) => /(?:^\s*|--)(?:protected-mode|requirepass)\s|--sentinel\b/m.test(text));
-  return { usesGeneratedConfig: readsVariables, isProtectedMode: !readsVariables && !isConfigured };
+  return { usesGeneratedConfig, isProtectedMode: !usesGeneratedConfig && !isConfigured };
 }
 
 /**
@@ -108,11 +104,14 @@ export function findImageReplacementNotices(
 export function missingCommandNotice(node: TopologyNode): ImageReplacementNotice {
   const command = node.settings?.command ?? [];
   const message = `${command[0] ?? ''} was not found: the built-in image "${node.mappedImage}" ignores the command and starts as usual`;
-  if (isDefaultCommand(node.mappedImage, command) || isAcceptedByLabel(node, 'cmd')) {
-    return { key: 'cmd', message };
-  }
-  const advice = `Start cmd with a program that the image has, or ${describeAlternatives(node, ['cmd'])}`;
-  return { key: 'cmd', message: `${message}. ${advice}`, otherLab: true };
+  if (isDefaultCommand(node.mappedImage, command)) return { key: 'cmd', message };
+  return createCommandNotice(node, message, 'Start cmd with a program that the image has');
+}
+
+/** Returns a notice about the node's `cmd`. It makes the run inconclusive, unless the `chaos.ignore` label lists `cmd`. */
+function createCommandNotice(node: TopologyNode, message: string, advice: string): ImageReplacementNotice {
+  if (isAcceptedByLabel(node, 'cmd')) return { key: 'cmd', message };
+  return { key: 'cmd', message: `${message}. ${advice}, or ${describeAlternatives(node, ['cmd'])}`, otherLab: true };
 }
 
 function getPublicImage({ image, writtenImage = image }: TopologyNode): string | undefined {
@@ -186,23 +185,17 @@ function findIgnoredDataDirectory(replacement: ImageReplacement): string | undef
   if (directory === undefined) return undefined;
   const isRedis = builtInImage.name === 'redis';
   // Without a `cmd`, `PUBLIC_IMAGE_CONVENTIONS` lists the files that Redis reads there.
-  if (isRedis ? findRedisCommand(replacement) === undefined : hasOwnCommand) return undefined;
+  if (isRedis ? analyzeRedisCommand(replacement) === undefined : hasOwnCommand) return undefined;
   const files = [...readBoundFiles()].flatMap(([path, text]) => (path.startsWith(`${directory}/`) ? [] : [text]));
   const reference = new RegExp(`(?<![\\w./])${directory}/?(?![\\w./-])`);
   const texts = isRedis ? collectStartupTexts(replacement) : [...listCommands(node), ...files];
   return texts.some((text) => reference.test(text)) ? undefined : directory;
 }
 
-function findRedisCommand(replacement: ImageReplacement): RedisCommandAnalysis | undefined {
-  const { node, builtInImage, readBoundFiles } = replacement;
-  if (builtInImage.name !== 'redis' || node.settings?.command === undefined) return undefined;
-  return analyzeRedisCommand(node, collectStartupTexts(replacement), readBoundFiles());
-}
-
 /** Finds the settings that a Redis server loses when the node's `cmd` starts it. */
 function findRedisDifferences(replacement: ImageReplacement): readonly ImageReplacementNotice[] {
   const { node, builtInImage, publicImage } = replacement;
-  const command = findRedisCommand(replacement);
+  const command = analyzeRedisCommand(replacement);
   if (command === undefined) return [];
   const words = collectStartupTexts(replacement).flatMap((text) => text.split(/\W+/));
   const ignoredVariables = Object.keys(node.env).filter(
@@ -212,9 +205,7 @@ function findRedisDifferences(replacement: ImageReplacement): readonly ImageRepl
   // Docker's official image is compiled with protected mode off.
   if (!command.isProtectedMode || getRepository(publicImage ?? '') !== 'redis') return variables;
   const message = `${describeReplacement(replacement)} runs cmd in protected mode, so Redis rejects remote clients`;
-  if (isAcceptedByLabel(node, 'cmd')) return [...variables, { key: 'cmd', message }];
-  const advice = `Add --protected-mode no to redis-server, or ${describeAlternatives(node, ['cmd'])}`;
-  return [...variables, { key: 'cmd', message: `${message}. ${advice}`, otherLab: true }];
+  return [...variables, createCommandNotice(node, message, 'Add --protected-mode no to redis-server')];
 }
 
 /** Checks whether a node command, or a file that a command names, mentions the file or a wildcard in its directory. */
@@ -235,9 +226,7 @@ function findIgnoredDaemon(replacement: ImageReplacement): readonly ImageReplace
   const { name, enablingVariable } = daemon;
   if (enablingVariable !== undefined && node.env[enablingVariable] !== undefined) return [];
   const message = `${describeReplacement(replacement)} does not start ${name}`;
-  if (isAcceptedByLabel(node, 'cmd')) return [{ key: 'cmd', message }];
-  const advice = `Set ${enablingVariable ?? 'cmd'}, or ${describeAlternatives(node, ['cmd'])}`;
-  return [{ key: 'cmd', message: `${message}. ${advice}`, otherLab: true }];
+  return [createCommandNotice(node, message, `Set ${enablingVariable ?? 'cmd'}`)];
 }
 
 /** Messages contain only names, because a variable's value may be a secret. */

@@ -94,6 +94,9 @@ export interface ImageStartPlan {
   readonly configureWarnings?: WarningPatterns;
 }
 
+/** A start plan that does nothing. Other plans spread it, and override the parts that they need. */
+export const EMPTY_START_PLAN: ImageStartPlan = { files: {}, setUp: [], services: [], configure: [] };
+
 /** Describes how to start a daemon and how to detect that it is ready. */
 export interface ServiceSpec {
   readonly name: string;

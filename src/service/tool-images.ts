@@ -1,6 +1,8 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { nginxPrograms, planNginxStart } from './nginx-start.ts';
+import { EMPTY_START_PLAN } from './service.ts';
 import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
+import { invalidValueProblem } from './variables.ts';
 
 export const toolsImage: ImageDefinition = {
   name: 'tools',
@@ -69,7 +71,7 @@ export const toolsImage: ImageDefinition = {
   privateDirectories: [],
   environment: {},
   sysctls: {},
-  start: () => ({ files: {}, setUp: [], services: [], configure: [] }),
+  start: () => EMPTY_START_PLAN,
 };
 
 const DEFAULT_PORTS = { HTTP_PORT: '80', HTTPS_PORT: '443' } as const;
@@ -103,13 +105,7 @@ function validatePorts({ env }: TopologyNode): readonly EnvironmentProblem[] {
   return Object.keys(DEFAULT_PORTS).flatMap((variable) => {
     const value = env[variable];
     if (value === undefined || (/^\d{1,5}$/.test(value) && Number(value) > 0 && Number(value) < 65_536)) return [];
-    return [
-      {
-        variable,
-        message: `invalid value '${value}' for ${variable}`,
-        expected: 'a port from 1 to 65535',
-      },
-    ];
+    return [invalidValueProblem(variable, value, 'a port from 1 to 65535')];
   });
 }
 

@@ -7,7 +7,7 @@ import { withNodeNetlink } from '../../undo/network.ts';
 import { ContainerEvents } from '../containerlab/container-events.ts';
 import { ContainerNode } from '../containerlab/container-node.ts';
 import type { LabContext, StartedLab, StartedNode } from '../lab.ts';
-import { endpointName, type AttachedLab, type Topology } from '../topology.ts';
+import { endpointName, listNodeInterfaces, type AttachedLab, type Topology } from '../topology.ts';
 import { requireInterface } from '../../wire/links/adopt-veth-pairs.ts';
 import { TREE_HANDLE } from '../../wire/queue/qdisc-tree.ts';
 import { toWireSpecs } from '../wire-specs.ts';
@@ -109,15 +109,11 @@ async function connectAttachedNodes(
       onStart: () => undefined,
     });
   }
-  const blockedEndpoints = new Set(limits.flatMap(({ end, bars }) => (bars === 'all' ? [end] : [])));
+  const blockedEndpoints = new Set(limits.filter(({ bars }) => bars === 'all').map(({ end }) => end));
   const links = topology.links
     .filter(({ a, b }) => !blockedEndpoints.has(endpointName(a)) && !blockedEndpoints.has(endpointName(b)))
     .map((link) => ({ ...link, rateBitPerSec: UNLIMITED_BIT_PER_SEC }));
-  for (const node of nodes.values()) {
-    const nodeEndpoints = links.flatMap(({ a, b }) => [a, b]).filter((end) => end.node === node.name);
-    const interfaces = nodeEndpoints.map((end) => end.interface);
-    await journalQdiscRemoval(node, interfaces, context);
-  }
+  for (const node of nodes.values()) await journalQdiscRemoval(node, listNodeInterfaces(node.name, links), context);
   const netnsFds = new Map([...nodes.values()].map((node) => [node.name, node.netnsFd]));
   await context.linkNamespace.addWires(toWireSpecs({ ...topology, links }, { netnsFds, isDirect: true }));
 }

@@ -52,16 +52,8 @@ export class AttachedService implements NodeService {
   }
 
   getRestartAction(): UndoAction {
-    const successMessage = `${this.#node.name}: ${this.name} is running`;
-    const node = toNodeRef(this.#node);
-    return {
-      do: 'run',
-      node,
-      argv: this.#restartCommand,
-      rc: 0,
-      shown: successMessage,
-      starts: this.name,
-    };
+    const shown = `${this.#node.name}: ${this.name} is running`;
+    return { do: 'run', node: toNodeRef(this.#node), argv: this.#restartCommand, rc: 0, shown, starts: this.name };
   }
 
   get #restartCommand(): readonly string[] {

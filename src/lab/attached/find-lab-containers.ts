@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import { unique } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { RUN_LABEL } from '../containerlab/docker-location.ts';
 
@@ -53,7 +54,7 @@ export function selectLabContainers(
   if (found.length === 0) {
     if (backgroundLabFile !== undefined || all.some((container) => isStartedByChaos(container, lab)))
       throw labStartedByChaosError(lab, backgroundLabFile);
-    throw labNotFoundError(lab, [...new Set(externalContainers.map(({ Labels }) => Labels[LABEL.lab] ?? ''))].sort());
+    throw labNotFoundError(lab, unique(externalContainers.map(({ Labels }) => Labels[LABEL.lab] ?? '')).sort());
   }
   const stoppedContainers = found.filter(({ state }) => state !== 'running');
   if (stoppedContainers.length === 0) return found;

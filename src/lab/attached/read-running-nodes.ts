@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import { unique } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { processesSharingNetns } from '../../linux/process/processes.ts';
 import type { AttachedLab, Topology, TopologyNode } from '../topology.ts';
@@ -47,7 +48,7 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
   const nodes = [...pids].map(([name, pid]) => ({
     name,
     container: byNode.get(name)?.id ?? '',
-    programs: [...new Set(processesSharingNetns(pid).map(({ command }) => command))].sort(),
+    programs: unique(processesSharingNetns(pid).map(({ command }) => command)).sort(),
   }));
   const attached: AttachedLab = { lab, socket, nodes, limits };
   return {

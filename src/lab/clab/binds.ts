@@ -27,35 +27,27 @@ export function readNodeBinds(
   context: BindContext,
   reportIgnored: (bind: LocatedString, message: string) => void,
 ): readonly TopologyBind[] {
-  const binds = new Map<string, { bind: TopologyBind; from: LocatedString }>();
+  const bindsByTarget = new Map<string, { bind: TopologyBind; entry: LocatedString }>();
   for (const entry of bindEntries) {
     const bind = readBind(file, entry, context);
-    if (bind !== undefined) binds.set(bind.target, { bind, from: entry });
+    if (bind !== undefined) bindsByTarget.set(bind.target, { bind, entry });
   }
   const validBinds: TopologyBind[] = [];
-  for (const [, { bind, from: entry }] of [...binds].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const systemPath = HOST_SYSTEM_PATHS.find((path) => bind.source === path || bind.source.startsWith(`${path}/`));
-    if (systemPath !== undefined) {
+  for (const [, { bind, entry }] of [...bindsByTarget].sort(([a], [b]) => (a < b ? -1 : 1))) {
+    if (HOST_SYSTEM_PATHS.some((path) => bind.source === path || bind.source.startsWith(`${path}/`))) {
       reportIgnored(
         entry,
         `'${bind.source}' is a system path of the host and is not bound; the node gets the kernel's version, if any`,
       );
-      continue;
-    }
-    if (context.pathExists?.(bind.source) === false && isGenerated(bind.source, context)) {
+    } else if (context.pathExists?.(bind.source) !== false) {
+      validBinds.push(bind);
+    } else if (isGenerated(bind.source, context)) {
       const message = `containerlab generates '${basename(bind.source)}' when it deploys a lab, but chaos does not`;
       reportIgnored(entry, `${message}, so the node has no '${bind.target}'`);
-      continue;
-    }
-    if (context.pathExists?.(bind.source) === false) {
+    } else {
       const message = `'${bind.source}' does not exist`;
-      file.reportProblem(entry.path, {
-        message,
-        expected: 'a file or directory, relative to the lab file',
-      });
-      continue;
+      file.reportProblem(entry.path, { message, expected: 'a file or directory, relative to the lab file' });
     }
-    validBinds.push(bind);
   }
   return validBinds;
 }
@@ -71,10 +63,7 @@ function readBind(file: LabFile, entry: LocatedString, context: BindContext): To
   const [rawSource = '', target, options, ...rest] = entry.text.split(':');
   const source = context.expand(rawSource);
   const reject = (message: string): undefined => {
-    file.reportProblem(entry.path, {
-      message,
-      expected: 'source:target[:ro], where target is an absolute path',
-    });
+    file.reportProblem(entry.path, { message, expected: 'source:target[:ro], where target is an absolute path' });
     return undefined;
   };
   if (target === undefined || source === '' || rest.length > 0) {
@@ -85,11 +74,7 @@ function readBind(file: LabFile, entry: LocatedString, context: BindContext): To
   if (normalized === '/') return reject('a bind cannot replace the root directory');
   const absolute = resolveHostPath(source, context);
   if (absolute === undefined) return reject("cannot expand '~': HOME is not set");
-  return {
-    source: absolute,
-    target: normalized,
-    readOnly: (options ?? '').split(',').includes('ro'),
-  };
+  return { source: absolute, target: normalized, readOnly: (options ?? '').split(',').includes('ro') };
 }
 
 /**

@@ -1,3 +1,4 @@
+import { increment } from '../../collections/maps.ts';
 import type { Topology, TopologyNode } from '../topology.ts';
 
 const NO_PROXY_HOSTS = ['localhost', '127.0.0.1', '::1', '*.local'];
@@ -11,9 +12,7 @@ export function createEnvironmentBuilder(topology: Topology): (node: TopologyNod
   const names = topology.nodes.map(({ name }) => name).sort();
   const allNodeNames = names.join(',');
   const interfaceCounts = new Map<string, number>();
-  for (const { node } of topology.links.flatMap(({ a, b }) => [a, b])) {
-    interfaceCounts.set(node, (interfaceCounts.get(node) ?? 0) + 1);
-  }
+  for (const { node } of topology.links.flatMap(({ a, b }) => [a, b])) increment(interfaceCounts, node);
   return ({ name, kind, env, labels }) => {
     const configuredNoProxy = env['no_proxy'] ?? env['NO_PROXY'];
     const noProxyHosts =

@@ -38,14 +38,10 @@ export class EndpointReader {
     }
     const colon = text.indexOf(':');
     if (colon <= 0 || colon === text.length - 1) {
-      this.#file.reportProblem(path, {
-        message: `'${text}' is not a valid endpoint`,
-        expected: "'node:interface'",
-      });
+      this.#file.reportProblem(path, { message: `'${text}' is not a valid endpoint`, expected: "'node:interface'" });
       return undefined;
     }
-    const end = { node: text.slice(0, colon), interface: text.slice(colon + 1) };
-    return this.#readEndpoint(path, path, end.node, end.interface, undefined);
+    return this.#readEndpoint(path, path, text.slice(0, colon), text.slice(colon + 1), undefined);
   }
 
   readExtended(path: YamlPath): TopologyEndpoint | undefined {
@@ -59,12 +55,8 @@ export class EndpointReader {
     checkStrictly(this.#file, path, { fields: endpointFields }, 'an endpoint');
     const node = this.#file.textAt([...path, 'node']) ?? '';
     const name = this.#file.textAt([...path, 'interface']) ?? '';
-    for (const [key, text] of [
-      ['node', node],
-      ['interface', name],
-    ] as const) {
-      if (text === '') this.#file.reportProblem(path, { message: `the endpoint has no ${key}` });
-    }
+    if (node === '') this.#file.reportProblem(path, { message: 'the endpoint has no node' });
+    if (name === '') this.#file.reportProblem(path, { message: 'the endpoint has no interface' });
     if (node === '' || name === '') return undefined;
     return this.#readEndpoint([...path, 'node'], [...path, 'interface'], node, name, this.#readMac([...path, 'mac']));
   }

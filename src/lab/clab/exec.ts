@@ -1,9 +1,10 @@
+import type { YamlPath } from '../../scenario/yaml.ts';
 import type { LocatedString } from './node-definition.ts';
 import type { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
 import { UnclosedQuoteError, splitCommand } from './shlex.ts';
 
-type ReportIgnoredKey = (key: string, entry: LocatedString, message: string) => void;
+type ReportIgnoredKey = (key: string, path: YamlPath, message: string) => void;
 
 /** The stages in containerlab's order (core/clab.go). The node's `exec` runs after `configure`. */
 const STAGES_BEFORE_EXEC = [
@@ -42,7 +43,7 @@ export function readExec(
       if (operator !== undefined) {
         const message = `exec lines run without a shell, so '${operator}' is passed to '${words[0] ?? ''}' as an argument; to use a shell, write sh -c '…'`;
         // Do not report this under the key 'exec', which is reserved for commands that failed.
-        reportIgnored('no shell', line, message);
+        reportIgnored('no shell', line.path, message);
       }
       return words.length === 0 ? [] : [words];
     } catch (error) {
@@ -55,32 +56,15 @@ export function readExec(
   const stageCommands = (phases: typeof STAGES_BEFORE_EXEC | typeof STAGES_AFTER_EXEC): readonly LocatedString[] =>
     phases.flatMap(([stage, phase]) => readStageCommands(file, node, stage, phase));
   reportUnsupportedStages(file, node, reportIgnored);
-  return [...stageCommands(STAGES_BEFORE_EXEC), ...node.getList('exec'), ...stageCommands(STAGES_AFTER_EXEC)].flatMap(
-    splitLine,
-  );
+  const lines = [...stageCommands(STAGES_BEFORE_EXEC), ...node.getList('exec'), ...stageCommands(STAGES_AFTER_EXEC)];
+  return lines.flatMap(splitLine);
 }
 
 function readStageCommands(file: LabFile, node: InheritedNode, stage: string, phase: string): readonly LocatedString[] {
-  return listStageEntries(file, node, stage, 'exec').flatMap((path) => {
+  return node.listStageEntries(stage, 'exec').flatMap((path) => {
     const text = (key: string): string => file.textAt([...path, key]) ?? '';
     const isMatch = (text('phase') || 'on-enter') === phase && (text('target') || 'container') === 'container';
     return isMatch ? [{ text: text('command'), path: [...path, 'command'] }] : [];
-  });
-}
-
-/**
- * Returns the YAML paths of the entries in `stages.<stage>.<key>`, in inheritance order: defaults, kind, group, node.
- */
-function listStageEntries(
-  file: LabFile,
-  node: InheritedNode,
-  stage: string,
-  key: string,
-): readonly LocatedString['path'][] {
-  return node.levels.toReversed().flatMap((level) => {
-    const path = [...level.path, 'stages', stage, key];
-    const list = file.valueAt(path);
-    return Array.isArray(list) ? list.map((_, index) => [...path, index]) : [];
   });
 }
 
@@ -90,27 +74,30 @@ function isBeforeLinks(stage: string, phase = 'on-enter'): boolean {
 }
 
 function reportUnsupportedStages(file: LabFile, node: InheritedNode, reportIgnored: ReportIgnoredKey): void {
-  const [wait] = ['healthy', 'exit'].flatMap((stage) => listStageEntries(file, node, stage, 'wait-for'));
+  const [wait] = ['healthy', 'exit'].flatMap((stage) => node.listStageEntries(stage, 'wait-for'));
   if (wait !== undefined) {
     const message = 'wait-for is ignored in the healthy and exit stages; move it to create, create-links or configure';
-    reportIgnored('stages', { text: '', path: wait }, message);
+    reportIgnored('stages', wait, message);
   }
-  const all = STAGES.flatMap((stage) => listStageEntries(file, node, stage, 'exec').map((path) => ({ stage, path })));
-  for (const { stage, path } of all) {
-    if (file.textAt([...path, 'target']) === 'host') {
-      const message =
-        'commands with target: host are skipped because they would run outside the lab; run this one manually first';
-      reportIgnored('stages', { text: '', path }, message);
-    } else if (isBeforeLinks(stage, file.textAt([...path, 'phase']))) {
-      const message =
-        'this command runs after the links are created, because chaos creates all links first; containerlab would run it before that';
-      reportIgnored('stages', { text: '', path }, message);
-    } else if (stage === 'exit' || (stage === 'create' && file.textAt([...path, 'phase']) !== 'on-exit')) {
-      reportIgnored(
-        'stages',
-        { text: '', path },
-        'this command is skipped because the container does not exist at that stage',
+  for (const stage of STAGES) {
+    for (const path of node.listStageEntries(stage, 'exec')) {
+      const message = describeUnsupportedCommand(
+        stage,
+        file.textAt([...path, 'phase']),
+        file.textAt([...path, 'target']),
       );
+      if (message !== undefined) reportIgnored('stages', path, message);
     }
   }
+}
+
+function describeUnsupportedCommand(stage: string, phase?: string, target?: string): string | undefined {
+  if (target === 'host') {
+    return 'commands with target: host are skipped because they would run outside the lab; run this one manually first';
+  }
+  if (isBeforeLinks(stage, phase)) {
+    return 'this command runs after the links are created, because chaos creates all links first; containerlab would run it before that';
+  }
+  const hasNoContainer = stage === 'exit' || (stage === 'create' && phase !== 'on-exit');
+  return hasNoContainer ? 'this command is skipped because the container does not exist at that stage' : undefined;
 }

@@ -1,3 +1,5 @@
+import { unique } from '../../collections/lists.ts';
+import type { YamlPath } from '../../scenario/yaml.ts';
 import { NodeDefinition } from './node-definition.ts';
 import type { LocatedString } from './node-definition.ts';
 import { parseGoBoolean, parseGoNumber } from './go-scalars.ts';
@@ -13,10 +15,12 @@ export class InheritedNode {
   /** The node's group. If the lab file defines no such group, the name is only a label and nothing is inherited. */
   readonly group: LocatedString | undefined;
   readonly levels: readonly NodeDefinition[];
+  readonly #file: LabFile;
   /** Whether the node has no keys (`r1:`). Such a node inherits less than other nodes. */
   readonly #isEmpty: boolean;
 
   constructor(file: LabFile, name: string) {
+    this.#file = file;
     this.name = name;
     const definitionAt = (...path: string[]): NodeDefinition => new NodeDefinition(file, ['topology', ...path]);
     const node = definitionAt('nodes', name);
@@ -72,11 +76,12 @@ export class InheritedNode {
 
   /** Merges the maps of all levels in the order defaults, kind, group, node. The most specific value wins. */
   getMap(key: string): ReadonlyMap<string, LocatedString> {
-    const merged = new Map<string, LocatedString>();
-    for (const level of this.levels.toReversed()) {
-      for (const [name, value] of level.getMap(key)) merged.set(name, value);
-    }
-    return merged;
+    return new Map(this.levels.toReversed().flatMap((level) => [...level.getMap(key)]));
+  }
+
+  /** Returns the YAML paths of the entries in `stages.<stage>.<key>`, in the order defaults, kind, group, node. */
+  listStageEntries(stage: string, key: string): readonly YamlPath[] {
+    return this.levels.toReversed().flatMap(({ path }) => this.#file.itemPathsAt([...path, 'stages', stage, key]));
   }
 
   /** Returns the most specific level that has the key, regardless of the value's type. */
@@ -85,6 +90,6 @@ export class InheritedNode {
   }
 
   keys(): readonly string[] {
-    return [...new Set(this.levels.flatMap((level) => level.keys()))];
+    return unique(this.levels.flatMap((level) => level.keys()));
   }
 }

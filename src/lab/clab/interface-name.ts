@@ -23,7 +23,7 @@ export function validateInterfaceName(name: string): LabFileProblem | undefined 
     return { message, expected: "a name without '%'" };
   }
   // The kernel treats the byte 0xa0 as whitespace, even inside a UTF-8 sequence.
-  if (name.includes(':') || name === '.' || name === '..' || hasNonBreakingSpaceByte(name)) {
+  if (name.includes(':') || name === '.' || name === '..' || Buffer.from(name).includes(0xa0)) {
     const message = `'${name}' is not a valid interface name`;
     return { message, expected: "a name without spaces or ':'" };
   }
@@ -36,10 +36,6 @@ export function validateInterfaceName(name: string): LabFileProblem | undefined 
     return { message, expected: `at most ${MAX_ALT_NAME_BYTES} (ALTIFNAMSIZ)` };
   }
   return undefined;
-}
-
-function hasNonBreakingSpaceByte(name: string): boolean {
-  return !/^[ -~]*$/u.test(name) && Buffer.from(name).includes(0xa0);
 }
 
 /**

@@ -1,11 +1,10 @@
+import { mapValues } from '../../collections/map-values.ts';
 import { nodeKeys } from './node-keys.ts';
 import { textMap } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 
 /** The schema of a node, a kind, a group or `defaults` in a lab file. */
-export const nodeShape: ValueShape = {
-  fields: Object.fromEntries(Object.entries(nodeKeys).map(([key, { shape }]) => [key, shape])),
-};
+export const nodeShape: ValueShape = { fields: mapValues(nodeKeys, ({ shape }) => shape) };
 
 export const topologyFields: FieldShapes = {
   defaults: nodeShape,

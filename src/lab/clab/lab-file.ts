@@ -1,5 +1,6 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Problem, SourcePosition } from '../../errors/chaos-error.ts';
+import { formatCount } from '../../scenario/format-count.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { suggestKey } from '../../scenario/foreign-keys.ts';
 import { readYaml } from '../../scenario/yaml.ts';
@@ -109,6 +110,12 @@ export class LabFile {
     return isMap(value) ? Object.keys(value) : [];
   }
 
+  /** Returns the path of each item of the list at `path`, or an empty list if there is no list. */
+  itemPathsAt(path: YamlPath): readonly YamlPath[] {
+    const value = this.valueAt(path);
+    return Array.isArray(value) ? value.map((_, index) => [...path, index]) : [];
+  }
+
   /** Returns the source text of the scalar at `path`, as Go's YAML libraries do for a string field. Null becomes ''. */
   textAt(path: YamlPath): string | undefined {
     return this.valueAt(path) === null ? '' : this.#document.textOf(path);
@@ -124,12 +131,12 @@ export class LabFile {
 
   reportProblem(path: YamlPath, problem: LabFileProblem, part: 'key' | 'value' = 'value'): void {
     const hint = problem.hint ?? this.#document.hintFor(path, part);
-    this.#addProblem(this.positionOf(path, part), hint === undefined ? problem : { ...problem, hint });
+    this.reportAt(this.positionOf(path, part), hint === undefined ? problem : { ...problem, hint });
   }
 
   /** Reports a problem at character `index` of the string at `path`. */
   reportInside(path: YamlPath, index: number, problem: LabFileProblem): void {
-    this.#addProblem(this.#toSourcePosition(this.#document.positionInside(path, index)), problem);
+    this.reportAt(this.#toSourcePosition(this.#document.positionInside(path, index)), problem);
   }
 
   /**
@@ -142,24 +149,20 @@ export class LabFile {
       return read() ?? null;
     } catch (error) {
       if (!(error instanceof ChaosError)) throw error;
-      for (const { position, ...problem } of error.problems) this.#addProblem(position, problem);
+      for (const { position, ...problem } of error.problems) this.reportAt(position, problem);
       if (error.problems.length === 0) this.reportProblem(path, { message: error.message });
       return undefined;
     }
   }
 
-  /** Reports a problem in another file that the lab file refers to. */
+  /** Reports a problem at a position in the lab file, or in another file that it refers to. */
   reportAt(position: SourcePosition, problem: LabFileProblem): void {
-    this.#addProblem(position, problem);
+    this.#problems.push({ position, ...problem });
   }
 
   reportUnknownKey(path: YamlPath, known: readonly string[], context: string): void {
     const key = String(path.at(-1));
     this.reportProblem(path, { message: `unknown key '${key}' in ${context}`, ...suggestKey(key, known) }, 'key');
-  }
-
-  #addProblem(position: SourcePosition, problem: LabFileProblem): void {
-    this.#problems.push({ position, ...problem });
   }
 
   /** @throws ChaosError 'invalid' with all problems, in file order */
@@ -171,7 +174,7 @@ export class LabFile {
       ({ position: a }, { position: b }) =>
         Number(a.file !== this.file) - Number(b.file !== this.file) || a.line - b.line || a.column - b.column,
     );
-    const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
+    const count = formatCount(problems.length, 'problem');
     throw new ChaosError('invalid', `the lab file ${this.file} has ${count}`, { problems });
   }
 }

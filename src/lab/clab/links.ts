@@ -63,10 +63,7 @@ class LinkReader {
   read(path: YamlPath): ParsedLinks['links'][number] | undefined {
     const value = this.#file.valueAt(path);
     if (!isMap(value)) {
-      this.#file.reportProblem(path, {
-        message: 'a link must be a map',
-        expected: "endpoints: ['a:eth1', 'b:eth1']",
-      });
+      this.#file.reportProblem(path, { message: 'a link must be a map', expected: "endpoints: ['a:eth1', 'b:eth1']" });
       return undefined;
     }
     const typeName = this.#file.textAt([...path, 'type']);
@@ -111,8 +108,7 @@ class LinkReader {
     const endpointsPath = [...path, 'endpoints'];
     const value = this.#file.valueAt(endpointsPath);
     if (!Array.isArray(value) || value.length !== 2) {
-      const count = Array.isArray(value) ? value.length : undefined;
-      const found = count === undefined ? 'has no endpoint list' : `has ${count}`;
+      const found = Array.isArray(value) ? `has ${value.length}` : 'has no endpoint list';
       const expected = isBriefFormat
         ? "endpoints: ['a:eth1', 'b:eth1']"
         : 'two entries such as {node: a, interface: eth1}';
@@ -137,26 +133,23 @@ class LinkReader {
    */
   #checkAddresses(path: YamlPath): void {
     for (const family of ['ipv4', 'ipv6'] as const) {
-      const list = this.#file.valueAt([...path, family]);
-      if (!Array.isArray(list)) continue;
-      list.forEach((_, index) => {
-        const text = (this.#file.textAt([...path, family, index]) ?? '').trim();
-        if (index < 2 && (text === '' || isPrefix(text, family))) return;
-        this.#file.reportProblem([...path, family, index], {
+      for (const [index, itemPath] of this.#file.itemPathsAt([...path, family]).entries()) {
+        const text = (this.#file.textAt(itemPath) ?? '').trim();
+        if (index < 2 && (text === '' || isPrefix(text, family))) continue;
+        this.#file.reportProblem(itemPath, {
           message:
             index < 2
               ? `'${text}' is not a valid endpoint address`
               : 'too many addresses: a link has only two endpoints',
           expected: family === 'ipv4' ? '10.0.0.1/31' : '2001:db8::1/64',
         });
-      });
+      }
     }
   }
 
   #readMtu(path: YamlPath): number | undefined {
     const mtu = this.#file.valueAt([...path, 'mtu']);
-    if (mtu === undefined || mtu === null || mtu === 0) return undefined;
-    if (typeof mtu !== 'number') return undefined;
+    if (typeof mtu !== 'number' || mtu === 0) return undefined;
     if (Number.isInteger(mtu) && mtu >= 68 && mtu <= 65535) return mtu;
     this.#file.reportProblem([...path, 'mtu'], {
       message: 'invalid MTU',

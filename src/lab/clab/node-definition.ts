@@ -30,10 +30,7 @@ export class NodeDefinition {
   }
 
   getList(key: string): readonly LocatedString[] {
-    const path = [...this.path, key];
-    const items = this.#file.valueAt(path);
-    if (!Array.isArray(items)) return [];
-    return items.flatMap((_, index) => this.#locatedString([...path, index]) ?? []);
+    return this.#file.itemPathsAt([...this.path, key]).flatMap((path) => this.#locatedString(path) ?? []);
   }
 
   getMap(key: string): ReadonlyMap<string, LocatedString> {

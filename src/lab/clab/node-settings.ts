@@ -50,16 +50,11 @@ class NodeSettingsReader {
     this.#node = node;
   }
 
-  /** Go truncates the fraction when it decodes an integer. */
-  #readInteger(key: string): number | undefined {
-    const value = this.#node.getNumber(key);
-    return value === undefined ? undefined : Math.trunc(value);
-  }
-
   read(): NodeSettings {
     const hostname = this.#node.getString('hostname')?.text;
     const user = this.#node.getString('user')?.text;
-    const delayS = this.#readInteger('startup-delay');
+    // Go truncates the fraction when it decodes an integer.
+    const delayS = Math.trunc(this.#node.getNumber('startup-delay') ?? 0);
     const command = [...this.#readCommand('entrypoint'), ...this.#readCommand('cmd')];
     const healthcheck = this.#readHealthCheck();
     const dns = this.#readDns();
@@ -72,7 +67,7 @@ class NodeSettingsReader {
     return {
       ...(hostname !== undefined && { hostname }),
       ...(user !== undefined && { user }),
-      ...(delayS !== undefined && delayS > 0 && { startupDelayS: delayS }),
+      ...(delayS > 0 && { startupDelayS: delayS }),
       ...(command.length > 0 && { command }),
       ...(healthcheck !== undefined && { healthcheck }),
       ...(dns !== undefined && { dns }),
@@ -145,9 +140,7 @@ class NodeSettingsReader {
   }
 
   #readStringList(path: YamlPath): readonly string[] {
-    const value = this.#file.valueAt(path);
-    if (!Array.isArray(value)) return [];
-    return value.map((_, index) => this.#file.textAt([...path, index]) ?? '');
+    return this.#file.itemPathsAt(path).map((itemPath) => this.#file.textAt(itemPath) ?? '');
   }
 
   #readTmpfs(): Readonly<Record<string, string>> {
@@ -174,18 +167,14 @@ class NodeSettingsReader {
 
   #readWaitFor(): readonly WaitFor[] {
     const waits = WAITING_STAGES.flatMap(([stage, before]) =>
-      this.#node.levels.toReversed().flatMap(({ path }) => {
-        const keyPath = [...path, 'stages', stage, 'wait-for'];
-        const list = this.#file.valueAt(keyPath);
-        return Array.isArray(list) ? list.map((_, index) => ({ at: [...keyPath, index], before })) : [];
-      }),
+      this.#node.listStageEntries(stage, 'wait-for').map((keyPath) => ({ keyPath, before })),
     );
-    const seen = new Set<string>();
-    return waits.flatMap(({ at: keyPath, before }) => {
+    const awaitedStages = new Set<string>();
+    return waits.flatMap(({ keyPath, before }) => {
       const node = this.#file.textAt([...keyPath, 'node']) ?? '';
       const stage = this.#file.textAt([...keyPath, 'stage']) ?? '';
-      if (seen.has(`${node} ${stage}`)) return [];
-      seen.add(`${node} ${stage}`);
+      if (awaitedStages.has(`${node} ${stage}`)) return [];
+      awaitedStages.add(`${node} ${stage}`);
       const until = STATE_AFTER_STAGE[stage];
       if (this.#file.valueAt(['topology', 'nodes', node]) === undefined || node === this.#node.name) {
         this.#file.reportProblem(keyPath, {
@@ -195,10 +184,7 @@ class NodeSettingsReader {
       }
       if (until === undefined) {
         const message = `cannot wait for the unknown stage '${stage}'`;
-        this.#file.reportProblem(keyPath, {
-          message,
-          expected: Object.keys(STATE_AFTER_STAGE).join(', '),
-        });
+        this.#file.reportProblem(keyPath, { message, expected: Object.keys(STATE_AFTER_STAGE).join(', ') });
         return [];
       }
       return [{ node, until, ...(before !== undefined && { before }) }];

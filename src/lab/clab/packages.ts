@@ -1,3 +1,4 @@
+import { unique } from '../../collections/lists.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
@@ -38,21 +39,20 @@ export function readPackages(
   for (const path of vars) checkVars(file, path);
   const keyPath = vars.map((path) => [...path, 'packages']).find((path) => file.valueAt(path) !== undefined);
   if (keyPath === undefined) return undefined;
-  const list = file.valueAt(keyPath) ?? [];
-  if (!Array.isArray(list)) {
+  if (!Array.isArray(file.valueAt(keyPath) ?? [])) {
     const message = "'packages' must be a list of Debian packages";
     file.reportProblem(keyPath, { message, expected: PACKAGES_EXAMPLE });
     return undefined;
   }
-  const names = list.map((_, index) => {
-    const name = file.textAt([...keyPath, index]) ?? '';
+  const names = file.itemPathsAt(keyPath).map((path) => {
+    const name = file.textAt(path) ?? '';
     if (!PACKAGE_NAME_PATTERN.test(name)) {
       const message = `'${name}' is not a valid Debian package name`;
-      file.reportProblem([...keyPath, index], { message, expected: PACKAGES_EXAMPLE });
+      file.reportProblem(path, { message, expected: PACKAGES_EXAMPLE });
     }
     return name;
   });
-  return { names: [...new Set(names)].sort(), keyPath };
+  return { names: unique(names).sort(), keyPath };
 }
 
 function checkVars(file: LabFile, path: YamlPath): void {
@@ -67,13 +67,11 @@ function checkVars(file: LabFile, path: YamlPath): void {
 
 /** Reports packages that are not in the Debian archive. */
 export function checkPackageNames(file: LabFile, keyPath: YamlPath, knownPackages: PackageNames): void {
-  const list = file.valueAt(keyPath);
-  if (knownPackages === undefined || !Array.isArray(list)) return;
-  list.forEach((_, index) => {
-    const name = file.textAt([...keyPath, index]) ?? '';
-    if (knownPackages.has(name) || !PACKAGE_NAME_PATTERN.test(name)) return;
+  if (knownPackages === undefined) return;
+  for (const path of file.itemPathsAt(keyPath)) {
+    const name = file.textAt(path) ?? '';
+    if (knownPackages.has(name) || !PACKAGE_NAME_PATTERN.test(name)) continue;
     const near = suggestName(name, knownPackages);
-    const message = `Debian has no package '${name}'`;
-    file.reportProblem([...keyPath, index], { message, ...(near !== undefined && { near }) });
-  });
+    file.reportProblem(path, { message: `Debian has no package '${name}'`, ...(near !== undefined && { near }) });
+  }
 }

@@ -1,5 +1,6 @@
 import { isMap } from '../../scenario/is-map.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
+import type { YamlPath } from '../../scenario/yaml.ts';
 import { findUnconfiguredDaemons, withAddedDaemons, findMissingDaemons } from '../../service/added-daemons.ts';
 import { foreignImage, findBuiltInImage, images } from '../../service/registry.ts';
 import type { ImageDefinition } from '../../service/service.ts';
@@ -53,6 +54,7 @@ export interface ParsedNode {
 }
 
 const IMAGE_LABEL = 'chaos.image';
+
 /** Reads a node with its inherited settings. If it cannot be started, reports the problems and returns undefined. */
 export function readNode(file: LabFile, name: string, context: ReadNodeContext): ParsedNode | undefined {
   const value = file.valueAt(['topology', 'nodes', name]);
@@ -88,13 +90,9 @@ class NodeReader {
       this.#file,
       this.#node.getList('binds'),
       { ...this.#context, expand: this.#expandMagicVariables },
-      (bind, message) => {
-        this.#reportIgnored('binds', bind, message);
-      },
+      (bind, message) => this.#reportIgnored('binds', bind.path, message),
     );
-    const exec = readExec(this.#file, this.#node, this.#expandMagicVariables, (key, at, message) => {
-      this.#reportIgnored(key, at, message);
-    });
+    const exec = readExec(this.#file, this.#node, this.#expandMagicVariables, this.#reportIgnored);
     const env = this.#readEnvironment();
     const settings = readNodeSettings(this.#file, this.#node, baseImage === foreignImage);
     if (kind === undefined || image === undefined) return undefined;
@@ -138,11 +136,8 @@ class NodeReader {
         hint: `use a built-in image instead, with --image '${imageName}=linux' or the label chaos.image`,
       });
     } else {
-      const names = this.#context.getAvailablePackages({
-        image: imageName,
-        mappedImage: image.name,
-      });
-      checkPackageNames(this.#file, keyPath, names);
+      const availablePackages = this.#context.getAvailablePackages({ image: imageName, mappedImage: image.name });
+      checkPackageNames(this.#file, keyPath, availablePackages);
     }
     return names;
   }
@@ -186,7 +181,8 @@ class NodeReader {
       return undefined;
     }
     if (kindSupport !== undefined) return kind;
-    const message = vendorKinds.includes(kind)
+    const isVendorKind = vendorKinds.includes(kind);
+    const message = isVendorKind
       ? `kind '${kind}' needs a vendor image, which the netns driver cannot run`
       : `unknown kind '${kind}'`;
     const near = suggestName(kind, Object.keys(nodeKinds));
@@ -194,10 +190,10 @@ class NodeReader {
       message,
       expected: 'linux or bridge',
       // Newer labs use the kind `frr`, which containerlab 0.79 does not have.
-      ...((vendorKinds.includes(kind) || kind === 'frr') && {
+      ...((isVendorKind || kind === 'frr') && {
         hint: 'you may be able to use FRRouting instead: kind: linux, image: quay.io/frrouting/frr',
       }),
-      ...(!vendorKinds.includes(kind) && near !== undefined && { near }),
+      ...(!isVendorKind && near !== undefined && { near }),
     });
     return undefined;
   }
@@ -209,7 +205,7 @@ class NodeReader {
     const other = kinds.find((kind) => kind.toLowerCase() === entry.text.toLowerCase());
     if (other === undefined) return;
     const message = `'${entry.text}' does not inherit from kinds.${other}, because containerlab matches these names case-sensitively`;
-    this.#reportIgnored('kind', entry, message);
+    this.#reportIgnored('kind', entry.path, message);
   }
 
   /** A group may be only a label, but a name similar to a defined group is probably a typo. */
@@ -217,10 +213,10 @@ class NodeReader {
     const { group } = this.#node;
     const groups = this.#file.keysAt(['topology', 'groups']);
     if (group === undefined || groups.includes(group.text)) return;
-    const near = suggestName(group.text, groups);
-    if (near === undefined) return;
-    const message = `group '${group.text}' is not defined, so the node inherits nothing from it; did you mean '${near}'?`;
-    this.#reportIgnored('group', group, message);
+    const similarGroup = suggestName(group.text, groups);
+    if (similarGroup === undefined) return;
+    const message = `group '${group.text}' is not defined, so the node inherits nothing from it; did you mean '${similarGroup}'?`;
+    this.#reportIgnored('group', group.path, message);
   }
 
   /** Returns the image in the lab file, after applying the image mapping. */
@@ -231,7 +227,7 @@ class NodeReader {
 
   #resolveImage(kind: string): ImageDefinition | undefined {
     if (kind === 'ovs-bridge' && this.#node.kind !== undefined) {
-      this.#reportIgnored('kind', this.#node.kind, 'using a Linux bridge instead of Open vSwitch');
+      this.#reportIgnored('kind', this.#node.kind.path, 'using a Linux bridge instead of Open vSwitch');
     }
     if (nodeKinds[kind] === 'bridge') return findBuiltInImage('bridge')?.image;
     const entry = this.#requestedImage();
@@ -242,15 +238,8 @@ class NodeReader {
       const message = `node '${this.#node.name}' has no image and does not inherit one`;
       // A misspelled kind or group may be the reason why the node inherits no image.
       const cause = this.#ignoredSettings.findLast(({ key }) => key === 'kind' || key === 'group');
-      this.#file.reportProblem(
-        this.#path,
-        {
-          message,
-          expected: `image: ${EXPECTED_IMAGES}`,
-          ...(cause !== undefined && { hint: cause.message }),
-        },
-        'key',
-      );
+      const problem = { message, expected: `image: ${EXPECTED_IMAGES}`, ...(cause && { hint: cause.message }) };
+      this.#file.reportProblem(this.#path, problem, 'key');
       return undefined;
     }
     // This label, which containerlab ignores, selects the built-in image that replaces a custom image.
@@ -278,17 +267,12 @@ class NodeReader {
     const hint = mode.text.startsWith('container:')
       ? `move the exec lines and link endpoints of '${this.#node.name}' to the node whose network it shares`
       : "remove network-mode: a lab never uses the host's network";
-    this.#file.reportProblem(mode.path, {
-      message,
-      expected: "'none', or no network-mode key",
-      hint,
-    });
+    this.#file.reportProblem(mode.path, { message, expected: "'none', or no network-mode key", hint });
   }
 
-  #reportIgnored(key: string, entry: LocatedString, message: string): void {
-    const position = this.#file.positionOf(entry.path);
-    this.#ignoredSettings.push({ node: this.#node.name, key, message, position });
-  }
+  readonly #reportIgnored = (key: string, path: YamlPath, message: string): void => {
+    this.#ignoredSettings.push({ node: this.#node.name, key, message, position: this.#file.positionOf(path) });
+  };
 
   /** Returns the variables of the `env-files`, overridden by `env`. */
   #readEnvironment(): Readonly<Record<string, string>> {
@@ -300,7 +284,7 @@ class NodeReader {
     const imported = env.get('__IMPORT_ENVS');
     if (imported?.text === 'true') {
       const message = 'host environment variables are not imported, because runs would then differ between machines';
-      this.#reportIgnored('env', imported, message);
+      this.#reportIgnored('env', imported.path, message);
     }
     const entries = Object.entries(toStringRecord(env)).filter(([name]) => name !== '__IMPORT_ENVS');
     return { ...variables, ...Object.fromEntries(entries) };

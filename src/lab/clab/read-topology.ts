@@ -1,8 +1,9 @@
 import { dirname, resolve } from 'node:path';
 import { groupBy } from '../../collections/group-by.ts';
+import { increment } from '../../collections/maps.ts';
 import { rejectForeignFile } from '../../scenario/foreign-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
-import { endpointName, isBridge } from '../topology.ts';
+import { endpointName, groupLinksByNode, isBridge } from '../topology.ts';
 import type { IgnoredSetting, Topology, TopologyLink, TopologyNode } from '../topology.ts';
 import type { LabDocument } from './document.ts';
 import { InheritedNode } from './inherited-node.ts';
@@ -54,6 +55,7 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
   const lab = openLabFile(text, file, options);
   const name = readName(lab);
   checkNodes(lab);
+  const isRunning = options.isRunning === true;
   const context = {
     labName: name,
     directory: options.directory ?? resolve(dirname(file)),
@@ -61,7 +63,7 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
     pathExists: options.exists,
     readFile: options.readFile,
     envFileCache: new Map(),
-    isRunning: options.isRunning === true,
+    isRunning,
     allowsForeignImages: options.foreignImages === true,
     mapImage: options.mapImage ?? ((image: string) => image),
     isPulled: options.isPulled ?? (() => false),
@@ -74,7 +76,6 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
     (node) => new InheritedNode(lab, node).getString('network-mode')?.text === 'none',
   );
   const parsedLinks = readLinks(lab, { names, nodesWithoutManagement: new Set(withoutManagement) });
-  const isRunning = options.isRunning === true;
   const lans = isRunning ? [] : parsedLinks.externalLans;
   const switches = lans.map((lan) => createLanSwitch(lab, lan, names));
   const links = assignLinkIds(lab, [...parsedLinks.links, ...switches.flatMap((each) => each.links)]);
@@ -126,8 +127,7 @@ export function readDocument(
   options: Pick<ReadTopologyOptions, 'environment' | 'variables'>,
 ): LabDocument {
   const lab = openLabFile(text, file, options);
-  const links = lab.valueAt(['topology', 'links']);
-  if (Array.isArray(links)) links.forEach((_, i) => checkLinkShape(lab, ['topology', 'links', i]));
+  for (const path of lab.itemPathsAt(['topology', 'links'])) checkLinkShape(lab, path);
   lab.throwIfInvalid();
   return lab.document();
 }
@@ -140,10 +140,7 @@ function openLabFile(
   rejectForeignFile(text, file);
   const lab = LabFile.read(text, file, options);
   if (!isMap(lab.valueAt([]))) {
-    lab.reportProblem([], {
-      message: 'a lab file must be a map',
-      expected: 'name: … and topology: …',
-    });
+    lab.reportProblem([], { message: 'a lab file must be a map', expected: 'name: … and topology: …' });
     lab.throwIfInvalid();
   }
   checkLabShape(lab);
@@ -163,16 +160,8 @@ function withExtraInterfaces(
   ends: ParsedLinks['looseEnds'],
   management: TopologyNode['management'],
 ): TopologyNode {
-  const looseEnds = ends.map(({ endpoint, mtu }) => ({
-    interface: endpoint.interface,
-    mac: endpoint.mac,
-    mtu,
-  }));
-  return {
-    ...node,
-    ...(management !== undefined && { management }),
-    ...(looseEnds.length > 0 && { looseEnds }),
-  };
+  const looseEnds = ends.map(({ endpoint, mtu }) => ({ interface: endpoint.interface, mac: endpoint.mac, mtu }));
+  return { ...node, ...(management !== undefined && { management }), ...(looseEnds.length > 0 && { looseEnds }) };
 }
 
 function readName(lab: LabFile): string {
@@ -205,8 +194,7 @@ function checkNodes(lab: LabFile): void {
  */
 function assignLinkIds(lab: LabFile, links: ParsedLinks['links']): readonly TopologyLink[] {
   const linkCountByNodePair = new Map<string, number>();
-  for (const link of links)
-    linkCountByNodePair.set(nodePairKey(link), (linkCountByNodePair.get(nodePairKey(link)) ?? 0) + 1);
+  for (const link of links) increment(linkCountByNodePair, nodePairKey(link));
   const firstLineByName = new Map<string, number>();
   return links.map(({ name, path, ...link }) => {
     const firstLine = firstLineByName.get(name ?? '');
@@ -227,13 +215,9 @@ function nodePairKey(link: Pick<TopologyLink, 'a' | 'b'>): string {
 
 /** Lets each node's image validate the node's environment variables. */
 function checkImageEnvironments(lab: LabFile, nodes: readonly ParsedNode[], links: readonly TopologyLink[]): void {
-  const linksByNode = groupBy(
-    links.flatMap((link) => [...new Set([link.a.node, link.b.node])].map((node) => ({ node, link }))),
-    ({ node }) => node,
-  );
+  const linksByNode = groupLinksByNode(links);
   for (const { node, image } of nodes) {
-    const nodeLinks = (linksByNode.get(node.name) ?? []).map(({ link }) => link);
-    for (const { variable, ...problem } of image.validate?.(node, nodeLinks) ?? []) {
+    for (const { variable, ...problem } of image.validate?.(node, linksByNode.get(node.name) ?? []) ?? []) {
       const entry = new InheritedNode(lab, node.name).getMap('env').get(variable);
       const path = entry?.path ?? ['topology', 'nodes', node.name];
       lab.reportProblem(path, problem, entry === undefined ? 'key' : 'value');

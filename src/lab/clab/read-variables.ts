@@ -16,15 +16,12 @@ export function readVariables(text: string, file: string): TemplateValue {
   const { node } = document.root;
   const value = toTemplateValue(node);
   if (node.type === 'mapping' || value === undefined) return value;
-  throw new ChaosError('invalid', `cannot read template variables from ${file}`, {
-    problems: [
-      {
-        position: document.positionOf([]),
-        message: 'the variables must be a map',
-        expected: 'name: value',
-      },
-    ],
-  });
+  const problem = {
+    position: document.positionOf([]),
+    message: 'the variables must be a map',
+    expected: 'name: value',
+  };
+  throw new ChaosError('invalid', `cannot read template variables from ${file}`, { problems: [problem] });
 }
 
 /** A key without a value becomes Go's nil, like a missing key. */

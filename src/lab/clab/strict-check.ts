@@ -1,9 +1,10 @@
+import { mapValues } from '../../collections/map-values.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { parseGoBoolean, parseGoInteger, parseGoNumber, isGoDuration } from './go-scalars.ts';
 import { labFields, nodeShape, topologyFields } from './lab-fields.ts';
 import type { LabFile } from './lab-file.ts';
-import { getElementShape, getShapeFields, parseLinkType } from './shape.ts';
+import { getShapeFields, parseLinkType } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 
 /**
@@ -28,34 +29,28 @@ export function checkStrictly(file: LabFile, path: YamlPath, shape: ValueShape, 
     return;
   }
   if (typeof shape !== 'string' && 'map' in shape) {
-    if (!isMap(value)) return reportWrongType(expectedMap(shape));
-    for (const key of Object.keys(value)) {
-      checkElement(file, [...path, key], shape.map, subject);
-    }
+    if (!isMap(value)) return reportWrongType(shape.map === 'text' ? 'a map of strings: {NAME: value}' : 'a map');
+    for (const key of Object.keys(value)) checkElement(file, [...path, key], shape.map, subject);
     return;
   }
   if (typeof shape !== 'string' && 'list' in shape) {
-    if (!Array.isArray(value)) return reportWrongType(expectedList(shape));
-    value.forEach((_, index) => {
-      checkElement(file, [...path, index], shape.list, subject);
-    });
+    if (!Array.isArray(value))
+      return reportWrongType(shape.list === 'text' ? "a list of strings: ['…', '…']" : 'a list');
+    for (const itemPath of file.itemPathsAt(path)) checkElement(file, itemPath, shape.list, subject);
     return;
   }
   if (typeof value === 'object') return reportWrongType(expectedScalar(shape));
-  if (!isValidScalar(file.textAt(path) ?? '', file.isPlain(path), shape)) {
-    const expected = expectedScalar(shape);
-    file.reportProblem(path, {
-      message: `${subject} cannot be '${file.textAt(path) ?? ''}'`,
-      expected,
-    });
+  const text = file.textAt(path) ?? '';
+  if (!isValidScalar(text, file.isPlain(path), shape)) {
+    file.reportProblem(path, { message: `${subject} cannot be '${text}'`, expected: expectedScalar(shape) });
   }
 }
 
 /** Checks a lab file except for its links, which `readLinks` checks. */
 export function checkLabShape(file: LabFile): void {
   checkFields(file, [], { ...labFields, topology: 'any' }, 'a lab file');
-  const anyFields = Object.keys(topologyFields).map((key) => [key, 'any'] as const);
-  checkFields(file, ['topology'], Object.fromEntries(anyFields), "'topology'");
+  const uncheckedFields = mapValues(topologyFields, () => 'any' as const);
+  checkFields(file, ['topology'], uncheckedFields, "'topology'");
   checkStrictly(file, ['topology', 'defaults'], nodeShape, "'defaults'");
   for (const [section, noun] of [
     ['kinds', 'kind'],
@@ -138,14 +133,6 @@ function expectedScalar(shape: ValueShape): string {
     default:
       return 'a string';
   }
-}
-
-function expectedList(shape: ValueShape): string {
-  return getElementShape(shape) === 'text' ? "a list of strings: ['…', '…']" : 'a list';
-}
-
-function expectedMap(shape: ValueShape): string {
-  return getElementShape(shape) === 'text' ? 'a map of strings: {NAME: value}' : 'a map';
 }
 
 function describeType(value: unknown): string {

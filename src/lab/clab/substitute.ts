@@ -1,4 +1,4 @@
-import { ChaosError, type SourcePosition } from '../../errors/chaos-error.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { TextLines, MappedTextBuilder, type MappedText } from './mapped-text.ts';
 import { lexVariables, type SubstitutionToken, type SubstitutionOperator } from './substitute-lexer.ts';
@@ -18,27 +18,22 @@ export interface SubstitutedText extends MappedText {
  * @throws ChaosError 'invalid' if a closing brace is missing
  */
 export function substitute(source: string, environment: Environment, file: string): SubstitutedText {
-  const lines = new TextLines(source, file);
-  return new SubstitutionParser(lexVariables(source), environment, (offset) => lines.positionAt(offset)).run();
+  return new SubstitutionParser(lexVariables(source), environment, new TextLines(source, file)).run();
 }
 
 class SubstitutionParser {
   readonly #tokens: readonly SubstitutionToken[];
   readonly #environment: Environment;
-  readonly #positionAt: (offset: number) => SourcePosition;
+  readonly #lines: TextLines;
   readonly #builder = new MappedTextBuilder();
   readonly #droppedOperators: { offset: number; text: string }[] = [];
   readonly #unsetVariables: { offset: number; name: string }[] = [];
   #tokenIndex = 0;
 
-  constructor(
-    tokens: readonly SubstitutionToken[],
-    environment: Environment,
-    positionAt: (offset: number) => SourcePosition,
-  ) {
+  constructor(tokens: readonly SubstitutionToken[], environment: Environment, lines: TextLines) {
     this.#tokens = tokens;
     this.#environment = environment;
-    this.#positionAt = positionAt;
+    this.#lines = lines;
   }
 
   run(): SubstitutedText {
@@ -65,9 +60,7 @@ class SubstitutionParser {
   }
 
   #nextToken(): SubstitutionToken | undefined {
-    const token = this.#tokens[this.#tokenIndex];
-    this.#tokenIndex += 1;
-    return token;
+    return this.#tokens[this.#tokenIndex++];
   }
 
   #recordIfUnset(value: string): void {
@@ -89,7 +82,7 @@ class SubstitutionParser {
   #parseBraced(left: SubstitutionToken): string {
     const name = this.#nextToken()?.text ?? '';
     let operator: SubstitutionOperator | undefined;
-    let operand: (() => string) | undefined;
+    let operand: string | undefined;
     let operandText = '';
     for (;;) {
       const token = this.#nextToken();
@@ -98,12 +91,10 @@ class SubstitutionParser {
       }
       if (token.type === 'right') break;
       if (token.type === 'variable') {
-        const inner = token.text.replace(/^\$/, '');
-        operand = () => this.#resolveVariable(inner);
+        operand = this.#resolveVariable(token.text.replace(/^\$/, ''));
       } else if (token.type === 'text') {
-        const text = token.text + this.#readTextUntilBrace();
-        operandText = text;
-        operand = () => text;
+        operandText = token.text + this.#readTextUntilBrace();
+        operand = operandText;
       } else if (token.type !== 'left') operator = token.type;
     }
     if (operator === undefined && operandText !== '') {
@@ -123,31 +114,27 @@ class SubstitutionParser {
     }
   }
 
-  #applyOperator(
-    name: string,
-    operator: SubstitutionOperator | undefined,
-    operand: (() => string) | undefined,
-  ): string {
+  #applyOperator(name: string, operator: SubstitutionOperator | undefined, operand: string | undefined): string {
     const value = this.#resolveVariable(name);
     if (operator === undefined || operand === undefined) return value;
     const isSet = this.#lookUp(name) !== undefined;
     switch (operator) {
       case ':-':
       case ':=':
-        return value === `$${name}` ? operand() : value;
+        return value === `$${name}` ? operand : value;
       case '+':
       case ':+':
-        return isSet ? operand() : '';
+        return isSet ? operand : '';
       case '-':
       case '=':
-        return isSet ? value : operand();
+        return isSet ? value : operand;
       default:
         return operator satisfies never;
     }
   }
 
   #unclosedError(token: SubstitutionToken): ChaosError {
-    const position = this.#positionAt(token.start);
+    const position = this.#lines.positionAt(token.start);
     const problem = {
       position,
       message: "'${' is not closed on the same line",

@@ -1,3 +1,5 @@
+import { compareText } from '../../collections/lists.ts';
+
 /** A value in a template. Undefined represents Go's nil, the value of a variable that no file defines. */
 export type TemplateValue =
   string | number | boolean | undefined | readonly TemplateValue[] | { readonly [key: string]: TemplateValue };
@@ -94,7 +96,7 @@ function isEqual(a: TemplateValue, b: TemplateValue): boolean {
 
 function compare(a: TemplateValue, b: TemplateValue): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
-  if (typeof a === 'string' && typeof b === 'string') return a < b ? -1 : a > b ? 1 : 0;
+  if (typeof a === 'string' && typeof b === 'string') return compareText(a, b);
   throw new RangeError(TYPE_MISMATCH_MESSAGE);
 }
 

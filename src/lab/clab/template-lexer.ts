@@ -71,20 +71,20 @@ function readAction(source: string, open: number, trimsPreviousText: boolean, ch
       if (rest === '') throw new TemplateError(open, "'{{' is never closed");
       throw new TemplateError(position, `unexpected '${rest}' in a template`);
     }
-    tokens.push(toToken(match.groups, position, whitespaceLength > 0));
+    tokens.push({ ...classifyToken(match.groups), offset: position, hasLeadingSpace: whitespaceLength > 0 });
     position += match[0].length;
   }
 }
 
-function toToken(groups: Readonly<Record<string, string | undefined>>, offset: number, spaced: boolean): TemplateToken {
+function classifyToken(groups: Readonly<Record<string, string | undefined>>): Pick<TemplateToken, 'type' | 'text'> {
   const { variable, field, number, name, quoted, raw, mark = '' } = groups;
-  if (variable !== undefined) return { type: 'variable', offset, text: variable.slice(1), hasLeadingSpace: spaced };
-  if (field !== undefined) return { type: 'field', offset, text: field.slice(1), hasLeadingSpace: spaced };
-  if (number !== undefined) return { type: 'number', offset, text: number, hasLeadingSpace: spaced };
-  if (name !== undefined) return { type: 'name', offset, text: name, hasLeadingSpace: spaced };
-  if (quoted !== undefined) return { type: 'text', offset, text: unquote(quoted), hasLeadingSpace: spaced };
-  if (raw !== undefined) return { type: 'text', offset, text: raw.slice(1, -1), hasLeadingSpace: spaced };
-  return { type: 'punctuation', offset, text: mark, hasLeadingSpace: spaced };
+  if (variable !== undefined) return { type: 'variable', text: variable.slice(1) };
+  if (field !== undefined) return { type: 'field', text: field.slice(1) };
+  if (number !== undefined) return { type: 'number', text: number };
+  if (name !== undefined) return { type: 'name', text: name };
+  if (quoted !== undefined) return { type: 'text', text: unquote(quoted) };
+  if (raw !== undefined) return { type: 'text', text: raw.slice(1, -1) };
+  return { type: 'punctuation', text: mark };
 }
 
 function unquote(text: string): string {

@@ -55,18 +55,18 @@ class TemplateParser {
   }
 
   run(): readonly TemplateNode[] {
-    const { parseNodes, end } = this.#parseNodes();
+    const { nodes, end } = this.#parseNodes();
     if (end !== undefined) throw new TemplateError(this.#offset, `'${end}' has no matching 'if', 'with' or 'range'`);
-    return parseNodes;
+    return nodes;
   }
 
   /** Parses nodes up to `end` or `else`, and consumes that keyword. */
-  #parseNodes(): { parseNodes: readonly TemplateNode[]; end: 'end' | 'else' | undefined } {
+  #parseNodes(): { nodes: readonly TemplateNode[]; end: 'end' | 'else' | undefined } {
     const nodes: TemplateNode[] = [];
     for (;;) {
       const chunk = this.#chunks[this.#chunkIndex];
       this.#chunkIndex += 1;
-      if (chunk === undefined) return { parseNodes: nodes, end: undefined };
+      if (chunk === undefined) return { nodes, end: undefined };
       if (chunk.type === 'text') {
         nodes.push(chunk);
         continue;
@@ -77,7 +77,7 @@ class TemplateParser {
       const keyword = this.#peek()?.type === 'name' ? this.#peek()?.text : undefined;
       if (keyword === 'end' || keyword === 'else') {
         this.#tokenIndex += 1;
-        return { parseNodes: nodes, end: keyword };
+        return { nodes, end: keyword };
       }
       if (chunk.tokens.length > 0) nodes.push(this.#parseAction(chunk.offset, keyword));
     }
@@ -113,10 +113,10 @@ class TemplateParser {
         this.#expectEnd();
         const rest = this.#parseNodes();
         if (rest.end !== 'end') throw new TemplateError(offset, `'${type}' has no 'end'`);
-        otherwise = rest.parseNodes;
+        otherwise = rest.nodes;
       }
     }
-    return { type, offset, pipe, body: body.parseNodes, otherwise };
+    return { type, offset, pipe, body: body.nodes, otherwise };
   }
 
   #peek(ahead = 0): TemplateToken | undefined {
@@ -136,22 +136,24 @@ class TemplateParser {
   #parsePipeline(): TemplatePipeline {
     const offset = this.#peek()?.offset ?? this.#offset;
     const variables: string[] = [];
-    let declares = false;
+    let isDeclaration = false;
     const first = this.#peek();
-    const ahead = this.#isPunctuation(',', 1) ? 3 : 1;
-    const assigns = this.#isPunctuation(':=', ahead) || this.#isPunctuation('=', ahead);
-    if (first?.type === 'variable' && assigns) {
+    // The assignment operator follows one variable (`$a :=`) or two (`$a, $b :=`).
+    const hasTwoVariables = this.#isPunctuation(',', 1);
+    const operatorIndex = hasTwoVariables ? 3 : 1;
+    const isAssignment = this.#isPunctuation(':=', operatorIndex) || this.#isPunctuation('=', operatorIndex);
+    if (first?.type === 'variable' && isAssignment) {
       variables.push(first.text);
-      if (ahead === 3) variables.push(this.#peek(2)?.text ?? '');
-      declares = this.#isPunctuation(':=', ahead);
-      this.#tokenIndex += ahead + 1;
+      if (hasTwoVariables) variables.push(this.#peek(2)?.text ?? '');
+      isDeclaration = this.#isPunctuation(':=', operatorIndex);
+      this.#tokenIndex += operatorIndex + 1;
     }
     const commands: TemplateCommand[] = [this.#parseCommand()];
     while (this.#isPunctuation('|')) {
       this.#tokenIndex += 1;
       commands.push(this.#parseCommand());
     }
-    return { offset, variables, isDeclaration: declares, commands };
+    return { offset, variables, isDeclaration, commands };
   }
 
   #parseCommand(): TemplateCommand {

@@ -28,9 +28,7 @@ export function renderTemplate(source: string, data: TemplateValue, file: string
           ? `define the value in ${file.replace(/^.*\/|\.[^./]*$/gu, '')}_vars.yml next to the lab file`
           : 'lab files are read as Go templates; render this one with containerlab deploy --export-rendered, or rewrite it as plain YAML',
     };
-    throw new ChaosError('invalid', `cannot render the template ${file}`, {
-      problems: [problem],
-    });
+    throw new ChaosError('invalid', `cannot render the template ${file}`, { problems: [problem] });
   }
 }
 
@@ -47,6 +45,7 @@ class LoopSignal extends Error {
 class TemplateRenderer {
   readonly builder = new MappedTextBuilder();
   readonly #variables: { name: string; value: TemplateValue }[];
+  /** The value of `.` in the template. */
   #dot: TemplateValue;
 
   constructor(data: TemplateValue) {
@@ -66,11 +65,8 @@ class TemplateRenderer {
       case 'output': {
         const value = this.#evaluatePipeline(node.pipe);
         if (node.pipe.variables.length > 0) return;
-        this.builder.add(
-          withTemplateErrors(node.pipe.offset, () => formatTemplateValue(value)),
-          node.offset,
-          false,
-        );
+        const text = withTemplateErrors(node.pipe.offset, () => formatTemplateValue(value));
+        this.builder.add(text, node.offset, false);
         return;
       }
       case 'if':

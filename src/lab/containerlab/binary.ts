@@ -11,7 +11,7 @@ const PACKAGE = 'github.com/srl-labs/containerlab';
 const MODULE_FILES = ['go.mod', 'go.sum'];
 
 /** Both src/lab/containerlab and dist/lab/containerlab are three levels below the package root. */
-const moduleDirectory = join(dirname(fileURLToPath(import.meta.url)), ...['..', '..', '..', 'labs', 'containerlab']);
+const moduleDirectory = join(dirname(fileURLToPath(import.meta.url)), '../../../labs/containerlab');
 
 /**
  * Returns the path of the containerlab binary that chaos builds from a pinned version, or undefined if it has not been
@@ -69,11 +69,7 @@ export async function buildContainerlab(environment: Environment, onProgress: (l
 function binaryPath(environment: Environment): string {
   const digest = createHash('sha256');
   for (const file of MODULE_FILES) digest.update(readFileSync(join(moduleDirectory, file)));
-  return join(cacheDirectory(environment), digest.digest('hex').slice(0, 16), 'containerlab');
-}
-
-function cacheDirectory(environment: Environment): string {
-  return join(userCacheDirectory(environment), 'containerlab');
+  return join(userCacheDirectory(environment), 'containerlab', digest.digest('hex').slice(0, 16), 'containerlab');
 }
 
 function runGoBuild(

@@ -1,6 +1,7 @@
 import { mkdirSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
+import { errorMessage } from '../../errors/chaos-error.ts';
 import { removeCgroup } from '../../linux/process/cgroups.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import type { ContainerImagesRequest } from './container-images.ts';
@@ -25,7 +26,7 @@ async function main({ archive, disk, work, images }: ContainerImagesRequest): Pr
   libc.mount('chaos', '/run', 'tmpfs', 0, 'mode=755');
   mkdirSync(WORK_DIRECTORY);
   // Docker would write its key to /etc, and containerd would create a directory in /opt.
-  coverWithOverlay(['/etc'], WORK_DIRECTORY);
+  coverWithOverlay('/etc', WORK_DIRECTORY);
   isolateNewEntries('/opt');
   const dataRoot = join(WORK_DIRECTORY, 'docker');
   const cgroupParent = `chaos-${basename(work)}`;
@@ -36,7 +37,7 @@ async function main({ archive, disk, work, images }: ContainerImagesRequest): Pr
     logPath: join(work, 'dockerd.log'),
     signal: new AbortController().signal,
   });
-  await loadImages(daemon.docker, { archive });
+  await loadImages(daemon.docker, archive);
   await daemon.stop();
   // The cgroup is not in a namespace, so it would outlive the sandbox.
   await removeCgroup(cgroupParent);
@@ -62,6 +63,6 @@ async function createExt4Image(dataRoot: string, path: string): Promise<void> {
 // The files that root creates must be readable by all users.
 process.umask(0o022);
 main(JSON.parse(process.argv[2] ?? '') as ContainerImagesRequest).catch((error: unknown) => {
-  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(`${errorMessage(error)}\n`);
   process.exitCode = 1;
 });

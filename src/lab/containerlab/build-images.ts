@@ -1,9 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';
+import { readLogTail } from '../log-tail.ts';
 import type { ContainerImagesRequest } from './container-images.ts';
 
 const PACKAGE_BY_PROGRAM = {
@@ -38,8 +38,7 @@ export async function buildImagesInSandbox(
   });
   for await (const line of child) onProgress(line);
   if ((await child).exitCode === 0) return;
-  const hint = readFileSync(log, 'utf8').trimEnd().split('\n').slice(-12).join('\n');
-  throw new ChaosError('cannot-run-here', 'the images could not be built', { hint });
+  throw new ChaosError('cannot-run-here', 'the images could not be built', { hint: readLogTail(log, 12) });
 }
 
 /** @throws ChaosError 'cannot-run-here' with the missing packages */

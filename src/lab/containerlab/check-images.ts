@@ -1,5 +1,7 @@
 import type Docker from 'dockerode';
+import { unique } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { dockerStatusCode } from '../../undo/docker.ts';
 import type { TopologyNode } from '../topology.ts';
 import { imageSetBuildCommand, listContainerImages } from './image-sets.ts';
 import type { LabDocker } from './lab-docker.ts';
@@ -17,7 +19,7 @@ export async function checkDockerImages({ docker, runId }: LabDocker, nodes: rea
   if (missing.length === 0) return;
   const descriptions = missing.map((node) => `${dockerImageName(node)} (node '${node.name}')`);
   throw new ChaosError('lab-failed', `images are missing from ${describeDocker(runId)}: ${descriptions.join(', ')}`, {
-    hint: [...new Set(missing.map((node) => missingImageHint(node, nodes, runId)))].join('\n'),
+    hint: unique(missing.map((node) => missingImageHint(node, nodes, runId))).join('\n'),
   });
 }
 
@@ -33,25 +35,27 @@ async function hasImage(docker: Docker, image: string): Promise<boolean> {
     await docker.getImage(image).inspect();
     return true;
   } catch (error) {
-    if ((error as { readonly statusCode?: number }).statusCode === 404) return false;
+    if (dockerStatusCode(error) === 404) return false;
     throw error;
   }
 }
 
-function describeDocker(run: string | null): string {
-  return run === null
+function describeDocker(runId: string | null): string {
+  return runId === null
     ? "the run's private Docker, which has only the images from 'chaos lab images build'"
     : "the host's Docker";
 }
 
-function missingImageHint(node: TopologyNode, nodes: readonly TopologyNode[], run: string | null): string {
+function missingImageHint(node: TopologyNode, nodes: readonly TopologyNode[], runId: string | null): string {
+  const isPrivateDocker = runId === null;
+  const buildCommand = (forNodes: readonly TopologyNode[]): string =>
+    `sudo ${imageSetBuildCommand(listContainerImages({ nodes: forNodes })).join(' ')}`;
   if (node.foreign === undefined) {
-    const builtInNodes = nodes.filter(({ foreign }) => foreign === undefined);
-    const build = `sudo ${imageSetBuildCommand(listContainerImages({ nodes: builtInNodes })).join(' ')}`;
-    return run === null ? build : `${build} --docker host`;
+    const build = buildCommand(nodes.filter(({ foreign }) => foreign === undefined));
+    return isPrivateDocker ? build : `${build} --docker host`;
   }
   const label = 'set labels: {chaos.image: linux} in the lab file to use a built-in image instead';
-  return run === null
-    ? `sudo ${imageSetBuildCommand(listContainerImages({ nodes })).join(' ')}; or pass --docker host to use the images of the host's Docker; or ${label}`
+  return isPrivateDocker
+    ? `${buildCommand(nodes)}; or pass --docker host to use the images of the host's Docker; or ${label}`
     : `docker pull ${node.image}; or set image-pull-policy: IfNotPresent in the lab file; or ${label}`;
 }

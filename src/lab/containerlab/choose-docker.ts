@@ -47,24 +47,18 @@ export function chooseDocker(request: DockerRequest, availabilities: DockerAvail
       hint: 'use --clock real or --driver netns',
     });
   }
-  const locations = candidateLocations(request);
   const rejected: string[] = [];
-  for (const location of locations) {
+  const fixes: string[] = [];
+  for (const location of candidateLocations(request)) {
     const availability = availabilities[location];
-    if (!availability.works) {
-      rejected.push(`${DOCKER_LOCATION_LABELS[location]}: ${availability.detail}`);
-      continue;
+    const label = DOCKER_LOCATION_LABELS[location];
+    if (availability.works) {
+      const reasons = [`${label} (${availability.detail})`, ...rejected.map((each) => `cannot use ${each}`)];
+      return { place: location, why: reasons.join('; ') };
     }
-    const reasons = [
-      `${DOCKER_LOCATION_LABELS[location]} (${availability.detail})`,
-      ...rejected.map((each) => `cannot use ${each}`),
-    ];
-    return { place: location, why: reasons.join('; ') };
+    rejected.push(`${label}: ${availability.detail}`);
+    if (availability.fix !== undefined) fixes.push(availability.fix.join(' '));
   }
-  const fixes = locations.flatMap((location) => {
-    const availability = availabilities[location];
-    return !availability.works && availability.fix !== undefined ? [availability.fix.join(' ')] : [];
-  });
   const canUseEmbedded = request.kernel === 'host' && request.docker !== 'host' && availabilities.guest.works;
   if (canUseEmbedded) fixes.push('--kernel embedded');
   throw new ChaosError('cannot-run-here', `no usable Docker was found for this lab: ${rejected.join('; ')}`, {

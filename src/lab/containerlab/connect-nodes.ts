@@ -2,9 +2,9 @@ import { createUnconnectedInterfaces } from '../loose-end.ts';
 import { images } from '../../service/registry.ts';
 import type { WireSpec } from '../../wire/link-namespace.ts';
 import type { LabContext } from '../lab.ts';
-import { startNodeServices } from '../start-node.ts';
+import { restartNodeServices } from '../start-node.ts';
 import { mergeSysctls, toSysctlNode, hasSysctlValue, isNetworkSysctl, setSysctl } from '../set-sysctl.ts';
-import type { Topology } from '../topology.ts';
+import { listNodeInterfaces, type Topology } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
 import type { ContainerEvents } from './container-events.ts';
 import { copyBinds, getPersistentDirectories, containerLogPath, prepareContainerFiles } from './container-files.ts';
@@ -58,9 +58,8 @@ function createPowerControl(
 ): ContainerPower {
   const { name, level } = node;
   const { linkNamespace } = context;
-  const ends = wires.flatMap(({ a, b }) => [a, b]);
-  return new ContainerPower(node, node.dockerContainer, events, {
-    linkInterfaces: ends.filter((end) => end.node === name).map((end) => end.interface),
+  return new ContainerPower(node, events, {
+    linkInterfaces: listNodeInterfaces(name, wires),
     persistentDirectories: getPersistentDirectories(node.topology),
     setPeerCarrier: (alive) => {
       linkNamespace.setNodeAlive(name, alive);
@@ -80,11 +79,7 @@ function createPowerControl(
       linkNamespace.setNodeAlive(name, true);
       await linkNamespace.addWires(wires);
     },
-    // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
-    startServices: () => {
-      const start = prepareContainerFiles(node, topology, context);
-      return startNodeServices(node, start, { ...context, signal: new AbortController().signal });
-    },
+    startServices: () => restartNodeServices(node, prepareContainerFiles(node, topology, context), context),
     onPowerChange: (isOn, end) => {
       context.onEvent(
         isOn

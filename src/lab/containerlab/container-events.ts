@@ -96,10 +96,7 @@ export class ContainerEvents {
 }
 
 /** Docker, like a shell, reports death by signal N as exit code 128 + N. */
-export function decodeDockerExitCode(code: number): {
-  readonly code: number | null;
-  readonly signal: string | null;
-} {
+export function decodeDockerExitCode(code: number): Pick<NodeInitExit, 'code' | 'signal'> {
   const signal = Object.entries(constants.signals).find(([, number]) => number === code - 128)?.[0];
   return signal === undefined ? { code, signal: null } : { code: null, signal };
 }

@@ -1,5 +1,6 @@
 import { createWriteStream } from 'node:fs';
 import { Writable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { BoundedOutput, killOnTimeoutOrAbort } from '../../linux/process/spawn.ts';
 import { killTree } from '../../linux/process/kill-tree.ts';
@@ -92,7 +93,7 @@ async function waitForExitCode(exec: Docker.Exec): Promise<number> {
   for (;;) {
     const { Running, ExitCode } = await exec.inspect();
     if (!Running && ExitCode !== null) return ExitCode;
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await sleep(POLL_MS);
   }
 }
 
@@ -102,7 +103,7 @@ async function waitForPid(exec: Docker.Exec): Promise<number | null> {
     const { Running, Pid, ExitCode } = await exec.inspect();
     if (Running && Pid > 0) return Pid;
     if (!Running && ExitCode !== null) return null;
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await sleep(POLL_MS);
   }
 }
 

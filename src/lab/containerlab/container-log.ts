@@ -32,6 +32,8 @@ export async function streamContainerLog(container: Docker.Container, path: stri
   stream.once('error', () => file?.end());
 }
 
+const FRAME_HEADER_BYTES = 8;
+
 /**
  * Decodes Docker's log stream for a container without a terminal, in which stdout and stderr are multiplexed. Each
  * frame has an 8-byte header: the stream type, three zero bytes, and the payload length as a big-endian u32.
@@ -42,10 +44,10 @@ class LogFrameDecoder {
   decode(chunk: Buffer): readonly Buffer[] {
     const payloads: Buffer[] = [];
     let rest = Buffer.concat([this.#pendingBytes, chunk]);
-    for (; rest.length >= 8;) {
-      const end = 8 + rest.readUInt32BE(4);
+    while (rest.length >= FRAME_HEADER_BYTES) {
+      const end = FRAME_HEADER_BYTES + rest.readUInt32BE(4);
       if (rest.length < end) break;
-      payloads.push(rest.subarray(8, end));
+      payloads.push(rest.subarray(FRAME_HEADER_BYTES, end));
       rest = rest.subarray(end);
     }
     this.#pendingBytes = rest;

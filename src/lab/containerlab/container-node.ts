@@ -153,11 +153,7 @@ function openNamespace(pid: number, namespace: string): number {
 }
 
 function openOtherNamespaces(pid: number): Omit<NamespaceFds, 'net'> {
-  return {
-    mnt: openNamespace(pid, 'mnt'),
-    uts: openNamespace(pid, 'uts'),
-    pid: openNamespace(pid, 'pid'),
-  };
+  return { mnt: openNamespace(pid, 'mnt'), uts: openNamespace(pid, 'uts'), pid: openNamespace(pid, 'pid') };
 }
 
 function isPaused(error: unknown): boolean {

@@ -1,35 +1,29 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type Docker from 'dockerode';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { LinkSettings } from '../../linux/rtnetlink/link-settings.ts';
-import { closeNamespaces, inNetns, createNamespaces } from '../../linux/syscall/namespaces.ts';
+import { closeNamespaces } from '../../linux/syscall/namespaces.ts';
+import { dockerStatusCode } from '../../undo/docker.ts';
 import type { NodeInitExit, NodePower } from '../lab.ts';
-import { clearNetworkNamespace, moveInterfaces, setInterfacesUp, readInitialLinks, resetLinks } from '../park-wires.ts';
+import {
+  clearNetworkNamespace,
+  createParkingNamespace,
+  readInitialLinks,
+  setInterfacesUp,
+  unparkInterfaces,
+  type PowerHooks,
+} from '../park-wires.ts';
 import type { ContainerEvents } from './container-events.ts';
 import type { ContainerNode } from './container-node.ts';
 
 /** The callbacks that the driver provides for powering a container off and on. */
-export interface ContainerPowerHooks {
-  /** The node's interfaces that are link endpoints. */
-  readonly linkInterfaces: readonly string[];
+interface ContainerPowerHooks extends PowerHooks {
   /** The directories whose files survive a power loss. */
   readonly persistentDirectories: readonly string[];
-  /** Sets whether the peers of the node's links have carrier. */
-  setPeerCarrier(alive: boolean): void;
   /** Restores the bound files before chaos restarts the container. */
   restoreBinds(): void;
-  /** Sets the sysctls, before the interfaces exist. */
-  prepareNetns(): void;
   /** Registers the node's new network namespace with the link namespace. Resolves when its links have carrier. */
   reconnectLinks(): Promise<void>;
-  /** Writes the files, starts the daemons and runs the `exec` lines. */
-  startServices(): Promise<void>;
-  /**
-   * Logs a power change. The second argument is the exit status of the container, and is set only if chaos did not turn
-   * the node off.
-   */
-  onPowerChange(isOn: boolean, exit?: NodeInitExit): void;
   /** Reports that a restart from outside chaos did not fully restore the node. */
   onRestartFailure(message: string): void;
 }
@@ -48,7 +42,6 @@ interface PowerWaiter {
  */
 export class ContainerPower implements NodePower {
   readonly #node: ContainerNode;
-  readonly #container: Docker.Container;
   readonly #hooks: ContainerPowerHooks;
   #initialLinkSettings: readonly LinkSettings[];
   #isOn = true;
@@ -59,12 +52,11 @@ export class ContainerPower implements NodePower {
   /** Serializes parking and restoring, because a container can start again before parking is complete. */
   #queue: Promise<void> = Promise.resolve();
 
-  constructor(node: ContainerNode, container: Docker.Container, events: ContainerEvents, hooks: ContainerPowerHooks) {
+  constructor(node: ContainerNode, events: ContainerEvents, hooks: ContainerPowerHooks) {
     this.#node = node;
-    this.#container = container;
     this.#hooks = hooks;
     this.#initialLinkSettings = node.inNet(() => readInitialLinks(hooks.linkInterfaces));
-    events.onLifecycle(container.id, {
+    events.onLifecycle(node.dockerContainer.id, {
       died: (exit) => {
         this.#handleExit(exit);
       },
@@ -81,17 +73,17 @@ export class ContainerPower implements NodePower {
   async turnOff(): Promise<void> {
     if (!this.#isOn) return;
     this.#isTurningOff = true;
-    await Promise.all([this.#waitForState(false), ignoreNotRunning(this.#container.kill())]);
+    await Promise.all([this.#waitForState(false), ignoreNotRunning(this.#node.dockerContainer.kill())]);
   }
 
   async turnOn(): Promise<void> {
     if (this.#isOn) return;
-    const { GraphDriver } = (await this.#container.inspect()) as {
+    const { GraphDriver } = (await this.#node.dockerContainer.inspect()) as {
       readonly GraphDriver?: { readonly Data?: Readonly<Record<string, string>> | null };
     };
     clearWritableLayer(GraphDriver?.Data?.['UpperDir'], this.#hooks.persistentDirectories);
     this.#hooks.restoreBinds();
-    await Promise.all([this.#waitForState(true), this.#container.start()]);
+    await Promise.all([this.#waitForState(true), this.#node.dockerContainer.start()]);
   }
 
   /** Stops reacting to container events and frees the parking namespace. Call it when the lab ends. */
@@ -117,7 +109,7 @@ export class ContainerPower implements NodePower {
     this.#hooks.setPeerCarrier(false);
     this.#node.detachFromContainer();
     if (this.#parkingNetnsFd !== null) return;
-    const parkingNetnsFd = createNamespaces({ files: false, pid: false }, () => undefined).net;
+    const parkingNetnsFd = createParkingNamespace();
     this.#parkingNetnsFd = parkingNetnsFd;
     this.#node.inNet(() => {
       clearNetworkNamespace(parkingNetnsFd, this.#initialLinkSettings);
@@ -125,7 +117,7 @@ export class ContainerPower implements NodePower {
   }
 
   async #restoreAfterStart(): Promise<void> {
-    const { State } = await this.#container.inspect();
+    const { State } = await this.#node.dockerContainer.inspect();
     const parkingNetnsFd = this.#parkingNetnsFd;
     // The container may have stopped again. That event is also queued.
     if (!State.Running || parkingNetnsFd === null) return;
@@ -133,10 +125,7 @@ export class ContainerPower implements NodePower {
     this.#node.inNet(() => {
       this.#hooks.prepareNetns();
     });
-    inNetns(parkingNetnsFd, () => {
-      resetLinks(this.#initialLinkSettings);
-      moveInterfaces(this.#node.netnsFd, this.#hooks.linkInterfaces);
-    });
+    unparkInterfaces(parkingNetnsFd, this.#node.netnsFd, this.#initialLinkSettings, this.#hooks.linkInterfaces);
     closeNamespaces({ net: parkingNetnsFd });
     this.#parkingNetnsFd = null;
     this.#node.inNet(() => {
@@ -183,7 +172,7 @@ async function ignoreNotRunning(kill: Promise<unknown>): Promise<void> {
   try {
     await kill;
   } catch (error) {
-    if ((error as { readonly statusCode?: number }).statusCode !== 409) throw error;
+    if (dockerStatusCode(error) !== 409) throw error;
   }
 }
 

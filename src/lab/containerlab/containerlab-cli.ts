@@ -68,11 +68,7 @@ async function runContainerlab(
   const child = inNamespaces(hostNamespaces, () =>
     execa('setpriv', [...dieWithParent, ...argv], {
       cwd: directory,
-      env: {
-        CLAB_VERSION_CHECK: 'disable',
-        CLAB_LABDIR_BASE: directory,
-        DOCKER_HOST: dockerAddress,
-      },
+      env: { CLAB_VERSION_CHECK: 'disable', CLAB_LABDIR_BASE: directory, DOCKER_HOST: dockerAddress },
       reject: false,
       stdin: 'ignore',
       ...(cancelSignal !== undefined && { cancelSignal }),

@@ -31,18 +31,14 @@ export function coverWithTmpfs(path: string, visiblePaths: readonly string[]): v
 export function isolateNewEntries(path: string): void {
   if (!existsSync(path)) return;
   const entries = readdirSync(path).map((name) => join(path, name));
-  coverWithTmpfs(
-    path,
-    entries.filter((each) => existsSync(each)),
-  );
+  coverWithTmpfs(path, entries);
 }
 
-/** Mounts overlays that redirect writes to `paths` into `tmpfsDirectory`. Call it in a private mount namespace. */
-export function coverWithOverlay(paths: readonly string[], tmpfsDirectory: string): void {
-  for (const path of paths.filter((each) => existsSync(each))) {
-    const [upper = '', work = ''] = ['upper', 'work'].map((name) => join(tmpfsDirectory, name + path));
-    for (const each of [upper, work]) mkdirSync(each, { recursive: true });
-    const options = `lowerdir=${path},upperdir=${upper},workdir=${work}`;
-    libc.mount('chaos', path, 'overlay', 0, options);
-  }
+/** Mounts an overlay that redirects writes to `path` into `tmpfsDirectory`. Call it in a private mount namespace. */
+export function coverWithOverlay(path: string, tmpfsDirectory: string): void {
+  if (!existsSync(path)) return;
+  const upper = join(tmpfsDirectory, 'upper', path);
+  const work = join(tmpfsDirectory, 'work', path);
+  for (const each of [upper, work]) mkdirSync(each, { recursive: true });
+  libc.mount('chaos', path, 'overlay', 0, `lowerdir=${path},upperdir=${upper},workdir=${work}`);
 }

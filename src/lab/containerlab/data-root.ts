@@ -18,19 +18,15 @@ export function mountDataRoot(source: string, dataRoot: string): void {
   for (const name of readdirSync(join(source, 'overlay2'))) {
     const from = join(source, 'overlay2', name);
     const to = join(layers, name);
+    cpSync(from, to, { recursive: true, verbatimSymlinks: true, filter: (path) => path !== join(from, 'diff') });
     // The directory `l` contains only symbolic links, the short names of the layers.
-    cpSync(from, to, {
-      recursive: true,
-      verbatimSymlinks: true,
-      filter: (path) => path !== join(from, 'diff'),
-    });
     if (name === 'l') continue;
     mkdirSync(join(to, 'diff'));
     libc.mount(join(from, 'diff'), join(to, 'diff'), null, MOUNT_FLAG.BIND, null);
   }
 }
 
-function mountTmpfs(path: string): void {
+export function mountTmpfs(path: string): void {
   mkdirSync(path, { recursive: true });
   libc.mount('docker', path, 'tmpfs', 0, 'mode=711');
 }

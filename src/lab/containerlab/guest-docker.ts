@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { LabContext } from '../lab.ts';
 import { mountDataRoot } from './data-root.ts';
-import type { LabDocker } from './lab-docker.ts';
+import { LAB_DIRECTORY, type LabDocker } from './lab-docker.ts';
 import { PRIVATE_DOCKER_DIRECTORY, startPrivateDocker } from './private-docker.ts';
 import { createContainerlabHost } from './containerlab-host.ts';
 
@@ -12,7 +12,6 @@ const IMAGE_DISK = '/chaos/images';
 const PROGRAMS_DIRECTORY = '/chaos/programs';
 
 const DATA_ROOT = '/var/lib/docker';
-const LAB_DIRECTORY = '/run/chaos-lab';
 
 /** Starts a private Docker daemon in the embedded kernel, with the images from its disk. */
 export async function openGuestDocker(context: LabContext): Promise<LabDocker> {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, mkdirSync, writeFileSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { execa } from 'execa';
 import { SYSTEM_PATH } from '../../linux/paths/system-path.ts';
@@ -69,31 +69,25 @@ function toDockerConfig({ env = {}, entrypoint, cmd, user, workingDirectory }: I
  */
 async function writeLayer(file: string, layer: string, whiteoutDirectory: string): Promise<void> {
   const { stdout } = await execa('find', [layer, '-type', 'c', '-print0']);
-  const whiteouts = stdout.split('\0').filter((path) => path !== '');
+  const whiteouts = stdout
+    .split('\0')
+    .filter((path) => path !== '')
+    .map((path) => relative(layer, path));
+  const markers = whiteouts.map((path) => join(dirname(path), `.wh.${basename(path)}`));
   mkdirSync(whiteoutDirectory);
-  for (const path of whiteouts.map((whiteout) => relative(layer, whiteout))) {
-    const parent = join(whiteoutDirectory, path, '..');
-    mkdirSync(parent, { recursive: true });
-    writeFileSync(join(parent, `.wh.${basename(path)}`), '');
+  for (const marker of markers) {
+    mkdirSync(join(whiteoutDirectory, dirname(marker)), { recursive: true });
+    writeFileSync(join(whiteoutDirectory, marker), '');
   }
   const files = mountWithImageAttributes(layer, `${whiteoutDirectory}-files`);
-  const exclude = whiteouts.map((path) => `--exclude=./${relative(layer, path)}`);
+  const exclude = whiteouts.map((path) => `--exclude=./${path}`);
+  const archiveOptions = ['--force-local', '--file', file];
   await execa('tar', [
-    ...['--create', '--force-local', '--file', file, ...TAR_OPTIONS, '--anchored', '--no-wildcards', ...exclude],
+    ...['--create', ...archiveOptions, ...TAR_OPTIONS, '--anchored', '--no-wildcards', ...exclude],
     ...['-C', files, '.'],
   ]);
-  const markers = whiteouts.map((path) => join(relative(layer, path), '..', `.wh.${basename(path)}`));
   if (markers.length > 0) {
-    await execa('tar', [
-      '--append',
-      '--force-local',
-      '--file',
-      file,
-      '--numeric-owner',
-      '-C',
-      whiteoutDirectory,
-      ...markers,
-    ]);
+    await execa('tar', ['--append', ...archiveOptions, '--numeric-owner', '-C', whiteoutDirectory, ...markers]);
   }
 }
 

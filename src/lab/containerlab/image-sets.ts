@@ -1,3 +1,4 @@
+import { unique } from '../../collections/lists.ts';
 import { parseImageRelease } from '../../service/image-reference.ts';
 import { images } from '../../service/registry.ts';
 import { DEFAULT_RELEASE } from '../../service/release.ts';
@@ -31,7 +32,7 @@ export function listContainerImages({ nodes }: Pick<Topology, 'nodes'>): readonl
  */
 export function getImageBuildArguments(requiredImages: readonly string[]): readonly string[] {
   const defaults = listDefaultImages();
-  return requiredImages.every((name) => defaults.includes(name)) ? [] : [...new Set(requiredImages)].sort();
+  return requiredImages.every((name) => defaults.includes(name)) ? [] : unique(requiredImages).sort();
 }
 
 /**

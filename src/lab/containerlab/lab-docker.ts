@@ -1,6 +1,9 @@
 import type Docker from 'dockerode';
 import type { NamespaceFds } from '../../linux/syscall/namespaces.ts';
 
+/** The `directory` of a private Docker daemon. */
+export const LAB_DIRECTORY = '/run/chaos-lab';
+
 /** The Docker daemon that runs a lab's containers. It is either private to the run, or the host's daemon. */
 export interface LabDocker {
   readonly docker: Docker;

@@ -6,8 +6,18 @@ import type { ContainerImages } from './container-images.ts';
 import { queryHostDocker } from './query-host-docker.ts';
 
 /** Loads an archive like `docker load`, without contacting a registry. */
-export async function loadImages(docker: Docker, { archive }: Pick<ContainerImages, 'archive'>): Promise<void> {
-  await waitForDockerOperation(docker, await docker.loadImage(createReadStream(archive)));
+export async function loadImages(docker: Docker, archive: string): Promise<void> {
+  const response = await docker.loadImage(createReadStream(archive));
+  const modem = docker.modem as {
+    followProgress(stream: NodeJS.ReadableStream, onEnd: (error: Error | null) => void): void;
+  };
+  // Docker reports a failure at the end of the response, not in the HTTP status.
+  await new Promise<void>((resolve, reject) => {
+    modem.followProgress(response, (error) => {
+      if (error === null) resolve();
+      else reject(error);
+    });
+  });
 }
 
 /**
@@ -26,37 +36,7 @@ export async function loadIntoHostDocker(
     });
   }
   const { docker } = hostDocker;
-  await loadImages(docker, images);
+  await loadImages(docker, images.archive);
   const tags = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
   return tags.filter((tag) => tag.startsWith('chaos/')).sort();
-}
-
-/**
- * Waits for a Docker build, load or import. Docker reports a failure at the end of the response, not in the HTTP
- * status.
- */
-function waitForDockerOperation(
-  docker: Docker,
-  stream: NodeJS.ReadableStream,
-  onOutput: (text: string) => void = () => undefined,
-): Promise<void> {
-  const modem = docker.modem as {
-    followProgress(
-      stream: NodeJS.ReadableStream,
-      done: (error: Error | null) => void,
-      onOutput: (message: { readonly stream?: string }) => void,
-    ): void;
-  };
-  return new Promise((resolve, reject) => {
-    modem.followProgress(
-      stream,
-      (error) => {
-        if (error === null) resolve();
-        else reject(error);
-      },
-      ({ stream: text }) => {
-        onOutput(text ?? '');
-      },
-    );
-  });
 }

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
@@ -7,6 +7,8 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
 import { createDockerClient } from '../../undo/docker.ts';
+import { readLogTail } from '../log-tail.ts';
+import type { LabDocker } from './lab-docker.ts';
 
 /** Holds the daemon's socket and runtime state. */
 export const PRIVATE_DOCKER_DIRECTORY = '/run/chaos-docker';
@@ -16,12 +18,7 @@ const READY_TIMEOUT_MS = 60_000;
 const READY_POLL_MS = 50;
 
 /** A Docker daemon that runs inside a sandbox and exits with it. It is independent of the host's daemon. */
-export interface PrivateDocker {
-  readonly docker: Docker;
-  /** The value for DOCKER_HOST. */
-  readonly address: string;
-  stop(): Promise<void>;
-}
+type PrivateDocker = Pick<LabDocker, 'docker' | 'address' | 'stop'>;
 
 export interface PrivateDockerOptions {
   readonly dataRoot: string;
@@ -114,7 +111,7 @@ async function stopDaemon(daemon: ChildProcess, exited: Promise<void>): Promise<
 }
 
 function daemonError(problem: string, logPath: string): ChaosError {
-  const tail = readFileSync(logPath, 'utf8').trimEnd().split('\n').slice(-8).join('\n');
+  const tail = readLogTail(logPath, 8);
   return new ChaosError('lab-failed', `the sandbox's dockerd ${problem}`, {
     hint: tail === '' ? 'apt-get install docker.io' : `last lines of its log:\n${tail}`,
   });

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type Docker from 'dockerode';
-import { errorMessage } from '../../errors/chaos-error.ts';
+import { errorCode, errorMessage } from '../../errors/chaos-error.ts';
 import { createDockerClient, parseDockerSocketPath } from '../../undo/docker.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 
@@ -24,9 +24,7 @@ export function getDockerSocketPath(environment: Environment): string | undefine
 export async function queryHostDocker(environment: Environment): Promise<HostDockerStatus> {
   const socket = getDockerSocketPath(environment);
   if (socket === undefined) {
-    return {
-      problem: `DOCKER_HOST is ${environment['DOCKER_HOST'] ?? ''}, which is not a local socket`,
-    };
+    return { problem: `DOCKER_HOST is ${environment['DOCKER_HOST'] ?? ''}, which is not a local socket` };
   }
   // Avoid loading the Docker client, which is slow and takes gigabytes of address space.
   if (!existsSync(socket)) return { problem: `cannot connect to the Docker daemon at ${socket} (ENOENT)` };
@@ -45,13 +43,6 @@ export async function queryHostDocker(environment: Environment): Promise<HostDoc
     }
     return { socket, docker: await createDockerClient(address), version: ServerVersion };
   } catch (error) {
-    return {
-      problem: `cannot connect to the Docker daemon at ${socket} (${describeError(error)})`,
-    };
+    return { problem: `cannot connect to the Docker daemon at ${socket} (${errorCode(error) ?? errorMessage(error)})` };
   }
-}
-
-function describeError(error: unknown): string {
-  const { code } = error as { readonly code?: string };
-  return code ?? errorMessage(error);
 }

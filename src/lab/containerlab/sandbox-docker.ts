@@ -4,14 +4,13 @@ import { libc } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 import type { LabContext } from '../lab.ts';
 import { isolateNewEntries, coverWithTmpfs, coverWithOverlay } from './cover-mounts.ts';
+import { mountTmpfs } from './data-root.ts';
 import type { DockerLocation } from './docker-location.ts';
-import type { LabDocker } from './lab-docker.ts';
+import { LAB_DIRECTORY, type LabDocker } from './lab-docker.ts';
 import { loadImages } from './load-images.ts';
 import { PRIVATE_DOCKER_DIRECTORY, startPrivateDocker } from './private-docker.ts';
-import { createContainerlabHost } from './containerlab-host.ts';
+import { createContainerlabHost, OVERLAY_DIRECTORY } from './containerlab-host.ts';
 
-const LAB_DIRECTORY = '/run/chaos-lab';
-const OVERLAY_DIRECTORY = '/run/chaos-covers';
 const CGROUP_ROOT = '/sys/fs/cgroup';
 
 /**
@@ -25,20 +24,15 @@ export async function openSandboxDocker(
 ): Promise<LabDocker> {
   const { containerlab, archive, controlGroup: cgroup } = location;
   // The cgroup is the only resource that outlives the sandbox.
-  await context.journal?.(`remove cgroup ${cgroup}`, {
-    do: 'remove-control-group',
-    name: cgroup,
-  });
+  await context.journal?.(`remove cgroup ${cgroup}`, { do: 'remove-control-group', name: cgroup });
   coverWithTmpfs('/run', [context.runDirectory]);
-  coverWithOverlay(['/etc'], OVERLAY_DIRECTORY);
+  coverWithOverlay('/etc', OVERLAY_DIRECTORY);
   isolateNewEntries('/opt');
   mountPrivateSysfs();
   const dataRoot = join(PRIVATE_DOCKER_DIRECTORY, 'data');
-  for (const path of [dataRoot, LAB_DIRECTORY]) mkdirSync(path, { recursive: true });
-  libc.mount('docker', dataRoot, 'tmpfs', 0, 'mode=711');
-  const host = createContainerlabHost([PRIVATE_DOCKER_DIRECTORY, LAB_DIRECTORY, containerlab], {
-    etc: false,
-  });
+  mountTmpfs(dataRoot);
+  mkdirSync(LAB_DIRECTORY, { recursive: true });
+  const host = createContainerlabHost([PRIVATE_DOCKER_DIRECTORY, LAB_DIRECTORY, containerlab], { hasPrivateEtc: true });
   const daemon = await startPrivateDocker({
     netnsFd: host.net,
     dataRoot,
@@ -46,8 +40,7 @@ export async function openSandboxDocker(
     logPath: join(context.runDirectory, 'logs', 'dockerd.log'),
     signal: context.signal,
   });
-  const { docker } = daemon;
-  await loadImages(docker, { archive });
+  await loadImages(daemon.docker, archive);
   return { ...daemon, runId: null, containerlab, host, directory: LAB_DIRECTORY };
 }
 

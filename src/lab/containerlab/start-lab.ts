@@ -56,8 +56,8 @@ async function deployLab(topology: Topology, labDocker: LabDocker, context: LabC
   }
   const file = join(directory, 'lab.clab.yml');
   const name = ['chaos', topology.name, ...(runId === null ? [] : [runId])].join('-');
-  const bindSource = (node: string, index: number): string => bindCopyPath(directory, node, index);
-  const text = serializeLabDocument(createDeployDocument(topology, { name, runId, getBindSource: bindSource }));
+  const getBindSource = (node: string, index: number): string => bindCopyPath(directory, node, index);
+  const text = serializeLabDocument(createDeployDocument(topology, { name, runId, getBindSource }));
   // The file contains the nodes' environment variables.
   writeFileSync(file, text, { mode: 0o600 });
   const events = await ContainerEvents.watch(docker, name);

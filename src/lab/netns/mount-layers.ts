@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { basename } from 'node:path';
+import { getOrCreate } from '../../collections/maps.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import {
   detectAttributeLayerMode,
@@ -43,11 +44,8 @@ export function mountLayers(layers: readonly string[], root: string, stagingDire
 }
 
 function withAttributes(layer: string, layerMode: AttributeLayerMode): readonly string[] {
-  let directories = directoriesByLayer.get(layer);
-  if (directories === undefined) {
+  return getOrCreate(directoriesByLayer, layer, () => {
     const target = `${ATTRIBUTES_DIRECTORY}/${basename(layer)}`;
-    directories = createAttributeLayer(layer, target, layerMode) ? [target, layer] : [layer];
-    directoriesByLayer.set(layer, directories);
-  }
-  return directories;
+    return createAttributeLayer(layer, target, layerMode) ? [target, layer] : [layer];
+  });
 }

@@ -1,16 +1,17 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { ImageManifest, ImageConfig } from '../../image/manifest.ts';
 import { getNodeImageDefinition } from '../../service/added-daemons.ts';
-import type { ImageDefinition, ImageStartPlan } from '../../service/service.ts';
+import { EMPTY_START_PLAN, type ImageDefinition, type ImageStartPlan } from '../../service/service.ts';
 import { createEnvironmentBuilder } from '../clab/container-environment.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
 import { mergeSysctls, toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';
+import { groupLinksByNode, listNodeInterfaces } from '../topology.ts';
 import type { Topology, TopologyLink, TopologyNode, ForeignImageSettings } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
-import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
+import { NetnsNode } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFiles, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
-import { createDnsFiles, StartupStageTracker, startNodeInStages, startNodeServices } from '../start-node.ts';
+import { createDnsFiles, restartNodeServices, StartupStageTracker, startNodeInStages } from '../start-node.ts';
 import { prepareStagingDirectory } from './node-root.ts';
 import { foreignImage } from '../../service/registry.ts';
 import { splitCommand } from '../clab/shlex.ts';
@@ -37,19 +38,20 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   prepareStagingDirectory();
   context.signal.throwIfAborted();
   const buildEnvironment = createEnvironmentBuilder(topology);
-  const nodeLinks = groupLinksByNode(topology);
+  const nodeLinks = groupLinksByNode(topology.links);
   const createdNodes = topology.nodes.map((node) => ({
     ...createNode(node, buildEnvironment(node), context),
     links: nodeLinks.get(node.name) ?? [],
   }));
-  await connectLinks(topology, createdNodes, context);
+  const nodes = createdNodes.map(({ node }) => node);
+  await connectLinks(topology, nodes, context);
   for (const each of createdNodes) each.node.power = createPowerControl(each, context);
   const stages = new StartupStageTracker();
   await Promise.all(
     createdNodes.map((createdNode) => startNodeInStages(createdNode.node, prepareFiles(createdNode), context, stages)),
   );
-  for (const { node } of createdNodes) reportMissingInterfaces(node, context);
-  return toStartedLab(topology, createdNodes);
+  for (const node of nodes) reportMissingInterfaces(node, context);
+  return toStartedLab(topology, nodes);
 }
 
 /**
@@ -64,23 +66,10 @@ function reportMissingInterfaces({ name, power, topology }: NetnsNode, context: 
   }
 }
 
-function groupLinksByNode({ links }: Topology): ReadonlyMap<string, readonly TopologyLink[]> {
-  const byNode = new Map<string, TopologyLink[]>();
-  for (const link of links) {
-    for (const node of new Set([link.a.node, link.b.node])) {
-      const existing = byNode.get(node);
-      if (existing === undefined) byNode.set(node, [link]);
-      else existing.push(link);
-    }
-  }
-  return byNode;
-}
-
 function createPowerControl(created: CreatedNode, context: LabContext): NetnsNodePower {
   const { node, image, links } = created;
-  const ends = links.flatMap(({ a, b }) => [a, b]);
   return new NetnsNodePower(node, {
-    linkInterfaces: ends.filter((end) => end.node === node.name).map((end) => end.interface),
+    linkInterfaces: listNodeInterfaces(node.name, links),
     setPeerCarrier: (alive) => {
       context.linkNamespace.setNodeAlive(node.name, alive);
     },
@@ -89,14 +78,7 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
       const configured = toSysctlNode(node.topology, image);
       for (const [key, value] of Object.entries(sysctls)) setSysctl(key, value, configured, context);
     },
-    // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
-    startServices: () => {
-      const startPlan = prepareFiles(created);
-      return startNodeServices(node, startPlan, {
-        ...context,
-        signal: new AbortController().signal,
-      });
-    },
+    startServices: () => restartNodeServices(node, prepareFiles(created), context),
     onIncompleteReset: (problems) => {
       const message = `the node did not boot in its initial state: ${problems.join('; ')}`;
       context.onEvent({ type: 'notice', node: node.name, key: 'boot', message, otherLab: true });
@@ -109,21 +91,22 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
 }
 
 function createNode(topology: TopologyNode, env: TopologyNode['env'], context: LabContext): Omit<CreatedNode, 'links'> {
-  const { config } = getNodeImage(topology, context);
+  const manifest = getNodeImage(topology, context);
   const image =
-    topology.foreign === undefined ? getNodeImageDefinition(topology) : createForeignImage(topology.foreign, config);
+    topology.foreign === undefined
+      ? getNodeImageDefinition(topology)
+      : createForeignImage(topology.foreign, manifest.config);
   if (image === undefined) {
     throw new ChaosError('bug', `image '${topology.mappedImage}' is not in the registry`);
   }
   const files = readBoundNodeFiles(topology, context.runDirectory);
-  const node = new NetnsNode(
-    topology,
-    {
-      ...getRootFiles(topology, context),
-      inMemory: image.privateDirectories,
-    },
-    env,
-  );
+  const rootFiles = {
+    layers: manifest.layers.map((layer) => context.images?.layerDirectory(layer) ?? '').reverse(),
+    env: manifest.config.env ?? {},
+    isHostRoot: context.isHostRoot === true,
+    inMemory: image.privateDirectories,
+  };
+  const node = new NetnsNode(topology, rootFiles, env);
   node.inNet(() => {
     setInitialSysctls(mergeSysctls(topology, image), toSysctlNode(topology, image), context);
   });
@@ -139,21 +122,10 @@ function getNodeImage({ name }: TopologyNode, { images: available }: LabContext)
   return manifest;
 }
 
-function getRootFiles(node: TopologyNode, context: LabContext): Omit<NodeRootFiles, 'inMemory'> {
-  const manifest = getNodeImage(node, context);
-  const layers = manifest.layers.map((layer) => context.images?.layerDirectory(layer) ?? '').reverse();
-  const isHostRoot = context.isHostRoot === true;
-  return { layers, env: manifest.config.env ?? {}, isHostRoot };
-}
-
-async function connectLinks(
-  topology: Topology,
-  createdNodes: readonly CreatedNode[],
-  context: LabContext,
-): Promise<void> {
-  const fds = new Map(createdNodes.map((createdNode) => [createdNode.node.name, createdNode.node.netnsFd]));
-  await Promise.all([...fds].map(([name, fd]) => context.linkNamespace.watchNode(name, fd)));
-  for (const { node } of createdNodes) {
+async function connectLinks(topology: Topology, nodes: readonly NetnsNode[], context: LabContext): Promise<void> {
+  const netnsFds = new Map(nodes.map((node) => [node.name, node.netnsFd]));
+  await Promise.all([...netnsFds].map(([name, fd]) => context.linkNamespace.watchNode(name, fd)));
+  for (const node of nodes) {
     node.onInitExit((end) => {
       if (context.signal.aborted) return;
       // An open descriptor keeps a dead node's interfaces up, so remove the neighbors' carrier explicitly.
@@ -161,7 +133,7 @@ async function connectLinks(
       if (end !== undefined) context.onEvent({ type: 'node-down', node: node.name, end });
     });
   }
-  await context.linkNamespace.addWires(toWireSpecs(topology, { netnsFds: fds }));
+  await context.linkNamespace.addWires(toWireSpecs(topology, { netnsFds }));
 }
 
 /** Writes all files that the node's daemons read. Returns the image's start plan. */
@@ -178,20 +150,18 @@ function prepareFiles({ node, image, files, links }: CreatedNode): ImageStartPla
   return startPlan;
 }
 
-function toStartedLab(topology: Topology, createdNodes: readonly CreatedNode[]): StartedLab {
-  const nodes = new Map(createdNodes.map((createdNode) => [createdNode.node.name, createdNode.node]));
+function toStartedLab(topology: Topology, nodes: readonly NetnsNode[]): StartedLab {
+  const nodesByName = new Map(nodes.map((node) => [node.name, node]));
   return {
     topology,
     node(name: string): StartedNode {
-      const node = nodes.get(name);
+      const node = nodesByName.get(name);
       if (node === undefined) throw new ChaosError('bug', `no node '${name}' in the lab`);
       return node;
     },
     async stop(): Promise<void> {
-      for (const { power } of createdNodes.map((createdNode) => createdNode.node)) {
-        if (power instanceof NetnsNodePower) power.release();
-      }
-      await Promise.all([...nodes.values()].map((node) => node.stop()));
+      for (const { power } of nodes) if (power instanceof NetnsNodePower) power.release();
+      await Promise.all(nodes.map((node) => node.stop()));
     },
   };
 }
@@ -210,15 +180,8 @@ function createForeignImage(foreign: ForeignImageSettings, config: ImageConfig):
     ...(user !== undefined && { user }),
     ...(config.workingDirectory !== undefined && { cwd: config.workingDirectory }),
   };
-  return {
-    ...foreignImage,
-    start: () => ({
-      files: {},
-      setUp: [],
-      configure: [],
-      services: argv.length === 0 || isInteractiveShell(argv) ? [] : [service],
-    }),
-  };
+  const services = argv.length === 0 || isInteractiveShell(argv) ? [] : [service];
+  return { ...foreignImage, start: () => ({ ...EMPTY_START_PLAN, services }) };
 }
 
 /** Overriding the entrypoint discards the image's command. Overriding the command keeps its entrypoint. */

@@ -38,7 +38,7 @@ import {
 } from './node-root.ts';
 
 /** The parts of a node's root file system. */
-export interface NodeRootFiles {
+interface NodeRootFiles {
   /** The layer directories, topmost first. */
   readonly layers: readonly string[];
   /** In-memory directories, in addition to those that every node has. */
@@ -67,7 +67,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
   #init: VforkProcess | null = null;
   /** The eventfd(2) to which init writes once /proc is mounted. Null after init has signaled. */
   #readyFd: number | null = null;
-  #memoryFd: number | null = null;
+  #tmpfsRootFd: number | null = null;
   #disks: readonly NodeDisk[] | undefined;
   /** Whether chaos is killing the init process. */
   #isKilling = false;
@@ -104,7 +104,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
     const devNull = getDevNullFd();
     this.#namespaceFds = createNamespaces({ files: true, pid: true, netnsFd: this.#namespaceFds.net }, () => {
       libc.sethostname(hostname, Buffer.byteLength(hostname));
-      this.#memoryFd = mountNodeRoot(layers, directories, hostname, disks);
+      this.#tmpfsRootFd = mountNodeRoot(layers, directories, hostname, disks);
       if (topology.foreign === undefined && hasBusyboxShell(topology.image)) useBusyboxShell();
       const init = new VforkProcess(getInitPath(), ['init'], {}, [devNull, ready, devNull]);
       this.#watchInit(init);
@@ -203,13 +203,13 @@ export class NetnsNode implements StartedNode, ServiceNode {
   }
 
   get tmpfsRootFd(): number | null {
-    return this.#memoryFd;
+    return this.#tmpfsRootFd;
   }
 
   /** Kills all processes and discards the node's writes. The network namespace stays. */
   async crash(): Promise<void> {
     await this.#killInit();
-    this.#closeMemoryFd();
+    this.#closeTmpfsRootFd();
     const { net, ...others } = this.#namespaceFds;
     closeNamespaces(others);
     this.#namespaceFds = { net };
@@ -218,16 +218,16 @@ export class NetnsNode implements StartedNode, ServiceNode {
   /** Kills all processes and closes the node's namespaces. */
   async stop(): Promise<void> {
     const exited = this.#killInit();
-    this.#closeMemoryFd();
+    this.#closeTmpfsRootFd();
     // Close the namespaces before init exits. The process that drops the last reference to the mounts blocks until they
     // are torn down, and that should not be the engine.
     closeNamespaces(this.#namespaceFds);
     await exited;
   }
 
-  #closeMemoryFd(): void {
-    if (this.#memoryFd !== null) closeSync(this.#memoryFd);
-    this.#memoryFd = null;
+  #closeTmpfsRootFd(): void {
+    if (this.#tmpfsRootFd !== null) closeSync(this.#tmpfsRootFd);
+    this.#tmpfsRootFd = null;
   }
 
   async #killInit(): Promise<void> {

@@ -1,33 +1,26 @@
+import { errorCode } from '../../errors/chaos-error.ts';
 import type { LinkSettings } from '../../linux/rtnetlink/link-settings.ts';
 import { processesInNetns } from '../../linux/process/processes.ts';
-import { closeNamespaces, inNetns, createNamespaces } from '../../linux/syscall/namespaces.ts';
+import { closeNamespaces } from '../../linux/syscall/namespaces.ts';
 import type { NodePower } from '../lab.ts';
 import { collectCommandResult, spawnInNamespaces, type CommandResult } from '../../linux/process/spawn.ts';
 import {
   clearNetworkNamespace,
+  createParkingNamespace,
   findMissingLinks,
-  moveInterfaces,
-  setInterfacesUp,
   readInitialLinks,
   resetLinks,
+  setInterfacesUp,
+  unparkInterfaces,
+  type PowerHooks,
 } from '../park-wires.ts';
 import type { NetnsNode } from './netns-node.ts';
 import { resetSysctls } from './reset-sysctls.ts';
 
 /** The callbacks that the driver provides for powering a node off and on. */
-export interface NetnsPowerHooks {
-  /** The node's interfaces that are link endpoints. */
-  readonly linkInterfaces: readonly string[];
-  /** Sets whether the peers of the node's links have carrier. */
-  setPeerCarrier(alive: boolean): void;
-  /** Sets the sysctls, before the interfaces exist. */
-  prepareNetns(): void;
-  /** Writes the files, starts the daemons and runs the `exec` lines. */
-  startServices(): Promise<void>;
+interface NetnsPowerHooks extends PowerHooks {
   /** Reports that the node boots in a different state than at the start of the lab. */
   onIncompleteReset(problems: readonly string[]): void;
-  /** Logs a power change. */
-  onPowerChange(isOn: boolean): void;
 }
 
 /** The IPv6 address labels of a new network namespace (RFC 6724, 2.1), with the numbers that Linux uses. */
@@ -103,7 +96,7 @@ export class NetnsNodePower implements NodePower {
 
   async turnOff(): Promise<void> {
     if (this.#parkingNetnsFd !== null) return;
-    const parkingNetnsFd = createNamespaces({ files: false, pid: false }, () => undefined).net;
+    const parkingNetnsFd = createParkingNamespace();
     this.#parkingNetnsFd = parkingNetnsFd;
     this.#hooks.setPeerCarrier(false);
     await this.#node.crash();
@@ -123,10 +116,7 @@ export class NetnsNodePower implements NodePower {
     this.#node.inNet(() => {
       this.#hooks.prepareNetns();
     });
-    inNetns(parkingNetnsFd, () => {
-      resetLinks(this.#initialLinkSettings);
-      moveInterfaces(this.#node.netnsFd, this.#hooks.linkInterfaces);
-    });
+    unparkInterfaces(parkingNetnsFd, this.#node.netnsFd, this.#initialLinkSettings, this.#hooks.linkInterfaces);
     this.#node.inNet(() => {
       setInterfacesUp(this.#hooks.linkInterfaces);
     });
@@ -158,18 +148,13 @@ async function killProcesses(netnsFd: number): Promise<void> {
       try {
         process.kill(pid, 'SIGKILL');
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+        if (errorCode(error) !== 'ESRCH') throw error;
       }
     }
     await new Promise((resolve) => setTimeout(resolve, 1));
   }
-  throw new Error(`these processes did not exit: ${describeProcesses(netnsFd)}`);
-}
-
-function describeProcesses(netnsFd: number): string {
-  return processesInNetns(netnsFd)
-    .map(({ pid, command }) => `${pid} (${command})`)
-    .join(', ');
+  const names = processesInNetns(netnsFd).map(({ pid, command }) => `${pid} (${command})`);
+  throw new Error(`these processes did not exit: ${names.join(', ')}`);
 }
 
 async function resetRouting(netnsFd: number): Promise<void> {
@@ -177,9 +162,7 @@ async function resetRouting(netnsFd: number): Promise<void> {
     const argv = ['ip', family, '-force', '-batch', '-'];
     const ip = (lines: readonly string[]): Promise<CommandResult> => {
       const child = spawnInNamespaces({ net: netnsFd }, {}, argv);
-      return collectCommandResult(child, argv, {
-        input: lines.map((line) => `${line}\n`).join(''),
-      });
+      return collectCommandResult(child, argv, { input: lines.map((line) => `${line}\n`).join('') });
     };
     const { stdout } = await ip(['rule show']);
     await ip(buildResetCommands(family, stdout.includes('l3mdev')));

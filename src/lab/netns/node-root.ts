@@ -40,7 +40,7 @@ export function createNodeDisks(node: string, directories: readonly TmpfsDirecto
 }
 
 /** The character devices of a container, with major and minor numbers (Documentation/admin-guide/devices.txt). */
-const DEVICES: readonly (readonly [string, number, number])[] = [
+const DEVICES: readonly (readonly [name: string, major: number, minor: number])[] = [
   ['null', 1, 3],
   ['zero', 1, 5],
   ['full', 1, 7],
@@ -75,7 +75,7 @@ export function mountNodeRoot(
   layers: readonly string[],
   directories: readonly TmpfsDirectory[],
   hostname: string,
-  disks: readonly NodeDisk[] = [],
+  disks: readonly NodeDisk[],
 ): number {
   libc.mount('', '/', null, MOUNT_FLAG.REC | MOUNT_FLAG.PRIVATE, null);
   libc.mount('node', STAGING_DIRECTORY, 'tmpfs', 0, 'mode=755');
