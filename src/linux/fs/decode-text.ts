@@ -7,7 +7,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
  * @throws ChaosError 'invalid' with the position of the first invalid byte
  */
 export function decodeText(bytes: Uint8Array, file: string): string {
-  const byteOrderMark = BYTE_ORDER_MARKS.find(({ mark }) => mark.every((byte, index) => bytes[index] === byte));
+  const byteOrderMark = BYTE_ORDER_MARKS.find(({ mark }) => hasBytesAt(bytes, 0, mark));
   if (byteOrderMark?.encoding === 'utf-32') {
     throw decodeError(
       file,
@@ -21,19 +21,18 @@ export function decodeText(bytes: Uint8Array, file: string): string {
   if (text === undefined) throw invalidTextError(bytes, file, encoding);
   const nul = text.indexOf('\0');
   if (nul < 0) return text;
-  const { message, hint } = detectBinaryFormat(bytes) ?? {
-    message: 'this is not a text file: it contains a NUL byte',
-  };
+  const { message, hint } = detectBinaryFormat(bytes) ?? { message: 'this is not a text file: it contains a NUL byte' };
   throw decodeError(file, text.slice(0, nul), message, hint);
+}
+
+function hasBytesAt(bytes: Uint8Array, offset: number, expected: readonly number[] | Uint8Array): boolean {
+  return expected.every((byte, index) => bytes[offset + index] === byte);
 }
 
 type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /** Longest first, because a UTF-32 mark starts like a UTF-16 mark. */
-const BYTE_ORDER_MARKS: readonly {
-  readonly mark: readonly number[];
-  readonly encoding: TextEncoding | 'utf-32';
-}[] = [
+const BYTE_ORDER_MARKS: readonly { readonly mark: readonly number[]; readonly encoding: TextEncoding | 'utf-32' }[] = [
   { mark: [0xff, 0xfe, 0, 0], encoding: 'utf-32' },
   { mark: [0, 0, 0xfe, 0xff], encoding: 'utf-32' },
   { mark: [0xef, 0xbb, 0xbf], encoding: 'utf-8' },
@@ -47,11 +46,9 @@ const BYTE_ORDER_MARKS: readonly {
  */
 function detectUtf16(bytes: Uint8Array): TextEncoding | undefined {
   const start = bytes.subarray(0, 4096);
-  const zeros = [0, 0];
-  start.forEach((byte, index) => {
-    if (byte === 0) zeros[index % 2] = (zeros[index % 2] ?? 0) + 1;
-  });
-  const [even = 0, odd = 0] = zeros;
+  const countZeros = (parity: number): number =>
+    start.filter((byte, index) => byte === 0 && index % 2 === parity).length;
+  const [even, odd] = [countZeros(0), countZeros(1)];
   if (odd > start.length / 8 && even === 0) return 'utf-16le';
   return even > start.length / 8 && odd === 0 ? 'utf-16be' : undefined;
 }
@@ -73,7 +70,7 @@ function invalidTextError(bytes: Uint8Array, file: string, encoding: TextEncodin
     const textBefore = lossyText.slice(0, Math.max(0, lossyText.indexOf('\uFFFD')));
     return decodeError(file, textBefore, `invalid ${encoding.toUpperCase()} data; the file may be truncated`);
   }
-  const { before: textBefore, byte } = findFirstInvalidByte(bytes, lossyText);
+  const { textBefore, byte } = findFirstInvalidByte(bytes, lossyText);
   const hex = `byte 0x${byte.toString(16).toUpperCase()}`;
   const character = WINDOWS_1252_CHARACTERS[byte - 0x80] ?? String.fromCharCode(byte);
   if (character === ' ') {
@@ -98,42 +95,27 @@ const WINDOWS_1252_CHARACTERS = '€ ‚ƒ„…†‡ˆ‰Š‹Œ Ž  ‘’“
 function findFirstInvalidByte(
   bytes: Uint8Array,
   lossyText: string,
-): { readonly before: string; readonly byte: number } {
+): { readonly textBefore: string; readonly byte: number } {
   const encoder = new TextEncoder();
-  const mark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? 3 : 0;
-  let offset = mark;
+  // Skip the byte-order mark, which the decoder has stripped.
+  let offset = hasBytesAt(bytes, 0, [0xef, 0xbb, 0xbf]) ? 3 : 0;
   let from = 0;
   for (;;) {
     const replacementIndex = lossyText.indexOf('\uFFFD', from);
     offset += encoder.encode(lossyText.slice(from, Math.max(from, replacementIndex))).length;
     // The file may contain a literal U+FFFD.
-    const isLiteral = [0xef, 0xbf, 0xbd].every((byte, index) => bytes[offset + index] === byte);
+    const isLiteral = hasBytesAt(bytes, offset, [0xef, 0xbf, 0xbd]);
     if (replacementIndex < 0 || !isLiteral) {
-      return {
-        before: lossyText.slice(0, Math.max(0, replacementIndex)),
-        byte: bytes[offset] ?? 0,
-      };
+      return { textBefore: lossyText.slice(0, Math.max(0, replacementIndex)), byte: bytes[offset] ?? 0 };
     }
     offset += 3;
     from = replacementIndex + 1;
   }
 }
 
-const BINARY_FORMATS: readonly {
-  readonly signature: string;
-  readonly description: string;
-  readonly hint: string;
-}[] = [
-  {
-    signature: 'PK\x03\x04',
-    description: 'a ZIP archive (such as .xlsx or .ods)',
-    hint: 'save the table as CSV',
-  },
-  {
-    signature: '\xD0\xCF\x11\xE0',
-    description: 'an old Excel workbook',
-    hint: 'save the table as CSV',
-  },
+const BINARY_FORMATS = [
+  { signature: 'PK\x03\x04', description: 'a ZIP archive (such as .xlsx or .ods)', hint: 'save the table as CSV' },
+  { signature: '\xD0\xCF\x11\xE0', description: 'an old Excel workbook', hint: 'save the table as CSV' },
   { signature: '\x1F\x8B', description: 'a gzip file', hint: 'decompress it first with gunzip' },
   { signature: '%PDF', description: 'a PDF', hint: 'pass a text file' },
   { signature: '\x89PNG', description: 'a PNG image', hint: 'pass a text file' },
@@ -141,9 +123,7 @@ const BINARY_FORMATS: readonly {
 ];
 
 function detectBinaryFormat(bytes: Uint8Array): { readonly message: string; readonly hint: string } | undefined {
-  const found = BINARY_FORMATS.find(({ signature }) =>
-    Buffer.from(signature, 'latin1').every((byte, index) => bytes[index] === byte),
-  );
+  const found = BINARY_FORMATS.find(({ signature }) => hasBytesAt(bytes, 0, Buffer.from(signature, 'latin1')));
   return found && { message: `this is ${found.description}, not a text file`, hint: found.hint };
 }
 

@@ -1,5 +1,4 @@
-import { ChaosError } from '../../errors/chaos-error.ts';
-import type { ErrorCode } from '../../errors/chaos-error.ts';
+import { ChaosError, type ErrorCode } from '../../errors/chaos-error.ts';
 
 interface FileErrorReason {
   readonly description: string;
@@ -16,6 +15,12 @@ const withErrorCode = (code: ErrorCode, description: string, hint?: string): Fil
   ...(hint !== undefined && { hint }),
 });
 
+const PERMISSION_DENIED: FileErrorReason = {
+  description: 'is not accessible: permission denied',
+  read: 'not-found',
+  write: 'cannot-run-here',
+};
+
 /** Errors caused by the user's files or machine. None of them is an internal error. */
 const REASONS: Readonly<Record<string, FileErrorReason>> = {
   ENOENT: withErrorCode('not-found', 'does not exist'),
@@ -25,16 +30,8 @@ const REASONS: Readonly<Record<string, FileErrorReason>> = {
   ENAMETOOLONG: withErrorCode('usage', 'has a name that is too long'),
   ENXIO: withErrorCode('not-found', 'is a socket or an unavailable device'),
   ENODEV: withErrorCode('not-found', 'refers to a device that does not exist'),
-  EACCES: {
-    description: 'is not accessible: permission denied',
-    read: 'not-found',
-    write: 'cannot-run-here',
-  },
-  EPERM: {
-    description: 'is not accessible: permission denied',
-    read: 'not-found',
-    write: 'cannot-run-here',
-  },
+  EACCES: PERMISSION_DENIED,
+  EPERM: PERMISSION_DENIED,
   EROFS: withErrorCode('cannot-run-here', 'is on a read-only file system'),
   EBUSY: withErrorCode('cannot-run-here', 'is in use'),
   ETXTBSY: withErrorCode('cannot-run-here', 'is in use'),

@@ -1,8 +1,9 @@
 import { writeFileSync, writeSync, type WriteFileOptions } from 'node:fs';
+import { errorCode } from '../../errors/chaos-error.ts';
 
 /** Returns true if the disk is full or the user's quota is exceeded. */
 export function isDiskFull(error: unknown): boolean {
-  const { code } = (error ?? {}) as NodeJS.ErrnoException;
+  const code = errorCode(error);
   return code === 'ENOSPC' || code === 'EDQUOT';
 }
 

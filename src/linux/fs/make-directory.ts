@@ -1,6 +1,6 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError, errorCode } from '../../errors/chaos-error.ts';
 
 /**
  * Creates a user-specified directory and its parents, unless it exists. It works level by level, because Node's
@@ -29,13 +29,13 @@ function isDirectory(path: string): boolean {
     }
     return stats !== undefined;
   } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === 'ENOTDIR') return false;
+    if (errorCode(cause) === 'ENOTDIR') return false;
     throw cause instanceof ChaosError ? cause : mkdirError(path, path, cause);
   }
 }
 
 function mkdirError(path: string, level: string, cause: unknown): ChaosError {
-  const { code = '?' } = cause as NodeJS.ErrnoException;
+  const code = errorCode(cause) ?? '?';
   const levelSuffix = resolve(path) === level ? '' : ` (${level})`;
   const message = `cannot create the directory ${path}${levelSuffix}: ${REASONS[code] ?? code}`;
   const isBadName = code === 'ENAMETOOLONG' || code === 'ELOOP';

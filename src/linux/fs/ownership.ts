@@ -11,7 +11,7 @@ import {
   type Stats,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError, errorCode } from '../../errors/chaos-error.ts';
 import { readOrDefault } from './read-or-default.ts';
 import { makeDirectory } from './make-directory.ts';
 
@@ -37,7 +37,7 @@ export function makePrivateDirectory(path: string): void {
   try {
     mkdirSync(path, { mode: 0o700 });
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    if (errorCode(error) !== 'EEXIST') throw error;
   }
   const stats = lstatSync(path);
   if (!isOwnedByUser(stats) || !stats.isDirectory() || (stats.mode & GROUP_OR_OTHERS_WRITE) !== 0) {
@@ -78,7 +78,7 @@ export function openOwnedFile(path: string, flags: number): number {
   try {
     fd = openSync(path, flags | O_NOFOLLOW | O_NONBLOCK, 0o600);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ELOOP') throw error;
+    if (errorCode(error) !== 'ELOOP') throw error;
     throw ownershipError(path, lstatSync(path));
   }
   const stats = fstatSync(fd);
@@ -112,9 +112,7 @@ export function describeFileOwner(uid: number): string {
 
 function ownershipError(path: string, stats: Stats): ChaosError {
   if (isOwnedByUser(stats) && stats.isDirectory()) {
-    return new ChaosError('cannot-run-here', `${path} is writable by other users`, {
-      hint: `chmod go-w ${path}`,
-    });
+    return new ChaosError('cannot-run-here', `${path} is writable by other users`, { hint: `chmod go-w ${path}` });
   }
   const isLink = stats.isSymbolicLink() || (stats.isFile() && stats.nlink > 1);
   const kind = isLink ? 'link' : stats.isDirectory() ? 'directory' : 'file';

@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { errorCode } from '../../errors/chaos-error.ts';
 
 /** Error codes which mean that a file or process is missing or not accessible. */
 const UNAVAILABLE_CODES: readonly string[] = ['ENOENT', 'ENOTDIR', 'ESRCH', 'EACCES', 'EPERM'];
@@ -11,14 +12,24 @@ export function readOrDefault<T, O>(fallback: O, read: () => T): T | O {
   try {
     return read();
   } catch (error) {
-    if (UNAVAILABLE_CODES.includes((error as NodeJS.ErrnoException).code ?? '')) return fallback;
+    if (UNAVAILABLE_CODES.includes(errorCode(error) ?? '')) return fallback;
+    throw error;
+  }
+}
+
+/** Returns the result of `read`, or undefined if the file does not exist (ENOENT). All other errors are thrown. */
+export function readIfExists<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT') return undefined;
     throw error;
   }
 }
 
 /** Returns true if the error means that file descriptors or memory have run out. */
 export function isResourceExhausted(error: unknown): boolean {
-  return ['EMFILE', 'ENFILE', 'ENOMEM'].includes((error as NodeJS.ErrnoException).code ?? '');
+  return ['EMFILE', 'ENFILE', 'ENOMEM'].includes(errorCode(error) ?? '');
 }
 
 /**
@@ -30,7 +41,7 @@ export function exists(path: string): boolean {
     return statSync(path, { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
     // A component of the path is a file.
-    if ((error as NodeJS.ErrnoException).code === 'ENOTDIR') return false;
+    if (errorCode(error) === 'ENOTDIR') return false;
     throw error;
   }
 }

@@ -1,12 +1,13 @@
 import { chmodSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { errorCode } from '../../errors/chaos-error.ts';
 
 /** Recursively deletes a directory that this user owns, even if it contains read-only directories. */
 export function removeTree(path: string): void {
   try {
     rmSync(path, { recursive: true, force: true });
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error;
+    if (errorCode(error) !== 'EACCES') throw error;
     makeDirectoriesWritable(path);
     rmSync(path, { recursive: true, force: true });
   }

@@ -1,5 +1,5 @@
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError, errorCode } from '../../errors/chaos-error.ts';
 import { exists } from './read-or-default.ts';
 import { decodeText } from './decode-text.ts';
 import { toFileError } from './file-error.ts';
@@ -80,8 +80,7 @@ function readAll(file: number, name: string, maxBytes: number): Uint8Array {
     if (bytes === 0) return Buffer.concat(chunks);
     chunks.push(chunk.subarray(0, bytes));
   }
-  const limit = `${(maxBytes / 2 ** 20).toString()} MiB`;
-  throw new ChaosError('not-found', `${name} is larger than ${limit}`);
+  throw new ChaosError('not-found', `${name} is larger than ${maxBytes / 2 ** 20} MiB`);
 }
 
 /** Retries on EAGAIN, which a non-blocking terminal or pipe returns while it has no data. */
@@ -90,7 +89,7 @@ function readSome(file: number, chunk: Buffer): number {
     try {
       return readSync(file, chunk);
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+      if (errorCode(error) !== 'EAGAIN') throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
     }
   }

@@ -76,10 +76,7 @@ function gunzipInMemory(path: string): Buffer | undefined {
 }
 
 function decodeWorkerError(payload: Buffer, path: string): Error {
-  const { message, code = '' } = JSON.parse(payload.toString()) as {
-    message: string;
-    code?: string;
-  };
+  const { message, code = '' } = JSON.parse(payload.toString()) as { message: string; code?: string };
   // The error codes of zlib start with Z_. All others come from the file system.
   if (code.startsWith('Z_')) return new CorruptGzipError(message);
   return Object.assign(new Error(message), { code, path });

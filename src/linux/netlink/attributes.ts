@@ -1,6 +1,4 @@
-import { align4, ATTRIBUTE_TYPE_MASK, decodeAttributes, decodeCString } from './message.ts';
-
-const EMPTY_BUFFER = Buffer.alloc(0);
+import { align4, ATTRIBUTE_TYPE_MASK, decodeAttributes, decodeCString, EMPTY_BUFFER } from './message.ts';
 
 /** Typed access to netlink attributes in host byte order. A missing attribute reads as 0, '' or an empty set. */
 export class NetlinkAttributes {

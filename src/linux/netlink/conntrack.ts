@@ -1,7 +1,7 @@
+import { sum } from '../../collections/lists.ts';
 import { subscribeToNetlinkGroups } from './events.ts';
-import { outgoingFlows } from '../packet/outgoing-flows.ts';
 import { NETLINK_FAMILY, NetlinkError, withNetlink } from './socket.ts';
-import { attribute, decodeAttributes, type NetlinkMessage, type NetlinkRequest } from './message.ts';
+import { attribute, decodeAttributes, NLA_F_NESTED, type NetlinkMessage, type NetlinkRequest } from './message.ts';
 import { formatIpBytes } from '../rtnetlink/address.ts';
 
 /**
@@ -24,8 +24,7 @@ const CTA_TUPLE_IP = 1;
 const CTA_TUPLE_PROTO = 2;
 const CTA_PROTO = { NUM: 1, SRC_PORT: 2, DST_PORT: 3 } as const;
 const IPPROTO_UDP = 17;
-const NLA_F_NESTED = 0x8000;
-const CTA_IP = { V4_SRC: 1, V6_SRC: 3 } as const;
+const CTA_IP = { V4_SRC: 1, V4_DST: 2, V6_SRC: 3, V6_DST: 4 } as const;
 const CTA_PROTOINFO_TCP = 1;
 const CTA_PROTOINFO_TCP_STATE = 1;
 const CTA_COUNTERS_PACKETS = 1;
@@ -64,9 +63,7 @@ export function listConnections(): readonly ConnectionMessage[] {
 }
 
 export function flushConnections(): void {
-  withNetlink((socket) => {
-    socket.request([buildRequest('flush tracked connections', IPCTNL_MSG.DELETE)]);
-  }, NETLINK_FAMILY.NETFILTER);
+  send(buildRequest('flush tracked connections', IPCTNL_MSG.DELETE));
 }
 
 /** Deletes the UDP flows that NAT has redirected from another port to this one. */
@@ -88,9 +85,7 @@ export function deleteRedirectedUdp(port: number): void {
       body: Buffer.concat([body.subarray(0, HEADER_BYTES), tuple]),
     };
     try {
-      withNetlink((socket) => {
-        socket.request([deletion]);
-      }, NETLINK_FAMILY.NETFILTER);
+      send(deletion);
     } catch (error) {
       // ENOENT means that the entry has expired since the dump.
       if (!(error instanceof NetlinkError) || error.code !== 'ENOENT') throw error;
@@ -104,12 +99,13 @@ export function countInvalidPackets(): number {
     buildRequest('read the statistics of connection tracking', IPCTNL_MSG.GET_STATS_CPU),
     ({ body }) => decodeAttributes(body, HEADER_BYTES).get(CTA_STATS_INVALID)?.readUInt32BE(0) ?? 0,
   );
-  return byCpu.reduce((sum, count) => sum + count, 0);
+  return sum(byCpu);
 }
 
 export function decodeConnection({ type, portId, body }: NetlinkMessage): ConnectionMessage {
   const attributes = decodeAttributes(body, HEADER_BYTES);
   const original = attributes.get(CTA.TUPLE_ORIG);
+  const reply = attributes.get(CTA.TUPLE_REPLY);
   const tcp = childAttribute(attributes.get(CTA.PROTOINFO), CTA_PROTOINFO_TCP);
   const [sent, replied] = [CTA.COUNTERS_ORIG, CTA.COUNTERS_REPLY].map((counters) =>
     childAttribute(attributes.get(counters), CTA_COUNTERS_PACKETS)?.readBigUInt64BE(0),
@@ -117,8 +113,9 @@ export function decodeConnection({ type, portId, body }: NetlinkMessage): Connec
   return {
     key: [attributes.get(CTA.ZONE), original].map((part) => part?.toString('latin1')).join(),
     client: sourceAddress(original),
-    server: sourceAddress(attributes.get(CTA.TUPLE_REPLY)),
-    flows: outgoingFlows(original, attributes.get(CTA.TUPLE_REPLY)),
+    server: sourceAddress(reply),
+    // After NAT, a packet matches the inverse of the other direction's tuple.
+    flows: [inverseFlow(reply), inverseFlow(original)],
     tcpState: childAttribute(tcp, CTA_PROTOINFO_TCP_STATE)?.readUInt8(0) ?? null,
     packets: sent === undefined ? null : [Number(sent), Number(replied)],
     isCausedByPacket: portId === 0,
@@ -132,12 +129,33 @@ function sourceAddress(tuple: Buffer | undefined): string {
   return source === undefined ? '' : formatIpBytes(source);
 }
 
+/** Returns the flow in the opposite direction of a tuple, in the format of `OutgoingFlowMonitor`. */
+function inverseFlow(tuple: Buffer | undefined): string {
+  const parts = decodeAttributes(tuple);
+  const ip = decodeAttributes(parts.get(CTA_TUPLE_IP));
+  const ports = decodeAttributes(parts.get(CTA_TUPLE_PROTO));
+  return [
+    ip.get(CTA_IP.V4_DST) ?? ip.get(CTA_IP.V6_DST),
+    ip.get(CTA_IP.V4_SRC) ?? ip.get(CTA_IP.V6_SRC),
+    ports.get(CTA_PROTO.DST_PORT),
+    ports.get(CTA_PROTO.SRC_PORT),
+  ]
+    .map((part) => part?.toString('latin1'))
+    .join('');
+}
+
 function childAttribute(parent: Buffer | undefined, type: number): Buffer | undefined {
   return parent && decodeAttributes(parent).get(type);
 }
 
 function buildRequest(description: string, type: number): NetlinkRequest {
   return { description, type, flags: 0, body: Buffer.alloc(HEADER_BYTES) };
+}
+
+function send(request: NetlinkRequest): void {
+  withNetlink((socket) => {
+    socket.request([request]);
+  }, NETLINK_FAMILY.NETFILTER);
 }
 
 function dump<T>(dumpRequest: NetlinkRequest, read: (message: NetlinkMessage) => T): readonly T[] {

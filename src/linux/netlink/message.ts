@@ -21,9 +21,14 @@ export const NLM_F = {
 /** Message types that every netlink family shares. */
 export const NLMSG = { ERROR: 2, DONE: 3 } as const;
 
+/** Marks an attribute that contains other attributes. */
+export const NLA_F_NESTED = 0x8000;
 /** Masks out the nested and byte-order flags. */
 export const ATTRIBUTE_TYPE_MASK = 0x3fff;
 const HEADER_BYTES = 16;
+
+/** The payload that stands for a missing attribute. */
+export const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 
 /** A request to the kernel. It has a short description for error messages, for example 'create w1a'. */
 export interface NetlinkRequest {
@@ -108,8 +113,8 @@ export function* decodeMessages(buffer: Buffer, length: number): Generator<Netli
   }
 }
 
-/** Returns the attributes from offset `start`, by type. If a type repeats, the last value wins. */
-export function decodeAttributes(body: Buffer, start = 0): Map<number, Buffer> {
+/** Returns the attributes from offset `start`, by type. If a type repeats, the last value wins. A missing body has none. */
+export function decodeAttributes(body: Buffer = EMPTY_BUFFER, start = 0): Map<number, Buffer> {
   const found = new Map<number, Buffer>();
   let offset = start;
   while (offset + 4 <= body.length) {
@@ -121,7 +126,8 @@ export function decodeAttributes(body: Buffer, start = 0): Map<number, Buffer> {
   return found;
 }
 
-export function decodeCString(payload: Buffer): string {
+/** Returns '' for a missing attribute. */
+export function decodeCString(payload: Buffer = EMPTY_BUFFER): string {
   const end = payload.indexOf(0);
   return payload.toString('utf8', 0, end < 0 ? payload.length : end);
 }

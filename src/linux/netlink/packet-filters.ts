@@ -127,10 +127,7 @@ function isHarmlessRule(family: number, rule: NetlinkAttributes): boolean {
 }
 
 /** Returns true if a rule starts with `ip daddr 127.x.x.x`. Docker adds such rules to containers for its DNS server. */
-function matchesLoopbackDestination([load, compare]: readonly {
-  name: string;
-  data: NetlinkAttributes;
-}[]): boolean {
+function matchesLoopbackDestination([load, compare]: readonly { name: string; data: NetlinkAttributes }[]): boolean {
   return (
     load?.name === 'payload' &&
     compare?.name === 'cmp' &&
@@ -153,14 +150,7 @@ function findLegacyFilters(layer: FilterLayer, prefix: string): readonly Detecte
 }
 
 function findIpsecPolicies(socket: NetlinkSocket): readonly DetectedFilter[] {
-  const directions = socket.dump(
-    {
-      description: 'list IPsec policies',
-      type: XFRM_MSG_GETPOLICY,
-      flags: 0,
-      body: Buffer.alloc(0),
-    },
-    ({ body }) => body.readUInt8(POLICY.DIRECTION_AT),
-  );
+  const request = { description: 'list IPsec policies', type: XFRM_MSG_GETPOLICY, flags: 0, body: Buffer.alloc(0) };
+  const directions = socket.dump(request, ({ body }) => body.readUInt8(POLICY.DIRECTION_AT));
   return directions.some((each) => each < POLICY.DIRECTIONS) ? [[['ipv4', 'ipv6'], 'an IPsec policy']] : [];
 }

@@ -7,6 +7,7 @@ import {
   decodeMessages,
   encodeMessage,
   decodeCString,
+  encodeU32,
   type NetlinkMessage,
   type NetlinkRequest,
 } from './message.ts';
@@ -36,14 +37,12 @@ const REQUESTS_PER_SEND = 64;
 export class NetlinkError extends Error {
   readonly errno: number;
   readonly code: string;
-  readonly requestDescription: string;
 
   constructor(description: string, errno: number, kernelMessage: string) {
     super(`${description}: ${errnoName(errno)}${kernelMessage === '' ? '' : ` (${kernelMessage})`}`);
     this.name = 'NetlinkError';
     this.errno = errno;
     this.code = errnoName(errno);
-    this.requestDescription = description;
   }
 }
 
@@ -56,24 +55,19 @@ export function openNetlink(family: number): number {
 }
 
 export function setNetlinkOption(fd: number, option: number, value: number): void {
-  const buffer = Buffer.alloc(4);
-  buffer.writeUInt32LE(value);
-  libc.setsockopt(fd, SOL.NETLINK, option, buffer, 4);
+  libc.setsockopt(fd, SOL.NETLINK, option, encodeU32(value), 4);
 }
 
 /**
  * Returns the positive errno and the kernel's error text from an NLMSG_ERROR message or from the NLMSG_DONE of a dump.
  * An errno of 0 means success.
  */
-export function decodeNetlinkError(message: NetlinkMessage): {
-  errno: number;
-  kernelMessage: string;
-} {
+export function decodeNetlinkError(message: NetlinkMessage): { errno: number; kernelMessage: string } {
   const errno = -message.body.readInt32LE(0);
   if (errno === 0 || message.type === NLMSG.DONE) return { errno, kernelMessage: '' };
   const echoedRequestBytes = message.flags & NLM_F_CAPPED ? 16 : message.body.readUInt32LE(4);
   const text = decodeAttributes(message.body, 4 + echoedRequestBytes).get(NLMSGERR_ATTR_MSG);
-  return { errno, kernelMessage: text === undefined ? '' : decodeCString(text) };
+  return { errno, kernelMessage: decodeCString(text) };
 }
 
 /** Runs the synchronous `body` with a temporary socket in the calling thread's network namespace. */
@@ -226,10 +220,5 @@ export class NetlinkSocket {
 
 function batchDelimiter(type: number, subsystem: number): NetlinkRequest {
   // The body holds the family, the version, and the subsystem in network byte order.
-  return {
-    description: 'transaction',
-    type,
-    flags: 0,
-    body: Buffer.of(0, 0, subsystem >> 8, subsystem),
-  };
+  return { description: 'transaction', type, flags: 0, body: Buffer.of(0, 0, subsystem >> 8, subsystem) };
 }

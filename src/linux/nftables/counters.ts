@@ -1,5 +1,4 @@
-import { attribute, decodeAttributes, decodeCString, encodeCString } from '../netlink/message.ts';
-import type { NetlinkRequest } from '../netlink/message.ts';
+import { attribute, decodeAttributes, decodeCString, encodeCString, type NetlinkRequest } from '../netlink/message.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 import { encodeU32BigEndian, nftMessage } from './message.ts';
 
@@ -23,9 +22,9 @@ export function readNftCounters(
     names.map((name) => counterRequest(table, name)),
     ({ body }) => {
       const attributes = decodeAttributes(body, 4);
-      const data = decodeAttributes(attributes.get(NFTA_OBJ.DATA) ?? Buffer.alloc(0));
+      const data = decodeAttributes(attributes.get(NFTA_OBJ.DATA));
       const packets = data.get(NFTA_COUNTER_PACKETS)?.readBigUInt64BE(0) ?? 0n;
-      return [decodeCString(attributes.get(NFTA_OBJ.NAME) ?? Buffer.alloc(0)), Number(packets)] as const;
+      return [decodeCString(attributes.get(NFTA_OBJ.NAME)), Number(packets)] as const;
     },
   );
   return new Map(found);

@@ -45,11 +45,7 @@ export interface LoggedFrame {
 export class NflogSocket {
   readonly #socket = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
   readonly #clock: TimestampConverter;
-  readonly #receiver = new DatagramReceiver({
-    batchSize: BATCH_SIZE,
-    dataBytes: MESSAGE_BYTES,
-    addressBytes: 0,
-  });
+  readonly #receiver = new DatagramReceiver({ batchSize: BATCH_SIZE, dataBytes: MESSAGE_BYTES, addressBytes: 0 });
   readonly #timespec = Buffer.alloc(16);
   #overflowCount = 0;
 

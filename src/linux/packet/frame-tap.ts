@@ -13,8 +13,6 @@ const KEY_BYTES = 128;
 const BUFFER_BYTES = 8 << 20;
 /** The filter accepts whole frames. This is cheap, because the kernel's clone of a frame shares its memory. */
 const WHOLE_FRAME_SNAP_LENGTH = 0xffff;
-/** A BPF jump can skip at most 255 instructions. */
-const MAX_INTERFACES = 200;
 
 /** The interfaces that a tap listens on, by index. */
 export interface TappedInterfaces {
@@ -57,8 +55,8 @@ export class FrameTap {
     this.#hasMarks = tryEnableMarks(this.#fd);
   }
 
-  /** The maximum number of tapped interfaces, incoming and outgoing combined. */
-  static readonly maxInterfaces: number = MAX_INTERFACES;
+  /** The maximum number of tapped interfaces, incoming and outgoing combined. A BPF jump can skip at most 255 instructions. */
+  static readonly maxInterfaces: number = 200;
 
   /** Replaces the set of tapped interfaces. */
   setInterfaces(interfaces: TappedInterfaces): void {

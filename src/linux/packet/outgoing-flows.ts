@@ -1,13 +1,12 @@
 import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, instruction, jumpIf, type BpfStep } from './classic-bpf.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
 import { libc } from '../syscall/libc.ts';
-import { decodeAttributes } from '../netlink/message.ts';
-import { SOCKADDR_LL_BYTES, PACKET_OUTGOING, takeSocketDrops } from './packet-capture.ts';
+import { bindPacketSocket, ETH_P_ALL, SOCKADDR_LL_BYTES, PACKET_OUTGOING, takeSocketDrops } from './packet-capture.ts';
 import { AF, setReceiveBuffer, SOCK } from '../socket/socket-options.ts';
 
 /** A flow is the source address, destination address, source port and destination port of a packet, as bytes in a string. */
 
-const ETHERTYPE = { ALL: 3, IPV4: 0x0800, IPV6: 0x86dd, MPLS: 0x8847 } as const;
+const ETHERTYPE = { IPV4: 0x0800, IPV6: 0x86dd, MPLS: 0x8847 } as const;
 /** Loads the EtherType. From linux/filter.h. */
 const SKF_AD_PROTOCOL = 0xfffff000;
 const IP_PROTOCOL = { TCP: 6, UDP: 17 } as const;
@@ -60,10 +59,7 @@ export class OutgoingFlowMonitor {
   constructor() {
     attachFilter(this.#fd, assembleBpf(FILTER));
     setReceiveBuffer(this.#fd, BUFFER_BYTES);
-    const address = Buffer.alloc(SOCKADDR_LL_BYTES);
-    address.writeUInt16LE(AF.PACKET, 0);
-    address.writeUInt16BE(ETHERTYPE.ALL, 2);
-    libc.bind(this.#fd, address, SOCKADDR_LL_BYTES);
+    bindPacketSocket(this.#fd, ETH_P_ALL);
   }
 
   /**
@@ -79,10 +75,8 @@ export class OutgoingFlowMonitor {
       for (let k = 0; k < count; k++) {
         const start = receiver.dataOffset(k);
         const packet = receiver.data.subarray(start, start + receiver.length(k));
-        const segment = decodeSegment(
-          receiver.senderAddresses.readUInt16BE(receiver.senderAddressOffset(k) + 2),
-          packet,
-        );
+        const ethertype = receiver.senderAddresses.readUInt16BE(receiver.senderAddressOffset(k) + 2);
+        const segment = decodeSegment(ethertype, packet);
         if (segment === undefined) isComplete = false;
         else if (!segment.isReset) flows.add(segment.flow);
       }
@@ -101,44 +95,14 @@ function decodeSegment(
   packet: Buffer,
 ): { readonly flow: string; readonly isReset: boolean } | undefined {
   if (ethertype === ETHERTYPE.MPLS) return undefined;
-  const {
-    protocol,
-    from: addressesStart,
-    to: addressesEnd,
-    tcp: tcpOffset,
-  } = ethertype === ETHERTYPE.IPV4
-    ? { protocol: packet[9], from: 12, to: 20, tcp: 4 * ((packet[0] ?? 0) & 0x0f) }
-    : { protocol: packet[6], from: 8, to: 40, tcp: 40 };
+  const { protocol, addressesStart, addressesEnd, tcpOffset } =
+    ethertype === ETHERTYPE.IPV4
+      ? { protocol: packet[9], addressesStart: 12, addressesEnd: 20, tcpOffset: 4 * ((packet[0] ?? 0) & 0x0f) }
+      : { protocol: packet[6], addressesStart: 8, addressesEnd: 40, tcpOffset: 40 };
   const flags = packet[tcpOffset + 13];
   if (protocol !== IP_PROTOCOL.TCP || flags === undefined) return undefined;
   return {
     flow: packet.toString('latin1', addressesStart, addressesEnd) + packet.toString('latin1', tcpOffset, tcpOffset + 4),
     isReset: (flags & TCP_RST) !== 0,
   };
-}
-
-/** From linux/netfilter/nfnetlink_conntrack.h. */
-const CTA_TUPLE = { IP: 1, PROTO: 2 } as const;
-const CTA_IP = { V4_SRC: 1, V4_DST: 2, V6_SRC: 3, V6_DST: 4 } as const;
-const CTA_PROTO = { SRC_PORT: 2, DST_PORT: 3 } as const;
-
-/** Returns the flows of a tracked connection as they leave the node: the client's, then the server's. */
-export function outgoingFlows(original: Buffer | undefined, reply: Buffer | undefined): readonly [string, string] {
-  // After NAT, a packet matches the inverse of the other direction's tuple.
-  return [inverseFlow(reply), inverseFlow(original)];
-}
-
-function inverseFlow(tuple: Buffer | undefined): string {
-  const empty = Buffer.alloc(0);
-  const parts = decodeAttributes(tuple ?? empty);
-  const ip = decodeAttributes(parts.get(CTA_TUPLE.IP) ?? empty);
-  const ports = decodeAttributes(parts.get(CTA_TUPLE.PROTO) ?? empty);
-  return [
-    ip.get(CTA_IP.V4_DST) ?? ip.get(CTA_IP.V6_DST),
-    ip.get(CTA_IP.V4_SRC) ?? ip.get(CTA_IP.V6_SRC),
-    ports.get(CTA_PROTO.DST_PORT),
-    ports.get(CTA_PROTO.SRC_PORT),
-  ]
-    .map((part) => part?.toString('latin1'))
-    .join('');
 }

@@ -15,6 +15,8 @@ const PACKET_TO_HOST = 0x6368;
 const AUXDATA = { status: 0, vlanTci: 16, vlanTpid: 18 } as const;
 const TP_STATUS_VLAN_VALID = 1 << 4;
 export const PACKET_OUTGOING = 4;
+/** The protocol number that selects all frames. */
+export const ETH_P_ALL = 3;
 /** The size of struct sockaddr_ll. See packet(7). */
 export const SOCKADDR_LL_BYTES = 20;
 const BATCH_SIZE = 64;
@@ -213,11 +215,17 @@ export function openCaptureSocket(filter: readonly BpfStep[], bufferBytes: numbe
   attachFilter(fd, assembleBpf(filter));
   setReceiveBuffer(fd, bufferBytes);
   setSocketOption(fd, SO.TIMESTAMPNS, 1);
+  bindPacketSocket(fd, ETH_P_ALL);
+  return fd;
+}
+
+/** Binds a packet socket to a protocol and an interface. Interface 0 means all interfaces. */
+export function bindPacketSocket(fd: number, protocol: number, ifindex = 0): void {
   const address = Buffer.alloc(SOCKADDR_LL_BYTES);
   address.writeUInt16LE(AF.PACKET, 0);
-  address.writeUInt16BE(3, 2); // ETH_P_ALL
+  address.writeUInt16BE(protocol, 2);
+  address.writeInt32LE(ifindex, 4);
   libc.bind(fd, address, SOCKADDR_LL_BYTES);
-  return fd;
 }
 
 const statistics = Buffer.alloc(8);

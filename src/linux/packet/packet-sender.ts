@@ -1,5 +1,5 @@
 import { libc } from '../syscall/libc.ts';
-import { SOCKADDR_LL_BYTES } from './packet-capture.ts';
+import { bindPacketSocket } from './packet-capture.ts';
 import { AF, setSocketOption, SO, SOCK } from '../socket/socket-options.ts';
 
 /**
@@ -9,10 +9,7 @@ import { AF, setSocketOption, SO, SOCK } from '../socket/socket-options.ts';
 export function openPacketSender(ifindex: number, mark?: number): number {
   // Protocol 0 in socket(2) and bind(2) means that the socket never receives a frame.
   const fd = libc.socket(AF.PACKET, SOCK.RAW | SOCK.CLOEXEC | SOCK.NONBLOCK, 0);
-  const address = Buffer.alloc(SOCKADDR_LL_BYTES);
-  address.writeUInt16LE(AF.PACKET, 0);
-  address.writeInt32LE(ifindex, 4);
-  libc.bind(fd, address, SOCKADDR_LL_BYTES);
+  bindPacketSocket(fd, 0, ifindex);
   // The option is passed as an int, which the kernel reads as a u32.
   if (mark !== undefined) setSocketOption(fd, SO.MARK, mark | 0);
   return fd;

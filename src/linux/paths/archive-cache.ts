@@ -11,7 +11,8 @@ export const ARCHIVED_MARKER = 'archived';
 /** The name of the archive directory that holds the kernel and the images. */
 export const ARCHIVE_CACHE = 'cache';
 
-const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
+/** The root directory of the chaos package. The depth of this file is the same under src/ and dist/. */
+export const packageRoot: string = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 
 /**
  * The cache directory if chaos runs from an exported archive, otherwise undefined. An archive uses no other cache, so

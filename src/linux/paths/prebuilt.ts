@@ -1,10 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { archiveCache } from './archive-cache.ts';
-
-/** The depth is the same under src/ and dist/. */
-const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
+import { archiveCache, packageRoot } from './archive-cache.ts';
 
 /**
  * Returns the installed copies of the npm package with the prebuilt kernel or images for this platform

@@ -8,11 +8,7 @@ export type CgroupController = 'memory' | 'pids';
 /** Names from cgroups(7): the usage file, the limit file, and the memory.stat key for reclaimable memory. */
 const CONTROLLER_FILES = {
   memory: [
-    {
-      usageFile: 'memory.usage_in_bytes',
-      limitFile: 'memory.limit_in_bytes',
-      reclaimableKey: 'total_inactive_file',
-    },
+    { usageFile: 'memory.usage_in_bytes', limitFile: 'memory.limit_in_bytes', reclaimableKey: 'total_inactive_file' },
     { usageFile: 'memory.current', limitFile: 'memory.max', reclaimableKey: 'inactive_file' },
   ],
   pids: [{ usageFile: 'pids.current', limitFile: 'pids.max', reclaimableKey: undefined }],
@@ -50,12 +46,10 @@ export function cgroupAncestry(controller: CgroupController, groups: string, mou
     const [mountFields = '', fileSystemFields = ''] = line.split(' - ');
     const [, , , root = '', mountPoint = ''] = mountFields.split(' ');
     const [type = '', , options = ''] = fileSystemFields.split(' ');
-    return { root, at: mountPoint, type, controllers: options.split(',') };
+    return { root, mountPoint, type, controllers: options.split(',') };
   });
-  const v1Mount = mounted.find((each) => {
-    return each.type === 'cgroup' && each.controllers.includes(controller);
-  });
-  const mount = v1Mount ?? mounted.find((each) => each.type === 'cgroup2');
+  const v1Mount = mounted.find(({ type, controllers }) => type === 'cgroup' && controllers.includes(controller));
+  const mount = v1Mount ?? mounted.find(({ type }) => type === 'cgroup2');
   if (mount === undefined) return [];
   const group = groups
     .split('\n')
@@ -66,7 +60,7 @@ export function cgroupAncestry(controller: CgroupController, groups: string, mou
   // A cgroup outside the mounted subtree is not visible.
   const isVisible = relativePath !== '' && ![path, relativePath].some((each) => /^\/?\.\./.test(each));
   const names = isVisible ? relativePath.split('/') : [];
-  return [mount.at, ...names.map((_, k) => join(mount.at, ...names.slice(0, k + 1)))];
+  return [mount.mountPoint, ...names.map((_, k) => join(mount.mountPoint, ...names.slice(0, k + 1)))];
 }
 
 function readTrimmed(path: string): string {

@@ -21,11 +21,10 @@ type ProcessId = Pick<ProcessInfo, 'pid' | 'startTicks'>;
  * @param withinMs how long the record is valid. An exit after that time is reported as usual.
  */
 export function markKilled(processes: readonly ProcessId[], signal: string, withinMs: number = Infinity): void {
-  const untilMs = performance.now() + withinMs;
+  const expiresAtMs = performance.now() + withinMs;
   // A handler for one crash signal may raise another, usually SIGABRT.
-  const mayCrash = findCrashSignal({ code: null, signal }) !== undefined;
-  for (const { pid, startTicks } of processes)
-    killed.set(pid, { startTicks, expiresAtMs: untilMs, isCrashExpected: mayCrash });
+  const isCrashExpected = findCrashSignal({ code: null, signal }) !== undefined;
+  for (const { pid, startTicks } of processes) killed.set(pid, { startTicks, expiresAtMs, isCrashExpected });
 }
 
 /** Returns true if chaos caused this exit. A crash during the shutdown counts as the program's own error. */

@@ -2,6 +2,8 @@ import { existsSync, fstatSync, readdirSync, readFileSync, readlinkSync, statSyn
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { groupBy } from '../../collections/group-by.ts';
+import { sumBy } from '../../collections/lists.ts';
+import { errorCode } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../fs/read-or-default.ts';
 import { readProcFile, splitStatFields } from './process-details.ts';
 
@@ -17,13 +19,14 @@ export interface ProcessInfo {
 
 /** Lists all visible processes. */
 export function listProcesses(): ProcessInfo[] {
-  const processes: ProcessInfo[] = [];
-  for (const name of readdirSync('/proc')) {
-    const pid = Number(name);
-    const info = Number.isInteger(pid) ? readProcess(pid) : undefined;
-    if (info !== undefined) processes.push(info);
-  }
-  return processes;
+  return readProcesses(Number.isInteger);
+}
+
+function readProcesses(isWanted: (pid: number) => boolean): ProcessInfo[] {
+  return readdirSync('/proc')
+    .map(Number)
+    .filter(isWanted)
+    .flatMap((pid) => readProcess(pid) ?? []);
 }
 
 /** Returns the pid that the kernel assigned most recently. */
@@ -33,11 +36,7 @@ export function lastPid(): number {
 
 /** Returns the processes that were created after pid `after`, up to pid `upTo`. The range may wrap around. */
 export function processesBetween(after: number, upTo: number): ProcessInfo[] {
-  const isInRange = (pid: number): boolean => (after <= upTo ? pid > after && pid <= upTo : pid > after || pid <= upTo);
-  return readdirSync('/proc')
-    .map(Number)
-    .filter(isInRange)
-    .flatMap((pid) => readProcess(pid) ?? []);
+  return readProcesses((pid) => (after <= upTo ? pid > after && pid <= upTo : pid > after || pid <= upTo));
 }
 
 /** Returns a process's parent, grandparent and so on, excluding this process and its ancestors. */
@@ -79,10 +78,11 @@ const TICK_MS = 10;
 
 /** Returns the CPU time of a process and its descendants, including children that have exited. */
 export function processTreeCpuMs(root: number): number {
+  // The fields are utime, stime, cutime and cstime.
   const ticks = descendants(root, listProcesses()).flatMap(({ pid }) =>
     splitStatFields(readProcFile(pid, 'stat')).slice(11, 15),
   );
-  return TICK_MS * ticks.reduce((sum, field) => sum + Number(field), 0);
+  return TICK_MS * sumBy(ticks, Number);
 }
 
 /** Returns true if the process or a descendant is running or waiting for a CPU. */
@@ -125,7 +125,7 @@ export function sendSignal(target: Pick<ProcessInfo, 'pid' | 'startTicks'>, sign
   try {
     process.kill(target.pid, signal);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+    if (errorCode(error) !== 'ESRCH') throw error;
   }
 }
 
@@ -134,7 +134,7 @@ export function sendSignal(target: Pick<ProcessInfo, 'pid' | 'startTicks'>, sign
  * accessible.
  */
 export function readNamespaceId(pid: number | 'self', kind: 'net' | 'pid' | 'mnt' | 'uts'): string | undefined {
-  return readOrDefault(undefined, () => readlinkSync(`/proc/${pid.toString()}/ns/${kind}`));
+  return readOrDefault(undefined, () => readlinkSync(`/proc/${pid}/ns/${kind}`));
 }
 
 /** Returns `root` and all its descendants. */
@@ -158,7 +158,7 @@ export function processesInNetns(netnsFd: number): ProcessInfo[] {
  * @throws if that process has exited
  */
 export function processesSharingNetns(pid: number): ProcessInfo[] {
-  return processesByNetnsInode(statSync(`/proc/${pid.toString()}/ns/net`).ino);
+  return processesByNetnsInode(statSync(`/proc/${pid}/ns/net`).ino);
 }
 
 function processesByNetnsInode(ino: number): ProcessInfo[] {
@@ -168,7 +168,7 @@ function processesByNetnsInode(ino: number): ProcessInfo[] {
 }
 
 function netnsInode(pid: number): number | undefined {
-  return readOrDefault(undefined, () => statSync(`/proc/${pid.toString()}/ns/net`).ino);
+  return readOrDefault(undefined, () => statSync(`/proc/${pid}/ns/net`).ino);
 }
 
 /** Returns true if a socket listens on this TCP port in the process's network namespace. See net/tcp in proc(5). */

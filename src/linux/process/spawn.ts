@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { Socket } from 'node:net';
+import { errorCode } from '../../errors/chaos-error.ts';
 import { followBackgroundOutput } from './background-output.ts';
 import { killTree } from './kill-tree.ts';
 import { createStdioPipes, waitForOutput } from './pipes.ts';
@@ -42,12 +43,7 @@ export interface CommandResult {
 }
 
 /** A node inherits nothing from the caller's environment, so that a run does not depend on who starts it. */
-const BASE_ENVIRONMENT = {
-  PATH: SYSTEM_PATH,
-  HOME: '/root',
-  LANG: 'C.UTF-8',
-  TERM: 'dumb',
-};
+const BASE_ENVIRONMENT = { PATH: SYSTEM_PATH, HOME: '/root', LANG: 'C.UTF-8', TERM: 'dumb' };
 
 const OUTPUT_LIMIT_BYTES = 1 << 20;
 
@@ -70,10 +66,9 @@ export function resolveProcessOwner(initPid: number | null, user: string): Proce
   const passwdEntry = read('passwd').find(([login, , id]) => login === name || id === name);
   const uid = /^\d+$/.test(name) ? name : passwdEntry?.[2];
   const groupId = group === undefined ? undefined : read('group').find(([groupName]) => groupName === group)?.[2];
-  const gid = group !== undefined && /^\d+$/.test(group) ? group : (groupId ?? passwdEntry?.[3] ?? '0');
-  if (uid === undefined || (group !== undefined && !/^\d+$/.test(group) && groupId === undefined)) {
-    throw new Error(`user '${user}' does not exist in the node`);
-  }
+  const requestedGid = /^\d+$/.test(group ?? '') ? group : groupId;
+  const gid = group === undefined ? (passwdEntry?.[3] ?? '0') : requestedGid;
+  if (uid === undefined || gid === undefined) throw new Error(`user '${user}' does not exist in the node`);
   return { uid: Number(uid), gid: Number(gid) };
 }
 
@@ -163,7 +158,7 @@ export function collectCommandResult(
     child.once('error', (error) => {
       clearTimeout(timer);
       removeAbortListener();
-      const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+      const isMissing = errorCode(error) === 'ENOENT';
       const reason = isMissing ? programNotFoundMessage(argv[0] ?? '') : `could not start: ${error.message}`;
       reject(new Error(`${argv.join(' ')}: ${reason}`, { cause: error }));
     });

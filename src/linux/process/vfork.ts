@@ -105,13 +105,7 @@ function spawn(
     });
     const pid = Buffer.alloc(4);
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
-    const errno = libcProcesses.posix_spawn(
-      ...([pid, path, actions, attributes] as const),
-      ...([
-        [...argv, null],
-        [...variables, null],
-      ] as const),
-    );
+    const errno = libcProcesses.posix_spawn(pid, path, actions, attributes, [...argv, null], [...variables, null]);
     if (errno !== 0) {
       const code = errnoName(errno);
       const reason = errno === ERRNO.ENOENT ? 'program not found' : code;

@@ -1,5 +1,11 @@
-import { decodeAttributes, NLM_F, attribute, encodeU32 } from '../netlink/message.ts';
-import type { NetlinkMessage, NetlinkRequest } from '../netlink/message.ts';
+import {
+  decodeAttributes,
+  NLM_F,
+  attribute,
+  encodeU32,
+  type NetlinkMessage,
+  type NetlinkRequest,
+} from '../netlink/message.ts';
 import { AF } from '../socket/socket-options.ts';
 
 /** Interface addresses. See rtnetlink(7) and linux/if_addr.h. */

@@ -36,10 +36,9 @@ export function isLinkMessage({ type }: NetlinkMessage): boolean {
 
 /** Returns an empty list for a link that is not a bridge. */
 export function decodeBridge({ type, body }: NetlinkMessage): readonly BridgeMessage[] {
-  const none = Buffer.alloc(0);
-  const info = decodeAttributes(decodeAttributes(body, HEADER.bytes).get(IFLA_LINKINFO) ?? none);
-  if (decodeCString(info.get(IFLA_INFO.KIND) ?? none) !== 'bridge') return [];
-  const data = decodeAttributes(info.get(IFLA_INFO.DATA) ?? none);
+  const info = decodeAttributes(decodeAttributes(body, HEADER.bytes).get(IFLA_LINKINFO));
+  if (decodeCString(info.get(IFLA_INFO.KIND)) !== 'bridge') return [];
+  const data = decodeAttributes(info.get(IFLA_INFO.DATA));
   return [
     {
       index: body.readInt32LE(HEADER.index),

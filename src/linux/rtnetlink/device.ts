@@ -57,14 +57,7 @@ const AD_INFO_AGGREGATOR = 1;
 const MEMBER = { IS_BACKUP: 1, MII_STATUS: 2, AGGREGATOR: 6 } as const;
 const MII_UP = 0;
 /** Positions in the arrays IFLA_INET_CONF and IFLA_INET6_CONF. */
-const INET_CONF = {
-  TYPE: 1,
-  FORWARDING: 0,
-  PROXY_ARP: 2,
-  RP_FILTER: 7,
-  ARP_FILTER: 12,
-  ARP_IGNORE: 18,
-} as const;
+const INET_CONF = { TYPE: 1, FORWARDING: 0, PROXY_ARP: 2, RP_FILTER: 7, ARP_FILTER: 12, ARP_IGNORE: 18 } as const;
 const INET6_CONF = { TYPE: 2, PROXY_NDP: 22, FORCE_FORWARDING: 59 } as const;
 const IFA_F = { OPTIMISTIC: 0x04, DADFAILED: 0x08, TENTATIVE: 0x40 } as const;
 const VLANDB = { HEADER_BYTES: 8, ENTRY: 1, INFO: 1, RANGE: 2, STATE: 3 } as const;
@@ -115,9 +108,7 @@ export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
           hairpin: port.number(PORT.HAIRPIN) !== 0,
         },
       }),
-      ...(bond !== undefined && {
-        bondMember: decodeBondMember(link, isUp, bond.info.nested(INFO.DATA)),
-      }),
+      ...(bond !== undefined && { bondMember: decodeBondMember(link, isUp, bond.info.nested(INFO.DATA)) }),
       ...(unsupported !== undefined && { unsupported }),
     };
   });

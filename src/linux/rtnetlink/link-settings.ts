@@ -1,15 +1,16 @@
 import {
-  NLM_F,
+  EMPTY_BUFFER,
+  NLA_F_NESTED,
   attribute,
   decodeAttributes,
   decodeCString,
   encodeU32,
   encodeCString,
-  type NetlinkMessage,
   type NetlinkRequest,
 } from '../netlink/message.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
-import { dumpLinks, interfaceHeader, RTM_LINK } from './link.ts';
+import { dumpAddressesRequest, RTM_ADDRESS } from './address.ts';
+import { changeLink, dumpLinks, interfaceHeader, RTM_LINK } from './link.ts';
 
 /* The settings of a link that survive a move to another network namespace: linux/if_link.h, linux/if_addr.h. */
 
@@ -18,11 +19,9 @@ const IFLA = { IFNAME: 3, IFALIAS: 20, NET_NS_FD: 28, PROP_LIST: 52 } as const;
 const RESTORED_ATTRIBUTES = [1, 2, 4, 13, 17, 27, 40, 41, 58];
 /** IFF_DEBUG, IFF_NOARP, IFF_PROMISC, IFF_ALLMULTI, IFF_MULTICAST and IFF_DYNAMIC. */
 const RESTORED_FLAGS = 0x4 | 0x80 | 0x100 | 0x200 | 0x1000 | 0x8000;
-const RTM = { DELADDR: 21, GETADDR: 22, DELLINKPROP: 109 } as const;
-const NLA_F_NESTED = 0x8000;
+const RTM_DELLINKPROP = 109;
 const IFA_FLAGS = 8;
 const IFA_F_MCAUTOJOIN = 0x400;
-const EMPTY_BUFFER = Buffer.alloc(0);
 
 export interface LinkSettings {
   readonly index: number;
@@ -32,11 +31,11 @@ export interface LinkSettings {
 }
 
 export function readLinkSettings(socket: NetlinkSocket): readonly LinkSettings[] {
-  return socket.dump(dumpLinks(), ({ body }: NetlinkMessage) => {
+  return socket.dump(dumpLinks(), ({ body }) => {
     const attributes = decodeAttributes(Buffer.from(body), 16);
     return {
       index: body.readInt32LE(4),
-      name: decodeCString(attributes.get(IFLA.IFNAME) ?? EMPTY_BUFFER),
+      name: decodeCString(attributes.get(IFLA.IFNAME)),
       flags: body.readUInt32LE(8) & RESTORED_FLAGS,
       attributes,
     };
@@ -45,12 +44,10 @@ export function readLinkSettings(socket: NetlinkSocket): readonly LinkSettings[]
 
 /** Builds a request that moves a link to another network namespace and renames it. */
 export function moveLinkAsRequest(index: number, name: string, netnsFd: number): NetlinkRequest {
-  const body = Buffer.concat([
-    interfaceHeader(index),
+  return changeLink(`move ${name}`, index, [
     attribute(IFLA.IFNAME, encodeCString(name)),
     attribute(IFLA.NET_NS_FD, encodeU32(netnsFd)),
   ]);
-  return { description: `move ${name}`, type: RTM_LINK.NEW, flags: 0, body };
 }
 
 /** Returns the requests that restore a link's original settings. */
@@ -69,7 +66,7 @@ export function resetLinkRequests(current: LinkSettings, original: LinkSettings)
   if (altNames !== undefined && !original.attributes.has(IFLA.PROP_LIST)) {
     const list = attribute(IFLA.PROP_LIST | NLA_F_NESTED, altNames);
     const body = Buffer.concat([interfaceHeader(current.index), list]);
-    requests.push({ description, type: RTM.DELLINKPROP, flags: 0, body });
+    requests.push({ description, type: RTM_DELLINKPROP, flags: 0, body });
   }
   return requests;
 }
@@ -79,18 +76,12 @@ export function resetLinkRequests(current: LinkSettings, original: LinkSettings)
  * explicitly.
  */
 export function deleteAutojoinAddresses(socket: NetlinkSocket): void {
-  const list = {
-    description: 'list addresses',
-    type: RTM.GETADDR,
-    flags: NLM_F.DUMP,
-    body: Buffer.alloc(8),
-  };
   const autojoinAddresses = socket
-    .dump(list, ({ body }) => Buffer.from(body))
+    .dump(dumpAddressesRequest(), ({ body }) => Buffer.from(body))
     .filter((body) => {
       const flags = decodeAttributes(body, 8).get(IFA_FLAGS)?.readUInt32LE(0) ?? 0;
       return (flags & IFA_F_MCAUTOJOIN) !== 0;
     });
   const description = 'delete an autojoin address';
-  socket.request(autojoinAddresses.map((body) => ({ description, type: RTM.DELADDR, flags: 0, body })));
+  socket.request(autojoinAddresses.map((body) => ({ description, type: RTM_ADDRESS.DEL, flags: 0, body })));
 }

@@ -84,33 +84,31 @@ function endAttributes(end: VethEnd): Buffer[] {
  */
 export function createVeth(upEnd: VethEnd, peer: VethEnd): NetlinkRequest {
   const peerInfo = Buffer.concat([interfaceHeader(peer.index), ...endAttributes(peer)]);
-  return {
-    description: `create ${upEnd.name} = ${peer.name}`,
-    type: RTM_LINK.NEW,
-    flags: NLM_F.CREATE | NLM_F.EXCL,
-    body: Buffer.concat([
-      interfaceHeader(upEnd.index, IFF_UP, IFF_UP),
-      ...endAttributes(upEnd),
-      nestedAttribute(IFLA.LINKINFO, [
-        attribute(IFLA_INFO.KIND, encodeCString('veth')),
-        nestedAttribute(IFLA_INFO.DATA, [attribute(VETH_INFO_PEER, peerInfo)]),
-      ]),
-    ]),
-  };
+  const peerData = nestedAttribute(IFLA_INFO.DATA, [attribute(VETH_INFO_PEER, peerInfo)]);
+  return createLink(`create ${upEnd.name} = ${peer.name}`, upEnd, 'veth', [peerData]);
 }
 
 /** Creates a dummy device, which discards all frames, and sets it admin-up. */
 export function createDummy(end: VethEnd): NetlinkRequest {
+  return createLink(`create ${end.name}`, end, 'dummy', []);
+}
+
+function createLink(description: string, end: VethEnd, kind: string, kindData: readonly Buffer[]): NetlinkRequest {
   return {
-    description: `create ${end.name}`,
+    description,
     type: RTM_LINK.NEW,
     flags: NLM_F.CREATE | NLM_F.EXCL,
     body: Buffer.concat([
       interfaceHeader(end.index, IFF_UP, IFF_UP),
       ...endAttributes(end),
-      nestedAttribute(IFLA.LINKINFO, [attribute(IFLA_INFO.KIND, encodeCString('dummy'))]),
+      nestedAttribute(IFLA.LINKINFO, [attribute(IFLA_INFO.KIND, encodeCString(kind)), ...kindData]),
     ]),
   };
+}
+
+/** Builds a request that sets attributes of an existing link. */
+export function changeLink(description: string, index: number, attributes: readonly Buffer[]): NetlinkRequest {
+  return { description, type: RTM_LINK.NEW, flags: 0, body: Buffer.concat([interfaceHeader(index), ...attributes]) };
 }
 
 export function setLinkUp(index: number, up: boolean, label: string): NetlinkRequest {
@@ -132,37 +130,21 @@ export function linkBarrierRequest(): NetlinkRequest {
 
 /** Sets the MTU and turns off GSO on an interface that chaos did not create, so that faults apply to single frames. */
 export function configureWireEnd(index: number, mtu: number, label: string): NetlinkRequest {
-  return {
-    description: `set up ${label}`,
-    type: RTM_LINK.NEW,
-    flags: 0,
-    body: Buffer.concat([
-      interfaceHeader(index),
-      attribute(IFLA.MTU, encodeU32(mtu)),
-      attribute(IFLA.GSO_MAX_SEGS, encodeU32(1)),
-    ]),
-  };
+  return changeLink(`set up ${label}`, index, [
+    attribute(IFLA.MTU, encodeU32(mtu)),
+    attribute(IFLA.GSO_MAX_SEGS, encodeU32(1)),
+  ]);
 }
 
 /**
  * Sets the default packet limit for the interface's qdiscs. A length of 0 means that the interface should not queue.
  */
 export function setQueueLength(index: number, packets: number, label: string): NetlinkRequest {
-  return {
-    description: `set the queue length of ${label}`,
-    type: RTM_LINK.NEW,
-    flags: 0,
-    body: Buffer.concat([interfaceHeader(index), attribute(IFLA.TXQLEN, encodeU32(packets))]),
-  };
+  return changeLink(`set the queue length of ${label}`, index, [attribute(IFLA.TXQLEN, encodeU32(packets))]);
 }
 
 export function deleteLink(index: number, label: string): NetlinkRequest {
-  return {
-    description: `delete ${label}`,
-    type: RTM_LINK.DEL,
-    flags: 0,
-    body: interfaceHeader(index),
-  };
+  return { description: `delete ${label}`, type: RTM_LINK.DEL, flags: 0, body: interfaceHeader(index) };
 }
 
 /**
@@ -170,43 +152,24 @@ export function deleteLink(index: number, label: string): NetlinkRequest {
  * configured on top of it.
  */
 export function moveLink(index: number, netnsFd: number, label: string): NetlinkRequest {
-  return {
-    description: `move ${label}`,
-    type: RTM_LINK.NEW,
-    flags: 0,
-    body: Buffer.concat([interfaceHeader(index), attribute(IFLA.NET_NS_FD, encodeU32(netnsFd))]),
-  };
+  return changeLink(`move ${label}`, index, [attribute(IFLA.NET_NS_FD, encodeU32(netnsFd))]);
 }
 
 /** Like `moveLink`, but also sets a new name and index. Requires Linux 5.12. */
 export function moveAndRenameLink(index: number, to: Pick<VethEnd, 'name' | 'index' | 'netnsFd'>): NetlinkRequest {
-  return {
-    description: `move ${to.name}`,
-    type: RTM_LINK.NEW,
-    flags: 0,
-    body: Buffer.concat([
-      interfaceHeader(index),
-      attribute(IFLA.IFNAME, encodeCString(to.name)),
-      attribute(IFLA.NET_NS_FD, encodeU32(to.netnsFd)),
-      attribute(IFLA.NEW_IFINDEX, encodeU32(to.index)),
-    ]),
-  };
+  return changeLink(`move ${to.name}`, index, [
+    attribute(IFLA.IFNAME, encodeCString(to.name)),
+    attribute(IFLA.NET_NS_FD, encodeU32(to.netnsFd)),
+    attribute(IFLA.NEW_IFINDEX, encodeU32(to.index)),
+  ]);
 }
 
 /**
  * Lists the links of this namespace, or of the namespace with this ID (`nsid`). An ID requires NETLINK_GET_STRICT_CHK.
  */
 export function dumpLinks(nsid?: number): NetlinkRequest {
-  return {
-    description: 'list links',
-    type: RTM_LINK.GET,
-    flags: NLM_F.DUMP,
-    body: Buffer.concat([
-      interfaceHeader(0),
-      attribute(IFLA.EXT_MASK, encodeU32(RTEXT_FILTER_SKIP_STATS)),
-      ...(nsid === undefined ? [] : [attribute(IFLA.TARGET_NETNSID, encodeU32(nsid))]),
-    ]),
-  };
+  // A dump is a query without an interface index.
+  return { ...getLink(0, nsid, 'links'), description: 'list links', flags: NLM_F.DUMP };
 }
 
 /**
@@ -263,7 +226,7 @@ export function decodeLink(message: NetlinkMessage): LinkMessage {
     index: body.readInt32LE(4),
     removed: message.type === RTM_LINK.DEL,
     isFromBridge: body.readUInt8(0) === AF.BRIDGE,
-    name: decodeCString(attributes.get(IFLA.IFNAME) ?? Buffer.alloc(0)),
+    name: decodeCString(attributes.get(IFLA.IFNAME)),
     adminUp: (flags & IFF_UP) !== 0,
     carrier: (flags & IFF_LOWER_UP) !== 0,
     mac: mac === undefined ? undefined : formatMac(mac),
@@ -274,12 +237,12 @@ export function decodeLink(message: NetlinkMessage): LinkMessage {
 }
 
 function decodeLinkStack(attributes: Map<number, Buffer>): LinkStack {
-  const info = decodeAttributes(attributes.get(IFLA.LINKINFO) ?? Buffer.alloc(0));
-  const kind = decodeCString(info.get(IFLA_INFO.KIND) ?? Buffer.alloc(0));
+  const info = decodeAttributes(attributes.get(IFLA.LINKINFO));
+  const kind = decodeCString(info.get(IFLA_INFO.KIND));
   if (!STACKED_KINDS.includes(kind) || attributes.has(IFLA.LINK_NETNSID)) return { lower: 0, vlan: null };
   const lower = attributes.get(IFLA.LINK)?.readUInt32LE(0) ?? 0;
   if (kind !== 'vlan') return { lower, vlan: null };
-  const data = decodeAttributes(info.get(IFLA_INFO.DATA) ?? Buffer.alloc(0));
+  const data = decodeAttributes(info.get(IFLA_INFO.DATA));
   return { lower, vlan: data.get(IFLA_VLAN_ID)?.readUInt16LE(0) ?? null };
 }
 
@@ -298,13 +261,13 @@ export interface VethInfo {
 
 export function decodeVeth({ body }: NetlinkMessage): VethInfo {
   const attributes = decodeAttributes(body, 16);
-  const kind = decodeAttributes(attributes.get(IFLA.LINKINFO) ?? Buffer.alloc(0));
+  const kind = decodeAttributes(attributes.get(IFLA.LINKINFO));
   return {
     index: body.readInt32LE(4),
-    name: decodeCString(attributes.get(IFLA.IFNAME) ?? Buffer.alloc(0)),
+    name: decodeCString(attributes.get(IFLA.IFNAME)),
     mtu: attributes.get(IFLA.MTU)?.readUInt32LE(0) ?? 0,
     queueLength: attributes.get(IFLA.TXQLEN)?.readUInt32LE(0) ?? 0,
-    isVeth: decodeCString(kind.get(IFLA_INFO.KIND) ?? Buffer.alloc(0)) === 'veth',
+    isVeth: decodeCString(kind.get(IFLA_INFO.KIND)) === 'veth',
     peerIndex: attributes.get(IFLA.LINK)?.readUInt32LE(0),
     peerNsid: attributes.get(IFLA.LINK_NETNSID)?.readInt32LE(0),
   };
@@ -312,13 +275,10 @@ export function decodeVeth({ body }: NetlinkMessage): VethInfo {
 
 /** A bridge reports the state in IFLA_PROTINFO. The port itself reports it in IFLA_INFO_SLAVE_DATA. */
 function decodePortState(attributes: Map<number, Buffer>): number | null {
-  const protocolInfo = attributes.get(IFLA.PROTINFO);
-  if (protocolInfo !== undefined) return decodeAttributes(protocolInfo).get(IFLA_BRPORT_STATE)?.readUInt8(0) ?? null;
-  const info = attributes.get(IFLA.LINKINFO);
-  if (info === undefined) return null;
-  const inner = decodeAttributes(info);
-  const kind = inner.get(IFLA_INFO.SLAVE_KIND);
-  const data = inner.get(IFLA_INFO.SLAVE_DATA);
-  if (kind === undefined || data === undefined || decodeCString(kind) !== 'bridge') return null;
-  return decodeAttributes(data).get(IFLA_BRPORT_STATE)?.readUInt8(0) ?? null;
+  const readState = (port: Buffer | undefined): number | null =>
+    decodeAttributes(port).get(IFLA_BRPORT_STATE)?.readUInt8(0) ?? null;
+  if (attributes.has(IFLA.PROTINFO)) return readState(attributes.get(IFLA.PROTINFO));
+  const info = decodeAttributes(attributes.get(IFLA.LINKINFO));
+  const isBridgePort = decodeCString(info.get(IFLA_INFO.SLAVE_KIND)) === 'bridge';
+  return isBridgePort ? readState(info.get(IFLA_INFO.SLAVE_DATA)) : null;
 }

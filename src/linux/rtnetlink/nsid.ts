@@ -1,5 +1,4 @@
-import { attribute, decodeAttributes, encodeI32, encodeU32 } from '../netlink/message.ts';
-import type { NetlinkRequest } from '../netlink/message.ts';
+import { attribute, decodeAttributes, encodeI32, encodeU32, type NetlinkRequest } from '../netlink/message.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 
 /** Network namespace IDs, by which one namespace refers to another. See linux/net_namespace.h and ip-netns(8). */

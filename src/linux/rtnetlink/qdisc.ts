@@ -169,17 +169,13 @@ export function queuedPackets(socket: NetlinkSocket, location: QdiscLocation): n
 export function decodeQdisc(message: NetlinkMessage): QdiscState {
   const { body } = message;
   const attributes = decodeAttributes(body, 20);
-  const stats = decodeAttributes(attributes.get(TCA.STATS2) ?? Buffer.alloc(0));
+  const stats = decodeAttributes(attributes.get(TCA.STATS2));
   const basic = stats.get(TCA_STATS.BASIC);
   const packets64 = stats.get(TCA_STATS.PKT64);
   const queue = stats.get(TCA_STATS.QUEUE);
   return {
-    location: {
-      ifindex: body.readInt32LE(4),
-      handle: body.readUInt32LE(8),
-      parent: body.readUInt32LE(12),
-    },
-    kind: decodeCString(attributes.get(TCA.KIND) ?? Buffer.alloc(0)),
+    location: { ifindex: body.readInt32LE(4), handle: body.readUInt32LE(8), parent: body.readUInt32LE(12) },
+    kind: decodeCString(attributes.get(TCA.KIND)),
     options: Buffer.from(attributes.get(TCA.OPTIONS) ?? Buffer.alloc(0)),
     bytes: Number(basic?.readBigUInt64LE(0) ?? 0n),
     packets: Number(packets64?.readBigUInt64LE(0) ?? basic?.readUInt32LE(8) ?? 0),

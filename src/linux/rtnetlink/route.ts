@@ -1,6 +1,13 @@
 import { ROUTE_TABLE, type NextHop, type Route } from '../../net/route.ts';
-import { align4, attribute, decodeAttributes, NLM_F, encodeU32 } from '../netlink/message.ts';
-import type { NetlinkMessage, NetlinkRequest } from '../netlink/message.ts';
+import {
+  align4,
+  attribute,
+  decodeAttributes,
+  NLM_F,
+  encodeU32,
+  type NetlinkMessage,
+  type NetlinkRequest,
+} from '../netlink/message.ts';
 import { NETLINK_OPTION, setNetlinkOption, type NetlinkSocket } from '../netlink/socket.ts';
 import { formatIpBytes } from './address.ts';
 import { AF } from '../socket/socket-options.ts';
@@ -33,15 +40,7 @@ const ENCAPSULATIONS = 'none mpls ip ila ip6 seg6 bpf seg6local rpl ioam6 xfrm'.
 /** The size of struct rtmsg and of struct fib_rule_hdr. */
 export const ROUTE_HEADER_BYTES = 12;
 const PROTOCOL_BOOT = 3;
-const ROUTE_TYPE = {
-  UNICAST: 1,
-  LOCAL: 2,
-  BROADCAST: 3,
-  ANYCAST: 4,
-  BLACKHOLE: 6,
-  PROHIBIT: 8,
-  THROW: 9,
-} as const;
+const ROUTE_TYPE = { UNICAST: 1, LOCAL: 2, BROADCAST: 3, ANYCAST: 4, BLACKHOLE: 6, PROHIBIT: 8, THROW: 9 } as const;
 const RTNH_F_DEAD = 1;
 /** The offset of rtm_flags in struct rtmsg. */
 const FLAGS_OFFSET = 8;
@@ -176,12 +175,7 @@ export function decodeRoute({ type, body }: NetlinkMessage): KernelRoute | undef
   const hops = rawHops.filter((hop) => !(hop.flags & RTNH_F_DEAD)).map(toNextHop);
   // IPv6 events and dumps list next hops in different orders.
   hops.sort((a, b) => a.ifindex - b.ifindex || ((a.gateway ?? '') < (b.gateway ?? '') ? -1 : 1));
-  const unsupportedRoute = (unsupported: string): KernelRoute => ({
-    ...key,
-    action: 'other',
-    hops,
-    unsupported,
-  });
+  const unsupportedRoute = (unsupported: string): KernelRoute => ({ ...key, action: 'other', hops, unsupported });
   if (key.isConditional) return unsupportedRoute(tos === 0 ? 'a source-specific route' : 'a TOS route');
   if (kind === ROUTE_TYPE.THROW) return { ...key, action: 'throw', hops: [] };
   if (isDiscardType(kind)) return { ...key, action: 'discard', hops: [] };
@@ -214,11 +208,7 @@ interface RawHop {
 function* decodeHops(payload: Buffer): Generator<RawHop> {
   for (let offset = 0; offset < payload.length; offset += align4(payload.readUInt16LE(offset))) {
     const hop = payload.subarray(offset, offset + payload.readUInt16LE(offset));
-    yield {
-      flags: hop.readUInt8(2),
-      ifindex: hop.readInt32LE(4),
-      attributes: decodeAttributes(hop, 8),
-    };
+    yield { flags: hop.readUInt8(2), ifindex: hop.readInt32LE(4), attributes: decodeAttributes(hop, 8) };
   }
 }
 

@@ -1,11 +1,12 @@
 import { U32_MAX } from '../netlink/message.ts';
 import { NetlinkAttributes } from '../netlink/attributes.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
+import { dumpQdiscs } from './qdisc.ts';
 
 /** Finds qdiscs and tc filters that may drop or redirect frames. See tc(8) and linux/pkt_sched.h. */
 
 /** RTM_NEWQDISC to RTM_GETTFILTER. */
-export const RTM_TC = { FIRST: 36, GET_QDISC: 38, GET_FILTER: 46, LAST: 46 } as const;
+export const RTM_TC = { FIRST: 36, GET_FILTER: 46, LAST: 46 } as const;
 /** The layout of struct tcmsg. */
 const HEADER = { bytes: 20, index: 4, handle: 8, parent: 12 } as const;
 const TCA = { KIND: 1, OPTIONS: 2 } as const;
@@ -30,27 +31,21 @@ const SUPPORTED_QDISC_KINDS = new Set(
 
 /** Describes the unsupported qdiscs and filters, by interface index. */
 export function readTrafficControl(socket: NetlinkSocket): Readonly<Record<number, string>> {
-  const request = {
-    description: 'list qdiscs',
-    type: RTM_TC.GET_QDISC,
-    flags: 0,
-    body: Buffer.alloc(HEADER.bytes),
-  };
-  const qdiscs = socket.dump(request, ({ body }) => {
+  const qdiscs = socket.dump(dumpQdiscs(), ({ body }) => {
     const attributes = new NetlinkAttributes(body, HEADER.bytes);
     const kind = attributes.text(TCA.KIND);
     const dropsAllPackets =
       kind === 'netem' && attributes.bytes(TCA.OPTIONS).readUInt32LE(NETEM_LOSS_OFFSET) === U32_MAX;
     return {
       kind,
-      losesAll: dropsAllPackets,
+      dropsAllPackets,
       isTooSmall: isLimitTooSmall(kind, attributes),
       index: body.readInt32LE(HEADER.index),
       handle: body.readUInt32LE(HEADER.handle),
     };
   });
   const descriptions: Record<number, string> = {};
-  for (const { kind, losesAll: dropsAllPackets, isTooSmall, index, handle } of qdiscs) {
+  for (const { kind, dropsAllPackets, isTooSmall, index, handle } of qdiscs) {
     if (!SUPPORTED_QDISC_KINDS.has(kind)) descriptions[index] = `the tc qdisc ${kind}`;
     else if (dropsAllPackets) descriptions[index] = 'a netem qdisc with 100% loss';
     else if (isTooSmall) descriptions[index] = `a ${kind} qdisc that is too small for a packet`;

@@ -71,10 +71,7 @@ export class DatagramReceiver {
     this.data = data;
     this.control = Buffer.alloc(batchSize * CONTROL_BYTES);
     this.senderAddresses = Buffer.alloc(Math.max(1, batchSize * addressBytes));
-    const addresses = {
-      control: bufferAddress(this.control),
-      names: bufferAddress(this.senderAddresses),
-    };
+    const addresses = { control: bufferAddress(this.control), names: bufferAddress(this.senderAddresses) };
     for (let k = 0; k < batchSize; k++) {
       const header = k * MMSGHDR.bytes;
       const name = addressBytes > 0 ? addresses.names + BigInt(k * addressBytes) : 0n;

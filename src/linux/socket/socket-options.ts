@@ -5,14 +5,7 @@ import { SystemCallError, libc } from '../syscall/libc.ts';
 export const AF = { UNIX: 1, INET: 2, BRIDGE: 7, INET6: 10, NETLINK: 16, PACKET: 17 } as const;
 
 /** Socket types, and flags that can be combined with a type. */
-export const SOCK = {
-  STREAM: 1,
-  DGRAM: 2,
-  RAW: 3,
-  SEQPACKET: 5,
-  NONBLOCK: 0o4000,
-  CLOEXEC: 0o2000000,
-} as const;
+export const SOCK = { STREAM: 1, DGRAM: 2, RAW: 3, SEQPACKET: 5, NONBLOCK: 0o4000, CLOEXEC: 0o2000000 } as const;
 
 /** Levels for socket options and control messages. */
 export const SOL = { SOCKET: 1, PACKET: 263, NETLINK: 270 } as const;
@@ -36,12 +29,7 @@ export const SO = {
 } as const;
 
 /** Flags for send and receive calls. */
-export const MSG = {
-  TRUNC: 0x20,
-  DONTWAIT: 0x40,
-  NOSIGNAL: 0x4000,
-  CMSG_CLOEXEC: 0x4000_0000,
-} as const;
+export const MSG = { TRUNC: 0x20, DONTWAIT: 0x40, NOSIGNAL: 0x4000, CMSG_CLOEXEC: 0x4000_0000 } as const;
 
 /** Sets an integer option of level SOL.SOCKET. */
 export function setSocketOption(fd: number, option: number, value: number): void {

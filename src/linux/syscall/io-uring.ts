@@ -93,12 +93,7 @@ export class IoUring {
   #sqes: Uint32Array = this.#sqeMemory.words;
   /** Offsets of the fields of the submission queue and the completion queue. */
   readonly #sq: { readonly tail: number; readonly mask: number; readonly array: number };
-  readonly #cq: {
-    readonly head: number;
-    readonly tail: number;
-    readonly mask: number;
-    readonly cqes: number;
-  };
+  readonly #cq: { readonly head: number; readonly tail: number; readonly mask: number; readonly cqes: number };
   #queuedCount = 0;
 
   /** @throws if the kernel lacks or forbids io_uring, or is older than 6.5 */
@@ -119,11 +114,11 @@ export class IoUring {
     }
     this.#entries = params.readUInt32LE(PARAMS.sqEntries);
     // The fields are offsets into the rings, in the order head, tail, mask, entries and so on.
-    const at = (ring: number, field: number): number => params.readUInt32LE(ring + 4 * field) / 4;
-    const mask = (ring: number): number => this.#rings[at(ring, 2)] ?? 0;
-    const [sq, cq] = [PARAMS.sq, PARAMS.cq];
-    this.#sq = { tail: at(sq, 1), mask: mask(sq), array: at(sq, 6) };
-    this.#cq = { head: at(cq, 0), tail: at(cq, 1), mask: mask(cq), cqes: at(cq, 5) };
+    const wordIndex = (ring: number, field: number): number => params.readUInt32LE(ring + 4 * field) / 4;
+    const mask = (ring: number): number => this.#rings[wordIndex(ring, 2)] ?? 0;
+    const { sq, cq } = PARAMS;
+    this.#sq = { tail: wordIndex(sq, 1), mask: mask(sq), array: wordIndex(sq, 6) };
+    this.#cq = { head: wordIndex(cq, 0), tail: wordIndex(cq, 1), mask: mask(cq), cqes: wordIndex(cq, 5) };
   }
 
   /** The number of requests that can still be queued before the next `wait`. */

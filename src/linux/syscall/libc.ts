@@ -173,7 +173,6 @@ export const libc: SystemCalls = {
 /** Calls that fail routinely (EAGAIN, EINTR). They return -1 and set `lastErrno()`. */
 export interface FallibleCalls {
   readonly recv: (fd: number, into: Uint8Array, length: number, flags: number) => number;
-  readonly recvmsg: (fd: number, header: Uint8Array, flags: number) => number;
   readonly recvmmsg: (fd: number, headers: Uint8Array, count: number, flags: number, timeout: null) => number;
   readonly sendmmsg: (fd: number, headers: Uint8Array, count: number, flags: number) => number;
   readonly send: (fd: number, data: Uint8Array, length: number, flags: number) => number;
@@ -194,7 +193,6 @@ export interface FallibleCalls {
 
 export const libcUnchecked: FallibleCalls = {
   recv: declareUnchecked('long recv(int fd, void *b, size_t n, int f)'),
-  recvmsg: declareUnchecked('long recvmsg(int fd, void *m, int f)'),
   recvmmsg: declareUnchecked('int recvmmsg(int fd, void *m, unsigned int n, int f, void *t)'),
   sendmmsg: declareUnchecked('int sendmmsg(int fd, void *m, unsigned int n, int f)'),
   send: declareUnchecked('long send(int fd, const void *b, size_t n, int f)'),

@@ -16,11 +16,7 @@ export const CLONE = {
   FS: 0x200,
 } as const;
 
-interface OriginalNamespaces {
-  readonly net: number;
-  readonly uts: number;
-  readonly pid: number;
-  readonly mnt: number;
+interface OriginalNamespaces extends Required<NamespaceFds> {
   readonly cwd: number;
 }
 
@@ -35,13 +31,17 @@ function getOriginalNamespaces(): OriginalNamespaces {
   if (originalNamespaces !== undefined) return originalNamespaces;
   libc.unshare(CLONE.FS);
   originalNamespaces = {
-    net: openSync('/proc/thread-self/ns/net', 'r'),
-    uts: openSync('/proc/thread-self/ns/uts', 'r'),
-    pid: openSync('/proc/thread-self/ns/pid', 'r'),
-    mnt: openSync('/proc/thread-self/ns/mnt', 'r'),
+    net: openThreadNamespace('net'),
+    uts: openThreadNamespace('uts'),
+    pid: openThreadNamespace('pid'),
+    mnt: openThreadNamespace('mnt'),
     cwd: openSync('.', constants.O_DIRECTORY),
   };
   return originalNamespaces;
+}
+
+function openThreadNamespace(kind: keyof NamespaceFds): number {
+  return openSync(`/proc/thread-self/ns/${kind}`, 'r');
 }
 
 function abortOnError(body: () => void): void {
@@ -112,11 +112,8 @@ export function createNamespaces(
     (flags.netnsFd === undefined ? CLONE.NEWNET : 0) |
     (flags.files ? CLONE.NEWNS | CLONE.NEWUTS : 0) |
     (flags.pid ? CLONE.NEWPID : 0);
-  const entered: NamespaceFds = {
-    net: -1,
-    ...(flags.files && { mnt: -1, uts: -1 }),
-    ...(flags.pid && { pid: -1 }),
-  };
+  // `restoreNamespaces` only checks which keys are present.
+  const entered: NamespaceFds = { net: -1, ...(flags.files && { mnt: -1, uts: -1 }), ...(flags.pid && { pid: -1 }) };
   let fds: NamespaceFds;
   let initPid: number | undefined;
   try {
@@ -124,11 +121,8 @@ export function createNamespaces(
     if (flags.netnsFd !== undefined) libc.setns(flags.netnsFd, CLONE.NEWNET);
     // Open these before `setUp`, because init mounts its own /proc, in which this thread does not exist.
     fds = {
-      net: flags.netnsFd ?? openSync('/proc/thread-self/ns/net', 'r'),
-      ...(flags.files && {
-        mnt: openSync('/proc/thread-self/ns/mnt', 'r'),
-        uts: openSync('/proc/thread-self/ns/uts', 'r'),
-      }),
+      net: flags.netnsFd ?? openThreadNamespace('net'),
+      ...(flags.files && { mnt: openThreadNamespace('mnt'), uts: openThreadNamespace('uts') }),
     };
     initPid = setUp();
   } finally {
