@@ -1,3 +1,4 @@
+import { compareText } from '../collections/lists.ts';
 import type { LockedPackage } from './package-lock.ts';
 import { shortDigest } from './recipe-digest.ts';
 import { BASE_IMAGE, RECIPES } from './recipes.ts';
@@ -5,6 +6,7 @@ import type { ImageManifest } from './manifest.ts';
 
 /** A request for an image that consists of a built-in image plus one layer of additional Debian packages. */
 export interface AddedPackagesRequest {
+  /** The built-in image to extend. */
   readonly below: ImageManifest;
   /** Sorted by name. */
   readonly packages: readonly string[];
@@ -32,7 +34,7 @@ export function extendedImageRecipeDigest(
   { below: baseImage, packages }: AddedPackagesRequest,
   added: LockedPackages,
 ): string {
-  const sorted = Object.entries(added).sort(([a], [b]) => (a < b ? -1 : 1));
+  const sorted = Object.entries(added).sort(([a], [b]) => compareText(a, b));
   return shortDigest([
     baseImage.layers,
     packages,

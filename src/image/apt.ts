@@ -20,6 +20,7 @@ export function formatReleaseSources(mirror: DebianMirror, release: DebianReleas
 export interface AptSetup {
   /** The apt.conf(5) file for APT_CONFIG. */
   readonly config: string;
+  /** The directory for package lists. */
   readonly lists: string;
   /** The preferences file that pins versions. */
   readonly preferencesFile: string;
@@ -36,7 +37,7 @@ export async function createApt(directory: string, environment: NodeJS.ProcessEn
   const pathTo = (...names: string[]): string => join(directory, ...names);
   const lists = pathTo('state', 'lists');
   const archives = pathTo('archives');
-  const preferences = pathTo('etc', 'preferences.d', 'locked');
+  const preferencesFile = pathTo('etc', 'preferences.d', 'locked');
   // Without a cache directory, every apt-get call reads all lists again.
   for (const path of [join(lists, 'partial'), join(archives, 'partial'), pathTo('cache'), pathTo('log')]) {
     mkdirSync(path, { recursive: true });
@@ -73,14 +74,12 @@ export async function createApt(directory: string, environment: NodeJS.ProcessEn
     ...(await readHostNetworkSettings()),
   ];
   writeFileSync(config, `${settings.join('\n')}\n`);
-  return {
-    config,
-    lists,
-    preferencesFile: preferences,
-    archives,
-    sourcesFile: pathTo('etc', 'sources.list'),
-    mirror,
-  };
+  return { config, lists, preferencesFile, archives, sourcesFile: pathTo('etc', 'sources.list'), mirror };
+}
+
+/** Converts settings such as 'Acquire::Retries=0' to command-line arguments of apt-get. */
+export function toAptOptions(...settings: string[]): readonly string[] {
+  return settings.flatMap((setting) => ['-o', setting]);
 }
 
 export function writeSources({ sourcesFile }: AptSetup, lines: readonly string[]): void {

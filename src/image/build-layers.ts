@@ -20,7 +20,7 @@ import { getPackageLock } from './package-lock.ts';
 import { savePackageNames } from './package-names.ts';
 import { loadPackageLists } from './load-package-lists.ts';
 import { imageRecipeDigest } from './recipe-digest.ts';
-import { BASE_IMAGE, ENGINE_IMAGE, RECIPES } from './recipes.ts';
+import { BASE_IMAGE, ENGINE_IMAGE, RECIPES, type BuiltInImageName } from './recipes.ts';
 import type { DebianRelease } from '../service/release.ts';
 import { ENGINE_NODEJS, fetchEngineNodejs } from './engine-node.ts';
 import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
@@ -68,16 +68,23 @@ export async function buildLayers(
       layers.push(await buildLayer(workspace, apt, base, { name, packages }));
     }
     const statusFile = join(workspace.layers, layers[0] ?? base.layers[0] ?? '', DPKG_STATUS_PATH);
-    const manifest = {
-      name,
-      layers: [...base.layers, ...layers],
-      release,
-      recipe: imageRecipeDigest({ name, release }),
-      packages: readPackageVersions(statusFile, packages),
-      config: {},
-    };
-    storeManifest(workspace, manifest, report);
+    storeBuiltInManifest(
+      workspace,
+      { name, layers: [...base.layers, ...layers], release, packages: readPackageVersions(statusFile, packages) },
+      report,
+    );
   }
+}
+
+/** Completes the manifest of a built-in image, saves it and returns it. */
+function storeBuiltInManifest(
+  workspace: StoreWorkspace,
+  { name, layers, release, packages }: BuiltInImageName & Pick<ImageManifest, 'layers' | 'packages'>,
+  report: StoreProgressCallback,
+): ImageManifest {
+  const manifest = { name, layers, release, recipe: imageRecipeDigest({ name, release }), packages, config: {} };
+  storeManifest(workspace, manifest, report);
+  return manifest;
 }
 
 async function buildEngine(
@@ -88,9 +95,8 @@ async function buildEngine(
   report(`${release}: ${ENGINE_IMAGE}: node ${ENGINE_NODEJS.version}`);
   const startedMs = Date.now();
   const layer = await finishAndStoreLayer(workspace, await fetchEngineNodejs(workspace.work), startedMs);
-  const recipe = imageRecipeDigest({ name: ENGINE_IMAGE, release });
   const packages = { [ENGINE_NODEJS.package]: ENGINE_NODEJS.version };
-  storeManifest(workspace, { name: ENGINE_IMAGE, layers: [layer], release, recipe, packages, config: {} }, report);
+  storeBuiltInManifest(workspace, { name: ENGINE_IMAGE, layers: [layer], release, packages }, report);
 }
 
 async function buildBase(
@@ -111,16 +117,7 @@ async function buildBase(
   addPackageFiles(root, packages);
   await moveRunpathsToLdConfig(root, root);
   const layer = await finishAndStoreLayer(workspace, root, startedMs);
-  const manifest = {
-    name: BASE_IMAGE,
-    layers: [layer],
-    release,
-    recipe: imageRecipeDigest({ name: BASE_IMAGE, release }),
-    packages: versions,
-    config: {},
-  };
-  storeManifest(workspace, manifest, report);
-  return manifest;
+  return storeBuiltInManifest(workspace, { name: BASE_IMAGE, layers: [layer], release, packages: versions }, report);
 }
 
 export interface LayerRecipe {

@@ -58,12 +58,7 @@ export async function buildPackages(
   savePackageNames(workspace, names, release);
   const notLocked = packages.filter((packageName) => !Object.hasOwn(locked, packageName));
   if (names.size > 0) requirePackages(notLocked, names, release);
-  const request = {
-    packages,
-    layers: command.directories,
-    builtInLock: lock.packages,
-    labLock: locked,
-  };
+  const request = { packages, layers: command.directories, builtInLock: lock.packages, labLock: locked };
   const added = await downloadPackages(apt, request, reportStep);
   requireLockedVersions(added, command);
   const recipe = extendedImageRecipeDigest(command, added);
@@ -74,8 +69,7 @@ export async function buildPackages(
   }
   reportStep('installing');
   for (const directory of command.directories) await copyLowerLayer(workspace, directory);
-  const layerRecipe = { name, packages, needsManDirectories: true } as const;
-  const layer = await buildLayer(workspace, apt, baseImage, layerRecipe);
+  const layer = await buildLayer(workspace, apt, baseImage, { name, packages, needsManDirectories: true });
   // The new layer may have upgraded or removed packages of the image below.
   const reportedPackages = [...Object.keys(baseImage.packages), ...packages];
   const manifest = {
@@ -106,10 +100,7 @@ function requireLockedVersions(added: LockedPackages, { locked, ...request }: Ad
   const [first, ...more] = findLockDifferences(added, selectMandatoryPackages(locked));
   if (first === undefined) return;
   const others = more.length === 0 ? '' : ` (and ${more.length} more)`;
-  const image = formatImageName({
-    name: extendedImageName(request),
-    release: request.below.release,
-  });
+  const image = formatImageName({ name: extendedImageName(request), release: request.below.release });
   const message = `the Debian archive has ${first.name} ${first.actual.version}, but the locked version ${first.locked.version} is unavailable or incompatible with the image`;
   throw new ChaosError('cannot-run-here', `${message}${others}`, {
     hint: `set CHAOS_DEBIAN_SNAPSHOT=1 to get the locked versions from Debian's snapshot archive, or lock the current versions with chaos lab lock LAB. You can also run chaos images export FILE ${image} on a machine that has the image, then chaos images import FILE here`,

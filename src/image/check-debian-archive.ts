@@ -2,9 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ExecaError } from 'execa';
+import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { RELEASES } from '../service/release.ts';
-import { createApt, runApt, formatReleaseSources, writeSources } from './apt.ts';
+import { createApt, runApt, formatReleaseSources, toAptOptions, writeSources } from './apt.ts';
 import { readLockTimes } from './lock-times.ts';
 import { getFailureOutput, explainImageFailure, type ImageFailure } from './explain-failure.ts';
 
@@ -27,10 +28,9 @@ export async function checkDebianArchive(): Promise<ImageFailure | undefined> {
       ...formatReleaseSources(apt.mirror, release),
       ...formatReleaseSources(apt.mirror, release, readLockTimes(release, [])[0]),
     ]);
-    writeSources(apt, [...new Set(sources)]);
-    const options = [RELEASE_FILES_ONLY, 'Acquire::Retries=0'].flatMap((option) => ['-o', option]);
-    const update = [...options, 'update', '--error-on=any'];
-    await runApt(apt, update, { timeoutMs: TIMEOUT_MS });
+    writeSources(apt, unique(sources));
+    const options = toAptOptions(RELEASE_FILES_ONLY, 'Acquire::Retries=0');
+    await runApt(apt, [...options, 'update', '--error-on=any'], { timeoutMs: TIMEOUT_MS });
     return undefined;
   } catch (error) {
     if (error instanceof ChaosError) return { reason: error.message };

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { ExecaError } from 'execa';
+import { mapValues } from '../collections/map-values.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { LockedPackages } from './added-packages.ts';
 import { runApt, type AptSetup } from './apt.ts';
@@ -44,15 +45,13 @@ export async function chooseVersions(apt: AptSetup, installation: AptInstallRequ
     labVersions,
     {},
   ];
-  let best: { readonly choice: AptSolution; readonly pins: PackageVersions } | undefined;
+  let best: { readonly solution: AptSolution; readonly pins: PackageVersions } | undefined;
   let failure = '';
   for (const pins of pinSets) {
     const solution = await simulateInstall(apt, installation, pins);
     if (typeof solution === 'string') failure = solution;
     else if (solution.removes.length === 0) return solution;
-    else if (solution.removes.length < (best?.choice.removes.length ?? Infinity)) {
-      best = { choice: solution, pins };
-    }
+    else if (solution.removes.length < (best?.solution.removes.length ?? Infinity)) best = { solution, pins };
   }
   if (best === undefined) {
     throw unresolvedError(
@@ -62,7 +61,7 @@ export async function chooseVersions(apt: AptSetup, installation: AptInstallRequ
     );
   }
   writeFileSync(apt.preferencesFile, formatAptPreferences(best.pins));
-  return best.choice;
+  return best.solution;
 }
 
 async function chooseLockedVersionsOnly(
@@ -141,5 +140,5 @@ function formatShortList(items: readonly string[]): string {
 }
 
 function toVersions(packages: LockedPackages): PackageVersions {
-  return Object.fromEntries(Object.entries(packages).map(([name, { version }]) => [name, version]));
+  return mapValues(packages, ({ version }) => version);
 }

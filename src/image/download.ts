@@ -1,5 +1,6 @@
 import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { compareText, sum } from '../collections/lists.ts';
 import type { LockedPackages } from './added-packages.ts';
 import { runApt, type AptSetup } from './apt.ts';
 import { chooseVersions, type AptInstallRequest } from './choose-versions.ts';
@@ -29,24 +30,22 @@ export async function downloadPackages(
   const install = ['-o', `Dir::State::status=${statusFile}`, 'install'];
   const uris = await runApt(apt, [...install, '--print-uris', ...packages]);
   const sizes = [...uris.matchAll(/^'.*' \S+ (\d+)/gm)].map(([, bytes]) => Number(bytes));
-  const megabytes = (sizes.reduce((a, b) => a + b, 0) / 1e6).toFixed(1);
-  if (sizes.length > 0) report(`downloading ${sizes.length.toString()} packages, ${megabytes} MB`);
+  const megabytes = (sum(sizes) / 1e6).toFixed(1);
+  if (sizes.length > 0) report(`downloading ${sizes.length} packages, ${megabytes} MB`);
   await runApt(apt, [...install, '--download-only', ...packages]);
   const files = readdirSync(apt.archives)
     .filter((file) => file.endsWith('.deb'))
     .map((file) => ({ file, ...parsePackageFileName(file) }))
     .filter(({ name, version }) => installs[name] === version)
     .map((entry) => ({ ...entry, sha256: hashFile(join(apt.archives, entry.file)) }))
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
+    .sort((a, b) => compareText(a.name, b.name));
   if (files.length !== Object.keys(installs).length) {
     throw new Error('apt did not download all selected packages');
   }
   const locked = { ...builtInLock, ...labLock };
   // The packages that a lab adds are not expected to be locked yet.
   const compared = labLock ? files.filter(({ name }) => Object.hasOwn(locked, name)) : files;
-  const { versionMismatches, checksumMismatches } = compareWithLock(compared, {
-    packages: locked,
-  });
+  const { versionMismatches, checksumMismatches } = compareWithLock(compared, { packages: locked });
   if (checksumMismatches.length > 0) {
     throw new Error(`downloaded packages do not match their locked checksums:\n${checksumMismatches.join('\n')}`);
   }

@@ -1,9 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { findPrebuiltDirectories } from '../linux/paths/prebuilt.ts';
 import type { BuildImagesCommand } from './build-layers.ts';
-import { hasLegacyLayers, updateStore, type StoreOptions } from './update-store.ts';
+import { hasLegacyLayers, imageVanishedError, updateStore, type StoreOptions } from './update-store.ts';
 import { imageRecipeDigest } from './recipe-digest.ts';
 import { BASE_IMAGE, parseBuiltInName, RECIPES, type BuiltInImageName } from './recipes.ts';
 import type { DebianRelease } from '../service/release.ts';
@@ -22,15 +23,13 @@ export async function ensureBuiltInImages(
   const requested = names.map(requireBuiltInName);
   if (hasLegacyLayers(options)) await updateStore(options, () => undefined);
   for (const release of new Set(requested.map((image) => image.release))) {
-    const images = [...new Set(requested.filter((image) => image.release === release).map((image) => image.name))];
+    const images = unique(requested.filter((image) => image.release === release).map((image) => image.name));
     await buildMissing(images, release, options);
   }
   return requested.map((image) => {
     const manifest = findCurrentBuild(image, options) ?? findAnyBuild(image, options);
     if (manifest !== undefined) return manifest;
-    throw new ChaosError('cannot-run-here', `the image ${image.name} was removed right after it was built`, {
-      hint: 'chaos images list',
-    });
+    throw imageVanishedError(image.name);
   });
 }
 

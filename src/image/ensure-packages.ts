@@ -1,6 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../errors/chaos-error.ts';
 import { snapshotServer } from '../linux/debian/debian-mirror.ts';
 import {
   findLockDifferences,
@@ -11,7 +10,7 @@ import {
   type AddedPackagesRequest,
 } from './added-packages.ts';
 import type { AddPackagesCommand } from './build-packages.ts';
-import { updateStore, type StoreOptions } from './update-store.ts';
+import { imageVanishedError, updateStore, type StoreOptions } from './update-store.ts';
 import { getPackageLock } from './package-lock.ts';
 import { parseBuiltInName } from './recipes.ts';
 import { manifestFileName, layerDirectory, formatImageName, readManifests, imageStorePaths } from './store.ts';
@@ -42,13 +41,7 @@ export async function ensureImageWithPackages(
   await updateStore(options, chooseCommand, isDone);
   const built = find();
   if (built !== undefined) return built;
-  throw new ChaosError(
-    'cannot-run-here',
-    `the image ${extendedImageName(request)} was removed right after it was built`,
-    {
-      hint: 'chaos images list',
-    },
-  );
+  throw imageVanishedError(extendedImageName(request));
 }
 
 /** Returns the newest matching image. Without a lock, there may be several builds with different versions. */
@@ -67,10 +60,7 @@ function findLatestBuild(
     const images = join(store, 'images');
     return readManifests(images)
       .filter(({ manifest }) => matches(manifest) && manifest.layers.every(hasLayer))
-      .map(({ file, manifest }) => ({
-        manifest,
-        modifiedMs: modifiedAtMs(join(images, file)),
-      }));
+      .map(({ file, manifest }) => ({ manifest, modifiedMs: modifiedAtMs(join(images, file)) }));
   });
   const newestFirst = found.sort((a, b) => b.modifiedMs - a.modifiedMs).map(({ manifest }) => manifest);
   return newestFirst.find((manifest) => matchesAddedPackages(manifest, request, locked)) ?? newestFirst[0];

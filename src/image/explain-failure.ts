@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import { NEWER_KEYS_HINT } from '../linux/debian/debian-keyring.ts';
 
 /** The start of dpkg's error report for a package. The details follow on indented lines. */
@@ -26,7 +27,7 @@ function extractDpkgErrors(output: string): readonly string[] {
     const start = preceding.findLastIndex((other) => DPKG_PROGRESS.test(other) || DPKG_ERROR.test(other));
     return [...preceding.slice(start + 1).slice(-MAX_SCRIPT_LINES), line, ...details];
   });
-  return [...new Set(errors)].slice(0, MAX_DPKG_LINES);
+  return unique(errors).slice(0, MAX_DPKG_LINES);
 }
 
 /** The reason why an image operation failed, and how to fix it. */
@@ -34,13 +35,6 @@ export interface ImageFailure {
   readonly reason: string;
   readonly hint?: string;
 }
-
-/** The Debian package for each program that may be missing. */
-const PACKAGE_BY_PROGRAM: Readonly<Record<string, string>> = {
-  npm: 'npm',
-  skopeo: 'skopeo',
-  umoci: 'umoci',
-};
 
 /** Hints for the error messages of apt, skopeo and umoci. */
 const HINTS: readonly (readonly [RegExp, string])[] = [
@@ -89,9 +83,8 @@ export function getFailureOutput(error: unknown): string {
 export function explainImageFailure(stderr: string): ImageFailure {
   const [, program] = /spawn (\S+) ENOENT/.exec(stderr) ?? [];
   if (program !== undefined) {
-    if (program.startsWith('apt-')) return { reason: `${program} is not installed`, hint: NOT_DEBIAN_HINT };
-    const install = `apt-get install --no-install-recommends ${PACKAGE_BY_PROGRAM[program] ?? program}`;
-    return { reason: `${program} is not installed`, hint: install };
+    const hint = program.startsWith('apt-') ? NOT_DEBIAN_HINT : `apt-get install --no-install-recommends ${program}`;
+    return { reason: `${program} is not installed`, hint };
   }
   const lines = stderr.trimEnd().split('\n').filter(isRelevant).map(extractLogMessage).slice(-MAX_LINES);
   const reason = lines.join('\n  ');

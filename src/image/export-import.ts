@@ -2,6 +2,7 @@ import { existsSync, lstatSync, readFileSync, renameSync, writeFileSync } from '
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { z } from 'zod';
+import { unique } from '../collections/lists.ts';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
 import { storeLayer, storeManifest } from './write-store.ts';
@@ -73,7 +74,7 @@ export async function writeExportArchive(
     ...['--create', '--auto-compress', '--file', temporaryFile, '--sort=name', ...TAR_OPTIONS],
     ...(copied.length === legacyLayers.length ? ROOT_OWNER_OPTIONS : []),
     ...['-C', workspace.work, ARCHIVE_INDEX_FILE],
-    ...layers.flatMap((digest) => [...['-C', copied.includes(digest) ? workspace.work : workspace.layers], digest]),
+    ...layers.flatMap((digest) => ['-C', copied.includes(digest) ? workspace.work : workspace.layers, digest]),
   ]);
   renameSync(temporaryFile, file);
 }
@@ -108,7 +109,7 @@ export async function importExportArchive(
 }
 
 function listLayers(manifests: readonly ImageManifest[]): readonly string[] {
-  return [...new Set(manifests.flatMap((manifest) => manifest.layers))].sort();
+  return unique(manifests.flatMap((manifest) => manifest.layers)).sort();
 }
 
 /** Runs tar so that it dies with this process, even without a sandbox. */

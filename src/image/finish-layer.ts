@@ -89,7 +89,6 @@ export function normalizeLayer(root: string, startedMs: number): void {
     }
   }
   const paths = [...walkDirectory(root)];
-  // Files created by the build get the time of the newest packaged file.
   const packagedMs = paths.map(([, stats]) => stats.mtimeMs).filter((ms) => ms < startedMs);
   const newestSeconds = Math.floor(packagedMs.reduce((a, b) => Math.max(a, b), 0) / 1000);
   for (const [path, stats] of paths.reverse()) {

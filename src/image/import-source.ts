@@ -77,11 +77,7 @@ async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 
 
 function parseDockerArchive(path: string, saved: readonly DockerSaveEntry[]): readonly ImageToPull[] {
   return saved.flatMap(({ RepoTags }, index) => {
-    const source: ImageFileSource = {
-      transport: 'docker-archive',
-      path,
-      selector: `@${index}`,
-    };
+    const source: ImageFileSource = { transport: 'docker-archive', path, selector: `@${index}` };
     const tags = RepoTags ?? [];
     return (tags.length === 0 ? [imageNameFromPath(path)] : tags).map((name) => ({ name, source }));
   });

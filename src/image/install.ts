@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { libc } from '../linux/syscall/libc.ts';
 import { MNT_DETACH, MOUNT_FLAG } from '../linux/syscall/mount.ts';
-import { DPKG_UNSAFE_IO, runApt, type AptSetup } from './apt.ts';
+import { DPKG_UNSAFE_IO, runApt, toAptOptions, type AptSetup } from './apt.ts';
 import { runInChroot } from './chroot.ts';
 import { DPKG_STATUS_PATH } from './dpkg-status.ts';
 import { architecture } from './package-lock.ts';
@@ -72,8 +72,7 @@ async function listEssentialFiles(apt: AptSetup): Promise<readonly string[]> {
   // These options make apt do everything except call dpkg.
   const options = ['Debug::pkgDpkgPm=1', 'Debug::NoLocking=1', 'Dir::Log=/dev/null'];
   const hook = `DPkg::Pre-Install-Pkgs::=cat >"$ESSENTIAL"`;
-  const argv = [...options, hook].flatMap((option) => ['-o', option]);
-  await runApt(apt, [...argv, 'install', '--no-download', '?essential'], {
+  await runApt(apt, [...toAptOptions(...options, hook), 'install', '--no-download', '?essential'], {
     env: { ESSENTIAL: list },
   });
   return readFileSync(list, 'utf8').trimEnd().split('\n');
@@ -105,10 +104,10 @@ export function mountChrootFileSystems(root: string, apt: Pick<AptSetup, 'archiv
 }
 
 async function runAptInRoot(root: string, apt: AptSetup, packages: readonly string[]): Promise<void> {
-  const options = [
+  const options = toAptOptions(
     `Dir::State::status=${join(root, DPKG_STATUS_PATH)}`,
     `Dir::Cache::archives=${join(root, APT_ARCHIVES_PATH)}`,
     `DPkg::Chroot-Directory=${root}`,
-  ].flatMap((option) => ['-o', option]);
+  );
   await runApt(apt, [...options, 'install', '--no-download', ...packages], { runsScripts: true });
 }

@@ -1,7 +1,9 @@
 import { realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import { compareText } from '../collections/lists.ts';
+import { mapValues } from '../collections/map-values.ts';
+import { ChaosError, errorCode, errorMessage } from '../errors/chaos-error.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
 import { readTextFileIfExists } from '../linux/fs/text-file.ts';
 import { readYaml } from '../scenario/yaml.ts';
@@ -68,9 +70,7 @@ function mapPackages(
   packages: LabLock['packages'],
   change: (entry: LockedPackage) => LockedPackage,
 ): LabLock['packages'] {
-  const mapValues = <T>(map: Readonly<Record<string, T>>, to: (value: T) => T): Record<string, T> =>
-    Object.fromEntries(Object.entries(map).map(([key, value]) => [key, to(value)]));
-  return mapValues(packages, (each) => mapValues(each, change));
+  return mapValues(packages, (releasePackages) => mapValues(releasePackages, change));
 }
 
 /**
@@ -90,10 +90,7 @@ function readLockFile(file: string | undefined): LabLock {
   const document = readYaml(text, file);
   const result = schema.safeParse(document.value, USER_ERROR_MESSAGES);
   if (result.success) return { file, packages: result.data.packages };
-  const problems = result.error.issues.map(({ path, message }) => ({
-    position: document.positionOf(path),
-    message,
-  }));
+  const problems = result.error.issues.map(({ path, message }) => ({ position: document.positionOf(path), message }));
   throw new ChaosError('invalid', `${file} is not a valid lock file`, {
     problems,
     hint: `rm ${file}; the next run then locks the current package versions`,
@@ -124,10 +121,7 @@ export function addToLabLock(lock: LabLock, { release, added = {} }: ImageManife
   if (newEntries.length === 0) return lock;
   const time = builtMs === undefined ? {} : { lockedAt: formatSnapshotTime(builtMs) };
   const entriesWithTime = Object.fromEntries(newEntries.map(([name, entry]) => [name, { ...entry, ...time }]));
-  return {
-    ...lock,
-    packages: { ...lock.packages, [lockKey(release)]: { ...existing, ...entriesWithTime } },
-  };
+  return { ...lock, packages: { ...lock.packages, [lockKey(release)]: { ...existing, ...entriesWithTime } } };
 }
 
 function lockKey(release: string): string {
@@ -148,18 +142,14 @@ export function writeLabLock({ file, packages }: LabLock, report: (line: string)
     report(`locked the package versions in ${file}; commit it so that every machine uses the same versions`);
   } catch (error) {
     if (exists(temporary)) rmSync(temporary);
-    const failure = `cannot write ${file} (${(error as NodeJS.ErrnoException).code ?? errorMessage(error)})`;
-    if (isRequired) {
-      throw new ChaosError('cannot-run-here', failure, {
-        hint: 'copy the lab to a writable directory',
-      });
-    }
+    const failure = `cannot write ${file} (${errorCode(error) ?? errorMessage(error)})`;
+    if (isRequired) throw new ChaosError('cannot-run-here', failure, { hint: 'copy the lab to a writable directory' });
     report(`${failure}, so the package versions are not locked`);
   }
 }
 
 function sortPackages(packages: LabLock['packages']): LabLock['packages'] {
-  const byName = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>
-    Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)));
-  return byName(Object.fromEntries(Object.entries(packages).map(([key, each]) => [key, byName(each)])));
+  const sortKeys = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>
+    Object.fromEntries(Object.entries(map).sort(([a], [b]) => compareText(a, b)));
+  return sortKeys(mapValues(packages, sortKeys));
 }

@@ -1,7 +1,9 @@
 import { closeSync, fstatSync, openSync, readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
+import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { trySharedLock, tryLock } from '../linux/fs/file-lock.ts';
+import { readIfExists } from '../linux/fs/read-or-default.ts';
 import { readArgv } from '../linux/process/processes.ts';
 
 /**
@@ -15,7 +17,7 @@ export function lockLayersForUse(directories: readonly string[]): Disposable {
     for (const fd of fds.splice(0)) closeSync(fd);
   };
   for (const directory of directories) {
-    const fd = openIfExists(directory);
+    const fd = readIfExists(() => openSync(directory, 'r'));
     if (fd !== undefined) fds.push(fd);
     if (fd !== undefined && trySharedLock(fd) !== 'busy' && isSameDirectory(directory, fd)) continue;
     release();
@@ -24,15 +26,6 @@ export function lockLayersForUse(directories: readonly string[]): Disposable {
     });
   }
   return { [Symbol.dispose]: release };
-}
-
-function openIfExists(directory: string): number | undefined {
-  try {
-    return openSync(directory, 'r');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
 }
 
 /** The directory may have been moved between opening and locking it. */
@@ -52,29 +45,21 @@ export interface LockedLayers {
  * @throws ChaosError 'cannot-run-here' with the processes that use any of `directories`
  */
 export function lockUnusedLayers(directories: readonly string[], optional: readonly string[]): LockedLayers {
-  const opened = [...directories, ...optional].map((directory) => ({
-    directory,
-    fd: openSync(directory, 'r'),
-  }));
+  const opened = [...directories, ...optional].map((directory) => ({ directory, fd: openSync(directory, 'r') }));
   const release = (): void => {
     for (const { fd } of opened) closeSync(fd);
   };
   const busyDirectories = opened.filter(({ fd }) => tryLock(fd) === 'busy').map((each) => each.directory);
-  const lockHolders = new Set(
-    busyDirectories.filter((path) => directories.includes(path)).flatMap(describeLockHolders),
-  );
-  if (!busyDirectories.some((path) => directories.includes(path))) {
+  const requiredButBusy = busyDirectories.filter((path) => directories.includes(path));
+  if (requiredButBusy.length === 0) {
     const unused = opened.map((each) => each.directory).filter((path) => !busyDirectories.includes(path));
     return { directories: unused, release };
   }
+  const lockHolders = unique(requiredButBusy.flatMap(describeLockHolders));
   release();
-  throw new ChaosError(
-    'cannot-run-here',
-    `the image is in use by ${[...lockHolders].join(', ') || 'another process'}`,
-    {
-      hint: 'wait for the run to end, or find the lab with chaos lab list and stop it with chaos lab down NAME',
-    },
-  );
+  throw new ChaosError('cannot-run-here', `the image is in use by ${lockHolders.join(', ') || 'another process'}`, {
+    hint: 'wait for the run to end, or find the lab with chaos lab list and stop it with chaos lab down NAME',
+  });
 }
 
 /** Lists the lock holders from /proc/locks, such as 'chaos run a.yml (pid 7)' or 'the lab pair (pid 9)'. */

@@ -1,10 +1,13 @@
-import { closeSync, mkdirSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { readFileStart } from '../linux/fs/read-file-start.ts';
 import { runInChroot } from './chroot.ts';
 import { walkDirectory } from './layer-files.ts';
 
 /** The elf(5) constants for 64-bit little-endian, which covers all supported CPUs. */
-const ELF_HEADER = { magic: '\x7fELF\x02\x01', programs: 32, programBytes: 54, programCount: 56 };
+const ELF_MAGIC = '\x7fELF\x02\x01';
+/** The offsets of e_phoff, e_phentsize and e_phnum, which locate the table of segments. */
+const ELF_HEADER = { segmentTable: 32, segmentEntryBytes: 54, segmentCount: 56 };
 const SEGMENT_TYPE = { load: 1, dynamic: 2 };
 const DYNAMIC_TAG = { end: 0n, strings: 5n, rpath: 15n, runpath: 29n };
 const DYNAMIC_ENTRY_BYTES = 16;
@@ -35,14 +38,7 @@ export async function moveRunpathsToLdConfig(root: string, newFilesDirectory: st
 }
 
 function isElf(path: string): boolean {
-  const start = Buffer.alloc(ELF_HEADER.magic.length);
-  const fd = openSync(path, 'r');
-  try {
-    readSync(fd, start, 0, start.length, 0);
-  } finally {
-    closeSync(fd);
-  }
-  return start.toString('latin1') === ELF_HEADER.magic;
+  return readFileStart(path, ELF_MAGIC.length).toString('latin1') === ELF_MAGIC;
 }
 
 /**
@@ -66,7 +62,7 @@ export function removeRunpath(path: string): string | undefined {
 function findRunpath(
   file: Buffer,
 ): { readonly directory: string; readonly entry: number; readonly end: number } | undefined {
-  if (file.toString('latin1', 0, ELF_HEADER.magic.length) !== ELF_HEADER.magic) return undefined;
+  if (file.toString('latin1', 0, ELF_MAGIC.length) !== ELF_MAGIC) return undefined;
   const segments = readSegments(file);
   const dynamic = segments.find(({ type }) => type === SEGMENT_TYPE.dynamic);
   if (dynamic === undefined) return undefined;
@@ -93,9 +89,9 @@ function findRunpath(
 }
 
 function readSegments(file: Buffer): readonly ElfSegment[] {
-  const start = Number(file.readBigUInt64LE(ELF_HEADER.programs));
-  const bytes = file.readUInt16LE(ELF_HEADER.programBytes);
-  return Array.from({ length: file.readUInt16LE(ELF_HEADER.programCount) }, (_, index) => {
+  const start = Number(file.readBigUInt64LE(ELF_HEADER.segmentTable));
+  const bytes = file.readUInt16LE(ELF_HEADER.segmentEntryBytes);
+  return Array.from({ length: file.readUInt16LE(ELF_HEADER.segmentCount) }, (_, index) => {
     const position = start + index * bytes;
     return {
       type: file.readUInt32LE(position),

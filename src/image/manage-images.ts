@@ -92,7 +92,7 @@ function hintForInvalidName(name: string): string {
   return `chaos images pull ${isImageReference(lowercase) ? lowercase : 'quay.io/frrouting/frr:10.2.1'}`;
 }
 
-/** Imports built-in or foreign images from an archive or an OCI layout. */
+/** Imports built-in or third-party images from an archive or an OCI layout. */
 export async function importImages(path: string, name: string | undefined, options: StoreOptions): Promise<void> {
   const command = await createImportCommand(resolve(path), name);
   await updateStore(options, () => command);

@@ -4,13 +4,13 @@
  */
 export interface ImageManifest {
   /**
-   * The name of a built-in image ('frr'), or the reference of a foreign (third-party) image
+   * The name of a built-in image ('frr'), or the reference of a third-party image
    * ('quay.io/frrouting/frr:10.5.1').
    */
   readonly name: string;
   /** The layer digests, lowest first. Each names a directory in a store. */
   readonly layers: readonly string[];
-  /** The Debian release of a built-in image. Empty for a foreign image. */
+  /** The Debian release of a built-in image. Empty for a third-party image. */
   readonly release: string;
   /** The versions of the packages in a built-in image's recipe, such as {frr: '8.4.4-1.1~deb12u1'}. */
   readonly packages: Readonly<Record<string, string>>;
@@ -18,7 +18,7 @@ export interface ImageManifest {
   readonly recipe?: string;
   /** The packages added to a built-in image, including their dependencies. */
   readonly added?: Readonly<Record<string, AddedPackage>>;
-  /** How a foreign image runs. It is empty for built-in images, whose services are defined in src/service. */
+  /** How a third-party image runs. It is empty for built-in images, whose services are defined in src/service. */
   readonly config: ImageConfig;
 }
 

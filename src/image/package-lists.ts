@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { unique } from '../collections/lists.ts';
 import type { AptSetup } from './apt.ts';
 import type { PackageLock } from './package-lock.ts';
 
@@ -44,7 +45,7 @@ export function listLockedPackageIds(locks: readonly Pick<PackageLock, 'packages
   const ids = locks.flatMap(({ packages }) =>
     Object.entries(packages).map(([name, { version }]) => `${name} ${version}`),
   );
-  return [...new Set(ids)];
+  return unique(ids);
 }
 
 /** Returns the IDs ('name version') that are in none of the lists. */

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { getOrCreate } from '../collections/maps.ts';
 import { RECIPES } from './recipes.ts';
 import type { DebianRelease } from '../service/release.ts';
 
@@ -47,9 +48,7 @@ const lockCache = new Map<string, PackageLock>();
 
 function readLockCached(release: DebianRelease, image?: string): PackageLock {
   const file = lockFileName(release, image);
-  let lock = lockCache.get(file);
-  if (lock === undefined) lockCache.set(file, (lock = readLock(release, file)));
-  return lock;
+  return getOrCreate(lockCache, file, () => readLock(release, file));
 }
 
 /** Returns a name such as 'bookworm-amd64.lock.json' or 'bookworm-amd64.etcd.lock.json'. */
@@ -77,10 +76,7 @@ export interface PackageFile {
   readonly sha256: string;
 }
 
-export function parsePackageFileName(file: string): {
-  readonly name: string;
-  readonly version: string;
-} {
+export function parsePackageFileName(file: string): { readonly name: string; readonly version: string } {
   const [name = '', version = ''] = file.replaceAll('%3a', ':').split('_');
   return { name, version };
 }

@@ -1,6 +1,7 @@
-import { closeSync, mkdirSync, openSync, readFileSync, readSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { readFileStart } from '../linux/fs/read-file-start.ts';
 import { storeLayer, storeManifest } from './write-store.ts';
 import { layerDigest } from './layer-digest.ts';
 import { ATTRIBUTES_FILE } from './layer-files.ts';
@@ -38,7 +39,7 @@ const LAYOUT_TAG = 'image';
 const MOUNT_POINTS = ['dev', 'etc', 'proc', 'run', 'sys', 'tmp'];
 
 /** Fetches third-party images and stores each one unmodified, as a single layer. */
-export async function fetchForeignImages(
+export async function fetchThirdPartyImages(
   workspace: StoreWorkspace,
   { images }: PullImagesCommand,
   report: StoreProgressCallback,
@@ -46,7 +47,7 @@ export async function fetchForeignImages(
   // Check for umoci before a large download.
   await execa('umoci', ['--version']);
   for (const [index, image] of images.entries()) {
-    const pathTo = (part: string): string => join(workspace.work, `${index.toString()}-${part}`);
+    const pathTo = (part: string): string => join(workspace.work, `${index}-${part}`);
     report(`${image.name}: fetching`);
     await execa(
       'skopeo',
@@ -73,13 +74,7 @@ export async function fetchForeignImages(
     rmSync(join(root, ATTRIBUTES_FILE), { recursive: true, force: true });
     const digest = layerDigest(root);
     await storeLayer(workspace, root, digest);
-    const manifest = {
-      name: image.name,
-      layers: [digest],
-      release: '',
-      packages: {},
-      config: toImageConfig(config),
-    };
+    const manifest = { name: image.name, layers: [digest], release: '', packages: {}, config: toImageConfig(config) };
     storeManifest(workspace, manifest, report);
   }
 }
@@ -110,14 +105,7 @@ async function toSkopeoSource(source: string | ImageFileSource, link: string): P
 
 /** Checks for the tar(5) magic, which all modern tools write. */
 function isPlainTar(path: string): boolean {
-  const header = Buffer.alloc(512);
-  const fd = openSync(path, 'r');
-  try {
-    readSync(fd, header, 0, header.length, 0);
-  } finally {
-    closeSync(fd);
-  }
-  return header.toString('latin1', 257, 262) === 'ustar';
+  return readFileStart(path, 512).toString('latin1', 257, 262) === 'ustar';
 }
 
 /** Uses tar, which detects the compression. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { getOrCreate } from '../collections/maps.ts';
 import { ADDED_FILES } from './added-files.ts';
 import { getPackageLock } from './package-lock.ts';
 import { ENGINE_NODEJS } from './engine-node.ts';
@@ -6,10 +7,7 @@ import { BASE_IMAGE, ENGINE_IMAGE, RECIPES, type BuiltInImageName } from './reci
 
 /** Returns a digest of a built-in image's inputs. It changes with the recipe and with the lock. */
 export function imageRecipeDigest(image: BuiltInImageName): string {
-  const key = `${image.name}@${image.release}`;
-  let digest = digestCache.get(key);
-  if (digest === undefined) digestCache.set(key, (digest = shortDigest(recipeInputs(image))));
-  return digest;
+  return getOrCreate(digestCache, `${image.name}@${image.release}`, () => shortDigest(recipeInputs(image)));
 }
 
 const digestCache = new Map<string, string>();

@@ -110,6 +110,6 @@ function describeVersionDifference(
 
 /** Returns the package that determines an image's version, if the image has a main program. */
 export function getMainPackage(name: string): string | undefined {
-  const { packages = [], mainPackage: main } = RECIPES[name] ?? {};
-  return packages.length === 1 ? packages[0] : main;
+  const { packages = [], mainPackage } = RECIPES[name] ?? {};
+  return packages.length === 1 ? packages[0] : mainPackage;
 }

@@ -63,9 +63,7 @@ export async function runStoreCommand(
     throw new ChaosError(code, `${FAILURE_MESSAGES[command.action]}: ${message}`, { hint });
   }
   const { reason, hint } = explainImageFailure(stderr);
-  throw new ChaosError('cannot-run-here', `${FAILURE_MESSAGES[command.action]}: ${reason}`, {
-    hint,
-  });
+  throw new ChaosError('cannot-run-here', `${FAILURE_MESSAGES[command.action]}: ${reason}`, { hint });
 }
 
 const FAILURE_MESSAGES = {

@@ -5,7 +5,7 @@ import { runTrialBuild } from './build-trial.ts';
 import { writeExportArchive, importExportArchive } from './export-import.ts';
 import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from './store-command.ts';
 import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
-import { fetchForeignImages } from './pull.ts';
+import { fetchThirdPartyImages } from './pull.ts';
 import { removeFromStore } from './remove.ts';
 import { convertLayers } from './convert-layers.ts';
 import { getFailureOutput } from './explain-failure.ts';
@@ -26,7 +26,7 @@ async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<v
     case 'packages':
       return buildPackages(workspace, command, report);
     case 'pull':
-      return fetchForeignImages(workspace, command, report);
+      return fetchThirdPartyImages(workspace, command, report);
     case 'remove':
       return removeFromStore(workspace, command);
     case 'convert':
@@ -42,11 +42,7 @@ const [workspaceJson = '', commandJson = ''] = process.argv.slice(2);
 main(JSON.parse(workspaceJson) as StoreWorkspace, JSON.parse(commandJson) as StoreCommand).catch((error: unknown) => {
   if (error instanceof ChaosError) {
     const { code, message, hint } = error;
-    const commandError: StoreCommandError = {
-      code,
-      message,
-      ...(hint !== undefined && { hint }),
-    };
+    const commandError: StoreCommandError = { code, message, ...(hint !== undefined && { hint }) };
     process.stderr.write(`${JSON.stringify(commandError)}\n`);
     process.exitCode = CHAOS_ERROR_EXIT_CODE;
     return;

@@ -1,5 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { unique } from '../collections/lists.ts';
+import { getOrCreate } from '../collections/maps.ts';
+import { readIfExists } from '../linux/fs/read-or-default.ts';
 import { cacheDirectory, SHARED_CACHE } from '../linux/paths/cache-directory.ts';
 import { snapshotServer } from '../linux/debian/debian-mirror.ts';
 import type { Environment } from '../linux/process/environment.ts';
@@ -18,16 +21,12 @@ function matchesLock({ name, release, layers }: ImageManifest, store: string): b
   if (builtIn === undefined || builtIn.name === ENGINE_IMAGE) return true;
   const statusFile = findStatusFile(layers.map((digest) => join(store, 'layers', digest)));
   if (statusFile === undefined) return false;
-  const key = `${name}@${release} ${statusFile}`;
-  let matches = lockMatchCache.get(key);
-  if (matches === undefined) {
+  return getOrCreate(lockMatchCache, `${name}@${release} ${statusFile}`, () => {
     const installed = readInstalledVersions(statusFile);
-    matches = Object.entries(getPackageLock(builtIn.release, builtIn.name).packages).every(
-      ([each, { version }]) => (installed.get(each) ?? version) === version,
+    return Object.entries(getPackageLock(builtIn.release, builtIn.name).packages).every(
+      ([packageName, { version }]) => (installed.get(packageName) ?? version) === version,
     );
-    lockMatchCache.set(key, matches);
-  }
-  return matches;
+  });
 }
 
 /** Results can be cached, because a layer never changes. */
@@ -56,7 +55,7 @@ export type ImageKernel = 'host' | 'embedded' | undefined;
  */
 export function imageStorePaths(environment: Environment, kernel?: ImageKernel): readonly string[] {
   const userStore = userStorePath(environment);
-  if (process.getuid?.() === 0 || kernel === undefined) return [...new Set([userStore, SHARED_STORE])];
+  if (process.getuid?.() === 0 || kernel === undefined) return unique([userStore, SHARED_STORE]);
   return kernel === 'host' ? [userStore] : [SHARED_STORE, userStore];
 }
 
@@ -87,9 +86,11 @@ export function listUsableImagesIn(store: string, environment: Environment): rea
  */
 export function listImagesIn(store: string): readonly ImageManifest[] {
   const manifests = readManifests(join(store, 'images')).map(({ manifest }) => manifest);
-  return [...manifests.filter(isCurrentVersion), ...manifests.filter((manifest) => !isCurrentVersion(manifest))].filter(
-    ({ layers }) => layers.every((digest) => existsSync(join(store, 'layers', digest))),
-  );
+  const currentFirst = [
+    ...manifests.filter(isCurrentVersion),
+    ...manifests.filter((manifest) => !isCurrentVersion(manifest)),
+  ];
+  return currentFirst.filter(({ layers }) => layers.every((digest) => existsSync(join(store, 'layers', digest))));
 }
 
 function isCurrentVersion({ name, release, recipe }: ImageManifest): boolean {
@@ -106,22 +107,13 @@ export function readManifests(
     .filter((name) => name.endsWith('.json'))
     .sort()
     .flatMap((file) => {
-      const text = readTextIfExists(join(directory, file));
+      // Another process may remove an image during the scan.
+      const text = readIfExists(() => readFileSync(join(directory, file), 'utf8'));
       return text === undefined ? [] : [{ file, manifest: JSON.parse(text) as ImageManifest }];
     });
 }
 
-/** Returns undefined if the file is gone, because another process may remove an image during the scan. */
-function readTextIfExists(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
-}
-
-/** Returns `frr@trixie-<recipe>.json` for a built-in image, and the URL-encoded reference for a foreign image. */
+/** Returns `frr@trixie-<recipe>.json` for a built-in image, and the URL-encoded reference for a third-party image. */
 export function manifestFileName({
   name,
   release,

@@ -57,6 +57,13 @@ export async function updateStore(
   }
 }
 
+/** Returns the error for an image that another process removed between its build and its use. */
+export function imageVanishedError(name: string): ChaosError {
+  return new ChaosError('cannot-run-here', `the image ${name} was removed right after it was built`, {
+    hint: 'run: chaos images list',
+  });
+}
+
 /**
  * Checks whether this user's store has layers in the format of an earlier chaos version. The next `updateStore`
  * converts them.
@@ -101,13 +108,20 @@ async function convertLegacyLayers(store: string, options: StoreOptions): Promis
   }
 }
 
-async function runInStore(store: string, command: StoreCommand, options: StoreOptions): Promise<void> {
+/** Runs a command in a temporary work directory, whose path is `parent`/`prefix` plus a random suffix. */
+async function runInStore(
+  store: string,
+  command: StoreCommand,
+  options: StoreOptions,
+  parent = store,
+  prefix = WORK_PREFIX,
+): Promise<void> {
   const sandboxArgv = storeSandboxArgv(command.action, options.kernel);
-  const work = mkdtempSync(join(store, WORK_PREFIX));
+  const work = mkdtempSync(join(parent, prefix));
   try {
     await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
   } finally {
-    await removeAll(sandboxArgv, store, [work]);
+    await removeAll(sandboxArgv, parent, [work]);
   }
 }
 
@@ -121,13 +135,7 @@ export async function runOnStoreFileSystem(command: StoreCommand, options: Store
       hint: 'choose another cache directory: XDG_CACHE_HOME=/DIRECTORY chaos …',
     });
   }
-  const sandboxArgv = storeSandboxArgv(command.action, options.kernel);
-  const work = mkdtempSync(join(parent, '.chaos-trial-'));
-  try {
-    await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
-  } finally {
-    await removeAll(sandboxArgv, parent, [work]);
-  }
+  await runInStore(store, command, options, parent, '.chaos-trial-');
 }
 
 function createWorkspace(store: string, work: string, sandboxArgv: readonly string[]): StoreWorkspace {
@@ -193,7 +201,6 @@ async function lockStore(
 
 /** Runs in the sandbox, because the files may belong to users that exist only there. */
 async function removeAll(sandboxArgv: readonly string[], store: string, names: readonly string[]): Promise<void> {
-  if (names.length === 0) return;
   const { execa } = await import('execa');
   const [program, ...argv] = [...sandboxArgv, 'rm', '-rf', '--', ...names];
   await execa(program ?? '', argv, { cwd: store });
