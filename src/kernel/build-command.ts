@@ -60,7 +60,7 @@ export async function tryBuildCommand(
 ): Promise<number> {
   const log = openSync(options.log, 'a');
   const [program, ...args] = [...(options.prefix ?? []), ...argv] as [string, ...string[]];
-  const stdoutTarget = options.onLine === undefined ? log : ('pipe' as const);
+  const stdoutTarget = options.onLine === undefined ? log : 'pipe';
   try {
     const child = spawn(program, args, {
       cwd: options.cwd,

@@ -46,15 +46,15 @@ export class BuildTimeEstimator {
 
 /** Formats the progress, as in `42 %, about 7 min left`. */
 export function formatBuildProgress(fraction: number, leftMs?: number): string {
-  const percent = `${Math.floor(fraction * 100).toString()} %`;
+  const percent = `${Math.floor(fraction * 100)} %`;
   return leftMs === undefined ? percent : `${percent}, ${formatRemainingTime(leftMs)}`;
 }
 
 /** Rounds coarsely, because the time is only an estimate. */
 function formatRemainingTime(leftMs: number): string {
   const seconds = leftMs / 1000;
-  if (seconds >= 5400) return `about ${Math.round(seconds / 3600).toString()} h left`;
-  if (seconds >= 90) return `about ${Math.round(seconds / 60).toString()} min left`;
-  if (seconds >= 15) return `about ${(Math.round(seconds / 10) * 10).toString()} s left`;
+  if (seconds >= 5400) return `about ${Math.round(seconds / 3600)} h left`;
+  if (seconds >= 90) return `about ${Math.round(seconds / 60)} min left`;
+  if (seconds >= 15) return `about ${Math.round(seconds / 10) * 10} s left`;
   return 'a few seconds left';
 }

@@ -86,11 +86,7 @@ export class BuildReporter implements Disposable {
       this.#write({});
       return;
     }
-    this.#estimator.add({
-      atMs: performance.now(),
-      cpuMs: processTreeCpuMs(process.pid),
-      fraction: share,
-    });
+    this.#estimator.add({ atMs: performance.now(), cpuMs: processTreeCpuMs(process.pid), fraction: share });
     const { remainingMs } = this.#estimator;
     this.#write(remainingMs === undefined ? {} : { leftMs: remainingMs });
     this.#listener.onProgress?.(share, remainingMs);

@@ -81,13 +81,12 @@ export async function buildFirstWorkingSeries<T>(
 }
 
 function toWorkspace(directory: string, series: KernelSeries): SeriesWorkspace {
-  const resolveName = (name: string): string => join(directory, name);
   return {
     series,
     directory,
-    sourceTree: resolveName('source'),
-    out: resolveName('out'),
-    logPath: resolveName('build.log'),
+    sourceTree: join(directory, 'source'),
+    out: join(directory, 'out'),
+    logPath: join(directory, 'build.log'),
   };
 }
 

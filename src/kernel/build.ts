@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
@@ -20,7 +19,7 @@ import {
 } from './find-kernel.ts';
 import { findKernelSource, unpackKernelSource } from './kernel-source.ts';
 import { kernelCacheDirectory } from './package-paths.ts';
-import { kernelBuildDigest, kernelRecipeDigest, listRecipePatches } from './recipe.ts';
+import { kernelBuildDigest, kernelRecipeDigest, listRecipePatches, shortSha256 } from './recipe.ts';
 import { summarizeSeriesFailure } from './series-failure.ts';
 import { selectedSeries, seriesToBuild, type KernelSeries } from './series.ts';
 import { getDieWithParentPrefix, requireToolchain } from './toolchain.ts';
@@ -91,7 +90,7 @@ function buildWhileLocked(
   cache: string,
   options: BuildKernelOptions,
   mirror: DebianMirror,
-  lock: number,
+  lockFd: number,
 ): Promise<EmbeddedKernel> {
   const startedMs = Date.now();
   const { config, series, into } = options;
@@ -100,7 +99,7 @@ function buildWhileLocked(
   const getCommandOptions: CommandOptionsFactory = ({ directory, logPath }) => ({
     cwd: directory,
     log: logPath,
-    lockFd: lock,
+    lockFd,
     prefix,
   });
   // A build for publication does not depend on the kernels in the cache.
@@ -114,7 +113,7 @@ function buildWhileLocked(
       schema: 'chaos.kernel/1',
       recipe,
       digest: kernelBuildDigest(recipe, version),
-      binary: createHash('sha256').update(readFileSync(linux)).digest('hex').slice(0, 16),
+      binary: shortSha256(readFileSync(linux)),
       version,
       seccomp: hasSeccompMode(workspace.sourceTree),
       builtAt: new Date().toISOString(),

@@ -61,6 +61,14 @@ export interface MissingHostFeature {
   readonly fix: string;
 }
 
+/** The host features that labs need, with the command that loads each one. Only some scenarios need netem. */
+const BASIC_FEATURES = [
+  { key: 'veth', name: 'veth', fix: 'modprobe veth' },
+  { key: 'bridge', name: 'bridge', fix: 'modprobe bridge' },
+  { key: 'nftNetdev', name: 'nftables netdev forwarding', fix: 'modprobe nft_fwd_netdev' },
+  { key: 'netem', name: 'netem', fix: 'modprobe sch_netem (Ubuntu: apt-get install linux-modules-extra-$(uname -r))' },
+] as const;
+
 const WARP_REASON = 'idle time is skipped';
 
 /**
@@ -86,18 +94,13 @@ export async function chooseKernel(
     rejectShortages(available.shortages?.host ?? []);
     return { kernel: 'host', clock: 'real', why: realTimeReason };
   }
-  const why = `the host kernel has no ${formatFeatureNames(missing)}`;
+  const why = describeMissingFeatures(missing);
   const { embedded: kernel, guestMemoryShortage } = available;
-  if (kernel === undefined || guestMemoryShortage !== undefined)
-    throw new ChaosError(
-      'cannot-run-here',
-      `${why}, and ${guestMemoryShortage?.message ?? 'no embedded kernel is installed'}`,
-      {
-        hint: [guestMemoryShortage?.fix ?? kernelBuildHint(requirements.config), ...missing.map(getFixHint)].join(
-          '\n  or: ',
-        ),
-      },
-    );
+  if (kernel === undefined || guestMemoryShortage !== undefined) {
+    const problem = guestMemoryShortage?.message ?? 'no embedded kernel is installed';
+    const fixes = [guestMemoryShortage?.fix ?? kernelBuildHint(requirements.config), ...missing.map(getFixHint)];
+    throw new ChaosError('cannot-run-here', `${why}, and ${problem}`, { hint: fixes.join('\n  or: ') });
+  }
   return chooseEmbedded('real', requirements, available, `${why}; ${realTimeReason}`);
 }
 
@@ -144,8 +147,8 @@ function explainNoWarp(
   return requirements.findProblem?.({ kernel: 'embedded', clock: 'warp' });
 }
 
-function formatFeatureNames(missing: readonly MissingHostFeature[]): string {
-  return missing.map((feature) => feature.name).join(', no ');
+function describeMissingFeatures(missing: readonly MissingHostFeature[]): string {
+  return `the host kernel has no ${missing.map((feature) => feature.name).join(', no ')}`;
 }
 
 /** Returns the features that every lab or this scenario needs, and that the host lacks. */
@@ -160,33 +163,17 @@ export function findMissingHostFeatures(
         fix: 'use sudo, or run sysctl -w kernel.unprivileged_userns_clone=1 kernel.apparmor_restrict_unprivileged_userns=0',
       },
     ];
-  const modules = 'apt-get install linux-modules-extra-$(uname -r)';
-  const all: readonly (MissingHostFeature & { readonly lacking: boolean })[] = [
-    { name: 'veth', lacking: !host.veth, fix: missingToolFix(host, 'veth') ?? 'modprobe veth' },
-    {
-      name: 'bridge',
-      lacking: !host.bridge,
-      fix: missingToolFix(host, 'bridge') ?? 'modprobe bridge',
-    },
-    {
-      name: 'nftables netdev forwarding',
-      lacking: !host.nftNetdev,
-      fix: missingToolFix(host, 'nftNetdev') ?? 'modprobe nft_fwd_netdev',
-    },
-    {
-      name: 'netem',
-      lacking: requirements.netem && !host.netem,
-      fix: missingToolFix(host, 'netem') ?? `modprobe sch_netem (Ubuntu: ${modules})`,
-    },
-  ];
-  const common = all.filter((feature) => feature.lacking).map(({ name, fix }) => ({ name, fix }));
-  return [...common, ...(host.missing ?? []).map(describeMissingFeature)];
+  const required = BASIC_FEATURES.filter(({ key }) => key !== 'netem' || requirements.netem);
+  const missing = required
+    .filter(({ key }) => !host[key])
+    .map(({ key, name, fix }) => ({ name, fix: missingToolFix(host, key) ?? fix }));
+  return [...missing, ...(host.missing ?? []).map(toMissingFeature)];
 }
 
 /**
  * Returns the feature's name and a modprobe command. The command uses the module alias that the kernel itself requests.
  */
-function describeMissingFeature({ type, name }: KernelFeature): MissingHostFeature {
+function toMissingFeature({ type, name }: KernelFeature): MissingHostFeature {
   return type === 'link'
     ? { name: `devices of type ${name}`, fix: `modprobe rtnl-link-${name}` }
     : { name: `queueing discipline ${name}`, fix: `modprobe sch_${name}` };
@@ -210,7 +197,7 @@ function chooseHost(
     });
   const missing = findMissingHostFeatures(requirements, available.host);
   if (missing.length > 0)
-    throw new ChaosError('cannot-run-here', `the host kernel has no ${formatFeatureNames(missing)}`, {
+    throw new ChaosError('cannot-run-here', describeMissingFeatures(missing), {
       hint: [...missing.map(getFixHint), '--kernel embedded'].join('\n  or: '),
     });
   rejectShortages(available.shortages?.host ?? []);
@@ -228,22 +215,17 @@ function rejectShortages([first, ...others]: readonly ResourceShortage[]): void 
 function chooseEmbedded(
   clock: ClockName,
   { config }: KernelRequirements,
-  { embedded: kernel, guestMemoryShortage, shortages: resourceShortages }: KernelAvailability,
+  { embedded: kernel, guestMemoryShortage, shortages }: KernelAvailability,
   why: string,
 ): KernelChoice {
-  const fix = { hint: kernelBuildHint(config) };
-  if (kernel === undefined) throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', fix);
-  if (!kernel.wires)
-    throw new ChaosError(
-      'cannot-run-here',
-      `${kernel.path} has no nftables netdev forwarding, which lab links need`,
-      fix,
-    );
-  if (clock === 'warp' && !kernel.warp)
-    throw new ChaosError('cannot-run-here', `${kernel.path} only supports real time`, fix);
+  const hint = kernelBuildHint(config);
+  const cannotRun = (message: string): ChaosError => new ChaosError('cannot-run-here', message, { hint });
+  if (kernel === undefined) throw cannotRun('no embedded kernel is installed');
+  if (!kernel.wires) throw cannotRun(`${kernel.path} has no nftables netdev forwarding, which lab links need`);
+  if (clock === 'warp' && !kernel.warp) throw cannotRun(`${kernel.path} only supports real time`);
   rejectShortages([
     ...(guestMemoryShortage === undefined ? [] : [guestMemoryShortage]),
-    ...(resourceShortages?.embedded ?? []),
+    ...(shortages?.embedded ?? []),
   ]);
   return { kernel: 'embedded', clock, why };
 }

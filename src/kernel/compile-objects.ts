@@ -37,6 +37,8 @@ interface ObjectParts extends ObjectCommand {
    * header.
    */
   readonly sharedFlags: string;
+  /** The arguments without per-file defines and without the headers that the precompiled header already has. */
+  readonly precompiledFlags: string;
   /** The per-file defines, as the text of a header. */
   readonly defines: string;
 }
@@ -57,8 +59,10 @@ function splitObjectCommand(object: ObjectCommand): ObjectParts {
   const defines = [...allFlags.matchAll(PER_FILE_DEFINES)].map(
     ([, name = '', quoted, word = '']) => `#define ${name} ${quoted ?? word}\n`,
   );
-  const flags = allFlags.replace(PER_FILE_DEFINES, '').replace(INCLUDE_DIRECTORIES, '');
-  return { ...object, allFlags, sharedFlags: flags, defines: defines.join('') };
+  const withoutDefines = allFlags.replace(PER_FILE_DEFINES, '');
+  const sharedFlags = withoutDefines.replace(INCLUDE_DIRECTORIES, '');
+  const precompiledFlags = withoutDefines.replace(FORCED_INCLUDES, '');
+  return { ...object, allFlags, sharedFlags, precompiledFlags, defines: defines.join('') };
 }
 
 /** Expands escapes as make does before it runs a command. */
@@ -113,12 +117,11 @@ export function writeObjectMakefile(
     let identifiers: ReadonlySet<string> = new Set();
     if (usesPrecompiledHeader) {
       writeFileSync(sharedHeader, headers);
-      const [{ allFlags }] = group as [ObjectParts];
-      const sharedFlags = allFlags.replace(PER_FILE_DEFINES, '').replace(FORCED_INCLUDES, '');
-      identifiers = collectIdentifiers(readIncludedHeaders(sharedHeader, sharedFlags, out));
-      rules.push(formatRule(`${sharedHeader}.gch`, '', `${sharedFlags} -x c-header`, sharedHeader));
+      const [{ precompiledFlags }] = group as [ObjectParts];
+      identifiers = collectIdentifiers(readIncludedHeaders(sharedHeader, precompiledFlags, out));
+      rules.push(formatRule(`${sharedHeader}.gch`, '', `${precompiledFlags} -x c-header`, sharedHeader));
     }
-    for (const { target, source, command, allFlags, defines } of group) {
+    for (const { target, source, command, allFlags, precompiledFlags, defines } of group) {
       mkdirSync(join(out, dirname(target)), { recursive: true });
       writeFileSync(savedCommandPath(out, target), `savedcmd_${target} := ${command}\n`);
       if (!usesPrecompiledHeader || definesHeaderMacro(identifiers, readFileSync(source, 'utf8'))) {
@@ -127,9 +130,8 @@ export function writeObjectMakefile(
       }
       const definesHeader = join(directory, `${target.replaceAll('/', ',')}.h`);
       writeFileSync(definesHeader, defines);
-      const sharedFlags = allFlags.replace(PER_FILE_DEFINES, '').replace(FORCED_INCLUDES, '');
       const includeFlags = ` -include ${sharedHeader} -include ${definesHeader}`;
-      rules.push(formatRule(target, ` ${sharedHeader}.gch`, `${includeFlags}${sharedFlags} -c`, source));
+      rules.push(formatRule(target, ` ${sharedHeader}.gch`, `${includeFlags}${precompiledFlags} -c`, source));
     }
   }
   writeFileSync(path, rules.join(''));

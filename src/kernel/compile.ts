@@ -108,10 +108,7 @@ async function compileWith(
   const makefile = join(out, 'chaos', 'objects.mk');
   mkdirSync(dirname(makefile), { recursive: true });
   const objects = parseObjectCommands(lines);
-  writeObjectMakefile(makefile, objects, {
-    out,
-    headers: readRecipeHeaders(),
-  });
+  writeObjectMakefile(makefile, objects, { out, headers: readRecipeHeaders() });
   let compiledCount = 0;
   let lastReportMs = Date.now();
   const onLine = (line: string): void => {
@@ -121,12 +118,7 @@ async function compileWith(
     lastReportMs = Date.now();
     options.onProgress?.(Math.min(compiledCount / (objects.length * TOTAL_OBJECTS_FACTOR), 0.99));
   };
-  await runBuildCommand(['make', `-j${jobs}`, '-f', makefile], {
-    ...command,
-    env,
-    cwd: out,
-    onLine,
-  });
+  await runBuildCommand(['make', `-j${jobs}`, '-f', makefile], { ...command, env, cwd: out, onLine });
   await runBuildCommand([...make, `-j${jobs}`, 'linux'], { ...command, env, onLine });
   options.onProgress?.(1);
   await runBuildCommand(['strip', '-o', STRIPPED_KERNEL, 'linux'], { ...command, cwd: out });

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { errorMessage } from '../errors/chaos-error.ts';
+import { errorCode, errorMessage } from '../errors/chaos-error.ts';
 import { cacheDirectory } from '../linux/paths/cache-directory.ts';
 import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 import type { BootResult } from './boot-check.ts';
@@ -41,9 +41,7 @@ function tryProgram([program, ...args]: Argv, { path, cwd }: ProgramTestOptions 
     killSignal: 'SIGKILL',
     env: { ...process.env, LC_ALL: 'C', ...(path !== undefined && { PATH: path }) },
   });
-  if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT') {
-    return { isMissing: true, reason: `${program} was not found` };
-  }
+  if (errorCode(error) === 'ENOENT') return { isMissing: true, reason: `${program} was not found` };
   if (error !== undefined) return { isMissing: false, reason: `${program}: ${error.message}` };
   if (status === 0) return undefined;
   const [message = ''] = stderr.trim().split('\n');
@@ -69,12 +67,7 @@ export function checkNodeVersion(): DoctorCheck {
   const { engines } = JSON.parse(file) as { readonly engines: { readonly node: string } };
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const ok = (major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major > 22;
-  return {
-    name: 'node',
-    ok,
-    optional: false,
-    detail: `${process.version} (required: ${engines.node})`,
-  };
+  return { name: 'node', ok, optional: false, detail: `${process.version} (required: ${engines.node})` };
 }
 
 /** A command that shows whether a program works, and the Debian package of the program. */
@@ -111,18 +104,12 @@ export function checkBasicTools(): DoctorCheck[] {
     const tests = commands.map((argv) => ({ argv, package: name, ...options }));
     return { ...checkPrograms(name, tests), optional: false };
   };
-  const versions = ['unshare', 'setarch', 'flock', 'taskset'].map((name): Argv => [name, '-V']);
+  const toVersionCommand = (program: string): Argv => [program, '-V'];
+  const versions = ['unshare', 'setarch', 'flock', 'taskset'].map(toVersionCommand);
   const inSandbox = { path: SYSTEM_PATH };
   return [
     checkPackage('util-linux', [['setpriv', '--pdeathsig', 'KILL', '--', 'true'], ...versions]),
-    checkPackage(
-      'iproute2',
-      [
-        ['ip', '-V'],
-        ['tc', '-V'],
-      ],
-      inSandbox,
-    ),
+    checkPackage('iproute2', ['ip', 'tc'].map(toVersionCommand), inSandbox),
     checkPackage('nftables', [['nft', '--version']], inSandbox),
   ];
 }
@@ -160,11 +147,7 @@ export function checkBuildTools(): DoctorCheck[] {
   try {
     return inScratchDirectory(tmpdir(), (cwd) => {
       for (const [file, text] of Object.entries(TEST_SOURCES)) writeFileSync(join(cwd, file), text);
-      const tests = BUILD_STEPS.map(([debianPackage, ...argv]) => ({
-        argv,
-        package: debianPackage,
-        cwd,
-      }));
+      const tests = BUILD_STEPS.map(([debianPackage, ...argv]) => ({ argv, package: debianPackage, cwd }));
       return [checkPrograms(check.name, tests)];
     });
   } catch (error) {
@@ -286,11 +269,7 @@ export function checkChaosOnPath(): DoctorCheck {
   const found = findProgram('chaos', process.env['PATH'] ?? '');
   const check = { name: 'chaos on PATH', optional: true };
   if (found === undefined)
-    return {
-      ...check,
-      ok: false,
-      detail: `not found; use npx chaos, or run npm link in ${packageRoot}`,
-    };
+    return { ...check, ok: false, detail: `not found; use npx chaos, or run npm link in ${packageRoot}` };
   const real = realpathSync(found);
   const isThisInstallation = real === join(realpathSync(packageRoot), 'dist', 'cli', 'main.js');
   const detail = isThisInstallation

@@ -48,11 +48,7 @@ export async function checkMachine({
   const addNodeStartCheck = async (result: KernelCheckResult, kernel: KernelName): Promise<KernelCheckResult> => {
     if (!result.ok || tryStartNode === undefined) return result;
     const { clock } = result;
-    const { outcome, detail } = await tryStartNode({
-      kernel,
-      clock,
-      memoryMb: labSize.guestMemoryMb,
-    });
+    const { outcome, detail } = await tryStartNode({ kernel, clock, memoryMb: labSize.guestMemoryMb });
     const name = kernel === 'host' ? "a node on the host's kernel" : 'a node in the embedded kernel';
     const check = { name, ok: outcome === 'passed', optional: true, detail };
     return { clock, ok: outcome !== 'failed', checks: [...result.checks, check] };
@@ -138,24 +134,17 @@ function checkHostKernel(size: LabSize): KernelCheckResult {
 
 async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
   const kernel = await findKernel('lab');
-  const build = ['chaos', 'kernel', 'build'];
-  if (kernel === undefined) {
-    const detail = 'not built: runs use real time, and can only use netem if the host kernel has it';
-    const check = { name: 'embedded kernel', ok: false, optional: true, detail, fix: build };
-    if (process.arch !== 'x64') {
-      const { name, optional } = check;
-      return {
-        clock: 'real',
-        ok: false,
-        checks: [{ name, ok: false, optional, detail: 'needs x86-64' }],
-      };
-    }
-    return { clock: 'real', ok: false, checks: [check, ...doctorChecks.checkBuildTools()] };
+  const check = { name: 'embedded kernel', ok: false, optional: true };
+  if (kernel === undefined && process.arch !== 'x64') {
+    return { clock: 'real', ok: false, checks: [{ ...check, detail: 'needs x86-64' }] };
   }
-  if (!kernel.wires) {
-    const detail = `${kernel.path} has no nftables netdev forwarding, which lab links need`;
-    const check = { name: 'embedded kernel', ok: false, optional: true, detail, fix: build };
-    return { clock: 'real', ok: false, checks: [check, ...doctorChecks.checkBuildTools()] };
+  if (kernel?.wires !== true) {
+    const detail =
+      kernel === undefined
+        ? 'not built: runs use real time, and can only use netem if the host kernel has it'
+        : `${kernel.path} has no nftables netdev forwarding, which lab links need`;
+    const fix = ['chaos', 'kernel', 'build'];
+    return { clock: 'real', ok: false, checks: [{ ...check, detail, fix }, ...doctorChecks.checkBuildTools()] };
   }
   const booted = await checkKernelBoots(kernel.path).catch((error: unknown) => ({
     problem: errorMessage(error),
@@ -163,13 +152,12 @@ async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
   }));
   const boots = booted.problem === undefined;
   const detail = `${kernel.version}, ${kernel.warp ? 'real time and warp clock' : 'real time only'}`;
-  const check = { name: 'embedded kernel', ok: boots, optional: true };
   const resourceChecks = [doctorChecks.checkGuestMemory(size), doctorChecks.checkLimits(size, 'embedded')];
   return {
     clock: kernel.warp ? 'warp' : 'real',
     ok: boots && resourceChecks.every(({ ok }) => ok),
     checks: [
-      { ...check, detail: boots ? `${detail}; it boots` : `${detail}: ${booted.problem}` },
+      { ...check, ok: boots, detail: boots ? `${detail}; it boots` : `${detail}: ${booted.problem}` },
       ...(boots ? [doctorChecks.checkConfinement(kernel, booted)] : []),
       doctorChecks.checkAslrCanBeDisabled(),
       ...resourceChecks,

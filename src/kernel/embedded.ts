@@ -31,13 +31,9 @@ export async function startEmbeddedSandbox(options: SandboxOptions): Promise<San
   const kernel =
     options.kernelDigest === undefined ? await findKernel(config) : findKernelByDigest(options.kernelDigest);
   if (kernel === undefined)
-    throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', {
-      hint: kernelBuildHint(config),
-    });
+    throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', { hint: kernelBuildHint(config) });
   if (options.clock === 'warp' && !kernel.warp)
-    throw new ChaosError('cannot-run-here', `${kernel.path} only supports real time`, {
-      hint: 'chaos kernel build',
-    });
+    throw new ChaosError('cannot-run-here', `${kernel.path} only supports real time`, { hint: 'chaos kernel build' });
   const reservation = await reserveCpu();
   const sandbox = await spawnKernel(kernel, options, reservation.cpu).catch((error: unknown) => {
     reservation.release();
@@ -76,9 +72,7 @@ async function spawnKernel(
       cwd: '/',
       env: {
         ...buildKernelEnvironment(options.clock, options.seed),
-        ...(options.realTimeAfterNs !== undefined && {
-          UML_REAL_TIME_AFTER: String(options.realTimeAfterNs),
-        }),
+        ...(options.realTimeAfterNs !== undefined && { UML_REAL_TIME_AFTER: String(options.realTimeAfterNs) }),
         UML_CONFINED_TO: buildConfinementRules(options),
         TMPDIR: requireMemoryDirectory(options.memoryMb),
       },

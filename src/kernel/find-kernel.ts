@@ -1,10 +1,9 @@
-import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { findPrebuiltDirectories } from '../linux/paths/prebuilt.ts';
 import { kernelCacheDirectories } from './package-paths.ts';
-import { kernelRecipeDigest, type KernelConfig } from './recipe.ts';
+import { kernelRecipeDigest, shortSha256, type KernelConfig } from './recipe.ts';
 import { selectedSeries, parseSeriesName, type KernelSeries } from './series.ts';
 
 /** A User-Mode Linux kernel that can be started on this machine. */
@@ -48,7 +47,7 @@ export interface KernelInfo {
 }
 
 /** The kernel of Debian's user-mode-linux package. */
-const PACKAGED_KERNEL_PATHS = ['/usr/bin/linux.uml'];
+const PACKAGED_KERNEL = '/usr/bin/linux.uml';
 const PACKAGED_CONFIG = '/usr/share/doc/user-mode-linux/config.gz';
 
 /** Returns the command that builds this kernel. */
@@ -138,11 +137,10 @@ export function listCachedKernels(): { readonly info: KernelInfo; readonly direc
 }
 
 function findPackagedKernel(): EmbeddedKernel | undefined {
-  const path = PACKAGED_KERNEL_PATHS.find((candidate) => existsSync(candidate));
-  if (path === undefined) return undefined;
+  if (!existsSync(PACKAGED_KERNEL)) return undefined;
   return {
-    path,
-    digest: createHash('sha256').update(readFileSync(path)).digest('hex').slice(0, 16),
+    path: PACKAGED_KERNEL,
+    digest: shortSha256(readFileSync(PACKAGED_KERNEL)),
     version: 'packaged',
     source: 'packaged',
     warp: false,

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { strict as assert } from 'node:assert';
 import type { ClockName } from '../events/run-file.ts';
-import { SYSTEM_PATH } from './find-program.ts';
+import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 import type { EmbeddedKernel } from './find-kernel.ts';
-import type { GuestDocker } from './sandbox.ts';
+import type { SandboxOptions } from './sandbox.ts';
 
 /**
  * The file descriptors that the embedded (User-Mode Linux) kernel process inherits. 3 is the engine's console, and the
@@ -45,14 +45,8 @@ const WARP_NODE_FLAGS = [
 /** The modules of Debian's user-mode-linux package. */
 const PACKAGED_MODULES = '/usr/lib/uml/modules';
 
-export interface GuestOptions {
+export interface GuestOptions extends Pick<SandboxOptions, 'clock' | 'labDate' | 'memoryMb' | 'docker' | 'layers'> {
   readonly kernel: EmbeddedKernel;
-  readonly clock: ClockName;
-  /** The start date of the warp clock, in ISO 8601 format. */
-  readonly labDate?: string | undefined;
-  readonly memoryMb: number;
-  readonly docker?: GuestDocker | undefined;
-  readonly layers?: readonly string[] | undefined;
   /** The module that Node runs and its arguments, with paths as the guest sees them. */
   readonly engine: readonly string[];
 }

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { SYSTEM_PATH } from './find-program.ts';
+import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 import { detectHostIsolation, type HostIsolation } from './host-isolation.ts';
 
 /** An optional kernel feature: a device type of `ip link add`, or a qdisc of `tc`. */
@@ -63,7 +63,7 @@ const UNSUPPORTED_ERROR =
 export function detectHostFeatures(features: readonly KernelFeature[] = []): HostFeatures {
   const isolation = detectHostIsolation();
   const results = isolation === undefined ? new Map<string, string>() : runFeatureTests(isolation, features);
-  const lacking = features.filter((feature) => UNSUPPORTED_ERROR.test(results.get(featureKey(feature)) ?? ''));
+  const missing = features.filter((feature) => UNSUPPORTED_ERROR.test(results.get(featureKey(feature)) ?? ''));
   const works = (name: string): boolean => results.get(name) === 'yes';
   const errors = BASIC_FEATURES.filter((name) => !works(name)).map((name) => {
     const result = results.get(name) ?? 'not tested: cannot create a namespace';
@@ -75,7 +75,7 @@ export function detectHostFeatures(features: readonly KernelFeature[] = []): Hos
     bridge: works('bridge'),
     netem: works('netem'),
     nftNetdev: works('nftNetdev'),
-    missing: lacking,
+    missing,
     errors: Object.fromEntries(errors),
   };
 }

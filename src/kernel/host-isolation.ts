@@ -87,10 +87,7 @@ export function hasAllCapabilities(): boolean {
 
 function tryIsolationMethods(): HostIsolation | undefined {
   for (const { method, arguments: userArguments } of ISOLATION_METHODS) {
-    const isolation: HostIsolation = {
-      method,
-      prefix: ['unshare', ...userArguments, ...UNSHARE_ARGUMENTS, '--'],
-    };
+    const isolation: HostIsolation = { method, prefix: ['unshare', ...userArguments, ...UNSHARE_ARGUMENTS, '--'] };
     if (isIsolationUsable(isolation)) return isolation;
   }
   return undefined;

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
-import { SYSTEM_PATH } from './find-program.ts';
+import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 import { HOST_DOCKER_PREFIX, detectDockerIsolation, detectHostIsolation } from './host-isolation.ts';
 import { distDirectory } from './package-paths.ts';
 import { SandboxProcess } from './sandbox-process.ts';

@@ -89,11 +89,7 @@ class PrivateApt {
     };
     const lines = Object.entries(settings).map(([name, value]) => `${name} "${value}";\n`);
     writeFileSync(resolveName('apt.conf'), [...lines, ...readHostProxySettings().map((l) => `${l}\n`)].join(''));
-    this.command = {
-      ...command,
-      cwd: this.directory,
-      env: { ...command.env, APT_CONFIG: resolveName('apt.conf') },
-    };
+    this.command = { ...command, cwd: directory, env: { ...command.env, APT_CONFIG: resolveName('apt.conf') } };
   }
 
   async find({ name, suite }: KernelSeries): Promise<KernelSource> {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { sum } from '../collections/lists.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { remainingCgroupCapacity } from '../linux/process/cgroup-limits.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
@@ -18,12 +19,7 @@ export interface LabSize {
 }
 
 /** The size of a lab with a few nodes. */
-export const DEFAULT_LAB_SIZE: LabSize = {
-  guestMemoryMb: 2048,
-  memoryMb: 512,
-  processes: 32,
-  openFiles: 128,
-};
+export const DEFAULT_LAB_SIZE: LabSize = { guestMemoryMb: 2048, memoryMb: 512, processes: 32, openFiles: 128 };
 
 /** The resources that are still available to this process. Infinity means unlimited. */
 export interface ResourceLimits {
@@ -69,16 +65,12 @@ export function findResourceShortages(
   const { guestMemoryMb, memoryMb, processes, openFiles } = size;
   const addressSpaceMb = isGuest ? guestMemoryMb + KERNEL_ADDRESS_SPACE_MB : ENGINE_ADDRESS_SPACE_MB;
   const files = isGuest ? KERNEL_OPEN_FILES + 2 * processes : openFiles;
-  const kB = (megabytes: number): number => megabytes * 1024;
-  const all: readonly (ResourceShortage & {
-    readonly needed: number;
-    readonly available: number;
-  })[] = [
+  const all: readonly (ResourceShortage & { readonly needed: number; readonly available: number })[] = [
     {
       needed: addressSpaceMb,
       available: limits.addressSpaceMb,
       message: `${formatMb(addressSpaceMb)} of address space, but ulimit -v allows only ${formatMb(limits.addressSpaceMb)}`,
-      fix: raiseLimitHint('-v', 'as', kB(addressSpaceMb)),
+      fix: raiseLimitHint('-v', 'as', addressSpaceMb * 1024),
     },
     {
       needed: isGuest ? guestMemoryMb : 0,
@@ -176,5 +168,5 @@ function countAvailableProcesses(limit: number): number {
     if (Number(/^Uid:\s+(\d+)/m.exec(status)?.[1] ?? -1) !== user) return 0;
     return Number(/^Threads:\s+(\d+)/m.exec(status)?.[1] ?? 1);
   });
-  return Math.max(0, limit - threads.reduce((sum, count) => sum + count, 0));
+  return Math.max(0, limit - sum(threads));
 }

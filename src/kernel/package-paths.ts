@@ -1,14 +1,15 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { cacheDirectory, userCacheDirectory, SHARED_CACHE } from '../linux/paths/cache-directory.ts';
 
-/** The root directory of the chaos package. Both src/kernel and dist/kernel are two levels below it. */
-export const packageRoot: string = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
-
 /** The directory of this module. The build copies its non-TypeScript files to dist. */
 export const kernelFilesDirectory: string = dirname(fileURLToPath(import.meta.url));
+
+/** The root directory of the chaos package. Both src/kernel and dist/kernel are two levels below it. */
+export const packageRoot: string = join(kernelFilesDirectory, '..', '..');
 
 /**
  * Returns the directory of the compiled JavaScript. A sandbox always runs that, because Node 20 cannot run TypeScript.
@@ -16,9 +17,7 @@ export const kernelFilesDirectory: string = dirname(fileURLToPath(import.meta.ur
 export function distDirectory(): string {
   const dist = join(packageRoot, 'dist');
   if (!existsSync(dist))
-    throw new ChaosError('cannot-run-here', `chaos is not built: ${dist} does not exist`, {
-      hint: 'npm run build',
-    });
+    throw new ChaosError('cannot-run-here', `chaos is not built: ${dist} does not exist`, { hint: 'npm run build' });
   return dist;
 }
 
@@ -45,5 +44,5 @@ export function kernelCacheDirectory(): string {
 /** Returns the directories that are searched for kernels, starting with this user's cache. */
 export function kernelCacheDirectories(): readonly string[] {
   const caches = [cacheDirectory(process.env), userCacheDirectory(process.env), SHARED_CACHE];
-  return [...new Set(caches)].map((cache) => join(cache, 'kernel'));
+  return unique(caches).map((cache) => join(cache, 'kernel'));
 }

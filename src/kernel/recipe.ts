@@ -44,8 +44,7 @@ export function readRecipeHeaders(): string {
  * - `NNNN-name.only-SERIES.patch` applies to one series. Other series do not need it.
  */
 export function listRecipePatches(series: string): readonly string[] {
-  const names = readdirSync(recipeDirectory).filter((name) => name.endsWith('.patch'));
-  return [...groupBy(names.sort(), (name) => name.slice(0, 4))].flatMap(([number, variants]) => {
+  return [...groupBy(listPatchNames(), (name) => name.slice(0, 4))].flatMap(([number, variants]) => {
     const chosen = variants.filter((name) => (PATCH_SERIES_SUFFIX.exec(name)?.[1] ?? series) === series);
     const isOptional = variants.every((name) => name.includes('.only-'));
     assert.ok(
@@ -56,11 +55,16 @@ export function listRecipePatches(series: string): readonly string[] {
   });
 }
 
+function listPatchNames(): readonly string[] {
+  return readdirSync(recipeDirectory)
+    .filter((name) => name.endsWith('.patch'))
+    .sort();
+}
+
 /** Returns the SHA-256 of the configuration, patches and flags, as 16 hex digits. */
 export function kernelRecipeDigest(config: KernelConfig = 'lab'): string {
   const hash = createHash('sha256').update(`${COMPILER_FLAGS.join(' ')}\0`);
-  const patches = readdirSync(recipeDirectory).filter((name) => name.endsWith('.patch'));
-  for (const name of [...CONFIGS[config], ...patches.sort()])
+  for (const name of [...CONFIGS[config], ...listPatchNames()])
     hash
       .update(`${name}\0`)
       .update(readFileSync(join(recipeDirectory, name)))
@@ -70,5 +74,10 @@ export function kernelRecipeDigest(config: KernelConfig = 'lab'): string {
 
 /** Returns the digest of a recipe and an exact source version, as 16 hex digits. */
 export function kernelBuildDigest(recipe: string, sourceVersion: string): string {
-  return createHash('sha256').update(`${recipe} ${sourceVersion}`).digest('hex').slice(0, 16);
+  return shortSha256(`${recipe} ${sourceVersion}`);
+}
+
+/** Returns the first 16 hex digits of the SHA-256. */
+export function shortSha256(data: string | Buffer): string {
+  return createHash('sha256').update(data).digest('hex').slice(0, 16);
 }

@@ -147,23 +147,23 @@ function listCpusByIdleTime(): readonly number[] {
 
 /** Parses the lines `cpu0 user nice system idle ...`, which are in ticks (proc_stat(5)). */
 function readIdleTicks(): ReadonlyMap<number, number> {
-  const lines = readOr('/proc/stat', '').matchAll(/^cpu(\d+) \d+ \d+ \d+ (\d+)/gm);
-  return new Map([...lines].map((m) => [Number(m[1]), Number(m[2])]));
+  const lines = readOrEmpty('/proc/stat').matchAll(/^cpu(\d+) \d+ \d+ \d+ (\d+)/gm);
+  return new Map([...lines].map(([, cpu, idleTicks]) => [Number(cpu), Number(idleTicks)]));
 }
 
 /** Parses a line such as `Cpus_allowed_list: 0-3,6`. */
 function readAllowedCpus(): number[] {
-  const list = /^Cpus_allowed_list:\s*(\S+)/m.exec(readOr('/proc/self/status', ''))?.[1] ?? '0';
+  const list = /^Cpus_allowed_list:\s*(\S+)/m.exec(readOrEmpty('/proc/self/status'))?.[1] ?? '0';
   return list.split(',').flatMap((part) => {
     const [from = 0, to = from] = part.split('-').map(Number);
     return Array.from({ length: to - from + 1 }, (_, k) => from + k);
   });
 }
 
-function readOr(path: string, fallback: string): string {
+function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {
-    return fallback;
+    return '';
   }
 }

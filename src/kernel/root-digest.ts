@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, type Hash } from 'node:crypto';
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
@@ -20,9 +20,7 @@ const IGNORED_PATHS = /^\/etc\/(resolv\.conf|adjtime|\.pwd\.lock|.*-)$/;
 export function computeRootFilesystemDigest(): string {
   const hash = createHash('sha256');
   hash.update(readOrEmpty('/var/lib/dpkg/status'));
-  addTree('/etc', (text) => hash.update(text));
-  addTree('/usr/local/sbin', (text) => hash.update(text));
-  addTree('/usr/local/bin', (text) => hash.update(text));
+  for (const directory of ['/etc', '/usr/local/sbin', '/usr/local/bin']) addTree(directory, hash);
   return hash.update(computeGuestSetupDigest()).digest('hex').slice(0, 16);
 }
 
@@ -34,16 +32,16 @@ export function computeGuestSetupDigest(): string {
 }
 
 /** Adds the names, modes, sizes and contents below a directory, sorted by name. */
-function addTree(directory: string, add: (text: string | Buffer) => void): void {
+function addTree(directory: string, hash: Hash): void {
   for (const name of listDirectory(directory)) {
     const path = join(directory, name);
     const stat = lstatSync(path, { throwIfNoEntry: false });
     if (stat === undefined || IGNORED_PATHS.test(path)) continue;
-    add(`${path}\0${stat.mode} ${stat.isDirectory() ? 0 : stat.size}\0`);
-    if (stat.isDirectory()) {
-      if ((stat.mode & WORLD_READABLE) !== 0) addTree(path, add);
-    } else if (stat.isSymbolicLink()) add(readlinkSync(path));
-    else if (stat.isFile() && (stat.mode & WORLD_READABLE) !== 0) add(readOrEmpty(path));
+    hash.update(`${path}\0${stat.mode} ${stat.isDirectory() ? 0 : stat.size}\0`);
+    const isWorldReadable = (stat.mode & WORLD_READABLE) !== 0;
+    if (stat.isSymbolicLink()) hash.update(readlinkSync(path));
+    else if (stat.isDirectory() && isWorldReadable) addTree(path, hash);
+    else if (stat.isFile() && isWorldReadable) hash.update(readOrEmpty(path));
   }
 }
 

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { getOrCreate, increment } from '../collections/maps.ts';
 import { processTreeCpuMs, isTreeRunnable } from '../linux/process/processes.ts';
 import type { Stall } from './sandbox.ts';
 import type { SandboxProcess } from './sandbox-process.ts';
@@ -66,6 +67,8 @@ export function watchForStall(sandbox: SandboxProcess, stallAfterMs: number): vo
 
 /** A sandbox that used less than this fraction of a CPU and is not runnable is blocked, not starved. */
 const IDLE_CPU_RATIO = 0.01;
+/** A busy loop that has a whole CPU uses about half of the stall timeout after the baseline sample. */
+const BUSY_CPU_RATIO = 0.45;
 
 /**
  * Returns whether the sandbox has work to do but did not get enough CPU time. `usedMs` is its CPU time since the
@@ -77,7 +80,7 @@ export function isStarved(
   stallAfterMs: number,
 ): boolean {
   const isIdle = !isRunnable && usedMs < IDLE_CPU_RATIO * (silentMs - stallAfterMs / 2);
-  return !isIdle && usedMs < 0.45 * stallAfterMs;
+  return !isIdle && usedMs < BUSY_CPU_RATIO * stallAfterMs;
 }
 
 /**
@@ -110,7 +113,7 @@ export class KernelStatusSamples {
       case 'running:': {
         const running = /^running: (comm=.* pid=\d+) tgid=\d+ (.*)$/.exec(line);
         if (running?.[1] === undefined) return;
-        this.#processCounts.set(running[1], (this.#processCounts.get(running[1]) ?? 0) + 1);
+        increment(this.#processCounts, running[1]);
         this.#location = running[2] ?? '';
         this.#stack = [];
         return;
@@ -123,10 +126,9 @@ export class KernelStatusSamples {
         return;
       case 'running-frames:': {
         const [device = '', count = '0'] = rest;
-        const counter = this.#receiveCountersByDevice.get(device);
-        if (counter === undefined)
-          this.#receiveCountersByDevice.set(device, { first: Number(count), last: Number(count) });
-        else counter.last = Number(count);
+        const frames = Number(count);
+        const counter = getOrCreate(this.#receiveCountersByDevice, device, () => ({ first: frames, last: frames }));
+        counter.last = frames;
         return;
       }
       default:
@@ -143,10 +145,7 @@ export class KernelStatusSamples {
       .map(([name, n]) => `${name} (${n} of ${SAMPLE_COUNT})`);
     if (names.length === 0) return { culprit: 'the guest did not respond, so the kernel itself is stuck', busiest: [] };
     const stack = this.#stack.slice(0, MAX_STACK_LINES).join(' < ');
-    return {
-      culprit: `${names.join(', ')}; ${this.#location}; stack: ${stack}`,
-      busiest: this.#findBusiestLinks(),
-    };
+    return { culprit: `${names.join(', ')}; ${this.#location}; stack: ${stack}`, busiest: this.#findBusiestLinks() };
   }
 
   /** Finds the links by device name. For example, the devices of the first link are `w1a` and `w1b`. */
@@ -155,7 +154,7 @@ export class KernelStatusSamples {
     for (const [device, { first, last }] of this.#receiveCountersByDevice) {
       const linkNumber = /^w(\d+)[ab]$/.exec(device)?.[1];
       if (linkNumber === undefined || last === first) continue;
-      frames.set(Number(linkNumber), (frames.get(Number(linkNumber)) ?? 0) + last - first);
+      increment(frames, Number(linkNumber), last - first);
     }
     const links = [...frames].sort((a, b) => b[1] - a[1] || a[0] - b[0]);
     return links.slice(0, MAX_BUSIEST_LINKS).map(([linkNumber]) => linkNumber);

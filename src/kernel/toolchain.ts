@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { findProgram } from './find-program.ts';
 
@@ -24,7 +25,7 @@ export function missingBuildPackages(): readonly string[] {
   const missing = Object.entries(TOOLS).filter(([tool]) => findProgram(tool) === undefined);
   const packages = missing.map(([, name]) => name);
   if (!existsSync('/usr/include/stdio.h')) packages.push('libc6-dev');
-  return [...new Set(packages)];
+  return unique(packages);
 }
 
 /** Throws if the build cannot work, before anything is downloaded. */
@@ -44,25 +45,13 @@ export function requireToolchain(): void {
  * wait forever for adopted orphans.
  */
 export function getDieWithParentPrefix(): readonly string[] {
+  const setpriv = ['setpriv', '--pdeathsig', 'KILL', '--'];
   const pidNamespaceFlags = ['--pid', '--fork', '--kill-child=KILL', '--'];
-  for (const userNamespaceFlags of [[], ['--user', '--map-root-user']])
-    if (
-      spawnSync('unshare', [...userNamespaceFlags, ...pidNamespaceFlags, 'true'], {
-        stdio: 'ignore',
-      }).status === 0
-    )
-      return [
-        'setpriv',
-        '--pdeathsig',
-        'KILL',
-        '--',
-        'unshare',
-        ...userNamespaceFlags,
-        ...pidNamespaceFlags,
-        'sh',
-        '-c',
-        '"$@"; exit $?',
-        'sh',
-      ];
-  return ['setpriv', '--pdeathsig', 'KILL', '--'];
+  for (const userNamespaceFlags of [[], ['--user', '--map-root-user']]) {
+    const flags = [...userNamespaceFlags, ...pidNamespaceFlags];
+    if (spawnSync('unshare', [...flags, 'true'], { stdio: 'ignore' }).status === 0) {
+      return [...setpriv, 'unshare', ...flags, 'sh', '-c', '"$@"; exit $?', 'sh'];
+    }
+  }
+  return setpriv;
 }

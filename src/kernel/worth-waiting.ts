@@ -35,10 +35,7 @@ export async function shouldWaitForKernelBuild(
   availability?: KernelAvailability,
 ): Promise<boolean> {
   const current = availability ?? (await detectKernelAvailability(requirements));
-  const choiceAfterBuild = await chooseKernel(requirements, requested, {
-    ...current,
-    embedded: FUTURE_KERNEL,
-  });
+  const choiceAfterBuild = await chooseKernel(requirements, requested, { ...current, embedded: FUTURE_KERNEL });
   if (choiceAfterBuild.kernel === 'host') return false;
   try {
     const choice = await chooseKernel(requirements, requested, current);
