@@ -1,6 +1,8 @@
+import { sumBy } from '../collections/lists.ts';
 import type { PlannedBudget, PlannedCheck } from '../plan/plan.ts';
 import {
   inconclusiveFinding,
+  getObservedIntervals,
   getStalenessNs,
   describeUnobservedTime,
   explainMissingData,
@@ -8,14 +10,13 @@ import {
   type CheckFinding,
 } from './check-context.ts';
 import { toConditionSubject, describeConstantCondition } from './condition-subject.ts';
-import type { BudgetUsage, Margin } from './result.ts';
+import type { BudgetUsage, Margin, Verdict } from './result.ts';
 import {
   evaluateExpressionAt,
   isWithinResolution,
   longestNs,
   getResolutionNs,
   spansWhere,
-  getExpressionIntervals,
   totalNs,
   type TimeSpan,
 } from './value-intervals.ts';
@@ -26,7 +27,7 @@ type AlwaysCheck = Extract<PlannedCheck, { form: 'always' | 'never' }>;
 
 interface LimitResult {
   readonly usage: BudgetUsage;
-  readonly outcome: 'pass' | 'fail' | 'inconclusive';
+  readonly outcome: Verdict;
   readonly note?: string;
 }
 
@@ -47,10 +48,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
   const { endNs } = context.times;
   const resolutionNs = getResolutionNs(check.expression, context.histories);
   const valueBeforeWindow = evaluateExpressionAt(check.expression, context.histories, span.fromNs - 1);
-  const intervals = getExpressionIntervals(check.expression, context.histories, {
-    ...span,
-    endNs,
-  }).map((interval) => {
+  const intervals = getObservedIntervals(check.expression, context, span).map((interval) => {
     // A violating value that was sampled before the window counts as unknown until the first sample inside the window.
     const isStale =
       interval.fromNs === span.fromNs &&
@@ -70,24 +68,12 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
   const unknown = spansWhere(intervals, (value) => value === null);
   const unknownNs = totalNs(unknown);
   const budget = check.form === 'always' ? check.budget : {};
-  const stats: ViolationStats = {
-    violations,
-    unknown,
-    worstCase,
-    window: observedWindow,
-    resolutionNs,
-    unknownNs,
-  };
+  const stats: ViolationStats = { violations, unknown, worstCase, window: observedWindow, resolutionNs, unknownNs };
   const results = hasBudget(budget) ? evaluateBudget(budget, stats) : [evaluateWithoutBudget(stats)];
   const notes = results.flatMap(({ note }) => (note === undefined ? [] : [note]));
   const unobserved = describeUnobservedTime(span, context);
   if (unobserved !== '') notes.push(unobserved);
-  const gapsNs = totalNs(
-    unknown.map(({ fromNs, toNs }) => ({
-      fromNs: Math.min(fromNs, endNs),
-      toNs: Math.min(toNs, endNs),
-    })),
-  );
+  const gapsNs = sumBy(unknown, ({ fromNs, toNs }) => Math.min(toNs, endNs) - Math.min(fromNs, endNs));
   return {
     outcome: worstOutcome(results.map(({ outcome }) => outcome)),
     observed: formatObserved(check, violations, gapsNs > resolutionNs),
@@ -102,6 +88,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
 
 interface ViolationStats {
   readonly violations: readonly TimeSpan[];
+  /** The periods in which the expression had no value. */
   readonly unknown: readonly TimeSpan[];
   /** The violations if all unknown time counts as violated. */
   readonly worstCase: readonly TimeSpan[];
@@ -114,18 +101,16 @@ function hasBudget(budget: PlannedBudget): boolean {
   return Object.values(budget).some((allowed) => allowed !== undefined);
 }
 
+function toUsage(of: BudgetUsage['of'], observed: number, allowed: number, resolution: number): BudgetUsage {
+  return { of, unit: of === 'episodes' ? 'episodes' : 'ns', observed, allowed, resolution };
+}
+
 /**
  * Without a budget, any violation fails the check, unless it is so close to a window boundary that it may lie outside.
  */
 function evaluateWithoutBudget(stats: ViolationStats): LimitResult {
   const { violations, window, resolutionNs, unknownNs } = stats;
-  const usage: BudgetUsage = {
-    of: 'total',
-    unit: 'ns',
-    observed: totalNs(violations),
-    allowed: 0,
-    resolution: resolutionNs,
-  };
+  const usage = toUsage('total', totalNs(violations), 0, resolutionNs);
   const certainViolations = violations.filter(
     (v) => v.toNs - window.fromNs >= resolutionNs && window.toNs - v.fromNs >= resolutionNs,
   );
@@ -142,37 +127,18 @@ function evaluateBudget(budget: PlannedBudget, stats: ViolationStats): readonly 
   const { violations, worstCase, resolutionNs } = stats;
   const results: LimitResult[] = [];
   if (budget.longestNs !== undefined) {
-    const bestCaseNs = longestNs(violations);
-    const usage: BudgetUsage = {
-      of: 'longest',
-      unit: 'ns',
-      observed: bestCaseNs,
-      allowed: budget.longestNs,
-      resolution: resolutionNs,
-    };
+    const usage = toUsage('longest', longestNs(violations), budget.longestNs, resolutionNs);
     results.push(evaluateLimit(usage, longestNs(worstCase), stats));
   }
   if (budget.totalNs !== undefined) {
     // An episode is one continuous violation. The timing errors of the episodes are independent, so their total grows
     // with the square root of their number.
     const resolution = resolutionNs * Math.sqrt(Math.max(1, violations.length));
-    const usage: BudgetUsage = {
-      of: 'total',
-      unit: 'ns',
-      observed: totalNs(violations),
-      allowed: budget.totalNs,
-      resolution,
-    };
+    const usage = toUsage('total', totalNs(violations), budget.totalNs, resolution);
     results.push(evaluateLimit(usage, totalNs(worstCase), stats));
   }
   if (budget.episodes !== undefined) {
-    const usage: BudgetUsage = {
-      of: 'episodes',
-      unit: 'episodes',
-      observed: violations.length,
-      allowed: budget.episodes,
-      resolution: 0,
-    };
+    const usage = toUsage('episodes', violations.length, budget.episodes, 0);
     results.push(evaluateLimit(usage, violations.length + maxHiddenEpisodes(stats), stats));
   }
   return results;
@@ -184,7 +150,7 @@ function evaluateBudget(budget: PlannedBudget, stats: ViolationStats): readonly 
  */
 function maxHiddenEpisodes({ unknown, unknownNs, resolutionNs }: ViolationStats): number {
   if (unknownNs <= resolutionNs) return 0;
-  return unknown.reduce((sum, span) => sum + Math.ceil(totalNs([span]) / (2 * resolutionNs)), 0);
+  return sumBy(unknown, ({ fromNs, toNs }) => Math.ceil((toNs - fromNs) / (2 * resolutionNs)));
 }
 
 /**
@@ -243,7 +209,7 @@ function formatObserved(check: AlwaysCheck, violations: readonly TimeSpan[], has
   return `${prefix} for ${total} in ${formatCount(violations.length, 'episode')}, longest ${longest}`;
 }
 
-function worstOutcome(outcomes: readonly LimitResult['outcome'][]): LimitResult['outcome'] {
+function worstOutcome(outcomes: readonly Verdict[]): Verdict {
   if (outcomes.includes('fail')) return 'fail';
   return outcomes.includes('inconclusive') ? 'inconclusive' : 'pass';
 }

@@ -1,6 +1,7 @@
 import type { PlannedCheck } from '../plan/plan.ts';
 import {
   inconclusiveFinding,
+  getObservedIntervals,
   getStalenessNs,
   describeUnobservedTime,
   explainMissingData,
@@ -10,14 +11,7 @@ import {
 import { toConditionSubject, describeConstantCondition } from './condition-subject.ts';
 import type { BudgetUsage } from './result.ts';
 import { findNextFaultBoundary } from './run-times.ts';
-import {
-  isWithinResolution,
-  getResolutionNs,
-  spansWhere,
-  getExpressionIntervals,
-  totalNs,
-  type TimeSpan,
-} from './value-intervals.ts';
+import { isWithinResolution, getResolutionNs, spansWhere, totalNs, type TimeSpan } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatTooCloseNote, formatNs } from './format.ts';
 
@@ -55,10 +49,7 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
   const noDataReason = explainMissingData(check.expression, context, window);
   if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, window);
 
-  const intervals = getExpressionIntervals(check.expression, context.histories, {
-    ...window,
-    endNs,
-  });
+  const intervals = getObservedIntervals(check.expression, context, window);
   const observation: RecoveryObservation = {
     boundaryNs: boundary.atNs,
     toNs,

@@ -1,5 +1,5 @@
 import type { Plan } from '../plan/plan.ts';
-import type { Expression } from '../scenario/expression/ast.ts';
+import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { CheckResult } from './result.ts';
 import { getSignalValueAt, type SignalHistories } from './signal-history.ts';
@@ -23,12 +23,9 @@ export function findBlamedSignals(check: CheckResult, plan: Plan, histories: Sig
   for (const { fromNs, toNs } of check.violations.slice(0, MAX_VIOLATIONS)) {
     // The built-in `settled` check looks at the final state, so use the end of its span.
     const atNs = check.form === 'settled' ? toNs : fromNs;
+    const lookup = (path: string): SignalValue => getSignalValueAt(histories.get(path), atNs);
     for (const expression of expressions) {
-      for (const path of findDecisiveSignals(expression, violatingValue, (name) =>
-        getSignalValueAt(histories.get(name), atNs),
-      )) {
-        blamed.add(path);
-      }
+      for (const path of findDecisiveSignals(expression, violatingValue, lookup)) blamed.add(path);
     }
   }
   return blamed.size === 0 ? check.signals : [...blamed];
@@ -41,7 +38,7 @@ export function findBlamedSignals(check: CheckResult, plan: Plan, histories: Sig
 function findDecisiveSignals(
   expression: Expression,
   value: boolean,
-  lookup: Parameters<typeof evaluate>[1],
+  lookup: (path: string) => SignalValue,
 ): readonly string[] {
   if (evaluate(expression, lookup) !== value) return [];
   return getSignalPaths(expression).filter(

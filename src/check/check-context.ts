@@ -1,4 +1,4 @@
-import type { PlannedCheck } from '../plan/plan.ts';
+import type { Expression } from '../scenario/expression/ast.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
 import type { ProbeLog } from './probe-log.ts';
@@ -6,7 +6,7 @@ import { getSignalValueAt, wasEverKnown, formatUnknownSignals, type SignalHistor
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 import { formatList, formatNs } from './format.ts';
-import { getResolutionNs, type TimeSpan } from './value-intervals.ts';
+import { getExpressionIntervals, getResolutionNs, type TimeSpan, type ValueInterval } from './value-intervals.ts';
 
 /** The recorded data of a run, from which all checks and measures (metrics) are computed. */
 export interface CheckContext {
@@ -41,11 +41,20 @@ export function inconclusiveFinding(reason: string, window: TimeSpan | null = nu
   };
 }
 
+/** Returns the values of an expression in a span. The value is unknown after the end of the run. */
+export function getObservedIntervals(
+  expression: Expression,
+  { histories, times }: CheckContext,
+  span: TimeSpan,
+): readonly ValueInterval[] {
+  return getExpressionIntervals(expression, histories, { ...span, endNs: times.endNs });
+}
+
 /**
  * Returns how long an expression may still show its old value after a change, such as the start of a fault. This is one
  * sampling interval, or the window of a probe's `ok` signal if that is longer.
  */
-export function getStalenessNs(expression: PlannedCheck['expression'], { histories, lags }: CheckContext): number {
+export function getStalenessNs(expression: Expression, { histories, lags }: CheckContext): number {
   const lagging = getSignalPaths(expression).map((path) => lags.get(path) ?? 0);
   return Math.max(getResolutionNs(expression, histories), ...lagging);
 }
@@ -54,11 +63,7 @@ export function getStalenessNs(expression: PlannedCheck['expression'], { histori
  * Explains why an expression cannot be evaluated in a window. Returns undefined if each of its signals had a value at
  * some time in the window.
  */
-export function explainMissingData(
-  expression: PlannedCheck['expression'],
-  context: CheckContext,
-  span: TimeSpan,
-): string | undefined {
+export function explainMissingData(expression: Expression, context: CheckContext, span: TimeSpan): string | undefined {
   const missingSignals = getSignalPaths(expression).filter(
     (path) => !wasEverKnown(context.histories.get(path), span.fromNs, span.toNs),
   );
@@ -68,11 +73,7 @@ export function explainMissingData(
 }
 
 /** Explains why an expression has no value at a point in time. */
-export function explainMissingValue(
-  expression: PlannedCheck['expression'],
-  { histories }: CheckContext,
-  atNs: number,
-): string {
+export function explainMissingValue(expression: Expression, { histories }: CheckContext, atNs: number): string {
   const missing = getSignalPaths(expression).filter((path) => getSignalValueAt(histories.get(path), atNs) === null);
   return `${formatList(missing)} had no value at this time`;
 }

@@ -3,9 +3,7 @@ import type { PlannedCheck } from '../plan/plan.ts';
 /** The parts for describing a check's condition in a sentence such as "ping.ok was false for 3 s". */
 export interface ConditionSubject {
   readonly text: string;
-  /** The word to show when the condition is met. */
   readonly valueWhenMet: 'true' | 'false';
-  /** The word to show when the condition is not met. */
   readonly valueWhenUnmet: 'true' | 'false';
 }
 

@@ -53,7 +53,5 @@ export function getDimensionUnit(dimension: string): DisplayUnit | undefined {
 function getSignalUnit(path: string, histories: SignalHistories): DisplayUnit {
   const declared = histories.get(path)?.declared;
   if (declared === undefined || declared === null) return NO_UNIT;
-  const unit = getDimensionUnit(declared.valueType);
-  if (unit !== undefined) return unit;
-  return declared.unit === '' ? NO_UNIT : { ...NO_UNIT, unit: declared.unit };
+  return getDimensionUnit(declared.valueType) ?? (declared.unit === '' ? NO_UNIT : { ...NO_UNIT, unit: declared.unit });
 }

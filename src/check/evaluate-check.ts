@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import { formatWindowBoundary } from '../plan/describe/format-window-boundary.ts';
 import type { PlannedBudget, PlannedCheck } from '../plan/plan.ts';
@@ -21,9 +22,9 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
   const finding = evaluateSafely(check, context);
   const expectedFailureReason = check.known;
   // Several budget components may produce the same note.
-  const notes = [...new Set(finding.notes)];
-  if (expectedFailureReason !== null && finding.outcome === 'fail')
-    notes.push(`expected failure: ${expectedFailureReason}`);
+  const notes = unique(finding.notes);
+  const failedAsExpected = expectedFailureReason !== null && finding.outcome === 'fail';
+  if (failedAsExpected) notes.push(`expected failure: ${expectedFailureReason}`);
   if (expectedFailureReason !== null && finding.outcome === 'pass') {
     notes.push(
       `this check now passes but is marked as an expected failure ("${expectedFailureReason}"): remove its 'known' key`,
@@ -34,7 +35,7 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
     ...(check.formerly !== undefined && { formerly: check.formerly }),
     form: check.form,
     ...finding,
-    outcome: expectedFailureReason !== null && finding.outcome === 'fail' ? 'known' : finding.outcome,
+    outcome: failedAsExpected ? 'known' : finding.outcome,
     expected: formatExpected(check),
     notes,
     known: expectedFailureReason,
@@ -47,8 +48,7 @@ function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFindin
     const finding = rejectStaleLatencyPass(check, evaluateByForm(check, context), context);
     return withRequestFailures(check, finding, context);
   } catch (error) {
-    const message = errorMessage(error);
-    return inconclusiveFinding(`internal error in this check: ${message}`);
+    return inconclusiveFinding(`internal error in this check: ${errorMessage(error)}`);
   }
 }
 

@@ -85,13 +85,10 @@ export function evaluateHost(input: HostEvaluationInput): HostAxis {
   }
   if (run.clock === 'real') {
     const lateSendsText = `${formatCount(lateCount, 'packet was', 'packets were')} sent late, by up to ${formatNs(lateMaxMs * 1e6)}`;
+    delays.push({ ms: lateMaxMs, text: lateSendsText });
     const boundaryDelay = findMostDelayedBoundary(run, events);
-    const allDelays = [
-      ...delays,
-      { ms: lateMaxMs, text: lateSendsText },
-      ...(boundaryDelay === undefined ? [] : [boundaryDelay]),
-    ];
-    const problem = findLatenessProblem(allDelays, checks);
+    if (boundaryDelay !== undefined) delays.push(boundaryDelay);
+    const problem = findLatenessProblem(delays, checks);
     if (problem !== undefined) {
       problems.push(problem.text);
       isCausedByLab ||= problem.isCausedByLab === true;
@@ -129,7 +126,7 @@ function findLatenessProblem(
   checks: readonly CheckResult[],
 ): ScheduleDelay | undefined {
   // Report the earliest listed delay that is at least half as long as the worst one, because it is the likely cause.
-  const [worst] = [...delays].sort((a, b) => b.ms - a.ms);
+  const [worst] = delays.toSorted((a, b) => b.ms - a.ms);
   if (worst === undefined) return undefined;
   const cause = delays.find(({ ms }) => ms >= worst.ms / 2) ?? worst;
   if (worst.ms > MAX_HARMLESS_DELAY_MS) return cause;

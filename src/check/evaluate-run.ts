@@ -55,23 +55,17 @@ export function evaluateRun(
 ): RunResult {
   const context = existingContext ?? createCheckContext(run, events, explainUnloggedEnd(host, state));
   const { times } = context;
-  const settled = evaluateSettled(run, events, context);
-  const restartFailure = evaluateRestarts(events, times);
   const observedChecks = [
     ...evaluateCrashes(run.plan, events, times),
     ...run.plan.checks.map((check) => evaluateCheck(check, context)),
-    ...(settled === null ? [] : [settled]),
-    ...(restartFailure === null ? [] : [restartFailure]),
-  ];
+    evaluateSettled(run, events, context),
+    evaluateRestarts(events, times),
+  ].filter((check) => check !== null);
   const manualChanges = findManualChanges(run, host);
   const checks = withManualChanges(observedChecks, manualChanges);
   const measures = run.plan.measures.map((planned) => {
-    const betterDirection = inferMeasureDirection(planned, run.plan);
-    return evaluateMeasure(
-      { ...planned, ...(betterDirection !== undefined && { better: betterDirection }) },
-      context,
-      run.clock,
-    );
+    const better = inferMeasureDirection(planned, run.plan);
+    return evaluateMeasure({ ...planned, ...(better !== undefined && { better }) }, context, run.clock);
   });
   const missingEvidence = findMissingRunEvidence({ run, events, host, state });
   const isUnknown = missingEvidence.axes.has('host');
@@ -99,17 +93,13 @@ export function evaluateRun(
     reason: shouldBlameManualChange ? `${manualChangeReason}; ${reason}` : reason,
     ...axes,
     unknown: missingEvidence.text === '' ? '' : `it is not known ${missingEvidence.text}`,
-    details: getDetailLines(times),
+    // The first line of the engine's message is already part of the reason.
+    details: (times.message ?? '').split('\n').slice(1),
     checks,
     measures: invalidateShiftedMeasures(measures, manualChanges),
     endNs: times.endNs,
     endReason: times.reason === 'truncated' ? 'cut' : times.reason,
   };
-}
-
-/** Returns the engine's message without its first line, which is already part of the result's reason. */
-function getDetailLines({ message }: RunTimes): readonly string[] {
-  return (message ?? '').split('\n').slice(1);
 }
 
 /** Builds the signal histories and times of a run. Reports use the same context. */

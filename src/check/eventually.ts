@@ -1,6 +1,7 @@
 import type { PlannedCheck } from '../plan/plan.ts';
 import {
   inconclusiveFinding,
+  getObservedIntervals,
   getStalenessNs,
   describeUnobservedTime,
   explainMissingData,
@@ -10,13 +11,7 @@ import {
 import { toConditionSubject } from './condition-subject.ts';
 import type { BudgetUsage } from './result.ts';
 import { findNextFaultBoundary } from './run-times.ts';
-import {
-  isWithinResolution,
-  getResolutionNs,
-  spansWhere,
-  getExpressionIntervals,
-  type TimeSpan,
-} from './value-intervals.ts';
+import { isWithinResolution, getResolutionNs, spansWhere, type TimeSpan } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatTooCloseNote, formatNs } from './format.ts';
 
@@ -45,20 +40,17 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
   const { endNs } = context.times;
   const fromNs = boundary.atNs;
   if (fromNs >= endNs) return inconclusiveFinding('the run ended before this check could start');
-  const deadline = { fromNs, toNs: fromNs + check.withinNs };
-  const observedWindow = { fromNs, toNs: Math.min(deadline.toNs + check.holdNs, endNs) };
+  const deadlineNs = fromNs + check.withinNs;
+  const holdEndNs = deadlineNs + check.holdNs;
+  const observedWindow = { fromNs, toNs: Math.min(holdEndNs, endNs) };
   const noDataReason = explainMissingData(check.expression, context, observedWindow);
   if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, observedWindow);
 
-  const toNs = Math.max(endNs, deadline.toNs + check.holdNs);
+  const toNs = Math.max(endNs, holdEndNs);
   const resolutionNs = getResolutionNs(check.expression, context.histories);
   // Start one sample before the boundary, to distinguish a new value from one that carried over.
   const previousSampleNs = fromNs - resolutionNs - 1;
-  const intervals = getExpressionIntervals(check.expression, context.histories, {
-    fromNs: previousSampleNs,
-    toNs,
-    endNs,
-  });
+  const intervals = getObservedIntervals(check.expression, context, { fromNs: previousSampleNs, toNs });
   const trueSpans = spansWhere(intervals, (value) => value === true);
   const carriedOverSpan = trueSpans.find((span) => span.fromNs === previousSampleNs && span.toNs > fromNs);
   const stalenessNs = getStalenessNs(check.expression, context);
@@ -66,11 +58,8 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
   const isStale = carriedOverSpan !== undefined && carriedOverSpan.toNs - fromNs < neededNs;
   const afterNs = isStale ? carriedOverSpan.toNs : fromNs;
   const becameTrueNs = findFirstLongSpan(trueSpans, afterNs, check.holdNs);
-  const possibleAtNs = findFirstLongSpan(
-    spansWhere(intervals, (value) => value === true || value === null),
-    afterNs,
-    check.holdNs,
-  );
+  const possiblyTrueSpans = spansWhere(intervals, (value) => value === true || value === null);
+  const possibleAtNs = findFirstLongSpan(possiblyTrueSpans, afterNs, check.holdNs);
   const usage: BudgetUsage = {
     of: 'within',
     unit: 'ns',
@@ -80,8 +69,8 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
   };
   const stale = isStale ? toStaleValue(carriedOverSpan, check, context, fromNs) : undefined;
   const finding = decideOutcome(check, usage, possibleAtNs === null ? null : possibleAtNs - fromNs, stale);
-  const unobserved = describeUnobservedTime({ fromNs, toNs: deadline.toNs + check.holdNs }, context);
-  const violationSpan = { fromNs: afterNs, toNs: Math.min(becameTrueNs ?? deadline.toNs, endNs) };
+  const unobserved = describeUnobservedTime({ fromNs, toNs: holdEndNs }, context);
+  const violationSpan = { fromNs: afterNs, toNs: Math.min(becameTrueNs ?? deadlineNs, endNs) };
   return {
     ...finding,
     notes: finding.outcome === 'inconclusive' && unobserved !== '' ? [...finding.notes, unobserved] : finding.notes,
@@ -128,21 +117,13 @@ function decideOutcome(
     observed: formatObserved(check, observed, stale, hasGaps),
     margin: margin === null ? null : ({ of: 'within', unit: 'ns', value: margin } as const),
   };
+  const inconclusive = (note: string) => ({ ...result, outcome: 'inconclusive', notes: [note] }) as const;
   if (margin !== null && observed !== 0 && isWithinResolution(margin, resolution)) {
-    const notes = [formatTooCloseNote(margin, resolution)];
-    return { ...result, outcome: 'inconclusive', notes };
+    return inconclusive(formatTooCloseNote(margin, resolution));
   }
   if (margin !== null && margin >= 0) return { ...result, outcome: 'pass', notes: [] };
-  if (hasGaps) {
-    return {
-      ...result,
-      outcome: 'inconclusive',
-      notes: ['the condition may have been true while there was no data'],
-    };
-  }
-  if (stale?.inconclusiveReason !== undefined) {
-    return { ...result, outcome: 'inconclusive', notes: [stale.inconclusiveReason] };
-  }
+  if (hasGaps) return inconclusive('the condition may have been true while there was no data');
+  if (stale?.inconclusiveReason !== undefined) return inconclusive(stale.inconclusiveReason);
   return { ...result, outcome: 'fail', notes: [] };
 }
 

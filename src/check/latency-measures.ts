@@ -1,3 +1,5 @@
+import { sumBy, unique } from '../collections/lists.ts';
+import { increment } from '../collections/maps.ts';
 import type { PlannedMeasure } from '../plan/plan.ts';
 import { decodeDelays, delayErrorNs } from '../probe/packets/delay-samples.ts';
 import type { ProbeSecond } from '../events/events.ts';
@@ -6,7 +8,7 @@ import { NS_PER_S } from '../scenario/units.ts';
 import type { CheckContext } from './check-context.ts';
 import type { MeasureResult } from './result.ts';
 import { getExpressionUnit } from './display-unit.ts';
-import { getSignalOwner } from './signal-history.ts';
+import { getSignalOwner, getSignalResolutionNs } from './signal-history.ts';
 import { spansWhere, getSignalIntervals, totalNs, type TimeSpan } from './value-intervals.ts';
 import { formatList, formatNs } from './format.ts';
 
@@ -59,7 +61,7 @@ export function measureLatency(
   const sorted = [...counts]
     .map(([delayNs, count]) => ({ delayNs, count, value: evaluateDelay(delayNs) }))
     .sort((a, b) => a.value - b.value);
-  const n = sorted.reduce((sum, { count }) => sum + count, 0);
+  const n = sumBy(sorted, ({ count }) => count);
   // The nearest-rank method returns a latency that was actually measured.
   let rank = Math.ceil(n * quantile);
   const quantileSample = sorted.find(({ count }) => (rank -= count) <= 0);
@@ -97,7 +99,7 @@ export function measureLatency(
 function isFullyObserved(path: string, window: TimeSpan, { histories }: CheckContext): boolean {
   const answered = `${getSignalOwner(path)}.answered`;
   const unknown = spansWhere(getSignalIntervals(answered, histories, window), (value) => value === null);
-  return totalNs(unknown) <= (histories.get(answered)?.declared?.resolutionNs ?? 0);
+  return totalNs(unknown) <= getSignalResolutionNs(histories.get(answered));
 }
 
 /**
@@ -146,7 +148,7 @@ export function findLatencySignals(
   { expression }: Pick<PlannedMeasure, 'expression'>,
   { probes }: CheckContext,
 ): readonly LatencySignal[] {
-  return [...new Set(getSignalPaths(expression))].flatMap((path) => {
+  return unique(getSignalPaths(expression)).flatMap((path) => {
     const [, probe = '', max] = /^([^.]+)\.(?:rtt|delay|latency)(-max)?$/.exec(path) ?? [];
     const buckets = probes.seconds.get(probe);
     return buckets === undefined ? [] : [{ path, buckets, isMax: max !== undefined }];
@@ -165,7 +167,7 @@ function collectSamples(buckets: readonly ProbeSecond[], { fromNs, toNs }: TimeS
       if (endNs <= fromNs || startNs >= toNs) continue;
       if (startNs < fromNs || endNs > toNs) samples.excludedSlotNs = delaySlotNs;
       else if (delayNs === null) samples.lostCount += count;
-      else samples.counts.set(delayNs, (samples.counts.get(delayNs) ?? 0) + count);
+      else increment(samples.counts, delayNs, count);
     }
   }
   return samples;

@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import { findPauseTimeNs } from '../plan/pause-time.ts';
 import type { Plan, PlannedCheck, PlannedStep, PlannedWindow, WindowBoundary } from '../plan/plan.ts';
 import type { HostEvent } from '../events/events.ts';
@@ -19,7 +20,7 @@ export function findManualChanges(run: RunFile, host: readonly HostEvent[]): Man
   const earlyPause = isPaused ? findEarlyPause(run) : undefined;
   const touchedNodes = host.flatMap((event) => (event.type === 'touched' ? [event.node] : []));
   if (touchedNodes.length > 0) {
-    const nodes = [...new Set(touchedNodes)].filter((node) => node !== '');
+    const nodes = unique(touchedNodes).filter((node) => node !== '');
     const reason = `the lab was changed manually: a shell or command ran in ${nodes.length === 0 ? 'the lab' : formatList(nodes)}`;
     return { reason, hasManualCommands: true, earlyPause };
   }

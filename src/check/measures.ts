@@ -1,8 +1,8 @@
+import { sumBy } from '../collections/lists.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import type { PlannedMeasure } from '../plan/plan.ts';
 import type { ClockName } from '../events/run-file.ts';
-import type { SignalValue } from '../scenario/expression/ast.ts';
-import type { CheckContext } from './check-context.ts';
+import { explainMissingData, explainMissingValue, getObservedIntervals, type CheckContext } from './check-context.ts';
 import {
   computeFlowConvergence,
   explainMissingConvergence,
@@ -17,7 +17,6 @@ import {
   longestNs,
   getResolutionNs,
   spansWhere,
-  getExpressionIntervals,
   totalNs,
   type TimeSpan,
   type ValueInterval,
@@ -25,7 +24,6 @@ import {
 import type { MeasureResult, MeasureStatus } from './result.ts';
 import { resolveBoundary, resolveWindow } from './windows.ts';
 import { formatNs } from './format.ts';
-import { explainMissingData, explainMissingValue } from './check-context.ts';
 
 type MeasuredValue = Pick<MeasureResult, 'value' | 'unit' | 'resolution' | 'n' | 'notes' | 'window'> &
   Partial<Pick<MeasureResult, 'unknownNs' | 'status' | 'answered'>>;
@@ -44,6 +42,7 @@ export function evaluateMeasure(planned: PlannedMeasure, context: CheckContext, 
     windowText: planned.window.text,
     status: 'exact' as const,
     ...(planned.better !== undefined && { better: planned.better }),
+    unknownNs: 0,
   };
   try {
     const measured = computeValue(planned, context, clock);
@@ -53,19 +52,13 @@ export function evaluateMeasure(planned: PlannedMeasure, context: CheckContext, 
     const isPartial = measured.value !== null && missing.length > 0;
     return {
       ...base,
-      unknownNs: 0,
       ...measured,
       ...(answered !== undefined && { answered }),
       ...(isPartial && { status: 'partial' }),
       notes: [...notes, ...missing],
     };
   } catch (error) {
-    const message = errorMessage(error);
-    return {
-      ...base,
-      unknownNs: 0,
-      ...createUnknownValue(`internal error in this measure: ${message}`, null),
-    };
+    return { ...base, ...createUnknownValue(`internal error in this measure: ${errorMessage(error)}`) };
   }
 }
 
@@ -73,16 +66,12 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
   if (planned.form === 'value') return measurePointValue(planned, context, clock);
   if (planned.form === 'convergence') return measureConvergence(planned, context, clock);
   const window = resolveWindow(planned.window, context.times);
-  if (!window.found) return createUnknownValue(window.reason, null);
+  if (!window.found) return createUnknownValue(window.reason);
   const { endNs } = context.times;
   const span = { fromNs: window.fromNs, toNs: Math.min(window.toNs, endNs) };
   const latency = measureLatency(planned, span, context);
   const noDataReason = latency === undefined ? explainMissingData(planned.expression, context, span) : undefined;
   if (noDataReason !== undefined) return createUnknownValue(noDataReason, span);
-  const intervals = getExpressionIntervals(planned.expression, context.histories, {
-    ...span,
-    endNs,
-  });
   const notes: string[] = [];
   if (window.toNs > endNs) notes.push('the run ended before the end of the window');
   if (latency !== undefined) {
@@ -91,6 +80,7 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
     const status = window.toNs > endNs && latency.value !== null ? 'partial' : latency.status;
     return { ...latency, status, window: span, notes: [...notes, ...latency.notes, ...warp] };
   }
+  const intervals = getObservedIntervals(planned.expression, context, span);
   const unknownNs = totalNs(spansWhere(intervals, (value) => value === null));
   const resolutionNs = getResolutionNs(planned.expression, context.histories);
   if (unknownNs > resolutionNs) {
@@ -152,7 +142,7 @@ function measureStatistic(
   const numbers = intervals.flatMap(({ value, fromNs, toNs }) =>
     typeof value === 'number' ? [{ value, weightNs: toNs - fromNs }] : [],
   );
-  if (numbers.length === 0) return createUnknownValue('the expression had no numeric value in this window', null);
+  if (numbers.length === 0) return createUnknownValue('the expression had no numeric value in this window');
   const value = computeStatistic(planned.form, numbers);
   return {
     value: value * unit.factor,
@@ -171,7 +161,7 @@ interface TimeWeightedValue {
 
 /** Quantiles are time-weighted: the signal was at or below the result for that fraction of the known time. */
 function computeStatistic(form: PlannedMeasure['form'], numbers: readonly TimeWeightedValue[]): number {
-  const sorted = [...numbers].sort((a, b) => a.value - b.value);
+  const sorted = numbers.toSorted((a, b) => a.value - b.value);
   switch (form) {
     case 'min':
       return sorted[0]?.value ?? NaN;
@@ -193,11 +183,11 @@ function computeStatistic(form: PlannedMeasure['form'], numbers: readonly TimeWe
 }
 
 function quantile(sorted: readonly TimeWeightedValue[], fraction: number): number {
-  const all = sorted.reduce((sum, { weightNs }) => sum + weightNs, 0);
-  let sum = 0;
+  const totalWeightNs = sumBy(sorted, ({ weightNs }) => weightNs);
+  let cumulativeNs = 0;
   for (const { value, weightNs } of sorted) {
-    sum += weightNs;
-    if (sum >= all * fraction) return value;
+    cumulativeNs += weightNs;
+    if (cumulativeNs >= totalWeightNs * fraction) return value;
   }
   return sorted.at(-1)?.value ?? NaN;
 }
@@ -205,15 +195,15 @@ function quantile(sorted: readonly TimeWeightedValue[], fraction: number): numbe
 /** Computes `value` at the end of its window. With `at`, the window is a single point in time. */
 function measurePointValue(planned: PlannedMeasure, context: CheckContext, clock: ClockName): MeasuredValue {
   const boundary = resolveBoundary(planned.window.to, context.times);
-  if (!boundary.found) return createUnknownValue(boundary.reason, null);
+  if (!boundary.found) return createUnknownValue(boundary.reason);
   const atNs = boundary.atNs;
   const window = { fromNs: atNs, toNs: atNs };
-  if (atNs > context.times.endNs) return createUnknownValue('the run ended before this time', null);
+  if (atNs > context.times.endNs) return createUnknownValue('the run ended before this time');
   const value = evaluateExpressionAt(planned.expression, context.histories, atNs);
   if (value === null) return createUnknownValue(explainMissingValue(planned.expression, context, atNs), window);
   const unit = getExpressionUnit(planned.expression, context.histories);
   return {
-    value: toDisplayValue(value, unit),
+    value: typeof value === 'number' ? value * unit.factor : value,
     unit: typeof value === 'number' ? unit.unit : '',
     resolution: null,
     n: 1,
@@ -237,7 +227,7 @@ function measureConvergence(
   clock: ClockName,
 ): MeasuredValue {
   const boundary = resolveBoundary(window.from, context.times);
-  if (!boundary.found) return createUnknownValue(boundary.reason, null);
+  if (!boundary.found) return createUnknownValue(boundary.reason);
   const isStart = window.from.edge === 'start';
   const event = context
     .routing()
@@ -246,7 +236,7 @@ function measureConvergence(
     )
     .at(isStart ? 0 : -1);
   if (event === undefined || boundary.atNs === Infinity)
-    return createUnknownValue(`no fault or action started or ended at ${window.text}`, null);
+    return createUnknownValue(`no fault or action started or ended at ${window.text}`);
   const span = { fromNs: event.fromNs, toNs: event.toNs };
   const computeConvergence = context.histories.has(`${id}.way`) ? computeFlowConvergence : computeTableConvergence;
   const { outcome, fullNs, resolutionNs } = computeConvergence(id, event, context);
@@ -267,15 +257,11 @@ function measureConvergence(
   };
 }
 
-function toDisplayValue(value: NonNullable<SignalValue>, unit: DisplayUnit): number | boolean | string {
-  return typeof value === 'number' ? value * unit.factor : value;
-}
-
 function getWarpClockNotes(unit: DisplayUnit, clock: ClockName): readonly string[] {
   return unit.isLatency && clock === 'warp' ? [WARP_CLOCK_NOTE] : [];
 }
 
-function createUnknownValue(reason: string, window: TimeSpan | null): MeasuredValue {
+function createUnknownValue(reason: string, window: TimeSpan | null = null): MeasuredValue {
   return {
     value: null,
     status: 'unknown',

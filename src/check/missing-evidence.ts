@@ -1,3 +1,4 @@
+import { appendTo } from '../collections/maps.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { runDeclaresRecord, type LogState } from './log-state.ts';
@@ -73,8 +74,8 @@ const REQUIREMENTS: readonly EvidenceRequirement[] = [
     question: 'whether cleanup succeeded',
     findMissingReason(logs) {
       const when = new Set(logs.host.flatMap((event) => (event.type === 'fingerprint' ? [event.when] : [])));
-      if (when.has('before') && when.has('after')) return findHostFileProblem(logs);
-      return findHostFileProblem(logs) ?? 'the state of the host was not recorded';
+      const isRecorded = when.has('before') && when.has('after');
+      return findHostFileProblem(logs) ?? (isRecorded ? undefined : 'the state of the host was not recorded');
     },
   },
 ];
@@ -96,7 +97,7 @@ export function findMissingRunEvidence(logs: EvidenceInput): MissingRunEvidence 
     const reason = findMissingReason(logs);
     if (reason === undefined) continue;
     axes.add(axis);
-    byReason.set(reason, [...(byReason.get(reason) ?? []), question]);
+    appendTo(byReason, reason, question);
   }
   const parts = [...byReason].map(([reason, texts]) => `${texts.join(' or ')} (${reason})`);
   return { axes, text: parts.join('; ') };

@@ -1,3 +1,5 @@
+import { unique } from '../collections/lists.ts';
+import { getOrCreate } from '../collections/maps.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
@@ -42,15 +44,14 @@ function listMissingRecords(step: PlannedStep, records: StepRecords): readonly s
       missing.push('the effect on the links');
     }
   }
-  return [...new Set(missing)];
+  return unique(missing);
 }
 
 function groupRecordsByStep(events: readonly RunEvent[]): ReadonlyMap<string, StepRecords> {
   const steps = new Map<string, StepRecords>();
   for (const event of events) {
     if (!('step' in event)) continue;
-    let records = steps.get(event.step);
-    if (records === undefined) steps.set(event.step, (records = emptyRecords()));
+    const records = getOrCreate(steps, event.step, emptyRecords);
     if (event.type === 'edge') records.boundaries.add(event.edge);
     else if (event.type === 'dose') records.verifications.add(event.fault);
     else if (event.type === 'node-fault') records.nodeFaults.add(event.fault);

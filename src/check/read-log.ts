@@ -1,4 +1,4 @@
-import { ChaosError } from '../errors/chaos-error.ts';
+import { ChaosError, type Problem } from '../errors/chaos-error.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import {
   eventShapes,
@@ -134,27 +134,24 @@ function invalidFieldError(file: string, { line, raw, record, mismatch }: Invali
   const { key, expected } = mismatch;
   const json = JSON.stringify(record[key]) as string | undefined;
   const excerpt = json !== undefined && json.length > 60 ? `${json.slice(0, 60)}...` : json;
-  return new ChaosError('invalid', `${file} is damaged at line ${line}`, {
-    problems: [
-      {
-        position: { file, line, column: Math.max(0, raw.indexOf(`"${key}":`)) + 1 },
-        message: `the ${String(record['type'])} event has ${json === undefined ? `no '${key}'` : `an invalid '${key}': ${String(excerpt)}`}`,
-        expected,
-        hint: 'the file may have been edited; run the scenario again',
-      },
-    ],
+  return damagedLogError({
+    position: { file, line, column: Math.max(0, raw.indexOf(`"${key}":`)) + 1 },
+    message: `the ${String(record['type'])} event has ${json === undefined ? `no '${key}'` : `an invalid '${key}': ${String(excerpt)}`}`,
+    expected,
+    hint: 'the file may have been edited; run the scenario again',
   });
 }
 
 function invalidLineError(file: string, line: number): ChaosError {
-  return new ChaosError('invalid', `${file} is damaged at line ${line}`, {
-    problems: [
-      {
-        position: { file, line, column: 1 },
-        message: 'this line is not an event',
-        expected: 'one JSON object with a time and a type on each line',
-        hint: 'run the scenario again: an incomplete log cannot be evaluated',
-      },
-    ],
+  return damagedLogError({
+    position: { file, line, column: 1 },
+    message: 'this line is not an event',
+    expected: 'one JSON object with a time and a type on each line',
+    hint: 'run the scenario again: an incomplete log cannot be evaluated',
   });
+}
+
+function damagedLogError(problem: Problem): ChaosError {
+  const { file, line } = problem.position;
+  return new ChaosError('invalid', `${file} is damaged at line ${line}`, { problems: [problem] });
 }

@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import type { PlannedCheck } from '../plan/plan.ts';
 import { formatRequestFailure, isInconclusiveProblem } from '../probe/requests/failure.ts';
 import type { RequestFailed } from '../events/events.ts';
@@ -103,7 +104,7 @@ function findFailures(
 }
 
 function getProbeNames(expression: Expression): readonly string[] {
-  return [...new Set(getSignalPaths(expression).map(getSignalOwner))];
+  return unique(getSignalPaths(expression).map(getSignalOwner));
 }
 
 function formatFailureNote(failure: RequestFailed): string {

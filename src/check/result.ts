@@ -30,8 +30,8 @@ export interface RunResult {
   readonly endReason: RunEndReason | 'cut';
 }
 
-export type Outcome = 'pass' | 'fail' | 'inconclusive' | 'not-clean';
 export type Verdict = 'pass' | 'fail' | 'inconclusive';
+export type Outcome = Verdict | 'not-clean';
 
 /** The combined result of the checks alone. */
 export interface VerdictAxis {

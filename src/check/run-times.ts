@@ -1,8 +1,10 @@
+import { getOrCreate } from '../collections/maps.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import type { RunEndReason, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { formatConditionState } from './format-condition-state.ts';
 import type { UnloggedEnd } from './unlogged-end.ts';
+import type { TimeSpan } from './value-intervals.ts';
 
 /** The actual times of a step, in ns since ready. */
 export interface StepTimes {
@@ -11,7 +13,7 @@ export interface StepTimes {
   /** Null if the run ended before the step did. */
   readonly endNs: number | null;
   /** The periods in which the step's faults were active. A period that was never closed ends with the run. */
-  readonly active: readonly { readonly fromNs: number; readonly toNs: number }[];
+  readonly active: readonly TimeSpan[];
 }
 
 /** The phase and step times of a run, against which windows are resolved. */
@@ -79,7 +81,7 @@ interface MutableStepTimes {
   startNs: number;
   endNs: number | null;
   activeSinceNs: number | null;
-  readonly activePeriods: { fromNs: number; toNs: number }[];
+  readonly activePeriods: TimeSpan[];
 }
 
 /**
@@ -90,18 +92,16 @@ function getActualStepTimes(events: readonly RunEvent[], endNs: number): Readonl
   const inProgress = new Map<string, MutableStepTimes>();
   for (const event of events) {
     if (event.type !== 'edge' || event.edge === 'row') continue;
-    let step = inProgress.get(event.step);
-    if (step === undefined) {
-      step = { startNs: event.from, endNs: null, activeSinceNs: null, activePeriods: [] };
-      inProgress.set(event.step, step);
-    }
+    const step = getOrCreate(inProgress, event.step, () => ({
+      startNs: event.from,
+      endNs: null,
+      activeSinceNs: null,
+      activePeriods: [],
+    }));
     if (event.edge === 'start') step.startNs = event.from;
     else if (event.edge === 'on') step.activeSinceNs ??= event.from;
-    else if (event.edge === 'off') closeActivePeriod(step, event.to);
-    else {
-      closeActivePeriod(step, event.to);
-      step.endNs = event.to;
-    }
+    else closeActivePeriod(step, event.to);
+    if (event.edge === 'end') step.endNs = event.to;
   }
   const steps = new Map<string, StepTimes>();
   for (const [id, step] of inProgress) {
@@ -138,13 +138,8 @@ function getPlannedStepTimes(run: RunFile, endNs: number, ready: boolean): Reado
   return new Map(started.map((step) => [step.id, toPlannedTimes(step, endNs)]));
 }
 
-function toPlannedTimes(step: PlannedStep, endNs: number): StepTimes {
-  return {
-    id: step.id,
-    startNs: step.startNs,
-    endNs: step.endNs <= endNs ? step.endNs : null,
-    active: [],
-  };
+function toPlannedTimes({ id, startNs, endNs }: PlannedStep, runEndNs: number): StepTimes {
+  return { id, startNs, endNs: endNs <= runEndNs ? endNs : null, active: [] };
 }
 
 /** Returns the first fault start or end after `afterNs`. Later observations may be caused by it. */
@@ -152,13 +147,10 @@ export function findNextFaultBoundary(
   { steps }: RunTimes,
   afterNs: number,
 ): { readonly atNs: number; readonly text: string } | undefined {
-  const boundaries = [...steps.values()].flatMap(({ id, active, startNs, endNs }) =>
-    active.length === 0
-      ? []
-      : [
-          { atNs: startNs, text: `step '${id}' started` },
-          { atNs: endNs ?? Infinity, text: `step '${id}' ended` },
-        ],
-  );
+  const faultSteps = [...steps.values()].filter(({ active }) => active.length > 0);
+  const boundaries = faultSteps.flatMap(({ id, startNs, endNs }) => [
+    { atNs: startNs, text: `step '${id}' started` },
+    { atNs: endNs ?? Infinity, text: `step '${id}' ended` },
+  ]);
   return boundaries.filter(({ atNs }) => atNs > afterNs && atNs !== Infinity).sort((a, b) => a.atNs - b.atNs)[0];
 }

@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
@@ -25,10 +26,10 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
     known: null,
     unknownNs: 0,
     budget: [],
-    signals: [...new Set(settled.flatMap((condition) => getSignalPaths(condition.expression)))],
+    signals: unique(settled.flatMap((condition) => getSignalPaths(condition.expression))),
   } as const;
   const settledEvent = events.findLast((event) => event.type === 'settled');
-  if (settledEvent?.type !== 'settled') {
+  if (settledEvent === undefined) {
     return {
       ...base,
       outcome: 'inconclusive',
@@ -56,7 +57,7 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
   const unmet = settledEvent.conditions.filter((condition) => condition.value !== true);
   const isUnknown = unmet.every((condition) => condition.value === null);
   const fromNs = times.recoveryFromNs ?? settledEvent.t;
-  const limit =
+  const notes =
     recovery.type === 'until' && times.recoveredSinceNs === null
       ? [`the lab did not recover within ${formatNs(recovery.atMostNs)}`]
       : [];
@@ -64,7 +65,7 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
     ...base,
     outcome: isUnknown ? 'inconclusive' : 'fail',
     observed: unmet.map(formatConditionState).join('; '),
-    notes: limit,
+    notes,
     window,
     violations: isUnknown ? [] : [{ fromNs, toNs: settledEvent.t }],
   };

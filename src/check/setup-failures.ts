@@ -23,13 +23,12 @@ export function findSetupFailures(events: readonly RunEvent[]): readonly string[
     // again.
     if (event.type !== 'notice' || (event.t > 0 && event.key !== 'boot')) return [];
     const { node, key = '', message, otherLab } = event;
-    if (otherLab === true) {
-      return [`${node === undefined ? '' : `${node}: `}${message.trim().split('\n').join('; ')}`];
-    }
+    const toLine = (text: string): string => `${node === undefined ? '' : `${node}: `}${text.replaceAll('\n', '; ')}`;
+    if (otherLab === true) return [toLine(message.trim())];
     if (!LAB_FILE_NOTICE_KEYS.includes(key)) return [];
     return parseFailures(message.trim())
       .filter((failure) => !isHarmless(failure))
-      .map(({ text }) => `${node === undefined ? '' : `${node}: `}${text.split('\n').join('; ')}`);
+      .map(({ text }) => toLine(text));
   });
 }
 

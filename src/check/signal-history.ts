@@ -1,3 +1,4 @@
+import { getOrCreate } from '../collections/maps.ts';
 import { partitionPoint } from '../collections/partition-point.ts';
 import { formatRequestFailure } from '../probe/requests/failure.ts';
 import type { RunEvent, SignalDeclared } from '../events/events.ts';
@@ -42,12 +43,14 @@ export function buildSignalHistories(
   extraGaps: readonly SignalGap[] = [],
 ): SignalHistories {
   const histories = new Map<string, MutableSignalHistory>();
+  const getHistory = (name: string): MutableSignalHistory =>
+    getOrCreate(histories, name, () => ({ name, declared: null, fromNs: [], values: [] }));
   const gaps: SignalGap[] = [...extraGaps];
   for (const event of events) {
     if (event.type === 'signal-declared') {
-      getOrCreateHistory(histories, event.signal).declared = event;
+      getHistory(event.signal).declared = event;
     } else if (event.type === 'signal') {
-      setValueFrom(getOrCreateHistory(histories, event.signal), event.since ?? event.t, event.value);
+      setValueFrom(getHistory(event.signal), event.since ?? event.t, event.value);
     } else if (event.type === 'gap') {
       gaps.push({ source: event.source, fromNs: event.since, toNs: event.t });
     }
@@ -63,6 +66,11 @@ export function getSignalValueAt(history: SignalHistory | undefined, atNs: numbe
   if (history === undefined) return null;
   const index = findLastChangeIndex(history.fromNs, atNs);
   return index < 0 ? null : (history.values[index] ?? null);
+}
+
+/** Returns the timing precision of a signal, or 0 if the log does not declare it. */
+export function getSignalResolutionNs(history: SignalHistory | undefined): number {
+  return history?.declared?.resolutionNs ?? 0;
 }
 
 /** Returns whether the signal had a value at any time in the span. */
@@ -95,19 +103,16 @@ export function findLastChangeIndex(fromNs: readonly number[], atNs: number): nu
   return partitionPoint(fromNs, (stepNs) => stepNs > atNs) - 1;
 }
 
-function getOrCreateHistory(histories: Map<string, MutableSignalHistory>, name: string): MutableSignalHistory {
-  const existing = histories.get(name);
-  if (existing !== undefined) return existing;
-  const created: MutableSignalHistory = { name, declared: null, fromNs: [], values: [] };
-  histories.set(name, created);
-  return created;
-}
-
 function setValueFrom(history: MutableSignalHistory, fromNs: number, value: SignalValue): void {
   while (history.fromNs.length > 0 && (history.fromNs.at(-1) ?? 0) >= fromNs) {
     history.fromNs.pop();
     history.values.pop();
   }
+  appendValue(history, fromNs, value);
+}
+
+/** Appends a value, unless it repeats the last one. */
+function appendValue(history: MutableSignalHistory, fromNs: number, value: SignalValue): void {
   if (history.values.length > 0 && history.values.at(-1) === value) return;
   history.fromNs.push(fromNs);
   history.values.push(value);
@@ -133,22 +138,16 @@ export function getSignalOwner(signal: string): string {
 
 function markUnknown(history: MutableSignalHistory, gap: SignalGap): void {
   if (gap.toNs <= gap.fromNs) return;
-  const after = getSignalValueAt(history, gap.toNs);
-  const fromNs: number[] = [];
-  const values: SignalValue[] = [];
-  const push = (at: number, value: SignalValue): void => {
-    if (values.length > 0 && values.at(-1) === value) return;
-    fromNs.push(at);
-    values.push(value);
-  };
-  history.fromNs.forEach((at, i) => {
-    if (at < gap.fromNs) push(at, history.values[i] ?? null);
+  const valueAfterGap = getSignalValueAt(history, gap.toNs);
+  const { fromNs: oldTimesNs, values: oldValues } = history;
+  history.fromNs = [];
+  history.values = [];
+  oldTimesNs.forEach((atNs, i) => {
+    if (atNs < gap.fromNs) appendValue(history, atNs, oldValues[i] ?? null);
   });
-  push(gap.fromNs, null);
-  push(gap.toNs, after);
-  history.fromNs.forEach((at, i) => {
-    if (at > gap.toNs) push(at, history.values[i] ?? null);
+  appendValue(history, gap.fromNs, null);
+  appendValue(history, gap.toNs, valueAfterGap);
+  oldTimesNs.forEach((atNs, i) => {
+    if (atNs > gap.toNs) appendValue(history, atNs, oldValues[i] ?? null);
   });
-  history.fromNs = fromNs;
-  history.values = values;
 }

@@ -2,7 +2,7 @@ import type { PlannedCheck } from '../plan/plan.ts';
 import { NS_PER_S } from '../scenario/units.ts';
 import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
 import { findLatencySignals } from './latency-measures.ts';
-import { getSignalOwner, type SignalHistories } from './signal-history.ts';
+import { getSignalOwner, getSignalResolutionNs, type SignalHistories } from './signal-history.ts';
 import {
   evaluateExpressionAt,
   spansWhere,
@@ -68,7 +68,7 @@ function passesWithSignals(
 }
 
 function getProbeIntervalNs(probe: string, histories: SignalHistories): number {
-  return (histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0) * INTERVAL_TOLERANCE_FACTOR;
+  return getSignalResolutionNs(histories.get(`${probe}.answered`)) * INTERVAL_TOLERANCE_FACTOR;
 }
 
 function wasNeverAnswered(probe: string, span: TimeSpan, histories: SignalHistories): boolean {

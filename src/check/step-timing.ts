@@ -1,3 +1,4 @@
+import { getOrCreate } from '../collections/maps.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { StepBoundaryEvent } from '../events/step-events.ts';
@@ -47,7 +48,8 @@ function hasFixedTime(step: PlannedStep | undefined, edge: StepBoundaryEvent['ed
 }
 
 interface StepActiveTime {
-  on: StepBoundaryEvent | null;
+  /** The event that began the current active period, or null while the faults are cleared. */
+  activation: StepBoundaryEvent | null;
   plannedNs: number;
   actualNs: number;
 }
@@ -57,13 +59,12 @@ export function findWrongDurations(events: readonly RunEvent[]): readonly string
   const steps = new Map<string, StepActiveTime>();
   for (const event of events) {
     if (event.type !== 'edge') continue;
-    const step = steps.get(event.step) ?? { on: null, plannedNs: 0, actualNs: 0 };
-    steps.set(event.step, step);
-    if (event.edge === 'on') step.on ??= event;
-    if (event.edge !== 'off' || step.on === null) continue;
-    step.plannedNs += event.scheduled - step.on.scheduled;
-    step.actualNs += event.from - step.on.from;
-    step.on = null;
+    const step = getOrCreate(steps, event.step, () => ({ activation: null, plannedNs: 0, actualNs: 0 }));
+    if (event.edge === 'on') step.activation ??= event;
+    if (event.edge !== 'off' || step.activation === null) continue;
+    step.plannedNs += event.scheduled - step.activation.scheduled;
+    step.actualNs += event.from - step.activation.from;
+    step.activation = null;
   }
   return [...steps].flatMap(([id, { plannedNs, actualNs }]) => {
     const errorNs = Math.abs(actualNs - plannedNs);

@@ -4,12 +4,13 @@ import { formatSignalValue } from '../scenario/format-signal-value.ts';
 import {
   explainMissingValue,
   inconclusiveFinding,
+  getObservedIntervals,
   getStalenessNs,
   type CheckContext,
   type CheckFinding,
 } from './check-context.ts';
 import { getSignalValueAt } from './signal-history.ts';
-import { evaluateExpressionAt, getResolutionNs, getExpressionIntervals } from './value-intervals.ts';
+import { evaluateExpressionAt, getResolutionNs } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatNs } from './format.ts';
 
@@ -33,8 +34,8 @@ export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFind
   }
   const resolutionNs = getResolutionNs(check.expression, histories);
   const stalenessNs = getStalenessNs(check.expression, context);
-  const nearbySpan = { fromNs: atNs - resolutionNs, toNs: atNs + stalenessNs, endNs: times.endNs };
-  const nearbyIntervals = getExpressionIntervals(check.expression, histories, nearbySpan);
+  const nearbySpan = { fromNs: atNs - resolutionNs, toNs: atNs + stalenessNs };
+  const nearbyIntervals = getObservedIntervals(check.expression, context, nearbySpan);
   const isSteady = nearbyIntervals.every((interval) => interval.value === value || interval.value === null);
   const values = paths.map((path) => {
     const history = histories.get(path);

@@ -1,18 +1,17 @@
+import { sumBy } from '../collections/lists.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
 import { findLastChangeIndex, getSignalValueAt, type SignalHistories, type SignalHistory } from './signal-history.ts';
-
-/** A period in which an expression has one value. Null means unknown. */
-export interface ValueInterval {
-  readonly fromNs: number;
-  readonly toNs: number;
-  readonly value: SignalValue;
-}
 
 /** A period of lab time, [fromNs, toNs). */
 export interface TimeSpan {
   readonly fromNs: number;
   readonly toNs: number;
+}
+
+/** A period in which an expression has one value. Null means unknown. */
+export interface ValueInterval extends TimeSpan {
+  readonly value: SignalValue;
 }
 
 /**
@@ -87,7 +86,7 @@ export function spansWhere(
 }
 
 export function totalNs(spans: readonly TimeSpan[]): number {
-  return spans.reduce((sum, span) => sum + (span.toNs - span.fromNs), 0);
+  return sumBy(spans, ({ fromNs, toNs }) => toNs - fromNs);
 }
 
 export function longestNs(spans: readonly TimeSpan[]): number {

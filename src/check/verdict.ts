@@ -1,16 +1,9 @@
+import { unique } from '../collections/lists.ts';
 import type { RunEvent } from '../events/events.ts';
 import { findSetupFailures } from './setup-failures.ts';
 import { formatFailureSentence } from './failure-sentence.ts';
 import { formatConditionState } from './format-condition-state.ts';
-import type {
-  CheckResult,
-  CleanupAxis,
-  VerificationAxis,
-  HostAxis,
-  Outcome,
-  RunResult,
-  VerdictAxis,
-} from './result.ts';
+import type { CheckResult, VerificationAxis, HostAxis, RunResult, VerdictAxis } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 import type { MissingRunEvidence } from './missing-evidence.ts';
 import { formatCount, formatList } from './format.ts';
@@ -24,11 +17,10 @@ export function evaluateVerdict(
   const [setupFailure] = findSetupFailures(events);
   const setupProblem = setupFailure === undefined ? '' : `the lab setup was incomplete: ${setupFailure}`;
   if (!times.ready) {
-    const reason = [explainNeverReady(events, times), setupProblem].filter((text) => text !== '').join('; ');
-    return { outcome: 'inconclusive', reason };
+    return inconclusive([explainNeverReady(events, times), setupProblem].filter((text) => text !== '').join('; '));
   }
   // A check that fails in an incomplete lab may pass in the intended one.
-  if (setupProblem !== '') return { outcome: 'inconclusive', reason: setupProblem };
+  if (setupProblem !== '') return inconclusive(setupProblem);
   const failed = checks.filter((check) => check.outcome === 'fail');
   const first = failed[0];
   if (first !== undefined) {
@@ -36,23 +28,15 @@ export function evaluateVerdict(
     const rest = more === 0 ? '' : `. ${formatCount(more, 'more check')} failed`;
     return { outcome: 'fail', reason: `${formatFailureSentence(first)}${rest}` };
   }
-  if (times.reason !== 'completed') {
-    return { outcome: 'inconclusive', reason: explainEarlyEnd(times) };
+  if (times.reason !== 'completed') return inconclusive(explainEarlyEnd(times));
+  const undecided = checks.find((check) => check.outcome === 'inconclusive');
+  if (undecided !== undefined) {
+    return inconclusive(`could not evaluate "${undecided.name}": ${undecided.notes[0] ?? undecided.observed}`);
   }
-  const inconclusive = checks.find((check) => check.outcome === 'inconclusive');
-  if (inconclusive !== undefined) {
-    const cause = inconclusive.notes[0] ?? inconclusive.observed;
-    return {
-      outcome: 'inconclusive',
-      reason: `could not evaluate "${inconclusive.name}": ${cause}`,
-    };
-  }
-  const skipped = events.find((event) => {
-    return event.type === 'skipped' && event.guard === undefined;
-  });
+  const skipped = events.find((event) => event.type === 'skipped' && event.guard === undefined);
   if (skipped?.type === 'skipped') {
     const cause = times.skipped.get(skipped.step) ?? skipped.reason;
-    return { outcome: 'inconclusive', reason: `step '${skipped.step}' was not injected: ${cause}` };
+    return inconclusive(`step '${skipped.step}' was not injected: ${cause}`);
   }
   return { outcome: 'pass', reason: formatPassReason(checks) };
 }
@@ -60,13 +44,9 @@ export function evaluateVerdict(
 /**
  * The independent parts of a run's result: the checks (`verdict`), fault verification (`dose`), host speed and cleanup.
  */
-interface ResultAxes {
+interface ResultAxes extends Pick<RunResult, 'verdict' | 'dose' | 'host' | 'clean'> {
   /** The evidence that a pass needs and the logs lack. */
   readonly unknown: MissingRunEvidence;
-  readonly verdict: VerdictAxis;
-  readonly dose: VerificationAxis;
-  readonly host: HostAxis;
-  readonly clean: CleanupAxis;
 }
 
 /**
@@ -87,26 +67,19 @@ export function combineOutcomes({
       reason: `cleanup failed, left behind: ${formatList(clean.left)}`,
     };
   }
-  if (host.outcome === 'spoiled') {
-    return { outcome: 'inconclusive', reason: formatHostReason(host) };
-  }
-  if (unknown.axes.has('log')) {
-    return { outcome: 'inconclusive', reason: `it is not known ${unknown.text}` };
-  }
-  if (dose.outcome === 'not-delivered') {
-    return {
-      outcome: 'inconclusive',
-      reason: formatVerificationReason(dose),
-    };
-  }
-  if (verdict.outcome !== 'pass') {
-    return { outcome: verdict.outcome satisfies Outcome, reason: verdict.reason };
-  }
+  if (host.outcome === 'spoiled') return inconclusive(formatHostReason(host));
+  if (unknown.axes.has('log')) return inconclusive(`it is not known ${unknown.text}`);
+  if (dose.outcome === 'not-delivered') return inconclusive(formatVerificationReason(dose));
+  if (verdict.outcome !== 'pass') return verdict;
   // Missing evidence prevents a pass if it could hide a problem.
   const [verificationProblem] = dose.outcome === 'unknown' ? dose.problems : [];
   const missingEvidence = verificationProblem ?? (unknown.text === '' ? '' : `it is not known ${unknown.text}`);
-  if (missingEvidence !== '') return { outcome: 'inconclusive', reason: `${verdict.reason}, but ${missingEvidence}` };
+  if (missingEvidence !== '') return inconclusive(`${verdict.reason}, but ${missingEvidence}`);
   return { outcome: 'pass', reason: verdict.reason + describeIdleFaults(dose) };
+}
+
+function inconclusive(reason: string): VerdictAxis {
+  return { outcome: 'inconclusive', reason };
 }
 
 /** Matches host problems that are not about its speed. */
@@ -131,7 +104,7 @@ function formatVerificationReason({ problems: [problem = ''] }: VerificationAxis
  * rate limit.
  */
 function describeIdleFaults({ idle, faults }: VerificationAxis): string {
-  const formatSteps = (steps: readonly string[]): string => formatList([...new Set(steps)].map((step) => `'${step}'`));
+  const formatSteps = (steps: readonly string[]): string => formatList(unique(steps).map((step) => `'${step}'`));
   const belowLimit = faults.filter(
     ({ step, doses }) =>
       !idle.includes(step) &&
@@ -148,12 +121,11 @@ function describeIdleFaults({ idle, faults }: VerificationAxis): string {
 
 function explainNeverReady(events: readonly RunEvent[], times: RunTimes): string {
   const neverReadyEvent = events.findLast((event) => event.type === 'never-ready');
-  if (neverReadyEvent?.type !== 'never-ready') return explainEarlyEnd(times);
+  if (neverReadyEvent === undefined) return explainEarlyEnd(times);
   const unmet = neverReadyEvent.conditions.filter((condition) => condition.value !== true);
-  const conditions = unmet.length > 0 ? unmet : neverReadyEvent.conditions;
   const detail =
     unmet.length > 0
-      ? conditions.map(formatConditionState).join('; ')
+      ? unmet.map(formatConditionState).join('; ')
       : 'all conditions were true at the end, but not for long enough';
   return `the lab never became ready: ${detail}`;
 }

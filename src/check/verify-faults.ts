@@ -1,10 +1,12 @@
+import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
 import type { PlannedStep, PlannedCondition } from '../plan/plan.ts';
 import { faultKinds } from '../fault/registry.ts';
 import type { Topology } from '../lab/topology.ts';
-import type { FaultVerificationEvent, NodeFaultEvent, RunEvent } from '../events/events.ts';
+import type { NodeFaultEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { VerificationAxis, FaultResult } from './result.ts';
-import { explainMissingData, type CheckContext } from './check-context.ts';
+import { explainMissingData, getObservedIntervals, type CheckContext } from './check-context.ts';
 import { formatVerificationValue, formatLinkDirection } from './format-verification.ts';
 import { findWrongDurations } from './step-timing.ts';
 import { findInterferences } from './interference.ts';
@@ -12,19 +14,18 @@ import { findMissingStepRecords } from './missing-step-records.ts';
 import { labOutlivesRun } from './restart-failures.ts';
 import { verifyMeasurement, isTimedQuantity } from './verify-measurement.ts';
 import type { RunTimes } from './run-times.ts';
-import { totalNs, getExpressionIntervals } from './value-intervals.ts';
+import { totalNs } from './value-intervals.ts';
 
 /** Reports the guards and end conditions whose value was unknown for the whole duration of their step. */
 function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): readonly string[] {
-  const { histories, times } = context;
+  const { times } = context;
   return run.plan.steps.flatMap((step) => {
     const stepTimes = run.noFaults ? undefined : times.steps.get(step.id);
     if (stepTimes === undefined) return [];
     const span = { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs };
-    const range = { ...span, endNs: times.endNs };
     return getEndConditions(step).flatMap(({ label, conditions }) => {
       const unevaluated = conditions.find(({ expression }) =>
-        getExpressionIntervals(expression, histories, range).every(({ value }) => value === null),
+        getObservedIntervals(expression, context, span).every(({ value }) => value === null),
       );
       if (unevaluated === undefined) return [];
       const reason = explainMissingData(unevaluated.expression, context, span) ?? `${unevaluated.text} was unknown`;
@@ -53,25 +54,7 @@ function getEndConditions({ id, guard, ends }: PlannedStep): readonly StepEndCon
  */
 export function verifyFaults(run: RunFile, events: readonly RunEvent[], context: CheckContext): VerificationAxis {
   const { times } = context;
-  const measurements = events.filter((event) => event.type === 'dose');
-  const nodeFaultEvents = events.filter((event) => event.type === 'node-fault');
-  const faults = run.plan.steps.flatMap((step) =>
-    step.faults.map((fault, index) => {
-      const faultMeasurements = measurements.filter(
-        (measurement) => measurement.step === step.id && measurement.fault === index,
-      );
-      const nodeEvents = nodeFaultEvents.filter((event) => event.step === step.id && event.fault === index);
-      return toFaultResult({
-        step,
-        fault,
-        index,
-        measurements: faultMeasurements,
-        nodeEvents,
-        run,
-        times,
-      });
-    }),
-  );
+  const faults = getFaultResults(run, events, times);
   if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults };
   const faultProblems = faults.flatMap((fault) => findFaultProblems(fault, times));
   const wrongDurations = times.ready ? findWrongDurations(events) : [];
@@ -121,37 +104,32 @@ function findNoEffectReasons(nodeEvents: readonly NodeFaultEvent[]): readonly st
   return (first?.unheeded ?? []).filter((reason) => others.every(({ unheeded = [] }) => unheeded.includes(reason)));
 }
 
-type PlannedStepFault = PlannedStep['faults'][number];
-
-interface FaultResultInput {
-  readonly step: PlannedStep;
-  readonly fault: PlannedStepFault;
-  readonly index: number;
-  readonly measurements: readonly FaultVerificationEvent[];
-  readonly nodeEvents: readonly NodeFaultEvent[];
-  readonly run: RunFile;
-  readonly times: RunTimes;
-}
-
-function toFaultResult({ step, fault, index, measurements, nodeEvents, run, times }: FaultResultInput): FaultResult {
-  const stepTimes = run.noFaults ? undefined : times.steps.get(step.id);
-  const { topology } = run.plan;
-  const activeNs = totalNs(stepTimes?.active ?? []);
-  return {
-    step: step.id,
-    index,
-    kind: fault.kind,
-    describe: step.describeEach?.[index] ?? step.describe,
-    target: formatTarget(fault, topology),
-    window: stepTimes === undefined ? null : { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs },
-    doses: measurements.map((measurement) => verifyMeasurement(measurement, activeNs, measurements, run)),
-    acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
-    failures: nodeEvents.flatMap(({ problems }) => problems),
-    unheeded: findNoEffectReasons(nodeEvents),
-    needsFrames:
-      faultKinds[fault.kind]?.hasTrafficFilter?.(fault.params) === true &&
-      measurements.every(({ near = 0 }) => near === 0),
-  };
+function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTimes): readonly FaultResult[] {
+  const allMeasurements = events.filter((event) => event.type === 'dose');
+  const allNodeEvents = events.filter((event) => event.type === 'node-fault');
+  return run.plan.steps.flatMap((step) => {
+    const stepTimes = run.noFaults ? undefined : times.steps.get(step.id);
+    const activeNs = totalNs(stepTimes?.active ?? []);
+    return step.faults.map((fault, index) => {
+      const measurements = allMeasurements.filter((event) => event.step === step.id && event.fault === index);
+      const nodeEvents = allNodeEvents.filter((event) => event.step === step.id && event.fault === index);
+      return {
+        step: step.id,
+        index,
+        kind: fault.kind,
+        describe: step.describeEach?.[index] ?? step.describe,
+        target: formatTarget(fault, run.plan.topology),
+        window: stepTimes === undefined ? null : { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs },
+        doses: measurements.map((measurement) => verifyMeasurement(measurement, activeNs, measurements, run)),
+        acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
+        failures: nodeEvents.flatMap(({ problems }) => problems),
+        unheeded: findNoEffectReasons(nodeEvents),
+        needsFrames:
+          faultKinds[fault.kind]?.hasTrafficFilter?.(fault.params) === true &&
+          measurements.every(({ near = 0 }) => near === 0),
+      };
+    });
+  });
 }
 
 function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string[] {
@@ -181,11 +159,9 @@ function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string
 
 /** Reports the steps whose faults had no effect in any repetition. The checks were not tested against these faults. */
 function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[] {
-  const byStep = new Map<string, FaultResult[]>();
-  for (const fault of faults.filter(({ window }) => window !== null)) {
-    const key = `${fault.step.replace(/\[\d+\]$/, '')} ${fault.index}`;
-    byStep.set(key, [...(byStep.get(key) ?? []), fault]);
-  }
+  const injected = faults.filter(({ window }) => window !== null);
+  // The repetitions of a step have IDs such as 'cut[2]'.
+  const byStep = groupBy(injected, ({ step, index }) => `${step.replace(/\[\d+\]$/, '')} ${index}`);
   return [...byStep.values()].flatMap((repetitions) => {
     const [first] = repetitions;
     if (first === undefined) return [];
@@ -201,16 +177,12 @@ function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[]
   });
 }
 
-function formatTarget({ target }: PlannedStepFault, topology: Topology): string {
+function formatTarget({ target }: PlannedStep['faults'][number], topology: Topology): string {
   if (target.nodes !== undefined) return target.nodes.join(', ');
-  const directionsByLink = new Map<string, Set<string>>();
-  for (const { link, direction } of target.directions) {
-    directionsByLink.set(link, (directionsByLink.get(link) ?? new Set()).add(direction));
-  }
-  const links = [...directionsByLink].map(([link, directions]) => {
-    const [only] = directions;
-    if (directions.size !== 1 || only === undefined) return link;
-    return `${link} (${formatLinkDirection(link, only === 'a>b' ? 'a>b' : 'b>a', topology)})`;
+  const links = [...groupBy(target.directions, ({ link }) => link)].map(([link, linkDirections]) => {
+    const [first, second] = unique(linkDirections.map(({ direction }) => direction));
+    const isOneWay = first !== undefined && second === undefined;
+    return isOneWay ? `${link} (${formatLinkDirection(link, first, topology)})` : link;
   });
   return [...links, ...target.endpoints].join(', ');
 }

@@ -14,38 +14,16 @@ export function verifyMeasurement(
   allMeasurements: readonly FaultVerificationEvent[],
   { plan: { topology }, clock }: RunFile,
 ): VerificationResult {
-  const {
-    link,
-    direction,
-    quantity,
-    asked: configured,
-    measured,
-    interval = null,
-    seen: frameCount,
-    hit: affectedCount,
-  } = measurement;
-  const directionLabel = formatLinkDirection(link, direction, topology);
+  const { link, direction, quantity, asked, measured, interval = null, seen, hit } = measurement;
   const isSilentDrop =
-    quantity === 'refused' &&
-    frameCount === 0 &&
-    allMeasurements.some((other) => wasDroppedSilently(measurement, other));
-  const result = isSilentDrop
-    ? 'off'
-    : isTimedQuantity(quantity)
+    quantity === 'refused' && seen === 0 && allMeasurements.some((other) => wasDroppedSilently(measurement, other));
+  const verify = (): VerificationResult['judged'] =>
+    isTimedQuantity(quantity)
       ? verifyTimedQuantity(measurement, allMeasurements, clock)
       : verifyCountedQuantity(measurement, activeNs);
-  return {
-    link,
-    direction,
-    way: directionLabel,
-    quantity,
-    asked: configured,
-    measured,
-    interval,
-    seen: frameCount,
-    hit: affectedCount,
-    judged: result,
-  };
+  const judged = isSilentDrop ? 'off' : verify();
+  const way = formatLinkDirection(link, direction, topology);
+  return { link, direction, way, quantity, asked, measured, interval, seen, hit, judged };
 }
 
 /**
@@ -106,8 +84,8 @@ function verifyCountedQuantity(measurement: FaultVerificationEvent, activeNs: nu
   if (quantity === 'carrier') return 'not-counted';
   // 'heeded' is the fraction of notified senders that reacted. Only a few are notified, so all of them must react.
   if (quantity === 'heeded') return measured === 1 ? 'as-asked' : 'off';
-  if (configured === null || measured === null) return frameCount === 0 ? 'nothing-met-it' : 'not-counted';
   if (frameCount === 0) return 'nothing-met-it';
+  if (configured === null || measured === null) return 'not-counted';
   const deviation = Math.abs(measured - configured);
   // 'sent' is the rate of injected frames, which is exact to one frame. A deviation means that a thread was late or a
   // storm was stopped.

@@ -61,8 +61,8 @@ export function resolveBoundary(boundary: WindowBoundary, times: RunTimes): Reso
 /** The baseline ends when the first fault is injected, regardless of its step. */
 function resolveBaselineEnd(boundary: WindowBoundary, times: RunTimes): ResolvedBoundary {
   // An action does not end the baseline.
-  const faulted = [...times.steps.values()].filter(({ active }) => active.length > 0);
-  const starts = faulted.map(({ startNs }) => startNs);
+  const faultSteps = [...times.steps.values()].filter(({ active }) => active.length > 0);
+  const starts = faultSteps.map(({ startNs }) => startNs);
   if (starts.length === 0) return { found: false, reason: 'no step was injected' };
   return foundAt(Math.min(...starts), boundary);
 }

@@ -1,6 +1,6 @@
 import { coveringPrefixes } from '../../net/ip-prefix.ts';
 import type { CheckContext } from '../check-context.ts';
-import { getSignalValueAt } from '../signal-history.ts';
+import { getSignalResolutionNs, getSignalValueAt } from '../signal-history.ts';
 import { spansWhere, getSignalIntervals, type TimeSpan } from '../value-intervals.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 import { isConvergenceCutShort } from './cut-short.ts';
@@ -60,7 +60,7 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
     return getSignalValueAt(histories.get(`${probe}.answered`), sentNs) === false ? atNs : sentNs;
   };
   const span = { fromNs: getCutoffNs(event.fromNs), toNs: getCutoffNs(event.toNs) };
-  const resolutionNs = histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0;
+  const resolutionNs = getSignalResolutionNs(histories.get(`${probe}.answered`));
   const defaults = { resolutionNs, firstNs: null, fullNs: null, ways: null, milestones: [] };
   const answered = getSignalIntervals(`${probe}.answered`, histories, span);
   // An interrupted run never logs the outcome of its last packets.

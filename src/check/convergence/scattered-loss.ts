@@ -3,6 +3,8 @@ import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 
 /** A flow that loses more than this counts as down. */
 const MAX_LOSS_RATIO = 0.9;
+/** The length of two lost packets plus a margin, measured in gaps between packets. */
+const FEW_PACKETS = 2.5;
 
 /**
  * Returns whether the losses of a flow look like a lossy link rather than an outage. The flow must be alive at the end
@@ -13,7 +15,7 @@ export function isScatteredLoss(losses: readonly TimeSpan[], window: TimeSpan, p
   const [firstLoss, secondLoss] = losses;
   if (firstLoss === undefined) return true;
   if (totalNs(losses) > MAX_LOSS_RATIO * (window.toNs - window.fromNs)) return false;
-  const fewPacketsNs = 2.5 * packetGapNs;
+  const fewPacketsNs = FEW_PACKETS * packetGapNs;
   if (secondLoss === undefined) {
     // A single loss is an outage if it begins with the event or lasts for more than two packets.
     const beginsLater = firstLoss.fromNs - window.fromNs > fewPacketsNs;
@@ -33,5 +35,5 @@ export function isScatteredLoss(losses: readonly TimeSpan[], window: TimeSpan, p
 
 /** Returns whether a loss is shorter than one second, or than a few packets of a slow probe. */
 export function isBriefLoss({ fromNs, toNs }: TimeSpan, packetGapNs: number): boolean {
-  return toNs - fromNs < Math.max(1e9, 2.5 * packetGapNs);
+  return toNs - fromNs < Math.max(1e9, FEW_PACKETS * packetGapNs);
 }

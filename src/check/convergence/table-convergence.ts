@@ -1,6 +1,7 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { sumBy } from '../../collections/lists.ts';
 import type { CheckContext } from '../check-context.ts';
-import { getSignalValueAt } from '../signal-history.ts';
+import { getSignalResolutionNs, getSignalValueAt } from '../signal-history.ts';
 import { spansWhere, getSignalIntervals, totalNs, type TimeSpan } from '../value-intervals.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS, type ConvergenceEvent } from './convergence-events.ts';
 import { isConvergenceCutShort } from './cut-short.ts';
@@ -53,11 +54,12 @@ export function computeTableConvergence(
   };
   const nodes = [...groupBy(changes, ({ node }) => node)].map(([node, tableChanges]): NodeConvergence => {
     const last = tableChanges.at(-1)!;
+    const routes = tableChanges.flatMap((change) => change.routes);
     return {
       node,
       firstNs: timeToFirstRouteNs(tableChanges),
       lastNs: last.t - event.fromNs,
-      changes: tableChanges.flatMap(({ routes }) => routes).reduce((n, { prefixes }) => n + prefixes.length, 0),
+      changes: sumBy(routes, ({ prefixes }) => prefixes.length),
       milestones: routing().milestones(last, formatRoutes(last.routes), event.fromNs),
     };
   });
@@ -96,7 +98,7 @@ export function computeTableConvergence(
     nodes,
     firstNs: timeToFirstRouteNs(changes),
     fullNs: outcome === 'converged' ? stableFromNs - event.fromNs : null,
-    resolutionNs: histories.get(`${observer}.changes`)?.declared?.resolutionNs ?? 0,
+    resolutionNs: getSignalResolutionNs(histories.get(`${observer}.changes`)),
     unreachableNs: unreachable && totalNs(unreachable),
     loopsNs: loops && totalNs(loops),
   };
