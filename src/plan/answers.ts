@@ -18,8 +18,8 @@ export function planAnswers(context: SignalPlanContext, measures: readonly Plann
   const scope = { params: context.params, signals: toMeasureSignals(context, measures) };
   return answer.flatMap(({ when, say: template }, index): readonly PlannedAnswer[] => {
     const path = ['answer', index];
-    const isMap = context.scenario.document.has([...path, 'say']);
-    const parts = parseTemplate(context, isMap ? [...path, 'say'] : path, template, [...scope.signals.keys()]);
+    const templatePath = context.scenario.document.has([...path, 'say']) ? [...path, 'say'] : path;
+    const parts = parseTemplate(context, templatePath, template, [...scope.signals.keys()]);
     if (when === undefined) return [{ when: null, parts }];
     const condition = context.problems.attempt([...path, 'when'], () =>
       checkExpressionAs(parseExpression(when), scope, 'boolean'),

@@ -3,8 +3,7 @@ import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedCondition, PlannedReady, PlannedRecovery } from './plan.ts';
-import { parseDurationAt } from './plan-context.ts';
-import type { PlanContext, SignalPlanContext } from './plan-context.ts';
+import { parseDurationAt, type PlanContext, type SignalPlanContext } from './plan-context.ts';
 
 /** The default time for daemons to start and converge. */
 const READY_WITHIN_NS = 120e9;
@@ -75,14 +74,13 @@ export function planRecovery(context: SignalPlanContext, ready: PlannedReady): P
     const { that: conditions, holdNs } = ready;
     return createUntilRecovery(context, { conditions, holdNs, atMostNs: RECOVERY_TIMEOUT_NS });
   }
-  if (typeof recovery === 'string' && recovery.trim() === 'ready') {
+  if (typeof recovery === 'string') {
+    if (recovery.trim() !== 'ready')
+      return { type: 'time', forNs: parseDurationAt(context, ['recovery'], recovery) ?? 0 };
     context.problems.add(['recovery'], "waiting for 'ready' needs a time limit", {
       expected: 'recovery: { until: ready, at-most: 90s }',
     });
     return { type: 'time', forNs: 0 };
-  }
-  if (typeof recovery === 'string') {
-    return { type: 'time', forNs: parseDurationAt(context, ['recovery'], recovery) ?? 0 };
   }
   if (context.scenario.data.ready === undefined && recovery.until.includes('ready')) {
     context.problems.add(['recovery', 'until'], "cannot wait for 'ready': the scenario has no 'ready' section", {

@@ -13,11 +13,9 @@ import { planChecks, planMeasures } from './plan-checks.ts';
 import { reportFaultConflicts, getStepImpairments } from './steps/fault-conflicts.ts';
 import { planReady, planRecovery, planSettled } from './conditions.ts';
 import { NodeGroups } from './node-groups.ts';
-import { allKinds } from './kinds.ts';
-import type { PluginKinds } from './kinds.ts';
+import { allKinds, type PluginKinds } from './kinds.ts';
 import type { Plan } from './plan.ts';
-import { parseDurationAt } from './plan-context.ts';
-import type { PlanContext, ScenarioFileReader, SignalPlanContext } from './plan-context.ts';
+import { parseDurationAt, type PlanContext, type ScenarioFileReader, type SignalPlanContext } from './plan-context.ts';
 import { getIncludedSteps, planSteps } from './steps/plan-steps.ts';
 import { getObservationEndNs } from './observation-end.ts';
 import { planSignalSources } from './signal-sources.ts';
@@ -40,7 +38,7 @@ export interface MakePlanOptions {
  * options
  */
 export function makePlan(scenario: Scenario, topology: Topology, options: MakePlanOptions): Plan {
-  const { seed, set = {}, kinds = allKinds, files = noFiles } = options;
+  const { seed, set = {}, kinds = allKinds, files: readFile = noFiles } = options;
   if (!Number.isSafeInteger(seed) || seed < 0) {
     throw new ChaosError('usage', `${seed} is not a valid seed; expected an integer from 0 to 2^53 - 1`);
   }
@@ -48,16 +46,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
   const params = resolveParams(scenario, set);
   const problems = new ProblemCollector(scenario.document);
   const groups = new NodeGroups(topology, scenario.data.groups ?? {}, problems);
-  const baseContext: PlanContext = {
-    scenario,
-    seed,
-    topology,
-    kinds,
-    params,
-    problems,
-    groups,
-    readFile: files,
-  };
+  const baseContext: PlanContext = { scenario, seed, topology, kinds, params, problems, groups, readFile };
   const { observers, probes, signals: sourceSignals } = planSignalSources(baseContext);
   const context: SignalPlanContext = {
     ...baseContext,

@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import type { Topology } from '../lab/topology.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 import type { ProblemCollector } from '../scenario/problem-collector.ts';
@@ -84,7 +85,9 @@ export class NodeGroups {
     if (values.length === 0) {
       problems.add(path, message, { near: suggestName(key, labels) });
     } else {
-      const expected = [...new Set(values)].map((labelValue) => `${key}=${labelValue}`).join(', ');
+      const expected = unique(values)
+        .map((labelValue) => `${key}=${labelValue}`)
+        .join(', ');
       problems.add(path, message, { expected });
     }
   }

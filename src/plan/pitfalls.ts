@@ -37,9 +37,7 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
   const findStepThatArmsTrigger = ({ armed }: PlannedTrigger): string | undefined => {
     if (isFaultStart(armed)) return armed.of;
     if (armed.of !== 'ready') return undefined;
-    return steps.find((step) => {
-      return faultSteps.has(step.id) && !step.starts && step.startNs === armed.offsetNs;
-    })?.id;
+    return steps.find((step) => faultSteps.has(step.id) && !step.starts && step.startNs === armed.offsetNs)?.id;
   };
 
   const pitfalls: ScenarioPitfall[] = [];

@@ -1,4 +1,4 @@
-import { checkExpression, evaluateParamExpression } from '../scenario/expression/type-check.ts';
+import { checkExpression } from '../scenario/expression/type-check.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getShortTypeName } from '../scenario/expression/dimensions.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
@@ -6,8 +6,8 @@ import { expectForms, measureForms, type ExpectData, type MeasureData } from '..
 import type { YamlPath } from '../scenario/yaml.ts';
 import { parseConditionAt } from './conditions.ts';
 import { withFormerNames, type CheckWithOrigin } from './former-names.ts';
-import type { MeasureForm, PlannedBudget, PlannedCheck, PlannedMeasure } from './plan.ts';
-import { isIncluded, parseDurationAt, type SignalPlanContext } from './plan-context.ts';
+import type { MeasureForm, PlannedBudget, PlannedCheck, PlannedCheckBase, PlannedMeasure } from './plan.ts';
+import { evaluateParamAt, isIncluded, parseDurationAt, type SignalPlanContext } from './plan-context.ts';
 import type { ExpandedWindow, WindowResolver } from './window-resolver.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 
@@ -25,12 +25,11 @@ function planConvergenceMeasure(
   { convergence: id = '', of = '' }: MeasureData,
 ): Pick<PlannedMeasure, 'expression' | 'window'> | undefined {
   const { problems, signals } = context;
-  const signalByOwner = new Map(
-    [...signals.keys()].flatMap((signal) => {
-      const sourceId = CONVERGENCE_SIGNAL.exec(signal)?.[1];
-      return sourceId === undefined ? [] : [[sourceId, signal] as const];
-    }),
-  );
+  const signalByOwner = new Map<string, string>();
+  for (const name of signals.keys()) {
+    const owner = CONVERGENCE_SIGNAL.exec(name)?.[1];
+    if (owner !== undefined) signalByOwner.set(owner, name);
+  }
   const signal = signalByOwner.get(id);
   if (signal === undefined) {
     problems.add(
@@ -142,9 +141,7 @@ function planCheck(
 ): readonly Omit<CheckWithOrigin, 'entry'>[] {
   const condition = parseConditionAt(context, [...path, form], expect[form] ?? '');
   const position = context.scenario.document.positionOf(path);
-  const commonCheckFields = (
-    step: string | null,
-  ): Omit<PlannedCheck, 'form' | 'during' | 'budget' | 'of' | 'at' | 'withinNs' | 'holdNs'> => ({
+  const commonCheckFields = (step: string | null): PlannedCheckBase => ({
     name: withStepSuffix(expect.name ?? `${form} ${condition?.text ?? ''}`, step),
     text: condition?.text ?? '',
     expression: condition?.expression ?? { type: 'boolean', value: false, offset: 0, length: 0 },
@@ -190,24 +187,20 @@ function planCheck(
 
 function planBudget(context: SignalPlanContext, path: YamlPath, { budget }: ExpectData): PlannedBudget {
   if (budget === undefined) return {};
-  const { problems, params } = context;
   const longestNs = parseDurationAt(context, [...path, 'longest'], budget.longest);
   const totalNs = parseDurationAt(context, [...path, 'total'], budget.total);
   const { episodes } = budget;
-  const count =
-    episodes === undefined
-      ? undefined
-      : problems.attempt([...path, 'episodes'], () => evaluateParamExpression(parseExpression(episodes), params));
+  const count = episodes === undefined ? undefined : evaluateParamAt(context, [...path, 'episodes'], episodes);
   const isCount = typeof count === 'object' && count.dimension === 'count' && Number.isInteger(count.value);
   if (count !== undefined && !isCount) {
-    problems.add([...path, 'episodes'], `'${episodes ?? ''}' is not a valid number of episodes`, {
+    context.problems.add([...path, 'episodes'], `'${episodes ?? ''}' is not a valid number of episodes`, {
       expected: 'a whole number such as 5',
     });
   }
   return {
-    ...(longestNs === undefined ? {} : { longestNs }),
-    ...(totalNs === undefined ? {} : { totalNs }),
-    ...(isCount ? { episodes: count.value } : {}),
+    ...(longestNs !== undefined && { longestNs }),
+    ...(totalNs !== undefined && { totalNs }),
+    ...(isCount && { episodes: count.value }),
   };
 }
 

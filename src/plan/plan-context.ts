@@ -1,5 +1,5 @@
 import type { Topology } from '../lab/topology.ts';
-import type { KnownSignal } from '../scenario/expression/scope.ts';
+import type { KnownSignal, ParamValue } from '../scenario/expression/scope.ts';
 import { evaluateDuration } from '../scenario/expression/time.ts';
 import { evaluateParamExpression } from '../scenario/expression/type-check.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
@@ -54,11 +54,20 @@ export function parseDurationAt(
   return ns;
 }
 
+/** Evaluates an expression that may use parameters but no signals. Returns undefined after reporting a problem. */
+export function evaluateParamAt(
+  { problems, params }: PlanContext,
+  path: YamlPath,
+  text: string,
+): ParamValue | undefined {
+  return problems.attempt(path, () => evaluateParamExpression(parseExpression(text), params));
+}
+
 /** Evaluates an `only:` condition. An entry without one is included. */
-export function isIncluded({ problems, params }: PlanContext, path: YamlPath, only: string | undefined): boolean {
+export function isIncluded(context: PlanContext, path: YamlPath, only: string | undefined): boolean {
   if (only === undefined) return true;
-  const value = problems.attempt(path, () => evaluateParamExpression(parseExpression(only), params));
+  const value = evaluateParamAt(context, path, only);
   if (typeof value === 'boolean') return value;
-  if (value !== undefined) problems.add(path, `'${only}' is not a condition`, { expected: '$loss > 10%' });
+  if (value !== undefined) context.problems.add(path, `'${only}' is not a condition`, { expected: '$loss > 10%' });
   return true;
 }

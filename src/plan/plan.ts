@@ -66,10 +66,7 @@ export interface PlannedObserver {
   readonly params: unknown;
 }
 
-export interface PlannedProbe {
-  readonly id: string;
-  readonly kind: string;
-  readonly params: unknown;
+export interface PlannedProbe extends PlannedObserver {
   readonly ok: PlannedProbeOk;
 }
 
@@ -227,7 +224,7 @@ export interface PlannedBudget {
   readonly episodes?: number;
 }
 
-interface PlannedCheckBase {
+export interface PlannedCheckBase {
   readonly name: string;
   /** Earlier names, as runs stored them. Absent if the check was never renamed. */
   readonly formerly?: readonly string[];

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
+import { mapValues } from '../collections/map-values.ts';
 import { scenarioSchema } from '../scenario/schema.ts';
-import { allKinds } from './kinds.ts';
-import type { PluginKinds } from './kinds.ts';
+import { allKinds, type PluginKinds } from './kinds.ts';
 import { targetInputSchema } from './target/resolve-target.ts';
 import { okSchema } from './signal-sources.ts';
 import { toJsonSchema } from '../scenario/json-schema.ts';
@@ -14,9 +14,9 @@ export function scenarioJsonSchema(kinds: PluginKinds = allKinds): JsonSchemaObj
   const properties = asJson(schema['properties']);
   // All fault kinds share the target keys, so they are defined once.
   const targets = asJson(toJsonSchema(targetInputSchema)['properties']);
-  const target = Object.fromEntries(Object.keys(targets).map((key) => [key, { $ref: `#/$defs/${key}` }]));
-  const fault = kindProperties(kinds.faults, (kindSchema, { selectsOwnTarget: definesOwnTarget }) =>
-    definesOwnTarget === true ? kindSchema : withProperties(kindSchema, target),
+  const target = mapValues(targets, (_, key) => ({ $ref: `#/$defs/${key}` }));
+  const fault = kindProperties(kinds.faults, (kindSchema, { selectsOwnTarget }) =>
+    selectsOwnTarget === true ? kindSchema : withProperties(kindSchema, target),
   );
   const probe = kindProperties(kinds.probes, (kindSchema) =>
     withProperties(kindSchema, { ok: toJsonSchema(okSchema) }),
@@ -51,16 +51,11 @@ function kindProperties<K extends DocumentedKind>(
   kinds: Readonly<Record<string, K>>,
   extendSchema: (kindSchema: JsonSchemaObject, kind: K) => JsonSchemaObject,
 ): JsonSchemaObject {
-  return Object.fromEntries(
-    Object.entries(kinds).map(([name, kind]) => [
-      name,
-      {
-        ...extendSchema(toJsonSchema(kind.schema), kind),
-        description: kind.about,
-        examples: [kind.example],
-      },
-    ]),
-  );
+  return mapValues(kinds, (kind) => ({
+    ...extendSchema(toJsonSchema(kind.schema), kind),
+    description: kind.about,
+    examples: [kind.example],
+  }));
 }
 
 function exactlyOneProperty(properties: JsonSchemaObject): JsonSchemaObject {

@@ -1,17 +1,15 @@
 import { z } from 'zod';
 import type { SignalSpec, WatchKind } from '../observe/observer.ts';
 import { evaluateDuration } from '../scenario/expression/time.ts';
-import { evaluateParamExpression } from '../scenario/expression/type-check.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import { getDefaultRange, type KnownSignal } from '../scenario/expression/scope.ts';
 import { isMap } from '../scenario/is-map.ts';
 import { substituteParams } from '../scenario/params.ts';
-import { addSchemaIssues, addUnknownKey } from '../scenario/schema-problems.ts';
+import { addUnknownKey, parseWithSchema } from '../scenario/schema-problems.ts';
 import { durationField } from '../scenario/schema-fields.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedObserver, PlannedProbe, PlannedProbeOk } from './plan.ts';
-import type { PlanContext } from './plan-context.ts';
-import { USER_ERROR_MESSAGES } from '../scenario/issue-messages.ts';
+import { evaluateParamAt, type PlanContext } from './plan-context.ts';
 
 export interface PlannedSignalSources {
   readonly observers: readonly PlannedObserver[];
@@ -31,7 +29,8 @@ export function planSignalSources(context: PlanContext): PlannedSignalSources {
   }
   for (const [id, entry] of Object.entries(scenario.data.probes ?? {})) {
     const [name = ''] = Object.keys(entry);
-    const { ok: okData, ...params } = asMap(entry[name]);
+    const body = entry[name];
+    const { ok: okData, ...params } = isMap(body) ? body : {};
     const ok = planProbeOk(context, ['probes', id, name, 'ok'], okData);
     const planned = planSource(context, ['probes', id], { [name]: params }, kinds.probes, specs, ['ok']);
     if (planned !== undefined && ok !== undefined) probes.push({ id, ...planned, ok });
@@ -63,18 +62,15 @@ function planSource(
 ): { readonly kind: string; readonly params: unknown } | undefined {
   const { problems, topology } = context;
   const [name = ''] = Object.keys(entry);
+  const kindPath = [...path, name];
   const kind = Object.hasOwn(kinds, name) ? kinds[name] : undefined;
   if (kind === undefined) {
-    addUnknownKey(problems, [...path, name], Object.keys(kinds));
+    addUnknownKey(problems, kindPath, Object.keys(kinds));
     return undefined;
   }
-  const kindPath = [...path, name];
   const substituted = substituteParams(problems, kindPath, entry[name] ?? {}, context.params);
-  const result = kind.schema.safeParse(substituted, USER_ERROR_MESSAGES);
-  if (!result.success) {
-    addSchemaIssues(problems, kindPath, result.error, kind.schema, extraKeys);
-    return undefined;
-  }
+  const result = parseWithSchema(problems, kindPath, kind.schema, substituted, extraKeys);
+  if (!result.success) return undefined;
   const problem = kind.validate?.(result.data, topology);
   if (problem !== undefined) {
     problems.addRejection(kindPath, problem);
@@ -96,11 +92,8 @@ export const okSchema: z.ZodType<{ readonly loss: string; readonly over?: string
 function planProbeOk(context: PlanContext, path: YamlPath, okData: unknown): PlannedProbeOk | undefined {
   const { problems, params } = context;
   if (okData === undefined) return { lossBelow: 1, windowNs: 0 };
-  const result = okSchema.safeParse(okData, USER_ERROR_MESSAGES);
-  if (!result.success) {
-    addSchemaIssues(problems, path, result.error, okSchema);
-    return undefined;
-  }
+  const result = parseWithSchema(problems, path, okSchema, okData);
+  if (!result.success) return undefined;
   const { loss, over } = result.data;
   const limit = /^\s*<(?!=)\s*(.*\S)\s*$/su.exec(loss)?.[1];
   const lossPath = [...path, 'loss'];
@@ -108,7 +101,7 @@ function planProbeOk(context: PlanContext, path: YamlPath, okData: unknown): Pla
     problems.add(lossPath, `'${loss}' is not an upper limit`, { expected: '"< 5%"' });
     return undefined;
   }
-  const ratio = problems.attempt(lossPath, () => evaluateParamExpression(parseExpression(limit), params));
+  const ratio = evaluateParamAt(context, lossPath, limit);
   if (ratio === undefined) return undefined;
   if (typeof ratio !== 'object' || ratio.dimension !== 'ratio' || !(ratio.value > 0) || ratio.value > 1) {
     problems.add(lossPath, `'${limit}' is not a valid loss limit`, {
@@ -120,8 +113,4 @@ function planProbeOk(context: PlanContext, path: YamlPath, okData: unknown): Pla
   const windowNs =
     over === undefined ? 0 : problems.attempt(overPath, () => evaluateDuration(parseExpression(over), params));
   return windowNs === undefined ? undefined : { lossBelow: ratio.value, windowNs };
-}
-
-function asMap(value: unknown): Readonly<Record<string, unknown>> {
-  return isMap(value) ? value : {};
 }

@@ -1,11 +1,11 @@
+import type { Expression } from '../scenario/expression/ast.ts';
 import { ExpressionError } from '../scenario/expression/expression-error.ts';
 import { parseExpression, parseWindow } from '../scenario/expression/parse.ts';
-import { evaluateDuration, evaluateTime } from '../scenario/expression/time.ts';
-import type { TimeValue } from '../scenario/expression/time.ts';
+import { evaluateDuration, evaluateTime, type TimeValue } from '../scenario/expression/time.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedStep, PlannedWindow, WindowBoundary } from './plan.ts';
 import type { PlanContext } from './plan-context.ts';
-import { findStepSpan } from './steps/timed-step.ts';
+import { ambiguousBoundaryError, findStepSpan } from './steps/timed-step.ts';
 
 /** A window, with its step if it was expanded from `each step`. */
 export interface ExpandedWindow {
@@ -48,11 +48,9 @@ export class WindowResolver {
   /** Parses a point in time such as `bursts.end + 5s` or `20s`. */
   parseTimePoint(path: YamlPath, text: string): WindowBoundary | undefined {
     return this.#context.problems.attempt(path, () => {
-      const value = evaluateTime(parseExpression(text), this.#scope());
-      if (value.type !== 'span') return this.#toBoundary(value, 'start');
-      throw new ExpressionError(text.indexOf(value.of), `specify the start or the end of '${value.of}'`, {
-        expected: `${value.of}.start or ${value.of}.end`,
-      });
+      const value = this.#evaluate(parseExpression(text));
+      if (value.type === 'span') throw ambiguousBoundaryError(text, value.of);
+      return this.#toBoundary(value, 'start');
     });
   }
 
@@ -84,11 +82,11 @@ export class WindowResolver {
       }));
     }
     if (parsed.type === 'range') {
-      const from = this.#toBoundary(evaluateTime(parsed.from, this.#scope()), 'start');
-      const to = this.#toBoundary(evaluateTime(parsed.to, this.#scope()), 'end');
+      const from = this.#toBoundary(this.#evaluate(parsed.from), 'start');
+      const to = this.#toBoundary(this.#evaluate(parsed.to), 'end');
       return [{ step: null, window: { text, from, to } }];
     }
-    const value = evaluateTime(parsed.of, this.#scope());
+    const value = this.#evaluate(parsed.of);
     if (value.type !== 'span') {
       const id = value.type === 'edge' && value.of !== 'ready' ? value.of : (this.#steps[0]?.id ?? 'run');
       const found = value.type === 'edge' ? 'a point in time' : 'a duration';
@@ -100,8 +98,8 @@ export class WindowResolver {
     return [{ step: null, window: { text, from, to: this.#toBoundary(value, 'end') } }];
   }
 
-  #scope(): { params: PlanContext['params']; spanNames: ReadonlySet<string> } {
-    return { params: this.#context.params, spanNames: this.#spanNames };
+  #evaluate(expression: Expression): TimeValue {
+    return evaluateTime(expression, { params: this.#context.params, spanNames: this.#spanNames });
   }
 
   /** A bare name means the boundary on its side of the range: `a .. b` lasts from `a.start` to `b.end`. */
@@ -147,7 +145,8 @@ export class WindowResolver {
    */
   getKnownTimeNs(edge: WindowBoundary): number | undefined {
     if (edge.of === 'recovery' && edge.edge === 'start') {
-      return this.#steps.some(isRuntimeTimed) ? undefined : getLastStepEndNs(this.#steps) + edge.offsetNs;
+      const hasRuntimeTimedStep = this.#steps.some(({ latest }) => latest !== undefined);
+      return hasRuntimeTimedStep ? undefined : this.getLatestTimeNs(edge);
     }
     const span = findStepSpan(edge.of, this.#steps);
     if (span?.starts !== undefined) return undefined;
@@ -162,10 +161,6 @@ export class WindowResolver {
     const span = findStepSpan(of, this.#steps);
     return span && (span.latest ?? span)[edge === 'start' ? 'startNs' : 'endNs'] + offsetNs;
   }
-}
-
-function isRuntimeTimed({ latest }: PlannedStep): boolean {
-  return latest !== undefined;
 }
 
 /**

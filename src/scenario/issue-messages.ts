@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { unique } from '../collections/lists.ts';
 
 type RawIssue = z.core.$ZodRawIssue;
 
@@ -39,7 +40,7 @@ export function describeAlternatives(branches: readonly (readonly z.core.$ZodIss
     if (issue.code === 'invalid_type') return toYamlTypeName(issue.expected);
     return issue.code === 'invalid_format' ? FORMAT_NAMES[issue.format] : undefined;
   });
-  return names.length === 0 || names.includes(undefined) ? undefined : [...new Set(names)].join(' or ');
+  return names.length === 0 || names.includes(undefined) ? undefined : unique(names).join(' or ');
 }
 
 function formatIssue(issue: RawIssue): string {

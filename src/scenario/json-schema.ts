@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { unique } from '../collections/lists.ts';
 
 interface JsonSchemaNode {
   readonly description?: string;
@@ -18,7 +19,7 @@ export function toJsonSchema(schema: z.ZodType): Record<string, unknown> {
 
 /** Returns the valid keys of the map at `path`, for suggestions. The list is empty if any key is allowed. */
 export function getKeysAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly string[] {
-  return [...new Set(getSchemasAt(schema, path).flatMap((candidate) => Object.keys(candidate.properties ?? {})))];
+  return unique(getSchemasAt(schema, path).flatMap((candidate) => Object.keys(candidate.properties ?? {})));
 }
 
 /** Returns the documentation of the key at `path`, if the schema has any. */

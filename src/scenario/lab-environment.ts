@@ -1,7 +1,6 @@
 import { ExpressionError } from './expression/expression-error.ts';
 import { suggestName } from './suggest-name.ts';
-import { evaluateParamText, formatParamValue, resolveParams } from './params.ts';
-import type { Params, ParamOverrides } from './params.ts';
+import { evaluateParamText, formatParamValue, resolveParams, type Params, type ParamOverrides } from './params.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import type { Scenario } from './read-scenario.ts';
 

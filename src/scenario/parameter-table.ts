@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { unique } from '../collections/lists.ts';
 import { toJsonSchema } from './json-schema.ts';
 
 /** Formats the parameters of a fault, observer or probe, including nested ones, as the lines of a Markdown table. */
@@ -42,8 +43,9 @@ function listParameters(schema: unknown, prefix = ''): readonly ParameterRow[] {
     const name = prefix + key;
     const about = property.description ?? '';
     if (property.not !== undefined) return [{ name, value: 'not allowed', about }];
-    const maps = [property, ...(property.anyOf ?? [])].filter((item) => item.properties !== undefined);
-    const value = [...new Set([property, ...(property.anyOf ?? [])].map(describeValue))].filter((text) => text !== '');
+    const alternatives = [property, ...(property.anyOf ?? [])];
+    const maps = alternatives.filter((item) => item.properties !== undefined);
+    const value = unique(alternatives.map(describeValue)).filter((text) => text !== '');
     return [{ name, value: value.join(' or '), about }, ...maps.flatMap((map) => listParameters(map, `${name}.`))];
   });
 }

@@ -1,8 +1,10 @@
+import { mapValues } from '../collections/map-values.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { evaluateParamExpression } from './expression/type-check.ts';
 import { ExpressionError } from './expression/expression-error.ts';
 import { parseExpression } from './expression/parse.ts';
 import type { ParamValue } from './expression/scope.ts';
+import { isMap } from './is-map.ts';
 import { didYouMean, suggestName } from './suggest-name.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import { dimensionExamples, formatQuantity, convertToUnit, parseQuantity } from './quantity-format.ts';
@@ -89,10 +91,8 @@ export function substituteParams(problems: ProblemCollector, path: YamlPath, val
   if (Array.isArray(value)) {
     return value.map((item, index) => substituteParams(problems, [...path, index], item, params));
   }
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, substituteParams(problems, [...path, key], item, params)]),
-  );
+  if (!isMap(value)) return value;
+  return mapValues(value, (item, key) => substituteParams(problems, [...path, key], item, params));
 }
 
 /**
@@ -119,21 +119,20 @@ export function evaluateParamText(text: string, params: Params): ParamValue {
  * @throws ExpressionError
  */
 function evaluateWithHints(text: string, params: Params): ParamValue {
+  const dollarHint = 'write $$ for a literal dollar sign';
   // Report unknown names first. For a shell command, that is more helpful than a syntax error.
   for (const match of text.matchAll(/(?<!\$)\$([A-Za-z_][\w-]*)/gu)) {
     const [reference, name = ''] = match;
     if (params.has(name) || params.has(name.replace(/-.*$/su, ''))) continue;
     const near = suggestName(name, params.keys());
-    const hint = 'write $$ for a literal dollar sign';
-    throw new ExpressionError(match.index, `unknown parameter '${reference}'`, {
-      ...(near === undefined ? { hint } : { near: `$${near}` }),
-    });
+    const details = near === undefined ? { hint: dollarHint } : { near: `$${near}` };
+    throw new ExpressionError(match.index, `unknown parameter '${reference}'`, details);
   }
   try {
     return evaluateParamText(text, params);
   } catch (error) {
     if (!(error instanceof ExpressionError) || error.near !== undefined) throw error;
-    const { offset, message, expected, hint = 'write $$ for a literal dollar sign' } = error;
+    const { offset, message, expected, hint = dollarHint } = error;
     throw new ExpressionError(offset, message, { expected, hint });
   }
 }

@@ -1,12 +1,8 @@
-import { ChaosError } from '../errors/chaos-error.ts';
-import type { Problem } from '../errors/chaos-error.ts';
-import { ExpressionError } from './expression/expression-error.ts';
-import { toParamRejection, type ParamRejection, type ParamRejectionInput } from './rejection.ts';
+import { ChaosError, type Problem } from '../errors/chaos-error.ts';
+import { ExpressionError, type ProblemDetails } from './expression/expression-error.ts';
+import { toParamRejection, type ParamRejectionInput } from './rejection.ts';
 import type { YamlDocument, YamlPath } from './yaml.ts';
 import { formatCount } from './format-count.ts';
-
-/** The optional details of a problem message. */
-export type ProblemDetails = Pick<ParamRejection, 'expected' | 'near' | 'hint'>;
 
 /** Collects the problems in a file, so that the user sees all of them at once. */
 export class ProblemCollector {
@@ -38,9 +34,9 @@ export class ProblemCollector {
     this.#problems.push({
       position,
       message,
-      ...(expected === undefined ? {} : { expected }),
-      ...(near === undefined ? {} : { near }),
-      ...(hint === undefined ? {} : { hint }),
+      ...(expected !== undefined && { expected }),
+      ...(near !== undefined && { near }),
+      ...(hint !== undefined && { hint }),
     });
   }
 

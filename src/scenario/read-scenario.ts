@@ -1,12 +1,9 @@
 import { rejectForeignFile } from './foreign-file.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import { checkScenarioRules } from './rules.ts';
-import { scenarioSchema } from './schema.ts';
-import type { ScenarioData } from './schema.ts';
-import { addSchemaIssues } from './schema-problems.ts';
-import { readYaml } from './yaml.ts';
-import type { YamlDocument } from './yaml.ts';
-import { USER_ERROR_MESSAGES } from './issue-messages.ts';
+import { scenarioSchema, type ScenarioData } from './schema.ts';
+import { parseWithSchema } from './schema-problems.ts';
+import { readYaml, type YamlDocument } from './yaml.ts';
 
 /** A scenario file that matches the schema. Its names and expressions are resolved later, by the plan. */
 export interface Scenario {
@@ -33,8 +30,7 @@ export function readScenario(text: string, file: string): Scenario {
   const document = readYaml(text, file);
   const problems = new ProblemCollector(document);
   rejectLabFile(problems);
-  const result = scenarioSchema.safeParse(document.value, USER_ERROR_MESSAGES);
-  if (!result.success) addSchemaIssues(problems, [], result.error, scenarioSchema);
+  parseWithSchema(problems, [], scenarioSchema, document.value);
   problems.throwIfAny();
   const data = scenarioSchema.parse(document.value);
   checkScenarioRules(data, problems);

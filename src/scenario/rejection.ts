@@ -1,17 +1,13 @@
+import type { ProblemDetails } from './expression/expression-error.ts';
 import { suggestName } from './suggest-name.ts';
 import type { YamlPath } from './yaml.ts';
 
 /** Explains why parameters are invalid, and which one is the cause. */
-export interface ParamRejection {
+export interface ParamRejection extends ProblemDetails {
   /** Describes the problem and names the offending value. */
   readonly message: string;
   /** The path of the invalid parameter. Defaults to the whole map, for example if a key is missing. */
   readonly path?: YamlPath;
-  readonly expected?: string | undefined;
-  /** The closest valid name. */
-  readonly near?: string | undefined;
-  /** How to fix the problem. */
-  readonly hint?: string | undefined;
 }
 
 /**

@@ -1,10 +1,8 @@
 import { findSynonym } from './foreign-keys.ts';
 import type { ProblemCollector } from './problem-collector.ts';
-import { expectForms, measureForms } from './schema-check.ts';
-import type { ExpectData, MeasureData } from './schema-check.ts';
+import { expectForms, measureForms, type ExpectData, type MeasureData } from './schema-check.ts';
 import type { ScenarioData } from './schema.ts';
-import { stepKeys } from './schema-step.ts';
-import type { StepData } from './schema-step.ts';
+import { stepKeys, type StepData } from './schema-step.ts';
 import { addUnknownKey, normalizeKey } from './schema-problems.ts';
 import type { YamlPath } from './yaml.ts';
 
@@ -86,14 +84,10 @@ function checkStep(problems: ProblemCollector, path: YamlPath, rawStep: StepData
     requireOneKind(problems, [...path, 'faults', index], Object.keys(fault), 'fault');
   }
   if (step.act === undefined) requireExactlyOne(problems, path, step, ['for', 'until'], 'the step has no duration');
-  else
-    forbidKeys(
-      problems,
-      path,
-      step,
-      ['for', 'until', 'flap', 'times', 'every', 'guard'],
-      "an 'act' step ends when its command exits",
-    );
+  else {
+    const timingKeys = ['for', 'until', 'flap', 'times', 'every', 'guard'];
+    forbidKeys(problems, path, step, timingKeys, "an 'act' step ends when its command exits");
+  }
   if (step.times === undefined && step.every !== undefined) {
     problems.addAtKey([...path, 'every'], "'every' needs 'times'");
   }
@@ -152,13 +146,11 @@ function checkExpectation(problems: ProblemCollector, path: YamlPath, expect: Ex
     .flat()
     .filter((key) => !allowedKeys.includes(key));
   forbidKeys(problems, path, expect, forbiddenKeys, `'${form}' accepts ${allowedKeys.join(', ')}`);
-  const requiredKeys =
-    form === 'eventually' || form === 'back' ? (['of', 'within'] as const) : form === 'that' ? (['at'] as const) : [];
+  const requiredKeys = (['of', 'within', 'at'] as const).filter((key) => allowedKeys.includes(key));
   for (const key of requiredKeys) {
-    if (expect[key] === undefined) {
-      const expected = key === 'within' ? 'a duration such as 5s' : 'a point in time such as STEP.end';
-      problems.add([...path, form], `'${form}' needs '${key}'`, { expected });
-    }
+    if (expect[key] !== undefined) continue;
+    const expected = key === 'within' ? 'a duration such as 5s' : 'a point in time such as STEP.end';
+    problems.add([...path, form], `'${form}' needs '${key}'`, { expected });
   }
 }
 

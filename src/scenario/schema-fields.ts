@@ -34,15 +34,11 @@ function expressionField(description: string, example: string): z.ZodType<string
     });
 }
 
-/** For example `gw.masters <= 1 and not users-a.ok`. */
 export const conditionField: z.ZodType<string> = expressionField('a condition', 'gw.masters <= 1');
 /** The expression of a measure that reads a value. */
 export const valueField: z.ZodType<string> = expressionField('an expression over signals', 'gw.masters');
-/** For example `bursts + 20s`. */
 export const timePointField: z.ZodType<string> = expressionField('a point in time', 'STEP + 20s, STEP.start, 20s');
-/** For example `4 * $advert`. */
 export const durationField: z.ZodType<string> = expressionField('a duration', '20ms or 4 * $advert');
-/** For example `bursts + 10s` or `each step`. */
 export const windowField: z.ZodType<string> = expressionField('a window', 'run, STEP + 10s, each step');
 /** For example `lossy` (a variant) or `$loss > 10%`. */
 export const onlyField: z.ZodType<string> = expressionField('a variant name or a condition', '$loss > 10%');

@@ -1,10 +1,11 @@
 import type { z } from 'zod';
+import { unique } from '../collections/lists.ts';
 import { suggestKey } from './foreign-keys.ts';
 import { suggestName } from './suggest-name.ts';
-import type { ProblemDetails, ProblemCollector } from './problem-collector.ts';
+import type { ProblemCollector } from './problem-collector.ts';
 import { getDescriptionAt, getKeysAt } from './json-schema.ts';
 import type { YamlPath } from './yaml.ts';
-import { describeAlternatives, toYamlTypeName } from './issue-messages.ts';
+import { describeAlternatives, toYamlTypeName, USER_ERROR_MESSAGES } from './issue-messages.ts';
 
 type SchemaIssue = z.core.$ZodIssue;
 
@@ -12,18 +13,19 @@ type SchemaIssue = z.core.$ZodIssue;
 const RESERVED_KEYS: readonly string[] = ['variants', 'compare'];
 
 /**
- * Converts zod issues to problems with positions in the YAML file. `base` is the path of the validated value.
+ * Validates the value at `path`, and reports each zod issue as a problem with its position in the YAML file.
  * @param extraKeys Keys that the caller removed from the map before validation. They are used for suggestions.
  */
-export function addSchemaIssues(
+export function parseWithSchema<T>(
   problems: ProblemCollector,
-  base: YamlPath,
-  error: z.ZodError,
-  schema: z.ZodType,
+  path: YamlPath,
+  schema: z.ZodType<T>,
+  value: unknown,
   extraKeys: readonly string[] = [],
-): void {
-  const reporter = new IssueReporter(problems, base, schema, extraKeys);
-  reporter.addAll(error.issues, []);
+): z.ZodSafeParseResult<T> {
+  const result = schema.safeParse(value, USER_ERROR_MESSAGES);
+  if (!result.success) new IssueReporter(problems, path, schema, extraKeys).addAll(result.error.issues, []);
+  return result;
 }
 
 /** Reports a key that is not in `validKeys`, and suggests a replacement. */
@@ -145,13 +147,13 @@ class IssueReporter {
     const types = issue.errors
       .flat()
       .flatMap((branchIssue) => ('expected' in branchIssue ? [toYamlTypeName(branchIssue.expected)] : []));
-    this.#addTypeProblem([...this.#basePath, ...subPath], [...new Set(types)]);
+    this.#addTypeProblem([...this.#basePath, ...subPath], unique(types));
   }
 
   #addTypeProblem(path: YamlPath, expected: readonly string[]): void {
     const { document } = this.#problems;
     const expectedType = expected.join(' or ');
-    if (!document.has(path)) this.#addMissingKey(path, { expected: expectedType });
+    if (!document.has(path)) this.#addMissingKey(path, expectedType);
     else {
       const isText = expectedType.includes('a string');
       const yamlHint = isText ? document.hintFor(path) : undefined;
@@ -175,15 +177,15 @@ class IssueReporter {
 
   #addMessage(path: YamlPath, issue: SchemaIssue): void {
     const missing: unknown = issue.code === 'custom' ? issue.params?.['missing'] : undefined;
-    if (typeof missing === 'string') this.#addMissingKey(path, { expected: missing });
+    if (typeof missing === 'string') this.#addMissingKey(path, missing);
     else this.#problems.add(path, issue.message, { hint: this.#problems.document.hintFor(path) });
   }
 
-  #addMissingKey(path: YamlPath, extra: ProblemDetails): void {
+  #addMissingKey(path: YamlPath, expected: string): void {
     const key = String(path.at(-1));
     const about = getDescriptionAt(this.#schema, path.slice(this.#basePath.length));
     const hint = about === undefined ? undefined : `add '${key}': ${about}`;
-    this.#problems.add(path, `'${key}' is missing`, { hint, ...extra });
+    this.#problems.add(path, `'${key}' is missing`, { hint, expected });
   }
 
   #describeActual(path: YamlPath): string {

@@ -247,7 +247,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     z.strictObject({
       about: z.string().optional(),
       params: z.record(z.string(), paramValueField).optional(),
-      env: z.record(z.string(), paramValueField).optional(),
+      env: envSchema,
     }),
   ).optional(),
   sweep: z

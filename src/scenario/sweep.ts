@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { parseRange } from './expression/parse.ts';
 import { ExpressionError } from './expression/expression-error.ts';
@@ -80,7 +81,7 @@ export function parseSeeds(text: string, code: 'invalid' | 'usage' = 'invalid'):
     if (to - from >= MAX_SWEEP_RUNS) throw new ChaosError(code, `'${part}': too many seeds`);
     return Array.from({ length: to - from + 1 }, (_, i) => from + i);
   });
-  return [...new Set(seeds)];
+  return unique(seeds);
 }
 
 function toSeedText(value: unknown): string {
@@ -117,11 +118,11 @@ function parseAxis(
   if (Array.isArray(input)) {
     if (input.length === 0) problems.add(path, 'the list of sweep values must not be empty');
     return input.flatMap((item: unknown, index) => {
+      const valuePath = [...path, index];
       if (typeof item !== 'string' && typeof item !== 'number' && typeof item !== 'boolean') {
-        problems.add([...path, index], 'expected a single value such as 30%, 5 or fast');
+        problems.add(valuePath, 'expected a single value such as 30%, 5 or fast');
         return [];
       }
-      const valuePath = [...path, index];
       return read(getSourceText(scenario.document, valuePath, String(item)), valuePath) ?? [];
     });
   }

@@ -49,7 +49,7 @@ export function count(bounds: QuantityBounds = {}): z.ZodType<number> {
       type: ['integer', 'string'],
       pattern: '\\$',
       minimum: bounds.min ?? 0,
-      ...maximum(bounds),
+      ...(bounds.max !== undefined && { maximum: bounds.max }),
     })
     .transform((input, context) => {
       const value = resolveQuantity(input, 'count', context);
@@ -97,11 +97,9 @@ function resolveQuantity(input: unknown, dimension: Dimension, context: z.Refine
   const found = readInput(input, context, expected);
   if (found === undefined) return undefined;
   if (found.dimension === dimension) return found.value;
-  const missingUnit = found.dimension === 'count' ? `${found.text} has no unit` : undefined;
-  addError(
-    context,
-    `expected ${expected}; ${missingUnit ?? `${found.text} is ${dimensionExamples[found.dimension].replace(/ such as .*/, '')}`}`,
-  );
+  const actual =
+    found.dimension === 'count' ? 'has no unit' : `is ${dimensionExamples[found.dimension].replace(/ such as .*/, '')}`;
+  addError(context, `expected ${expected}; ${found.text} ${actual}`);
   return undefined;
 }
 
@@ -139,10 +137,6 @@ function checkBounds(value: number, dimension: Dimension, bounds: QuantityBounds
   if (value < min) return addError(context, `${format(value)} is too small (minimum ${format(min)})`);
   if (value > max) return addError(context, `${format(value)} is too large (maximum ${format(max)})`);
   return value;
-}
-
-function maximum(bounds: QuantityBounds): { readonly maximum?: number } {
-  return bounds.max === undefined ? {} : { maximum: bounds.max };
 }
 
 /** Returns zod's NEVER, typed as the number that the caller would have returned. */

@@ -12,17 +12,16 @@ export function rejectUnsupportedFeatures(scenario: Scenario): void {
   const report = (path: YamlPath, feature: string): void => {
     problems.addAtKey(path, `${feature} is not supported in this version`);
   };
-  for (const [index, step] of (data.timeline ?? []).entries()) {
-    if (isVariantName(step.only)) report(['timeline', index, 'only'], "'only' with a variant name");
-  }
+  const reportVariantName = (path: YamlPath, only: string | undefined): void => {
+    if (isVariantName(only)) report([...path, 'only'], "'only' with a variant name");
+  };
+  for (const [index, { only }] of (data.timeline ?? []).entries()) reportVariantName(['timeline', index], only);
   for (const [name, measure] of Object.entries(data.measure ?? {})) {
     if (measure.of !== undefined && measure.convergence === undefined)
       report(['measure', name, 'of'], "'of' in a measure other than 'convergence'");
-    if (isVariantName(measure.only)) report(['measure', name, 'only'], "'only' with a variant name");
+    reportVariantName(['measure', name], measure.only);
   }
-  for (const [index, expect] of (data.expect ?? []).entries()) {
-    if (isVariantName(expect.only)) report(['expect', index, 'only'], "'only' with a variant name");
-  }
+  for (const [index, { only }] of (data.expect ?? []).entries()) reportVariantName(['expect', index], only);
   if (data.variants !== undefined) report(['variants'], "'variants'");
   if (data.compare !== undefined) report(['compare'], "'compare'");
   if (data.needs?.images !== undefined) report(['needs', 'images'], "'needs.images'");

@@ -107,16 +107,10 @@ function explainColonWithoutSpace(text: string, lineStart: number): YamlErrorExp
   );
   if (match === null) return undefined;
   const [, indent = '', key = '', colon, value = ''] = match;
-  return {
-    offset: start + indent.length,
-    message:
-      colon !== undefined
-        ? `'${key}' is followed by a non-ASCII colon ('${colon}')`
-        : /^\s/u.test(value)
-          ? `'${key}:' is followed by a special space character, such as a no-break space`
-          : `'${key}:${value}' has no space after its colon`,
-    hint: `write ${key}: ${value.trim()}`,
-  };
+  let message = `'${key}:${value}' has no space after its colon`;
+  if (colon !== undefined) message = `'${key}' is followed by a non-ASCII colon ('${colon}')`;
+  else if (/^\s/u.test(value)) message = `'${key}:' is followed by a special space character, such as a no-break space`;
+  return { offset: start + indent.length, message, hint: `write ${key}: ${value.trim()}` };
 }
 
 /** Returns the offset of an opening quote that is never closed. */

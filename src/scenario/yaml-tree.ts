@@ -1,5 +1,4 @@
-import { EVENT_ID, SCALAR_STYLE, getScalarValue, parseEvents } from 'js-yaml';
-import type { Event, ScalarEvent } from 'js-yaml';
+import { EVENT_ID, SCALAR_STYLE, getScalarValue, parseEvents, type Event, type ScalarEvent } from 'js-yaml';
 import { getDecimalCommaHint } from './quantity-format.ts';
 import { resolvePlainScalar } from './yaml-node.ts';
 import type { YamlMapping, YamlNode, YamlScalar, YamlSequence, YamlNodeRef } from './yaml-node.ts';
@@ -31,6 +30,9 @@ export function parseYamlTree(text: string, options: YamlTreeOptions): YamlNodeR
   if (events.length === 0) throw new YamlParseError(0, 'the file is empty');
   return new YamlTreeBuilder(text, events, options).readDocument();
 }
+
+/** The parser's `style` of a list or map in brackets, such as `[a, b]`. */
+const FLOW_STYLE = 2;
 
 interface YamlAnchor {
   /** Undefined while the node is still being read. An alias to it would then be a cycle. */
@@ -76,7 +78,7 @@ class YamlTreeBuilder {
       case EVENT_ID.SEQUENCE: {
         const anchor = this.#registerAnchor(event);
         this.#checkTag(event, ['!!seq']);
-        const flow = inFlow || event.style === 2;
+        const flow = inFlow || event.style === FLOW_STYLE;
         const node: YamlSequence = { type: 'sequence', items: [], inFlow: flow };
         let size = 1;
         while (this.#events[this.#eventIndex]?.type !== EVENT_ID.POP) {
@@ -89,7 +91,7 @@ class YamlTreeBuilder {
       case EVENT_ID.MAPPING: {
         const anchor = this.#registerAnchor(event);
         this.#checkTag(event, ['!!map']);
-        const flow = inFlow || event.style === 2;
+        const flow = inFlow || event.style === FLOW_STYLE;
         const node: YamlMapping = {
           type: 'mapping',
           entries: new Map(),
@@ -218,7 +220,7 @@ class YamlTreeBuilder {
       plain,
       inFlow,
     };
-    return this.#finishNode(node, offset, anchor, 1, false);
+    return this.#finishNode(node, offset, anchor, 1);
   }
 
   #registerAnchor(event: { readonly anchorStart: number; readonly anchorEnd: number }): YamlAnchor | undefined {
@@ -228,8 +230,9 @@ class YamlTreeBuilder {
     return anchor;
   }
 
-  #finishNode(node: YamlNode, offset: number, anchor: YamlAnchor | undefined, size: number, pop = true): YamlNodeRef {
-    if (pop) this.#eventIndex += 1;
+  #finishNode(node: YamlNode, offset: number, anchor: YamlAnchor | undefined, size: number): YamlNodeRef {
+    // Skip the event that closes a list or a map.
+    if (node.type !== 'scalar') this.#eventIndex += 1;
     if (anchor !== undefined) anchor.node = node;
     this.#nodeCounts.set(node, size);
     return { offset, node };

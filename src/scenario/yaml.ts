@@ -1,6 +1,5 @@
 import { YAMLException } from 'js-yaml';
-import { ChaosError } from '../errors/chaos-error.ts';
-import type { SourcePosition } from '../errors/chaos-error.ts';
+import { ChaosError, type SourcePosition } from '../errors/chaos-error.ts';
 import { formatQuantity } from './quantity-format.ts';
 import { parseYamlTree, YamlParseError } from './yaml-tree.ts';
 import type { YamlEntry, YamlNode, YamlNodeRef } from './yaml-node.ts';
@@ -107,22 +106,18 @@ class LineIndex {
 }
 
 class TreeDocument implements YamlDocument {
+  readonly file: string;
+  readonly text: string;
   readonly value: unknown;
   readonly root: YamlNodeRef;
   readonly #lines: LineIndex;
 
   constructor(lines: LineIndex, root: YamlNodeRef) {
     this.#lines = lines;
+    this.file = lines.file;
+    this.text = lines.source;
     this.root = root;
     this.value = toValue(root.node, new Map());
-  }
-
-  get file(): string {
-    return this.#lines.file;
-  }
-
-  get text(): string {
-    return this.#lines.source;
   }
 
   positionOf(path: YamlPath, part: 'key' | 'value' = 'value'): SourcePosition {

@@ -1,20 +1,19 @@
+import { unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import type { FaultKind } from '../../fault/fault.ts';
-import type { FaultTarget, PlannedFault } from '../../fault/planned-fault.ts';
+import { getPossibleTargets, type FaultTarget, type PlannedFault } from '../../fault/planned-fault.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
-import { oppositeDirection, type Direction, type DesiredEffect } from '../../desired-state/desired-effect.ts';
+import { oppositeDirection, type DesiredEffect, type WireDirection } from '../../desired-state/desired-effect.ts';
 import { iterateActiveSteps, findConcurrentSets } from '../steps/concurrent-steps.ts';
 import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
 import { Reachability, type BlockedDirection, type DisconnectedGroup } from './reachability.ts';
-import { getPossibleTargets } from '../../fault/planned-fault.ts';
 
 /** The effects that a fault can have on one direction of a link, most severe first. */
-export const LINK_EFFECTS = ['cut', 'impaired', 'sent into', 'joined'] as const;
+const LINK_EFFECTS = ['cut', 'impaired', 'sent into', 'joined'] as const;
 export type LinkEffect = (typeof LINK_EFFECTS)[number];
 
-export interface AffectedDirection {
-  readonly link: string;
-  readonly direction: Direction;
+export interface AffectedDirection extends WireDirection {
   readonly effects: readonly LinkEffect[];
   /** The step names. Repetitions of a step appear once. */
   readonly steps: readonly string[];
@@ -36,9 +35,7 @@ export interface BlastRadius {
 }
 
 /** One effect of a fault on one link direction. */
-interface DirectionImpact {
-  readonly link: string;
-  readonly direction: Direction;
+interface DirectionImpact extends WireDirection {
   readonly effect: LinkEffect;
   /** If set, only frames from these MAC addresses are cut. */
   readonly sources?: readonly string[];
@@ -59,20 +56,18 @@ export function computeBlastRadius(
     }
   }
   const reachability = new Reachability(topology);
-  const getImpacts = (fault: PlannedFault, target: FaultTarget): readonly DirectionImpact[] =>
-    findImpacts(fault, target, faults[fault.kind], topology);
+  const getImpacts: ImpactFinder = (fault, target) => findImpacts(fault, target, faults[fault.kind], topology);
   let worst: BlastRadius['worst'] = null;
   let maxDisconnectedPairs = 0;
+  let largestSet: readonly string[] = [];
   for (const set of concurrentSets.values()) {
-    const found = findSevered(set, reachability, getImpacts);
-    if (found.pairs <= maxDisconnectedPairs) continue;
-    maxDisconnectedPairs = found.pairs;
-    worst = { steps: getStepNames(set), severed: found.severed };
-  }
-  const largestSet = [...concurrentSets.values()].reduce<readonly string[]>((best, set) => {
     const names = getStepNames(set);
-    return names.length > best.length ? names : best;
-  }, []);
+    if (names.length > largestSet.length) largestSet = names;
+    const { pairs, severed } = findSevered(set, reachability, getImpacts);
+    if (pairs <= maxDisconnectedPairs) continue;
+    maxDisconnectedPairs = pairs;
+    worst = { steps: names, severed };
+  }
   return {
     directions: findAffectedDirections(steps, topology, getImpacts),
     nodes: findAffectedNodes(steps, topology),
@@ -83,7 +78,7 @@ export function computeBlastRadius(
 
 /** `cut[1]` and `cut[2]` are repetitions of one step in the scenario. */
 function getStepNames(steps: readonly PlannedStep[]): readonly string[] {
-  return [...new Set(steps.map(({ id }) => id.replace(/\[\d+\]$/u, '')))];
+  return unique(steps.map(({ id }) => id.replace(/\[\d+\]$/u, '')));
 }
 
 type ImpactFinder = (fault: PlannedFault, target: FaultTarget) => readonly DirectionImpact[];
@@ -93,27 +88,21 @@ function findSevered(
   reachability: Reachability,
   getImpacts: ImpactFinder,
 ): ReturnType<Reachability['without']> {
-  const all = steps.flatMap((step) => step.faults);
-  let blocked: readonly BlockedDirection[] = all
-    .filter(({ live }) => live === undefined)
-    .flatMap((fault) => filterCuts(getImpacts(fault, fault.target)));
-  let found = reachability.without(blocked);
+  const faults = steps.flatMap((step) => step.faults);
+  const fixedFaults = faults.filter(({ live }) => live === undefined);
+  const blocked = fixedFaults.flatMap((fault) => filterCuts(getImpacts(fault, fault.target)));
+  let worst = { blocked, result: reachability.without(blocked) };
   // These faults get their target from a signal at run time. Only one of the possible targets is chosen, so assume the
   // worst one.
-  for (const fault of all.filter(({ live }) => live !== undefined)) {
-    const options = getPossibleTargets(fault).map((target) => {
-      const together = [...blocked, ...filterCuts(getImpacts(fault, target))];
-      return { together, result: reachability.without(together) };
-    });
-    const worst = options.reduce<(typeof options)[number] | undefined>(
-      (best, option) => (option.result.pairs > (best?.result.pairs ?? found.pairs) ? option : best),
-      undefined,
-    );
-    if (worst === undefined) continue;
-    blocked = worst.together;
-    found = worst.result;
+  for (const fault of faults.filter(({ live }) => live !== undefined)) {
+    const alreadyBlocked = worst.blocked;
+    for (const target of getPossibleTargets(fault)) {
+      const combined = [...alreadyBlocked, ...filterCuts(getImpacts(fault, target))];
+      const result = reachability.without(combined);
+      if (result.pairs > worst.result.pairs) worst = { blocked: combined, result };
+    }
   }
-  return found;
+  return worst.result;
 }
 
 function filterCuts(all: readonly DirectionImpact[]): readonly BlockedDirection[] {
@@ -182,10 +171,9 @@ function findAffectedDirections(
     for (const fault of step.faults) {
       for (const impact of getPossibleTargets(fault).flatMap((target) => getImpacts(fault, target))) {
         const key = `${impact.link} ${impact.direction}`;
-        const entry = found.get(key) ?? { effects: new Set(), steps: [] };
+        const entry = getOrCreate(found, key, () => ({ effects: new Set<LinkEffect>(), steps: [] }));
         entry.effects.add(impact.effect);
         entry.steps.push(step);
-        found.set(key, entry);
       }
     }
   }

@@ -1,3 +1,4 @@
+import { appendTo } from '../../collections/maps.ts';
 import type { AttachedLab, Topology } from '../../lab/topology.ts';
 
 /** The limitations that apply to every existing lab. */
@@ -20,12 +21,9 @@ export function describeAttachedLab({ attached }: Pick<Topology, 'attached'>): r
 /** Describes the limitations of this lab. Endpoints with the same reason share a line. */
 function describeLabLimitations({ limits }: AttachedLab): readonly string[] {
   const endpointsByMessage = new Map<string, string[]>();
-  for (const { end, bars: unsupportedFaults, why: reason } of limits) {
-    const message =
-      unsupportedFaults === 'all'
-        ? `faults are not supported: ${reason}`
-        : `delay, jitter and rate are not supported: ${reason}`;
-    endpointsByMessage.set(message, [...(endpointsByMessage.get(message) ?? []), end]);
+  for (const { end, bars, why: reason } of limits) {
+    const unsupported = bars === 'all' ? 'faults' : 'delay, jitter and rate';
+    appendTo(endpointsByMessage, `${unsupported} are not supported: ${reason}`, end);
   }
   return [...endpointsByMessage].map(([message, names]) => `${names.join(', ')}: ${message}`);
 }

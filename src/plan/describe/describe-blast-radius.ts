@@ -1,5 +1,5 @@
 import type { Topology } from '../../lab/topology.ts';
-import { LINK_EFFECTS, type BlastRadius, type LinkEffect, type AffectedDirection } from './blast-radius.ts';
+import type { BlastRadius, LinkEffect, AffectedDirection } from './blast-radius.ts';
 import type { DisconnectedGroup } from './reachability.ts';
 import { formatNodeDirection } from './describe-fault.ts';
 import { formatCount } from '../../scenario/format-count.ts';
@@ -24,16 +24,14 @@ export function describeBlastRadius(radius: BlastRadius, topology: Topology): re
   const { directions, nodes, concurrentSteps, worst } = radius;
   if (directions.length === 0 && nodes.length === 0) return [];
   const links = new Set(directions.map(({ link }) => link));
-  const affected = [
-    ...(links.size === 0
-      ? []
-      : [
-          `${formatFraction(links.size, topology.links.length, 'link')} (${formatFraction(directions.length, 2 * topology.links.length, 'direction')})`,
-        ]),
-    ...(nodes.length === 0
-      ? []
-      : [`${formatFraction(nodes.length, topology.nodes.length, 'node')}: ${formatNames(nodes)}`]),
-  ];
+  const affected: string[] = [];
+  if (links.size > 0) {
+    const linkCount = formatFraction(links.size, topology.links.length, 'link');
+    affected.push(`${linkCount} (${formatFraction(directions.length, 2 * topology.links.length, 'direction')})`);
+  }
+  if (nodes.length > 0) {
+    affected.push(`${formatFraction(nodes.length, topology.nodes.length, 'node')}: ${formatNames(nodes)}`);
+  }
   return [
     `faults affect ${affected.join(' and ')}`,
     ...describeLinks([...links], directions, topology),
@@ -56,8 +54,9 @@ function describeLinks(
     const link = topology.links.find((one) => one.id === id);
     const [first, second] = directions.filter((one) => one.link === id);
     if (link === undefined || first === undefined) return id;
-    const [one, other] = [formatEffects(first), second === undefined ? '' : formatEffects(second)];
-    if (one === other) return `${id} (${link.a.node} ↔ ${link.b.node}): ${one}`;
+    if (second !== undefined && formatEffects(first) === formatEffects(second)) {
+      return `${id} (${link.a.node} ↔ ${link.b.node}): ${formatEffects(first)}`;
+    }
     const affected = second === undefined ? [first] : [first, second];
     return `${id}: ${affected.map((direction) => `${formatNodeDirection(link, direction)} ${formatEffects(direction)}`).join('; ')}`;
   });
@@ -67,9 +66,7 @@ function describeLinks(
 
 /** Formats 'cut or impaired by steps ...'. */
 function formatEffects({ effects, steps }: AffectedDirection): string {
-  return `${LINK_EFFECTS.filter((effect) => effects.includes(effect))
-    .map((effect) => EFFECT_LABELS[effect])
-    .join(' or ')} by ${formatSteps(steps)}`;
+  return `${effects.map((effect) => EFFECT_LABELS[effect]).join(' or ')} by ${formatSteps(steps)}`;
 }
 
 function describeDisconnectedGroups(

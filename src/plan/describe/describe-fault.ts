@@ -1,7 +1,7 @@
+import { groupBy } from '../../collections/group-by.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
-import { endpointName } from '../../lab/topology.ts';
-import type { Topology, TopologyLink } from '../../lab/topology.ts';
+import { endpointName, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import { formatQuantity } from '../../scenario/units.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
@@ -41,9 +41,7 @@ function formatSlowerLinkNote(
 }
 
 function formatRandomPicks({ picked = [] }: PlannedFault): string {
-  const picks = picked.map(({ key, names, of }) => {
-    return `${key} ${names.join(', ')} picked from ${of}`;
-  });
+  const picks = picked.map(({ key, names, of }) => `${key} ${names.join(', ')} picked from ${of}`);
   return picks.length === 0 ? '' : ` (${picks.join('; ')})`;
 }
 
@@ -65,10 +63,7 @@ export function describeTarget(
     target.directions.every((direction) =>
       faultKind.getDesiredEffects(params, direction, '').some((desired) => desired.kind === 'carrier'),
     );
-  const links = new Map<string, WireDirection[]>();
-  for (const direction of target.directions) {
-    links.set(direction.link, [...(links.get(direction.link) ?? []), direction]);
-  }
+  const links = groupBy(target.directions, ({ link }) => link);
   const parts = [...links].map(([id, directions]) => {
     const link = topology.links.find((item) => item.id === id);
     if (link === undefined) return id;

@@ -1,18 +1,19 @@
+import { sumBy } from '../../collections/lists.ts';
+import { appendTo } from '../../collections/maps.ts';
 import { formatParamValue } from '../../scenario/params.ts';
 import { formatDuration } from '../../scenario/quantity-format.ts';
 import { describeAttachedLab } from './describe-attached.ts';
 import { computeBlastRadius } from './blast-radius.ts';
 import { describeBlastRadius } from './describe-blast-radius.ts';
 import { formatWindowBoundary } from './format-window-boundary.ts';
-import { allKinds } from '../kinds.ts';
-import type { PluginKinds } from '../kinds.ts';
-import type { Plan, PlannedCheck, PlannedStep } from '../plan.ts';
+import { allKinds, type PluginKinds } from '../kinds.ts';
+import type { MeasureForm, Plan, PlannedCheck, PlannedStep, WindowBoundary } from '../plan.ts';
 import { describeRoundTrips } from './round-trip.ts';
 import { formatCount } from '../../scenario/format-count.ts';
 import { formatConditions } from '../conditions.ts';
 
 /** The label for each form of measure. The caller appends the time window or the point in time. */
-const MEASURE_LABELS: Readonly<Record<Plan['measures'][number]['form'], (text: string) => string>> = {
+const MEASURE_LABELS: Readonly<Record<MeasureForm, (text: string) => string>> = {
   time: (text) => `total time with ${formatAsState(text)}, during`,
   count: (text) => `how often ${text} becomes true or changes, during`,
   longest: (text) => `longest period with ${formatAsState(text)}, during`,
@@ -33,33 +34,23 @@ export function describePlan(plan: Plan, kinds: PluginKinds = allKinds): string 
 export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): readonly string[] {
   const { topology } = plan;
   const lab = `${topology.name}: ${formatCount(topology.nodes.length, 'node')}, ${formatCount(topology.links.length, 'link')} (${topology.file})`;
+  const params = Object.entries(plan.params).map(([name, value]) => `${name}=${formatParamValue(value)}`);
+  const settled =
+    plan.settled.length === 0 ? '' : `must be true at the end of the run: ${formatConditions(plan.settled)}`;
   return [
     `${plan.name}, seed ${plan.seed}${plan.about === '' ? '' : `: ${plan.about.trim()}`}`,
     ...formatSection('lab', [lab]),
     ...formatSection('attached', describeAttachedLab(topology)),
-    ...formatSection('params', [
-      Object.entries(plan.params)
-        .map(([name, value]) => `${name}=${formatParamValue(value)}`)
-        .join(' '),
-    ]),
+    ...formatSection('params', [params.join(' ')]),
     ...formatSection('observe', [formatKinds(plan.observers)]),
     ...formatSection('probes', [formatKinds(plan.probes)]),
     ...formatSection('ready', [describeReady(plan)]),
     ...formatSection('timeline', plan.steps.length === 0 ? ['no faults'] : describeSteps(plan.steps, kinds)),
     ...formatSection('impact', describeBlastRadius(computeBlastRadius(plan.steps, topology, kinds), topology)),
     ...formatSection('recovery', [describeRecovery(plan)]),
-    ...formatSection(
-      'settled',
-      plan.settled.length === 0 ? [] : [`must be true at the end of the run: ${formatConditions(plan.settled)}`],
-    ),
+    ...formatSection('settled', [settled]),
     ...formatSection('measure', describeMeasures(plan)),
-    ...formatSection(
-      'expect',
-      plan.checks.map(
-        (check) =>
-          `${check.name}: ${describeCheck(check)}${check.known === null ? '' : ` (expected failure: ${check.known})`}`,
-      ),
-    ),
+    ...formatSection('expect', plan.checks.map(formatCheckLine)),
     ...formatSection('time', [describeDuration(plan)]),
   ];
 }
@@ -72,8 +63,7 @@ function describeMeasures({ measures }: Plan): readonly string[] {
   const windows = new Map<string, string[]>();
   for (const { name, form, text, window } of measures) {
     const [base = name] = name.split('[');
-    const label = `${base}: ${MEASURE_LABELS[form](text)} `;
-    windows.set(label, [...(windows.get(label) ?? []), window.text]);
+    appendTo(windows, `${base}: ${MEASURE_LABELS[form](text)} `, window.text);
   }
   return [...windows].map(([label, texts]) => `${label}${texts.join(', ')}`);
 }
@@ -104,7 +94,7 @@ function formatStepTime({ starts, ends, startNs, endNs }: PlannedStep): string {
     return `+${formatDuration(startNs)} .. +${formatDuration(endNs)}${limitSuffix}`;
   }
   const offset = startNs === 0 ? '' : ` + ${formatDuration(startNs)}`;
-  const from = starts.type === 'when' ? 'triggered' : `${formatWindowBoundary(starts, formatDuration)}${offset}`;
+  const from = starts.type === 'when' ? 'triggered' : `${formatBoundary(starts)}${offset}`;
   return `${from}, for ${formatDuration(endNs - startNs)}${limitSuffix}`;
 }
 
@@ -113,7 +103,7 @@ function describeTriggers({ starts, ends, guard }: PlannedStep): readonly string
   if (starts?.type === 'when') {
     const { conditions, holdNs, armed, atMostNs } = starts;
     lines.push(
-      `starts when this is true${formatHold(holdNs)}: ${formatConditions(conditions)}; checked from ${formatWindowBoundary(armed, formatDuration)} for at most ${formatDuration(atMostNs)}`,
+      `starts when this is true${formatHold(holdNs)}: ${formatConditions(conditions)}; checked from ${formatBoundary(armed)} for at most ${formatDuration(atMostNs)}`,
     );
   }
   if (ends?.type === 'condition') {
@@ -125,7 +115,7 @@ function describeTriggers({ starts, ends, guard }: PlannedStep): readonly string
       `guard ${guard.name} ${then} when this is true${formatHold(guard.holdNs)}: ${formatConditions(guard.conditions)}`,
     );
   }
-  if (ends?.type === 'edge') lines.push(`ends at ${formatWindowBoundary(ends, formatDuration)}`);
+  if (ends?.type === 'edge') lines.push(`ends at ${formatBoundary(ends)}`);
   return lines;
 }
 
@@ -135,7 +125,7 @@ function describeFlapping({ startNs, endNs, active }: PlannedStep): readonly str
   const lengths = active.slice(0, -1).map(({ fromNs, toNs }) => toNs - fromNs);
   const [minNs, maxNs] = [Math.min(...lengths), Math.max(...lengths)];
   if (lengths.length > 0 && minNs !== maxNs) {
-    const activeNs = active.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
+    const activeNs = sumBy(active, ({ fromNs, toNs }) => toNs - fromNs);
     return [
       `flapping: ${formatCount(active.length, 'time')}, on for ${formatDuration(roundToMs(minNs))} to ${formatDuration(roundToMs(maxNs))}, ${formatDuration(roundToMs(activeNs))} in total`,
     ];
@@ -143,6 +133,10 @@ function describeFlapping({ startNs, endNs, active }: PlannedStep): readonly str
   const on = formatDuration(first.toNs - first.fromNs);
   const off = second === undefined ? '' : `, ${formatDuration(second.fromNs - first.toNs)} off`;
   return [`flapping: ${formatCount(active.length, 'time')}, ${on} on${off}`];
+}
+
+function formatBoundary(boundary: WindowBoundary): string {
+  return formatWindowBoundary(boundary, formatDuration);
 }
 
 function formatHold(holdNs: number): string {
@@ -163,6 +157,10 @@ function describeRecovery({ recovery }: Plan): string {
   return `until this is true${formatHold(recovery.holdNs)} (timeout ${formatDuration(recovery.atMostNs)}): ${formatConditions(recovery.conditions)}`;
 }
 
+function formatCheckLine(check: PlannedCheck): string {
+  return `${check.name}: ${describeCheck(check)}${check.known === null ? '' : ` (expected failure: ${check.known})`}`;
+}
+
 function describeCheck(check: PlannedCheck): string {
   switch (check.form) {
     case 'always': {
@@ -178,13 +176,13 @@ function describeCheck(check: PlannedCheck): string {
     case 'never':
       return `never ${check.text}, during ${check.during.text}`;
     case 'back':
-      return `${check.text} recovers within ${formatDuration(check.withinNs)} of ${formatWindowBoundary(check.of, formatDuration)}, and stays true until the next fault starts or ends`;
+      return `${check.text} recovers within ${formatDuration(check.withinNs)} of ${formatBoundary(check.of)}, and stays true until the next fault starts or ends`;
     case 'eventually': {
       const hold = check.holdNs > 0 ? `, and stays true for ${formatDuration(check.holdNs)}` : '';
-      return `${check.text} is true within ${formatDuration(check.withinNs)} of ${formatWindowBoundary(check.of, formatDuration)}${hold}`;
+      return `${check.text} is true within ${formatDuration(check.withinNs)} of ${formatBoundary(check.of)}${hold}`;
     }
     case 'that':
-      return `${check.text} is true at ${formatWindowBoundary(check.at, formatDuration)}`;
+      return `${check.text} is true at ${formatBoundary(check.at)}`;
     default:
       return check satisfies never;
   }

@@ -1,3 +1,4 @@
+import { sumBy } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
@@ -77,7 +78,7 @@ export class Reachability {
     }
     if (fullyBlocked.size === 0 && bySource.size === 0) return { pairs: 0, severed: [] };
     const lost = this.#findLost(fullyBlocked, bySource);
-    const pairs = lost.reduce((sum, { from, to }) => sum + from.length * to.length, 0);
+    const pairs = sumBy(lost, ({ from, to }) => from.length * to.length);
     return { pairs, severed: this.#toGroups(lost) };
   }
 

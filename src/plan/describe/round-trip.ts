@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import { formatDuration, formatQuantity } from '../../scenario/quantity-format.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { PluginKinds } from '../kinds.ts';
@@ -20,8 +21,7 @@ export function describeRoundTrips(step: PlannedStep, kinds: PluginKinds): reado
     for (const direction of fault.target.directions) {
       const impairment = getImpairment(fault, direction, kinds);
       if (impairment === undefined) continue;
-      const link = byLink.get(direction.link) ?? new Map<string, PathImpairment>();
-      byLink.set(direction.link, link);
+      const link = getOrCreate(byLink, direction.link, () => new Map());
       const before = link.get(direction.direction);
       link.set(direction.direction, before === undefined ? impairment : combineImpairments(before, impairment));
     }
@@ -42,9 +42,8 @@ function getImpairment(
   if (kind?.scope !== 'wire') return undefined;
   const impairment: PathImpairment = { delayNs: 0, jitterNs: 0, lossRatio: 0 };
   for (const desired of kind.getDesiredEffects(fault.params, direction, '')) {
-    if (desired.kind === 'carrier') return undefined;
+    if (desired.kind === 'carrier' || desired.kind === 'send' || desired.kind === 'join') return undefined;
     if (desired.kind === 'cut') impairment.lossRatio = 1;
-    else if (desired.kind === 'send' || desired.kind === 'join') return undefined;
     else if (Object.keys(desired.match).length > 0) return undefined;
     // A fault that replays a recorded trace has no single delay or loss value.
     else if (desired.kind === 'impair' && desired.changes === true) return undefined;

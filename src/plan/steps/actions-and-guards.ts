@@ -1,14 +1,12 @@
 import { substituteParams } from '../../scenario/params.ts';
 import { rejectUnknownName } from '../../scenario/rejection.ts';
-import { addSchemaIssues } from '../../scenario/schema-problems.ts';
+import { parseWithSchema } from '../../scenario/schema-problems.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
 import { commandLine } from '../../scenario/units.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { parseConditionsAt } from '../conditions.ts';
 import type { PlannedAction, PlannedGuard } from '../plan.ts';
-import { parseDurationAt } from '../plan-context.ts';
-import type { SignalPlanContext } from '../plan-context.ts';
-import { USER_ERROR_MESSAGES } from '../../scenario/issue-messages.ts';
+import { parseDurationAt, type SignalPlanContext } from '../plan-context.ts';
 
 const argvSchema = commandLine();
 
@@ -24,13 +22,14 @@ export function planAction(context: SignalPlanContext, path: YamlPath, { act }: 
     fallbackNs: DEFAULT_ACTION_TIMEOUT_NS,
     positive: true,
   });
-  const node = context.topology.nodes.find(({ name }) => name === nodeName)?.name;
-  if (node === undefined && nodeName !== undefined) {
-    const names = context.topology.nodes.map(({ name }) => name);
-    context.problems.addRejection([...sectionPath, 'as'], rejectUnknownName('node', nodeName, names));
+  if (nodeName === undefined) return undefined;
+  const nodeNames = context.topology.nodes.map(({ name }) => name);
+  if (!nodeNames.includes(nodeName)) {
+    context.problems.addRejection([...sectionPath, 'as'], rejectUnknownName('node', nodeName, nodeNames));
+    return undefined;
   }
-  if (withinNs === undefined || node === undefined || command === undefined) return undefined;
-  return { node, argv: command, rc: act.rc ?? 0, withinNs };
+  if (withinNs === undefined || command === undefined) return undefined;
+  return { node: nodeName, argv: command, rc: act.rc ?? 0, withinNs };
 }
 
 /** Substitutes parameters and `$$`, as for faults. Returns undefined after reporting a problem. */
@@ -42,10 +41,7 @@ function resolveCommand(
   const problemCount = problems.count;
   const substituted = substituteParams(problems, path, argv, params);
   if (problems.count > problemCount) return undefined;
-  const result = argvSchema.safeParse(substituted, USER_ERROR_MESSAGES);
-  if (result.success) return result.data;
-  addSchemaIssues(problems, path, result.error, argvSchema);
-  return undefined;
+  return parseWithSchema(problems, path, argvSchema, substituted).data;
 }
 
 function resolveName({ problems, params }: SignalPlanContext, path: YamlPath, text: string): string | undefined {

@@ -48,11 +48,7 @@ const distributions: Readonly<Record<string, DistributionDefinition>> = {
     argumentTypes: ['duration', 'number'],
     example: 'pareto(1s, 1.5): the minimum and the shape',
     validate: ([shortest = 0, shape = 0]) =>
-      shortest <= 0
-        ? 'the duration must be above 0s'
-        : shape > 1
-          ? undefined
-          : 'the shape must be above 1, or the mean is infinite',
+      requirePositive([shortest]) ?? (shape > 1 ? undefined : 'the shape must be above 1, or the mean is infinite'),
     draw: ([shortest = 0, shape = 1], random) => shortest / (1 - uniform(random)) ** (1 / shape),
   },
 };

@@ -7,7 +7,6 @@ import type { PlanContext } from '../plan-context.ts';
 
 /** A step with its link impairments. Only impairments can conflict, because of the limits of netem. */
 interface StepImpairments extends StepContainer {
-  readonly step: PlannedStep;
   readonly impairments: readonly DesiredEffect[];
 }
 

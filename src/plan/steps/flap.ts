@@ -3,10 +3,8 @@ import type { FaultSpan } from '../../fault/fault.ts';
 import { createRandomStream } from '../../fault/random.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import { parseDistributionAt } from './distribution.ts';
-import type { DurationDistribution } from './distribution.ts';
-import { parseDurationAt } from '../plan-context.ts';
-import type { PlanContext } from '../plan-context.ts';
+import { parseDistributionAt, type DurationDistribution } from './distribution.ts';
+import { parseDurationAt, type PlanContext } from '../plan-context.ts';
 import type { StepWindow } from './timed-step.ts';
 
 /** More changes than this in one window indicate a wrong unit. */

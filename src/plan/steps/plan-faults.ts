@@ -4,14 +4,12 @@ import type { PlannedFault } from '../../fault/planned-fault.ts';
 import { createRandomStream } from '../../fault/random.ts';
 import { substituteParams } from '../../scenario/params.ts';
 import { getFaultKeys, rejectMultipleFaults } from '../../scenario/rules.ts';
-import { addSchemaIssues, addUnknownKey } from '../../scenario/schema-problems.ts';
-import { stepKeys } from '../../scenario/schema-step.ts';
-import type { StepData } from '../../scenario/schema-step.ts';
+import { addUnknownKey, parseWithSchema } from '../../scenario/schema-problems.ts';
+import { stepKeys, type StepData } from '../../scenario/schema-step.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { planFaultTarget } from '../target/dynamic-target.ts';
 import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
 import { targetKeys } from '../target/resolve-target.ts';
-import { USER_ERROR_MESSAGES } from '../../scenario/issue-messages.ts';
 import { isMap } from '../../scenario/is-map.ts';
 
 /**
@@ -22,18 +20,18 @@ export function createFaultPlanner(
   context: SignalPlanContext,
   path: YamlPath,
   step: StepData,
-): (window: string) => readonly PlannedFault[] {
+): (windowId: string) => readonly PlannedFault[] {
   let faults: readonly PlannedFault[] | undefined;
-  return (window) => {
-    const needsPlanning = faults === undefined || faults.some(({ picked }) => picked !== undefined);
-    faults = needsPlanning ? planFaults({ context, windowId: window }, path, step) : faults;
-    return faults ?? [];
+  return (windowId) => {
+    if (faults === undefined || faults.some(({ picked }) => picked !== undefined)) {
+      faults = planFaults({ context, windowId }, path, step);
+    }
+    return faults;
   };
 }
 
 interface FaultPlanScope {
   readonly context: SignalPlanContext;
-  /** The ID of the step's window. */
   readonly windowId: string;
 }
 
@@ -82,11 +80,14 @@ function planFault(
     problems.addRejection(path, expanded);
     return undefined;
   }
-  const result = kind.schema.safeParse(expanded.written, USER_ERROR_MESSAGES);
-  if (!result.success) {
-    addSchemaIssues(problems, path, result.error, kind.schema, kind.selectsOwnTarget ? [] : targetKeys);
-    return undefined;
-  }
+  const result = parseWithSchema(
+    problems,
+    path,
+    kind.schema,
+    expanded.written,
+    kind.selectsOwnTarget ? [] : targetKeys,
+  );
+  if (!result.success) return undefined;
   const problem = kind.validate?.(result.data);
   if (problem !== undefined) {
     problems.addRejection(path, problem);
@@ -98,14 +99,9 @@ function planFault(
     const target = { directions: resolved.directions, endpoints: [] };
     return { kind: name, params: resolved.params, target };
   }
-  const targetData = Object.fromEntries(Object.entries(substituted).filter(isTarget));
+  const written = Object.fromEntries(Object.entries(substituted).filter(isTarget));
   const random = createRandomStream(context.seed, 'pick', windowId, ...path.map(String));
-  const resolvedTarget = planFaultTarget(context, path, {
-    kind,
-    params: resolved.params,
-    written: targetData,
-    random,
-  });
+  const resolvedTarget = planFaultTarget(context, path, { kind, params: resolved.params, written, random });
   return resolvedTarget && { kind: name, params: resolved.params, ...resolvedTarget };
 }
 
@@ -147,13 +143,9 @@ function readReferencedFile(
     for (const { position, message, ...extra } of error.problems) {
       problems.addAt(position, message, extra);
     }
-    if (error.code !== 'not-found') {
-      if (error.problems.length === 0) throw error;
-      return undefined;
-    }
-    problems.add(subPath, error.message, {
-      hint: error.hint ?? 'the path is relative to the scenario file',
-    });
+    if (error.code === 'not-found') {
+      problems.add(subPath, error.message, { hint: error.hint ?? 'the path is relative to the scenario file' });
+    } else if (error.problems.length === 0) throw error;
     return undefined;
   }
 }

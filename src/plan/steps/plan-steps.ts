@@ -8,8 +8,7 @@ import { describeFault } from '../describe/describe-fault.ts';
 import { createFaultPlanner } from './plan-faults.ts';
 import { planActivePeriods } from './flap.ts';
 import type { PlannedAction, PlannedStep } from '../plan.ts';
-import { isIncluded } from '../plan-context.ts';
-import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
+import { isIncluded, type PlanContext, type SignalPlanContext } from '../plan-context.ts';
 import { resolveStepTimes } from './step-times.ts';
 
 /** Returns the steps that `only:` does not exclude. */
@@ -36,18 +35,8 @@ export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
       const descriptions = faults.map((fault) => describeFault(fault, topology, kinds.faults));
       const describe = descriptions.join('; ');
       if (act !== undefined) return [{ ...window, position, active: [], faults, act, describe: describeAction(act) }];
-      const perFaultDescriptions = descriptions.length > 1 && { describeEach: descriptions };
-      return [
-        {
-          ...window,
-          position,
-          active,
-          faults,
-          ...(guard && { guard }),
-          describe,
-          ...perFaultDescriptions,
-        },
-      ];
+      const describeEach = descriptions.length > 1 && { describeEach: descriptions };
+      return [{ ...window, position, active, faults, ...(guard && { guard }), describe, ...describeEach }];
     });
   });
   validateAttachedSteps(context, steps);

@@ -4,8 +4,7 @@ import { parseExpression } from '../../scenario/expression/parse.ts';
 import type { Params } from '../../scenario/params.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import { parseDurationAt } from '../plan-context.ts';
-import type { PlanContext } from '../plan-context.ts';
+import { parseDurationAt, type PlanContext } from '../plan-context.ts';
 import type { StepWindow } from './timed-step.ts';
 
 const MAX_REPETITIONS = 10_000;
@@ -36,15 +35,12 @@ export function expandRepetitions(
  * first.
  */
 function createRepetition(first: StepWindow, index: number, shiftNs: number): StepWindow {
-  const { latest, starts } = first;
-  const { id } = first;
+  const { id, latest, starts } = first;
+  const firstStart = { type: 'edge', of: `${id}[1]`, edge: 'start', offsetNs: 0 } as const;
   return {
     ...first,
     id: `${id}[${index + 1}]`,
-    ...(starts !== undefined &&
-      index > 0 && {
-        starts: { type: 'edge', of: `${id}[1]`, edge: 'start', offsetNs: 0 } as const,
-      }),
+    ...(starts !== undefined && index > 0 && { starts: firstStart }),
     ...(latest && { latest: { startNs: latest.startNs + shiftNs, endNs: latest.endNs + shiftNs } }),
     startNs: first.startNs + shiftNs,
     endNs: first.endNs + shiftNs,

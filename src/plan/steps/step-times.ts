@@ -7,11 +7,18 @@ import { DEFAULT_ACTION_TIMEOUT_NS } from './actions-and-guards.ts';
 import type { PlannedEnd, PlannedStart } from '../plan.ts';
 import { parseDurationAt, type SignalPlanContext } from '../plan-context.ts';
 import { getRepetitionNames, expandRepetitions } from './repetitions.ts';
-import { findStepSpan, type PlannedTimePoint, type StepSpan, type StepWindow, type TimedStep } from './timed-step.ts';
+import {
+  ambiguousBoundaryError,
+  findStepSpan,
+  type PlannedTimePoint,
+  type StepSpan,
+  type StepWindow,
+  type TimedStep,
+} from './timed-step.ts';
 import { parseConditionsAt, getConditionStalenessNs, parseWait } from '../conditions.ts';
 
 /** Parses the point in time at `path`. A bare step name means the end of that step. */
-export type TimePointParser = (path: YamlPath, text: string) => PlannedTimePoint | undefined;
+type TimePointParser = (path: YamlPath, text: string) => PlannedTimePoint | undefined;
 
 const DEFAULT_TRIGGER_TIMEOUT_NS = 120e9;
 
@@ -119,16 +126,13 @@ class StepTimeResolver {
     const cached = this.#resolved.get(index);
     const step = this.#steps.get(index);
     if (cached !== undefined || step === undefined) return cached ?? [];
+    const path = ['timeline', index];
     this.#inProgress.push(index);
-    const windows = this.#computeWindows(['timeline', index], step);
+    const first = this.#computeFirstWindow(path, step);
+    const windows = first === undefined ? [] : expandRepetitions(this.#context, path, step, first);
     this.#inProgress.pop();
     this.#resolved.set(index, windows);
     return windows;
-  }
-
-  #computeWindows(path: YamlPath, step: StepData): readonly StepWindow[] {
-    const first = this.#computeFirstWindow(path, step);
-    return first === undefined ? [] : expandRepetitions(this.#context, path, step, first);
   }
 
   #computeFirstWindow(path: YamlPath, step: StepData): StepWindow | undefined {
@@ -193,7 +197,7 @@ class StepTimeResolver {
       return lengthNs === undefined ? undefined : { lengthNs };
     }
     if (typeof step.until === 'object') return planEndCondition(this.#context, path, step.until);
-    const until = this.#parseTimePoint([...path, 'until'], step.until, undefined);
+    const until = this.#parseTimePoint([...path, 'until'], step.until);
     if (until === undefined) return undefined;
     if (typeof until === 'number') {
       if (typeof start === 'number') return { lengthNs: until - start };
@@ -222,11 +226,7 @@ class StepTimeResolver {
   }
 
   /** Parses the point in time at `path`. A bare step name means its `defaultBoundary`. */
-  #parseTimePoint(
-    path: YamlPath,
-    text: string | undefined,
-    defaultBoundary: 'end' | undefined,
-  ): PlannedTimePoint | undefined {
+  #parseTimePoint(path: YamlPath, text: string | undefined, defaultBoundary?: 'end'): PlannedTimePoint | undefined {
     if (text === undefined) return undefined;
     return this.#context.problems.attempt(path, () => {
       const value = evaluateTime(parseExpression(text), {
@@ -241,11 +241,7 @@ class StepTimeResolver {
     if (value.type === 'duration') return value.ns;
     if (value.of === 'ready') return value.offsetNs;
     const edge = value.type === 'edge' ? value.edge : defaultBoundary;
-    if (edge === undefined) {
-      throw new ExpressionError(text.indexOf(value.of), `specify the start or the end of '${value.of}'`, {
-        expected: `${value.of}.start or ${value.of}.end`,
-      });
-    }
+    if (edge === undefined) throw ambiguousBoundaryError(text, value.of);
     const window = this.#findSpan(value.of);
     if (window === undefined) return undefined;
     if (window.starts !== undefined || (edge === 'end' && window.ends !== undefined)) {

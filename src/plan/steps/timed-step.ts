@@ -1,3 +1,4 @@
+import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
 import type { PlannedStep, WindowBoundary } from '../plan.ts';
 
@@ -26,13 +27,18 @@ export function findStepSpan(name: string, windows: readonly StepWindow[]): Step
   const repetitions = windows.filter((window) => window.id.startsWith(`${name}[`));
   const [first, last] = [repetitions[0], repetitions.at(-1)];
   if (first === undefined || last === undefined) return undefined;
-  const { startNs: _, ...from } = first;
   return {
-    ...from,
+    ...first,
     id: name,
     ...(first.latest && last.latest && { latest: { startNs: first.latest.startNs, endNs: last.latest.endNs } }),
-    startNs: first.startNs,
     endNs: last.endNs,
     boundaries: { start: first.id, end: last.id },
   };
+}
+
+/** Returns the error for a text that names a step or phase where a point in time is needed. */
+export function ambiguousBoundaryError(text: string, name: string): ExpressionError {
+  return new ExpressionError(text.indexOf(name), `specify the start or the end of '${name}'`, {
+    expected: `${name}.start or ${name}.end`,
+  });
 }

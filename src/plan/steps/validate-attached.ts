@@ -29,10 +29,7 @@ export function validateAttachedSteps({ topology, kinds, problems }: PlanContext
     const reasons = step.faults.flatMap((fault, index) => {
       const kind = kinds.faults[fault.kind];
       if (kind === undefined) return [];
-      const faultReasons = findUnsupportedReasons(kind, fault, formatFaultName(step, index), {
-        topology,
-        attached,
-      });
+      const faultReasons = findUnsupportedReasons(kind, fault, formatFaultName(step, index), topology, attached);
       return faultReasons.map((item) => `${fault.kind} ${item}`);
     });
     for (const reason of new Set(reasons)) {
@@ -45,13 +42,14 @@ function findUnsupportedReasons(
   kind: FaultKind<unknown>,
   fault: PlannedFault,
   name: string,
-  lab: { readonly topology: Topology; readonly attached: AttachedLab },
+  topology: Topology,
+  attached: AttachedLab,
 ): readonly string[] {
   const targets = getPossibleTargets(fault);
   const kindReason = kind.scope === 'node' ? (kind.checkSupport?.(fault.params, ATTACHED_ENVIRONMENT) ?? null) : null;
   const missingNodes = targets
     .flatMap(({ nodes = [], endpoints }) => [...nodes, ...endpoints.map((end) => end.split(':')[0])])
-    .filter((node) => !lab.attached.nodes.some((item) => item.name === node))
+    .filter((node) => !attached.nodes.some((item) => item.name === node))
     .map((node) => `cannot be applied to '${String(node)}', which is not a container`);
   const directions = targets.flatMap((target) => target.directions);
   const desiredEffects = directions.flatMap(
@@ -60,14 +58,13 @@ function findUnsupportedReasons(
   return [
     ...(kindReason === null ? [] : [kindReason]),
     ...missingNodes,
-    ...desiredEffects.flatMap((desired) => UNSUPPORTED_REASONS[desired.kind] ?? findLinkLimitation(desired, lab) ?? []),
+    ...desiredEffects.flatMap(
+      (desired) => UNSUPPORTED_REASONS[desired.kind] ?? findLinkLimitation(desired, topology, attached) ?? [],
+    ),
   ];
 }
 
-function findLinkLimitation(
-  desired: DesiredEffect,
-  { topology, attached }: { readonly topology: Topology; readonly attached: AttachedLab },
-): string | undefined {
+function findLinkLimitation(desired: DesiredEffect, topology: Topology, attached: AttachedLab): string | undefined {
   const link = topology.links.find(({ id }) => id === desired.link);
   if (link === undefined) return undefined;
   const end = endpointName(desired.direction === 'a>b' ? link.a : link.b);

@@ -1,10 +1,8 @@
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import type { FaultKind } from '../../fault/fault.ts';
-import type { FaultTarget, LiveTarget, PickedTarget } from '../../fault/planned-fault.ts';
-import type { PlannedFault } from '../../fault/planned-fault.ts';
+import type { FaultTarget, LiveTarget, PickedTarget, PlannedFault } from '../../fault/planned-fault.ts';
 import { uniform } from '../../fault/random.ts';
-import { endpointName } from '../../lab/topology.ts';
-import type { Topology } from '../../lab/topology.ts';
+import { endpointName, type Topology } from '../../lab/topology.ts';
 import { checkExpression } from '../../scenario/expression/type-check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';

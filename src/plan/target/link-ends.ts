@@ -1,5 +1,10 @@
-import { endpointName, isEndpoint } from '../../lab/topology.ts';
-import type { Topology, TopologyEndpoint, TopologyLink } from '../../lab/topology.ts';
+import {
+  endpointName,
+  isEndpoint,
+  type Topology,
+  type TopologyEndpoint,
+  type TopologyLink,
+} from '../../lab/topology.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { ProblemCollector } from '../../scenario/problem-collector.ts';
 import { formatChoices } from '../../scenario/rejection.ts';
@@ -22,10 +27,10 @@ export function findLinkEnd(
     { link, side: 'b' as const, end: link.b },
   ]);
   const exact = ends.find(({ end }) => isEndpoint(text, end));
-  if (exact !== undefined) return { link: exact.link, side: exact.side };
+  if (exact !== undefined) return exact;
   const nodeEnds = ends.filter(({ end }) => end.node === text);
   const [first, second] = nodeEnds;
-  if (first !== undefined && second === undefined) return { link: first.link, side: first.side };
+  if (first !== undefined && second === undefined) return first;
   const names = (second === undefined ? ends : nodeEnds).map(({ end }) => endpointName(end));
   const expected = formatChoices(names);
   if (second === undefined) {
@@ -54,33 +59,29 @@ export function resolveDirectionToward(
   if (nodes === undefined) return undefined;
   const [atA, atB] = [nodes.includes(link.a.node), nodes.includes(link.b.node)];
   if (atA !== atB) return toDirection(atA ? 'b>a' : 'a>b');
+  const expected = `${link.a.node} or ${link.b.node}`;
   if (atA) {
-    problems.add(path, `the direction is ambiguous: both ends of ${link.id} are in '${text}'`, {
-      expected: `${link.a.node} or ${link.b.node}`,
-    });
+    problems.add(path, `the direction is ambiguous: both ends of ${link.id} are in '${text}'`, { expected });
     return undefined;
   }
-  const [sideA, sideB] = [link.a, link.b].map((end) => findNodesBehind(end, link, topology));
-  const behindA = nodes.every((node) => sideA?.has(node) === true && sideB?.has(node) !== true);
-  const behindB = nodes.every((node) => sideB?.has(node) === true && sideA?.has(node) !== true);
+  const sideA = findNodesBehind(link.a, link, topology);
+  const sideB = findNodesBehind(link.b, link, topology);
+  const behindA = nodes.every((node) => sideA.has(node) && !sideB.has(node));
+  const behindB = nodes.every((node) => sideB.has(node) && !sideA.has(node));
   if (behindA || behindB) return toDirection(behindA ? 'b>a' : 'a>b');
-  problems.add(path, `the direction is ambiguous: '${text}' is not on exactly one side of ${link.id}`, {
-    expected: `${link.a.node} or ${link.b.node}`,
-  });
+  problems.add(path, `the direction is ambiguous: '${text}' is not on exactly one side of ${link.id}`, { expected });
   return undefined;
 }
 
 /** Returns the nodes that are reachable from one end of a link without using that link. */
 function findNodesBehind(end: TopologyEndpoint, excluded: TopologyLink, topology: Topology): ReadonlySet<string> {
   const reached = new Set([end.node]);
-  const pending = [end.node];
-  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
+  // The loop also visits the nodes that it adds to the set.
+  for (const node of reached) {
     for (const link of topology.links) {
       if (link === excluded) continue;
-      const other = link.a.node === node ? link.b.node : link.b.node === node ? link.a.node : node;
-      if (reached.has(other)) continue;
-      reached.add(other);
-      pending.push(other);
+      if (link.a.node === node) reached.add(link.b.node);
+      if (link.b.node === node) reached.add(link.a.node);
     }
   }
   return reached;

@@ -1,15 +1,14 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import type { FaultKind, NodeFaultKind } from '../../fault/fault.ts';
 import type { FaultTarget } from '../../fault/planned-fault.ts';
-import { endpointName, findLinksByName } from '../../lab/topology.ts';
-import type { TopologyLink } from '../../lab/topology.ts';
+import { endpointName, findLinksByName, type TopologyLink } from '../../lab/topology.ts';
 import { validateLinkNames } from '../../observe/topology-queries.ts';
-import { addSchemaIssues } from '../../scenario/schema-problems.ts';
+import { parseWithSchema } from '../../scenario/schema-problems.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import { findLinkEnd, resolveDirectionToward } from './link-ends.ts';
 import type { PlanContext } from '../plan-context.ts';
-import { USER_ERROR_MESSAGES } from '../../scenario/issue-messages.ts';
 
 interface TargetSpec {
   readonly node?: string | readonly string[] | undefined;
@@ -76,12 +75,8 @@ export function resolveTarget(
   data: Readonly<Record<string, unknown>>,
 ): FaultTarget | undefined {
   const { problems } = context;
-  const result = targetSchema.safeParse(data, USER_ERROR_MESSAGES);
-  if (!result.success) {
-    addSchemaIssues(problems, path, result.error, targetSchema);
-    return undefined;
-  }
-  const spec = result.data;
+  const spec = parseWithSchema(problems, path, targetSchema, data).data;
+  if (spec === undefined) return undefined;
   const input = { context, path, kind, params, spec };
   if (kind.scope === 'node' && kind.targetType === 'nodes') return resolveNodesTarget(input, kind);
   if (spec.node !== undefined) {
@@ -181,8 +176,7 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
   if (found.length < ends.length) return undefined;
   if (spec.direction !== undefined && reportIfDirectionUnsupported(input, 'direction')) return undefined;
   if (kind.scope === 'node') {
-    const endpoints = new Set(found.map(({ link, side }) => endpointName(link[side])));
-    return { directions: [], endpoints: [...endpoints] };
+    return { directions: [], endpoints: unique(found.map(({ link, side }) => endpointName(link[side]))) };
   }
   const directions = found.flatMap(({ link, side }): readonly WireDirection[] => {
     const [forward, backward] = bothDirections(link);
@@ -194,8 +188,8 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
     return isCarrierFault(kind, params) ? [outgoing] : [outgoing, incoming];
   });
   // Both ends of a link give the same two directions, so remove duplicates.
-  const unique = new Map(directions.map((direction) => [`${direction.link} ${direction.direction}`, direction]));
-  return { directions: [...unique.values()], endpoints: [] };
+  const byKey = new Map(directions.map((direction) => [`${direction.link} ${direction.direction}`, direction]));
+  return { directions: [...byKey.values()], endpoints: [] };
 }
 
 function resolveLinks({ context, path, spec }: TargetResolutionInput): readonly TopologyLink[] | undefined {
@@ -206,7 +200,7 @@ function resolveLinks({ context, path, spec }: TargetResolutionInput): readonly 
     if (problem !== undefined) problems.addRejection(path, problem);
     return findLinksByName(name, topology);
   });
-  return problems.count === problemCount ? [...new Set(links)] : undefined;
+  return problems.count === problemCount ? unique(links) : undefined;
 }
 
 function reportIfDirectionUnsupported(

@@ -10,6 +10,10 @@ export interface TypedExpression {
   readonly type: ExpressionType;
 }
 
+export interface NumericExpression extends TypedExpression {
+  readonly type: Dimension;
+}
+
 export function getTypeName(type: ExpressionType): string {
   if (type === 'boolean') return 'a boolean';
   if (type === 'state') return 'a state';
@@ -55,8 +59,8 @@ type ArithmeticOperator = Extract<BinaryOperator, '+' | '-' | '*' | '/'>;
 export function getResultDimension(
   operator: ArithmeticOperator,
   expression: BinaryExpression,
-  left: { readonly type: Dimension; readonly expression: Expression },
-  right: { readonly type: Dimension; readonly expression: Expression },
+  left: NumericExpression,
+  right: NumericExpression,
 ): Dimension {
   if (operator === '+' || operator === '-') {
     assertSameType(expression, left, right);

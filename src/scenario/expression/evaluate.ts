@@ -15,8 +15,10 @@ export function evaluate(expression: Expression, lookup: SignalLookup): SignalVa
       return expression.value;
     case 'signal':
       return lookup(expression.path);
-    case 'not':
-      return negate(evaluate(expression.of, lookup));
+    case 'not': {
+      const value = evaluate(expression.of, lookup);
+      return typeof value === 'boolean' ? !value : null;
+    }
     case 'negative': {
       const value = evaluate(expression.of, lookup);
       return typeof value === 'number' ? -value : null;
@@ -71,15 +73,18 @@ function evaluateBinary(expression: BinaryExpression, lookup: SignalLookup): Sig
   if (operator === 'and' && left === false) return false;
   if (operator === 'or' && left === true) return true;
   const right = evaluate(expression.right, lookup);
+  if (operator === 'and' && right === false) return false;
+  if (operator === 'or' && right === true) return true;
+  if (left === null || right === null) return null;
   switch (operator) {
     case 'and':
-      return right === false ? false : left === null || right === null ? null : true;
+      return true;
     case 'or':
-      return right === true ? true : left === null || right === null ? null : false;
+      return false;
     case '==':
-      return left === null || right === null ? null : left === right;
+      return left === right;
     case '!=':
-      return left === null || right === null ? null : left !== right;
+      return left !== right;
     default:
       if (typeof left !== 'number' || typeof right !== 'number') return null;
       return applyNumericOperator(operator, left, right);
@@ -112,10 +117,6 @@ function applyNumericOperator(
     default:
       return operator satisfies never;
   }
-}
-
-function negate(value: SignalValue): boolean | null {
-  return typeof value === 'boolean' ? !value : null;
 }
 
 function evaluateMembership(left: SignalValue, list: Expression, lookup: SignalLookup): boolean | null {

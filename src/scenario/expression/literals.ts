@@ -1,11 +1,10 @@
 import { suggestName } from '../suggest-name.ts';
-import type { Dimension } from '../quantity.ts';
 import { formatQuantity } from '../quantity-format.ts';
 import type { BinaryOperator, Expression } from './ast.ts';
 import { evaluate, getSignalPaths } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
 import { printExpression } from './print.ts';
-import type { KnownSignal, LiteralProblem, ValueRange } from './scope.ts';
+import type { KnownSignal, LiteralProblem } from './scope.ts';
 
 export type ComparisonOperator = Extract<BinaryOperator, '==' | '!=' | '<' | '<=' | '>' | '>='>;
 
@@ -59,12 +58,9 @@ function rejectImpossibleConstant(signal: KnownSignal, operator: ComparisonOpera
   if (getSignalPaths(resolved).length > 0) return;
   const value = evaluate(resolved, () => null);
   const usesParams = printExpression(original).includes('$');
-  const problem =
-    typeof value === 'string'
-      ? findStateProblem(signal, value)
-      : typeof value === 'number'
-        ? findNumberProblem(signal, operator, value, usesParams)
-        : undefined;
+  let problem: LiteralProblem | undefined;
+  if (typeof value === 'string') problem = findStateProblem(signal, value);
+  if (typeof value === 'number') problem = findNumberProblem(signal, operator, value, usesParams);
   if (problem === undefined) return;
   const isFromParams = original.type === 'param' || (usesParams && typeof value === 'number');
   throw new ExpressionError(original.offset, problem.message, {
@@ -97,7 +93,9 @@ function findNumberProblem(
   if (range === undefined || valueType === 'boolean' || valueType === 'state') return undefined;
   const { min, max = Infinity, isInteger = false } = range;
   const format = (number: number): string => formatQuantity({ dimension: valueType, value: number });
-  const expected = formatRange(range, valueType);
+  const noun = isInteger ? 'a whole number' : 'a value';
+  const expected =
+    range.max === undefined ? `${noun} of at least ${format(min)}` : `${noun} from ${format(min)} to ${format(max)}`;
   const isEquality = operator === '==' || operator === '!=';
   if (value < min || value > max || (isEquality && isInteger && !Number.isInteger(value))) {
     const nearest = Math.min(max, Math.max(min, isInteger ? Math.round(value) : value));
@@ -110,10 +108,4 @@ function findNumberProblem(
     expected,
     near: `${operator}= ${format(value)}`,
   };
-}
-
-function formatRange({ min, max, isInteger }: ValueRange, dimension: Dimension): string {
-  const format = (value: number): string => formatQuantity({ dimension, value });
-  const noun = isInteger === true ? 'a whole number' : 'a value';
-  return max === undefined ? `${noun} of at least ${format(min)}` : `${noun} from ${format(min)} to ${format(max)}`;
 }

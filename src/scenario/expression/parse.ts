@@ -1,8 +1,7 @@
 import { findCanonicalUnit, getDecimalCommaHint } from '../quantity-format.ts';
 import type { BinaryOperator, Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
-import { tokenize } from './tokenize.ts';
-import type { Punctuation, ExpressionToken } from './tokenize.ts';
+import { tokenize, type ExpressionToken, type Punctuation } from './tokenize.ts';
 
 /** A parsed time window of a check or measure. Its step names are not resolved yet. */
 export type ParsedWindow =
@@ -59,6 +58,16 @@ const MAX_DEPTH = 100;
 /** Longer operator chains are built as a balanced tree. */
 const MAX_LINEAR_CHAIN = 64;
 
+function createBinary(operator: BinaryOperator, left: Expression, right: Expression): Expression {
+  const length = right.offset + right.length - left.offset;
+  return { type: 'binary', operator, left, right, offset: left.offset, length };
+}
+
+/** Applies a prefix operator at `offset`. By default, the result has the position of its operand. */
+function createUnary(type: 'not' | 'negative', of: Expression, offset: number = of.offset): Expression {
+  return { type, of, offset, length: of.offset + of.length - offset };
+}
+
 /** A recursive descent parser with one method per precedence level. */
 class ExpressionParser {
   readonly #source: string;
@@ -78,12 +87,20 @@ class ExpressionParser {
   }
 
   parseOr(): Expression {
+    return this.#parseNested(this.#token.offset, () => {
+      const terms = [this.#parseAnd()];
+      while (this.takeWord('or')) terms.push(this.#parseAnd());
+      return this.#joinTerms('or', terms);
+    });
+  }
+
+  /** Runs `parse` one nesting level deeper. The depth limit prevents a stack overflow. */
+  #parseNested(offset: number, parse: () => Expression): Expression {
     this.#depth += 1;
-    if (this.#depth > MAX_DEPTH) throw new ExpressionError(this.#token.offset, 'the expression is nested too deeply');
-    const terms = [this.#parseAnd()];
-    while (this.takeWord('or')) terms.push(this.#parseAnd());
+    if (this.#depth > MAX_DEPTH) throw new ExpressionError(offset, 'the expression is nested too deeply');
+    const expression = parse();
     this.#depth -= 1;
-    return this.#joinTerms('or', terms);
+    return expression;
   }
 
   expectEnd(): void {
@@ -132,12 +149,9 @@ class ExpressionParser {
 
   /** Parses the optional offset after `each step`, such as `+ 10s`. */
   parseOptionalOffset(): Expression | null {
-    if (this.#token.type === 'end') return null;
-    const sign = this.takeSymbol('+') ? '+' : this.takeSymbol('-') ? '-' : undefined;
-    if (sign === undefined) return (this.expectEnd(), null);
-    const value = this.#parseProduct();
-    if (sign === '+') return value;
-    return { type: 'negative', of: value, offset: value.offset, length: value.length };
+    if (this.takeSymbol('+')) return this.#parseProduct();
+    if (this.takeSymbol('-')) return createUnary('negative', this.#parseProduct());
+    return null;
   }
 
   takeWord(word: string): boolean {
@@ -170,38 +184,32 @@ class ExpressionParser {
     const [first, ...others] = terms;
     if (first === undefined) throw new Error('an operator chain needs at least one term');
     if (terms.length <= MAX_LINEAR_CHAIN) {
-      return others.reduce((left, right) => this.#createBinary(operator, left, right), first);
+      return others.reduce((left, right) => createBinary(operator, left, right), first);
     }
     const middle = Math.ceil(terms.length / 2);
     const [left, right] = [terms.slice(0, middle), terms.slice(middle)];
-    return this.#createBinary(operator, this.#joinTerms(operator, left), this.#joinTerms(operator, right));
+    return createBinary(operator, this.#joinTerms(operator, left), this.#joinTerms(operator, right));
   }
 
   #parseNot(): Expression {
     const { offset } = this.#token;
     if (!this.takeWord('not')) return this.#parseComparison();
-    this.#depth += 1;
-    if (this.#depth > MAX_DEPTH) throw new ExpressionError(offset, 'the expression is nested too deeply');
-    const of = this.#parseNot();
-    this.#depth -= 1;
-    return { type: 'not', of, offset, length: of.offset + of.length - offset };
+    return this.#parseNested(offset, () => createUnary('not', this.#parseNot(), offset));
   }
 
   #parseComparison(): Expression {
     const left = this.#parseSum();
     const operator = this.#takeOperator(COMPARISON_OPERATORS);
     let result: Expression;
-    if (operator !== undefined) result = this.#createBinary(operator, left, this.#parseSum());
-    else if (this.takeWord('in')) result = this.#createBinary('in', left, this.#parseList());
+    if (operator !== undefined) result = createBinary(operator, left, this.#parseSum());
+    else if (this.takeWord('in')) result = createBinary('in', left, this.#parseList());
     else if (this.takeWord('not')) {
       this.expectWord('in', "after 'not'");
-      const of = this.#createBinary('in', left, this.#parseList());
-      result = { type: 'not', of, offset: of.offset, length: of.length };
+      result = createUnary('not', createBinary('in', left, this.#parseList()));
     } else return left;
-    const nextToken = this.#token;
-    if (nextToken.type === 'symbol' && COMPARISON_OPERATORS.includes(nextToken.value as BinaryOperator)) {
-      const hint = "write 'a < b and b < c'";
-      throw new ExpressionError(nextToken.offset, 'comparisons cannot be chained', { hint });
+    const { offset } = this.#token;
+    if (this.#takeOperator(COMPARISON_OPERATORS) !== undefined) {
+      throw new ExpressionError(offset, 'comparisons cannot be chained', { hint: "write 'a < b and b < c'" });
     }
     return result;
   }
@@ -215,12 +223,9 @@ class ExpressionParser {
       others.push({ operator, term: this.#parseProduct() });
     }
     if (others.length < MAX_LINEAR_CHAIN) {
-      return others.reduce((left, { operator, term }) => this.#createBinary(operator, left, term), first);
+      return others.reduce((left, { operator, term }) => createBinary(operator, left, term), first);
     }
-    const terms = others.map(({ operator, term }): Expression => {
-      if (operator === '+') return term;
-      return { type: 'negative', of: term, offset: term.offset, length: term.length };
-    });
+    const terms = others.map(({ operator, term }) => (operator === '+' ? term : createUnary('negative', term)));
     return this.#joinTerms('+', [first, ...terms]);
   }
 
@@ -231,18 +236,14 @@ class ExpressionParser {
       const operator = this.#takeOperator(['*', '/']);
       if (operator === undefined) return left;
       if (factors >= MAX_DEPTH) throw new ExpressionError(offset, 'too many factors');
-      left = this.#createBinary(operator, left, this.#parseUnary());
+      left = createBinary(operator, left, this.#parseUnary());
     }
   }
 
   #parseUnary(): Expression {
     const { offset } = this.#token;
     if (!this.takeSymbol('-')) return this.#parsePrimary();
-    this.#depth += 1;
-    if (this.#depth > MAX_DEPTH) throw new ExpressionError(offset, 'the expression is nested too deeply');
-    const of = this.#parseUnary();
-    this.#depth -= 1;
-    return { type: 'negative', of, offset, length: of.offset + of.length - offset };
+    return this.#parseNested(offset, () => createUnary('negative', this.#parseUnary(), offset));
   }
 
   #parsePrimary(): Expression {
@@ -300,11 +301,6 @@ class ExpressionParser {
     const operator = operators.find((o) => o === token.value);
     if (operator !== undefined) this.#tokenIndex += 1;
     return operator;
-  }
-
-  #createBinary(operator: BinaryOperator, left: Expression, right: Expression): Expression {
-    const length = right.offset + right.length - left.offset;
-    return { type: 'binary', operator, left, right, offset: left.offset, length };
   }
 
   #expectedValueError(token: ExpressionToken): ExpressionError {

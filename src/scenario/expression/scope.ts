@@ -48,7 +48,7 @@ export function getDefaultRange(type: ExpressionType): Pick<SignalValues, 'range
 /** A signal that exists in this scenario. */
 export interface KnownSignal extends SignalValues {
   readonly path: string;
-  readonly valueType: 'boolean' | 'state' | Dimension;
+  readonly valueType: ExpressionType;
   /** The timing precision of the signal's changes. */
   readonly resolutionNs?: number;
   /** The longest delay between a change in the lab and the change of the signal. */
@@ -65,6 +65,11 @@ export interface ExpressionScope {
 
 export type ExpressionType = 'boolean' | 'state' | Dimension;
 
+/** Returns the hint for a name such as `cut-5s`, in which the hyphen was probably meant as a minus sign. */
+export function getSubtractionHint(name: string, hyphenIndex: number): string {
+  return `a hyphen is read as part of the name; to subtract, add spaces: ${name.slice(0, hyphenIndex)} - ${name.slice(hyphenIndex + 1)}`;
+}
+
 /** Creates the error for an unknown signal. It suggests the nearest name, or spaces around a subtraction. */
 export function unknownSignalError(
   { path, offset }: Extract<Expression, { type: 'signal' }>,
@@ -72,8 +77,7 @@ export function unknownSignalError(
 ): ExpressionError {
   for (let i = path.indexOf('-'); i > 0; i = path.indexOf('-', i + 1)) {
     if (!signals.has(path.slice(0, i))) continue;
-    const hint = `a hyphen is read as part of the name; to subtract, add spaces: ${path.slice(0, i)} - ${path.slice(i + 1)}`;
-    return new ExpressionError(offset, `unknown signal '${path}'`, { hint });
+    return new ExpressionError(offset, `unknown signal '${path}'`, { hint: getSubtractionHint(path, i) });
   }
   const near = suggestName(path, signals.keys());
   const source = path.split('.', 1)[0] ?? path;

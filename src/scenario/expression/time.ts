@@ -3,7 +3,7 @@ import { checkExpressionAs } from './type-check.ts';
 import type { Expression } from './ast.ts';
 import { evaluate, getSignalPaths } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
-import type { ParamValue } from './scope.ts';
+import { getSubtractionHint, type ParamValue } from './scope.ts';
 
 /**
  * The value of a time expression: a duration, the start or end of a named period (`edge`), or a whole period (`span`).
@@ -44,20 +44,16 @@ export function evaluateTime(expression: Expression, scope: TimeScope): TimeValu
   }
   const left = evaluateTime(expression.left, scope);
   const right = evaluateTime(expression.right, scope);
-  if (expression.operator === '-' && right.type !== 'duration') {
+  if (right.type === 'duration') {
+    if (left.type === 'duration') throw new Error('a sum of durations should have been folded already');
+    const sign = expression.operator === '-' ? -1 : 1;
+    return { ...left, offsetNs: left.offsetNs + sign * right.ns };
+  }
+  if (expression.operator === '-') {
     throw new ExpressionError(expression.right.offset, 'only a duration can be subtracted from a point in time');
   }
-  if (left.type === 'duration' && right.type === 'duration') {
-    throw new Error('a sum of durations should have been folded already');
-  }
-  if (left.type !== 'duration' && right.type !== 'duration') {
+  if (left.type !== 'duration')
     throw new ExpressionError(expression.right.offset, 'two points in time cannot be added');
-  }
-  const sign = expression.operator === '-' ? -1 : 1;
-  if (left.type !== 'duration') {
-    return { ...left, offsetNs: left.offsetNs + sign * (right.type === 'duration' ? right.ns : 0) };
-  }
-  if (right.type === 'duration') throw new Error('unreachable: one side is a point in time');
   return { ...right, offsetNs: right.offsetNs + left.ns };
 }
 
@@ -80,28 +76,19 @@ function resolveTimeName(
 ): TimeValue {
   if (path === 'ready') return { type: 'edge', of: 'ready', edge: 'start', offsetNs: 0 };
   if (spanNames.has(path)) return { type: 'span', of: path, offsetNs: 0 };
-  const match = /^(.*)\.(start|end)$/.exec(path);
-  if (match?.[1] !== undefined && spanNames.has(match[1])) {
-    return {
-      type: 'edge',
-      of: match[1],
-      edge: match[2] === 'start' ? 'start' : 'end',
-      offsetNs: 0,
-    };
+  const [, base = path, edge] = /^(.*)\.(start|end)$/.exec(path) ?? [];
+  if (edge !== undefined && spanNames.has(base)) {
+    return { type: 'edge', of: base, edge: edge === 'start' ? 'start' : 'end', offsetNs: 0 };
   }
-  const hyphenIndex = path.lastIndexOf('-');
-  const hint =
-    hyphenIndex > 0 && spanNames.has(path.slice(0, hyphenIndex))
-      ? `a hyphen is read as part of the name; to subtract, add spaces: ${path.slice(0, hyphenIndex)} - ${path.slice(hyphenIndex + 1)}`
-      : undefined;
-  const base = match?.[1] ?? path;
-  if (match === null && path.includes('.') && spanNames.has(path.slice(0, path.indexOf('.')))) {
+  if (edge === undefined && path.includes('.') && spanNames.has(path.slice(0, path.indexOf('.')))) {
     throw new ExpressionError(offset, `'${path}' is not the start or end of a step`, {
       expected: '.start or .end',
     });
   }
+  const hyphenIndex = path.lastIndexOf('-');
+  const mayBeSubtraction = hyphenIndex > 0 && spanNames.has(path.slice(0, hyphenIndex));
   throw new ExpressionError(offset, `unknown step '${base}'`, {
     near: suggestName(base, spanNames),
-    hint,
+    hint: mayBeSubtraction ? getSubtractionHint(path, hyphenIndex) : undefined,
   });
 }

@@ -1,14 +1,12 @@
-import type { Dimension } from '../quantity.ts';
 import { suggestName } from '../suggest-name.ts';
 import type { BinaryExpression, Expression } from './ast.ts';
 import { getTypeName, getResultDimension, assertSameType, getShortTypeName, toTypedBinary } from './dimensions.ts';
-import type { TypedExpression } from './dimensions.ts';
+import type { NumericExpression, TypedExpression } from './dimensions.ts';
 import { evaluate } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
 import { rejectImpossibleComparison, type ComparisonOperator, type ComparisonOperand } from './literals.ts';
 import { printExpression } from './print.ts';
-import { unknownSignalError } from './scope.ts';
-import type { ExpressionScope, ExpressionType, ParamValue } from './scope.ts';
+import { unknownSignalError, type ExpressionScope, type ExpressionType, type ParamValue } from './scope.ts';
 
 /**
  * Substitutes parameters, resolves signals and states, and checks units.
@@ -126,28 +124,16 @@ class TypeChecker {
   }
 
   #checkParam({ name, offset, length }: Extract<Expression, { type: 'param' }>): TypedExpression {
-    const value = this.#scope.params.get(name);
-    if (value === undefined) {
+    const param = this.#scope.params.get(name);
+    if (param === undefined) {
       const near = suggestName(name, this.#scope.params.keys());
       throw new ExpressionError(offset, `unknown parameter '$${name}'`, {
         near: near === undefined ? undefined : `$${near}`,
       });
     }
-    if (typeof value === 'boolean') {
-      return { expression: { type: 'boolean', value, offset, length }, type: 'boolean' };
-    }
-    if (typeof value === 'string') {
-      return { expression: { type: 'string', value, offset, length }, type: 'state' };
-    }
-    const { dimension } = value;
-    const quantity: Expression = {
-      type: 'quantity',
-      dimension,
-      value: value.value,
-      offset,
-      length,
-    };
-    return { expression: quantity, type: dimension };
+    if (typeof param === 'boolean') return this.check({ type: 'boolean', value: param, offset, length });
+    if (typeof param === 'string') return this.check({ type: 'string', value: param, offset, length });
+    return this.check({ type: 'quantity', dimension: param.dimension, value: param.value, offset, length });
   }
 
   #checkSignal(expression: Extract<Expression, { type: 'signal' }>): TypedExpression {
@@ -239,7 +225,7 @@ class TypeChecker {
   #checkAsState(side: Expression, other: TypedExpression): TypedExpression {
     if (other.type !== 'state' || !this.#isBareWord(side)) return this.check(side);
     const { path: value, offset, length } = side;
-    return { expression: { type: 'string', value, offset, length }, type: 'state' };
+    return this.check({ type: 'string', value, offset, length });
   }
 
   #isBareWord(side: Expression): side is Extract<Expression, { type: 'signal' }> {
@@ -250,10 +236,7 @@ class TypeChecker {
     return checkExpressionAs(expression, this.#scope, 'boolean');
   }
 
-  #expectNumber(expression: Expression): {
-    readonly expression: Expression;
-    readonly type: Dimension;
-  } {
+  #expectNumber(expression: Expression): NumericExpression {
     const { expression: checked, type } = this.check(expression);
     if (type !== 'boolean' && type !== 'state') return { expression: checked, type };
     throw new ExpressionError(expression.offset, `${describeType(expression, type)}, not a number`, {
