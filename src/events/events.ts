@@ -12,9 +12,8 @@ import type {
   StepTriggered,
   TargetResolvedEvent,
 } from './step-events.ts';
-
 import type { FrameEvent, FramesOmittedEvent, ProbeSecond, RequestFailed, StormAborted } from './wire-events.ts';
-import type { Direction } from '../desired-state/desired-effect.ts';
+import type { WireDirection } from '../desired-state/desired-effect.ts';
 
 export type { ConditionState, TargetResolvedEvent } from './step-events.ts';
 export type { FrameEvent, ProbeSecond, RequestFailed } from './wire-events.ts';
@@ -25,7 +24,7 @@ export type { FrameEvent, ProbeSecond, RequestFailed } from './wire-events.ts';
  */
 export type RunEvent = { readonly t: number } & RunEventBody;
 
-export type SignalType = 'boolean' | 'count' | 'state' | Dimension;
+export type SignalType = 'boolean' | 'state' | Dimension;
 
 export type RunPhase = 'set-up' | 'ready' | 'timeline' | 'recovery' | 'settled' | 'tear-down';
 
@@ -104,12 +103,9 @@ export interface SignalChanged {
 }
 
 /** The state of a link direction, read back from the kernel after a step boundary. */
-export interface FaultActiveEvent {
+export interface FaultActiveEvent extends WireDirection {
   readonly type: 'in-force';
   readonly step: string;
-  readonly link: string;
-  /** 'a>b' means frames that enter at the link's endpoint a and leave at b. */
-  readonly direction: Direction;
   readonly readBack: string;
 }
 
@@ -120,7 +116,6 @@ export interface NodeFaultEvent {
   /** The index of the fault in its step. */
   readonly fault: number;
   readonly edge: 'on' | 'off';
-  /** The scheduled time. */
   readonly scheduled: number;
   /** The interval in which the change was made. */
   readonly from: number;
@@ -137,13 +132,11 @@ export interface NodeFaultEvent {
  * The measured effect of a fault on one link direction, from the counters at the point of injection. In stored events
  * it is called a dose.
  */
-export interface FaultVerificationEvent {
+export interface FaultVerificationEvent extends WireDirection {
   readonly type: 'dose';
   readonly step: string;
   /** The index of the fault in its step. */
   readonly fault: number;
-  readonly link: string;
-  readonly direction: Direction;
   /** The measured quantity, such as 'loss', 'delay' or 'cut'. */
   readonly quantity: string;
   /** The configured value in canonical units (ratio, ns, ...), or null if the kind configures nothing countable. */

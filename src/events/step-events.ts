@@ -1,8 +1,7 @@
 import type { SignalValue } from '../scenario/expression/ast.ts';
-import type { Direction } from '../desired-state/desired-effect.ts';
+import type { WireDirection } from '../desired-state/desired-effect.ts';
 
-/* The value of a condition, as logged in events. */
-
+/** The value of a condition, as logged in events. */
 export interface ConditionState {
   readonly text: string;
   readonly value: SignalValue;
@@ -25,7 +24,6 @@ export interface StepBoundaryEvent {
   /** For 'row': the 1-based row number. `fault` is the index of the fault in the step. */
   readonly row?: number;
   readonly fault?: number;
-  /** The scheduled time. */
   readonly scheduled: number;
   /** The interval in which the change took effect: the lab time just before and just after it was applied. */
   readonly from: number;
@@ -51,9 +49,8 @@ export interface TargetResolvedEvent {
   readonly fault: number;
   /** How the target was selected, such as 'end: now gw.master' or 'link: pick 1 of 3'. */
   readonly by: string;
-  /** The selected names. */
   readonly names: readonly string[];
-  readonly directions: readonly { readonly link: string; readonly direction: Direction }[];
+  readonly directions: readonly WireDirection[];
   readonly endpoints: readonly string[];
   readonly nodes?: readonly string[];
 }

@@ -1,40 +1,32 @@
-import type { Direction } from '../desired-state/desired-effect.ts';
-
-/** Events that describe the traffic on links. */
+import type { WireDirection } from '../desired-state/desired-effect.ts';
 
 /**
  * A storm was stopped because its frames were looping. `segment` is the link direction that the frames crossed most
  * often, and `amplification` is the number of crossings per sent frame.
  */
-export interface StormAborted {
+export interface StormAborted extends WireDirection {
   readonly type: 'storm-aborted';
   readonly step: string;
   /** The index of the fault in its step. */
   readonly fault: number;
-  readonly link: string;
-  readonly direction: Direction;
-  readonly segment: { readonly link: string; readonly direction: Direction };
+  readonly segment: WireDirection;
   readonly amplification: number;
   /** The amplification limit. */
   readonly most: number;
 }
 
 /** A control frame entered a link (`in`, before any fault) or left it (`out`, after drop and delay). */
-export interface FrameEvent {
+export interface FrameEvent extends WireDirection {
   readonly type: 'frame';
   readonly protocol: string;
-  readonly link: string;
-  readonly direction: Direction;
   readonly stage: 'in' | 'out';
   /** A one-line description, such as 'VRRPv2 vrid 51 prio 150 from 10.0.0.2'. */
   readonly summary: string;
 }
 
 /** Control frames exceeded the logging rate limit. `count` frames were omitted between `since` and `t`. */
-export interface FramesOmittedEvent {
+export interface FramesOmittedEvent extends WireDirection {
   readonly type: 'frames-left-out';
-  readonly link: string;
-  readonly direction: Direction;
   readonly stage: 'in' | 'out';
   readonly count: number;
   readonly since: number;

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../collections/maps.ts';
 import type { RunEvent } from '../events/events.ts';
 
 export type LedgerRequestEvent = Extract<RunEvent, { type: 'store-request' }>;
@@ -27,8 +28,7 @@ export function extractLedgerLogs(events: readonly RunEvent[]): readonly LedgerL
   >();
   for (const event of events) {
     if (event.type !== 'store-request' && event.type !== 'store-content' && event.type !== 'store-closed') continue;
-    let log = logs.get(event.ledger);
-    if (log === undefined) logs.set(event.ledger, (log = { requests: [], contents: [], closedNs: null }));
+    const log = getOrCreate(logs, event.ledger, () => ({ requests: [], contents: [], closedNs: null }));
     if (event.type === 'store-request') log.requests.push(event);
     else if (event.type === 'store-content') log.contents.push(event);
     else log.closedNs = event.t;

@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import type { DatabaseRequestOutcome } from '../events/ledger-events.ts';
 import type { LedgerLog } from './ledger-log.ts';
 import { hasOnlyReads, findLongestOutage, type ClientOutage } from './outages.ts';
@@ -96,12 +97,19 @@ export function computeLedgerStats(
   const readContents = parseMemberContents(log);
   const outcomes = classifyRecords(log, readContents);
   const toNs = log.closedNs ?? window.toNs;
-  const clients = [...new Set(log.requests.map(({ client }) => client))].sort().map((client) => {
+  const clients: LedgerClientStats[] = [];
+  const readers: LedgerReaderStats[] = [];
+  for (const client of unique(log.requests.map((request) => request.client)).sort()) {
     const requests = log.requests.filter((request) => request.client === client);
     const outage = findLongestOutage(requests, { fromNs: window.fromNs, toNs });
-    const isAnswered = requests.some(({ told }) => told === 'acked');
-    return { client, outage, isAnswered, isReader: hasOnlyReads(requests) };
-  });
+    if (hasOnlyReads(requests)) {
+      readers.push({ client, outage, isAnswered: requests.some(({ told }) => told === 'acked') });
+    } else {
+      const clientOutcomes = outcomes.filter((outcome) => outcome.client === client);
+      const lost = clientOutcomes.filter((outcome) => outcome.class === 'lost').length;
+      clients.push({ client, told: countResponses(clientOutcomes), lost, outage });
+    }
+  }
   return {
     ledger: log.ledger,
     outcomes,
@@ -110,20 +118,8 @@ export function computeLedgerStats(
       RECORD_CLASSES,
       outcomes.map((outcome) => outcome.class),
     ),
-    clients: clients
-      .filter(({ isReader }) => !isReader)
-      .map(({ client, outage }) => {
-        const clientOutcomes = outcomes.filter((outcome) => outcome.client === client);
-        return {
-          client,
-          told: countResponses(clientOutcomes),
-          lost: clientOutcomes.filter((outcome) => outcome.class === 'lost').length,
-          outage,
-        };
-      }),
-    readers: clients
-      .filter(({ isReader }) => isReader)
-      .map(({ client, outage, isAnswered }) => ({ client, outage, isAnswered })),
+    clients,
+    readers,
     members: log.contents.map(({ member, records, problem }) => ({
       member,
       isRead: records !== null,
@@ -191,12 +187,8 @@ function findSplitBrain(outcomes: readonly RecordOutcome[], lastLost: RecordOutc
     .filter(([, atNs]) => atNs - servingSinceNs >= SIMULTANEOUS_START_NS)
     .sort((a, b) => a[1] - b[1])[0];
   if (secondWriter === undefined) return null;
-  return {
-    member: lastLost.member,
-    other: secondWriter[0],
-    fromNs: secondWriter[1],
-    toNs: lastLost.completedNs,
-  };
+  const [other, fromNs] = secondWriter;
+  return { member: lastLost.member, other, fromNs, toNs: lastLost.completedNs };
 }
 
 /**

@@ -1,20 +1,12 @@
 /** Formats numbers as ranges, keeping their order: '1-120,122,121' is 1 to 120, then 122, then 121. */
 export function formatNumberRanges(numbers: readonly number[]): string {
-  const ranges: string[] = [];
-  let first: number | undefined;
-  let last = 0;
-  const closeRange = (): void => {
-    if (first !== undefined) ranges.push(first === last ? String(first) : `${first}-${last}`);
-  };
+  const ranges: { readonly first: number; last: number }[] = [];
   for (const number of numbers) {
-    if (first === undefined || number !== last + 1) {
-      closeRange();
-      first = number;
-    }
-    last = number;
+    const range = ranges.at(-1);
+    if (range !== undefined && number === range.last + 1) range.last = number;
+    else ranges.push({ first: number, last: number });
   }
-  closeRange();
-  return ranges.join(',');
+  return ranges.map(({ first, last }) => (first === last ? String(first) : `${first}-${last}`)).join(',');
 }
 
 /** Parses the output of `formatNumberRanges`. */

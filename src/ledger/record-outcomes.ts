@@ -1,4 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
+import { increment } from '../collections/maps.ts';
 import type { DatabaseRequestOutcome } from '../events/ledger-events.ts';
 import type { LedgerLog, LedgerRequestEvent } from './ledger-log.ts';
 import { parseNumberRanges } from './number-ranges.ts';
@@ -49,19 +50,14 @@ export function parseMemberContents({ contents }: LedgerLog): readonly MemberCon
     const order = new Map(
       Object.entries(records).map(([client, ranges]) => [client, parseNumberRanges(ranges)] as const),
     );
-    return [
-      {
-        member,
-        order,
-        counts: new Map([...order].map(([client, numbers]) => [client, countOccurrences(numbers)])),
-      },
-    ];
+    const counts = new Map([...order].map(([client, numbers]) => [client, countOccurrences(numbers)]));
+    return [{ member, order, counts }];
   });
 }
 
 function countOccurrences(numbers: readonly number[]): ReadonlyMap<number, number> {
   const counts = new Map<number, number>();
-  for (const number of numbers) counts.set(number, (counts.get(number) ?? 0) + 1);
+  for (const number of numbers) increment(counts, number);
   return counts;
 }
 

@@ -1,3 +1,4 @@
+import { groupBy } from '../collections/group-by.ts';
 import type { RecordOutcome } from './record-outcomes.ts';
 
 /** The number and time range of the records that one database member acknowledged during one serving period. */
@@ -36,10 +37,7 @@ export function groupByServingPeriod(
 
 /** Returns the periods in which each member acknowledged records of any client. */
 export function findServingPeriods(outcomes: readonly RecordOutcome[]): readonly ServingPeriod[] {
-  const clients = new Set(outcomes.map(({ client }) => client));
-  const periods = [...clients].flatMap((client) =>
-    findClientServingPeriods(outcomes.filter((outcome) => outcome.client === client)),
-  );
+  const periods = [...groupBy(outcomes, ({ client }) => client).values()].flatMap(findClientServingPeriods);
   const merged: ServingPeriod[] = [];
   for (const period of periods.sort((a, b) => a.fromNs - b.fromNs)) {
     const previous = merged.findLast(({ member }) => member === period.member);

@@ -1,4 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
+import { getOrCreate } from '../collections/maps.ts';
 import type { RegisterOperation, RegisterValue } from './register-operation.ts';
 
 /**
@@ -52,23 +53,20 @@ function findRegisterProof(
     if (readBeforeWrite !== undefined && isSmaller(2)) smallest = [readBeforeWrite, write!];
   }
   const spans = groups
-    .map((group) => ({ cluster: group, ...computeBounds(group, group.reads) }))
+    .map((group) => ({ group, ...computeBounds(group, group.reads) }))
     .sort((a, b) => (a.firstEndNs === b.firstEndNs ? 0 : a.firstEndNs < b.firstEndNs ? -1 : 1));
   const candidateCache = new Map<ValueGroup, readonly ProofCandidate[]>();
-  const getCachedCandidates = (group: ValueGroup): readonly ProofCandidate[] => {
-    const found = candidateCache.get(group) ?? listProofCandidates(group);
-    candidateCache.set(group, found);
-    return found;
-  };
+  const getCachedCandidates = (group: ValueGroup): readonly ProofCandidate[] =>
+    getOrCreate(candidateCache, group, () => listProofCandidates(group));
   for (const [i, a] of spans.entries()) {
     // Compare only overlapping values, which are few. Comparing all pairs would take minutes for a long run.
     for (let j = i + 1; j < spans.length && spans[j]!.firstEndNs < a.lastStartNs; j += 1) {
       const b = spans[j]!;
       // Writes alone never contradict each other, so a proof needs at least one read.
-      const minSize = [a, b].filter(({ cluster: group }) => group.write !== undefined).length + 1;
+      const minSize = [a, b].filter(({ group }) => group.write !== undefined).length + 1;
       if (!isSmaller(minSize) || !contradicts(a, b)) continue;
-      const candidatesB = getCachedCandidates(b.cluster);
-      for (const candidateA of getCachedCandidates(a.cluster)) {
+      const candidatesB = getCachedCandidates(b.group);
+      for (const candidateA of getCachedCandidates(a.group)) {
         // The candidates are sorted by size, smallest first.
         if (!isSmaller(candidateA.operations.length + candidatesB[0]!.operations.length)) break;
         for (const candidateB of candidatesB) {
@@ -86,15 +84,11 @@ function contradicts(a: ValueGroupBounds, b: ValueGroupBounds): boolean {
 }
 
 function groupByValue(operations: readonly RegisterOperation[]): readonly ValueGroup[] {
-  const groups = new Map<RegisterValue, { write?: RegisterOperation; reads: RegisterOperation[] }>();
-  for (const operation of operations) {
-    const { type, value } = operation.action;
-    let group = groups.get(value);
-    if (group === undefined) groups.set(value, (group = { reads: [] }));
-    if (type === 'read') group.reads.push(operation);
-    else group.write = operation;
-  }
-  return [...groups].map(([value, { write, reads }]) => ({ value, write, reads }));
+  return [...groupBy(operations, ({ action }) => action.value)].map(([value, group]) => ({
+    value,
+    write: group.findLast(({ action }) => action.type === 'write'),
+    reads: group.filter(({ action }) => action.type === 'read'),
+  }));
 }
 
 /**
@@ -104,21 +98,15 @@ function groupByValue(operations: readonly RegisterOperation[]): readonly ValueG
 function listProofCandidates(group: ValueGroup): readonly ProofCandidate[] {
   const { write, reads } = group;
   const writes = write === undefined ? [] : [write];
-  const first = reads.reduce<RegisterOperation | undefined>(
-    (earliest, read) => (earliest !== undefined && earliest.completedNs <= read.completedNs ? earliest : read),
-    undefined,
-  );
-  const last = reads.reduce<RegisterOperation | undefined>(
-    (latest, read) => (latest !== undefined && latest.invokedNs >= read.invokedNs ? latest : read),
-    undefined,
-  );
   const withReads = (...more: readonly RegisterOperation[]): ProofCandidate => ({
     operations: [...writes, ...more],
     ...computeBounds(group, more),
   });
   const simple = [withReads(), ...reads.map((read) => withReads(read))];
-  if (first === undefined || last === undefined || first === last) return simple;
-  return [...simple, withReads(first, last)];
+  if (reads.length === 0) return simple;
+  const firstToComplete = reads.reduce((first, read) => (first.completedNs <= read.completedNs ? first : read));
+  const lastToBegin = reads.reduce((last, read) => (last.invokedNs >= read.invokedNs ? last : read));
+  return firstToComplete === lastToBegin ? simple : [...simple, withReads(firstToComplete, lastToBegin)];
 }
 
 /** Returns the bounds of the group's write and the given reads. */
