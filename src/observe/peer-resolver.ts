@@ -78,11 +78,11 @@ export class PeerResolver {
     const { address, interface: name = '', hostname } = neighbor;
     const matchesHostname = (node: string): boolean => node === hostname;
     if (address === undefined) {
-      const local = this.#locator.locateInterface(from, name);
+      const localLocations = this.#locator.locateInterface(from, name);
       return narrowCandidates(this.#findNodesBehind(from, name), [
         (node) => this.#routers.has(node),
         matchesHostname,
-        (node) => this.#locator.locateNode(node).some((location) => local.includes(location)),
+        (node) => this.#locator.locateNode(node).some((location) => localLocations.includes(location)),
       ]);
     }
     const owners = this.#addressOwners.get(address) ?? new Map<string, Set<string>>();

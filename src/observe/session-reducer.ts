@@ -40,7 +40,7 @@ export interface SessionProtocol<Row extends RoutingSession> {
   /** The states in order, from 'none' to the up state. */
   readonly states: readonly Row['state'][];
   /** The names of the two lab-wide signals: the number of sessions that are up, and whether all sessions are up. */
-  readonly totalSignalNames: { readonly count: string; readonly all: string };
+  readonly totalSignalNames: { readonly count: string; readonly allUp: string };
   /**
    * True if the tables list configured sessions. False if they list discovered neighbors, in which case a session that
    * was up and has disappeared counts as missing.
@@ -58,7 +58,7 @@ export interface SessionProtocol<Row extends RoutingSession> {
    * and the last time that one went down (undefined if never, null if unknown).
    */
   readonly extraPairSignals?: Readonly<
-    Record<string, (up: readonly Row[], last: SessionDrop<Row> | null | undefined) => SignalValue>
+    Record<string, (upSessions: readonly Row[], lastDrop: SessionDrop<Row> | null | undefined) => SignalValue>
   >;
 }
 
@@ -75,7 +75,10 @@ interface RouterSessionState<Row> {
   /** The last row of each session that has been up and that the daemon may delete from its table. */
   readonly everUpSessions: Map<string, Row>;
   /** The number of flaps and the last drop, by peer. Null means unknown. */
-  readonly flaps: Map<string | undefined, { readonly count: number | null; readonly last: SessionDrop<Row> | null }>;
+  readonly flaps: Map<
+    string | undefined,
+    { readonly count: number | null; readonly lastDrop: SessionDrop<Row> | null }
+  >;
 }
 
 const getTarget = ({ target, name }: RoutingSession): string => target ?? name;
@@ -112,8 +115,12 @@ export class SessionReducer<Row extends RoutingSession> {
     this.#protocol = protocol;
     this.#setSignal = withMonotonicTime(set);
     this.#pairsByNode = groupBy(protocol.pairs, ([from]) => from);
-    const { count, all } = protocol.totalSignalNames;
-    this.#tally = new SessionTally(protocol.nodes, { countSignal: `${id}.${count}`, allUpSignal: `${id}.${all}` }, set);
+    const { count, allUp } = protocol.totalSignalNames;
+    this.#tally = new SessionTally(
+      protocol.nodes,
+      { countSignal: `${id}.${count}`, allUpSignal: `${id}.${allUp}` },
+      set,
+    );
     for (const node of protocol.nodes) {
       this.#routers.set(node, {
         isKnown: false,
@@ -249,7 +256,7 @@ export class SessionReducer<Row extends RoutingSession> {
       const isFlapCountExact =
         !dynamicPeers.includes(peer) &&
         (router.rowsByPeer.get(peer)?.every(isCounted) ?? this.#protocol.listsConfiguredSessions);
-      if (!isFlapCountExact) router.flaps.set(peer, { count: null, last: null });
+      if (!isFlapCountExact) router.flaps.set(peer, { count: null, lastDrop: null });
     }
   }
 
@@ -261,7 +268,7 @@ export class SessionReducer<Row extends RoutingSession> {
         const drops = Math.max(observedDrops, (row?.dropCount ?? 0) - (before.dropCount ?? Infinity));
         if (drops <= 0) continue;
         const { count = 0 } = router.flaps.get(peer) ?? {};
-        router.flaps.set(peer, { count: count === null ? null : count + drops, last: { row, isDaemonDown } });
+        router.flaps.set(peer, { count: count === null ? null : count + drops, lastDrop: { row, isDaemonDown } });
       }
     }
   }
@@ -314,7 +321,7 @@ export class SessionReducer<Row extends RoutingSession> {
     return [
       ['state', states.findLast((state) => rows.some((row) => row.state === state)) ?? 'none'],
       ['flaps', flaps === undefined ? 0 : flaps.count],
-      ...Object.entries(extraPairSignals).map(([name, getValue]) => [name, getValue(up, flaps?.last)] as const),
+      ...Object.entries(extraPairSignals).map(([name, getValue]) => [name, getValue(up, flaps?.lastDrop)] as const),
     ];
   }
 

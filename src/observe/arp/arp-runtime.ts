@@ -14,8 +14,7 @@ import { watchTables, type KernelTable } from '../tables/watch-tables-runtime.ts
 import type { StartWatch } from '../watch.ts';
 import { getArpHosts, getArpSwitches, type ArpParams } from './arp.ts';
 import { NeighborCacheReducer } from './neighbor-cache-reducer.ts';
-import { MacTablesReducer } from './mac-tables-reducer.ts';
-import type { BridgeEntry } from './arp-entries.ts';
+import { MacTablesReducer, type BridgeEntry } from './mac-tables-reducer.ts';
 
 type ArpTableEntry = NeighborEntry | BridgeEntry;
 

@@ -5,9 +5,14 @@ import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import { getNodeEndpoints } from '../topology-queries.ts';
 import { withMonotonicTime, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
-import type { TableReducer } from '../tables/table-mirror.ts';
+import type { TableEntry, TableReducer } from '../tables/table-mirror.ts';
 import { resolveTrackedMac, getArpSwitches, type ArpParams } from './arp.ts';
-import type { BridgeEntry } from './arp-entries.ts';
+
+/** A Linux bridge. Its VLAN filtering decides which entries of its MAC table it uses. */
+export interface BridgeEntry extends TableEntry {
+  readonly index: number;
+  readonly filtersVlans: boolean;
+}
 
 interface SwitchMacState {
   readonly node: string;

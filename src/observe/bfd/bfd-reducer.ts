@@ -44,7 +44,7 @@ export class BfdReducer extends SessionReducer<BfdSession> {
         nodes: getRouterNodes(params.nodes, topology),
         pairs: getSessionPairs(params, topology),
         states: BFD_STATES,
-        totalSignalNames: { count: 'sessions', all: 'up' },
+        totalSignalNames: { count: 'sessions', allUp: 'up' },
         listsConfiguredSessions: false,
         findPeers: (node, row) => peers.findCandidates(node, { ...row, address: row.neighbor }),
         // Both ends must compute the same ID, so it is the IP family. Not every daemon reports discriminators, and only

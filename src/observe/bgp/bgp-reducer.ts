@@ -65,7 +65,7 @@ export class BgpReducer extends SessionReducer<BgpSession> {
         nodes: getRouterNodes(params.nodes, topology),
         pairs: getSessionPairs(params, topology),
         states: BGP_STATES,
-        totalSignalNames: { count: 'sessions', all: 'established' },
+        totalSignalNames: { count: 'sessions', allUp: 'established' },
         listsConfiguredSessions: true,
         findPeers: (node, { neighbor }) => peers.findCandidates(node, neighbor),
         // BIRD reports the addresses of a connection, but not its ports.

@@ -45,7 +45,7 @@ export class BirdMonitor {
   readonly #protocols: readonly BirdProtocolMonitor[];
   #connection: BirdConnection | undefined;
   #queryLoop: Promise<void> | undefined;
-  #pendingQuery: { readonly queriedNs: number; polls: number } | undefined;
+  #pendingQuery: { readonly queriedNs: number; missedPolls: number } | undefined;
   #isQueryDue = false;
   #wakeTimer: { readonly atNs: number; readonly timer: NodeJS.Timeout } | undefined;
 
@@ -57,7 +57,7 @@ export class BirdMonitor {
 
   poll(): void {
     const pending = this.#pendingQuery;
-    if (pending !== undefined && ++pending.polls === TIMEOUT_POLLS) {
+    if (pending !== undefined && ++pending.missedPolls === TIMEOUT_POLLS) {
       for (const { neighborHistory, tickFinder } of this.#protocols) {
         neighborHistory.onUnresponsive(pending.queriedNs);
         tickFinder?.restartSearch(this.#context.now());
@@ -90,7 +90,7 @@ export class BirdMonitor {
     clearTimeout(this.#wakeTimer?.timer);
     const pending = this.#pendingQuery;
     for (const { neighborHistory } of this.#protocols) {
-      if (pending !== undefined && pending.polls > 0) neighborHistory.onUnresponsive(pending.queriedNs);
+      if (pending !== undefined && pending.missedPolls > 0) neighborHistory.onUnresponsive(pending.queriedNs);
       else neighborHistory.flush();
     }
   }
@@ -227,7 +227,7 @@ export class BirdMonitor {
   }
 
   async #send(connection: BirdConnection, command: string): Promise<BirdReply> {
-    this.#pendingQuery = { queriedNs: this.#context.now(), polls: 0 };
+    this.#pendingQuery = { queriedNs: this.#context.now(), missedPolls: 0 };
     const reply = await connection.control.query(command);
     this.#pendingQuery = undefined;
     if (reply === null || this.#connection !== connection) throw new DaemonDisconnectedError();

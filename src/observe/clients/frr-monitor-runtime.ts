@@ -45,7 +45,7 @@ export class FrrMonitor {
   readonly #timerReader: RoutingTimerReader;
   #connection: FrrConnection | undefined;
   #queryLoop: Promise<void> | undefined;
-  #pendingQuery: { readonly queriedNs: number; polls: number } | undefined;
+  #pendingQuery: { readonly queriedNs: number; missedPolls: number } | undefined;
   /**
    * Whether the daemon has ever responded. If so, a missing socket means that it is down, not that it listens
    * elsewhere.
@@ -83,7 +83,7 @@ export class FrrMonitor {
    * is back.
    */
   poll(sockets: NodeSockets): void {
-    if (this.#pendingQuery !== undefined && ++this.#pendingQuery.polls === TIMEOUT_POLLS) {
+    if (this.#pendingQuery !== undefined && ++this.#pendingQuery.missedPolls === TIMEOUT_POLLS) {
       this.#neighborHistory?.onUnresponsive(this.#pendingQuery.queriedNs);
     }
     const isAbsent = this.#connection === undefined && !sockets.listVtyFiles().includes(`${this.#dialect.daemon}.vty`);
@@ -131,7 +131,7 @@ export class FrrMonitor {
   stop(): void {
     this.#disconnect();
     const pending = this.#pendingQuery;
-    if (pending !== undefined && pending.polls > 0) this.#neighborHistory?.onUnresponsive(pending.queriedNs);
+    if (pending !== undefined && pending.missedPolls > 0) this.#neighborHistory?.onUnresponsive(pending.queriedNs);
     else this.#neighborHistory?.flush();
   }
 
@@ -176,9 +176,10 @@ export class FrrMonitor {
       connection.isStepLoggingEnabled = true;
       return this.#sendAll(connection, this.#dialect.stepDebugCommands);
     }
-    const [table, command] = [this.#neighborHistory, this.#dialect.table?.command];
-    if (table && command !== undefined && (this.#isTableDue || table.needsQuery)) {
-      return this.#queryTable(connection, table, command);
+    const history = this.#neighborHistory;
+    const command = this.#dialect.table?.command;
+    if (history && command !== undefined && (this.#isTableDue || history.needsQuery)) {
+      return this.#queryTable(connection, history, command);
     }
     return this.#timersDue === 'now' ? this.#queryTimers(connection) : undefined;
   }
@@ -222,14 +223,14 @@ export class FrrMonitor {
     return isSupportedFrrVersion(version) ? undefined : `the log format of FRR ${version} is not supported`;
   }
 
-  async #queryTable(connection: FrrConnection, table: NeighborHistory<NeighborRow>, command: string): Promise<void> {
+  async #queryTable(connection: FrrConnection, history: NeighborHistory<NeighborRow>, command: string): Promise<void> {
     this.#isTableDue = false;
-    table.onQuerySent(this.#context.now());
+    history.onQuerySent(this.#context.now());
     const text = await this.#send(connection, command);
     connection.log?.drain();
-    if (this.#unsupportedReason !== undefined) table.onUnsupported(this.#unsupportedReason, this.#context.now());
+    if (this.#unsupportedReason !== undefined) history.onUnsupported(this.#unsupportedReason, this.#context.now());
     else if (connection.mayHaveOverflowed) this.#isTableDue = true;
-    else table.onResponse(text, this.#context.now());
+    else history.onResponse(text, this.#context.now());
   }
 
   async #queryTimers(connection: FrrConnection): Promise<void> {
@@ -251,7 +252,7 @@ export class FrrMonitor {
   }
 
   async #trackPending<T>(response: Promise<T>): Promise<T> {
-    this.#pendingQuery = { queriedNs: this.#context.now(), polls: 0 };
+    this.#pendingQuery = { queriedNs: this.#context.now(), missedPolls: 0 };
     const value = await response;
     this.#pendingQuery = undefined;
     return value;

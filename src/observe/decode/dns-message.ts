@@ -4,6 +4,9 @@ import { readIpv4Address, readIpv6Address } from './bytes.ts';
 /* The subset of the DNS message format (RFC 1035, 4.1) that the `dns` fault and the `dns` probe need. */
 
 const HEADER_BYTES = 12;
+/** The offsets of the header's 16-bit fields. */
+const OFFSET = { id: 0, flags: 2, questionCount: 4, answerCount: 6, authorityCount: 8, additionalCount: 10 } as const;
+const MAX_LABEL_BYTES = 63;
 const RECORD_TYPE = { A: 1, AAAA: 28, OPT: 41 } as const;
 const CLASS_IN = 1;
 const FLAG = {
@@ -40,9 +43,9 @@ export interface DnsHeader {
 /** Returns undefined if the message is shorter than a header. */
 export function readHeader(message: Buffer): DnsHeader | undefined {
   if (message.length < HEADER_BYTES) return undefined;
-  const flags = message.readUInt16BE(2);
+  const flags = message.readUInt16BE(OFFSET.flags);
   return {
-    id: message.readUInt16BE(0),
+    id: message.readUInt16BE(OFFSET.id),
     isResponse: (flags & FLAG.response) !== 0,
     isTruncated: (flags & FLAG.truncated) !== 0,
     rcode: flags & FLAG.rcode,
@@ -51,12 +54,12 @@ export function readHeader(message: Buffer): DnsHeader | undefined {
 
 /** Returns the question of a query or response, or undefined if the message is malformed. */
 export function readQuestion(message: Buffer): DnsQuestion | undefined {
-  if (message.length < HEADER_BYTES + 5 || message.readUInt16BE(4) !== 1) return undefined;
+  if (message.length < HEADER_BYTES + 5 || message.readUInt16BE(OFFSET.questionCount) !== 1) return undefined;
   const labels: string[] = [];
   let offset = HEADER_BYTES;
   for (;;) {
     const length = message[offset];
-    if (length === undefined || length > 63) return undefined;
+    if (length === undefined || length > MAX_LABEL_BYTES) return undefined;
     offset += 1;
     if (length === 0) break;
     labels.push(message.toString('latin1', offset, offset + length).toLowerCase());
@@ -64,7 +67,7 @@ export function readQuestion(message: Buffer): DnsQuestion | undefined {
   }
   if (offset + 4 > message.length) return undefined;
   const type = message.readUInt16BE(offset);
-  return { id: message.readUInt16BE(0), name: labels.join('.'), type, endOffset: offset + 4 };
+  return { id: message.readUInt16BE(OFFSET.id), name: labels.join('.'), type, endOffset: offset + 4 };
 }
 
 /** Returns whether a name is the zone itself or a subdomain of it. */
@@ -102,9 +105,9 @@ export function buildAddressAnswer(
 function buildAnswer(query: Buffer, end: number, rcode: number, records: Buffer, count: number): Buffer {
   const head = Buffer.from(query.subarray(0, end));
   // Set QR and RA, and copy the query's opcode and RD. There are no authority or additional records.
-  head.writeUInt16BE(0x8080 | (query.readUInt16BE(2) & 0x7900) | rcode, 2);
-  head.writeUInt16BE(count, 6);
-  head.writeUInt32BE(0, 8);
+  head.writeUInt16BE(0x8080 | (query.readUInt16BE(OFFSET.flags) & 0x7900) | rcode, OFFSET.flags);
+  head.writeUInt16BE(count, OFFSET.answerCount);
+  head.writeUInt32BE(0, OFFSET.authorityCount);
   return Buffer.concat([head, records]);
 }
 
@@ -113,7 +116,10 @@ export function withTtl(message: Buffer, ttlS: number): Buffer {
   const changed = Buffer.from(message);
   const question = readQuestion(message);
   if (question === undefined) return changed;
-  const count = message.readUInt16BE(6) + message.readUInt16BE(8) + message.readUInt16BE(10);
+  const count =
+    message.readUInt16BE(OFFSET.answerCount) +
+    message.readUInt16BE(OFFSET.authorityCount) +
+    message.readUInt16BE(OFFSET.additionalCount);
   for (const { type, ttlOffset } of readRecords(message, question, count)) {
     if (type !== RECORD_TYPE.OPT) changed.writeUInt32BE(ttlS, ttlOffset);
   }
@@ -122,9 +128,9 @@ export function withTtl(message: Buffer, ttlS: number): Buffer {
 
 export function buildAddressQuery(id: number, name: string, type: AddressType): Buffer {
   const head = Buffer.alloc(HEADER_BYTES);
-  head.writeUInt16BE(id, 0);
-  head.writeUInt16BE(FLAG.recursionDesired, 2);
-  head.writeUInt16BE(1, 4);
+  head.writeUInt16BE(id, OFFSET.id);
+  head.writeUInt16BE(FLAG.recursionDesired, OFFSET.flags);
+  head.writeUInt16BE(1, OFFSET.questionCount);
   const labels = name
     .split('.')
     .filter((label) => label !== '')
@@ -137,9 +143,9 @@ export function buildAddressQuery(id: number, name: string, type: AddressType): 
  * address.
  */
 export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress | undefined {
-  const flags = message.readUInt16BE(2) & (FLAG.response | FLAG.truncated | FLAG.rcode);
+  const flags = message.readUInt16BE(OFFSET.flags) & (FLAG.response | FLAG.truncated | FLAG.rcode);
   if (flags !== FLAG.response) return undefined;
-  const records = readRecords(message, question, message.readUInt16BE(6));
+  const records = readRecords(message, question, message.readUInt16BE(OFFSET.answerCount));
   const bytes = question.type === RECORD_TYPE.A ? 4 : 16;
   const first = records.find(({ type, data }) => type === question.type && data.length === bytes);
   if (first === undefined) return undefined;
@@ -153,14 +159,14 @@ export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress 
 
 /** Returns the data of every answer record whose type matches the question. */
 export function readAnswerData(message: Buffer, question: DnsQuestion): readonly Buffer[] {
-  return readRecords(message, question, message.readUInt16BE(6))
+  return readRecords(message, question, message.readUInt16BE(OFFSET.answerCount))
     .filter(({ type }) => type === question.type)
     .map(({ data }) => data);
 }
 
 /** Returns whether the message contains every answer record that its header announces. */
 export function isCompleteAnswer(message: Buffer, question: DnsQuestion): boolean {
-  const count = message.readUInt16BE(6);
+  const count = message.readUInt16BE(OFFSET.answerCount);
   const records = readRecords(message, question, count);
   return (
     records.length === count &&
@@ -194,6 +200,7 @@ function readRecords(message: Buffer, { endOffset }: DnsQuestion, count: number)
 function skipName(message: Buffer, from: number): number {
   for (let offset = from; ;) {
     const length = message[offset] ?? 0;
+    // The two high bits mark a compression pointer, which has two bytes and ends the name.
     if (length >= 0xc0) return offset + 2;
     if (length === 0) return offset + 1;
     offset += 1 + length;

@@ -33,7 +33,7 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
         nodes,
         pairs: findConnectedPairs(nodes, topology),
         states: ADJACENCY_STATES,
-        totalSignalNames: { count: 'neighbors', all: 'up' },
+        totalSignalNames: { count: 'neighbors', allUp: 'up' },
         listsConfiguredSessions: false,
         findPeers(node, { lan, system, interface: name }) {
           const candidates = peers.findCandidates(node, { address: lan?.mac, interface: name, hostname: system });

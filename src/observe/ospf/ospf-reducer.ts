@@ -86,18 +86,18 @@ export class OspfReducer {
     }
   }
 
-  onLink(observed: LinkObservation): void {
-    this.#locator.onLink(observed);
-    this.#markDirty(observed.node);
+  onLink(report: LinkObservation): void {
+    this.#locator.onLink(report);
+    this.#markDirty(report.node);
   }
 
-  onAddress(observed: AddressObservation): void {
-    if (!this.#tables.has(observed.node)) return;
-    const address = toHostAddress(observed.address);
-    this.#markDirty(observed.node);
-    for (const location of this.#getLocations(observed.node, observed.interface)) {
+  onAddress(report: AddressObservation): void {
+    if (!this.#tables.has(report.node)) return;
+    const address = toHostAddress(report.address);
+    this.#markDirty(report.node);
+    for (const location of this.#getLocations(report.node, report.interface)) {
       const key = `${location} ${address}`;
-      if (observed.present) this.#nodeByAddress.set(key, observed.node);
+      if (report.present) this.#nodeByAddress.set(key, report.node);
       else this.#nodeByAddress.delete(key);
     }
   }
@@ -143,7 +143,7 @@ export class OspfReducer {
       this.#setSignal(instancePath(`${this.#id}.state`, from, to), state, tNs, sinceNs);
       this.#publishGrowingGap(instancePath(`${this.#id}.hello-gap`, from, to), tNs);
     }
-    for (const stale of this.#dirtyNodes) this.#tally.set(stale, this.#getContribution(stale));
+    for (const dirtyNode of this.#dirtyNodes) this.#tally.set(dirtyNode, this.#getContribution(dirtyNode));
     this.#dirtyNodes.clear();
     if (table === null) this.#tally.retract(tNs, sinceNs);
     this.#tally.publish(tNs, sinceNs);
@@ -181,7 +181,9 @@ export class OspfReducer {
   #explainNoAdjacency(from: string, to: string): string {
     for (const [name, segment] of this.#segmentByEndpoint) {
       if (!name.startsWith(`${from}:`)) continue;
-      const others = [...this.#segmentByEndpoint].filter(([other, at]) => at === segment && other.startsWith(`${to}:`));
+      const others = [...this.#segmentByEndpoint].filter(
+        ([other, otherSegment]) => otherSegment === segment && other.startsWith(`${to}:`),
+      );
       for (const [other] of others) {
         const [a, b] = [this.#announcedParams.get(name), this.#announcedParams.get(other)];
         if (a !== undefined && b !== undefined) return describeMismatch(a, b);
@@ -294,18 +296,18 @@ export class OspfReducer {
       if (!matchesState(neighbor.state)) continue;
       const other = this.#findNeighborNode(node, neighbor);
       const otherTable = other === undefined ? undefined : this.#tables.get(other);
-      const mutual = otherTable?.find(
+      const peerRow = otherTable?.find(
         (remoteRow) => matchesState(remoteRow.state) && this.#isSameAdjacency([node, neighbor], [other, remoteRow]),
       );
-      if (otherTable !== undefined && mutual === undefined) continue;
+      if (otherTable !== undefined && peerRow === undefined) continue;
       const { address, routerId } = neighbor;
       // BIRD does not report its local address.
-      const localAddress = neighbor.localAddress || (mutual?.address ?? '');
+      const localAddress = neighbor.localAddress || (peerRow?.address ?? '');
       // OSPFv3 reports no addresses, so the routers identify the ends.
       const ends = address === '' ? [node, other ?? routerId] : [localAddress, address];
       // Both ends must compute the same name, even if they use different VLAN tags.
       const remoteLocations =
-        other === undefined || mutual === undefined ? [] : this.#getLocations(other, mutual.interface);
+        other === undefined || peerRow === undefined ? [] : this.#getLocations(other, peerRow.interface);
       const [location = ''] = [...this.#getLocations(node, neighbor.interface), ...remoteLocations].sort();
       found.add([location, ...ends.sort()].join(' '));
     }

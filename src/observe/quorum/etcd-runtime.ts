@@ -39,7 +39,7 @@ export function openEtcdSession(node: StartedNode): DaemonSession<QuorumMemberSt
   };
 }
 
-export function parseEtcdStatus(body: unknown): QuorumMemberStatus | null {
+function parseEtcdStatus(body: unknown): QuorumMemberStatus | null {
   const parsed = statusSchema.safeParse(body);
   if (!parsed.success) return null;
   const { header, leader, raftTerm } = parsed.data;

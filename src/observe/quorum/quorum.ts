@@ -10,7 +10,7 @@ import { instancePath } from '../signal-path.ts';
 import { quorumChain } from './quorum-chain.ts';
 
 /** The role that a member reports. 'down' means that it is not running. */
-export const MEMBER_ROLES = ['leader', 'follower', 'no-leader', 'down'] as const;
+const MEMBER_ROLES = ['leader', 'follower', 'no-leader', 'down'] as const;
 export type MemberRole = (typeof MEMBER_ROLES)[number];
 
 /** The images whose daemons this observer can query. */

@@ -10,7 +10,7 @@ import { instancePath } from '../signal-path.ts';
 import { replicationChain } from './replication-chain.ts';
 
 /** The role that a server reports. 'down' means that it is not running or not accepting clients. */
-export const SERVER_ROLES = ['primary', 'replica', 'down'] as const;
+const SERVER_ROLES = ['primary', 'replica', 'down'] as const;
 export type ServerRole = (typeof SERVER_ROLES)[number];
 
 /** The images whose daemons this observer can query. */

@@ -110,10 +110,10 @@ export class ForwardingTable {
       if (isLeaked) return this.#createUnknownForwarding('a chain of routes between VRFs');
       return this.#route({ ...ingress, table: type.table }, destination, true);
     });
-    const all = mergeEcmpPaths(paths);
+    const merged = mergeEcmpPaths(paths);
     const fallback =
       ingress.mayForward && paths.some(dropsPackets) ? this.#findGatewayFallback(match, destination) : undefined;
-    return fallback === undefined ? all : { ...this.#createUnknownForwarding(fallback), via: all.via };
+    return fallback === undefined ? merged : { ...this.#createUnknownForwarding(fallback), via: merged.via };
   }
 
   #forwardViaHop(
@@ -170,7 +170,7 @@ export class ForwardingTable {
     const device = node.findDevice(ifindex);
     if (device === undefined) return { forwarding: DISCARDED, dependencies: new Set([node.name]) };
     const nextNodes = findNextNodes(this.#lab, { node, device }, neighbor, family);
-    const { reachedPorts, hasLoss, unsupportedFeature: unsupported, holders, visited: dependencies } = nextNodes;
+    const { reachedPorts, hasLoss, unsupportedFeature: unsupported, holders, dependencies } = nextNodes;
     const nodes = reachedPorts.length > 0 ? reachedPorts.map((end) => end.node.name) : holders;
     if (unsupported !== undefined) {
       const via = reachedPorts.length > 0 ? summarizeNames(nodes) : null;

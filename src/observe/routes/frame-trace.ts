@@ -17,9 +17,9 @@ import {
 export interface TraceOptions {
   readonly lab: LabNetwork;
   /** Collects the nodes and table entries that the result depends on. */
-  readonly visited: Set<string>;
+  readonly dependencies: Set<string>;
   /** Called for each interface that hands the frame to its IP stack. */
-  readonly arrive: (port: DevicePort) => FrameDelivery;
+  readonly onArrival: (port: DevicePort) => FrameDelivery;
   /** If true, the trace follows only the cabling and VLANs, as if all links were up and no port were blocked. */
   readonly ignoresState?: boolean;
   /**
@@ -86,7 +86,7 @@ class FrameTrace {
   /** Applies the checks that are the same in both directions of an interface. */
   #checkInterface(port: DevicePort, frame: TracedFrame, proceed: () => FrameDelivery): FrameDelivery {
     const { node, device } = port;
-    this.#options.visited.add(node.name);
+    this.#options.dependencies.add(node.name);
     if (this.#options.ignoresState === true) return proceed();
     if (!device.isUp) return NOT_DELIVERED;
     const { filters = {}, trafficControl = {} } = node.network?.settings ?? {};
@@ -145,7 +145,7 @@ class FrameTrace {
 
   #deliverToRemoteEnd({ to }: DirectedLink, frame: TracedFrame): FrameDelivery {
     const node = this.#options.lab.nodes.get(to.node);
-    this.#options.visited.add(to.node);
+    this.#options.dependencies.add(to.node);
     if (node?.isReadable !== true) return createUntraceableDelivery(`a node that cannot be read (${to.node})`);
     const device = node.devices.find(({ name }) => name === to.interface);
     if (device !== undefined) return this.#receive({ node, device }, frame);
@@ -185,7 +185,7 @@ class FrameTrace {
     const macvlans = getMacvlans(node, device.index).filter((each) => isAddressedTo(each, frame));
     return mergeFloodedPaths([
       ...macvlans.map((each) => this.#receive({ node, device: each }, frame)),
-      outer === undefined && isAddressedTo(device, frame) ? this.#options.arrive(port) : NOT_DELIVERED,
+      outer === undefined && isAddressedTo(device, frame) ? this.#options.onArrival(port) : NOT_DELIVERED,
     ]);
   }
 
@@ -235,7 +235,7 @@ class FrameTrace {
     const { neighbors } = bridge.node;
     if (!neighbors.isKnown) return `a MAC table that cannot be read (${formatDevicePort(bridge)})`;
     const key = macKey(bridge.device.index, vlan, destination);
-    this.#options.visited.add(toDependencyKey(bridge.node.name, key));
+    this.#options.dependencies.add(toDependencyKey(bridge.node.name, key));
     const entry = neighbors.get(key);
     if (entry === undefined || entry.index === exit.index) return undefined;
     return `a MAC table entry that points away from ${destination} (${formatDevicePort(bridge)})`;

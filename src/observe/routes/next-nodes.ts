@@ -20,7 +20,7 @@ export interface NextNodes extends FrameDelivery {
   /** The nodes on the link that have the next hop's address, reachable or not. */
   readonly holders: readonly string[];
   /** The nodes and table entries that the result depends on. */
-  readonly visited: ReadonlySet<string>;
+  readonly dependencies: ReadonlySet<string>;
 }
 
 /**
@@ -36,7 +36,7 @@ export function findNextNodes(
   const search = new NeighborSearch(lab, from, neighbor, family);
   const delivery = search.traceToNeighbor();
   const holders = [...new Set(search.holders.map(({ node }) => node.name))];
-  return { ...delivery, holders, visited: search.visited };
+  return { ...delivery, holders, dependencies: search.dependencies };
 }
 
 /**
@@ -44,7 +44,7 @@ export function findNextNodes(
  * that answers for the next hop's address.
  */
 class NeighborSearch {
-  readonly visited: Set<string> = new Set();
+  readonly dependencies: Set<string> = new Set();
   readonly holders: DevicePort[] = [];
   readonly #lab: LabNetwork;
   readonly #from: DevicePort;
@@ -62,13 +62,13 @@ class NeighborSearch {
       if (port.device !== from.device && this.#answersForAddress(port)) this.holders.push(port);
       return NOT_DELIVERED;
     };
-    this.#trace(from, 'request', undefined, { arrive: collect, ignoresState: true });
+    this.#trace(from, 'request', undefined, { onArrival: collect, ignoresState: true });
   }
 
   traceToNeighbor(): FrameDelivery {
     const { node, device } = this.#from;
     const key = neighborKey(device.index, this.#address);
-    this.visited.add(toDependencyKey(node.name, key));
+    this.dependencies.add(toDependencyKey(node.name, key));
     const cached = node.neighbors.get(key);
     const macs = new Set(this.holders.map((holder) => holder.device.mac));
     if (cached !== undefined && node.neighbors.isKnown) {
@@ -95,7 +95,7 @@ class NeighborSearch {
   }
 
   #traceData(mac: string, usesMacTables: boolean): FrameDelivery {
-    return this.#trace(this.#from, 'data', mac, { arrive: deliverToPort, usesMacTables });
+    return this.#trace(this.#from, 'data', mac, { onArrival: deliverToPort, usesMacTables });
   }
 
   /**
@@ -104,7 +104,7 @@ class NeighborSearch {
    */
   #traceUnanswered(): FrameDelivery {
     const { family } = this.#neighbor;
-    const arrive = (port: DevicePort): FrameDelivery => {
+    const onArrival = (port: DevicePort): FrameDelivery => {
       const { isSwitch, devices } = port.node;
       const hasUnknownDevice = devices.some(({ type }) => type.kind === 'other');
       if (isSwitch && hasUnknownDevice && !devices.some(({ bridgePort }) => bridgePort)) {
@@ -115,7 +115,7 @@ class NeighborSearch {
         ? createUntraceableDelivery(`proxy ${getResolutionProtocol(family)} (${formatDevicePort(port)})`)
         : NOT_DELIVERED;
     };
-    return this.#trace(this.#from, 'request', undefined, { arrive });
+    return this.#trace(this.#from, 'request', undefined, { onArrival });
   }
 
   /**
@@ -125,8 +125,8 @@ class NeighborSearch {
   #checkResolution(delivery: FrameDelivery, isCached: boolean): FrameDelivery {
     if (delivery.unsupportedFeature !== undefined) return delivery;
     const from = this.#from;
-    const acceptOnlyAt = (target: DevicePort): Pick<TraceOptions, 'arrive'> => ({
-      arrive: (port) => (port.device === target.device ? deliverToPort(port) : NOT_DELIVERED),
+    const acceptOnlyAt = (target: DevicePort): Pick<TraceOptions, 'onArrival'> => ({
+      onArrival: (port) => (port.device === target.device ? deliverToPort(port) : NOT_DELIVERED),
     });
     for (const end of delivery.reachedPorts) {
       const request = this.#trace(from, 'request', undefined, acceptOnlyAt(end));
@@ -177,11 +177,11 @@ class NeighborSearch {
     from: DevicePort,
     kind: TracedFrame['kind'],
     destination: string | undefined,
-    options: Omit<TraceOptions, 'lab' | 'visited'>,
+    options: Omit<TraceOptions, 'lab' | 'dependencies'>,
   ): FrameDelivery {
     const family = kind === 'data' ? this.#family : this.#neighbor.family;
     const frame = { kind, family, source: from.device.mac, destination, tags: [] };
-    return traceFrame(from, frame, { ...options, lab: this.#lab, visited: this.visited });
+    return traceFrame(from, frame, { ...options, lab: this.#lab, dependencies: this.dependencies });
   }
 }
 

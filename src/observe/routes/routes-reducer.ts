@@ -48,7 +48,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
    * For each prefix, the source nodes that cannot reach it, and the number of them that count toward the `unreachable`
    * signal.
    */
-  readonly #tallies = new Map<TrackedPrefix, { nodes: SetsByProblem<string>; pairs: number }>();
+  readonly #tallies = new Map<TrackedPrefix, { nodes: SetsByProblem<string>; unreachableCount: number }>();
   readonly #prefixesByProblem = createSetsByProblem<TrackedPrefix>();
   readonly #unreachablePrefixes = new Set<TrackedPrefix>();
   /** The nodes that have had an address of each family. Other nodes send no packets of that family. */
@@ -105,9 +105,9 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     node.isReadable = state === 'read';
     node.network = network ?? node.network;
     if (isReconfigured) this.#recordDevices(node);
-    const touched = new Set<TracedPrefix>();
-    const logged = changes.flatMap((change) => this.#applyRoute(node, change, touched));
-    this.#routeChangeCount += logged.length;
+    const affectedPrefixes = new Set<TracedPrefix>();
+    const loggedChanges = changes.flatMap((change) => this.#applyRoute(node, change, affectedPrefixes));
+    this.#routeChangeCount += loggedChanges.length;
     this.#pendingNodes.delete(name);
     if (this.#sourceNodes.has(name)) {
       const size = node.isReadable ? node.routes.getRoutes(this.#getSourceTable(node)).size : null;
@@ -117,13 +117,18 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       // Changes in the local tables can move other nodes' next hops, because a node answers ARP for the addresses in
       // its local routes.
       const mayMoveHops = isReconfigured || changes.some(([table]) => table !== ROUTE_TABLE.MAIN);
-      const moved = mayMoveHops ? this.#refreshNextHops([name]) : [];
-      const nodes = wasVrfFound === this.#isVrfFound ? [name, ...moved] : [...this.#tables.keys()];
-      const affectsAllPrefixes = isReconfigured || moved.length > 0;
-      this.#trace(affectsAllPrefixes ? this.#prefixes.traced : touched, unique(nodes), tNs);
+      const reroutedNodes = mayMoveHops ? this.#refreshNextHops([name]) : [];
+      const nodes = wasVrfFound === this.#isVrfFound ? [name, ...reroutedNodes] : [...this.#tables.keys()];
+      const affectsAllPrefixes = isReconfigured || reroutedNodes.length > 0;
+      this.#trace(affectsAllPrefixes ? this.#prefixes.traced : affectedPrefixes, unique(nodes), tNs);
     }
-    if (logged.length === 0) return undefined;
-    return { type: 'routes-changed', observer: this.#id, node: name, routes: describeRouteChanges(node, logged) };
+    if (loggedChanges.length === 0) return undefined;
+    return {
+      type: 'routes-changed',
+      observer: this.#id,
+      node: name,
+      routes: describeRouteChanges(node, loggedChanges),
+    };
   }
 
   /**
@@ -185,13 +190,13 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   #applyRoute(
     node: NodeKernelState,
     [table, prefix, route]: RouteChange,
-    touched: Set<TracedPrefix>,
+    affectedPrefixes: Set<TracedPrefix>,
   ): readonly RouteChange[] {
     const before = node.routes.set(table, prefix, route);
     const forwardingRoute = route === null || isForOwnAddress(route) ? null : route;
     this.#prefixes.onRoute(`${node.name} ${table}`, prefix, forwardingRoute, table === this.#getSourceTable(node));
     const matched = this.#prefixes.findMatchedBy(prefix);
-    for (const traced of matched) touched.add(traced);
+    for (const traced of matched) affectedPrefixes.add(traced);
     if (this.#hasExplicitPrefixList && matched.length === 0) return [];
     const oldRoute = isLoggedRoute(table, before) ? before : null;
     const newRoute = isLoggedRoute(table, route) ? route : null;
@@ -206,29 +211,32 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   }
 
   #onPathsChanged(changed: readonly string[], tNs: number): void {
-    const moved = this.#refreshNextHops(changed);
-    if (moved.length > 0) this.#trace(this.#prefixes.traced, moved, tNs);
+    const reroutedNodes = this.#refreshNextHops(changed);
+    if (reroutedNodes.length > 0) this.#trace(this.#prefixes.traced, reroutedNodes, tNs);
   }
 
-  /** Updates the forwarding of these nodes for the touched prefixes, and of all nodes for new prefixes. */
-  #trace(touched: Iterable<TracedPrefix>, nodes: readonly string[], tNs: number): void {
+  /** Updates the forwarding of these nodes for the affected prefixes, and of all nodes for new prefixes. */
+  #trace(affectedPrefixes: Iterable<TracedPrefix>, nodes: readonly string[], tNs: number): void {
     const untraced = this.#prefixes.takeUntraced();
-    const moved = new Map<TrackedPrefix, Set<string>>();
-    for (const traced of new Set([...untraced, ...touched])) {
+    const affectedNodesByPrefix = new Map<TrackedPrefix, Set<string>>();
+    for (const traced of new Set([...untraced, ...affectedPrefixes])) {
       const changed = untraced.has(traced) ? [...this.#tables.keys()] : nodes;
       const upstream = traced.graph.set(changed.flatMap((node) => this.#tables.get(node)!.listVertices(traced)));
       for (const parent of traced.parents) {
-        const affected = getOrCreate(moved, parent, () => new Set());
+        const affected = getOrCreate(affectedNodesByPrefix, parent, () => new Set());
         for (const vertex of upstream) affected.add(getVertexNode(vertex));
       }
     }
-    for (const [tracked, upstream] of moved) this.#evaluate(tracked, upstream, tNs);
+    for (const [tracked, upstream] of affectedNodesByPrefix) this.#evaluate(tracked, upstream, tNs);
     this.#publishTotals(tNs);
   }
 
   #evaluate(tracked: TrackedPrefix, nodes: Iterable<string>, tNs: number): void {
     const { base, listedAs } = tracked;
-    const tally = getOrCreate(this.#tallies, tracked, () => ({ nodes: createSetsByProblem<string>(), pairs: 0 }));
+    const tally = getOrCreate(this.#tallies, tracked, () => ({
+      nodes: createSetsByProblem<string>(),
+      unreachableCount: 0,
+    }));
     const nodesByProblem = tally.nodes;
     const graphs = getGraphs(tracked);
     const nodesWithFamily = this.#nodesByFamily[base.family];
@@ -240,20 +248,20 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       // If no node has an address of this family, a listed prefix still counts as unreachable.
       const isCounted = nodesWithFamily.has(node) || nodesWithFamily.size === 0 || outcome !== 'no-route';
       const isIsolated = outcome === 'no-route' && this.#lab.isIsolated(this.#getNode(node));
-      const encountered = isIsolated ? 'isolated' : (outcome ?? 'unknown');
+      const nodeProblem = isIsolated ? 'isolated' : (outcome ?? 'unknown');
       for (const problem of PROBLEMS)
-        setMembership(nodesByProblem[problem], node, isCounted && encountered === problem);
+        setMembership(nodesByProblem[problem], node, isCounted && nodeProblem === problem);
       if (listedAs === undefined) continue;
       const via = this.#isVrfFound ? base.graph.getVia(start) : null;
       this.#setSignal(instancePath(`${this.#id}.via`, node, listedAs), via, tNs);
       this.#setSignal(instancePath(`${this.#id}.fate`, node, listedAs), outcome, tNs);
     }
     // A prefix that all routers have withdrawn is not a black hole, although default routes still lead toward it.
-    const isWithdrawn = listedAs === undefined && base.routers.size === 0;
+    const isWithdrawn = listedAs === undefined && base.routingTables.size === 0;
     const lost = isWithdrawn ? 0 : nodesByProblem['no-route'].size + nodesByProblem['black-hole'].size;
-    const pairs = lost + nodesByProblem.loop.size;
-    this.#unreachablePairCount += pairs - tally.pairs;
-    tally.pairs = pairs;
+    const unreachableCount = lost + nodesByProblem.loop.size;
+    this.#unreachablePairCount += unreachableCount - tally.unreachableCount;
+    tally.unreachableCount = unreachableCount;
     const encountered = PROBLEMS.filter((problem) => nodesByProblem[problem].size > 0);
     for (const problem of PROBLEMS) {
       const isCounted = problem !== 'black-hole' || !isWithdrawn;
@@ -295,9 +303,9 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   }
 }
 
-/** Returns the graphs of a prefix and of its more specific parts that are still routed. */
-function getGraphs({ base, parts }: TrackedPrefix): readonly ForwardingGraph[] {
-  return [base, ...parts.filter(({ routers }) => routers.size > 0)].map(({ graph }) => graph);
+/** Returns the graphs of a prefix and of its subprefixes that are still routed. */
+function getGraphs({ base, subprefixes }: TrackedPrefix): readonly ForwardingGraph[] {
+  return [base, ...subprefixes.filter(({ routingTables }) => routingTables.size > 0)].map(({ graph }) => graph);
 }
 
 function createSetsByProblem<T>(): SetsByProblem<T> {

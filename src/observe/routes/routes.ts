@@ -11,7 +11,7 @@ import { instancePath } from '../signal-path.ts';
 import { routesChain } from './routes-chain.ts';
 
 /** The possible outcomes for a node's packets to a prefix. */
-export const ROUTING_OUTCOMES = ['delivered', 'no-route', 'black-hole', 'loop'] as const;
+const ROUTING_OUTCOMES = ['delivered', 'no-route', 'black-hole', 'loop'] as const;
 export type RoutingOutcome = (typeof ROUTING_OUTCOMES)[number];
 
 const MAX_PREFIXES = 100;

@@ -15,7 +15,7 @@ export interface TracedPrefix extends TraceDestination {
    * The routing tables that send exactly this prefix to a gateway or discard it. Each is named by its node and table
    * number.
    */
-  readonly routers: Set<string>;
+  readonly routingTables: Set<string>;
   /** The tracked prefixes that contain this prefix, and whose outcome therefore depends on it. */
   readonly parents: TrackedPrefix[];
 }
@@ -26,7 +26,7 @@ export interface TracedPrefix extends TraceDestination {
  */
 export interface TrackedPrefix {
   readonly base: TracedPrefix;
-  readonly parts: TracedPrefix[];
+  readonly subprefixes: TracedPrefix[];
   /** The prefix as written in the scenario. Undefined if it was discovered in a routing table. */
   readonly listedAs: string | undefined;
 }
@@ -34,7 +34,7 @@ export interface TrackedPrefix {
 /** Keeps the set of tracked prefixes, and finds those that a route affects. */
 export class TrackedPrefixes {
   readonly tracked: Map<string, TrackedPrefix> = new Map();
-  /** The tracked prefixes and their parts. */
+  /** The tracked prefixes and their subprefixes. */
   readonly traced: Set<TracedPrefix> = new Set();
   readonly #hasExplicitPrefixList: boolean;
   readonly #knownPrefixes = new Map<string, TracedPrefix>();
@@ -56,11 +56,12 @@ export class TrackedPrefixes {
     const hasExplicitRoute = isRouted || (route !== null && route.action !== 'forward');
     const known = hasExplicitRoute ? this.#getOrCreate(prefix) : this.#knownPrefixes.get(prefix);
     if (known === undefined) return;
-    const hadRouters = known.routers.size > 0;
-    setMembership(known.routers, table, hasExplicitRoute);
+    const wasInAnyTable = known.routingTables.size > 0;
+    setMembership(known.routingTables, table, hasExplicitRoute);
     const isDiscovered = isRouted && isSourceTable && !this.#hasExplicitPrefixList;
     if (isDiscovered && !this.tracked.has(prefix) && !prefix.endsWith('/0')) this.#track(known, undefined);
-    if (hadRouters !== known.routers.size > 0 && this.traced.has(known)) this.#untraced.push(known);
+    const isInAnyTable = known.routingTables.size > 0;
+    if (wasInAnyTable !== isInAnyTable && this.traced.has(known)) this.#untraced.push(known);
   }
 
   findMatchedBy(prefix: string): readonly TracedPrefix[] {
@@ -78,7 +79,7 @@ export class TrackedPrefixes {
     const created: TracedPrefix = {
       ...toTraceDestination(prefix),
       graph: new ForwardingGraph(),
-      routers: new Set(),
+      routingTables: new Set(),
       parents: [],
     };
     this.#knownPrefixes.set(prefix, created);
@@ -91,15 +92,15 @@ export class TrackedPrefixes {
   }
 
   #track(base: TracedPrefix, listedAs: string | undefined): void {
-    const tracked: TrackedPrefix = { base, parts: [], listedAs };
+    const tracked: TrackedPrefix = { base, subprefixes: [], listedAs };
     this.tracked.set(base.prefix, tracked);
-    for (const part of this.#coveredByPrefix.get(base.prefix) ?? []) this.#attachToTracked(part, tracked);
+    for (const subprefix of this.#coveredByPrefix.get(base.prefix) ?? []) this.#attachToTracked(subprefix, tracked);
   }
 
-  #attachToTracked(part: TracedPrefix, tracked: TrackedPrefix): void {
-    if (part !== tracked.base) tracked.parts.push(part);
-    part.parents.push(tracked);
-    this.traced.add(part);
-    this.#untraced.push(part);
+  #attachToTracked(subprefix: TracedPrefix, tracked: TrackedPrefix): void {
+    if (subprefix !== tracked.base) tracked.subprefixes.push(subprefix);
+    subprefix.parents.push(tracked);
+    this.traced.add(subprefix);
+    this.#untraced.push(subprefix);
   }
 }

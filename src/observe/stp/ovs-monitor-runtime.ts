@@ -1,5 +1,5 @@
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
-import type { DaemonResponse } from '../clients/daemon-session.ts';
+import type { DaemonResponse } from '../clients/daemon-connections.ts';
 import { findListeningSocket } from '../clients/listening-sockets-runtime.ts';
 import { OvsRpcClient } from './ovs-rpc-runtime.ts';
 import { MONITOR_REQUESTS, OvsTables, type OvsStpStatus } from './ovs-tables.ts';
@@ -43,19 +43,19 @@ export class OvsMonitor {
 
   /** Checks that both daemons respond. Call it periodically. The interval is also the response timeout. */
   check(): void {
-    const session = (this.#connections ??= this.#open());
-    if (session === null || this.#isCheckPending) {
+    const connections = (this.#connections ??= this.#open());
+    if (connections === null || this.#isCheckPending) {
       this.#reportUnknown(this.#lastAliveNs ?? undefined);
       return;
     }
     this.#isCheckPending = true;
-    session.vswitchd.call('ofproto/list', [], (bridges) => {
+    connections.vswitchd.call('ofproto/list', [], (bridges) => {
       // All updates that the switch has written so far arrive before the reply to this echo.
-      session.database.call('echo', [], () => {
+      connections.database.call('echo', [], () => {
         this.#isCheckPending = false;
         // Wait until the switch has a bridge. Just after a restart it has none, and the database still shows the status
         // of the previous process.
-        if (typeof bridges === 'string' && bridges !== '') this.#reportStatus(session.tables);
+        if (typeof bridges === 'string' && bridges !== '') this.#reportStatus(connections.tables);
       });
     });
   }

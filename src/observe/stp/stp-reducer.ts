@@ -109,25 +109,25 @@ export class StpReducer {
     }
   }
 
-  onLink(observed: LinkObservation): void {
-    const ports = this.#portStates.get(observed.node);
-    if (ports === undefined) this.#unobservedMacs?.add(`${observed.node} ${observed.mac.replaceAll(':', '')}`);
-    if (ports === undefined || this.#ovsSwitches.has(observed.node)) return;
-    this.#locator.onLink(observed);
-    this.#nodeByMac.set(observed.mac.replaceAll(':', ''), observed.node);
-    const before = ports.get(observed.interface);
-    if (before === undefined) return this.#onStackedLink(observed);
-    const state = this.#getPortState(observed, before);
+  onLink(link: LinkObservation): void {
+    const ports = this.#portStates.get(link.node);
+    if (ports === undefined) this.#unobservedMacs?.add(`${link.node} ${link.mac.replaceAll(':', '')}`);
+    if (ports === undefined || this.#ovsSwitches.has(link.node)) return;
+    this.#locator.onLink(link);
+    this.#nodeByMac.set(link.mac.replaceAll(':', ''), link.node);
+    const before = ports.get(link.interface);
+    if (before === undefined) return this.#onStackedLink(link);
+    const state = this.#getPortState(link, before);
     if (state === null || state === before) return;
-    this.#initialize(observed.tNs);
-    ports.set(observed.interface, state);
+    this.#initialize(link.tNs);
+    ports.set(link.interface, state);
     for (const tree of this.#trees.values()) {
-      const port = tree.get(observed.node)?.ports.get(observed.interface);
+      const port = tree.get(link.node)?.ports.get(link.interface);
       if (port !== undefined) port.state = state;
     }
-    this.#setSignal(instancePath(`${this.#id}.state`, observed.node, observed.interface), state, observed.tNs);
-    this.#setCounts(observed.tNs);
-    this.#setRootPort(observed.node, observed.tNs);
+    this.#setSignal(instancePath(`${this.#id}.state`, link.node, link.interface), state, link.tNs);
+    this.#setCounts(link.tNs);
+    this.#setRootPort(link.node, link.tNs);
   }
 
   #onStackedLink({ node, interface: name, gone, portState, tNs }: LinkObservation): void {
@@ -145,21 +145,21 @@ export class StpReducer {
     const ovsSwitch = this.#ovsSwitches.get(node);
     if (states === undefined || ovsSwitch === undefined) return;
     this.#initialize(atNs);
-    const observed = response === 'down' ? POWERED_OFF_STATUS : response;
+    const status = response === 'down' ? POWERED_OFF_STATUS : response;
     for (const name of states.keys()) {
-      const { state, role } = observed === null ? UNKNOWN_PORT : (observed.ports.get(name) ?? DISABLED_PORT);
+      const { state, role } = status === null ? UNKNOWN_PORT : (status.ports.get(name) ?? DISABLED_PORT);
       states.set(name, state);
       this.#setSignal(instancePath(`${this.#id}.state`, node, name), state, atNs, sinceNs);
       this.#setSignal(instancePath(`${this.#id}.role`, node, name), role, atNs, sinceNs);
     }
-    for (const { bridgeId } of observed?.bridges ?? []) {
+    for (const { bridgeId } of status?.bridges ?? []) {
       if (bridgeId !== null) this.#nodeByMac.set(getBridgeMac(bridgeId), node);
     }
-    const rootIds = observed?.bridges.map(({ rootId }) => rootId);
+    const rootIds = status?.bridges.map(({ rootId }) => rootId);
     ovsSwitch.rootIds = rootIds?.every((rootId) => rootId !== null) ? rootIds : null;
-    const rootPort = observed === null || ovsSwitch.rootIds === null ? null : findOvsRootPort(observed, states);
+    const rootPort = status === null || ovsSwitch.rootIds === null ? null : findOvsRootPort(status, states);
     this.#setSignal(rootPortPath(this.#id, node), rootPort, atNs, sinceNs);
-    if (observed === null) for (const signal of Object.values(this.#totals)) signal.retract(atNs, sinceNs);
+    if (status === null) for (const signal of Object.values(this.#totals)) signal.retract(atNs, sinceNs);
     this.#setCounts(atNs, sinceNs);
     this.#setRoots(atNs, sinceNs);
   }
@@ -202,9 +202,9 @@ export class StpReducer {
     }));
   }
 
-  #getPortState(observed: LinkObservation, before: PortState | null): PortState | null {
-    if (observed.gone) return 'disabled';
-    if (observed.portState !== null) return PORT_STATES[observed.portState] ?? null;
+  #getPortState(link: LinkObservation, before: PortState | null): PortState | null {
+    if (link.gone) return 'disabled';
+    if (link.portState !== null) return PORT_STATES[link.portState] ?? null;
     // The interface is not a bridge port, or not yet.
     return before === null ? null : 'disabled';
   }
@@ -222,9 +222,9 @@ export class StpReducer {
     bridge.advertised = toRootVector(bpdu, tNs);
     const isRapid = bpdu.bpduType === 'rst';
     if (isRapid && bpdu.topologyChange) this.#onRstpTopologyChange(bridge.advertised);
-    const flagsChange = bpdu.topologyChange && !isRapid && bpdu.bridgeId === bpdu.rootId;
-    if (flagsChange && !bridge.setsTopologyChangeFlag) this.#topologyChangeCount += 1;
-    bridge.setsTopologyChangeFlag = flagsChange;
+    const setsFlagAsRoot = bpdu.topologyChange && !isRapid && bpdu.bridgeId === bpdu.rootId;
+    if (setsFlagAsRoot && !bridge.setsTopologyChangeFlag) this.#topologyChangeCount += 1;
+    bridge.setsTopologyChangeFlag = setsFlagAsRoot;
     this.#setRoots(tNs);
     this.#setRootPort(end.node, tNs);
   }
@@ -341,8 +341,9 @@ export class StpReducer {
     this.#totals.roots.set(roots && Math.max(0, ...roots.map(({ size }) => size)), atNs, sinceNs);
     this.#totals.root.set(roots?.length === 0 ? 'none' : getCommonValue(names), atNs, sinceNs);
     const bridges = [...this.#trees.values()].flatMap((tree) => [...tree.values()]);
-    const flagged = this.#rstpChangeUntilNs !== null || bridges.some((bridge) => bridge.setsTopologyChangeFlag);
-    this.#setSignal(`${this.#id}.topology-change`, flagged, atNs, sinceNs);
+    const isTopologyChanging =
+      this.#rstpChangeUntilNs !== null || bridges.some((bridge) => bridge.setsTopologyChangeFlag);
+    this.#setSignal(`${this.#id}.topology-change`, isTopologyChanging, atNs, sinceNs);
     this.#setSignal(`${this.#id}.topology-changes`, this.#topologyChangeCount, atNs, sinceNs);
   }
 

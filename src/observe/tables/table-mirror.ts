@@ -46,12 +46,12 @@ export class TableMirror<E extends TableEntry> {
    * arrived.
    */
   endDump(dump: readonly E[]): { readonly entries: readonly E[]; readonly missed: number } {
-    const touched = this.#keysChangedDuringDump ?? new Set();
+    const keysWithEvents = this.#keysChangedDuringDump ?? new Set();
     this.#keysChangedDuringDump = null;
-    const keys = new Set(dump.map(({ key }) => key));
-    const dumpedEntries = dump.filter(({ key }) => !touched.has(key));
+    const dumpedKeys = new Set(dump.map(({ key }) => key));
+    const dumpedEntries = dump.filter(({ key }) => !keysWithEvents.has(key));
     const deletedEntries = [...this.#entries.values()]
-      .filter(({ key }) => !keys.has(key) && !touched.has(key))
+      .filter(({ key }) => !dumpedKeys.has(key) && !keysWithEvents.has(key))
       .map((entry) => ({ ...entry, present: false }));
     const changed = dumpedEntries.filter((entry) => {
       const before = this.#entries.get(entry.key);
