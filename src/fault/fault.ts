@@ -72,10 +72,7 @@ interface FaultKindBase<P> {
   expandShorthands?(input: Readonly<Record<string, unknown>>): ExpandedFaultInput | ParamRejectionDetails;
   /** A working YAML example, shown in the docs and by `chaos list faults`. */
   readonly example: string;
-  /**
-   * The verification method: a sentence for the documentation about how chaos confirms the effect, such as 'chaos
-   * counts the dropped packets'.
-   */
+  /** A sentence for the documentation about how chaos confirms the effect: 'chaos counts the dropped packets'. */
   readonly verificationMethod: string;
   /** Returns one line for the timeline, such as 'delay 20ms ±5ms, loss 30% in bursts of 200ms'. */
   describe(params: P): string;

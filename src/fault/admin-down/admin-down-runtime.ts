@@ -1,10 +1,11 @@
-import { decodeLink, dumpLinks, setLinkUp } from '../../linux/rtnetlink/link.ts';
-import type { LinkMessage } from '../../linux/rtnetlink/link.ts';
-import { isPoweredOff, type StartedLab, type StartedNode } from '../../lab/lab.ts';
+import { setLinkUp } from '../../linux/rtnetlink/link.ts';
+import { isPoweredOff, type StartedLab } from '../../lab/lab.ts';
+import { endpointName } from '../../lab/topology.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { saveInterface } from '../../undo/network-state/save.ts';
 import { withNodeNetlink } from '../../undo/network.ts';
 import type { InjectNodeFault } from '../inject.ts';
+import { findInterface } from '../node/find-interface-runtime.ts';
 
 /**
  * Runs the equivalent of `ip link set DEV down` for every target interface. The kernel then deletes configuration, such
@@ -18,7 +19,7 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
     const colon = endpoint.indexOf(':');
     const node = lab.node(endpoint.slice(0, colon));
     const name = endpoint.slice(colon + 1);
-    const link = findLink(node, name);
+    const link = findInterface(node, name);
     if (link === undefined) throw new Error(`interface ${endpoint} does not exist`);
     const { index, adminUp: wasUp } = link;
     if (!wasUp) alreadyDown.push(endpoint);
@@ -28,7 +29,7 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
         withNodeNetlink(node, (socket) => {
           socket.request([setLinkUp(index, false, endpoint)]);
         });
-        if (findLink(node, name)?.adminUp !== false) throw new Error(`${endpoint} is still up`);
+        if (findInterface(node, name)?.adminUp !== false) throw new Error(`${endpoint} is still up`);
       },
       undo: {
         do: 'interface-up',
@@ -40,7 +41,7 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
       },
     });
     verifyEffect(() =>
-      !isPoweredOff(node) && findLink(node, name)?.adminUp === true
+      !isPoweredOff(node) && findInterface(node, name)?.adminUp === true
         ? `${endpoint} came up again before the fault ended`
         : undefined,
     );
@@ -54,9 +55,5 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
 };
 
 function areLinked({ topology }: StartedLab, ...endpoints: readonly string[]): boolean {
-  return topology.links.some(({ a, b }) => [a, b].every((end) => endpoints.includes(`${end.node}:${end.interface}`)));
-}
-
-function findLink(node: StartedNode, name: string): LinkMessage | undefined {
-  return withNodeNetlink(node, (socket) => socket.dump(dumpLinks(), decodeLink)).find((link) => link.name === name);
+  return topology.links.some(({ a, b }) => [a, b].every((end) => endpoints.includes(endpointName(end))));
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { isSameSinceTime } from '../../observe/clients/bird-dialect.ts';
 import { DEFAULT_VRF_NAME } from '../../observe/peer-resolver.ts';
@@ -52,9 +53,9 @@ function createFrrDaemon(node: StartedNode): BgpDaemon {
       const vrfs = frrVrfsSchema.safeParse(JSON.parse(stdout)).data;
       if (vrfs === undefined) throw new Error(`${node.name}: cannot parse bgpd's neighbor list`);
       return Object.entries(vrfs).flatMap(([vrf, neighbors]) =>
-        Object.entries(neighbors).flatMap(([name, each]) => {
-          if (typeof each !== 'object') return [];
-          const { bgpState, hostForeign = 'Unknown', portLocal, portForeign } = each;
+        Object.entries(neighbors).flatMap(([name, neighbor]) => {
+          if (typeof neighbor !== 'object') return [];
+          const { bgpState, hostForeign = 'Unknown', portLocal, portForeign, connectionsDropped } = neighbor;
           return {
             name,
             vrf,
@@ -62,14 +63,14 @@ function createFrrDaemon(node: StartedNode): BgpDaemon {
             address: hostForeign === 'Unknown' ? name : hostForeign,
             // When a dynamic neighbor disconnects, bgpd deletes it together with its drop counter. The TCP ports still
             // distinguish the new connection from the old one.
-            connectionId: [each.connectionsDropped, portLocal, portForeign].join(),
+            connectionId: [connectionsDropped, portLocal, portForeign].join(),
           };
         }),
       );
     },
     async reset(sessions, resetAllNeighbors) {
       const commands = sessions.map(({ vrf, name }) => `clear bgp vrf ${vrf} ${resetAllNeighbors ? '*' : name}`);
-      await execOrThrow(node, [...VTYSH, ...[...new Set(commands)].flatMap((each) => ['-c', each])]);
+      await execOrThrow(node, [...VTYSH, ...unique(commands).flatMap((command) => ['-c', command])]);
     },
     isSameConnection: (a, b) => a === b,
   };

@@ -1,14 +1,12 @@
 import { z } from 'zod';
 import type { WireFaultKind } from '../fault.ts';
 
-const schema: z.ZodType<Record<string, never>> = z.strictObject({});
-
 /** Drops all frames. It has no parameters, because the target selects the links and directions. */
 export const blackHole: WireFaultKind<Record<string, never>> = {
   name: 'black-hole',
   scope: 'wire',
   about: 'Silently drops every packet on a link. Both ends keep carrier, so the nodes get no link-down event.',
-  schema,
+  schema: z.strictObject({}),
   example: 'black-hole: { link: dci, toward: west }',
   verificationMethod: 'chaos counts the dropped packets',
   describe: () => 'all packets dropped, carrier stays up',

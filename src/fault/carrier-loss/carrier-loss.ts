@@ -1,15 +1,13 @@
 import { z } from 'zod';
 import type { WireFaultKind } from '../fault.ts';
 
-const schema: z.ZodType<Record<string, never>> = z.strictObject({});
-
 /** Simulates a pulled cable. For each target direction, the sending interface loses carrier. */
 export const carrierLoss: WireFaultKind<Record<string, never>> = {
   name: 'carrier-loss',
   scope: 'wire',
   about:
     'Removes carrier from a link, like a pulled cable. No traffic passes the affected ends. Use `end` to remove carrier on one side only.',
-  schema,
+  schema: z.strictObject({}),
   dropsCarrier: true,
   example: 'carrier-loss: { link: dci }',
   verificationMethod: 'chaos takes the peer interface down outside the node, so the node cannot keep its carrier',

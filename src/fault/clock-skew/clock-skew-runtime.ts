@@ -20,10 +20,11 @@ export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, co
   const path = resolveNodePath(node, skewFilePath(service));
   let wasOffsetFileRead: (() => boolean) | undefined;
   const offsetSeconds = ((ahead ?? 0) - (behind ?? 0)) / 1e9;
+  const signedOffset = `${offsetSeconds < 0 ? '' : '+'}${offsetSeconds}`;
   await undo.step({
     about: `${node.name}: restore the clock of ${service}`,
     apply: async () => {
-      writeFileSync(path, `${offsetSeconds < 0 ? '' : '+'}${offsetSeconds}`);
+      writeFileSync(path, signedOffset);
       // The daemon may run as any user.
       chmodSync(path, 0o644);
       wasOffsetFileRead = watchReads(path);
@@ -43,5 +44,5 @@ export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, co
   verifyEffect(() =>
     wasOffsetFileRead?.() === false ? `${service} on ${node.name} did not read the clock during the fault` : undefined,
   );
-  return `${node.name}: libfaketime shifts the clock of ${formatProcessName(process)} by ${offsetSeconds < 0 ? '' : '+'}${offsetSeconds} s`;
+  return `${node.name}: libfaketime shifts the clock of ${formatProcessName(process)} by ${signedOffset} s`;
 });

@@ -3,15 +3,14 @@ import { dirname } from 'node:path';
 import { resolveNodePath } from '../../linux/fs/node-path.ts';
 import { processesInNetns, readProcess } from '../../linux/process/processes.ts';
 import { watchReads } from '../../linux/fs/watch-reads.ts';
-import { decodeLink, dumpLinks } from '../../linux/rtnetlink/link.ts';
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import { toNodeRef, toProcessRef } from '../../undo/refs.ts';
 import { formatFileChecksum, readFileOrNull } from '../../undo/node-actions.ts';
-import { withNodeNetlink } from '../../undo/network.ts';
 import type { UndoActionOf } from '../../undo/undo-action.ts';
 import type { ConfigParams } from './config.ts';
 import { changeFrrConfig, validateFrrCommands } from '../node/frr-config-runtime.ts';
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
+import { findInterface } from '../node/find-interface-runtime.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { getNodeService } from '../node/process-runtime.ts';
 
@@ -35,9 +34,7 @@ const INTERFACE_LINE = /^\s*int(?:e|er|erf|erfa|erfac|erface)?[ \t]+(\S+)/gmu;
  * commands for a missing interface without an error.
  */
 function verifyInterfacesExist(node: StartedNode, lines: readonly string[], { verifyEffect }: NodeFaultContext): void {
-  const exists = (name: string): boolean =>
-    !isPoweredOff(node) &&
-    withNodeNetlink(node, (socket) => socket.dump(dumpLinks(), decodeLink)).some((link) => link.name === name);
+  const exists = (name: string): boolean => !isPoweredOff(node) && findInterface(node, name) !== undefined;
   const names = [...lines.join('\n').matchAll(INTERFACE_LINE)].map(([, name = '']) => name);
   for (const name of new Set(names)) {
     if (exists(name)) continue;
@@ -91,7 +88,7 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
       do: 'file',
       node: toNodeRef(node),
       path: file,
-      base64: originalContent === null ? null : originalContent.toString('base64'),
+      base64: originalContent?.toString('base64') ?? null,
       made: findMissingDirectories(node, file),
       ...(reload !== undefined && { reload: getReloadTarget(node, reload) }),
     },

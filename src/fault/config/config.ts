@@ -38,12 +38,8 @@ function validateParams({ file, text, reload, vtysh, undo }: ConfigParams): Para
     return undo === undefined ? undefined : { message, path: ['undo'] };
   }
   if (undo === undefined) return { message: "'vtysh' needs 'undo', the commands that revert the change" };
-  return text === undefined && reload === undefined
-    ? undefined
-    : {
-        message: "'text' and 'reload' apply only to 'file'",
-        path: [text === undefined ? 'reload' : 'text'],
-      };
+  if (text === undefined && reload === undefined) return undefined;
+  return { message: "'text' and 'reload' apply only to 'file'", path: [text === undefined ? 'reload' : 'text'] };
 }
 
 export const config: NodeFaultKind<ConfigParams> = {

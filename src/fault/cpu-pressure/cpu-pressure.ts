@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { duration, formatDuration, formatQuantity, ratio } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
+import { getTargetServices } from '../node/process-target.ts';
 
 const schema = z.strictObject({
   service: z.string().optional().describe('name of the daemon to throttle (default: all processes of the node)'),
@@ -25,6 +26,6 @@ export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
     const shareLabel = formatQuantity({ dimension: 'ratio', value: share });
     return `${service ?? 'all processes'}: throttled to ${shareLabel} of each ${formatDuration(period)}`;
   },
-  getRequiredServices: ({ service }) => (service === undefined ? [] : [service]),
+  getRequiredServices: getTargetServices,
   load: async () => (await import('./cpu-pressure-runtime.ts')).injectCpuPressure,
 };

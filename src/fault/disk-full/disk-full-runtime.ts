@@ -37,7 +37,8 @@ export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { f
   });
   // An empty tmpfs cannot have size 0, so it gets one page and a file that fills the page.
   if (bytes === 0) await fillPage(node, path, undo);
-  return `${node.name}: ${path}: ${formatFreeSpace(volume)}, was ${originalStats.bfree * originalStats.bsize} bytes`;
+  const { bfree, bsize } = statfsSync(volume.enginePath);
+  return `${node.name}: ${path}: ${bfree * bsize} bytes free, was ${originalStats.bfree * originalStats.bsize} bytes`;
 });
 
 async function fillPage(node: StartedNode, path: string, undo: UndoScope): Promise<void> {
@@ -51,9 +52,8 @@ async function fillPage(node: StartedNode, path: string, undo: UndoScope): Promi
   });
 }
 
-function formatFreeSpace({ enginePath }: ResizableTmpfs): string {
-  const { bfree, bsize } = statfsSync(enginePath);
-  return `${bfree * bsize} bytes free`;
+function formatTmpfsHint(path: string): string {
+  return `add tmpfs: { ${path}: size=64m } to the node in the lab file`;
 }
 
 /**
@@ -64,18 +64,16 @@ function findVolume(node: StartedNode, path: string): ResizableTmpfs {
   const mount = findMount(node, path);
   if (mount.type === 'tmpfs') {
     return {
-      enginePath: resolveNodePath(node, mount.at),
-      location: { at: mount.at, in: 'node' },
+      enginePath: resolveNodePath(node, mount.mountPoint),
+      location: { at: mount.mountPoint, in: 'node' },
       resize: async (bytes) => {
-        const argv = ['mount', '-o', `remount,size=${bytes}`, mount.at];
-        await execOrThrow(node, argv);
+        await execOrThrow(node, ['mount', '-o', `remount,size=${bytes}`, mount.mountPoint]);
       },
     };
   }
   if (mount.type !== 'overlay' || typeof node.tmpfsRootFd !== 'number') {
-    const hint = `add tmpfs: { ${path}: size=64m } to the node in the lab file`;
     throw new Error(
-      `${node.name}: cannot fill ${path}, because its filesystem (${mount.type}) is shared with other nodes; ${hint}`,
+      `${node.name}: cannot fill ${path}, because its filesystem (${mount.type}) is shared with other nodes; ${formatTmpfsHint(path)}`,
     );
   }
   const fdPath = `/proc/self/fd/${node.tmpfsRootFd}`;
@@ -90,30 +88,24 @@ function findVolume(node: StartedNode, path: string): ResizableTmpfs {
 }
 
 interface NodeMount {
-  readonly at: string;
+  readonly mountPoint: string;
   readonly type: string;
 }
 
 /** Returns the mount that contains a path: the last mountinfo entry with the longest matching prefix (proc(5)). */
 function findMount({ initPid, name }: StartedNode, path: string): NodeMount {
-  if (initPid === null) {
-    const hint = `add tmpfs: { ${path}: size=64m } to the node in the lab file`;
-    throw new Error(`${name} has no private filesystem; ${hint}`);
-  }
-  if (!existsSync(resolveInRoot(`/proc/${initPid}/root`, path))) {
-    throw new Error(`${name}: ${path} does not exist`);
-  }
+  if (initPid === null) throw new Error(`${name} has no private filesystem; ${formatTmpfsHint(path)}`);
+  if (!existsSync(resolveInRoot(`/proc/${initPid}/root`, path))) throw new Error(`${name}: ${path} does not exist`);
   const lines = readFileSync(`/proc/${initPid}/mountinfo`, 'utf8').trimEnd().split('\n');
   const mounts = lines.map((line): NodeMount => {
     const [mountFields = '', filesystemFields = ''] = line.split(' - ');
     const [type = ''] = filesystemFields.split(' ');
-    return { at: mountFields.split(' ')[4] ?? '', type };
+    return { mountPoint: mountFields.split(' ')[4] ?? '', type };
   });
-  const candidates = mounts.filter(({ at }) => at === '/' || `${path}/`.startsWith(`${at}/`));
-  const found = candidates.reduce<NodeMount | undefined>(
-    (best, mount) => (best === undefined || mount.at.length >= best.at.length ? mount : best),
-    undefined,
-  );
+  const found = mounts
+    .filter(({ mountPoint }) => mountPoint === '/' || `${path}/`.startsWith(`${mountPoint}/`))
+    .sort((a, b) => a.mountPoint.length - b.mountPoint.length)
+    .at(-1);
   if (found === undefined) throw new Error(`${name}: nothing is mounted at ${path}`);
   return found;
 }

@@ -17,9 +17,10 @@ const POLL_INTERVAL_MS = 2;
 export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { delay, ...target } = context.fault.params as DiskSlowParams;
   const processes = findProcessTrees(node, target);
+  const processNames = processes.map(formatProcessName).join(', ');
   let tracer: SyncDelayTracer | undefined;
   await context.undo.step({
-    about: `${node.name}: detach strace from ${processes.map(formatProcessName).join(', ')}`,
+    about: `${node.name}: detach strace from ${processNames}`,
     apply: async () => {
       tracer = new SyncDelayTracer(processes, Math.round(delay / 1e3));
       await tracer.waitUntilAttached(context.signal);
@@ -32,7 +33,7 @@ export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, con
     if (tracer?.delayedCallCount !== 0) return undefined;
     return `${formatProcessTarget(target)} on ${node.name} made no sync call (${TRACED_CALLS.replaceAll(',', ', ')})`;
   });
-  return `${node.name}: strace delays the sync calls of ${processes.map(formatProcessName).join(', ')}`;
+  return `${node.name}: strace delays the sync calls of ${processNames}`;
 });
 
 /** Runs strace(1) in the engine's PID namespace, so that it does not appear as a process of the node. */
@@ -63,13 +64,9 @@ class SyncDelayTracer {
   }
 
   async waitUntilAttached(signal: AbortSignal): Promise<void> {
-    for (
-      let waitedMs = 0;
-      this.#tracedProcesses.some((traced) => readTracerPid(traced) === 0);
-      waitedMs += POLL_INTERVAL_MS
-    ) {
-      const { exitCode } = this.#straceProcess;
-      if (exitCode !== null || waitedMs >= ATTACH_TIMEOUT_MS) {
+    const isAttached = (): boolean => this.#tracedProcesses.every((traced) => readTracerPid(traced) !== 0);
+    for (let waitedMs = 0; !isAttached(); waitedMs += POLL_INTERVAL_MS) {
+      if (this.#straceProcess.exitCode !== null || waitedMs >= ATTACH_TIMEOUT_MS) {
         throw new Error(`strace failed to attach: ${this.#stderrTail.trim()}`);
       }
       await wait(POLL_INTERVAL_MS, undefined, { signal });

@@ -1,7 +1,12 @@
 import { z } from 'zod';
 import { duration, formatDuration } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import { processTargetKeys, formatProcessTarget, validateProcessTarget } from '../node/process-target.ts';
+import {
+  processTargetKeys,
+  formatProcessTarget,
+  getTargetServices,
+  validateProcessTarget,
+} from '../node/process-target.ts';
 
 const schema = z.strictObject({
   ...processTargetKeys,
@@ -23,7 +28,7 @@ export const diskSlow: NodeFaultKind<DiskSlowParams> = {
   verificationMethod: 'chaos counts the delayed calls. If there were none, the run is inconclusive',
   describe: (params) => `${formatProcessTarget(params)}: sync calls take ${formatDuration(params.delay)} longer`,
   validate: validateProcessTarget,
-  getRequiredServices: ({ service }) => (service === undefined ? [] : [service]),
+  getRequiredServices: getTargetServices,
   getRequiredFiles: () => [{ path: '/usr/bin/strace', package: 'strace', trialArguments: ['-o', '/dev/null', 'true'] }],
   load: async () => (await import('./disk-slow-runtime.ts')).injectDiskSlow,
 };

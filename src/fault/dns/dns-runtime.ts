@@ -85,11 +85,7 @@ export const injectDns: InjectNodeFault = injectInEachNode(async (node, { fault,
 });
 
 /** Binds the proxy's two sockets. `port` belongs to the socket that clients are redirected to. */
-function bindProxySockets(node: StartedNode): {
-  clientsFd: number;
-  daemonFd: number;
-  port: number;
-} {
+function bindProxySockets(node: StartedNode): { clientsFd: number; daemonFd: number; port: number } {
   const { fd: clientsFd, port } = bindUdpInNode(node);
   try {
     return { clientsFd, daemonFd: bindUdpInNode(node).fd, port };
@@ -195,17 +191,12 @@ class DnsFaultProxy {
     const matchesName = name === undefined || isInDnsZone(question.name, name);
     const response = matchesName ? this.#forgeAnswer(query, question) : undefined;
     const isAnswered = response !== undefined;
-    const applies = isAnswered || (matchesName && (kind === 'slow' || kind === 'ttl'));
-    if (applies) this.affectedQueryCount++;
+    const isAffected = isAnswered || (matchesName && (kind === 'slow' || kind === 'ttl'));
+    if (isAffected) this.affectedQueryCount++;
     if (isAnswered) this.#clientSocket.send(response, from.port, from.address);
     // Use a new ID, because different clients may use the same one.
     this.#lastId = (this.#lastId + 1) & 0xffff;
-    this.#pendingQueries.set(this.#lastId, {
-      client: from,
-      question,
-      isAffected: applies,
-      isAnswered,
-    });
+    this.#pendingQueries.set(this.#lastId, { client: from, question, isAffected, isAnswered });
     const forwarded = Buffer.from(query);
     forwarded.writeUInt16BE(this.#lastId, 0);
     this.#daemonSocket.send(forwarded, DNS_PORT, `::ffff:${this.#params.resolver}`);

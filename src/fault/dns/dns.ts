@@ -57,7 +57,7 @@ export const dns: NodeFaultKind<DnsFaultParams> = {
   verificationMethod:
     'chaos compares each answer with the real answer of the daemon. If none differs, or if the daemon does not answer at `resolver`, the run is inconclusive',
   describe: ({ answer, name, address, delay, ttl }) => {
-    const subject = name === undefined ? 'every name' : name;
+    const subject = name ?? 'every name';
     switch (answer) {
       case 'wrong':
         return `${subject} resolves to ${address ?? ''}`;

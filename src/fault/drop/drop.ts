@@ -1,21 +1,21 @@
 import { z } from 'zod';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { formatQuantity, ratio } from '../../scenario/units.ts';
+import { ratio } from '../../scenario/units.ts';
 import type { FrameClass } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
 import {
   describeFrameClass,
+  formatRatioPrefix,
   frameClassKeys,
   toFrameClass,
   isEmptyFrameClass,
   validateFrameClass,
 } from '../wire/frame-class.ts';
 
-/**
- * The parameters of the `drop` fault. `match` is the traffic filter, and `ratio` is the drop probability from 0 to 1.
- */
 export interface DropParams {
+  /** The traffic filter. */
   readonly match: FrameClass;
+  /** The drop probability, from 0 to 1. */
   readonly ratio: number;
 }
 
@@ -32,9 +32,7 @@ function validateParams({ match, ratio: dropRatio }: DropParams): ParamRejection
     dropRatio === 1
       ? 'to drop all packets, use black-hole'
       : 'to drop a percentage of all packets, use impair: {loss: 30%}';
-  return {
-    message: `drop needs a filter (protocol, flow, larger-than or connections); ${hint}`,
-  };
+  return { message: `drop needs a filter (protocol, flow, larger-than or connections); ${hint}` };
 }
 
 export const drop: WireFaultKind<DropParams> = {
@@ -48,9 +46,8 @@ export const drop: WireFaultKind<DropParams> = {
   verificationMethod:
     'chaos counts the dropped packets. If no packet matched, the run is inconclusive, unless the senders reduced their packet size to fit `larger-than`',
   describe({ match, ratio: dropRatio }) {
-    const ratioPrefix = dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
     const packets = describeFrameClass(match).replace(/^larger than/u, 'packets larger than');
-    return `drop ${ratioPrefix}${packets}`;
+    return `drop ${formatRatioPrefix(dropRatio)}${packets}`;
   },
   validate: validateParams,
   getExpectedEffects: ({ ratio: dropRatio }) => [{ quantity: 'loss', ratio: dropRatio }],

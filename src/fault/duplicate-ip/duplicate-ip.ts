@@ -5,13 +5,7 @@ import type { CraftedFrame } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildArpFrame } from '../wire/frames/arp.ts';
 import { buildNeighborAdvert } from '../wire/frames/neighbor-advert.ts';
-import {
-  formatSendInterval,
-  ROGUE_MAC,
-  senderMacSchema,
-  toSendDesiredState,
-  expectedSendRate,
-} from '../wire/sent-frames.ts';
+import { formatSendInterval, ROGUE_MAC, senderMacSchema, sendEffect, expectedSendRate } from '../wire/sent-frames.ts';
 
 const schema = z
   .strictObject({
@@ -21,11 +15,7 @@ const schema = z
     mac: senderMacSchema().default(ROGUE_MAC).describe(`MAC address of the rogue host (default ${ROGUE_MAC})`),
     every: duration({ min: 1e6 }).default(1e9).describe('interval between announcements (default 1s)'),
   })
-  .transform(({ address, mac, every }) => ({
-    address,
-    mac: normalizeMac(mac) ?? mac,
-    everyNs: every,
-  }));
+  .transform(({ address, mac, every }) => ({ address, mac: normalizeMac(mac) ?? mac, everyNs: every }));
 
 export type DuplicateIpParams = Readonly<z.output<typeof schema>>;
 
@@ -50,7 +40,7 @@ export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
   getExpectedEffects: (params) => expectedSendRate(params.everyNs / buildFrames(params).length),
   getDesiredEffects: (params, direction, fault) => {
     const frames = buildFrames(params);
-    return [toSendDesiredState({ frames, everyNs: params.everyNs / frames.length }, direction, fault)];
+    return [sendEffect(frames, params.everyNs / frames.length, direction, fault)];
   },
 };
 

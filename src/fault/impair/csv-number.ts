@@ -48,9 +48,8 @@ export function detectDecimalMark(cells: Iterable<string>, separator: string): D
     hasPoint ||= digits.includes('.');
     hasComma ||= digits.includes(',');
   }
-  if (found.has('.') || found.has(',')) {
-    return found.has('.') && found.has(',') ? undefined : found.has('.') ? '.' : ',';
-  }
+  if (found.has('.')) return found.has(',') ? undefined : '.';
+  if (found.has(',')) return ',';
   if (separator === ';') return hasComma && !hasPoint ? ',' : undefined;
   return hasComma ? undefined : '.';
 }

@@ -1,5 +1,4 @@
-import { parse, CsvError } from 'csv-parse/sync';
-import type { Options } from 'csv-parse/sync';
+import { parse, CsvError, type Options } from 'csv-parse/sync';
 
 export interface CsvCell {
   readonly text: string;
@@ -80,9 +79,7 @@ function parseRows(text: string, start: number, separator: string): readonly (re
   const locator = new CsvCellLocator(text, start);
   return records.flatMap(({ record, raw }) => {
     const cells = locator.locateCells(record, raw, separator);
-    return lengthWithoutEmptyTail(record) === 0
-      ? []
-      : [cells.slice(0, Math.max(width, lengthWithoutEmptyTail(record)))];
+    return lengthWithoutEmptyTail(record) === 0 ? [] : [cells.slice(0, width)];
   });
 }
 

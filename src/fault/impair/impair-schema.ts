@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { bitRate, count, duration, formatDuration, ratio } from '../../scenario/units.ts';
 import type { FrameClass, Impairment } from '../../desired-state/desired-effect.ts';
+import { omitUndefined } from '../omit-undefined.ts';
 import { frameMatchSchema } from '../wire/frame-class.ts';
 import { LOSS_CORRELATION_MESSAGE, lossSchema, type ImpairLoss } from './loss.ts';
 import { impairProfiles } from './profiles.ts';
@@ -106,9 +107,7 @@ export const impairSchema: z.ZodType<ImpairParams> = inputSchema
     }
     return {
       match: input.match ?? {},
-      ...(input.loss !== undefined && { loss: input.loss }),
-      ...(input.profile !== undefined && { profile: input.profile }),
-      ...(input.trace !== undefined && { trace: input.trace }),
+      ...omitUndefined({ loss: input.loss, profile: input.profile, trace: input.trace }),
       impairment: toImpairment(input),
     };
   });
@@ -154,18 +153,17 @@ function findTraceConflicts(input: ImpairInput): readonly [string, string][] {
 }
 
 function toImpairment(input: ImpairInput): ImpairParams['impairment'] {
-  return {
-    ...(input.delay !== undefined && { delayNs: input.delay }),
-    ...(input.jitter !== undefined && { jitterNs: input.jitter }),
-    ...(input.distribution !== undefined && { distribution: input.distribution }),
-    ...(input.duplicate !== undefined && { duplicateRatio: input.duplicate }),
-    ...(input.corrupt !== undefined && { corruptRatio: input.corrupt }),
-    ...(input.reorder !== undefined && {
-      reorderRatio: input.reorder,
-      reorderGap: input.gap ?? 1,
-    }),
-    ...(input.rate !== undefined && { rateBitPerSec: input.rate }),
-    ...(input.limit !== undefined && { limitPackets: input.limit }),
-    ...(input.slot !== undefined && { slotMinNs: input.slot.min, slotMaxNs: input.slot.max }),
-  };
+  return omitUndefined({
+    delayNs: input.delay,
+    jitterNs: input.jitter,
+    distribution: input.distribution,
+    duplicateRatio: input.duplicate,
+    corruptRatio: input.corrupt,
+    reorderRatio: input.reorder,
+    reorderGap: input.reorder === undefined ? undefined : (input.gap ?? 1),
+    rateBitPerSec: input.rate,
+    limitPackets: input.limit,
+    slotMinNs: input.slot?.min,
+    slotMaxNs: input.slot?.max,
+  });
 }

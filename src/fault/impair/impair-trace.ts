@@ -90,20 +90,11 @@ function rowDesiredState(
 export function traceExpectedEffects(trace: ImpairTrace): readonly ExpectedEffect[] {
   const columns = getTraceColumns(trace);
   const effects: ExpectedEffect[] = [];
-  if (columns.includes('lossRatio')) {
-    effects.push({
-      quantity: 'loss',
-      ratio: timeWeightedMean(trace, ({ lossRatio = 0 }) => lossRatio),
-    });
-  }
-  const mean = (column: TraceColumn): number => timeWeightedMean(trace, (row) => row[column] ?? 0);
+  const mean = (column: TraceColumn): number => timeWeightedMean(trace, column);
+  if (columns.includes('lossRatio')) effects.push({ quantity: 'loss', ratio: mean('lossRatio') });
   if (columns.includes('delayNs')) effects.push({ quantity: 'delay', ns: mean('delayNs') });
   if (columns.includes('jitterNs')) effects.push({ quantity: 'jitter', ns: mean('jitterNs') });
-  if (columns.includes('rateBitPerSec')) {
-    effects.push({ quantity: 'rate', bitPerSec: mean('rateBitPerSec') });
-  }
-  if (columns.some((column) => column !== 'lossRatio')) {
-    effects.push({ quantity: 'impair', ratio: null });
-  }
+  if (columns.includes('rateBitPerSec')) effects.push({ quantity: 'rate', bitPerSec: mean('rateBitPerSec') });
+  if (columns.some((column) => column !== 'lossRatio')) effects.push({ quantity: 'impair', ratio: null });
   return effects;
 }

@@ -41,16 +41,13 @@ export const impair: WireFaultKind<ImpairParams> = {
   }),
   getDesiredEffects: (params, direction, fault) =>
     params.trace === undefined
-      ? [...constantDesiredStates(params, direction, fault), ...burstDesiredStates(params, direction, fault, 0)]
+      ? getUntracedEffects(params, direction, fault, 0)
       : traceDesiredStates(params, params.trace, direction, fault),
   phases(params, direction, fault, span, random) {
     const { loss, trace } = params;
     if (trace !== undefined) return tracePhases(params, trace, direction, fault, span);
     if (loss?.type !== 'burst') return undefined;
-    const wants = [
-      ...constantDesiredStates(params, direction, fault),
-      ...burstDesiredStates(params, direction, fault, 1),
-    ];
+    const wants = getUntracedEffects(params, direction, fault, 1);
     return generateBursts(loss, span, random).map((burst) => ({ ...burst, wants }));
   },
 };
@@ -70,11 +67,16 @@ function expandProfile(input: Readonly<Record<string, unknown>>): ExpandedFaultI
   };
 }
 
-/** Returns the desired states that stay constant while the fault is active. */
-function constantDesiredStates(
+/**
+ * Returns the desired effects of an `impair` fault that has no trace. Burst loss is a drop rule, whose `burstDropRatio`
+ * is 1 during a burst and 0 between bursts. The rule stays installed between bursts to count frames, so that the
+ * measured loss is a fraction of all traffic.
+ */
+function getUntracedEffects(
   { match, loss, impairment }: ImpairParams,
   { link, direction }: WireDirection,
   fault: string,
+  burstDropRatio: 0 | 1,
 ): readonly DesiredEffect[] {
   const combined: Impairment = {
     ...impairment,
@@ -82,52 +84,30 @@ function constantDesiredStates(
     ...(loss?.type === 'gemodel' && { gemodel: loss.model }),
     ...(loss?.type === 'state' && { fourState: loss.model }),
   };
-  if (Object.keys(combined).length === 0) return [];
-  return [{ kind: 'impair', link, direction, fault, match, impairment: combined }];
-}
-
-/**
- * Returns the drop rule for burst loss. `ratio` is 1 during a burst and 0 between bursts. The rule stays installed
- * between bursts to count frames, so that the measured loss is a fraction of all traffic.
- */
-function burstDesiredStates(
-  { match, loss }: ImpairParams,
-  { link, direction }: WireDirection,
-  fault: string,
-  ratio: 0 | 1,
-): readonly DesiredEffect[] {
-  if (loss?.type !== 'burst') return [];
-  return [{ kind: 'drop', link, direction, fault, match, ratio }];
+  const effects: DesiredEffect[] = [];
+  if (Object.keys(combined).length > 0)
+    effects.push({ kind: 'impair', link, direction, fault, match, impairment: combined });
+  if (loss?.type === 'burst') effects.push({ kind: 'drop', link, direction, fault, match, ratio: burstDropRatio });
+  return effects;
 }
 
 function getExpectedEffects({ loss, trace, impairment }: ImpairParams): readonly ExpectedEffect[] {
   if (trace !== undefined) return traceExpectedEffects(trace);
   const { duplicateRatio, ...netem } = impairment;
+  const { delayNs, jitterNs, rateBitPerSec } = netem;
   const isMarkovModel = loss?.type === 'gemodel' || loss?.type === 'state';
+  const dependence = loss && lossDependence(loss);
+  const expectedLoss = loss && { ratio: meanLoss(loss), ...(dependence && { dependence }) };
   const effects: ExpectedEffect[] = [];
-  if (loss !== undefined && !isMarkovModel) {
-    const dependence = lossDependence(loss);
-    effects.push({ quantity: 'loss', ratio: meanLoss(loss), ...(dependence && { dependence }) });
-  }
-  effects.push(...getTimingEffects(impairment));
+  if (expectedLoss !== undefined && !isMarkovModel) effects.push({ quantity: 'loss', ...expectedLoss });
+  if (delayNs !== undefined) effects.push({ quantity: 'delay', ns: delayNs });
+  if (jitterNs !== undefined) effects.push({ quantity: 'jitter', ns: jitterNs });
+  if (rateBitPerSec !== undefined) effects.push({ quantity: 'rate', bitPerSec: rateBitPerSec });
   if (duplicateRatio !== undefined) effects.push({ quantity: 'duplicate', ratio: duplicateRatio });
-  if (isMarkovModel || Object.keys(netem).length > 0) {
-    const dependence = isMarkovModel ? lossDependence(loss) : undefined;
-    effects.push({
-      quantity: 'impair',
-      ratio: isMarkovModel ? meanLoss(loss) : null,
-      ...(dependence && { dependence }),
-    });
-  }
+  // netem implements the Markov loss models, so their loss is measured as part of the 'impair' effect.
+  if (expectedLoss !== undefined && isMarkovModel) effects.push({ quantity: 'impair', ...expectedLoss });
+  else if (Object.keys(netem).length > 0) effects.push({ quantity: 'impair', ratio: null });
   return effects;
-}
-
-function getTimingEffects({ delayNs, jitterNs, rateBitPerSec }: Impairment): readonly ExpectedEffect[] {
-  return [
-    ...(delayNs === undefined ? [] : [{ quantity: 'delay', ns: delayNs } as const]),
-    ...(jitterNs === undefined ? [] : [{ quantity: 'jitter', ns: jitterNs } as const]),
-    ...(rateBitPerSec === undefined ? [] : [{ quantity: 'rate', bitPerSec: rateBitPerSec } as const]),
-  ];
 }
 
 function describe({ match, loss, profile, trace, impairment }: ImpairParams): string {

@@ -67,25 +67,16 @@ const models = z
   })
   .superRefine((input, context) => {
     if (input.correlation !== undefined) {
-      context.addIssue({
-        code: 'custom',
-        path: ['correlation'],
-        message: LOSS_CORRELATION_MESSAGE,
-      });
+      context.addIssue({ code: 'custom', path: ['correlation'], message: LOSS_CORRELATION_MESSAGE });
     }
   })
   .transform((input, context): ImpairLoss => {
     const selectedModels = [input.burst, input.gemodel, input.state].filter((each) => each !== undefined);
     if (selectedModels.length !== 1) {
-      context.addIssue({
-        code: 'custom',
-        message: "'loss' needs exactly one of 'burst', 'gemodel' and 'state'",
-      });
+      context.addIssue({ code: 'custom', message: "'loss' needs exactly one of 'burst', 'gemodel' and 'state'" });
       return z.NEVER;
     }
-    if (input.burst !== undefined) {
-      return { type: 'burst', mean: input.burst.mean, lengthNs: input.burst.length };
-    }
+    if (input.burst !== undefined) return { type: 'burst', mean: input.burst.mean, lengthNs: input.burst.length };
     if (input.gemodel !== undefined) {
       const { p, r, 'loss-bad': lossBad, 'loss-good': lossGood } = input.gemodel;
       return { type: 'gemodel', model: { p, r, lossBad, lossGood } };
@@ -158,10 +149,8 @@ export function describeLoss(loss: ImpairLoss): string {
   switch (loss.type) {
     case 'random':
       return `loss ${formatPercent(loss.ratio)}`;
-    case 'burst': {
-      const length = formatDuration(loss.lengthNs);
-      return `loss ${formatPercent(loss.mean)} in bursts of ${length}`;
-    }
+    case 'burst':
+      return `loss ${formatPercent(loss.mean)} in bursts of ${formatDuration(loss.lengthNs)}`;
     case 'gemodel':
       return `loss ${formatPercent(meanLoss(loss))} (gemodel p ${formatPercent(loss.model.p)} r ${formatPercent(loss.model.r)})`;
     case 'state':

@@ -43,11 +43,7 @@ export const impairProfiles: Readonly<Record<string, ImpairProfile>> = {
     about: 'data center interconnect that is flaky but not down, with burst loss',
     source:
       'the situation is described in P. Welcher, "Data Center L2 Interconnect and Failover". The values are an assumption, taken from the bundled flaky-wan scenario',
-    impair: {
-      delay: '20ms',
-      jitter: '5ms',
-      loss: { burst: { mean: '30%', length: '200ms' } },
-    },
+    impair: { delay: '20ms', jitter: '5ms', loss: { burst: { mean: '30%', length: '200ms' } } },
   },
   'sfp-dying': {
     about: 'failing optical link: one bit in ten million is wrong, so frames fail their checksum',

@@ -3,10 +3,9 @@ import { suggestName } from '../../scenario/suggest-name.ts';
 import { findCanonicalUnit } from '../../scenario/quantity-format.ts';
 import { formatDuration, formatQuantity, parseQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
-import { detectDecimalMark, parseCsvNumber } from './csv-number.ts';
-import type { DecimalMark, CsvNumber } from './csv-number.ts';
-import { parseCsvTable } from './csv-table.ts';
-import type { CsvCell, CsvTable } from './csv-table.ts';
+import { omitUndefined } from '../omit-undefined.ts';
+import { detectDecimalMark, parseCsvNumber, type DecimalMark, type CsvNumber } from './csv-number.ts';
+import { parseCsvTable, type CsvCell, type CsvTable } from './csv-table.ts';
 import type { TraceRow } from './trace.ts';
 
 /** A validation error in a CSV file. `near` is a suggested spelling for a "did you mean" hint. */
@@ -34,13 +33,7 @@ const COLUMNS: Readonly<Record<string, TraceColumnSpec>> = {
   delay: { member: 'delayNs', dimension: 'duration', example: 'delay in ms', min: 0, max: 3600e9 },
   jitter: { member: 'jitterNs', dimension: 'duration', example: 'jitter in ms', min: 0, max: 2e9 },
   loss: { member: 'lossRatio', dimension: 'ratio', example: 'loss in %', min: 0, max: 1 },
-  rate: {
-    member: 'rateBitPerSec',
-    dimension: 'bit-rate',
-    example: 'rate in mbit',
-    min: 1e3,
-    max: 1e12,
-  },
+  rate: { member: 'rateBitPerSec', dimension: 'bit-rate', example: 'rate in mbit', min: 1e3, max: 1e12 },
 };
 
 /** Comfortably more than one hour at one row per second. */
@@ -55,6 +48,8 @@ const MAX_PROBLEMS = 10;
 const MAX_TITLE_ROWS = 20;
 
 const HEADER_HINT = 'a header such as: time in s,delay in ms,jitter in ms,loss in %,rate in mbit';
+/** The position of errors that concern the whole file. */
+const FILE_START: CsvCell = { text: '', line: 1, column: 1 };
 
 interface TraceHeaderColumn extends TraceColumnSpec {
   readonly name: string;
@@ -104,15 +99,11 @@ class TraceReader {
     const { rows: lines, syntaxError, separator } = this.#table;
     const [header, ...rest] = skipTitleRows(lines);
     if (syntaxError !== undefined) {
-      this.#report(syntaxError, `the trace is not valid CSV: ${syntaxError.text}`, {
-        expected: HEADER_HINT,
-      });
+      this.#report(syntaxError, `the trace is not valid CSV: ${syntaxError.text}`, { expected: HEADER_HINT });
       return;
     }
     if (header === undefined) {
-      this.#report({ text: '', line: 1, column: 1 }, 'the trace is empty', {
-        expected: HEADER_HINT,
-      });
+      this.#report(FILE_START, 'the trace is empty', { expected: HEADER_HINT });
       return;
     }
     const [units = [], ...others] = rest;
@@ -120,18 +111,14 @@ class TraceReader {
     const body = hasUnits ? others : rest;
     const columns = this.#readHeader(header, hasUnits ? units : [], body);
     if (columns === undefined) return;
-    if (body.length === 0) {
-      const message = 'the trace has no data rows';
-      this.#report(header[0] ?? { text: '', line: 1, column: 1 }, message);
-    }
+    if (body.length === 0) this.#report(header[0] ?? FILE_START, 'the trace has no data rows');
     const cells = body.flatMap((row) => columns.map(({ index }) => row[index]?.text ?? ''));
     this.#decimalMark = detectDecimalMark(cells, separator);
     for (const [index, line] of body.entries()) {
       if (this.problems.length >= MAX_PROBLEMS) return;
       const [first] = line;
       if (index === MAX_ROWS && first !== undefined) {
-        const expected = `at most ${MAX_ROWS}`;
-        this.#report(first, `the trace has ${body.length} rows`, { expected });
+        this.#report(first, `the trace has ${body.length} rows`, { expected: `at most ${MAX_ROWS}` });
         return;
       }
       this.#readRow(columns, line, header.length);
@@ -236,7 +223,7 @@ class TraceReader {
       });
       return;
     }
-    const previous = this.problems.length;
+    const problemCountBefore = this.problems.length;
     const row: Partial<Record<keyof TraceRow, number>> = {};
     for (const column of columns) {
       const value = this.#readValue(column, cells[column.index] ?? first);
@@ -244,7 +231,7 @@ class TraceReader {
     }
     const lastNs = this.#previousRowNs;
     this.#previousRowNs = row.atNs ?? this.#previousRowNs;
-    if (this.problems.length > previous) return;
+    if (this.problems.length > problemCountBefore) return;
     const findCell = (name: string): CsvCell =>
       cells[columns.find((column) => column.name === name)?.index ?? 0] ?? first;
     this.#checkTime(row.atNs ?? 0, lastNs, findCell('time'));
@@ -254,31 +241,18 @@ class TraceReader {
     }
     // Use a fixed key order, so that the plan does not depend on the column order in the file.
     const { atNs = 0, delayNs, jitterNs, lossRatio, rateBitPerSec } = row;
-    this.rows.push({
-      atNs,
-      ...(delayNs !== undefined && { delayNs }),
-      ...(jitterNs !== undefined && { jitterNs }),
-      ...(lossRatio !== undefined && { lossRatio }),
-      ...(rateBitPerSec !== undefined && { rateBitPerSec }),
-    });
+    this.rows.push({ atNs, ...omitUndefined({ delayNs, jitterNs, lossRatio, rateBitPerSec }) });
   }
 
   #checkTime(atNs: number, lastNs: number | undefined, cell: CsvCell): void {
     if (lastNs === undefined && atNs !== 0) {
       // The real first row may have failed to parse.
       if (this.problems.length > 0) return;
-      this.#report(cell, `the first row is at ${formatDuration(atNs)}`, {
-        expected: 'a first row at time 0',
-      });
+      this.#report(cell, `the first row is at ${formatDuration(atNs)}`, { expected: 'a first row at time 0' });
     } else if (lastNs !== undefined && atNs < lastNs + MIN_ROW_INTERVAL_NS) {
       const expected = `${formatDuration(lastNs + MIN_ROW_INTERVAL_NS)} or later (rows must be at least ${formatDuration(MIN_ROW_INTERVAL_NS)} apart)`;
-      this.#report(
-        cell,
-        `this row is at ${formatDuration(atNs)}, but the previous row is at ${formatDuration(lastNs)}`,
-        {
-          expected,
-        },
-      );
+      const message = `this row is at ${formatDuration(atNs)}, but the previous row is at ${formatDuration(lastNs)}`;
+      this.#report(cell, message, { expected });
     }
   }
 
@@ -367,8 +341,5 @@ function parseClockDuration(text: string): CsvNumber | undefined {
   if (match === null) return undefined;
   const [, hours, minutes, seconds, fraction] = match;
   const whole = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
-  return {
-    decimalText: `${whole}${fraction === undefined ? '' : `.${fraction}`}`,
-    unit: 's',
-  };
+  return { decimalText: fraction === undefined ? `${whole}` : `${whole}.${fraction}`, unit: 's' };
 }

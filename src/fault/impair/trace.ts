@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { formatCount } from '../../scenario/format-count.ts';
 import { formatDuration, formatQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
 import type { Impairment } from '../../desired-state/desired-effect.ts';
@@ -88,16 +89,14 @@ export function getTraceSegments(trace: ImpairTrace, { fromNs, toNs }: FaultSpan
   return segments;
 }
 
-/** Returns the mean of a value, with each row weighted by its duration. */
-export function timeWeightedMean(trace: ImpairTrace, value: (row: TraceRow) => number): number {
+/** Returns the mean of a column, with each row weighted by its duration. */
+export function timeWeightedMean(trace: ImpairTrace, column: TraceColumn): number {
   const { rows } = trace;
   const lengthNs = traceLengthNs(trace);
-  const [first] = rows;
-  if (first === undefined) return 0;
-  if (lengthNs === 0) return value(first);
+  if (lengthNs === 0) return rows[0]?.[column] ?? 0;
   return rows.reduce((sum, row, index) => {
     const untilNs = rows[index + 1]?.atNs ?? lengthNs;
-    return sum + (value(row) * (untilNs - row.atNs)) / lengthNs;
+    return sum + ((row[column] ?? 0) * (untilNs - row.atNs)) / lengthNs;
   }, 0);
 }
 
@@ -139,7 +138,6 @@ export function describeTrace(trace: ImpairTrace): string {
     const [min, max] = [Math.min(...values), Math.max(...values)].map((value) => formatQuantity({ dimension, value }));
     return min === max ? `${label} ${min}` : `${label} ${min} to ${max}`;
   });
-  const count = `${rows.length} row${rows.length === 1 ? '' : 's'}`;
-  const rest = trace.unused === undefined ? '' : `; ignored columns: ${trace.unused.join(', ')}`;
-  return `trace ${name} (${count}, ${length}${end}): ${ranges.join(', ')}${rest}`;
+  const ignored = trace.unused === undefined ? '' : `; ignored columns: ${trace.unused.join(', ')}`;
+  return `trace ${name} (${formatCount(rows.length, 'row')}, ${length}${end}): ${ranges.join(', ')}${ignored}`;
 }

@@ -1,3 +1,4 @@
+import { unique } from '../../collections/lists.ts';
 import type { NodeService, StartedNode } from '../../lab/lab.ts';
 import { sendSignal, type ProcessInfo } from '../../linux/process/processes.ts';
 import { predictSignalEffect } from '../../linux/process/signal-effect.ts';
@@ -74,7 +75,7 @@ function listTerminatedPrograms(node: StartedNode, processes: readonly ProcessIn
   const pids = processes.map(({ pid }) => pid);
   const daemons = node.services.filter(({ pid }) => pid !== null && pids.includes(pid));
   const names = [...daemons.map(({ name }) => name), ...processes.map(({ command }) => command)];
-  return [...new Set(names)].map((name) => ({ node: node.name, name }));
+  return unique(names).map((name) => ({ node: node.name, name }));
 }
 
 function buildUndoActions(

@@ -1,6 +1,11 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
-import { processTargetKeys, formatProcessTarget, validateProcessTarget } from '../node/process-target.ts';
+import {
+  processTargetKeys,
+  formatProcessTarget,
+  getTargetServices,
+  validateProcessTarget,
+} from '../node/process-target.ts';
 
 /** The signals that a process may plausibly receive from outside. See signal(7). */
 const SIGNALS = ['KILL', 'TERM', 'INT', 'QUIT', 'ABRT', 'SEGV', 'BUS', 'HUP', 'USR1', 'USR2', 'PIPE', 'ALRM'] as const;
@@ -33,6 +38,6 @@ export const kill: NodeFaultKind<KillParams> = {
     'the process must exit or have a handler for the signal. If it ignores the signal, the run is inconclusive',
   describe: (params) => `SIG${params.signal} to ${formatProcessTarget(params)}${params.restart ? '' : ', no restart'}`,
   validate: validateProcessTarget,
-  getRequiredServices: ({ service }) => (service === undefined ? [] : [service]),
+  getRequiredServices: getTargetServices,
   load: async () => (await import('./kill-runtime.ts')).injectKill,
 };

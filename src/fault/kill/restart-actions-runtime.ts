@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { unique } from '../../collections/lists.ts';
 import { listAncestors, descendants, listProcesses, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { NodeService, StartedNode } from '../../lab/lab.ts';
 import { COMM_CHARS } from '../../undo/programs.ts';
@@ -26,27 +27,14 @@ export function buildRestartActions(node: StartedNode, targets: readonly Process
       continue;
     }
     const service = findServiceAmong(node, ancestors);
-    const program = {
-      ...saveProgram(target, node.initPid),
-      attributes: readProcessAttributes(target.pid),
-    };
-    const execCommand = service === undefined ? findExecCommand(node, program) : undefined;
-    if (execCommand === undefined)
-      programs.push({
-        ...program,
-        ...(service !== undefined && {
-          service: service.name,
-          siblings: listServiceProcesses(service),
-        }),
-      });
-    else
-      actions.push({
-        do: 'run',
-        node: toNodeRef(node),
-        argv: execCommand,
-        rc: 0,
-        starts: program.command,
-      });
+    const program = { ...saveProgram(target, node.initPid), attributes: readProcessAttributes(target.pid) };
+    if (service !== undefined) {
+      programs.push({ ...program, service: service.name, siblings: listServiceProcesses(service) });
+      continue;
+    }
+    const execCommand = findExecCommand(node, program);
+    if (execCommand === undefined) programs.push(program);
+    else actions.push({ do: 'run', node: toNodeRef(node), argv: execCommand, rc: 0, starts: program.command });
   }
   return programs.length === 0 ? actions : [...actions, { do: 'start-programs', node: toNodeRef(node), programs }];
 }
@@ -57,7 +45,7 @@ function listServiceProcesses({ pid: mainPid }: NodeService): NonNullable<SavedP
   const members = all
     .filter(({ pid, sessionId }) => pid === mainPid || sessionId === mainPid)
     .flatMap(({ pid }) => descendants(pid, all));
-  return [...new Set(members)].map(({ pid, startTicks }) => ({ pid, startTicks }));
+  return unique(members).map(({ pid, startTicks }) => ({ pid, startTicks }));
 }
 
 /**

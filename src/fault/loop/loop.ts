@@ -81,9 +81,7 @@ export const loop: WireFaultKind<LoopParams> = {
 
 interface LoopPort {
   readonly link: TopologyLink;
-  /** The direction in which the port sends. */
   readonly sendDirection: WireDirection;
-  /** The direction in which the port receives. */
   readonly receiveDirection: WireDirection;
 }
 
@@ -94,10 +92,7 @@ function resolveLoop(params: LoopParams, topology: Topology): ResolvedFaultParam
     if ('message' in deafPort) return deafPort;
     const rejection = validateLoopRates(findRingLinks(topology));
     if (rejection !== undefined) return rejection;
-    return {
-      params: { ...params, inLab: { type: 'deaf' } },
-      directions: [deafPort.receiveDirection],
-    };
+    return { params: { ...params, inLab: { type: 'deaf' } }, directions: [deafPort.receiveDirection] };
   }
   const first = resolvePort(join[0], ['join', 0], topology);
   if ('message' in first) return first;
@@ -130,13 +125,9 @@ function resolvePort(text: string, path: YamlPath, { links, nodes }: Topology): 
   if (!nodes.some((node) => node.name === name && isBridge(node))) {
     return { message: `${name} is not a switch, so it does not forward frames`, path };
   }
-  const toDirection = (direction: WireDirection['direction']): WireDirection => ({
-    link: link.id,
-    direction,
-  });
   return {
     link,
-    sendDirection: toDirection(isA ? 'a>b' : 'b>a'),
-    receiveDirection: toDirection(isA ? 'b>a' : 'a>b'),
+    sendDirection: { link: link.id, direction: isA ? 'a>b' : 'b>a' },
+    receiveDirection: { link: link.id, direction: isA ? 'b>a' : 'a>b' },
   };
 }

@@ -4,8 +4,8 @@ import { endpointName } from '../../lab/topology.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { ETHER_TYPE, buildEthernetFrame } from '../wire/frames/ethernet.ts';
-import { formatSendInterval, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
+import { BROADCAST_MAC, ETHER_TYPE, buildEthernetFrame } from '../wire/frames/ethernet.ts';
+import { formatSendInterval, sendEffect, expectedSendRate } from '../wire/sent-frames.ts';
 
 export interface MacFlappingParams {
   /**
@@ -49,8 +49,8 @@ export const macFlapping: WireFaultKind<MacFlappingParams> = {
   },
   getExpectedEffects: ({ everyNs }) => expectedSendRate(everyNs),
   getDesiredEffects: ({ of, everyNs }, direction, fault) => {
-    const payload = Buffer.alloc(46);
-    const frame = buildEthernetFrame('ff:ff:ff:ff:ff:ff', of, ETHER_TYPE.experimental, payload);
-    return [toSendDesiredState({ frames: [frame], everyNs }, direction, fault)];
+    const minimalPayload = Buffer.alloc(46);
+    const frame = buildEthernetFrame(BROADCAST_MAC, of, ETHER_TYPE.experimental, minimalPayload);
+    return [sendEffect([frame], everyNs, direction, fault)];
   },
 };

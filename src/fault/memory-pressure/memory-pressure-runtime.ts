@@ -12,23 +12,17 @@ export const injectMemoryPressure: InjectNodeFault = injectInEachNode(async (nod
   const { headroom, ...target } = fault.params as MemoryPressureParams;
   const messages: string[] = [];
   for (const targetProcess of findProcessTrees(node, target)) {
+    const name = formatProcessName(targetProcess);
     const originalLimit = readSoftLimit(targetProcess);
     const usedBytes = readVirtualSizeBytes(targetProcess);
     await undo.step({
-      about: `${node.name}: restore the address space limit of ${formatProcessName(targetProcess)} to ${originalLimit}`,
+      about: `${node.name}: restore the address space limit of ${name} to ${originalLimit}`,
       apply: () => {
         setSoftLimit(targetProcess, (usedBytes + headroom).toString());
       },
-      undo: {
-        do: 'address-space',
-        node: node.name,
-        process: toProcessRef(targetProcess),
-        limit: originalLimit,
-      },
+      undo: { do: 'address-space', node: node.name, process: toProcessRef(targetProcess), limit: originalLimit },
     });
-    messages.push(
-      `${formatProcessName(targetProcess)}: uses ${usedBytes} bytes, limit ${readSoftLimit(targetProcess)}`,
-    );
+    messages.push(`${name}: uses ${usedBytes} bytes, limit ${readSoftLimit(targetProcess)}`);
   }
   return `${node.name}: ${messages.join(', ')}`;
 });

@@ -1,7 +1,12 @@
 import { z } from 'zod';
 import { formatQuantity, size } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import { processTargetKeys, formatProcessTarget, validateProcessTarget } from '../node/process-target.ts';
+import {
+  processTargetKeys,
+  formatProcessTarget,
+  getTargetServices,
+  validateProcessTarget,
+} from '../node/process-target.ts';
 
 const schema = z.strictObject({
   ...processTargetKeys,
@@ -24,7 +29,7 @@ export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
   describe: (params) =>
     `${formatProcessTarget(params)}: allocations fail after ${formatQuantity({ dimension: 'size', value: params.headroom })} more`,
   validate: validateProcessTarget,
-  getRequiredServices: ({ service }) => (service === undefined ? [] : [service]),
+  getRequiredServices: getTargetServices,
   getRequiredFiles: () => [{ path: '/usr/bin/prlimit', package: 'util-linux' }],
   load: async () => (await import('./memory-pressure-runtime.ts')).injectMemoryPressure,
 };

@@ -1,15 +1,13 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
 
-const schema: z.ZodType<Record<string, never>> = z.strictObject({});
-
 export const nodePause: NodeFaultKind<Record<string, never>> = {
   name: 'node-pause',
   scope: 'node',
   targetType: 'nodes',
   about:
     'Freezes a whole node, like a paused virtual machine. Its links keep carrier, but packets sent to it are lost. chaos freezes the processes as in `pause`, or uses `docker pause` for a container.',
-  schema,
+  schema: z.strictObject({}),
   example: 'node-pause: { node: r1 }',
   verificationMethod: 'chaos checks that the processes are frozen, and counts the dropped packets',
   describe: () => 'paused',

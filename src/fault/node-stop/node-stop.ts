@@ -1,8 +1,6 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
 
-const schema: z.ZodType<Record<string, never>> = z.strictObject({});
-
 export const nodeStop: NodeFaultKind<Record<string, never>> = {
   name: 'node-stop',
   scope: 'node',
@@ -10,7 +8,7 @@ export const nodeStop: NodeFaultKind<Record<string, never>> = {
   disconnects: 'node',
   about:
     'Powers off a node. It loses its processes, addresses, routes, rules and private files, and its link partners lose carrier. When the fault ends, the node boots with the same files, daemons and exec lines as at the start of the lab. Sysctls, interface names and `ip link` settings are reset. The following can survive: ethtool settings, XDP programs, ipsets, IPVS services, MPTCP endpoints and iptables-legacy rules.',
-  schema,
+  schema: z.strictObject({}),
   dropsCarrier: true,
   example: 'node-stop: { node: r1 }',
   verificationMethod: 'chaos checks that the processes have exited',

@@ -40,9 +40,10 @@ export async function freezeProcesses(
   { undo, now }: NodeFaultContext,
 ): Promise<string> {
   const freezer = createFreezer(`${node.name}-${processes[0]?.pid ?? 0}`, processes);
+  const processNames = processes.map(formatProcessName).join(', ');
   let fromNs = 0;
   await undo.step({
-    about: `${node.name}: resume ${processes.map(formatProcessName).join(', ')}`,
+    about: `${node.name}: resume ${processNames}`,
     apply: async () => {
       await freezer.freeze();
       fromNs = now();
@@ -50,7 +51,7 @@ export async function freezeProcesses(
     undo: freezer.undoAction,
     describeUndo: () => `${node.name}: resumed after ${((now() - fromNs) / 1e9).toFixed(3)} s`,
   });
-  return `${node.name}: ${processes.map(formatProcessName).join(', ')} paused (${freezer.method})`;
+  return `${node.name}: ${processNames} paused (${freezer.method})`;
 }
 
 let isEmbeddedCached: boolean | undefined;
@@ -98,7 +99,7 @@ class CgroupFreezer implements Freezer {
 function readCgroupDirectory(pid: number): string {
   try {
     // cgroup v2 has exactly one line (cgroups(7)).
-    const path = /^0::(.*)$/mu.exec(readFileSync(`/proc/${pid.toString()}/cgroup`, 'utf8'))?.[1];
+    const path = /^0::(.*)$/mu.exec(readFileSync(`/proc/${pid}/cgroup`, 'utf8'))?.[1];
     return join(CGROUP_ROOT, path ?? '');
   } catch {
     return CGROUP_ROOT;

@@ -112,9 +112,8 @@ export async function validateFrrCommands(node: StartedNode, commands: readonly 
   const argv = ['sh', '-c', DRY_RUN_SCRIPT, 'sh', ...lines];
   const { stdout, stderr } = await node.exec(argv, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
   // Example: 'line 3: % Unknown command[17]: ip ospf kost 5'. Skip errors that are about vtysh's configuration file.
-  for (const [, lineNumber, reason = '', text] of `${stdout}\n${stderr}`.matchAll(
-    /^line (\d+): (% [^:[]*)[^:]*: (.*)$/gmu,
-  )) {
+  const errors = `${stdout}\n${stderr}`.matchAll(/^line (\d+): (% [^:[]*)[^:]*: (.*)$/gmu);
+  for (const [, lineNumber, reason = '', text] of errors) {
     if (text?.trim() !== lines[Number(lineNumber) - 1]?.trim()) continue;
     throw new Error(formatRejection(node, text ?? '', reason));
   }

@@ -17,7 +17,7 @@ import type { UndoAction } from '../../undo/undo-action.ts';
 import type { ProcessTarget } from './process-target.ts';
 
 /** How long a process may take to exit after a terminating signal. */
-export const PROCESS_EXIT_TIMEOUT_MS = 10_000;
+const PROCESS_EXIT_TIMEOUT_MS = 10_000;
 /**
  * If a wrapper process, such as a shell or tini, exits later than this after its child was killed, the exit is not
  * attributed to the fault.
@@ -46,7 +46,7 @@ export function getNodeService(node: StartedNode, name: string): NodeService {
  */
 export function findMainProcesses(
   node: StartedNode,
-  { service, process: name }: ProcessTarget,
+  { service, process: name = '' }: ProcessTarget,
 ): readonly ProcessInfo[] {
   if (service !== undefined) {
     const { pid } = getNodeService(node, service);
@@ -54,15 +54,15 @@ export function findMainProcesses(
     if (found === undefined) throw new Error(`${node.name}: ${service} is not running`);
     return [found];
   }
-  const comm = (name ?? '').slice(0, COMM_CHARS);
+  const comm = name.slice(0, COMM_CHARS);
   const found = processesInNetns(node.netnsFd).filter(({ command }) => command === comm);
   if (found.length > 0) return found;
   if (runsInPidNamespace(node, comm)) {
     throw new Error(
-      `${node.name}: process '${name ?? ''}' runs in a nested network namespace, where faults cannot select it by name. Run it as the node's cmd and select it with service: cmd, or use an exec fault.`,
+      `${node.name}: process '${name}' runs in a nested network namespace, where faults cannot select it by name. Run it as the node's cmd and select it with service: cmd, or use an exec fault.`,
     );
   }
-  throw new Error(`${node.name}: no process named '${name ?? ''}' is running`);
+  throw new Error(`${node.name}: no process named '${name}' is running`);
 }
 
 function runsInPidNamespace({ initPid }: StartedNode, comm: string): boolean {
@@ -89,10 +89,8 @@ const WRAPPERS = /^(?:tini|dumb-init|docker-init|timeout|time|flock|su|sudo|runu
  */
 export function markExpectedExits(node: StartedNode, targets: readonly ProcessInfo[], signal: string): void {
   const all = listProcesses();
-  markKilled(
-    targets.flatMap(({ pid }) => descendants(pid, all)),
-    signal,
-  );
+  const processTrees = targets.flatMap(({ pid }) => descendants(pid, all));
+  markKilled(processTrees, signal);
   const inNode = new Set(processesInNetns(node.netnsFd).map(({ pid }) => pid));
   for (const target of targets) {
     const ancestors = listAncestors(target);
@@ -104,13 +102,9 @@ export function markExpectedExits(node: StartedNode, targets: readonly ProcessIn
 }
 
 /** Waits for a process to exit. Returns false on timeout. */
-export async function waitForProcessExit(
-  target: ProcessInfo,
-  signal: AbortSignal,
-  timeoutMs: number = PROCESS_EXIT_TIMEOUT_MS,
-): Promise<boolean> {
+export async function waitForProcessExit(target: ProcessInfo, signal: AbortSignal): Promise<boolean> {
   for (let waitedMs = 0; isAlive(target); waitedMs += POLL_INTERVAL_MS) {
-    if (waitedMs >= timeoutMs) return false;
+    if (waitedMs >= PROCESS_EXIT_TIMEOUT_MS) return false;
     await wait(POLL_INTERVAL_MS, undefined, { signal });
   }
   return true;

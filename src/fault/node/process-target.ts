@@ -19,13 +19,16 @@ export const processTargetKeys = {
 /** Requires exactly one of `service` and `process`. */
 export function validateProcessTarget({ service, process }: ProcessTarget): ParamRejection | undefined {
   if (service === undefined && process === undefined) {
-    return {
-      message: "this fault needs 'service' or 'process', for example service: zebra or process: sleep",
-    };
+    return { message: "this fault needs 'service' or 'process', for example service: zebra or process: sleep" };
   }
   return service !== undefined && process !== undefined
     ? { message: "use either 'service' or 'process', not both", path: ['process'] }
     : undefined;
+}
+
+/** Returns the daemons that a node must run for this target. A target that is selected by process name needs none. */
+export function getTargetServices({ service }: ProcessTarget): readonly string[] {
+  return service === undefined ? [] : [service];
 }
 
 export function formatProcessTarget({ service, process }: ProcessTarget): string {

@@ -1,3 +1,5 @@
+import { unique } from '../../collections/lists.ts';
+import { appendTo } from '../../collections/maps.ts';
 import type { Topology, TopologyLink } from '../../lab/topology.ts';
 import { getBridgeNames, getLanIndexByLink } from '../../observe/topology-queries.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
@@ -41,14 +43,10 @@ export function findPartitionCuts(
       const sourceMacs: string[] = [];
       for (const reached of findMembersBehind(receiver, { node: peer, viaLink: link }, members, topology)) {
         if (!blockedSenders.has(reached.node)) continue;
-        if (reached.router !== null) {
-          return { receiver, sender: reached.node, router: reached.router };
-        }
+        if (reached.router !== null) return { receiver, sender: reached.node, router: reached.router };
         sourceMacs.push(reached.mac);
       }
-      if (sourceMacs.length > 0) {
-        cuts.push({ link: link.id, direction, from: [...new Set(sourceMacs)].sort() });
-      }
+      if (sourceMacs.length > 0) cuts.push({ link: link.id, direction, from: unique(sourceMacs).sort() });
     }
   }
   return cuts;
@@ -84,16 +82,11 @@ function getTopologyIndex(topology: Topology): PartitionTopologyIndex {
 
 function indexPorts({ links }: Topology): ReadonlyMap<string, readonly PeerPort[]> {
   const ports = new Map<string, PeerPort[]>();
-  const add = (node: string, port: PeerPort): void => {
-    const nodePorts = ports.get(node);
-    if (nodePorts === undefined) ports.set(node, [port]);
-    else nodePorts.push(port);
-  };
   for (const link of links) {
     const { a, b } = link;
     if (a.node === b.node) continue;
-    add(a.node, { link, peer: b.node, direction: 'b>a', peerMac: b.mac });
-    add(b.node, { link, peer: a.node, direction: 'a>b', peerMac: a.mac });
+    appendTo(ports, a.node, { link, peer: b.node, direction: 'b>a', peerMac: b.mac });
+    appendTo(ports, b.node, { link, peer: a.node, direction: 'a>b', peerMac: a.mac });
   }
   return ports;
 }

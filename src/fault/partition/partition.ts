@@ -1,7 +1,9 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import type { ExpectedEffect, WireDirection, DesiredEffect } from '../../desired-state/desired-effect.ts';
 import type { ResolvedFaultParams, FaultResolveContext, WireFaultKind } from '../fault.ts';
+import { omitUndefined } from '../omit-undefined.ts';
 import {
   isolateSides,
   divideNodes,
@@ -24,12 +26,11 @@ export interface PartitionParams {
   readonly middle?: string;
   readonly shuffle?: boolean;
   readonly toward?: string;
-  /**
-   * The parameters resolved against the topology, set by the planner. The first list has the blocked senders of each
-   * receiver. The second list has the link directions that drop frames.
-   */
+  /** The parameters resolved against the topology. The planner sets this field. */
   readonly inLab?: {
+    /** The blocked senders of each receiver. */
     readonly deaf: readonly (readonly [receiver: string, blockedSenders: readonly string[]])[];
+    /** The link directions that drop frames. */
     readonly silences: readonly PartitionCut[];
   };
 }
@@ -78,14 +79,7 @@ const schema: z.ZodType<PartitionParams> = z
       reject(['middle'], "'middle' applies only to 'into: bridge'");
     }
   })
-  .transform((input): PartitionParams => ({
-    ...(input.groups !== undefined && { groups: input.groups }),
-    ...(input.of !== undefined && { of: input.of }),
-    ...(input.into !== undefined && { into: input.into }),
-    ...(input.middle !== undefined && { middle: input.middle }),
-    ...(input.shuffle !== undefined && { shuffle: input.shuffle }),
-    ...(input.toward !== undefined && { toward: input.toward }),
-  }));
+  .transform((input): PartitionParams => omitUndefined(input));
 
 /** Isolates groups of nodes from each other, regardless of the topology between them. */
 export const partition: WireFaultKind<PartitionParams> = {
@@ -156,21 +150,17 @@ function resolveGroups(
   groups: readonly (readonly string[])[],
   lab: FaultResolveContext,
 ): BlockedSenders | ParamRejection | undefined {
-  const sideByNode = new Map<string, number>();
+  const assignedNodes = new Set<string>();
   const sides: (readonly string[])[] = [];
   for (const [index, group] of groups.entries()) {
     const nodes = resolveMembers(group, ['groups', index], lab);
     if (nodes === undefined) return undefined;
     for (const node of nodes) {
-      if (sideByNode.has(node)) {
-        const path = ['groups', index];
-        return {
-          message: `${node} is on two sides of the partition`,
-          path,
-          hint: "for a node that reaches both sides, use 'into: bridge'",
-        };
+      if (assignedNodes.has(node)) {
+        const hint = "for a node that reaches both sides, use 'into: bridge'";
+        return { message: `${node} is on two sides of the partition`, path: ['groups', index], hint };
       }
-      sideByNode.set(node, index);
+      assignedNodes.add(node);
     }
     sides.push(nodes);
   }
@@ -200,7 +190,7 @@ function resolveMembers(
 ): readonly string[] | undefined {
   const nodeLists = list.map((name, index) => lab.nodes(name, [...yamlPath, index]));
   const nodes = nodeLists.filter((each) => each !== undefined).flat();
-  return nodeLists.includes(undefined) ? undefined : [...new Set(nodes)];
+  return nodeLists.includes(undefined) ? undefined : unique(nodes);
 }
 
 function describe({ groups, of = [], into, toward, inLab: resolved }: PartitionParams): string {

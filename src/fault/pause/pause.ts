@@ -1,9 +1,12 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
-import { processTargetKeys, formatProcessTarget, validateProcessTarget } from '../node/process-target.ts';
+import {
+  processTargetKeys,
+  formatProcessTarget,
+  getTargetServices,
+  validateProcessTarget,
+} from '../node/process-target.ts';
 import type { ProcessTarget } from '../node/process-target.ts';
-
-const schema: z.ZodType<ProcessTarget> = z.strictObject(processTargetKeys);
 
 export const pause: NodeFaultKind<ProcessTarget> = {
   name: 'pause',
@@ -11,11 +14,11 @@ export const pause: NodeFaultKind<ProcessTarget> = {
   targetType: 'nodes',
   about:
     'Freezes a daemon and its child processes, as on a stalled host. Its sockets stay open and their buffers fill up. The embedded kernel uses the cgroup freezer, which the processes cannot detect. The host kernel uses SIGSTOP, because a cgroup would outlive the sandbox.',
-  schema,
+  schema: z.strictObject(processTargetKeys),
   example: 'pause: { node: r1, service: keepalived }',
   verificationMethod: 'chaos checks that the processes are frozen',
   describe: (params) => `${formatProcessTarget(params)} paused`,
   validate: validateProcessTarget,
-  getRequiredServices: ({ service }) => (service === undefined ? [] : [service]),
+  getRequiredServices: getTargetServices,
   load: async () => (await import('./pause-runtime.ts')).injectPause,
 };

@@ -1,10 +1,11 @@
 import { z } from 'zod';
-import { formatQuantity, ratio } from '../../scenario/units.ts';
+import { ratio } from '../../scenario/units.ts';
 import { REJECT_REPLIES } from '../../desired-state/desired-effect.ts';
 import type { FrameClass, ProtocolClass, RejectReply } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
 import {
   describeFrameClass,
+  formatRatioPrefix,
   frameClassKeys,
   toFrameClass,
   isEmptyFrameClass,
@@ -51,10 +52,8 @@ export const refuse: WireFaultKind<RefuseParams> = {
   connections: new`,
   verificationMethod:
     'chaos counts the rejected packets and the replies. If either count is zero, the run is inconclusive',
-  describe({ match, ratio: dropRatio, answer }) {
-    const ratioPrefix = dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
-    return `refuse ${ratioPrefix}${describeFrameClass(match)} (${answer})`;
-  },
+  describe: (params) =>
+    `refuse ${formatRatioPrefix(params.ratio)}${describeFrameClass(params.match)} (${params.answer})`,
   validate({ match }) {
     const { protocol } = match;
     if (protocol === undefined || REJECTABLE_PROTOCOLS.includes(protocol)) return validateFrameClass(match);

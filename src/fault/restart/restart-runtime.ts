@@ -20,7 +20,7 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
   const { service: name } = context.fault.params as RestartParams;
   const service = getNodeService(node, name);
   const oldProcesses = findMainProcesses(node, { service: name });
-  const startErrors: string[] = [];
+  let startError: string | undefined;
   await context.undo.step({
     about: `${node.name}: start ${name} if it is not running`,
     apply: async () => {
@@ -32,28 +32,24 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
         await waitForProcessExit(target, context.signal);
       }
       await waitForServiceExit(service, oldProcesses, context.signal);
-      startErrors.push(...(await tryStart(service)));
+      startError = await tryStart(service);
     },
     undo: buildServiceRestartAction(node, service),
     // The undo has no message, because the daemon was already restarted during injection.
     describeUndo: () => '',
   });
   const label = `${node.name}: ${oldProcesses.map(formatProcessName).join(', ')}`;
-  const [startError] = startErrors;
   if (startError === undefined) return `${label} restarted ${formatServicePid(service)}`;
   context.reportNotRecovered(`${node.name}: ${name} is not running after the restart: ${startError}`);
   return `${label} exited and failed to restart`;
 });
 
-/**
- * Starts a daemon. Returns a list with one error message if the daemon exited. Returns an empty list if it is running,
- * even if it is not ready yet.
- */
-async function tryStart(service: NodeService): Promise<readonly string[]> {
+/** Starts a daemon. Returns an error message if it exited, and undefined if it is running, even if it is not ready. */
+async function tryStart(service: NodeService): Promise<string | undefined> {
   try {
     await service.start();
   } catch (error) {
-    if (service.pid === null) return [errorMessage(error)];
+    if (service.pid === null) return errorMessage(error);
   }
-  return [];
+  return undefined;
 }

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { ControlFrame } from '../../observe/decode/frame.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
@@ -15,11 +16,7 @@ const REACTION_TIME_NS = 0.5e9;
  * The times at which nodes acquired or released a VRRP group's virtual address, in time order. `holds` is true if the
  * node acquired it.
  */
-type VirtualAddressChanges = {
-  readonly tNs: number;
-  readonly node: string;
-  readonly holds: boolean;
-}[];
+type VirtualAddressChanges = { readonly tNs: number; readonly node: string; readonly holds: boolean }[];
 
 /** Tracks the routers of the VRRP groups that rogue advertisements target. */
 class VrrpRouterTracker implements ReactionListener {
@@ -60,9 +57,7 @@ class VrrpRouterTracker implements ReactionListener {
 
   getPriorities(group: number, source: string, link: string): Map<string, number> {
     const key = `${String(this.#lans.get(link))} ${group} ${getIpFamily(source)}`;
-    const routers = this.#prioritiesByGroup.get(key) ?? new Map<string, number>();
-    this.#prioritiesByGroup.set(key, routers);
-    return routers;
+    return getOrCreate(this.#prioritiesByGroup, key, () => new Map());
   }
 
   trackHolders({ group, source }: VrrpAdvert, link: string): VirtualAddressChanges {

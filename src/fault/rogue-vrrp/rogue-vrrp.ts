@@ -3,7 +3,7 @@ import { getIpFamily } from '../../net/ip-address.ts';
 import { count, duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { PASSWORD_BYTES, buildVrrpAdvert, type VrrpAdvert } from '../wire/frames/vrrp.ts';
-import { formatSendInterval, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
+import { formatSendInterval, sendEffect, expectedSendRate } from '../wire/sent-frames.ts';
 
 /**
  * The base sequence number for the IPsec Authentication Header (AH). It is higher than any number that the real routers
@@ -55,9 +55,7 @@ const schema: z.ZodType<VrrpAdvert> = z
     const reject = (path: string, message: string): void => {
       context.addIssue({ code: 'custom', path: [path], message });
     };
-    if (version === 3 && password !== undefined) {
-      reject('password', 'VRRP version 3 has no authentication');
-    }
+    if (version === 3 && password !== undefined) reject('password', 'VRRP version 3 has no authentication');
     if (authentication === 'ah' && password === undefined) {
       reject('authentication', "'authentication: ah' needs 'password'");
     }
@@ -94,7 +92,7 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   verificationMethod:
     'the master must release the virtual address. If the LAN has no router with this VRID, the run is inconclusive',
   describe: ({ version, group, priority, source, intervalNs }) =>
-    `VRRPv${version.toString()} group ${group.toString()} priority ${priority.toString()} from ${source}, ${formatSendInterval(intervalNs)}`,
+    `VRRPv${version} group ${group} priority ${priority} from ${source}, ${formatSendInterval(intervalNs)}`,
   reactionCheck: {
     ignored:
       'the VRRP master did not step down: it discards advertisements with a different version, interval, authentication or address list',
@@ -103,7 +101,7 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   },
   getExpectedEffects: ({ intervalNs }) => expectedSendRate(intervalNs),
   getDesiredEffects: (params, direction, fault) => [
-    toSendDesiredState({ frames: [buildVrrpAdvert(params)], everyNs: params.intervalNs }, direction, fault),
+    sendEffect([buildVrrpAdvert(params)], params.intervalNs, direction, fault),
   ],
   phases(params, direction, fault, span) {
     if (params.isSigned !== true) return undefined;
@@ -111,12 +109,7 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
     const firstSequence = FIRST_AH_SEQUENCE + Math.floor(span.fromNs / 1e6);
     const count = Math.ceil((span.toNs - span.fromNs) / params.intervalNs) + 1;
     const frames = Array.from({ length: count }, (_, k) => buildVrrpAdvert(params, firstSequence + k));
-    return [
-      {
-        ...span,
-        wants: [toSendDesiredState({ frames, everyNs: params.intervalNs }, direction, fault)],
-      },
-    ];
+    return [{ ...span, wants: [sendEffect(frames, params.intervalNs, direction, fault)] }];
   },
   getMaxDuration: (params) => ({
     ns: params.isSigned === true ? MAX_SIGNED_ADVERTS * params.intervalNs : Infinity,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { execOrThrow } from '../../undo/node-actions.ts';
@@ -58,7 +59,7 @@ export async function queryBgpAnnouncements(
     const neighbors = [answer, ...answer.paths].flatMap((each) => Object.keys(each.advertisedTo));
     announcements.push({
       routerBlock: router,
-      advertisedTo: [...new Set(neighbors)],
+      advertisedTo: unique(neighbors),
       isLocallyOriginated: localPaths.some(({ bestpath }) => bestpath?.overall === true),
       isRedistributed: localPaths.some(({ local, importedFrom }) => !local && importedFrom === undefined),
     });

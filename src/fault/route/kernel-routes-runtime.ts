@@ -1,15 +1,15 @@
+import { unique } from '../../collections/lists.ts';
 import { decodeAddress, dumpAddressesRequest } from '../../linux/rtnetlink/address.ts';
-import { decodeLink, dumpLinks } from '../../linux/rtnetlink/link.ts';
 import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
 import { coveringPrefixes, toHostAddress } from '../../net/ip-prefix.ts';
 import { isPoweredOff, type StartedLab, type StartedNode } from '../../lab/lab.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { isStaticProtocol } from '../../undo/network-state/messages.ts';
-import { encodeRoute, listRoutes } from '../../undo/network-state/route-message.ts';
-import type { RouteMessage } from '../../undo/network-state/route-message.ts';
+import { encodeRoute, listRoutes, type RouteMessage } from '../../undo/network-state/route-message.ts';
 import { saveRoutes } from '../../undo/network-state/save.ts';
 import { withNodeNetlink } from '../../undo/network.ts';
 import type { NodeFaultContext } from '../inject.ts';
+import { findInterface } from '../node/find-interface-runtime.ts';
 
 /**
  * Route sources that are not routing protocols: redirects, the kernel, router advertisements, keepalived and FRR's
@@ -72,7 +72,7 @@ export async function deleteRoutes(
     },
     undo: { do: 'restore-routes', node: toNodeRef(node), prefix, ...saveRoutes(routes) },
   });
-  const tables = [...new Set(routes.map(({ table }) => table))].join(', ');
+  const tables = unique(routes.map(({ table }) => table)).join(', ');
   return `${node.name}: no route to ${prefix} (deleted ${routes.length} from table ${tables})`;
 }
 
@@ -98,8 +98,7 @@ function findNeighborNodes(lab: StartedLab, start: string): readonly string[] {
       const peer = lab.node(end.node);
       if (end.node === start || isPoweredOff(peer)) continue;
       found.add(end.node);
-      const links = withNodeNetlink(peer, (socket) => socket.dump(dumpLinks(), decodeLink));
-      const isSwitchPort = links.some((link) => link.name === end.interface && link.master !== 0);
+      const isSwitchPort = (findInterface(peer, end.interface)?.master ?? 0) !== 0;
       if (isSwitchPort) searched.add(end.node);
     }
   }

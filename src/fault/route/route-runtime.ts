@@ -84,10 +84,7 @@ async function leakPrefix(node: StartedNode, prefix: string, context: NodeFaultC
   if (findOriginatingLines(config, prefix).length > 0 || (await isAnnounced()))
     throw new Error(`${node.name} already announces ${prefix}`);
   // With the import check, bgpd announces only prefixes that are in the routing table.
-  const disableImportCheck: FrrConfigLine = {
-    parentBlocks: [router],
-    text: 'no bgp network import-check',
-  };
+  const disableImportCheck: FrrConfigLine = { parentBlocks: [router], text: 'no bgp network import-check' };
   const hasImportCheck = !config.some(
     ({ parentBlocks, text }) => parentBlocks[0] === router && text === disableImportCheck.text,
   );
@@ -100,7 +97,7 @@ async function leakPrefix(node: StartedNode, prefix: string, context: NodeFaultC
   return changeFrrConfig(
     node,
     context,
-    lines.flatMap((line) => toVtyshCommands(line)),
+    lines.flatMap(toVtyshCommands),
     // Undo the lines in the same order as they were applied. If chaos was killed partway, vtysh stops at the first line
     // that was never applied.
     lines.flatMap((line) => toVtyshCommands(negateConfigLine(line))),

@@ -46,12 +46,10 @@ export const route: NodeFaultKind<RouteParams> = {
   example: 'route: { node: r1, withdraw: 10.0.3.0/24 }',
   verificationMethod:
     'chaos reads back the configuration or the routing table. When the fault ends, a withdrawn prefix must be gone from the advertisements of the node and from the routes of its neighbors, and a leaked prefix must be advertised. Otherwise the run is inconclusive',
-  describe: ({ withdraw, leak, 'black-hole': blackHole }) =>
-    withdraw !== undefined
-      ? `withdraws ${withdraw}`
-      : leak === undefined
-        ? `black hole for ${blackHole ?? ''}`
-        : `leaks ${leak}`,
+  describe({ withdraw, leak, 'black-hole': blackHole = '' }) {
+    if (withdraw !== undefined) return `withdraws ${withdraw}`;
+    return leak === undefined ? `black hole for ${blackHole}` : `leaks ${leak}`;
+  },
   validate: validateParams,
   getRequiredServices: ({ leak }) => (leak === undefined ? [] : ['bgpd']),
   load: async () => (await import('./route-runtime.ts')).injectRoute,

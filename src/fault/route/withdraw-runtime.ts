@@ -70,9 +70,7 @@ export async function withdrawPrefix(node: StartedNode, prefix: string, context:
   }
 
   if (snapshot.routes.length === 0) {
-    if (socket !== undefined) {
-      throw new Error(`${node.name}: BIRD does not export ${prefix} to any neighbor`);
-    }
+    if (socket !== undefined) throw new Error(`${node.name}: BIRD does not export ${prefix} to any neighbor`);
     throw new Error(`${node.name} does not announce ${prefix} and has no route to it`);
   }
   context.verifyEffect(() => {

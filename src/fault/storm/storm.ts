@@ -4,6 +4,7 @@ import { STORM_MAC_PREFIX, type CraftedFrame } from '../../desired-state/desired
 import type { WireFaultKind } from '../fault.ts';
 import { buildArpFrame } from '../wire/frames/arp.ts';
 import {
+  BROADCAST_MAC,
   ETHER_TYPE,
   ETHERNET_HEADER_BYTES,
   buildEthernetFrame,
@@ -67,9 +68,7 @@ export const storm: WireFaultKind<StormParams> = {
     return `${of} storm, ${formatQuantity({ dimension: 'rate', value: perSecond })}, ${frameSize} frames`;
   },
   canCauseStorm: true,
-  resolve(params, { topology }) {
-    return validateLoopRates(findRingLinks(topology)) ?? { params };
-  },
+  resolve: (params, { topology }) => validateLoopRates(findRingLinks(topology)) ?? { params },
   getMaxDuration: ({ atMostNs }) => ({
     ns: atMostNs,
     hint: (stepDuration) => `to allow a longer storm, set at-most: ${stepDuration}`,
@@ -93,12 +92,12 @@ export const storm: WireFaultKind<StormParams> = {
   ],
 };
 
-const SOURCE = `${STORM_MAC_PREFIX}:00:00:01`;
+const SOURCE_MAC = `${STORM_MAC_PREFIX}:00:00:01`;
 /** The offset of the target IP address, which is incremented so that each request is for another host. */
 const ARP_TARGET_OFFSET = ETHERNET_HEADER_BYTES + 24;
 
 const DESTINATIONS: Readonly<Record<Exclude<StormParams['of'], 'arp'>, string>> = {
-  broadcast: 'ff:ff:ff:ff:ff:ff',
+  broadcast: BROADCAST_MAC,
   // A locally administered address, which no protocol uses.
   multicast: '03:ca:05:00:00:02',
   'unknown-unicast': '02:ca:05:ff:ff:ff',
@@ -107,17 +106,10 @@ const DESTINATIONS: Readonly<Record<Exclude<StormParams['of'], 'arp'>, string>> 
 function buildFrames({ of, bytes }: StormParams): readonly CraftedFrame[] {
   if (of === 'arp') {
     // A probe from 0.0.0.0 does not enter any ARP cache (RFC 5227 2.1.1).
-    const senderIp = '0.0.0.0';
     return [
-      buildArpFrame({
-        operation: 'request',
-        senderMac: SOURCE,
-        senderIp,
-        targetIp: '0.0.0.0',
-        bytes,
-      }),
+      buildArpFrame({ operation: 'request', senderMac: SOURCE_MAC, senderIp: '0.0.0.0', targetIp: '0.0.0.0', bytes }),
     ];
   }
   const payload = Buffer.alloc(4);
-  return [buildEthernetFrame(DESTINATIONS[of], SOURCE, ETHER_TYPE.experimental, payload, bytes)];
+  return [buildEthernetFrame(DESTINATIONS[of], SOURCE_MAC, ETHER_TYPE.experimental, payload, bytes)];
 }

@@ -3,13 +3,7 @@ import { normalizeMac } from '../../net/mac-address.ts';
 import { count, duration, formatDuration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildConfigBpdu, type ConfigBpdu } from '../wire/frames/bpdu.ts';
-import {
-  formatSendInterval,
-  ROGUE_MAC,
-  senderMacSchema,
-  toSendDesiredState,
-  expectedSendRate,
-} from '../wire/sent-frames.ts';
+import { formatSendInterval, ROGUE_MAC, senderMacSchema, sendEffect, expectedSendRate } from '../wire/sent-frames.ts';
 
 /** The range of a hello time, IEEE 802.1D-1998 table 8-3. */
 const HELLO_RANGE = { min: 1e9, max: 10e9 };
@@ -54,16 +48,15 @@ const schema: z.ZodType<ConfigBpdu> = z
         `'forward-delay' must be at least ${formatDuration(maxAge / 2 + 1e9)} with this 'max-age'`,
       );
     }
-    return { ...input, 'max-age': maxAge };
-  })
-  .transform((input) => ({
-    priority: input.priority,
-    mac: normalizeMac(input.mac) ?? input.mac,
-    version: input.version,
-    helloNs: input.hello,
-    maxAgeNs: input['max-age'],
-    forwardDelayNs: input['forward-delay'],
-  }));
+    return {
+      priority: input.priority,
+      mac: normalizeMac(input.mac) ?? input.mac,
+      version: input.version,
+      helloNs: input.hello,
+      maxAgeNs: maxAge,
+      forwardDelayNs: input['forward-delay'],
+    };
+  });
 
 /** Simulates a root hijack by a rogue switch that claims the best bridge ID. */
 export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
@@ -84,6 +77,6 @@ export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
   },
   getExpectedEffects: ({ helloNs }) => expectedSendRate(helloNs),
   getDesiredEffects: (params, direction, fault) => [
-    toSendDesiredState({ frames: [buildConfigBpdu(params)], everyNs: params.helloNs }, direction, fault),
+    sendEffect([buildConfigBpdu(params)], params.helloNs, direction, fault),
   ],
 };

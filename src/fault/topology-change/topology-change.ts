@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildTopologyChangeBpdu } from '../wire/frames/bpdu.ts';
-import { formatSendInterval, ROGUE_MAC, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
+import { formatSendInterval, ROGUE_MAC, sendEffect, expectedSendRate } from '../wire/sent-frames.ts';
 
 const schema = z
   .strictObject({
@@ -30,6 +30,6 @@ export const topologyChange: WireFaultKind<TopologyChangeParams> = {
   },
   getExpectedEffects: ({ everyNs }) => expectedSendRate(everyNs),
   getDesiredEffects: ({ everyNs }, direction, fault) => [
-    toSendDesiredState({ frames: [buildTopologyChangeBpdu(ROGUE_MAC)], everyNs }, direction, fault),
+    sendEffect([buildTopologyChangeBpdu(ROGUE_MAC)], everyNs, direction, fault),
   ],
 };

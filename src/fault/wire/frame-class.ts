@@ -8,6 +8,7 @@ import {
   type FrameClass,
   type ProtocolClass,
 } from '../../desired-state/desired-effect.ts';
+import { omitUndefined } from '../omit-undefined.ts';
 import { textOrMap } from './text-or-map.ts';
 
 const protocol: z.ZodType<ProtocolClass> = z
@@ -35,15 +36,15 @@ const flow = z
     'destination-port': port.optional(),
   })
   .describe('match packets by address, protocol and port, in one direction only; the replies are a separate flow')
-  .transform((input): FlowClass => ({
-    ...(input.source !== undefined && { source: input.source }),
-    ...(input.destination !== undefined && { destination: input.destination }),
-    ...(input.protocol !== undefined && { ipProtocol: input.protocol }),
-    ...(input['source-port'] !== undefined && { sourcePort: input['source-port'] }),
-    ...(input['destination-port'] !== undefined && {
+  .transform((input): FlowClass =>
+    omitUndefined({
+      source: input.source,
+      destination: input.destination,
+      ipProtocol: input.protocol,
+      sourcePort: input['source-port'],
       destinationPort: input['destination-port'],
     }),
-  }));
+  );
 
 /**
  * The YAML keys that define a frame class, which is a traffic filter such as "VRRP" or "TCP to port 179". Spread them
@@ -61,18 +62,9 @@ export const frameClassKeys = {
     .describe('`new` matches only TCP connection requests (SYN without ACK), so existing connections are not affected'),
 };
 
-export interface FrameClassKeys {
-  readonly protocol?: ProtocolClass | undefined;
-  readonly flow?: FlowClass | undefined;
-  readonly 'larger-than'?: number | undefined;
-  readonly connections?: 'new' | undefined;
-}
-
-export function toFrameClass(input: FrameClassKeys): FrameClass {
+export function toFrameClass(input: z.output<z.ZodObject<typeof frameClassKeys>>): FrameClass {
   return {
-    ...(input.protocol !== undefined && { protocol: input.protocol }),
-    ...(input.flow !== undefined && { flow: input.flow }),
-    ...(input['larger-than'] !== undefined && { largerThanBytes: input['larger-than'] }),
+    ...omitUndefined({ protocol: input.protocol, flow: input.flow, largerThanBytes: input['larger-than'] }),
     ...(input.connections !== undefined && { opens: true }),
   };
 }
@@ -99,22 +91,27 @@ export const frameMatchSchema: z.ZodType<FrameClass> = textOrMap(protocol, z.str
 
 /** Returns a label such as 'vrrp, larger than 1400B'. */
 export function describeFrameClass(match: FrameClass): string {
-  const { source, destination, ipProtocol, sourcePort, destinationPort } = match.flow ?? {};
-  const formatEnd = (host: string | undefined, portNumber: number | undefined): string =>
-    `${host ?? 'any'}${portNumber === undefined ? '' : ` port ${portNumber}`}`;
-  return [
-    ...(match.protocol === undefined ? [] : [match.protocol]),
-    ...(match.flow === undefined
-      ? []
-      : [
-          `${ipProtocol === undefined ? '' : `${ipProtocol} `}${formatEnd(source, sourcePort)} -> ${formatEnd(destination, destinationPort)}`,
-        ]),
-    ...(match.largerThanBytes === undefined
-      ? []
-      : [`larger than ${formatQuantity({ dimension: 'size', value: match.largerThanBytes })}`]),
-    ...(match.opens === undefined ? [] : ['new TCP connections']),
-    ...(match.sourceMacs === undefined ? [] : [`from ${match.sourceMacs.join(' or ')}`]),
-  ].join(', ');
+  const parts: string[] = [];
+  if (match.protocol !== undefined) parts.push(match.protocol);
+  if (match.flow !== undefined) parts.push(describeFlow(match.flow));
+  if (match.largerThanBytes !== undefined) {
+    parts.push(`larger than ${formatQuantity({ dimension: 'size', value: match.largerThanBytes })}`);
+  }
+  if (match.opens !== undefined) parts.push('new TCP connections');
+  if (match.sourceMacs !== undefined) parts.push(`from ${match.sourceMacs.join(' or ')}`);
+  return parts.join(', ');
+}
+
+function describeFlow({ source, destination, ipProtocol, sourcePort, destinationPort }: FlowClass): string {
+  const formatEnd = (host = 'any', portNumber?: number): string =>
+    portNumber === undefined ? host : `${host} port ${portNumber}`;
+  const ends = `${formatEnd(source, sourcePort)} -> ${formatEnd(destination, destinationPort)}`;
+  return ipProtocol === undefined ? ends : `${ipProtocol} ${ends}`;
+}
+
+/** Returns a prefix such as '30% of ' for the label of a filter, or an empty string if the ratio is 100%. */
+export function formatRatioPrefix(ratio: number): string {
+  return ratio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: ratio })} of `;
 }
 
 type FlowTransport = NonNullable<FlowClass['ipProtocol']>;
@@ -132,10 +129,7 @@ interface FrameClassInfo {
 
 const NON_IP = { isIp: false, transports: [] } as const;
 /** Describes an IP class that uses only these transports. */
-const overIp = (...transports: readonly FlowTransport[]): Omit<FrameClassInfo, 'about'> => ({
-  isIp: true,
-  transports,
-});
+const overIp = (...transports: readonly FlowTransport[]): Omit<FrameClassInfo, 'about'> => ({ isIp: true, transports });
 
 /** The description and properties of each class. Flow and size filters that contradict the properties are rejected. */
 export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
@@ -144,10 +138,7 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
     about: 'spanning tree BPDUs of customer and provider bridges, and PVST+; not LLDP, which can use the same address',
   },
   lacp: { ...NON_IP, about: 'LACP (EtherType 0x8809, subtype 1)' },
-  vrrp: {
-    ...overIp(),
-    about: "IP protocol 112, also behind an authentication header (keepalived's `auth_type AH`)",
-  },
+  vrrp: { ...overIp(), about: "IP protocol 112, also behind an authentication header (keepalived's `auth_type AH`)" },
   ospf: { ...overIp(), about: 'OSPFv2 and OSPFv3' },
   'ospf-hello': { ...overIp(), about: 'OSPFv2 and OSPFv3 hello packets' },
   isis: { ...NON_IP, about: 'all IS-IS PDUs, including hellos that are padded to a jumbo MTU' },
@@ -168,22 +159,10 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
     ...overIp('udp'),
     about: 'UDP ports 5404 to 5412, which cover all eight knet links and the udp and udpu transports',
   },
-  icmp: {
-    ...overIp('icmp'),
-    about: 'ICMP and ICMPv6, except neighbor discovery, so IPv6 keeps working',
-  },
-  dns: {
-    ...overIp('tcp', 'udp'),
-    about: 'DNS queries and responses (UDP and TCP port 53)',
-  },
-  dhcp: {
-    ...overIp('udp'),
-    about: 'DHCP (UDP ports 67 and 68) and DHCPv6 (546 and 547), including relays',
-  },
-  vxlan: {
-    ...overIp('udp'),
-    about: 'UDP ports 4789 and 8472 (the Linux default)',
-  },
+  icmp: { ...overIp('icmp'), about: 'ICMP and ICMPv6, except neighbor discovery, so IPv6 keeps working' },
+  dns: { ...overIp('tcp', 'udp'), about: 'DNS queries and responses (UDP and TCP port 53)' },
+  dhcp: { ...overIp('udp'), about: 'DHCP (UDP ports 67 and 68) and DHCPv6 (546 and 547), including relays' },
+  vxlan: { ...overIp('udp'), about: 'UDP ports 4789 and 8472 (the Linux default)' },
   esp: {
     ...overIp('udp'),
     about: 'IPsec ESP: IP protocol 50, also behind an authentication header or in UDP port 4500; not IKE',
@@ -233,17 +212,17 @@ function validateFlow(protocolClass: ProtocolClass | undefined, flowClass: FlowC
     return `the source is ${from} but the destination is ${to}; use the same address family`;
   }
   if (protocolClass === undefined) return undefined;
-  const addresses = from ?? to;
+  const flowVersion = from ?? to;
   if (isArp(protocolClass)) {
     if (hasPorts || ipProtocol !== undefined) {
       return `${protocolClass} frames have no ports or IP protocol; set only 'source' and 'destination' in the flow`;
     }
-    return addresses === 'IPv6' ? `${protocolClass} has no IPv6 addresses` : undefined;
+    return flowVersion === 'IPv6' ? `${protocolClass} has no IPv6 addresses` : undefined;
   }
   const { isIp, version, transports } = FRAME_CLASSES[protocolClass];
   if (!isIp) return `${protocolClass} frames have no IP addresses or ports`;
-  if (version !== undefined && addresses !== undefined && version !== addresses) {
-    return `${protocolClass} has no ${addresses} addresses`;
+  if (version !== undefined && flowVersion !== undefined && version !== flowVersion) {
+    return `${protocolClass} has no ${flowVersion} addresses`;
   }
   if (transports === undefined) return undefined;
   if (hasPorts && !transports.some((each) => each !== 'icmp')) return `${protocolClass} has no ports`;

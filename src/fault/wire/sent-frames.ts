@@ -3,35 +3,20 @@ import { macToBytes, normalizeMac } from '../../net/mac-address.ts';
 import { formatDuration } from '../../scenario/units.ts';
 import type { ExpectedEffect, CraftedFrame, WireDirection, DesiredEffect } from '../../desired-state/desired-effect.ts';
 
-/** The frames that a fault sends repeatedly, and the interval between two frames. */
-export interface RepeatedFrames {
-  readonly frames: readonly CraftedFrame[];
-  readonly everyNs: number;
-}
-
 /**
  * The default MAC address of a simulated rogue host or switch. Frames from this address are not counted as storm
  * frames.
  */
 export const ROGUE_MAC = '02:ca:06:00:00:01';
 
-/** Returns the desired state that sends the frames repeatedly on one link direction. */
-export function toSendDesiredState(
-  { frames, everyNs }: RepeatedFrames,
+/** Returns the effect that sends the frames repeatedly on one link direction, with `everyNs` between two frames. */
+export function sendEffect(
+  frames: readonly CraftedFrame[],
+  everyNs: number,
   { link, direction }: WireDirection,
   fault: string,
 ): DesiredEffect {
-  const perSecond = 1e9 / everyNs;
-  return {
-    kind: 'send',
-    link,
-    direction,
-    fault,
-    frames,
-    perSecond,
-    countAt: null,
-    mostAmplified: null,
-  };
+  return { kind: 'send', link, direction, fault, frames, perSecond: 1e9 / everyNs, countAt: null, mostAmplified: null };
 }
 
 export function expectedSendRate(everyNs: number): readonly ExpectedEffect[] {

@@ -14,14 +14,12 @@ export function findRingLinks(topology: Topology): readonly TopologyLink[] {
   const switchLinks = topology.links.filter(({ a, b }) => switches.has(a.node) && switches.has(b.node));
   return switchLinks.filter((link) => {
     const reached = new Set([link.a.node]);
-    const stack = [link.a.node];
-    for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
+    // The loop also visits the nodes that it adds to the set.
+    for (const node of reached) {
       for (const other of switchLinks) {
         if (other === link) continue;
-        const peer = other.a.node === node ? other.b.node : other.b.node === node ? other.a.node : node;
-        if (reached.has(peer)) continue;
-        reached.add(peer);
-        stack.push(peer);
+        if (other.a.node === node) reached.add(other.b.node);
+        if (other.b.node === node) reached.add(other.a.node);
       }
     }
     return reached.has(link.b.node);

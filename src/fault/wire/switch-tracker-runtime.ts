@@ -1,7 +1,7 @@
 import { endpointName, type Topology } from '../../lab/topology.ts';
 import type { ControlFrame } from '../../observe/decode/frame.ts';
 import { createLinkEndsLookup } from '../../observe/topology-queries.ts';
-import type { WireDirection } from '../../desired-state/desired-effect.ts';
+import { oppositeDirection, type WireDirection } from '../../desired-state/desired-effect.ts';
 import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
 import type { ReactionCounts, ReactionListener } from '../reaction.ts';
 
@@ -70,7 +70,7 @@ export class SwitchTracker implements ReactionListener {
    * link direction.
    */
   findReceivingBridge({ link, direction }: WireDirection): BpduSenderState | undefined {
-    return this.#bpduSenders.get(`${link} ${direction === 'a>b' ? 'b>a' : 'a>b'}`);
+    return this.#bpduSenders.get(`${link} ${oppositeDirection(direction)}`);
   }
 
   /**

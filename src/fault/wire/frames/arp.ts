@@ -1,11 +1,10 @@
 import { addressBytes } from '../../../net/ip-address.ts';
 import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
 import { macToBytes } from '../../../net/mac-address.ts';
-import { ETHER_TYPE, buildEthernetFrame, encodeU16BE } from './ethernet.ts';
+import { BROADCAST_MAC, ETHER_TYPE, buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
 /** RFC 826: Ethernet, IPv4, and address lengths 6 and 4. */
 const HEADER = Buffer.of(0, 1, 8, 0, 6, 4);
-const BROADCAST = 'ff:ff:ff:ff:ff:ff';
 
 export interface ArpFrameFields {
   readonly operation: 'request' | 'reply';
@@ -28,5 +27,5 @@ export function buildArpFrame({ operation, senderMac, senderIp, targetIp, bytes 
     operation === 'request' ? Buffer.alloc(6) : macToBytes(senderMac),
     addressBytes(targetIp),
   ]);
-  return buildEthernetFrame(BROADCAST, senderMac, ETHER_TYPE.arp, payload, bytes);
+  return buildEthernetFrame(BROADCAST_MAC, senderMac, ETHER_TYPE.arp, payload, bytes);
 }

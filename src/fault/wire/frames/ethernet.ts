@@ -8,13 +8,9 @@ export const MIN_ETHERNET_FRAME_BYTES = 60;
 /** A frame with a 1500-byte payload, without VLAN tag and frame check sequence. */
 export const MAX_ETHERNET_FRAME_BYTES = 1514;
 export const ETHERNET_HEADER_BYTES = 14;
+export const BROADCAST_MAC = 'ff:ff:ff:ff:ff:ff';
 
-export const ETHER_TYPE = {
-  ipv4: 0x0800,
-  arp: 0x0806,
-  ipv6: 0x86dd,
-  experimental: 0x88b5,
-} as const;
+export const ETHER_TYPE = { ipv4: 0x0800, arp: 0x0806, ipv6: 0x86dd, experimental: 0x88b5 } as const;
 
 export function encodeU16BE(value: number): Buffer {
   return Buffer.of((value >>> 8) & 0xff, value & 0xff);
@@ -40,8 +36,5 @@ export function buildEthernetFrame(
   bytes: number = MIN_ETHERNET_FRAME_BYTES,
 ): CraftedFrame {
   const frame = Buffer.concat([macToBytes(destination), macToBytes(source), encodeU16BE(typeOrLength), payload]);
-  return {
-    hex: frame.toString('hex'),
-    bytes: Math.max(bytes, frame.length, MIN_ETHERNET_FRAME_BYTES),
-  };
+  return { hex: frame.toString('hex'), bytes: Math.max(bytes, frame.length, MIN_ETHERNET_FRAME_BYTES) };
 }

@@ -16,13 +16,7 @@ const OPTION_HEADER = Buffer.of(2, 1);
 /**
  * Builds an unsolicited neighbor advertisement to all nodes (RFC 4861 7.2.6), the IPv6 equivalent of gratuitous ARP.
  */
-export function buildNeighborAdvert({
-  mac,
-  address,
-}: {
-  readonly mac: string;
-  readonly address: string;
-}): CraftedFrame {
+export function buildNeighborAdvert({ mac, address }: Readonly<{ mac: string; address: string }>): CraftedFrame {
   const target = addressBytes(address);
   const body = Buffer.concat([FLAGS, target, OPTION_HEADER, macToBytes(mac)]);
   const length = encodeU16BE(ICMP_TYPE_AND_CODE.length + 2 + body.length);
@@ -32,5 +26,5 @@ export function buildNeighborAdvert({
   // IP version 6. Neighbor discovery requires a hop limit of 255.
   const header = Buffer.concat([Buffer.of(0x60, 0, 0, 0), length, Buffer.of(ICMPV6, 255)]);
   const packet = Buffer.concat([header, source, destination, ICMP_TYPE_AND_CODE, checksum, body]);
-  return buildEthernetFrame(ALL_NODES.mac, mac, ETHER_TYPE.ipv6, packet, 14 + packet.length);
+  return buildEthernetFrame(ALL_NODES.mac, mac, ETHER_TYPE.ipv6, packet);
 }

@@ -98,9 +98,12 @@ function encodeVrrp(
   { version, group, priority, intervalNs, addresses, password, isSigned }: VrrpAdvert,
   checksum: number,
 ): Buffer {
+  // Version 2 has an authentication type (0: none, 1: password, 2: AH) and an interval in seconds. Version 3 has a
+  // 12-bit interval in centiseconds.
+  const passwordType = password === undefined ? 0 : 1;
   const interval =
     version === 2
-      ? Buffer.of(isSigned ? 2 : password === undefined ? 0 : 1, Math.max(1, Math.round(intervalNs / 1e9)))
+      ? Buffer.of(isSigned ? 2 : passwordType, Math.max(1, Math.round(intervalNs / 1e9)))
       : encodeU16BE(Math.min(0x0fff, Math.max(1, Math.round(intervalNs / 1e7))));
   return Buffer.concat([
     Buffer.of((version << 4) | ADVERTISEMENT, group, priority, addresses.length),
