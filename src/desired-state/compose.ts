@@ -1,5 +1,6 @@
 import { groupBy } from '../collections/group-by.ts';
-import { directionKey, neutralState, NEUTRAL_NETEM } from './direction-state.ts';
+import { compareText, sumBy, unique } from '../collections/lists.ts';
+import { directionKey, neutralState } from './direction-state.ts';
 import type {
   TrafficClassState,
   DirectionState,
@@ -11,7 +12,7 @@ import type {
   SendRule,
 } from './direction-state.ts';
 import { frameClassKey } from './frame-class-key.ts';
-import type { Impairment, DesiredEffect } from './desired-effect.ts';
+import type { Impairment, DesiredEffect, FrameClass } from './desired-effect.ts';
 
 /**
  * Combines the effects of all active faults into one desired state per wire direction. The result does not depend on
@@ -63,22 +64,20 @@ function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
   const netemRules: ImpairRule[] = [];
   for (const { fault, match, impairment, changes } of impairs) {
     const { lossRatio, duplicateRatio, ...rest } = impairment;
-    if (lossRatio !== undefined) {
-      drops.push({ fault, match, ratio: lossRatio, ...(changes && { changes }) });
-    }
+    if (lossRatio !== undefined) drops.push({ fault, match, ratio: lossRatio, ...(changes && { changes }) });
     if (duplicateRatio !== undefined) duplicates.push({ fault, match, ratio: duplicateRatio });
     if (hasQdiscImpairment(impairment)) netemRules.push({ fault, match, impairment: rest });
   }
   const rules = sortRules(netemRules);
-  const wholeLinkImpairments = rules.filter((rule) => matchesAllFrames(rule)).map((rule) => rule.impairment);
+  const wholeLinkImpairments = rules.filter(matchesAllFrames).map((rule) => rule.impairment);
   return {
     ...neutralState(first.link, first.direction),
     carrier: faultsOfKind(effects, 'carrier'),
     cut: faultsOfKind(effects, 'cut'),
     drops: sortRules(drops),
     duplicates: sortRules(duplicates),
-    joins: sortByFault(effects.filter((effect) => effect.kind === 'join').map(toJoinRule)),
-    sends: sortByFault(effects.filter((effect) => effect.kind === 'send').map(toSendRule)),
+    joins: sortRules(effects.filter((effect) => effect.kind === 'join').map(toJoinRule)),
+    sends: sortRules(effects.filter((effect) => effect.kind === 'send').map(toSendRule)),
     impairs: rules,
     rateBitPerSec: minPositive(wholeLinkImpairments.map((each) => each.rateBitPerSec)),
     limitPackets: minPositive(wholeLinkImpairments.map((each) => each.limitPackets)),
@@ -101,15 +100,8 @@ function toSendRule(effect: DesiredEffect & { readonly kind: 'send' }): SendRule
   return { fault, frames, perSecond, countAt, mostAmplified };
 }
 
-function sortByFault<R extends { readonly fault: string }>(rules: readonly R[]): readonly R[] {
-  return rules
-    .map((rule) => ({ rule, key: `${rule.fault}\0${canonicalJson(rule)}` }))
-    .sort((a, b) => compareText(a.key, b.key))
-    .map(({ rule }) => rule);
-}
-
 function faultsOfKind(effects: readonly DesiredEffect[], kind: DesiredEffect['kind']): readonly string[] {
-  return [...new Set(effects.filter((effect) => effect.kind === kind).map((effect) => effect.fault))].sort(compareText);
+  return unique(effects.filter((effect) => effect.kind === kind).map((effect) => effect.fault)).sort(compareText);
 }
 
 export function matchesAllFrames(rule: { readonly match: ImpairRule['match'] }): boolean {
@@ -132,17 +124,11 @@ export function needsNetem(effect: DesiredEffect): boolean {
 }
 
 function composeClasses(rules: readonly ImpairRule[]): readonly TrafficClassState[] {
-  const classes = new Map<string, { match: ImpairRule['match']; impairments: Impairment[] }>();
-  for (const { match, impairment } of rules) {
-    const key = frameClassKey(match);
-    if (key === '') continue;
-    const entry = classes.get(key) ?? { match, impairments: [] };
-    entry.impairments.push(impairment);
-    classes.set(key, entry);
-  }
-  return [...classes]
+  const rulesByClass = groupBy(rules, ({ match }) => frameClassKey(match));
+  return [...rulesByClass]
+    .filter(([key]) => key !== '')
     .sort(([a], [b]) => compareText(a, b))
-    .map(([key, { match, impairments }]) => ({ key, match, impairments }));
+    .map(([key, group]) => ({ key, match: group[0]!.match, impairments: group.map((rule) => rule.impairment) }));
 }
 
 /**
@@ -150,25 +136,21 @@ function composeClasses(rules: readonly ImpairRule[]): readonly TrafficClassStat
  * ones.
  */
 export function composeNetem(impairments: readonly Impairment[]): NetemSettings {
-  const slots = impairments.filter((each) => each.slotMaxNs !== undefined);
-  const reorders = impairments.filter((each) => each.reorderRatio !== undefined);
+  const slot = impairments.find((each) => each.slotMaxNs !== undefined);
+  const reorder = impairments.find((each) => each.reorderRatio !== undefined);
   return {
-    ...NEUTRAL_NETEM,
-    delayNs: sum(impairments.map((each) => each.delayNs)),
+    delayNs: sumBy(impairments, (each) => each.delayNs ?? 0),
     jitters: impairments
-      .filter((each) => (each.jitterNs ?? 0) > 0)
-      .map((each) => ({
-        jitterNs: each.jitterNs ?? 0,
-        distribution: each.distribution ?? 'uniform',
-      }))
+      .map(({ jitterNs = 0, distribution = 'uniform' }) => ({ jitterNs, distribution }))
+      .filter(({ jitterNs }) => jitterNs > 0)
       .sort((a, b) => a.jitterNs - b.jitterNs || compareText(a.distribution, b.distribution)),
     loss: lossModel(impairments),
     corruptRatio: combineProbabilities(impairments.map((each) => each.corruptRatio)),
-    reorderRatio: reorders[0]?.reorderRatio ?? 0,
-    reorderGap: reorders.length === 0 ? 0 : (reorders[0]?.reorderGap ?? 1),
+    reorderRatio: reorder?.reorderRatio ?? 0,
+    reorderGap: reorder === undefined ? 0 : (reorder.reorderGap ?? 1),
     rateBitPerSec: minPositive(impairments.map((each) => each.rateBitPerSec)),
-    slotMinNs: slots[0]?.slotMinNs ?? 0,
-    slotMaxNs: slots[0]?.slotMaxNs ?? 0,
+    slotMinNs: slot?.slotMinNs ?? 0,
+    slotMaxNs: slot?.slotMaxNs ?? 0,
   };
 }
 
@@ -178,10 +160,6 @@ function lossModel(impairments: readonly Impairment[]): LossModel {
     if (fourState !== undefined) return { type: 'four-state', ...fourState };
   }
   return { type: 'none' };
-}
-
-function sum(values: readonly (number | undefined)[]): number {
-  return values.reduce<number>((total, value) => total + (value ?? 0), 0);
 }
 
 /** Computes 1 - (1-p1)(1-p2)... The ratios are sorted first, because a floating-point product depends on the order. */
@@ -199,12 +177,11 @@ function minPositive(values: readonly (number | undefined)[]): number {
 }
 
 /** Sorts rules into a canonical order: by fault, then by class, then by values. */
-function sortRules<R extends { readonly fault: string; readonly match: ImpairRule['match'] }>(
+function sortRules<R extends { readonly fault: string; readonly match?: FrameClass }>(
   rules: readonly R[],
 ): readonly R[] {
-  const key = (rule: R): string => `${rule.fault}\0${frameClassKey(rule.match)}\0${canonicalJson(rule)}`;
   return rules
-    .map((rule) => ({ rule, key: key(rule) }))
+    .map((rule) => ({ rule, key: `${rule.fault}\0${frameClassKey(rule.match ?? {})}\0${canonicalJson(rule)}` }))
     .sort((a, b) => compareText(a.key, b.key))
     .map(({ rule }) => rule);
 }
@@ -216,9 +193,4 @@ function canonicalJson(value: unknown): string {
       ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => compareText(a, b)))
       : inner,
   );
-}
-
-/** Compares by code unit, so that the order does not depend on the locale. */
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -1,5 +1,6 @@
+import { appendTo, getOrCreate } from '../collections/maps.ts';
 import { hasQdiscImpairment } from './compose.ts';
-import { directionKey } from './direction-state.ts';
+import { directionKey, type ImpairRule } from './direction-state.ts';
 import { frameClassKey } from './frame-class-key.ts';
 import { MAX_CLASSES } from './steering.ts';
 import type { Impairment, DesiredEffect } from './desired-effect.ts';
@@ -38,20 +39,17 @@ const EXCLUSIVE_IMPAIRMENTS: readonly {
  * lab starts.
  */
 export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConflict | undefined {
-  const byNetem = new Map<string, { fault: string; impairment: Impairment }[]>();
+  const byNetem = new Map<string, ImpairRule[]>();
   const classes = new Map<string, Map<string, string>>();
   for (const effect of effects) {
     if (effect.kind !== 'impair') continue;
     const direction = directionKey(effect);
     const key = frameClassKey(effect.match);
-    const effectsOnNetem = byNetem.get(`${direction} ${key}`) ?? [];
-    effectsOnNetem.push(effect);
-    byNetem.set(`${direction} ${key}`, effectsOnNetem);
+    appendTo(byNetem, `${direction} ${key}`, effect);
     // Loss and duplication are nftables rules, so they do not use one of the limited prio qdisc bands.
     if (key === '' || !hasQdiscImpairment(effect.impairment)) continue;
-    const faultByClass = classes.get(direction) ?? new Map<string, string>();
+    const faultByClass = getOrCreate(classes, direction, () => new Map());
     if (!faultByClass.has(key)) faultByClass.set(key, effect.fault);
-    classes.set(direction, faultByClass);
   }
   for (const effectsOnNetem of byNetem.values()) {
     const conflict = findNetemConflict(effectsOnNetem);
@@ -69,14 +67,10 @@ export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConfl
   return undefined;
 }
 
-function findNetemConflict(
-  effectsOnNetem: readonly { readonly fault: string; readonly impairment: Impairment }[],
-): FaultConflict | undefined {
+function findNetemConflict(effectsOnNetem: readonly ImpairRule[]): FaultConflict | undefined {
   for (const { isUsedBy, message } of EXCLUSIVE_IMPAIRMENTS) {
     const [first, second] = effectsOnNetem.filter(({ impairment }) => isUsedBy(impairment));
-    if (first !== undefined && second !== undefined) {
-      return { message, faults: [first.fault, second.fault] };
-    }
+    if (first !== undefined && second !== undefined) return { message, faults: [first.fault, second.fault] };
   }
   return undefined;
 }

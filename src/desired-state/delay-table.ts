@@ -1,3 +1,5 @@
+import { sumBy } from '../collections/lists.ts';
+import { getOrCreate } from '../collections/maps.ts';
 import type { DelayDistribution } from './desired-effect.ts';
 
 /**
@@ -55,15 +57,10 @@ const unitTables = new Map<DelayDistribution, Float64Array>();
 
 /** Returns the distribution for jitter 1, in ascending order. */
 function unitTable(distribution: DelayDistribution): Float64Array {
-  let table = unitTables.get(distribution);
-  if (table === undefined) {
-    table = Float64Array.from(
-      { length: TABLE_LENGTH },
-      (_, k) => clampTableValue(quantile(distribution, k) * TABLE_SCALE) / TABLE_SCALE,
-    );
-    unitTables.set(distribution, table);
-  }
-  return table;
+  const clampedQuantile = (k: number): number => clampTableValue(quantile(distribution, k) * TABLE_SCALE) / TABLE_SCALE;
+  return getOrCreate(unitTables, distribution, () =>
+    Float64Array.from({ length: TABLE_LENGTH }, (_, k) => clampedQuantile(k)),
+  );
 }
 
 /**
@@ -77,12 +74,9 @@ export function buildDelayTable(parts: readonly JitterPart[]): DelayTable {
   const deviations = effective.length === 1 ? scaledTable(firstPart) : convolve(effective);
   // A table spans ±4 jitters, but the sum of two clamped tails can reach further. The jitter is then scaled up.
   const widest = Math.max(-(deviations[0] ?? 0) / -MIN_TABLE_VALUE, (deviations.at(-1) ?? 0) / MAX_TABLE_VALUE);
-  const rootSumOfSquares = Math.sqrt(effective.reduce((sum, part) => sum + part.jitterNs ** 2, 0));
+  const rootSumOfSquares = Math.sqrt(sumBy(effective, (part) => part.jitterNs ** 2));
   const jitterNs = Math.ceil(Math.max(rootSumOfSquares, widest * TABLE_SCALE));
-  return {
-    jitterNs,
-    table: Int16Array.from(deviations, (ns) => clampTableValue((ns / jitterNs) * TABLE_SCALE)),
-  };
+  return { jitterNs, table: Int16Array.from(deviations, (ns) => clampTableValue((ns / jitterNs) * TABLE_SCALE)) };
 }
 
 function scaledTable(part: JitterPart): Float64Array {
@@ -94,11 +88,11 @@ const GRID_CELLS = 16384;
 /** The number of quantiles of the second distribution that are added to each cell of the first. */
 const CONVOLUTION_STEPS = 1024;
 
-/** Returns the quantiles of the sum in nanoseconds, computed on a grid of `CELLS` cells. */
+/** Returns the quantiles of the sum in nanoseconds, computed on a grid of `GRID_CELLS` cells. */
 function convolve(parts: readonly JitterPart[]): Float64Array {
   const tables = parts.map(scaledTable);
-  const low = tables.reduce((sum, table) => sum + (table[0] ?? 0), 0);
-  const high = tables.reduce((sum, table) => sum + (table.at(-1) ?? 0), 0);
+  const low = sumBy(tables, (table) => table[0] ?? 0);
+  const high = sumBy(tables, (table) => table.at(-1) ?? 0);
   const cellWidthNs = (high - low) / (GRID_CELLS - 1);
   let density: Float64Array = Float64Array.of(1);
   for (const table of tables) {

@@ -205,11 +205,7 @@ export type ExpectedEffect =
   /** Every frame that enters the first port is also delivered at the second. */
   | { readonly quantity: 'joined' }
   /** The fraction of its frames that the netem drops, or null if it is not meant to drop any. */
-  | {
-      readonly quantity: 'impair';
-      readonly ratio: number | null;
-      readonly dependence?: LossDependence;
-    };
+  | { readonly quantity: 'impair'; readonly ratio: number | null; readonly dependence?: LossDependence };
 
 export type LossDependence =
   /** The correlation time of the on/off process: length * (1 - mean). */

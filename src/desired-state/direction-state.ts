@@ -59,11 +59,10 @@ export interface JoinRule {
 }
 
 /** The combined effect of all active faults on one direction of a link. */
-export interface DirectionState {
-  readonly link: string;
-  readonly direction: Direction;
+export interface DirectionState extends WireDirection {
   /** The names of the faults that remove the carrier of the sending interface. */
   readonly carrier: readonly string[];
+  /** The names of the faults that drop every frame. */
   readonly cut: readonly string[];
   readonly drops: readonly DropRule[];
   readonly duplicates: readonly DropRule[];
@@ -100,8 +99,13 @@ export const NEUTRAL_NETEM: NetemSettings = {
 };
 
 /** Returns `<link> <direction>`, the key of a direction in maps of states. */
-export function directionKey(wireDirection: { readonly link: string; readonly direction: Direction }): string {
-  return `${wireDirection.link} ${wireDirection.direction}`;
+export function directionKey({ link, direction }: WireDirection): string {
+  return `${link} ${direction}`;
+}
+
+/** Returns the key of one fault in one link direction. */
+export function faultDirectionKey(wireDirection: WireDirection, fault: string): string {
+  return `${directionKey(wireDirection)} ${fault}`;
 }
 
 /** Returns the state of a direction without faults. */

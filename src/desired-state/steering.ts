@@ -1,6 +1,5 @@
 import { composeNetem } from './compose.ts';
-import type { TrafficClassState, DirectionState, NetemSettings } from './direction-state.ts';
-import { NEUTRAL_NETEM } from './direction-state.ts';
+import { NEUTRAL_NETEM, type TrafficClassState, type DirectionState, type NetemSettings } from './direction-state.ts';
 
 /**
  * The maximum number of impaired traffic classes per link direction. Each class sets one bit in a frame's packet mark.
@@ -18,9 +17,7 @@ export interface MarkedTrafficClass extends TrafficClassState {
 }
 
 /** The desired state of a link direction, together with the packet mark bit of each impaired traffic class. */
-export type LinkDirectionState = DirectionState & {
-  readonly steered: readonly MarkedTrafficClass[];
-};
+export type LinkDirectionState = DirectionState & { readonly steered: readonly MarkedTrafficClass[] };
 
 /**
  * Assigns a packet mark bit to each traffic class of a direction. A class keeps its bit across changes, so that later

@@ -1,6 +1,6 @@
 import type { RoutesReport } from '../net/route.ts';
 import type { Obstacle } from '../desired-state/obstacle.ts';
-import type { ExpectedEffect, Direction, WireDirection, DesiredEffect } from '../desired-state/desired-effect.ts';
+import type { ExpectedEffect, WireDirection, DesiredEffect } from '../desired-state/desired-effect.ts';
 
 /**
  * The main thread's interface to the link namespace, the network namespace that lies between the nodes and impairs
@@ -194,6 +194,10 @@ export interface StreamTrace {
 
 export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
 export type StreamReport = Extract<LinkNamespaceReport, { type: 'stream' }>;
+/** Queues a report for the main thread. */
+export type ReportSink = (report: LinkNamespaceReport) => void;
+/** Selects the faults and link directions for which verification reports are wanted. */
+export type FaultFilter = (fault: string, wireDirection: WireDirection) => boolean;
 
 /** An event that the worker thread sends to the main thread. */
 export type LinkNamespaceReport =
@@ -206,24 +210,18 @@ export type LinkNamespaceReport =
       /** Every direction that loses or copies frames after this boundary. */
       readonly obstacles: readonly Obstacle[];
       /** The configuration read back from the kernel, for each direction whose set of faults has changed. */
-      readonly readBacks: readonly {
-        readonly link: string;
-        readonly direction: Direction;
-        readonly readBack: string;
-      }[];
+      readonly readBacks: readonly (WireDirection & { readonly readBack: string })[];
     }
   | VerificationReport
   | ({ readonly type: 'routes' } & RoutesReport)
   | NetlinkReport
-  | {
+  | (WireDirection & {
       readonly type: 'frame';
       readonly tNs: number;
-      readonly link: string;
-      readonly direction: Direction;
       readonly stage: 'in' | 'out';
       /** At most 256 bytes, starting at the Ethernet header. */
       readonly bytes: Uint8Array;
-    }
+    })
   /** Duplicates of recently reported frames that were only counted, because of a flood. */
   | (WireDirection & {
       readonly type: 'frames-left-out';
@@ -348,12 +346,10 @@ export interface SegmentTraffic extends WireDirection {
  * The measured effect of one fault in one link direction. `seen` is the number of frames that the fault matched, and
  * `hit` is the number that it affected.
  */
-export interface VerificationReport {
+export interface VerificationReport extends WireDirection {
   readonly type: 'dose';
   /** The fault name from `DesiredEffect.fault`. */
   readonly fault: string;
-  readonly link: string;
-  readonly direction: Direction;
   readonly quantity: ExpectedEffect['quantity'];
   readonly seen: number;
   readonly hit: number;

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import { CONTROL_TRAFFIC_FILTER, PacketCapture, type InterfaceFrame } from '../../linux/packet/packet-capture.ts';
 import { EPOLL, type Epoll } from '../../linux/syscall/epoll.ts';
@@ -5,9 +6,9 @@ import { MAX_FRAMES_BYTES } from '../../linux/packet/frame-file.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
 import { NodeCapture } from './node-capture.ts';
 import { FloodGate } from './flood-gate.ts';
-import type { LinkNamespaceReport, WireEndSpec } from '../link-namespace.ts';
+import type { LinkNamespaceReport, ReportSink, WireEndSpec } from '../link-namespace.ts';
 import { bothEnds, isDirectWire, type Wire } from '../links/wire.ts';
-import { oppositeDirection, type Direction, type WireDirection } from '../../desired-state/desired-effect.ts';
+import { oppositeDirection, type WireDirection } from '../../desired-state/desired-effect.ts';
 
 const BUFFER_BYTES = 16 << 20;
 
@@ -16,12 +17,6 @@ const BUFFER_BYTES = 16 << 20;
  * of BPDUs on all links, or a frame that enters and leaves a wire, into a single wake-up.
  */
 const BATCH_DELAY_NS = 5e6;
-
-interface CapturePoint {
-  readonly link: string;
-  /** The direction of the frames that arrive on this device. */
-  readonly direction: Direction;
-}
 
 /** The point at which a frame was captured: a link direction, and whether the frame was entering or leaving it. */
 export interface WireCapturePoint extends WireDirection {
@@ -36,7 +31,8 @@ export class ControlCapture {
   readonly #clock: TimestampConverter;
   readonly #epoll: Epoll;
   readonly #capture: PacketCapture;
-  readonly #pointsByIfindex = new Map<number, CapturePoint>();
+  /** The link direction of the frames that arrive on each device. */
+  readonly #pointsByIfindex = new Map<number, WireDirection>();
   /**
    * The captures inside nodes, by node name. They are used in an existing lab, whose links bypass the link namespace.
    */
@@ -92,12 +88,11 @@ export class ControlCapture {
   }
 
   #nodeCapture({ node, netnsFd }: WireEndSpec): NodeCapture {
-    const existing = this.#nodeCaptures.get(node);
-    if (existing !== undefined) return existing;
-    const capture = inNetns(netnsFd, () => new NodeCapture(this.#clock));
-    this.#nodeCaptures.set(node, capture);
-    for (const fd of capture.fds) this.#watch(fd);
-    return capture;
+    return getOrCreate(this.#nodeCaptures, node, () => {
+      const capture = inNetns(netnsFd, () => new NodeCapture(this.#clock));
+      for (const fd of capture.fds) this.#watch(fd);
+      return capture;
+    });
   }
 
   /** Schedules a drain after a socket has become readable. */
@@ -105,7 +100,7 @@ export class ControlCapture {
     if (this.dueNs === Infinity) this.dueNs = nowNs + BATCH_DELAY_NS;
   }
 
-  drain(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
+  drain(nowNs: number, report: ReportSink): void {
     this.dueNs = Infinity;
     const reportRateLimited = (each: LinkNamespaceReport): void => {
       if (each.type === 'frame') this.#floodGate.reportUnlessDuplicate(each, report);
@@ -116,15 +111,8 @@ export class ControlCapture {
       if (capturePoint !== undefined)
         reportRateLimited({ type: 'frame', tNs: frame.tNs, ...capturePoint, bytes: frame.bytes });
     });
-    const droppedCount = this.#capture.takeDropCount();
-    if (droppedCount > 0)
-      report({
-        type: 'gap',
-        source: 'capture',
-        lost: droppedCount,
-        sinceNs: this.#lastDrainNs,
-        tNs: nowNs,
-      });
+    const lost = this.#capture.takeDropCount();
+    if (lost > 0) report({ type: 'gap', source: 'capture', lost, sinceNs: this.#lastDrainNs, tNs: nowNs });
     this.#lastDrainNs = nowNs;
     for (const node of this.#nodeCaptures.values()) node.drain(nowNs, reportRateLimited);
     this.#floodGate.reportOmitted(nowNs, report);

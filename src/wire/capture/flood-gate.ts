@@ -1,4 +1,4 @@
-import type { LinkNamespaceReport } from '../link-namespace.ts';
+import type { LinkNamespaceReport, ReportSink } from '../link-namespace.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 /**
@@ -10,7 +10,6 @@ const WINDOW_NS = 100e6;
 /** Just below the shortest protocol interval, which is 10 ms for VRRPv3 advertisements and BFD hellos. */
 const DUPLICATE_WINDOW_NS = 9e6;
 
-type FloodGateSink = (report: LinkNamespaceReport) => void;
 type FrameReport = Extract<LinkNamespaceReport, { type: 'frame' }>;
 
 interface FloodState {
@@ -33,7 +32,7 @@ export class FloodGate {
   readonly #floods = new Map<string, (FloodState | undefined)[]>();
 
   /** Reports a copy of the frame, unless it is a duplicate in a flood. */
-  reportUnlessDuplicate(frame: FrameReport, report: FloodGateSink): void {
+  reportUnlessDuplicate(frame: FrameReport, report: ReportSink): void {
     const { tNs, bytes } = frame;
     const flood = this.#stateFor(frame);
     if (tNs >= flood.windowStartNs + WINDOW_NS) {
@@ -71,18 +70,11 @@ export class FloodGate {
   }
 
   /** Reports how many frames were omitted since the last call. */
-  reportOmitted(nowNs: number, report: FloodGateSink): void {
+  reportOmitted(nowNs: number, report: ReportSink): void {
     for (const flood of [...this.#floods.values()].flat()) {
-      if (flood === undefined) continue;
-      const { capturePoint, omittedCount: count, firstOmittedNs } = flood;
-      if (count === 0) continue;
-      report({
-        type: 'frames-left-out',
-        ...capturePoint,
-        count,
-        sinceNs: firstOmittedNs,
-        tNs: nowNs,
-      });
+      if (flood === undefined || flood.omittedCount === 0) continue;
+      const { capturePoint, omittedCount, firstOmittedNs } = flood;
+      report({ type: 'frames-left-out', ...capturePoint, count: omittedCount, sinceNs: firstOmittedNs, tNs: nowNs });
       flood.omittedCount = 0;
     }
   }

@@ -44,15 +44,8 @@ export class FullCapture {
     this.#capture.drain(({ tNs, ifindex, isOutgoing, bytes }) => {
       const point = this.#pointsByIfindex.get(ifindex);
       if (point === undefined) return;
-      const { wire, direction } = point;
-      const frameDirection = isOutgoing ? oppositeDirection(direction) : direction;
-      this.#file.writeFrame({
-        tNs,
-        wireNumber: wire,
-        direction: frameDirection,
-        isLeaving: isOutgoing,
-        bytes,
-      });
+      const direction = isOutgoing ? oppositeDirection(point.direction) : point.direction;
+      this.#file.writeFrame({ tNs, wireNumber: point.wire, direction, isLeaving: isOutgoing, bytes });
     });
     const droppedCount = this.#capture.takeDropCount();
     if (droppedCount > 0) this.#file.writeLost(nowNs, droppedCount);

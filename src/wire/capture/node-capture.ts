@@ -2,8 +2,8 @@ import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import { NflogSocket } from '../../linux/nftables/nflog-socket.ts';
 import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../linux/packet/packet-capture.ts';
 import { CONTROL_LOG_GROUP } from '../rules/node-ruleset.ts';
-import type { LinkNamespaceReport } from '../link-namespace.ts';
-import { oppositeDirection, type Direction } from '../../desired-state/desired-effect.ts';
+import type { ReportSink } from '../link-namespace.ts';
+import { oppositeDirection, type Direction, type WireDirection } from '../../desired-state/desired-effect.ts';
 
 const BUFFER_BYTES = 4 << 20;
 const COPY_BYTES = 256;
@@ -17,7 +17,7 @@ export class NodeCapture {
   readonly #nflogSocket: NflogSocket;
   readonly #capture: PacketCapture;
   /** The link and the outgoing direction of each interface. */
-  readonly #pointsByIfindex = new Map<number, { readonly link: string; readonly direction: Direction }>();
+  readonly #pointsByIfindex = new Map<number, WireDirection>();
   #lastDrainNs = 0;
 
   constructor(clock: TimestampConverter) {
@@ -33,7 +33,7 @@ export class NodeCapture {
     this.#pointsByIfindex.set(ifindex, { link, direction });
   }
 
-  drain(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
+  drain(nowNs: number, report: ReportSink): void {
     this.#nflogSocket.drain(nowNs, ({ tNs, ifindex, bytes }) => {
       const point = this.#pointsByIfindex.get(ifindex);
       if (point !== undefined) report({ type: 'frame', tNs, ...point, stage: 'in', bytes });
@@ -44,15 +44,8 @@ export class NodeCapture {
       const direction = oppositeDirection(point.direction);
       report({ type: 'frame', tNs, link: point.link, direction, stage: 'out', bytes });
     });
-    const droppedCount = this.#capture.takeDropCount() + this.#nflogSocket.takeOverflowCount();
-    if (droppedCount > 0)
-      report({
-        type: 'gap',
-        source: 'capture',
-        lost: droppedCount,
-        sinceNs: this.#lastDrainNs,
-        tNs: nowNs,
-      });
+    const lost = this.#capture.takeDropCount() + this.#nflogSocket.takeOverflowCount();
+    if (lost > 0) report({ type: 'gap', source: 'capture', lost, sinceNs: this.#lastDrainNs, tNs: nowNs });
     this.#lastDrainNs = nowNs;
   }
 

@@ -1,3 +1,4 @@
+import { endpointName } from '../../lab/topology.ts';
 import type { Wire } from './wire.ts';
 import type { WireSet } from './wire-set.ts';
 
@@ -26,16 +27,11 @@ export class CarrierWait {
 
   /** The next timeout, or Infinity if there are no waiters. */
   get dueNs(): number {
-    return Math.min(Infinity, ...this.#waiters.map(({ deadlineNs }) => deadlineNs));
+    return Math.min(...this.#waiters.map(({ deadlineNs }) => deadlineNs));
   }
 
-  add(wires: readonly Wire[], nowNs: number, done: (failure?: string) => void): void {
-    this.#waiters.push({
-      wires,
-      missingCount: Infinity,
-      deadlineNs: nowNs + PROGRESS_TIMEOUT_NS,
-      onDone: done,
-    });
+  add(wires: readonly Wire[], nowNs: number, onDone: CarrierWaiter['onDone']): void {
+    this.#waiters.push({ wires, missingCount: Infinity, deadlineNs: nowNs + PROGRESS_TIMEOUT_NS, onDone });
     this.poll(nowNs);
   }
 
@@ -48,7 +44,7 @@ export class CarrierWait {
         waiter.missingCount = missing.length;
       }
       if (missing.length > 0 && nowNs < waiter.deadlineNs) return true;
-      const names = missing.map(({ spec }) => `${spec.node}:${spec.interface}`);
+      const names = missing.map(({ spec }) => endpointName(spec));
       waiter.onDone(missing.length === 0 ? undefined : `no carrier on ${names.join(', ')}`);
       return false;
     });

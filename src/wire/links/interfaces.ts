@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import type { AddressMessage } from '../../linux/rtnetlink/address.ts';
 import type { LinkMessage, LinkStack } from '../../linux/rtnetlink/link.ts';
 import type { LinkNamespaceReport } from '../link-namespace.ts';
@@ -28,8 +29,7 @@ export class InterfaceTable {
 
   /** Applies a message. Returns the change, or undefined if nothing changed. */
   apply(nsid: number, message: LinkMessage): InterfaceChange | undefined {
-    const interfaces = this.#byNsid.get(nsid) ?? new Map<number, InterfaceState>();
-    this.#byNsid.set(nsid, interfaces);
+    const interfaces = getOrCreate(this.#byNsid, nsid, () => new Map());
     this.#missingFromDump.get(nsid)?.delete(message.index);
     const before = interfaces.get(message.index);
     if (message.removed && !message.isFromBridge) return this.#remove(nsid, message.index);
@@ -53,7 +53,7 @@ export class InterfaceTable {
   }
 
   startDump(nsid: number): void {
-    this.#missingFromDump.set(nsid, new Set(this.#byNsid.get(nsid)?.keys() ?? []));
+    this.#missingFromDump.set(nsid, new Set(this.#byNsid.get(nsid)?.keys()));
   }
 
   /** Removes and returns the interfaces that disappeared without an event. */
@@ -124,8 +124,7 @@ export class AddressTable {
 
   /** Applies a message. Returns the added or removed address, or undefined if nothing changed. */
   apply(nsid: number, message: AddressMessage, name: string): AddressState | undefined {
-    const addresses = this.#byNsid.get(nsid) ?? new Map<string, AddressState>();
-    this.#byNsid.set(nsid, addresses);
+    const addresses = getOrCreate(this.#byNsid, nsid, () => new Map());
     const key = `${message.index}/${message.address}`;
     this.#missingFromDump.get(nsid)?.delete(key);
     const existing = addresses.get(key);
@@ -140,7 +139,7 @@ export class AddressTable {
   }
 
   startDump(nsid: number): void {
-    this.#missingFromDump.set(nsid, new Set(this.#byNsid.get(nsid)?.keys() ?? []));
+    this.#missingFromDump.set(nsid, new Set(this.#byNsid.get(nsid)?.keys()));
   }
 
   /** Removes and returns the addresses that disappeared without an event. */

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
 import { NETLINK_FAMILY, NetlinkSocket } from '../../linux/netlink/socket.ts';
 import { switchChains, type ChainSwitch } from '../../linux/nftables/switch-chains.ts';
@@ -29,34 +30,30 @@ export class NetnsHandles {
 
   /** Returns a node's handle, and opens it on first use. */
   forNode(node: string, netnsFd: number): NetnsHandle {
-    const existing = this.#nodes.get(node);
-    if (existing !== undefined) return existing;
-    const netns = inNetns(netnsFd, () => openNetnsHandle(node, NODE_RULES));
-    this.#nodes.set(node, netns);
-    return netns;
+    return getOrCreate(this.#nodes, node, () => inNetns(netnsFd, () => openNetnsHandle(node, NODE_RULES)));
   }
 
   close(): void {
-    for (const { socket, netfilter: netfilterSocket, nft } of [this.linkNamespace, ...this.#nodes.values()])
-      for (const resource of [socket, netfilterSocket, nft]) resource.close();
+    for (const { socket, netfilter, nft } of [this.linkNamespace, ...this.#nodes.values()])
+      for (const resource of [socket, netfilter, nft]) resource.close();
   }
 }
 
 /** Opens the sockets in the calling thread's current namespace. */
 function openNetnsHandle(node: string | null, rules: RuleLocation): NetnsHandle {
   const socket = new NetlinkSocket();
-  const netfilterSocket = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
+  const netfilter = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
   const nft = new Nftables();
   return {
     node,
     ruleLocation: rules,
     socket,
-    netfilter: netfilterSocket,
+    netfilter,
     nft,
     switchChains: (switches) => {
       // A table with the nftables `owner` flag accepts changes only from the libnftables socket that created it.
       if (rules.isOwned) nft.run(switchChainCommands(rules.table, switches));
-      else switchChains(netfilterSocket, rules.table, switches);
+      else switchChains(netfilter, rules.table, switches);
     },
   };
 }

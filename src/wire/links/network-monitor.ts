@@ -8,13 +8,13 @@ import { AddressTable, InterfaceTable, type AddressState, type InterfaceChange }
 import { FilterListener } from './filter-listener.ts';
 import { RtnetlinkListener, type DumpKind, type RtnetlinkHandler } from './rtnetlink-listener.ts';
 import { WatchedNodes } from './watched-nodes.ts';
-import type { LinkNamespaceReport } from '../link-namespace.ts';
+import type { ReportSink } from '../link-namespace.ts';
 import { RouteMonitor } from './route-monitor.ts';
 
 export interface NetworkMonitorContext {
   readonly socket: NetlinkSocket;
   readonly now: () => number;
-  readonly report: (report: LinkNamespaceReport) => void;
+  readonly report: ReportSink;
   /** Called when an interface in a node or in the link namespace changes. */
   readonly onInterfaceChange: (nsid: number, change: InterfaceChange) => void;
   /** The socket buffer size. The default is enough for the largest lab. */

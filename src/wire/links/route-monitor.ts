@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import { SystemCallError } from '../../linux/syscall/libc.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
 import type { NetlinkMessage } from '../../linux/netlink/message.ts';
@@ -106,17 +107,15 @@ export class RouteMonitor {
   }
 
   #markChanged(node: WatchedNode): NodeRoutingState {
-    const routing = this.#nodes.get(node) ?? {
+    this.#changedNodes.add(node);
+    return getOrCreate(this.#nodes, node, () => ({
       mirror: new RouteMirror(),
       staleParts: new Set(ALL_PARTS),
       network: undefined,
       state: undefined,
       expiringUntilNs: -Infinity,
       hasRedirects: false,
-    };
-    this.#nodes.set(node, routing);
-    this.#changedNodes.add(node);
-    return routing;
+    }));
   }
 
   #rereadStaleParts(node: WatchedNode, routing: NodeRoutingState): RoutesReport['state'] {

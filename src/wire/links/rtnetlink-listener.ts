@@ -64,11 +64,7 @@ export class RtnetlinkListener {
    */
   #sequence = 0x5a00_0000;
   #isDumpInterrupted = false;
-  readonly #receiver = new DatagramReceiver({
-    batchSize: BATCH_SIZE,
-    dataBytes: MESSAGE_BYTES,
-    addressBytes: 0,
-  });
+  readonly #receiver = new DatagramReceiver({ batchSize: BATCH_SIZE, dataBytes: MESSAGE_BYTES, addressBytes: 0 });
 
   constructor(handler: RtnetlinkHandler, bufferBytes: number = BUFFER_BYTES) {
     this.#handler = handler;

@@ -1,12 +1,12 @@
 import { EPOLL, type Epoll } from '../../linux/syscall/epoll.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { readNetlinkEvents } from '../../linux/netlink/events.ts';
-import type { LinkNamespaceReport } from '../link-namespace.ts';
+import type { ReportSink } from '../link-namespace.ts';
 
 export interface SubscriptionsContext {
   readonly epoll: Epoll;
   readonly now: () => number;
-  readonly report: (report: LinkNamespaceReport) => void;
+  readonly report: ReportSink;
 }
 
 /**

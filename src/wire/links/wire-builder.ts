@@ -7,6 +7,7 @@ import { baseRuleset } from '../rules/nft-commands.ts';
 import type { NetnsHandle } from './netns-handle.ts';
 import { requireInterface, adoptVethPairs } from './adopt-veth-pairs.ts';
 import { FRAME_OVERHEAD_BYTES, maxFrameBytes, installQdiscTree } from '../queue/qdisc-tree.ts';
+import { NEUTRAL_NETEM_OPTIONS } from '../queue/netem-options.ts';
 import { isDirectWire, type WireEnd, type WireEndpoint } from './wire.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 
@@ -15,8 +16,6 @@ export interface WireBuilderContext {
   readonly qdiscSupport: QdiscSupport;
   /** The descriptor of the link namespace. */
   readonly linkNetnsFd: number;
-  /** The options of a netem without effect. */
-  readonly neutralNetem: Buffer;
 }
 
 /**
@@ -89,7 +88,7 @@ export class WireBuilder {
 
   #installRulesAndQdiscs(endpoints: readonly WireEndpoint[]): void {
     if (endpoints.length === 0) return;
-    const { qdiscSupport, neutralNetem, linkNamespace } = this.#context;
+    const { qdiscSupport, linkNamespace } = this.#context;
     const wires = new Set(endpoints.map(({ wire }) => wire));
     linkNamespace.nft.runInBatches(baseRuleset([...wires]));
     const trees = endpoints.map(({ wire, end }) => ({
@@ -98,7 +97,7 @@ export class WireBuilder {
       queueLimitPackets: wire.spec.queueLimitPackets,
       mtu: end.spec.mtu,
     }));
-    linkNamespace.socket.request(trees.flatMap((tree) => installQdiscTree(tree, qdiscSupport, neutralNetem)));
+    linkNamespace.socket.request(trees.flatMap((tree) => installQdiscTree(tree, qdiscSupport, NEUTRAL_NETEM_OPTIONS)));
     for (const { end } of endpoints) {
       end.isBuilt = true;
       end.isAdminUp = false;

@@ -1,3 +1,5 @@
+import { unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import { NetlinkError, type NetlinkSocket } from '../../linux/netlink/socket.ts';
 import { deleteLink, getLink, setLinkUp } from '../../linux/rtnetlink/link.ts';
 import { LOCAL_NSID } from './rtnetlink-listener.ts';
@@ -93,8 +95,7 @@ export class WireSet {
   }
 
   #upsertWire(spec: WireSpec): Wire {
-    const wire = this.#byLink.get(spec.link) ?? this.#createWire(spec);
-    this.#byLink.set(spec.link, wire);
+    const wire = getOrCreate(this.#byLink, spec.link, () => this.#createWire(spec));
     wire.spec = spec;
     for (const end of bothEnds(wire)) {
       end.spec = spec[end.side];
@@ -162,11 +163,11 @@ export class WireSet {
     }
   }
 
-  /** Sets the admin state of these wires' ends according to the carrier rule above. */
+  /** Sets the admin state of these wires' ends, according to the rule in the class comment. */
   syncAdminState(wires: Iterable<Wire>): void {
     // A wire can be listed once per direction, and its ends must not be toggled twice. Direct wires are skipped because
     // their ends belong to the nodes.
-    const namespaceWires = [...new Set(wires)].filter((wire) => !isDirectWire(wire));
+    const namespaceWires = unique(wires).filter((wire) => !isDirectWire(wire));
     const changes = namespaceWires.flatMap((wire) =>
       bothEnds(wire).filter((end) => end.isBuilt && end.isAdminUp !== this.#shouldBeUp(wire, end)),
     );

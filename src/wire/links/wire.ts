@@ -57,11 +57,11 @@ export interface WireEndpoint {
 export function createWire(spec: WireSpec, number: number, getNetns: (end: WireEndSpec) => NetnsHandle): Wire {
   const name = `w${number}`;
   const first = FIRST_IFINDEX + 4 * (number - 1);
-  const end = (side: WireSide, deviceIndex: number, nodeIndex: number): WireEnd => ({
+  const end = (side: WireSide, deviceIfindex: number, nodeIfindex: number): WireEnd => ({
     side,
     device: name + side,
-    deviceIfindex: deviceIndex,
-    nodeIfindex: nodeIndex,
+    deviceIfindex,
+    nodeIfindex,
     queueLength: 0,
     netns: getNetns(spec[side]),
     spec: spec[side],
@@ -70,13 +70,8 @@ export function createWire(spec: WireSpec, number: number, getNetns: (end: WireE
     isAdminUp: false,
     isCarrierLost: false,
   });
-  return {
-    link: spec.link,
-    number,
-    name,
-    spec,
-    ends: { a: end('a', first + 1, first), b: end('b', first + 2, first + 3) },
-  };
+  const ends = { a: end('a', first + 1, first), b: end('b', first + 2, first + 3) };
+  return { link: spec.link, number, name, spec, ends };
 }
 
 export function otherSide(side: WireSide): WireSide {

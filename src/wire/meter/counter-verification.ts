@@ -1,8 +1,9 @@
+import { sumBy, unique } from '../../collections/lists.ts';
+import { getOrCreate, increment } from '../../collections/maps.ts';
 import { readNftCounters } from '../../linux/nftables/counters.ts';
-import { directionKey } from '../../desired-state/direction-state.ts';
-import { flattenCounterNames } from '../rules/fault-counters.ts';
+import { faultDirectionKey } from '../../desired-state/direction-state.ts';
+import { flattenCounterNames, listFaultCounters } from '../rules/fault-counters.ts';
 import type { LinkDirectionState } from '../../desired-state/steering.ts';
-import { listFaultCounters } from '../rules/fault-counters.ts';
 import type { DirectionQueue } from '../queue/direction-queue.ts';
 import type { NetemDrops } from '../queue/netem-drops.ts';
 import { getIngressEnd } from '../links/wire.ts';
@@ -46,7 +47,7 @@ export class CounterVerification {
     const drops = direction.netemDrops();
     if (before !== undefined) this.#updateNetemDrops(before, drops);
     for (const { fault, match } of after?.impairs ?? []) {
-      const tally = this.#getTally(tallyKey(direction, fault));
+      const tally = this.#getTally(faultDirectionKey(direction, fault));
       tally.lastCount = dropsForClass(drops, after, frameClassKey(match));
     }
   }
@@ -61,17 +62,18 @@ export class CounterVerification {
       if (name === undefined) continue;
       const counters = readNftCounters(netns.netfilter, netns.ruleLocation.table, [name]);
       const seen = counters.get(name) ?? 0;
-      const key = tallyKey(state, fault);
-      const tally = this.#expectedLossTallies.get(key) ?? { seen: 0, hits: 0 };
+      const tally = getOrCreate(this.#expectedLossTallies, faultDirectionKey(state, fault), () => ({
+        seen: 0,
+        hits: 0,
+      }));
       tally.hits += (seen - tally.seen) * ratio;
       tally.seen = seen;
-      this.#expectedLossTallies.set(key, tally);
     }
   }
 
   #updateNetemDrops(state: LinkDirectionState, drops: NetemDrops): void {
     for (const { fault, match } of state.impairs) {
-      const tally = this.#getTally(tallyKey(state, fault));
+      const tally = this.#getTally(faultDirectionKey(state, fault));
       const dropped = dropsForClass(drops, state, frameClassKey(match));
       // A recreated device counts from 0.
       tally.droppedCount += dropped - (dropped < tally.lastCount ? 0 : tally.lastCount);
@@ -80,17 +82,12 @@ export class CounterVerification {
   }
 
   #getTally(key: string): NetemDropTally {
-    const tally = this.#netemDropTallies.get(key) ?? { droppedCount: 0, lastCount: 0 };
-    this.#netemDropTallies.set(key, tally);
-    return tally;
+    return getOrCreate(this.#netemDropTallies, key, () => ({ droppedCount: 0, lastCount: 0 }));
   }
 
   /** Records queued frames that the kernel discards because the receiving end loses carrier. */
   recordFlushed(state: LinkDirectionState, frames: number): void {
-    for (const fault of state.carrier) {
-      const key = tallyKey(state, fault);
-      this.#flushedFrameCounts.set(key, (this.#flushedFrameCounts.get(key) ?? 0) + frames);
-    }
+    for (const fault of state.carrier) increment(this.#flushedFrameCounts, faultDirectionKey(state, fault), frames);
   }
 
   /** Returns the measured effects so far of the selected faults in these states. */
@@ -106,7 +103,7 @@ export class CounterVerification {
 
   #carrierReports(state: LinkDirectionState, isSelected: (fault: string) => boolean): VerificationReport[] {
     return state.carrier.filter(isSelected).map((fault) => {
-      const hit = this.#flushedFrameCounts.get(tallyKey(state, fault)) ?? 0;
+      const hit = this.#flushedFrameCounts.get(faultDirectionKey(state, fault)) ?? 0;
       return { ...reportHeader(state), fault, quantity: 'carrier', seen: hit, hit };
     });
   }
@@ -115,9 +112,9 @@ export class CounterVerification {
     const { device, netns } = getIngressEnd(this.#wires.get(state.link), state.direction);
     const faultCounterNames = listFaultCounters(state, device).filter(({ fault }) => isSelected(fault));
     const names = faultCounterNames.flatMap(flattenCounterNames);
-    const counters = readNftCounters(netns.netfilter, netns.ruleLocation.table, [...new Set(names)]);
+    const counters = readNftCounters(netns.netfilter, netns.ruleLocation.table, unique(names));
     return faultCounterNames.map(({ fault, quantity, seen, hit, near }) => {
-      const key = tallyKey(state, fault);
+      const key = faultDirectionKey(state, fault);
       const dropped = this.#netemDropTallies.get(key)?.droppedCount ?? 0;
       const expected = quantity === 'loss' ? this.#expectedLossTallies.get(key) : undefined;
       return {
@@ -133,15 +130,8 @@ export class CounterVerification {
   }
 }
 
-function reportHeader({
-  link,
-  direction,
-}: LinkDirectionState): Pick<VerificationReport, 'type' | 'link' | 'direction'> {
-  return { type: 'dose', link, direction };
-}
-
-function tallyKey(wireDirection: Parameters<typeof directionKey>[0], fault: string): string {
-  return `${directionKey(wireDirection)} ${fault}`;
+function reportHeader(state: LinkDirectionState): Pick<VerificationReport, 'type' | 'link' | 'direction'> {
+  return { type: 'dose', link: state.link, direction: state.direction };
 }
 
 /**
@@ -151,7 +141,5 @@ function tallyKey(wireDirection: Parameters<typeof directionKey>[0], fault: stri
 function dropsForClass(drops: NetemDrops, state: LinkDirectionState | undefined, classKey: string): number {
   const steered = state?.steered.find(({ key }) => key === classKey);
   if (steered === undefined) return drops.allFrames;
-  let sum = 0;
-  for (const [mark, dropped] of drops.bands) if ((mark & (1 << steered.bit)) !== 0) sum += dropped;
-  return sum;
+  return sumBy(drops.bands, ([mark, dropped]) => ((mark & (1 << steered.bit)) === 0 ? 0 : dropped));
 }

@@ -7,11 +7,15 @@ export interface TimingEstimate {
   /** Null if too few frames were usable. */
   readonly measured: number | null;
   readonly interval: readonly [low: number, high: number] | null;
-  /**
-   * The number of observed frames that the fault applied to. The next field is the number of them that gave a sample.
-   */
+  /** The number of observed frames that the fault applied to. */
   readonly frameCount: number;
+  /** The number of those frames that gave a sample. */
   readonly sampleCount: number;
+}
+
+/** Returns the result for a fault whose frames gave too few samples. */
+function emptyEstimate(frameCount: number): TimingEstimate {
+  return { configured: 0, measured: null, interval: null, frameCount, sampleCount: 0 };
 }
 
 const MIN_JITTER_SAMPLES = 30;
@@ -34,12 +38,7 @@ export class DelayEstimator {
   #residualWeightProducts = 0;
   #weightSquares = 0;
   /** The sums for frames that have configured jitter and did not wait behind an earlier frame. */
-  readonly #jitterSums: ResidualSums = {
-    count: 0,
-    configured: 0,
-    variance: 0,
-    powers: [0, 0, 0, 0],
-  };
+  readonly #jitterSums: ResidualSums = { count: 0, configured: 0, variance: 0, powers: [0, 0, 0, 0] };
   #faultVarianceSum = 0;
 
   /** Counts a frame of this fault that left the wire. */
@@ -69,30 +68,23 @@ export class DelayEstimator {
   }
 
   delay(): TimingEstimate {
-    const [n, frameCount] = [this.#sampleCount, this.#frameCount];
-    if (n === 0) return { configured: 0, measured: null, interval: null, frameCount, sampleCount: 0 };
-    const configured = this.#configuredNs / n;
+    const [sampleCount, frameCount] = [this.#sampleCount, this.#frameCount];
+    if (sampleCount === 0) return emptyEstimate(frameCount);
+    const configured = this.#configuredNs / sampleCount;
     const residual = this.#residualSum / this.#weightSum;
     const squaredError =
       this.#residualSquares - 2 * residual * this.#residualWeightProducts + residual ** 2 * this.#weightSquares;
     // Use at least the configured variance, because a small sample can have a low variance by chance.
     const halfWidth = (Z_99_9 * Math.sqrt(Math.max(squaredError, this.#variance))) / this.#weightSum;
     const measured = configured + residual;
-    return {
-      configured,
-      measured,
-      interval: [measured - halfWidth, measured + halfWidth],
-      frameCount,
-      sampleCount: n,
-    };
+    return { configured, measured, interval: [measured - halfWidth, measured + halfWidth], frameCount, sampleCount };
   }
 
   /** Estimates the jitter. Assumes that other faults on the same frames add exactly their configured jitter. */
   jitter(): TimingEstimate {
     const { count, configured: sum, variance: expectedVariance, powers } = this.#jitterSums;
     const frameCount = this.#frameCount;
-    if (count < MIN_JITTER_SAMPLES)
-      return { configured: 0, measured: null, interval: null, frameCount, sampleCount: 0 };
+    if (count < MIN_JITTER_SAMPLES) return emptyEstimate(frameCount);
     const configured = sum / count;
     const faultVariance = this.#faultVarianceSum / count;
     const otherVariance = expectedVariance / count - faultVariance;
@@ -171,17 +163,12 @@ export class RateEstimator {
 
   rate(): TimingEstimate {
     const [frameCount, sampleCount] = [this.#frameCount, this.#sampleCount];
-    if (sampleCount === 0) return { configured: 0, measured: null, interval: null, frameCount, sampleCount };
+    if (sampleCount === 0) return emptyEstimate(frameCount);
     const configured = (this.#expectedBits / this.#durationNs) * 1e9;
     const measured = (this.#bits / this.#durationNs) * 1e9;
     const halfWidth = measured * Math.max(this.#relativeError(), MAX_FRAME_BITS / this.#bits);
-    return {
-      configured,
-      measured,
-      interval: [Math.max(0, measured - halfWidth), measured + halfWidth],
-      frameCount,
-      sampleCount,
-    };
+    const interval = [Math.max(0, measured - halfWidth), measured + halfWidth] as const;
+    return { configured, measured, interval, frameCount, sampleCount };
   }
 
   #relativeError(): number {

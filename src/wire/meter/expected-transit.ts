@@ -66,25 +66,18 @@ function cacheKey({ whole: allFrames, steered, impairs }: LinkDirectionState, li
 }
 
 function computeExpectedTransit(state: LinkDirectionState, link: LinkRate): ExpectedTransit | undefined {
-  const timings = state.impairs.map((rule) => toFaultTiming(rule, state));
-  const affectsTiming = ({ delayNs, rateBitPerSec }: FaultTiming): boolean => delayNs > 0 || rateBitPerSec > 0;
-  if (!timings.some(affectsTiming)) return undefined;
-  const allFrames = expectedNetemDelay(state.whole);
+  const timings = state.impairs
+    .map((rule) => toFaultTiming(rule, state))
+    .filter(({ delayNs, rateBitPerSec }) => delayNs > 0 || rateBitPerSec > 0);
+  if (timings.length === 0) return undefined;
+  const allFramesDelay = expectedNetemDelay(state.whole);
   const byMark = new Map<number, TransitModel>([[0, toTransitModel(state.whole, NEUTRAL_NETEM)]]);
   const bands = bandNetems(state.steered);
   for (let mark = 1; mark <= BAND_MASK; mark++) {
     const band = bands.get(markToBand(mark));
     if (band !== undefined) byMark.set(mark, toTransitModel(state.whole, band));
   }
-  const measurable = timings.filter(affectsTiming);
-  return {
-    key: cacheKey(state, link),
-    allFramesDelay: allFrames,
-    allFramesNetem: state.whole,
-    byMark,
-    timings: measurable,
-    linkRate: link,
-  };
+  return { key: cacheKey(state, link), allFramesDelay, allFramesNetem: state.whole, byMark, timings, linkRate: link };
 }
 
 function toTransitModel(allFrames: NetemSettings, band: NetemSettings): TransitModel {

@@ -1,8 +1,9 @@
-import { directionKey } from '../../desired-state/direction-state.ts';
+import { getOrCreate } from '../../collections/maps.ts';
+import { directionKey, faultDirectionKey } from '../../desired-state/direction-state.ts';
 import type { FaultTiming } from './expected-transit.ts';
 import { DelayEstimator, RateEstimator, type TimingEstimate } from './estimators.ts';
 import type { MeterSink } from './meter-window.ts';
-import type { VerificationReport } from '../link-namespace.ts';
+import type { FaultFilter, VerificationReport } from '../link-namespace.ts';
 import type { ExpectedEffect, WireDirection } from '../../desired-state/desired-effect.ts';
 
 interface FaultMeterStats {
@@ -29,15 +30,10 @@ export class MeterStats {
   }
 
   #statsFor(wireDirection: WireDirection, { fault }: FaultTiming): FaultMeterStats {
-    const key = `${directionKey(wireDirection)} ${fault}`;
-    let stats = this.#stats.get(key);
-    if (stats === undefined) {
+    return getOrCreate(this.#stats, faultDirectionKey(wireDirection, fault), () => {
       const estimators = { delay: new DelayEstimator(), rate: new RateEstimator() };
-      const flags = { hasDelay: false, hasJitter: false, hasRate: false };
-      stats = { wireDirection, fault, ...estimators, ...flags };
-      this.#stats.set(key, stats);
-    }
-    return stats;
+      return { wireDirection, fault, ...estimators, hasDelay: false, hasJitter: false, hasRate: false };
+    });
   }
 
   createSink(wireDirection: WireDirection): MeterSink {
@@ -61,11 +57,11 @@ export class MeterStats {
     };
   }
 
-  hasStats(isSelected: (fault: string, wireDirection: WireDirection) => boolean): boolean {
+  hasStats(isSelected: FaultFilter): boolean {
     return [...this.#stats.values()].some(({ fault, wireDirection }) => isSelected(fault, wireDirection));
   }
 
-  getVerificationReports(isSelected: (fault: string, wireDirection: WireDirection) => boolean): VerificationReport[] {
+  getVerificationReports(isSelected: FaultFilter): VerificationReport[] {
     return [...this.#stats.values()]
       .filter(({ fault, wireDirection }) => isSelected(fault, wireDirection))
       .flatMap((stats) => {

@@ -1,3 +1,4 @@
+import { increment } from '../../collections/maps.ts';
 import {
   appliesToMark,
   type FaultTiming,
@@ -34,7 +35,6 @@ export interface MeterSink {
    */
   delay(timing: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void;
   rate(timing: FaultTiming, bytes: number, ns: number): void;
-  /** Ends the window. */
   endWindow(): void;
 }
 
@@ -74,7 +74,7 @@ export class MeterWindow {
 
   recordDeparture(frame: FrameDeparture): void {
     this.#departures.push(frame);
-    this.#departureCounts.set(frame.key, (this.#departureCounts.get(frame.key) ?? 0) + 1);
+    increment(this.#departureCounts, frame.key);
   }
 
   /** @param epochs sorted by time, without overlap */
@@ -165,11 +165,10 @@ class SampleExtractor {
     if (!isMeasurable) return;
     const previousDepartureNs =
       mark === 0 ? this.#lastDepartureNs : (this.#lastDepartureNsByMark.get(mark) ?? -Infinity);
-    if (mark === 0 && previousDepartureNs > arrivalNs + delay.minNs) {
-      this.#sampleBlockedDelay(frame, arrivalNs, expected, previousDepartureNs - arrivalNs);
+    if (previousDepartureNs > arrivalNs + delay.minNs) {
+      if (mark === 0) this.#sampleBlockedDelay(frame, arrivalNs, expected, previousDepartureNs - arrivalNs);
       return;
     }
-    if (previousDepartureNs > arrivalNs + delay.minNs) return;
     if (expected.allFramesDelay.maxNs > 0 && this.#lastDepartureNs > arrivalNs + expected.allFramesDelay.minNs) return;
     const serializationNs = rateBitPerSec > 0 ? (frame.bytes * 8e9) / rateBitPerSec : 0;
     const residualNs = frame.tNs - arrivalNs - delay.meanNs - serializationNs;
@@ -218,8 +217,9 @@ class SampleExtractor {
     }
     // The token level is unknown for the first queued frame, so a burst starts only with a frame that clearly lacked
     // tokens.
-    const link = atDeparture?.linkRate.rateBitPerSec ?? 0;
-    const lackedTokens = (frame.tNs - this.#lastDepartureNs) * link >= frame.bytes * 4e9;
+    const linkBitPerSec = atDeparture?.linkRate.rateBitPerSec ?? 0;
+    // True if the gap is at least half of the frame's transmission time: 8 bits per byte * 1e9 ns per second / 2.
+    const lackedTokens = (frame.tNs - this.#lastDepartureNs) * linkBitPerSec >= frame.bytes * 4e9;
     this.#waitedOnLink = waitedOnLink && (this.#waitedOnLink || lackedTokens);
     if (waitedInBand) this.#waitedInBand.add(mark);
     else this.#waitedInBand.delete(mark);

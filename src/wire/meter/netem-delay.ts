@@ -20,9 +20,7 @@ const TAIL_PROBABILITY = 0.001;
  */
 export function expectedNetemDelay({ delayNs, jitters }: Pick<NetemSettings, 'delayNs' | 'jitters'>): NetemDelay {
   const { jitterNs, table } = jitterTable(jitters);
-  if (table.length === 0) {
-    return { meanNs: delayNs, varianceNs2: 0, minNs: delayNs, maxNs: delayNs };
-  }
+  if (table.length === 0) return { meanNs: delayNs, varianceNs2: 0, minNs: delayNs, maxNs: delayNs };
   let sum = 0;
   let squares = 0;
   for (const t of table) {
@@ -60,11 +58,7 @@ export function expectedBlockedDelay(
   const { delayNs, jitters } = netem;
   const { jitterNs, table } = jitterTable(jitters);
   if (table.length === 0) {
-    return {
-      meanNs: Math.max(delayNs, blockedNs),
-      varianceNs2: 0,
-      unblockedProbability: delayNs > blockedNs ? 1 : 0,
-    };
+    return { meanNs: Math.max(delayNs, blockedNs), varianceNs2: 0, unblockedProbability: delayNs > blockedNs ? 1 : 0 };
   }
   const n = table.length;
   // For table value t, the frame's own delay exceeds `blockedNs` by a + b t. This is positive from some index to the
@@ -94,10 +88,7 @@ const suffixSumsCache = new WeakMap<Int16Array, SuffixSums>();
 function suffixSums(table: Int16Array): SuffixSums {
   let sums = suffixSumsCache.get(table);
   if (sums !== undefined) return sums;
-  sums = {
-    values: new Float64Array(table.length + 1),
-    squares: new Float64Array(table.length + 1),
-  };
+  sums = { values: new Float64Array(table.length + 1), squares: new Float64Array(table.length + 1) };
   for (let k = table.length - 1; k >= 0; k--) {
     const t = table[k] ?? 0;
     sums.values[k] = t + (sums.values[k + 1] ?? 0);

@@ -7,7 +7,7 @@ import { MeterWindow, type TransitEpoch } from './meter-window.ts';
 import { burstBytes } from '../queue/qdisc-tree.ts';
 import { getIngressEnd, isDirectWire, getEgressEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
-import type { VerificationReport } from '../link-namespace.ts';
+import type { FaultFilter, VerificationReport } from '../link-namespace.ts';
 import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
@@ -37,7 +37,6 @@ interface OpenWindow {
   readonly openedNs: number;
   readonly byDirection: ReadonlyMap<string, MeterWindow>;
   readonly devices: ReadonlyMap<number, { readonly in?: MeterWindow; readonly out?: MeterWindow }>;
-  readonly arrivalsEndNs: number;
   /** When the capture of departures ends. Infinity while arrivals are still being captured. */
   endNs: number;
 }
@@ -147,15 +146,8 @@ export class TimingMeter {
       exitDevices.push(registerDevice(getEgressEnd(wire, wireDirection.direction).deviceIfindex, { out: window }));
     }
     this.#tap.setInterfaces({ entering: entryDevices, leaving: exitDevices });
-    const tailNs = nowNs + waitNs + this.#windowNs;
-    this.#window = {
-      openedNs: nowNs,
-      byDirection,
-      devices,
-      arrivalsEndNs: tailNs,
-      endNs: Infinity,
-    };
-    this.dueNs = tailNs;
+    this.#window = { openedNs: nowNs, byDirection, devices, endNs: Infinity };
+    this.dueNs = nowNs + waitNs + this.#windowNs;
   }
 
   /** Stops capturing arrivals, and waits for the frames in flight to leave. */
@@ -196,7 +188,7 @@ export class TimingMeter {
   }
 
   /** Returns the measured effects so far of the selected faults. */
-  getVerificationReports(isSelected: (fault: string, wireDirection: WireDirection) => boolean): VerificationReport[] {
+  getVerificationReports(isSelected: FaultFilter): VerificationReport[] {
     if (!this.#stats.hasStats(isSelected)) return [];
     if (this.#window !== undefined) this.#closeWindow(this.#context.now());
     if (this.#listMeteredDirections().length === 0) this.dueNs = Infinity;

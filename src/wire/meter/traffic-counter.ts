@@ -5,12 +5,15 @@ import type { NetnsHandle } from '../links/netns-handle.ts';
 import { queueLocation } from '../queue/qdisc-tree.ts';
 import { bothEnds, getIngressEnd, isDirectWire, getQdiscEnd, type WireEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
-import type { QdiscSupport, LinkNamespaceReport, SegmentTraffic } from '../link-namespace.ts';
+import type { QdiscSupport, ReportSink, SegmentTraffic } from '../link-namespace.ts';
 import { STORM_MAC_PREFIX, type Direction, type WireDirection } from '../../desired-state/desired-effect.ts';
 
 const TABLE = 'netdev traffic';
 const DIRECTIONS: readonly Direction[] = ['a>b', 'b>a'];
 const STORM_FRAME_MATCH = `ether saddr & ff:ff:ff:00:00:00 == ${STORM_MAC_PREFIX}:00:00:00`;
+
+type AmplifiedSegment = WireDirection & { readonly amplification: number };
+type QueueStats = Pick<SegmentTraffic, 'overflowed' | 'waiting'>;
 
 export interface TrafficContext {
   readonly linkNamespace: NetnsHandle;
@@ -110,13 +113,12 @@ export class TrafficCounter {
    * Returns the segment with the highest amplification since the storms started. In a loop-free network the
    * amplification is at most 1.
    */
-  findMostAmplifiedSegment(): (WireDirection & { readonly amplification: number }) | null {
+  findMostAmplifiedSegment(): AmplifiedSegment | null {
     if (this.sent <= this.#sentAtStormStart) return null;
     const counts = this.#readStormCounts();
-    let worst: (WireDirection & { readonly amplification: number }) | null = null;
-    for (const { at: wireDirection, end } of this.#segments()) {
-      const { device } = end;
-      const amplification = this.#amplification(device, counts);
+    let worst: AmplifiedSegment | null = null;
+    for (const { wireDirection, end } of this.#segments()) {
+      const amplification = this.#amplification(end.device, counts);
       if (worst === null || amplification > worst.amplification) worst = { ...wireDirection, amplification };
     }
     return worst;
@@ -128,25 +130,25 @@ export class TrafficCounter {
     return sent <= 0 ? 0 : passed / sent;
   }
 
-  *#segments(): Generator<{ readonly at: WireDirection; readonly end: WireEnd }> {
+  *#segments(): Generator<{ readonly wireDirection: WireDirection; readonly end: WireEnd }> {
     for (const wire of this.#context.wires) {
       for (const direction of DIRECTIONS) {
-        yield { at: { link: wire.link, direction }, end: getIngressEnd(wire, direction) };
+        yield { wireDirection: { link: wire.link, direction }, end: getIngressEnd(wire, direction) };
       }
     }
   }
 
-  tick(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
-    const tNs = this.dueNs;
-    this.dueNs = Math.max(tNs, nowNs) + this.#everyNs - (Math.max(tNs, nowNs) % this.#everyNs);
-    const all = this.#readFrameCounts();
-    const storm = this.#readStormCounts();
+  tick(nowNs: number, report: ReportSink): void {
+    const tickNs = Math.max(this.dueNs, nowNs);
+    this.dueNs = tickNs + this.#everyNs - (tickNs % this.#everyNs);
+    const frameCounts = this.#readFrameCounts();
+    const stormCounts = this.#readStormCounts();
     const queues = this.#readQueueStats();
-    const segments = [...this.#segments()].map(({ at: wireDirection, end: { device } }): SegmentTraffic => ({
+    const segments = [...this.#segments()].map(({ wireDirection, end: { device } }): SegmentTraffic => ({
       ...wireDirection,
-      frames: all.get(device) ?? 0,
-      stormFrames: storm.get(device) ?? 0,
-      amplification: this.#amplification(device, storm),
+      frames: frameCounts.get(device) ?? 0,
+      stormFrames: stormCounts.get(device) ?? 0,
+      amplification: this.#amplification(device, stormCounts),
       ...(queues.get(device) ?? NO_QUEUE),
     }));
     report({ type: 'traffic', tNs: nowNs, segments });
@@ -156,10 +158,10 @@ export class TrafficCounter {
    * Returns queue statistics, keyed by the device where the direction enters. A direct wire has a queue only while a
    * fault needs it.
    */
-  #readQueueStats(): ReadonlyMap<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>> {
+  #readQueueStats(): ReadonlyMap<string, QueueStats> {
     const { qdiscSupport, wires } = this.#context;
-    const found = new Map<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>>();
-    const all = [...this.#segments()].map(({ at: wireDirection, end }) => {
+    const found = new Map<string, QueueStats>();
+    const all = [...this.#segments()].map(({ wireDirection, end }) => {
       const { netns, deviceIfindex } = getQdiscEnd(wires.get(wireDirection.link), wireDirection.direction);
       return { end, netns, location: queueLocation(deviceIfindex, qdiscSupport) };
     });

@@ -53,12 +53,7 @@ class LinkNamespaceClient implements LinkNamespace {
     this.#eventFd = openEventFd();
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
-    const start: LinkWorkerData = {
-      originNs,
-      eventFd: this.#eventFd,
-      stop: this.#stopFlag,
-      options,
-    };
+    const start: LinkWorkerData = { originNs, eventFd: this.#eventFd, stop: this.#stopFlag, options };
     this.#worker = startWorker('./worker', import.meta.url, {
       workerData: { start, port: port2 },
       transferList: [port2],

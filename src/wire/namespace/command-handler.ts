@@ -1,6 +1,6 @@
 import type { Epoll } from '../../linux/syscall/epoll.ts';
 import type { LinkNamespaceComponents } from './components.ts';
-import type { LinkNamespaceReport, WireSpec } from '../link-namespace.ts';
+import type { ReportSink, WireSpec } from '../link-namespace.ts';
 import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage } from './protocol.ts';
 
 /**
@@ -13,7 +13,7 @@ export interface LinkCommandContext {
   readonly components: LinkNamespaceComponents;
   readonly epoll: Epoll;
   readonly now: () => number;
-  readonly report: (report: LinkNamespaceReport) => void;
+  readonly report: ReportSink;
   /** Sends a message to the main thread, after any pending reports. */
   readonly post: (message: LinkWorkerMessage) => void;
   readonly close: () => void;
@@ -120,9 +120,7 @@ export class LinkCommandHandler {
   #addWires(specs: readonly WireSpec[], done: (failure?: string) => void): void {
     const { components, now } = this.#context;
     const { network, wires, carrierWait } = components;
-    for (const end of specs.flatMap(({ a, b }) => [a, b])) {
-      network.ensureWatched(end.node, end.netnsFd);
-    }
+    for (const end of specs.flatMap(({ a, b }) => [a, b])) network.ensureWatched(end.node, end.netnsFd);
     // Process earlier events first, such as the deletion of a wire end.
     network.drain();
     const added = wires.add(specs, () => {

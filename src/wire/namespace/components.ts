@@ -1,8 +1,6 @@
 import { closeSync, openSync } from 'node:fs';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import type { Epoll } from '../../linux/syscall/epoll.ts';
-import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
-import { encodeNetemOptions } from '../queue/netem-options.ts';
 import { detectQdiscSupport } from './detect-qdisc-support.ts';
 import { StateApplier } from './state-applier.ts';
 import { LogTimeRecorder } from '../logs/log-time-recorder.ts';
@@ -22,7 +20,7 @@ import { NetlinkSubscriptions } from '../links/subscriptions.ts';
 import { TrafficCounter } from '../meter/traffic-counter.ts';
 import { bothEnds } from '../links/wire.ts';
 import { WireSet } from '../links/wire-set.ts';
-import type { QdiscSupport, LinkNamespaceOptions, LinkNamespaceReport } from '../link-namespace.ts';
+import type { QdiscSupport, LinkNamespaceOptions, ReportSink } from '../link-namespace.ts';
 
 /** The components of the worker thread. They act in the network namespace where the thread started. */
 export interface LinkNamespaceComponents {
@@ -51,7 +49,7 @@ export interface ComponentsContext {
   readonly originNs: number;
   /** Returns the current lab time. */
   readonly now: () => number;
-  readonly report: (report: LinkNamespaceReport) => void;
+  readonly report: ReportSink;
   readonly options: LinkNamespaceOptions;
 }
 
@@ -62,8 +60,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
   const { socket } = linkNamespace;
   const linkNetnsFd = openSync('/proc/thread-self/ns/net', 'r');
   const qdiscSupport = detectQdiscSupport(socket, linkNetnsFd);
-  const neutralNetem = encodeNetemOptions(NEUTRAL_NETEM);
-  const builder = new WireBuilder({ linkNamespace, qdiscSupport, linkNetnsFd, neutralNetem });
+  const builder = new WireBuilder({ linkNamespace, qdiscSupport, linkNetnsFd });
   const network = new NetworkMonitor({
     socket,
     now,

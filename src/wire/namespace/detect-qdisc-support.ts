@@ -1,8 +1,7 @@
 import { NetlinkError, type NetlinkSocket } from '../../linux/netlink/socket.ts';
 import { TC_ROOT, addQdisc, classId, priorityBands, type QdiscSpec } from '../../linux/rtnetlink/qdisc.ts';
 import { createVeth, deleteLink } from '../../linux/rtnetlink/link.ts';
-import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
-import { encodeNetemOptions } from '../queue/netem-options.ts';
+import { NEUTRAL_NETEM_OPTIONS } from '../queue/netem-options.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 
 /** The temporary veth pair. Its interface indexes are lower than those that chaos uses for links. */
@@ -14,10 +13,7 @@ export function detectQdiscSupport(socket: NetlinkSocket, netnsFd: number): Qdis
   const pair = { netnsFd, mtu };
   socket.request([createVeth({ ...pair, name, index }, { ...pair, name: peerName, index: peerIndex })]);
   try {
-    const netem = acceptsQdisc(socket, index, {
-      kind: 'netem',
-      options: encodeNetemOptions(NEUTRAL_NETEM),
-    });
+    const netem = acceptsQdisc(socket, index, { kind: 'netem', options: NEUTRAL_NETEM_OPTIONS });
     // Impairing a traffic class needs a netem inside a band, so prio is useless without netem.
     return { netem, bands: netem && acceptsQdisc(socket, peerIndex, priorityBands(16)) };
   } finally {

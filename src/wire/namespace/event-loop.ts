@@ -39,20 +39,16 @@ export class LinkNamespaceLoop {
     this.#stopFlag = new Int32Array(start.stop);
     this.#clock = new TimestampConverter(start.originNs);
     this.#nextClockSyncNs = this.#now() + CLOCK_SYNC_INTERVAL_NS;
-    const report = this.#report;
+    const shared = { epoll: this.#epoll, now: this.#now, report: this.#report };
     this.#components = createComponents({
+      ...shared,
       clock: this.#clock,
-      now: this.#now,
-      report,
-      epoll: this.#epoll,
       originNs: start.originNs,
       options: start.options,
     });
     this.#commands = new LinkCommandHandler({
+      ...shared,
       components: this.#components,
-      epoll: this.#epoll,
-      now: this.#now,
-      report,
       post: this.#post,
       close: () => {
         this.#isOpen = false;

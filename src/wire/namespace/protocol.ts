@@ -26,12 +26,7 @@ export interface LinkWorkerData {
 
 /** A command from the main thread. A command with `call` gets exactly one `returned` or `failed` reply. */
 export type LinkWorkerCommand =
-  | {
-      readonly type: 'watch-node';
-      readonly call: number;
-      readonly node: string;
-      readonly netnsFd: number;
-    }
+  | { readonly type: 'watch-node'; readonly call: number; readonly node: string; readonly netnsFd: number }
   | { readonly type: 'add-wires'; readonly call: number; readonly wires: readonly WireSpec[] }
   | { readonly type: 'set-node-alive'; readonly node: string; readonly alive: boolean }
   | { readonly type: 'schedule'; readonly boundary: ScheduledBoundary }
@@ -54,9 +49,4 @@ export type LinkWorkerMessage =
   | { readonly type: 'started'; readonly qdiscSupport: QdiscSupport }
   | { readonly type: 'reports'; readonly reports: readonly LinkNamespaceReport[] }
   | { readonly type: 'returned'; readonly call: number }
-  | {
-      readonly type: 'failed';
-      readonly call: number;
-      readonly message: string;
-      readonly stack: string;
-    };
+  | { readonly type: 'failed'; readonly call: number; readonly message: string; readonly stack: string };

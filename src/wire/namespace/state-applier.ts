@@ -1,4 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { queuedPackets } from '../../linux/rtnetlink/qdisc.ts';
 import { composeStates } from '../../desired-state/compose.ts';
@@ -128,11 +129,11 @@ export class StateApplier {
     { changedQueues, states }: StateTransition,
   ): VerificationReport[] {
     const reports: VerificationReport[] = [];
-    for (const at of changedQueues) {
-      const key = directionKey(at);
+    for (const queue of changedQueues) {
+      const key = directionKey(queue);
       const old = before.get(key);
       const current = states.get(key);
-      this.#verification.onStateChange(at, old, current);
+      this.#verification.onStateChange(queue, old, current);
       const stillActive = activeFaults(current);
       const ended = [...activeFaults(old)].filter((fault) => !stillActive.has(fault));
       if (old !== undefined && ended.length > 0) {
@@ -161,7 +162,7 @@ export class StateApplier {
 
   /** Polls while a netem is draining, or while a class is still steered but no longer impaired. */
   #scheduleDrainPoll(nowNs: number): void {
-    const draining = [...this.#queues.values()].some((direction) => direction.isDraining);
+    const draining = [...this.#queues.values()].some((queue) => queue.isDraining);
     const hasStaleSteering = [...this.#states.values()].some(({ steered, classes }) => steered.length > classes.length);
     this.dueNs = draining || hasStaleSteering ? nowNs + DRAIN_POLL_NS : Infinity;
   }
@@ -178,42 +179,34 @@ export class StateApplier {
   }
 
   #computeTransition(desired: ReadonlyMap<string, DirectionState>): StateTransition {
+    const { wires, qdiscSupport } = this.#context;
     const states = new Map<string, LinkDirectionState>();
     const requests: QueueRequest[] = [];
     const changedQueues: DirectionQueue[] = [];
     const keys = new Set([...desired.keys(), ...this.#states.keys()]);
     for (const key of [...keys].sort()) {
       const before = this.#states.get(key);
-      const at = desired.get(key) ?? before;
-      if (at === undefined) continue;
-      const state = desired.get(key) ?? neutralState(at.link, at.direction);
-      const direction = this.#queueFor(key, state);
-      const steered = assignClassBits(before?.steered ?? [], state, (bit) => direction.isDrained(bit));
+      const state = desired.get(key) ?? (before && neutralState(before.link, before.direction));
+      if (state === undefined) continue;
+      const createQueue = (): DirectionQueue =>
+        new DirectionQueue(wires.get(state.link), state.direction, qdiscSupport);
+      const queue = getOrCreate(this.#queues, key, createQueue);
+      const steered = assignClassBits(before?.steered ?? [], state, (bit) => queue.isDrained(bit));
       const after = { ...state, steered };
       if (desired.has(key) || steered.length > 0) states.set(key, after);
-      const changes = direction.buildChangeRequests(after);
-      requests.push(...toQueueRequests(direction, changes));
-      if (changes.length > 0 || !isSameState(before, after)) changedQueues.push(direction);
+      const changes = queue.buildChangeRequests(after);
+      requests.push(...toQueueRequests(queue, changes));
+      if (changes.length > 0 || !isSameState(before, after)) changedQueues.push(queue);
     }
     return { states, requests, changedQueues };
   }
 
-  #queueFor(key: string, state: DirectionState): DirectionQueue {
-    let direction = this.#queues.get(key);
-    if (direction === undefined) {
-      const wire = this.#context.wires.get(state.link);
-      direction = new DirectionQueue(wire, state.direction, this.#context.qdiscSupport);
-      this.#queues.set(key, direction);
-    }
-    return direction;
-  }
-
   #setCarrier({ changedQueues, states }: StateTransition): void {
     const { wires } = this.#context;
-    const changed = changedQueues.flatMap((at) => {
-      const wire = wires.get(at.link);
-      const state = states.get(directionKey(at));
-      const end = getIngressEnd(wire, at.direction);
+    const changed = changedQueues.flatMap((queue) => {
+      const wire = wires.get(queue.link);
+      const state = states.get(directionKey(queue));
+      const end = getIngressEnd(wire, queue.direction);
       const lost = (state?.carrier.length ?? 0) > 0;
       if (end.isCarrierLost === lost) return [];
       end.isCarrierLost = lost;
@@ -234,12 +227,12 @@ export class StateApplier {
  */
 function wireDevices(wire: Wire, direction: Direction): WireDevices {
   const { device, deviceIfindex, netns } = getIngressEnd(wire, direction);
-  const exitDevice = isDirectWire(wire) ? String(deviceIfindex) : `"${getEgressEnd(wire, direction).device}"`;
-  return { ingressDevice: device, egressDevice: exitDevice, location: netns.ruleLocation };
+  const egressDevice = isDirectWire(wire) ? String(deviceIfindex) : `"${getEgressEnd(wire, direction).device}"`;
+  return { ingressDevice: device, egressDevice, location: netns.ruleLocation };
 }
 
 function toQueueRequests(queue: DirectionQueue, requests: readonly NetlinkRequest[]): QueueRequest[] {
-  return requests.map((each) => ({ queue, request: each }));
+  return requests.map((request) => ({ queue, request }));
 }
 
 /** Sends each request in the namespace of its qdisc tree. */

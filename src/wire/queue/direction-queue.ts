@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { getOrCreate } from '../../collections/maps.ts';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { describeNetem } from '../../linux/rtnetlink/describe-netem.ts';
 import {
@@ -9,11 +10,12 @@ import {
   packetFifo,
   queuedPackets,
   tokenBucket,
+  type QdiscLocation,
 } from '../../linux/rtnetlink/qdisc.ts';
 import { setQueueLength } from '../../linux/rtnetlink/link.ts';
 import { composeNetem } from '../../desired-state/compose.ts';
 import { NEUTRAL_NETEM, type DirectionState } from '../../desired-state/direction-state.ts';
-import { encodeNetemOptions } from './netem-options.ts';
+import { encodeNetemOptions, NEUTRAL_NETEM_OPTIONS } from './netem-options.ts';
 import type { FaultRules } from '../rules/fault-rules.ts';
 import { NetemQdisc } from './netem-qdisc.ts';
 import { readNetemDrops, type NetemDrops } from './netem-drops.ts';
@@ -100,7 +102,7 @@ export class DirectionQueue {
     const { rateBitPerSec, queueLimitPackets } = this.#wire.spec;
     const { mtu } = getQdiscEnd(this.#wire, this.direction).spec;
     const tree = { device: this.#device, rateBitPerSec, queueLimitPackets, mtu };
-    return installQdiscTree(tree, this.#qdiscSupport, encodeNetemOptions(NEUTRAL_NETEM));
+    return installQdiscTree(tree, this.#qdiscSupport, NEUTRAL_NETEM_OPTIONS);
   }
 
   /** Restores the node's interface. The tree must be empty. */
@@ -125,8 +127,12 @@ export class DirectionQueue {
     }
     if (limitPackets !== this.#limitPackets) {
       this.#limitPackets = limitPackets;
-      yield changeQdisc(queueLocation(this.#device, this.#qdiscSupport), packetFifo(limitPackets));
+      yield this.#limitRequest();
     }
+  }
+
+  #limitRequest(): NetlinkRequest {
+    return changeQdisc(queueLocation(this.#device, this.#qdiscSupport), packetFifo(this.#limitPackets));
   }
 
   #rateRequest(): NetlinkRequest {
@@ -144,12 +150,8 @@ export class DirectionQueue {
   }
 
   #getBandNetem(band: number): NetemQdisc {
-    let netem = this.#bandNetems.get(band);
-    if (netem === undefined) {
-      netem = new NetemQdisc(() => bandNetemLocation(this.#device, band), false);
-      this.#bandNetems.set(band, netem);
-    }
-    return netem;
+    const getLocation = (): QdiscLocation => bandNetemLocation(this.#device, band);
+    return getOrCreate(this.#bandNetems, band, () => new NetemQdisc(getLocation, false));
   }
 
   /** True if a netem may still hold frames from an earlier delay, or if an unused tree is waiting for removal. */
@@ -190,16 +192,12 @@ export class DirectionQueue {
   /** Returns each netem's own drops. The kernel's counter for a parent includes its children's drops. */
   netemDrops(): NetemDrops {
     if (this.#allFramesNetem === undefined || !this.#isInstalled) return { allFrames: 0, bands: new Map() };
-    const below = this.#qdiscSupport.bands
+    const child = this.#qdiscSupport.bands
       ? bandsLocation(this.#device)
       : queueLocation(this.#device, this.#qdiscSupport);
     const installed = [...this.#bandNetems].filter(([, netem]) => netem.isInstalled);
     const bands = installed.map(([band, { location }]) => [band, location] as const);
-    return readNetemDrops(this.netns.socket, {
-      allFrames: this.#allFramesNetem.location,
-      child: below,
-      bands,
-    });
+    return readNetemDrops(this.netns.socket, { allFrames: this.#allFramesNetem.location, child, bands });
   }
 
   /** Returns the requests that restore the current state on a recreated device, which has the default tree. */
@@ -207,10 +205,7 @@ export class DirectionQueue {
     const requests: NetlinkRequest[] = [];
     const { spec } = this.#wire;
     if (this.#rateBitPerSec !== spec.rateBitPerSec) requests.push(this.#rateRequest());
-    if (this.#limitPackets !== spec.queueLimitPackets) {
-      const location = queueLocation(this.#device, this.#qdiscSupport);
-      requests.push(changeQdisc(location, packetFifo(this.#limitPackets)));
-    }
+    if (this.#limitPackets !== spec.queueLimitPackets) requests.push(this.#limitRequest());
     for (const netem of this.#netems()) pushIfDefined(requests, netem.reapply(netem === this.#allFramesNetem));
     return requests;
   }

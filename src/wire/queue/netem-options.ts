@@ -1,8 +1,8 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import { NETEM_LOSS, TCA_NETEM } from '../../linux/rtnetlink/describe-netem.ts';
 import { U32_MAX, attribute } from '../../linux/netlink/message.ts';
-import { buildDelayTable } from '../../desired-state/delay-table.ts';
-import type { DelayTable, JitterPart } from '../../desired-state/delay-table.ts';
-import type { LossModel, NetemSettings } from '../../desired-state/direction-state.ts';
+import { buildDelayTable, type DelayTable, type JitterPart } from '../../desired-state/delay-table.ts';
+import { NEUTRAL_NETEM, type LossModel, type NetemSettings } from '../../desired-state/direction-state.ts';
 
 /**
  * Encodes netem's TCA_OPTIONS for little-endian hosts. See linux/pkt_sched.h and `netem_change` in sch_netem.c.
@@ -65,15 +65,12 @@ export function encodeNetemOptions(netem: NetemSettings, options: NetemOptions =
 
 const delayTableCache = new Map<string, DelayTable>();
 
+/** The encoded options of a netem that has no effect. */
+export const NEUTRAL_NETEM_OPTIONS: Buffer = encodeNetemOptions(NEUTRAL_NETEM);
+
 /** Returns a cached delay table. Computing one takes up to 50 ms because of the convolution. */
 export function jitterTable(jitters: readonly JitterPart[]): DelayTable {
-  const key = JSON.stringify(jitters);
-  let table = delayTableCache.get(key);
-  if (table === undefined) {
-    table = buildDelayTable(jitters);
-    delayTableCache.set(key, table);
-  }
-  return table;
+  return getOrCreate(delayTableCache, JSON.stringify(jitters), () => buildDelayTable(jitters));
 }
 
 function lossAttributes(loss: LossModel): readonly Buffer[] {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { addQdisc, changeQdisc, type QdiscLocation } from '../../linux/rtnetlink/qdisc.ts';
 import { NEUTRAL_NETEM, type NetemSettings } from '../../desired-state/direction-state.ts';
-import { encodeNetemOptions } from './netem-options.ts';
+import { encodeNetemOptions, NEUTRAL_NETEM_OPTIONS } from './netem-options.ts';
 
 /**
  * One netem qdisc. It is changed in place and never replaced, because replacing it would lose its queued frames.
@@ -13,7 +13,7 @@ export class NetemQdisc {
   readonly #getLocation: () => QdiscLocation;
   #desired: NetemSettings = NEUTRAL_NETEM;
   #keepsOrder = false;
-  #options: Buffer;
+  #options = NEUTRAL_NETEM_OPTIONS;
   #installed: boolean;
 
   /**
@@ -23,7 +23,6 @@ export class NetemQdisc {
   constructor(getLocation: () => QdiscLocation, isInstalled: boolean) {
     this.#getLocation = getLocation;
     this.#installed = isInstalled;
-    this.#options = encodeNetemOptions(NEUTRAL_NETEM);
   }
 
   get location(): QdiscLocation {
@@ -58,9 +57,8 @@ export class NetemQdisc {
   /** Restores the settings on a recreated device. `isInstalled` is as in the constructor. */
   reapply(isInstalled: boolean): NetlinkRequest | undefined {
     this.#installed = isInstalled;
-    this.#keepsOrder = false;
-    this.#options = encodeNetemOptions(NEUTRAL_NETEM);
-    return this.#buildRequest(encodeNetemOptions(this.#desired));
+    this.#options = NEUTRAL_NETEM_OPTIONS;
+    return this.finishReset();
   }
 
   /** Skips unchanged options, because sending them again would restart a loss model. */

@@ -73,12 +73,10 @@ export function bandNetemLocation(device: number, band: number): QdiscLocation {
 
 /** Returns the location of the link's queue: in band 1, or higher up if the kernel lacks prio or netem. */
 export function queueLocation(device: number, qdiscSupport: QdiscSupport): QdiscLocation {
-  const parent = qdiscSupport.bands
-    ? classId(TREE_HANDLE.BPDU_PRIORITY, 2)
-    : qdiscSupport.netem
-      ? classId(TREE_HANDLE.WHOLE, 1)
-      : classId(TREE_HANDLE.RATE, 1);
-  return toLocation(device, TREE_HANDLE.QUEUE, parent);
+  const below = (major: number, minor: number): QdiscLocation =>
+    toLocation(device, TREE_HANDLE.QUEUE, classId(major, minor));
+  if (qdiscSupport.bands) return below(TREE_HANDLE.BPDU_PRIORITY, 2);
+  return below(qdiscSupport.netem ? TREE_HANDLE.WHOLE : TREE_HANDLE.RATE, 1);
 }
 
 const BPDUS_FIRST = priorityBands(2, (priority) => (priority === TC_PRIO_CONTROL ? 0 : 1));
@@ -92,24 +90,16 @@ export function installQdiscTree(
   qdiscSupport: QdiscSupport,
   neutralOptions: Buffer,
 ): NetlinkRequest[] {
-  const { device } = spec;
-  return [
-    addQdisc(
-      rateLocation(device),
-      tokenBucket({
-        rateBitPerSec: spec.rateBitPerSec,
-        burstBytes: burstBytes(spec.rateBitPerSec, spec.mtu),
-      }),
-    ),
-    ...(qdiscSupport.netem
-      ? [addQdisc(allFramesNetemLocation(device), { kind: 'netem', options: neutralOptions })]
-      : []),
-    ...(qdiscSupport.bands
-      ? [
-          addQdisc(bandsLocation(device), priorityBands(16)),
-          addQdisc(toLocation(device, TREE_HANDLE.BPDU_PRIORITY, classId(TREE_HANDLE.BANDS, 1)), BPDUS_FIRST),
-        ]
-      : []),
-    addQdisc(queueLocation(device, qdiscSupport), packetFifo(spec.queueLimitPackets)),
-  ];
+  const { device, rateBitPerSec, mtu } = spec;
+  const rateLimit = tokenBucket({ rateBitPerSec, burstBytes: burstBytes(rateBitPerSec, mtu) });
+  const requests = [addQdisc(rateLocation(device), rateLimit)];
+  if (qdiscSupport.netem)
+    requests.push(addQdisc(allFramesNetemLocation(device), { kind: 'netem', options: neutralOptions }));
+  if (qdiscSupport.bands) {
+    requests.push(
+      addQdisc(bandsLocation(device), priorityBands(16)),
+      addQdisc(toLocation(device, TREE_HANDLE.BPDU_PRIORITY, classId(TREE_HANDLE.BANDS, 1)), BPDUS_FIRST),
+    );
+  }
+  return [...requests, addQdisc(queueLocation(device, qdiscSupport), packetFifo(spec.queueLimitPackets))];
 }

@@ -52,7 +52,8 @@ const IPV6: IpHeaderLayout = {
   noOptionsMatch: '',
   transportOffset: 40,
 };
-const ARP = { etherType: '0x0806', operationAt: 6, source: 14, destination: 24 } as const;
+/** The offsets are from the start of the ARP header. */
+const ARP = { etherType: '0x0806', operationOffset: 6, sourceOffset: 14, destinationOffset: 24 } as const;
 
 /** A match on a field of the transport header, such as [0, 2, '53']. */
 type FieldMatch = readonly [offset: number, bytes: number, match: string];
@@ -60,6 +61,7 @@ type FieldMatch = readonly [offset: number, bytes: number, match: string];
 interface InnerMatch {
   /** The IP protocol number. */
   readonly protocol?: number;
+  /** The transport header fields that must match too. */
   readonly has?: readonly FieldMatch[];
 }
 
@@ -68,7 +70,8 @@ const DESTINATION_PORT_OFFSET = 2;
 const TCP = 6;
 const UDP = 17;
 const ICMPV6 = 58;
-const NDP_TYPES = '133-137';
+/** The ICMPv6 types of neighbor discovery (RFC 4861): solicitations, advertisements and redirects. */
+export const NDP_TYPES = '133-137';
 
 const toPort = (protocol: number, port: string): InnerMatch => ({
   protocol,
@@ -148,12 +151,6 @@ const LINK_LAYER_MATCHES: Readonly<Partial<Record<ProtocolClass, readonly string
 /** Matches SYN without ACK. */
 const TCP_SYN: InnerMatch = { protocol: TCP, has: [[13, 1, '& 0x12 == 0x02']] };
 
-const FLOW_PROTOCOLS = {
-  tcp: IP_PROTOCOL_MATCHES.tcp,
-  udp: IP_PROTOCOL_MATCHES.udp,
-  icmp: IP_PROTOCOL_MATCHES.icmp,
-} as const;
-
 /**
  * Returns the nftables match expressions for the double-tagged frames of a frame class (a fault's traffic filter). The
  * list is empty if the normal rules already match those frames.
@@ -164,13 +161,13 @@ export function doubleTaggedMatches({ protocol, flow, opens }: FrameClass): read
   if (linkLayer !== undefined) return linkLayer.map((match) => `${DOUBLE_TAGGED_MATCH} ${match}`);
   const inner = protocol === undefined ? null : IP_PROTOCOL_MATCHES[protocol];
   if (inner === null && flow === undefined && opens === undefined) return [];
-  const flowProtocol = flow?.ipProtocol === undefined ? null : FLOW_PROTOCOLS[flow.ipProtocol];
+  const flowProtocol = flow?.ipProtocol === undefined ? null : IP_PROTOCOL_MATCHES[flow.ipProtocol];
   const addresses = [flow?.source, flow?.destination].filter((each) => each !== undefined);
   return [IPV4, IPV6].flatMap((family) => {
     if (protocol === 'ipv4' && family !== IPV4) return [];
     if (protocol === 'ipv6' && family !== IPV6) return [];
     if (addresses.some((each) => each.includes(':') !== (family === IPV6))) return [];
-    const etherTypeMatch = `${DOUBLE_TAGGED_MATCH} ${rawField(ETHER_TYPE_OFFSET, 2)} ${family.etherType}`;
+    const etherTypeMatch = `${DOUBLE_TAGGED_MATCH} ${ETHER_TYPE} ${family.etherType}`;
     return (inner ?? [{}]).flatMap((classMatch) =>
       (flowProtocol ?? [{}]).map((flowMatch) =>
         [
@@ -216,14 +213,11 @@ function doubleTaggedArpMatches(protocol: ProtocolClass | undefined, flow: FlowC
   if (protocol === 'garp') return [];
   const operation = { 'arp-request': '1', 'arp-reply': '2' }[protocol as string];
   const { source, destination } = flow;
-  return [
-    [
-      `${DOUBLE_TAGGED_MATCH} ${rawField(ETHER_TYPE_OFFSET, 2)} ${ARP.etherType}`,
-      ...(operation === undefined ? [] : [`${rawField(NETWORK_OFFSET + ARP.operationAt, 2)} ${operation}`]),
-      ...(source === undefined ? [] : [addressMatch(NETWORK_OFFSET + ARP.source, 4, source)]),
-      ...(destination === undefined ? [] : [addressMatch(NETWORK_OFFSET + ARP.destination, 4, destination)]),
-    ].join(' '),
-  ];
+  const parts = [`${DOUBLE_TAGGED_MATCH} ${ETHER_TYPE} ${ARP.etherType}`];
+  if (operation !== undefined) parts.push(`${rawField(NETWORK_OFFSET + ARP.operationOffset, 2)} ${operation}`);
+  if (source !== undefined) parts.push(addressMatch(NETWORK_OFFSET + ARP.sourceOffset, 4, source));
+  if (destination !== undefined) parts.push(addressMatch(NETWORK_OFFSET + ARP.destinationOffset, 4, destination));
+  return [parts.join(' ')];
 }
 
 /** Returns a raw payload expression relative to the link-layer header, in bits, such as '@ll,160,16'. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { unique } from '../../collections/lists.ts';
 import type { DirectionState, DropRule } from '../../desired-state/direction-state.ts';
 import type { ExpectedEffect, FrameClass } from '../../desired-state/desired-effect.ts';
 
@@ -6,7 +7,6 @@ import type { ExpectedEffect, FrameClass } from '../../desired-state/desired-eff
  * The kinds of nftables counter that a fault can have in one link direction. `seen` counts the frames that a rule
  * matched, and `hit` counts the frames that it affected.
  */
-
 export type CounterKind = 'cut' | 'seen' | 'hit' | 'dup-seen' | 'dup-hit' | 'impair' | 'join' | 'near';
 
 const COUNTER_PREFIX: Readonly<Record<CounterKind, string>> = {
@@ -58,11 +58,8 @@ export function nearLimitClass(match: FrameClass): FrameClass | undefined {
 }
 
 /** Returns the rules that have a `larger-than` limit, one per fault. */
-export function sizeLimitedRules({
-  drops,
-  duplicates,
-  impairs,
-}: DirectionState): readonly Pick<DropRule, 'fault' | 'match'>[] {
+export function sizeLimitedRules(state: DirectionState): readonly Pick<DropRule, 'fault' | 'match'>[] {
+  const { drops, duplicates, impairs } = state;
   const sized = [...drops, ...duplicates, ...impairs].filter(({ match }) => match.largerThanBytes !== undefined);
   return [...new Map(sized.map((rule) => [rule.fault, rule])).values()];
 }
@@ -70,49 +67,30 @@ export function sizeLimitedRules({
 /** Returns the names in the fault table of each fault's counters. Carrier faults have none. */
 export function listFaultCounters(state: DirectionState, entryDevice: string): readonly FaultCounters[] {
   const nameFor = (kind: CounterKind, fault: string): string => counterName(kind, fault, entryDevice);
-  const counterPairs = (
-    rules: readonly DropRule[],
-    quantity: 'loss' | 'duplicate',
-    kinds: readonly [CounterKind, CounterKind],
+  const countersFor = (
+    faults: readonly string[],
+    quantity: FaultCounters['quantity'],
+    seen: CounterKind,
+    hit: CounterKind | null,
   ): FaultCounters[] =>
-    unique(rules.map(({ fault }) => fault)).map((fault) => ({
-      fault,
-      quantity,
-      seen: nameFor(kinds[0], fault),
-      hit: nameFor(kinds[1], fault),
-    }));
-  const sized = sizeLimitedRules(state).map(({ fault }) => fault);
+    faults.map((fault) => ({ fault, quantity, seen: nameFor(seen, fault), hit: hit && nameFor(hit, fault) }));
+  const faultsOf = (rules: readonly { readonly fault: string }[]): string[] => unique(rules.map(({ fault }) => fault));
+  const sized = faultsOf(sizeLimitedRules(state));
   const counters = [
-    ...state.cut.map((fault): FaultCounters => {
-      const name = nameFor('cut', fault);
-      return { fault, quantity: 'cut', seen: name, hit: name };
-    }),
-    ...counterPairs(state.drops, 'loss', ['seen', 'hit']),
-    ...counterPairs(state.duplicates, 'duplicate', ['dup-seen', 'dup-hit']),
-    ...unique(state.joins.map(({ fault }) => fault)).map((fault): FaultCounters => {
-      const name = nameFor('join', fault);
-      return { fault, quantity: 'joined', seen: name, hit: name };
-    }),
-    ...unique(state.impairs.map(({ fault }) => fault)).map((fault): FaultCounters => ({
-      fault,
-      quantity: 'impair',
-      seen: nameFor('impair', fault),
-      hit: null,
-    })),
+    ...countersFor(state.cut, 'cut', 'cut', 'cut'),
+    ...countersFor(faultsOf(state.drops), 'loss', 'seen', 'hit'),
+    ...countersFor(faultsOf(state.duplicates), 'duplicate', 'dup-seen', 'dup-hit'),
+    ...countersFor(faultsOf(state.joins), 'joined', 'join', 'join'),
+    ...countersFor(faultsOf(state.impairs), 'impair', 'impair', null),
   ];
   return counters.map((each) => (sized.includes(each.fault) ? { ...each, near: nameFor('near', each.fault) } : each));
 }
 
 /** Returns the names of all counters that a state needs. */
 export function stateCounterNames(state: DirectionState, entryDevice: string): readonly string[] {
-  const all = listFaultCounters(state, entryDevice);
-  return unique(all.flatMap(flattenCounterNames));
+  return unique(listFaultCounters(state, entryDevice).flatMap(flattenCounterNames));
 }
 
 export function flattenCounterNames({ seen, hit, near }: FaultCounters): readonly string[] {
   return [seen, hit, near].filter((name) => typeof name === 'string');
-}
-
-function unique(values: readonly string[]): readonly string[] {
-  return [...new Set(values)];
 }

@@ -1,4 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import type { ChainSwitch } from '../../linux/nftables/switch-chains.ts';
 import { neutralState } from '../../desired-state/direction-state.ts';
 import type { LinkDirectionState } from '../../desired-state/steering.ts';
@@ -53,7 +55,11 @@ export class FaultRules {
 
   /** Creates any missing chains for these states, without affecting traffic. */
   warmUp(states: Iterable<LinkDirectionState>): void {
-    this.#createChains([...states].map((state) => ({ state, hooks: hookRules(state, this.#lookUpDevices) })));
+    this.#createChains([...states].map((state) => this.#desiredRules(state)));
+  }
+
+  #desiredRules(state: LinkDirectionState): DesiredRules {
+    return { state, hooks: hookRules(state, this.#lookUpDevices) };
   }
 
   #createChains(desired: readonly DesiredRules[]): void {
@@ -66,10 +72,7 @@ export class FaultRules {
 
   /** Switches from one set of states to another. Unchanged directions are not touched. */
   applyStates(before: StatesByDirection, after: StatesByDirection): void {
-    const changed = changedStates(before, after).map((state) => ({
-      state,
-      hooks: hookRules(state, this.#lookUpDevices),
-    }));
+    const changed = changedStates(before, after).map((state) => this.#desiredRules(state));
     this.#createChains(changed);
     for (const [netns, group] of groupBy(changed, ({ state }) => this.#getNetns(state))) {
       const switches = group.flatMap(({ hooks }) => hooks.flatMap((each) => this.#switchHook(each)));
@@ -113,13 +116,7 @@ export class FaultRules {
   }
 
   #getHookState(name: string): HookState {
-    const hook = this.#hooks.get(name) ?? {
-      chains: new Map<string, string>(),
-      chainCount: 0,
-      activeRules: null,
-    };
-    this.#hooks.set(name, hook);
-    return hook;
+    return getOrCreate(this.#hooks, name, () => ({ chains: new Map(), chainCount: 0, activeRules: null }));
   }
 
   /** Returns a direction's rules as the kernel lists them, one string per rule. */
@@ -153,12 +150,11 @@ function findChainAndMarkUsed({ chains }: HookState, rules: string): string | un
  * effects.
  */
 function changedStates(before: StatesByDirection, after: StatesByDirection): LinkDirectionState[] {
-  const keys = [...new Set([...before.keys(), ...after.keys()])].sort();
+  const keys = unique([...before.keys(), ...after.keys()]).sort();
   return keys.flatMap((key) => {
     const [old, desired] = [before.get(key), after.get(key)];
     if (old !== undefined && desired !== undefined && hasSameRules(old, desired)) return [];
-    const at = desired ?? old;
-    if (at === undefined) return [];
-    return [desired ?? { ...neutralState(at.link, at.direction), steered: [] }];
+    if (desired !== undefined) return [desired];
+    return old === undefined ? [] : [{ ...neutralState(old.link, old.direction), steered: [] }];
   });
 }

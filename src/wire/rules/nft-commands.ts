@@ -5,7 +5,7 @@ import type { DirectionState, DropRule } from '../../desired-state/direction-sta
 import { LINK_NAMESPACE_RULES, type RuleLocation } from './rule-location.ts';
 import { GARP_PRELUDE, GARP_SET, needsGarpPrelude, buildFrameMatches } from './selector.ts';
 import { BAND_MASK, BANDS_MAJOR, markToBand, type LinkDirectionState } from '../../desired-state/steering.ts';
-import type { Direction } from '../../desired-state/desired-effect.ts';
+import type { Direction, FrameClass } from '../../desired-state/desired-effect.ts';
 
 /** The device names that the nftables rules of one link direction use. */
 export interface WireDevices {
@@ -140,6 +140,8 @@ function dropAndMarkRules(state: LinkDirectionState, { ingressDevice, location }
   const hasGarp = matches.some(needsGarpPrelude);
   const drop = DROP_STATEMENT[hook];
   const isMarked = hasGarp || state.duplicates.length > 0 || state.steered.length > 0;
+  const rulesFor = (match: FrameClass, statement: string): readonly string[] =>
+    buildFrameMatches(match, hook).map((matchExpression) => joinParts(matchExpression, statement));
   return [
     // Clear any packet mark that the node has set, so that it is not mistaken for a mark of chaos. The node no longer
     // needs it here.
@@ -148,21 +150,11 @@ function dropAndMarkRules(state: LinkDirectionState, { ingressDevice, location }
     ...state.cut.map((fault) => counterStatement('cut', fault, ingressDevice)),
     ...(state.cut.length > 0 ? [drop] : []),
     ...sizeLimitedRules(state).flatMap(({ fault, match }) =>
-      buildFrameMatches(nearLimitClass(match) ?? match, hook).map((matchExpression) =>
-        joinParts(matchExpression, counterStatement('near', fault, ingressDevice)),
-      ),
+      rulesFor(nearLimitClass(match) ?? match, counterStatement('near', fault, ingressDevice)),
     ),
     ...state.drops.flatMap((rule) => ratioRules(rule, 'drop', ingressDevice, drop, hook)),
-    ...state.impairs.flatMap(({ fault, match }) =>
-      buildFrameMatches(match, hook).map((matchExpression) =>
-        joinParts(matchExpression, counterStatement('impair', fault, ingressDevice)),
-      ),
-    ),
-    ...state.steered.flatMap(({ match, bit }) =>
-      buildFrameMatches(match, hook).map((matchExpression) =>
-        joinParts(matchExpression, `meta mark set meta mark | ${1 << bit}`),
-      ),
-    ),
+    ...state.impairs.flatMap(({ fault, match }) => rulesFor(match, counterStatement('impair', fault, ingressDevice))),
+    ...state.steered.flatMap(({ match, bit }) => rulesFor(match, `meta mark set meta mark | ${1 << bit}`)),
     ...(hook === 'egress' && state.steered.length > 0 ? [SELECT_BAND_STATEMENT] : []),
   ];
 }

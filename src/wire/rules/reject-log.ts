@@ -11,8 +11,7 @@ export const REJECT_SNAP_BYTES = 160;
 
 /** Returns the statement that passes a frame to the worker, which sends the reply. */
 export function rejectLogStatement(replyType: RejectReply, fault: string): string {
-  const size = REJECT_SNAP_BYTES.toString();
-  return `log prefix "${replyType} ${faultHash(fault)}" group ${REJECT_LOG_GROUP.toString()} snaplen ${size}`;
+  return `log prefix "${replyType} ${faultHash(fault)}" group ${REJECT_LOG_GROUP} snaplen ${REJECT_SNAP_BYTES}`;
 }
 
 /** Returns a fault identifier that is short enough for a log prefix. */

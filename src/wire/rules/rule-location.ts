@@ -11,10 +11,6 @@ export interface RuleLocation {
   readonly isOwned: boolean;
 }
 
-export const LINK_NAMESPACE_RULES: RuleLocation = {
-  table: 'faults',
-  hook: 'ingress',
-  isOwned: false,
-};
+export const LINK_NAMESPACE_RULES: RuleLocation = { table: 'faults', hook: 'ingress', isOwned: false };
 /** The location in a node of an existing lab. */
 export const NODE_RULES: RuleLocation = { table: 'chaos', hook: 'egress', isOwned: true };

@@ -1,10 +1,10 @@
-import { isArp } from '../../desired-state/desired-effect.ts';
-import type { FlowClass, FrameClass, ProtocolClass } from '../../desired-state/desired-effect.ts';
+import { isArp, type FlowClass, type FrameClass, type ProtocolClass } from '../../desired-state/desired-effect.ts';
 import {
   doubleTaggedMatches,
   BPDU_DESTINATIONS,
   NOT_DOUBLE_TAGGED_MATCH,
   ISIS_HEADER,
+  NDP_TYPES,
   PVST_DESTINATION,
   DOUBLE_TAGGED_MATCH,
 } from './double-tag.ts';
@@ -14,12 +14,6 @@ const DESTINATION_MAC_CLASSES: readonly (ProtocolClass | undefined)[] = ['broadc
 
 /** The size of a VLAN tag that the kernel has left in the frame. */
 const TAG_BYTES = 4;
-
-/**
- * The ICMPv6 types of neighbor discovery (RFC 4861): router and neighbor solicitations and advertisements, and
- * redirects.
- */
-const NDP_TYPES = '133-137';
 
 /**
  * BFD has a port for each mode: single hop and echo (RFC 5881), micro-BFD on LAG members (RFC 7130), multihop (RFC
@@ -112,24 +106,19 @@ export function buildFrameMatches(match: FrameClass, hook: 'ingress' | 'egress' 
     (match.protocol === undefined || DESTINATION_MAC_CLASSES.includes(match.protocol)) &&
     flow.length + opens.length + doubleTagged.length === 0;
   const isEthernetOnlyWithSize = isEthernetOnly && match.largerThanBytes !== undefined;
+  const doubleTagExclusion = isEthernetOnly && !isEthernetOnlyWithSize ? [] : [NOT_DOUBLE_TAGGED_MATCH];
+  const sourceAndFlow = [...sourceMacMatches, ...flow, ...opens];
+  const sizeWithTag = sizeMatches(TAG_BYTES);
+  const destinationMacMatches = DESTINATION_MAC_CLASSES.includes(match.protocol) ? protocols : [];
   return [
-    ...protocols.map((protocol) => [
-      ...[
-        protocol,
-        ...sourceMacMatches,
-        ...flow,
-        ...opens,
-        ...(isEthernetOnly && !isEthernetOnlyWithSize ? [] : [NOT_DOUBLE_TAGGED_MATCH]),
-      ],
-      ...sizeMatches(0),
-    ]),
+    ...protocols.map((protocol) => [protocol, ...sourceAndFlow, ...doubleTagExclusion, ...sizeMatches(0)]),
     ...(isEthernetOnlyWithSize ? protocols : []).map((protocol) => [
-      ...[protocol, ...sourceMacMatches, DOUBLE_TAGGED_MATCH, ...sizeMatches(TAG_BYTES)],
+      protocol,
+      ...sourceMacMatches,
+      DOUBLE_TAGGED_MATCH,
+      ...sizeWithTag,
     ]),
-    ...doubleTagged.map((tagged) => [
-      ...(DESTINATION_MAC_CLASSES.includes(match.protocol) ? protocols : []),
-      ...[tagged, ...sourceMacMatches, ...sizeMatches(TAG_BYTES)],
-    ]),
+    ...doubleTagged.map((tagged) => [...destinationMacMatches, tagged, ...sourceMacMatches, ...sizeWithTag]),
   ].map((parts) => parts.filter((part) => part !== '').join(' '));
 }
 
@@ -159,21 +148,9 @@ function buildFlowMatches(flow: FlowClass, protocol: ProtocolClass | undefined):
   return [
     ...(source === undefined ? [] : [address('saddr', source)]),
     ...(destination === undefined ? [] : [address('daddr', destination)]),
-    ...(flow.ipProtocol === undefined ? [] : [transportMatch(flow.ipProtocol)]),
+    // The classes tcp, udp and icmp each have exactly one alternative.
+    ...(flow.ipProtocol === undefined ? [] : PROTOCOL_MATCHES[flow.ipProtocol]),
     ...(sourcePort === undefined ? [] : [`${transport} sport ${sourcePort}`]),
     ...(destinationPort === undefined ? [] : [`${transport} dport ${destinationPort}`]),
   ];
-}
-
-function transportMatch(name: 'tcp' | 'udp' | 'icmp'): string {
-  switch (name) {
-    case 'tcp':
-      return 'meta l4proto 6';
-    case 'udp':
-      return 'meta l4proto 17';
-    case 'icmp':
-      return `meta l4proto { 1, 58 } @th,0,8 != ${NDP_TYPES}`;
-    default:
-      return name satisfies never;
-  }
 }

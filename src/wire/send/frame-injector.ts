@@ -1,13 +1,15 @@
+import { unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import { DatagramSender } from '../../linux/socket/datagram-sender.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { openPacketSender } from '../../linux/packet/packet-sender.ts';
-import type { SendRule } from '../../desired-state/direction-state.ts';
+import { faultDirectionKey, type SendRule } from '../../desired-state/direction-state.ts';
 import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import { SEND_FLAGS } from '../stream/stream-state.ts';
 import type { TrafficCounter } from '../meter/traffic-counter.ts';
 import { getEgressEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
-import type { VerificationReport, LinkNamespaceReport } from '../link-namespace.ts';
+import type { FaultFilter, VerificationReport, ReportSink } from '../link-namespace.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 /** At higher rates, frames are sent in groups, so that the thread wakes at most once per interval. */
@@ -46,7 +48,7 @@ export interface FrameInjectorContext {
   readonly wires: WireSet;
   readonly traffic: TrafficCounter;
   readonly now: () => number;
-  readonly report: (report: LinkNamespaceReport) => void;
+  readonly report: ReportSink;
 }
 
 /**
@@ -78,10 +80,10 @@ export class FrameInjector {
    * to that time and stop.
    */
   update(states: ReadonlyMap<string, LinkDirectionState>, boundaryNs: number): void {
-    const desired = new Map<string, { readonly at: WireDirection; readonly rule: SendRule }>();
+    const desired = new Map<string, Pick<FrameSender, 'wireDirection' | 'rule'>>();
     for (const [key, state] of states) {
       const wireDirection = { link: state.link, direction: state.direction };
-      for (const rule of state.sends) desired.set(`${key} ${JSON.stringify(rule)}`, { at: wireDirection, rule });
+      for (const rule of state.sends) desired.set(`${key} ${JSON.stringify(rule)}`, { wireDirection, rule });
     }
     if (desired.size === 0 && this.#senders.length === 0) return;
     // A frame that is due exactly at the boundary belongs to the new state.
@@ -90,10 +92,10 @@ export class FrameInjector {
     const nowNs = this.#context.now();
     // A boundary that is long overdue starts now.
     const startNs = nowNs - boundaryNs > MAX_CATCH_UP_NS ? nowNs : boundaryNs;
-    for (const [key, { at: wireDirection, rule }] of desired) {
+    for (const [key, { wireDirection, rule }] of desired) {
       if (this.#senders.some((sender) => sender.key === key)) continue;
       const frames = rule.frames.map(({ hex, bytes }) => paddedFrame(hex, bytes));
-      const outgoing = new DatagramSender({
+      const datagramSender = new DatagramSender({
         batchSize: Math.min(MAX_BATCH, groupSize(rule)),
         dataBytes: Math.max(...frames.map(({ length }) => length)),
       });
@@ -102,7 +104,7 @@ export class FrameInjector {
         rule,
         key,
         frames,
-        datagramSender: outgoing,
+        datagramSender,
         startNs,
         attemptedCount: 0,
         isAborted: false,
@@ -125,7 +127,7 @@ export class FrameInjector {
   }
 
   #updateDueTime(): void {
-    const due = this.#senders.filter(({ isAborted }) => !isAborted).map((sender) => nextGroupNs(sender));
+    const due = this.#senders.filter(({ isAborted }) => !isAborted).map(nextGroupNs);
     this.dueNs = Math.min(this.#stormPollNs, ...due);
   }
 
@@ -136,7 +138,8 @@ export class FrameInjector {
     const intervalNs = 1e9 / rule.perSecond;
     const due = Math.floor((untilNs - startNs) / intervalNs) + 1;
     const tally = this.#getTally(wireDirection, rule.fault);
-    const fd = this.#socketFor(wireDirection);
+    const { deviceIfindex } = getEgressEnd(this.#context.wires.get(wireDirection.link), wireDirection.direction);
+    const fd = getOrCreate(this.#sockets, deviceIfindex, () => openPacketSender(deviceIfindex));
     const skipped = Math.max(0, due - sender.attemptedCount - Math.ceil(MAX_CATCH_UP_NS / intervalNs));
     sender.attemptedCount += skipped;
     const errnos = new Set<number>();
@@ -155,7 +158,11 @@ export class FrameInjector {
       tally.acceptedCount += accepted;
       if (rule.mostAmplified !== null) this.#context.traffic.sent += count;
     }
-    if ([...errnos].some((errno) => DEVICE_GONE_ERRNOS.has(errno))) this.#closeSocket(wireDirection);
+    if ([...errnos].some((errno) => DEVICE_GONE_ERRNOS.has(errno))) {
+      // The next frame reopens the socket, in case the device was recreated.
+      libc.close(fd);
+      this.#sockets.delete(deviceIfindex);
+    }
   }
 
   #activeStorms(): readonly FrameSender[] {
@@ -186,13 +193,8 @@ export class FrameInjector {
   }
 
   #getTally(wireDirection: WireDirection, fault: string): SendTally {
-    const key = `${wireDirection.link} ${wireDirection.direction} ${fault}`;
-    let tally = this.#tallies.get(key);
-    if (tally === undefined) {
-      tally = { wireDirection, fault, attemptedCount: 0, acceptedCount: 0 };
-      this.#tallies.set(key, tally);
-    }
-    return tally;
+    const key = faultDirectionKey(wireDirection, fault);
+    return getOrCreate(this.#tallies, key, () => ({ wireDirection, fault, attemptedCount: 0, acceptedCount: 0 }));
   }
 
   /** Describes the frames being sent in this direction, or returns ''. */
@@ -200,14 +202,14 @@ export class FrameInjector {
     return this.#senders
       .filter(({ wireDirection }) => wireDirection.link === link && wireDirection.direction === direction)
       .map(({ rule, frames }) => {
-        const sizes = [...new Set(frames.map(({ length }) => length))].join(' and ');
+        const sizes = unique(frames.map(({ length }) => length)).join(' and ');
         return `sends ${Number(rule.perSecond.toPrecision(4))}/s of ${sizes} bytes`;
       })
       .join('; ');
   }
 
   /** Returns, for each selected fault, how many frames it has tried to send and how many the kernel accepted. */
-  getVerificationReports(isSelected: (fault: string, wireDirection: WireDirection) => boolean): VerificationReport[] {
+  getVerificationReports(isSelected: FaultFilter): VerificationReport[] {
     return [...this.#tallies.values()]
       .filter(({ fault, wireDirection }) => isSelected(fault, wireDirection))
       .map(({ wireDirection, fault, attemptedCount, acceptedCount }) => ({
@@ -218,25 +220,6 @@ export class FrameInjector {
         seen: attemptedCount,
         hit: acceptedCount,
       }));
-  }
-
-  #socketFor(wireDirection: WireDirection): number {
-    const { deviceIfindex } = getEgressEnd(this.#context.wires.get(wireDirection.link), wireDirection.direction);
-    let fd = this.#sockets.get(deviceIfindex);
-    if (fd === undefined) {
-      fd = openPacketSender(deviceIfindex);
-      this.#sockets.set(deviceIfindex, fd);
-    }
-    return fd;
-  }
-
-  /** The next frame reopens the socket, in case the device was recreated. */
-  #closeSocket(wireDirection: WireDirection): void {
-    const { deviceIfindex } = getEgressEnd(this.#context.wires.get(wireDirection.link), wireDirection.direction);
-    const fd = this.#sockets.get(deviceIfindex);
-    if (fd === undefined) return;
-    libc.close(fd);
-    this.#sockets.delete(deviceIfindex);
   }
 
   close(): void {

@@ -1,18 +1,21 @@
 import type { RejectReply } from '../../desired-state/desired-effect.ts';
+import {
+  ETHER_TYPE,
+  ETHERNET_HEADER_BYTES,
+  internetChecksum,
+  MIN_ETHERNET_FRAME_BYTES,
+} from '../../fault/wire/frames/ethernet.ts';
 
 /**
  * Builds the reply with which a host, firewall or router rejects a packet. See RFC 9293 3.10.7.1, RFC 792, RFC 1812 and
  * RFC 4443.
  */
 
-const ETHERNET_BYTES = 14;
 const TAG_BYTES = 4;
 const VLAN_ETHER_TYPES: readonly number[] = [0x8100, 0x88a8];
-const ETHER_TYPE = { ipv4: 0x0800, ipv6: 0x86dd } as const;
 const PROTOCOL = { icmp: 1, tcp: 6, icmpv6: 58 } as const;
 const TCP_FLAG = { FIN: 0x01, SYN: 0x02, RST: 0x04, ACK: 0x10 } as const;
 const TTL = 64;
-const MIN_FRAME_BYTES = 60;
 /** How much of the rejected packet an ICMP error quotes. It covers the IP header, the ports and the sequence number. */
 const QUOTED_BYTES = 128;
 
@@ -46,7 +49,8 @@ interface RejectedPacket {
  * @param frame starts at the Ethernet header, and may be truncated after the transport header
  */
 export function buildRejectReply(frame: Buffer, replyType: RejectReply): Buffer | null {
-  if (frame.length < ETHERNET_BYTES || ((frame[0] ?? 1) & 1) === 1) return null;
+  // The lowest bit of the first byte marks a multicast or broadcast destination.
+  if (frame.length < ETHERNET_HEADER_BYTES || ((frame[0] ?? 1) & 1) === 1) return null;
   let typeOffset = 12;
   while (typeOffset + 2 <= frame.length && VLAN_ETHER_TYPES.includes(frame.readUInt16BE(typeOffset))) {
     typeOffset += TAG_BYTES;
@@ -64,7 +68,7 @@ export function buildRejectReply(frame: Buffer, replyType: RejectReply): Buffer 
     ipHeader(packet, payload),
     payload.bytes,
   ]);
-  const padding = Buffer.alloc(Math.max(0, MIN_FRAME_BYTES - reply.length));
+  const padding = Buffer.alloc(Math.max(0, MIN_ETHERNET_FRAME_BYTES - reply.length));
   return Buffer.concat([reply, padding]);
 }
 
@@ -75,28 +79,14 @@ function parsePacket(etherType: number, bytes: Buffer): RejectedPacket | null {
     const [source, destination] = [bytes.subarray(12, 16), bytes.subarray(16, 20)];
     // Skip later fragments, multicast and broadcast destinations, and unspecified sources.
     if (isLaterFragment || (destination[0] ?? 0) >= 224 || source[0] === 0) return null;
-    return {
-      version: 4,
-      protocol: bytes[9] ?? 0,
-      source,
-      destination,
-      bytes,
-      transportOffset,
-      transportBytes: bytes.readUInt16BE(2) - transportOffset,
-    };
+    const transportBytes = bytes.readUInt16BE(2) - transportOffset;
+    return { version: 4, protocol: bytes[9] ?? 0, source, destination, bytes, transportOffset, transportBytes };
   }
   if (etherType !== ETHER_TYPE.ipv6 || bytes.length < 40) return null;
   const [source, destination] = [bytes.subarray(8, 24), bytes.subarray(24, 40)];
   if (destination[0] === 0xff || source.every((byte) => byte === 0)) return null;
-  return {
-    version: 6,
-    protocol: bytes[6] ?? 0,
-    source,
-    destination,
-    bytes,
-    transportOffset: 40,
-    transportBytes: bytes.readUInt16BE(4),
-  };
+  const transportBytes = bytes.readUInt16BE(4);
+  return { version: 6, protocol: bytes[6] ?? 0, source, destination, bytes, transportOffset: 40, transportBytes };
 }
 
 interface ReplyPayload {
@@ -124,7 +114,7 @@ function buildPayload(packet: RejectedPacket, replyType: RejectReply): ReplyPayl
   const message = Buffer.concat([icmpHeader, quoted]);
   const icmpProtocol = version === 4 ? PROTOCOL.icmp : PROTOCOL.icmpv6;
   const pseudo = version === 4 ? Buffer.alloc(0) : pseudoHeader(packet, icmpProtocol, message.length);
-  message.writeUInt16BE(checksum(pseudo, message), 2);
+  message.writeUInt16BE(internetChecksum(pseudo, message), 2);
   return { protocol: icmpProtocol, bytes: message };
 }
 
@@ -146,7 +136,7 @@ function buildTcpReset(packet: RejectedPacket): ReplyPayload {
     segment.writeUInt8(TCP_FLAG.RST | TCP_FLAG.ACK, 13);
   }
   segment.writeUInt8(0x50, 12);
-  segment.writeUInt16BE(checksum(pseudoHeader(packet, PROTOCOL.tcp, 20), segment), 16);
+  segment.writeUInt16BE(internetChecksum(pseudoHeader(packet, PROTOCOL.tcp, 20), segment), 16);
   return { protocol: PROTOCOL.tcp, bytes: segment };
 }
 
@@ -169,7 +159,7 @@ function ipHeader({ version, source, destination }: RejectedPacket, payload: Rep
   header.writeUInt8(TTL, 8);
   header.writeUInt8(protocol, 9);
   const complete = Buffer.concat([header, destination, source]);
-  complete.writeUInt16BE(checksum(complete), 10);
+  complete.writeUInt16BE(internetChecksum(complete), 10);
   return complete;
 }
 
@@ -179,15 +169,4 @@ function pseudoHeader({ source, destination }: RejectedPacket, protocol: number,
   rest.writeUInt32BE(messageBytes, 0);
   rest.writeUInt8(protocol, 7);
   return Buffer.concat([destination, source, rest]);
-}
-
-/** Computes the Internet checksum (RFC 1071). */
-function checksum(...parts: readonly Buffer[]): number {
-  const bytes = Buffer.concat(parts);
-  let sum = 0;
-  for (let offset = 0; offset < bytes.length; offset += 2) {
-    sum += ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);
-  }
-  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
-  return ~sum & 0xffff;
 }

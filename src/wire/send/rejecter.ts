@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import { EPOLL, type Epoll } from '../../linux/syscall/epoll.ts';
 import { NflogSocket } from '../../linux/nftables/nflog-socket.ts';
@@ -10,7 +11,7 @@ import { SEND_FLAGS } from '../stream/stream-state.ts';
 import { getIngressEnd, isDirectWire, getQdiscEnd, type WireEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import { buildRejectReply } from './reject-reply.ts';
-import type { VerificationReport } from '../link-namespace.ts';
+import type { FaultFilter, VerificationReport } from '../link-namespace.ts';
 import type { NetnsHandle } from '../links/netns-handle.ts';
 import { DUPLICATED_MARK } from '../rules/nft-commands.ts';
 import { faultHash, REJECT_SNAP_BYTES, REJECT_LOG_GROUP } from '../rules/reject-log.ts';
@@ -40,7 +41,7 @@ export interface RejecterContext {
 export class Rejecter {
   readonly #context: RejecterContext;
   readonly #nflogSockets = new Map<NetnsHandle, NflogSocket>();
-  readonly #fds = new Map<number, NetnsHandle>();
+  readonly #fds = new Set<number>();
   /** Keyed by direction and fault hash. */
   readonly #tallies = new Map<string, RejectTally>();
   /** Keyed by the sending device. */
@@ -53,16 +54,11 @@ export class Rejecter {
   /** Call this before the rules of these states become active, so that no rejected packet goes without a reply. */
   prepare(states: Iterable<LinkDirectionState>): void {
     for (const { link, direction, drops } of states) {
-      for (const { fault, answer: reply } of drops) {
-        if (reply === undefined) continue;
+      for (const { fault, answer } of drops) {
+        if (answer === undefined) continue;
         const key = `${link} ${direction} ${faultHash(fault)}`;
         if (this.#tallies.has(key)) continue;
-        this.#tallies.set(key, {
-          wireDirection: { link, direction },
-          fault,
-          rejectedCount: 0,
-          repliedCount: 0,
-        });
+        this.#tallies.set(key, { wireDirection: { link, direction }, fault, rejectedCount: 0, repliedCount: 0 });
         this.#listen(getIngressEnd(this.#context.wires.get(link), direction));
       }
     }
@@ -74,7 +70,7 @@ export class Rejecter {
     const openNflogSocket = (): NflogSocket => new NflogSocket(clock, REJECT_LOG_GROUP, REJECT_SNAP_BYTES);
     const nflogSocket = netns.node === null ? openNflogSocket() : inNetns(spec.netnsFd, openNflogSocket);
     this.#nflogSockets.set(netns, nflogSocket);
-    this.#fds.set(nflogSocket.fd, netns);
+    this.#fds.add(nflogSocket.fd);
     epoll.add(nflogSocket.fd, EPOLL.IN);
   }
 
@@ -117,21 +113,18 @@ export class Rejecter {
   #send({ link, direction }: WireDirection, frame: Buffer): boolean {
     const wire = this.#context.wires.get(link);
     const end = getQdiscEnd(wire, oppositeDirection(direction));
-    const key = `${end.device} ${end.deviceIfindex}`;
-    let fd = this.#sockets.get(key);
-    if (fd === undefined) {
-      // In an existing lab, which has no link namespace, the reply is sent from the peer node. Its packet mark bypasses
-      // the faults there.
-      fd = isDirectWire(wire)
+    // In an existing lab, which has no link namespace, the reply is sent from the peer node. Its packet mark bypasses
+    // the faults there.
+    const fd = getOrCreate(this.#sockets, `${end.device} ${end.deviceIfindex}`, () =>
+      isDirectWire(wire)
         ? inNetns(end.spec.netnsFd, () => openPacketSender(end.deviceIfindex, Number(DUPLICATED_MARK)))
-        : openPacketSender(end.deviceIfindex);
-      this.#sockets.set(key, fd);
-    }
+        : openPacketSender(end.deviceIfindex),
+    );
     return libcUnchecked.send(fd, frame, frame.length, SEND_FLAGS) === frame.length;
   }
 
   /** Returns the reject counts so far of the selected faults. */
-  getVerificationReports(isSelected: (fault: string, wireDirection: WireDirection) => boolean): VerificationReport[] {
+  getVerificationReports(isSelected: FaultFilter): VerificationReport[] {
     if (this.#tallies.size === 0) return [];
     this.sendReplies();
     return [...this.#tallies.values()]

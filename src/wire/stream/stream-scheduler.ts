@@ -4,7 +4,7 @@ import { libcUnchecked, lastErrno } from '../../linux/syscall/libc.ts';
 import { StreamReceiver, StreamState, SEND_FLAGS } from './stream-state.ts';
 import type { PacketTracer } from './packet-tracer.ts';
 import { SendChain } from './send-chain.ts';
-import type { StreamSpec, LinkNamespaceOptions, LinkNamespaceReport } from '../link-namespace.ts';
+import type { StreamSpec, LinkNamespaceOptions, ReportSink } from '../link-namespace.ts';
 
 /**
  * How far ahead packets are submitted to io_uring. Starting or stopping a stream waits until the submitted packets are
@@ -26,7 +26,11 @@ export class StreamScheduler {
   readonly #now: () => number;
   readonly #receiver: StreamReceiver;
   readonly #tracer: PacketTracer;
-  readonly #sendChain: SendChain | undefined;
+  /**
+   * The io_uring sender. If it exists, the event loop must wait on it instead of on the epoll instance, which it also
+   * polls. Otherwise packets are sent one by one.
+   */
+  readonly sendChain: SendChain | undefined;
   #streams: readonly StreamState[] = [];
   /** When to call `tick` next. Infinity while waiting for a send chain to finish. */
   nextNs: number = Infinity;
@@ -35,20 +39,12 @@ export class StreamScheduler {
     this.#tracer = tracer;
     this.#now = now;
     this.#receiver = new StreamReceiver(clock);
-    if (options.sendAhead) this.#sendChain = tryCreateSendChain(epoll, originNs);
-  }
-
-  /**
-   * The io_uring sender. If it exists, the event loop must wait on it instead of on the epoll instance, which it also
-   * polls. Otherwise packets are sent one by one.
-   */
-  get sendChain(): SendChain | undefined {
-    return this.#sendChain;
+    if (options.sendAhead) this.sendChain = tryCreateSendChain(epoll, originNs);
   }
 
   /** Returns true if the scheduler has work to do. */
   isDue(nowNs: number): boolean {
-    return this.nextNs <= nowNs || this.#sendChain?.isFinished === true;
+    return this.nextNs <= nowNs || this.sendChain?.isFinished === true;
   }
 
   start(spec: StreamSpec, nowNs: number): void {
@@ -59,18 +55,18 @@ export class StreamScheduler {
   }
 
   /** Stops a stream. Packets already submitted are still sent and reported. */
-  stop(id: string, nowNs: number, report: (report: LinkNamespaceReport) => void): void {
+  stop(id: string, nowNs: number, report: ReportSink): void {
     for (const stream of this.#streams) if (stream.spec.id === id) stream.isStopping = true;
     this.tick(nowNs, report);
   }
 
   /** Sends the due packets, and reads and reports received packets for each stream that is due. */
-  tick(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
-    if (this.#sendChain === undefined) for (const stream of this.#streams) this.#sendDue(stream, nowNs);
-    else if (this.#sendChain.isFinished) this.#sendChain.recordSends(nowNs);
+  tick(nowNs: number, report: ReportSink): void {
+    if (this.sendChain === undefined) for (const stream of this.#streams) this.#sendDue(stream, nowNs);
+    else if (this.sendChain.isFinished) this.sendChain.recordSends(nowNs);
     this.#scheduleNextSend(nowNs);
     for (const stream of this.#streams) {
-      const isFinished = stream.isStopping && this.#sendChain?.includes(stream) !== true;
+      const isFinished = stream.isStopping && this.sendChain?.includes(stream) !== true;
       if (!isFinished && stream.nextDrainNs > nowNs) continue;
       stream.nextDrainNs += stream.spec.drainEveryNs;
       this.#receiveAndReport(stream, report, isFinished);
@@ -81,13 +77,13 @@ export class StreamScheduler {
   /** Plans the next send. A stopping stream stays in a running chain, because submitted packets cannot be recalled. */
   #scheduleNextSend(nowNs: number): void {
     const active = this.#streams.filter(({ isStopping }) => !isStopping);
-    const firstSendNs = Math.min(Infinity, ...active.map(({ nextNs }) => nextNs));
+    const firstSendNs = Math.min(...active.map(({ nextNs }) => nextNs));
     this.nextNs = firstSendNs;
-    if (this.#sendChain === undefined) return;
-    if (this.#sendChain.isRunning) this.nextNs = Infinity;
+    if (this.sendChain === undefined) return;
+    if (this.sendChain.isRunning) this.nextNs = Infinity;
     else if (firstSendNs > nowNs + SEND_AHEAD_NS) this.nextNs = firstSendNs - SEND_AHEAD_NS / 2;
     else {
-      this.#sendChain.submitDuePackets(active, nowNs, firstSendNs + SEND_AHEAD_NS);
+      this.sendChain.submitDuePackets(active, nowNs, firstSendNs + SEND_AHEAD_NS);
       this.nextNs = Infinity;
     }
   }
@@ -108,15 +104,15 @@ export class StreamScheduler {
   }
 
   /** While a chain is running, its sends are unconfirmed, so the report is complete only up to the chain's start. */
-  #receiveAndReport(stream: StreamState, report: (report: LinkNamespaceReport) => void, isLast: boolean): void {
-    const completeToNs = Math.min(this.#now(), this.#sendChain?.completeToNs ?? Infinity);
+  #receiveAndReport(stream: StreamState, report: ReportSink, isLast: boolean): void {
+    const completeToNs = Math.min(this.#now(), this.sendChain?.completeToNs ?? Infinity);
     this.#receiver.receive(stream);
     const trace = this.#tracer.takeTrace(stream.spec.id);
     report({ ...stream.takeReport(completeToNs, isLast), ...(trace && { trace }) });
   }
 
   close(): void {
-    this.#sendChain?.close();
+    this.sendChain?.close();
   }
 }
 

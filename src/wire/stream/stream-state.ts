@@ -96,7 +96,7 @@ export class StreamState {
     this.#sendErrors = [];
     this.#maxLateNs = 0;
     this.#lateSends = 0;
-    const { sequences, times, by: socketIndex } = this.#takeReceived();
+    const { sequences, times, socketIndexes } = this.#takeReceived();
     return {
       type: 'stream',
       id: this.spec.id,
@@ -105,7 +105,7 @@ export class StreamState {
       sendErrors,
       receivedSequence: Uint32Array.from(sequences),
       receivedNs: times,
-      receivedBy: socketIndex,
+      receivedBy: socketIndexes,
       completeToNs,
       maxLateNs,
       lateSends,
@@ -113,18 +113,18 @@ export class StreamState {
     };
   }
 
-  #takeReceived(): { sequences: Float64Array; times: Float64Array; by: Float64Array } {
+  #takeReceived(): { sequences: Float64Array; times: Float64Array; socketIndexes: Float64Array } {
     const sequences = this.#receivedSequence.take();
     const times = this.#receivedTimesNs.take();
-    const socketIndex = this.#receiveSocketIndexes.take();
+    const socketIndexes = this.#receiveSocketIndexes.take();
     const isSendReported = (sequence: number | undefined): boolean => (sequence ?? 0) < this.#reportedSendCount;
-    if (sequences.every(isSendReported)) return { sequences, times, by: socketIndex };
+    if (sequences.every(isSendReported)) return { sequences, times, socketIndexes };
     for (const [k, sequence] of sequences.entries()) {
-      if (!isSendReported(sequence)) this.recordReceived(sequence, times[k] ?? 0, socketIndex[k] ?? 0);
+      if (!isSendReported(sequence)) this.recordReceived(sequence, times[k] ?? 0, socketIndexes[k] ?? 0);
     }
     return {
       sequences: sequences.filter(isSendReported),
-      by: socketIndex.filter((_, k) => isSendReported(sequences[k])),
+      socketIndexes: socketIndexes.filter((_, k) => isSendReported(sequences[k])),
       times: times.filter((_, k) => isSendReported(sequences[k])),
     };
   }
@@ -133,11 +133,7 @@ export class StreamState {
 /** Reads received packets from the sockets of streams. */
 export class StreamReceiver {
   readonly #clock: TimestampConverter;
-  readonly #receiver: DatagramReceiver = new DatagramReceiver({
-    batchSize: BATCH_SIZE,
-    dataBytes: DATA_BYTES,
-    addressBytes: 0,
-  });
+  readonly #receiver = new DatagramReceiver({ batchSize: BATCH_SIZE, dataBytes: DATA_BYTES, addressBytes: 0 });
 
   constructor(clock: TimestampConverter) {
     this.#clock = clock;
