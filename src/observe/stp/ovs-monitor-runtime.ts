@@ -1,5 +1,5 @@
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
-import type { DaemonResponse } from '../clients/daemon-connections.ts';
+import type { DaemonResponse } from '../clients/daemon-session.ts';
 import { findListeningSocket } from '../clients/listening-sockets-runtime.ts';
 import { OvsRpcClient } from './ovs-rpc-runtime.ts';
 import { MONITOR_REQUESTS, OvsTables, type OvsStpStatus } from './ovs-tables.ts';
