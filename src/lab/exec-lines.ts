@@ -137,7 +137,7 @@ function userOption({ topology }: ExecNode): Pick<NodeExecOptions, 'user'> {
 }
 
 /** Groups consecutive lines that can share a process. Every other line forms a group by itself. */
-export function groupExecLines(lines: readonly ExecLine[]): readonly (readonly ExecLine[])[] {
+function groupExecLines(lines: readonly ExecLine[]): readonly (readonly ExecLine[])[] {
   const groups: ExecLine[][] = [];
   for (const line of lines) {
     const last = groups.at(-1);

@@ -2,7 +2,6 @@ import { rmSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Dockerode from 'dockerode';
-import { formatCount } from '../scenario/format-count.ts';
 import type { UndoActionOf } from './undo-action.ts';
 
 /** Matches directories created by chaos, or by containerlab for a chaos lab. */
@@ -66,7 +65,7 @@ export async function removeContainers({ docker: address, label }: UndoActionOf<
   }
   const networks = await docker.listNetworks({ filters });
   for (const { Id } of networks) await nullIfGone(docker.getNetwork(Id).remove());
-  return `${formatCount(removed.size, 'container')} with label ${label} removed`;
+  return `${removed.size} container${removed.size === 1 ? '' : 's'} with label ${label} removed`;
 }
 
 /** Returns the HTTP status of a failed Docker request. */

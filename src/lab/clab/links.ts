@@ -12,7 +12,7 @@ import { parseLinkType, linkTypes } from './shape.ts';
 import { checkStrictly } from './strict-check.ts';
 
 /** The default MTU of links between nodes in containerlab, in bytes. */
-export const DEFAULT_MTU = 9500;
+const DEFAULT_MTU = 9500;
 
 export interface ParsedLinks {
   /** `name` is set if `vars.chaos` gives one. IDs are assigned once all links are known. */

@@ -22,7 +22,7 @@ export type FieldShapes = Readonly<Record<string, ValueShape>>;
 
 export const textList: ValueShape = { list: 'text' };
 export const textMap: ValueShape = { map: 'text' };
-export const anyMap: ValueShape = { map: 'any' };
+const anyMap: ValueShape = { map: 'any' };
 
 const waitFor: ValueShape = { list: { fields: { node: 'text', stage: 'text' } } };
 const stageExec: ValueShape = {

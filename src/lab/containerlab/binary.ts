@@ -27,7 +27,7 @@ export function requireContainerlab(environment: Environment): string {
   const path = findContainerlab(environment);
   if (path !== undefined) return path;
   throw new ChaosError('cannot-run-here', 'containerlab has not been built on this machine', {
-    hint: 'chaos lab containerlab',
+    hint: 'run: chaos lab containerlab',
   });
 }
 

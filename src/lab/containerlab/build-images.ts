@@ -51,6 +51,6 @@ export async function requireImageBuildPrograms(): Promise<void> {
   }
   if (missing.length === 0) return;
   throw new ChaosError('cannot-run-here', 'cannot build images: required programs are missing', {
-    hint: `apt-get install --no-install-recommends ${missing.join(' ')}`,
+    hint: `run: apt-get install --no-install-recommends ${missing.join(' ')}`,
   });
 }

@@ -27,7 +27,7 @@ export interface DockerChoice {
   readonly why: string;
 }
 
-export const DOCKER_LOCATION_LABELS: Readonly<Record<DockerLocationName, string>> = {
+const DOCKER_LOCATION_LABELS: Readonly<Record<DockerLocationName, string>> = {
   host: "the host's Docker",
   own: 'a private Docker in a sandbox on the host kernel',
   guest: 'a private Docker in the embedded kernel',

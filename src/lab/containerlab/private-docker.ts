@@ -113,6 +113,7 @@ async function stopDaemon(daemon: ChildProcess, exited: Promise<void>): Promise<
 function daemonError(problem: string, logPath: string): ChaosError {
   const tail = readLogTail(logPath, 8);
   return new ChaosError('lab-failed', `the sandbox's dockerd ${problem}`, {
-    hint: tail === '' ? 'apt-get install docker.io' : `last lines of its log:\n${tail}`,
+    hint:
+      tail === '' ? 'if Docker is not installed, run: apt-get install docker.io' : `last lines of its log:\n${tail}`,
   });
 }

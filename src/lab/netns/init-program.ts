@@ -47,7 +47,7 @@ const CODE_BY_ARCHITECTURE: Readonly<Partial<Record<NodeJS.Architecture, InitMac
 const PROGRAM_DATA = Buffer.concat([Buffer.from([1]), Buffer.alloc(31), Buffer.from('/proc\0init\0.\0')]);
 
 /** Returns the init program as an ELF executable with one segment (elf(5)). */
-export function buildInitProgram(architecture: NodeJS.Architecture): Buffer {
+function buildInitProgram(architecture: NodeJS.Architecture): Buffer {
   const target = CODE_BY_ARCHITECTURE[architecture];
   if (target === undefined) throw new RangeError(`no node init program is available for ${architecture}`);
   const hex = target.code.replaceAll(/\/\/.*$/gm, '').replaceAll(/\s/g, '');
