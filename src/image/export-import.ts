@@ -82,7 +82,7 @@ export async function writeExportArchive(
 async function copyForArchive(workspace: StoreWorkspace, digest: string): Promise<void> {
   if ((await createPlainCopy(workspace, digest)) !== undefined) return;
   throw new ChaosError('cannot-run-here', `layer ${digest} was modified after it was built`, {
-    hint: 'chaos images build',
+    hint: 'run: chaos images build',
   });
 }
 

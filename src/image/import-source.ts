@@ -46,7 +46,7 @@ export async function createImportCommand(
   }
   const contents = images === 'exported' ? 'images exported by chaos' : images.map((image) => image.name).join(', ');
   throw new ChaosError('usage', `--as needs a single image, but ${path} contains ${contents}`, {
-    hint: `chaos images import ${path}`,
+    hint: `run: chaos images import ${path}`,
   });
 }
 

@@ -51,7 +51,7 @@ export function findStoredImages(names: readonly string[], stored: readonly Stor
     if (found !== undefined) return found;
     const knownNames = stored.flatMap(({ manifest }) => [formatImageName(manifest), manifest.name]);
     throw new ChaosError('not-found', `the image ${name} was not found on this machine`, {
-      hint: didYouMean(name, knownNames) ?? 'chaos images list',
+      hint: didYouMean(name, knownNames) ?? 'run: chaos images list',
     });
   });
 }
@@ -104,7 +104,7 @@ export async function exportImages(path: string, names: readonly string[], optio
   const all = listStoredImages(options.environment);
   const chosen = names.length === 0 ? all : findStoredImages(names, all);
   if (chosen.length === 0) {
-    throw new ChaosError('not-found', 'this machine has no images', { hint: 'chaos images build' });
+    throw new ChaosError('not-found', 'this machine has no images', { hint: 'run: chaos images build' });
   }
   const [store = '', secondStore] = new Set(chosen.map((entry) => entry.store));
   if (secondStore !== undefined) {
@@ -129,7 +129,7 @@ export async function removeImages(names: readonly string[], options: StoreOptio
       'cannot-run-here',
       `cannot remove ${formatImageName(manifest)}: it is in the system-wide cache ${dirname(store)}`,
       {
-        hint: `sudo chaos images remove ${formatImageName(manifest)}`,
+        hint: `run: sudo chaos images remove ${formatImageName(manifest)}`,
       },
     );
   });

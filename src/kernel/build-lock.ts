@@ -23,7 +23,7 @@ export async function lockDirectory(
     if (code !== 0) {
       closeSync(fd);
       throw new ChaosError('cannot-run-here', `cannot lock ${path} (flock exited with code ${code})`, {
-        hint: 'apt-get install util-linux',
+        hint: 'run: apt-get install util-linux',
       });
     }
   }

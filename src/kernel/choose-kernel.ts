@@ -193,7 +193,7 @@ function chooseHost(
 ): KernelChoice {
   if (requested.clock === 'warp')
     throw new ChaosError('usage', 'the host kernel only supports real time', {
-      hint: '--kernel embedded --clock warp',
+      hint: 'use --kernel embedded --clock warp',
     });
   const missing = findMissingHostFeatures(requirements, available.host);
   if (missing.length > 0)

@@ -33,7 +33,9 @@ export async function startEmbeddedSandbox(options: SandboxOptions): Promise<San
   if (kernel === undefined)
     throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', { hint: kernelBuildHint(config) });
   if (options.clock === 'warp' && !kernel.warp)
-    throw new ChaosError('cannot-run-here', `${kernel.path} only supports real time`, { hint: 'chaos kernel build' });
+    throw new ChaosError('cannot-run-here', `${kernel.path} only supports real time`, {
+      hint: 'run: chaos kernel build',
+    });
   const reservation = await reserveCpu();
   const sandbox = await spawnKernel(kernel, options, reservation.cpu).catch((error: unknown) => {
     reservation.release();
@@ -120,7 +122,7 @@ function waitForSpawn(child: ReturnType<typeof spawn>): Promise<number> {
     child.once('error', (cause) =>
       reject(
         new ChaosError('cannot-run-here', 'cannot start setpriv (from util-linux)', {
-          hint: 'apt-get install util-linux',
+          hint: 'run: apt-get install util-linux',
           cause,
         }),
       ),

@@ -30,7 +30,7 @@ const HOST_DOCKER_SCRIPT = `${SETUP_SCRIPT}; exec "$@"`;
 export async function startHostSandbox(options: SandboxOptions): Promise<Sandbox> {
   if (options.clock !== 'real')
     throw new ChaosError('cannot-run-here', 'the host kernel only supports real time', {
-      hint: '--kernel embedded --clock warp',
+      hint: 'use --kernel embedded --clock warp',
     });
   const { module, runDirectory, args } = options;
   const program = module.startsWith('/') ? module : join(distDirectory(), module);

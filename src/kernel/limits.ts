@@ -23,16 +23,16 @@ export const DEFAULT_LAB_SIZE: LabSize = { guestMemoryMb: 2048, memoryMb: 512, p
 
 /** The resources that are still available to this process. Infinity means unlimited. */
 export interface ResourceLimits {
-  /**
-   * The first four fields are from setrlimit(2). They apply per process, except `processes`, which applies per user.
-   * The next two are cgroup limits.
-   */
+  /** RLIMIT_AS, RLIMIT_FSIZE and RLIMIT_NOFILE of setrlimit(2), which apply per process. */
   readonly addressSpaceMb: number;
   readonly fileMb: number;
   readonly openFiles: number;
+  /** RLIMIT_NPROC, which applies per user. */
   readonly processes: number;
+  /** The cgroup's limits. */
   readonly groupProcesses: number;
   readonly groupMemoryMb: number;
+  /** Available memory plus free swap. */
   readonly machineMemoryMb: number;
 }
 

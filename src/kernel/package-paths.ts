@@ -17,7 +17,9 @@ export const packageRoot: string = join(kernelFilesDirectory, '..', '..');
 export function distDirectory(): string {
   const dist = join(packageRoot, 'dist');
   if (!existsSync(dist))
-    throw new ChaosError('cannot-run-here', `chaos is not built: ${dist} does not exist`, { hint: 'npm run build' });
+    throw new ChaosError('cannot-run-here', `chaos is not built: ${dist} does not exist`, {
+      hint: 'run: npm run build',
+    });
   return dist;
 }
 
@@ -28,7 +30,7 @@ export function modulesDirectory(): string {
     if (existsSync(join(modules, 'koffi'))) return modules;
     if (directory === dirname(directory))
       throw new ChaosError('cannot-run-here', 'the package koffi is not installed', {
-        hint: `cd ${packageRoot} && npm ci`,
+        hint: `run: cd ${packageRoot} && npm ci`,
       });
   }
 }

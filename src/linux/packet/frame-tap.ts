@@ -44,7 +44,7 @@ export class FrameTap {
     batchSize: BATCH_SIZE,
     dataBytes: KEY_BYTES,
     addressBytes: SOCKADDR_LL_BYTES,
-    wholeLength: true,
+    reportsOriginalLength: true,
   });
   /** True if the kernel reports frame marks. */
   readonly #hasMarks: boolean;

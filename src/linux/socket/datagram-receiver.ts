@@ -46,7 +46,7 @@ export interface ReceiverSizes {
   readonly dataBytes: number;
   readonly addressBytes: number;
   /** If true, `length` returns the original size of a truncated datagram (MSG_TRUNC). */
-  readonly wholeLength?: boolean;
+  readonly reportsOriginalLength?: boolean;
 }
 
 /** Enough for a timestamp and the auxiliary data of a packet socket. */
@@ -85,13 +85,13 @@ export class DatagramReceiver {
    * `lastErrno()`, which is EAGAIN if the socket is empty.
    */
   receive(fd: number, extraFlags = 0): number {
-    const { batchSize, addressBytes, wholeLength = false } = this.#sizes;
+    const { batchSize, addressBytes, reportsOriginalLength = false } = this.#sizes;
     for (let k = 0; k < batchSize; k++) {
       const header = (k * MMSGHDR.bytes) / 4;
       this.#headerWords[header + MMSGHDR.nameLength / 4] = addressBytes;
       this.#headerWords[header + MMSGHDR.controlLength / 4] = CONTROL_BYTES;
     }
-    const flags = MSG.DONTWAIT + extraFlags + (wholeLength ? MSG.TRUNC : 0);
+    const flags = MSG.DONTWAIT + extraFlags + (reportsOriginalLength ? MSG.TRUNC : 0);
     return libcUnchecked.recvmmsg(fd, this.#buffers.headers, batchSize, flags, null);
   }
 
