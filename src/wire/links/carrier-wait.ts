@@ -1,4 +1,3 @@
-import { endpointName } from '../../lab/topology.ts';
 import type { Wire } from './wire.ts';
 import type { WireSet } from './wire-set.ts';
 
@@ -44,7 +43,7 @@ export class CarrierWait {
         waiter.missingCount = missing.length;
       }
       if (missing.length > 0 && nowNs < waiter.deadlineNs) return true;
-      const names = missing.map(({ spec }) => endpointName(spec));
+      const names = missing.map(({ spec }) => `${spec.node}:${spec.interface}`);
       waiter.onDone(missing.length === 0 ? undefined : `no carrier on ${names.join(', ')}`);
       return false;
     });

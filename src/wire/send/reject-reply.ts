@@ -1,17 +1,14 @@
 import type { RejectReply } from '../../desired-state/desired-effect.ts';
-import {
-  ETHER_TYPE,
-  ETHERNET_HEADER_BYTES,
-  internetChecksum,
-  MIN_ETHERNET_FRAME_BYTES,
-} from '../../fault/wire/frames/ethernet.ts';
 
 /**
  * Builds the reply with which a host, firewall or router rejects a packet. See RFC 9293 3.10.7.1, RFC 792, RFC 1812 and
  * RFC 4443.
  */
 
+const ETHERNET_HEADER_BYTES = 14;
+const MIN_ETHERNET_FRAME_BYTES = 60;
 const TAG_BYTES = 4;
+const ETHER_TYPE = { ipv4: 0x0800, ipv6: 0x86dd } as const;
 const VLAN_ETHER_TYPES: readonly number[] = [0x8100, 0x88a8];
 const PROTOCOL = { icmp: 1, tcp: 6, icmpv6: 58 } as const;
 const TCP_FLAG = { FIN: 0x01, SYN: 0x02, RST: 0x04, ACK: 0x10 } as const;
@@ -169,4 +166,15 @@ function pseudoHeader({ source, destination }: RejectedPacket, protocol: number,
   rest.writeUInt32BE(messageBytes, 0);
   rest.writeUInt8(protocol, 7);
   return Buffer.concat([destination, source, rest]);
+}
+
+/** Computes the Internet checksum (RFC 1071). */
+function internetChecksum(...parts: readonly Buffer[]): number {
+  const bytes = Buffer.concat(parts);
+  let sum = 0;
+  for (let offset = 0; offset < bytes.length; offset += 2) {
+    sum += ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);
+  }
+  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
+  return ~sum & 0xffff;
 }
