@@ -2,7 +2,7 @@ import type { PlannedFault } from '../fault/planned-fault.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import type { Quantity } from '../scenario/quantity.ts';
-import type { BetterDirection } from '../scenario/schema-check.ts';
+import type { BetterDirection, measureForms } from '../scenario/schema-check.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 
 /**
@@ -202,7 +202,7 @@ export interface AllowedExit {
   readonly during?: PlannedWindow;
 }
 
-export type MeasureForm = 'time' | 'count' | 'longest' | 'value' | 'p50' | 'p99' | 'min' | 'max' | 'convergence';
+export type MeasureForm = (typeof measureForms)[number];
 
 /** A metric that is computed from a signal expression over one time window. */
 export interface PlannedMeasure {
