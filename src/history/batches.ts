@@ -1,4 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
+import { getOrCreate } from '../collections/maps.ts';
 import type { NotRun } from './history-data.ts';
 import type { RunEntry } from './run-entry.ts';
 
@@ -28,9 +29,7 @@ type BatchMember = Pick<NotRun, 'scenario' | 'file' | 'variant' | 'seed' | 'invo
 export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly NotRun[] = []): readonly RunBatch[] {
   const commands = new Map<string, { readonly keys: Set<string>; endMs: number }>();
   const addToCommand = (member: BatchMember, endMs: number): void => {
-    const { invokedAt } = member;
-    const command = commands.get(invokedAt) ?? { keys: new Set(), endMs };
-    commands.set(invokedAt, command);
+    const command = getOrCreate(commands, member.invokedAt, () => ({ keys: new Set<string>(), endMs }));
     for (const key of getOverlapKeys(member)) command.keys.add(key);
     command.endMs = Math.max(command.endMs, endMs);
   };
@@ -77,7 +76,7 @@ function getConflictingKey(key: string): string {
 export function groupRunsByBatch(runs: readonly RunEntry[]): readonly (readonly RunEntry[])[] {
   const byCommand = groupBy(runs, ({ invokedAt }) => invokedAt);
   return groupIntoBatches(runs).map(({ commandStartTimes }) =>
-    commandStartTimes.flatMap((at) => byCommand.get(at) ?? []),
+    commandStartTimes.flatMap((invokedAt) => byCommand.get(invokedAt) ?? []),
   );
 }
 

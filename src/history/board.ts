@@ -1,4 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
 import type { PackedHistory, DashboardRun } from './packed-history.ts';
 
 /** The possible states of a dashboard cell, most severe first. A cell takes the most severe state of its runs. */
@@ -25,8 +26,7 @@ export interface DashboardCell {
 }
 
 export function getRunState(run: DashboardRun): DashboardCellState {
-  const isFailing = run.outcome === 'fail' || run.outcome === 'not-clean';
-  return run.differsFrom >= 0 && !isFailing ? 'not-repeatable' : run.outcome;
+  return run.differsFrom >= 0 && !isFailingState(run.outcome) ? 'not-repeatable' : run.outcome;
 }
 
 export function isFailingState(state: DashboardCellState): boolean {
@@ -54,13 +54,7 @@ export function createDashboardCell(
 ): DashboardCell {
   const sorted = runs.toSorted((a, b) => compareBySeverity(getRunState(a), getRunState(b)));
   const states = [...sorted.map(getRunState), ...(notRun.length > 0 ? (['not-run'] as const) : [])];
-  return {
-    row,
-    batch,
-    state: states.sort(compareBySeverity)[0] ?? 'not-run',
-    runs: sorted,
-    notRun,
-  };
+  return { row, batch, state: states.sort(compareBySeverity)[0] ?? 'not-run', runs: sorted, notRun };
 }
 
 /** Returns the cells of each row, oldest first. */
@@ -71,16 +65,14 @@ export function buildDashboardGrid(
   const toKey = (row: number, batch: number): string => `${batch} ${row}`;
   const runsByKey = groupBy(runs, ({ row, batch }) => toKey(row, batch));
   const notRunByKey = groupBy(notRun, ([row, batch]) => toKey(row, batch));
-  const cells = [...new Set([...runsByKey.keys(), ...notRunByKey.keys()])].map((key): DashboardCell => {
+  const cells = unique([...runsByKey.keys(), ...notRunByKey.keys()]).map((key): DashboardCell => {
     const [batch = -1, row = -1] = key.split(' ').map(Number);
     const lastRunBySeed = new Map((runsByKey.get(key) ?? []).map((run) => [run.seed, run]));
     const reasons = (notRunByKey.get(key) ?? []).map(([, , reason]) => texts[reason] ?? '');
     return createDashboardCell(row, batch, [...lastRunBySeed.values()], reasons);
   });
-  return groupBy(
-    cells.sort((a, b) => a.batch - b.batch),
-    ({ row }) => row,
-  );
+  cells.sort((a, b) => a.batch - b.batch);
+  return groupBy(cells, ({ row }) => row);
 }
 
 /**

@@ -4,10 +4,10 @@ import { createFixedShuffle } from './shuffle.ts';
 /** The minimum number of consecutive values that form a level. A shorter deviation counts as noise. */
 const MIN_LEVEL_LENGTH = 3;
 /**
- * The significance level of the test for a single cut, and of the test for an inner segment (`stretch`). With ten
- * batches, a single cut cannot reach a p-value below about 0.01.
+ * The significance level of the test for a single cut, and of the test for an inner segment. With ten batches, a single
+ * cut cannot reach a p-value below about 0.01.
  */
-const FALSE_POSITIVE_RATES = { cut: 0.02, stretch: 0.01 } as const;
+const FALSE_POSITIVE_RATES = { cut: 0.02, segment: 0.01 } as const;
 const PERMUTATION_COUNT = 299;
 /** Values that are farther from the median than this many median absolute deviations are clamped. */
 const OUTLIER_LIMIT = 4;
@@ -24,7 +24,7 @@ export function findChangePoints(values: readonly number[]): readonly number[] {
   const centered = normalizeRobustly(values);
   const cuts =
     findSignificantCuts(centered, findBestCut, FALSE_POSITIVE_RATES.cut) ??
-    findSignificantCuts(centered, findBestSegment, FALSE_POSITIVE_RATES.stretch) ??
+    findSignificantCuts(centered, findBestSegment, FALSE_POSITIVE_RATES.segment) ??
     [];
   const boundaries = [0, ...cuts, values.length];
   return boundaries.slice(1).flatMap((to, i) => {
@@ -89,13 +89,13 @@ function findSignificantCuts(
 
 function findBestCut(centered: Float64Array): BestSplit {
   const n = centered.length;
-  let [sum, distance, at] = [0, 0, 0];
+  let [sum, distance, bestCut] = [0, 0, 0];
   for (let cut = 1; cut < n; cut++) {
     sum += centered[cut - 1] ?? NaN;
     const score = (sum * sum) / (cut * (n - cut));
-    if (score > distance) [distance, at] = [score, cut];
+    if (score > distance) [distance, bestCut] = [score, cut];
   }
-  return { distance, cuts: [at] };
+  return { distance, cuts: [bestCut] };
 }
 
 /** Finds an inner segment that differs from the values around it, which a single cut would miss. */

@@ -1,5 +1,6 @@
 import { max, mean, min } from 'simple-statistics';
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
+import { sum } from '../collections/lists.ts';
 import { chernoffBound, fisherPValue, computeMinPValue } from './p-value.ts';
 import { createFixedRandom } from './shuffle.ts';
 
@@ -19,9 +20,9 @@ const CONFIDENCE = 0.95;
  * at least as extreme as the observed difference.
  */
 const PERMUTATION_STAGES = [
-  { draws: 999, enough: 10 },
-  { draws: 9_999, enough: 1 },
-  { draws: 99_999, enough: 0 },
+  { totalDraws: 999, stopAtExtremeCount: 10 },
+  { totalDraws: 9_999, stopAtExtremeCount: 1 },
+  { totalDraws: 99_999, stopAtExtremeCount: 0 },
 ];
 /**
  * Limits the total work for large samples. Their small p-values come from the Chernoff bound instead of from more
@@ -46,7 +47,7 @@ export function compareMeans(from: readonly number[], to: readonly number[]): Me
   const shifts: number[] = [];
   let [below, above, unchanged] = [0, 0, 0];
   const countExtreme = (): number => Math.min(below, above) + unchanged;
-  for (const { draws: totalDraws, enough: stopAtExtremeCount } of PERMUTATION_STAGES) {
+  for (const { totalDraws, stopAtExtremeCount } of PERMUTATION_STAGES) {
     if (shifts.length > 0 && totalDraws * to.length > MAX_DRAWN_VALUES) break;
     while (shifts.length + unchanged < totalDraws) {
       const shift = permute();
@@ -87,7 +88,7 @@ function createPermuter(from: readonly number[], to: readonly number[]): () => n
   const order = Int32Array.from(values, (_, i) => i);
   const size = to.length;
   const epsilon = 1e-12 * values.reduce((largest, value) => Math.max(largest, Math.abs(value)), 0);
-  const total = to.reduce((sum, value) => sum + value, 0);
+  const total = sum(to);
   return () => {
     let [permutedSum, swapped] = [0, 0];
     for (let i = 0; i < size; i++) {

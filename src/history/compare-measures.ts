@@ -9,25 +9,21 @@ import { isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
  * `testSignificance` evaluates the differences afterward.
  */
 export function compareMeasures(before: readonly RunEntry[], after: readonly RunEntry[]): readonly ComparedMeasure[] {
-  const [earlier, later] = [before, after].map((runs) => groupMeasuresByName(runs.filter(isConclusive)));
+  const earlier = groupMeasuresByName(before.filter(isConclusive));
+  const later = groupMeasuresByName(after.filter(isConclusive));
   // Put the newest run first, so that its unit and its preferred direction are used.
   const all = groupMeasuresByName([...before, ...after].reverse());
   return [...all].map(([name, measures]) => {
-    const [earlierValues = [], laterValues = []] = [earlier, later].map((side) =>
-      (side?.get(name) ?? []).flatMap((measure) => getComparableValue(measure) ?? []),
-    );
-    const isComparable = earlierValues.length > 0 && laterValues.length > 0;
+    const samples = toMeasureSamples(earlier.get(name), later.get(name));
+    const isComparable = samples.before.length > 0 && samples.after.length > 0;
     const isConvergence = measures.some(({ status }) => status === 'no-change');
     return {
       name,
-      before: earlierValues,
-      after: laterValues,
+      ...samples,
       judged: 'unknown',
       unit: measures.find(({ unit }) => unit !== '')?.unit ?? (isConvergence ? 's' : ''),
       better: measures[0]?.better ?? null,
-      difference: isComparable
-        ? compareMeans(...toNumericSamples({ before: earlierValues, after: laterValues }))
-        : null,
+      difference: isComparable ? compareMeans(...toNumericSamples(samples)) : null,
     };
   });
 }
@@ -49,6 +45,15 @@ export function getComparableValue({ value, status }: EntryMeasure): ComparedVal
 }
 
 type MeasureSamples = Pick<ComparedMeasure, 'before' | 'after'>;
+
+/** Collects the exact values of one measure in the earlier and in the later runs. */
+export function toMeasureSamples(
+  before: readonly EntryMeasure[] = [],
+  after: readonly EntryMeasure[] = [],
+): MeasureSamples {
+  const toValues = (measure: EntryMeasure): ComparedValue | [] => getComparableValue(measure) ?? [];
+  return { before: before.flatMap(toValues), after: after.flatMap(toValues) };
+}
 
 /** Returns true if the values can be ordered. `true` is higher than `false`. */
 export function isOrdered({ before, after }: MeasureSamples): boolean {

@@ -18,10 +18,8 @@ export interface CompareOptions {
 /** Compares two sets of runs, scenario by scenario. Both are ordered oldest first. */
 export function compareRuns(before: RunEntries, after: RunEntries, { tolerance }: CompareOptions): RunComparison {
   const applyCheckRenames = createCheckRenamer([...before, ...after]);
-  const [earlierGroups, laterGroups] = [
-    groupRunsByScenario(before.map(applyCheckRenames)),
-    groupRunsByScenario(after.map(applyCheckRenames)),
-  ];
+  const earlierGroups = groupRunsByScenario(before.map(applyCheckRenames));
+  const laterGroups = groupRunsByScenario(after.map(applyCheckRenames));
   const findOnlyIn = (groups: typeof earlierGroups, others: typeof earlierGroups): ScenarioName[] =>
     [...groups].flatMap(([key, [run]]) => {
       if (run === undefined || others.has(key)) return [];
@@ -57,6 +55,7 @@ function compareScenario(before: RunEntries, after: RunEntries, tolerance: numbe
   const [earlier, later] = [deduplicateRuns(before), deduplicateRuns(after)];
   const earlierResultKeys = new Set(earlier.map(getResultKey));
   const laterRuns = new Set(after);
+  const comparableEarlier = excludeRedefinedMeasures(earlier, later);
   return {
     scenario: first?.scenario ?? '',
     variant: first?.variant ?? [],
@@ -67,8 +66,8 @@ function compareScenario(before: RunEntries, after: RunEntries, tolerance: numbe
     unrepeatable: [...findUnrepeatableRuns([...before, ...after])]
       .filter(([run]) => laterRuns.has(run))
       .map(([run, other]) => ({ before: other.directory, after: run.directory })),
-    checks: compareChecks(excludeRedefinedMeasures(earlier, later), later),
-    measures: compareMeasures(excludeRedefinedMeasures(earlier, later), later),
+    checks: compareChecks(comparableEarlier, later),
+    measures: compareMeasures(comparableEarlier, later),
     missing: findMissingEvidence(before, after, tolerance),
   };
 }
@@ -97,9 +96,7 @@ function deduplicateRuns(runs: RunEntries): RunEntries {
 function summarizeSide(runs: RunEntries): ComparedRuns {
   const counts = groupBy(runs, ({ outcome }) => outcome);
   return {
-    runs: runs.map(({ id, directory, report, seed, outcome }) => {
-      return { id, directory, report, seed, outcome };
-    }),
+    runs: runs.map(({ id, directory, report, seed, outcome }) => ({ id, directory, report, seed, outcome })),
     outcomes: Object.fromEntries([...counts].map(([outcome, group]) => [outcome, group.length])),
     proofs: runs.filter(isConclusive).length,
   };

@@ -1,17 +1,21 @@
 import { mean } from 'simple-statistics';
 import { formatCount, formatList, formatPercent } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
+import { sumBy } from '../collections/lists.ts';
 import { formatMeasure } from '../report/format-values.ts';
 import { isOrdered, toAbsoluteTolerance } from './compare-measures.ts';
 import {
   formatScenarioName,
   type CheckCount,
   type ComparedCheck,
+  type ComparedItem,
   type ComparedMeasure,
   type ComparedRuns,
+  type ComparedScenario,
+  type ComparedValue,
+  type RenamedCheck,
+  type RunComparison,
 } from './comparison.ts';
-import type { ComparedScenario, RunComparison, ComparedItem, ComparedValue } from './comparison.ts';
-import type { RenamedCheck } from './comparison.ts';
 
 /** Comparison text that the terminal and the HTML page share. */
 
@@ -38,9 +42,7 @@ export const RESULT_LABELS: Readonly<Record<string, string>> = {
 
 /** Returns, for example, '10 runs: 8 passed, 2 failed'. */
 export function formatComparedRuns({ runs, outcomes }: ComparedRuns): string {
-  const counts = Object.entries(outcomes).map(([outcome, count]) => {
-    return `${count} ${RESULT_LABELS[outcome] ?? outcome}`;
-  });
+  const counts = Object.entries(outcomes).map(([outcome, count]) => `${count} ${RESULT_LABELS[outcome] ?? outcome}`);
   return `${formatCount(runs.length, 'run')}: ${counts.join(', ')}`;
 }
 
@@ -80,9 +82,7 @@ export function formatConfidenceInterval(measure: ComparedMeasure): string {
 
 export function formatDifferenceWithInterval(measure: ComparedMeasure): string {
   const interval = formatConfidenceInterval(measure);
-  return interval === ''
-    ? formatSignedDifference(measure)
-    : `${formatSignedDifference(measure)}; 95 % confidence interval ${interval}`;
+  return formatSignedDifference(measure) + (interval === '' ? '' : `; 95 % confidence interval ${interval}`);
 }
 
 function isNumeric({ before, after }: ComparedMeasure): boolean {
@@ -126,30 +126,19 @@ export function classifyMeasureChange(measure: ComparedMeasure, tolerance: numbe
  * Returns the direction of a check's change. A check that always passed and now fails is worse, without a significance
  * test.
  */
-export function classifyCheckChange({
-  before,
-  after,
-  judged: significance,
-  difference,
-}: ComparedCheck): ChangeDirection | undefined {
-  const failures = [before, after].map(({ failed, known }) => failed + known);
-  const [failuresBefore = 0, failuresAfter = 0] = failures;
+export function classifyCheckChange({ before, after, judged, difference }: ComparedCheck): ChangeDirection | undefined {
+  const failuresBefore = before.failed + before.known;
+  const failuresAfter = after.failed + after.known;
   if (before.held > 0 && failuresBefore === 0 && failuresAfter > 0) return 'worse';
   if (before.held === 0 && failuresBefore > 0 && failuresAfter === 0 && after.held > 0) return 'better';
-  if (significance !== 'moved') return undefined;
+  if (judged !== 'moved') return undefined;
   return (difference?.difference ?? 0) > 0 ? 'worse' : 'better';
 }
 
 /** The checks and measures of a scenario, grouped by how they changed. Regressions come first. */
 export interface ClassifiedResults {
-  readonly checks: readonly {
-    readonly check: ComparedCheck;
-    readonly direction: ChangeDirection;
-  }[];
-  readonly measures: readonly {
-    readonly measure: ComparedMeasure;
-    readonly direction: ChangeDirection;
-  }[];
+  readonly checks: readonly { readonly check: ComparedCheck; readonly direction: ChangeDirection }[];
+  readonly measures: readonly { readonly measure: ComparedMeasure; readonly direction: ChangeDirection }[];
   /** Measures whose means differ, but with too few runs to rule out chance. */
   readonly possiblyChangedMeasures: readonly ComparedMeasure[];
   /** Checks that fail more often, but not significantly. */
@@ -158,6 +147,7 @@ export interface ClassifiedResults {
   /** The number of results that show no change, but have too few runs for a significance test. */
   readonly tooFewRunsCount: number;
   readonly notSignificantCount: number;
+  /** The number of results that have no value on one side. */
   readonly unknown: number;
 }
 
@@ -196,6 +186,10 @@ export function classifyResults(scenario: ComparedScenario, tolerance: number): 
     notSignificantCount: count(['open']),
     unknown: count(['unknown']),
   };
+}
+
+export function countRegressions({ checks, measures }: ClassifiedResults): number {
+  return [...checks, ...measures].filter(({ direction }) => direction === 'worse').length;
 }
 
 export function hasNothingToReport(scenario: ComparedScenario, classified: ClassifiedResults): boolean {
@@ -238,9 +232,9 @@ function formatChangeCounts({ scenarios, tolerance }: RunComparison): string {
     const noun = direction === 'moved' && count < directions.length ? 'other change' : CHANGE_NOUNS[direction];
     return count === 0 ? [] : [formatCount(count, noun)];
   });
-  const possibleChangeCount = classified.reduce(
-    (sum, item) => sum + item.possiblyChangedMeasures.length + item.possiblyWorseChecks.length,
-    0,
+  const possibleChangeCount = sumBy(
+    classified,
+    (item) => item.possiblyChangedMeasures.length + item.possiblyWorseChecks.length,
   );
   const scenarioCount = formatCount(scenarios.length, 'scenario');
   if (counts.length > 0) return `${formatList(counts)} in ${scenarioCount}`;

@@ -1,5 +1,6 @@
 import { replaceControlCharacters } from '../errors/chaos-error.ts';
 import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
 import { createDashboardCell, type DashboardCell } from './board.ts';
 import type { LatestResults } from './latest-results.ts';
 import { groupIntoBatches } from './batches.ts';
@@ -29,7 +30,7 @@ export function buildDashboardData(data: HistoryData, latest: LatestResults): Da
   const indexes = new Map(runs.map((run, i) => [run, i]));
   const toIndexes = (selected: readonly RunEntry[]): number[] => selected.flatMap((run) => indexes.get(run) ?? []);
 
-  const rows = new Map(packed.rows.map((row, i) => [JSON.stringify([row.scenario, row.variant]), i])); // prettier-ignore
+  const rows = new Map(packed.rows.map((row, i) => [JSON.stringify([row.scenario, row.variant]), i]));
   const batches = groupIntoBatches(runs, data.notRun);
   const notRun = latest.notRun.map(({ scenario, variant, invokedAt, reason }): PackedNotRun => {
     const row = rows.get(JSON.stringify([replaceControlCharacters(scenario), variant.map(replaceControlCharacters)]));
@@ -70,9 +71,9 @@ export function getLatestCells(
   );
   const notRun = groupBy(latest.notRun, ([row]) => row);
   return new Map(
-    [...new Set([...runsByRow.keys(), ...notRun.keys()])].map((row) => {
+    unique([...runsByRow.keys(), ...notRun.keys()]).map((row) => {
       const [rowRuns, rowNotRun] = [runsByRow.get(row) ?? [], notRun.get(row) ?? []];
-      const batch = Math.max(...rowRuns.map((run) => run.batch), ...rowNotRun.map(([, at]) => at));
+      const batch = Math.max(...rowRuns.map((run) => run.batch), ...rowNotRun.map(([, notRunBatch]) => notRunBatch));
       const reasons = rowNotRun.map(([, , reason]) => texts[reason] ?? '');
       return [row, createDashboardCell(row, batch, rowRuns, reasons)];
     }),

@@ -13,8 +13,8 @@ import type { RunEntry } from './run-entry.ts';
 export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): string {
   const title = `chaos: ${formatCount(data.runs.length, 'run')}`;
   const latest = selectLatestResults(data);
-  const plain = renderNoscriptList(data, latest, title);
-  return renderHtmlPage({ title, data: buildDashboardData(data, latest), noscriptHtml: plain }, assets);
+  const noscriptHtml = renderNoscriptList(data, latest, title);
+  return renderHtmlPage({ title, data: buildDashboardData(data, latest), noscriptHtml }, assets);
 }
 
 /**

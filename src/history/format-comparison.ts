@@ -9,6 +9,7 @@ import {
   type SignificanceResult,
 } from './comparison.ts';
 import {
+  countRegressions,
   formatSignedDifference,
   formatCheckChange,
   formatComparisonHeadline,
@@ -37,13 +38,9 @@ export function renderComparisonText(
 ): string {
   const comparison = sanitizeStrings(rawComparison);
   const { scenarios, onlyBefore, onlyAfter, tolerance, absent = [], renamed = [] } = comparison;
-  const all = scenarios.map((scenario) => ({
-    scenario,
-    classified: classifyResults(scenario, tolerance),
-  }));
+  const all = scenarios.map((scenario) => ({ scenario, classified: classifyResults(scenario, tolerance) }));
   const shown = all.filter(({ scenario, classified }) => isVerbose || !hasNothingToReport(scenario, classified));
-  const hasRegression = ({ classified }: (typeof all)[number]): boolean =>
-    [...classified.checks, ...classified.measures].some(({ direction }) => direction === 'worse');
+  const hasRegression = ({ classified }: (typeof all)[number]): boolean => countRegressions(classified) > 0;
   const blocks = [...shown.filter(hasRegression), ...shown.filter((each) => !hasRegression(each))].map((each) =>
     formatScenarioLines(each.scenario, each.classified, { tolerance, isVerbose }),
   );
@@ -77,10 +74,10 @@ function formatScenarioLines(
   const unchangedSummary = formatUnchangedCounts(classified, options.tolerance);
   return [
     formatScenarioName(scenario),
-    ...formatIndentedRows([
-      ['before:', formatComparedRuns(before)],
-      ['after:', formatComparedRuns(after)],
-      ['changed:', formatChangedInputs(scenario)],
+    ...alignColumns([
+      ['  before:', formatComparedRuns(before)],
+      ['  after:', formatComparedRuns(after)],
+      ['  changed:', formatChangedInputs(scenario)],
     ]),
     ...(unrepeatable.length > 0 ? [`  ! ${formatUnrepeatable(unrepeatable.length)}`] : []),
     ...scenario.missing.map(({ what, why }) => `  ? ${what}: ${why}`),
@@ -100,10 +97,6 @@ const DIRECTION_SYMBOLS: Readonly<Record<ChangeDirection, string>> = {
   better: '✓',
   moved: '~',
 };
-
-function formatIndentedRows(rows: readonly (readonly [string, string])[]): readonly string[] {
-  return alignColumns(rows, ['left']).map((line) => `  ${line}`);
-}
 
 export function formatChangedInputs({ changed, inputs, repeated, after }: ComparedScenario): string {
   const parts = [...formatInputChanges(changed, inputs)];
@@ -133,36 +126,29 @@ function formatMeasureLines(
   const differing = isVerbose
     ? []
     : classified.possiblyChangedMeasures.map((measure) => formatMeasureCells('?', measure));
-  return [
-    ...(rows.length === 0
-      ? []
-      : renderTable([[...TABLE_HEADER, isVerbose ? 'result / 95 % confidence' : '95 % confidence'], ...rows])),
-    ...(differing.length === 0
-      ? []
-      : [
-          '  these values differ, but more runs are needed to rule out chance',
-          ...renderTable([TABLE_HEADER, ...differing]),
-        ]),
-    ...(classified.possiblyChangedMeasures.length === 0
-      ? []
-      : [`  ${formatSeedsNeeded(...classified.possiblyChangedMeasures)}`]),
-  ];
+  const lastColumn = isVerbose ? 'result / 95 % confidence' : '95 % confidence';
+  const lines = rows.length === 0 ? [] : renderTable([[...TABLE_HEADER, lastColumn], ...rows]);
+  if (differing.length > 0) {
+    lines.push(
+      '  these values differ, but more runs are needed to rule out chance',
+      ...renderTable([TABLE_HEADER, ...differing]),
+    );
+  }
+  if (classified.possiblyChangedMeasures.length > 0) {
+    lines.push(`  ${formatSeedsNeeded(...classified.possiblyChangedMeasures)}`);
+  }
+  return lines;
 }
 
 /**
  * Renders the measure table. If it is too wide, drops the "change" column, which the reader can derive from the
  * "before" and "after" columns.
  */
-function renderTable(rows: readonly (readonly string[])[]): readonly string[] {
-  const all = alignColumns(rows, ['left', 'right']);
-  const fits = all.every((line) => line.length + 2 <= TERMINAL_WIDTH);
-  const lines = fits
-    ? all
-    : alignColumns(
-        rows.map((row) => row.toSpliced(3, 1)),
-        ['left', 'right'],
-      );
-  return lines.map((line) => `  ${line}`);
+function renderTable(rows: readonly (readonly string[])[]): string[] {
+  const render = (table: typeof rows): string[] => alignColumns(table, ['left', 'right']).map((line) => `  ${line}`);
+  const lines = render(rows);
+  if (lines.every((line) => line.length <= TERMINAL_WIDTH)) return lines;
+  return render(rows.map((row) => row.toSpliced(TABLE_HEADER.indexOf('change'), 1)));
 }
 
 const TABLE_HEADER = ['  measure', 'before', 'after', 'change'];

@@ -41,15 +41,11 @@ export function renderGateText(rawGate: GateResult): string {
     findings.flatMap((finding) => [`${mark} ${formatSubject(finding)}`, `    ${finding.why}`]);
   const formatAcceptedSection = (title: string, findings: readonly GateFinding[]): string[] =>
     findings.length === 0 ? [] : [title, ...formatFindings('~', findings)];
+  const unknownTitle = `${formatCount(unknown.length, 'more result is', 'more results are')} unknown:`;
   const blocks = [
     [`${HEADLINES[outcome]}${outcome === 'nothing-worse' ? formatAcceptedFailures(gate) : ''}`],
     formatFindings('✗', worse),
-    outcome === 'worse' && unknown.length > 0
-      ? [
-          `${formatCount(unknown.length, 'more result')} ${unknown.length === 1 ? 'is' : 'are'} unknown:`,
-          ...formatFindings('?', unknown),
-        ]
-      : formatFindings('?', unknown),
+    [...(outcome === 'worse' && unknown.length > 0 ? [unknownTitle] : []), ...formatFindings('?', unknown)],
     formatAcceptedSection('still failing, as in the baseline:', stillFailing),
     formatAcceptedSection('expected failures, which never fail the gate:', expectedFailures),
     formatRenameLines(renamed),

@@ -51,10 +51,7 @@ export function findMeasureObjection(measure: ComparedMeasure, tolerance: number
   const newValues = new Set(after.filter((value) => typeof value === 'string' && !before.includes(value)));
   if (newValues.size > 0) {
     const values = formatList([...newValues].map((value) => `'${value}'`));
-    return {
-      kind: 'suspect',
-      why: `the baseline never had the value ${values}. ${TEXT_VALUE_HINT}`,
-    };
+    return { kind: 'suspect', why: `the baseline never had the value ${values}. ${TEXT_VALUE_HINT}` };
   }
   if (judged === 'steady') return undefined;
   const hasDirection = better !== null && isOrdered(measure);
@@ -67,10 +64,7 @@ export function findMeasureObjection(measure: ComparedMeasure, tolerance: number
   if (toRegression(difference.difference) > allowedChange) {
     if (!hasDirection) {
       const hint = isOrdered(measure) ? DIRECTION_HINT : TEXT_VALUE_HINT;
-      return {
-        kind: 'suspect',
-        why: `${change}, and chaos cannot tell whether this is better or worse. ${hint}`,
-      };
+      return { kind: 'suspect', why: `${change}, and chaos cannot tell whether this is better or worse. ${hint}` };
     }
     if (judged === 'moved') return { kind: 'worse', why: change };
     const why = `${change}: too few runs to rule out chance; ${formatSeedsNeeded(measure)}`;

@@ -1,5 +1,6 @@
 import { formatCount } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
 import { compareRuns, groupRunsByScenario, type CompareOptions } from './compare.ts';
 import { formatCheckChange } from './comparison-summary.ts';
 import { formatScenarioName, type CheckCount, type RunComparison, type RenamedCheck } from './comparison.ts';
@@ -98,11 +99,7 @@ function selectChecks({ scenarios }: RunComparison, predicate: (after: CheckCoun
   return scenarios.flatMap((compared) =>
     compared.checks
       .filter(({ after }) => predicate(after))
-      .map((check) => ({
-        scenario: formatScenarioName(compared),
-        what: check.name,
-        why: formatCheckChange(check),
-      })),
+      .map((check) => ({ scenario: formatScenarioName(compared), what: check.name, why: formatCheckChange(check) })),
   );
 }
 
@@ -182,10 +179,7 @@ function findRecentObjections(
   if (before.length + after.length === all.length) return [];
   return findObjections(compareRuns(before, after, options))
     .filter(({ kind }) => kind !== 'imprecise')
-    .map((finding) => ({
-      ...finding,
-      why: `compared with the newest batch of the baseline: ${finding.why}`,
-    }));
+    .map((finding) => ({ ...finding, why: `compared with the newest batch of the baseline: ${finding.why}` }));
 }
 
 function findLastingObjections(
@@ -205,16 +199,13 @@ function findLastingObjections(
 
 /** Returns the runs that were requested but left no result to compare. */
 export function findAbsentRuns(baseline: RunSet, candidate: RunSet): readonly GateFinding[] {
-  const unreadable = new Set([...candidate.unreadable, ...baseline.unreadable]);
+  const unreadable = unique([...candidate.unreadable, ...baseline.unreadable]);
   return [
-    ...[...unreadable].map((why) => ({ scenario: '', what: 'history', why })),
+    ...unreadable.map((why) => ({ scenario: '', what: 'history', why })),
     ...[...groupBy(candidate.notRun, formatScenarioName)].map(([scenario, group]) => {
-      const count = group.length > 1 ? formatCount(group.length, 'run') : 'the scenario';
-      return {
-        scenario,
-        what: 'scenario',
-        why: `${count} could not ${group.length > 1 ? 'start' : 'run'}: ${group[0]?.reason ?? ''}`,
-      };
+      const problem =
+        group.length > 1 ? `${formatCount(group.length, 'run')} could not start` : 'the scenario could not run';
+      return { scenario, what: 'scenario', why: `${problem}: ${group[0]?.reason ?? ''}` };
     }),
   ];
 }
@@ -242,12 +233,9 @@ function findUnmatchedScenarios(
   const runs = groupRunsByScenario(candidate.runs);
   for (const name of onlyAfter) {
     const group = runs.get(getVariantKey(name)) ?? [];
-    findings.push(
-      ...findNewScenarioProblems(group, baseline.notRun).map((problem) => ({
-        scenario: formatScenarioName(name),
-        ...problem,
-      })),
-    );
+    for (const problem of findNewScenarioProblems(group, baseline.notRun)) {
+      findings.push({ scenario: formatScenarioName(name), ...problem });
+    }
   }
   return findings;
 }
@@ -272,10 +260,7 @@ function findNewScenarioProblems(
   if (notRunEntry !== undefined) {
     const isSameVariant = runs.some(({ variant }) => variant.join() === notRunEntry.variant.join());
     const subject = isSameVariant ? 'this scenario' : 'with other parameters, this scenario';
-    problems.push({
-      what: 'baseline',
-      why: `${subject} could not run in the baseline: ${notRunEntry.reason}`,
-    });
+    problems.push({ what: 'baseline', why: `${subject} could not run in the baseline: ${notRunEntry.reason}` });
   }
   return problems;
 }

@@ -2,18 +2,26 @@ import type { RunEntry } from './run-entry.ts';
 
 type RunInputVersions = RunEntry['madeOf'];
 
+/** The checksums of the user's files. */
+const FILE_CHECKSUM_INPUTS: readonly string[] = ['scenario', 'lab', 'files of the lab'];
+
+/** These inputs are checksums, so only the fact that they changed is displayed. */
+const CHECKSUM_INPUTS = [...FILE_CHECKSUM_INPUTS, 'engine', 'images', 'kernel build'];
+
 /**
  * The inputs that every run records. An input is anything that can affect the result. Any other key is the name of a
  * daemon, with its version as the value.
  */
 const COMMON_INPUTS = [
-  ...['scenario', 'lab', 'files of the lab', 'chaos', 'engine'],
-  ...['images', 'kernel build', 'kernel', 'node', 'driver', 'clock'],
-];
-
-/** These inputs are checksums, so only the fact that they changed is displayed. */
-const CHECKSUM_INPUTS: readonly string[] = [
-  ...['scenario', 'lab', 'files of the lab', 'engine', 'images', 'kernel build'],
+  ...FILE_CHECKSUM_INPUTS,
+  'chaos',
+  'engine',
+  'images',
+  'kernel build',
+  'kernel',
+  'node',
+  'driver',
+  'clock',
 ];
 
 export interface InputChange {
@@ -43,26 +51,24 @@ export interface ChangedFile {
   readonly diff?: string;
 }
 
-const FILE_CHECKSUM_INPUTS: readonly string[] = ['scenario', 'lab', 'files of the lab'];
-
 /**
  * Formats each change as a short text. If `inputs` lists changed files, their names replace the general entries for the
  * scenario and the lab.
  */
 export function formatInputChanges({ changes }: InputChanges, inputs?: ChangedInputs): readonly string[] {
-  if (inputs === undefined || inputs.files.length === 0) {
-    return [...(inputs?.parameters ?? []).map(formatChange), ...changes.map(formatInputChange)];
-  }
+  const { parameters = [], files = [] } = inputs ?? {};
+  const otherChanges =
+    files.length === 0 ? changes : changes.filter(({ name }) => !FILE_CHECKSUM_INPUTS.includes(name));
   return [
-    ...inputs.parameters.map(formatChange),
-    ...inputs.files.map(({ name, change }) => (change === 'changed' ? name : `${name} (${change})`)),
-    ...changes.filter(({ name }) => !FILE_CHECKSUM_INPUTS.includes(name)).map(formatInputChange),
+    ...parameters.map(formatChange),
+    ...files.map(({ name, change }) => (change === 'changed' ? name : `${name} (${change})`)),
+    ...otherChanges.map(formatInputChange),
   ];
 }
 
 /** Compares the recorded inputs of two runs. */
 export function diffRunInputs(before: RunInputVersions, after: RunInputVersions): InputChanges {
-  const daemons = new Set([before, after].flatMap((inputs) => getDaemonNames(inputs)));
+  const daemons = new Set([before, after].flatMap(getDaemonNames));
   const bothHaveDaemons = [before, after].every((inputs) => getDaemonNames(inputs).length > 0);
   const changes: InputChange[] = [];
   const unknown: string[] = [];

@@ -2,9 +2,9 @@ import { mean } from 'simple-statistics';
 import { formatBeforeAfter } from './comparison-summary.ts';
 import { getDecidedOutcomes } from './compare-checks.ts';
 import {
-  getComparableValue,
   isOrdered,
   groupMeasuresByName,
+  toMeasureSamples,
   toNumericSamples,
   toAbsoluteTolerance,
 } from './compare-measures.ts';
@@ -31,9 +31,8 @@ export function findLastingRegressions(
     .toReversed()
     .flatMap((batch) => {
       const prefix = `compared with the batch of ${batch[0]?.invokedAt.slice(0, 16) ?? ''}`;
-      return [...findBrokenChecks(batch, newest), ...findWorseMeasures(batch, newest, tolerance)].map(
-        ({ what: name, why }) => ({ what: name, why: `${prefix}: ${why}` }),
-      );
+      const regressions = [...findBrokenChecks(batch, newest), ...findWorseMeasures(batch, newest, tolerance)];
+      return regressions.map(({ what, why }) => ({ what, why: `${prefix}: ${why}` }));
     });
 }
 
@@ -49,10 +48,7 @@ function findWorseMeasures(before: RunEntries, after: RunEntries, tolerance: num
   const earlier = groupMeasuresByName(before);
   return [...groupMeasuresByName(after)].flatMap(([name, measures]) => {
     const { better, unit = '' } = measures.at(-1) ?? {};
-    const [earlierValues = [], laterValues = []] = [earlier.get(name) ?? [], measures].map((side) =>
-      side.flatMap((measure) => getComparableValue(measure) ?? []),
-    );
-    const samples = { before: earlierValues, after: laterValues };
+    const samples = toMeasureSamples(earlier.get(name), measures);
     if ((better !== 'lower' && better !== 'higher') || !isOrdered(samples)) return [];
     const [earlierSamples, laterSamples] = toNumericSamples(samples);
     if (!isDeterministicChange(earlierSamples, laterSamples)) return [];

@@ -1,5 +1,6 @@
 import { mean } from 'simple-statistics';
 import { formatCount, formatList, formatPercent } from '../check/format.ts';
+import { unique } from '../collections/lists.ts';
 import { getDecidedOutcomes } from './compare-checks.ts';
 import { getComparableValue, groupMeasuresByName } from './compare-measures.ts';
 import type { MissingEvidence } from './comparison.ts';
@@ -19,10 +20,7 @@ export function findMissingEvidence(
   const [earlier, later] = [before.filter(isConclusive), after.filter(isConclusive)];
   const missing = [...findInconclusiveRuns(after), ...findSeedShortfall(before, after)];
   if (earlier.length === 0) {
-    missing.push({
-      what: 'baseline',
-      why: `no conclusive result in ${formatCount(before.length, 'run')}`,
-    });
+    missing.push({ what: 'baseline', why: `no conclusive result in ${formatCount(before.length, 'run')}` });
   }
   if (earlier.length === 0 || later.length === 0) return missing;
   return [
@@ -45,19 +43,13 @@ export function excludeRedefinedMeasures(before: RunEntries, after: RunEntries):
 }
 
 function findRedefinedMeasures(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
-  const [comparable, later] = [
-    groupMeasuresByName(excludeRedefinedMeasures(before, after)),
-    groupMeasuresByName(after),
-  ];
+  const comparable = groupMeasuresByName(excludeRedefinedMeasures(before, after));
+  const later = groupMeasuresByName(after);
   return [...groupMeasuresByName(before)].flatMap(([what, measures]) => {
     const [previous, current] = [measures.at(-1), later.get(what)?.at(-1)];
     if (comparable.has(what) || current?.better === 'neither') return [];
-    return [
-      {
-        what,
-        why: `its definition changed from '${previous?.definition ?? ''}' to '${current?.definition ?? ''}'`,
-      },
-    ];
+    const why = `its definition changed from '${previous?.definition ?? ''}' to '${current?.definition ?? ''}'`;
+    return [{ what, why }];
   });
 }
 
@@ -80,9 +72,9 @@ function findSeedShortfall(before: RunEntries, after: RunEntries): readonly Miss
 
 function findMissingChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const hasCheck = (name: string) => (run: RunEntry) => run.checks.some((item) => item.name === name);
-  const names = new Set([...before, ...after].flatMap(({ checks }) => checks.map((c) => c.name)));
+  const names = unique([...before, ...after].flatMap(({ checks }) => checks.map(({ name }) => name)));
   const decided = new Map(after.map((run) => [run, getDecidedOutcomes(run)]));
-  return [...names].flatMap((what) => {
+  return names.flatMap((what) => {
     const undecided = after.filter(hasCheck(what)).filter((run) => decided.get(run)?.has(what) !== true);
     if (undecided.length > 0) {
       const why = `inconclusive in ${undecided.length} of ${formatCount(after.length, 'run')}`;
@@ -124,7 +116,7 @@ function explainAbsence(
 
 function findMissingMeasures(before: RunEntries, after: RunEntries, tolerance: number): readonly MissingEvidence[] {
   const [earlier, later] = [groupMeasuresByName(before), groupMeasuresByName(after)];
-  return [...new Set([...earlier.keys(), ...later.keys()])].flatMap((what) => {
+  return unique([...earlier.keys(), ...later.keys()]).flatMap((what) => {
     const [from, to] = [earlier.get(what) ?? [], later.get(what) ?? []];
     if ((to.at(-1) ?? from.at(-1))?.better === 'neither') return [];
     const why =
@@ -168,17 +160,13 @@ function explainRerouteChange(before: EntryMeasureList, after: EntryMeasureList)
 
 function explainIncomparable(before: EntryMeasureList, after: EntryMeasureList, tolerance: number): string | undefined {
   const numeric = [...before, ...after].filter(({ value }) => typeof value === 'number');
-  const units = [...new Set(numeric.map(({ unit }) => `'${unit}'`))];
+  const units = unique(numeric.map(({ unit }) => `'${unit}'`));
   if (units.length > 1) return `its values have different units: ${formatList(units)}`;
   const [earlierAnsweredRatio, laterAnsweredRatio] = [before, after].map((side) => {
     const ratios = side.flatMap(({ answered }) => answered ?? []);
     return ratios.length === 0 ? undefined : mean(ratios);
   });
-  if (
-    earlierAnsweredRatio === undefined ||
-    laterAnsweredRatio === undefined ||
-    laterAnsweredRatio >= earlierAnsweredRatio * (1 - tolerance)
-  )
-    return undefined;
+  if (earlierAnsweredRatio === undefined || laterAnsweredRatio === undefined) return undefined;
+  if (laterAnsweredRatio >= earlierAnsweredRatio * (1 - tolerance)) return undefined;
   return `latency counts only answered requests, and fewer were answered: ${formatPercent(earlierAnsweredRatio)} before, ${formatPercent(laterAnsweredRatio)} now`;
 }

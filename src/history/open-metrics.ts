@@ -42,11 +42,11 @@ export function renderOpenMetrics(history: LiveHistory): string {
   const { runs, notRun, running } = selectLatestResults(history);
   const runsByVariant = [...groupBy(runs.map(createCheckRenamer(history.runs)), getVariantKey).values()];
   const results: readonly VariantResult[] = [
-    ...runs.map((attempt) => ({ of: attempt, outcome: attempt.outcome })),
-    ...notRun.map((attempt) => ({ of: attempt, outcome: 'not-run' as const })),
-    ...running.map((attempt) => ({ of: attempt, outcome: 'running' as const })),
+    ...runs.map((attempt) => ({ attempt, outcome: attempt.outcome })),
+    ...notRun.map((attempt) => ({ attempt, outcome: 'not-run' as const })),
+    ...running.map((attempt) => ({ attempt, outcome: 'running' as const })),
   ];
-  const resultsByVariant = [...groupBy(results, ({ of: attempt }) => getVariantKey(attempt)).values()];
+  const resultsByVariant = [...groupBy(results, ({ attempt }) => getVariantKey(attempt)).values()];
   const families: readonly MetricFamily[] = [
     {
       name: 'chaos_night_start_time_seconds',
@@ -88,16 +88,16 @@ const OUTCOMES = ['pass', 'fail', 'inconclusive', 'not-clean', 'unfinished', 'no
 const CHECK_OUTCOMES = ['pass', 'fail', 'inconclusive', 'known'] as const;
 
 interface VariantResult {
-  readonly of: Pick<RunEntry, 'scenario' | 'variant' | 'invokedAt'>;
+  readonly attempt: Pick<RunEntry, 'scenario' | 'variant' | 'invokedAt'>;
   readonly outcome: (typeof OUTCOMES)[number];
 }
 
-function getVariantLabels([run]: readonly VariantResult['of'][]): MetricSample['labels'] {
+function getVariantLabels([run]: readonly VariantResult['attempt'][]): MetricSample['labels'] {
   return { scenario: run?.scenario ?? '', variant: run?.variant.join(' ') ?? '' };
 }
 
 function buildOutcomeSamples(results: readonly VariantResult[]): readonly MetricSample[] {
-  const labels = getVariantLabels(results.map(({ of: attempt }) => attempt));
+  const labels = getVariantLabels(results.map(({ attempt }) => attempt));
   return OUTCOMES.map((outcome) => {
     const value = results.filter((result) => result.outcome === outcome).length;
     return { labels: { ...labels, outcome }, value };
@@ -105,7 +105,7 @@ function buildOutcomeSamples(results: readonly VariantResult[]): readonly Metric
 }
 
 function buildResultTimeSamples(results: readonly VariantResult[]): readonly MetricSample[] {
-  const ended = results.filter(({ outcome }) => outcome !== 'running').map(({ of: attempt }) => attempt);
+  const ended = results.filter(({ outcome }) => outcome !== 'running').map(({ attempt }) => attempt);
   if (ended.length === 0) return [];
   const value = max(ended.map(({ invokedAt }) => Date.parse(invokedAt))) / 1000;
   return [{ labels: getVariantLabels(ended), value }];
@@ -132,11 +132,8 @@ function buildMissingValueSamples(variantRuns: readonly RunEntry[]): readonly Me
   return [...groupMeasuresByName(variantRuns)]
     .filter(([, group]) => group.every(({ value }) => value === null || typeof value === 'number'))
     .map(([measure, group]) => {
-      const known = group.filter(({ value }) => value !== null).length;
-      return {
-        labels: { ...getVariantLabels(variantRuns), measure },
-        value: variantRuns.length - known,
-      };
+      const valueCount = group.filter(({ value }) => value !== null).length;
+      return { labels: { ...getVariantLabels(variantRuns), measure }, value: variantRuns.length - valueCount };
     });
 }
 

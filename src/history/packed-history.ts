@@ -1,4 +1,6 @@
+import { getOrCreate } from '../collections/maps.ts';
 import { replaceControlCharacters } from '../errors/chaos-error.ts';
+import { InternTable } from '../report/intern-table.ts';
 import { groupIntoBatches } from './batches.ts';
 import type { HistoryData, NotRun } from './history-data.ts';
 import type { RunEntry, RunOutcome } from './run-entry.ts';
@@ -64,19 +66,6 @@ export const RUN_OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 
 /** More runs would make the page too slow to load. */
 export const MAX_DASHBOARD_RUNS = 20_000;
 
-/** Stores each distinct item once, and returns its index. */
-class InternTable<T> {
-  readonly items: T[] = [];
-  private readonly indexes = new Map<string, number>();
-
-  add(item: T, key = String(item)): number {
-    const existingIndex = this.indexes.get(key);
-    if (existingIndex !== undefined) return existingIndex;
-    this.indexes.set(key, this.items.length);
-    return this.items.push(item) - 1;
-  }
-}
-
 interface MutableDashboardRow extends DashboardRow {
   readonly measures: { name: string; unit: string }[];
   readonly measureIndexes: Map<string, number>;
@@ -90,15 +79,13 @@ export function packHistory(data: HistoryData): PackedHistory {
   const madeOf = new InternTable<RunEntry['madeOf']>();
   const rows = new InternTable<MutableDashboardRow>();
   const internText = (text: string): number => (text === '' ? -1 : texts.add(replaceControlCharacters(text)));
-  const internRow = (scenario: string, variant: readonly string[], about: string): number => {
-    const printableVariant = variant.map(replaceControlCharacters);
-    const indexes = new Map<string, number>();
+  const internRow = (scenario: string, variant: readonly string[]): number => {
     const row = {
       scenario: replaceControlCharacters(scenario),
-      variant: printableVariant,
-      about,
+      variant: variant.map(replaceControlCharacters),
+      about: '',
       measures: [],
-      measureIndexes: indexes,
+      measureIndexes: new Map<string, number>(),
     };
     return rows.add(row, JSON.stringify([scenario, variant]));
   };
@@ -109,13 +96,13 @@ export function packHistory(data: HistoryData): PackedHistory {
   const indexes = new Map(runs.map((run, i) => [run, i]));
   const unrepeatableRuns = findUnrepeatableRuns(runs);
   const packed = runs.map((run): PackedRun => {
-    const startedAt = internRow(run.scenario, run.variant, '');
-    const row = rows.items[startedAt];
+    const rowIndex = internRow(run.scenario, run.variant);
+    const row = rows.items[rowIndex];
     const failed = run.checks.filter(({ outcome }) => outcome === 'fail').map(({ name }) => name);
     const original = unrepeatableRuns.get(run);
     const { answer = '' } = run;
     return [
-      startedAt,
+      rowIndex,
       batchIndexes.get(run.invokedAt) ?? -1,
       run.seed,
       RUN_OUTCOMES.indexOf(run.outcome),
@@ -135,15 +122,13 @@ export function packHistory(data: HistoryData): PackedHistory {
   // A scenario's description may change, so use the newest one.
   const descriptionByScenario = new Map(runs.map(({ scenario, about }) => [replaceControlCharacters(scenario), about]));
   const packedNotRun = notRun.map(({ scenario, variant, invokedAt, reason }): PackedNotRun => {
-    return [internRow(scenario, variant, ''), batchIndexes.get(invokedAt) ?? -1, internText(reason)];
+    return [internRow(scenario, variant), batchIndexes.get(invokedAt) ?? -1, internText(reason)];
   });
   return {
-    rows: rows.items.map(({ measureIndexes: _, ...row }) => {
-      return {
-        ...row,
-        about: replaceControlCharacters(descriptionByScenario.get(row.scenario) ?? '').trim(),
-      };
-    }),
+    rows: rows.items.map(({ measureIndexes: _, ...row }) => ({
+      ...row,
+      about: replaceControlCharacters(descriptionByScenario.get(row.scenario) ?? '').trim(),
+    })),
     batches: batches.map(({ startedAt }) => startedAt),
     texts: texts.items,
     madeOf: madeOf.items,
@@ -181,15 +166,10 @@ function getReasonWithoutAnswer({ answer, reason }: RunEntry): string {
 function packMeasureValues({ measures }: RunEntry, row: MutableDashboardRow): PackedMeasureValue[] {
   const values: PackedMeasureValue[] = [];
   for (const { name, unit, value } of measures) {
-    let index = row.measureIndexes.get(name);
-    if (index === undefined) {
-      index =
-        row.measures.push({
-          name: replaceControlCharacters(name),
-          unit: replaceControlCharacters(unit),
-        }) - 1;
-      row.measureIndexes.set(name, index);
-    }
+    const index = getOrCreate(row.measureIndexes, name, () => {
+      row.measures.push({ name: replaceControlCharacters(name), unit: replaceControlCharacters(unit) });
+      return row.measures.length - 1;
+    });
     values[index] = roundValue(value);
   }
   const all = Array.from(values, (value: PackedMeasureValue | undefined) => value ?? null);

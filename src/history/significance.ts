@@ -2,8 +2,7 @@ import { max, mean, min, variance } from 'simple-statistics';
 import { getRangeGap } from './compare-means.ts';
 import { countCheckRuns } from './compare-checks.ts';
 import { isOrdered, toNumericSamples, toAbsoluteTolerance } from './compare-measures.ts';
-import type { CheckCount, ComparedCheck, ComparedMeasure } from './comparison.ts';
-import type { ComparedScenario, SignificanceResult } from './comparison.ts';
+import type { CheckCount, ComparedCheck, ComparedMeasure, ComparedScenario, SignificanceResult } from './comparison.ts';
 import { benjaminiHochberg } from './benjamini-hochberg.ts';
 import { computeMinPValue } from './p-value.ts';
 
@@ -47,9 +46,7 @@ export function testSignificance(
       return {
         ...item,
         judged: result,
-        ...(isUndecided && {
-          seedsNeeded: estimateSeedsNeeded(item, allowedChange, varying.length),
-        }),
+        ...(isUndecided && { seedsNeeded: estimateSeedsNeeded(item, allowedChange, varying.length) }),
       };
     };
     return {

@@ -48,16 +48,9 @@ export interface TrendChange {
 export function detectTrendChanges(trend: readonly TrendPoint[]): readonly TrendChange[] {
   const medians = trend.map(({ median }) => median);
   const changePoints = findChangePoints(medians);
-  const getLevelMedian = (i: number): number => {
-    return median(medians.slice(i < 0 ? 0 : changePoints[i], changePoints[i + 1]));
-  };
+  const getLevelMedian = (i: number): number => median(medians.slice(i < 0 ? 0 : changePoints[i], changePoints[i + 1]));
   return changePoints.map((index, i) => {
     const [before = {}, after = {}] = [trend[index - 1]?.madeOf, trend[index]?.madeOf];
-    return {
-      index,
-      from: getLevelMedian(i - 1),
-      to: getLevelMedian(i),
-      inputs: diffRunInputs(before, after),
-    };
+    return { index, from: getLevelMedian(i - 1), to: getLevelMedian(i), inputs: diffRunInputs(before, after) };
   });
 }

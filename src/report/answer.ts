@@ -60,8 +60,9 @@ function formatAnswerValue(measure: AnswerMeasure): string {
   const { value, unit } = measure;
   const prefix = isLowerBound(measure) ? 'at least ' : '';
   if (unit === 'ms' && typeof value === 'number') return prefix + formatNs(value * 1e6);
-  if (typeof value === 'number' && !isPhysicalUnit(unit))
+  if (typeof value === 'number' && !isPhysicalUnit(unit)) {
     return prefix + formatDecimal(value, Math.abs(value) >= 100 ? 0 : 2);
+  }
   return prefix + formatMeasure(measure);
 }
 

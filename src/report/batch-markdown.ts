@@ -36,16 +36,12 @@ export function renderBatchMarkdown(
 ): string {
   const entriesWithOutcome = (kind: BatchEntryOutcome): readonly BatchSummaryEntry[] =>
     entries.filter((entry) => getOutcome(entry) === kind);
-  const counts = OUTCOMES_BY_PRIORITY.map(
-    ([kind, label]) => [kind, label, entriesWithOutcome(kind).length] as const,
-  ).filter(([, , count]) => count > 0);
-  const worst = counts[0]?.[0] ?? 'not run';
-  const countLabels = counts.map(([, label, count]) => `${count} ${label}`);
+  const presentOutcomes = OUTCOMES_BY_PRIORITY.filter(([kind]) => entriesWithOutcome(kind).length > 0);
+  const worst = presentOutcomes[0]?.[0] ?? 'not run';
+  const countLabels = presentOutcomes.map(([kind, label]) => `${entriesWithOutcome(kind).length} ${label}`);
   const notPassed = OUTCOMES_BY_PRIORITY.flatMap(([kind]) => (kind === 'pass' ? [] : entriesWithOutcome(kind)));
   const blocks: readonly MarkdownBlock[] = [
-    {
-      text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}`,
-    },
+    { text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}` },
     { text: renderRunTable(notPassed), head: 2 },
     ...entriesWithOutcome('not run').map(({ label, message = '' }): MarkdownBlock => {
       const text = [escapeParagraph(label), '', renderCodeBlock(message.split('\n'))].join('\n');

@@ -2,9 +2,9 @@ import type { CheckContext } from '../check/check-context.ts';
 import { formatVerificationValue } from '../check/format-verification.ts';
 import { findManualChanges } from '../check/manual-changes.ts';
 import type { BudgetUsage, CheckResult, FaultResult, Margin, RunResult } from '../check/result.ts';
-import type { SignalHistories } from '../check/signal-history.ts';
 import type { TimeSpan } from '../check/value-intervals.ts';
 import { capitalizeMessage, formatCount, toSentence } from '../check/format.ts';
+import { unique } from '../collections/lists.ts';
 import { describeAttachedLab } from '../plan/describe/describe-attached.ts';
 import type { LedgerStats } from '../ledger/ledger-stats.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
@@ -71,7 +71,7 @@ export function buildReport(source: ReportSource): Report {
       lateCount: host.lateCount,
     },
     clean: { outcome: clean.outcome, left: [...clean.left] },
-    checks: toReportChecks(source, context.histories),
+    checks: toReportChecks(source),
     measures: result.measures.map(({ window, windowText, notes, unknownNs: _, ...rest }) => ({
       ...rest,
       window: windowText,
@@ -82,11 +82,7 @@ export function buildReport(source: ReportSource): Report {
     signals: describeSignals(context.histories, result.endNs),
     ...(source.ledgers.length > 0 && { ledgers: source.ledgers.map(toReportLedger) }),
     ...(convergence !== undefined && { convergence }),
-    notes: [
-      ...getManualChangeNotes(source),
-      ...getUnknownDataNotes(result),
-      ...collectNotes(run, events, context.times.skipped),
-    ],
+    notes: [...getManualChangeNotes(source), ...getUnknownDataNotes(result), ...collectNotes(source)],
     digest,
   };
 }
@@ -150,12 +146,12 @@ export function getOptionValues(command: readonly string[], option: string): str
 
 function getWallDurationMs(host: readonly HostEvent[]): number | null {
   const endedEvent = host.findLast((event) => event.type === 'ended');
-  if (endedEvent?.type === 'ended') return endedEvent.wallMs;
+  if (endedEvent !== undefined) return endedEvent.wallMs;
   const [first, last] = [host[0], host.at(-1)];
   return first === undefined || last === undefined ? null : last.wall - first.wall;
 }
 
-function toReportChecks(source: ReportSource, histories: SignalHistories): ReportCheck[] {
+function toReportChecks(source: ReportSource): ReportCheck[] {
   const firstFailedCheck = source.result.checks.find((check) => check.outcome === 'fail');
   return source.result.checks.map((check) => ({
     name: check.name,
@@ -168,11 +164,11 @@ function toReportChecks(source: ReportSource, histories: SignalHistories): Repor
     notes: [...check.notes],
     known: check.known,
     window: toOptionalSpan(check.window),
-    violations: check.violations.map((violation) => toReportSpan(violation)),
+    violations: check.violations.map(toReportSpan),
     unknownMs: toMs(check.unknownNs),
     budget: check.budget.map(toReportBudget),
     signals: [...check.signals],
-    excerpt: check === firstFailedCheck ? buildCheckExcerpt(check, source, histories) : [],
+    excerpt: check === firstFailedCheck ? buildCheckExcerpt(check, source) : [],
     ...toChainField(check, source),
   }));
 }
@@ -182,22 +178,16 @@ function toChainField(check: CheckResult, source: ReportSource): Pick<ReportChec
   return chain === undefined ? {} : { chain };
 }
 
-function buildCheckExcerpt(check: CheckResult, source: ReportSource, histories: SignalHistories): string[] {
+function buildCheckExcerpt(check: CheckResult, source: ReportSource): string[] {
   const firstViolation = check.violations[0];
   if (firstViolation === undefined) return [];
   const violation = findRelevantSpan(firstViolation, check, source);
-  const {
-    run,
-    events,
-    frames,
-    context: { times },
-  } = source;
-  const { signals } = check;
-  return buildExcerpt({ violation, signals, events, frames, histories, plan: run.plan, times });
+  const { run, events, frames } = source;
+  const { histories, times } = source.context;
+  return buildExcerpt({ violation, signals: check.signals, events, frames, histories, plan: run.plan, times });
 }
 
-function toReportBudget(budgetUse: BudgetUsage): ReportCheck['budget'][number] {
-  const { of, unit, observed, allowed, resolution } = budgetUse;
+function toReportBudget({ of, unit, observed, allowed, resolution }: BudgetUsage): ReportCheck['budget'][number] {
   const scale = getUnitScale(unit);
   return {
     of,
@@ -256,14 +246,13 @@ function getUnknownDataNotes({ unknown, reason }: RunResult): string[] {
   return [toSentence(unknown)];
 }
 
-function collectNotes(run: RunFile, events: readonly RunEvent[], skipped: ReadonlyMap<string, string>): string[] {
+function collectNotes({ run, events, context }: ReportSource): string[] {
   const notes: string[] = [];
   if (run.clock === 'warp') {
     notes.push('Warp clock: delays and latencies exclude CPU and disk time. Protocol timers are exact.');
   }
-  const attachedLabNotes = describeAttachedLab(run.plan.topology);
-  notes.push(...attachedLabNotes.map(toSentence));
-  for (const [step, reason] of skipped) notes.push(`Step ${step} was not injected: ${reason}.`);
+  notes.push(...describeAttachedLab(run.plan.topology).map(toSentence));
+  for (const [step, reason] of context.times.skipped) notes.push(`Step ${step} was not injected: ${reason}.`);
   if (run.noFaults) notes.push('This is a control run (--no-faults): no faults were injected.');
   for (const event of events) {
     if (event.type === 'notice') {
@@ -278,7 +267,7 @@ function collectNotes(run: RunFile, events: readonly RunEvent[], skipped: Readon
     const period = `${toMs(gap.since)} to ${toMs(gap.t)} ms`;
     notes.push(`Lost ${formatCount(gap.lost, 'record')} from ${gap.source} in the period from ${period}.`);
   }
-  return [...new Set(notes)];
+  return unique(notes);
 }
 
 function toOptionalSpan(span: TimeSpan | null): ReportSpan | null {

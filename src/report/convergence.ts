@@ -5,6 +5,7 @@ import type { ConvergenceMilestone } from '../check/convergence/routing-log.ts';
 import { computeTableConvergence } from '../check/convergence/table-convergence.ts';
 import { longestNs, totalNs, type TimeSpan } from '../check/value-intervals.ts';
 import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
 import { toMs } from './format-values.ts';
@@ -99,8 +100,7 @@ function collectTimers(events: readonly RunEvent[]): ReportConvergence['timers']
   const groups = groupBy(activeTimers, ({ protocol, name, valueNs }) => `${protocol} ${name} ${valueNs}`);
   return [...groups.values()].map((group) => {
     const { protocol, name, valueNs } = group[0]!;
-    const nodes = [...new Set(group.map(({ node }) => node))];
-    return { protocol, name, valueMs: toMs(valueNs), nodes };
+    return { protocol, name, valueMs: toMs(valueNs), nodes: unique(group.map(({ node }) => node)) };
   });
 }
 

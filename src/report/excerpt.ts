@@ -87,22 +87,22 @@ export function buildExcerpt(source: ExcerptSource): string[] {
  * Describes the faults that were active when the violation began. If none was active, describes the fault that was
  * cleared last. Example: 'cut: black-hole to-r2, active since 5 s (3.6 s earlier)'.
  */
-function describePrecedingFaults({ violation: { fromNs: at }, plan, times }: ExcerptSource): readonly string[] {
+function describePrecedingFaults({ violation, plan, times }: ExcerptSource): readonly string[] {
+  const violationNs = violation.fromNs;
   const startedFaults = plan.steps.flatMap((step) => {
-    const span = times.steps.get(step.id)?.active.findLast(({ fromNs }) => fromNs <= at);
+    const span = times.steps.get(step.id)?.active.findLast(({ fromNs }) => fromNs <= violationNs);
     return span === undefined ? [] : [{ step, ...span }];
   });
-  const active = startedFaults.filter(({ toNs }) => toNs > at);
-  const lastEnd = Math.max(...startedFaults.map(({ toNs }) => toNs));
-  const lastCleared = active.length > 0 ? [] : startedFaults.filter(({ toNs }) => toNs === lastEnd);
-  const lines = [
-    ...active.map(({ step, fromNs }) => {
-      return `${formatStepSummary(step)}, active since ${formatNs(fromNs)} (${formatNs(at - fromNs)} earlier)`;
-    }),
-    ...lastCleared.map(({ step, fromNs, toNs }) => {
-      return `${formatStepSummary(step)}, active from ${formatNs(fromNs)} to ${formatNs(toNs)} (cleared ${formatNs(at - toNs)} earlier)`;
-    }),
-  ];
+  const active = startedFaults.filter(({ toNs }) => toNs > violationNs);
+  const lastEndNs = Math.max(...startedFaults.map(({ toNs }) => toNs));
+  const shown = active.length > 0 ? active : startedFaults.filter(({ toNs }) => toNs === lastEndNs);
+  const lines = shown.map(({ step, fromNs, toNs }) => {
+    const period =
+      toNs > violationNs
+        ? `since ${formatNs(fromNs)} (${formatNs(violationNs - fromNs)} earlier)`
+        : `from ${formatNs(fromNs)} to ${formatNs(toNs)} (cleared ${formatNs(violationNs - toNs)} earlier)`;
+    return `${formatStepSummary(step)}, active ${period}`;
+  });
   const omittedCount = lines.length - MAX_FAULTS;
   return omittedCount <= 0 ? lines : [...lines.slice(0, MAX_FAULTS), `and ${formatCount(omittedCount, 'more fault')}`];
 }
@@ -173,32 +173,27 @@ function buildFrameLines(
   isInRange: (at: { readonly t: number }) => boolean,
 ): readonly ExcerptLine[] {
   const faultedLinks = findFaultedLinks(plan);
-  const lines: (ExcerptLine & { times: number })[] = [];
-  const lastLineByKey = new Map<string, ExcerptLine & { times: number }>();
+  const lines: (ExcerptLine & { count: number })[] = [];
+  const lastLineByKey = new Map<string, (typeof lines)[number]>();
   for (const frame of frames.filter(isInRange)) {
     const outcome = formatFrameOutcome(frame);
     const text = `packet ${formatFrame(frame, plan.topology)}`;
     const key = `${text} ${outcome.split(' ')[0] ?? ''}`;
     const previousLine = lastLineByKey.get(key);
     if (previousLine !== undefined && frame.t - previousLine.t < REPEAT_WINDOW_NS) {
-      previousLine.times += 1;
+      previousLine.count += 1;
       continue;
     }
-    const rank = faultedLinks.has(frame.link) ? 1 : 3;
-    const end = `  ${outcome.replace('lost', 'LOST')}`;
-    const line: ExcerptLine & { times: number } = {
+    const line: (typeof lines)[number] = {
       t: frame.t,
-      dropPriority: rank,
-      times: 1,
-      text: text + end,
+      dropPriority: faultedLinks.has(frame.link) ? 1 : 3,
+      count: 1,
+      text: `${text}  ${outcome.replace('lost', 'LOST')}`,
     };
     lines.push(line);
     lastLineByKey.set(key, line);
   }
-  return lines.map(({ times, text, ...line }) => ({
-    ...line,
-    text: times === 1 ? text : `${text}, ${times} times`,
-  }));
+  return lines.map(({ count, text, ...line }) => ({ ...line, text: count === 1 ? text : `${text}, ${count} times` }));
 }
 
 /**
@@ -216,7 +211,7 @@ function isRelevant(line: ExcerptLine, all: readonly ExcerptLine[], source: Exce
 function limitLines(lines: readonly ExcerptLine[], startNs: number): readonly ExcerptLine[] {
   if (lines.length <= MAX_LINES) return lines;
   const distance = (line: ExcerptLine): number => Math.abs(line.t - startNs);
-  const ranked = [...lines].sort((a, b) => a.dropPriority - b.dropPriority || distance(a) - distance(b));
+  const ranked = lines.toSorted((a, b) => a.dropPriority - b.dropPriority || distance(a) - distance(b));
   const kept = new Set(ranked.slice(0, MAX_LINES));
   return lines.filter((line) => kept.has(line));
 }

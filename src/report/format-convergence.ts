@@ -14,7 +14,6 @@ import type {
  * The label of each convergence phase. A phase is named after the milestone that ends it. All report formats use these
  * labels.
  */
-
 export const STAGE_LABELS: Readonly<Record<ReportPhase['stage'] | 'packet', string>> = {
   detected: 'detected',
   flooded: 'flooded',
@@ -131,20 +130,24 @@ const PROTOCOL_NAMES: Readonly<Partial<Record<string, string>>> = {
 };
 
 export const CONVERGENCE_HEADER: readonly string[] = [
-  ...['event', 'measured by', 'loss of connectivity'],
-  ...['first route', 'full convergence', 'phases'],
+  'event',
+  'measured by',
+  'loss of connectivity',
+  'first route',
+  'full convergence',
+  'phases',
 ];
 
 /** Returns one row for each combination of an event and a flow or route observer. */
 export function getConvergenceRows({ convergence }: Report): readonly (readonly string[])[] {
   return (convergence?.events ?? []).flatMap((event) => {
     const row = (source: ReportFlow | ReportTables, loss: string, phases: readonly ReportPhase[]): string[] => [
-      ...[formatConvergenceEvent(event), source.name, loss],
-      ...[
-        formatFirstRouteTime(source),
-        formatFullConvergence(source, event),
-        formatPhases(phases, 'loss' in source ? source.fullMs : null),
-      ],
+      formatConvergenceEvent(event),
+      source.name,
+      loss,
+      formatFirstRouteTime(source),
+      formatFullConvergence(source, event),
+      formatPhases(phases, 'loss' in source ? source.fullMs : null),
     ];
     return [
       ...event.flows.map((flow) => row(flow, formatFlowLoss(flow), flow.phases)),

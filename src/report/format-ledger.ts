@@ -1,6 +1,8 @@
 import { formatList, formatDecimal } from '../check/format.ts';
+import { groupBy } from '../collections/group-by.ts';
+import { sumBy } from '../collections/lists.ts';
 import type { LedgerStats, LostRecords } from '../ledger/ledger-stats.ts';
-import { formatRegisterOperation, type RegisterOperation } from '../ledger/register-operation.ts';
+import { formatRegisterOperation } from '../ledger/register-operation.ts';
 import type { AcknowledgedRecords } from '../ledger/serving-periods.ts';
 import type { Report } from './report.ts';
 
@@ -57,12 +59,10 @@ const MAX_ACCEPTED_PERIODS = 5;
  */
 function formatAcceptingMembers({ acknowledgedBy, splitBrain }: LostRecords): string {
   const shown = acknowledgedBy.length > MAX_ACCEPTED_PERIODS ? sumByMember(acknowledgedBy) : acknowledgedBy;
-  const [first, ...others] = shown;
-  if (first === undefined) return '';
-  const counts = shown.map(({ count }) => formatThousands(count));
+  if (shown.length === 0) return '';
   const clauses = shown.map((period, i) => {
-    const amount = i > 0 ? counts[i] : others.length === 0 ? 'them' : `${counts[i]} of them`;
-    return `${period.member} accepted ${amount} (${formatPeriods(period)})`;
+    const count = `${formatThousands(period.count)}${i === 0 ? ' of them' : ''}`;
+    return `${period.member} accepted ${shown.length === 1 ? 'them' : count} (${formatPeriods(period)})`;
   });
   const splitBrainClause =
     splitBrain === null
@@ -76,16 +76,13 @@ interface AcceptedWritesSummary extends AcknowledgedRecords {
 }
 
 function sumByMember(acknowledgedBy: readonly AcknowledgedRecords[]): readonly AcceptedWritesSummary[] {
-  return [...new Set(acknowledgedBy.map(({ member }) => member))].map((member) => {
-    const periods = acknowledgedBy.filter((period) => period.member === member);
-    return {
-      member,
-      count: periods.reduce((sum, { count }) => sum + count, 0),
-      fromNs: Math.min(...periods.map(({ fromNs }) => fromNs)),
-      toNs: Math.max(...periods.map(({ toNs }) => toNs)),
-      periodCount: periods.length,
-    };
-  });
+  return [...groupBy(acknowledgedBy, ({ member }) => member)].map(([member, periods]) => ({
+    member,
+    count: sumBy(periods, ({ count }) => count),
+    fromNs: Math.min(...periods.map(({ fromNs }) => fromNs)),
+    toNs: Math.max(...periods.map(({ toNs }) => toNs)),
+    periodCount: periods.length,
+  }));
 }
 
 function formatPeriods({ fromNs, toNs, periodCount = 1 }: AcceptedWritesSummary): string {
@@ -125,15 +122,11 @@ function describeRegisters({ registers, readers }: LedgerStats): string[] {
     sentences.push(`${formatThousands(stale)} of ${formatThousands(reads)} reads returned a stale value.`);
   }
   if (linearizable === 'no') {
-    sentences.push(`The history is not linearizable: ${formatProof(proof)}.`);
+    sentences.push(`The history is not linearizable: ${proof.map(formatRegisterOperation).join('; ')}.`);
   } else if (linearizable === 'not-decided') {
     sentences.push('chaos could not decide whether the history is linearizable.');
   }
   return sentences;
-}
-
-function formatProof(proof: readonly RegisterOperation[]): string {
-  return proof.map(formatRegisterOperation).join('; ');
 }
 
 /** Formats 1617 as '1,617'. */

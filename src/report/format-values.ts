@@ -8,6 +8,11 @@ export function toMs(ns: number): number {
   return Math.round(ns) / 1e6;
 }
 
+/** Converts nanoseconds to milliseconds, rounded to a microsecond to keep the HTML report small. */
+export function toRoundedMs(ns: number): number {
+  return Math.round(ns / 1e3) / 1e3;
+}
+
 export function formatMs(ms: number): string {
   return formatNs(ms * 1e6);
 }
@@ -19,12 +24,7 @@ export function formatMs(ms: number): string {
 export function formatMargin(margin: ReportCheck['margin']): string {
   if (margin === null) return '';
   const sign = margin.value > 0 ? '+' : '';
-  const suffix = {
-    longest: ' for the longest episode',
-    total: ' in total',
-    within: '',
-    episodes: '',
-  }[margin.of];
+  const suffix = { longest: ' for the longest episode', total: ' in total', within: '', episodes: '' }[margin.of];
   if (margin.unit === 'episodes') {
     const plural = Math.abs(margin.value) === 1 ? 'episode' : 'episodes';
     return `${sign}${margin.value} ${plural}`;
@@ -35,7 +35,8 @@ export function formatMargin(margin: ReportCheck['margin']): string {
 /** Formats a span, for example '61.2 s to 69.3 s'. */
 export function formatSpanMs({ fromMs, toMs }: ReportSpan): string {
   const formatTime = (ms: number): string => `${formatDecimal(ms / 1e3, 2)} s`;
-  return formatTime(fromMs) === formatTime(toMs) ? formatTime(fromMs) : `${formatTime(fromMs)} to ${formatTime(toMs)}`;
+  const [from, to] = [formatTime(fromMs), formatTime(toMs)];
+  return from === to ? from : `${from} to ${to}`;
 }
 
 /** Lists the first few violations and counts the rest. */
@@ -51,10 +52,10 @@ export function formatViolationTimes(violations: readonly ReportSpan[], maxShown
  */
 export function formatBudget(budget: ReportCheck['budget']): string {
   return budget
-    .map(
-      (budgetUse) =>
-        `${budgetUse.of === 'longest' || budgetUse.of === 'total' ? `${budgetUse.of} ` : ''}${formatValueWithLimit(budgetUse)}`,
-    )
+    .map((limit) => {
+      const label = limit.of === 'longest' || limit.of === 'total' ? `${limit.of} ` : '';
+      return label + formatValueWithLimit(limit);
+    })
     .join(', ');
 }
 

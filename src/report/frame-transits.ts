@@ -1,5 +1,6 @@
 import { formatLinkDirection } from '../check/format-verification.ts';
 import { formatNs } from '../check/format.ts';
+import { appendTo, getOrCreate } from '../collections/maps.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { FrameEvent, RunEvent } from '../events/events.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -48,33 +49,28 @@ export function matchFrameTransits(events: readonly RunEvent[]): readonly FrameT
       captureGaps.push({ fromNs: event.since - MAX_TRANSIT_NS, toNs: event.t });
     }
     if (event.type === 'frames-left-out') {
-      const at = `${event.link} ${event.direction}`;
-      captureGaps.push({ directionKey: at, fromNs: event.since - MAX_TRANSIT_NS, toNs: event.t });
+      const directionKey = `${event.link} ${event.direction}`;
+      captureGaps.push({ directionKey, fromNs: event.since - MAX_TRANSIT_NS, toNs: event.t });
     }
     if (event.type !== 'frame') continue;
     const { t, protocol, link, direction, summary } = event;
-    const key = `${link} ${direction} ${summary}`;
-    const pendingTransits = inTransit.get(key) ?? [];
-    inTransit.set(key, pendingTransits);
+    const pendingTransits = getOrCreate(inTransit, `${link} ${direction} ${summary}`, () => []);
     const matchingTransit = event.stage === 'out' ? pendingTransits.pop() : undefined;
     if (matchingTransit !== undefined && t - matchingTransit.t <= MAX_TRANSIT_NS) {
       matchingTransit.deliveredNs = t;
       continue;
     }
-    const leftNs = event.stage === 'out' ? t : null;
-    const transit = { t, protocol, link, direction, summary, deliveredNs: leftNs };
+    const transit = { t, protocol, link, direction, summary, deliveredNs: event.stage === 'out' ? t : null };
     transits.push(transit);
     if (event.stage === 'in') pendingTransits.push(transit);
   }
   const mayHaveBeenDelivered = ({ t, link, direction }: PendingFrameTransit): boolean => {
     const directionKey = `${link} ${direction}`;
     if (faults.isCut(directionKey, t)) return false;
-    return (
-      t > endNs - faults.getMaxTransitNs(directionKey) ||
-      captureGaps.some(
-        ({ directionKey: at, fromNs, toNs }) => t > fromNs && t <= toNs && (at === undefined || at === directionKey),
-      )
-    );
+    const mayStillBeInTransit = t > endNs - faults.getMaxTransitNs(directionKey);
+    const coversFrame = (gap: CaptureGapSpan): boolean =>
+      t > gap.fromNs && t <= gap.toNs && (gap.directionKey ?? directionKey) === directionKey;
+    return mayStillBeInTransit || captureGaps.some(coversFrame);
   };
   return transits.map((transit) => ({
     ...transit,
@@ -95,8 +91,7 @@ class LinkFaultHistory {
   add(event: RunEvent): void {
     if (event.type === 'run-ended') this.#isRunComplete = event.reason === 'completed';
     if (event.type === 'edge') {
-      const spans = this.#activeSpans.get(event.step) ?? [];
-      this.#activeSpans.set(event.step, spans);
+      const spans = getOrCreate(this.#activeSpans, event.step, () => []);
       if (event.edge === 'on') spans.push([event.to, Infinity]);
       const last = spans.at(-1);
       if (event.edge === 'off' && last !== undefined) last[1] = event.from;
@@ -105,7 +100,7 @@ class LinkFaultHistory {
     const directionKey = `${event.link} ${event.direction}`;
     if (!NON_DELAYING_QUANTITIES.includes(event.quantity)) this.#delayedDirections.add(directionKey);
     if (event.quantity === 'cut' && event.hit === event.seen) {
-      this.#cutStepsByDirection.set(directionKey, [...(this.#cutStepsByDirection.get(directionKey) ?? []), event.step]);
+      appendTo(this.#cutStepsByDirection, directionKey, event.step);
     }
   }
 
@@ -131,12 +126,7 @@ interface CaptureGapSpan {
   readonly toNs: number;
 }
 
-interface PendingFrameTransit {
-  readonly t: number;
-  readonly protocol: string;
-  readonly link: string;
-  readonly direction: FrameEvent['direction'];
-  readonly summary: string;
+interface PendingFrameTransit extends Omit<FrameTransit, 'deliveredNs'> {
   deliveredNs: number | null;
 }
 

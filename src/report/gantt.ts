@@ -1,3 +1,4 @@
+import { appendTo } from '../collections/maps.ts';
 import type { Report, ReportSpan } from './report.ts';
 
 /** A chart row, which may have several bars. */
@@ -23,10 +24,9 @@ const MIN_BAR_FRACTION = 1 / 400;
 export function renderGanttChart({ run, faults, checks }: Report): string {
   const steps = new Map<string, ReportSpan[]>();
   for (const { step, startMs, endMs } of faults) {
-    if (startMs === null) continue;
-    const spans = steps.get(step) ?? [];
-    steps.set(step, [...spans, { fromMs: startMs, toMs: endMs ?? run.durationMs }]);
+    if (startMs !== null) appendTo(steps, step, { fromMs: startMs, toMs: endMs ?? run.durationMs });
   }
+  if (steps.size === 0) return '';
   const rows: readonly GanttRow[] = [
     ...[...steps].map(([name, spans]): GanttRow => ({ name, spans, style: 'active' })),
     ...checks
@@ -35,16 +35,15 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
         return { name, spans: violations, style: outcome === 'fail' ? 'crit' : 'done' };
       }),
   ];
-  if (steps.size === 0) return '';
   const shownRows = rows.slice(0, LIMITS.rows);
-  const characters = Math.max(...shownRows.map(({ name }) => Math.min(name.length, LIMITS.characters)));
+  const labelLength = Math.max(...shownRows.map(({ name }) => Math.min(name.length, LIMITS.characters)));
   return [
     '```mermaid',
     '---',
     'displayMode: compact',
     'config:',
     '  gantt:',
-    `    leftPadding: ${24 + 7 * characters}`,
+    `    leftPadding: ${24 + 7 * labelLength}`,
     '---',
     'gantt',
     '  dateFormat YYYY-MM-DD HH:mm:ss.SSS',
@@ -57,7 +56,7 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
 /** Merges overlapping spans. A step may have several faults on several links. */
 function mergeSpans(spans: readonly ReportSpan[]): readonly ReportSpan[] {
   const merged: ReportSpan[] = [];
-  for (const span of [...spans].sort((a, b) => a.fromMs - b.fromMs)) {
+  for (const span of spans.toSorted((a, b) => a.fromMs - b.fromMs)) {
     const last = merged.at(-1);
     if (last === undefined || span.fromMs > last.toMs) merged.push({ ...span });
     else last.toMs = Math.max(last.toMs, span.toMs);

@@ -1,8 +1,10 @@
 import { formatFailureSentence } from '../check/failure-sentence.ts';
 import { toSentence } from '../check/format.ts';
+import { sumBy } from '../collections/lists.ts';
 import { escapeMarkup } from './escape-text.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { formatShellCommand, formatMargin, formatViolationTimes } from './format-values.ts';
+import { ranAsConfigured } from './run-table.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 import { formatChainLines } from './chain/format-chain.ts';
 
@@ -85,7 +87,7 @@ export function renderJunit(entries: readonly JunitEntry[]): string {
     'report' in entry ? toSuite(entry) : toSuiteWithoutReport(entry),
   );
   const allCases = suites.flatMap(({ cases }) => cases);
-  const seconds = suites.reduce((sum, suite) => sum + suite.seconds, 0);
+  const seconds = sumBy(suites, (suite) => suite.seconds);
   const uniqueNames = new UniqueCaseNames();
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
@@ -139,14 +141,7 @@ function toSuiteWithoutReport(entry: Exclude<JunitEntry, { report: Report }>): J
     attributes: {},
     file: entry.file,
     properties: seed === null ? {} : { seed: String(seed) },
-    cases: [
-      {
-        name,
-        seconds: 0,
-        result: 'error',
-        body: renderResultElement('error', type, reason, details),
-      },
-    ],
+    cases: [{ name, seconds: 0, result: 'error', body: renderResultElement('error', type, reason, details) }],
   };
 }
 
@@ -213,15 +208,10 @@ function toRunCase(report: Report, seconds: number, context: JunitCaseContext): 
   const { outcome, reason, checks, details } = report.verdict;
   const hasInconclusiveCheck = report.checks.some((check) => check.outcome === 'inconclusive');
   // If the run is inconclusive only because of a check, that check's test case reports the error.
-  const isExplainedByCheck =
-    checks === 'inconclusive' &&
-    hasInconclusiveCheck &&
-    report.run.endReason === 'completed' &&
-    report.host.outcome !== 'spoiled' &&
-    report.dose.outcome !== 'not-delivered';
+  const isExplainedByCheck = checks === 'inconclusive' && hasInconclusiveCheck && ranAsConfigured(report);
   const isError = outcome === 'not-clean' || (outcome === 'inconclusive' && !isExplainedByCheck);
   if (!isError) {
-    const output = renderSystemOut([report.verdict.reason, ...context.locationLines]);
+    const output = renderSystemOut([reason, ...context.locationLines]);
     return { name: 'run', seconds, result: 'passed', body: output };
   }
   const detailLines = [
@@ -240,15 +230,10 @@ function toCheckCase(check: ReportCheck, { answerLines, locationLines, attachmen
   const details = [...describeCheck(check), ...locationLines].join('\n');
   switch (check.outcome) {
     case 'pass':
-      return {
-        ...base,
-        result: 'passed',
-        body: renderSystemOut([...answerLines, ...check.notes, ...locationLines]),
-      };
+      return { ...base, result: 'passed', body: renderSystemOut([...answerLines, ...check.notes, ...locationLines]) };
     case 'fail': {
-      const body =
-        renderResultElement('failure', 'fail', toSentence(formatFailureSentence(check)), details, answerLines) +
-        attachment;
+      const message = toSentence(formatFailureSentence(check));
+      const body = renderResultElement('failure', 'fail', message, details, answerLines) + attachment;
       return { ...base, result: 'failure', body };
     }
     case 'inconclusive': {
@@ -259,11 +244,7 @@ function toCheckCase(check: ReportCheck, { answerLines, locationLines, attachmen
     case 'known': {
       const message = `expected failure: ${check.known ?? ''}`;
       const skipped = `      <skipped message="${escapeAttribute(message)}">${escapeText(message)}</skipped>`;
-      return {
-        ...base,
-        result: 'skipped',
-        body: `${skipped}\n${renderSystemOut([...answerLines, details])}`,
-      };
+      return { ...base, result: 'skipped', body: `${skipped}\n${renderSystemOut([...answerLines, details])}` };
     }
     default:
       return check.outcome satisfies never;

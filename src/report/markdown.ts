@@ -7,8 +7,9 @@ import { escapeMarkup } from './escape-text.ts';
  */
 export interface MarkdownBlock {
   readonly text: string;
-  /** The number of lines at the start that truncation must keep. The next field is the same for the end. */
+  /** The number of lines at the start that truncation must keep. */
   readonly head?: number;
+  /** The number of lines at the end that truncation must keep. */
   readonly end?: number;
 }
 

@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { escapeRegExp } from './escape-text.ts';
 
@@ -48,7 +49,7 @@ export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): rea
  */
 export function createSecretMasker(secrets: Iterable<string>): (line: string) => string {
   // A multi-line secret appears in a log as separate lines.
-  const texts = [...new Set([...secrets].flatMap((secret) => secret.split(/\r?\n/u)))]
+  const texts = unique([...secrets].flatMap((secret) => secret.split(/\r?\n/u)))
     .map((text) => text.trim())
     .filter((text) => text !== '')
     // Longest first, so that a secret that contains another is masked completely.

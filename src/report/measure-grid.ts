@@ -1,3 +1,5 @@
+import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
 import type { ReportMeasure } from './report.ts';
 
 /** The per-step measures as a grid, and the remaining measures. */
@@ -18,26 +20,20 @@ export interface MeasureRow {
 
 /** Groups measures such as `dual-master[bursts]` and `dual-master[deaf]` into one row with a column for each step. */
 export function buildMeasureGrid(measures: readonly ReportMeasure[]): MeasureGrid {
-  const parsedMeasures = measures.map((measure) => {
-    const [, base, step] = /^([^[]+)\[(.+)\]$/.exec(measure.name) ?? [];
-    return { measure, base, step };
+  const perStepMeasures = measures.flatMap((measure) => {
+    const [, rowName, step] = /^([^[]+)\[(.+)\]$/.exec(measure.name) ?? [];
+    return rowName === undefined || step === undefined ? [] : [{ measure, rowName, step }];
   });
-  const isRow = (base: string | undefined): base is string =>
-    base !== undefined && parsedMeasures.filter((item) => item.base === base).length > 1;
-  const gridMeasures = parsedMeasures.filter(({ base }) => isRow(base));
-  const steps = [...new Set(gridMeasures.flatMap(({ step }) => (step === undefined ? [] : [step])))];
-  const rowNames = [...new Set(gridMeasures.flatMap(({ base }) => (base === undefined ? [] : [base])))];
-  const rows = rowNames.flatMap((name) => {
-    const rowMeasures = gridMeasures.filter(({ base }) => base === name);
-    const [first] = rowMeasures;
-    if (first === undefined) return [];
-    const { form, text } = first.measure;
-    const cells = steps.map((step) => rowMeasures.find((item) => item.step === step)?.measure);
-    return [{ name, form, text, cells }];
+  // A measure that exists for only one step gets no row.
+  const groups = new Map(
+    [...groupBy(perStepMeasures, ({ rowName }) => rowName)].filter(([, group]) => group.length > 1),
+  );
+  const gridMeasures = perStepMeasures.filter(({ rowName }) => groups.has(rowName));
+  const steps = unique(gridMeasures.map(({ step }) => step));
+  const rows = [...groups].map(([name, group]) => {
+    const { form, text } = group[0]!.measure;
+    return { name, form, text, cells: steps.map((step) => group.find((item) => item.step === step)?.measure) };
   });
-  return {
-    steps,
-    rows,
-    ungroupedMeasures: parsedMeasures.filter(({ base }) => !isRow(base)).map((s) => s.measure),
-  };
+  const grouped = new Set(gridMeasures.map(({ measure }) => measure));
+  return { steps, rows, ungroupedMeasures: measures.filter((measure) => !grouped.has(measure)) };
 }

@@ -8,15 +8,10 @@ import type { Report } from './report.ts';
 export function formatProblemLines({ verdict, dose, host, clean }: Report, paint: Paint): string[] {
   const isConclusive = verdict.outcome === 'pass' || verdict.outcome === 'fail';
   const resultText = isConclusive ? '' : verdict.judgement;
-  return (
-    [
-      ['fault', dose.problems],
-      ['host', host.problems],
-      ['left behind', clean.left],
-    ] as const
-  ).flatMap(([category, problems]) =>
+  const problemsByLabel = { fault: dose.problems, host: host.problems, 'left behind': clean.left };
+  return Object.entries(problemsByLabel).flatMap(([label, problems]) =>
     problems
       .filter((problem) => !resultText.includes(problem))
-      .map((problem) => paint('unsure', `${category}: ${toPrintableLine(problem)}`)),
+      .map((problem) => paint('unsure', `${label}: ${toPrintableLine(problem)}`)),
   );
 }

@@ -1,4 +1,5 @@
 import { createCheckContext, evaluateRun } from '../check/evaluate-run.ts';
+import { mapValues } from '../collections/map-values.ts';
 import { toSafeJson } from '../errors/chaos-error.ts';
 import { withResolvedTargets } from '../check/resolved-targets.ts';
 import { computeLogChecksum, getHostFileState } from '../check/log-state.ts';
@@ -68,31 +69,26 @@ export function renderReports({ run, events, host, page }: RunText): RenderedRep
     digest: computeLogChecksum(events),
     host: host === '' ? undefined : host,
   });
-  const files = Object.entries(createReportRenderers(evaluated, page)).map(([name, render]) => [name, render()]);
-  return {
-    files: Object.fromEntries(files) as Record<string, string>,
-    report: evaluated.report,
-    result: evaluated.result,
-  };
+  const files = mapValues(createReportRenderers(evaluated, page), (render) => render());
+  return { files, report: evaluated.report, result: evaluated.result };
 }
 
 /** Evaluates a run from its logs and builds its report. */
 export function evaluateLogs(logs: RunLogs): EvaluatedRun {
-  const { events, digest, readError, isInProgress = false } = logs;
+  const { events, digest, readError, daemonLines, isInProgress = false } = logs;
   const run = withResolvedTargets(logs.run, events);
   const hostLog = readHostEvents(logs.host ?? '');
-  const host = hostLog.records;
+  const hostEvents = hostLog.records;
   const hostFile = getHostFileState(run, logs.host, hostLog);
   const state = { digest, hostFile, damage: readError, isGoingOn: isInProgress };
-  const context = createCheckContext(run, events, explainUnloggedEnd(host, state));
-  const result = evaluateRun(run, events, host, context, state);
+  const context = createCheckContext(run, events, explainUnloggedEnd(hostEvents, state));
+  const result = evaluateRun(run, events, hostEvents, context, state);
   const frames = matchFrameTransits(events);
   const ledgers = computeRunLedgerStats(events, context.times);
-  const { daemonLines } = logs;
   const source = {
     run,
     events,
-    hostEvents: host,
+    hostEvents,
     result,
     digest,
     context,

@@ -1,12 +1,13 @@
 import { formatCount, formatNs, formatDecimal } from '../check/format.ts';
 import { alignColumns } from './columns.ts';
 import { OUTCOME_LABELS } from './format-values.ts';
-import { escapeMarkupAndQuotes } from './escape-text.ts';
+import { escapeMarkupAndQuotes as escapeHtml } from './escape-text.ts';
 import { renderMarkdownTable, escapeMarkdown } from './markdown.ts';
 import type { Report, ReportMeasure } from './report.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 import { renderHtmlDocument } from './html/html-page.ts';
 import { groupBy } from '../collections/group-by.ts';
+import { sum, sumBy, unique } from '../collections/lists.ts';
 
 /** The measures of several runs of a scenario, per run and aggregated. */
 export interface RunTable {
@@ -52,12 +53,9 @@ export interface RunTableSpread {
  * @param links the path of each run's report.html, relative to the table
  */
 export function buildRunTable(reports: readonly Report[], links: readonly string[] = []): RunTable {
-  const first = reports[0];
   const unitsByName = new Map<string, string>();
-  for (const measure of reports.flatMap((report) => report.measures)) {
-    if (!unitsByName.has(measure.name) || unitsByName.get(measure.name) === '') {
-      unitsByName.set(measure.name, measure.unit);
-    }
+  for (const { name, unit } of reports.flatMap((report) => report.measures)) {
+    if ((unitsByName.get(name) ?? '') === '') unitsByName.set(name, unit);
   }
   const measures = [...unitsByName].map(([name, unit]) => ({ name, unit }));
   const rows = reports.map((report, i) => toRow(report, links[i] ?? null, measures));
@@ -65,7 +63,7 @@ export function buildRunTable(reports: readonly Report[], links: readonly string
     const numbers = rows.map((row) => row.values[i]).filter((value) => typeof value === 'number');
     return numbers.length === 0 ? [] : [computeStatistics(name, unit, numbers)];
   });
-  return { schema: 'chaos.table/1', scenario: first?.run.scenario ?? '', measures, rows, spread };
+  return { schema: 'chaos.table/1', scenario: reports[0]?.run.scenario ?? '', measures, rows, spread };
 }
 
 function toRow(report: Report, link: string | null, measures: RunTable['measures']): RunTableRow {
@@ -96,10 +94,10 @@ export function ranAsConfigured({ run, host, dose }: Pick<Report, 'run' | 'host'
 }
 
 function computeStatistics(measure: string, unit: string, numbers: readonly number[]): RunTableSpread {
-  const sorted = [...numbers].sort((a, b) => a - b);
+  const sorted = numbers.toSorted((a, b) => a - b);
   const n = sorted.length;
-  const mean = sorted.reduce((sum, value) => sum + value, 0) / n;
-  const sumOfSquares = sorted.reduce((sum, value) => sum + (value - mean) ** 2, 0);
+  const mean = sum(sorted) / n;
+  const sumOfSquares = sumBy(sorted, (value) => (value - mean) ** 2);
   const [low, high] = [sorted[Math.floor((n - 1) / 2)] ?? NaN, sorted[Math.ceil((n - 1) / 2)] ?? NaN];
   return {
     measure,
@@ -150,7 +148,7 @@ function buildVariantRows({ rows, measures }: RunTable): readonly (readonly stri
   if (groups.size < 2) return [];
   const mapVariants = (cell: (runs: readonly RunTableRow[]) => string): readonly string[] =>
     [...groups.values()].map(cell);
-  const programs = [...new Set(rows.flatMap(({ versions }) => Object.keys(versions)))];
+  const programs = unique(rows.flatMap(({ versions }) => Object.keys(versions)));
   const versionRows = programs
     .map((name) => [`${name} version`, ...mapVariants(([run]) => run?.versions[name] ?? '-')])
     .filter(([, first, ...others]) => others.some((other) => other !== first));
@@ -160,7 +158,7 @@ function buildVariantRows({ rows, measures }: RunTable): readonly (readonly stri
       const values = runs.map((run) => run.values[i]).filter((value) => value !== null);
       const numbers = values.filter((value) => typeof value === 'number');
       if (numbers.length > 0) return formatCell(computeStatistics(name, unit, numbers).median, unit);
-      return values.length === 0 ? '-' : [...new Set(values)].map(String).join(', ');
+      return values.length === 0 ? '-' : unique(values).map(String).join(', ');
     }),
   ]);
   return [['', ...groups.keys()], ['runs', ...mapVariants(formatOutcomeCounts)], ...versionRows, ...medians];
@@ -178,9 +176,7 @@ function buildStatisticsCells(table: RunTable, index: number): readonly string[]
     return [name, ...formatted, String(n)];
   }
   const values = table.rows.map((row) => row.values[index] ?? null).filter((each) => each !== null);
-  const counts = [...new Set(values)].map((value) => {
-    return `${value} ${values.filter((each) => each === value).length}x`;
-  });
+  const counts = [...groupBy(values, (value) => value)].map(([value, group]) => `${value} ${group.length}x`);
   return [name, counts.length === 0 ? '-' : counts.join(', '), '', '', '', '', String(values.length)];
 }
 
@@ -206,22 +202,21 @@ export function renderRunTableText(rawTable: RunTable, width = 80): string {
     isCollapsed && identicalMeasures.includes(measure) ? [] : [buildStatisticsCells(table, i)],
   );
   let visibleColumns: readonly string[] = STATISTICS_HEADER;
-  for (const dropped of ['', ...OPTIONAL_COLUMNS]) {
-    visibleColumns = visibleColumns.filter((name) => name !== dropped);
-    const lines = formatMeasureLines(measureRows, visibleColumns);
-    if (lines.every((line) => line.length <= width)) break;
+  for (const column of OPTIONAL_COLUMNS) {
+    if (formatMeasureLines(measureRows, visibleColumns).every((line) => line.length <= width)) break;
+    visibleColumns = visibleColumns.filter((name) => name !== column);
   }
   const variantComparison = alignColumns(buildVariantRows(table), ['left', 'right']);
   const fitsWidth = variantComparison.length > 0 && variantComparison.every((line) => line.length <= width);
-  const formatted = identicalMeasures.map(({ name, unit }) => {
-    const index = table.measures.findIndex((measure) => measure.name === name);
-    return `${name} ${formatCell(table.rows[0]?.values[index] ?? null, unit)}`;
+  const identicalValues = identicalMeasures.map((measure) => {
+    const value = table.rows[0]?.values[table.measures.indexOf(measure)] ?? null;
+    return `${measure.name} ${formatCell(value, measure.unit)}`;
   });
   const spread = formatMeasureLines(measureRows, visibleColumns);
   const combinesVariants = variantComparison.length > 0 && spread.length > 0;
   const blocks = [
     combinesVariants ? ['all parameter values together:', ...spread] : spread,
-    isCollapsed ? wrapWords(`identical in all runs: ${formatted.join(', ')}`, width) : [],
+    isCollapsed ? wrapWords(`identical in all runs: ${identicalValues.join(', ')}`, width) : [],
     fitsWidth ? variantComparison : [],
   ].filter(({ length }) => length > 0);
   return `${[formatHeadline(table), ...blocks.flatMap((lines) => ['', ...lines])].join('\n')}\n`;
@@ -257,7 +252,7 @@ function formatMeasureLines(rows: readonly (readonly string[])[], visibleColumnN
   const others = rows.filter((cells) => !isNumber(cells)).map(([name = '', counts = '']) => [name, counts]);
   return [
     ...(numbers.length === 0 ? [] : alignColumns([selectColumns(STATISTICS_HEADER), ...numbers], ['left', 'right'])),
-    ...alignColumns(others, ['left']),
+    ...alignColumns(others),
   ];
 }
 
@@ -282,60 +277,40 @@ export function renderRunTableHtml(rawTable: RunTable, style: string): string {
   const table = sanitizeStrings(rawTable);
   const rows = sortWorstFirst(table.rows);
   const link = ({ label, report }: RunTableRow): string =>
-    report === null
-      ? escapeMarkupAndQuotes(label)
-      : `<a href="${escapeMarkupAndQuotes(encodeURI(report))}">${escapeMarkupAndQuotes(label)}</a>`;
+    report === null ? escapeHtml(label) : `<a href="${escapeHtml(encodeURI(report))}">${escapeHtml(label)}</a>`;
   const runs = rows.map((row) => {
-    const pill = `<span class="badge ${row.outcome}">${OUTCOME_LABELS[row.outcome].toLowerCase()}</span>`;
-    return `<tr><th scope="row">${link(row)}</th><td>${pill}</td><td>${escapeMarkupAndQuotes(row.reason)}</td></tr>`;
+    const badge = `<span class="badge ${row.outcome}">${OUTCOME_LABELS[row.outcome].toLowerCase()}</span>`;
+    return `<tr><th scope="row">${link(row)}</th><td>${badge}</td><td>${escapeHtml(row.reason)}</td></tr>`;
   });
-  const measures = table.measures.map(({ name, unit }, i) => {
-    const [, ...spread] = buildStatisticsCells(table, i);
+  const measures = table.measures.map(({ unit }, i) => {
     const values = rows.map((row) => formatCell(row.values[i] ?? null, unit));
-    const cells = [...spread, ...values].map((cell) => `<td class="num">${escapeMarkupAndQuotes(cell)}</td>`);
-    return `<tr><th scope="row">${escapeMarkupAndQuotes(name)}</th>${cells.join('')}</tr>`;
+    return renderNumericRow([...buildStatisticsCells(table, i), ...values]);
   });
-  const [, ...spreadHead] = STATISTICS_HEADER;
-  const [variants, ...variantComparison] = buildVariantRows(table);
-  const comparison = variantComparison.map(([name = '', ...cells]) => {
-    const values = cells.map((cell) => `<td class="num">${escapeMarkupAndQuotes(cell)}</td>`);
-    return `<tr><th scope="row">${escapeMarkupAndQuotes(name)}</th>${values.join('')}</tr>`;
-  });
+  const [variants, ...variantRows] = buildVariantRows(table);
+  const variantHead = renderNumericHead(['medians', ...(variants ?? []).slice(1).map(escapeHtml)]);
   const title = formatHeadline(table);
   const body = `<main class="plain">
-<h1>${escapeMarkupAndQuotes(title)}</h1>
-${
-  variants === undefined
-    ? ''
-    : renderSection(
-        'Comparison',
-        ['medians', ...variants.slice(1)].map((name, i) =>
-          (i === 0 ? renderHeaderCell : renderNumericHeaderCell)(escapeMarkupAndQuotes(name)),
-        ),
-        comparison,
-      )
-}
+<h1>${escapeHtml(title)}</h1>
+${variants === undefined ? '' : renderSection('Comparison', variantHead, variantRows.map(renderNumericRow))}
 ${renderSection('Runs', ['run', 'result', 'reason'].map(renderHeaderCell), runs)}
-${renderSection(
-  'Measures',
-  [
-    renderHeaderCell('measure'),
-    ...spreadHead.map(renderNumericHeaderCell),
-    ...rows.map((row) => `<th scope="col" class="num">${link(row)}</th>`),
-  ],
-  measures,
-)}
+${renderSection('Measures', renderNumericHead([...STATISTICS_HEADER, ...rows.map(link)]), measures)}
 </main>`;
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
   return renderHtmlDocument({ title, contentSecurityPolicy: policy, style, body });
 }
 
-function renderHeaderCell(text: string): string {
-  return `<th scope="col">${text}</th>`;
+function renderHeaderCell(html: string): string {
+  return `<th scope="col">${html}</th>`;
 }
 
-function renderNumericHeaderCell(text: string): string {
-  return `<th scope="col" class="num">${text}</th>`;
+/** Renders the header cells for a column of names and several columns of numbers. The titles are HTML. */
+function renderNumericHead([nameTitle = '', ...titles]: readonly string[]): string[] {
+  return [renderHeaderCell(nameTitle), ...titles.map((title) => `<th scope="col" class="num">${title}</th>`)];
+}
+
+function renderNumericRow([name = '', ...values]: readonly string[]): string {
+  const cells = values.map((value) => `<td class="num">${escapeHtml(value)}</td>`);
+  return `<tr><th scope="row">${escapeHtml(name)}</th>${cells.join('')}</tr>`;
 }
 
 function renderSection(name: string, head: readonly string[], rows: readonly string[]): string {

@@ -22,12 +22,8 @@ export function describeSignals(histories: SignalHistories, endNs: number): Repo
 }
 
 /** Returns the display unit of a signal, and the factor that converts to it. */
-export function getSignalDisplayUnit({ declared }: SignalHistory): {
-  factor: number;
-  unit: string;
-} {
-  const displayUnit = getDimensionUnit(declared?.valueType ?? '');
-  return displayUnit ?? { factor: 1, unit: declared?.unit ?? '' };
+export function getSignalDisplayUnit({ declared }: SignalHistory): { factor: number; unit: string } {
+  return getDimensionUnit(declared?.valueType ?? '') ?? { factor: 1, unit: declared?.unit ?? '' };
 }
 
 function summarize(history: SignalHistory, factor: number, endNs: number): ReportSignal['summary'] {

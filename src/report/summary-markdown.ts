@@ -45,10 +45,7 @@ export const MAX_SUMMARY_BYTES = 900 * 1024;
 
 /** Renders summary.md, for the page of a CI job. */
 export function renderSummaryMarkdown(report: Report): string {
-  return joinBlocks(buildSummaryBlocks(report), {
-    maxBytes: MAX_SUMMARY_BYTES,
-    rest: 'see report.html',
-  });
+  return joinBlocks(buildSummaryBlocks(report), { maxBytes: MAX_SUMMARY_BYTES, rest: 'see report.html' });
 }
 
 function buildSummaryBlocks(report: Report): readonly MarkdownBlock[] {
@@ -64,52 +61,38 @@ function buildSummaryBlocks(report: Report): readonly MarkdownBlock[] {
       ? [{ text: escapeParagraph(toSentence(reason)) }]
       : [{ text: `**${escapeMarkdown(toSentence(answer))}**` }, { text: escapeParagraph(toSentence(judgement)) }]),
     { text: getLedgerSentences(report).map(escapeMarkdown).join(' ') },
-    {
-      text: verdict.details.length > 0 ? renderCodeBlock(verdict.details) : '',
-      ...codeFenceLayout,
-    },
-    {
-      text: `${escapeMarkdown(formatRunSpeed(run))} · ${formatKernelAndClock(run)} · seed ${run.seed}`,
-    },
+    { text: verdict.details.length > 0 ? renderCodeBlock(verdict.details) : '', ...codeFenceLayout },
+    { text: `${escapeMarkdown(formatRunSpeed(run))} · ${formatKernelAndClock(run)} · seed ${run.seed}` },
     { text: renderGanttChart(report), ...codeFenceLayout },
-    {
-      text: renderMarkdownTable(
-        ['', 'check', 'expected', 'observed', 'limits', 'margin', 'when'],
-        [...report.checks]
-          .sort((a, b) => getSeverityRank(a) - getSeverityRank(b))
-          .map((check) => [
-            OUTCOME_ICONS[check.outcome],
-            check.name,
-            check.expected,
-            [check.observed, ...check.notes].join('; '),
-            formatBudget(check.budget.filter((budgetUse) => budgetUse.allowed > 0)),
-            formatMargin(check.margin),
-            formatViolationTimes(check.violations),
-          ]),
-      ),
-      ...tableLayout,
-    },
+    { text: renderCheckTable(report), ...tableLayout },
     ...report.checks.map((check) => ({ text: renderChain(check), head: 3, end: 1 })),
     { text: renderExcerpt(report), head: 3, end: 3 },
     ...renderMeasureTables(report).map((text) => ({ text, ...tableLayout })),
     { text: renderMarkdownTable(CONVERGENCE_HEADER, getConvergenceRows(report)), ...tableLayout },
     { text: renderBulletList(report.convergence ? getConvergenceNotes(report.convergence) : []) },
     { text: renderVerificationTable(report), ...tableLayout },
-    {
-      text: renderBulletList([...report.dose.problems, ...report.host.problems, ...report.clean.left]),
-    },
+    { text: renderBulletList([...report.dose.problems, ...report.host.problems, ...report.clean.left]) },
     { text: renderBulletList(report.notes) },
     { text: renderCodeBlock([formatShellCommand(run.command)], 'sh'), ...codeFenceLayout },
     { text: `Run checksum (SHA-256 of events.ndjson): \`${report.digest}\`` },
   ];
 }
 
-/**
- * Returns the sort key of a check. Checks that need attention come first, so that they remain if the table is
- * truncated.
- */
-function getSeverityRank({ outcome }: ReportCheck): number {
-  return ['fail', 'inconclusive', 'known', 'pass'].indexOf(outcome);
+/** Checks that need attention come first, so that they remain if the table is truncated. */
+const CHECK_ORDER: readonly ReportCheck['outcome'][] = ['fail', 'inconclusive', 'known', 'pass'];
+
+function renderCheckTable({ checks }: Report): string {
+  const sorted = checks.toSorted((a, b) => CHECK_ORDER.indexOf(a.outcome) - CHECK_ORDER.indexOf(b.outcome));
+  const rows = sorted.map((check) => [
+    OUTCOME_ICONS[check.outcome],
+    check.name,
+    check.expected,
+    [check.observed, ...check.notes].join('; '),
+    formatBudget(check.budget.filter(({ allowed }) => allowed > 0)),
+    formatMargin(check.margin),
+    formatViolationTimes(check.violations),
+  ]);
+  return renderMarkdownTable(['', 'check', 'expected', 'observed', 'limits', 'margin', 'when'], rows);
 }
 
 function renderChain({ name, outcome, chain }: ReportCheck): string {

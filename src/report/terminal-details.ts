@@ -130,22 +130,17 @@ function formatExcerptLines(report: Report, paint: Paint): string[] {
   const check = report.checks.find(({ excerpt }) => excerpt.length > 0);
   if (check === undefined) return [];
   const title = `Events around the first violation of "${toPrintableLine(check.name)}" (± 2 s)`;
-  return [paint('bold', title), ...check.excerpt.map((line) => `  ${toPrintableLine(line)}`)];
+  return formatSection(title, check.excerpt, paint);
 }
 
 function formatMeasureLines(report: Report): string[] {
   const { steps, rows, ungroupedMeasures } = buildMeasureGrid(report.measures);
-  const grid = alignColumns(
-    [['', ...steps], ...rows.map((row) => [row.name, ...row.cells.map(formatMeasureCell)])],
-    ['left'],
-  );
+  const grid = alignColumns([['', ...steps], ...rows.map((row) => [row.name, ...row.cells.map(formatMeasureCell)])]);
   const otherLines = alignColumns(
     ungroupedMeasures.map((measure) => [measure.name, formatMeasureCell(measure), measure.window]),
-    ['left'],
   );
   const notes = new Set(report.measures.flatMap((measure) => measure.notes));
-  const lines = [...(rows.length > 0 ? grid : []), ...otherLines, ...notes];
-  return lines.map((line) => `  ${toPrintableLine(line)}`);
+  return [...(rows.length > 0 ? grid : []), ...otherLines, ...notes];
 }
 
 /** Returns, for example, '5.74 s ± 2.6 ms (n = 7)'. */
@@ -159,15 +154,12 @@ function formatMeasureCell(measure: ReportMeasure | undefined): string {
 function formatConvergenceLines(report: Report): string[] {
   if (report.convergence === undefined) return [];
   const rows = getConvergenceRows(report);
-  const table = alignColumns(
-    [CONVERGENCE_HEADER, ...rows].map((row) => row.slice(0, -1)),
-    ['left'],
-  );
+  const table = alignColumns([CONVERGENCE_HEADER, ...rows].map((row) => row.slice(0, -1)));
   const lines = table.flatMap((line, i) => {
     const phases = rows[i - 1]?.at(-1) ?? '';
     return phases === '' ? [line] : [line, `    ${phases}`];
   });
-  return [...lines, ...getConvergenceNotes(report.convergence)].map((line) => `  ${toPrintableLine(line)}`);
+  return [...lines, ...getConvergenceNotes(report.convergence)];
 }
 
 function formatVerificationLines(report: Report): string[] {
@@ -187,7 +179,7 @@ function formatVerificationLines(report: Report): string[] {
       measurement.judged === 'as-asked' ? '' : formatVerificationResult(measurement),
     ]);
   });
-  return alignColumns(rows, ['left']).map((line) => `  ${toPrintableLine(line)}`);
+  return alignColumns(rows);
 }
 
 function formatLatePacketLines({ host }: Report): string[] {
@@ -197,5 +189,5 @@ function formatLatePacketLines({ host }: Report): string[] {
 }
 
 function formatSection(title: string, lines: readonly string[], paint: Paint): string[] {
-  return lines.length === 0 ? [] : [paint('bold', title), ...lines];
+  return lines.length === 0 ? [] : [paint('bold', title), ...lines.map((line) => `  ${toPrintableLine(line)}`)];
 }

@@ -76,10 +76,9 @@ export function renderTerminalHeader(report: Report): string {
   const { scenario, about, seed, variant, lab } = sanitizeStrings(report.run);
   const details = [formatCount(lab.nodes, 'node'), `seed ${seed}`, ...variant];
   const question = extractQuestion(about);
-  return `${[
-    toPrintableLine(`${scenario}${question === '' ? '' : `  ${question}`}`),
-    toPrintableLine(`${details.join(', ')}; ${formatKernelAndClock(report.run)}`),
-  ].join('\n')}\n`;
+  const title = `${scenario}${question === '' ? '' : `  ${question}`}`;
+  const setup = `${details.join(', ')}; ${formatKernelAndClock(report.run)}`;
+  return `${toPrintableLine(title)}\n${toPrintableLine(setup)}\n`;
 }
 
 function formatHeaderLines(report: Report, paint: Paint): string[] {
@@ -138,8 +137,8 @@ function formatExpectedFailureLines(checks: readonly ReportCheck[], paint: Paint
       return [paint('unsure', `!  ${toPrintableLine(`${name}: ${notes.at(-1) ?? 'this check now passes'}`)}`)];
     }
     if (outcome !== 'known') return [];
-    const exceeded = budget.filter(({ observed, allowed }) => observed === null || observed > allowed);
-    const limitText = exceeded.length === 0 ? '' : `, ${formatExceededLimit(exceeded)}`;
+    const exceeded = budget.find(({ observed, allowed }) => observed === null || observed > allowed);
+    const limitText = exceeded === undefined ? '' : `, ${formatExceededLimit(exceeded)}`;
     return [
       `${OUTCOME_MARKS.known}  ${toPrintableLine(`expected failure: "${name}"${limitText}. Reason: ${known}`)}`,
       ...formatIndentedChain(chain),
@@ -148,17 +147,12 @@ function formatExpectedFailureLines(checks: readonly ReportCheck[], paint: Paint
 }
 
 /** Returns, for example, '35 s (limit 5 s)'. */
-function formatExceededLimit([exceeded]: ReportCheck['budget']): string {
-  if (exceeded === undefined) return '';
-  const isTimeWithoutLimit = exceeded.allowed === 0 && exceeded.unit === 'ms' && exceeded.observed !== null;
-  if (isTimeWithoutLimit) return `violated for ${formatMs(exceeded.observed ?? 0)}`;
-  const label = {
-    longest: 'longest violation ',
-    total: 'total violation time ',
-    within: '',
-    episodes: '',
-  }[exceeded.of];
-  return `${label}${formatValueWithLimit(exceeded)}`;
+function formatExceededLimit(limit: ReportCheck['budget'][number]): string {
+  if (limit.allowed === 0 && limit.unit === 'ms' && limit.observed !== null) {
+    return `violated for ${formatMs(limit.observed)}`;
+  }
+  const label = { longest: 'longest violation ', total: 'total violation time ', within: '', episodes: '' }[limit.of];
+  return `${label}${formatValueWithLimit(limit)}`;
 }
 
 /**

@@ -10,6 +10,7 @@ import {
 } from '../comparison.ts';
 import { formatChangedInputs, SIGNIFICANCE_LABELS } from '../format-comparison.ts';
 import {
+  countRegressions,
   formatSignedDifference,
   formatCheckChange,
   formatComparisonHeadline,
@@ -47,15 +48,10 @@ export interface ComparisonPage {
 export function renderComparisonHtml(page: ComparisonPage): string {
   const comparison = sanitizeStrings(page.comparison);
   const { scenarios, tolerance, onlyBefore, onlyAfter, absent = [], renamed = [] } = comparison;
-  const all = scenarios.map((compared) => ({
-    compared,
-    classified: classifyResults(compared, tolerance),
-  }));
-  const countRegressions = ({ classified }: (typeof all)[number]): number =>
-    [...classified.checks, ...classified.measures].filter(({ direction }) => direction === 'worse').length;
+  const all = scenarios.map((compared) => ({ compared, classified: classifyResults(compared, tolerance) }));
   const changedScenarios = all
     .filter(({ compared, classified }) => !hasNothingToReport(compared, classified))
-    .sort((a, b) => countRegressions(b) - countRegressions(a));
+    .sort((a, b) => countRegressions(b.classified) - countRegressions(a.classified));
   const unchangedScenarios = all.filter(({ compared, classified }) => hasNothingToReport(compared, classified));
   const title = formatComparisonHeadline(comparison);
   const footerSections = [
@@ -74,13 +70,7 @@ ${unchangedScenarios.length === 0 ? '' : `<section aria-label="No significant ch
 </main>`.replace('<dl class="rest"></dl>\n', '');
   const { style } = page;
   const policy = `default-src 'none'; style-src '${computeCspHash(style)}'; base-uri 'none'; form-action 'none'`;
-  return renderHtmlDocument({
-    title,
-    contentSecurityPolicy: policy,
-    meta: GENERATOR_META,
-    style,
-    body,
-  });
+  return renderHtmlDocument({ title, contentSecurityPolicy: policy, meta: GENERATOR_META, style, body });
 }
 
 function renderUnchangedScenario(
@@ -151,11 +141,10 @@ function renderMeasureTable(measures: readonly ComparedMeasure[], label: string,
   const rows = measures.map((measure) => {
     const { name, before, after, unit } = measure;
     const direction = classifyMeasureChange(measure, tolerance);
+    const seedsNeeded = measure.seedsNeeded === undefined ? '' : `: ${formatSeedsNeeded(measure)}`;
     const result =
       direction === undefined
-        ? text(
-            `${SIGNIFICANCE_LABELS[measure.judged]}${measure.seedsNeeded === undefined ? '' : `: ${formatSeedsNeeded(measure)}`}`,
-          )
+        ? text(SIGNIFICANCE_LABELS[measure.judged] + seedsNeeded)
         : `<span class="direction ${direction}">${DIRECTION_LABELS[direction]}</span>`;
     const cells = [
       formatMeanOrCounts(before, unit),

@@ -1,5 +1,5 @@
 import { mean, min, max } from 'simple-statistics';
-import type { ComparedMeasure, ComparedValue } from '../comparison.ts';
+import type { ComparedMeasure } from '../comparison.ts';
 
 const [WIDTH, HEIGHT, PADDING] = [260, 38, 6];
 /** More dots would only slow down the page. */
@@ -22,9 +22,8 @@ export function renderDotPlot({ before, after }: ComparedMeasure): string {
     const y = i === 0 ? HEIGHT / 4 : (3 * HEIGHT) / 4;
     const dots = downsample(values).map((value) => `<circle cx="${x(value)}" cy="${y}" r="3.5"/>`);
     const meanX = values.length === 0 ? undefined : x(mean(values));
-    const [top, bottom] = [String(y - 8), String(y + 8)];
     const meanLine =
-      meanX === undefined ? '' : `<line class="mean" x1="${meanX}" x2="${meanX}" y1="${top}" y2="${bottom}"/>`;
+      meanX === undefined ? '' : `<line class="mean" x1="${meanX}" x2="${meanX}" y1="${y - 8}" y2="${y + 8}"/>`;
     const axis = `<line x1="0" x2="${WIDTH}" y1="${y}" y2="${y}"/>`;
     return `<g class="${i === 0 ? 'before' : 'after'}">${axis}${dots.join('')}${meanLine}</g>`;
   });
@@ -34,8 +33,8 @@ export function renderDotPlot({ before, after }: ComparedMeasure): string {
 }
 
 /** Picks evenly from the sorted values, always including the minimum and the maximum. */
-function downsample(values: readonly ComparedValue[]): readonly number[] {
-  const sorted = values.filter((value) => typeof value === 'number').sort((a, b) => a - b);
+function downsample(values: readonly number[]): readonly number[] {
+  const sorted = values.toSorted((a, b) => a - b);
   if (sorted.length <= MAX_DOTS) return sorted;
   const step = (sorted.length - 1) / (MAX_DOTS - 1);
   return Array.from({ length: MAX_DOTS }, (_, i) => sorted[Math.round(i * step)] ?? NaN);

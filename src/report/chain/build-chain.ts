@@ -13,6 +13,7 @@ import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
 import type { WatchKind } from '../../observe/observer.ts';
 import { findObserverKind } from '../../observe/registry.ts';
 import { findProbeKind } from '../../probe/registry.ts';
+import { toMs } from '../format-values.ts';
 import { tolerateOldParams } from '../html/network/tolerate-old-params.ts';
 import type { ReportChain, ReportChainEvent } from '../report.ts';
 import { formatHistoryValue } from '../signal-summary.ts';
@@ -49,41 +50,24 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
         ? Math.max(violation.toNs, shortHold?.toNs ?? 0)
         : Math.min(origin.causesUntilNs, source.context.times.endNs),
   };
-  const steps = collectStepEvents(span, source).map((event): TypedChainEvent => ({
-    ...event,
-    type: 'step',
-  }));
+  const steps = collectStepEvents(span, source).map((event): TypedChainEvent => ({ ...event, type: 'step' }));
   // Events before the end of the previous violation belong to that violation.
   const previous = check.violations.findLast(({ toNs }) => toNs < outage.fromNs);
   const observedSpan = { ...span, fromNs: Math.max(span.fromNs, (previous?.toNs ?? 0) + 1) };
   // An observer that polls reports a cause up to one interval late, which may be after its effect.
   const getReportingDelayNs = (id: string): number =>
     origin === undefined || id === origin.by ? 0 : getCoarsestResolutionNs(id, source);
-  const observed = collectObservedEvents(
-    observedSpan,
-    getReportingDelayNs,
-    outage,
-    new Set(blamedSignals.map(({ name }) => getSignalOwner(name))),
-    source,
-  );
+  const blamedOwners = new Set(blamedSignals.map(({ name }) => getSignalOwner(name)));
+  const observed = collectObservedEvents(observedSpan, getReportingDelayNs, outage, blamedOwners, source);
   const keptEvents = [
     ...sortByDistance(steps, outage).slice(0, MAX_STEP_EVENTS),
     ...observed.slice(0, MAX_OBSERVED_EVENTS),
   ];
-  const originEvents = origin?.events.map((event): TypedChainEvent => ({
-    ...event,
-    type: 'seen',
-    by: origin.by,
-  }));
+  const originEvents = origin?.events.map((event): TypedChainEvent => ({ ...event, type: 'seen', by: origin.by }));
   return {
     events: [...keptEvents, ...(originEvents ?? []), ...collectCheckEvents(check, violation, blamedSignals, shortHold)]
       .sort((a, b) => a.atNs - b.atNs)
-      .map(({ atNs, type, by, text }) => ({
-        atMs: Math.round(atNs) / 1e6,
-        type,
-        ...(by !== undefined && { by }),
-        text,
-      })),
+      .map(({ atNs, type, by, text }) => ({ atMs: toMs(atNs), type, ...(by !== undefined && { by }), text })),
     omitted: steps.length + observed.length - keptEvents.length,
   };
 }
@@ -102,11 +86,7 @@ function findShortHold(
   const { endNs } = times;
   const boundary = resolveBoundary(planned.of, times);
   if (!boundary.found) return undefined;
-  const intervals = getExpressionIntervals(planned.expression, histories, {
-    fromNs,
-    toNs: endNs,
-    endNs,
-  });
+  const intervals = getExpressionIntervals(planned.expression, histories, { fromNs, toNs: endNs, endNs });
   return spansWhere(intervals, (value) => value === true).find(
     (span) =>
       span.fromNs <= boundary.atNs + planned.withinNs && span.toNs - span.fromNs < planned.holdNs && span.toNs < endNs,
@@ -201,18 +181,17 @@ function collectObservedEvents(
 ): readonly TypedChainEvent[] {
   const { observers, probes } = source.run.plan;
   const eventsByWatch = [
-    ...observers.map((each) => ({ ...each, found: findObserverKind(each.kind) })),
-    ...probes.filter(({ id }) => blamedOwners.has(id)).map((each) => ({ ...each, found: findProbeKind(each.kind) })),
-  ].map(({ id, params, found: watchKind }) => {
+    ...observers.map((each) => ({ ...each, watchKind: findObserverKind(each.kind) })),
+    ...probes
+      .filter(({ id }) => blamedOwners.has(id))
+      .map((each) => ({ ...each, watchKind: findProbeKind(each.kind) })),
+  ].map(({ id, params, watchKind }) => {
     const extendedSpan = { ...span, toNs: span.toNs + getReportingDelayNs(id) };
     const events =
       tolerateOldParams(() => watchKind?.buildChain?.(createChainLog(id, extendedSpan, source), params)) ?? [];
     return events.map((event): TypedChainEvent => ({ ...event, type: 'seen', by: id }));
   });
-  const labWideEvents = collectLabEvents(span, source).map((event): TypedChainEvent => ({
-    ...event,
-    type: 'seen',
-  }));
+  const labWideEvents = collectLabEvents(span, source).map((event): TypedChainEvent => ({ ...event, type: 'seen' }));
   const interleaved = [labWideEvents, ...eventsByWatch]
     .flatMap((events) =>
       sortByDistance(events, outage).map((event, i) => ({
@@ -246,11 +225,7 @@ function collectCheckEvents(
     const values = blamedSignals
       .slice(0, MAX_SIGNAL_VALUES_PER_EVENT)
       .map((history) => `${history.name} = ${formatHistoryValue(getSignalValueAt(history, atNs), history)}`);
-    return {
-      atNs,
-      type: 'check',
-      text: values.length === 0 ? label : `${label}: ${values.join(', ')}`,
-    };
+    return { atNs, type: 'check', text: values.length === 0 ? label : `${label}: ${values.join(', ')}` };
   };
   if (fromNs === toNs) return [createEvent(fromNs, 'the check fails')];
   const isLastOfSeveral = form === 'back' && violations.length > 1;
@@ -271,11 +246,7 @@ function collectCheckEvents(
   const allowedNs = budget.find(({ of }) => of === 'within')?.allowed ?? Infinity;
   const deadlineNs = (window?.fromNs ?? 0) + allowedNs;
   if (deadlineNs > fromNs && deadlineNs <= toNs) {
-    events.push({
-      atNs: deadlineNs,
-      type: 'check',
-      text: `the time limit (${formatNs(allowedNs)}) expires`,
-    });
+    events.push({ atNs: deadlineNs, type: 'check', text: `the time limit (${formatNs(allowedNs)}) expires` });
   }
   // Report the end of the violation only if a signal changed to a known value then. Otherwise the violation was only
   // cut off by the end of the window or of the data.

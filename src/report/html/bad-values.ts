@@ -1,3 +1,4 @@
+import { unique } from '../../collections/lists.ts';
 import type { SignalPreference } from '../../observe/signal-preference.ts';
 import { getSignalDirection } from '../../plan/measure-direction.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -16,7 +17,7 @@ export function findBadValues(lane: LaneValues, plan: Plan): readonly SignalValu
     const goodValue = findRequiredValue(lane.name, plan) ?? getPreferredBoolean(preference);
     return goodValue === undefined ? [] : [!goodValue];
   }
-  const distinctValues = [...new Set(lane.steps.filter((value, i) => i % 2 === 1 && value !== null))];
+  const distinctValues = unique(lane.steps.filter((value, i) => i % 2 === 1 && value !== null));
   if (preference === 'one') {
     // The count should be 1, as with the number of masters. Its initial value is accepted too unless it is 0, because a
     // lab that starts with two masters was designed that way.

@@ -6,6 +6,8 @@ import { formatRequestFailure } from '../../probe/requests/failure.ts';
 import type { RunPhase, RunEndReason, RunEvent } from '../../events/events.ts';
 import type { StepBoundaryEvent } from '../../events/step-events.ts';
 import type { ReportSource } from '../build-report.ts';
+import { getKeyTimesMs } from '../daemon-logs.ts';
+import { toRoundedMs } from '../format-values.ts';
 import { formatFrameOutcome, formatFrame } from '../frame-transits.ts';
 import type { Report } from '../report.ts';
 import { formatHistoryValue } from '../signal-summary.ts';
@@ -15,8 +17,6 @@ import { findLastingChanges } from './probe-noise.ts';
 const MAX_LINES = 20_000;
 /** Lines within this time of a fault's start or end, or of a violation, have priority. */
 const PRIORITY_DISTANCE_MS = 3000;
-/** Only this many violations of each check are used to rank the lines. */
-const MAX_VIOLATIONS_PER_CHECK = 300;
 
 /** Matches the counters that precede the action in every fault's nftables rules. */
 const NFT_COUNTER_PATTERN = /counter name "[^"]*"; /gu;
@@ -39,25 +39,21 @@ const END_MESSAGES: Readonly<Record<RunEndReason, string>> = {
   bug: 'run ended: internal error',
 };
 
-interface EventListSource {
-  readonly source: ReportSource;
-  readonly histories: SignalHistories;
-  readonly report: Report;
-  readonly lanes: readonly PageLane[];
+interface EventList {
+  readonly lines: readonly PageLine[];
+  /** The number of lines that were omitted because of the size limit. */
+  readonly leftOut: number;
 }
 
 /**
  * Builds the report's event list from changes of the visible signals, faults, phases, control frames and daemon logs.
  */
-export function buildEventList({ source, histories, report, lanes }: EventListSource): {
-  readonly lines: readonly PageLine[];
-  readonly leftOut: number;
-} {
-  const visibleSignals = new Set(lanes.map(({ name }) => name));
+export function buildEventList(source: ReportSource, report: Report, lanes: readonly PageLane[]): EventList {
+  const { histories } = source.context;
   const { plan } = source.run;
   const { topology } = plan;
   const context: EventLineContext = {
-    visibleSignals,
+    visibleSignals: new Set(lanes.map(({ name }) => name)),
     histories,
     topology,
     lastingChangeTimes: findLastingChanges(histories, plan),
@@ -74,9 +70,8 @@ export function buildEventList({ source, histories, report, lanes }: EventListSo
     if (line !== undefined) lines.push(line);
   }
   for (const frame of source.frames) {
-    const outcome = formatFrameOutcome(frame);
-    const t = Math.round(frame.t / 1e3) / 1e3;
-    lines.push({ t, kind: 'frame', text: `${formatFrame(frame, topology)}, ${outcome}` });
+    const text = `${formatFrame(frame, topology)}, ${formatFrameOutcome(frame)}`;
+    lines.push({ t: toRoundedMs(frame.t), kind: 'frame', text });
   }
   for (const line of source.daemonLines?.(report) ?? []) lines.push(line);
   lines.sort((a, b) => a.t - b.t);
@@ -116,38 +111,27 @@ function toStepLine(event: StepBoundaryEvent, context: EventLineContext): Omit<P
 
 function toEventLine(event: RunEvent, context: EventLineContext): PageLine | undefined {
   const { visibleSignals, histories, topology } = context;
-  const t = Math.round(event.t / 1e3) / 1e3;
+  const t = toRoundedMs(event.t);
   switch (event.type) {
     case 'signal': {
       if (!visibleSignals.has(event.signal)) return undefined;
-      const at = Math.round((event.since ?? event.t) / 1e3) / 1e3;
+      const changedNs = event.since ?? event.t;
       const value = formatHistoryValue(event.value, histories.get(event.signal));
-      const isNoise = context.lastingChangeTimes.get(event.signal)?.has(event.since ?? event.t) === false;
-      return { t: at, kind: isNoise ? 'probe' : 'signal', text: `${event.signal} = ${value}` };
+      const isNoise = context.lastingChangeTimes.get(event.signal)?.has(changedNs) === false;
+      return { t: toRoundedMs(changedNs), kind: isNoise ? 'probe' : 'signal', text: `${event.signal} = ${value}` };
     }
     case 'edge':
       return { t, ...toStepLine(event, context) };
     case 'triggered':
-      return {
-        t,
-        kind: 'fault',
-        text: `step "${event.step}": ${event.edge} triggered by ${event.text}`,
-      };
+      return { t, kind: 'fault', text: `step "${event.step}": ${event.edge} triggered by ${event.text}` };
     case 'target':
-      return {
-        t,
-        kind: 'fault',
-        text: `step "${event.step}" selected ${event.names.join(', ')} (${event.by})`,
-      };
+      return { t, kind: 'fault', text: `step "${event.step}" selected ${event.names.join(', ')} (${event.by})` };
     case 'guard':
       return { t, kind: 'fault', text: `guard "${event.guard}" tripped: ${event.text}` };
     case 'act': {
       const status = event.problem ?? `exit code ${String(event.rc)}`;
-      return {
-        t,
-        kind: 'run',
-        text: `step "${event.step}" ran a command on ${event.node}: ${event.argv.join(' ')} (${status})`,
-      };
+      const command = event.argv.join(' ');
+      return { t, kind: 'run', text: `step "${event.step}" ran a command on ${event.node}: ${command} (${status})` };
     }
     case 'request-failed':
       // Without details, this line would only repeat the change of the `problem` signal.
@@ -158,11 +142,7 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
     case 'in-force': {
       const direction = formatLinkDirection(event.link, event.direction, topology);
       const kernelConfig = event.readBack.replaceAll(NFT_COUNTER_PATTERN, '');
-      return {
-        t,
-        kind: 'detail',
-        text: `step "${event.step}": kernel configuration on ${direction}: ${kernelConfig}`,
-      };
+      return { t, kind: 'detail', text: `step "${event.step}": kernel configuration on ${direction}: ${kernelConfig}` };
     }
     case 'phase':
       return { t, kind: 'run', text: PHASE_MESSAGES[event.phase] };
@@ -173,11 +153,7 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
     case 'not-back':
       return { t, kind: 'run', text: event.what.join('; ') };
     case 'gap':
-      return {
-        t,
-        kind: 'run',
-        text: `lost ${formatCount(event.lost, 'record')} from ${event.source}`,
-      };
+      return { t, kind: 'run', text: `lost ${formatCount(event.lost, 'record')} from ${event.source}` };
     case 'recovered':
       return { t, kind: 'run', text: 'lab recovered' };
     case 'not-recovered':
@@ -190,12 +166,9 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
 }
 
 /** Limits the number of lines, preferring those nearest to violations and faults. */
-function limitLines(
-  lines: readonly PageLine[],
-  report: Report,
-): { readonly lines: readonly PageLine[]; readonly leftOut: number } {
+function limitLines(lines: readonly PageLine[], report: Report): EventList {
   if (lines.length <= MAX_LINES) return { lines, leftOut: 0 };
-  const getDistanceToKeyTime = createDistanceLookup(getKeyTimesMs(report));
+  const getDistanceToKeyTime = createDistanceLookup(Float64Array.from(getKeyTimesMs(report)).sort());
   const ranks = Float64Array.from(lines, (line) => {
     const distanceMs = getDistanceToKeyTime(line.t);
     if (line.kind === 'fault' || line.kind === 'run') return distanceMs;
@@ -212,16 +185,6 @@ function limitLines(
  * distance to a fault or violation.
  */
 const RANK_OFFSET_MS = 1e12;
-
-/** Returns the sorted start and end times of faults and violations. */
-function getKeyTimesMs({ faults, checks }: Report): Float64Array {
-  const boundaries = faults.flatMap(({ startMs, endMs }) => [startMs, endMs]);
-  const violations = checks
-    .filter(({ outcome }) => outcome !== 'pass')
-    .flatMap((check) => check.violations.slice(0, MAX_VIOLATIONS_PER_CHECK))
-    .flatMap(({ fromMs, toMs }) => [fromMs, toMs]);
-  return Float64Array.from([...boundaries, ...violations].filter((ms) => ms !== null)).sort();
-}
 
 /**
  * Returns a function that gives the distance from a time to the nearest of `times`. It must be called with ascending

@@ -1,5 +1,6 @@
 import { findBlamedSignals } from '../../check/blame.ts';
-import type { RunTimes } from '../../check/run-times.ts';
+import { unique } from '../../collections/lists.ts';
+import type { PlannedStep } from '../../plan/plan.ts';
 import type { ReportSource } from '../build-report.ts';
 import type { Report, ReportSpan } from '../report.ts';
 import { limitViolations } from './limit-violations.ts';
@@ -20,7 +21,7 @@ export function buildPageData(source: ReportSource, report: Report): PageData {
   const span = { fromNs: times.ready ? 0 : Math.min(0, events[0]?.t ?? 0), toNs: result.endNs };
   const activeSpans = [...times.steps.values()].flatMap(({ active }) => active);
   const lanes = buildLanes({ histories, plan: run.plan, report, span });
-  const { lines, leftOut } = buildEventList({ source, histories, report, lanes });
+  const { lines, leftOut } = buildEventList(source, report, lanes);
   const fromMs = span.fromNs / 1e6;
   const spanMs = { fromMs, toMs: Math.max(fromMs + 1, span.toNs / 1e6) };
   const limitedChecks = report.checks.map((check) => limitViolations(check, spanMs));
@@ -32,7 +33,7 @@ export function buildPageData(source: ReportSource, report: Report): PageData {
     ...(source.isInProgress === true && { isInProgress: true }),
     blamed: result.checks.map((check) => findBlamedSignals(check, run.plan, histories)),
     recoveryFromMs: times.recoveryFromNs === null ? null : times.recoveryFromNs / 1e6,
-    steps: run.plan.steps.flatMap((step) => toPageStep(step.id, source, times, report)),
+    steps: run.plan.steps.flatMap((step) => toPageStep(step, source, report) ?? []),
     tracks: buildFrameTracks(source.frames, run.plan, span.fromNs),
     lanes: [...lanes, ...buildLedgerLanes(source.ledgers, span)],
     plots: buildPlots({ events, histories, plan: run.plan, span, activeSpans }),
@@ -43,21 +44,23 @@ export function buildPageData(source: ReportSource, report: Report): PageData {
   };
 }
 
-function toPageStep(id: string, { run, result }: ReportSource, times: RunTimes, report: Report): PageStep[] {
-  const stepTimes = times.steps.get(id);
-  const plannedStep = run.plan.steps.find((step) => step.id === id);
-  if (stepTimes === undefined || plannedStep === undefined) return [];
+/** Returns undefined if the step never started. */
+function toPageStep(
+  { id, describe }: PlannedStep,
+  { context, result }: ReportSource,
+  report: Report,
+): PageStep | undefined {
+  const stepTimes = context.times.steps.get(id);
+  if (stepTimes === undefined) return undefined;
   const faults = report.faults.filter((fault) => fault.step === id);
-  return [
-    {
-      id,
-      describe: plannedStep.describe,
-      kinds: [...new Set(faults.map((fault) => fault.kind))],
-      target: [...new Set(faults.map((fault) => fault.target))].join(', '),
-      span: toSpanMs(stepTimes.startNs, stepTimes.endNs ?? result.endNs),
-      active: stepTimes.active.map(({ fromNs, toNs }) => toSpanMs(fromNs, toNs)),
-    },
-  ];
+  return {
+    id,
+    describe,
+    kinds: unique(faults.map((fault) => fault.kind)),
+    target: unique(faults.map((fault) => fault.target)).join(', '),
+    span: toSpanMs(stepTimes.startNs, stepTimes.endNs ?? result.endNs),
+    active: stepTimes.active.map(({ fromNs, toNs }) => toSpanMs(fromNs, toNs)),
+  };
 }
 
 function toSpanMs(fromNs: number, toNs: number): ReportSpan {

@@ -3,7 +3,6 @@
  * exists. The element therefore records the directories from the dashboard down to the report, such as
  * 'reports/nightly/flaky-wan-1'. The report shows the link only if its URL still matches that path.
  */
-
 export const DASHBOARD_META_NAME = 'chaos-dashboard';
 
 /** Marks a page as created by chaos. */

@@ -70,13 +70,7 @@ ${noscriptHtml}
 </main></noscript></div>
 <script id="data" type="application/json">${toEmbeddedJson(data)}</script>
 <script>${script}</script>`;
-  return renderHtmlDocument({
-    title,
-    contentSecurityPolicy: policy,
-    meta: GENERATOR_META,
-    style: assets.style,
-    body,
-  });
+  return renderHtmlDocument({ title, contentSecurityPolicy: policy, meta: GENERATOR_META, style: assets.style, body });
 }
 
 export function computeCspHash(content: string): string {

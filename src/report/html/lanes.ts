@@ -3,6 +3,7 @@ import type { TimeSpan } from '../../check/value-intervals.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
+import { toRoundedMs } from '../format-values.ts';
 import type { Report } from '../report.ts';
 import { findBadValues } from './bad-values.ts';
 import { MIXED_VALUE, type PageLane } from './page-data.ts';
@@ -76,11 +77,11 @@ export function getReferencedSignals(plan: Plan): ReadonlySet<string> {
 export function getLaneSteps({ fromNs, values }: SignalHistory, span: TimeSpan): SignalValue[] {
   const startMs = span.fromNs / 1e6;
   const steps: SignalValue[] = [];
-  fromNs.forEach((at, i) => {
+  fromNs.forEach((changedNs, i) => {
     const toNs = fromNs[i + 1] ?? Infinity;
-    if (toNs <= span.fromNs || at > span.toNs) return;
-    if (steps.length === 0 && at > span.fromNs) steps.push(startMs, null);
-    steps.push(Math.max(startMs, Math.round(at / 1e3) / 1e3), values[i] ?? null);
+    if (toNs <= span.fromNs || changedNs > span.toNs) return;
+    if (steps.length === 0 && changedNs > span.fromNs) steps.push(startMs, null);
+    steps.push(Math.max(startMs, toRoundedMs(changedNs)), values[i] ?? null);
   });
   return steps.length === 0 ? [startMs, null] : steps;
 }

@@ -1,3 +1,4 @@
+import { InternTable } from '../intern-table.ts';
 import type { PageData, PageLane, PageLine, PagePlot, PageSeries, PageTrack } from './page-data.ts';
 
 /**
@@ -41,19 +42,14 @@ export function packPageData(data: PageData): PackedPageData {
     ...data,
     log: packLog(data.log),
     lanes: data.lanes.map(({ steps, ...lane }) => {
-      const { distinct, indexes } = deduplicate(
-        steps.filter((_, i) => i % 2 === 1),
-        (value) => value,
-      );
+      const values = new InternTable<PageLane['steps'][number]>();
+      const indexes = steps.filter((_, i) => i % 2 === 1).map((value) => values.add(value));
       const times = steps.filter((_, i) => i % 2 === 0).map(Number);
-      return { ...lane, values: distinct, times: encodeDeltas(times), indexes };
+      return { ...lane, values: values.items, times: encodeDeltas(times), indexes };
     }),
     plots: data.plots.map((plot) => ({
       ...plot,
-      series: plot.series.map(({ fromMs, ...series }) => ({
-        ...series,
-        times: encodeDeltas(fromMs),
-      })),
+      series: plot.series.map(({ fromMs, ...series }) => ({ ...series, times: encodeDeltas(fromMs) })),
     })),
     tracks: data.tracks.map(({ passedMs, lostMs, unknownMs, ...track }) => ({
       ...track,
@@ -73,10 +69,7 @@ export function unpackPageData(data: PackedPageData): PageData {
     lanes: data.lanes.map(unpackLane),
     plots: data.plots.map((plot) => ({
       ...plot,
-      series: plot.series.map(({ times, ...series }) => ({
-        ...series,
-        fromMs: decodeDeltas(times),
-      })),
+      series: plot.series.map(({ times, ...series }) => ({ ...series, fromMs: decodeDeltas(times) })),
     })),
     tracks: data.tracks.map(({ times, ...track }) => ({
       ...track,
@@ -103,11 +96,9 @@ function unpackLane({ values, times, indexes, ...lane }: PackedLane): PageLane {
 }
 
 function packLog(lines: readonly PageLine[]): PackedLog {
-  const { distinct, indexes } = deduplicate(
-    lines.map(({ t: _, ...entry }) => entry),
-    (entry) => JSON.stringify(entry),
-  );
-  return { entries: distinct, times: encodeDeltas(lines.map(({ t }) => t)), indexes };
+  const entries = new InternTable<Omit<PageLine, 't'>>();
+  const indexes = lines.map(({ t: _, ...entry }) => entries.add(entry, JSON.stringify(entry)));
+  return { entries: entries.items, times: encodeDeltas(lines.map(({ t }) => t)), indexes };
 }
 
 function unpackLog({ entries, times, indexes }: PackedLog): PageLine[] {
@@ -115,22 +106,6 @@ function unpackLog({ entries, times, indexes }: PackedLog): PageLine[] {
     const entry = entries[indexes[i] ?? 0];
     return entry === undefined ? [] : [{ t, ...entry }];
   });
-}
-
-/** Returns the distinct items, and for each item its index among them. */
-function deduplicate<T>(
-  items: readonly T[],
-  getKey: (item: T) => unknown,
-): { readonly distinct: readonly T[]; readonly indexes: readonly number[] } {
-  const indexByKey = new Map<unknown, number>();
-  const distinct: T[] = [];
-  const indexes = items.map((item) => {
-    const key = getKey(item);
-    const index = indexByKey.get(key) ?? distinct.push(item) - 1;
-    indexByKey.set(key, index);
-    return index;
-  });
-  return { distinct, indexes };
 }
 
 function encodeDeltas(ms: readonly number[]): number[] {

@@ -6,6 +6,7 @@ import {
 } from '../../check/signal-history.ts';
 import type { TimeSpan } from '../../check/value-intervals.ts';
 import { formatDecimal } from '../../check/format.ts';
+import { sum } from '../../collections/lists.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ProbeSecond, RunEvent } from '../../events/events.ts';
 import { getSignalDisplayUnit } from '../signal-summary.ts';
@@ -33,21 +34,15 @@ interface PlotSource {
 export function buildPlots(source: PlotSource): PagePlot[] {
   const probes = source.plan.probes.map(({ id }) => id);
   const buckets = source.events.filter((event) => event.type === 'probe');
-  const bucketsByProbe = probes.map((id) => filterByProbe(buckets, id, source.span));
+  const buildProbeSeries = (build: typeof buildLossSeries): PageSeries[] =>
+    probes.map((id) => {
+      const probeBuckets = buckets.filter(({ probe, since }) => probe === id && since >= source.span.fromNs);
+      return build(id, probeBuckets, source);
+    });
   const isRoundTrip = probes.every((id) => source.histories.has(`${id}.rtt`));
   return [
-    createPlot(
-      'loss',
-      '%',
-      bucketsByProbe.map((probeBuckets, i) => buildLossSeries(probes[i] ?? '', probeBuckets, source)),
-      source,
-    ),
-    createPlot(
-      isRoundTrip ? 'round-trip time' : 'delay',
-      'ms',
-      bucketsByProbe.map((probeBuckets, i) => buildDelaySeries(probes[i] ?? '', probeBuckets, source)),
-      source,
-    ),
+    createPlot('loss', '%', buildProbeSeries(buildLossSeries), source),
+    createPlot(isRoundTrip ? 'round-trip time' : 'delay', 'ms', buildProbeSeries(buildDelaySeries), source),
     ...buildOtherPlots(source, new Set(probes)),
   ].filter((candidate) => candidate.series.length > 0);
 }
@@ -55,16 +50,7 @@ export function buildPlots(source: PlotSource): PagePlot[] {
 function createPlot(name: string, unit: string, series: readonly PageSeries[], { activeSpans }: PlotSource): PagePlot {
   const boundaries = new Set(activeSpans.flatMap(({ fromNs, toNs }) => [fromNs / 1e6, toNs / 1e6]));
   const shown = series.filter(({ value }) => value.some((v) => v !== null)).map((item) => downsample(item, boundaries));
-  return {
-    name,
-    unit,
-    series: shown,
-    summary: shown.map((item) => describeSeries(item, unit)).join('; '),
-  };
-}
-
-function filterByProbe(buckets: readonly ProbeSecond[], id: string, { fromNs }: TimeSpan): ProbeSecond[] {
-  return buckets.filter(({ probe, since }) => probe === id && since >= fromNs);
+  return { name, unit, series: shown, summary: shown.map((item) => describeSeries(item, unit)).join('; ') };
 }
 
 function buildLossSeries(
@@ -148,8 +134,7 @@ function downsample(series: PageSeries, boundaries: ReadonlySet<number>): PageSe
     const knownValues = values.slice(groupStarts[group], groupStarts[group + 1]).filter((v) => v !== null);
     return knownValues.length === 0 ? null : roundToThousandths(reduceValues(knownValues));
   };
-  const mean = (knownValues: readonly number[]): number =>
-    knownValues.reduce((sum, v) => sum + v, 0) / knownValues.length;
+  const mean = (knownValues: readonly number[]): number => sum(knownValues) / knownValues.length;
   return {
     name,
     toMs,
@@ -160,16 +145,17 @@ function downsample(series: PageSeries, boundaries: ReadonlySet<number>): PageSe
   };
 }
 
-function describeSeries({ name, fromMs, toMs, value, high: highs = value }: PageSeries, unit: string): string {
-  let [sum, ms, high] = [0, 0, -Infinity];
+function describeSeries({ name, fromMs, toMs, value, high = value }: PageSeries, unit: string): string {
+  let [weightedSum, totalMs, maximum] = [0, 0, -Infinity];
   value.forEach((sample, i) => {
     if (sample === null) return;
     const durationMs = (fromMs[i + 1] ?? toMs) - (fromMs[i] ?? 0);
-    sum += sample * durationMs;
-    ms += durationMs;
-    high = Math.max(high, highs[i] ?? sample);
+    weightedSum += sample * durationMs;
+    totalMs += durationMs;
+    maximum = Math.max(maximum, high[i] ?? sample);
   });
-  return `${name}: mean ${formatDecimal(sum / Math.max(1, ms), 1)} ${unit}, maximum ${formatDecimal(high, 1)} ${unit}`;
+  const mean = weightedSum / Math.max(1, totalMs);
+  return `${name}: mean ${formatDecimal(mean, 1)} ${unit}, maximum ${formatDecimal(maximum, 1)} ${unit}`;
 }
 
 function roundToThousandths(value: number): number {

@@ -2,6 +2,7 @@ import { formatCount } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { endpointName, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { toRoundedMs } from '../format-values.ts';
 import { findFaultedLinks, type FrameTransit } from '../frame-transits.ts';
 import type { PageTrack } from './page-data.ts';
 
@@ -19,7 +20,7 @@ export function buildFrameTracks(frames: readonly FrameTransit[], plan: Plan, fr
     ({ protocol, link, direction }) => `${protocol} ${link} ${direction}`,
   );
   return [...tracks.values()]
-    .flatMap((frames) => buildTrack(frames, plan.topology))
+    .map((trackFrames) => buildTrack(trackFrames, plan.topology))
     .sort((a, b) => Number(isArpTrack(a)) - Number(isArpTrack(b)) || b.lostMs.length - a.lostMs.length);
 }
 
@@ -31,27 +32,23 @@ function isArpTrack({ name }: PageTrack): boolean {
   return name.startsWith('arp');
 }
 
-function buildTrack(frames: readonly FrameTransit[], topology: Topology): PageTrack[] {
-  const [first] = frames;
-  if (first === undefined) return [];
-  const { protocol, link, direction } = first;
+function buildTrack(frames: readonly FrameTransit[], topology: Topology): PageTrack {
+  const { protocol, link, direction } = frames[0]!;
   const topologyLink = topology.links.find(({ id }) => id === link);
   const [from, to] = direction === 'a>b' ? [topologyLink?.a, topologyLink?.b] : [topologyLink?.b, topologyLink?.a];
   const timesMs = (predicate: (frame: FrameTransit) => boolean): number[] =>
-    frames.filter(predicate).map(({ t }) => Math.round(t / 1e3) / 1e3);
+    frames.filter(predicate).map(({ t }) => toRoundedMs(t));
   const lostMs = timesMs(({ deliveredNs }) => deliveredNs === 'never');
   const unknownMs = timesMs(({ deliveredNs }) => deliveredNs === 'not-known');
   const deliveredMs = timesMs(({ deliveredNs }) => typeof deliveredNs === 'number');
   const unknownSuffix = unknownMs.length === 0 ? '' : `, ${unknownMs.length} unknown`;
   const stride = Math.max(1, Math.ceil(deliveredMs.length / MAX_TICKS));
-  return [
-    {
-      name: `${protocol}, ${from?.node ?? link} to ${to?.node ?? link}`,
-      about: [from, to].map((end) => (end === undefined ? link : endpointName(end))).join(' -> '),
-      passedMs: deliveredMs.filter((_, i) => i % stride === 0),
-      lostMs,
-      unknownMs,
-      summary: `${formatCount(frames.length, 'packet')}, ${lostMs.length} dropped${unknownSuffix}`,
-    },
-  ];
+  return {
+    name: `${protocol}, ${from?.node ?? link} to ${to?.node ?? link}`,
+    about: [from, to].map((end) => (end === undefined ? link : endpointName(end))).join(' -> '),
+    passedMs: deliveredMs.filter((_, i) => i % stride === 0),
+    lostMs,
+    unknownMs,
+    summary: `${formatCount(frames.length, 'packet')}, ${lostMs.length} dropped${unknownSuffix}`,
+  };
 }

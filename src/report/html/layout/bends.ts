@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../collections/maps.ts';
 import type { Graph, NodePosition } from './graph.ts';
 
 /** The size of a node in the topology diagram, in px. */
@@ -26,8 +27,7 @@ export function computeBends(
     const [from, to] = [positions[a], positions[b]];
     if (from === undefined || to === undefined) return 0;
     const pair = [a, b].sort((x, y) => x - y).join(' ');
-    const usedBends = bendsByNodePair.get(pair) ?? [];
-    bendsByNodePair.set(pair, usedBends);
+    const usedBends = getOrCreate(bendsByNodePair, pair, () => []);
     // The offset changes its sign if the link's ends are in reverse order.
     const sign = a < b ? 1 : -1;
     const isFree = (bend: number): boolean =>

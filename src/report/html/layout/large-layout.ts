@@ -1,3 +1,4 @@
+import { sumBy } from '../../../collections/lists.ts';
 import { buildAdjacencyLists, type GraphLayout, type Graph, type NodePosition } from './graph.ts';
 import { layoutConnectedGraph } from './force-layout.ts';
 
@@ -10,16 +11,16 @@ const COMPONENT_GAP = 1;
 /** Lays out a large lab in close to linear time. */
 export function layoutLargeGraph(graph: Graph): GraphLayout {
   const components = findComponents(graph).map((component) => ({
-    part: component,
+    component,
     box: rotateToHorizontal(layoutConnectedGraph(component.graph)),
   }));
-  const area = components.reduce((sum, { box }) => sum + (box.width + COMPONENT_GAP) * (box.height + COMPONENT_GAP), 0);
+  const area = sumBy(components, ({ box }) => (box.width + COMPONENT_GAP) * (box.height + COMPONENT_GAP));
   const maxWidth = components.reduce((max, { box }) => Math.max(max, box.width), 0);
   const rowWidth = Math.max(maxWidth, Math.sqrt((area * FRAME.width) / FRAME.height));
   const positions = Array.from({ length: graph.nodeCount }, (): NodePosition => ({ x: 0, y: 0 }));
   // Pack the components in rows, tallest first.
   let [left, top, rowHeight, width] = [0, 0, 0, 0];
-  for (const { part: component, box } of components.sort((a, b) => b.box.height - a.box.height)) {
+  for (const { component, box } of components.sort((a, b) => b.box.height - a.box.height)) {
     if (left > 0 && left + box.width > rowWidth) [left, top, rowHeight] = [0, top + rowHeight + COMPONENT_GAP, 0];
     for (const [i, node] of component.nodes.entries()) {
       const { x = 0, y = 0 } = box.positions[i] ?? {};
@@ -41,16 +42,16 @@ interface GraphComponent {
 /** Returns the connected components. */
 function findComponents(graph: Graph): readonly GraphComponent[] {
   const neighbors = buildAdjacencyLists(graph);
-  const locationByNode = new Map<number, { readonly part: number; readonly number: number }>();
+  const locationByNode = new Map<number, { readonly component: number; readonly index: number }>();
   const components: { nodes: number[]; edges: (readonly [number, number])[] }[] = [];
   for (const first of neighbors.keys()) {
     if (locationByNode.has(first)) continue;
     const nodes = [first];
-    locationByNode.set(first, { part: components.length, number: 0 });
+    locationByNode.set(first, { component: components.length, index: 0 });
     for (const node of nodes) {
       for (const next of neighbors[node] ?? []) {
         if (locationByNode.has(next)) continue;
-        locationByNode.set(next, { part: components.length, number: nodes.length });
+        locationByNode.set(next, { component: components.length, index: nodes.length });
         nodes.push(next);
       }
     }
@@ -58,21 +59,18 @@ function findComponents(graph: Graph): readonly GraphComponent[] {
   }
   for (const [a, b] of graph.edges) {
     const [from, to] = [locationByNode.get(a), locationByNode.get(b)];
-    if (from !== undefined && to !== undefined) components[from.part]?.edges.push([from.number, to.number]);
+    if (from !== undefined && to !== undefined) components[from.component]?.edges.push([from.index, to.index]);
   }
-  return components.map(({ nodes, edges }) => ({
-    nodes,
-    graph: { nodeCount: nodes.length, edges },
-  }));
+  return components.map(({ nodes, edges }) => ({ nodes, graph: { nodeCount: nodes.length, edges } }));
 }
 
 /** Rotates a layout so that its longest axis is horizontal, and moves it to the origin. */
 function rotateToHorizontal(positions: readonly NodePosition[]): GraphLayout {
-  const mean = { x: 0, y: 0 };
-  for (const { x, y } of positions) {
-    mean.x += x / positions.length;
-    mean.y += y / positions.length;
-  }
+  const mean = {
+    x: sumBy(positions, ({ x }) => x / positions.length),
+    y: sumBy(positions, ({ y }) => y / positions.length),
+  };
+  // The covariance of the coordinates gives the direction of the longest axis.
   let [xx, yy, xy] = [0, 0, 0];
   for (const position of positions) {
     const [x, y] = [position.x - mean.x, position.y - mean.y];

@@ -1,3 +1,4 @@
+import { sum } from '../../../collections/lists.ts';
 import type { Topology, TopologyNode } from '../../../lab/topology.ts';
 import { computeBends, type NodeBox } from './bends.ts';
 import { buildAdjacencyLists, type Graph, type NodePosition } from './graph.ts';
@@ -31,7 +32,7 @@ function findManualPositions({ nodes, drawing }: Topology, graph: Graph): NodePo
   return positions.map((position, i) => {
     if (position !== undefined) return position;
     const neighborXs = (neighbors[i] ?? []).flatMap((other) => positions[other]?.x ?? []);
-    const mean = neighborXs.reduce((sum, x) => sum + x, 0) / Math.max(1, neighborXs.length);
+    const mean = sum(neighborXs) / Math.max(1, neighborXs.length);
     previousX = Math.max(previousX + SPACING_PX, mean);
     return { x: previousX, y: bottomRowY };
   });
@@ -107,7 +108,7 @@ function getCardSize({ name }: TopologyNode, textBelow: number): NodeBox {
 /** Places the nodes in rows. Returns undefined if rows would hide the structure, as with a ring or a long chain. */
 function tryTieredLayout(
   nodes: readonly TopologyNode[],
-  users: ReadonlySet<string>,
+  clientNodes: ReadonlySet<string>,
   graph: Graph,
   boxes: readonly NodeBox[],
 ): readonly NodePosition[] | undefined {
@@ -117,7 +118,7 @@ function tryTieredLayout(
       const level = Number.parseFloat(labels['graph-level'] ?? '');
       return {
         role: labels['role'] ?? labels['graph-icon'] ?? '',
-        isProbeSource: users.has(name),
+        isProbeSource: clientNodes.has(name),
         image,
         ...(Number.isFinite(level) && { tier: level }),
       };

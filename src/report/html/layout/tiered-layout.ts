@@ -1,3 +1,5 @@
+import { sum, sumBy } from '../../../collections/lists.ts';
+import { increment } from '../../../collections/maps.ts';
 import { buildAdjacencyLists, type Graph, type NodePosition } from './graph.ts';
 
 /** A node to place in a row. Its `tier` is the row number, from 0 at the top. */
@@ -35,8 +37,7 @@ export function layoutInTiers(
   const meanNeighborX = (node: number): number => {
     const tier = nodes[node]?.tier;
     const others = (neighbors[node] ?? []).filter((other) => nodes[other]?.tier !== tier);
-    const sum = others.reduce((total, other) => total + (x[other] ?? 0), 0);
-    return others.length === 0 ? (x[node] ?? 0) : sum / others.length;
+    return others.length === 0 ? (x[node] ?? 0) : sumBy(others, (other) => x[other] ?? 0) / others.length;
   };
   for (let pass = 0; pass < LAYOUT_PASSES; pass += 1) {
     for (const row of pass % 2 === 0 ? rows : [...rows].reverse()) {
@@ -66,16 +67,14 @@ export function layoutInTiers(
  */
 function computeSiteOrder(nodes: readonly RowNode[], neighbors: readonly (readonly number[])[]): readonly number[] {
   const sizes = new Map<string, number>();
-  for (const { site } of nodes) sizes.set(site, (sizes.get(site) ?? 0) + 1);
+  for (const { site } of nodes) increment(sizes, site);
   const names = [...sizes].filter(([name, size]) => name !== '' && size > 1).map(([name]) => name);
   names.sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const siteIndexes = nodes.map(({ site }) => names.indexOf(site));
   return siteIndexes.map((siteIndex, node) => {
     if (siteIndex >= 0) return siteIndex;
     const neighborSites = (neighbors[node] ?? []).map((other) => siteIndexes[other] ?? -1).filter((s) => s >= 0);
-    return neighborSites.length === 0
-      ? (names.length - 1) / 2
-      : neighborSites.reduce((sum, each) => sum + each, 0) / neighborSites.length;
+    return neighborSites.length === 0 ? (names.length - 1) / 2 : sum(neighborSites) / neighborSites.length;
   });
 }
 
@@ -96,6 +95,6 @@ function enforceSpacing(desired: readonly number[], distances: readonly number[]
     }
     pools.push(pool);
   }
-  const pooledPositions = pools.flatMap(({ sum, count }) => new Array<number>(count).fill(sum / count));
+  const pooledPositions = pools.flatMap((pool) => new Array<number>(pool.count).fill(pool.sum / pool.count));
   return pooledPositions.map((at, i) => at + (offsets[i] ?? 0));
 }

@@ -4,6 +4,7 @@ import type { TimeSpan } from '../../../check/value-intervals.ts';
 import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { RunEvent } from '../../../events/events.ts';
+import { InternTable } from '../../intern-table.ts';
 import { layoutLab } from '../layout/layout-lab.ts';
 import type { PageLane } from '../page-data.ts';
 import type { PageNetwork } from './network-data.ts';
@@ -28,15 +29,9 @@ interface NetworkSource {
 export function buildPageNetwork(source: NetworkSource): PageNetwork {
   const { plan, events, times, span } = source;
   const { topology } = plan;
-  const indexByKey = new Map<string, number>();
-  const states: Readonly<Record<string, DiagramSignalState>>[] = [];
-  const internStates = (stateTable: Readonly<Record<string, DiagramSignalState>>): number => {
-    const key = JSON.stringify(stateTable);
-    const index = indexByKey.get(key);
-    if (index !== undefined) return index;
-    indexByKey.set(key, states.length);
-    return states.push(stateTable) - 1;
-  };
+  const stateTables = new InternTable<Readonly<Record<string, DiagramSignalState>>>();
+  const states = stateTables.items;
+  const internStates = (table: (typeof states)[number]): number => stateTables.add(table, JSON.stringify(table));
   const definitions = collectOverlayDefinitions(plan);
   const faults = buildFaultOverlays(plan, events, times, internStates);
   const hasNodeFault = (node: string, atNs: number): boolean =>

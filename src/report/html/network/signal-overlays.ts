@@ -31,21 +31,14 @@ export function buildSignalOverlays(
   return definitions.flatMap(({ signal, at, as, sole }): readonly PageOverlay[] => {
     const history = histories.get(signal);
     if (history === undefined) return [];
-    const values = getLaneSteps(history, span).filter((_, i) => i % 2 === 1);
+    const allSteps = getLaneSteps(history, span);
+    const values = allSteps.filter((_, i) => i % 2 === 1);
     const states = values.flatMap((value) => (Object.hasOwn(as, String(value)) ? as[String(value)] : []));
     // Skip ports that always forward, nodes that are never master, and routers that were never neighbors.
     const isRelevant = at.type === 'neighbours' ? states.some((state) => state?.look === 'good') : states.length > 0;
     if (!isRelevant) return [];
-    const steps = laneNames.has(signal) ? undefined : limitSteps(getLaneSteps(history, span), span, MAX_OVERLAY_STEPS);
-    return [
-      {
-        at,
-        by: signal,
-        as: internStates(as),
-        ...(sole !== undefined && { sole }),
-        ...(steps !== undefined && { steps }),
-      },
-    ];
+    const steps = laneNames.has(signal) ? undefined : limitSteps(allSteps, span, MAX_OVERLAY_STEPS);
+    return [{ at, by: signal, as: internStates(as), ...(sole !== undefined && { sole }), ...(steps && { steps }) }];
   });
 }
 
@@ -56,11 +49,11 @@ export function buildSignalOverlays(
 export function collectOverlayDefinitions({ observers, probes, topology }: Plan): readonly DiagramSignal[] {
   const nodes = new Set(topology.nodes.map(({ name }) => name));
   return [
-    ...observers.map((each) => ({ ...each, found: findObserverKind(each.kind) })),
-    ...probes.map((each) => ({ ...each, found: findProbeKind(each.kind) })),
+    ...observers.map((each) => ({ ...each, watchKind: findObserverKind(each.kind) })),
+    ...probes.map((each) => ({ ...each, watchKind: findProbeKind(each.kind) })),
   ]
     .flatMap(
-      ({ id, params, found: watchKind }) =>
+      ({ id, params, watchKind }) =>
         tolerateOldParams(() => watchKind?.getDiagramSignals?.(id, params, topology)) ?? [],
     )
     .filter(({ at }) => at.type === 'link' || nodes.has('from' in at ? at.from : at.node));
