@@ -3,8 +3,7 @@ import { decodeLink, dumpLinks } from '../linux/rtnetlink/link.ts';
 import { isPoweredOff, type StartedLab } from '../lab/lab.ts';
 import { isStaticProtocol } from '../undo/network-state/messages.ts';
 import { getNeighborInterfaceIndex, listProxyNeighbors } from '../undo/network-state/neighbors.ts';
-import { isStaticNextHop, listNextHops, findNextHopsOn } from '../undo/network-state/next-hops.ts';
-import type { NextHopObject } from '../undo/network-state/next-hops.ts';
+import { isStaticNextHop, listNextHops, findNextHopsOn, type NextHopObject } from '../undo/network-state/next-hops.ts';
 import { restoreNetwork } from '../undo/network-state/restore.ts';
 import { listRoutes, type RouteMessage } from '../undo/network-state/route-message.ts';
 import { saveRoutes } from '../undo/network-state/save.ts';
@@ -56,14 +55,9 @@ export class CarrierLossRestorer {
       const nextHops = listNextHops(socket)
         .filter(isStaticNextHop)
         .map((nextHop) => withLostMembers(nextHop, snapshot));
-      const all = nextHops.length === 0 ? [] : listRoutes(socket);
-      const routes = all.filter((route) => route.nextHopId !== 0 && isStaticProtocol(route.protocol));
-      this.#snapshots.set(name, {
-        nextHops,
-        routes,
-        proxyNeighbors: listProxyNeighbors(socket),
-        deletedConfig,
-      });
+      const allRoutes = nextHops.length === 0 ? [] : listRoutes(socket);
+      const routes = allRoutes.filter((route) => route.nextHopId !== 0 && isStaticProtocol(route.protocol));
+      this.#snapshots.set(name, { nextHops, routes, proxyNeighbors: listProxyNeighbors(socket), deletedConfig });
     });
   }
 
@@ -93,9 +87,7 @@ export class CarrierLossRestorer {
   #restore(name: string, index: number, device: string, saved: SavedNetwork): void {
     const node = this.#lab.node(name);
     const restored = restoreNetwork(node, saved)
-      .then(() => {
-        this.takeSnapshot(name);
-      })
+      .then(() => this.takeSnapshot(name))
       .catch((error: unknown) => {
         // If the link has lost carrier again, this is not a failure. The configuration is restored when carrier
         // returns.

@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import type { PlannedCondition } from '../plan/plan.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { ConditionState } from '../events/events.ts';
@@ -17,7 +18,7 @@ export function getConditionStates(
   return conditions.map((condition) => {
     const value = evaluate(condition.expression, (path) => board.get(path));
     const paths = getSignalPaths(condition.expression);
-    const reasons = value === true ? [] : [...new Set(paths.flatMap(explain))];
+    const reasons = value === true ? [] : unique(paths.flatMap(explain));
     return {
       text: condition.text,
       value,
@@ -83,27 +84,16 @@ export async function waitForConditions(options: ConditionWaitOptions): Promise<
           waitForPendingValues = undefined;
         }
         if (isConfirming) return;
-        const from = trueSinceNs;
-        finish(() => {
-          resolve(from);
-        });
+        const sinceNs = trueSinceNs;
+        finish(() => resolve(sinceNs));
       } else if (nowNs >= deadlineNs) {
-        finish(() => {
-          resolve(null);
-        });
+        finish(() => resolve(null));
       } else {
         scheduleCheck(Math.min(deadlineNs, trueSinceNs === null ? deadlineNs : trueSinceNs + holdNs));
       }
     };
-    signal.addEventListener(
-      'abort',
-      () => {
-        finish(() => {
-          reject(signal.reason as Error);
-        });
-      },
-      { once: true },
-    );
+    const onAbort = (): void => finish(() => reject(signal.reason as Error));
+    signal.addEventListener('abort', onAbort, { once: true });
     board.onChange(check);
     check();
   });

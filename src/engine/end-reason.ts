@@ -1,4 +1,4 @@
-import { ChaosError } from '../errors/chaos-error.ts';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { isResourceExhausted } from '../linux/fs/read-or-default.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
 import type { EngineFile } from '../events/engine-file.ts';
@@ -35,5 +35,5 @@ export function getEndReason(error: unknown, signal: AbortSignal): { reason: Run
     if (cause.code === 'interrupted') return { reason: 'interrupted', message: cause.message };
     if (cause.code === 'lab-failed') return { reason: 'lab-failed', message: cause.message + hint };
   }
-  return { reason: 'bug', message: cause instanceof Error ? cause.message : String(cause) };
+  return { reason: 'bug', message: errorMessage(cause) };
 }

@@ -9,20 +9,16 @@ import { createRunnerChannel } from './runner-channel.ts';
  * The entry point of the engine process, started inside a sandbox as `node engine-main.js <run directory>`. It exits
  * with 0 if events.ndjson is complete.
  */
-async function main(): Promise<number> {
+async function main(): Promise<void> {
   const runDirectory = process.argv[2];
   if (runDirectory === undefined) throw new ChaosError('usage', 'engine-main: no run directory');
   const run = JSON.parse(readFileSync(join(runDirectory, 'engine.json'), 'utf8')) as EngineFile;
-  const runner = createRunnerChannel();
-  await executeRunInEngine(run, runDirectory, runner);
-  return 0;
+  await executeRunInEngine(run, runDirectory, createRunnerChannel());
 }
 
 main().then(
-  (code) => {
-    // Exit explicitly, so that open sockets and child processes do not keep the sandbox alive.
-    process.exit(code);
-  },
+  // Exit explicitly, so that open sockets and child processes do not keep the sandbox alive.
+  () => process.exit(0),
   (error: unknown) => {
     process.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
     process.exit(70);

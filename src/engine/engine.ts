@@ -1,12 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../errors/chaos-error.ts';
+import { ChaosError, errorCode } from '../errors/chaos-error.ts';
 import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
-import type { ControlFrame } from '../observe/decode/frame.ts';
 import { listSignals } from '../observe/signals.ts';
-import type { LinkNamespace, LinkNamespaceOptions, LinkNamespaceReport } from '../wire/link-namespace.ts';
+import type { LinkNamespace, LinkNamespaceOptions } from '../wire/link-namespace.ts';
 import { getConditionStates, waitForConditions } from './conditions.ts';
 import { EventLog } from './event-log.ts';
 import type { RunEndReason, RunEvent } from '../events/events.ts';
@@ -72,11 +71,7 @@ export async function executeRunInEngine(file: EngineFile, directory: string, ru
   const log = new EventLog(join(directory, 'events.ndjson'), (event: RunEvent) => {
     if (!isLiveEvent(event)) return;
     const formattedValue = event.type === 'signal' ? run.signalBoard.formatValue(event.signal, event.value) : undefined;
-    runner.send({
-      type: 'event',
-      event,
-      ...(formattedValue !== undefined && { shown: formattedValue }),
-    });
+    runner.send({ type: 'event', event, ...(formattedValue !== undefined && { shown: formattedValue }) });
   });
   const run = createRun(file, resources, runner, log);
   const stopHeartbeat = startHeartbeat(run);
@@ -99,7 +94,7 @@ export async function executeRunInEngine(file: EngineFile, directory: string, ru
   log.add(endNs, { type: 'phase', phase: 'tear-down' });
   log.add(endNs, { type: 'run-ended', reason, ...(message !== undefined && { message }) });
   const checksum = log.close(endNs);
-  if (log.failure !== null) runner.send({ type: 'log-failed', code: getErrorCode(log.failure) });
+  if (log.failure !== null) runner.send({ type: 'log-failed', code: errorCode(log.failure) ?? log.failure.message });
   if (lab !== undefined) await run.labHold.holdAfterRun(lab, reason);
   await tearDownLab(run, lab, runner);
   runner.send({ type: 'done', reason, digest: checksum });
@@ -114,67 +109,59 @@ function chooseFrameWriter({ clock }: EngineFile, directory: string): LinkNamesp
 }
 
 function createRun(file: EngineFile, resources: LabResources, runner: RunnerChannel, log: EventLog): EngineRun {
-  const { linkNamespace, journal, undoContext } = resources;
-  const abort = new AbortController();
+  const { directory, linkNamespace, journal, undoContext } = resources;
+  const abortController = new AbortController();
   const { plan } = file;
   const board = new SignalBoard(log, listSignals(plan));
-  const onFailure = (error: unknown): void => {
-    abort.abort(error);
-  };
-  const onFrame = (frame: ControlFrame): void => {
-    timeline.onFrame(frame);
-  };
-  const { signal } = abort;
-  const watches = new WatchManager({
+  const abort = (reason: unknown): void => abortController.abort(reason);
+  const watchManager = new WatchManager({
     plan,
     linkNamespace,
     log,
     board,
     journal,
-    signal,
-    onFrame,
-    onFailure,
+    signal: abortController.signal,
+    onFrame: (frame) => timeline.onFrame(frame),
+    onFailure: abort,
   });
   const nodeFaults = new NodeFaultInjector({ linkNamespace, log, journal, undoContext });
-  const programs = new ProgramWatch(resources.directory, (event) => log.add(linkNamespace.now(), event));
+  const programWatch = new ProgramWatch(directory, (event) => log.add(linkNamespace.now(), event));
   const timeline = new TimelinePlayer({ file, linkNamespace, log, board, nodeFaults });
-  const pace = file.clock === 'real' ? createPaceMonitor(linkNamespace, runner) : undefined;
-  const hold = new LabHold({
+  const paceMonitor = file.clock === 'real' ? createPaceMonitor(linkNamespace, runner) : undefined;
+  const labHold = new LabHold({
     file,
     runner,
-    directory: resources.directory,
+    directory,
     freezeTimeline: () => timeline.freeze(),
     flushEvents: () => log.flush(linkNamespace.now()),
-    end: (reason) => abort.abort(reason),
+    end: abort,
   });
-  runner.onInterrupt(() => {
-    abort.abort(new ChaosError('interrupted', 'interrupted'));
-  });
-  linkNamespace.onReport((reports: readonly LinkNamespaceReport[]) => {
+  runner.onInterrupt(() => abort(new ChaosError('interrupted', 'interrupted')));
+  linkNamespace.onReport((reports) => {
     for (const report of reports) {
-      if (report.type === 'error') onFailure(toLinkNamespaceError(report, file));
+      if (report.type === 'error') abort(toLinkNamespaceError(report, file));
       else if (report.type === 'gap') {
         const { source, lost, sinceNs, tNs } = report;
         log.add(tNs, { type: 'gap', source, lost, since: sinceNs });
       }
-      pace?.onReport(report);
+      paceMonitor?.onReport(report);
       timeline.onReport(report);
-      watches.onReport(report);
+      watchManager.onReport(report);
     }
   });
   return {
     ...resources,
     engineFile: file,
     runner,
-    abortController: abort,
-    labHold: hold,
+    abortController,
+    labHold,
     eventLog: log,
     signalBoard: board,
-    watchManager: watches,
+    watchManager,
     timeline,
     nodeFaults,
-    programWatch: programs,
-    paceMonitor: pace,
+    programWatch,
+    paceMonitor,
   };
 }
 
@@ -192,17 +179,13 @@ async function setUp(run: EngineRun): Promise<StartedLab> {
   eventLog.add(linkNamespace.now(), { type: 'phase', phase: 'set-up' });
   run.signalBoard.declareAll(linkNamespace.now());
   await run.timeline.prepare();
-  runner.send({
-    type: 'progress',
-    text: `starting ${plan.topology.nodes.length} node${plan.topology.nodes.length === 1 ? '' : 's'}`,
-  });
-  for (const { node, key, message, otherLab } of mergeEqualNotices(
-    getSettingsIgnoredBy(plan.topology, engineFile.driver),
-  )) {
-    const nodeField = node === undefined ? {} : { node };
+  const nodeCount = plan.topology.nodes.length;
+  runner.send({ type: 'progress', text: `starting ${nodeCount} node${nodeCount === 1 ? '' : 's'}` });
+  const ignoredSettings = mergeEqualNotices(getSettingsIgnoredBy(plan.topology, engineFile.driver));
+  for (const { node, key, message, otherLab } of ignoredSettings) {
     eventLog.add(linkNamespace.now(), {
       type: 'notice',
-      ...nodeField,
+      ...(node !== undefined && { node }),
       key,
       message,
       ...(otherLab && { otherLab }),
@@ -314,15 +297,8 @@ function createPaceMonitor(linkNamespace: LinkNamespace, runner: RunnerChannel):
       const { user, system } = process.cpuUsage();
       return (user + system) / 1000;
     },
-    send(message) {
-      runner.send(message);
-    },
+    send: (message) => runner.send(message),
   });
-}
-
-/** Returns a code such as 'ENOSPC', or else the message. */
-function getErrorCode(error: Error): string {
-  return (error as NodeJS.ErrnoException).code ?? error.message;
 }
 
 /** Periodically flushes events and reports lab time to the runner. Returns a function that stops both. */

@@ -9,6 +9,8 @@ import type { RunEvent, RunEventBody } from '../events/events.ts';
  */
 const REORDER_WINDOW_NS = 500_000_000;
 
+const TIMESTAMP_FIELDS = ['since', 'scheduled', 'from', 'to'] as const;
+
 interface BufferedEvent {
   readonly labNs: number;
   readonly sequence: number;
@@ -80,11 +82,7 @@ export class EventLog {
     due.sort((a, b) => a.labNs - b.labNs || a.sequence - b.sequence);
     const events = due.map((buffered) => this.#rebase(buffered));
     const text = events.map((event) => `${JSON.stringify(event)}\n`).join('');
-    if (this.#failure === null) {
-      this.#recordFailure(() => {
-        writeAll(this.#fd, text);
-      });
-    }
+    if (this.#failure === null) this.#recordFailure(() => writeAll(this.#fd, text));
     this.#hash.update(text);
     for (const event of events) this.#onWritten(event);
   }
@@ -100,5 +98,3 @@ export class EventLog {
     return { t, ...rebased } as unknown as RunEvent;
   }
 }
-
-const TIMESTAMP_FIELDS = ['since', 'scheduled', 'from', 'to'] as const;

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../collections/maps.ts';
 import type { ControlFrame } from '../observe/decode/frame.ts';
 import { summarizeFrame } from '../observe/decode/decode.ts';
 import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
@@ -12,7 +13,8 @@ const MAX_FRAMES_PER_SECOND = 100;
 type OmittedFramesReport = Extract<LinkNamespaceReport, { type: 'frames-left-out' }>;
 type FrameCapturePoint = Pick<ControlFrame, 'tNs' | 'link' | 'direction' | 'stage'>;
 
-interface FrameRateWindow {
+/** The frame counts of one capture point during one second of lab time. */
+interface FrameRateWindow extends Omit<FrameCapturePoint, 'tNs'> {
   second: number;
   /**
    * The number of frames logged in this second, per protocol. Separate counts keep a storm of one protocol from hiding
@@ -30,7 +32,7 @@ interface FrameRateWindow {
  */
 export class FrameLog {
   readonly #log: EventLog;
-  readonly #windows = new Map<string, FrameRateWindow & FrameCapturePoint>();
+  readonly #windows = new Map<string, FrameRateWindow>();
 
   constructor(log: EventLog) {
     this.#log = log;
@@ -61,46 +63,34 @@ export class FrameLog {
     rateWindow.omittedCount += report.count;
   }
 
-  #getWindow({ tNs, link, direction, stage }: FrameCapturePoint): FrameRateWindow & FrameCapturePoint {
-    const key = `${link} ${direction} ${stage}`;
+  #getWindow({ tNs, link, direction, stage }: FrameCapturePoint): FrameRateWindow {
     const second = Math.floor(tNs / 1e9);
-    let rateWindow = this.#windows.get(key);
-    if (rateWindow === undefined) {
-      rateWindow = {
-        tNs,
-        link,
-        direction,
-        stage,
-        second,
-        loggedByProtocol: new Map(),
-        omittedCount: 0,
-        firstOmittedNs: tNs,
-      };
-      this.#windows.set(key, rateWindow);
-    }
+    const rateWindow = getOrCreate(this.#windows, `${link} ${direction} ${stage}`, () => ({
+      link,
+      direction,
+      stage,
+      second,
+      loggedByProtocol: new Map(),
+      omittedCount: 0,
+      firstOmittedNs: tNs,
+    }));
     if (second > rateWindow.second) {
-      this.#close(rateWindow, tNs);
-      Object.assign(rateWindow, { second, loggedByProtocol: new Map() });
+      this.#logOmitted(rateWindow, tNs);
+      rateWindow.second = second;
+      rateWindow.loggedByProtocol = new Map();
     }
     return rateWindow;
   }
 
   /** Logs the remaining counts of omitted frames. */
   close(nowNs: number): void {
-    for (const rateWindow of this.#windows.values()) this.#close(rateWindow, nowNs);
+    for (const rateWindow of this.#windows.values()) this.#logOmitted(rateWindow, nowNs);
   }
 
-  #close(rateWindow: FrameRateWindow & FrameCapturePoint, tNs: number): void {
+  #logOmitted(rateWindow: FrameRateWindow, tNs: number): void {
     if (rateWindow.omittedCount === 0) return;
     const { link, direction, stage, omittedCount: count, firstOmittedNs } = rateWindow;
-    this.#log.add(tNs, {
-      type: 'frames-left-out',
-      link,
-      direction,
-      stage,
-      count,
-      since: firstOmittedNs,
-    });
+    this.#log.add(tNs, { type: 'frames-left-out', link, direction, stage, count, since: firstOmittedNs });
     rateWindow.omittedCount = 0;
   }
 }

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,7 +7,7 @@ import type { EngineFile } from '../events/engine-file.ts';
 import { KEEP_LAB_FILE, type HoldCause } from '../events/engine-message.ts';
 import type { RunEndReason } from '../events/events.ts';
 import { serveLabViaRunner } from './lab-server.ts';
-import type { RunnerChannel } from './runner-channel.ts';
+import { disableConsoleEcho, type RunnerChannel } from './runner-channel.ts';
 
 /**
  * The sysfs directory with the parameters that kernel patch 0018 adds. They work only with the warp clock, and not from
@@ -40,6 +39,7 @@ export interface LabHoldContext {
   /** Stops the timeline permanently. */
   readonly freezeTimeline: () => void;
   readonly flushEvents: () => void;
+  /** Ends the run with this error. */
   readonly end: (reason: unknown) => void;
 }
 
@@ -131,10 +131,7 @@ export class LabHold {
 
   async #hold(lab: StartedLab, cause: HoldCause): Promise<'resume' | 'end'> {
     const { file, runner } = this.#context;
-    // Disable terminal echo. The console would otherwise copy the runner's input lines into the engine's output.
-    if (file.kernel === 'embedded') {
-      execFileSync('stty', ['-echo'], { stdio: ['inherit', 'ignore', 'inherit'] });
-    }
+    if (file.kernel === 'embedded') disableConsoleEcho();
     if (this.#isInterrupted) return 'end';
     // Keep a timer running, because the stall watchdog needs lab time to advance even when the lab is idle.
     const keepClockMovingTimer = setInterval(() => undefined, 1000);

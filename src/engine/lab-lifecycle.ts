@@ -105,9 +105,7 @@ export async function tearDownLab(
   lab: StartedLab | undefined,
   runner: RunnerChannel,
 ): Promise<void> {
-  const report = (text: string): void => {
-    runner.send({ type: 'progress', text });
-  };
+  const report = (text: string): void => runner.send({ type: 'progress', text });
   for (const [label, stop] of [
     ['the lab', () => lab?.stop()],
     ['the link namespace', () => linkNamespace.close()],

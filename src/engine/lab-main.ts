@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
@@ -7,7 +6,7 @@ import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
 import { serveLab, serveLabViaRunner } from './lab-server.ts';
-import { createRunnerChannel } from './runner-channel.ts';
+import { createRunnerChannel, disableConsoleEcho } from './runner-channel.ts';
 import { tearDownLab, locateImageLayers, openLabResources, startLabWithDriver } from './lab-lifecycle.ts';
 import type { RunFile } from '../events/run-file.ts';
 
@@ -58,9 +57,7 @@ async function main(): Promise<void> {
       ...locateImageLayers(file.images, process.env['CHAOS_LAYERS']),
       isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
       signal: abort.signal,
-      onExecOutput: (node, text) => {
-        runner.send({ type: 'progress', text: `${node}: ${text.trimEnd()}` });
-      },
+      onExecOutput: (node, text) => runner.send({ type: 'progress', text: `${node}: ${text.trimEnd()}` }),
       onEvent: reportEvent,
     });
     const started = lab;
@@ -68,18 +65,12 @@ async function main(): Promise<void> {
       await sleep(SERVICE_LOG_DELAY_MS);
       for (const notice of collectServiceNotices(lab)) reportEvent(notice);
     }
-  } catch (error) {
-    await stopLab();
-    throw error;
-  }
-  try {
     if (file.kernel === 'embedded') {
-      // Disable terminal echo. The console would otherwise copy the runner's input lines into the engine's output.
-      execFileSync('stty', ['-echo'], { stdio: ['inherit', 'ignore', 'inherit'] });
+      disableConsoleEcho();
       serveLabViaRunner(lab, runner, stopAndExit);
     } else await serveLab(lab, join(directory, 'control.sock'), stopAndExit);
   } catch (error) {
-    // The lab is unusable without its control connection.
+    // A lab is also unusable if only its control connection has failed.
     await stopLab();
     throw error;
   }

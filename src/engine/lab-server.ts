@@ -5,7 +5,7 @@ import { Duplex } from 'node:stream';
 import { execFile, type ChildProcess } from 'node:child_process';
 import { promisify } from 'node:util';
 import { shortSocketPath } from '../linux/socket/socket-path.ts';
-import { errorMessage } from '../errors/chaos-error.ts';
+import { errorCode, errorMessage } from '../errors/chaos-error.ts';
 import { waitForOutput } from '../linux/process/pipes.ts';
 import type { StartedLab } from '../lab/lab.ts';
 import type { LabNodeState, LabReply, LabRequest } from '../events/lab-control.ts';
@@ -19,9 +19,7 @@ const execFileAsync = promisify(execFile);
  */
 export async function serveLab(lab: StartedLab, socketPath: string, onDown: () => void): Promise<() => void> {
   rmSync(socketPath, { force: true });
-  const server = createServer((connection) => {
-    handleConnection(lab, connection, onDown);
-  });
+  const server = createServer((connection) => handleConnection(lab, connection, onDown));
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.listen(shortSocketPath(socketPath, server), resolve);
@@ -66,9 +64,7 @@ export function serveLabViaRunner(
 }
 
 function createRelayedConnection(connectionId: number, runner: Pick<RunnerChannel, 'send'>): Duplex {
-  const send = (base64: string | null): void => {
-    runner.send({ type: 'talk', conversation: connectionId, base64 });
-  };
+  const send = (base64: string | null): void => runner.send({ type: 'talk', conversation: connectionId, base64 });
   return new Duplex({
     read: () => undefined,
     write(chunk: Buffer, _encoding, done) {
@@ -134,12 +130,11 @@ function handleExecRequest(
   reply: (message: LabReply) => void,
   connection: Duplex,
 ): ChildProcess | undefined {
-  const hasNode = lab.topology.nodes.some((n) => n.name === request.node);
-  if (!hasNode) {
-    const names = lab.topology.nodes.map((n) => n.name).join(', ');
+  const nodeNames = lab.topology.nodes.map(({ name }) => name);
+  if (!nodeNames.includes(request.node)) {
     reply({
       type: 'error',
-      message: `no node '${request.node}' in this lab; available nodes: ${names}`,
+      message: `no node '${request.node}' in this lab; available nodes: ${nodeNames.join(', ')}`,
     });
     connection.end();
     return undefined;
@@ -156,7 +151,7 @@ function handleExecRequest(
   }
   child.stdin?.on('error', () => undefined);
   child.once('error', (error) => {
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    const isMissing = errorCode(error) === 'ENOENT';
     const shellHint = request.argv[0]?.includes(' ') === true ? ". For a command line, use sh -c '...'" : '';
     const reason = isMissing ? `command not found in node ${request.node}${shellHint}` : error.message;
     reply({ type: 'error', message: `${request.argv[0] ?? ''}: ${reason}` });
@@ -182,13 +177,14 @@ async function listNodes(lab: StartedLab): Promise<readonly LabNodeState[]> {
     lab.topology.nodes.map(async (node) => {
       const startedNode = lab.node(node.name);
       // Use the engine's `ip`, because the node's image may not have one.
+      // Each output line has the form `eth1@if5 UP 10.0.0.1/24 fe80::1/64`.
       const { stdout } = await startedNode.inNet(() => execFileAsync('ip', ['-br', 'address']));
       const addresses = stdout
         .trim()
         .split('\n')
         .map((line) => line.split(/\s+/))
         .filter(([name]) => name !== 'lo')
-        .map(([name = '', , ...rest]) => [name.replace(/@.*/, ''), ...rest].join(' ').trim());
+        .map(([name = '', , ...cidrs]) => [name.replace(/@.*/, ''), ...cidrs].join(' ').trim());
       return {
         name: node.name,
         image: node.foreign ? node.image : node.mappedImage,

@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import { parseFaultName } from '../fault/fault-name.ts';
 import type { NodeChange } from './timeline/boundaries.ts';
@@ -51,12 +52,10 @@ export class NodeFaultInjector {
   ): Promise<void> {
     await Promise.all(
       changes.map(async (change) => {
-        const results = change.on
-          ? await this.#inject(splitByNode(change), lab, signal)
-          : await this.#verifyAndHeal(splitByNode(change));
+        const parts = splitByNode(change);
+        const results = change.on ? await this.#inject(parts, lab, signal) : await this.#verifyAndHeal(parts);
         this.#log(change, scheduledNs, results);
-        for (const { node } of splitByNode(change))
-          this.#carrierRestorer?.takeSnapshot(node, dropsCarrier(change.fault));
+        for (const { node } of parts) this.#carrierRestorer?.takeSnapshot(node, dropsCarrier(change.fault));
       }),
     );
   }
@@ -110,30 +109,23 @@ export class NodeFaultInjector {
     lab: StartedLab,
     signal: AbortSignal,
   ): Promise<readonly NodeFaultPartResult[]> {
-    const { journal, linkNamespace } = this.#context;
+    const { journal, linkNamespace, log } = this.#context;
     const now = (): number => linkNamespace.now();
     const results = await this.#forEachPart(parts, async ({ owner, fault }) => {
       const undo = journal.scope(owner, signal);
       const checks: EffectCheck[] = [];
       this.#effectChecks.set(owner, checks);
-      const verifyEffect = (check: EffectCheck): void => void checks.push(check);
       try {
         signal.throwIfAborted();
-        const reportNotRecovered = (message: string): void => {
-          this.#logNotRecovered([message]);
-        };
-        const notice = (node: string, message: string): void => {
-          this.#context.log.add(now(), { type: 'notice', node, key: fault.kind, message });
-        };
         const message = await startNodeFault({
           fault,
           lab,
           undo,
           signal,
           now,
-          verifyEffect,
-          reportNotRecovered,
-          notice,
+          verifyEffect: (check) => void checks.push(check),
+          reportNotRecovered: (text) => this.#logNotRecovered([text]),
+          notice: (node, text) => log.add(now(), { type: 'notice', node, key: fault.kind, message: text }),
         });
         return { messages: [message], problems: [] };
       } catch (error) {
@@ -143,12 +135,8 @@ export class NodeFaultInjector {
     signal.throwIfAborted();
     if (results.every(({ problems }) => problems.length === 0)) return results;
     for (const { owner } of parts) this.#effectChecks.delete(owner);
-    const undone = await this.#heal(parts);
-    return [...results, ...undone].map((each) => ({ ...each, messages: [] }));
-  }
-
-  #heal(parts: readonly NodeFaultPart[]): Promise<readonly NodeFaultPartResult[]> {
-    return this.#forEachPart(parts, ({ owner }) => this.#undo(owner));
+    const undone = await this.#forEachPart(parts, ({ owner }) => this.#undo(owner));
+    return [...results, ...undone].map((result) => ({ ...result, messages: [] }));
   }
 
   /** Checks whether an active fault had an effect, and then heals it. */
@@ -225,20 +213,19 @@ interface NodeFaultPartResult {
   readonly toNs: number;
 }
 
-function dropsCarrier({ kind: name }: PlannedFault): boolean {
-  const kind = faultKinds[name];
-  return kind?.dropsCarrier === true;
+function dropsCarrier({ kind }: PlannedFault): boolean {
+  return faultKinds[kind]?.dropsCarrier === true;
 }
 
 function splitByNode({ faultName, fault }: NodeChange): readonly NodeFaultPart[] {
   const { nodes = [], endpoints } = fault.target;
   const getNodeName = (endpoint: string): string => endpoint.slice(0, endpoint.indexOf(':'));
-  return [...new Set([...nodes, ...endpoints.map(getNodeName)])].map((node) => {
-    const nodeTarget = {
+  return unique([...nodes, ...endpoints.map(getNodeName)]).map((node) => {
+    const target = {
+      directions: fault.target.directions,
       ...(nodes.includes(node) && { nodes: [node] }),
       endpoints: endpoints.filter((endpoint) => getNodeName(endpoint) === node),
     };
-    const target = { directions: fault.target.directions, ...nodeTarget };
     return { node, owner: `${faultName} ${node}`, fault: { ...fault, target } };
   });
 }

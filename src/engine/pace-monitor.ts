@@ -36,9 +36,7 @@ export class PaceMonitor {
     this.#originNs = originNs;
     this.#lastSampleNs = now();
     this.#lastCpuTimeMs = getCpuTimeMs();
-    this.#timer = setInterval(() => {
-      this.sample();
-    }, SAMPLE_INTERVAL_MS);
+    this.#timer = setInterval(() => this.sample(), SAMPLE_INTERVAL_MS);
   }
 
   onReport(report: LinkNamespaceReport): void {

@@ -15,23 +15,21 @@ export interface RepeatOptions {
  */
 export function repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailure }: RepeatOptions): void {
   let dueNs = firstNs;
+  const runOnce = (): void => {
+    if (signal.aborted) return;
+    Promise.resolve()
+      .then(body)
+      .then(() => {
+        // A timer may fire slightly early, so always advance by at least one period.
+        const missedPeriods = Math.max(0, Math.floor((linkNamespace.now() - dueNs) / periodNs));
+        dueNs += (missedPeriods + 1) * periodNs;
+        scheduleNext();
+      })
+      .catch(onFailure);
+  };
   const scheduleNext = (): void => {
     if (signal.aborted) return;
-    setTimeout(
-      () => {
-        if (signal.aborted) return;
-        Promise.resolve()
-          .then(body)
-          .then(() => {
-            // A timer may fire slightly early, so always advance by at least one period.
-            const missedPeriods = Math.max(0, Math.floor((linkNamespace.now() - dueNs) / periodNs));
-            dueNs += (missedPeriods + 1) * periodNs;
-            scheduleNext();
-          })
-          .catch(onFailure);
-      },
-      Math.max(1, Math.round((dueNs - linkNamespace.now()) / 1e6)),
-    );
+    setTimeout(runOnce, Math.max(1, Math.round((dueNs - linkNamespace.now()) / 1e6)));
   };
   scheduleNext();
 }

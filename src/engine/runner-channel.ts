@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { EngineMessage } from '../events/engine-message.ts';
 import { parseRelayLine, type RelayChunk } from '../events/relay-line.ts';
@@ -13,6 +14,11 @@ export interface RunnerChannel {
   onResume(listener: () => void): void;
   /** Called with each chunk of data that the runner relays from a client, such as `chaos lab exec`. */
   onRelayChunk(listener: (chunk: RelayChunk) => void): void;
+}
+
+/** Stops the console of the embedded kernel from copying the runner's input lines into the engine's output. */
+export function disableConsoleEcho(): void {
+  execFileSync('stty', ['-echo'], { stdio: ['inherit', 'ignore', 'inherit'] });
 }
 
 /**

@@ -15,7 +15,6 @@ export class SignalBoard {
   readonly #values = new Map<string, SignalValue>();
   readonly #listeners: ((labNs: number) => void)[] = [];
   readonly #settledListeners: ((labNs: number) => void)[] = [];
-  /** The time of the last change. */
   #lastChangeNs = -Infinity;
   /** Whether the `onSettled` listeners have been notified of the last change. */
   #isSettled = true;
@@ -41,6 +40,7 @@ export class SignalBoard {
     }
   }
 
+  /** @param sinceNs when the signal took this value, if that was before it was measured at `atNs` */
   set(path: string, value: SignalValue, atNs: number, sinceNs?: number): void {
     const fromNs = sinceNs ?? atNs;
     const isUnknownSinceEarlier = value === null && fromNs < (this.#valueSinceNs.get(path) ?? -Infinity);
@@ -61,9 +61,7 @@ export class SignalBoard {
     this.#lastChangeNs = Math.max(this.#lastChangeNs, atNs);
     if (!this.#isSettled) return;
     this.#isSettled = false;
-    queueMicrotask(() => {
-      this.#notifySettled();
-    });
+    queueMicrotask(() => this.#notifySettled());
   }
 
   #notifySettled(): void {

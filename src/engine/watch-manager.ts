@@ -45,11 +45,8 @@ export class WatchManager {
   }
 
   onReport(report: LinkNamespaceReport): void {
-    if (this.#bufferedReports !== null) {
-      this.#bufferedReports.push(report);
-      return;
-    }
-    this.#deliver(report);
+    if (this.#bufferedReports === null) this.#deliver(report);
+    else this.#bufferedReports.push(report);
   }
 
   async start(lab: StartedLab): Promise<void> {
@@ -105,8 +102,7 @@ export class WatchManager {
   }
 
   async stop(): Promise<void> {
-    const watches = this.#watches;
-    await Promise.all(watches.map((watch) => watch.stop()));
+    await Promise.all(this.#watches.map((watch) => watch.stop()));
     this.#watches = [];
     this.#frameLog.close(this.#context.linkNamespace.now());
   }
@@ -129,12 +125,8 @@ export class WatchManager {
       lab,
       linkNamespace,
       signal,
-      set: (path, value, atNs, sinceNs) => {
-        board.set(path, value, atNs, sinceNs);
-      },
-      emit: (atNs, event) => {
-        log.add(atNs, event);
-      },
+      set: (path, value, atNs, sinceNs) => board.set(path, value, atNs, sinceNs),
+      emit: (atNs, event) => log.add(atNs, event),
       beforeTimeline: (body) => this.#beforeTimelineHooks.push(body),
       onLabEvent: (listener) => this.#labListeners.push(listener),
       limitResolution: (resolutionNs) => board.limitResolution(id, resolutionNs, linkNamespace.now()),

@@ -18,7 +18,7 @@ export function logFileSource(path: string): OutputSource {
 
 /**
  * Finds out where a running process writes its stdout and stderr, so that they can be read after it has exited.
- * @param logs the node's log files in the run directory
+ * @param logPaths the node's log files in the run directory
  */
 export function findOutputSources(pid: number, initPid: number, logPaths: readonly string[]): readonly OutputSource[] {
   const targets = new Map([1, 2].map((fd) => [readProcLink(pid, `fd/${fd}`), fd]));

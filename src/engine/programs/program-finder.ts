@@ -16,6 +16,7 @@ import { findOutputSources, type OutputSource } from './last-output.ts';
 /** SIGINT and SIGQUIT in a signal mask of /proc/<pid>/status. */
 const KEYBOARD_SIGNALS = 0b110n;
 const SIGQUIT = 0b100n;
+/** The number of the flags field in /proc/<pid>/stat. */
 const STAT_FLAGS = 9;
 /** The process flag for "forked, but has not called execve(2)", from linux/sched.h. */
 const PF_FORKNOEXEC = 0x40;
@@ -114,19 +115,23 @@ export class ProgramFinder {
   }
 
   #toFoundProgram(node: StartedNode, candidate: ProcessInfo, isFromSetup: boolean): FoundProgram | undefined {
-    const init = node.initPid === null ? undefined : readProcess(node.initPid);
+    const init = readInitProcess(node);
     if (init === undefined || !isAlive(init)) return undefined;
     const logs = [
       join(this.#logDirectory, node.name, 'exec.log'),
       ...node.services.flatMap(({ logPath }) => logPath ?? []),
     ];
     const isBackground = candidate.parent === init.pid ? isOrphan(node, init, candidate) : isShellJob(candidate);
-    const output = findOutputSources(candidate.pid, init.pid, logs);
+    const outputSources = findOutputSources(candidate.pid, init.pid, logs);
     const mayBeHelper = !isFromSetup && node.services.some(({ name }) => name !== COMMAND_SERVICE);
     const helperUntilMs = mayBeHelper ? performance.now() + HELPER_LIFETIME_MS : 0;
     const role = isBackground ? 'background' : 'child';
-    return { node, init, process: candidate, role, outputSources: output, helperUntilMs };
+    return { node, init, process: candidate, role, outputSources, helperUntilMs };
   }
+}
+
+export function readInitProcess({ initPid }: StartedNode): ProcessInfo | undefined {
+  return initPid === null ? undefined : readProcess(initPid);
 }
 
 /**

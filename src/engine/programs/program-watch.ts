@@ -2,12 +2,12 @@ import { join } from 'node:path';
 import { findCrashSignal, type ExitStatus } from '../../errors/exit-status.ts';
 import { ExitMonitor, type MonitoredExit } from '../../linux/process/exit-monitor.ts';
 import { wasKilled } from '../../linux/process/kill-tree.ts';
-import { isAlive, isExiting, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
+import { isAlive, isExiting, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { LabEvent, StartedLab, StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
 import { formatProgramExit, type ProgramExited } from '../../events/exit-events.ts';
 import { readLastOutputLines, logFileSource, type OutputSource } from './last-output.ts';
-import { ProgramFinder, type FoundProgram } from './program-finder.ts';
+import { ProgramFinder, readInitProcess, type FoundProgram } from './program-finder.ts';
 
 const POLL_MS = 1000;
 /**
@@ -67,9 +67,9 @@ export class ProgramWatch {
     else if (event.type === 'node-down' && event.end !== undefined) this.#initExited(node, event.end);
   }
 
-  #rememberInit({ name, initPid }: StartedNode): void {
-    const init = initPid === null ? undefined : readProcess(initPid);
-    if (init !== undefined) this.#initByNode.set(name, init);
+  #rememberInit(node: StartedNode): void {
+    const init = readInitProcess(node);
+    if (init !== undefined) this.#initByNode.set(node.name, init);
   }
 
   #poll(): void {
@@ -80,8 +80,7 @@ export class ProgramWatch {
   #serviceExited(node: StartedNode, name: string, status: ExitStatus): void {
     const { process, logPath } = node.services.find((service) => service.name === name) ?? {};
     if (process !== undefined && wasKilled(process, status)) return;
-    const init = node.initPid === null ? undefined : readProcess(node.initPid);
-    if (endedWithNode(init, status)) return;
+    if (endedWithNode(readInitProcess(node), status)) return;
     this.#report(node, name, 'service', status, logPath === undefined ? [] : [logFileSource(logPath)]);
   }
 

@@ -18,7 +18,7 @@ export interface ActionRunnerContext {
   /** Converts ns since ready to lab ns. */
   readonly toLabNs: (atNs: number) => number;
   readonly onStepStart: (step: string, atNs: number) => void;
-  readonly onStepEnd: (step: string, toLabNs: number) => void;
+  readonly onStepEnd: (step: string, labNs: number) => void;
   /** Called when `isDone` may have changed. */
   readonly onProgress: () => void;
 }
@@ -60,40 +60,18 @@ export class ActionRunner {
     const scheduledNs = toLabNs(atNs);
     const startNs = linkNamespace.now();
     onStepStart(id, atNs);
-    log.add(startNs, {
-      type: 'edge',
-      step: id,
-      edge: 'start',
-      scheduled: scheduledNs,
-      from: startNs,
-      to: startNs,
-    });
+    log.add(startNs, { type: 'edge', step: id, edge: 'start', scheduled: scheduledNs, from: startNs, to: startNs });
     const result = await runActionCommand(act, lab, signal);
     const endNs = linkNamespace.now();
-    const { node, argv, rc: expectedExitCode } = act;
-    log.add(endNs, {
-      type: 'act',
-      step: id,
-      node,
-      argv,
-      expected: expectedExitCode,
-      ...result,
-      from: startNs,
-      to: endNs,
-    });
-    log.add(endNs, {
-      type: 'edge',
-      step: id,
-      edge: 'end',
-      scheduled: endNs,
-      from: endNs,
-      to: endNs,
-    });
+    const { node, argv } = act;
+    log.add(endNs, { type: 'act', step: id, node, argv, expected: act.rc, ...result, from: startNs, to: endNs });
+    log.add(endNs, { type: 'edge', step: id, edge: 'end', scheduled: endNs, from: endNs, to: endNs });
     onStepEnd(id, endNs);
   }
 }
 
 interface ActionCommandResult {
+  /** The exit code, or null if the command did not exit normally. */
   readonly rc: number | null;
   readonly output: string;
   readonly problem?: string;
@@ -111,7 +89,6 @@ async function runActionCommand(
     if (result.code !== null) return { rc: result.code, output };
     return { rc: null, output, problem: `killed by ${result.signal ?? 'a signal'}` };
   } catch (error) {
-    const problem = errorMessage(error);
-    return { rc: null, output: '', problem };
+    return { rc: null, output: '', problem: errorMessage(error) };
   }
 }

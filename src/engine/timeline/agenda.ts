@@ -74,9 +74,7 @@ export class Agenda<T> {
   ): void {
     this.#startedKeys.add(key);
     const running = execute(task, atNs)
-      .catch((error: unknown) => {
-        failureController.abort(error);
-      })
+      .catch((error: unknown) => failureController.abort(error))
       .finally(() => {
         this.#runningTasks.delete(running);
         this.#wakeController.abort();

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
 import type { FaultKind, FaultPhase, FaultSpan } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
@@ -52,7 +53,7 @@ export function computeBoundaries(steps: readonly PlacedStep[], seed: number): r
   for (const step of steps) {
     builder.addStepChange(step.startNs, { step: step.id, edge: 'start', placed: step });
     builder.addStepChange(step.endNs, { step: step.id, edge: 'end' });
-    for (const span of step.active.filter(({ fromNs, toNs }) => toNs > fromNs)) {
+    for (const span of getActiveSpans(step)) {
       builder.addStepChange(span.fromNs, { step: step.id, edge: 'on' });
       builder.addStepChange(span.toNs, { step: step.id, edge: 'off' });
     }
@@ -64,6 +65,10 @@ export function computeBoundaries(steps: readonly PlacedStep[], seed: number): r
   return builder.build();
 }
 
+function getActiveSpans({ active }: PlacedStep): readonly FaultSpan[] {
+  return active.filter(({ fromNs, toNs }) => toNs > fromNs);
+}
+
 function addFault(
   builder: BoundaryBuilder,
   step: PlacedStep,
@@ -72,15 +77,15 @@ function addFault(
   seed: number,
 ): void {
   const kind = getFaultKind(planned);
-  const fault = formatFaultName(step, index);
-  const spans = step.active.filter(({ fromNs, toNs }) => toNs > fromNs);
+  const faultName = formatFaultName(step, index);
+  const spans = getActiveSpans(step);
   if (kind.scope === 'node') {
     for (const { fromNs, toNs } of spans) {
-      builder.addNodeChange(fromNs, { faultName: fault, fault: planned, on: true });
-      builder.addNodeChange(toNs, { faultName: fault, fault: planned, on: false });
+      builder.addNodeChange(fromNs, { faultName, fault: planned, on: true });
+      builder.addNodeChange(toNs, { faultName, fault: planned, on: false });
       for (const direction of planned.target.directions) {
-        const desiredStates = kind.getDesiredEffects?.(planned.params, direction, fault) ?? [];
-        builder.addPhase({ fromNs, toNs, wants: desiredStates });
+        const effects = kind.getDesiredEffects?.(planned.params, direction, faultName) ?? [];
+        builder.addPhase({ fromNs, toNs, wants: effects });
       }
     }
     return;
@@ -95,9 +100,9 @@ function addFault(
       direction.direction,
     );
     for (const span of spans) {
-      const phases = kind.phases?.(planned.params, direction, fault, span, random);
-      const regularStates = kind.getDesiredEffects(planned.params, direction, fault);
-      for (const phase of fillGaps(span, phases ?? [], regularStates)) {
+      const phases = kind.phases?.(planned.params, direction, faultName, span, random);
+      const gapStates = kind.getDesiredEffects(planned.params, direction, faultName);
+      for (const phase of fillGaps(span, phases ?? [], gapStates)) {
         builder.addPhase(phase);
         if (phase.row !== undefined) builder.addTraceRow(phase.fromNs, step.id, index, phase.row);
       }
@@ -180,11 +185,11 @@ class BoundaryBuilder {
   }
 
   #getDraft(ns: number): BoundaryDraft {
-    let draft = this.#draftsByTime.get(ns);
-    if (draft === undefined) {
-      draft = { stepChanges: [], nodeChanges: [], startingPhases: [], endingPhases: [] };
-      this.#draftsByTime.set(ns, draft);
-    }
-    return draft;
+    return getOrCreate(this.#draftsByTime, ns, () => ({
+      stepChanges: [],
+      nodeChanges: [],
+      startingPhases: [],
+      endingPhases: [],
+    }));
   }
 }

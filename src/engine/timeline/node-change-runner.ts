@@ -9,7 +9,7 @@ import type { NodeFaultInjector } from '../node-fault-injector.ts';
 export class NodeChangeRunner {
   readonly #injector: NodeFaultInjector;
   readonly #running = new Set<Promise<void>>();
-  #runContext: { readonly runContext: StartedLab; readonly signal: AbortSignal } | null = null;
+  #runContext: { readonly lab: StartedLab; readonly signal: AbortSignal } | null = null;
   #fail: ((error: unknown) => void) | undefined;
 
   constructor(injector: NodeFaultInjector) {
@@ -18,7 +18,7 @@ export class NodeChangeRunner {
 
   /** Starts accepting changes. The promise rejects on an unexpected error, and never resolves. */
   run(lab: StartedLab, signal: AbortSignal): Promise<never> {
-    this.#runContext = { runContext: lab, signal };
+    this.#runContext = { lab, signal };
     return new Promise((_, reject) => {
       this.#fail = reject;
     });
@@ -30,9 +30,9 @@ export class NodeChangeRunner {
    */
   apply(changes: readonly NodeChange[], labNs: number): void {
     if (this.#runContext === null || changes.length === 0) return;
-    const { runContext, signal } = this.#runContext;
+    const { lab, signal } = this.#runContext;
     const running = this.#injector
-      .apply(changes, labNs, runContext, signal)
+      .apply(changes, labNs, lab, signal)
       .catch((error: unknown) => this.#fail?.(error))
       .finally(() => this.#running.delete(running));
     this.#running.add(running);

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import type { FaultSpan } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
 import type { PlannedStep, WindowBoundary } from '../../plan/plan.ts';
@@ -95,11 +96,7 @@ class StepPlacer {
   }
 
   #place(step: PlannedStep): StepPlacement {
-    const existing = this.#placements.get(step.id);
-    if (existing !== undefined) return existing;
-    const placed = this.#placeNew(step);
-    this.#placements.set(step.id, placed);
-    return placed;
+    return getOrCreate(this.#placements, step.id, () => this.#placeNew(step));
   }
 
   #placeNew(step: PlannedStep): StepPlacement {
@@ -109,12 +106,12 @@ class StepPlacer {
     const startedNs = startTimesNs.get(step.id);
     const start: ResolvedStepTime = startedNs === undefined ? this.#findStart(step) : { type: 'at', ns: startedNs };
     if (startedNs === undefined && stop !== null) {
-      const from = start.type === 'at' ? start.ns : Infinity;
+      const startNs = start.type === 'at' ? start.ns : Infinity;
       // Wait without a deadline. The guard either trips or its condition becomes false, and both cause a new placement.
-      if (start.type === 'at' && from >= stop.atNs && !stop.hasTripped) {
+      if (start.type === 'at' && startNs >= stop.atNs && !stop.hasTripped) {
         return { type: 'waiting', untilNs: Infinity };
       }
-      if (from >= stop.atNs && stop.hasTripped) {
+      if (startNs >= stop.atNs && stop.hasTripped) {
         const reason = `guard '${stop.guard}' stopped the timeline`;
         return { ...this.#skip(reason), guard: stop.guard };
       }
@@ -123,9 +120,7 @@ class StepPlacer {
     const endNs = this.#findEnd(step, start.ns);
     const shiftNs = start.ns - step.startNs;
     const active = step.active
-      .map(({ fromNs, toNs }): FaultSpan => {
-        return { fromNs: fromNs + shiftNs, toNs: Math.min(toNs + shiftNs, endNs) };
-      })
+      .map(({ fromNs, toNs }): FaultSpan => ({ fromNs: fromNs + shiftNs, toNs: Math.min(toNs + shiftNs, endNs) }))
       .filter(({ fromNs }) => fromNs < endNs);
     const faults = this.#inputs.faults(step);
     return { type: 'placed', step: { id: step.id, startNs: start.ns, endNs, active, ...faults } };

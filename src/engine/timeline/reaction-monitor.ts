@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../collections/maps.ts';
 import { formatFaultName } from '../../fault/fault-name.ts';
 import type { FaultSpan } from '../../fault/fault.ts';
 import type { GetReactionListener, ReactionCounts, ReactionListener, MeasureReaction } from '../../fault/reaction.ts';
@@ -22,11 +23,7 @@ export class ReactionMonitor {
   async prepare({ steps, topology }: Pick<Plan, 'steps' | 'topology'>): Promise<void> {
     const getListener: GetReactionListener = <L extends ReactionListener>(
       ListenerClass: new (topology: Topology) => L,
-    ): L => {
-      const listener = (this.#listeners.get(ListenerClass) as L | undefined) ?? new ListenerClass(topology);
-      this.#listeners.set(ListenerClass, listener);
-      return listener;
-    };
+    ): L => getOrCreate(this.#listeners, ListenerClass, () => new ListenerClass(topology)) as L;
     for (const step of steps) {
       for (const [index, fault] of step.faults.entries()) {
         const kind = faultKinds[fault.kind];

@@ -33,10 +33,7 @@ function resolveFaults({ faults }: PlannedStep, board: SignalBoard): ResolvedFau
     const target = typeof value === 'string' ? live.choices[value] : undefined;
     if (target === undefined) {
       const valueLabel = value === null ? 'unknown' : String(value);
-      return {
-        faults,
-        skipReason: `${live.signal} was ${valueLabel}, which does not name a target in the lab`,
-      };
+      return { faults, skipReason: `${live.signal} was ${valueLabel}, which does not name a target in the lab` };
     }
     resolved.push({ ...fault, target });
   }
@@ -142,11 +139,7 @@ export class StepTracker {
     }
     const { guard, watch, conditions } = entry;
     if (guard.then === 'stop') this.#guardStop ??= { atNs, guard: guard.name, hasTripped: true };
-    return {
-      guard,
-      sinceNs: watch.getHoldStartNs(atNs),
-      conditionText: joinConditionTexts(conditions),
-    };
+    return { guard, sinceNs: watch.getHoldStartNs(atNs), conditionText: joinConditionTexts(conditions) };
   }
 
   isInjected(step: string): boolean {
@@ -167,10 +160,7 @@ export class StepTracker {
     const entry = (edge === 'start' ? this.#startTriggers : this.#endTriggers).get(step);
     if (entry === undefined) return undefined;
     if (edge === 'end' && getConditionEndNs(entry, this.#startTimesNs.get(step) ?? 0) !== atNs) return undefined;
-    return {
-      text: joinConditionTexts(entry.conditions),
-      sinceNs: entry.watch.getHoldStartNs(atNs),
-    };
+    return { text: joinConditionTexts(entry.conditions), sinceNs: entry.watch.getHoldStartNs(atNs) };
   }
 
   /** Returns the states of the conditions that a step was waiting for. */
@@ -231,6 +221,10 @@ function getConditionEndNs(entry: WatchedConditions | undefined, startNs: number
   return firesNs === undefined ? undefined : Math.max(firesNs, startNs + MIN_STEP_NS);
 }
 
-function watchConditions(conditions: readonly PlannedCondition[], holdNs: number, leftoverNs = 0): WatchedConditions {
-  return { watch: new ConditionWatch(holdNs, leftoverNs), conditions };
+function watchConditions(
+  conditions: readonly PlannedCondition[],
+  holdNs: number,
+  minHoldIfAlreadyTrueNs = 0,
+): WatchedConditions {
+  return { watch: new ConditionWatch(holdNs, minHoldIfAlreadyTrueNs), conditions };
 }

@@ -56,7 +56,8 @@ export class TimelinePlayer {
   #placement: TimelinePlacement = new Map();
   #pause: TimelinePause | null = null;
   #isFrozen = false;
-  #originNs: number | null = null;
+  /** The lab time of t = 0. It is 0 until the lab is ready. */
+  #originNs = 0;
   #recoveryFromNs: number | undefined;
   #onChange: (() => void) | undefined;
 
@@ -76,7 +77,7 @@ export class TimelinePlayer {
       linkNamespace: context.linkNamespace,
       log: context.log,
       sleepUntil: (atNs, signal) => this.sleepUntil(atNs, signal),
-      toLabNs: (atNs) => (this.#originNs ?? 0) + atNs,
+      toLabNs: (atNs) => this.#originNs + atNs,
       onStepStart: (id, atNs) => {
         const startNs = toPlannedNs(atNs, this.#pause);
         this.#tracker.markStarted({ id, startNs, endNs: startNs, active: [], faults: [] });
@@ -84,7 +85,7 @@ export class TimelinePlayer {
       onStepEnd: (id, labNs) => {
         const node = this.#steps.find((step) => step.id === id)?.act?.node;
         if (node !== undefined) context.nodeFaults.onCommandEnded(node);
-        this.#tracker.markEnded(id, toPlannedNs(labNs - (this.#originNs ?? 0), this.#pause));
+        this.#tracker.markEnded(id, toPlannedNs(labNs - this.#originNs, this.#pause));
         this.#refresh();
       },
       onProgress: () => this.#onChange?.(),
@@ -92,7 +93,7 @@ export class TimelinePlayer {
     if (!this.#tracker.dependsOnSignals) return;
     context.board.onSettled((labNs) => {
       if (this.#sender === null) return;
-      if (this.#tracker.updateFromSignals(labNs - (this.#originNs ?? 0))) this.#refresh();
+      if (this.#tracker.updateFromSignals(labNs - this.#originNs)) this.#refresh();
     });
   }
 
@@ -104,22 +105,19 @@ export class TimelinePlayer {
 
   /** Starts the timeline, with `originNs` as t = 0. */
   startAt(originNs: number): void {
-    const { linkNamespace, log } = this.#context;
+    const { linkNamespace, log, board, file } = this.#context;
     this.#originNs = originNs;
     this.#recorder.originNs = originNs;
     this.#sender = new BoundarySender(linkNamespace, originNs);
     log.add(originNs, { type: 'phase', phase: 'timeline' });
-    warmUpDesiredStates(linkNamespace, computeBoundaries(this.#steps, this.#context.file.plan.seed));
-    for (const { path } of buildGuardSignals(this.#context.file.plan.steps)) {
-      this.#context.board.set(path, false, originNs);
-    }
+    warmUpDesiredStates(linkNamespace, computeBoundaries(this.#steps, file.plan.seed));
+    for (const { path } of buildGuardSignals(file.plan.steps)) board.set(path, false, originNs);
     this.#tracker.updateFromSignals(0);
   }
 
   /** Returns the time for the live display: since ready, or the raw lab time before that. */
   getDisplayTimeMs(): number {
-    const nowNs = this.#context.linkNamespace.now();
-    return Math.round((this.#originNs === null ? nowNs : nowNs - this.#originNs) / 1e6);
+    return Math.round(this.#nowNs() / 1e6);
   }
 
   /**
@@ -196,7 +194,7 @@ export class TimelinePlayer {
 
   startRecovery(labNs: number): void {
     this.#context.log.add(labNs, { type: 'phase', phase: 'recovery' });
-    this.#recoveryFromNs = labNs - (this.#originNs ?? 0);
+    this.#recoveryFromNs = labNs - this.#originNs;
   }
 
   /** Waits until all check windows and deadlines have passed, which may be after the lab has recovered. */
@@ -251,7 +249,7 @@ export class TimelinePlayer {
     const trip = this.#tracker.checkGuardTrip(step, atNs);
     if (trip === undefined) return false;
     this.#recorder.logGuardTrip(step, trip, labNs);
-    this.#context.board.set(`guard.${trip.guard.name}`, true, labNs, (this.#originNs ?? 0) + atNs);
+    this.#context.board.set(`guard.${trip.guard.name}`, true, labNs, this.#originNs + atNs);
     return true;
   }
 
@@ -262,10 +260,10 @@ export class TimelinePlayer {
     signal.addEventListener('abort', () => this.#onChange?.(), { once: true });
     for (;;) {
       signal.throwIfAborted();
-      const waiting = [...this.#placement.values()].filter(({ type }) => type === 'waiting');
+      const waiting = [...this.#placement.values()].filter((placement) => placement.type === 'waiting');
       const isDone = this.#sender?.isDone === true && this.#actionRunner.isDone;
       if (waiting.length === 0 && isDone) return;
-      const untilNs = Math.min(...waiting.map((each) => (each.type === 'waiting' ? each.untilNs : Infinity)));
+      const untilNs = Math.min(...waiting.map((placement) => placement.untilNs));
       if (untilNs < this.#nowNs()) {
         this.#refresh();
         continue;
@@ -296,14 +294,11 @@ export class TimelinePlayer {
     await this.sleepUntil(pauseNs, signal);
     await pause();
     signal.throwIfAborted();
-    this.#pause = {
-      fromNs: pauseNs,
-      durationNs: Math.round(this.#nowNs() - pauseNs) + RESUME_LEAD_NS,
-    };
+    this.#pause = { fromNs: pauseNs, durationNs: Math.round(this.#nowNs() - pauseNs) + RESUME_LEAD_NS };
     this.#refresh();
   }
 
   #nowNs(): number {
-    return this.#context.linkNamespace.now() - (this.#originNs ?? 0);
+    return this.#context.linkNamespace.now() - this.#originNs;
   }
 }

@@ -1,3 +1,4 @@
+import { unique } from '../../collections/lists.ts';
 import { parseFaultName } from '../../fault/fault-name.ts';
 import type { TimelineBoundary } from './boundaries.ts';
 import type { FaultSpan } from '../../fault/fault.ts';
@@ -32,17 +33,13 @@ export class TimelineRecorder {
     getActivePeriods: (step: string) => readonly FaultSpan[],
   ): void {
     const { fromNs, toNs, scheduledNs: scheduled } = report;
-    for (const { step, edge: kind, placed, row, fault } of boundary.stepChanges) {
+    for (const { step, edge, placed, row, fault } of boundary.stepChanges) {
       if (!this.#tracker.isInjected(step)) continue;
       if (placed !== undefined) this.#logTargets(placed, fromNs);
-      if (kind === 'start' || kind === 'end') this.#logTrigger(boundary.atNs, step, kind, fromNs);
-      const rowFields = {
-        ...(row !== undefined && { row }),
-        ...(fault !== undefined && { fault }),
-      };
-      const times = { scheduled, from: fromNs, to: toNs };
-      this.#log.add(fromNs, { type: 'edge', step, edge: kind, ...rowFields, ...times });
-      if (kind !== 'end') continue;
+      if (edge === 'start' || edge === 'end') this.#logTrigger(boundary.atNs, step, edge, fromNs);
+      const rowFields = { ...(row !== undefined && { row }), ...(fault !== undefined && { fault }) };
+      this.#log.add(fromNs, { type: 'edge', step, edge, ...rowFields, scheduled, from: fromNs, to: toNs });
+      if (edge !== 'end') continue;
       const active = getActivePeriods(step).map((span) => ({
         fromNs: this.originNs + span.fromNs,
         toNs: this.originNs + span.toNs,
@@ -53,7 +50,7 @@ export class TimelineRecorder {
     // A burst fault changes links hundreds of times, so the link state from the kernel is logged only when a step
     // changes.
     const changed = boundary.stepChanges.filter((change) => this.#tracker.isInjected(change.step));
-    const step = [...new Set(changed.map((change) => change.step))].join(' ');
+    const step = unique(changed.map((change) => change.step)).join(' ');
     if (step === '') return;
     for (const { link, direction, readBack } of report.readBacks) {
       this.#log.add(toNs, { type: 'in-force', step, link, direction, readBack });
@@ -61,15 +58,10 @@ export class TimelineRecorder {
   }
 
   logStormAborted(report: Extract<LinkNamespaceReport, { type: 'storm-aborted' }>): void {
-    const { tNs, fault, link, direction, segment, amplification, most: maxAmplification } = report;
+    const { tNs, fault, link, direction, segment, amplification, most } = report;
     const { step, index } = parseFaultName(fault);
-    const location = { step, fault: index, link, direction, segment };
-    this.#log.add(tNs, {
-      type: 'storm-aborted',
-      ...location,
-      amplification,
-      most: maxAmplification,
-    });
+    // `most` is the amplification limit.
+    this.#log.add(tNs, { type: 'storm-aborted', step, fault: index, link, direction, segment, amplification, most });
   }
 
   #logTargets({ id, faults }: PlacedStep, labNs: number): void {
@@ -80,12 +72,8 @@ export class TimelineRecorder {
         this.#log.add(labNs, { ...base, by: selectionLabel, names });
       }
       if (live === undefined) continue;
-      const found = Object.entries(live.choices).find(([, choice]) => choice === target);
-      this.#log.add(labNs, {
-        ...base,
-        by: `${live.key}: now ${live.signal}`,
-        names: [found?.[0] ?? ''],
-      });
+      const [chosenName = ''] = Object.entries(live.choices).find(([, choice]) => choice === target) ?? [];
+      this.#log.add(labNs, { ...base, by: `${live.key}: now ${live.signal}`, names: [chosenName] });
     }
   }
 
@@ -102,13 +90,8 @@ export class TimelineRecorder {
       this.#loggedSkippedSteps.add(step);
       const { reason, atNs, hasFired, guard } = placed;
       const conditions = hasFired === true ? undefined : this.#tracker.getTriggerConditions(step);
-      const details = {
-        reason,
-        ...(guard !== undefined && { guard }),
-        ...(conditions && { conditions }),
-      };
-      const event = { type: 'skipped', step, ...details } as const;
-      this.#log.add(this.originNs + atNs, event);
+      const details = { ...(guard !== undefined && { guard }), ...(conditions && { conditions }) };
+      this.#log.add(this.originNs + atNs, { type: 'skipped', step, reason, ...details });
     }
   }
 

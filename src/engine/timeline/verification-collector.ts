@@ -58,12 +58,9 @@ export class VerificationCollector {
     if (quantity !== 'sent') return undefined;
     const reaction = this.#reactions.measure(name, { link, direction }, span);
     if (reaction === null) return undefined;
-    const values = {
-      quantity: 'heeded',
-      asked: 1,
-      measured: reaction.hit / Math.max(1, reaction.seen),
-    };
-    return { type, step, fault, link, direction, ...values, ...reaction };
+    // In stored events, 'heeded' means that the receivers reacted, and `asked` is the expected value.
+    const measured = reaction.hit / Math.max(1, reaction.seen);
+    return { type, step, fault, link, direction, quantity: 'heeded', asked: 1, measured, ...reaction };
   }
 
   #toVerificationEvent(report: VerificationReport, activeNs: number): FaultVerificationEvent {
