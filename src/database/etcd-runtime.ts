@@ -1,7 +1,7 @@
 import { Agent, request, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { z } from 'zod';
-import type { DatabaseAdapter, DatabaseSession } from './database.ts';
+import type { DatabaseAdapter, DatabaseSession, StoredRecord } from './database.ts';
 
 /**
  * The gRPC codes that mean that etcd did not apply a request. With other codes, the outcome is uncertain. After
@@ -35,12 +35,7 @@ const putResponseSchema = z.object({ header: z.object({ revision: revisionSchema
 const rangeResponseSchema = z.object({
   kvs: z
     .array(
-      z.object({
-        key: z.string(),
-        value: z.string().default(''),
-        version: z.string(),
-        mod_revision: revisionSchema,
-      }),
+      z.object({ key: z.string(), value: z.string().default(''), version: z.string(), mod_revision: revisionSchema }),
     )
     .default([]),
 });
@@ -69,7 +64,7 @@ class EtcdSession implements DatabaseSession {
     this.#agent.createConnection = () => socket;
   }
 
-  async append({ client, record }: { client: string; record: number }): Promise<void> {
+  async append({ client, record }: StoredRecord): Promise<void> {
     await this.#put(`${this.#prefix}/records/${client}/${record}`, String(record));
   }
 
@@ -92,13 +87,11 @@ class EtcdSession implements DatabaseSession {
   }
 
   /** `serializable` reads this member's local data, without contacting the other members. */
-  async records(): ReturnType<DatabaseSession['records']> {
+  async records(): Promise<readonly StoredRecord[]> {
     const prefix = `${this.#prefix}/records/`;
     const { kvs } = rangeResponseSchema.parse(
       await this.#post('range', {
-        key: toBase64(prefix),
-        // The first key after the prefix, because '0' follows '/' in ASCII.
-        range_end: toBase64(`${this.#prefix}/records0`),
+        ...getKeyRange(`${this.#prefix}/records`),
         serializable: true,
         keys_only: true,
         sort_order: 'ASCEND',
@@ -112,9 +105,7 @@ class EtcdSession implements DatabaseSession {
   }
 
   async removeData(): Promise<void> {
-    // The range covers all keys under the prefix, because '0' follows '/' in ASCII.
-    const [key, end] = [`${this.#prefix}/`, `${this.#prefix}0`];
-    await this.#post('deleterange', { key: toBase64(key), range_end: toBase64(end) });
+    await this.#post('deleterange', getKeyRange(this.#prefix));
   }
 
   close(): void {
@@ -132,11 +123,7 @@ class EtcdSession implements DatabaseSession {
         agent: this.#agent,
         method: 'POST',
         path: `/v3/kv/${method}`,
-        headers: {
-          host: 'etcd',
-          'content-type': 'application/json',
-          'content-length': Buffer.byteLength(text),
-        },
+        headers: { host: 'etcd', 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) },
       });
       httpRequest.once('error', reject);
       httpRequest.once('response', (response) => {
@@ -145,6 +132,11 @@ class EtcdSession implements DatabaseSession {
       httpRequest.end(text);
     });
   }
+}
+
+/** Returns the range of all keys that start with `parent/`. It ends at `parent0`, because '0' follows '/' in ASCII. */
+function getKeyRange(parent: string): { readonly key: string; readonly range_end: string } {
+  return { key: toBase64(`${parent}/`), range_end: toBase64(`${parent}0`) };
 }
 
 async function readResponse(response: IncomingMessage): Promise<unknown> {

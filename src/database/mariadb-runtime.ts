@@ -1,5 +1,5 @@
-import type { Socket } from 'node:net';
 import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
+import { errorCode } from '../errors/chaos-error.ts';
 import type { DatabaseAdapter, StoredRecord, DatabaseSession } from './database.ts';
 
 /** After these errors, the statement may still have been committed. All other errors abort it. */
@@ -17,7 +17,7 @@ const CREATE_TABLES = [
 
 /** The MariaDB and MySQL client of the `ledger` probe. */
 export const mariadbAdapter: DatabaseAdapter = {
-  async open(socket: Socket, ledger) {
+  async open(socket, ledger) {
     const connection = await createConnection({ stream: socket, user: 'root' });
     // Ignore connection errors here, because the pending query is rejected with the same error.
     connection.on('error', () => undefined);
@@ -108,5 +108,5 @@ class MariadbSession implements DatabaseSession {
 }
 
 function isMissingTable(error: unknown): boolean {
-  return MISSING_TABLE_CODES.includes((error as { readonly code?: string }).code ?? '');
+  return MISSING_TABLE_CODES.includes(errorCode(error) ?? '');
 }

@@ -42,8 +42,8 @@ export const postgresAdapter: DatabaseAdapter = {
     return new PostgresLedgerSession(client, ledger);
   },
   classifyError(error) {
-    if (!(error instanceof pg.DatabaseError) || error.code === undefined) return undefined;
-    const { code } = error;
+    const code = getSqlState(error);
+    if (code === undefined) return undefined;
     const mayBeCommitted = MAYBE_COMMITTED_CODES.includes(code) || CONNECTION_EXCEPTION.test(code);
     return { told: mayBeCommitted ? 'unknown' : 'failed', problem: `SQLSTATE ${code}` };
   },
@@ -87,10 +87,8 @@ class PostgresLedgerSession implements DatabaseSession {
   }
 
   async records(): Promise<readonly StoredRecord[]> {
-    return this.#queryRows<StoredRecord>(
-      'select client, record from chaos_records where ledger = $1 order by place',
-      [],
-    );
+    const sql = 'select client, record from chaos_records where ledger = $1 order by place';
+    return this.#queryRows<StoredRecord>(sql, []);
   }
 
   async removeData(): Promise<void> {

@@ -20,10 +20,8 @@ type CidrAddress = string;
 export function resolveTargetAddress(lab: StartedLab, endpoints: ProbeEndpoints): SocketAddress {
   const explicit = endpoints.address ?? (isAddress(endpoints.to) ? endpoints.to : undefined);
   if (explicit !== undefined) return toNodeSocketAddress(lab, endpoints.from, explicit);
-  const [targetAddresses, senderAddresses] = [
-    listNodeAddresses(lab, endpoints.to),
-    listNodeAddresses(lab, endpoints.from),
-  ];
+  const targetAddresses = listNodeAddresses(lab, endpoints.to);
+  const senderAddresses = listNodeAddresses(lab, endpoints.from);
   const requestedFamily = getRequestedFamily(endpoints);
   const families: readonly IpFamily[] = requestedFamily === undefined ? ['ipv4', 'ipv6'] : [requestedFamily];
   const family =

@@ -4,6 +4,7 @@ import type { Topology } from '../lab/topology.ts';
 import { validateNodeNames } from '../observe/topology-queries.ts';
 import type { DiagramSignal } from '../observe/diagram-signals.ts';
 import type { ParamRejection } from '../scenario/rejection.ts';
+import { count } from '../scenario/units.ts';
 
 /** The source and destination of a probe. */
 export interface ProbeEndpoints {
@@ -34,6 +35,8 @@ export function isAddress(text: string): boolean {
 export const probeAddressSchema: z.ZodType<string> = z
   .string()
   .refine(isAddress, 'expected an IP address such as 10.0.0.1, 2001:db8::1 or fe80::1%eth1');
+
+export const portSchema: z.ZodType<number> = count({ min: 1, max: 65535 });
 
 /** The schema fields of `ProbeEndpoints`. */
 export const endpointsShape = {
@@ -66,10 +69,7 @@ export function validateEndpoints(endpoints: ProbeEndpoints, topology: Topology)
   );
   const mismatch = configured.find((entry) => family !== undefined && entry.family !== family);
   if (mismatch !== undefined) {
-    return {
-      message: `'${mismatch.text}' is not an ${String(family)} address`,
-      path: mismatch.path,
-    };
+    return { message: `'${mismatch.text}' is not an ${String(family)} address`, path: mismatch.path };
   }
   const [first, second] = configured;
   if (first !== undefined && second !== undefined && first.family !== second.family) {
@@ -91,13 +91,8 @@ function needsZone(text: string): boolean {
 }
 
 /** Returns the address family that the parameters require, or undefined if both are allowed. */
-export function getRequestedFamily({
-  to,
-  address: explicitAddress,
-  family,
-  source,
-}: ProbeEndpoints): IpFamily | undefined {
-  const configured = isAddress(to) ? to : (explicitAddress ?? source);
+export function getRequestedFamily({ to, address, family, source }: ProbeEndpoints): IpFamily | undefined {
+  const configured = isAddress(to) ? to : (address ?? source);
   return configured === undefined ? family : getIpFamily(configured);
 }
 

@@ -57,21 +57,12 @@ export function evaluateCommand(
   const { code, signal, stdout, stderr } = result;
   const output = getTrimmedTail(stdout + stderr);
   if (code === null) {
-    return {
-      problem: 'crashed',
-      detail: `the program was terminated by ${signal ?? 'a signal'}`,
-      output,
-    };
+    return { problem: 'crashed', detail: `the program was terminated by ${signal ?? 'a signal'}`, output };
   }
   const failure = detectStartFailure(code, stderr, exit) ?? checkExitCode(code, exit) ?? checkOutput(result, expect);
   if (failure === null) return null;
   const detail = `exit code ${code}, ${failure.detail ?? ''}`;
-  return {
-    problem: failure.problem,
-    detail,
-    exitCode: code,
-    output: failure.output ?? output,
-  };
+  return { problem: failure.problem, detail, exitCode: code, output: failure.output ?? output };
 }
 
 function detectStartFailure(code: number, stderr: string, expectedCode: number): RequestFailure | null {

@@ -32,12 +32,8 @@ export class ClientCaches {
     const previous = this.#caches[client];
     // Lookups overlap when answers are slow. If another lookup has filled the cache since this one began, keep that
     // entry.
-    if (
-      previous !== undefined &&
-      (previous.address !== undefined || answer === undefined) &&
-      queriedNs < previous.expiresNs
-    )
-      return;
+    const isStillCached = previous !== undefined && queriedNs < previous.expiresNs;
+    if (isStillCached && (previous.address !== undefined || answer === undefined)) return;
     // Real clients do not start at the same time. Each client therefore keeps its first answer for a different fraction
     // of the cache lifetime.
     const remainingRatio = previous?.firstAddress === undefined ? (client + 1) / this.#caches.length : 1;
@@ -53,12 +49,7 @@ export class ClientCaches {
     const previous = this.#caches[client];
     if (previous !== undefined && queriedNs < previous.expiresNs) return;
     const firstAddress = previous?.firstAddress;
-    this.#caches[client] = {
-      address: undefined,
-      firstAddress,
-      expiresNs: queriedNs,
-      isUnknown: true,
-    };
+    this.#caches[client] = { address: undefined, firstAddress, expiresNs: queriedNs, isUnknown: true };
   }
 
   /** Returns the fraction of clients that match, or null while the address of any client is unknown. */

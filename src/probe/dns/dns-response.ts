@@ -20,10 +20,7 @@ export interface DnsResponse {
 export function evaluateDnsResponse(message: Buffer): DnsResponse {
   const header = readHeader(message);
   if (header?.isResponse !== true) {
-    return {
-      id: undefined,
-      result: createNotUnderstoodFailure('the response is not a DNS response'),
-    };
+    return { id: undefined, result: { problem: 'not-understood', detail: 'the response is not a DNS response' } };
   }
   const { id, isTruncated, rcode } = header;
   // A server may omit the question from an error response.
@@ -37,12 +34,8 @@ export function evaluateDnsResponse(message: Buffer): DnsResponse {
   }
   const question = readQuestion(message);
   if (question === undefined || !isCompleteAnswer(message, question)) {
-    return { id, result: createNotUnderstoodFailure('the DNS response is malformed') };
+    return { id, result: { problem: 'not-understood', detail: 'the DNS response is malformed' } };
   }
   const noAddress: RequestFailure = { problem: 'answer', detail: 'the response has no address' };
   return { id, result: readAddress(message, question) ?? noAddress };
-}
-
-function createNotUnderstoodFailure(detail: string): RequestFailure {
-  return { problem: 'not-understood', detail };
 }

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { getIpFamily, canonicalAddress } from '../../net/ip-address.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
-import { probeAddressSchema, endpointsShape, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
+import { probeAddressSchema, portSchema, endpointsShape, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import { REQUEST_SIGNAL_PREFERENCES, requestShape, requestSignals } from '../requests/requests.ts';
 import { dnsChain } from './dns-chain.ts';
@@ -16,7 +16,7 @@ const DOMAIN_NAME = /^(?=.{1,253}\.?$)[\w-]{1,63}(\.[\w-]{1,63})*\.?$/;
 
 const schema = z.strictObject({
   ...endpointsShape,
-  port: count({ min: 1, max: 65535 }).default(53).describe('port of the DNS server (default 53)'),
+  port: portSchema.default(53).describe('port of the DNS server (default 53)'),
   name: z.string().regex(DOMAIN_NAME, 'expected a domain name such as www.example.com').describe('name to resolve'),
   type: z.enum(['A', 'AAAA']).default('A').describe('record type (default A)'),
   clients: count({ min: 1, max: MAX_CLIENTS })
@@ -68,11 +68,7 @@ export const dns: ProbeKind<DnsProbeParams> = {
         unit: '',
         resolutionNs,
       },
-      {
-        ...ratioSpec,
-        path: `${id}.moved`,
-        about: 'percentage of clients that no longer use their first address',
-      },
+      { ...ratioSpec, path: `${id}.moved`, about: 'percentage of clients that no longer use their first address' },
       ...Object.keys(params.sites).map((site) => ({
         ...ratioSpec,
         path: instancePath(`${id}.share`, site),

@@ -1,7 +1,6 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
-import { errorMessage } from '../../errors/chaos-error.ts';
-import { hasErrorCode } from '../../linux/socket/tcp-socket.ts';
+import { errorCode, errorMessage } from '../../errors/chaos-error.ts';
 import { ResponseText } from '../requests/response-text.ts';
 import { getTrimmedTail, type RequestFailure } from '../requests/failure.ts';
 import { checkResponse, checkTruncatedResponse, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
@@ -61,11 +60,7 @@ async function evaluateResponse(
   const body = decodeBody(Buffer.concat(chunks), response);
   if (!isExpectedStatus) {
     const detail = `status ${statusCode}, expected ${status ?? `below ${FIRST_ERROR_STATUS}`}`;
-    return {
-      problem: 'answer',
-      detail,
-      output: 'text' in body ? getTrimmedTail(body.text) : undefined,
-    };
+    return { problem: 'answer', detail, output: 'text' in body ? getTrimmedTail(body.text) : undefined };
   }
   if (!('text' in body)) return body;
   const failure = body.isTruncated
@@ -99,7 +94,7 @@ function decodeBody(received: Buffer, { headers }: IncomingMessage): DecodedBody
     try {
       data = decompress(data, { maxOutputLength: MAX_RESPONSE_BYTES });
     } catch (error) {
-      if (hasErrorCode(error) && error.code === 'ERR_BUFFER_TOO_LARGE') return TOO_LARGE_FAILURE;
+      if (errorCode(error) === 'ERR_BUFFER_TOO_LARGE') return TOO_LARGE_FAILURE;
       const detail = `the response is not valid ${coding} data: ${errorMessage(error)}`;
       return { problem: 'not-understood', detail };
     }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { endpointsShape, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
+import { endpointsShape, portSchema, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_SIGNAL_PREFERENCES,
@@ -13,7 +13,7 @@ import { requestsChain } from '../requests/requests-chain.ts';
 
 const schema = z.strictObject({
   ...endpointsShape,
-  port: count({ min: 1, max: 65535 }).default(80).describe('server port (default 80)'),
+  port: portSchema.default(80).describe('server port (default 80)'),
   path: z
     .string()
     .regex(/^\/[^\s#]*$/, 'expected a path such as /health')

@@ -104,11 +104,7 @@ export class DatabaseClient {
     const { name, index, params } = this.#options;
     const operationIndex = this.#operationCount++;
     if (isReadOnlyClient(params, name)) {
-      return {
-        does: 'read',
-        register: `r${(operationIndex + index) % params.registers}`,
-        value: null,
-      };
+      return { does: 'read', register: `r${(operationIndex + index) % params.registers}`, value: null };
     }
     const round = Math.floor(operationIndex / 3);
     if (params.registers === 0 || operationIndex % 3 === 0) return { does: 'append', record: this.#nextRecordNumber };
@@ -187,11 +183,7 @@ async function performOperation(
       await session.write(operation.register, operation.value);
       return { ...operation, ...getRevision(session) };
     case 'read':
-      return {
-        ...operation,
-        value: await session.read(operation.register),
-        ...getRevision(session),
-      };
+      return { ...operation, value: await session.read(operation.register), ...getRevision(session) };
     default:
       return operation satisfies never;
   }

@@ -18,10 +18,10 @@ export class DatabaseConnection {
   #session: DatabaseSession | null = null;
   #closeCount = 0;
 
-  constructor(node: StartedNode, adapter: DatabaseAdapter, ledger: string) {
+  constructor(node: StartedNode, adapter: DatabaseAdapter, ledgerKey: string) {
     this.#node = node;
     this.#adapter = adapter;
-    this.#ledgerKey = ledger;
+    this.#ledgerKey = ledgerKey;
   }
 
   /** Returns the current session, or connects over the first of `paths` that works. */

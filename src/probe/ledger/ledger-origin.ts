@@ -48,7 +48,7 @@ function findStaleOrigin(log: LedgerLog): SignalOrigin | undefined {
   const [first] = findStaleReads(operations);
   if (first === undefined) return undefined;
   const { read, newer } = first;
-  const write = operations.filter(
+  const writes = operations.filter(
     ({ register, action }) =>
       action.type === 'write' && register === read.register && action.value === read.action.value,
   );
@@ -57,7 +57,7 @@ function findStaleOrigin(log: LedgerLog): SignalOrigin | undefined {
     toNs: read.completedNs,
     causesUntilNs: read.completedNs,
     events: [
-      ...[...write, newer].map(toOperationEvent),
+      ...[...writes, newer].map(toOperationEvent),
       { atNs: read.invokedNs, text: `stale read: ${formatRegisterOperation(read)}` },
     ],
   };
@@ -94,7 +94,7 @@ function findRecordsOrigin(records: readonly RecordOutcome[], description: strin
     atNs: completedNs,
     text: `record ${record} from ${client} to ${member} ${description}${suffix}`,
   });
-  const count = String(sorted.length);
+  const count = sorted.length;
   return {
     fromNs: first.completedNs,
     toNs: last.completedNs,

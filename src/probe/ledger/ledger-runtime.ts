@@ -42,37 +42,25 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
       release: stopClients,
     });
   }
-  for (const [index, name] of params.from.entries()) {
-    const { beginRequest: onBegin, recordStalledRequest: onStalled, recordPoweredOffClient: onPoweredOff } = recorder;
-    clients.push(
-      new DatabaseClient({
-        name,
-        index,
-        port,
-        params,
-        adapter,
-        ledgerKey,
-        context,
-        onRequestStart: onBegin,
-        onStalled,
-        onPoweredOff,
-      }),
-    );
-  }
+  const clientOptions = {
+    port,
+    params,
+    adapter,
+    ledgerKey,
+    context,
+    onRequestStart: recorder.beginRequest,
+    onStalled: recorder.recordStalledRequest,
+    onPoweredOff: recorder.recordPoweredOffClient,
+  };
+  for (const [index, name] of params.from.entries())
+    clients.push(new DatabaseClient({ name, index, ...clientOptions }));
   return {
     waitUntilKnown: (toNs) => recorder.waitUntilKnown(toNs),
     async stop() {
       await stopClients();
       recorder.recordClientsStopped();
       recorder.publishFinalSignals(
-        await readMembers({
-          members,
-          port: memberPort,
-          settleTimeoutNs: settle,
-          adapter,
-          ledgerKey,
-          context,
-        }),
+        await readMembers({ members, port: memberPort, settleTimeoutNs: settle, adapter, ledgerKey, context }),
       );
     },
   };
@@ -232,12 +220,12 @@ class LedgerRecorder {
       const { stale, linearizable } = registers;
       // If a read-only client never got an answer, its member was not tested. A violation can then be reported, but a
       // pass cannot.
-      const isTested = (this.#params['read-only'] ?? []).every((reader) =>
+      const wereAllReadersAnswered = (this.#params['read-only'] ?? []).every((reader) =>
         this.#requests.some((request) => request.client === reader && request.told === 'acked'),
       );
-      if (isTested || stale > 0) publish('stale', stale);
+      if (wereAllReadersAnswered || stale > 0) publish('stale', stale);
       if (linearizable === 'no') publish('linearizable', false);
-      else if (isTested && linearizable === 'yes') publish('linearizable', true);
+      else if (wereAllReadersAnswered && linearizable === 'yes') publish('linearizable', true);
     }
     publish('acked', told.acked);
     // The remaining signals stay unknown if a member could not be read or no write was acknowledged.

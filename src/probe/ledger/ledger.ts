@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { validateNodeNames } from '../../observe/topology-queries.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
@@ -9,7 +10,7 @@ import type { ParamRejection } from '../../scenario/rejection.ts';
 import { oneOrMore } from '../../scenario/schema-fields.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
 import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
-import { isAddress } from '../endpoints.ts';
+import { isAddress, portSchema } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import { responseSignals, requestShape, type RequestParams } from '../requests/requests.ts';
 import { ledgerChain } from './ledger-chain.ts';
@@ -71,7 +72,7 @@ export const ledger: ProbeKind<LedgerParams> = {
     to: targetsSchema.describe(
       'database member to write to. With a list, a client tries the next member after a failure. A map assigns members to each client',
     ),
-    port: count({ min: 1, max: 65535 })
+    port: portSchema
       .optional()
       .describe(
         'port that the clients connect to, on the database or on a proxy in front of it (default: the standard port of the database)',
@@ -81,7 +82,7 @@ export const ledger: ProbeKind<LedgerParams> = {
       .describe(
         'nodes whose data is checked at the end of the run, such as the nodes behind a proxy (default: all nodes in `to`)',
       ),
-    'member-port': count({ min: 1, max: 65535 })
+    'member-port': portSchema
       .optional()
       .describe('port for reading the data of `members`, if it differs from the proxy port (default: `port`)'),
     ...requestShape({ rate: 10, timeout: 2 * NS_PER_S }),
@@ -151,7 +152,7 @@ function isList(to: LedgerParams['to']): to is readonly string[] {
 /** Returns the nodes whose data is checked at the end of the run. */
 export function getLedgerMembers(params: LedgerParams): readonly string[] {
   const targets = params.from.flatMap((client) => getClientTargets(params, client));
-  return params.members ?? [...new Set(targets)].filter((name) => !isAddress(name));
+  return params.members ?? unique(targets).filter((name) => !isAddress(name));
 }
 
 function validateLedger(params: LedgerParams, topology: Topology): ParamRejection | undefined {
@@ -302,11 +303,7 @@ function getClientDisplays(id: string, params: LedgerParams): readonly DiagramSi
     const [to, secondTarget] = getClientTargets(params, from);
     return {
       signal: instancePath(`${id}.told`, from),
-      at: {
-        type: 'flow',
-        from,
-        ...(to !== undefined && to !== from && secondTarget === undefined && { to }),
-      },
+      at: { type: 'flow', from, ...(to !== undefined && to !== from && secondTarget === undefined && { to }) },
       as: {
         acked: { say: 'acknowledged', look: 'good' },
         failed: { say: 'request failed', look: 'bad' },

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { groupBy } from '../../collections/group-by.ts';
+import { compareText } from '../../collections/lists.ts';
 import { toSocketAddress, type SocketAddress } from '../../linux/socket/socket-address.ts';
 import { isPoweredOff, type StartedLab } from '../../lab/lab.ts';
 import { formatNumberRanges } from '../../ledger/number-ranges.ts';
@@ -59,9 +60,7 @@ async function readMember(member: string, options: ReadMembersOptions): Promise<
   let problem = '';
   for (const target of getMemberAddresses(lab, member)) {
     const connection = new DatabaseConnection(node, adapter, ledgerKey);
-    const timer = setTimeout(() => {
-      connection.close();
-    }, READ_TIMEOUT_MS);
+    const timer = setTimeout(() => connection.close(), READ_TIMEOUT_MS);
     try {
       const session = await connection.session([{ target, port }]);
       return { ...base, records: formatRecordsByClient(await session.records()) };
@@ -76,7 +75,7 @@ async function readMember(member: string, options: ReadMembersOptions): Promise<
 }
 
 function formatRecordsByClient(records: readonly StoredRecord[]): Readonly<Record<string, string>> {
-  const clients = [...groupBy(records, ({ client }) => client)].sort(([a], [b]) => (a < b ? -1 : 1));
+  const clients = [...groupBy(records, ({ client }) => client)].sort(([a], [b]) => compareText(a, b));
   return Object.fromEntries(
     clients.map(([client, clientRecords]) => [client, formatNumberRanges(clientRecords.map(({ record }) => record))]),
   );

@@ -1,7 +1,9 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { unique } from '../../collections/lists.ts';
 import type { TextFormat } from '../../scenario/expression/scope.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { ReachSignal } from '../probe.ts';
+import { splitAndTrim } from '../split-and-trim.ts';
 
 type NodePair = Pick<ReachSignal, 'from' | 'to'>;
 
@@ -27,7 +29,7 @@ export function formatCut(cut: readonly NodePair[]): string {
  * spelling, which follows the order of `pairs`.
  */
 export function createCutFormat(pairs: readonly NodePair[]): TextFormat {
-  const nodes = [...new Set(pairs.flatMap(({ from, to }) => [from, to]))];
+  const nodes = unique(pairs.flatMap(({ from, to }) => [from, to]));
   const closestNode = (name: string): string => (nodes.includes(name) ? name : (suggestName(name, nodes) ?? name));
   return {
     about: FORMAT_DESCRIPTION,
@@ -53,13 +55,6 @@ function parsePairs(text: string): readonly NodePair[] | undefined {
   return groups.flatMap(([senders = '', receivers = '']) =>
     splitAndTrim(senders, ',').flatMap((from) => splitAndTrim(receivers, ',').map((to) => ({ from, to }))),
   );
-}
-
-function splitAndTrim(text: string, separator: string): readonly string[] {
-  return text
-    .split(separator)
-    .map((part) => part.trim())
-    .filter((part) => part !== '');
 }
 
 function explainInvalidCut(

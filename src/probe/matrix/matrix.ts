@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import { validateNodeNames } from '../../observe/topology-queries.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { rejectUnknownName } from '../../scenario/rejection.ts';
@@ -17,8 +18,8 @@ const nodesSchema = z.union([z.string(), z.array(z.string()).min(1)]);
 
 /** Returns the pairs, ordered by sender and then by receiver. */
 export function listMatrixPairs(id: string, params: MatrixParams): readonly ReachSignal[] {
-  const senders = [...new Set([params.from].flat())];
-  const receivers = [...new Set([params.to ?? senders].flat())];
+  const senders = unique([params.from].flat());
+  const receivers = unique([params.to ?? senders].flat());
   return senders.flatMap((from) =>
     receivers.filter((to) => to !== from).map((to) => ({ from, to, signal: instancePath(`${id}.reaches`, from, to) })),
   );
@@ -92,17 +93,13 @@ export const matrix: ProbeKind<MatrixParams> = {
     if (unknownNodeError !== undefined) return unknownNodeError;
     const pairs = listMatrixPairs('', params);
     if (pairs.length === 0 || pairs.length > MAX_PAIRS) {
-      return {
-        message: `these nodes form ${pairs.length} pairs`,
-        expected: `1 to ${MAX_PAIRS}`,
-        path: ['from'],
-      };
+      return { message: `these nodes form ${pairs.length} pairs`, expected: `1 to ${MAX_PAIRS}`, path: ['from'] };
     }
     if (pairs.length * params.rate > MAX_PACKETS_PER_S) {
       const message = `${pairs.length} pairs at ${params.rate}/s send ${pairs.length * params.rate} packets per second`;
       return { message, expected: `at most ${MAX_PACKETS_PER_S}`, path: ['rate'] };
     }
-    const receivers = [...new Set(pairs.map(({ to }) => to))];
+    const receivers = unique(pairs.map(({ to }) => to));
     const unknownNode = Object.keys(params.addresses).find((node) => !receivers.includes(node));
     if (unknownNode !== undefined) {
       return {

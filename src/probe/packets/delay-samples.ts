@@ -9,6 +9,8 @@
  * Bucket i holds the delays that round to (1.01^i - 1) µs. At high rates, one slot holds all packets of 100 ms.
  */
 
+import { getOrCreate, increment } from '../../collections/maps.ts';
+
 const BUCKET_GROWTH = 0.01;
 const MAX_INDIVIDUAL_PACKETS = 250;
 const SLOT_US = 100_000;
@@ -39,9 +41,8 @@ export function encodeDelays(packets: readonly PacketDelay[]): EncodedDelays {
   const slots = new Map<number, Map<number, number>>();
   for (const { offsetNs, delayNs } of packets) {
     const startUs = Math.floor(Math.round(offsetNs / 1e3) / slotUs) * slotUs;
-    const counts = slots.get(startUs) ?? new Map<number, number>();
-    const bucket = delayNs === null ? LOST : toBucket(delayNs);
-    slots.set(startUs, counts.set(bucket, (counts.get(bucket) ?? 0) + 1));
+    const counts = getOrCreate(slots, startUs, () => new Map());
+    increment(counts, delayNs === null ? LOST : toBucket(delayNs));
   }
   const runs: { readonly text: string; repeats: number }[] = [];
   let previousUs = 0;
@@ -85,11 +86,7 @@ export function decodeDelays(
     for (let i = 0; i < Number(repeats); i += 1) {
       offsetNs += Number(gapUs) * 1e3;
       for (const { bucket, count } of entries) {
-        samples.push({
-          offsetNs,
-          count,
-          delayNs: bucket === LOST ? null : toDelayNs(bucket, range),
-        });
+        samples.push({ offsetNs, count, delayNs: bucket === LOST ? null : toDelayNs(bucket, range) });
       }
     }
   }

@@ -10,10 +10,7 @@ export class PacketOrderTracker {
 
   add({ receivedSequence, receivedNs }: PacketBatch): PacketDisorder | undefined {
     let disorder: PacketDisorder | undefined;
-    const arrivals = Array.from(receivedSequence, (sequence, i) => ({
-      sequence,
-      atNs: receivedNs[i] ?? 0,
-    }));
+    const arrivals = Array.from(receivedSequence, (sequence, i) => ({ sequence, atNs: receivedNs[i] ?? 0 }));
     // The batch lists the packets of each receiving socket in turn, so sort them by arrival time.
     for (const { sequence, atNs } of arrivals.sort((a, b) => a.atNs - b.atNs)) {
       if (sequence > this.#highestSequence) this.#highestSequence = sequence;

@@ -311,14 +311,7 @@ export class PacketTracker {
 function createEmptyBucket(startNs: number): OpenPacketBucket {
   const counts = { sent: 0, received: 0, late: 0, unknown: 0, delaySumNs: 0 };
   const range = { firstSequence: 0, endSequence: 0 };
-  return {
-    startNs,
-    ...counts,
-    ...range,
-    delayMinNs: Infinity,
-    delayMaxNs: -Infinity,
-    isDecided: false,
-  };
+  return { startNs, ...counts, ...range, delayMinNs: Infinity, delayMaxNs: -Infinity, isDecided: false };
 }
 
 function summarizeBucket(bucket: OpenPacketBucket): PacketBucket {

@@ -171,11 +171,6 @@ const IP_HEADER_BYTES = { ipv4: 20, ipv6: 40 } as const;
 export function getPayloadBytes({ size, to }: PacketProbeParams, family: IpFamily): number {
   const minBytes = MIN_PACKET_BYTES[family];
   if (size >= minBytes) return size - IP_HEADER_BYTES[family];
-  throw new ChaosError(
-    'lab-failed',
-    `'${to}' has an IPv6 address, and IPv6 probe packets need at least ${minBytes} bytes`,
-    {
-      hint: `set 'size' to ${minBytes}B or more in the probe`,
-    },
-  );
+  const message = `'${to}' has an IPv6 address, and IPv6 probe packets need at least ${minBytes} bytes`;
+  throw new ChaosError('lab-failed', message, { hint: `set 'size' to ${minBytes}B or more in the probe` });
 }

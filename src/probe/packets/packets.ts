@@ -31,8 +31,10 @@ export interface TrackerSignalDescriptions {
   readonly ok: string;
   readonly answered: string;
   readonly loss: string;
-  /** The name of the delay signal, and the descriptions of its mean and maximum per second. */
-  readonly delay: readonly [name: string, mean: string, max: string];
+  /** The name of the delay signal, such as 'rtt'. */
+  readonly delayName: string;
+  readonly meanDelay: string;
+  readonly maxDelay: string;
 }
 
 /**
@@ -42,7 +44,7 @@ export interface TrackerSignalDescriptions {
 export function trackerSignals(
   id: string,
   ratePerSecond: number,
-  { ok, answered, loss, delay: [delay, mean, max] }: TrackerSignalDescriptions,
+  { ok, answered, loss, delayName, meanDelay, maxDelay }: TrackerSignalDescriptions,
 ): readonly SignalSpec[] {
   const resolutionNs = Math.ceil(NS_PER_S / ratePerSecond);
   const perPacket = { valueType: 'boolean', unit: '', resolutionNs } as const;
@@ -52,23 +54,25 @@ export function trackerSignals(
     { ...perPacket, path: `${id}.ok`, about: ok },
     { ...perPacket, path: `${id}.answered`, about: answered },
     { ...eachSecond, path: `${id}.loss`, about: loss, valueType: 'ratio', unit: '%' },
-    { ...delaySpec, path: `${id}.${delay}`, about: mean },
-    { ...delaySpec, path: `${id}.${delay}-max`, about: max },
+    { ...delaySpec, path: `${id}.${delayName}`, about: meanDelay },
+    { ...delaySpec, path: `${id}.${delayName}-max`, about: maxDelay },
   ];
 }
 
-/** Returns the signals of a packet probe. `delay` is the name of the delay signal, and `about` describes it. */
+/** Returns the signals of a packet probe. `delayName` is the name of the delay signal, and `about` describes it. */
 export function packetSignals(
   id: string,
   { from, to, rate: ratePerSecond }: PacketProbeParams,
-  delay: string,
+  delayName: string,
   about: string,
 ): readonly SignalSpec[] {
   return trackerSignals(id, ratePerSecond, {
     ok: `the loss from ${from} to ${to} is within the limit set by 'ok'`,
     answered: 'the packet sent at this moment arrived within the timeout',
     loss: 'loss among the packets sent in the last second',
-    delay: [delay, `mean ${about} in the last second`, `maximum ${about} in the last second`],
+    delayName,
+    meanDelay: `mean ${about} in the last second`,
+    maxDelay: `maximum ${about} in the last second`,
   });
 }
 
@@ -83,8 +87,4 @@ export function validatePacketParams(params: PacketProbeParams, topology: Topolo
 }
 
 /** Whether higher or lower is better, for the signals that packet probes and request probes share. */
-export const PACKET_SIGNAL_PREFERENCES: SignalPreferences = {
-  ok: 'higher',
-  answered: 'higher',
-  loss: 'lower',
-};
+export const PACKET_SIGNAL_PREFERENCES: SignalPreferences = { ok: 'higher', answered: 'higher', loss: 'lower' };

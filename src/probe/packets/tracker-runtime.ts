@@ -27,12 +27,8 @@ export async function waitUntilDecided(
 export function createTrackerSink(context: WatchContext, delayName: string): PacketTrackerSink {
   const { id, set } = context;
   return {
-    onOkChange(value, sentNs, knownNs) {
-      set(`${id}.ok`, value, knownNs, sentNs);
-    },
-    onAnsweredChange(value, sentNs, knownNs) {
-      set(`${id}.answered`, value, knownNs, sentNs);
-    },
+    onOkChange: (value, sentNs, knownNs) => set(`${id}.ok`, value, knownNs, sentNs),
+    onAnsweredChange: (value, sentNs, knownNs) => set(`${id}.answered`, value, knownNs, sentNs),
     onBucketDecided(bucket, knownNs) {
       const { sent, received, unknown, delayMeanNs, delayMaxNs, endNs } = bucket;
       const isKnown = sent > 0 && unknown === undefined;

@@ -1,3 +1,4 @@
+import { appendTo, getOrCreate } from '../../collections/maps.ts';
 import type { TopologyEndpoint } from '../../lab/topology.ts';
 import type { LinkEndsLookup } from '../../observe/topology-queries.ts';
 import type { PacketObservation } from '../../wire/link-namespace.ts';
@@ -45,7 +46,6 @@ export class PacketJourney {
   readonly #context: JourneyContext;
   /** Keyed by the port at the end of the link. */
   readonly #hopsByPort = new Map<TopologyEndpoint, PacketHop[]>();
-  /** Keyed by node name. */
   readonly #arrivalsByNode = new Map<string, HopArrival[]>();
   readonly #arrivedHops = new Set<PacketHop>();
   #trackingStoppedNs = Infinity;
@@ -98,14 +98,13 @@ export class PacketJourney {
   }
 
   #recordLinkEntry({ link, ttl, tNs }: PacketObservation, node: string, to: TopologyEndpoint): void {
-    const portHops = this.#hopsByPort.get(to) ?? [];
+    const portHops = getOrCreate(this.#hopsByPort, to, () => []);
     const origin = this.#findOrigin(node, Infinity, ttl);
     // A duplicate that directly follows its original takes the same path.
     if (origin !== 'unknown' && portHops.some((hop) => hop.previous === origin && hop.ttl === ttl)) return;
     const earlier = portHops.length === 0 ? undefined : traceBack(origin).find((hop) => hop.to === to);
     const crossingCount = (earlier?.crossingCount ?? 0) + 1;
     portHops.push({ link, to, ttl, previous: origin, crossingCount });
-    this.#hopsByPort.set(to, portHops);
     this.#copies += 1;
     if (portHops.length >= MAX_HOPS_PER_PORT) this.#trackingStoppedNs = tNs;
     this.#hasLooped ||= crossingCount >= LOOP_CROSSING_COUNT || portHops.length >= MAX_HOPS_PER_PORT;
@@ -114,18 +113,17 @@ export class PacketJourney {
   }
 
   #recordLinkExit({ link, ttl, tNs }: PacketObservation, to: TopologyEndpoint): void {
-    const portHops = this.#hopsByPort.get(to) ?? [];
+    const portHops = getOrCreate(this.#hopsByPort, to, () => []);
     if (!portHops.some((hop) => hop.ttl === ttl)) {
       // The packet never entered this link, so a fault has cross-connected two links.
       portHops.push({ link, to, ttl, previous: 'unknown', crossingCount: 1 });
-      this.#hopsByPort.set(to, portHops);
       this.#copies += 1;
       this.#isUncertain = true;
     }
     const hop = portHops.find((candidate) => candidate.ttl === ttl && !this.#arrivedHops.has(candidate));
     if (hop === undefined) return;
     this.#arrivedHops.add(hop);
-    this.#arrivalsByNode.set(to.node, [...(this.#arrivalsByNode.get(to.node) ?? []), { hop, tNs }]);
+    appendTo(this.#arrivalsByNode, to.node, { hop, tNs });
   }
 
   #arrivalsAt(node: string, atNs: number, ttl: number): readonly HopArrival[] {

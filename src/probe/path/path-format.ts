@@ -2,6 +2,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import { findLinksByName, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import type { TextFormat } from '../../scenario/expression/scope.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
+import { splitAndTrim } from '../split-and-trim.ts';
 
 const SEPARATOR = ' > ';
 const FORMAT_DESCRIPTION = `link names joined by '${SEPARATOR}'`;
@@ -36,7 +37,7 @@ function explainInvalidPath(
   receivers: readonly string[],
   topology: Topology,
 ): string | undefined {
-  const names = parseLinkNames(text);
+  const names = splitAndTrim(text, '>');
   let node = sender;
   for (const name of names) {
     const link = topology.links.find(({ id }) => id === name);
@@ -46,18 +47,11 @@ function explainInvalidPath(
         ? `there is no link '${name}' in the lab`
         : `the signal uses the link name '${aliased.id}' instead of '${name}'`;
     }
-    if (!isLinkAttachedTo(link, node)) return `the link '${name}' is not connected to ${node}`;
+    if (link.a.node !== node && link.b.node !== node) return `the link '${name}' is not connected to ${node}`;
     node = oppositeNode(link, node);
   }
   if (names.length === 0 || !receivers.includes(node)) return `it ends at ${node}`;
   return formatLinkPath(names) === text ? undefined : `link names must be joined by '${SEPARATOR}'`;
-}
-
-function parseLinkNames(text: string): readonly string[] {
-  return text
-    .split('>')
-    .map((name) => name.trim())
-    .filter((name) => name !== '');
 }
 
 /**
@@ -71,9 +65,9 @@ function suggestPath(
   topology: Topology,
 ): string | undefined {
   const ids = topology.links.map(({ id }) => id);
-  const intendedLinks = parseLinkNames(text).flatMap((name) => {
-    const near = suggestName(name, ids);
-    return findLinksByName(name, topology)[0] ?? topology.links.find(({ id }) => id === near) ?? [];
+  const intendedLinks = splitAndTrim(text, '>').flatMap((name) => {
+    const closestId = suggestName(name, ids);
+    return findLinksByName(name, topology)[0] ?? topology.links.find(({ id }) => id === closestId) ?? [];
   });
   const [shortest] = [intendedLinks, intendedLinks.toReversed()]
     .map((links) => findPathVia(links, sender, receivers, topology))
@@ -117,10 +111,6 @@ function findShortestPath(
     }
   }
   return undefined;
-}
-
-function isLinkAttachedTo({ a, b }: TopologyLink, node: string): boolean {
-  return a.node === node || b.node === node;
 }
 
 function oppositeNode({ a, b }: TopologyLink, node: string): string {

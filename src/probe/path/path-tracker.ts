@@ -1,4 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import { endpointName, findLinksByName, type Topology } from '../../lab/topology.ts';
 import { createLinkEndsLookup } from '../../observe/topology-queries.ts';
 import type { LinkObservation, SetSignal } from '../../observe/observations.ts';
@@ -17,11 +18,7 @@ interface TracedPacket {
   /** Set if the packet never left its node. */
   isUnsent?: true;
   isPathPublished?: true;
-  received?: {
-    readonly node: string;
-    readonly atNs: number;
-    readonly path: readonly string[] | null;
-  };
+  received?: { readonly node: string; readonly atNs: number; readonly path: readonly string[] | null };
 }
 
 /**
@@ -64,12 +61,10 @@ export class PathTracker {
   }
 
   addLinkEvent(event: LinkObservation): void {
-    const port = endpointName(event);
-    const changes = this.#blockingChangesByPort.get(port) ?? [];
+    const changes = getOrCreate(this.#blockingChangesByPort, endpointName(event), () => []);
     const isBlocked = event.portState !== null && event.portState !== BR_STATE_FORWARDING;
-    if (isBlocked === (changes.at(-1)?.isBlocked ?? false)) return;
-    changes.push({ tNs: event.tNs, isBlocked });
-    this.#blockingChangesByPort.set(port, changes);
+    const wasBlocked = changes.at(-1)?.isBlocked ?? false;
+    if (isBlocked !== wasBlocked) changes.push({ tNs: event.tNs, isBlocked });
   }
 
   add(report: StreamReport): void {
@@ -126,9 +121,7 @@ export class PathTracker {
   }
 
   #getJourney(sequence: number): PacketJourney {
-    const journey = this.#journeys.get(sequence) ?? new PacketJourney(this.#journeyContext);
-    this.#journeys.set(sequence, journey);
-    return journey;
+    return getOrCreate(this.#journeys, sequence, () => new PacketJourney(this.#journeyContext));
   }
 
   /** Records an arrival. If several copies arrive, the first one counts. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import { validateLinkNames, validateNodeNames } from '../../observe/topology-queries.ts';
 import { nameListParam } from '../../observe/parameters.ts';
 import { instancePath } from '../../observe/signal-path.ts';
@@ -21,7 +22,7 @@ export interface PathParams extends Omit<UdpParams, 'to' | 'size'> {
 const PACKET_BYTES = 84;
 
 export function getReceivers({ to }: PathParams): readonly string[] {
-  return [...new Set([to].flat())];
+  return unique([to].flat());
 }
 
 /** Returns the `udp` probe parameters for the flow to one receiver. */
@@ -80,14 +81,7 @@ export const path: ProbeKind<PathParams> = {
         about: 'number of extra hops compared with the shortest physical path to the same receiver',
       },
       ...(receivers.length > 1
-        ? [
-            {
-              ...stateSpec,
-              path: `${id}.receiver`,
-              about: 'the node that received the last packet',
-              states: receivers,
-            },
-          ]
+        ? [{ ...stateSpec, path: `${id}.receiver`, about: 'the node that received the last packet', states: receivers }]
         : []),
       {
         path: `${id}.looping`,
@@ -96,7 +90,7 @@ export const path: ProbeKind<PathParams> = {
         unit: '',
         resolutionNs,
       },
-      ...[...new Set(params.over)].map((link) => ({
+      ...unique(params.over ?? []).map((link) => ({
         ...countSpec,
         path: instancePath(`${id}.over`, link),
         about: `number of times that ${lastPacket} crossed this link, in either direction`,
@@ -106,10 +100,7 @@ export const path: ProbeKind<PathParams> = {
   },
   getDiagramSignals(id, params) {
     const [first, ...others] = getReceivers(params);
-    return getFlowDisplay(id, {
-      from: params.from,
-      to: others.length === 0 ? first! : params.address!,
-    });
+    return getFlowDisplay(id, { from: params.from, to: others.length === 0 ? first! : params.address! });
   },
   validate(params, topology) {
     if (topology.attached !== undefined) {
@@ -117,10 +108,7 @@ export const path: ProbeKind<PathParams> = {
     }
     const receivers = getReceivers(params);
     if (receivers.length > 1 && params.address === undefined) {
-      return {
-        message: `'to' has several nodes; set 'address' to the address that they share`,
-        path: ['to'],
-      };
+      return { message: `'to' has several nodes; set 'address' to the address that they share`, path: ['to'] };
     }
     return (
       (typeof params.to === 'string' ? undefined : validateNodeNames(params.to, topology, ['to'])) ??

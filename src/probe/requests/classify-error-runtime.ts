@@ -17,10 +17,7 @@ export function classifyRequestError(error: unknown, hadResult: boolean): Reques
   if (problem !== undefined) return { problem };
   // The codes of Node's HTTP parser start with HPE_.
   if (hasErrorCode(error) && error.code.startsWith('HPE_')) {
-    return {
-      problem: 'not-understood',
-      detail: `the response is not valid HTTP/1.x (${error.code})`,
-    };
+    return { problem: 'not-understood', detail: `the response is not valid HTTP/1.x (${error.code})` };
   }
   return { problem: 'local-error', detail: `local error: ${errorMessage(error)}` };
 }

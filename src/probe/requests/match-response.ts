@@ -10,11 +10,7 @@ export function matchesExpected(response: string, pattern: string | undefined): 
 /** Checks a complete response against the probe's `expect` pattern. Returns null if it matches. */
 export function checkResponse(response: string, pattern: string | undefined): RequestFailure | null {
   if (matchesExpected(response, pattern)) return null;
-  return {
-    problem: 'answer',
-    detail: `no match for /${pattern ?? ''}/`,
-    output: getExactTail(response),
-  };
+  return { problem: 'answer', detail: `no match for /${pattern ?? ''}/`, output: getExactTail(response) };
 }
 
 /**

@@ -16,11 +16,11 @@ export class RequestTracker {
   readonly #packetTracker: PacketTracker;
   #isFinished = false;
   /** The send times since the last flush. */
-  #sentNs: number[] = [];
+  readonly #sentNs: number[] = [];
   #firstSequence = 0;
-  #failed: { readonly sequence: number }[] = [];
-  #unknown: number[] = [];
-  #answered: { readonly sequence: number; readonly atNs: number }[] = [];
+  readonly #failed: { readonly sequence: number }[] = [];
+  readonly #unknown: number[] = [];
+  readonly #answered: { readonly sequence: number; readonly atNs: number }[] = [];
 
   constructor(
     { timeout: timeoutNs, rate }: RequestParams,
@@ -70,14 +70,14 @@ export class RequestTracker {
 
   #flush(): void {
     const completeToNs = this.#context.linkNamespace.now();
-    const [sentNs, failed, answered] = [this.#sentNs, this.#failed, this.#answered];
+    const sentNs = this.#sentNs.splice(0);
+    const answered = this.#answered.splice(0);
     const firstSequence = this.#firstSequence;
     this.#firstSequence += sentNs.length;
-    [this.#sentNs, this.#failed, this.#answered] = [[], [], []];
     this.#packetTracker.add({
       firstSequence,
       sentNs: Float64Array.from(sentNs),
-      sendErrors: failed,
+      sendErrors: this.#failed.splice(0),
       unknown: this.#unknown.splice(0),
       receivedSequence: Uint32Array.from(answered, ({ sequence }) => sequence),
       receivedNs: Float64Array.from(answered, ({ atNs }) => atNs),

@@ -127,12 +127,7 @@ class RequestResults {
   #emit(failure: RequestFailure, sentNs: number): void {
     const { id, linkNamespace } = this.#context;
     if (!this.#logFilter.recordFailure(failure, linkNamespace.now())) return;
-    this.#context.emit(linkNamespace.now(), {
-      type: 'request-failed',
-      probe: id,
-      since: sentNs,
-      ...failure,
-    });
+    this.#context.emit(linkNamespace.now(), { type: 'request-failed', probe: id, since: sentNs, ...failure });
   }
 }
 

@@ -14,7 +14,7 @@ export interface RequestParams {
 }
 
 /** Returns the schema fields of `RequestParams`, with the defaults of one probe kind. */
-export function requestShape(defaults: { readonly rate: number; readonly timeout: number }): {
+export function requestShape(defaults: RequestParams): {
   readonly [K in keyof RequestParams]: z.ZodType<RequestParams[K]>;
 } {
   return {
@@ -52,7 +52,9 @@ export function responseSignals(
   return trackerSignals(id, ratePerSecond, {
     ...about,
     loss: `percentage of the requests sent in the last second ${failed} (below 1/s, the last second that had a request)`,
-    delay: ['latency', 'mean response time in the last second', 'maximum response time in the last second'],
+    delayName: 'latency',
+    meanDelay: 'mean response time in the last second',
+    maxDelay: 'maximum response time in the last second',
   });
 }
 

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { count } from '../../scenario/units.ts';
-import { endpointsShape, isAddress, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
+import { endpointsShape, isAddress, portSchema, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_SIGNAL_PREFERENCES,
@@ -13,7 +12,7 @@ import { requestsChain } from '../requests/requests-chain.ts';
 
 const schema = z.strictObject({
   ...endpointsShape,
-  port: count({ min: 1, max: 65535 })
+  port: portSchema
     .optional()
     .describe('port of a service on the destination (default: chaos starts its own echo server)'),
   send: z.string().optional().describe('data to send to the service, such as `"PING\\r\\n"`'),

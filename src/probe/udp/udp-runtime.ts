@@ -63,6 +63,7 @@ export function openUdpStream(
  */
 export function listSourcePorts(id: string): readonly number[] {
   let hash = fnv1a(id);
+  // The MurmurHash3 finalizer, which spreads a small difference over all bits.
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return listCandidatePorts((hash ^ (hash >>> 16)) >>> 0, SOURCE_PORTS);

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { count } from '../../scenario/units.ts';
-import { isAddress, getFlowDisplay } from '../endpoints.ts';
+import { isAddress, getFlowDisplay, portSchema } from '../endpoints.ts';
 import {
   PACKET_SIGNAL_PREFERENCES,
   packetProbeShape,
@@ -11,8 +10,8 @@ import type { ProbeKind } from '../probe.ts';
 
 export const udpShape = {
   ...packetProbeShape,
-  port: count({ min: 1, max: 65535 }).optional().describe('destination port (default: derived from the probe name)'),
-  'source-port': count({ min: 1, max: 65535 })
+  port: portSchema.optional().describe('destination port (default: derived from the probe name)'),
+  'source-port': portSchema
     .optional()
     .describe(
       'source port, which affects the path that bonds and ECMP routers select (default: derived from the probe name, so that probes spread across paths like real users)',

@@ -1,0 +1,7 @@
+/** Splits a text, trims the parts, and drops the empty ones. */
+export function splitAndTrim(text: string, separator: string): readonly string[] {
+  return text
+    .split(separator)
+    .map((part) => part.trim())
+    .filter((part) => part !== '');
+}
