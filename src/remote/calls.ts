@@ -121,6 +121,7 @@ export interface JobSpec {
   readonly reports: RemoteReportsDirectory;
   /** The indexes of the runs, in start order. */
   readonly order: readonly number[];
+  /** The maximum number of concurrent runs. */
   readonly atOnce: number;
   readonly retries: number;
   /** Data that the server stores unchanged, and returns to a client that attaches to the job. */
@@ -128,6 +129,7 @@ export interface JobSpec {
 }
 
 export interface JobRunSpec {
+  /** The run to execute. */
   readonly asked: RunRequest;
   /** Data that the server stores unchanged, and returns to a client that attaches to the job. */
   readonly note: unknown;

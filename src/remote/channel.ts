@@ -29,9 +29,9 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
   #consumedSize = 0;
   #closeState: { readonly error: Error | undefined } | undefined;
 
-  /** @param write writes a frame and returns its size */
-  constructor(write: (frame: ChannelFrame) => number) {
-    this.#writeFrame = write;
+  /** @param writeFrame writes a frame and returns its size */
+  constructor(writeFrame: (frame: ChannelFrame) => number) {
+    this.#writeFrame = writeFrame;
   }
 
   get isOpen(): boolean {
@@ -64,7 +64,7 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
   /** Returns the next message, or throws if the channel closes first. */
   async next(): Promise<Received> {
     for await (const message of this) return message;
-    throw new ChaosError('interrupted', 'the remote side closed the channel');
+    throw new ChaosError('interrupted', 'the remote call ended before the expected message arrived');
   }
 
   close(error?: unknown): void {

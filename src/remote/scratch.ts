@@ -32,10 +32,15 @@ export function listScratchDirectories(purpose: ScratchPurpose = 'remote'): read
   return locks.map((name) => join(scratchRoot(purpose), name.slice(0, -'.lock'.length)));
 }
 
+interface LockedDirectory {
+  readonly directory: string;
+  readonly lockFd: number;
+}
+
 /** A temporary directory that is created on first use. If its process is killed, the next process removes it. */
 export class ScratchDirectory implements Disposable {
   readonly #purpose: ScratchPurpose;
-  #acquired: { readonly directory: string; readonly getLockFd: number } | undefined;
+  #acquired: LockedDirectory | undefined;
 
   constructor(purpose: ScratchPurpose = 'remote') {
     this.#purpose = purpose;
@@ -47,7 +52,7 @@ export class ScratchDirectory implements Disposable {
 
   /** Returns the lock's file descriptor. The directory is kept while any process has it open. */
   getLockFd(): number {
-    return this.#acquire().getLockFd;
+    return this.#acquire().lockFd;
   }
 
   contains(path: string): boolean {
@@ -55,17 +60,17 @@ export class ScratchDirectory implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    if (this.#acquired !== undefined) closeSync(this.#acquired.getLockFd);
+    if (this.#acquired !== undefined) closeSync(this.#acquired.lockFd);
     this.#acquired = undefined;
     removeUnusedScratchDirectories(this.#purpose);
   }
 
-  #acquire(): { readonly directory: string; readonly getLockFd: number } {
+  #acquire(): LockedDirectory {
     while (this.#acquired === undefined) {
       makeDirectory(scratchRoot(this.#purpose), OWNER_ONLY_MODE.directory);
       const directory = join(scratchRoot(this.#purpose), randomBytes(6).toString('hex'));
-      const lock = acquireLockFile(scratchLockPath(directory));
-      if (lock !== undefined) this.#acquired = { directory, getLockFd: lock };
+      const lockFd = acquireLockFile(scratchLockPath(directory));
+      if (lockFd !== undefined) this.#acquired = { directory, lockFd };
     }
     makeDirectory(this.#acquired.directory, OWNER_ONLY_MODE.directory);
     return this.#acquired;

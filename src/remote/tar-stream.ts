@@ -38,10 +38,10 @@ export function* listArchiveMembers(
   name: string,
   shouldInclude: (name: string) => boolean = () => true,
 ): Generator<ArchiveMember, void> {
-  const status = lstatSync(path, { throwIfNoEntry: false });
-  if (status === undefined || status.isSocket() || status.isFIFO()) return;
-  yield { path, name, stats: status };
-  if (!status.isDirectory()) return;
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  if (stats === undefined || stats.isSocket() || stats.isFIFO()) return;
+  yield { path, name, stats };
+  if (!stats.isDirectory()) return;
   for (const child of readdirSync(path).filter(shouldInclude).sort()) {
     yield* listArchiveMembers(join(path, child), join(name, child), shouldInclude);
   }
@@ -131,13 +131,13 @@ export async function receiveArchive(
   };
   const archive = extract();
   let unpacking = Promise.resolve();
+  let failure: ChaosError | undefined;
   archive.on('entry', (header, content, next) => {
     unpacking = unpack(header, content).then(next, (error: unknown) => {
       failure ??= toFileError(error, { operation: 'write', path: join(directory, header.name) });
       archive.destroy(error as Error);
     });
   });
-  let failure: ChaosError | undefined;
   try {
     await pipeline(Readable.from(decodeChunks(channel)), createGunzip(), archive);
   } catch (cause) {
@@ -146,9 +146,7 @@ export async function receiveArchive(
     if (cause instanceof ChaosError) throw cause;
     throw (
       failure ??
-      new ChaosError('cannot-run-here', `the transferred files are damaged: ${errorMessage(cause)}`, {
-        cause,
-      })
+      new ChaosError('cannot-run-here', `the transferred files are damaged: ${errorMessage(cause)}`, { cause })
     );
   }
   // Start with the innermost directories, because some modes deny access.

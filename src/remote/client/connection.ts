@@ -128,9 +128,10 @@ export class LabHostConnection implements AsyncDisposable {
 
   #toRemoteHint(hint: string): string {
     if (hint.startsWith('did you mean') || hint.includes('--remote-reports')) return hint;
-    if (hint === 'sudo chaos ...') return `log in as root: --on root@${this.name.replace(/^.*[@/]/u, '')}`;
-    const remoteHint = hint.startsWith('chaos ')
-      ? `run with${this.commandSuffix}: ${hint}`
+    const command = hint.replace(/^run: /u, '');
+    if (command === 'sudo chaos ...') return `log in as root: --on root@${this.name.replace(/^.*[@/]/u, '')}`;
+    const remoteHint = command.startsWith('chaos ')
+      ? `run with${this.commandSuffix}: ${command}`
       : `on the lab host: ${hint}`;
     const isInstallable = /chaos (?:images (?:build|pull|import)|kernel build)/u.test(hint);
     return isInstallable ? `use --install to copy it from this machine, or ${remoteHint}` : remoteHint;

@@ -49,11 +49,7 @@ export class DetachedJob implements Runner {
   ): Promise<FinishedRun> {
     const { connection } = this.#host;
     const next = this.#nextAttemptByName.get(name)!;
-    using updates = connection.open('follow', {
-      id: this.job.id,
-      run: next.run,
-      attempt: next.attempt++,
-    });
+    using updates = connection.open('follow', { id: this.job.id, run: next.run, attempt: next.attempt++ });
     return await followRemoteRun(connection, updates, { caller, out, follow: createProgress });
   }
 }

@@ -12,6 +12,14 @@ import type { LabHostConnection } from './connection.ts';
 type RunChannel = Channel<ControlCommand, RunUpdate>;
 type PreparedUpdate = Extract<RunUpdate, { type: 'prepared' }>;
 
+interface FollowOptions {
+  readonly caller: Caller;
+  /** The local run directory, if the user chose one. */
+  readonly out: string | undefined;
+  /** Creates the progress display. */
+  readonly follow: ProgressFactory;
+}
+
 /**
  * The client side of a run on a lab host. It shows the progress, downloads the logs, and then evaluates the run and
  * writes the reports locally. If the download is incomplete, the run directory is left empty.
@@ -19,15 +27,7 @@ type PreparedUpdate = Extract<RunUpdate, { type: 'prepared' }>;
 export async function followRemoteRun(
   connection: LabHostConnection,
   updates: RunChannel,
-  {
-    caller,
-    out,
-    follow,
-  }: {
-    readonly caller: Caller;
-    readonly out: string | undefined;
-    readonly follow: ProgressFactory;
-  },
+  { caller, out, follow }: FollowOptions,
 ): Promise<FinishedRun> {
   let first = await updates.next();
   for (; first.type !== 'prepared'; first = await updates.next()) {
@@ -93,8 +93,5 @@ async function fetchRun(connection: LabHostConnection, end: RemoteRunEnd, direct
     );
   }
   channel.send('arrived');
-  return {
-    ...finishWithReports(directory, evaluated),
-    bug: end.isBug ? join(directory, 'engine-output.log') : null,
-  };
+  return { ...finishWithReports(directory, evaluated), bug: end.isBug ? join(directory, 'engine-output.log') : null };
 }

@@ -20,21 +20,19 @@ import { uploadFiles } from './upload-files.ts';
  */
 export class LabHostInstaller {
   readonly #connection: LabHostConnection;
-  readonly #hostKernelDigests: readonly string[];
-  readonly #hostImages: LabHostInfo['trees'];
+  readonly #hostInfo: LabHostInfo;
   readonly #uploadedImages: ImageManifest[] = [];
   #queue: Promise<void> = Promise.resolve();
 
-  constructor(connection: LabHostConnection, { kernelDigests, trees }: LabHostInfo) {
+  constructor(connection: LabHostConnection, hostInfo: LabHostInfo) {
     this.#connection = connection;
-    this.#hostKernelDigests = kernelDigests;
-    this.#hostImages = trees;
+    this.#hostInfo = hostInfo;
   }
 
   async installKernels(print: (line: string) => void): Promise<void> {
     const connection = this.#connection;
     for (const { path, digest, version } of listDefaultKernels()) {
-      if (this.#hostKernelDigests.includes(digest)) continue;
+      if (this.#hostInfo.kernelDigests.includes(digest)) continue;
       print(`${connection.name}: installing the embedded kernel ${version} (${digest})`);
       const members = ['linux', 'info.json'].flatMap((name) => [
         ...listArchiveMembers(join(dirname(path), name), name),
@@ -59,11 +57,11 @@ export class LabHostInstaller {
   async #installImages(
     topology: Topology,
     kernel: KernelName,
-    { environment, interrupts, log: print }: Caller,
+    { environment, interrupts, log }: Caller,
   ): Promise<void> {
-    const hostImages = [...this.#hostImages[kernel], ...this.#uploadedImages];
+    const hostImages = [...this.#hostInfo.trees[kernel], ...this.#uploadedImages];
     const missing = listStoredImages(environment)
-      .map(({ manifest: image }) => image)
+      .map(({ manifest }) => manifest)
       .filter(
         (image) => isImageUsedBy(topology, image) && !hostImages.some((other) => isDeepStrictEqual(other, image)),
       );
@@ -71,7 +69,7 @@ export class LabHostInstaller {
     const connection = this.#connection;
     const { signal } = interrupts;
     const names = missing.map(formatImageName);
-    print(`${connection.name}: installing the images ${names.join(', ')}`);
+    log(`${connection.name}: installing the images ${names.join(', ')}`);
     using scratch = new ScratchDirectory();
     const archive = join(scratch.path(), 'images.tar');
     await exportImages(archive, names, { environment, signal, progress: () => undefined });

@@ -115,16 +115,9 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   ): Promise<FinishedRun> {
     const { connection } = this;
     const reports = request.isTrial === true ? null : this.reports;
-    using updates = connection.open('run', {
-      request: await this.uploadRunFiles(request, caller),
-      reports,
-    });
+    using updates = connection.open('run', { request: await this.uploadRunFiles(request, caller), reports });
     using _forwarded = connection.forwardInterrupts(caller.interrupts, updates);
-    const finished = await followRemoteRun(connection, updates, {
-      caller,
-      out,
-      follow: createProgress,
-    });
+    const finished = await followRemoteRun(connection, updates, { caller, out, follow: createProgress });
     if (request.repeats === undefined) updatePackageLock(request.plan.topology, finished, caller);
     return finished;
   }
@@ -132,11 +125,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   /** Connects to a running lab. If the name is undefined, the host must have exactly one lab. */
   connectToLab(lab: string | undefined): LabConnection {
     const channel = this.connection.open('connectLab', lab ?? null);
-    return {
-      send: (request) => channel.send(request),
-      replies: channel,
-      close: () => channel.close(),
-    };
+    return { send: (request) => channel.send(request), replies: channel, close: () => channel.close() };
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -145,16 +134,12 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
 }
 
 /** Updates the lab's lock file, which is next to the lab file on this machine. */
-function updatePackageLock(
-  { file, nodes, attached }: Topology,
-  { directory }: FinishedRun,
-  { log: print }: Caller,
-): void {
+function updatePackageLock({ file, nodes, attached }: Topology, { directory }: FinishedRun, { log }: Caller): void {
   if (attached !== undefined || nodes.every(({ packages }) => packages === undefined)) return;
   const previous = readLabLock(file);
   const lock = Object.values(readRunFile(directory).images?.trees ?? {}).reduce(
     (current, image) => addToLabLock(current, image, Date.now()),
     previous,
   );
-  if (lock !== previous) writeLabLock(lock, (line) => print(`images: ${line}`));
+  if (lock !== previous) writeLabLock(lock, (line) => log(`images: ${line}`));
 }

@@ -1,5 +1,6 @@
 import { readlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { getOrCreate } from '../../collections/maps.ts';
 import { readLabLock } from '../../image/lab-lock.ts';
 import { listDefaultKernels } from '../../kernel/find-kernel.ts';
 import { planCopies, mapBindSources } from '../../lab/clab/plan-copies.ts';
@@ -13,6 +14,7 @@ import { uploadFiles } from './upload-files.ts';
 export interface UploadedLab {
   /** The topology, with the sources of its bind mounts changed to paths on the lab host. */
   readonly topology: Topology;
+  /** Facts about the client's machine that the run records, such as its Git state. */
   readonly home: ClientContext;
 }
 
@@ -54,9 +56,7 @@ export class LabUploader {
     const remainingCopies = copies.values();
     const worker = async (): Promise<void> => {
       for (const { from } of remainingCopies) {
-        const source = this.#sources.get(from) ?? this.#uploadSource(from, signal);
-        this.#sources.set(from, source);
-        uploaded.set(from, await source);
+        uploaded.set(from, await getOrCreate(this.#sources, from, () => this.#uploadSource(from, signal)));
       }
     };
     await Promise.all(Array.from({ length: MAX_CONCURRENT_UPLOADS }, worker));
@@ -80,9 +80,7 @@ export class LabUploader {
     const links = entries
       .filter(({ type }) => type === 'link')
       .map(({ name, path }) => ({ name, target: readlinkSync(path) }));
-    return {
-      path: join(await uploadFiles(this.#connection, members, signal), basename(source)),
-      links,
-    };
+    const directory = await uploadFiles(this.#connection, members, signal);
+    return { path: join(directory, basename(source)), links };
   }
 }

@@ -63,10 +63,7 @@ export async function startRemoteServer(
   command.stderr.off('data', loginOutput.append);
   const transport = typeof ssh2Result === 'string' ? `the system's ssh (${ssh2Result})` : 'ssh2';
   const route = hops.map(({ user, host, port }) => `${user}@${host}:${port}`).join(' > ');
-  return {
-    command,
-    description: `${route}, using ${transport}; chaos is installed in ${directory}`,
-  };
+  return { command, description: `${route}, using ${transport}; chaos is installed in ${directory}` };
 }
 
 function buildStartScript({ install, timeoutMs }: ConnectOptions): Buffer {
@@ -155,23 +152,13 @@ function toStartupError(startup: StartupReport, output: string, { name, install 
     });
   }
   const { version, id } = getLocalBuild();
+  // Each value describes the unusable version that start.sh found. It is empty if none is installed.
   const [chaos, node] = [startup.get('missing-chaos'), startup.get('missing-node')];
-  const findings = [
-    ...(chaos === undefined
-      ? []
-      : [
-          chaos === ''
-            ? 'chaos is not installed'
-            : `found chaos ${chaos}, but this machine has ${version} (build ${id})`,
-        ]),
-    ...(node === undefined
-      ? []
-      : [
-          node === ''
-            ? 'Node is not installed'
-            : `Node ${node} is installed, but chaos needs Node 20.19, 22.12 or later`,
-        ]),
-  ];
+  const findings: string[] = [];
+  if (chaos === '') findings.push('chaos is not installed');
+  else if (chaos !== undefined) findings.push(`found chaos ${chaos}, but this machine has ${version} (build ${id})`);
+  if (node === '') findings.push('Node is not installed');
+  else if (node !== undefined) findings.push(`Node ${node} is installed, but chaos needs Node 20.19, 22.12 or later`);
   return new ChaosError('cannot-run-here', `${name}: ${findings.join('; ') || 'the connection was closed'}`, {
     hint:
       platform === undefined

@@ -38,12 +38,12 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
   const downloadedDirectories = new Set<string>();
   return {
     facts(_, channel) {
-      const kernels = [...listBuiltKernels('lab'), ...listBuiltKernels('full')].map(({ digest }) => digest);
+      const kernelDigests = [...listBuiltKernels('lab'), ...listBuiltKernels('full')].map(({ digest }) => digest);
       const trees = {
         host: listUsableImages(environment, 'host'),
         embedded: listUsableImages(environment, 'embedded'),
       };
-      channel.send({ machine: readMachineCapacity(), trees, kernelDigests: kernels });
+      channel.send({ machine: readMachineCapacity(), trees, kernelDigests });
     },
 
     async runningLab(lab, channel) {
@@ -57,7 +57,7 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
       channel.send(directory);
     },
 
-    kernel: async (directory, channel) => channel.send((await installUploadedKernel(directory)) ?? null),
+    kernel: async (directory, channel) => channel.send(await installUploadedKernel(directory)),
 
     async images(archive, channel) {
       const { signal } = new ControlCommandReceiver(channel).interrupts;
@@ -75,21 +75,14 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
 
     async setup(request, channel) {
       const { interrupts } = new ControlCommandReceiver(channel);
-      const print = (text: string): void => channel.send({ type: 'line', text });
-      channel.send({
-        type: 'setup',
-        setup: await resolveRunSetup(request, { environment, interrupts, log: print }),
-      });
+      const log = (text: string): void => channel.send({ type: 'line', text });
+      channel.send({ type: 'setup', setup: await resolveRunSetup(request, { environment, interrupts, log }) });
     },
 
     async run({ request, reports }, channel) {
       const commands = new ControlCommandReceiver(channel);
       const emit = (update: RunUpdate): void => channel.send(update);
-      const finished = await runs.run(request, reports, {
-        emit,
-        commands,
-        interrupts: commands.interrupts,
-      });
+      const finished = await runs.run(request, reports, { emit, commands, interrupts: commands.interrupts });
       emit(toRunEnd(finished, reports !== null));
     },
 
@@ -149,9 +142,9 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
 /**
  * Copies a kernel that was built on another machine into this user's cache. A kernel that does not boot here, for
  * example because the C library is older, is not installed, since it would hide a working one.
- * @returns the reason why the kernel does not boot, or undefined on success
+ * @returns the reason why the kernel does not boot, or null on success
  */
-async function installUploadedKernel(directory: string): Promise<string | undefined> {
+async function installUploadedKernel(directory: string): Promise<string | null> {
   const info = JSON.parse(readFileSync(join(directory, 'info.json'), 'utf8')) as KernelInfo;
   const { path, digest } = toEmbeddedKernel(info, directory);
   const { problem } = await checkKernelBoots(path);
@@ -164,5 +157,5 @@ async function installUploadedKernel(directory: string): Promise<string | undefi
     copyFileSync(join(directory, name), temporary);
     renameSync(temporary, join(target, name));
   }
-  return undefined;
+  return null;
 }

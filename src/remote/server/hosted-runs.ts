@@ -30,9 +30,9 @@ export class HostedRuns implements Disposable {
   readonly #getScratchDirectory: () => string;
   readonly #reportDirectories = new Set<string>();
 
-  /** @param scratch returns the directory for runs that are not kept */
-  constructor(scratch: () => string) {
-    this.#getScratchDirectory = scratch;
+  /** @param getScratchDirectory returns the directory for runs that are not kept */
+  constructor(getScratchDirectory: () => string) {
+    this.#getScratchDirectory = getScratchDirectory;
   }
 
   /** Executes a run, and emits all updates except the final one. */
@@ -60,12 +60,8 @@ export class HostedRuns implements Disposable {
       };
     };
     try {
-      const finished = await executeRun(
-        request,
-        { environment: process.env, interrupts, log: print },
-        directory,
-        createProgress,
-      );
+      const caller = { environment: process.env, interrupts, log: print };
+      const finished = await executeRun(request, caller, directory, createProgress);
       if (finished.writeError !== undefined)
         print(`the reports could not be written on the lab host: ${serializeError(finished.writeError).message}`);
       if (reports !== null) this.#reportDirectories.add(parent);
@@ -92,10 +88,7 @@ function createRunDirectory(parent: string, name: string): string {
     return createUniqueDirectory(parent, `${formatDirectoryTimestamp(new Date())}-${name}`);
   } catch (cause) {
     const { code, message } = serializeError(cause);
-    throw new ChaosError(code, message, {
-      hint: 'choose another directory with --remote-reports DIR',
-      cause,
-    });
+    throw new ChaosError(code, message, { hint: 'choose another directory with --remote-reports DIR', cause });
   }
 }
 

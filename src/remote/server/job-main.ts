@@ -17,10 +17,7 @@ async function runJob(directory: JobDirectory, interrupts: Interrupts): Promise<
     const writeOutcome = directory.createOutcomeWriter(index, attemptIndex);
     try {
       const emit = directory.createUpdateWriter(index, attemptIndex);
-      const finished = await runs.run(directory.readRun(index).asked, reports, {
-        emit,
-        interrupts,
-      });
+      const finished = await runs.run(directory.readRun(index).asked, reports, { emit, interrupts });
       if (order.length > 1) await compressEvents(finished.directory);
       writeOutcome(toRunEnd(finished, true));
       return isInvalidatedByHost(finished);

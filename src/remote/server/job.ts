@@ -16,6 +16,8 @@ import { JOB_FILE, scratchLockPath, listScratchDirectories, type ScratchDirector
 import { deserializeError, type SerializedError } from '../serialized-error.ts';
 
 const POLL_INTERVAL_MS = 100;
+/** The disk space that is reserved for the outcome of an attempt. */
+const OUTCOME_BYTES = 8192;
 /** How long to wait for the job process to exit. It still writes the dashboard after its last run. */
 const EXIT_TIMEOUT_MS = 10_000;
 
@@ -74,7 +76,7 @@ export class JobDirectory {
    */
   createOutcomeWriter(index: number, attempt: number): (outcome: AttemptOutcome) => void {
     const path = join(this.path, `${index}-${attempt}.outcome`);
-    writeFileWithPathInError(`${path}.new`, ' '.repeat(8192));
+    writeFileWithPathInError(`${path}.new`, ' '.repeat(OUTCOME_BYTES));
     return (outcome) => {
       writeFileWithPathInError(`${path}.new`, JSON.stringify(outcome), { flag: 'r+' });
       renameSync(`${path}.new`, path);
@@ -94,9 +96,7 @@ export class JobDirectory {
       throw new ChaosError(
         'cannot-run-here',
         `the job ${this.job.id} ended before this run finished: it was interrupted or killed, the disk was full, or the machine restarted`,
-        {
-          hint: 'if the job was killed at logout, set KillUserProcesses=no in logind.conf',
-        },
+        { hint: 'if the job was killed at logout, set KillUserProcesses=no in logind.conf' },
       );
     }
     const outcome = this.#read<AttemptOutcome>(`${name}.outcome`);
@@ -153,20 +153,14 @@ export function findJob(id: string | null): JobDirectory {
   const found = id === null && jobs.length === 1 ? jobs[0] : jobs.find(({ job }) => job.id === id);
   if (found !== undefined) return found;
   if (jobs.length === 0) {
-    throw new ChaosError('not-found', 'there are no detached jobs', {
-      hint: 'chaos run --detach FILE',
-    });
+    throw new ChaosError('not-found', 'there are no detached jobs', { hint: 'chaos run --detach FILE' });
   }
   const list = jobs.map(({ job, isRunning }) => `${job.id} (${isRunning ? 'running' : 'ended'})`).join(', ');
   if (id === null)
-    throw new ChaosError('usage', `there are several detached jobs: ${list}`, {
-      hint: 'chaos attach ID',
-    });
+    throw new ChaosError('usage', `there are several detached jobs: ${list}`, { hint: 'chaos attach ID' });
+  const ids = jobs.map(({ job }) => job.id);
   throw new ChaosError('not-found', `there is no detached job ${id}; available jobs: ${list}`, {
-    hint: didYouMean(
-      id,
-      jobs.map(({ job }) => job.id),
-    ),
+    hint: didYouMean(id, ids),
   });
 }
 
@@ -197,10 +191,8 @@ export async function startJob(
     const { pid, startTicks } = readProcess(child.pid!)!;
     // The suffix distinguishes jobs that start in the same second.
     const job = { ...spec, id: `${spec.id}-${path.slice(-4)}` };
-    writeFileWithPathInError(
-      join(path, 'job.new'),
-      JSON.stringify({ job, worker: { pid, startTicks } } satisfies JobFile),
-    );
+    const jobFile: JobFile = { job, worker: { pid, startTicks } };
+    writeFileWithPathInError(join(path, 'job.new'), JSON.stringify(jobFile));
     renameSync(join(path, 'job.new'), join(path, JOB_FILE));
     return job.id;
   } finally {

@@ -41,9 +41,8 @@ export async function spawnRemoteCommand(
   if (finalUpdate !== undefined) channel.send(finalUpdate);
   else if (interrupts.receivedSignal !== undefined)
     channel.send({ type: 'exit', code: 128 + constants.signals[interrupts.receivedSignal] });
-  else
-    throw new ChaosError(
-      'cannot-run-here',
-      `the command ended unexpectedly (${String(child.signalCode ?? child.exitCode)})`,
-    );
+  else {
+    const status = String(child.signalCode ?? child.exitCode);
+    throw new ChaosError('cannot-run-here', `the command ended unexpectedly (${status})`);
+  }
 }

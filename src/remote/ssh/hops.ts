@@ -56,9 +56,7 @@ function destinationArguments(name: string): readonly string[] {
 
 function resolveHop(name: string, configFile: string | undefined): SshHop {
   const argv = [...(configFile === undefined ? [] : ['-F', configFile]), ...destinationArguments(name)];
-  const { status, error, stdout, stderr } = spawnSync('ssh', ['-G', '-T', ...argv], {
-    encoding: 'utf8',
-  });
+  const { status, error, stdout, stderr } = spawnSync('ssh', ['-G', '-T', ...argv], { encoding: 'utf8' });
   if (error !== undefined) {
     throw new ChaosError('cannot-run-here', '--on needs OpenSSH to read your SSH configuration', {
       hint: 'apt-get install openssh-client',
@@ -69,10 +67,10 @@ function resolveHop(name: string, configFile: string | undefined): SshHop {
     throw new ChaosError('usage', `--on ${name}: ${reason?.trim() ?? ''}`);
   }
   const lines = groupBy(stdout.split('\n'), (line) => line.split(' ', 1)[0]);
-  const values = (keyword: string): readonly string[] =>
+  const getConfigValues = (keyword: string): readonly string[] =>
     (lines.get(keyword) ?? []).map((line) => line.slice(keyword.length + 1));
-  const [host = name, port, user = ''] = ['hostname', 'port', 'user'].map((keyword) => values(keyword)[0]);
-  return { name, argv, host, port: Number(port), user, getConfigValues: values };
+  const [host = name, port, user = ''] = ['hostname', 'port', 'user'].map((keyword) => getConfigValues(keyword)[0]);
+  return { name, argv, host, port: Number(port), user, getConfigValues };
 }
 
 /** Returns the configured timeout or a short default. OpenSSH's own default is several minutes. */

@@ -19,7 +19,7 @@ describe('Channel', () => {
   it('throws when the channel closes without a response', async () => {
     const { client, server } = await createChannelPair();
     server.close();
-    await assert.rejects(client.next(), /closed the channel/);
+    await assert.rejects(client.next(), /ended before the expected message arrived/);
   });
 
   it('blocks a sender until its data is read or the connection is lost', async () => {
