@@ -31,7 +31,7 @@ import { UnpackedArchive } from './unpacked-archive.ts';
 import { readReplayRequest } from '../runner/read/rerun-request.ts';
 import { readStoredHostEvents, findStoredRunChange } from '../runner/stored-run-changes.ts';
 
-export interface ExportableRun {
+interface ExportableRun {
   readonly run: RunFile;
   readonly images: LabImages;
   /** The SHA-256 of events.ndjson. */
@@ -152,10 +152,7 @@ function layerSources({ base, node, directories }: RecordedLayers): readonly Arc
       packages: {},
       config: {},
     };
-    return {
-      name: join(ARCHIVE_PATHS.images, manifestFileName(manifest)),
-      text: toSafeJson(manifest),
-    };
+    return { name: join(ARCHIVE_PATHS.images, manifestFileName(manifest)), text: toSafeJson(manifest) };
   };
   return [
     toManifestSource(BASE_IMAGE, base),

@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { pack, type Headers, type Pack } from 'tar-stream';
+import { sumBy } from '../collections/lists.ts';
 import { ChaosError, toSafeJson } from '../errors/chaos-error.ts';
 import { isWhiteout } from '../image/layer-files.ts';
 import type { ArchiveMember } from '../remote/tar-stream.ts';
@@ -41,7 +42,7 @@ export function packArchive(
   sources: Iterable<ArchiveSource>,
 ): AsyncIterable<Buffer> {
   const entries = [...toTarEntries(sources)];
-  const bytes = entries.reduce((sum, { header }) => sum + (header.size ?? 0), 0);
+  const bytes = sumBy(entries, ({ header }) => header.size ?? 0);
   const manifest: ArchiveManifest = { ...metadata, members: entries.length, bytes };
   const limit = describeExceededLimit(manifest);
   if (limit !== undefined) {
@@ -74,10 +75,7 @@ function* toTarEntries(sources: Iterable<ArchiveSource>): Generator<TarEntry, vo
 
 function textEntry(name: string, text: string): TarEntry {
   const bytes = Buffer.from(text);
-  return {
-    header: { name, type: 'file', mode: 0o644, size: bytes.length },
-    content: () => [bytes],
-  };
+  return { header: { name, type: 'file', mode: 0o644, size: bytes.length }, content: () => [bytes] };
 }
 
 function diskEntry({ path, name, stats }: ArchiveMember, nameByInode: Map<string, string>): TarEntry {

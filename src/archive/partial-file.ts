@@ -38,9 +38,7 @@ export class PartialFile implements Disposable {
     const existing = lstatSync(target, { throwIfNoEntry: false });
     if (existing !== undefined && (!existing.isFile() || detectArchiveEncoding(target) === undefined)) {
       const problem = existing.isDirectory() ? 'is a directory' : 'exists and is not an exported run';
-      throw new ChaosError('usage', `${target} ${problem}`, {
-        hint: 'choose another file with --out',
-      });
+      throw new ChaosError('usage', `${target} ${problem}`, { hint: 'choose another file with --out' });
     }
     this.#target = target;
     this.path = `${target}.partial`;

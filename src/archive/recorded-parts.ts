@@ -143,7 +143,5 @@ function isIntact(layer: string, digest: string): boolean {
 
 function unavailableError(part: string, changedCopy: string | undefined): ChaosError {
   const problem = changedCopy === undefined ? 'is not in any cache' : `has changed since the run (${changedCopy})`;
-  return new ChaosError('cannot-run-here', `cannot export the run: its ${part} ${problem}`, {
-    hint: IMAGES_HINT,
-  });
+  return new ChaosError('cannot-run-here', `cannot export the run: its ${part} ${problem}`, { hint: IMAGES_HINT });
 }

@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Headers } from 'tar-stream';
+import { errorCode } from '../errors/chaos-error.ts';
 import { libc } from '../linux/syscall/libc.ts';
 import { ARCHIVE_ROOT } from '../runner/archive-signature.ts';
 import { allowedModeBits, ARCHIVE_PATHS } from './format.ts';
@@ -47,7 +48,7 @@ export class SafeExtractor implements Disposable {
     try {
       this.#create(header);
     } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
+      const code = errorCode(error);
       if (code === 'EEXIST') throw invalidMemberError(name, 'occurs twice');
       if (code === 'ENAMETOOLONG') throw invalidMemberError(name.slice(0, 200), 'has a name that is too long');
       throw error;

@@ -17,8 +17,6 @@ import {
 import { readTar, type MemberSink } from './read-tar.ts';
 import { SafeExtractor } from './safe-extractor.ts';
 
-const OTHER_FILE_SYSTEM_HINT = 'set XDG_STATE_HOME to a directory on another file system';
-
 /**
  * Returns the encoding of an exported run.
  * @throws ChaosError 'invalid' unless the file starts like an exported run
@@ -175,6 +173,6 @@ function requireUnpackable(manifest: ArchiveManifest, file: string, parent: stri
   throw new ChaosError(
     'cannot-run-here',
     `cannot unpack ${file}: it needs ${formatArchiveSize(manifest.bytes)}, but ${parent} has ${formatArchiveSize(bavail * bsize)} free`,
-    { hint: OTHER_FILE_SYSTEM_HINT },
+    { hint: 'set XDG_STATE_HOME to a directory on another file system' },
   );
 }

@@ -66,17 +66,9 @@ export class UnpackedArchive implements Disposable {
     const env = Object.fromEntries(Object.entries(environment).filter(([name]) => !EXCLUDED_ENV_VARIABLES.test(name)));
     const [program, ...args] = dieWithParent([this.#selectNodeBinary(), join(this.#root, ARCHIVE_PATHS.main), ...argv]);
     // In a separate session, the child receives each Ctrl-C exactly once, forwarded by this process.
-    const child = spawn(program, args, {
-      cwd: this.#root,
-      env,
-      detached: true,
-      stdio: ['inherit', stdout, 'inherit'],
-    });
+    const child = spawn(program, args, { cwd: this.#root, env, detached: true, stdio: ['inherit', stdout, 'inherit'] });
     const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
-    const stopListening = interrupts.listen({
-      onFirstInterrupt: forward,
-      onSecondInterrupt: forward,
-    });
+    const stopListening = interrupts.listen({ onFirstInterrupt: forward, onSecondInterrupt: forward });
     const exit = await once(child, 'exit').finally(stopListening);
     const [code, signal] = exit as [number | null, string];
     if (code !== null) return code;

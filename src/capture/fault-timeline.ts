@@ -1,3 +1,4 @@
+import { appendTo, getOrCreate } from '../collections/maps.ts';
 import { partitionPoint } from '../collections/partition-point.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
@@ -14,13 +15,12 @@ export interface ActiveWireFaults {
 const DROP_QUANTITIES: readonly string[] = ['cut', 'carrier', 'loss', 'refused', 'impair'];
 const DELAY_QUANTITIES: readonly string[] = ['delay', 'jitter', 'rate', 'impair'];
 const INJECTION_QUANTITIES: readonly string[] = ['sent', 'joined'];
-const NO_FAULTS: ActiveWireFaults = {
-  dropping: [],
-  delaying: [],
-  duplicating: [],
-  corrupting: [],
-  sending: [],
-};
+const NO_FAULTS: ActiveWireFaults = { dropping: [], delaying: [], duplicating: [], corrupting: [], sending: [] };
+
+interface ActiveSpan {
+  readonly fromNs: number;
+  toNs: number;
+}
 
 interface DirectionTimeline {
   readonly timesNs: readonly number[];
@@ -36,28 +36,24 @@ export class WireFaultTimeline {
   readonly #timelines = new Map<string, DirectionTimeline>();
 
   constructor(events: readonly RunEvent[]) {
-    const spans = new Map<string, [fromNs: number, toNs: number][]>();
-    const quantities = new Map<string, Map<string, Set<string>>>();
+    const spansByStep = new Map<string, ActiveSpan[]>();
+    // For each link direction, the quantities (such as 'loss') that each step affected.
+    const stepsByDirection = new Map<string, Map<string, Set<string>>>();
     for (const event of events) {
       if (event.type === 'edge' && event.edge === 'on') {
-        const stepEntries = spans.get(event.step) ?? [];
-        spans.set(event.step, stepEntries);
-        stepEntries.push([event.from, Infinity]);
+        appendTo(spansByStep, event.step, { fromNs: event.from, toNs: Infinity });
       } else if (event.type === 'edge' && event.edge === 'off') {
-        const last = spans.get(event.step)?.at(-1);
-        if (last !== undefined) last[1] = event.to;
+        const last = spansByStep.get(event.step)?.at(-1);
+        if (last !== undefined) last.toNs = event.to;
       } else if (event.type === 'dose' || event.type === 'in-force') {
-        const key = `${event.link} ${event.direction}`;
-        const steps = quantities.get(key) ?? new Map<string, Set<string>>();
-        quantities.set(key, steps);
-        const stepEntries = steps.get(event.step) ?? new Set();
-        steps.set(event.step, stepEntries);
-        if (event.type === 'dose') stepEntries.add(event.quantity);
+        const steps = getOrCreate(stepsByDirection, `${event.link} ${event.direction}`, () => new Map());
+        const quantities = getOrCreate(steps, event.step, () => new Set());
+        if (event.type === 'dose') quantities.add(event.quantity);
         // Corruption has no `dose` event, because netem does not count corrupted frames.
-        else if (/\bcorrupt \d/u.test(event.readBack)) stepEntries.add('corrupt').add('impair');
+        else if (/\bcorrupt \d/u.test(event.readBack)) quantities.add('corrupt').add('impair');
       }
     }
-    for (const [key, steps] of quantities) this.#timelines.set(key, buildTimeline(steps, spans));
+    for (const [key, steps] of stepsByDirection) this.#timelines.set(key, buildTimeline(steps, spansByStep));
   }
 
   getActiveFaults(link: string, direction: Direction, tNs: number): ActiveWireFaults {
@@ -69,12 +65,12 @@ export class WireFaultTimeline {
 
 function buildTimeline(
   steps: ReadonlyMap<string, ReadonlySet<string>>,
-  spans: ReadonlyMap<string, readonly (readonly [number, number])[]>,
+  spansByStep: ReadonlyMap<string, readonly ActiveSpan[]>,
 ): DirectionTimeline {
   const boundaries = [...steps.keys()].flatMap((step) =>
-    (spans.get(step) ?? []).flatMap(([fromNs, toNs]) => [
-      { step, atNs: fromNs, by: 1 },
-      { step, atNs: toNs, by: -1 },
+    (spansByStep.get(step) ?? []).flatMap(({ fromNs, toNs }) => [
+      { step, atNs: fromNs, countChange: 1 },
+      { step, atNs: toNs, countChange: -1 },
     ]),
   );
   boundaries.sort((a, b) => a.atNs - b.atNs);
@@ -87,8 +83,8 @@ function buildTimeline(
       // A run that ended early has no `dose` events. Any effect is then possible.
       return quantities.size === 0 || selected.some((quantity) => quantities.has(quantity));
     });
-  const faults = boundaries.map(({ step, by }): ActiveWireFaults => {
-    const count = (activeCounts.get(step) ?? 0) + by;
+  const faults = boundaries.map(({ step, countChange }): ActiveWireFaults => {
+    const count = (activeCounts.get(step) ?? 0) + countChange;
     if (count === 0) activeCounts.delete(step);
     else activeCounts.set(step, count);
     return {

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../collections/maps.ts';
 import { partitionPoint } from '../collections/partition-point.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 import { InFlightFrames, hashFrame, type EnteredFrame } from './in-flight-frames.ts';
@@ -17,17 +18,16 @@ class FrameComments {
    * @param delayNs appended to the text, unless it is 0
    */
   set(index: number, text: string, delayNs = 0): void {
-    const textId = this.#textIds.get(text) ?? this.#texts.push(text) - 1;
-    this.#textIds.set(text, textId);
+    const textId = getOrCreate(this.#textIds, text, () => this.#texts.push(text) - 1);
     const chunk = (this.#chunks[Math.floor(index / CHUNK_FRAMES)] ??= new Uint32Array(2 * CHUNK_FRAMES));
     chunk.set([textId, Math.round(delayNs / 1e3)], 2 * (index % CHUNK_FRAMES));
   }
 
   get(index: number): string | undefined {
     const chunk = this.#chunks[Math.floor(index / CHUNK_FRAMES)];
-    const at = 2 * (index % CHUNK_FRAMES);
-    const text = this.#texts[chunk?.[at] ?? 0];
-    const delayUs = chunk?.[at + 1] ?? 0;
+    const offset = 2 * (index % CHUNK_FRAMES);
+    const text = this.#texts[chunk?.[offset] ?? 0];
+    const delayUs = chunk?.[offset + 1] ?? 0;
     return text === undefined || delayUs === 0 ? text : `${text}: ${delayUs / 1e3} ms`;
   }
 }
@@ -126,18 +126,11 @@ export class FrameOutcomes {
   add({ tNs, link, direction, isLeaving, bytes }: WireFrameObservation): void {
     const index = this.#count++;
     this.#lastNs = Math.max(this.#lastNs, tNs);
-    const name = `${link} ${direction}`;
-    const tracker = this.#trackers.get(name) ?? new DirectionTracker();
-    this.#trackers.set(name, tracker);
+    const tracker = getOrCreate(this.#trackers, `${link} ${direction}`, () => new DirectionTracker());
     if (this.#count % EXPIRY_SWEEP.everyFrames === 0) this.#expireLost(tNs - EXPIRY_SWEEP.overdueNs);
     // An oversized packet may be segmented on the wire, so it cannot be matched with the frames that leave.
     if (bytes.length > this.#getMtu(link) + MAX_FRAME_OVERHEAD_BYTES) return;
-    const frame = {
-      index,
-      tNs,
-      key: hashFrame(bytes),
-      faults: this.#faults.getActiveFaults(link, direction, tNs),
-    };
+    const frame = { index, tNs, key: hashFrame(bytes), faults: this.#faults.getActiveFaults(link, direction, tNs) };
     if (isLeaving) this.#handleDeparture(tracker, frame, bytes);
     else tracker.inFlight.add(frame, bytes);
   }

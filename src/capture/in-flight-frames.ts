@@ -6,6 +6,7 @@ export interface EnteredFrame {
   /** The index among all captured frames. */
   readonly index: number;
   readonly tNs: number;
+  /** The hash of the frame's content, from `hashFrame`. */
   readonly key: number;
   readonly faults: ActiveWireFaults;
 }
@@ -70,10 +71,8 @@ export class InFlightFrames {
   *takeBefore(tNs: number): Generator<EnteredFrame> {
     this.#corruptible = this.#corruptible.filter((entered) => entered.tNs >= tNs);
     for (const [key, identical] of this.#framesByHash) {
-      yield* identical.splice(
-        0,
-        partitionPoint(identical, (entered) => entered.tNs >= tNs),
-      );
+      const count = partitionPoint(identical, (entered) => entered.tNs >= tNs);
+      yield* identical.splice(0, count);
       if (identical.length === 0) this.#framesByHash.delete(key);
     }
   }

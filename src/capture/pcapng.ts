@@ -3,10 +3,13 @@
  * became ready, so frames from the lab's setup have negative times.
  */
 
+import { sumBy } from '../collections/lists.ts';
+
 const BLOCK = { SECTION: 0x0a0d0d0a, INTERFACE: 1, NAMES: 4, FRAME: 6 } as const;
 const OPTION = { END: 0, COMMENT: 1, NAME: 2, DESCRIPTION: 3, PROGRAM: 4 } as const;
 const INTERFACE_OPTION = { TIME_RESOLUTION: 9, TIME_OFFSET: 14 } as const;
 const FRAME_FLAGS_OPTION = 2;
+const BYTE_ORDER_MAGIC = 0x1a2b3c4d;
 const LINKTYPE_ETHERNET = 1;
 const NANOSECOND_RESOLUTION = 9;
 /**
@@ -27,8 +30,8 @@ function paddedLength(bytes: number): number {
 
 function encodeBlock(type: number, body: readonly Uint8Array[], options: readonly BlockOption[]): Buffer {
   const terminated = options.length === 0 ? [] : [...options, [OPTION.END, Buffer.alloc(0)] as const];
-  const bodyBytes = body.reduce((sum, { length }) => sum + paddedLength(length), 0);
-  const optionBytes = terminated.reduce((sum, [, { length }]) => sum + 4 + paddedLength(length), 0);
+  const bodyBytes = sumBy(body, ({ length }) => paddedLength(length));
+  const optionBytes = sumBy(terminated, ([, { length }]) => 4 + paddedLength(length));
   const buffer = Buffer.alloc(12 + bodyBytes + optionBytes);
   buffer.writeUInt32LE(type, 0);
   buffer.writeUInt32LE(buffer.length, 4);
@@ -49,18 +52,15 @@ function encodeBlock(type: number, body: readonly Uint8Array[], options: readonl
 
 export function encodeSectionBlock(info: { readonly program: string; readonly comment: string }): Buffer {
   const body = Buffer.alloc(16);
-  body.writeUInt32LE(0x1a2b3c4d, 0);
+  body.writeUInt32LE(BYTE_ORDER_MAGIC, 0);
   body.writeUInt16LE(1, 4);
   // The section length is unspecified.
   body.fill(0xff, 8);
-  return encodeBlock(
-    BLOCK.SECTION,
-    [body],
-    [
-      [OPTION.COMMENT, utf8(info.comment)],
-      [OPTION.PROGRAM, utf8(info.program)],
-    ],
-  );
+  const options: BlockOption[] = [
+    [OPTION.COMMENT, utf8(info.comment)],
+    [OPTION.PROGRAM, utf8(info.program)],
+  ];
+  return encodeBlock(BLOCK.SECTION, [body], options);
 }
 
 /** Interfaces are numbered from 0, in the order in which their blocks are written. */
@@ -69,16 +69,13 @@ export function encodeInterfaceBlock(info: { readonly name: string; readonly des
   body.writeUInt16LE(LINKTYPE_ETHERNET, 0);
   const offset = Buffer.alloc(8);
   offset.writeBigInt64LE(BigInt(-TIMESTAMP_OFFSET_S));
-  return encodeBlock(
-    BLOCK.INTERFACE,
-    [body],
-    [
-      [OPTION.NAME, utf8(info.name)],
-      [OPTION.DESCRIPTION, utf8(info.description)],
-      [INTERFACE_OPTION.TIME_RESOLUTION, Buffer.from([NANOSECOND_RESOLUTION])],
-      [INTERFACE_OPTION.TIME_OFFSET, offset],
-    ],
-  );
+  const options: BlockOption[] = [
+    [OPTION.NAME, utf8(info.name)],
+    [OPTION.DESCRIPTION, utf8(info.description)],
+    [INTERFACE_OPTION.TIME_RESOLUTION, Buffer.from([NANOSECOND_RESOLUTION])],
+    [INTERFACE_OPTION.TIME_OFFSET, offset],
+  ];
+  return encodeBlock(BLOCK.INTERFACE, [body], options);
 }
 
 export function encodeNameResolutionBlock(names: ReadonlyMap<string, string>): Buffer {

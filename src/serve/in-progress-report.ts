@@ -10,13 +10,7 @@ const REASON = 'the run is still in progress';
 export function toInProgressReport(report: Report, { unknown }: Pick<RunResult, 'unknown'>): Report {
   return {
     ...report,
-    verdict: {
-      outcome: 'inconclusive',
-      reason: REASON,
-      judgement: REASON,
-      details: [],
-      checks: 'inconclusive',
-    },
+    verdict: { outcome: 'inconclusive', reason: REASON, judgement: REASON, details: [], checks: 'inconclusive' },
     checks: report.checks.map(toPendingCheck),
     // Drop the notes. They would say that the log ends too early, which is normal for a run in progress.
     measures: report.measures.map((measure) => ({ ...measure, notes: [] })),

@@ -1,6 +1,10 @@
 import { constants, realpathSync } from 'node:fs';
 import { open, readlink, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errorCode } from '../errors/chaos-error.ts';
+
+/** These errors mean that the system is out of resources. They are rethrown, because the file may exist. */
+const RESOURCE_ERRORS: readonly string[] = ['EMFILE', 'ENFILE', 'ENOMEM'];
 
 /**
  * Opens a file inside a directory, and rejects any path that contains a symbolic link. It checks the real path of the
@@ -14,7 +18,7 @@ export async function openFileWithin(root: string, pathSegments: readonly string
     // Without O_NONBLOCK, opening a named pipe would wait for a writer.
     file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   } catch (error) {
-    if (RESOURCE_ERRORS.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    if (RESOURCE_ERRORS.includes(errorCode(error) ?? '')) throw error;
     return undefined;
   }
   try {
@@ -27,6 +31,3 @@ export async function openFileWithin(root: string, pathSegments: readonly string
   await file.close();
   return undefined;
 }
-
-/** These errors mean that the system is out of resources. They are rethrown, because the file may exist. */
-const RESOURCE_ERRORS: readonly string[] = ['EMFILE', 'ENFILE', 'ENOMEM'];

@@ -4,10 +4,7 @@ import type { ServedPage } from './served-page.ts';
 const MIN_REFRESH_INTERVAL_MS = 1000;
 /** The pause after a render is this multiple of its duration, which limits the CPU usage of slow pages. */
 const PAUSE_TO_WORK_RATIO = 4;
-/**
- * How long a request waits for a refresh before it gets the cached page. The next constant is the wait for the first
- * render.
- */
+/** How long a request waits for a refresh before it gets the cached page. */
 const REFRESH_WAIT_MS = 400;
 const FIRST_RENDER_WAIT_MS = 800;
 

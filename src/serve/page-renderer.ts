@@ -29,7 +29,7 @@ export class ServedPageRenderer {
   readonly #root: string;
   readonly #liveRuns = new Map<string, { readonly run: LiveRun; readonly seenMs: number }>();
   #cachedRunLines: readonly HistoryRunLine[] = [];
-  #historyCache: { readonly cachedRunLines: HistoryLines; readonly stamp: string } | undefined;
+  #historyCache: { readonly lines: HistoryLines; readonly stamp: string } | undefined;
 
   constructor(root: string) {
     this.#root = root;
@@ -40,7 +40,8 @@ export class ServedPageRenderer {
     const previousDashboard = version === null ? readPreviousDashboard(this.#root) : undefined;
     if (previousDashboard !== undefined) return previousDashboard;
     const history = findHistory(this.#root, this.#cachedRunLines, this.#readHistoryFile());
-    const [data, { expectedLines }] = [toLiveHistory(history), history];
+    const data = toLiveHistory(history);
+    const { expectedLines } = history;
     // Do not cache the entries of removed runs, because their directories may be restored.
     this.#cachedRunLines = expectedLines.filter(({ run, stamp }) => {
       return run.report !== null || (run.outcome === 'unfinished' && stamp !== '');
@@ -71,10 +72,9 @@ export class ServedPageRenderer {
     this.#evictIdleRuns();
     if (!isRunDirectory(directory) || !isRunDirectoryLocked(directory)) {
       this.#liveRuns.delete(relativePath);
-      const endedMetadata = { version: 'ended', isLive: false, status: '' };
-      return version === 'ended'
-        ? undefined
-        : createServedPage(renderRunPage(evaluateRunDirectory(directory)), endedMetadata);
+      if (version === 'ended') return undefined;
+      const html = renderRunPage(evaluateRunDirectory(directory));
+      return createServedPage(html, { version: 'ended', isLive: false, status: '' });
     }
     const run = this.#getLiveRun(relativePath);
     const currentVersion = hashVersion(run.getVersion());
@@ -95,9 +95,8 @@ export class ServedPageRenderer {
   #readHistoryFile(): HistoryLines {
     const found = readOrDefault(undefined, () => statSync(join(this.#root, HISTORY_FILE)));
     const stamp = `${String(found?.ino)} ${String(found?.mtimeMs)} ${String(found?.size)}`;
-    if (this.#historyCache?.stamp !== stamp)
-      this.#historyCache = { cachedRunLines: readHistoryLines(this.#root), stamp };
-    return this.#historyCache.cachedRunLines;
+    if (this.#historyCache?.stamp !== stamp) this.#historyCache = { lines: readHistoryLines(this.#root), stamp };
+    return this.#historyCache.lines;
   }
 
   #getLiveRun(relativePath: string): LiveRun {
@@ -124,11 +123,7 @@ function readPreviousDashboard(root: string): ServedPage | undefined {
   if (text === undefined || page === undefined || !text.includes(page.script)) return undefined;
   const data: unknown = JSON.parse(new TextDecoder().decode(extractEmbeddedData(new TextEncoder().encode(text))));
   const html = renderHtmlPage({ title: 'chaos', data, noscriptHtml: '' }, loadLiveAssets('history'));
-  return createServedPage(html, {
-    version: 'earlier',
-    isLive: true,
-    status: 'Loading new runs ...',
-  });
+  return createServedPage(html, { version: 'earlier', isLive: true, status: 'Loading new runs ...' });
 }
 
 /** Links an unfinished run to the report that this server renders for it. */
@@ -165,9 +160,5 @@ function renderRunPage(evaluated: EvaluatedRun): string {
 function loadLiveAssets(folder: string): PageAssets {
   const [page, live] = [readPageAssets(folder), readPageAssets('serve')];
   if (page === undefined || live === undefined) throw new Error(`${folder} was not built`);
-  return {
-    script: `${page.script}\n${live.script}`,
-    style: `${page.style}\n${live.style}`,
-    asksServer: true,
-  };
+  return { script: `${page.script}\n${live.script}`, style: `${page.style}\n${live.style}`, asksServer: true };
 }

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { ChaosError, type ErrorCode } from '../errors/chaos-error.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { RenderResponse, ServedPage, RenderRequest } from './served-page.ts';
 
 interface PendingRender {
@@ -31,14 +31,12 @@ export class RenderWorker implements AsyncDisposable {
   }
 
   #start(): Worker {
-    const worker = new Worker(new URL('./reader-main.js', import.meta.url), {
-      workerData: this.#root,
-    });
+    const worker = new Worker(new URL('./reader-main.js', import.meta.url), { workerData: this.#root });
     worker.on('message', (response: RenderResponse) => {
       const pending = this.#pending.get(response.id);
       this.#pending.delete(response.id);
       if ('document' in response) pending?.resolve(response.document);
-      else pending?.reject(new ChaosError(response.error.code as ErrorCode, response.error.message));
+      else pending?.reject(new ChaosError(response.error.code, response.error.message));
     });
     const failPending = (error: Error): void => {
       if (this.#worker === worker) this.#worker = undefined;
@@ -46,9 +44,7 @@ export class RenderWorker implements AsyncDisposable {
       this.#pending.clear();
     };
     worker.on('error', failPending);
-    worker.on('exit', () => {
-      failPending(new ChaosError('interrupted', 'the worker that reads runs has exited'));
-    });
+    worker.on('exit', () => failPending(new ChaosError('interrupted', 'the worker that reads runs has exited')));
     return worker;
   }
 }

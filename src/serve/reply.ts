@@ -3,6 +3,9 @@ import { escapeMarkupAndQuotes } from '../report/escape-text.ts';
 import { DATA_FILE_POLICY } from './content-security-policy.ts';
 import { renderHtmlDocument } from '../report/html/html-page.ts';
 
+export const HTML_TYPE = 'text/html; charset=utf-8';
+export const JSON_TYPE = 'application/json; charset=utf-8';
+
 const COMMON_HEADERS: Readonly<Record<string, string>> = {
   'X-Content-Type-Options': 'nosniff',
   'X-Frame-Options': 'DENY',
@@ -76,14 +79,11 @@ export function sendNotice(
     style: 'body{font:1rem/1.5 system-ui,sans-serif;max-width:40rem;margin:20vh auto;padding:0 1.5rem}',
     body: `<main><h1>${escapeMarkupAndQuotes(text)}</h1><p>${escapeMarkupAndQuotes(hint)}</p></main>`,
   });
-  const policy = DATA_FILE_POLICY.replace("default-src 'none'", "default-src 'none'; style-src 'unsafe-inline'"); // prettier-ignore
+  const contentSecurityPolicy = DATA_FILE_POLICY.replace(
+    "default-src 'none'",
+    "default-src 'none'; style-src 'unsafe-inline'",
+  );
   // A header, because browsers ignore `<meta http-equiv="refresh">` in a sandboxed page.
   const headers = autoRefresh ? { Refresh: '1' } : {};
-  sendBody(request, response, {
-    status,
-    contentType: 'text/html; charset=utf-8',
-    contentSecurityPolicy: policy,
-    headers,
-    body,
-  });
+  sendBody(request, response, { status, contentType: HTML_TYPE, contentSecurityPolicy, headers, body });
 }

@@ -3,10 +3,8 @@ import type { ServedPage } from './served-page.ts';
 import { extractEmbeddedData } from './embedded-data.ts';
 import type { LiveState } from './live-state.ts';
 import { POLICY_SEARCH_BYTES, buildRenderedPagePolicy } from './content-security-policy.ts';
-import { sendBody, sendNotice } from './reply.ts';
+import { HTML_TYPE, JSON_TYPE, sendBody, sendNotice } from './reply.ts';
 import { getReportUrlPath, type RequestTarget } from './run-url.ts';
-
-const JSON_TYPE = 'application/json; charset=utf-8';
 
 /** Sends a rendered page, or one of the resources that its script polls: the status (`?live`) or the data (`?data`). */
 export function sendServedPage(
@@ -19,26 +17,15 @@ export function sendServedPage(
     sendBody(request, response, { status: 503, contentType: JSON_TYPE, body: 'null' });
   } else if (document === undefined) {
     const hint = 'This page refreshes automatically.';
-    const notice = { status: 200, text: 'Loading runs ...', hint, autoRefresh: true };
-    sendNotice(request, response, notice);
+    sendNotice(request, response, { status: 200, text: 'Loading runs ...', hint, autoRefresh: true });
   } else if (query === 'live') {
-    sendBody(request, response, {
-      contentType: JSON_TYPE,
-      body: JSON.stringify(toLiveState(document)),
-    });
+    sendBody(request, response, { contentType: JSON_TYPE, body: JSON.stringify(toLiveState(document)) });
   } else if (query === 'data') {
-    sendBody(request, response, {
-      contentType: JSON_TYPE,
-      body: extractEmbeddedData(document.html),
-    });
+    sendBody(request, response, { contentType: JSON_TYPE, body: extractEmbeddedData(document.html) });
   } else {
     const head = new TextDecoder().decode(document.html.subarray(0, POLICY_SEARCH_BYTES));
-    const type = 'text/html; charset=utf-8';
-    sendBody(request, response, {
-      contentType: type,
-      contentSecurityPolicy: buildRenderedPagePolicy(head),
-      body: document.html,
-    });
+    const contentSecurityPolicy = buildRenderedPagePolicy(head);
+    sendBody(request, response, { contentType: HTML_TYPE, contentSecurityPolicy, body: document.html });
   }
 }
 

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { isIP, type AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
-import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import { ChaosError, errorCode, errorMessage } from '../errors/chaos-error.ts';
 import type { ServeListenAddress } from './listen-address.ts';
 import { RenderWorker } from './render-worker.ts';
 import { sendNotice, sendRedirect } from './reply.ts';
@@ -76,9 +76,8 @@ async function handleRequest(
   response: ServerResponse,
   { site, allowedHostNames, token }: ServeContext,
 ): Promise<void> {
-  const reject = (status: number, text: string, hint?: string): void => {
-    sendNotice(request, response, { status, text, ...(hint !== undefined && { hint }) });
-  };
+  const reject = (status: number, text: string, hint = ''): void =>
+    sendNotice(request, response, { status, text, hint });
   const { method = '', url = '', headers } = request;
   try {
     if (method !== 'GET' && method !== 'HEAD') {
@@ -139,7 +138,7 @@ async function listen(address: ServeListenAddress, listener: HttpRequestHandler)
       throw new ChaosError('cannot-run-here', `this machine has no address ${address.hosts.join(', ')}`);
     } catch (error) {
       for (const server of servers) server.close();
-      const isInUse = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
+      const isInUse = errorCode(error) === 'EADDRINUSE';
       if (isInUse && address.port === 0 && attempt < MAX_PORT_ATTEMPTS) continue;
       throw isInUse ? createPortInUseError(address, error) : error;
     }
@@ -164,9 +163,7 @@ function listenOn(host: string, port: number, listener: HttpRequestHandler): Pro
       else if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN') reject(createUnknownHostError(host, error));
       else reject(error);
     });
-    server.listen({ host, port, ipv6Only: host === '::1' }, () => {
-      resolve(server);
-    });
+    server.listen({ host, port, ipv6Only: host === '::1' }, () => resolve(server));
   });
 }
 

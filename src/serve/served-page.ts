@@ -1,3 +1,5 @@
+import type { ChaosError } from '../errors/chaos-error.ts';
+
 /** A snapshot of a page that the server renders. */
 export interface ServedPage {
   readonly html: Uint8Array;
@@ -26,8 +28,7 @@ export interface RenderRequest {
   readonly version: string | null;
 }
 
+/** The worker's answer. `document` is null if the page has not changed. */
 export type RenderResponse =
-  | { readonly id: number; readonly document: ServedPage }
-  /** The page has not changed. */
-  | { readonly id: number; readonly document: null }
-  | { readonly id: number; readonly error: { readonly code: string; readonly message: string } };
+  | { readonly id: number; readonly document: ServedPage | null }
+  | { readonly id: number; readonly error: Pick<ChaosError, 'code' | 'message'> };

@@ -33,31 +33,21 @@ export class RunSite {
   }
 
   async handle(request: IncomingMessage, response: ServerResponse, target: RequestTarget): Promise<void> {
-    const { directory, file } = target;
+    const { directory, file, query } = target;
     const segments = file === '' ? directory : [...directory, file];
     const isIndex = directory.length === 0 && (file === '' || file === SERVED_PAGE_FILES.index);
     if (isIndex && !isRunDirectory(this.#root)) {
-      sendServedPage(request, response, {
-        ...target,
-        document: await this.#dashboardCache.get(),
-      });
+      sendServedPage(request, response, { query, document: await this.#dashboardCache.get() });
     } else if (getServedContentType(file) === undefined && this.#isServedRunDirectory(segments)) {
       sendRedirect(response, toUrlPath([...segments, SERVED_PAGE_FILES.page]));
-    } else if (target.query === 'live' && this.#hasReport(directory)) {
+    } else if (query === 'live' && this.#hasReport(directory)) {
       sendRunEnded(request, response);
     } else if (!(await this.#sendFile(request, response, target))) {
       if (file === SERVED_PAGE_FILES.page && this.#isServedRunDirectory(directory)) {
-        sendServedPage(request, response, {
-          ...target,
-          document: await this.#getPageCache(directory).get(),
-        });
+        sendServedPage(request, response, { query, document: await this.#getPageCache(directory).get() });
       } else {
-        const text = 'Page not found';
-        sendNotice(request, response, {
-          status: 404,
-          text,
-          hint: 'The dashboard at / lists all runs.',
-        });
+        const hint = 'The dashboard at / lists all runs.';
+        sendNotice(request, response, { status: 404, text: 'Page not found', hint });
       }
     }
   }

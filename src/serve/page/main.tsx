@@ -1,7 +1,6 @@
 import type { LiveState } from '../live-state.ts';
 
 /** The page polls the server for updates at this interval. */
-
 const POLL_INTERVAL_MS = 1000;
 /** The interval while the server does not respond. */
 const RETRY_INTERVAL_MS = 5000;
