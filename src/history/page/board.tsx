@@ -22,7 +22,7 @@ window.addEventListener('resize', () => {
 function computeMaxColumns(): number {
   const width = document.documentElement.clientWidth;
   if (width < 720) return Math.floor((width - 58) / 15);
-  return Math.max(12, Math.floor((Math.min(width, 1800) - 64) * 0.4 / 15)); // prettier-ignore
+  return Math.max(12, Math.floor(((Math.min(width, 1800) - 64) * 0.4) / 15));
 }
 
 /**
@@ -138,7 +138,11 @@ function BatchTile({ cell, row, isTabStop }: BatchTileProps) {
   const [firstRun] = runs;
   const batchStart = dashboard.value.batches[batch] ?? '';
   const { scenario, variant } = { ...currentFilter.value, scenario: row.scenario };
-  const runListHref = formatFilterHash({ scenario, variant: variant === '' ? (row.variant[0] ?? '') : variant, batchStart }); // prettier-ignore
+  const runListHref = formatFilterHash({
+    scenario,
+    variant: variant === '' ? (row.variant[0] ?? '') : variant,
+    batchStart,
+  });
   const counts = [...groupBy(runs, getRunState)].map(([state, { length }]) => [state, length] as const);
   const stateCounts = notRun.length > 0 ? [...counts, ['not-run', notRun.length] as const] : counts;
   const labels = stateCounts.map(([state, n]) => {

@@ -1,7 +1,9 @@
 import { signal, useSignal, type Signal } from '@preact/signals';
 import { formatCount } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
+import { sumBy } from '../../collections/lists.ts';
 import { formatMs } from '../../report/format-values.ts';
+import { numberColumn, ScrollingTable } from '../../report/html/page/scrolling-table.tsx';
 import { getRunState } from '../board.ts';
 import { encodePathAsUrl, type DashboardRun } from '../packed-history.ts';
 import { groupRuns, type RunGroup } from '../run-groups.ts';
@@ -15,13 +17,14 @@ import { formatScenarioName } from '../comparison.ts';
 const INITIAL_ROWS = 40;
 const rowLimit: Signal<number> = signal(INITIAL_ROWS);
 const INITIAL_SEEDS = 12;
+const COLUMNS = ['Result', 'Scenario and seeds', 'Summary', numberColumn('Started'), numberColumn('Lab time')];
 
 /** Lists the runs that match the filter, with links to their reports. */
 export function RunList() {
   const runs = visibleRuns.value;
   if (dashboardRuns.value.length === 0) return null;
   const groups = groupRuns(runs);
-  const hiddenRunCount = groups.slice(rowLimit.value).reduce((sum, group) => sum + group.length, 0);
+  const hiddenRunCount = sumBy(groups.slice(rowLimit.value), (group) => group.length);
   return (
     <section aria-labelledby="runs">
       <h2 id="runs">
@@ -29,28 +32,11 @@ export function RunList() {
       </h2>
       <RunTableLink />
       {runs.length > 0 && (
-        <div class="scroll" tabIndex={0} role="group" aria-label="List of runs">
-          <table class="runs">
-            <thead>
-              <tr>
-                <th scope="col">Result</th>
-                <th scope="col">Scenario and seeds</th>
-                <th scope="col">Summary</th>
-                <th scope="col" class="num">
-                  Started
-                </th>
-                <th scope="col" class="num">
-                  Lab time
-                </th>
-              </tr>
-            </thead>
-            <tbody>
-              {groups.slice(0, rowLimit.value).map((group) => (
-                <RunGroupRow key={group[0].index} group={group} />
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <ScrollingTable label="List of runs" class="runs" columns={COLUMNS}>
+          {groups.slice(0, rowLimit.value).map((group) => (
+            <RunGroupRow key={group[0].index} group={group} />
+          ))}
+        </ScrollingTable>
       )}
       {hiddenRunCount > 0 && (
         <button

@@ -152,7 +152,7 @@ export function describeDashboardCell({ state, runs, notRun }: DashboardCell): s
   const [first] = runs;
   if (state === 'not-run' || first === undefined) return toSentence(notRun[0] ?? '');
   const sameStateCount = runs.filter((run) => getRunState(run) === state).length;
-  const seedCount = state !== 'pass' && runs.length > 1 ? `(${sameStateCount} of ${runs.length} seeds) ` : ''; // prettier-ignore
+  const seedCount = state !== 'pass' && runs.length > 1 ? `(${sameStateCount} of ${runs.length} seeds) ` : '';
   return seedCount + describeDashboardRun(first);
 }
 

@@ -15,6 +15,7 @@ import { formatMs } from '../../format-values.ts';
 import type { ReportConvergenceEvent, ReportFlow, ReportPhase, ReportTables } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { isPrinting } from './printing.ts';
+import { ScrollingTable } from './scrolling-table.tsx';
 import { data } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
@@ -67,29 +68,17 @@ function EventTable(event: ReportConvergenceEvent) {
     ...flows.map(({ fullMs }) => fullMs ?? 0),
     ...tables.map(({ nodes }) => nodes[0]?.lastMs ?? 0),
   );
+  const title = formatConvergenceEvent(event);
+  const columns = [withNonBreakingUnits(title), 'Loss of connectivity', 'First route', 'Full convergence', 'Phases'];
   return (
-    <div class="scroll" tabIndex={0} role="group" aria-label={formatConvergenceEvent(event)}>
-      <table class="stacked">
-        <thead>
-          <tr>
-            <th scope="col">{withNonBreakingUnits(formatConvergenceEvent(event))}</th>
-            {['Loss of connectivity', 'First route', 'Full convergence', 'Phases'].map((title) => (
-              <th scope="col" key={title}>
-                {title}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {flows.map((flow) => (
-            <FlowRow key={flow.name} flow={flow} event={event} scaleMs={scaleMs} />
-          ))}
-          {tables.map((routeTables) => (
-            <ForwardingTableRows key={routeTables.name} tables={routeTables} event={event} scaleMs={scaleMs} />
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <ScrollingTable label={title} class="stacked" columns={columns}>
+      {flows.map((flow) => (
+        <FlowRow key={flow.name} flow={flow} event={event} scaleMs={scaleMs} />
+      ))}
+      {tables.map((routeTables) => (
+        <ForwardingTableRows key={routeTables.name} tables={routeTables} event={event} scaleMs={scaleMs} />
+      ))}
+    </ScrollingTable>
   );
 }
 

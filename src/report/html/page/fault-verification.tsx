@@ -5,8 +5,12 @@ import { formatSpanMs } from '../../format-values.ts';
 import type { ReportDose, ReportFault } from '../../report.ts';
 import { formatEffectName, formatVerificationResult } from '../../verification-labels.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
+import { numberColumn, ScrollingTable } from './scrolling-table.tsx';
 import { data, focusSpan } from './state.ts';
 import { VERIFICATION_LABELS } from './labels.ts';
+
+const NUMBER_COLUMNS = ['Configured', 'Measured', 'Packets'].map(numberColumn);
+const COLUMNS = ['Fault', 'When', 'Direction', 'Effect', ...NUMBER_COLUMNS, 'Result'];
 
 /** Shows the configured and the measured effect of each fault, by direction. */
 export function FaultVerificationSection() {
@@ -21,29 +25,9 @@ export function FaultVerificationSection() {
       summary={`${formatCount(report.faults.length, 'fault')}${result}`}
     >
       <p class="lead">chaos measures the effect of each fault and compares it with the configured value.</p>
-      <div class="scroll" tabIndex={0} role="group" aria-label="Configured and measured faults">
-        <table class="stacked">
-          <thead>
-            <tr>
-              <th scope="col">Fault</th>
-              <th scope="col">When</th>
-              <th scope="col">Direction</th>
-              <th scope="col">Effect</th>
-              <th scope="col" class="num">
-                Configured
-              </th>
-              <th scope="col" class="num">
-                Measured
-              </th>
-              <th scope="col" class="num">
-                Packets
-              </th>
-              <th scope="col">Result</th>
-            </tr>
-          </thead>
-          <tbody>{report.faults.flatMap((fault) => renderFaultRows(fault))}</tbody>
-        </table>
-      </div>
+      <ScrollingTable label="Configured and measured faults" class="stacked" columns={COLUMNS}>
+        {report.faults.flatMap(renderFaultRows)}
+      </ScrollingTable>
     </CollapsedSection>
   );
 }
@@ -73,13 +57,13 @@ function renderFaultRows(fault: ReportFault) {
           {fault.measured}
         </td>
       ) : (
-        <MeasurementCells dose={measurement} />
+        <MeasurementCells measurement={measurement} />
       )}
     </tr>
   ));
 }
 
-function MeasurementCells({ dose: measurement }: { readonly dose: ReportDose }) {
+function MeasurementCells({ measurement }: { readonly measurement: ReportDose }) {
   return (
     <>
       <td class="direction" data-label="Direction">

@@ -2,8 +2,13 @@ import { formatThousands } from '../../format-ledger.ts';
 import { formatMs } from '../../format-values.ts';
 import type { ReportLedger, ReportLedgerClient } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
+import { numberColumn, ScrollingTable } from './scrolling-table.tsx';
 import { data } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
+
+const NUMBER_COLUMNS = ['Acknowledged', 'Acknowledged but lost', 'Rejected', 'Unknown', 'Longest outage'].map(
+  numberColumn,
+);
 
 /** Shows the write results of each database client, and the records that each member is missing. */
 export function LedgerSections() {
@@ -20,25 +25,11 @@ function LedgerSection({ name, clients, members, registers, records }: ReportLed
   const summary = `${formatThousands(records.acked)} acknowledged, ${formatThousands(records.lost)} lost`;
   return (
     <CollapsedSection id={`ledger-${name}`} title={`Writes: ${name}`} summary={summary}>
-      <div class="scroll" tabIndex={0} role="group" aria-label={`Writes of each ${name} client`}>
-        <table class="stacked">
-          <thead>
-            <tr>
-              <th scope="col">Client</th>
-              {['Acknowledged', 'Acknowledged but lost', 'Rejected', 'Unknown', 'Longest outage'].map((title) => (
-                <th scope="col" class="num" key={title}>
-                  {title}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {clients.map((client) => (
-              <LedgerClientRow key={client.name} {...client} />
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <ScrollingTable label={`Writes of each ${name} client`} class="stacked" columns={['Client', ...NUMBER_COLUMNS]}>
+        {clients.map((client) => (
+          <LedgerClientRow key={client.name} {...client} />
+        ))}
+      </ScrollingTable>
       <ul class="notes">
         {members.map(({ name: member, missing, problem }) => (
           <li key={member}>

@@ -74,7 +74,7 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
 
 function MatrixCell({ pair, ms }: { readonly pair: PagePair | undefined; readonly ms: number }) {
   if (pair === undefined) return <td />;
-  const { look: className, mark: symbol, say: label } = getCellAppearance(episodeAt(pair, ms)?.value ?? null);
+  const { className, symbol, label } = getCellAppearance(episodeAt(pair, ms)?.value ?? null);
   const outage = pair.cutMs > 0 ? withNonBreakingUnits(formatMs(pair.cutMs)) : '';
   return (
     <td class={className} title={`${pair.from} to ${pair.to}: ${label}${outage && `; total outage ${outage}`}`}>
@@ -86,9 +86,9 @@ function MatrixCell({ pair, ms }: { readonly pair: PagePair | undefined; readonl
   );
 }
 
-function getCellAppearance(value: LaneValue): Readonly<Record<'look' | 'mark' | 'say', string>> {
-  if (value === true) return { look: 'reached', mark: '✓', say: 'reachable' };
-  if (value === false) return { look: 'unreached', mark: '✕', say: 'unreachable' };
-  if (value === MIXED_VALUE) return { look: 'undecided', mark: '~', say: 'changing rapidly' };
-  return { look: 'undecided', mark: '?', say: 'unknown' };
+function getCellAppearance(value: LaneValue): Readonly<Record<'className' | 'symbol' | 'label', string>> {
+  if (value === true) return { className: 'reached', symbol: '✓', label: 'reachable' };
+  if (value === false) return { className: 'unreached', symbol: '✕', label: 'unreachable' };
+  if (value === MIXED_VALUE) return { className: 'undecided', symbol: '~', label: 'changing rapidly' };
+  return { className: 'undecided', symbol: '?', label: 'unknown' };
 }

@@ -1,13 +1,15 @@
 import { formatCount } from '../../../check/format.ts';
+import { unique } from '../../../collections/lists.ts';
 import { formatMeasure, formatResolution } from '../../format-values.ts';
-import { buildMeasureGrid, type MeasureRow } from '../../measure-grid.ts';
+import { buildMeasureGrid, type MeasureGrid, type MeasureRow } from '../../measure-grid.ts';
 import type { ReportMeasure } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
+import { numberColumn, ScrollingTable } from './scrolling-table.tsx';
 import { data } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
 function distinctNotes(measures: readonly ReportMeasure[]): readonly string[] {
-  return [...new Set(measures.flatMap((measure) => measure.notes))];
+  return unique(measures.flatMap((measure) => measure.notes));
 }
 
 /** Shows each measure with its resolution and sample count. */
@@ -32,65 +34,39 @@ export function MeasuresSection() {
   );
 }
 
-function MeasuresByStep({ grid }: { readonly grid: ReturnType<typeof buildMeasureGrid> }) {
+function MeasuresByStep({ grid }: { readonly grid: MeasureGrid }) {
+  const columns = ['Measure by step', ...grid.steps.map(numberColumn)];
   return (
-    <div class="scroll" tabIndex={0} role="group" aria-label="Measures by step">
-      <table class="stacked">
-        <thead>
-          <tr>
-            <th scope="col">Measure by step</th>
-            {grid.steps.map((step) => (
-              <th scope="col" class="num" key={step}>
-                {step}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {grid.rows.map((row) => (
-            <tr key={row.name}>
-              <MeasureName of={row} />
-              {row.cells.map((measure, i) => (
-                <td class="num" key={grid.steps[i]} data-label={grid.steps[i]}>
-                  {measure !== undefined && <MeasureCell measure={measure} />}
-                </td>
-              ))}
-            </tr>
+    <ScrollingTable label="Measures by step" class="stacked" columns={columns}>
+      {grid.rows.map((row) => (
+        <tr key={row.name}>
+          <MeasureName of={row} />
+          {row.cells.map((measure, i) => (
+            <td class="num" key={grid.steps[i]} data-label={grid.steps[i]}>
+              {measure !== undefined && <MeasureCell measure={measure} />}
+            </td>
           ))}
-        </tbody>
-      </table>
-    </div>
+        </tr>
+      ))}
+    </ScrollingTable>
   );
 }
 
 function OtherMeasures({ measures }: { readonly measures: readonly ReportMeasure[] }) {
   return (
-    <div class="scroll" tabIndex={0} role="group" aria-label="Measured values">
-      <table class="stacked">
-        <thead>
-          <tr>
-            <th scope="col">Measure</th>
-            <th scope="col">Window</th>
-            <th scope="col" class="num">
-              Value
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {measures.map((measure) => (
-            <tr key={measure.name}>
-              <MeasureName of={measure} />
-              <td class="dim" data-label="Window">
-                {measure.window}
-              </td>
-              <td class="num" data-label="Value">
-                <MeasureCell measure={measure} />
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <ScrollingTable label="Measured values" class="stacked" columns={['Measure', 'Window', numberColumn('Value')]}>
+      {measures.map((measure) => (
+        <tr key={measure.name}>
+          <MeasureName of={measure} />
+          <td class="dim" data-label="Window">
+            {measure.window}
+          </td>
+          <td class="num" data-label="Value">
+            <MeasureCell measure={measure} />
+          </td>
+        </tr>
+      ))}
+    </ScrollingTable>
   );
 }
 
