@@ -19,7 +19,7 @@ export interface LabCommandOutput {
 /** Starts background labs on the host kernel with the built CLI. */
 export class CliLabs {
   readonly #runtimeDirectory = mkdtempSync(join(tmpdir(), 'chaos-labs-'));
-  readonly #up = new Set<string>();
+  readonly #runningLabs = new Set<string>();
 
   /**
    * Returns the reason why the host cannot run labs, or undefined if it can. If CHAOS_TESTS_SKIP_NOTHING is set, as in
@@ -43,7 +43,7 @@ export class CliLabs {
   up(file: string, name: string): LabCommandOutput {
     const result = this.chaos('lab', 'up', '-d', '--name', name, join(root, file));
     assert.equal(result.code, 0, result.err);
-    this.#up.add(name);
+    this.#runningLabs.add(name);
     return result;
   }
 
@@ -63,11 +63,11 @@ export class CliLabs {
 
   down(lab: string): void {
     this.chaos('lab', 'down', lab);
-    this.#up.delete(lab);
+    this.#runningLabs.delete(lab);
   }
 
   cleanUp(): void {
-    for (const lab of this.#up) this.down(lab);
+    for (const lab of this.#runningLabs) this.down(lab);
     rmSync(this.#runtimeDirectory, { recursive: true, force: true });
   }
 }

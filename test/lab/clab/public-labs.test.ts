@@ -30,8 +30,8 @@ describe('public labs on the host kernel', function () {
 
   it('exchange: every member learns all other routes across a named bridge', async () => {
     labs.up(`${LABS}/exchange/exchange.clab.yml`, 'exchange');
-    for (const other of ['10.0.0.2', '10.0.0.3']) {
-      await labs.execUntilSuccess('exchange', 'peer1', 'ping', '-c1', '-W1', '-I', '10.0.0.1', other);
+    for (const loopback of ['10.0.0.2', '10.0.0.3']) {
+      await labs.execUntilSuccess('exchange', 'peer1', 'ping', '-c1', '-W1', '-I', '10.0.0.1', loopback);
     }
     const { out } = labs.exec('exchange', 'peer1', 'ip', '-json', 'route', 'show', 'proto', 'bgp');
     assert.deepEqual(
@@ -50,8 +50,8 @@ describe('public labs on the host kernel', function () {
     await labs.execUntilSuccess('stretched', 'host-a', 'ping', '-c1', '-W1', '192.168.100.20');
     const { out } = labs.exec('stretched', 'host-a', 'ip', 'neighbor', 'show', '192.168.100.20');
     // The neighbor entry has the other host's MAC, so there is no router between them.
-    const other = labs.exec('stretched', 'host-b', 'cat', '/sys/class/net/eth1/address').out.trim();
-    assert.match(out, new RegExp(other));
+    const peerMac = labs.exec('stretched', 'host-b', 'cat', '/sys/class/net/eth1/address').out.trim();
+    assert.match(out, new RegExp(peerMac));
     labs.down('stretched');
   });
 
@@ -73,6 +73,7 @@ describe('public labs on the host kernel', function () {
     const url = 'http://10.20.0.10:8080/greeting';
     const fetched = await labs.execUntilSuccess('edge', '1', 'curl', '-s', '-m', '3', url);
     assert.equal(fetched.out, "IT'S UP\n");
+    // curl exits with 7 when it cannot connect.
     assert.equal(labs.exec('edge', '2', 'curl', '-s', '-m', '3', url).code, 7);
     assert.equal(labs.exec('edge', 'fw', 'cat', '/srv/state').out, 'tables=1\n');
     for (const file of writtenFiles) assert.equal(existsSync(file), false, `${file} exists on the host`);
@@ -87,12 +88,12 @@ describe('public labs in the embedded kernel', function () {
   it("slow-gateway: a fault adds to the delay of the lab's qdisc", async () => {
     const run = await chaosRun(`${LABS}/slow-gateway/slow-gateway.chaos.yml`, ...options);
     assert.equal(run.code, 0, run.output);
-    const own = getMeasure(onlyReport(run), 'own');
-    const both = getMeasure(onlyReport(run), 'both');
+    const baselineRttMs = getMeasure(onlyReport(run), 'baseline-rtt');
+    const faultRttMs = getMeasure(onlyReport(run), 'fault-rtt');
     // netem at gw1:eth1 adds 150 ms, and the fault 40 ms each way. With the warp clock, forwarding costs only timer
     // ticks.
-    assert.ok(own >= 150 && own < 151, `${own} ms`);
-    assert.ok(both >= 230 && both < 231, `${both} ms`);
+    assert.ok(baselineRttMs >= 150 && baselineRttMs < 151, `${baselineRttMs} ms`);
+    assert.ok(faultRttMs >= 230 && faultRttMs < 231, `${faultRttMs} ms`);
   });
 
   it('shell-router: shell commands configure and restart the routers', async () => {

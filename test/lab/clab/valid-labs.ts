@@ -4,12 +4,11 @@ import { anyString } from '../../unit/lab/clab/lab-arbitraries.ts';
 
 type LabMap = Record<string, DocumentValue>;
 
-const texts = fc.array(anyString, { maxLength: 3 });
-const textMap = fc.dictionary(
-  fc.stringMatching(/^[A-Za-z][\w.-]{0,6}$/),
-  anyString,
-  { maxKeys: 3, noNullPrototype: true },
-); // prettier-ignore
+const stringList = fc.array(anyString, { maxLength: 3 });
+const stringMap = fc.dictionary(fc.stringMatching(/^[A-Za-z][\w.-]{0,6}$/), anyString, {
+  maxKeys: 3,
+  noNullPrototype: true,
+});
 /** Commands that containerlab's shlex can split. */
 const command = fc.constantFrom(
   'ip addr add 10.0.0.1/24 dev eth1',
@@ -31,16 +30,16 @@ const node: fc.Arbitrary<LabMap> = fc.record(
     entrypoint: command,
     cmd: command,
     exec: fc.array(command, { maxLength: 3 }),
-    env: textMap,
-    labels: textMap,
+    env: stringMap,
+    labels: stringMap,
     sysctls: fc.constant({ 'net.ipv4.ip_forward': '1' }),
     tmpfs: fc.constant({ '/tmp': 'size=1m' }),
     ports: fc.constantFrom(['8080:80'], ['127.0.0.1:5:5/udp']),
     volumes: fc.constantFrom(['/data'], ['named:/data:ro']),
-    devices: texts,
-    'cap-add': texts,
-    'security-opts': texts,
-    aliases: texts,
+    devices: stringList,
+    'cap-add': stringList,
+    'security-opts': stringList,
+    aliases: stringList,
     'startup-delay': fc.nat(9),
     'auto-remove': fc.boolean(),
     privileged: fc.boolean(),
@@ -49,7 +48,7 @@ const node: fc.Arbitrary<LabMap> = fc.record(
     'link-apply-mode': fc.constantFrom('live', 'restart', 'recreate'),
     cpu: fc.constantFrom(0.5, 2),
     memory: fc.constantFrom('1Gb', '010'),
-    dns: fc.record({ servers: fc.constant(['9.9.9.9']), search: texts }, { noNullPrototype: true }),
+    dns: fc.record({ servers: fc.constant(['9.9.9.9']), search: stringList }, { noNullPrototype: true }),
     certificate: fc.record(
       { issue: fc.boolean(), 'validity-duration': fc.constantFrom('10h', '5m') },
       { noNullPrototype: true },
@@ -58,7 +57,7 @@ const node: fc.Arbitrary<LabMap> = fc.record(
       { test: fc.constant(['CMD-SHELL', 'true']), interval: fc.nat(9), retries: fc.nat(9) },
       { noNullPrototype: true },
     ),
-    config: fc.record({ vars: textMap }, { noNullPrototype: true }),
+    config: fc.record({ vars: stringMap }, { noNullPrototype: true }),
     stages: fc.record(
       {
         configure: fc.record(

@@ -65,7 +65,7 @@ export function createAllFaultsScenario(netem: boolean): object {
     name: 'all-faults',
     lab: { file: fileURLToPath(new URL('../fault/switched/switched.clab.yml', import.meta.url)) },
     observe: { wires: { link: {} } },
-    probes: { there: { icmp: { from: 'h1', to: 'h2', rate: '10/s' } } },
+    probes: { ping: { icmp: { from: 'h1', to: 'h2', rate: '10/s' } } },
     ready: { within: '60s', that: ['wires.up'] },
     settled: ['wires.up'],
     timeline: createSteps(netem).map(({ at, for: length, ...fault }) => ({

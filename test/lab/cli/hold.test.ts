@@ -12,8 +12,9 @@ import type { Report } from '../../../src/report/report.ts';
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
 
+/** Returns a scenario with the given ready condition and recovery condition. */
 const scenario = (ready: string, expected: string): string => `
-name: held
+name: paused
 lab: ${JSON.stringify(join(root, 'labs/two-nodes/two-nodes.clab.yml'))}
 probes:
   ping: { icmp: { from: left, to: right } }
@@ -26,14 +27,14 @@ expect:
   - { name: recovers, back: ${expected}, of: hole.end, within: 3s, hold: 1s }
 `;
 
-interface HeldRunHandle {
+interface PausedRun {
   readonly terminal: ChildProcess;
   readonly type: (keys: string) => void;
   readonly screen: () => string;
   readonly code: Promise<unknown>;
 }
 
-describe('a held run', function () {
+describe('a run that is paused or keeps its lab', function () {
   this.timeout(300_000);
   let work = '';
   let started: ChildProcess[] = [];
@@ -67,7 +68,7 @@ describe('a held run', function () {
   const readReport = (out: string): Report => JSON.parse(read(`${out}/report.json`)) as Report;
 
   /** Starts a run in a pseudo-terminal and waits for its prompt. */
-  async function hold(argv: string): Promise<HeldRunHandle> {
+  async function startPausedRun(argv: string): Promise<PausedRun> {
     const command = `exec "$NODE" "$CHAOS_MAIN" run --clock warp ${argv}`;
     const terminal = spawn('script', ['-qefc', command, '/dev/null'], options());
     started.push(terminal);
@@ -87,12 +88,12 @@ describe('a held run', function () {
   }
 
   it('passes after a pause before the first step, and has a unique lab name until it is killed', async () => {
-    const first = await hold('good.yml --pause-at hole --out early');
-    const second = await hold('good.yml --pause-at hole --out killed');
-    const [one, two] = labs();
-    assert.deepEqual([one?.name, two?.name], ['two-nodes', 'two-nodes-2']);
-    assert(two !== undefined);
-    process.kill(two.pid, 'SIGKILL');
+    const first = await startPausedRun('good.yml --pause-at hole --out early');
+    const second = await startPausedRun('good.yml --pause-at hole --out killed');
+    const [firstLab, secondLab] = labs();
+    assert.deepEqual([firstLab?.name, secondLab?.name], ['two-nodes', 'two-nodes-2']);
+    assert(secondLab !== undefined);
+    process.kill(secondLab.pid, 'SIGKILL');
     await second.code;
     // A rejected command does not affect the run.
     assert.equal(chaos('lab', 'exec', 'no-such-node', '--', 'true').status, 64);
@@ -105,7 +106,7 @@ describe('a held run', function () {
   });
 
   it('stops gracefully when a closed terminal sends SIGHUP twice', async () => {
-    const run = await hold('good.yml --pause-at hole --out hung-up');
+    const run = await startPausedRun('good.yml --pause-at hole --out hung-up');
     const [{ pid }] = labs();
     process.kill(pid, 'SIGHUP');
     while (!read('hung-up/host.ndjson').includes('"interrupt"')) await sleep(1);
@@ -115,7 +116,7 @@ describe('a held run', function () {
   });
 
   it('keeps the fault active, delays later steps, and does not pass after a command', async () => {
-    const run = await hold('good.yml --pause-at hole+1s --out touched');
+    const run = await startPausedRun('good.yml --pause-at hole+1s --out touched');
     assert.match(chaos('lab', 'exec', 'left', '--', 'ping', '-c1', '-W2', '10.0.0.2').stdout, / 0 received/);
     run.type('\n');
     assert.equal(await run.code, 2, run.screen());
@@ -124,9 +125,9 @@ describe('a held run', function () {
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line) as RunEvent);
-    const scheduled = (step: string, edge: string): number =>
-      events.flatMap((each) =>
-        each.type === 'edge' && each.step === step && each.edge === edge ? [each.scheduled] : [],
+    const scheduled = (step: string, boundary: string): number =>
+      events.flatMap((event) =>
+        event.type === 'edge' && event.step === step && event.edge === boundary ? [event.scheduled] : [],
       )[0] ?? NaN;
     assert(scheduled('hole', 'end') > 5e9);
     assert.equal(scheduled('note', 'start') - scheduled('hole', 'end'), 1e9);
@@ -134,7 +135,7 @@ describe('a held run', function () {
 
   it('keeps a failed lab until Ctrl-C, with the checksum and exit code of the failure', async () => {
     assert.equal(chaos('run', 'bad.yml', '--clock', 'warp', '--out', 'plain').status, 1);
-    const run = await hold('bad.yml --keep-on-failure --out kept');
+    const run = await startPausedRun('bad.yml --keep-on-failure --out kept');
     assert.match(chaos('lab', 'exec', 'left', '--', 'ip', '-br', 'address').stdout, /10\.0\.0\.1/);
     run.type('\x03');
     assert.equal(await run.code, 1, run.screen());
@@ -144,7 +145,7 @@ describe('a held run', function () {
   });
 
   it('keeps a lab that never became ready until chaos lab down, but not a lab that passed', async () => {
-    const run = await hold('unready.yml --keep-on-failure --out unready');
+    const run = await startPausedRun('unready.yml --keep-on-failure --out unready');
     assert.equal(chaos('lab', 'down').status, 0);
     assert.equal(await run.code, 2, run.screen());
     assert.match(readReport('unready').verdict.judgement, /^the lab never became ready/);

@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 describe('a lab that root starts on the host kernel', function () {
   this.timeout(600_000);
-  let runtime = '';
+  let runtimeDirectory = '';
 
   function chaos(...argv: readonly string[]): {
     readonly code: number | null;
@@ -19,7 +19,7 @@ describe('a lab that root starts on the host kernel', function () {
     const { status, stdout, stderr } = spawnSync(process.execPath, ['dist/cli/main.js', ...argv], {
       cwd: root,
       encoding: 'utf8',
-      env: { ...process.env, XDG_RUNTIME_DIR: runtime },
+      env: { ...process.env, XDG_RUNTIME_DIR: runtimeDirectory },
     });
     return { code: status, output: stdout + stderr };
   }
@@ -29,14 +29,14 @@ describe('a lab that root starts on the host kernel', function () {
       assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'needs root');
       this.skip();
     }
-    runtime = mkdtempSync(join(tmpdir(), 'host-root-'));
+    runtimeDirectory = mkdtempSync(join(tmpdir(), 'host-root-'));
     const up = chaos('lab', 'up', '-d', 'labs/two-nodes/two-nodes.clab.yml');
     assert.equal(up.code, 0, up.output);
   });
   after(() => {
-    if (runtime === '') return;
+    if (runtimeDirectory === '') return;
     chaos('lab', 'down', 'two-nodes');
-    rmSync(runtime, { recursive: true, force: true });
+    rmSync(runtimeDirectory, { recursive: true, force: true });
   });
 
   it('cannot change machine-wide kernel settings', () => {
@@ -60,6 +60,7 @@ describe('a lab that root starts on the host kernel', function () {
   it('lacks the capabilities to load modules, set the clock or reboot', () => {
     const { output } = chaos('lab', 'exec', 'left', '--', 'grep', 'CapBnd', '/proc/self/status');
     const bounding = BigInt(`0x${/CapBnd:\s+([0-9a-f]+)/.exec(output)?.[1] ?? ''}`);
+    // The bit numbers of CAP_SYS_ADMIN, then of CAP_SYS_MODULE, CAP_SYS_RAWIO, CAP_SYS_BOOT and CAP_SYS_TIME.
     const [sysAdmin, ...dropped] = [21n, 16n, 17n, 22n, 25n];
     assert.ok((bounding >> sysAdmin) & 1n, 'a node must be able to mount');
     for (const capability of dropped) assert.equal((bounding >> capability) & 1n, 0n);

@@ -22,7 +22,7 @@ const main = join(root, 'dist/cli/main.js');
 const busyDatabases = join(root, 'test/lab/cli/busy-databases.yml');
 
 /** The number of kills on the host kernel. The embedded kernel gets a third of it for each clock. */
-const INSTANTS = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 9);
+const KILL_COUNT = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 9);
 const SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 
 interface StartedRun {
@@ -34,31 +34,32 @@ interface StartedRun {
 }
 
 /**
- * `wholeRunMs` is the approximate duration of a whole run on an idle machine. `writes` is the number of kills during
- * database writes. In the embedded kernel, the databases need a minute to start on the real clock.
+ * `kills` is the number of kills at random times, and `writeKills` the number of kills during database writes. The
+ * latter are omitted for the embedded kernel in real time, where the databases need a minute to start. `wholeRunMs` is
+ * the approximate duration of a whole run on an idle machine.
  */
 const kernels = [
   {
     kernel: 'host',
     clock: 'real',
-    instants: INSTANTS,
-    writes: Math.ceil(INSTANTS / 6),
+    kills: KILL_COUNT,
+    writeKills: Math.ceil(KILL_COUNT / 6),
     wholeRunMs: 13_500,
     isSupported: () => findMissingHostFeatures({ netem: false }, detectHostFeatures()).length === 0,
   },
   {
     kernel: 'embedded',
     clock: 'real',
-    instants: Math.ceil(INSTANTS / 3),
-    writes: 0,
+    kills: Math.ceil(KILL_COUNT / 3),
+    writeKills: 0,
     wholeRunMs: 19_000,
     isSupported: async () => (await findKernel())?.warp === true,
   },
   {
     kernel: 'embedded',
     clock: 'warp',
-    instants: Math.ceil(INSTANTS / 3),
-    writes: Math.ceil(INSTANTS / 18),
+    kills: Math.ceil(KILL_COUNT / 3),
+    writeKills: Math.ceil(KILL_COUNT / 18),
     wholeRunMs: 12_500,
     isSupported: async () => (await findKernel())?.warp === true,
   },
@@ -68,7 +69,7 @@ it('the interrupt scenario includes every fault kind', () => {
   assert.deepEqual([...allFaultNames].sort(), Object.keys(faultKinds).sort());
 });
 
-for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kernels) {
+for (const { kernel, clock, kills, writeKills, wholeRunMs, isSupported } of kernels) {
   describe(`an interrupted run on the ${kernel} kernel, ${clock} clock`, function () {
     this.timeout(600_000);
     let machine: IsolatedMachine;
@@ -90,7 +91,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
     });
 
     afterEach(async () => {
-      await end();
+      await cleanUpRun();
     });
 
     after(async () => {
@@ -110,7 +111,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
       return started;
     }
 
-    async function end(): Promise<void> {
+    async function cleanUpRun(): Promise<void> {
       if (started === undefined) return;
       started.group.kill();
       await started.group.remove();
@@ -125,11 +126,11 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
       }
     }
 
-    async function assertNoLeftovers(run: StartedRun, when: string): Promise<void> {
-      assert.deepEqual(await run.group.waitUntilEmpty(), [], when);
-      assert.deepEqual(machine.fingerprint(), initialState, when);
+    async function assertNoLeftovers(run: StartedRun, context: string): Promise<void> {
+      assert.deepEqual(await run.group.waitUntilEmpty(), [], context);
+      assert.deepEqual(machine.fingerprint(), initialState, context);
       const chaosCgroups = readdirSync(cgroupRoot ?? '').filter((name) => /^chaos-(?!cli-)/.test(name));
-      assert.deepEqual(chaosCgroups, [], `leftover cgroups: ${when}`);
+      assert.deepEqual(chaosCgroups, [], `leftover cgroups: ${context}`);
     }
 
     for (const [signal, code] of [
@@ -161,45 +162,45 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
       await assertNoLeftovers(run, 'a second SIGINT');
     });
 
-    it(`leaves only its directory when ended at ${instants} random times with all fault kinds`, async function () {
-      this.timeout(instants * 60_000);
+    it(`leaves only its directory when ended at ${kills} random times with all fault kinds`, async function () {
+      this.timeout(kills * 60_000);
       const generator = xoroshiro128plus(SEED);
       const random = (): number => uniformFloat64(generator);
-      for (let n = 0; n < instants; n++) {
+      for (let n = 0; n < kills; n++) {
         // Choose one random time in each section of the run.
-        const when = Math.round(((n + random()) / instants) * wholeRunMs);
+        const delayMs = Math.round(((n + random()) / kills) * wholeRunMs);
         const run = start('all-faults.yml');
-        await sleep(when);
-        const how = await interruptOrKill(run, n, random);
-        await assertNoLeftovers(run, `${how} after ${when} ms: ${run.stderr()}`);
+        await sleep(delayMs);
+        const action = await interruptOrKill(run, n, random);
+        await assertNoLeftovers(run, `${action} after ${delayMs} ms: ${run.stderr()}`);
         if (existsSync(join(run.out, 'host.ndjson'))) {
           const [code, text] = await check(run.out);
           assert([0, 1, 2].includes(code ?? -1), text);
         }
-        await end();
+        await cleanUpRun();
       }
     });
 
-    if (writes > 0)
-      it(`leaves only its directory when killed at ${writes} random times during database writes`, async function () {
-        this.timeout(600_000 + writes * 60_000);
+    if (writeKills > 0)
+      it(`leaves only its directory when killed at ${writeKills} random times during database writes`, async function () {
+        this.timeout(600_000 + writeKills * 60_000);
         await ensureBuiltInImages(['linux', 'postgres', 'redis', 'etcd'], {
           environment: process.env,
           progress: (line) => console.error(line),
         });
         const generator = xoroshiro128plus(SEED);
         const random = (): number => uniformFloat64(generator);
-        for (let n = 0; n < writes; n++) {
+        for (let n = 0; n < writeKills; n++) {
           const run = start(busyDatabases);
           await waitForSlowWrites(run);
-          const when = Math.round(random() * 500);
-          await sleep(when);
+          const delayMs = Math.round(random() * 500);
+          await sleep(delayMs);
           // Alternate between killing the command and one of its descendants.
-          const how = await interruptOrKill(run, 1 + (n % 2), random);
-          await assertNoLeftovers(run, `${how}, ${when} ms after the first slow writes: ${run.stderr()}`);
+          const action = await interruptOrKill(run, 1 + (n % 2), random);
+          await assertNoLeftovers(run, `${action}, ${delayMs} ms after the first slow writes: ${run.stderr()}`);
           const [code, text] = await check(run.out);
           assert.equal(code, 2, text);
-          await end();
+          await cleanUpRun();
         }
       });
 
@@ -214,12 +215,12 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
         }
         run.child.kill('SIGKILL');
         for (;;) {
-          const left = run.group.listPids().map((pid) => run.group.describeProcess(pid));
+          const remaining = run.group.listPids().map((pid) => run.group.describeProcess(pid));
           assert.deepEqual(
-            left.filter((command) => /^\d+ (unshare|\S*\/linux) /.test(command)),
+            remaining.filter((command) => /^\d+ (unshare|\S*\/linux) /.test(command)),
             [],
           );
-          if (left.length === 0) break;
+          if (remaining.length === 0) break;
           await sleep(1);
         }
       } finally {
@@ -232,20 +233,20 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
 /** Waits until each database has acknowledged a record that was delayed by its disk. */
 async function waitForSlowWrites(run: StartedRun): Promise<void> {
   const log = join(run.out, 'events.ndjson');
-  const slow = new Set<string>();
-  while (slow.size < 3) {
+  const slowLedgers = new Set<string>();
+  while (slowLedgers.size < 3) {
     assert.equal(run.child.exitCode, null, run.stderr());
     await sleep(20);
     const text = existsSync(log) ? readFileSync(log, 'utf8') : '';
     for (const line of text.slice(0, text.lastIndexOf('\n') + 1).split('\n')) {
       if (!line.includes('"told":"acked"')) continue;
       const { t, since, ledger } = JSON.parse(line) as LedgerRequestEvent;
-      if (t - since >= 200e6) slow.add(ledger);
+      if (t - since >= 200e6) slowLedgers.add(ledger);
     }
   }
 }
 
-/** Rotates between Ctrl-C, SIGKILL for the command, and SIGKILL for a random descendant. */
+/** Rotates between Ctrl-C, SIGKILL for the command, and SIGKILL for a random descendant. Returns a description. */
 async function interruptOrKill(run: StartedRun, n: number, random: () => number): Promise<string> {
   if (n % 3 === 0) {
     run.child.kill('SIGINT');
@@ -254,12 +255,12 @@ async function interruptOrKill(run: StartedRun, n: number, random: () => number)
   }
   const victim = n % 3 === 1 ? run.child.pid : pickRandom(run.group.listPids(), random());
   if (victim === undefined) return 'nothing';
-  const how = `SIGKILL of ${run.group.describeProcess(victim)}`;
+  const action = `SIGKILL of ${run.group.describeProcess(victim)}`;
   killNow(victim);
   // The run may survive the loss of a daemon, so kill the command too after a random delay.
   await sleep(random() * 200);
   run.child.kill('SIGKILL');
-  return how;
+  return action;
 }
 
 function pickRandom<T>(items: readonly T[], fraction: number): T | undefined {
@@ -279,6 +280,7 @@ async function exitCode({ child }: StartedRun): Promise<number | null> {
   return child.exitCode;
 }
 
+/** Runs `chaos check`, and returns its exit code and output. */
 async function check(directory: string): Promise<[number | null, string]> {
   const child = spawn(process.execPath, [main, 'check', directory], { stdio: 'pipe' });
   let text = '';

@@ -30,7 +30,7 @@ const sh = (node: string, script: string, stdoutPattern: string): KeyCheck => ({
 
 /** For each key that both drivers support, a command that shows its effect in a node. */
 const CHECKS: Readonly<Record<string, KeyCheck>> = {
-  binds: sh('after', 'cat /etc/keys.env', '^GREETING='),
+  binds: sh('delayed', 'cat /etc/keys.env', '^GREETING='),
   exec: sh('shell', 'cat /tmp/up', '^up\n$'),
   env: sh('client', 'echo $FROM', '^client\n$'),
   'env-files': sh('client', 'echo $GREETING', '^hello lab\n$'),
@@ -41,8 +41,12 @@ const CHECKS: Readonly<Record<string, KeyCheck>> = {
   cmd: sh('job', 'cat /tmp/done', '^done\n$'),
   user: sh('guest', 'cat /tmp/owner; ps -o user= -C sleep | sort -u', '^nobody\nnobody\n'),
   healthcheck: sh('client', 'cat /tmp/code', '^200$'),
-  'startup-delay': sh('after', `test $(($(cat /tmp/at) - ${startTimeExpression('1')})) -ge 5 && echo late`, '^late\n$'),
-  stages: sh('after', 'test $(cat /tmp/staged) -le $(cat /tmp/at) && echo first', '^first\n$'),
+  'startup-delay': sh(
+    'delayed',
+    `test $(($(cat /tmp/exec-time) - ${startTimeExpression('1')})) -ge 5 && echo late`,
+    '^late\n$',
+  ),
+  stages: sh('delayed', 'test $(cat /tmp/stage-time) -le $(cat /tmp/exec-time) && echo first', '^first\n$'),
   dns: sh('web', 'cat /etc/resolv.conf', '^nameserver 192.0.2.53\nsearch lab.example\noptions ndots:2\n$'),
   tmpfs: sh('web', 'df --output=fstype,size -k /data | tail -1', '^tmpfs +1024\n$'),
   'shm-size': sh('web', 'df --output=size -k /dev/shm | tail -1', '^ *32768\n$'),
@@ -52,11 +56,11 @@ const CHECKS: Readonly<Record<string, KeyCheck>> = {
 const CONTAINER_CHECKS: Readonly<Record<string, KeyCheck>> = {
   memory: sh('web', 'cat /sys/fs/cgroup/memory.max', '^64000000\n$'),
   cpu: sh('web', 'cat /sys/fs/cgroup/cpu.max', '^50000 100000\n$'),
-  'cap-add': sh('small', 'grep CapEff /proc/1/status', '\t00000000a80435fb\n$|\t00000000a80455fb\n$'),
-  privileged: sh('small', 'mount -t tmpfs none /mnt 2>&1 || echo refused', 'refused\n$'),
-  devices: sh('small', 'test -c /dev/kmsg && echo there', '^there\n$'),
-  'cgroupns-mode': sh('small', 'cat /proc/1/cgroup', '^0::/docker/'),
-  'security-opts': sh('small', 'grep NoNewPrivs /proc/1/status', '\t1\n$'),
+  'cap-add': sh('limited', 'grep CapEff /proc/1/status', '\t00000000a80435fb\n$|\t00000000a80455fb\n$'),
+  privileged: sh('limited', 'mount -t tmpfs none /mnt 2>&1 || echo refused', 'refused\n$'),
+  devices: sh('limited', 'test -c /dev/kmsg && echo present', '^present\n$'),
+  'cgroupns-mode': sh('limited', 'cat /proc/1/cgroup', '^0::/docker/'),
+  'security-opts': sh('limited', 'grep NoNewPrivs /proc/1/status', '\t1\n$'),
 };
 
 /** These keys are tested elsewhere, or have no effect that a command could see. */
@@ -116,11 +120,11 @@ describe('node keys', function () {
       }
 
       it('reports exactly the ignored keys', () => {
-        const known = getSettingsIgnoredBy(lab, driver).map(({ node, key }) => ({ node, key }));
-        const about = [...known, ...notices].map(({ node, key }) => `${node ?? ''} ${key ?? ''}`);
-        const always = ['elsewhere cmd', 'web cpu-set'];
-        const ignored = ['web memory', 'web cpu', 'small privileged'];
-        assert.deepEqual(about.sort(), [...always, ...(driver === 'netns' ? ignored : [])].sort());
+        const ignoredSettings = getSettingsIgnoredBy(lab, driver).map(({ node, key }) => ({ node, key }));
+        const reported = [...ignoredSettings, ...notices].map(({ node, key }) => `${node ?? ''} ${key ?? ''}`);
+        const alwaysIgnored = ['bad-cmd cmd', 'web cpu-set'];
+        const ignoredByNetns = ['web memory', 'web cpu', 'limited privileged'];
+        assert.deepEqual(reported.sort(), [...alwaysIgnored, ...(driver === 'netns' ? ignoredByNetns : [])].sort());
       });
     });
   }

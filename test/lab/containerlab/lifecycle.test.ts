@@ -19,7 +19,7 @@ interface NodeSnapshot {
   readonly neighborLinks: readonly InterfaceSnapshot[];
   readonly events: readonly { readonly type: string; readonly end?: unknown }[];
   readonly leftovers: readonly string[];
-  readonly bound: string;
+  readonly boundFile: string;
   readonly isOn: boolean;
   readonly answered: boolean;
   readonly code?: number;
@@ -28,15 +28,15 @@ interface NodeSnapshot {
 
 const LAB = 'test/lab/containerlab/labs/pair.clab.yml';
 const CMD = { node: 'a', service: 'cmd' };
-const STARTED = { type: 'service-started', ...CMD };
-const ENDED = { type: 'service-exited', ...CMD, signal: 'SIGKILL' };
-const DIED = { code: null, signal: 'SIGKILL', outOfMemory: false };
+const SERVICE_STARTED = { type: 'service-started', ...CMD };
+const SERVICE_EXITED = { type: 'service-exited', ...CMD, signal: 'SIGKILL' };
+const KILLED = { code: null, signal: 'SIGKILL', outOfMemory: false };
 
 /** Returns the state that the lab file determines. The dummy's address is omitted, because the kernel chooses it. */
 function comparableState({ links, ...snapshot }: NodeSnapshot): unknown {
-  const { events: _events, step: _step, leftovers: _leftovers, bound: _bound, ...rest } = snapshot;
-  const known = links.map((link) => (link.ifname === 'spare' ? { ...link, address: '' } : link));
-  return { ...rest, links: known };
+  const { events: _events, step: _step, leftovers: _leftovers, boundFile: _boundFile, ...rest } = snapshot;
+  const comparableLinks = links.map((link) => (link.ifname === 'spare' ? { ...link, address: '' } : link));
+  return { ...rest, links: comparableLinks };
 }
 
 function neighborCarrier({ neighborLinks }: NodeSnapshot): readonly string[] {
@@ -79,7 +79,7 @@ describe('node lifecycle', function () {
         assert.deepEqual(neighborCarrier(off), NO_CARRIER);
         assert.equal(off.isOn, false);
         assert.equal(off.answered, false);
-        assert.deepEqual(off.events, [{ type: 'node-down', node: 'a' }, ENDED]);
+        assert.deepEqual(off.events, [{ type: 'node-down', node: 'a' }, SERVICE_EXITED]);
       });
 
       it("boots with the lab's configuration and without later changes", () => {
@@ -87,14 +87,14 @@ describe('node lifecycle', function () {
         assert.deepEqual(comparableState(on), comparableState(start));
         assert.deepEqual(neighborCarrier(on), CARRIER);
         assert.deepEqual(on.leftovers, []);
-        assert.equal(on.bound, 'original content\n');
-        assert.deepEqual(on.events, [{ type: 'node-up', node: 'a' }, STARTED]);
+        assert.equal(on.boundFile, 'original content\n');
+        assert.deepEqual(on.events, [{ type: 'node-up', node: 'a' }, SERVICE_STARTED]);
       });
 
       it('reports the cause when killed from outside', () => {
         const died = getSnapshot(driver, 'died');
         assert.deepEqual(neighborCarrier(died), NO_CARRIER);
-        assert.deepEqual(died.events, [{ type: 'node-down', node: 'a', end: DIED }, ENDED]);
+        assert.deepEqual(died.events, [{ type: 'node-down', node: 'a', end: KILLED }, SERVICE_EXITED]);
       });
     });
   }
@@ -110,14 +110,14 @@ describe('node lifecycle', function () {
 
   it("restores the links after docker start and restart, and keeps the container's files", () => {
     const start = getSnapshot('containerlab', 'start');
-    const back = [...findSnapshots('containerlab', 'docker start'), getSnapshot('containerlab', 'docker restart')];
-    assert.equal(back.length, 3);
-    for (const snapshot of back) {
+    const restarted = [...findSnapshots('containerlab', 'docker start'), getSnapshot('containerlab', 'docker restart')];
+    assert.equal(restarted.length, 3);
+    for (const snapshot of restarted) {
       assert.deepEqual(comparableState(snapshot), comparableState(start));
       // /run is always in memory.
-      assert.deepEqual(snapshot.leftovers, ['left']);
-      assert.equal(snapshot.bound, 'x\n');
-      assert.deepEqual(snapshot.events.at(-1), STARTED);
+      assert.deepEqual(snapshot.leftovers, ['leftover']);
+      assert.equal(snapshot.boundFile, 'x\n');
+      assert.deepEqual(snapshot.events.at(-1), SERVICE_STARTED);
       assert.ok(snapshot.events.some(({ type }) => type === 'node-up'));
     }
   });
@@ -125,7 +125,7 @@ describe('node lifecycle', function () {
   it('loses carrier on docker stop, and keeps it on docker pause', () => {
     const stopped = getSnapshot('containerlab', 'docker stop');
     assert.deepEqual(neighborCarrier(stopped), NO_CARRIER);
-    assert.deepEqual(stopped.events, [{ type: 'node-down', node: 'a', end: DIED }, ENDED]);
+    assert.deepEqual(stopped.events, [{ type: 'node-down', node: 'a', end: KILLED }, SERVICE_EXITED]);
     const paused = getSnapshot('containerlab', 'docker pause');
     assert.deepEqual(neighborCarrier(paused), CARRIER);
     // The kernel answers, and the freezer does not stop it.
@@ -135,9 +135,9 @@ describe('node lifecycle', function () {
   it('reports an OOM kill in the event and keeps the log', () => {
     const { code, log, events } = getSnapshot('containerlab', 'out of memory');
     assert.equal(code, 137);
-    assert.match(log ?? '', /^heard\r?\n$/);
-    const died = { type: 'node-down', node: 'a', end: { ...DIED, outOfMemory: true } };
-    assert.deepEqual(events, [died, ENDED]);
+    assert.match(log ?? '', /^logged\r?\n$/);
+    const died = { type: 'node-down', node: 'a', end: { ...KILLED, outOfMemory: true } };
+    assert.deepEqual(events, [died, SERVICE_EXITED]);
   });
 
   it('passes a run with power loss, a full disk and a pause under both drivers', async () => {

@@ -20,7 +20,7 @@ const ping = (node: string, to: string, code = 0): LinkCheck => ({
   argv: ['ping', '-c1', '-W1', to],
 });
 const isUp = (name: string): LinkCheck => ({
-  node: 'alone',
+  node: 'isolated',
   code: 0,
   stdoutPattern: '<[^>]*UP',
   argv: ['ip', '-o', 'link', 'show', 'dev', name],
@@ -33,7 +33,7 @@ const CHECKS: Readonly<Record<string, LinkCheck>> = {
   'mgmt-net: its nodes reach each other': ping('a', '10.4.0.2'),
   'dummy: the node reaches its own address': ping('a', '10.5.0.1'),
   'dummy: other addresses are unreachable': ping('a', '10.5.0.3', 1),
-  'macvlan in private mode: other nodes are unreachable': ping('alone', '10.3.0.1', 1),
+  'macvlan in private mode: other nodes are unreachable': ping('isolated', '10.3.0.1', 1),
   'host: the interface is up': isUp('eth1'),
   'vxlan: the interface is up': isUp('eth3'),
 };
@@ -56,9 +56,9 @@ describe('links that do not end at another node', function () {
           (node) =>
             `${node} links: 'eth4' is an external link (mgmt-net): the nodes on it are connected through the switch 'mgmt-lan', but outside hosts are unreachable`,
         ),
-        ...['eth1 host', 'eth2 macvlan', 'eth3 vxlan'].map((each) => {
-          const [name = '', type = ''] = each.split(' ');
-          return `alone links: '${name}' is an external link (${type}): the interface exists but has no peer; add a node if it needs a neighbor`;
+        ...['eth1 host', 'eth2 macvlan', 'eth3 vxlan'].map((link) => {
+          const [name = '', type = ''] = link.split(' ');
+          return `isolated links: '${name}' is an external link (${type}): the interface exists but has no peer; add a node if it needs a neighbor`;
         }),
       ],
     );

@@ -64,15 +64,15 @@ describe('node fault contract in containers', function () {
     assert.deepEqual(rejected.map(({ name }) => name).sort(), REJECTED_FAULTS);
   });
 
-  for (const { name, scope: acts } of Object.values(faultKinds)) {
-    if (acts !== 'node' || REJECTED_FAULTS.includes(name)) continue;
+  for (const { name, scope } of Object.values(faultKinds)) {
+    if (scope !== 'node' || REJECTED_FAULTS.includes(name)) continue;
     it(name, () => {
       const result = results.get(name);
       assert.equal(result?.failed, undefined, name);
-      for (const [checkName, about] of Object.entries(NODE_FAULT_CHECKS)) {
+      for (const [checkName, description] of Object.entries(NODE_FAULT_CHECKS)) {
         // Journal replay is tested without containers (test/lab/fault/node-contract.test.ts).
         if (checkName === 'replayed') continue;
-        assert.equal(result?.[checkName as NodeFaultCheckName], 'yes', about);
+        assert.equal(result?.[checkName as NodeFaultCheckName], 'yes', description);
       }
     });
   }

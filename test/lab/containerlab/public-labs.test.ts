@@ -16,9 +16,9 @@ interface PublicLabCheck {
   readonly stdoutPattern?: string;
 }
 
-const ping = (node: string, to: string, ...more: readonly string[]): PublicLabCheck => ({
+const ping = (node: string, to: string, ...options: readonly string[]): PublicLabCheck => ({
   node,
-  argv: ['ping', '-c1', '-W2', ...more, to],
+  argv: ['ping', '-c1', '-W2', ...options, to],
 });
 
 /** The labs that test/lab/clab/public-labs.test.ts checks with the netns driver. */
@@ -102,8 +102,8 @@ describe('public labs as containers', function () {
     const report = onlyReport(run);
     assertRunPassed(report, run);
     // The lab's netem adds 150 ms and the fault 40 ms each way, so these are lower bounds.
-    assert.ok(getMeasure(report, 'own') >= 150);
-    assert.ok(getMeasure(report, 'both') >= 230);
+    assert.ok(getMeasure(report, 'baseline-rtt') >= 150);
+    assert.ok(getMeasure(report, 'fault-rtt') >= 230);
   });
 
   it('shell-router', async () => {

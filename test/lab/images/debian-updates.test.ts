@@ -55,7 +55,8 @@ describe('packages from a Debian mirror that changes', function () {
     return Object.entries(added).map(([name, { version }]) => `${name} ${version}`);
   }
 
-  const optIn = () => ({ CHAOS_DEBIAN_SNAPSHOT: server.url });
+  /** Returns the variable that enables snapshot mode. */
+  const snapshotMode = () => ({ CHAOS_DEBIAN_SNAPSHOT: server.url });
 
   it('upgrades a package of the image only if a new package needs it', async () => {
     const other = server.buildPackage('other', '1', { Depends: 'lib' });
@@ -94,34 +95,34 @@ describe('packages from a Debian mirror that changes', function () {
   describe('in snapshot mode', () => {
     it('requests no snapshot while the mirror has the locked versions', async () => {
       server.publish({ main: [lib[1]], security: [lib[2]] });
-      assert.deepEqual(await add(['lib'], { builtIn: [lib[1]], env: optIn() }), ['lib 1']);
+      assert.deepEqual(await add(['lib'], { builtIn: [lib[1]], env: snapshotMode() }), ['lib 1']);
       assert.ok(!server.requests.some((request) => request.startsWith('/archive')));
     });
 
     it('takes locked versions, and versions that fit them, from an expired snapshot', async () => {
       server.publish({ security: [lib[3], tool[3]] });
       server.publish({ time: TIME, security: [lib[1], tool[1]] });
-      assert.deepEqual(await add(['tool'], { builtIn: [lib[1]], env: optIn() }), ['lib 1', 'tool 1']);
+      assert.deepEqual(await add(['tool'], { builtIn: [lib[1]], env: snapshotMode() }), ['lib 1', 'tool 1']);
     });
 
     it('works without the mirror, and tries the snapshot of the next day', async () => {
       server.publish({ time: TIME, main: [lib[0]] });
       server.publish({ time: '20240103T030405Z', main: [lib[1]] });
-      assert.deepEqual(await add(['lib'], { lab: [lib[1]], env: optIn() }), ['lib 1']);
+      assert.deepEqual(await add(['lib'], { lab: [lib[1]], env: snapshotMode() }), ['lib 1']);
     });
 
     it('fails and names the versions that no snapshot has', async () => {
       server.publish({ security: [lib[3], tool[3]] });
       server.publish({ time: TIME, security: [lib[2], tool[2]] });
       await assert.rejects(
-        add(['tool'], { builtIn: [lib[1], tool[1]], env: optIn() }),
+        add(['tool'], { builtIn: [lib[1], tool[1]], env: snapshotMode() }),
         /locked versions: lib 1, tool 1$/,
       );
     });
 
     it('does not use a snapshot that is signed with an unknown key', async () => {
       server.publish({ time: TIME, main: [lib[1]] });
-      const env = { ...optIn(), CHAOS_DEBIAN_KEYRING: '' };
+      const env = { ...snapshotMode(), CHAOS_DEBIAN_KEYRING: '' };
       await assert.rejects(add(['lib'], { lab: [lib[1]], env }), /locked versions: lib 1$/);
       assert.match(messages.join('\n'), /cannot read the snapshot of 20240102T030405Z/);
     });
@@ -145,7 +146,7 @@ describe('packages from a Debian mirror that changes', function () {
     assert.equal(existsSync(join(path(), 'chaos')), false);
     const options = { environment, progress: (line: string) => messages.push(line) };
     const request = { below: base, packages: ['jq-extra'] };
-    const script = '#!/bin/sh\nset -e\nmktemp\nenv >/etc/seen\n';
+    const script = '#!/bin/sh\nset -e\nmktemp\nenv >/etc/postinst-env\n';
     const old = server.buildPackage('jq-extra', '1', { Depends: `jq (= ${base.packages.jq})` }, script);
     const update = [server.buildPackage('jq', '99'), server.buildPackage('jq-extra', '2', { Depends: 'jq (= 99)' })];
     const topLayerFile = ({ layers }, name: string) => join(layerDirectory(layers.at(-1), environment), name);
@@ -164,10 +165,10 @@ describe('packages from a Debian mirror that changes', function () {
     assert.deepEqual(await ensureImageWithPackages(request, bundled, options), upgraded);
 
     server.publish({ time: TIME, security: [old] });
-    const exactly = { ...options, environment: { ...environment, ...optIn() } };
-    const exact = await ensureImageWithPackages(request, bundled, exactly);
+    const snapshotOptions = { ...options, environment: { ...environment, ...snapshotMode() } };
+    const exact = await ensureImageWithPackages(request, bundled, snapshotOptions);
     assert.deepEqual(exact.added, toLock(old));
     assert.equal(exact.packages.jq, base.packages.jq);
-    assert.doesNotMatch(readFileSync(topLayerFile(exact, 'etc/seen'), 'utf8'), /TMPDIR|proxy|CHAOS/);
+    assert.doesNotMatch(readFileSync(topLayerFile(exact, 'etc/postinst-env'), 'utf8'), /TMPDIR|proxy|CHAOS/);
   });
 });

@@ -29,7 +29,7 @@ topology:
       kind: linux
       image: alpine
       exec:
-        - sh -c 'set -o pipefail; [[ a == a ]] && echo -e of busybox | cat'
+        - sh -c 'set -o pipefail; [[ a == a ]] && echo -e busybox works | cat'
     router:
       kind: linux
       image: frrouting/frr:8.4
@@ -44,9 +44,9 @@ name: file-attributes
 lab: lab.clab.yml
 timeline:
   - { id: cut, at: 1s, for: 1s, black-hole: { link: a~b } }
-  - { id: watched, at: 10s, act: { as: router, argv: [service, frr, status] } }
-  - { id: addressed, at: 11s, act: { as: router, argv: [ping, -c1, 192.0.2.1] } }
-  - { id: running, at: 12s, act: { as: router, argv: [killall, '-0', zebra] } }
+  - { id: frr-status, at: 10s, act: { as: router, argv: [service, frr, status] } }
+  - { id: ping-self, at: 11s, act: { as: router, argv: [ping, -c1, 192.0.2.1] } }
+  - { id: zebra-running, at: 12s, act: { as: router, argv: [killall, '-0', zebra] } }
 recovery: 1s
 `;
 
@@ -81,7 +81,7 @@ describe('file attributes in a node', function () {
       assert.match(log, / 1 received/, 'a program with a capability');
       assert.doesNotMatch(log, /chaos-attributes/);
       const alpine = join(work.path(), 'out', 'logs', 'alpine', 'exec.log');
-      assert.match(readFileSync(alpine, 'utf8'), /^of busybox$/m, "Alpine's shell");
+      assert.match(readFileSync(alpine, 'utf8'), /^busybox works$/m, "Alpine's shell");
     });
   }
 });

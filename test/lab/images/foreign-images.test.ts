@@ -97,15 +97,15 @@ describe('foreign images', function () {
     try {
       assert.equal(up.code, 0, up.stderr);
       const inNode = ['lab', 'exec', 'a', '--lab', `box${String(process.pid)}`, '--'];
-      const file = chaos([...inNode, 'cat', '/srv/whose'], work, { env });
-      assert.equal(file.stdout, 'the image\n', file.stderr);
+      const file = chaos([...inNode, 'cat', '/srv/marker'], work, { env });
+      assert.equal(file.stdout, 'from the image\n', file.stderr);
       // The image's entrypoint and command run with its directory, environment and user.
       const status = chaos([...inNode, 'sh', '-c', 'cat /proc/[0-9]*/status'], work, { env });
       assert.match(status.stdout, /^Name:\tsleep$[\s\S]*?^Uid:\t7\t/m, status.stderr);
       // An image cannot be removed while a lab uses it.
-      const early = chaos(['images', 'remove', name], work, { env });
-      assert.equal(early.code, 69, early.stderr);
-      assert.match(early.stderr, /in use by the lab box\d+ /);
+      const removedInUse = chaos(['images', 'remove', name], work, { env });
+      assert.equal(removedInUse.code, 69, removedInUse.stderr);
+      assert.match(removedInUse.stderr, /in use by the lab box\d+ /);
       assert.deepEqual(listForeignImages(env), [name]);
       // When the tag moves to another image, the lab keeps its layers.
       changeAndPush(name, 'insert', lab, '/srv/more');
@@ -180,8 +180,8 @@ describe('foreign images', function () {
       if (signal === 'SIGINT') assert.equal(code, 130);
       assert.deepEqual(listForeignImages(env), []);
       // The next pull removes the leftovers and succeeds.
-      const again = chaos(['images', 'pull', name], work, { env });
-      assert.equal(again.code, 0, again.stderr);
+      const retry = chaos(['images', 'pull', name], work, { env });
+      assert.equal(retry.code, 0, retry.stderr);
       assert.deepEqual(readdirSync(store).sort(), ['images', 'layers', 'lock']);
     });
   }
@@ -201,7 +201,7 @@ describe('foreign images', function () {
   });
 
   const hasStartedPull = (store: string): boolean => {
-    const work = readdirIfExists(store).find((one) => one.startsWith('work-'));
+    const work = readdirIfExists(store).find((entry) => entry.startsWith('work-'));
     return work !== undefined && readdirIfExists(join(store, work)).length > 0;
   };
 

@@ -33,12 +33,12 @@ export function makeSmallImage(layout: string, workDirectory: string, baseRoot: 
   }
   writeFileSync(join(root, 'etc', 'passwd'), 'root:x:0:0::/:/bin/sh\nbox:x:7:7::/:/bin/sh\n');
   writeFileSync(join(root, 'etc', 'group'), 'root:x:0:\nbox:x:7:\n');
-  writeFileSync(join(root, 'srv', 'whose'), 'the image\n');
+  writeFileSync(join(root, 'srv', 'marker'), 'from the image\n');
   umoci('repack', '--image', image, bundle);
   umoci(
     ...['config', '--image', image, '--config.user', 'box', '--config.workingdir', '/srv'],
-    ...['--config.entrypoint', '/bin/sh', '--config.entrypoint', '-c', '--config.env', 'WHAT=whose'],
-    ...['--config.cmd', 'read -r line <$WHAT; echo "$line is read"; exec sleep 1000'],
+    ...['--config.entrypoint', '/bin/sh', '--config.entrypoint', '-c', '--config.env', 'FILE=marker'],
+    ...['--config.cmd', 'read -r line <$FILE; echo "read: $line"; exec sleep 1000'],
   );
 }
 

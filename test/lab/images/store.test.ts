@@ -47,7 +47,7 @@ describe('image store', () => {
     chownSync(join(directory, 'bin', 'tool'), 103, 103);
     chmodSync(join(directory, 'bin', 'tool'), 0o4755);
     chmodSync(join(directory, 'tmp'), 0o1777);
-    execFileSync('mknod', ['-m', '666', join(directory, 'dev', 'mine'), 'c', '1', '3']);
+    execFileSync('mknod', ['-m', '666', join(directory, 'dev', 'null'), 'c', '1', '3']);
     return layerDigest(directory);
   };
 
@@ -61,6 +61,7 @@ describe('image store', () => {
     };
   };
 
+  /** Stores a one-layer image in the format of earlier versions, and returns the layer's digest. */
   const storeLegacyImage = (name: string, text: string): string => {
     for (const part of ['images', 'layers']) mkdirSync(store(part), { recursive: true });
     const digest = writeLayer(store('layers', name), text);
@@ -79,7 +80,8 @@ describe('image store', () => {
     return file;
   };
 
-  const assertHarmless = (uid: number): void => {
+  /** Asserts that layers are intact, and that the store has no devices, setuid files or shared write access. */
+  const assertStoreIsSafe = (uid: number): void => {
     for (const digest of readdirSync(store('layers'))) {
       assert.equal(layerDigest(store('layers', digest)), digest);
     }
@@ -94,8 +96,8 @@ describe('image store', () => {
     const base = storeLegacyImage('base', 'built-in');
     const used = storeLegacyImage('acme/used', 'in use');
     const changed = storeLegacyImage('acme/changed', 'another text');
-    writeFileSync(store('layers', changed, 'tmp', 'left'), 'by another user');
-    using _held = lockLayersForUse([store('layers', used)]);
+    writeFileSync(store('layers', changed, 'tmp', 'leftover'), 'by another user');
+    using _lock = lockLayersForUse([store('layers', used)]);
     const messages: string[] = [];
     const options = { environment: environment(), progress: (line: string) => messages.push(line) };
     assert.deepEqual((await ensureBuiltInImages(['base'], options))[0]?.layers, [base]);
@@ -104,7 +106,7 @@ describe('image store', () => {
     assert.equal(existsSync(store('layers', changed)), false);
     assert.match(messages.join('\n'), /because it was modified; affected images: (?:.* )?acme\/changed/);
     execFileSync('rm', ['-r', store('layers', used)]);
-    assertHarmless(0);
+    assertStoreIsSafe(0);
   });
 
   it("is readable by all users regardless of root's umask, and writable only by its owner", () => {
@@ -117,7 +119,7 @@ describe('image store', () => {
       encoding: 'utf8',
     });
     assert.equal(status, 0, stderr);
-    assertHarmless(0);
+    assertStoreIsSafe(0);
     for (const [path, stats] of walkDirectory(join(work.path(), 'cache', 'chaos'))) {
       if (path !== store('lock')) assert.equal(stats.mode & 0o444, 0o444, path);
     }
@@ -133,14 +135,14 @@ describe('image store', () => {
     execFileSync('rm', ['-r', store()]);
     for (const path of [work.path(), join(work.path(), 'cache')]) chownSync(path, NOBODY, NOBODY);
     execFileSync('chown', ['-R', String(NOBODY), join(work.path(), 'cache')]);
-    const drop = ['--reuid', String(NOBODY), '--regid', String(NOBODY), '--clear-groups'];
-    const argv = [...drop, process.execPath, main, 'images', 'import', file];
+    const dropPrivileges = ['--reuid', String(NOBODY), '--regid', String(NOBODY), '--clear-groups'];
+    const argv = [...dropPrivileges, process.execPath, main, 'images', 'import', file];
     const { status, stderr } = spawnSync('setpriv', argv, {
       env: { PATH: process.env['PATH'], HOME: work.path(), ...env },
       encoding: 'utf8',
     });
     assert.equal(status, 0, stderr);
-    assertHarmless(NOBODY);
+    assertStoreIsSafe(NOBODY);
   });
 
   it('reports the image that an import replaces', () => {

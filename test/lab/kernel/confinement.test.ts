@@ -16,7 +16,7 @@ describe('the process of the embedded kernel', function () {
 
   beforeEach(() => {
     base = mkdtempSync(join(tmpdir(), 'confined-'));
-    for (const name of ['given', 'readable', 'secret']) {
+    for (const name of ['writable', 'readable', 'secret']) {
       mkdirSync(join(base, name));
       writeFileSync(join(base, name, 'file'), `text of ${name}\n`);
     }
@@ -47,29 +47,30 @@ describe('the process of the embedded kernel', function () {
     return output.replaceAll('\r', '');
   }
 
-  const system = ['r/bin', 'r/lib', 'r/lib64', 'r/usr', 'r/etc', 'w/dev/null'];
+  /** Each entry is `r` (read) or `w` (write), followed by a path. */
+  const systemPaths = ['r/bin', 'r/lib', 'r/lib64', 'r/usr', 'r/etc', 'w/dev/null'];
 
   it('reads and writes only the allowed paths', async () => {
     const script = `
-      cat readable/file given/file secret/file
-      echo new >given/new; mkdir given/below; mv given/new given/newer
+      cat readable/file writable/file secret/file
+      echo new >writable/new; mkdir writable/dir; mv writable/new writable/newer
       echo new >secret/new; echo new >readable/new; rm secret/file readable/file
-      ln -s /etc/passwd given/link; mkfifo given/pipe; mknod given/null c 1 3
-      chmod 777 secret given; ln secret/file given/hard
+      ln -s /etc/passwd writable/link; mkfifo writable/pipe; mknod writable/null c 1 3
+      chmod 777 secret writable; ln secret/file writable/hard
       ls secret`;
-    const allowed = [`r${join(base, 'readable')}`, `w${join(base, 'given')}`];
-    const output = await inGuest(script, [...system, ...allowed].join(' '));
-    assert.match(output, /^text of readable\ntext of given\ncat: secret\/file: Permission denied$/m);
+    const allowed = [`r${join(base, 'readable')}`, `w${join(base, 'writable')}`];
+    const output = await inGuest(script, [...systemPaths, ...allowed].join(' '));
+    assert.match(output, /^text of readable\ntext of writable\ncat: secret\/file: Permission denied$/m);
     assert.match(output, /ls: cannot open directory 'secret': Permission denied/);
-    assert.deepEqual(readdirSync(join(base, 'given')).sort(), ['below', 'file', 'newer']);
+    assert.deepEqual(readdirSync(join(base, 'writable')).sort(), ['dir', 'file', 'newer']);
     assert.deepEqual(readdirSync(join(base, 'secret')), ['file']);
     assert.deepEqual(readdirSync(join(base, 'readable')).sort(), ['file', 'script']);
-    for (const name of ['secret', 'given']) assert.notEqual(lstatSync(join(base, name)).mode & 0o777, 0o777);
+    for (const name of ['secret', 'writable']) assert.notEqual(lstatSync(join(base, name)).mode & 0o777, 0o777);
   });
 
   it('can access other paths without the confinement', async () => {
-    const output = await inGuest('cat secret/file; ln -s /etc/passwd given/link', 'w/');
+    const output = await inGuest('cat secret/file; ln -s /etc/passwd writable/link', 'w/');
     assert.match(output, /^text of secret$/m);
-    assert.throws(() => statSync(join(base, 'given/link')), { code: 'ENOENT' });
+    assert.throws(() => statSync(join(base, 'writable/link')), { code: 'ENOENT' });
   });
 });

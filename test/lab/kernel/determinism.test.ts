@@ -21,8 +21,8 @@ describe('determinism of the warp clock', function () {
   this.timeout(600_000);
   const directories: string[] = [];
 
-  function scratch(at: string = tmpdir(), prefix = 'repeat-'): string {
-    const path = mkdtempSync(join(at, prefix));
+  function makeTempDirectory(parent: string = tmpdir(), prefix = 'repeat-'): string {
+    const path = mkdtempSync(join(parent, prefix));
     directories.push(path);
     return path;
   }
@@ -52,30 +52,30 @@ describe('determinism of the warp clock', function () {
   let reference = '';
 
   it('repeats with the same seed in another run directory', async () => {
-    reference = await runChecksum(1, packageRoot, scratch());
-    assert.equal(await runChecksum(1, packageRoot, scratch(tmpdir(), 'a-longer-name-')), reference);
+    reference = await runChecksum(1, packageRoot, makeTempDirectory());
+    assert.equal(await runChecksum(1, packageRoot, makeTempDirectory(tmpdir(), 'a-longer-name-')), reference);
   });
 
   it('repeats with unrelated files in /tmp, /var/tmp and the home directory', async () => {
-    for (const at of [tmpdir(), '/var/tmp', homedir()]) {
-      const junk = scratch(at, 'junk-');
+    for (const parent of [tmpdir(), '/var/tmp', homedir()]) {
+      const junk = makeTempDirectory(parent, 'junk-');
       for (let n = 0; n < 50; n++) writeFileSync(join(junk, `file-${n}`), 'x'.repeat(1000 * n));
     }
-    assert.equal(await runChecksum(1, packageRoot, scratch()), reference);
+    assert.equal(await runChecksum(1, packageRoot, makeTempDirectory()), reference);
   });
 
   it('repeats from another checkout with a longer path', async () => {
-    const checkout = join(scratch(), 'somewhere', 'else', 'far', 'away', 'checkout');
+    const checkout = join(makeTempDirectory(), 'somewhere', 'else', 'far', 'away', 'checkout');
     mkdirSync(checkout, { recursive: true });
     cpSync(packageRoot, checkout, {
       recursive: true,
       filter: (path) => !SKIPPED.has(path.slice(packageRoot.length + 1).split('/')[0] ?? ''),
     });
     symlinkSync(modulesDirectory(), join(checkout, 'node_modules'));
-    assert.equal(await runChecksum(1, checkout, scratch()), reference);
+    assert.equal(await runChecksum(1, checkout, makeTempDirectory()), reference);
   });
 
   it('differs with another seed', async () => {
-    assert.notEqual(await runChecksum(2, packageRoot, scratch()), reference);
+    assert.notEqual(await runChecksum(2, packageRoot, makeTempDirectory()), reference);
   });
 });

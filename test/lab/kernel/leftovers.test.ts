@@ -18,10 +18,11 @@ import { IsolatedMachine } from '../cli/isolated-machine.ts';
  */
 
 const PROGRAMS = join(fileURLToPath(new URL('.', import.meta.url)), 'programs');
-const INSTANTS = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 24);
+const KILL_COUNT = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 24);
 /** The longest delay from sandbox start to kill. On an idle machine, the boot and the program take less. */
 const MAX_KILL_DELAY_MS = 1200;
 
+/** The process to kill: the one that starts the sandbox, the sandbox itself, or any descendant of the starter. */
 type Victim = 'starter' | 'sandbox' | 'any';
 
 interface StartedSandbox {
@@ -54,10 +55,10 @@ function start(machine: IsolatedMachine, kernel: KernelName, user: number, cache
 /** Returns a PID of the given kind, or undefined if there is none yet. */
 function pickVictim(started: StartedSandbox, kind: Victim, random: number): number | undefined {
   const starter = started.starter.pid;
-  const below = started.group.listPids().filter((pid) => pid !== starter);
+  const descendants = started.group.listPids().filter((pid) => pid !== starter);
   if (kind === 'starter') return starter;
-  if (kind === 'any') return below[Math.floor(random * below.length)];
-  return below.find((pid) => /^(\S*\/linux|unshare|setpriv)$/.test(readProgramName(pid)));
+  if (kind === 'any') return descendants[Math.floor(random * descendants.length)];
+  return descendants.find((pid) => /^(\S*\/linux|unshare|setpriv)$/.test(readProgramName(pid)));
 }
 
 function readProgramName(pid: number): string {
@@ -84,8 +85,8 @@ async function killAndVerify(
   kind: Victim,
   afterMs: number,
 ): Promise<void> {
-  const inCache = (): string[] => readdirSync(cache, { recursive: true, encoding: 'utf8' });
-  const before = [machine.fingerprint(), inCache()];
+  const listCache = (): string[] => readdirSync(cache, { recursive: true, encoding: 'utf8' });
+  const before = [machine.fingerprint(), listCache()];
   const started = start(machine, kernel, user, cache);
   let output = '';
   const stdout = started.starter.stdout;
@@ -101,7 +102,7 @@ async function killAndVerify(
     await sleep(100);
     if (kind !== 'starter') started.starter.kill('SIGKILL');
     assert.deepEqual(await started.group.waitUntilEmpty(), [], `processes left: ${context}`);
-    const after = [machine.fingerprint(), inCache()];
+    const after = [machine.fingerprint(), listCache()];
     assert.deepEqual(after, before, `the machine state has changed: ${context}`);
     assert.deepEqual(readdirSync(started.runDirectory), ['stubborn.mjs'], `run directory: ${context}`);
   } finally {
@@ -112,7 +113,7 @@ async function killAndVerify(
 }
 
 describe('a killed sandbox', function () {
-  this.timeout(INSTANTS * 30_000);
+  this.timeout(KILL_COUNT * 30_000);
 
   let cache = '';
   let machine: IsolatedMachine | undefined;
@@ -134,16 +135,16 @@ describe('a killed sandbox', function () {
   });
 
   const kinds: readonly Victim[] = ['starter', 'sandbox', 'any'];
-  for (const [userLabel, user, instants] of [
-    ['root', 0, INSTANTS],
-    ['an ordinary user', NOBODY, Math.ceil(INSTANTS / 3)],
+  for (const [userLabel, user, kills] of [
+    ['root', 0, KILL_COUNT],
+    ['an ordinary user', NOBODY, Math.ceil(KILL_COUNT / 3)],
   ] as const)
     for (const kernel of ['host', 'embedded'] as const)
-      it(`leaves nothing behind at ${instants} kill times: ${kernel}, as ${userLabel}`, async function () {
+      it(`leaves nothing behind at ${kills} kill times: ${kernel}, as ${userLabel}`, async function () {
         if (user === NOBODY && kernel === 'host' && !hasUserNamespaces()) this.skip();
         assert(machine !== undefined);
-        for (let n = 0; n < instants; n++) {
-          const afterMs = ((n + Math.random()) / instants) * MAX_KILL_DELAY_MS;
+        for (let n = 0; n < kills; n++) {
+          const afterMs = ((n + Math.random()) / kills) * MAX_KILL_DELAY_MS;
           await killAndVerify(machine, kernel, user, cache, kinds[n % 3] ?? 'any', afterMs);
         }
       });

@@ -69,13 +69,13 @@ for (const [kernel, clock] of KINDS)
     it('runs the module, delivers two lines to it, and returns its exit code', async () => {
       const { sandbox, line } = await start();
       const view = JSON.parse(await line(0)) as SandboxView;
-      const at = kernel === 'host' ? runDirectory : '/run-dir';
-      assert.deepEqual(view.argv, [at, 'first', 'second=2']);
+      const innerDirectory = kernel === 'host' ? runDirectory : '/run-dir';
+      assert.deepEqual(view.argv, [innerDirectory, 'first', 'second=2']);
       assert.equal(view.hostname, 'lab');
       assert.deepEqual(view.interfaces, ['lo']);
       assert.ok(!view.environment.some((name) => /^(npm_|NODE_|XDG_)/.test(name)));
       assert.equal(await line(1), '{"written":true}');
-      assert.equal(readFileSync(join(runDirectory, 'written'), 'utf8'), 'at once');
+      assert.equal(readFileSync(join(runDirectory, 'written'), 'utf8'), 'contents');
       sandbox.send('interrupt');
       assert.equal(await line(2), '{"received":"interrupt"}');
       sandbox.send('resume');
@@ -88,7 +88,7 @@ for (const [kernel, clock] of KINDS)
       await line(1);
       sandbox.kill();
       assert.deepEqual(await sandbox.exited, { code: null, signal: 'SIGKILL', stall: null });
-      assert.equal(readFileSync(join(runDirectory, 'written'), 'utf8'), 'at once');
+      assert.equal(readFileSync(join(runDirectory, 'written'), 'utf8'), 'contents');
     });
 
     if (kernel === 'embedded')

@@ -50,30 +50,30 @@ describe('the choice of Docker daemon', function () {
 
   it("allows two concurrent runs in the machine's daemon", async () => {
     const before = await machine().readState();
-    const begin = (directory: string): ReturnType<MachineWithDocker['beginRun']> =>
-      machine().beginRun(SCENARIO, '--seed', '1', '--out', directory, ...CONTAINERS);
-    const [one, other] = [begin('/tmp/one'), begin('/tmp/other')];
+    const start = (directory: string): ReturnType<MachineWithDocker['startRun']> =>
+      machine().startRun(SCENARIO, '--seed', '1', '--out', directory, ...CONTAINERS);
+    const [first, second] = [start('/tmp/first'), start('/tmp/second')];
     // One run may end before the other reaches this point.
     const containerNames = await Promise.all(
-      [one, other].map(async (running) => {
+      [first, second].map(async (running) => {
         await running.waitForOutput(/lossy on/);
         return (await machine().readState())['containers'] as readonly string[];
       }),
     );
     // Wait before asserting, because a run in progress would also fail the next test.
-    const ended = await Promise.all([one.ended, other.ended]);
+    const results = await Promise.all([first.ended, second.ended]);
     const names = new Set(containerNames.flat());
     assert.equal(names.size, 4);
     for (const name of names) assert.match(name, /^\/clab-chaos-two-nodes-[0-9a-f]{8}-(left|right)$/);
-    assertRunPassed(await readReport('/tmp/one'), ended[0]);
-    assertRunPassed(await readReport('/tmp/other'), ended[1]);
-    await machine().run('rm', '-r', '/tmp/one', '/tmp/other');
+    assertRunPassed(await readReport('/tmp/first'), results[0]);
+    assertRunPassed(await readReport('/tmp/second'), results[1]);
+    await machine().run('rm', '-r', '/tmp/first', '/tmp/second');
     assert.deepEqual(await machine().readState(), before);
   });
 
   it('removes the deployed containers when a run is interrupted', async () => {
     const before = await machine().readState();
-    const running = machine().beginRun(SCENARIO, '--out', '/tmp/out', ...CONTAINERS);
+    const running = machine().startRun(SCENARIO, '--out', '/tmp/out', ...CONTAINERS);
     await running.waitForOutput(/starting 2 nodes/);
     // Wait until containerlab is deploying.
     for (;;) {

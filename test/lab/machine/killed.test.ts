@@ -29,11 +29,11 @@ describe("kill -9 during a fault, with the machine's Docker", function () {
     const deadline = performance.now() + CLEANUP_TIMEOUT_MS;
     for (;;) {
       await machine().run('rm', '-rf', '/tmp/chaos-runs-0');
-      const now = await machine().readState();
-      const { temporary: _, ...rest } = now;
-      const { temporary: __, ...expected } = before;
-      if (JSON.stringify(rest) === JSON.stringify(expected)) return now;
-      if (performance.now() > deadline) return now;
+      const current = await machine().readState();
+      const { temporary: _currentFiles, ...actual } = current;
+      const { temporary: _earlierFiles, ...expected } = before;
+      if (JSON.stringify(actual) === JSON.stringify(expected)) return current;
+      if (performance.now() > deadline) return current;
     }
   }
 
@@ -47,7 +47,7 @@ describe("kill -9 during a fault, with the machine's Docker", function () {
     const isWatchdogOnly = name === 'the runner';
     it(`leaves nothing behind after killing ${name}`, async () => {
       const before = await machine().readState();
-      const run = machine().beginRun(...ARGUMENTS);
+      const run = machine().startRun(...ARGUMENTS);
       await run.waitForOutput(/lossy on/);
       const { containers } = await machine().readState();
       assert.equal(containers?.length, 2);

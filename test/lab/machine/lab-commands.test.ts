@@ -10,9 +10,9 @@ describe('chaos lab commands with containers', function () {
   const machine = useDockerMachine();
 
   async function chaos(...argv: readonly string[]): Promise<MachineCommandResult> {
-    const ended = await machine().chaos(...argv);
-    assert.equal(ended.code, 0, ended.output);
-    return ended;
+    const result = await machine().chaos(...argv);
+    assert.equal(result.code, 0, result.output);
+    return result;
   }
 
   const up = (lab: string, ...options: readonly string[]): readonly string[] => [
@@ -23,30 +23,33 @@ describe('chaos lab commands with containers', function () {
     const before = await machine().readState();
     const { code, output } = await machine().chaos(...up(LAB));
     assert.equal(code, 2, output);
-    assert.match(output, /missing from the host's Docker: acme\/appliance:7 \(node 'theirs'\), \S+ \(node 'told'\)/);
+    assert.match(
+      output,
+      /missing from the host's Docker: acme\/appliance:7 \(node 'appliance'\), \S+ \(node 'custom'\)/,
+    );
     assert.match(output, /docker pull acme\/appliance:7; or set image-pull-policy: IfNotPresent/);
     await machine().chaos('cleanup');
     assert.deepEqual((await machine().readState())['containers'], before['containers']);
   });
 
   it('runs existing images unmodified', async () => {
-    const commandChange = 'CMD ["sh", "-c", "echo own >/var/tmp/started; exec sleep infinity"]';
+    const commandChange = 'CMD ["sh", "-c", "echo image-cmd >/var/tmp/started; exec sleep infinity"]';
     for (const argv of [
-      ['docker', 'create', '--name', 'from', 'chaos/linux'],
-      ['docker', 'commit', '--change', commandChange, 'from', 'acme/appliance:7'],
-      ['docker', 'rm', 'from'],
+      ['docker', 'create', '--name', 'template', 'chaos/linux'],
+      ['docker', 'commit', '--change', commandChange, 'template', 'acme/appliance:7'],
+      ['docker', 'rm', 'template'],
     ]) {
       assert.equal((await machine().run(...argv)).code, 0);
     }
     const before = await machine().readState();
     await chaos(...up(LAB));
-    const started = async (node: string): Promise<string> =>
+    const readMarker = async (node: string): Promise<string> =>
       (await chaos('lab', 'exec', node, '--', 'cat', '/var/tmp/started')).stdout;
-    assert.equal(await started('theirs'), 'own\n');
-    assert.equal(await started('told'), 'told\n');
-    await chaos('lab', 'exec', 'theirs', '--', 'ping', '-c1', '-W2', '10.0.0.2');
+    assert.equal(await readMarker('appliance'), 'image-cmd\n');
+    assert.equal(await readMarker('custom'), 'lab-cmd\n');
+    await chaos('lab', 'exec', 'appliance', '--', 'ping', '-c1', '-W2', '10.0.0.2');
     const { stdout } = await chaos('lab', 'list');
-    assert.match(stdout, /theirs +acme\/appliance:7 +eth1 10\.0\.0\.1\/24/);
+    assert.match(stdout, /appliance +acme\/appliance:7 +eth1 10\.0\.0\.1\/24/);
     await chaos('lab', 'down');
     assert.deepEqual(await machine().readState(), { ...before, temporary: ['chaos-labs-0'] });
   });

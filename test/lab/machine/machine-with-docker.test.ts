@@ -11,21 +11,21 @@ describe('the embedded kernel as a machine with Docker', function () {
     assert.ok(before['images']?.includes('chaos/linux:latest'));
     assert.deepEqual(before['containers'], []);
     const started = await machine().run(
-      ...['docker', 'run', '--detach', '--name', 'left', '--privileged', 'chaos/linux'],
+      ...['docker', 'run', '--detach', '--name', 'leftover', '--privileged', 'chaos/linux'],
     );
     assert.equal(started.code, 0, started.output);
-    await machine().write('/tmp/left', '');
+    await machine().write('/tmp/leftover', '');
     for (const argv of [
-      ['ip', 'link', 'add', 'left0', 'type', 'bridge'],
-      ['ip', 'netns', 'add', 'left'],
-      ['unshare', '--mount', '--propagation', 'unchanged', 'mount', '-t', 'tmpfs', 'left', '/mnt'],
-      ['sh', '-c', 'echo 10.9.9.9 left >>/etc/hosts'],
+      ['ip', 'link', 'add', 'leftover0', 'type', 'bridge'],
+      ['ip', 'netns', 'add', 'leftover'],
+      ['unshare', '--mount', '--propagation', 'unchanged', 'mount', '-t', 'tmpfs', 'leftover', '/mnt'],
+      ['sh', '-c', 'echo 10.9.9.9 leftover >>/etc/hosts'],
     ]) {
       assert.equal((await machine().run(...argv)).code, 0);
     }
     const after = await machine().readState();
-    assert.deepEqual(after['containers'], ['/left']);
-    assert.deepEqual(after['namespaces'], ['left']);
+    assert.deepEqual(after['containers'], ['/leftover']);
+    assert.deepEqual(after['namespaces'], ['leftover']);
     assert.match(String(after['hosts']), /10\.9\.9\.9/);
     const changed = Object.keys(before).filter(
       (aspect) => JSON.stringify(before[aspect]) !== JSON.stringify(after[aspect]),

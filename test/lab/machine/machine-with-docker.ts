@@ -105,7 +105,7 @@ export class MachineWithDocker {
   /**
    * Starts `chaos run --verbose <args>`, which prints the start and end of each fault, so that tests can wait for them.
    */
-  beginRun(...args: readonly string[]): MachineProcess {
+  startRun(...args: readonly string[]): MachineProcess {
     return this.startProcess('/node/node', `${CHECKOUT_PATH}/dist/cli/main.js`, 'run', '--verbose', ...args);
   }
 

@@ -32,9 +32,9 @@ describe('two ordinary users and root on one host', function () {
   this.timeout(1_200_000);
   let host: SharedHost;
 
-  const assertOk = (ended: HostCommandResult): HostCommandResult => {
-    assert.equal(ended.code, 0, ended.out + ended.err);
-    return ended;
+  const assertOk = (result: HostCommandResult): HostCommandResult => {
+    assert.equal(result.code, 0, result.out + result.err);
+    return result;
   };
   const chaos = async (user: HostUser, ...args: readonly string[]): Promise<HostCommandResult> =>
     assertOk(await host.chaos(user, ...args));
@@ -45,7 +45,7 @@ describe('two ordinary users and root on one host', function () {
   const homePath = (user: HostUser, name: string): string => `/srv/${user.name}/${name}`;
 
   /** Lists the files, command lines and environments of other users in which this user can read the secret. */
-  async function secretsSeenBy(user: HostUser): Promise<string> {
+  async function findSecretAs(user: HostUser): Promise<string> {
     const search = `-exec grep -lsF -f ${homePath(user, 'secret')} {} +`;
     const script = [
       `find /tmp /srv ! -user ${user.name} -type f ${search} 2>/dev/null`,
@@ -54,7 +54,7 @@ describe('two ordinary users and root on one host', function () {
     return (await host.run(user, ['sh', '-c', script])).out;
   }
 
-  async function readableBy(user: HostUser, directory: string): Promise<readonly string[]> {
+  async function listReadableFiles(user: HostUser, directory: string): Promise<readonly string[]> {
     // Discard the errors about directories that the user cannot enter.
     const find = `find ${directory} -type f -readable -printf '%f\\n' 2>/dev/null | sort`;
     return (await host.run(user, ['sh', '-c', find])).out.trimEnd().split('\n');
@@ -91,17 +91,17 @@ describe('two ordinary users and root on one host', function () {
     const pids = await forEachUser(async (user) => {
       const [lab, ...others] = await listLabs(user);
       assert.deepEqual(others, []);
-      await chaos(user, 'lab', 'exec', 'left', '--', 'touch', `/tmp/of-${user.name}`);
+      await chaos(user, 'lab', 'exec', 'left', '--', 'touch', `/tmp/owner-${user.name}`);
       return lab?.pid;
     });
     assert.equal(new Set(pids).size, users.length);
     for (const user of users) {
       const { out } = await chaos(user, 'lab', 'exec', 'left', '--', 'ls', '/tmp');
-      assert.equal(out, `of-${user.name}\n`);
+      assert.equal(out, `owner-${user.name}\n`);
     }
-    for (const user of [ann, bob]) assert.equal(await secretsSeenBy(user), '');
+    for (const user of [ann, bob]) assert.equal(await findSecretAs(user), '');
     // Root can read everything, so the search must find the secret.
-    assert.match(await secretsSeenBy(root), /chaos-labs-64322\/duo\/run\.json/);
+    assert.match(await findSecretAs(root), /chaos-labs-64322\/duo\/run\.json/);
 
     await chaos(bob, 'lab', 'down');
     await chaos(root, 'lab', 'down');
@@ -148,9 +148,9 @@ describe('two ordinary users and root on one host', function () {
     );
     assert.deepEqual([...runs.keys()].sort(), ['ann', 'bob', 'root']);
     for (const user of [ann, bob]) {
-      assert.equal(await secretsSeenBy(user), '');
+      assert.equal(await findSecretAs(user), '');
       for (const [owner, directory] of runs) {
-        if (owner !== user.name) assert.deepEqual(await readableBy(user, directory), REPORTS);
+        if (owner !== user.name) assert.deepEqual(await listReadableFiles(user, directory), REPORTS);
         const { code, err } = await host.chaos(user, 'check', directory);
         assert.equal(code, owner === user.name ? 0 : 64, err);
         if (owner !== user.name) assert.match(err, new RegExp(`only user ${owner} can read .*run.json`));

@@ -16,6 +16,7 @@ describe('commands with --on', () => {
   withSshTestbed((created) => (testbed = created));
 
   const edit = (file, from, to) => testbed.write(file, testbed.read(file).replace(from, to));
+  /** Adds a bind mount to the first node of the lab. */
   const bind = (entry) => edit('two-nodes.clab.yml', 'exec:', `binds: [${entry}]\n      exec:`);
   const remoteRuns = () => testbed.list(REMOTE_REPORTS).filter((name) => /^\d/.test(name));
   const readOutcome = (directory) => testbed.readJson(`${directory}/report.json`).verdict.outcome;
@@ -51,17 +52,17 @@ describe('commands with --on', () => {
       'laptop',
       `mkdir -p 'étc x/closed' && cd 'étc x'
       printf 'a\\r\\n' >a.conf; : >empty; install /dev/null script; mkfifo pipe; mkdir -m 1777 tmp
-      echo followed >../outside; ln -s ../outside link; ln -s /srv/only-there/file closed/dangling; chmod 555 closed
-      echo not-to-be-sent >../beside
+      echo followed >../outside; ln -s ../outside link; ln -s /srv/remote-only/file closed/dangling; chmod 555 closed
+      echo not-to-be-sent >../unbound
       cd .. && git init -q && git -c user.name=x -c user.email=x@x commit -q --allow-empty -m x`,
     );
     await testbed.runOnServer(
       'labhost',
-      'mkdir /srv/only-there; mount -t tmpfs none /srv/only-there; echo of-the-host >/srv/only-there/file',
+      'mkdir /srv/remote-only; mount -t tmpfs none /srv/remote-only; echo remote-content >/srv/remote-only/file',
     );
     bind('étc x:/opt/x');
     const local = assertPassed(await testbed.chaos('run two-nodes.yml --out out --frames'));
-    await testbed.sh('laptop', 'cp -a out home');
+    await testbed.sh('laptop', 'cp -a out local-run');
     const remote = assertPassed(
       await testbed.chaos('run two-nodes.yml --out out --frames --on behind', {
         TOKEN: 'not-to-be-sent',
@@ -75,15 +76,18 @@ describe('commands with --on', () => {
         'root',
         `cd ${directory}; find . -printf '%p %M %l\\n' | sort; cat events.ndjson engine.json frames* | cksum`,
       );
-    const expected = await files(`${testbed.directory}/home`);
+    const expected = await files(`${testbed.directory}/local-run`);
     assert.equal(await files(`${testbed.directory}/out`), expected);
     assert.equal(await files(`${REMOTE_REPORTS}/${remoteRuns()[0]}`), expected);
     for (const key of ['sources', 'git', 'build', 'plan']) {
-      assert.deepEqual(testbed.readJson('out/run.json')[key], testbed.readJson('home/run.json')[key]);
+      assert.deepEqual(testbed.readJson('out/run.json')[key], testbed.readJson('local-run/run.json')[key]);
     }
     assert.equal(await testbed.sh('root', 'grep -rl not-to-be-sent /srv/lab || :'), '');
     assert.ok(testbed.list(REMOTE_REPORTS).includes('index.html'));
-    assert.match(assertPassed(await testbed.chaos('replay home --on labhost --remote-reports none')).out, /^identical/);
+    assert.match(
+      assertPassed(await testbed.chaos('replay local-run --on labhost --remote-reports none')).out,
+      /^identical/,
+    );
     assert.equal(remoteRuns().length, 1);
     assert.deepEqual(testbed.listLeftovers(), []);
   });
@@ -194,7 +198,7 @@ describe('commands with --on', () => {
     }
 
     it('resume a batch where it stopped', async () => {
-      const commandLine = 'run two-nodes.yml --seeds 1..2 --jobs 1 --out loop --on labhost';
+      const commandLine = 'run two-nodes.yml --seeds 1..2 --jobs 1 --out batch --on labhost';
       const batch = testbed.startChaos(commandLine);
       await batch.waitForOutput(/pass {2}two-nodes seed 1/);
       kill('laptop', /client-relay-main/);
@@ -204,7 +208,7 @@ describe('commands with --on', () => {
       assert.match(assertPassed(await testbed.chaos(commandLine)).err, /1 of 2 runs already finished/);
       // The results of a finished batch must not count as results of the next one.
       assertFailed(await testbed.chaos(`${commandLine}:9`), 69, /cannot reach /);
-      assert.equal(await testbed.sh('laptop', 'find loop -name junit.xml'), '');
+      assert.equal(await testbed.sh('laptop', 'find batch -name junit.xml'), '');
     });
   });
 
@@ -279,15 +283,15 @@ describe('commands with --on', () => {
 
     it('outlive an attached client, unless the user presses Ctrl-C', async () => {
       assertPassed(await testbed.chaos(`${prepareEndlessRun('real')} --detach --remote-reports none`));
-      const left = await waitUntilReady(testbed.startChaos('attach --on labhost'));
-      process.kill(-left.child.pid, 'SIGQUIT');
-      assertFailed(await left.ended, 130, /still on the lab host\. To reconnect: chaos attach \S+ --on labhost/);
-      const lost = await waitUntilReady(testbed.startChaos('attach --on labhost'));
+      const detached = await waitUntilReady(testbed.startChaos('attach --on labhost'));
+      process.kill(-detached.child.pid, 'SIGQUIT');
+      assertFailed(await detached.ended, 130, /still on the lab host\. To reconnect: chaos attach \S+ --on labhost/);
+      const disconnected = await waitUntilReady(testbed.startChaos('attach --on labhost'));
       kill('lab', /^sshd/);
-      assertFailed(await lost.ended, 69, /lost the connection/, /the job is still on the lab host/);
-      const last = await waitUntilReady(testbed.startChaos('attach --on labhost --out out'));
-      process.kill(-last.child.pid, 'SIGINT');
-      assertFailed(await last.ended, 130, /interrupted: clearing faults/);
+      assertFailed(await disconnected.ended, 69, /lost the connection/, /the job is still on the lab host/);
+      const interrupted = await waitUntilReady(testbed.startChaos('attach --on labhost --out out'));
+      process.kill(-interrupted.child.pid, 'SIGINT');
+      assertFailed(await interrupted.ended, 130, /interrupted: clearing faults/);
       assert.equal(readOutcome('out'), 'inconclusive');
       await testbed.waitUntilClean();
     });

@@ -16,6 +16,7 @@ export const PASSWORD = 'correct horse';
  */
 export const SSH_SERVER_PORTS = { labhost: 22, jump: 2201, bare: 2202, old: 2203 };
 
+/** The client's SSH configuration. `behind` is the lab host, reached through the jump host. */
 const CONFIG = `
 Host behind
   HostName 127.0.0.1
@@ -43,9 +44,9 @@ export class SshTestbed {
   static async start(): Promise<SshTestbed> {
     // These IDs are far above real users and their subordinate UIDs, and unique to this testbed.
     const firstId = 2_100_000_000 + 3 * process.pid;
-    const users = ['laptop', 'lab', 'new'].map((name, at) => ({
+    const users = ['laptop', 'lab', 'new'].map((name, index) => ({
       name,
-      id: firstId + at,
+      id: firstId + index,
       hasRuntimeDirectory: false,
     }));
     const testbed = new SshTestbed(await SharedHost.start(users, { hasOwnNetwork: true }), users);
@@ -89,7 +90,7 @@ export class SshTestbed {
       `SetEnv PATH=${programs}:${dirname(process.execPath)}:/usr/bin:/bin`,
     ];
     this.write(`/srv/${name}.conf`, `${config.join('\n')}\n`);
-    const hideInstallationScript = `for at in /var/cache/chaos /mnt; do mount -t tmpfs none $at; done
+    const hideInstallationScript = `for dir in /var/cache/chaos /mnt; do mount -t tmpfs none $dir; done
       for node in ${process.execPath} $(which -a node); do mount --bind /dev/null $node; done`;
     const script = `set -e
       for type in ed25519 ecdsa; do ssh-keygen -q -N '' -t $type -f /srv/${name}-$type; done
@@ -106,8 +107,8 @@ export class SshTestbed {
    * Runs a script as a user, asserts that it succeeds, and returns its output. Scripts of `laptop` run in `directory`.
    */
   async sh(user: string, script: string): Promise<string> {
-    const at = user === 'laptop' ? this.directory : '/';
-    return assertPassed(await this.#host.run(this.#users[user], ['sh', '-ec', `cd ${at}\n${script}`])).out;
+    const cwd = user === 'laptop' ? this.directory : '/';
+    return assertPassed(await this.#host.run(this.#users[user], ['sh', '-ec', `cd ${cwd}\n${script}`])).out;
   }
 
   /** Runs a script as root in the mount namespace of one SSH server. */
@@ -240,9 +241,9 @@ export function withSshTestbed(onReady: (testbed: SshTestbed) => void) {
   after(() => testbed?.remove());
 }
 
-export function assertPassed(ended: HostCommandResult): HostCommandResult {
-  assert.equal(ended.code, 0, ended.out + ended.err);
-  return ended;
+export function assertPassed(result: HostCommandResult): HostCommandResult {
+  assert.equal(result.code, 0, result.out + result.err);
+  return result;
 }
 
 export function assertFailed({ code, out, err }: HostCommandResult, expected: number, ...patterns: RegExp[]) {

@@ -20,28 +20,33 @@ describe('SSH connection to a lab host', () => {
 
   /** Validates with an `ssh` that only prints its configuration, so that only ssh2 can connect. */
   async function validateWithSsh2(host, environment = {}) {
-    testbed.write('ssh', '#!/bin/sh\n[ "$1" = -G ] && exec /usr/bin/ssh "$@"\necho not by ssh2 >&2\nexit 255\n', 0o755);
+    testbed.write(
+      'ssh',
+      '#!/bin/sh\n[ "$1" = -G ] && exec /usr/bin/ssh "$@"\necho system ssh was used >&2\nexit 255\n',
+      0o755,
+    );
     return validate(host, { PATH: `${testbed.directory}:${process.env.PATH}`, ...environment });
   }
 
+  /** Writes an SSH_ASKPASS program that prints `secret` and logs each prompt. Returns the variables that enable it. */
   function askpassEnvironment(secret) {
-    testbed.write('askpass', `#!/bin/sh\necho asked >>asked\necho '${secret}'\n`, 0o755);
+    testbed.write('askpass', `#!/bin/sh\necho prompted >>prompts\necho '${secret}'\n`, 0o755);
     return { SSH_ASKPASS: './askpass', SSH_ASKPASS_REQUIRE: 'force' };
   }
 
   /** Sets the known keys of the lab host and the jump host. */
-  function writeKnownHosts(labHostKey, jumpKey, ...more) {
+  function writeKnownHosts(labHostKey, jumpKey, ...extraLines) {
     const line = (name, key) => (key === undefined ? '' : `${name} ${testbed.read(`/srv/${key}-ed25519.pub`)}`);
     testbed.write(
       'known',
-      line('127.0.0.1', labHostKey) + line(`[127.0.0.1]:${SSH_SERVER_PORTS.jump}`, jumpKey) + more.join(''),
+      line('127.0.0.1', labHostKey) + line(`[127.0.0.1]:${SSH_SERVER_PORTS.jump}`, jumpKey) + extraLines.join(''),
     );
     configure(`UserKnownHostsFile ${testbed.directory}/known`, 'StrictHostKeyChecking no');
   }
 
   it('resolves ports, aliases, jump hosts and hashed names with ssh2 as OpenSSH would', async () => {
-    configure('Host far', 'HostName 127.0.0.1', 'ProxyJump behind,%r@%h:2203');
-    for (const host of [`lab@127.0.0.1:${SSH_SERVER_PORTS.jump}`, 'far']) {
+    configure('Host two-jumps', 'HostName 127.0.0.1', 'ProxyJump behind,%r@%h:2203');
+    for (const host of [`lab@127.0.0.1:${SSH_SERVER_PORTS.jump}`, 'two-jumps']) {
       assert.equal(assertPassed(await validateWithSsh2(host)).out, 'two-nodes.yml: valid\n');
     }
     assert.deepEqual(testbed.listLeftovers(), []);
@@ -60,7 +65,7 @@ describe('SSH connection to a lab host', () => {
 
   it("falls back to the system's ssh for a ProxyCommand or a key with a passphrase", async () => {
     configure('Host labhost', 'ProxyCommand ssh -W %h:%p jump');
-    assertFailed(await validateWithSsh2('labhost'), 69, /not by ssh2/);
+    assertFailed(await validateWithSsh2('labhost'), 69, /system ssh was used/);
     assertPassed(await validate('labhost'));
     await testbed.sh('laptop', `cp ~/.ssh/id_ed25519 key; ssh-keygen -q -p -a 1 -N sesame -f key`);
     configure('IdentityFile ~/work/key');
@@ -71,7 +76,7 @@ describe('SSH connection to a lab host', () => {
   it('prompts for a password once, and reports a wrong one', async () => {
     configure('PubkeyAuthentication no');
     assertPassed(await validate('labhost', askpassEnvironment(PASSWORD)));
-    assert.equal(testbed.read('asked'), 'asked\n');
+    assert.equal(testbed.read('prompts'), 'prompted\n');
     assertFailed(
       await validate('labhost', askpassEnvironment('wrong')),
       69,
@@ -114,7 +119,7 @@ describe('SSH connection to a lab host', () => {
     );
     const [fingerprint] = /SHA256:\S+/.exec(await testbed.sh('root', 'ssh-keygen -lf /srv/labhost-ed25519.pub'));
     assert.ok(ended.err.includes(fingerprint));
-    assert.ok(!testbed.list('.').includes('asked'));
+    assert.ok(!testbed.list('.').includes('prompts'));
     writeKnownHosts('labhost', 'labhost');
     assertFailed(await validate('behind'), 69, /the host key of jump has changed: .*known:2\. /);
   });
@@ -149,8 +154,8 @@ describe('SSH connection to a lab host', () => {
 
   it("waits longer for an agent's confirmation than for a host", async () => {
     testbed.write('confirm', '#!/bin/sh\nsleep 4\n', 0o755);
-    const asking = { SSH_ASKPASS: `${testbed.directory}/confirm`, SSH_ASKPASS_REQUIRE: 'force' };
-    await testbed.startProgram('ssh-agent -D -a agent.sock', asking).waitForOutput(/SSH_AUTH_SOCK/);
+    const confirmEnvironment = { SSH_ASKPASS: `${testbed.directory}/confirm`, SSH_ASKPASS_REQUIRE: 'force' };
+    await testbed.startProgram('ssh-agent -D -a agent.sock', confirmEnvironment).waitForOutput(/SSH_AUTH_SOCK/);
     await testbed.sh('laptop', 'SSH_AUTH_SOCK=agent.sock ssh-add -c');
     configure('ConnectTimeout 3');
     assertPassed(await validateWithSsh2('labhost', { SSH_AUTH_SOCK: 'agent.sock' }));
@@ -185,16 +190,16 @@ describe('SSH connection to a lab host', () => {
     });
 
     it('installs everything with --install, without a network, and produces the same run', async () => {
-      const { err } = assertPassed(await testbed.chaos('run two-nodes.yml --on bare --install --out there'));
+      const { err } = assertPassed(await testbed.chaos('run two-nodes.yml --on bare --install --out remote-run'));
       assert.match(
         err,
         /installing chaos .* and Node[^]*embedded kernel[^]*images base@bookworm, engine@bookworm, linux@bookworm\n/,
       );
-      assert.match(assertPassed(await testbed.chaos('replay there')).out, /^identical/);
-      const again = assertPassed(await testbed.chaos('doctor two-nodes.yml --on bare --install'));
-      assert.equal(again.err, '');
-      assert.match(again.out, /^ok +embedded kernel .*boots$/m);
-      assert.match(again.out, /^ok +lab host +new@127.0.0.1:2202, using ssh2; chaos is installed in \/srv\/new\//m);
+      assert.match(assertPassed(await testbed.chaos('replay remote-run')).out, /^identical/);
+      const doctor = assertPassed(await testbed.chaos('doctor two-nodes.yml --on bare --install'));
+      assert.equal(doctor.err, '');
+      assert.match(doctor.out, /^ok +embedded kernel .*boots$/m);
+      assert.match(doctor.out, /^ok +lab host +new@127.0.0.1:2202, using ssh2; chaos is installed in \/srv\/new\//m);
       assert.deepEqual(testbed.listLeftovers('new'), []);
     });
 

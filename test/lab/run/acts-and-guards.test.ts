@@ -16,27 +16,27 @@ describe('actions and guards on a VRRP pair', function () {
     events = lines.map((line) => JSON.parse(line) as RunEvent);
   });
 
-  function findBoundary(step: string, which: 'start' | 'end'): Extract<RunEvent, { type: 'edge' }> {
-    const found = events.find((e) => e.type === 'edge' && e.step === step && e.edge === which);
-    assert.ok(found?.type === 'edge', `no ${which} of ${step}`);
+  function findBoundary(step: string, boundary: 'start' | 'end'): Extract<RunEvent, { type: 'edge' }> {
+    const found = events.find((e) => e.type === 'edge' && e.step === step && e.edge === boundary);
+    assert.ok(found?.type === 'edge', `no ${boundary} of ${step}`);
     return found;
   }
 
   it('runs an action for its duration, and starts the next step after it ends', () => {
     const actions = events.filter((e) => e.type === 'act').map(({ step, rc }) => `${step} ${rc}`);
-    assert.deepEqual(actions, ['alone 1', 'shut 0', 'wait 0', 'open 0']);
+    assert.deepEqual(actions, ['kill-all 1', 'link-down 0', 'wait 0', 'link-up 0']);
     const tookNs = findBoundary('wait', 'end').to - findBoundary('wait', 'start').from;
     assert.ok(tookNs >= 6e9 && tookNs < 6.5e9, `${tookNs}`);
-    assert.equal(findBoundary('open', 'start').scheduled, findBoundary('wait', 'end').scheduled + 100e6);
+    assert.equal(findBoundary('link-up', 'start').scheduled, findBoundary('wait', 'end').scheduled + 100e6);
   });
 
   it('shows a command only the processes of its node', () => {
-    const alone = events.find((e) => e.type === 'act' && e.step === 'alone');
-    assert.match(alone?.type === 'act' ? alone.output : '', /No such process/);
+    const action = events.find((e) => e.type === 'act' && e.step === 'kill-all');
+    assert.match(action?.type === 'act' ? action.output : '', /No such process/);
   });
 
   it('ends a step exactly when its guard condition has been true long enough', () => {
-    const tripped = events.find((e) => e.type === 'guard' && e.guard === 'both');
+    const tripped = events.find((e) => e.type === 'guard' && e.guard === 'healer');
     assert.ok(tripped?.type === 'guard');
     assert.equal(findBoundary('cut', 'end').scheduled, tripped.since + 2e9);
     // There are two masters for two seconds, plus up to one second until the next VRRP advertisement.
@@ -45,8 +45,8 @@ describe('actions and guards on a VRRP pair', function () {
   });
 
   it('stops the timeline on a guard: active steps end and later steps are skipped', () => {
-    assert.equal(findBoundary('side', 'end').scheduled, findBoundary('again', 'end').scheduled);
-    assert.ok(events.some((e) => e.type === 'skipped' && e.step === 'later' && e.guard === 'enough'));
+    assert.equal(findBoundary('delay', 'end').scheduled, findBoundary('second-cut', 'end').scheduled);
+    assert.ok(events.some((e) => e.type === 'skipped' && e.step === 'after-stop' && e.guard === 'stopper'));
   });
 
   it('passes when the checks refer to the guards that tripped', () => {

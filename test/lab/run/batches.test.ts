@@ -14,9 +14,9 @@ describe('a batch with a fixed --out directory', function () {
   this.timeout(300_000);
   const { path } = useTempDirectory();
   const argv = [main, ...NIGHTLY.split(' ')];
-  const within = (...names: readonly string[]): string => join(path(), 'nightly', ...names);
+  const outPath = (...names: readonly string[]): string => join(path(), 'nightly', ...names);
   const readRun = (seed: number) => {
-    const file = within(`two-nodes-${seed}`, 'run.json');
+    const file = outPath(`two-nodes-${seed}`, 'run.json');
     return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
   };
   const startTimes = () => [1, 2].map((seed) => readRun(seed)?.startedAt);
@@ -32,7 +32,7 @@ describe('a batch with a fixed --out directory', function () {
     const rerun = startTimes().flatMap((start, index) => (start === before[index] ? [] : [index + 1]));
     const pages = /^(?:table-.*|index\.html|history\.ndjson|metrics\.prom)$/;
     assert.deepEqual(
-      readdirSync(within()).filter((name) => !pages.test(name)),
+      readdirSync(outPath()).filter((name) => !pages.test(name)),
       ['two-nodes-1', 'two-nodes-2'],
       'no other files remain',
     );
@@ -57,23 +57,26 @@ describe('a batch with a fixed --out directory', function () {
 
     const killed = spawn(process.execPath, argv, { cwd: path(), stdio: 'ignore' });
     const ended = once(killed, 'exit');
-    while (!existsSync(within('two-nodes-1/unfinished-loop'))) {
+    while (!existsSync(outPath('two-nodes-1/unfinished-loop'))) {
       assert.equal(killed.exitCode, null);
       await sleep(5);
     }
     killed.kill('SIGKILL');
     await ended;
     assert.ok(!existsSync(join(path(), 'all.xml')), 'the JUnit file of the previous batch must be removed');
-    assert.ok(!existsSync(within('two-nodes-2/junit.xml')), 'the JUnit file of a previous run must be removed');
-    assert.ok(existsSync(within('previous/two-nodes-2/report.html')), 'a run that has no replacement yet must be kept');
+    assert.ok(!existsSync(outPath('two-nodes-2/junit.xml')), 'the JUnit file of a previous run must be removed');
+    assert.ok(
+      existsSync(outPath('previous/two-nodes-2/report.html')),
+      'a run that has no replacement yet must be kept',
+    );
 
-    const rest = runBatch();
-    assert.deepEqual(rest.rerun, [2]);
+    const resumed = runBatch();
+    assert.deepEqual(resumed.rerun, [2]);
     const kept =
       /name="seed" value="1".*name="kept" value="kept from an interrupted batch \(started 20.*name="seed" value="2"/s;
-    assert.match(rest.junit, kept);
-    assert.equal(rest.junit.match(/name="kept"/g)?.length, 1);
-    assert.match(rest.stdout, /^two-nodes seed 1 {2}kept from an interrupted batch/m);
+    assert.match(resumed.junit, kept);
+    assert.equal(resumed.junit.match(/name="kept"/g)?.length, 1);
+    assert.match(resumed.stdout, /^two-nodes seed 1 {2}kept from an interrupted batch/m);
 
     const next = runBatch();
     assert.deepEqual(next.rerun, [1, 2]);
@@ -82,10 +85,10 @@ describe('a batch with a fixed --out directory', function () {
 
   it('does not reuse runs from another build', () => {
     runBatch();
-    for (const seed of [1, 2]) writeFileSync(within(`two-nodes-${seed}`, 'unfinished-loop'), '');
+    for (const seed of [1, 2]) writeFileSync(outPath(`two-nodes-${seed}`, 'unfinished-loop'), '');
     const run = readRun(2);
     const other = { ...run, build: { ...run.build, engine: '0123456789abcdef' } };
-    writeFileSync(within('two-nodes-2/run.json'), JSON.stringify(other));
+    writeFileSync(outPath('two-nodes-2/run.json'), JSON.stringify(other));
     assert.deepEqual(runBatch().rerun, [2]);
   });
 });

@@ -88,7 +88,7 @@ function readRunFiles(directory: string, name: string): readonly string[] {
 
 /** Returns the value of a measure. Fails if the measure is missing or has no value. */
 export function getMeasure(report: TestReport, name: string): number {
-  const value = report.measures.find((m) => m.name === name)?.value;
+  const value = report.measures.find((measure) => measure.name === name)?.value;
   assert.ok(value !== undefined && value !== null, `no value for the measure '${name}' in ${report.run.id}`);
   return value;
 }

@@ -27,8 +27,8 @@ describe('chaos debug', function () {
 
   /** A failed check is a result too, so the exit code is not checked. */
   const chaos = (...argv) =>
-    promisify(execFile)(process.execPath, [main, ...argv], { cwd: work, env }).catch((end) => end);
-  const scratch = () => readdirSync(env.TMPDIR).filter((name) => name.startsWith('chaos-debug-'));
+    promisify(execFile)(process.execPath, [main, ...argv], { cwd: work, env }).catch((error) => error);
+  const listDebugDirectories = () => readdirSync(env.TMPDIR).filter((name) => name.startsWith('chaos-debug-'));
 
   /** Starts `child`, and returns a function that waits for a pattern in its output. */
   function start(program, argv) {
@@ -69,7 +69,7 @@ describe('chaos debug', function () {
     child.stdin.write('exit 7\n');
     assert.deepEqual(await once(child, 'close'), [7, null]);
     assert.deepEqual(stored(), before);
-    assert.deepEqual(scratch(), []);
+    assert.deepEqual(listDebugDirectories(), []);
   });
 
   it('prevents nodes from switching the clock, and cleans up after kill -9', async () => {
@@ -99,9 +99,9 @@ describe('chaos debug', function () {
       '/sys/module/um_time/parameters/real_time',
     );
     assert.equal(setting.stdout, 'Y\n');
-    assert.equal(scratch().length, 1);
+    assert.equal(listDebugDirectories().length, 1);
     child.kill('SIGKILL');
-    while (scratch().length > 0) await sleep(50);
+    while (listDebugDirectories().length > 0) await sleep(50);
   });
 
   it('enters a lab that never became ready, from a compressed log', async () => {
@@ -115,6 +115,6 @@ describe('chaos debug', function () {
     const { code, stdout, stderr } = await chaos('debug', 'unready', 'right', '--', 'sh', '-c', script);
     assert.match(stderr, /did not become ready[^]*Events match the stored run/);
     assert.deepEqual([code, stdout], [5, 'right\n']);
-    assert.deepEqual(scratch(), []);
+    assert.deepEqual(listDebugDirectories(), []);
   });
 });

@@ -11,8 +11,8 @@ const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url)
 describe('chaos export', function () {
   this.timeout(600_000);
   let directory = '';
-  const at = (...names) => join(directory, ...names);
-  const read = (...names) => fs.readFileSync(at(...names), 'utf8');
+  const pathTo = (...names) => join(directory, ...names);
+  const read = (...names) => fs.readFileSync(pathTo(...names), 'utf8');
   const env = { XDG_CACHE_HOME: process.env['XDG_CACHE_HOME'] ?? '' };
 
   before(() => {
@@ -27,7 +27,7 @@ describe('chaos export', function () {
     const exported = chaos(['export', 'original'], directory, { env });
     assert.equal(exported.code, 0, exported.stderr);
     assert.match(exported.stdout, /contains the run's secrets/);
-    assert.equal(fs.statSync(at('original.chaos.tar.gz')).mode & 0o777, 0o600);
+    assert.equal(fs.statSync(pathTo('original.chaos.tar.gz')).mode & 0o777, 0o600);
 
     const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user'];
     const script = '[ ! -d /var/cache/chaos ] || mount -t tmpfs none /var/cache/chaos; exec "$@"';
@@ -40,18 +40,18 @@ describe('chaos export', function () {
         encoding: 'utf8',
         env: {
           PATH: process.env['PATH'],
-          XDG_CACHE_HOME: at('cache'),
-          XDG_STATE_HOME: at('state'),
+          XDG_CACHE_HOME: pathTo('cache'),
+          XDG_STATE_HOME: pathTo('state'),
         },
       },
     );
     assert.equal(status, 0, stderr);
-    const again = /^identical: original.chaos.tar.gz and (.*)\n$/.exec(stdout)?.[1] ?? '';
-    const events = fs.readFileSync(join(again, 'events.ndjson'), 'utf8');
+    const replayDirectory = /^identical: original.chaos.tar.gz and (.*)\n$/.exec(stdout)?.[1] ?? '';
+    const events = fs.readFileSync(join(replayDirectory, 'events.ndjson'), 'utf8');
     assert.equal(events, read('original', 'events.ndjson'));
-    assert(fs.existsSync(join(again, 'report.html')));
-    assert(!fs.existsSync(at('cache')));
-    assert.deepEqual(fs.readdirSync(at('state', 'chaos', 'archives')), []);
+    assert(fs.existsSync(join(replayDirectory, 'report.html')));
+    assert(!fs.existsSync(pathTo('cache')));
+    assert.deepEqual(fs.readdirSync(pathTo('state', 'chaos', 'archives')), []);
   });
 
   const replace = (pattern, text) => (old) => old.replace(pattern, text);
@@ -66,8 +66,8 @@ describe('chaos export', function () {
     ['from another engine', 'run.json', replace(/"engine": "\w+"/, '"engine": "0"'), 69, /upgraded/],
   ] as const) {
     it(`rejects a run ${title}, and writes nothing`, () => {
-      fs.cpSync(at('original'), at('edited'), { recursive: true });
-      fs.writeFileSync(at('edited', file), edit(read('original', file)));
+      fs.cpSync(pathTo('original'), pathTo('edited'), { recursive: true });
+      fs.writeFileSync(pathTo('edited', file), edit(read('original', file)));
       const before = fs.readdirSync(directory);
       const { code, stderr } = chaos(['export', 'edited'], directory, { env });
       assert.equal(code, exitCode, stderr);
@@ -77,12 +77,12 @@ describe('chaos export', function () {
   }
 
   it('reports a truncated log in replay and debug too', () => {
-    fs.cpSync(at('original'), at('cut'), { recursive: true });
-    fs.writeFileSync(at('cut', 'events.ndjson'), read('original', 'events.ndjson').replace(/[^\n]*\n$/, ''));
-    const debugged = chaos(['debug', 'cut', '--at', '1s', '--', 'true'], directory, { env });
+    fs.cpSync(pathTo('original'), pathTo('truncated'), { recursive: true });
+    fs.writeFileSync(pathTo('truncated', 'events.ndjson'), read('original', 'events.ndjson').replace(/[^\n]*\n$/, ''));
+    const debugged = chaos(['debug', 'truncated', '--at', '1s', '--', 'true'], directory, { env });
     assert.equal(debugged.code, 64, debugged.stderr);
     assert.match(debugged.stderr, /changed or truncated/);
-    const { code, stdout } = chaos(['replay', 'cut', '--quiet', '--out', 'cut-again'], directory, {
+    const { code, stdout } = chaos(['replay', 'truncated', '--quiet', '--out', 'replayed'], directory, {
       env,
     });
     assert.equal(code, 1);
@@ -108,7 +108,7 @@ describe('chaos export', function () {
   });
 
   it('does not overwrite a file that is not an archive', () => {
-    fs.writeFileSync(at('notes.txt'), 'keep');
+    fs.writeFileSync(pathTo('notes.txt'), 'keep');
     const { code } = chaos(['export', 'original', '--out', 'notes.txt'], directory, { env });
     assert.deepEqual([code, read('notes.txt')], [64, 'keep']);
   });

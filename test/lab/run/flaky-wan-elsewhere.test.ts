@@ -14,12 +14,12 @@ it('flaky-wan has the same checksum on a Debian 13 without daemons, from another
     progress: (line) => console.error(line),
   });
   const warp = ['--kernel', 'embedded', '--clock', 'warp'];
-  const here = onlyReport(await chaosRun('scenarios/flaky-wan.yml', '--seed', '1', ...warp));
+  const localReport = onlyReport(await chaosRun('scenarios/flaky-wan.yml', '--seed', '1', ...warp));
   const program = resolvePath('programs/on-debian-13.sh');
   const argv = ['--mount', '--propagation', 'private', 'sh', program, resolvePath('../../..')];
   // A distribution's Node would need its shared libraries.
   const node = `${findEngineNodeDirectory(process.env)}/node`;
   const output = execFileSync('unshare', [...argv, node], { encoding: 'utf8' });
   assert.match(output, /^13\./m);
-  assert.equal(/^checksum\s+(\w+)$/m.exec(output)?.[1], here.digest, output);
+  assert.equal(/^checksum\s+(\w+)$/m.exec(output)?.[1], localReport.digest, output);
 });

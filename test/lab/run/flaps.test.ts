@@ -22,8 +22,8 @@ describe('random flaps, multi-fault steps and repetitions', function () {
     );
   }
 
-  it("toggle at random times and end in the off state", () => {
-    const changes = findBoundaries('noisy', 'on', 'off');
+  it('toggle at random times and end in the off state', () => {
+    const changes = findBoundaries('flapping', 'on', 'off');
     assert.ok(changes.length > 10);
     assert.deepEqual(
       changes.map(({ edge }) => edge),
@@ -32,28 +32,31 @@ describe('random flaps, multi-fault steps and repetitions', function () {
     assert.equal(changes.at(-1)?.edge, 'off');
     const gaps = changes.slice(1).map(({ scheduled }, i) => scheduled - (changes[i]?.scheduled ?? 0));
     const off = gaps.filter((_, i) => i % 2 === 1).map((ns) => ns / 1e6);
-    assert.ok(off.every((ms) => ms >= 200 && ms <= 800), off.join(' '));
+    assert.ok(
+      off.every((ms) => ms >= 200 && ms <= 800),
+      off.join(' '),
+    );
     assert.equal(new Set(gaps).size, gaps.length);
     // One clock tick is 20 µs, and changes in the link namespace take no lab time.
     for (const { scheduled, from, to } of changes) {
       assert.ok(from >= scheduled && to - scheduled <= 20e3, `${from - scheduled} ${to - scheduled} ns`);
     }
-  }); // prettier-ignore
+  });
 
   it('apply several faults in one transaction', () => {
-    const on = findBoundaries('noisy', 'on')[1];
+    const on = findBoundaries('flapping', 'on')[1];
     assert.ok(on);
     const readBacks = events.flatMap((e) =>
-      e.type === 'in-force' && e.step === 'noisy' && e.t === on.to ? [e.readBack] : [],
+      e.type === 'in-force' && e.step === 'flapping' && e.t === on.to ? [e.readBack] : [],
     );
     assert.equal(readBacks.length, 2, 'both directions');
     for (const text of readBacks) assert.match(text, /5ms|5 ms|delay/);
   });
 
   it('lose packets for exactly as long as the fault is active', () => {
-    const [on, off] = [findBoundaries('noisy', 'on'), findBoundaries('noisy', 'off')];
+    const [on, off] = [findBoundaries('flapping', 'on'), findBoundaries('flapping', 'off')];
     const activeS = on.reduce((sum, { from }, i) => sum + ((off[i]?.to ?? 0) - from) / 1e9, 0);
-    const lostS = getMeasure(report, 'lost[noisy]');
+    const lostS = getMeasure(report, 'lost[flapping]');
     // Packets are evaluated individually at 100/s, so allow one interval at each end of a flap.
     assert.ok(Math.abs(lostS - activeS) <= on.length * 0.02, `${lostS} s of ${activeS} s`);
   });

@@ -29,7 +29,7 @@ describe('targets that are resolved during the run', function () {
     assert.equal(describeTarget('next'), 'end: now gw.master is r2: to-r2');
   });
 
-  it("receive the fault, so the master steps down shortly after", () => {
+  it('receive the fault, so the master steps down shortly after', () => {
     const start = events.find((e) => e.type === 'edge' && e.step === 'next' && e.edge === 'on');
     assert.ok(start?.type === 'edge');
     const lost = events.find(
@@ -38,12 +38,12 @@ describe('targets that are resolved during the run', function () {
     assert.ok(lost !== undefined && lost.t - start.t < 100e6);
     const activeEvents = events.filter((e) => e.type === 'in-force' && e.step === 'next');
     assert.deepEqual([...new Set(activeEvents.map((e) => (e.type === 'in-force' ? e.link : '')))], ['to-r2']);
-  }); // prettier-ignore
+  });
 
   it('are skipped when they match nothing, which makes the run inconclusive with a reason', () => {
-    assert.ok(!events.some((e) => e.type === 'edge' && e.step === 'nobody'));
+    assert.ok(!events.some((e) => e.type === 'edge' && e.step === 'no-master'));
     assert.equal(report.verdict.outcome, 'inconclusive');
-    const reason = /'nobody' was not injected: gw.master was none, which does not name a target in the lab/;
+    const reason = /'no-master' was not injected: gw.master was none, which does not name a target in the lab/;
     assert.match(report.verdict.reason, reason);
   });
 

@@ -10,36 +10,36 @@ describe('durability of acknowledged writes', function () {
   const run = async (scenario: string, ...set: readonly string[]): Promise<TestReport> =>
     onlyReport(await chaosRun(`scenarios/${scenario}.yml`, ...WARP, ...set));
 
-  const failed = ({ checks }: TestReport): readonly string[] =>
+  const failedChecks = ({ checks }: TestReport): readonly string[] =>
     checks.filter(({ outcome }) => outcome !== 'pass').map(({ name }) => name);
 
   it('loses the same PostgreSQL writes in each run with local commits', async () => {
     const report = await run('postgres-two-primaries', '--set', 'commit=local');
-    assert.deepEqual(failed(report), ['no acknowledged write is lost'], report.verdict.reason);
+    assert.deepEqual(failedChecks(report), ['no acknowledged write is lost'], report.verdict.reason);
     // The old primary accepted five writes per second while it was cut off, until it was rewound.
     assert.ok(getMeasure(report, 'lost') >= 100);
-    const again = await run('postgres-two-primaries', '--set', 'commit=local');
-    assert.equal(again.digest, report.digest);
+    const secondReport = await run('postgres-two-primaries', '--set', 'commit=local');
+    assert.equal(secondReport.digest, report.digest);
   });
 
   it('loses no PostgreSQL writes with synchronous commits, but makes clients wait', async () => {
     const report = await run('postgres-two-primaries');
-    assert.deepEqual(failed(report), [], report.verdict.reason);
+    assert.deepEqual(failedChecks(report), [], report.verdict.reason);
     assert.equal(getMeasure(report, 'lost'), 0);
     assert.ok(getMeasure(report, 'outage-a') > 15_000);
   });
 
   it('loses the Redis writes of the whole cut', async () => {
     const report = await run('redis-two-masters', '--set', 'min-replicas=0');
-    assert.deepEqual(failed(report), ['lost writes span at most max-lag plus 2 s'], report.verdict.reason);
+    assert.deepEqual(failedChecks(report), ['lost writes span at most max-lag plus 2 s'], report.verdict.reason);
     assert.ok(getMeasure(report, 'lost-span') > 30_000);
   });
 
   it('loses the same few seconds of Redis writes in each run with min-replicas-to-write', async () => {
     const report = await run('redis-two-masters');
-    assert.deepEqual(failed(report), [], report.verdict.reason);
+    assert.deepEqual(failedChecks(report), [], report.verdict.reason);
     assert.ok(getMeasure(report, 'lost') > 0);
-    const again = await run('redis-two-masters');
-    assert.equal(again.digest, report.digest);
+    const secondReport = await run('redis-two-masters');
+    assert.equal(secondReport.digest, report.digest);
   });
 });

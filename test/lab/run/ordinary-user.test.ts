@@ -21,8 +21,8 @@ describe('an ordinary user', function () {
   }
 
   function chaosIn(home: string, user: number, ...argv: readonly string[]): ReturnType<typeof spawnSync> {
-    const drop = ['--reuid', `${user}`, '--regid', `${user}`, '--clear-groups', '--'];
-    return spawnSync('setpriv', [...drop, process.execPath, main, ...argv], {
+    const dropPrivileges = ['--reuid', `${user}`, '--regid', `${user}`, '--clear-groups', '--'];
+    return spawnSync('setpriv', [...dropPrivileges, process.execPath, main, ...argv], {
       cwd: root,
       encoding: 'utf8',
       env: { PATH: process.env['PATH'], HOME: home, LANG: 'C.UTF-8' },

@@ -44,8 +44,8 @@ describe('a keepalived pair and an FRR router', function () {
       ['  nodes:\n', `$&${router}`],
       ['  links:\n', `$&    - endpoints: [frr:eth1, sw:eth3]\n`],
     ] as const;
-    const modified = changes.reduce((before, [directory, replacement]) => {
-      const after = before.replace(directory, replacement);
+    const modified = changes.reduce((before, [anchor, replacement]) => {
+      const after = before.replace(anchor, replacement);
       assert.notEqual(after, before);
       return after;
     }, text);

@@ -14,15 +14,16 @@ describe('frame captures for Wireshark', function () {
   before(() => {
     directory = mkdtempSync(join(tmpdir(), 'chaos-packets-'));
     chaos(0, 'run', SCENARIO, '--seed', SEED, '--out', 'run');
-    cpSync(at('run'), at('plain'), { recursive: true });
+    cpSync(pathTo('run'), pathTo('plain'), { recursive: true });
     chaos(0, 'pcap', 'run');
   });
   after(() => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  const at = (name) => join(directory, name);
+  const pathTo = (name) => join(directory, name);
 
+  /** Runs chaos, asserts its exit code, and returns its output. */
   function chaos(code, ...args) {
     const argv = [resolve('dist/cli/main.js'), ...args, '--quiet'];
     const { status, stdout, stderr } = spawnSync(process.execPath, argv, {
@@ -33,14 +34,15 @@ describe('frame captures for Wireshark', function () {
     return stdout + stderr;
   }
 
+  /** Returns one field of each captured frame that matches a display filter. */
   function tshark(filter, field, run = 'run') {
-    const argv = ['-r', at(`${run}/frames.pcapng`), '-Y', filter, '-T', 'fields', '-e', field];
+    const argv = ['-r', pathTo(`${run}/frames.pcapng`), '-Y', filter, '-T', 'fields', '-e', field];
     return execFileSync('tshark', argv, { encoding: 'utf8', stdio: 'pipe' }).split('\n').slice(0, -1);
   }
 
   /** Returns the number of frames that a step affected, according to the kernel's counters. */
   function countHits(step, run = 'run') {
-    const hit = readFileSync(at(`${run}/events.ndjson`), 'utf8')
+    const hit = readFileSync(pathTo(`${run}/events.ndjson`), 'utf8')
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line))
@@ -57,63 +59,66 @@ describe('frame captures for Wireshark', function () {
   }
 
   it('are identical whether they are captured during the run or by a replay', () => {
-    chaos(0, 'run', SCENARIO, '--seed', SEED, '--frames', '--out', 'kept');
+    chaos(0, 'run', SCENARIO, '--seed', SEED, '--frames', '--out', 'captured');
     for (const file of ['events.ndjson', 'frames.bin'])
-      assert.ok(readFileSync(at(`kept/${file}`)).equals(readFileSync(at(`run/${file}`))), file);
-    const added = readdirSync(at('run')).filter((name) => !readdirSync(at('plain')).includes(name));
+      assert.ok(readFileSync(pathTo(`captured/${file}`)).equals(readFileSync(pathTo(`run/${file}`))), file);
+    const added = readdirSync(pathTo('run')).filter((name) => !readdirSync(pathTo('plain')).includes(name));
     assert.deepEqual(added, ['frames.bin', 'frames.pcapng']);
-    assert.equal(statSync(at('run/frames.bin')).mode & 0o777, 0o600);
+    assert.equal(statSync(pathTo('run/frames.bin')).mode & 0o777, 0o600);
     assert.ok(!readdirSync(directory).includes('reports'));
   });
 
   it('are not written when the replay differs from the run', () => {
-    cpSync(at('plain'), at('other'), { recursive: true });
-    const run = JSON.parse(readFileSync(at('other/run.json'), 'utf8'));
+    cpSync(pathTo('plain'), pathTo('other'), { recursive: true });
+    const run = JSON.parse(readFileSync(pathTo('other/run.json'), 'utf8'));
     run.plan.seed += 1;
     run.build.engine = 'older';
-    writeFileSync(at('other/run.json'), JSON.stringify(run));
+    writeFileSync(pathTo('other/run.json'), JSON.stringify(run));
     assert.match(chaos(1, 'pcap', 'other'), /differs\n.*engine: was older, now .*no file was written/su);
-    assert.deepEqual(readdirSync(at('other')), readdirSync(at('plain')));
+    assert.deepEqual(readdirSync(pathTo('other')), readdirSync(pathTo('plain')));
   });
 
   it('have a comment on exactly the frames that a fault dropped or duplicated', () => {
-    for (const step of ['lossy', 'dead', 'far']) assertDropped(step);
-    assert.equal(tshark('frame.comment == "duplicated by twice"', 'frame.number').length, countHits('twice'));
+    for (const step of ['lossy', 'outage', 'slow-link']) assertDropped(step);
+    assert.equal(
+      tshark('frame.comment == "duplicated by duplication"', 'frame.number').length,
+      countHits('duplication'),
+    );
   });
 
   it('mark frames with a bad checksum as corrupted, not as dropped', () => {
     const comments = tshark('icmp.checksum.status == "Bad"', 'frame.comment');
-    assert.deepEqual(new Set(comments), new Set(['corrupted by noisy']));
-    assert.ok(tshark('udp && frame.comment == "corrupted by noisy"', 'frame.number').length > 0);
-    assert.deepEqual(tshark('frame.comment contains "dropped by noisy"', 'frame.number'), []);
+    assert.deepEqual(new Set(comments), new Set(['corrupted by corruption']));
+    assert.ok(tshark('udp && frame.comment == "corrupted by corruption"', 'frame.number').length > 0);
+    assert.deepEqual(tshark('frame.comment contains "dropped by corruption"', 'frame.number'), []);
   });
 
   it('show the delay of each frame', () => {
-    const comments = tshark('frame.comment contains "delayed by far" && frame.time_epoch < 16', 'frame.comment');
+    const comments = tshark('frame.comment contains "delayed by slow-link" && frame.time_epoch < 16', 'frame.comment');
     assert.ok(comments.length > 400);
-    for (const comment of comments) assert.match(comment, /^delayed by far: 25(\.\d+)? ms$/u);
+    for (const comment of comments) assert.match(comment, /^delayed by slow-link: 25(\.\d+)? ms$/u);
   });
 
   it('show other frames at both ends of their link, with their VLAN tag and report times', () => {
-    const second = 'icmp.type == 8 && frame.time_epoch >= 4.5 && frame.time_epoch < 5.5';
-    const ends = (filter) => tshark(`${second} && ${filter}`, 'frame.interface_name');
+    const requestsInOneSecond = 'icmp.type == 8 && frame.time_epoch >= 4.5 && frame.time_epoch < 5.5';
+    const ends = (filter) => tshark(`${requestsInOneSecond} && ${filter}`, 'frame.interface_name');
     assert.deepEqual(ends('!vlan'), Array(100).fill(['left:eth1', 'right:eth1']).flat());
     assert.deepEqual(ends('vlan.id == 7'), Array(10).fill(['left:eth2', 'right:eth2']).flat());
   });
 
   it('report a truncated frames file, and reject a corrupt one', () => {
-    cpSync(at('run'), at('cut'), { recursive: true });
-    assert.doesNotMatch(chaos(0, 'pcap', 'cut'), /missing/u);
-    truncateSync(at('cut/frames.bin'), 200_001);
-    assert.match(chaos(0, 'pcap', 'cut'), /the last packets are missing/u);
-    writeFileSync(at('cut/frames.bin'), 'something else, and long enough');
-    assert.match(chaos(64, 'pcap', 'cut'), /frames\.bin is corrupt/u);
+    cpSync(pathTo('run'), pathTo('truncated'), { recursive: true });
+    assert.doesNotMatch(chaos(0, 'pcap', 'truncated'), /missing/u);
+    truncateSync(pathTo('truncated/frames.bin'), 200_001);
+    assert.match(chaos(0, 'pcap', 'truncated'), /the last packets are missing/u);
+    writeFileSync(pathTo('truncated/frames.bin'), 'something else, and long enough');
+    assert.match(chaos(64, 'pcap', 'truncated'), /frames\.bin is corrupt/u);
   });
 
   /** Runs a shell script in which "$@" is the chaos command. */
-  function inShell(script, ...before) {
+  function inShell(script, ...wrapper) {
     const [program, ...argv] = [
-      ...before,
+      ...wrapper,
       'bash',
       '-o',
       'pipefail',
@@ -144,7 +149,7 @@ describe('frame captures for Wireshark', function () {
     chaos(0, 'run', 'two-nodes', ...options, '--frames', '--out', 'live');
     assert.doesNotMatch(chaos(0, 'pcap', 'live'), /missing/u);
     assertDropped('lossy', 'live');
-    rmSync(at('live/frames.bin'));
+    rmSync(pathTo('live/frames.bin'));
     assert.match(chaos(64, 'pcap', 'live'), /hint: run the scenario again with chaos run --frames/u);
   });
 });

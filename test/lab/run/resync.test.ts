@@ -13,18 +13,18 @@ describe('a Galera member that was cut off', function () {
     const options = set.flatMap((setting) => ['--set', setting]);
     return onlyReport(await chaosRun('scenarios/resync-after-a-split.yml', '--kernel', 'embedded', ...options));
   };
-  const failed = ({ checks }: TestReport): readonly string[] =>
+  const failedChecks = ({ checks }: TestReport): readonly string[] =>
     checks.filter(({ outcome }) => outcome !== 'pass').map(({ name }) => name);
 
   it('receives the missed writes without an outage', async () => {
     const report = await run();
-    assert.deepEqual(failed(report), [], report.verdict.reason);
+    assert.deepEqual(failedChecks(report), [], report.verdict.reason);
     assert.equal(getMeasure(report, 'copying'), 0);
   });
 
   it('receives a full copy when the cache is too small, which causes an outage', async () => {
     const report = await run('cache=1MiB');
-    assert.deepEqual(failed(report), [OUTAGE_CHECK], report.verdict.reason);
+    assert.deepEqual(failedChecks(report), [OUTAGE_CHECK], report.verdict.reason);
     assert.ok(getMeasure(report, 'copying') > 10);
     assert.ok(getMeasure(report, 'no-service-b') > 10);
   });

@@ -4,7 +4,7 @@ import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 import { writeStpRingScenario } from './rings.ts';
 
 const RINGS = Number(process.env['CHAOS_TEST_RINGS'] ?? 3);
-/** In this ring and the second one after it, both ends of a restored link forward briefly. */
+/** The seed of the first ring. With seeds 14 and 16, both ends of a restored link forward briefly. */
 const FIRST = Number(process.env['CHAOS_TEST_FIRST_RING'] ?? 14);
 
 /** To test a hundred rings, set CHAOS_TEST_FIRST_RING=1 CHAOS_TEST_RINGS=100. */

@@ -35,7 +35,9 @@ export function writeStpRingScenario(directory: string, seed: number, rate = '10
     (name, i) =>
       `    - { endpoints: ['${name}:eth1', '${switches[(i + 1) % size]}:eth2'], vars: { chaos: { rate: ${rate} } } }`,
   );
-  const hostLinks = hostSwitchIndexes.map((at, i) => `    - endpoints: [${switches[at]}:eth3, h${i + 1}:eth1]`);
+  const hostLinks = hostSwitchIndexes.map(
+    (switchIndex, i) => `    - endpoints: [${switches[switchIndex]}:eth3, h${i + 1}:eth1]`,
+  );
   const lab = ['name: ring', 'topology:', '  defaults: { kind: linux, image: alpine }', '  nodes:'];
   writeFileSync(
     join(directory, 'ring.clab.yml'),

@@ -17,14 +17,14 @@ async function runInChildProcess(options: string): Promise<readonly [stdout: str
     const handlers = () => process.eventNames().flatMap((name) => process.listeners(name)).length;
     const before = handlers();
     const ownLock = new RegExp('FLOCK +ADVISORY +READ +' + process.pid + ' ');
-    const holdsLayers = () => ownLock.test(readFileSync('/proc/locks', 'utf8'));
-    const held = new Set();
-    const ended = new AbortController();
-    const poll = setInterval(() => held.add(holdsLayers()), 50);
+    const hasLayerLock = () => ownLock.test(readFileSync('/proc/locks', 'utf8'));
+    const lockSamples = new Set();
+    const controller = new AbortController();
+    const poll = setInterval(() => lockSamples.add(hasLayerLock()), 50);
     const result = await run('two-nodes', ${options});
     clearInterval(poll);
-    const found = { handlers: handlers() - before, held: held.has(true), holds: holdsLayers() };
-    console.log(JSON.stringify({ ...result, ...found }));`;
+    const sideEffects = { handlers: handlers() - before, wasLocked: lockSamples.has(true), isLocked: hasLayerLock() };
+    console.log(JSON.stringify({ ...result, ...sideEffects }));`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', program], { cwd: root });
   const output = Promise.all([text(child.stdout), text(child.stderr)]);
   // The process must exit without being killed.
@@ -44,15 +44,15 @@ describe('the library function run()', function () {
     assert.equal(run.verdict.outcome, 'pass', stdout);
     assert(run.checks.length > 0 && run.measures.length > 0);
     assert.deepEqual([run.directory, run.handlers], [out, 0]);
-    assert.deepEqual([run.held, run.holds], [true, false], 'image layers are locked only during the run');
+    assert.deepEqual([run.wasLocked, run.isLocked], [true, false], 'image layers are locked only during the run');
     assert(existsSync(run.reportPath));
   });
 
   it('stops cleanly on an AbortSignal', async () => {
     const out = JSON.stringify(join(directory.path(), 'run'));
     // The run starts right after it logs its kernel and clock.
-    const log = `(line) => line.includes('real time') && setTimeout(() => ended.abort(), 3000)`;
-    const options = `{ out: ${out}, kernel: 'embedded', clock: 'real', signal: ended.signal, log: ${log} }`;
+    const log = `(line) => line.includes('real time') && setTimeout(() => controller.abort(), 3000)`;
+    const options = `{ out: ${out}, kernel: 'embedded', clock: 'real', signal: controller.signal, log: ${log} }`;
     const [stdout, stderr] = await runInChildProcess(options);
     assert.equal(stderr, '');
     const { verdict } = JSON.parse(stdout);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
+/** Runs a scenario, and returns a function that asserts the range of one of its measures. */
 async function runWithRangeAssertion(scenario, ...settings) {
   const sets = settings.flatMap((setting) => ['--set', setting]);
   const report = onlyReport(await chaosRun(`scenarios/${scenario}.yml`, '--kernel', 'embedded', ...sets));

@@ -15,15 +15,13 @@ type BoundaryEvent = Extract<RunEvent, { type: 'edge' }>;
 type ProbeEvent = Extract<RunEvent, { type: 'probe' }>;
 type VerificationEvent = Extract<RunEvent, { type: 'dose' }>;
 
-describe("a trace fault on a link", function () {
+describe('a trace fault on a link', function () {
   this.timeout(600_000);
   let events: readonly RunEvent[] = [];
   let outcome = '';
 
   before(async () => {
-    const run = await chaosRun(
-      ...['scenarios/lte-drive.yml', '--kernel', 'embedded', '--clock', 'warp'],
-    );
+    const run = await chaosRun(...['scenarios/lte-drive.yml', '--kernel', 'embedded', '--clock', 'warp']);
     outcome = onlyReport(run).verdict.outcome;
     const lines = (run.logs[0] ?? '').trimEnd().split('\n');
     events = lines.map((line) => JSON.parse(line) as RunEvent);
@@ -32,7 +30,7 @@ describe("a trace fault on a link", function () {
   const rowBoundaries = (): readonly BoundaryEvent[] =>
     events.filter((e): e is BoundaryEvent & { t: number } => e.type === 'edge' && e.edge === 'row');
 
-  it("applies each row at its time, and then repeats the trace", () => {
+  it('applies each row at its time, and then repeats the trace', () => {
     assert.equal(outcome, 'pass');
     assert.deepEqual(
       rowBoundaries().map(({ scheduled, row, fault }) => [scheduled, row, fault]),
@@ -40,7 +38,7 @@ describe("a trace fault on a link", function () {
     );
   });
 
-  it("changes the link within a millisecond of the scheduled time, and never early", () => {
+  it('changes the link within a millisecond of the scheduled time, and never early', () => {
     for (const { scheduled, from, to } of rowBoundaries()) {
       assert.ok(from >= scheduled && to - scheduled < 1e6, `${String(to - scheduled)} ns late`);
     }
@@ -53,11 +51,11 @@ describe("a trace fault on a link", function () {
   function configured(sinceS: number, column: 'delayNs' | 'jitterNs'): number {
     const first = Math.floor(sinceS) - START_S;
     const valueInRow = (k: number): number => rows[k % rows.length]?.[column] ?? 0;
-    const later = sinceS - Math.floor(sinceS);
-    return valueInRow(first) * (1 - later) + valueInRow(first + 1) * later;
+    const nextRowShare = sinceS - Math.floor(sinceS);
+    return valueInRow(first) * (1 - nextRowShare) + valueInRow(first + 1) * nextRowShare;
   }
 
-  it("delays the packets of each second as its rows specify", () => {
+  it('delays the packets of each second as its rows specify', () => {
     const seconds = events.filter(
       (e): e is ProbeEvent & { t: number } =>
         e.type === 'probe' && e.since >= START_S * 1e9 && e.since < (START_S + ROWS - 2) * 1e9,
@@ -73,7 +71,7 @@ describe("a trace fault on a link", function () {
     }
   });
 
-  it("drops frames at the loss rate that its rows specify", () => {
+  it('drops frames at the loss rate that its rows specify', () => {
     const verifications = events.filter((e): e is VerificationEvent & { t: number } => e.type === 'dose');
     const loss = verifications.find(({ quantity, seen }) => quantity === 'loss' && seen > 10_000);
     assert.ok(loss !== undefined && loss.asked !== null && loss.measured !== null);
@@ -84,4 +82,4 @@ describe("a trace fault on a link", function () {
     const allowed = 5 * Math.sqrt((mean * (1 - mean)) / loss.seen);
     assert.ok(Math.abs(loss.measured - loss.asked) < allowed, String(loss.measured));
   });
-}); // prettier-ignore
+});

@@ -16,13 +16,13 @@ describe('triggered steps', function () {
   let events: readonly RunEvent[] = [];
   let report: ReturnType<typeof onlyReport>;
 
-  function findBoundary(step: string, which: 'start' | 'end'): EventOfType<'edge'> {
-    const found = events.find((e) => e.type === 'edge' && e.step === step && e.edge === which);
-    assert.ok(found?.type === 'edge', `no ${which} of ${step}`);
+  function findBoundary(step: string, boundary: 'start' | 'end'): EventOfType<'edge'> {
+    const found = events.find((e) => e.type === 'edge' && e.step === step && e.edge === boundary);
+    assert.ok(found?.type === 'edge', `no ${boundary} of ${step}`);
     return found;
   }
 
-  function masterAt(node: string, afterNs: number): number {
+  function findTakeoverNs(node: string, afterNs: number): number {
     const found = events.find(
       (e) => e.type === 'signal' && e.signal === 'gw.master' && e.value === node && e.t > afterNs,
     );
@@ -38,7 +38,7 @@ describe('triggered steps', function () {
   });
 
   it('start after the hold time, counted from the signal change', () => {
-    const tookOverNs = masterAt('r2', 10 * S);
+    const tookOverNs = findTakeoverNs('r2', 10 * S);
     const downS = (tookOverNs - findBoundary('first', 'start').from) / S;
     // The last advertisement arrived up to a second earlier, and timers are late by one tick.
     assert.ok(downS > MASTER_DOWN_S - 1.1 && downS < MASTER_DOWN_S + 0.1, `${downS} s`);
@@ -51,15 +51,15 @@ describe('triggered steps', function () {
   });
 
   it('end after the hold time of their end condition', () => {
-    const backNs = masterAt('r1', findBoundary('first', 'end').from);
-    assert.equal(findBoundary('third', 'end').scheduled, backNs + S);
+    const failbackNs = findTakeoverNs('r1', findBoundary('first', 'end').from);
+    assert.equal(findBoundary('third', 'end').scheduled, failbackNs + S);
   });
 
   it('take effect on time, because the link namespace knows the time in advance', () => {
     for (const step of ['second', 'third']) {
-      for (const which of ['start', 'end'] as const) {
-        const { scheduled, from, to } = findBoundary(step, which);
-        assert.ok(from >= scheduled && to - scheduled < 2e6, `${step}.${which}: ${to - scheduled}`);
+      for (const boundary of ['start', 'end'] as const) {
+        const { scheduled, from, to } = findBoundary(step, boundary);
+        assert.ok(from >= scheduled && to - scheduled < 2e6, `${step}.${boundary}: ${to - scheduled}`);
       }
     }
   });
@@ -68,14 +68,14 @@ describe('triggered steps', function () {
     assert.equal(findBoundary('first', 'end').scheduled, 30 * S);
     assert.equal(findBoundary('bursts', 'end').scheduled, 61 * S);
     const boundaries = events.filter((e) => e.type === 'edge');
-    const names = boundaries.map(({ step, edge: which }) => `${step} ${which}`);
+    const names = boundaries.map(({ step, edge }) => `${step} ${edge}`);
     assert.equal(new Set(names).size, names.length, names.join(', '));
   });
 
   it('log their trigger, and are skipped when it never fires', () => {
     const triggers = events.filter((e) => e.type === 'triggered');
     assert.deepEqual(
-      triggers.map(({ step, edge: which, text }) => `${step} ${which}: ${text}`),
+      triggers.map(({ step, edge, text }) => `${step} ${edge}: ${text}`),
       ['second start: gw.master == r2', 'third end: gw.master == r1'],
     );
     const skipped = events.filter((e) => e.type === 'skipped');
@@ -90,10 +90,10 @@ describe('triggered steps', function () {
     assert.ok(outcomes.includes('check of a skipped step: inconclusive'), outcomes.join('\n'));
     assert.match(report.verdict.reason, /'after-never' was not injected: it follows 'never'/);
     const fromNs = findBoundary('second', 'start').from;
-    const noneAgain = events.find(
+    const masterLost = events.find(
       (e) => e.type === 'signal' && e.signal === 'gw.masters' && e.value === 0 && e.t > fromNs,
     );
-    const durationNs = (noneAgain?.t ?? findBoundary('third', 'end').to) - fromNs;
+    const durationNs = (masterLost?.t ?? findBoundary('third', 'end').to) - fromNs;
     assert.ok(Math.abs(getMeasure(report, 'longest') - durationNs / S) < 1e-6);
   });
 

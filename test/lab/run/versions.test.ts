@@ -13,6 +13,7 @@ describe('node images', function () {
   const { path } = useTempDirectory();
 
   it('run FRR 8 and FRR 10 in one lab, and apply the addresses and routes of frr.conf in both', async () => {
+    /** Writes the files of router `n`. Returns its node definition, which the caller completes with the image tag. */
     const router = (n, other, lan, remote) => {
       writeFileSync(join(path(), `r${n}.daemons`), 'ospfd=no\n');
       writeFileSync(
@@ -31,8 +32,8 @@ topology:
     writeFileSync(join(path(), 'versions.clab.yml'), lab);
     const scenario = `name: versions
 lab: versions.clab.yml
-probes: {far: {icmp: {from: old, to: new, address: 10.2.2.2, source: 10.1.1.1, rate: 10/s}}}
-ready: {within: 30s, hold: 1s, that: [far.ok]}
+probes: {ping: {icmp: {from: old, to: new, address: 10.2.2.2, source: 10.1.1.1, rate: 10/s}}}
+ready: {within: 30s, hold: 1s, that: [ping.ok]}
 timeline: [{id: cut, at: 1s, for: 1s, black-hole: {link: old~new}}]
 recovery: {until: ready, at-most: 10s}
 `;
@@ -60,10 +61,10 @@ topology:
 lab: {file: swept.clab.yml, images: {frrouting/frr: 'frrouting/frr:$frr'}}
 params: {frr: {default: '8.4', about: 'version of FRRouting'}}
 sweep: {frr: ['8.4', '10.2.1']}
-probes: {far: {icmp: {from: r1, to: r2, rate: 10/s}}}
-ready: {within: 30s, that: [far.ok]}
+probes: {ping: {icmp: {from: r1, to: r2, rate: 10/s}}}
+ready: {within: 30s, that: [ping.ok]}
 timeline: [{id: cut, at: 1s, for: 2s, black-hole: {link: r1~r2}}]
-measure: {blackout: {time: not far.ok, during: cut}}
+measure: {blackout: {time: not ping.ok, during: cut}}
 `;
     writeFileSync(join(path(), 'swept.yml'), scenario);
     const out = join(path(), 'out');

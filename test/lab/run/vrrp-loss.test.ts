@@ -48,14 +48,14 @@ function simulateEpisodes(p: number, chances: 1 | 2, random: () => number): numb
   }
 }
 
-function model(p: number, chances: 1 | 2): { readonly mean: number; readonly deviation: number } {
+function model(p: number, chances: 1 | 2): { readonly mean: number; readonly standardDeviation: number } {
   const generator = xoroshiro128plus(1);
   const counts = Array.from({ length: MODEL_RUNS }, () =>
     simulateEpisodes(p, chances, () => uniformFloat64(generator)),
   );
   const mean = counts.reduce((a, b) => a + b, 0) / MODEL_RUNS;
   const variance = counts.reduce((a, b) => a + (b - mean) ** 2, 0) / (MODEL_RUNS - 1);
-  return { mean, deviation: Math.sqrt(variance) };
+  return { mean, standardDeviation: Math.sqrt(variance) };
 }
 
 describe('VRRP under random loss toward the backup', function () {
@@ -79,7 +79,7 @@ describe('VRRP under random loss toward the backup', function () {
       const mean = counts.reduce((a, b) => a + b, 0) / SEEDS;
       // Microseconds decide between one and two chances, so the true mean lies between the two models.
       const [lower, upper] = [model(percent / 100, 1), model(percent / 100, 2)];
-      const halfWidth = ({ deviation }: typeof lower): number => (Z * deviation) / Math.sqrt(SEEDS);
+      const halfWidth = ({ standardDeviation }: typeof lower): number => (Z * standardDeviation) / Math.sqrt(SEEDS);
       const [from, to] = [lower.mean - halfWidth(lower), upper.mean + halfWidth(upper)];
       assert.ok(
         mean >= from && mean <= to,

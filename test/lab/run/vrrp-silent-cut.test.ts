@@ -5,7 +5,8 @@ import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
  * Three intervals of 300 ms plus the skew time, minus the elapsed part of the first interval (RFC 5798, section 6.1).
  */
 const MASTER_DOWN_S = [0.78, 1.09] as const;
-const DEAD_S = 3;
+/** The duration of the cut in the scenario. */
+const CUT_S = 3;
 
 describe('scenarios/vrrp-silent-cut.yml, which needs no embedded kernel', function () {
   this.timeout(600_000);
@@ -28,6 +29,6 @@ describe('scenarios/vrrp-silent-cut.yml, which needs no embedded kernel', functi
     assert(outageS > min - 0.03 && outageS < max + 0.03, `${outageS} s`);
     // Two masters remain until the first advertisement after the link recovers.
     const dualS = getMeasure(report, 'dual-master');
-    assert(dualS > DEAD_S - max - 0.01 && dualS < DEAD_S - min + 0.31, `${dualS} s`);
+    assert(dualS > CUT_S - max - 0.01 && dualS < CUT_S - min + 0.31, `${dualS} s`);
   });
 });

@@ -19,13 +19,13 @@ import { uniformFloat64 } from '../run/uniform.ts';
 const here = fileURLToPath(new URL('.', import.meta.url));
 const main = join(distDirectory(), 'cli/main.js');
 
-const INSTANTS = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 16);
+const KILL_COUNT = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 16);
 const SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 /**
  * This many kills happen during startup, which takes about `START_MS` on an idle machine. The others happen after the
  * first change.
  */
-const STARTUP_INSTANTS = Math.floor(INSTANTS / 4);
+const STARTUP_KILL_COUNT = Math.floor(KILL_COUNT / 4);
 const START_MS = 1000;
 /** The approximate time to inject and heal every kind once, on an idle machine. */
 const WHOLE_ROUND_MS = 4000;
@@ -40,18 +40,18 @@ interface Pids {
 
 /** Uses an FRR router in a lab that another process holds, so the router outlives the run. */
 describe('a killed run outside a sandbox', function () {
-  this.timeout(INSTANTS * 60_000 + 60_000);
+  this.timeout(KILL_COUNT * 60_000 + 60_000);
   let machine: IsolatedMachine;
   let lab: ChildProcess;
   let router = 0;
-  let before: NodeState = {};
-  let untouched: ReturnType<IsolatedMachine['fingerprint']>;
+  let initialNodeState: NodeState = {};
+  let initialMachineState: ReturnType<IsolatedMachine['fingerprint']>;
   const generator = xoroshiro128plus(SEED);
   const random = (): number => uniformFloat64(generator);
   let started: StartedRun | undefined;
-  const stats = { problems: new Set<string>(), left: 0 };
+  const stats = { problems: new Set<string>(), killsWithUndo: 0 };
 
-  beforeAll(async function () {
+  before(async function () {
     const isSupported = cgroupRoot !== undefined && process.getuid?.() === 0;
     if (!isSupported || findMissingHostFeatures({ netem: false }, detectHostFeatures()).length > 0) {
       assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'this machine cannot run it');
@@ -59,15 +59,15 @@ describe('a killed run outside a sandbox', function () {
     }
     machine = await IsolatedMachine.start();
     const file = join(here, '../fault/routing/routing.clab.yml');
-    const argv = [process.execPath, main, 'lab', 'up', '--name', 'theirs', file];
+    const argv = [process.execPath, main, 'lab', 'up', '--name', 'existing', file];
     const [program = '', ...rest] = machine.wrapCommand(argv);
     lab = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'] });
     await waitForOutput(lab.stderr, /ready\./);
     router = findRouterPid(lab.pid ?? 0);
     await inRouter('ip', 'route', 'add', '10.99.0.0/16', 'via', '10.0.1.10');
     await waitForBgpSession();
-    before = await state();
-    untouched = machine.fingerprint();
+    initialNodeState = await readRouterState();
+    initialMachineState = machine.fingerprint();
   });
 
   after(async () => {
@@ -90,7 +90,7 @@ describe('a killed run outside a sandbox', function () {
     return (await withNode(router, (node) => node.exec(argv))).stdout;
   }
 
-  function state(): Promise<NodeState> {
+  function readRouterState(): Promise<NodeState> {
     return withNode(router, (node) => readNodeState(node, processesInNetns));
   }
 
@@ -103,16 +103,16 @@ describe('a killed run outside a sandbox', function () {
     assert.fail('no BGP session');
   }
 
-  async function assertNothingLeft(group: TestCgroup, when: string): Promise<void> {
-    assert.deepEqual(await group.waitUntilEmpty(), [], when);
-    assert.equal(registered(), false, `still registered: ${when}: ${hostLog()}`);
+  async function assertNothingLeft(group: TestCgroup, context: string): Promise<void> {
+    assert.deepEqual(await group.waitUntilEmpty(), [], context);
+    assert.equal(registered(), false, `still registered: ${context}: ${hostLog()}`);
     for (let waitedMs = 0; ; waitedMs += 200) {
-      const change = difference(before, await state());
+      const change = difference(initialNodeState, await readRouterState());
       if (change === '') break;
-      assert(waitedMs < SETTLE_TIMEOUT_MS, `the node was not restored, ${when}: ${change}`);
+      assert(waitedMs < SETTLE_TIMEOUT_MS, `the node was not restored, ${context}: ${change}`);
       await sleep(200);
     }
-    assert.deepEqual(machine.fingerprint(), untouched, when);
+    assert.deepEqual(machine.fingerprint(), initialMachineState, context);
   }
 
   async function startRun(seed: number): Promise<StartedRun> {
@@ -144,7 +144,7 @@ describe('a killed run outside a sandbox', function () {
     }
   }
 
-  async function end({ group, directory, output }: StartedRun): Promise<void> {
+  async function removeRun({ group, directory, output }: StartedRun): Promise<void> {
     for (const [, problem = ''] of output().matchAll(/"problem":"([^"]+)/g)) {
       stats.problems.add(problem.replaceAll(/\d+/g, 'n'));
     }
@@ -155,30 +155,30 @@ describe('a killed run outside a sandbox', function () {
   }
 
   afterEach(async () => {
-    if (started !== undefined) await end(started);
+    if (started !== undefined) await removeRun(started);
   });
 
-  it(`restores the node and the machine after a kill at any of ${INSTANTS} instants`, async () => {
-    for (let n = 0; n < INSTANTS; n++) {
+  it(`restores the node and the machine after a kill at each of ${KILL_COUNT} random times`, async () => {
+    for (let n = 0; n < KILL_COUNT; n++) {
       const run = await startRun(Math.floor(random() * 1e9));
-      const isStarting = n < STARTUP_INSTANTS;
+      const isStarting = n < STARTUP_KILL_COUNT;
       const [first, count, spanMs] = isStarting
-        ? [0, STARTUP_INSTANTS, START_MS]
-        : [STARTUP_INSTANTS, INSTANTS - STARTUP_INSTANTS, WHOLE_ROUND_MS];
-      const whenMs = Math.round(((n - first + random()) / count) * spanMs);
+        ? [0, STARTUP_KILL_COUNT, START_MS]
+        : [STARTUP_KILL_COUNT, KILL_COUNT - STARTUP_KILL_COUNT, WHOLE_ROUND_MS];
+      const delayMs = Math.round(((n - first + random()) / count) * spanMs);
       if (!isStarting) await waitForFirstChange(run);
-      await sleep(whenMs);
+      await sleep(delayMs);
       const victims = (['runner', 'engine', 'both', 'all'] as const)[n % 4] ?? 'both';
       killVictims(run.pids, victims, random() < 0.5);
       const since = isStarting ? 'its start' : 'its first change';
-      const when = `${victims} killed ${whenMs} ms after ${since}; seed ${SEED}, instant ${n}`;
-      if (victims === 'all') cleanUp(run, when);
-      await assertNothingLeft(run.group, when);
-      if (countExternalUndos(run.directory) > 0) stats.left++;
-      await end(run);
+      const context = `${victims} killed ${delayMs} ms after ${since}; seed ${SEED}, kill ${n}`;
+      if (victims === 'all') assertCleanupWorks(run, context);
+      await assertNothingLeft(run.group, context);
+      if (countExternalUndos(run.directory) > 0) stats.killsWithUndo++;
+      await removeRun(run);
       await waitForBgpSession();
     }
-    assert(stats.left > INSTANTS / 2, `only ${stats.left} instants had steps to undo`);
+    assert(stats.killsWithUndo > KILL_COUNT / 2, `only ${stats.killsWithUndo} kills left steps to undo`);
     assert.deepEqual([...stats.problems], []);
   });
 
@@ -193,23 +193,23 @@ describe('a killed run outside a sandbox', function () {
     await sleep(1000);
     process.kill(run.pids.runner, 'SIGHUP');
     await assertNothingLeft(run.group, 'SIGHUP');
-    await end(run);
+    await removeRun(run);
   });
 
   /** Cleans up after all processes were killed: a dry run, a real run, and a last run that must find nothing. */
-  function cleanUp(run: StartedRun, when: string): void {
+  function assertCleanupWorks(run: StartedRun, context: string): void {
     while (run.group.listPids().some((pid) => Object.values(run.pids).includes(pid)));
-    const dryRunOutput = cleanup('--dry-run');
+    const dryRunOutput = runCleanup('--dry-run');
     const steps = dryRunOutput.split('\n').filter((line) => line.startsWith('would undo'));
-    const text = cleanup();
+    const text = runCleanup();
     const undoneLines = text.split('\n').filter((line) => line.startsWith('undone for'));
     // Some steps print no message, so there may be fewer lines than steps.
-    assert(undoneLines.length <= steps.length, `${when}: ${dryRunOutput} ${text}`);
-    assert.equal(undoneLines.length > 0, steps.length > 0, `${when}: ${dryRunOutput} ${text}`);
-    assert.match(cleanup(), /^nothing to clean up/, when);
+    assert(undoneLines.length <= steps.length, `${context}: ${dryRunOutput} ${text}`);
+    assert.equal(undoneLines.length > 0, steps.length > 0, `${context}: ${dryRunOutput} ${text}`);
+    assert.match(runCleanup(), /^nothing to clean up/, context);
   }
 
-  function cleanup(...options: readonly string[]): string {
+  function runCleanup(...options: readonly string[]): string {
     const argv = machine.wrapCommand([process.execPath, main, 'cleanup', ...options]);
     const [program = '', ...rest] = argv;
     const { status, stdout, stderr } = spawnSync(program, rest, { encoding: 'utf8' });
@@ -224,11 +224,6 @@ interface StartedRun {
   readonly child: ChildProcess;
   readonly pids: Pids;
   readonly output: () => string;
-}
-
-/** Calls Mocha's `before`, which a local variable shadows in the suite. */
-function beforeAll(body: Mocha.AsyncFunc): void {
-  before(body);
 }
 
 function killVictims(pids: Pids, victims: 'runner' | 'engine' | 'both' | 'all', swap: boolean): void {
@@ -262,8 +257,8 @@ function countExternalUndos(directory: string): number {
 }
 
 /** Returns the PID of r1's init process, in the lab that `chaos lab up` holds. */
-function findRouterPid(holder: number): number {
-  const found = descendants(holder, listProcesses()).find(({ pid, command }) => {
+function findRouterPid(labPid: number): number {
+  const found = descendants(labPid, listProcesses()).find(({ pid, command }) => {
     if (command !== 'init') return false;
     const argv = ['--target', String(pid), '--uts', 'hostname'];
     return spawnSync('nsenter', argv, { encoding: 'utf8' }).stdout.trim() === 'r1';

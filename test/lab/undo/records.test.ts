@@ -28,7 +28,15 @@ const MEMBERS: Readonly<Record<DatabaseName, readonly string[]>> = {
   mariadb: ['maria'],
 };
 const LIST_RECORDS_COMMANDS: Readonly<Record<DatabaseName, readonly string[]>> = {
-  postgres: ['psql', '-qtAU', 'postgres', '-h', '/run/postgresql', '-c', "select relname from pg_class where relname like 'chaos%'"], // prettier-ignore
+  postgres: [
+    'psql',
+    '-qtAU',
+    'postgres',
+    '-h',
+    '/run/postgresql',
+    '-c',
+    "select relname from pg_class where relname like 'chaos%'",
+  ],
   redis: ['redis-cli', 'keys', '*'],
   etcd: ['etcdctl', 'get', '--prefix', '--keys-only', 'chaos'],
   mariadb: ['mariadb', '-uroot', '-N', '-e', "show databases like 'chaos'"],
@@ -37,7 +45,7 @@ const LIST_RECORDS_COMMANDS: Readonly<Record<DatabaseName, readonly string[]>> =
 describe('ledger records in databases that outlive the run', function () {
   this.timeout(300_000);
   const nodes = new ExternalUndoContext();
-  let holder: ChildProcess | undefined;
+  let labProcess: ChildProcess | undefined;
   let directory = '';
 
   before(async function () {
@@ -47,9 +55,9 @@ describe('ledger records in databases that outlive the run', function () {
     }
     directory = mkdtempSync(join(tmpdir(), 'chaos-records-'));
     const argv = [join(distDirectory(), 'cli/main.js'), 'lab', 'up', '--kernel', 'host', lab];
-    holder = spawn(process.execPath, argv, { stdio: ['ignore', 'ignore', 'pipe'] });
+    labProcess = spawn(process.execPath, argv, { stdio: ['ignore', 'ignore', 'pipe'] });
     let output = '';
-    for await (const chunk of holder.stderr ?? []) {
+    for await (const chunk of labProcess.stderr ?? []) {
       output += String(chunk);
       if (/ready\./.test(output)) return;
     }
@@ -58,18 +66,19 @@ describe('ledger records in databases that outlive the run', function () {
 
   after(async () => {
     nodes.close();
-    if (holder !== undefined && holder.exitCode === null) {
-      holder.kill('SIGTERM');
-      await once(holder, 'exit');
+    if (labProcess !== undefined && labProcess.exitCode === null) {
+      labProcess.kill('SIGTERM');
+      await once(labProcess, 'exit');
     }
     if (directory !== '') rmSync(directory, { recursive: true });
   });
 
   const findNode = (name: string): ReturnType<typeof toNodeRef> => {
-    const init = descendants(holder?.pid ?? 0, listProcesses()).find(
+    const init = descendants(labProcess?.pid ?? 0, listProcesses()).find(
       ({ pid, command }) =>
         command === 'init' &&
-        spawnSync('nsenter', ['--target', String(pid), '--uts', 'hostname'], { encoding: 'utf8' }).stdout.trim() === name, // prettier-ignore
+        spawnSync('nsenter', ['--target', String(pid), '--uts', 'hostname'], { encoding: 'utf8' }).stdout.trim() ===
+          name,
     );
     assert(init !== undefined, `no node ${name}`);
     return toNodeRef({ name, initPid: init.pid });

@@ -38,21 +38,21 @@ topology:
       exec: ["sh -c 'id -un >/tmp/owner'"]
     job:
       cmd: sh -c 'sleep 2; echo done >/tmp/done'
-    after:
+    delayed:
       startup-delay: 3
       binds: [keys.env:/etc/keys.env]
       stages:
         create:
           wait-for: [{ node: job, stage: exit }]
         configure:
-          exec: [{ command: "sh -c 'cut -d. -f1 /proc/uptime >/tmp/staged'" }]
-      exec: ["sh -c 'cut -d. -f1 /proc/uptime >/tmp/at'"]
+          exec: [{ command: "sh -c 'cut -d. -f1 /proc/uptime >/tmp/stage-time'" }]
+      exec: ["sh -c 'cut -d. -f1 /proc/uptime >/tmp/exec-time'"]
     shell:
       cmd: bash
       exec: ["sh -c 'echo up >/tmp/up'"]
-    elsewhere:
+    bad-cmd:
       cmd: /entrypoint-of-another-image.sh
-    small:
+    limited:
       privileged: false
       cap-add: [NET_ADMIN]
       devices: [/dev/kmsg]

@@ -18,7 +18,7 @@ topology:
         - ip address add 10.2.0.2/24 dev eth2
         - ip address add 10.3.0.2/24 dev eth3
         - ip address add 10.4.0.2/24 dev eth4
-    alone:
+    isolated:
       exec:
         - ip address add 10.5.0.3/24 dev eth1
         - ip address add 10.3.0.3/24 dev eth2
@@ -39,12 +39,12 @@ topology:
     - endpoints: ['b:eth4', 'mgmt-net:veth2']
     - type: dummy
       endpoint: { node: a, interface: eth5 }
-    - endpoints: ['alone:eth1', 'host:veth3']
+    - endpoints: ['isolated:eth1', 'host:veth3']
     - type: macvlan
-      endpoint: { node: alone, interface: eth2 }
+      endpoint: { node: isolated, interface: eth2 }
       host-interface: eth0
       mode: private
     - type: vxlan
-      endpoint: { node: alone, interface: eth3 }
+      endpoint: { node: isolated, interface: eth3 }
       remote: 192.0.2.1
       vni: 100

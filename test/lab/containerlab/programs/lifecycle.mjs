@@ -56,16 +56,16 @@ async function readState() {
     links: await readLinks(a),
     neighborLinks: await readLinks(b),
     sysctls: [sysctl('conf/eth1/forwarding'), sysctl('tcp_fin_timeout')],
-    bound: await readStdout(a, 'cat', '/etc/pair.txt'),
-    leftovers: (await readStdout(a, 'ls', '/run', '/etc')).split('\n').filter((name) => name === 'left'),
+    boundFile: await readStdout(a, 'cat', '/etc/pair.txt'),
+    leftovers: (await readStdout(a, 'ls', '/run', '/etc')).split('\n').filter((name) => name === 'leftover'),
     routes: (await readStdout(a, 'ip', 'route', 'show')).trim().split('\n'),
     ping: (await a.exec(['ping', '-c1', '-W2', '10.0.0.2'])).code,
   };
 }
 
 /** Changes files and addresses in the node, as a program or an operator would. */
-async function leaveTraces() {
-  await a.exec(['sh', '-c', 'echo x >/run/left; echo x >/etc/left; echo x >/etc/pair.txt']);
+async function modifyNode() {
+  await a.exec(['sh', '-c', 'echo x >/run/leftover; echo x >/etc/leftover; echo x >/etc/pair.txt']);
   await a.exec(['ip', 'address', 'add', '10.9.9.9/32', 'dev', 'eth1']);
 }
 
@@ -104,7 +104,7 @@ printSnapshot('start', {
   events: takeEvents(),
 });
 
-await leaveTraces();
+await modifyNode();
 await a.power.turnOff();
 await waitUntilDown();
 printSnapshot('off', {
@@ -120,8 +120,8 @@ printSnapshot('on', {
   events: takeEvents(),
 });
 
-/** Kill the init process from outside the driver. */
-await leaveTraces();
+// Kill the init process from outside the driver.
+await modifyNode();
 process.kill(a.initPid, 'SIGKILL');
 await waitUntilDown();
 printSnapshot('died', {
@@ -133,15 +133,15 @@ printSnapshot('died', {
 if (driver === 'containerlab') {
   const docker = await createDockerClient(a.container.docker);
   const container = docker.getContainer(a.container.id);
-  const waitUntilBack = async () => {
+  const waitForRestart = async () => {
     await waitUntil(() => events.some(({ type }) => type === 'node-up'));
     const isAnswered = await waitForAnswered(true);
     return { ...(await readState()), answered: isAnswered, events: takeEvents() };
   };
   await container.start();
-  printSnapshot('docker start', await waitUntilBack());
+  printSnapshot('docker start', await waitForRestart());
   await container.restart({ t: 1 });
-  printSnapshot('docker restart', await waitUntilBack());
+  printSnapshot('docker restart', await waitForRestart());
   await container.stop({ t: 1 });
   await waitUntilDown();
   printSnapshot('docker stop', {
@@ -150,19 +150,19 @@ if (driver === 'containerlab') {
     events: takeEvents(),
   });
   await container.start();
-  printSnapshot('docker start', await waitUntilBack());
+  printSnapshot('docker start', await waitForRestart());
   await container.pause();
   printSnapshot('docker pause', {
     neighborLinks: await readLinks(b),
     answered: await waitForAnswered(true),
   });
   await container.unpause();
-  await a.exec(['sh', '-c', 'echo heard >/proc/1/fd/1']);
+  await a.exec(['sh', '-c', 'echo logged >/proc/1/fd/1']);
   const oomEvents = await docker.getEvents({ filters: { event: ['oom'] } });
-  const reported = once(oomEvents, 'data', { signal: AbortSignal.timeout(60_000) });
+  const oomReported = once(oomEvents, 'data', { signal: AbortSignal.timeout(60_000) });
   const allocation = await a.exec(['python3', '-c', 'print(len(bytearray(200_000_000)))']);
   // Docker learns of the kill asynchronously, so its event could otherwise follow the container's death.
-  await reported;
+  await oomReported;
   oomEvents.destroy();
   process.kill(a.initPid, 'SIGKILL');
   await waitUntilDown();

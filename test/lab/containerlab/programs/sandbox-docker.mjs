@@ -13,10 +13,10 @@ const { execInContainer } = await load('container-exec');
 const context = { runDirectory, signal: new AbortController().signal };
 const { docker, stop } = await openDocker(readDockerLocation(runDirectory), context);
 const images = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
-const events = await ContainerEvents.watch(docker, 'alone');
+const events = await ContainerEvents.watch(docker, 'test-lab');
 const container = await docker.createContainer({
   Image: 'chaos/frr',
-  Labels: { containerlab: 'alone' },
+  Labels: { containerlab: 'test-lab' },
   HostConfig: { Privileged: true, NetworkMode: 'none' },
 });
 await container.start();

@@ -29,7 +29,7 @@ for (const [layerMode, option] of Object.entries(OVERLAY_OPTIONS)) {
   fc.assert(
     fc.property(tree, (files) => {
       const directory = `${MOUNT_POINT}/${String(counter++)}`;
-      const [layer, attributes, root] = ['layer', 'attributes', 'root'].map((one) => `${directory}/${one}`);
+      const [layer, attributes, root] = ['layer', 'attributes', 'root'].map((name) => `${directory}/${name}`);
       mkdirSync(directory);
       for (const name of ['root', 'upper', 'work']) mkdirSync(`${directory}/${name}`);
       writeFileTree(layer!, files);

@@ -61,7 +61,7 @@ vrrp_instance i {\n state BACKUP\n interface ${dev}\n virtual_router_id 51\n pri
   if (frr === null) continue;
   for (const directory of [`/run/frr/${node}`, `/var/tmp/frr/${node}`]) {
     mkdirSync(directory, { recursive: true });
-    for (const at of [directory, directory.replace(/\/[^/]*$/, '')]) chownSync(at, Number(frr[1]), Number(frr[2]));
+    for (const path of [directory, directory.replace(/\/[^/]*$/, '')]) chownSync(path, Number(frr[1]), Number(frr[2]));
   }
   writeFileSync(
     `/tmp/${node}.ospfd`,

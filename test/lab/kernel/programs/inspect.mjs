@@ -10,14 +10,16 @@ const attempt = (action) => {
     return error.code;
   }
 };
-const list = (at) => attempt(() => readdirSync(at).sort());
+const list = (path) => attempt(() => readdirSync(path).sort());
 console.log(
   JSON.stringify({
     argv: process.argv.slice(2),
     environment: Object.keys(process.env).sort(),
     hostname: readFileSync('/proc/sys/kernel/hostname', 'utf8').trim(),
     interfaces: list('/proc/self/net/dev_snmp6'),
-    empty: Object.fromEntries(['/tmp', '/root', '/home', '/var/tmp', '/var/lib', '/run'].map((at) => [at, list(at)])),
+    empty: Object.fromEntries(
+      ['/tmp', '/root', '/home', '/var/tmp', '/var/lib', '/run'].map((path) => [path, list(path)]),
+    ),
     // On the host kernel, these would be the host's files.
     ...(runDirectory === '/run-dir' && {
       writeToDist: attempt(() => writeFileSync('/chaos/dist/intruder', '')),
@@ -27,7 +29,7 @@ console.log(
 );
 console.log('this is not a message');
 // The file must be readable outside immediately, without fsync.
-writeFileSync(`${runDirectory}/written`, 'at once', { flag: 'w', flush: false });
+writeFileSync(`${runDirectory}/written`, 'contents', { flag: 'w', flush: false });
 console.log(JSON.stringify({ written: true }));
 createInterface({ input: process.stdin })
   .on('line', (line) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { useDockerMachine, type MachineCommandResult } from '../machine-with-docker.ts';
 import { assertRunPassed } from '../../run/assert-run-passed.ts';
 
-const HERE = '/opt/chaos/test/lab/machine/attached';
+const FIXTURES = '/opt/chaos/test/lab/machine/attached';
 const NODES = ['r1', 'r2', 'r3'] as const;
 
 interface ReportFields {
@@ -29,20 +29,21 @@ describe('an existing lab', function () {
   const machine = useDockerMachine();
 
   /** The state of the nodes before any run. Every test must leave them in this state. */
-  let untouched: Readonly<Record<string, string>>;
+  let initialState: Readonly<Record<string, string>>;
 
   before(async () => {
     await deploy();
-    untouched = await readNodeState();
+    initialState = await readNodeState();
   });
 
   async function deploy(): Promise<void> {
-    const script = `mkdir -p /root/labs && cd /root/labs && cp -r ${HERE}/ring . && cd ring &&
+    const script = `mkdir -p /root/labs && cd /root/labs && cp -r ${FIXTURES}/ring . && cd ring &&
       CLAB_VERSION_CHECK=disable $(ls -d /opt/cache/chaos/containerlab/*/containerlab) deploy --topo ring.clab.yml`;
     await runOk('sh', '-c', script);
     for (const node of NODES) {
-      const settled = `vtysh -c "show ip ospf neighbor" 2>/dev/null | grep -c Full`;
-      await runOk('timeout', '90', 'sh', '-c', `until [ "$(docker exec clab-ring-${node} sh -c '${settled}')" = 2 ]; do sleep 1; done`); // prettier-ignore
+      const countNeighbors = `vtysh -c "show ip ospf neighbor" 2>/dev/null | grep -c Full`;
+      const waitForNeighbors = `until [ "$(docker exec clab-ring-${node} sh -c '${countNeighbors}')" = 2 ]; do sleep 1; done`;
+      await runOk('timeout', '90', 'sh', '-c', waitForNeighbors);
     }
   }
 
@@ -86,11 +87,11 @@ describe('an existing lab', function () {
    * daemon block.
    */
   async function waitForFaultsInR1(): Promise<void> {
-    const all = /tbf ca01:.*netem ca10:.*table netdev chaos.*198\.51\.100\.0\/24 blackhole/s;
+    const expected = /tbf ca01:.*netem ca10:.*table netdev chaos.*198\.51\.100\.0\/24 blackhole/s;
     const deadline = performance.now() + 60_000;
     for (;;) {
       const output = await inNode('r1', 'tc qdisc show; nft list tables; ip rule show');
-      if (all.test(output)) return;
+      if (expected.test(output)) return;
       assert.ok(performance.now() < deadline, output);
     }
   }
@@ -103,16 +104,19 @@ describe('an existing lab', function () {
   }
 
   it('is planned with its limitations, without being modified', async () => {
-    const plan = await machine().chaos('plan', `${HERE}/faults.yml`);
+    const plan = await machine().chaos('plan', `${FIXTURES}/faults.yml`);
     assertExitCode(plan, 0);
     assert.match(plan.stdout, /attached {2}lab ring is already running: chaos does not deploy or destroy it/);
-    assert.match(plan.stdout, /r3:eth2: delay, jitter and rate are not supported: r3:eth2 already has a root qdisc \(pfifo 7:\), which chaos does not replace/); // prettier-ignore
-    assert.deepEqual(await readNodeState(), untouched);
+    assert.match(
+      plan.stdout,
+      /r3:eth2: delay, jitter and rate are not supported: r3:eth2 already has a root qdisc \(pfifo 7:\), which chaos does not replace/,
+    );
+    assert.deepEqual(await readNodeState(), initialState);
   });
 
   it('receives faults, verifies their effect, and is restored', async () => {
     const machineBefore = await machine().readState();
-    const result = await machine().chaos('run', `${HERE}/faults.yml`, '--out', '/root/faults');
+    const result = await machine().chaos('run', `${FIXTURES}/faults.yml`, '--out', '/root/faults');
     const report = await readReport('/root/faults');
     assertRunPassed(report, result);
     assert.equal(report.run.driver, 'attach');
@@ -124,40 +128,47 @@ describe('an existing lab', function () {
       ['as-asked', 'as-asked'],
     );
     const silent = verifications.filter(({ step }) => step === 'silent');
-    assert.deepEqual(silent.map(({ way, judged }) => [way, judged]), [['r1:eth1 -> r2:eth1', 'as-asked']]); // prettier-ignore
+    assert.deepEqual(
+      silent.map(({ way, judged }) => [way, judged]),
+      [['r1:eth1 -> r2:eth1', 'as-asked']],
+    );
     assert.ok((silent[0]?.hit ?? 0) >= 7, JSON.stringify(silent));
-    assert.deepEqual(await readNodeState(), untouched);
+    assert.deepEqual(await readNodeState(), initialState);
     assert.deepEqual(await machine().readState(), machineBefore);
   });
 
   it('is restored after Ctrl-C during a fault', async () => {
-    const run = machine().beginRun(`${HERE}/long.yml`, '--out', '/root/long');
+    const run = machine().startRun(`${FIXTURES}/long.yml`, '--out', '/root/long');
     await run.waitForOutput(/staticd .* paused \(/);
     await waitForFaultsInR1();
     await run.signal('SIGINT');
     assert.equal((await run.ended).code, 130);
     assert.deepEqual((await readReport('/root/long')).clean, { outcome: 'clean', left: [] });
-    assert.deepEqual(await readNodeState(), untouched);
+    assert.deepEqual(await readNodeState(), initialState);
   });
 
   it('is restored after the runner is killed during a fault', async () => {
-    const run = machine().beginRun(`${HERE}/long.yml`, '--out', '/root/killed');
+    const run = machine().startRun(`${FIXTURES}/long.yml`, '--out', '/root/killed');
     await run.waitForOutput(/staticd .* paused \(/);
     await waitForFaultsInR1();
     await run.signal('SIGKILL');
     await run.ended;
     // The kernel removes the rules when the engine exits. The watchdog undoes the rest from the journal.
     await runOk('timeout', '60', 'sh', '-c', 'while pgrep -f [w]atchdog-main; do sleep 0.5; done');
-    assert.deepEqual(await readNodeState(), untouched);
+    assert.deepEqual(await readNodeState(), initialState);
   });
 
   it('receives faults from another user over SSH, and is restored after a firewall cuts the connection', async () => {
-    await runOk('sh', '-ec', `mkdir -p /run/sshd /root/bin /home/laptop && cd /home/laptop
+    await runOk(
+      'sh',
+      '-ec',
+      `mkdir -p /run/sshd /root/bin /home/laptop && cd /home/laptop
       echo laptop:x:4711:4711::/home/laptop:/bin/sh >>/etc/passwd
       ln -s /opt/chaos/dist/cli/main.js /root/bin/chaoslab
       mkdir .ssh; for key in /root/host .ssh/id_ed25519; do ssh-keygen -q -N '' -t ed25519 -f $key; done
       echo "127.0.0.1 $(cat /root/host.pub)" >.ssh/known_hosts; cp .ssh/id_ed25519.pub /root/keys; chown -R laptop .
-      /usr/sbin/sshd -f /dev/null -h /root/host -o ListenAddress=127.0.0.1 -o AuthorizedKeysFile=/root/keys -o SetEnv=PATH=/root/bin:/node:$PATH`); // prettier-ignore
+      /usr/sbin/sshd -f /dev/null -h /root/host -o ListenAddress=127.0.0.1 -o AuthorizedKeysFile=/root/keys -o SetEnv=PATH=/root/bin:/node:$PATH`,
+    );
     const run = machine().startProcess(
       ...[
         'setpriv',
@@ -169,7 +180,7 @@ describe('an existing lab', function () {
         '/home/laptop',
         'HOME=/home/laptop',
       ],
-      ...['/node/node', '/opt/chaos/dist/cli/main.js', 'run', `${HERE}/long.yml`, '--verbose'],
+      ...['/node/node', '/opt/chaos/dist/cli/main.js', 'run', `${FIXTURES}/long.yml`, '--verbose'],
       ...['--on', 'root@127.0.0.1', '--heartbeat', '10s'],
     );
     await run.waitForOutput(/staticd .* paused \(/);
@@ -180,7 +191,7 @@ describe('an existing lab', function () {
     );
     assertExitCode(await run.ended, 69);
     await runOk('timeout', '60', 'sh', '-c', 'while pgrep -f [s]erver-relay-main; do sleep 0.5; done');
-    assert.deepEqual(await readNodeState(), untouched);
+    assert.deepEqual(await readNodeState(), initialState);
     const remoteDirectory = await runOk('sh', '-c', 'printf %s /root/reports/*-long-1');
     assert.deepEqual((await readReport(remoteDirectory)).clean, { outcome: 'clean', left: [] });
   });

@@ -7,8 +7,8 @@ observe:
   core: { ospf: { poll: 500ms } }
 
 probes:
-  ends: { icmp: { from: r1, to: r3, address: 10.0.13.3, rate: 50/s } }
-  other: { icmp: { from: r1, to: r2, address: 10.0.12.2, rate: 50/s } }
+  ping-r3: { icmp: { from: r1, to: r3, address: 10.0.13.3, rate: 50/s } }
+  ping-r2: { icmp: { from: r1, to: r2, address: 10.0.12.2, rate: 50/s } }
 
 ready: { within: 60s, hold: 3s, that: [core.neighbors == 3] }
 
@@ -16,12 +16,12 @@ timeline:
   - { id: slow, at: 1s, for: 5s, impair: { link: r1~r3, toward: r3, delay: 40ms } }
   - { id: lossy, at: 2s, for: 5s, impair: { link: r1~r2, loss: 30% } }
   - { id: silent, at: 8s, for: 8s, drop: { link: r1~r2, protocol: ospf-hello, toward: r2 } }
-  - { id: apart, at: 20s, for: 4s, partition: { groups: [[r1], [r2, r3]] } }
-  - { id: stuck, at: 34s, for: 10s, pause: { node: r2, service: ospfd } }
-  - { id: gone, at: 50s, for: 3s, kill: { node: r2, service: ospfd } }
+  - { id: split, at: 20s, for: 4s, partition: { groups: [[r1], [r2, r3]] } }
+  - { id: paused, at: 34s, for: 10s, pause: { node: r2, service: ospfd } }
+  - { id: killed, at: 50s, for: 3s, kill: { node: r2, service: ospfd } }
   - { id: hole, at: 65s, for: 10s, route: { node: r1, black-hole: 10.0.13.3/32 } }
   - {
-      id: dearer,
+      id: high-cost,
       at: 77s,
       for: 3s,
       config:
@@ -32,11 +32,11 @@ timeline:
         },
     }
 
-recovery: { until: [core.neighbors == 3, ends.ok, other.ok], hold: 2s, at-most: 30s }
+recovery: { until: [core.neighbors == 3, ping-r3.ok, ping-r2.ok], hold: 2s, at-most: 30s }
 
 expect:
   - name: the delay is measurable
-    eventually: ends.rtt >= 40ms
+    eventually: ping-r3.rtt >= 40ms
     of: slow.start
     within: 3s
   - name: a silent cut drops the adjacency within the dead interval
@@ -44,18 +44,18 @@ expect:
     of: silent.start
     within: 6s
   - name: a partition stops traffic
-    eventually: not ends.ok
-    of: apart.start
+    eventually: not ping-r3.ok
+    of: split.start
     within: 3s
   - name: a paused daemon loses its neighbors
     eventually: 'core.state["r1","r2"] != full'
-    of: stuck.start
+    of: paused.start
     within: 10s
   - name: the supervisor restarts a killed daemon
     eventually: core.neighbors == 3
-    of: gone.end
+    of: killed.end
     within: 30s
   - name: a black hole stops traffic
-    eventually: not ends.ok
+    eventually: not ping-r3.ok
     of: hole.start
     within: 10s

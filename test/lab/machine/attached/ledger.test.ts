@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { countRun } from '../../../slow-host.ts';
 import { useDockerMachine } from '../machine-with-docker.ts';
 
-const HERE = '/opt/chaos/test/lab/machine/attached';
+const FIXTURES = '/opt/chaos/test/lab/machine/attached';
 
 interface ReportFields {
   readonly verdict: { readonly outcome: string };
@@ -14,7 +14,7 @@ describe('ledger records in an existing lab', function () {
   const machine = useDockerMachine(['etcd', 'linux']);
 
   before(async () => {
-    const script = `mkdir -p /root/labs && cd /root/labs && cp -r ${HERE}/store . && cd store &&
+    const script = `mkdir -p /root/labs && cd /root/labs && cp -r ${FIXTURES}/store . && cd store &&
       CLAB_VERSION_CHECK=disable $(ls -d /opt/cache/chaos/containerlab/*/containerlab) deploy --topo store.clab.yml`;
     await runOk('sh', '-c', script);
   });
@@ -26,13 +26,24 @@ describe('ledger records in an existing lab', function () {
   }
 
   const countKeys = async (): Promise<number> => {
-    const argv = ['docker', 'exec', '-e', 'ETCDCTL_API=3', 'clab-store-db', 'etcdctl', 'get', '--prefix', '--keys-only', 'chaos']; // prettier-ignore
+    const argv = [
+      'docker',
+      'exec',
+      '-e',
+      'ETCDCTL_API=3',
+      'clab-store-db',
+      'etcdctl',
+      'get',
+      '--prefix',
+      '--keys-only',
+      'chaos',
+    ];
     return (await runOk(...argv)).split('\n').filter((line) => line !== '').length;
   };
 
   /** A busy machine may invalidate the measurements, but must not affect the cleanup. */
   async function run(out: string, ...set: readonly string[]): Promise<void> {
-    const result = await machine().chaos('run', `${HERE}/ledger.yml`, '--out', `/root/${out}`, ...set);
+    const result = await machine().chaos('run', `${FIXTURES}/ledger.yml`, '--out', `/root/${out}`, ...set);
     const { verdict, clean } = JSON.parse(await machine().read(`/root/${out}/report.json`)) as ReportFields;
     assert.deepEqual(clean, { outcome: 'clean', left: [] }, result.output);
     assert.match(result.output, /None of the \d+ acknowledged orders was lost/);
@@ -46,7 +57,7 @@ describe('ledger records in an existing lab', function () {
   });
 
   it('are removed by the next chaos cleanup after a kill', async () => {
-    const killed = machine().beginRun(`${HERE}/ledger.yml`, '--out', '/root/killed', '--set', 'long=60s'); // prettier-ignore
+    const killed = machine().startRun(`${FIXTURES}/ledger.yml`, '--out', '/root/killed', '--set', 'duration=60s');
     await killed.waitForOutput(/step slow starts/);
     assert.ok((await countKeys()) > 0);
     for (const pattern of ['[w]atchdog-main', '[e]ngine-main']) {

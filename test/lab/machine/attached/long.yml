@@ -3,9 +3,9 @@ name: long
 lab: { attach: ring }
 
 probes:
-  ends: { icmp: { from: r1, to: r3, address: 10.0.13.3, rate: 50/s } }
+  ping-r3: { icmp: { from: r1, to: r3, address: 10.0.13.3, rate: 50/s } }
 
-ready: { within: 60s, that: [ends.ok] }
+ready: { within: 60s, that: [ping-r3.ok] }
 
 timeline:
   - id: all

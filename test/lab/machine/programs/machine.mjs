@@ -101,15 +101,15 @@ const outputLines = (...argv) => {
 const listNames = (directory) => (existsSync(directory) ? readdirSync(directory).sort() : []);
 
 /** Lists all paths below a directory, ignoring entries that disappear in the meantime. */
-function listRecursively(directory, at = '') {
+function listRecursively(directory, prefix = '') {
   let entries = [];
   try {
-    entries = readdirSync(join(directory, at), { withFileTypes: true });
+    entries = readdirSync(join(directory, prefix), { withFileTypes: true });
   } catch (error) {
     if (error.code !== 'ENOENT') throw error;
   }
   const paths = entries.flatMap((entry) => {
-    const path = join(at, entry.name);
+    const path = join(prefix, entry.name);
     return entry.isDirectory() ? [path, ...listRecursively(directory, path)] : [path];
   });
   return paths.sort();
@@ -151,7 +151,7 @@ async function reportState(id) {
     mounts: readFileSync('/proc/1/mountinfo', 'utf8')
       .split('\n')
       .map((line) => line.split(' ')[4])
-      .filter((at) => at !== undefined)
+      .filter((mountPoint) => mountPoint !== undefined)
       .sort(),
     controlGroups: outputLines('find', '/sys/fs/cgroup', '-type', 'd').sort(),
     processes: listProcesses(),

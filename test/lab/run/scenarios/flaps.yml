@@ -3,7 +3,7 @@ lab: ../../../../labs/two-nodes/two-nodes.clab.yml
 probes: { ping: { icmp: { from: left, to: right, rate: 100/s } } }
 ready: { within: 20s, hold: 1s, that: [ping.ok] }
 timeline:
-  - id: noisy
+  - id: flapping
     at: 2s
     for: 20s
     flap: { on: exp(500ms), off: 'uniform(200ms, 800ms)' }
@@ -11,7 +11,7 @@ timeline:
       - { impair: { link: wire, delay: 5ms } }
       - { drop: { link: wire, protocol: icmp } }
   - id: cut
-    after: noisy + 2s
+    after: flapping + 2s
     for: 500ms
     times: 5
     every: 2s

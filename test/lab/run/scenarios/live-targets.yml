@@ -9,7 +9,7 @@ timeline:
     when: { that: gw.master == r2, hold: 1s, after: master.start, at-most: 10s }
     for: 5s
     carrier-loss: { end: { now: gw.master } }
-  - { id: nobody, at: next.start + 1s, for: 1s, carrier-loss: { end: { now: gw.master } } }
+  - { id: no-master, at: next.start + 1s, for: 1s, carrier-loss: { end: { now: gw.master } } }
   - id: any
     at: 40s
     for: 1s

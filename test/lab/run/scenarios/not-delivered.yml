@@ -1,5 +1,5 @@
 name: not-delivered
-about: Faults that do not do what is asked of them, in a lab where everything else is well.
+about: Faults that do not have their configured effect, in an otherwise healthy lab.
 lab: ../../../../labs/two-nodes/two-nodes.clab.yml
 probes:
   ping: { icmp: { from: left, to: right, rate: 100/s, ok: { loss: '< 5%', over: 1s } } }

@@ -1,5 +1,5 @@
 name: packets
-about: Does each frame say what a fault did to it?
+about: Applies each kind of impairment once, so that captured frames can be matched to faults.
 lab: packets.clab.yml
 probes:
   ping: { icmp: { from: left, to: 10.0.0.2, rate: 100/s, ok: { loss: '< 5%', over: 1s } } }
@@ -8,10 +8,10 @@ probes:
 ready: { within: 20s, hold: 1s, that: [ping.ok, tagged.ok] }
 timeline:
   - { id: lossy, at: 2s, for: 2s, impair: { link: wire, loss: 30% } }
-  - { id: dead, at: 6s, for: 1s, black-hole: { link: wire } }
-  - { id: noisy, at: 8s, for: 2s, impair: { link: wire, corrupt: 20% } }
-  - { id: twice, at: 11s, for: 2s, impair: { link: wire, duplicate: 20% } }
-  - { id: far, at: 14s, for: 2s, impair: { link: wire, delay: 25ms, loss: 10% } }
+  - { id: outage, at: 6s, for: 1s, black-hole: { link: wire } }
+  - { id: corruption, at: 8s, for: 2s, impair: { link: wire, corrupt: 20% } }
+  - { id: duplication, at: 11s, for: 2s, impair: { link: wire, duplicate: 20% } }
+  - { id: slow-link, at: 14s, for: 2s, impair: { link: wire, delay: 25ms, loss: 10% } }
 recovery: { until: ready, at-most: 5s }
 expect:
-  - { name: ping detects the black hole, eventually: not ping.ok, of: dead.start, within: 1s }
+  - { name: ping detects the black hole, eventually: not ping.ok, of: outage.start, within: 1s }

@@ -12,6 +12,7 @@ import { wrapExistingRouter } from '../../../contract/programs/existing-router.m
 
 const [, , role, dist, runDirectory, registry, pid, seed] = process.argv;
 const ADDRESS = ['10.7.7.7/32', 'dev', 'lo'];
+// Each entry is [name in the journal, fault kind, parameters].
 const CHANGING_FAULTS = [
   ['admin-down', 'admin-down', { endpoints: ['r1:eth1'] }],
   ['new file', 'config', { file: '/etc/frr/new/er/x.conf', text: 'x' }],
@@ -62,9 +63,9 @@ async function runEngine() {
   const signal = new AbortController().signal;
   const shuffled = (list) =>
     list
-      .map((one) => [random.next(), one])
+      .map((item) => [random.next(), item])
       .sort(([a], [b]) => a - b)
-      .map(([, one]) => one);
+      .map(([, item]) => item);
   for (let round = 1; ; round++) {
     const names = [];
     // Frozen processes do not answer commands, so freeze them last and thaw them first.

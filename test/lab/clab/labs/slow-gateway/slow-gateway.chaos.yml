@@ -8,5 +8,5 @@ timeline:
   - { id: slow, at: 6s, for: 4s, impair: { link: gw1~gw2, delay: 40ms } }
 recovery: { until: ready, at-most: 10s }
 measure:
-  own: { max: ping.rtt, during: slow.start - 3s .. slow.start }
-  both: { max: ping.rtt, during: slow }
+  baseline-rtt: { max: ping.rtt, during: slow.start - 3s .. slow.start }
+  fault-rtt: { max: ping.rtt, during: slow }

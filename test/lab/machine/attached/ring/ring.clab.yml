@@ -34,12 +34,12 @@ topology:
         - ip address add 10.0.23.3/24 dev eth2
         - ip address add 10.255.0.3/32 dev lo
         - tc qdisc add dev eth2 root handle 7 pfifo limit 77
-        - nft add table inet mine
-        - nft add chain inet mine in { type filter hook input priority 0 ; }
-        - nft add rule inet mine in tcp dport 2222 drop
-        - nft add table netdev theirs
-        - nft add chain netdev theirs out { type filter hook egress device eth1 priority 5 ; }
-        - nft add rule netdev theirs out udp dport 9999 counter drop
+        - nft add table inet lab_input
+        - nft add chain inet lab_input in { type filter hook input priority 0 ; }
+        - nft add rule inet lab_input in tcp dport 2222 drop
+        - nft add table netdev lab_egress
+        - nft add chain netdev lab_egress out { type filter hook egress device eth1 priority 5 ; }
+        - nft add rule netdev lab_egress out udp dport 9999 counter drop
         - /usr/lib/frr/frrinit.sh start
   links:
     - endpoints: [r1:eth1, r2:eth1]
