@@ -9,6 +9,11 @@ const processAccess = ['exit', 'env', 'stdout', 'stderr', 'stdin', 'argv'].map((
     'Only programs (src/cli, src/kernel, *-main.ts) touch the process; take it as a parameter.',
 }));
 
+const spreadIntoMinMax = {
+  selector: "CallExpression[callee.object.name='Math'] > SpreadElement",
+  message: 'Use minOf or maxOf. Spreading a long list into arguments overflows the stack.',
+};
+
 export default tseslint.config(
   { ignores: ['dist/', 'coverage/', 'reports/', 'node_modules/', 'labs/', '**/*.d.{ts,mts}'] },
   ...tseslint.configs.strictTypeChecked,
@@ -58,6 +63,7 @@ export default tseslint.config(
     ],
     rules: { 'no-restricted-properties': 'off' },
   },
+  { files: ['src/**'], rules: { 'no-restricted-syntax': ['error', spreadIntoMinMax] } },
   {
     // Time must come from the lab clock and randomness from the seed, never from the machine.
     files: [
@@ -66,6 +72,7 @@ export default tseslint.config(
     rules: {
       'no-restricted-syntax': [
         'error',
+        spreadIntoMinMax,
         {
           selector: "CallExpression[callee.object.name='Math'][callee.property.name='random']",
           message: 'Derive random numbers from the seed.',

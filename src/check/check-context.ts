@@ -1,3 +1,4 @@
+import { maxOf } from '../collections/lists.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
@@ -56,7 +57,7 @@ export function getObservedIntervals(
  */
 export function getStalenessNs(expression: Expression, { histories, lags }: CheckContext): number {
   const lagging = getSignalPaths(expression).map((path) => lags.get(path) ?? 0);
-  return Math.max(getResolutionNs(expression, histories), ...lagging);
+  return Math.max(getResolutionNs(expression, histories), maxOf(lagging));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { sumBy, unique } from '../collections/lists.ts';
+import { minOf, sumBy, unique } from '../collections/lists.ts';
 import { increment } from '../collections/maps.ts';
 import type { PlannedMeasure } from '../plan/plan.ts';
 import { decodeDelays, delayErrorNs } from '../probe/packets/delay-samples.ts';
@@ -112,7 +112,7 @@ export function getAnsweredRatio(planned: PlannedMeasure, window: TimeSpan, cont
     const intervals = getSignalIntervals(`${getSignalOwner(path)}.answered`, context.histories, span);
     return totalNs(spansWhere(intervals, (value) => value === true)) / (span.toNs - span.fromNs);
   });
-  return ratios.length === 0 ? undefined : Math.min(...ratios);
+  return ratios.length === 0 ? undefined : minOf(ratios);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { unique } from '../collections/lists.ts';
+import { maxOf, minOf, unique } from '../collections/lists.ts';
 import { findPauseTimeNs } from '../plan/pause-time.ts';
 import type { Plan, PlannedCheck, PlannedStep, PlannedWindow, WindowBoundary } from '../plan/plan.ts';
 import type { HostEvent } from '../events/events.ts';
@@ -138,7 +138,7 @@ function isBoundaryUnaffected(
   const getEarliestNs = (step: PlannedStep): number =>
     edge === 'start' || step.act !== undefined ? step.startNs : step.endNs;
   const step = plan.steps.find(({ id }) => id === of);
-  let earliestNs = step === undefined ? Math.max(...plan.steps.map(getEarliestNs)) : getEarliestNs(step);
-  if (of === 'baseline') earliestNs = Math.min(...plan.steps.map(({ startNs }) => startNs));
+  let earliestNs = step === undefined ? maxOf(plan.steps.map(getEarliestNs)) : getEarliestNs(step);
+  if (of === 'baseline') earliestNs = minOf(plan.steps.map(({ startNs }) => startNs));
   return earliestNs + offsetNs >= pauseNs;
 }

@@ -1,4 +1,4 @@
-import { unique } from '../collections/lists.ts';
+import { maxOf, unique } from '../collections/lists.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
@@ -42,7 +42,7 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
   const window = { fromNs: settledEvent.t, toNs: settledEvent.t };
   if (settledEvent.holds) {
     const afterNs = settledEvent.t - getLastFaultEndNs(times);
-    const neededNs = Math.max(...settled.map((condition) => getStalenessNs(condition.expression, context)));
+    const neededNs = maxOf(settled.map((condition) => getStalenessNs(condition.expression, context)));
     const isStale = afterNs < neededNs;
     const note = `evaluated only ${formatNs(afterNs)} after the last fault, but its signals lag by up to ${formatNs(neededNs)}: make 'recovery' longer`;
     return {
@@ -73,7 +73,7 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
 
 function getLastFaultEndNs({ steps }: RunTimes): number {
   const ends = [...steps.values()].flatMap(({ active }) => active.map(({ toNs }) => toNs));
-  return Math.max(-Infinity, ...ends);
+  return maxOf(ends);
 }
 
 function describeSteadyState({ recoveredSinceNs, recoveryFromNs }: RunTimes): string {

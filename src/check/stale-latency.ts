@@ -1,3 +1,4 @@
+import { maxOf } from '../collections/lists.ts';
 import type { PlannedCheck } from '../plan/plan.ts';
 import { NS_PER_S } from '../scenario/units.ts';
 import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
@@ -36,9 +37,7 @@ export function rejectStaleLatencyPass(
   if (staleSignals.length === 0) return finding;
   // The other signals may decide the condition, as in `not ping.answered or ping.rtt < 1ms`.
   const otherHistories = new Map([...context.histories].filter(([path]) => !staleSignals.includes(path)));
-  const intervalNs = Math.max(
-    ...staleSignals.map((path) => getProbeIntervalNs(getSignalOwner(path), context.histories)),
-  );
+  const intervalNs = maxOf(staleSignals.map((path) => getProbeIntervalNs(getSignalOwner(path), context.histories)));
   if (passesWithSignals(otherHistories, check, window, intervalNs)) return finding;
   const when = isPointInTime ? 'in the second before this time' : 'in this window';
   return inconclusiveFinding(

@@ -1,4 +1,4 @@
-import { sumBy } from '../collections/lists.ts';
+import { maxOf, sumBy } from '../collections/lists.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
 import { findLastChangeIndex, getSignalValueAt, type SignalHistories, type SignalHistory } from './signal-history.ts';
@@ -59,7 +59,7 @@ export function evaluateExpressionAt(expression: Expression, histories: SignalHi
 /** Returns the coarsest resolution among an expression's signals, which is the timing precision of its changes. */
 export function getResolutionNs(expression: Expression, histories: SignalHistories): number {
   const resolutions = getSignalPaths(expression).map((path) => histories.get(path)?.declared?.resolutionNs);
-  return Math.max(0, ...resolutions.map((resolutionNs) => resolutionNs ?? 0));
+  return Math.max(0, maxOf(resolutions.map((resolutionNs) => resolutionNs ?? 0)));
 }
 
 /** Sampling intervals vary slightly. With this tolerance, a margin of one full interval still counts as certain. */

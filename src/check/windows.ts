@@ -1,3 +1,4 @@
+import { minOf } from '../collections/lists.ts';
 import type { PlannedWindow, WindowBoundary } from '../plan/plan.ts';
 import { formatNs } from './format.ts';
 import type { RunTimes } from './run-times.ts';
@@ -64,7 +65,7 @@ function resolveBaselineEnd(boundary: WindowBoundary, times: RunTimes): Resolved
   const faultSteps = [...times.steps.values()].filter(({ active }) => active.length > 0);
   const starts = faultSteps.map(({ startNs }) => startNs);
   if (starts.length === 0) return { found: false, reason: 'no step was injected' };
-  return foundAt(Math.min(...starts), boundary);
+  return foundAt(minOf(starts), boundary);
 }
 
 function resolveStepBoundary(boundary: WindowBoundary, times: RunTimes): ResolvedBoundary {

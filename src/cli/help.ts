@@ -1,3 +1,4 @@
+import { maxOf } from '../collections/lists.ts';
 import { listFlagSpellings, type OptionSpec, type PositionalSpec } from './arguments.ts';
 import type { Command, CommandGroup } from './command.ts';
 import { commands } from './commands.ts';
@@ -72,7 +73,7 @@ function describePositional(spec: PositionalSpec): string {
 }
 
 function formatColumns(rows: readonly (readonly string[])[]): string[] {
-  const width = Math.min(MAX_LEFT_COLUMN_WIDTH, Math.max(...rows.map(([left = '']) => left.length)));
+  const width = Math.min(MAX_LEFT_COLUMN_WIDTH, maxOf(rows.map(([left = '']) => left.length)));
   return rows.map(([left = '', right = '']) =>
     left.length > width ? `  ${left}\n  ${' '.repeat(width)}  ${right}` : `  ${left.padEnd(width)}  ${right}`,
   );

@@ -17,3 +17,20 @@ export function sumBy<Item>(items: Iterable<Item>, getNumber: (item: Item) => nu
 export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
+
+/**
+ * Returns the smallest number, or Infinity for an empty list. Unlike `Math.min` with spread arguments, it does not
+ * overflow the stack for a long list.
+ */
+export function minOf(numbers: Iterable<number>): number {
+  let min = Infinity;
+  for (const number of numbers) min = Math.min(min, number);
+  return min;
+}
+
+/** Returns the largest number, or -Infinity for an empty list. */
+export function maxOf(numbers: Iterable<number>): number {
+  let max = -Infinity;
+  for (const number of numbers) max = Math.max(max, number);
+  return max;
+}

@@ -13,3 +13,8 @@ export function appendTo<Key, Item>(map: Map<Key, Item[]>, key: Key, item: Item)
 export function increment<Key>(counters: Map<Key, number>, key: Key, amount: number = 1): void {
   counters.set(key, (counters.get(key) ?? 0) + amount);
 }
+
+/** Returns the value of an own key. A user's name such as 'constructor' must not find an inherited member. */
+export function getOwn<Value>(record: Readonly<Record<string, Value>>, key: string): Value | undefined {
+  return Object.hasOwn(record, key) ? record[key] : undefined;
+}

@@ -1,6 +1,7 @@
 import { Agent, request, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { z } from 'zod';
+import { tryParseJson } from '../collections/try-parse-json.ts';
 import type { DatabaseAdapter, DatabaseSession, StoredRecord } from './database.ts';
 
 /**
@@ -148,14 +149,6 @@ async function readResponse(response: IncomingMessage): Promise<unknown> {
   // Without an etcd error code, the response came from a proxy or another intermediary.
   if (!errorBody.success) throw new Error(`HTTP ${String(response.statusCode)}`);
   throw new EtcdError(errorBody.data.code, errorBody.data.message);
-}
-
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
 }
 
 function toBase64(text: string): string {

@@ -1,5 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
-import { compareText, sumBy, unique } from '../collections/lists.ts';
+import { compareText, minOf, sumBy, unique } from '../collections/lists.ts';
 import { directionKey, neutralState } from './direction-state.ts';
 import type {
   TrafficClassState,
@@ -173,7 +173,7 @@ function combineProbabilities(ratios: readonly (number | undefined)[]): number {
 /** Returns the smallest positive value, or 0 if there is none. */
 function minPositive(values: readonly (number | undefined)[]): number {
   const positive = values.filter((value): value is number => value !== undefined && value > 0);
-  return positive.length === 0 ? 0 : Math.min(...positive);
+  return positive.length === 0 ? 0 : minOf(positive);
 }
 
 /** Sorts rules into a canonical order: by fault, then by class, then by values. */

@@ -1,4 +1,4 @@
-import { unique } from '../collections/lists.ts';
+import { maxOf, minOf, unique } from '../collections/lists.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import { parseFaultName } from '../fault/fault-name.ts';
 import type { NodeChange } from './timeline/boundaries.ts';
@@ -187,8 +187,8 @@ export class NodeFaultInjector {
       fault: index,
       edge: on ? 'on' : 'off',
       scheduled: scheduledNs,
-      from: Math.min(nowNs, ...results.map(({ fromNs }) => fromNs)),
-      to: Math.max(...results.map(({ toNs }) => toNs), results.length === 0 ? nowNs : 0),
+      from: Math.min(nowNs, minOf(results.map(({ fromNs }) => fromNs))),
+      to: Math.max(maxOf(results.map(({ toNs }) => toNs)), results.length === 0 ? nowNs : 0),
       readBack: results.flatMap(({ messages }) => messages).join('; '),
       problems: results.flatMap(({ problems }) => problems),
       ...(noEffectReasons.length > 0 && { unheeded: noEffectReasons }),

@@ -1,9 +1,10 @@
+import { getOwn } from '../collections/maps.ts';
 import type { InjectNodeFault, NodeFaultContext } from './inject.ts';
 import { faultKinds } from './registry.ts';
 
 /** Loads the injector of a fault kind. Returns undefined if it is not a node fault. */
 export async function loadNodeFault(name: string): Promise<InjectNodeFault | undefined> {
-  const kind = Object.hasOwn(faultKinds, name) ? faultKinds[name] : undefined;
+  const kind = getOwn(faultKinds, name);
   return kind?.scope === 'node' ? kind.load() : undefined;
 }
 

@@ -1,7 +1,7 @@
 import { mean } from 'simple-statistics';
 import { formatCount, formatList, formatPercent } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
-import { sumBy } from '../collections/lists.ts';
+import { maxOf, sumBy } from '../collections/lists.ts';
 import { formatMeasure } from '../report/format-values.ts';
 import { isOrdered, toAbsoluteTolerance } from './compare-measures.ts';
 import {
@@ -208,7 +208,7 @@ export function hasNothingToReport(scenario: ComparedScenario, classified: Class
 
 /** Returns, for example, 'about 6 seeds are needed on each side'. */
 export function formatSeedsNeeded(...items: readonly ComparedItem[]): string {
-  const maxSeeds = Math.max(...items.map(({ seedsNeeded = 0 }) => seedsNeeded));
+  const maxSeeds = maxOf(items.map(({ seedsNeeded = 0 }) => seedsNeeded));
   return `about ${maxSeeds} seeds are needed on each side`;
 }
 

@@ -1,6 +1,6 @@
 import { replaceControlCharacters } from '../errors/chaos-error.ts';
 import { groupBy } from '../collections/group-by.ts';
-import { unique } from '../collections/lists.ts';
+import { maxOf, unique } from '../collections/lists.ts';
 import { createDashboardCell, type DashboardCell } from './board.ts';
 import type { LatestResults } from './latest-results.ts';
 import { groupIntoBatches } from './batches.ts';
@@ -73,7 +73,10 @@ export function getLatestCells(
   return new Map(
     unique([...runsByRow.keys(), ...notRun.keys()]).map((row) => {
       const [rowRuns, rowNotRun] = [runsByRow.get(row) ?? [], notRun.get(row) ?? []];
-      const batch = Math.max(...rowRuns.map((run) => run.batch), ...rowNotRun.map(([, notRunBatch]) => notRunBatch));
+      const batch = Math.max(
+        maxOf(rowRuns.map((run) => run.batch)),
+        maxOf(rowNotRun.map(([, notRunBatch]) => notRunBatch)),
+      );
       const reasons = rowNotRun.map(([, , reason]) => texts[reason] ?? '');
       return [row, createDashboardCell(row, batch, rowRuns, reasons)];
     }),

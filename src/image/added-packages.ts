@@ -1,3 +1,4 @@
+import { getOwn } from '../collections/maps.ts';
 import { compareText } from '../collections/lists.ts';
 import type { LockedPackage } from './package-lock.ts';
 import { shortDigest } from './recipe-digest.ts';
@@ -62,7 +63,7 @@ export interface PackageDifference {
 /** Returns the packages whose version or checksum differs from the lock. Packages that are not locked are skipped. */
 export function findLockDifferences(found: LockedPackages, locked: LockedPackages): readonly PackageDifference[] {
   return Object.entries(found).flatMap(([name, actual]) => {
-    const expected = Object.hasOwn(locked, name) ? locked[name] : undefined;
+    const expected = getOwn(locked, name);
     if (expected === undefined) return [];
     const isSame = expected.version === actual.version && expected.sha256 === actual.sha256;
     return isSame ? [] : [{ name, locked: expected, actual }];

@@ -1,6 +1,7 @@
 import { realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
+import { getOwn } from '../collections/maps.ts';
 import { compareText } from '../collections/lists.ts';
 import { mapValues } from '../collections/map-values.ts';
 import { ChaosError, errorCode, errorMessage } from '../errors/chaos-error.ts';
@@ -108,7 +109,7 @@ export function lockFromManifests(manifests: readonly ImageManifest[]): LabLock 
 
 export function getLockedPackages({ packages }: LabLock, release: string): LockedPackages {
   const key = lockKey(release);
-  return (Object.hasOwn(packages, key) ? packages[key] : undefined) ?? {};
+  return getOwn(packages, key) ?? {};
 }
 
 /**

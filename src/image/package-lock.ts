@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { getOrCreate } from '../collections/maps.ts';
+import { getOrCreate, getOwn } from '../collections/maps.ts';
 import { RECIPES } from './recipes.ts';
 import type { DebianRelease } from '../service/release.ts';
 
@@ -96,7 +96,7 @@ export function compareWithLock(files: readonly PackageFile[], lock: Pick<Packag
   if (Object.keys(lock.packages).length === 0) return { versionMismatches, checksumMismatches };
   for (const { file, sha256 } of files) {
     const { name, version } = parsePackageFileName(file);
-    const locked = Object.hasOwn(lock.packages, name) ? lock.packages[name] : undefined;
+    const locked = getOwn(lock.packages, name);
     if (locked?.version !== version) {
       versionMismatches.push(`${name} ${version}${locked ? ` instead of ${locked.version}` : ''}`);
     } else if (locked.sha256 !== sha256) {

@@ -2,8 +2,6 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 
-export { SYSTEM_PATH };
-
 /**
  * Searches `path` for a program, by default the user's and the system's PATH. Returns undefined if it is not installed.
  */

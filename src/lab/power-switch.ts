@@ -1,4 +1,5 @@
 import { createServer, type Socket } from 'node:net';
+import { getOwn } from '../collections/maps.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import { POWER_SOCKET } from '../service/fence-agent.ts';
 import { images } from '../service/registry.ts';
@@ -48,7 +49,7 @@ export function openPowerSwitches(lab: StartedLab, context: Pick<LabContext, 'on
     if (target === undefined) return `unknown node '${name}'`;
     const { power } = lab.node(name);
     if (power === null) return `this driver cannot power off '${name}'`;
-    const action = Object.hasOwn(actions, actionName) ? actions[actionName] : undefined;
+    const action = getOwn(actions, actionName);
     if (action === undefined)
       return `unknown action '${actionName}'; expected one of ${Object.keys(actions).join(', ')}`;
     return action(power, name, requester);

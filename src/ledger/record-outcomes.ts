@@ -1,3 +1,4 @@
+import { minOf } from '../collections/lists.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { increment } from '../collections/maps.ts';
 import type { DatabaseRequestOutcome } from '../events/ledger-events.ts';
@@ -94,7 +95,7 @@ function toRecordOutcome(
     told,
     member,
     completedNs,
-    invokedNs: Math.min(...attempts.map(({ since }) => since)),
+    invokedNs: minOf(attempts.map(({ since }) => since)),
     class: classifyRecord(told, counts, areAllMembersRead),
     missingOn: readContents.filter((_, i) => counts[i] === 0).map((content) => content.member),
   };

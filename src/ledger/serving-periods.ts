@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../collections/lists.ts';
 import { groupBy } from '../collections/group-by.ts';
 import type { RecordOutcome } from './record-outcomes.ts';
 
@@ -30,7 +31,7 @@ export function groupByServingPeriod(
         .filter((outcome) => outcome.member === member && outcome.completedNs >= fromNs && outcome.completedNs <= toNs)
         .map(({ completedNs }) => completedNs);
       if (times.length === 0) return [];
-      return [{ member, count: times.length, fromNs: Math.min(...times), toNs: Math.max(...times) }];
+      return [{ member, count: times.length, fromNs: minOf(times), toNs: maxOf(times) }];
     })
     .sort((a, b) => a.fromNs - b.fromNs);
 }

@@ -1,3 +1,4 @@
+import { getOwn } from '../collections/maps.ts';
 import * as kinds from './kinds.ts';
 import type { ObserverKind } from './observer.ts';
 
@@ -7,5 +8,5 @@ export const observerKinds: Readonly<Record<string, ObserverKind<unknown>>> = Ob
 );
 
 export function findObserverKind(name: string): ObserverKind<unknown> | undefined {
-  return Object.hasOwn(observerKinds, name) ? observerKinds[name] : undefined;
+  return getOwn(observerKinds, name);
 }

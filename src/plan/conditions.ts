@@ -1,3 +1,4 @@
+import { maxOf } from '../collections/lists.ts';
 import { checkExpressionAs } from '../scenario/expression/type-check.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
@@ -41,7 +42,7 @@ export function getConditionStalenessNs(
 ): number {
   const paths = conditions.flatMap(({ expression }) => getSignalPaths(expression));
   const usedSignals = paths.map((path) => signals.get(path));
-  return Math.max(0, ...usedSignals.flatMap((signal) => [signal?.resolutionNs ?? 0, signal?.lagNs ?? 0]));
+  return Math.max(0, maxOf(usedSignals.flatMap((signal) => [signal?.resolutionNs ?? 0, signal?.lagNs ?? 0])));
 }
 
 /** Plans `ready: {within, hold, that}`. Without this section, the lab is ready once it has started. */

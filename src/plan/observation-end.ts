@@ -1,3 +1,4 @@
+import { maxOf } from '../collections/lists.ts';
 import type { Plan, WindowBoundary } from './plan.ts';
 
 /**
@@ -28,5 +29,5 @@ export function getObservationEndNs(
       }
     }),
   ];
-  return Math.max(0, ...ends.map((ns) => ns ?? 0));
+  return Math.max(0, maxOf(ends.map((ns) => ns ?? 0)));
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { getOwn } from '../collections/maps.ts';
 import type { SignalSpec, WatchKind } from '../observe/observer.ts';
 import { evaluateDuration } from '../scenario/expression/time.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
@@ -63,7 +64,7 @@ function planSource(
   const { problems, topology } = context;
   const [name = ''] = Object.keys(entry);
   const kindPath = [...path, name];
-  const kind = Object.hasOwn(kinds, name) ? kinds[name] : undefined;
+  const kind = getOwn(kinds, name);
   if (kind === undefined) {
     addUnknownKey(problems, kindPath, Object.keys(kinds));
     return undefined;
@@ -76,7 +77,7 @@ function planSource(
     problems.addRejection(kindPath, problem);
     return undefined;
   }
-  specs.push(...kind.signals(String(path.at(-1)), result.data, topology));
+  for (const spec of kind.signals(String(path.at(-1)), result.data, topology)) specs.push(spec);
   return { kind: name, params: result.data };
 }
 

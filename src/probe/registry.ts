@@ -1,3 +1,4 @@
+import { getOwn } from '../collections/maps.ts';
 import * as kinds from './kinds.ts';
 import type { ProbeKind } from './probe.ts';
 
@@ -7,5 +8,5 @@ export const probeKinds: Readonly<Record<string, ProbeKind<unknown>>> = Object.f
 );
 
 export function findProbeKind(name: string): ProbeKind<unknown> | undefined {
-  return Object.hasOwn(probeKinds, name) ? probeKinds[name] : undefined;
+  return getOwn(probeKinds, name);
 }

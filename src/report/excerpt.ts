@@ -1,3 +1,4 @@
+import { maxOf } from '../collections/lists.ts';
 import type { SignalHistories } from '../check/signal-history.ts';
 import type { RunTimes } from '../check/run-times.ts';
 import type { TimeSpan } from '../check/value-intervals.ts';
@@ -94,7 +95,7 @@ function describePrecedingFaults({ violation, plan, times }: ExcerptSource): rea
     return span === undefined ? [] : [{ step, ...span }];
   });
   const active = startedFaults.filter(({ toNs }) => toNs > violationNs);
-  const lastEndNs = Math.max(...startedFaults.map(({ toNs }) => toNs));
+  const lastEndNs = maxOf(startedFaults.map(({ toNs }) => toNs));
   const shown = active.length > 0 ? active : startedFaults.filter(({ toNs }) => toNs === lastEndNs);
   const lines = shown.map(({ step, fromNs, toNs }) => {
     const period =

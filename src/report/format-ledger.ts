@@ -1,6 +1,6 @@
 import { formatList, formatDecimal } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
-import { sumBy } from '../collections/lists.ts';
+import { maxOf, minOf, sumBy } from '../collections/lists.ts';
 import type { LedgerStats, LostRecords } from '../ledger/ledger-stats.ts';
 import { formatRegisterOperation } from '../ledger/register-operation.ts';
 import type { AcknowledgedRecords } from '../ledger/serving-periods.ts';
@@ -79,8 +79,8 @@ function sumByMember(acknowledgedBy: readonly AcknowledgedRecords[]): readonly A
   return [...groupBy(acknowledgedBy, ({ member }) => member)].map(([member, periods]) => ({
     member,
     count: sumBy(periods, ({ count }) => count),
-    fromNs: Math.min(...periods.map(({ fromNs }) => fromNs)),
-    toNs: Math.max(...periods.map(({ toNs }) => toNs)),
+    fromNs: minOf(periods.map(({ fromNs }) => fromNs)),
+    toNs: maxOf(periods.map(({ toNs }) => toNs)),
     periodCount: periods.length,
   }));
 }

@@ -1,3 +1,4 @@
+import { maxOf } from '../collections/lists.ts';
 import { appendTo } from '../collections/maps.ts';
 import type { Report, ReportSpan } from './report.ts';
 
@@ -36,7 +37,7 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
       }),
   ];
   const shownRows = rows.slice(0, LIMITS.rows);
-  const labelLength = Math.max(...shownRows.map(({ name }) => Math.min(name.length, LIMITS.characters)));
+  const labelLength = maxOf(shownRows.map(({ name }) => Math.min(name.length, LIMITS.characters)));
   return [
     '```mermaid',
     '---',

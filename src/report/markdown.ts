@@ -1,3 +1,4 @@
+import { maxOf } from '../collections/lists.ts';
 import { formatCount } from '../check/format.ts';
 import { escapeMarkup } from './escape-text.ts';
 
@@ -75,7 +76,7 @@ export function renderBulletList(lines: readonly string[]): string {
 
 /** Wraps lines in a code fence that is longer than any run of backticks in them. */
 export function renderCodeBlock(lines: readonly string[], language = 'text'): string {
-  const longest = Math.max(3, ...lines.flatMap((line) => line.match(/`+/gu) ?? []).map(({ length }) => length));
+  const longest = Math.max(3, maxOf(lines.flatMap((line) => line.match(/`+/gu) ?? []).map(({ length }) => length)));
   const fence = '`'.repeat(longest + 1);
   return [`${fence}${language}`, ...lines, fence].join('\n');
 }

@@ -1,6 +1,6 @@
 import { appendFileSync, closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { tryParseJson } from './try-parse-json.ts';
+import { tryParseJson } from '../collections/try-parse-json.ts';
 import { shortChecksum } from './short-checksum.ts';
 import type { NotRun } from '../history/history-data.ts';
 import type { EntryMeasure, RunEntry } from '../history/run-entry.ts';

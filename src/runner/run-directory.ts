@@ -158,7 +158,7 @@ export function acquireRunDirectory(
   const path = out ?? createUniqueDirectory(DEFAULT_REPORTS_DIRECTORY, id);
   if (listPendingUndoDirectories(environment).includes(resolve(path))) {
     throw new ChaosError('usage', `${path} contains a run whose changes have not been undone yet`, {
-      hint: 'chaos cleanup, or choose another directory with --out',
+      hint: 'run: chaos cleanup, or choose another directory with --out',
     });
   }
   makeRunDirectory(path);

@@ -1,3 +1,4 @@
+import { getOwn } from '../collections/maps.ts';
 import { mapValues } from '../collections/map-values.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { evaluateParamExpression } from './expression/type-check.ts';
@@ -35,7 +36,7 @@ export function resolveParams(scenario: Scenario, set: ParamOverrides): Params {
   }
   problems.throwIfAny();
   for (const [name, text] of Object.entries(set)) {
-    const data = Object.hasOwn(declared, name) ? declared[name] : undefined;
+    const data = getOwn(declared, name);
     if (data === undefined) throw unknownParamError(name, Object.keys(declared));
     params.set(name, readParam(name, data, text));
   }

@@ -1,3 +1,4 @@
+import { getOwn } from '../collections/maps.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Dimension, Quantity } from './quantity.ts';
 
@@ -46,7 +47,7 @@ const units: Readonly<Record<string, UnitDefinition>> = {
 };
 
 function findUnit(name: string): UnitDefinition | undefined {
-  return Object.hasOwn(units, name) ? units[name] : undefined;
+  return getOwn(units, name);
 }
 
 /** Unit spellings from other tools, mapped to the accepted ones. */
@@ -108,7 +109,7 @@ const unitAliases: Readonly<Record<string, string>> = {
 export function findCanonicalUnit(text: string): string | undefined {
   const lookUp = (name: string): string | undefined => {
     if (name === '%' || (name !== '' && Object.hasOwn(units, name))) return name;
-    return Object.hasOwn(unitAliases, name) ? unitAliases[name] : undefined;
+    return getOwn(unitAliases, name);
   };
   // Ignore case only where it has no meaning. For example, MBps may mean megabytes.
   const canIgnoreCase = text.length > 1 && !/b(?:ps|\/s)/iu.test(text);
@@ -139,7 +140,7 @@ export function parseQuantity(text: string): Quantity {
     return toQuantity(text, unitDefinition.dimension, parseScaled(digits, unitDefinition.factor));
   const compound = parseCompoundDuration(text);
   if (compound !== undefined) return toQuantity(text, 'duration', compound);
-  const canonical = Object.hasOwn(unitAliases, suffix) ? unitAliases[suffix] : undefined;
+  const canonical = getOwn(unitAliases, suffix);
   const comma = /^,(\d+)\s*(.*)$/su.exec(suffix);
   if (comma !== null) {
     const [, decimals = '', rest = ''] = comma;

@@ -1,3 +1,4 @@
+import { getOwn } from '../collections/maps.ts';
 import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { parseRange } from './expression/parse.ts';
@@ -100,7 +101,7 @@ function parseAxis(
 ): readonly ParamValue[] {
   const path = ['sweep', name];
   const declared = scenario.data.params ?? {};
-  const data = Object.hasOwn(declared, name) ? declared[name] : undefined;
+  const data = getOwn(declared, name);
   if (data === undefined) {
     const near = suggestName(name, [...Object.keys(declared), 'seeds']);
     problems.addAtKey(path, `cannot sweep the unknown parameter '${name}'`, { near });

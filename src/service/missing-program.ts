@@ -1,3 +1,4 @@
+import { getOwn } from '../collections/maps.ts';
 import { images } from './registry.ts';
 
 /** The Debian package for each program that labs commonly call in `exec`. */
@@ -80,7 +81,7 @@ function formatPackageAdvice(name: string): string {
 export function getMissingProgramAdvice(program: string): string | undefined {
   if (PACKAGE_MANAGERS.includes(program))
     return `nodes cannot install packages at run time; ${formatPackageAdvice('NAME')}`;
-  const packageName = Object.hasOwn(PACKAGE_BY_PROGRAM, program) ? PACKAGE_BY_PROGRAM[program] : undefined;
+  const packageName = getOwn(PACKAGE_BY_PROGRAM, program);
   if (packageName === undefined) return undefined;
   const image = Object.values(images).find(({ packages }) => packages.includes(packageName));
   if (NOT_IN_DEBIAN.includes(packageName)) return PULL_ADVICE;

@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { TimeSpan } from '../value-intervals.ts';
@@ -38,7 +39,7 @@ export function findConvergenceEvents(
     .filter(({ from }) => from < endNs);
   const moments = [...groupBy(boundaries, ({ scheduled }) => scheduled).values()]
     .map((simultaneous) => ({
-      fromNs: Math.min(...simultaneous.map(({ from }) => from)),
+      fromNs: minOf(simultaneous.map(({ from }) => from)),
       causes: simultaneous.map(({ step, edge }): ConvergenceCause => {
         return { step, kind: edge === 'start' ? 'action' : edge === 'on' ? 'failing' : 'healing' };
       }),

@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import { coveringPrefixes } from '../../net/ip-prefix.ts';
 import type { CheckContext } from '../check-context.ts';
 import { getSignalResolutionNs, getSignalValueAt } from '../signal-history.ts';
@@ -125,7 +126,7 @@ function getTransitNs(probe: string, atNs: number, { histories }: CheckContext):
   const delays = ['delay', 'rtt', 'latency'].map((name) =>
     Number(getSignalValueAt(histories.get(`${probe}.${name}-max`), atNs)),
   );
-  return Math.max(...delays) + TRANSIT_MARGIN_NS;
+  return maxOf(delays) + TRANSIT_MARGIN_NS;
 }
 
 /** Returns true only if a `routes` observer covered the whole span and saw no route change. */

@@ -1,5 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
-import { sumBy } from '../../collections/lists.ts';
+import { maxOf, sumBy } from '../../collections/lists.ts';
 import type { CheckContext } from '../check-context.ts';
 import { getSignalResolutionNs, getSignalValueAt } from '../signal-history.ts';
 import { spansWhere, getSignalIntervals, totalNs, type TimeSpan } from '../value-intervals.ts';
@@ -73,7 +73,7 @@ export function computeTableConvergence(
   };
   const [unreachable, loops] = [findSpansWorseThanAtReady('unreachable'), findSpansWorseThanAtReady('loops')];
   const endsNs = [changes.at(-1)?.t, unreachable?.at(-1)?.toNs, loops?.at(-1)?.toNs];
-  const stableFromNs = Math.max(...endsNs.map((ns) => ns ?? -Infinity));
+  const stableFromNs = maxOf(endsNs.map((ns) => ns ?? -Infinity));
   // Routes that have disappeared from all nodes do not count as unreachable. Only the observer's `complete` signal
   // detects them.
   const isCompleteBefore = (ns: number): boolean =>

@@ -56,7 +56,7 @@ export const command = defineCommand({
 function removeDeadLab({ name, directory }: BackgroundLab, io: Io): boolean {
   if (findDeadRuns(io).some(({ run }) => run.runDirectory === directory)) {
     throw new ChaosError('cannot-run-here', `${name} has crashed, and its changes have not been undone`, {
-      hint: 'chaos cleanup',
+      hint: 'run: chaos cleanup',
     });
   }
   if (!removeStaleLab(directory)) return false;

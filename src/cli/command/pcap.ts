@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { maxOf, minOf } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { FRAMES_FILE } from '../../linux/packet/frame-file.ts';
@@ -116,8 +117,8 @@ function findSpanAround(directory: string, name: string): Pick<PcapRequest, 'fro
     });
   }
   return {
-    fromNs: Math.min(...matches.map(({ fromMs }) => fromMs * 1e6)) - AROUND_MARGIN_NS,
-    toNs: Math.max(...matches.map(({ toMs }) => toMs * 1e6)) + AROUND_MARGIN_NS,
+    fromNs: minOf(matches.map(({ fromMs }) => fromMs * 1e6)) - AROUND_MARGIN_NS,
+    toNs: maxOf(matches.map(({ toMs }) => toMs * 1e6)) + AROUND_MARGIN_NS,
   };
 }
 

@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { findPauseTimeNs } from '../../plan/pause-time.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -61,7 +62,7 @@ function checkPauseTarget(plan: Plan, pauseAt: string): void {
         `available steps: ${ids.join(', ')}; STEP+1s and a time such as 41s also work`,
     });
   }
-  const endNs = Math.max(0, ...plan.steps.map((step) => step.endNs));
+  const endNs = Math.max(0, maxOf(plan.steps.map((step) => step.endNs)));
   if (atNs > endNs) {
     throw new ChaosError(
       'usage',

@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../collections/maps.ts';
+import { getOrCreate, getOwn } from '../../collections/maps.ts';
 import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
 import type { FaultKind, FaultPhase, FaultSpan } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
@@ -111,7 +111,7 @@ function addFault(
 }
 
 function getFaultKind(planned: PlannedFault): FaultKind<unknown> {
-  const kind = Object.hasOwn(faultKinds, planned.kind) ? faultKinds[planned.kind] : undefined;
+  const kind = getOwn(faultKinds, planned.kind);
   if (kind === undefined) throw new Error(`no fault kind ${planned.kind}`);
   return kind;
 }

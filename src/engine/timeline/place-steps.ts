@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import type { FaultSpan } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
@@ -150,7 +151,7 @@ class StepPlacer {
     const ends = [startNs + lengthNs, this.#inputs.getEarlyEndNs(step, startNs)];
     if (step.ends?.type === 'edge') ends.push(this.#resolveEndBoundary(step.ends));
     if (stop !== null) ends.push(stop.atNs);
-    const endNs = Math.min(...ends.map((ns) => ns ?? Infinity));
+    const endNs = minOf(ends.map((ns) => ns ?? Infinity));
     return Math.max(endNs, startNs + MIN_STEP_NS);
   }
 

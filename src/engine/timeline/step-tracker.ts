@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import { parseFaultName } from '../../fault/fault-name.ts';
 import type { NodeChange, TimelineBoundary } from './boundaries.ts';
 import type { PlannedCondition, PlannedGuard, PlannedStep } from '../../plan/plan.ts';
@@ -176,7 +177,7 @@ export class StepTracker {
       getEarlyEndNs: ({ id }, startNs) => {
         const ends = [this.#endTriggers, this.#guards].map((all) => getConditionEndNs(all.get(id), startNs));
         const known = ends.filter((ns) => ns !== undefined);
-        return known.length === 0 ? undefined : Math.min(...known);
+        return known.length === 0 ? undefined : minOf(known);
       },
       faults: (step) => this.#injectedFaults.get(step.id) ?? resolveFaults(step, this.#board),
       stop,

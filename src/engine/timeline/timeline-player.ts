@@ -1,4 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
+import { maxOf, minOf } from '../../collections/lists.ts';
 import { computeBoundaries } from './boundaries.ts';
 import type { StartedLab } from '../../lab/lab.ts';
 import type { ControlFrame } from '../../observe/decode/frame.ts';
@@ -223,7 +224,7 @@ export class TimelinePlayer {
 
   #lastEndNs(): number {
     const ends = this.#context.file.plan.steps.map(({ id }) => this.#getPlacedStep(id)?.endNs ?? 0);
-    return toActualNs(Math.max(0, ...ends), this.#pause);
+    return toActualNs(Math.max(0, maxOf(ends)), this.#pause);
   }
 
   /** Recomputes the placement of all steps, and sends the resulting boundaries to the link namespace. */
@@ -263,7 +264,7 @@ export class TimelinePlayer {
       const waiting = [...this.#placement.values()].filter((placement) => placement.type === 'waiting');
       const isDone = this.#sender?.isDone === true && this.#actionRunner.isDone;
       if (waiting.length === 0 && isDone) return;
-      const untilNs = Math.min(...waiting.map((placement) => placement.untilNs));
+      const untilNs = minOf(waiting.map((placement) => placement.untilNs));
       if (untilNs < this.#nowNs()) {
         this.#refresh();
         continue;

@@ -1,4 +1,5 @@
 import { parse, CsvError, type Options } from 'csv-parse/sync';
+import { maxOf } from '../../collections/lists.ts';
 
 export interface CsvCell {
   readonly text: string;
@@ -75,7 +76,7 @@ function parseRows(text: string, start: number, separator: string): readonly (re
     raw: true,
   };
   const records = parse(text.slice(start), options) as unknown as readonly ParsedCsvRecord[];
-  const width = Math.max(0, ...records.map(({ record }) => lengthWithoutEmptyTail(record)));
+  const width = Math.max(0, maxOf(records.map(({ record }) => lengthWithoutEmptyTail(record))));
   const locator = new CsvCellLocator(text, start);
   return records.flatMap(({ record, raw }) => {
     const cells = locator.locateCells(record, raw, separator);

@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { omitUndefined } from '../../collections/omit-undefined.ts';
 import { bitRate, count, duration, formatDuration, ratio } from '../../scenario/units.ts';
 import type { FrameClass, Impairment } from '../../desired-state/desired-effect.ts';
-import { omitUndefined } from '../omit-undefined.ts';
 import { frameMatchSchema } from '../wire/frame-class.ts';
 import { LOSS_CORRELATION_MESSAGE, lossSchema, type ImpairLoss } from './loss.ts';
 import { impairProfiles } from './profiles.ts';

@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../collections/lists.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import type { ExpectedEffect, WireDirection, DesiredEffect } from '../../desired-state/desired-effect.ts';
 import type { FaultPhase, FaultSpan, ResolvedFaultParams, FaultResolveContext } from '../fault.ts';
@@ -50,7 +51,7 @@ export function traceDesiredStates(
 ): readonly DesiredEffect[] {
   const worstValues = getTraceColumns(trace).map((column): [TraceColumn, number] => {
     const values = trace.rows.map((row) => row[column] ?? 0);
-    return [column, column === 'rateBitPerSec' ? Math.min(...values) : Math.max(...values)];
+    return [column, column === 'rateBitPerSec' ? minOf(values) : maxOf(values)];
   });
   return [rowDesiredState(params, { atNs: 0, ...Object.fromEntries(worstValues) }, direction, fault)];
 }

@@ -1,3 +1,4 @@
+import { getOwn } from '../../collections/maps.ts';
 import { formatDuration, formatQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
 import type { ExpectedEffect, Impairment, WireDirection, DesiredEffect } from '../../desired-state/desired-effect.ts';
@@ -56,7 +57,7 @@ export const impair: WireFaultKind<ImpairParams> = {
 function expandProfile(input: Readonly<Record<string, unknown>>): ExpandedFaultInput | ParamRejection {
   const { profile } = input;
   if (typeof profile !== 'string') return { written: input };
-  const preset = Object.hasOwn(impairProfiles, profile) ? impairProfiles[profile] : undefined;
+  const preset = getOwn(impairProfiles, profile);
   if (preset !== undefined) return { written: { ...preset.impair, ...input } };
   const names = Object.keys(impairProfiles);
   return {

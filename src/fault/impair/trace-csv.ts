@@ -1,9 +1,10 @@
+import { maxOf } from '../../collections/lists.ts';
+import { omitUndefined } from '../../collections/omit-undefined.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { findCanonicalUnit } from '../../scenario/quantity-format.ts';
 import { formatDuration, formatQuantity, parseQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
-import { omitUndefined } from '../omit-undefined.ts';
 import { detectDecimalMark, parseCsvNumber, type DecimalMark, type CsvNumber } from './csv-number.ts';
 import { parseCsvTable, type CsvCell, type CsvTable } from './csv-table.ts';
 import type { TraceRow } from './trace.ts';
@@ -209,7 +210,7 @@ class TraceReader {
   #readRow(columns: readonly TraceHeaderColumn[], cells: readonly CsvCell[], width: number): void {
     const [first] = cells;
     if (first === undefined) return;
-    const minWidth = Math.max(...columns.map(({ index }) => index)) + 1;
+    const minWidth = maxOf(columns.map(({ index }) => index)) + 1;
     if (cells.length > width || cells.length < minWidth) {
       const expected = columns.map(({ name }) => name).join(', ');
       const errorCell = cells[width] ?? first;

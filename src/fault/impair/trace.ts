@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { maxOf, minOf } from '../../collections/lists.ts';
 import { formatCount } from '../../scenario/format-count.ts';
 import { formatDuration, formatQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
@@ -135,7 +136,7 @@ export function describeTrace(trace: ImpairTrace): string {
   const ranges = getTraceColumns(trace).map((column) => {
     const [label, dimension] = COLUMN_LABELS[column];
     const values = rows.map((row) => row[column] ?? 0);
-    const [min, max] = [Math.min(...values), Math.max(...values)].map((value) => formatQuantity({ dimension, value }));
+    const [min, max] = [minOf(values), maxOf(values)].map((value) => formatQuantity({ dimension, value }));
     return min === max ? `${label} ${min}` : `${label} ${min} to ${max}`;
   });
   const ignored = trace.unused === undefined ? '' : `; ignored columns: ${trace.unused.join(', ')}`;

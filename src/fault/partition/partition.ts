@@ -1,9 +1,9 @@
 import { z } from 'zod';
+import { omitUndefined } from '../../collections/omit-undefined.ts';
 import { unique } from '../../collections/lists.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import type { ExpectedEffect, WireDirection, DesiredEffect } from '../../desired-state/desired-effect.ts';
 import type { ResolvedFaultParams, FaultResolveContext, WireFaultKind } from '../fault.ts';
-import { omitUndefined } from '../omit-undefined.ts';
 import {
   isolateSides,
   divideNodes,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { omitUndefined } from '../../collections/omit-undefined.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { count, formatQuantity, size } from '../../scenario/units.ts';
 import {
@@ -8,7 +9,6 @@ import {
   type FrameClass,
   type ProtocolClass,
 } from '../../desired-state/desired-effect.ts';
-import { omitUndefined } from '../omit-undefined.ts';
 import { textOrMap } from './text-or-map.ts';
 
 const protocol: z.ZodType<ProtocolClass> = z

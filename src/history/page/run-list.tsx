@@ -1,7 +1,7 @@
 import { signal, useSignal, type Signal } from '@preact/signals';
 import { formatCount } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
-import { sumBy } from '../../collections/lists.ts';
+import { maxOf, minOf, sumBy } from '../../collections/lists.ts';
 import { formatMs } from '../../report/format-values.ts';
 import { numberColumn, ScrollingTable } from '../../report/html/page/scrolling-table.tsx';
 import { getRunState } from '../board.ts';
@@ -76,7 +76,7 @@ function RunGroupRow({ group }: RunGroupProps) {
         <GroupSummary group={group} />
         {first.differsFrom >= 0 && <UnrepeatableNote index={first.differsFrom} />}
       </td>
-      <td class="num">{formatShortDateTime(Math.min(...group.map(({ startedMs }) => startedMs)))}</td>
+      <td class="num">{formatShortDateTime(minOf(group.map(({ startedMs }) => startedMs)))}</td>
       <td class="num lab-time">{first.outcome === 'unfinished' ? '' : formatLabTime(group)}</td>
     </tr>
   );
@@ -84,7 +84,7 @@ function RunGroupRow({ group }: RunGroupProps) {
 
 function formatLabTime(group: RunGroup): string {
   const durations = group.map(({ durationMs }) => durationMs);
-  const [shortest, longest] = [formatMs(Math.min(...durations)), formatMs(Math.max(...durations))];
+  const [shortest, longest] = [formatMs(minOf(durations)), formatMs(maxOf(durations))];
   return shortest === longest ? longest : `up to ${longest}`;
 }
 

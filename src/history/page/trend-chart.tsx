@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../collections/lists.ts';
 import { formatMeasure } from '../../report/format-values.ts';
 import { computeAxisTicks } from '../trend-axis.ts';
 import type { TrendChange, TrendPoint } from '../trends.ts';
@@ -16,7 +17,7 @@ interface TrendAxis {
 }
 
 function createAxis(points: readonly TrendPoint[]): TrendAxis {
-  const ticks = computeAxisTicks(Math.min(...points.map(({ min }) => min)), Math.max(...points.map(({ max }) => max)));
+  const ticks = computeAxisTicks(minOf(points.map(({ min }) => min)), maxOf(points.map(({ max }) => max)));
   const [low = 0, high = 0] = [ticks[0], ticks.at(-1)];
   const fraction = (value: number): number => (high === low ? 0.5 : (value - low) / (high - low));
   return { ticks, y: (value) => HEIGHT - PADDING - fraction(value) * (HEIGHT - 2 * PADDING) };

@@ -1,3 +1,4 @@
+import { getOwn } from '../../collections/maps.ts';
 import { mapValues } from '../../collections/map-values.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
@@ -86,7 +87,7 @@ function checkFields(
   skippedKeys: readonly string[] = [],
 ): void {
   for (const key of file.keysAt(path)) {
-    const field = Object.hasOwn(fields, key) ? fields[key] : undefined;
+    const field = getOwn(fields, key);
     const keyPath = [...path, key];
     if (field === undefined) file.reportUnknownKey(keyPath, Object.keys(fields), subject);
     else if (!skippedKeys.includes(key)) checkStrictly(file, keyPath, field, `'${key}' of ${subject}`);

@@ -1,3 +1,4 @@
+import { getOwn } from '../../collections/maps.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { TextLines, MappedTextBuilder, type MappedText } from './mapped-text.ts';
@@ -70,7 +71,7 @@ class SubstitutionParser {
   }
 
   #lookUp(name: string): string | undefined {
-    return Object.hasOwn(this.#environment, name) ? this.#environment[name] : undefined;
+    return getOwn(this.#environment, name);
   }
 
   #resolveVariable(name: string): string {

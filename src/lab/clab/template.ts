@@ -1,3 +1,4 @@
+import { getOwn } from '../../collections/maps.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { TextLines, MappedTextBuilder } from './mapped-text.ts';
 import type { MappedText } from './mapped-text.ts';
@@ -147,7 +148,7 @@ class TemplateRenderer {
     const [first, ...rest] = command;
     if (first?.base.type === 'function') {
       const { name } = first.base;
-      const templateFunction = Object.hasOwn(templateFunctions, name) ? templateFunctions[name] : undefined;
+      const templateFunction = getOwn(templateFunctions, name);
       if (templateFunction === undefined || first.fields.length > 0) {
         throw new TemplateError(first.offset, `'${name}' is not supported in templates`);
       }
@@ -171,7 +172,7 @@ class TemplateRenderer {
         throw new TemplateError(offset, error.message, error);
       }
       const map = value as Readonly<Record<string, TemplateValue>>;
-      value = Object.hasOwn(map, field) ? map[field] : undefined;
+      value = getOwn(map, field);
     }
     return value;
   }

@@ -1,3 +1,4 @@
+import { getOwn } from '../../collections/maps.ts';
 import { ChaosError, type ErrorCode } from '../../errors/chaos-error.ts';
 
 interface FileErrorReason {
@@ -71,7 +72,7 @@ export interface FileErrorContext {
 export function toFileError(cause: unknown, context: FileErrorContext): ChaosError | undefined {
   if (!(cause instanceof Error)) return undefined;
   const { code = '', path = context.path } = cause as NodeJS.ErrnoException;
-  const reason = Object.hasOwn(REASONS, code) ? REASONS[code] : undefined;
+  const reason = getOwn(REASONS, code);
   if (reason === undefined) return toGenericFileError(cause);
   const name = [context.label, path].filter((part) => part !== undefined).join(' ');
   const file = name === '' ? 'a file' : name;

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { minOf } from '../../collections/lists.ts';
 import { readOrDefault } from '../fs/read-or-default.ts';
 
 /** The cgroup controllers whose limits are checked. */
@@ -18,9 +19,7 @@ const CONTROLLER_FILES = {
 export function remainingCgroupCapacity(controller: CgroupController): number {
   const groups = readTrimmed('/proc/self/cgroup');
   const mounts = readTrimmed('/proc/self/mountinfo');
-  return Math.min(
-    ...cgroupAncestry(controller, groups, mounts).map((directory) => remainingInCgroup(controller, directory)),
-  );
+  return minOf(cgroupAncestry(controller, groups, mounts).map((directory) => remainingInCgroup(controller, directory)));
 }
 
 function remainingInCgroup(controller: CgroupController, directory: string): number {
@@ -33,7 +32,7 @@ function remainingInCgroup(controller: CgroupController, directory: string): num
     );
     return limit - Number(readTrimmed(join(directory, usageFile))) + Number(reclaimable?.[1] ?? 0);
   });
-  return Math.max(0, Math.min(...remaining));
+  return Math.max(0, minOf(remaining));
 }
 
 /**

@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
 import { summarizeNames } from '../aggregate-signal.ts';
@@ -119,7 +120,7 @@ export class AddressReducer {
     const holdersByNetwork = networks.map((nodes) => holders.filter((node) => nodes.has(node)));
     const counts = holdersByNetwork.map(({ length }) => length);
     this.#isInSeveralNetworks ||= counts.filter((count) => count > 0).length > 1;
-    const [min, max] = [Math.min(...counts), Math.max(...counts)];
+    const [min, max] = [minOf(counts), maxOf(counts)];
     if (max > 1) {
       const conflicting = holdersByNetwork.find(({ length }) => length === max) ?? [];
       this.#addNotice(

@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
@@ -53,7 +54,7 @@ export class BfdReducer extends SessionReducer<BfdSession> {
         extraPairSignals: {
           diagnostic: (_upSessions, lastDrop) => (lastDrop === null ? null : getDiagnostic(lastDrop)),
           'detection-time': (upSessions) =>
-            upSessions.length === 0 ? null : Math.max(...upSessions.map((row) => row.detectionTimeNs)),
+            upSessions.length === 0 ? null : maxOf(upSessions.map((row) => row.detectionTimeNs)),
         },
       },
       set,

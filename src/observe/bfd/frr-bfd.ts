@@ -1,8 +1,8 @@
 import { z } from 'zod';
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import { createJsonTimerRule, hasMinUptime, parseNeighborState, type NeighborStateChange } from '../clients/dialect.ts';
 import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr-dialect.ts';
-import { parseDaemonJson } from '../clients/parse-json.ts';
 import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState, BfdDiagnostic } from './bfd.ts';
@@ -41,7 +41,7 @@ const peersSchema = z.array(
 
 /** Parses the response to `show bfd peers json`. Returns undefined if the text has another format. */
 function parseBfdSessions(text: string): readonly BfdSession[] | undefined {
-  return peersSchema.safeParse(parseDaemonJson(text)).data?.map((peer) => {
+  return peersSchema.safeParse(tryParseJson(text)).data?.map((peer) => {
     // See RFC 5880 6.8.4.
     const intervalMs = Math.max(peer['receive-interval'], peer['remote-transmit-interval']);
     return {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { sumBy } from '../../collections/lists.ts';
 import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import {
@@ -8,7 +9,6 @@ import {
   type NeighborStateChange,
 } from '../clients/dialect.ts';
 import { BIRD_SPEAKER, createQueueTimerRule, type FrrDialect } from '../clients/frr-dialect.ts';
-import { parseDaemonJson } from '../clients/parse-json.ts';
 import type { BgpSession } from './bgp-reducer.ts';
 import { BGP_STATES, BGP_STATES_BY_NAME, type BgpState } from './bgp.ts';
 
@@ -51,7 +51,7 @@ const neighborsSchema = z.record(z.string(), z.record(z.string(), z.union([neigh
 
 /** Parses the response to `show bgp vrf all neighbors json`. Returns undefined if the text has another format. */
 export function parseBgpSessions(text: string): readonly FrrBgpSession[] | undefined {
-  const vrfs = neighborsSchema.safeParse(parseDaemonJson(text)).data;
+  const vrfs = neighborsSchema.safeParse(tryParseJson(text)).data;
   if (vrfs === undefined) return undefined;
   return Object.entries(vrfs).flatMap(([vrf, lines]) =>
     Object.entries(lines).flatMap(([host, line]) => (typeof line === 'object' ? toSession(vrf, host, line) : [])),

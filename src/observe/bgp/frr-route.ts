@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
 import type { SendDaemonCommand, DaemonQuery } from '../clients/daemon-session.ts';
-import { parseDaemonJson } from '../clients/parse-json.ts';
 import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { createUnknownFormatError, UnsupportedStateError } from '../unknown-reasons.ts';
 import { NO_BGP_ROUTE, createWrongVrfError, type BgpRoute, type BgpRouteTarget } from './bgp-route.ts';
@@ -41,7 +41,7 @@ const vpnPathsSchema = z
 const instancesSchema = z.object({ vrfs: z.record(z.string(), z.unknown()).default({}) });
 
 async function queryJson<T>(sendCommand: SendDaemonCommand, command: string, schema: z.ZodType<T>): Promise<T> {
-  const { data } = schema.safeParse(parseDaemonJson(await sendCommand(command)));
+  const { data } = schema.safeParse(tryParseJson(await sendCommand(command)));
   if (data === undefined) throw createUnknownFormatError(command);
   return data;
 }

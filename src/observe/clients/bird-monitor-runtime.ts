@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import { birdBfdDialect } from '../bfd/bird-bfd.ts';
@@ -136,7 +137,7 @@ export class BirdMonitor {
     if (this.#connection === undefined) return;
     const nowNs = this.#context.now();
     const ticksNs = this.#protocols.map(({ tickFinder }) => tickFinder?.getNextWakeNs(nowNs) ?? Infinity);
-    const atNs = Math.min(this.#deadlineNs, ...ticksNs);
+    const atNs = Math.min(this.#deadlineNs, minOf(ticksNs));
     if (atNs >= (this.#wakeTimer?.atNs ?? Infinity)) return;
     clearTimeout(this.#wakeTimer?.timer);
     const timer = setTimeout(() => this.#onWakeTimer(), Math.ceil((atNs - nowNs) / NS_PER_MS));
@@ -156,7 +157,7 @@ export class BirdMonitor {
   }
 
   get #deadlineNs(): number {
-    return Math.min(...this.#protocols.map(({ deadlineNs }) => deadlineNs));
+    return minOf(this.#protocols.map(({ deadlineNs }) => deadlineNs));
   }
 
   async #enableEcho(connection: BirdConnection): Promise<boolean> {

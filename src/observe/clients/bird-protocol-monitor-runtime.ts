@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import type { RoutingStep } from '../../events/routing-events.ts';
 import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import type { BirdDialect, BirdInstance } from './bird-dialect.ts';
@@ -119,5 +120,5 @@ export class BirdProtocolMonitor {
 /** Returns the time until the first timer has expired. It adds a margin because BIRD rounds down to milliseconds. */
 function getMinRemainingNs(response: string, countdown: RegExp): number {
   const seconds = [...response.matchAll(countdown)].map(([, remaining]) => Number(remaining));
-  return Math.min(...seconds) * NS_PER_S + 2 * NS_PER_MS;
+  return minOf(seconds) * NS_PER_S + 2 * NS_PER_MS;
 }

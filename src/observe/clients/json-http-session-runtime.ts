@@ -1,9 +1,9 @@
 import { Agent, request } from 'node:http';
 import type { Socket } from 'node:net';
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 import type { SocketEndpoints } from '../../linux/socket/socket-address.ts';
 import { connectTcpFrom, classifyConnectionError } from '../../linux/socket/tcp-socket.ts';
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
-import { parseDaemonJson } from './parse-json.ts';
 
 /** 'down': the connection was refused. null: there was no response, or it was not valid JSON. */
 export type JsonHttpResponse = { readonly body: unknown } | 'down' | null;
@@ -60,7 +60,7 @@ export class JsonHttpSession {
         response.on('data', (data: Buffer) => chunks.push(data));
         response.once('error', () => resolve(null));
         response.once('end', () => {
-          const body = parseDaemonJson(Buffer.concat(chunks).toString('utf8'));
+          const body = tryParseJson(Buffer.concat(chunks).toString('utf8'));
           resolve(body === undefined ? null : { body });
         });
       });

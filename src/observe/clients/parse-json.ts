@@ -1,21 +1,14 @@
-/** Parses a daemon's JSON output. Returns undefined if the text is not JSON. */
-export function parseDaemonJson(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
-}
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 
 /**
  * Parses one JSON document, or several concatenated objects (ospf6d prints one per VRF). Invalid parts become
  * `undefined`.
  */
 export function parseJsonDocuments(text: string): readonly unknown[] {
-  const single = parseDaemonJson(text);
+  const single = tryParseJson(text);
   if (single !== undefined) return [single];
   const { objects, rest } = splitJsonObjects(text);
-  return [...objects, rest].filter((part) => part.trim() !== '').map(parseDaemonJson);
+  return [...objects, rest].filter((part) => part.trim() !== '').map(tryParseJson);
 }
 
 /** Matches a brace, or a string that may be truncated. */

@@ -1,4 +1,5 @@
 import { existsSync, readdirSync } from 'node:fs';
+import { minOf } from '../../collections/lists.ts';
 import { skewFilePath } from '../../fault/clock-skew/clock-skew.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { monotonicNs, TimestampConverter } from '../../linux/syscall/clock.ts';
@@ -184,7 +185,7 @@ class RouterClient {
     // Measures the offset between the monotonic clock and lab time. The smallest sample is the best, because a delay
     // between the two clock readings can only increase it.
     const clockOffsetsNs = Array.from({ length: 4 }, () => -context.linkNamespace.now() + monotonicNs());
-    this.#timestampConverter = new TimestampConverter(Math.min(...clockOffsetsNs));
+    this.#timestampConverter = new TimestampConverter(minOf(clockOffsetsNs));
     this.#pollEvery(DEFAULT_POLL_NS);
     context.beforeTimeline(() => this.#startStepReporting());
     context.onLabEvent((event) => {
@@ -318,7 +319,7 @@ class RouterClient {
 }
 
 function getPollPeriodNs(listeners: readonly RouterTableListener[]): number {
-  return listeners.length === 0 ? DEFAULT_POLL_NS : Math.min(...listeners.map(({ pollNs }) => pollNs));
+  return listeners.length === 0 ? DEFAULT_POLL_NS : minOf(listeners.map(({ pollNs }) => pollNs));
 }
 
 function warnAboutResolution(listener: RouterTableListener, node: string, reason: string): void {

@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import { addressBytes } from '../../net/ip-address.ts';
 import { readIpv4Address, readIpv6Address } from './bytes.ts';
 
@@ -150,7 +151,7 @@ export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress 
   const first = records.find(({ type, data }) => type === question.type && data.length === bytes);
   if (first === undefined) return undefined;
   // An alias may expire before its address. A TTL with the top bit set counts as 0 (RFC 2181, 8).
-  const ttlS = Math.max(0, Math.min(...records.map(({ ttlOffset }) => message.readInt32BE(ttlOffset))));
+  const ttlS = Math.max(0, minOf(records.map(({ ttlOffset }) => message.readInt32BE(ttlOffset))));
   return {
     address: (question.type === RECORD_TYPE.A ? readIpv4Address : readIpv6Address)(first.data, 0),
     ttlS,

@@ -1,7 +1,8 @@
 import { z } from 'zod';
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import { parseNeighborState } from '../clients/dialect.ts';
-import { parseJsonDocuments, parseDaemonJson } from '../clients/parse-json.ts';
+import { parseJsonDocuments } from '../clients/parse-json.ts';
 import type { OspfNeighborState } from './ospf.ts';
 
 /** One row of a daemon's neighbor table. */
@@ -47,7 +48,7 @@ const vrfsSchema = z.record(z.string(), z.object({ neighbors: z.record(z.string(
 
 /** Parses the response to `show ip ospf vrf all neighbor json`. Returns undefined if the text has another format. */
 export function parseOspfNeighbors(text: string): readonly OspfNeighbor[] | undefined {
-  const response = vrfsSchema.safeParse(parseDaemonJson(text)).data;
+  const response = vrfsSchema.safeParse(tryParseJson(text)).data;
   if (response === undefined) return undefined;
   return Object.values(response)
     .flatMap(({ neighbors }) => Object.entries(neighbors))

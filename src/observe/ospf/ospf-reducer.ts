@@ -1,5 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
-import { unique } from '../../collections/lists.ts';
+import { maxOf, unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
@@ -286,7 +286,7 @@ export class OspfReducer {
     const ranks = table
       .filter((neighbor) => this.#findNeighborNode(from, neighbor) === to)
       .map((neighbor) => OSPF_NEIGHBOR_STATES.indexOf(neighbor.state));
-    return OSPF_NEIGHBOR_STATES[Math.max(0, ...ranks)] ?? 'none';
+    return OSPF_NEIGHBOR_STATES[Math.max(0, maxOf(ranks))] ?? 'none';
   }
 
   /** Returns a router's adjacencies whose state matches at both ends, or at one end if the other is not observed. */

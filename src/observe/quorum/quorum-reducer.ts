@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
 import type { MemberRole } from './quorum.ts';
@@ -144,7 +145,7 @@ export class QuorumReducer {
   #publishTerm(publish: PublishQuorumSignal): void {
     const responses = [...this.#responses.values()];
     const terms = responses.filter(hasResponseData).map(({ term }) => term);
-    this.#highestTerm = Math.max(this.#highestTerm, ...terms);
+    this.#highestTerm = Math.max(this.#highestTerm, maxOf(terms));
     publish('term', responses.includes(null) || this.#highestTerm === 0 ? null : this.#highestTerm);
   }
 
@@ -161,7 +162,7 @@ export class QuorumReducer {
     }
     const found = [...votes].find(([, { count }]) => count >= majoritySize);
     if (found === undefined) {
-      const maxVotes = Math.max(0, ...[...votes.values()].map(({ count }) => count));
+      const maxVotes = Math.max(0, maxOf([...votes.values()].map(({ count }) => count)));
       const isUndecided = maxVotes + unknownCount >= majoritySize;
       publish('leader', isUndecided ? null : 'none');
       if (isUndecided) publish('changes', null);

@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../collections/lists.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 
 /**
@@ -44,6 +45,6 @@ function findSplitPosition(
     return second === undefined ? [] : [{ first, second }];
   });
   const different = positions.filter(({ first, second }) => first !== second);
-  if (different.length > 0) return Math.min(...different.flatMap(({ first, second }) => [first, second]));
-  return positions.length === 0 ? null : Math.max(...positions.map(({ first }) => first));
+  if (different.length > 0) return minOf(different.flatMap(({ first, second }) => [first, second]));
+  return positions.length === 0 ? null : maxOf(positions.map(({ first }) => first));
 }

@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { DatabaseGroups } from './database-groups.ts';
@@ -168,7 +169,7 @@ export class ReplicationReducer {
     const shared = [...this.#lastStatus].map(
       ([node, status]) => this.#computeGap({ node, ...status }, primary)?.sharedPosition ?? -1,
     );
-    const minShared = Math.min(...shared);
+    const minShared = minOf(shared);
     // Keep the last sample that all servers have reached. Without it, the age of the next sample's data would be
     // unknown.
     for (const samples of this.#positionSamples.values()) {

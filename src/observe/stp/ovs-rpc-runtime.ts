@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { z } from 'zod';
-import { parseDaemonJson, splitJsonObjects } from '../clients/parse-json.ts';
+import { tryParseJson } from '../../collections/try-parse-json.ts';
+import { splitJsonObjects } from '../clients/parse-json.ts';
 
 const messageSchema = z.object({
   id: z.unknown(),
@@ -49,7 +50,7 @@ export class OvsRpcClient {
     const { objects, rest } = splitJsonObjects(this.#incompleteInput + text);
     this.#incompleteInput = rest;
     for (const object of objects) {
-      const { data } = messageSchema.safeParse(parseDaemonJson(object));
+      const { data } = messageSchema.safeParse(tryParseJson(object));
       if (data === undefined || this.#socket.destroyed) {
         this.#socket.destroy();
         return;

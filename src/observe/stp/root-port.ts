@@ -1,4 +1,4 @@
-import { compareText } from '../../collections/lists.ts';
+import { compareText, maxOf } from '../../collections/lists.ts';
 import type { PortState } from './stp.ts';
 
 /**
@@ -51,7 +51,7 @@ export function inferRootPort(
   const candidates = [...ports].flatMap(([port, { state, received }]) =>
     received !== null && isActive(state) && leadsToRoot(received, advertised) ? [{ port, received }] : [],
   );
-  const newestNs = Math.max(...candidates.map(({ received }) => received.seenNs));
+  const newestNs = maxOf(candidates.map(({ received }) => received.seenNs));
   const [best] = candidates
     .filter(({ received }) => newestNs - received.seenNs < MAX_MISSED_HELLOS * received.helloNs)
     .sort((a, b) => compareVectors(a.received, b.received));

@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
@@ -338,7 +339,7 @@ export class StpReducer {
     const names = (roots ?? []).map(([root = '', ...more]) =>
       more.length > 0 ? 'several' : (this.#nodeByMac.get(getBridgeMac(root)) ?? 'other'),
     );
-    this.#totals.roots.set(roots && Math.max(0, ...roots.map(({ size }) => size)), atNs, sinceNs);
+    this.#totals.roots.set(roots && Math.max(0, maxOf(roots.map(({ size }) => size))), atNs, sinceNs);
     this.#totals.root.set(roots?.length === 0 ? 'none' : getCommonValue(names), atNs, sinceNs);
     const bridges = [...this.#trees.values()].flatMap((tree) => [...tree.values()]);
     const isTopologyChanging =

@@ -1,4 +1,4 @@
-import { sumBy } from '../../collections/lists.ts';
+import { maxOf, sumBy } from '../../collections/lists.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { instancePath } from '../signal-path.ts';
 import type { SetSignal } from '../observations.ts';
@@ -66,7 +66,7 @@ export class TrafficReducer {
     let max = 0;
     for (const link of this.#links) {
       const values = segments.filter((each) => each.link === link).map((each) => each.amplification);
-      const amplification = Math.max(0, ...values);
+      const amplification = Math.max(0, maxOf(values));
       max = Math.max(max, amplification);
       this.#setSignal(instancePath(`${this.#id}.amplification`, link), roundToThousandths(amplification), tNs);
     }

@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { findLinksByName, type Topology } from '../../lab/topology.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
@@ -240,7 +241,7 @@ export class VrrpReducer {
     const masters = groups.map(({ holders }) => summarizeNames([...holders]));
     this.#setTotal('masters', getWorstCount(groups.map(({ holders }) => holders.size)), tNs);
     this.#setTotal('master', getCommonValue(masters), tNs);
-    const transitions = Math.max(...groups.map((group) => group.transitions));
+    const transitions = maxOf(groups.map((group) => group.transitions));
     this.#setTotal('transitions', transitions, tNs);
   }
 
@@ -269,7 +270,7 @@ export class VrrpReducer {
  */
 function getWorstCount(counts: readonly number[]): number | null {
   if (counts.length === 0) return 0;
-  const [min, max] = [Math.min(...counts), Math.max(...counts)];
+  const [min, max] = [minOf(counts), maxOf(counts)];
   if (max <= 1) return min;
   return min === 0 ? null : max;
 }

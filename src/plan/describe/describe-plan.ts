@@ -1,4 +1,4 @@
-import { sumBy } from '../../collections/lists.ts';
+import { maxOf, minOf, sumBy } from '../../collections/lists.ts';
 import { appendTo } from '../../collections/maps.ts';
 import { formatParamValue } from '../../scenario/params.ts';
 import { formatDuration } from '../../scenario/quantity-format.ts';
@@ -75,8 +75,8 @@ function formatSection(name: string, lines: readonly string[]): readonly string[
 
 function describeSteps(steps: readonly PlannedStep[], kinds: PluginKinds): readonly string[] {
   const times = steps.map(formatStepTime);
-  const width = Math.max(...times.map((text) => text.length));
-  const idWidth = Math.max(...steps.map(({ id }) => id.length));
+  const width = maxOf(times.map((text) => text.length));
+  const idWidth = maxOf(steps.map(({ id }) => id.length));
   const margin = ' '.repeat(width + idWidth + 4);
   return steps.flatMap((step, index) => {
     const when = `${(times[index] ?? '').padEnd(width)}  ${step.id.padEnd(idWidth)}`;
@@ -123,7 +123,7 @@ function describeFlapping({ startNs, endNs, active }: PlannedStep): readonly str
   const [first, second] = active;
   if (first === undefined || (first.fromNs === startNs && first.toNs === endNs)) return [];
   const lengths = active.slice(0, -1).map(({ fromNs, toNs }) => toNs - fromNs);
-  const [minNs, maxNs] = [Math.min(...lengths), Math.max(...lengths)];
+  const [minNs, maxNs] = [minOf(lengths), maxOf(lengths)];
   if (lengths.length > 0 && minNs !== maxNs) {
     const activeNs = sumBy(active, ({ fromNs, toNs }) => toNs - fromNs);
     return [

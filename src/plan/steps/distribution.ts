@@ -1,4 +1,5 @@
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
+import { getOwn } from '../../collections/maps.ts';
 import { exponential, uniform } from '../../fault/random.ts';
 import { evaluateParamExpression } from '../../scenario/expression/type-check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
@@ -71,7 +72,7 @@ export function parseDistributionAt(
   const [, name = '', argumentList] = /^\s*([a-z]+)\s*\((.*)\)\s*$/su.exec(text) ?? [];
   if (argumentList === undefined) return 'none';
   return context.problems.attempt(path, () => {
-    const definition = Object.hasOwn(distributions, name) ? distributions[name] : undefined;
+    const definition = getOwn(distributions, name);
     if (definition === undefined) {
       const examples = Object.values(distributions).map(({ example }) => example.split(':')[0]);
       throw new ExpressionError(0, `unknown distribution '${name}'`, {

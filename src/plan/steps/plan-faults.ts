@@ -1,3 +1,4 @@
+import { getOwn } from '../../collections/maps.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { FaultKind, ResolvedFaultParams, ReferencedFile } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
@@ -55,7 +56,7 @@ function planFault(
   extraKeys: readonly string[],
 ): PlannedFault | undefined {
   const { problems, kinds, params } = context;
-  const kind = Object.hasOwn(kinds.faults, name) ? kinds.faults[name] : undefined;
+  const kind = getOwn(kinds.faults, name);
   const path = [...parent, name];
   if (kind === undefined) {
     const known = [...Object.keys(kinds.faults), ...extraKeys];

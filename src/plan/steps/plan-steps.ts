@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
 import { formatDuration } from '../../scenario/units.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
@@ -65,7 +66,7 @@ function isTooLong(
   faults: readonly PlannedFault[],
   active: PlannedStep['active'],
 ): boolean {
-  const activeNs = Math.max(...active.map(({ fromNs, toNs }) => toNs - fromNs));
+  const activeNs = maxOf(active.map(({ fromNs, toNs }) => toNs - fromNs));
   for (const { kind, params } of faults) {
     const maxDuration = kinds.faults[kind]?.getMaxDuration?.(params);
     if (maxDuration === undefined || activeNs <= maxDuration.ns) continue;

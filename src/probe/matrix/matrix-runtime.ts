@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { startPacketProbe, type PacketStream } from '../packets/packets-runtime.ts';
@@ -40,7 +41,7 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     for (const stream of streamsWithoutRoute) if (stream.connect()) streamsWithoutRoute.delete(stream);
   });
   context.every(EVALUATE_INTERVAL_NS, () => {
-    const completeToNs = Math.min(...allFlows.map((flow) => flow.completeToNs));
+    const completeToNs = minOf(allFlows.map((flow) => flow.completeToNs));
     tracker.advance(completeToNs - params.timeout, linkNamespace.now());
   });
 

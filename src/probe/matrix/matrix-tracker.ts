@@ -42,7 +42,7 @@ export class MatrixTracker {
     this.#bufferedChanges = [];
     for (const { sentNs, changes } of rounds) {
       if (sentNs + this.#roundNs > decidedToNs) {
-        this.#bufferedChanges.push(...changes.values());
+        for (const change of changes.values()) this.#bufferedChanges.push(change);
         continue;
       }
       for (const { pair, isReachable } of changes.values()) this.#isReachableByPair.set(pair, isReachable);

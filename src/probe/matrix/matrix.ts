@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { getOwn } from '../../collections/maps.ts';
 import { unique } from '../../collections/lists.ts';
 import { validateNodeNames } from '../../observe/topology-queries.ts';
 import { instancePath } from '../../observe/signal-path.ts';
@@ -27,7 +28,7 @@ export function listMatrixPairs(id: string, params: MatrixParams): readonly Reac
 
 /** Returns the `udp` probe parameters for one pair. */
 export function toFlowParams({ from, to }: ReachSignal, { addresses, ...params }: MatrixParams): PacketProbeParams {
-  return { ...params, from, to, address: Object.hasOwn(addresses, to) ? addresses[to] : undefined };
+  return { ...params, from, to, address: getOwn(addresses, to) };
 }
 
 const schema = z.strictObject({

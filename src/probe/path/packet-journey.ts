@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import { appendTo, getOrCreate } from '../../collections/maps.ts';
 import type { TopologyEndpoint } from '../../lab/topology.ts';
 import type { LinkEndsLookup } from '../../observe/topology-queries.ts';
@@ -137,7 +138,7 @@ export class PacketJourney {
     if (arrivals.length <= 1) return arrivals[0]?.hop ?? (node === sender ? 'sender' : 'unknown');
     const unblockedHops = arrivals.filter(({ hop, tNs }) => !wasBlocked(hop.to, tNs)).map(({ hop }) => hop);
     // Use the copies with the lowest TTL. A copy with a higher TTL arrived before the packet was last routed.
-    const minTtl = Math.min(...unblockedHops.map((hop) => hop.ttl));
+    const minTtl = minOf(unblockedHops.map((hop) => hop.ttl));
     const candidates = unblockedHops.filter((hop) => hop.ttl === minTtl);
     const latest = candidates.pop() ?? 'unknown';
     if (candidates.length === 0) return latest;

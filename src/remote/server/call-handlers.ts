@@ -87,7 +87,13 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
     },
 
     async fetch(directory, channel) {
-      if (!exists(directory)) throw new ChaosError('cannot-run-here', `${directory} has been removed`);
+      if (!exists(directory)) {
+        throw new ChaosError(
+          'cannot-run-here',
+          `cannot download the run: its directory ${directory} no longer exists`,
+          { hint: 'run the scenario again' },
+        );
+      }
       const members = RECORD_FILES.flatMap((name) => [...listArchiveMembers(join(directory, name), name)]);
       await sendArchive(channel, members);
       await channel.next();

@@ -153,11 +153,11 @@ export function findJob(id: string | null): JobDirectory {
   const found = id === null && jobs.length === 1 ? jobs[0] : jobs.find(({ job }) => job.id === id);
   if (found !== undefined) return found;
   if (jobs.length === 0) {
-    throw new ChaosError('not-found', 'there are no detached jobs', { hint: 'chaos run --detach FILE' });
+    throw new ChaosError('not-found', 'there are no detached jobs', { hint: 'run: chaos run --detach FILE' });
   }
   const list = jobs.map(({ job, isRunning }) => `${job.id} (${isRunning ? 'running' : 'ended'})`).join(', ');
   if (id === null)
-    throw new ChaosError('usage', `there are several detached jobs: ${list}`, { hint: 'chaos attach ID' });
+    throw new ChaosError('usage', `there are several detached jobs: ${list}`, { hint: 'run: chaos attach ID' });
   const ids = jobs.map(({ job }) => job.id);
   throw new ChaosError('not-found', `there is no detached job ${id}; available jobs: ${list}`, {
     hint: didYouMean(id, ids),

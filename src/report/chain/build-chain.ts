@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../collections/lists.ts';
 import { findBlamedSignals } from '../../check/blame.ts';
 import type { CheckResult } from '../../check/result.ts';
 import {
@@ -151,7 +152,7 @@ function findDecisiveViolation({ form, violations, budget, window }: CheckResult
 function findOnsetNs(violation: TimeSpan, blamedSignals: readonly SignalHistory[]): number {
   const changedNs = Math.max(
     0,
-    ...blamedSignals.map(({ fromNs }) => fromNs[findLastChangeIndex(fromNs, violation.fromNs)] ?? 0),
+    maxOf(blamedSignals.map(({ fromNs }) => fromNs[findLastChangeIndex(fromNs, violation.fromNs)] ?? 0)),
   );
   return changedNs > 0 ? changedNs : violation.fromNs;
 }
@@ -207,7 +208,7 @@ function collectObservedEvents(
 /** Sorts events by their distance to the start or the end of an outage. */
 function sortByDistance(events: readonly TypedChainEvent[], { fromNs, toNs }: TimeSpan): readonly TypedChainEvent[] {
   const distance = ({ atNs, untilNs = atNs }: TypedChainEvent): number =>
-    Math.min(...[fromNs, toNs].map((ns) => Math.max(0, atNs - ns, ns - untilNs)));
+    minOf([fromNs, toNs].map((ns) => Math.max(0, atNs - ns, ns - untilNs)));
   return events.toSorted((a, b) => distance(a) - distance(b));
 }
 

@@ -6,7 +6,7 @@ import {
 } from '../../check/signal-history.ts';
 import type { TimeSpan } from '../../check/value-intervals.ts';
 import { formatDecimal } from '../../check/format.ts';
-import { sum } from '../../collections/lists.ts';
+import { maxOf, minOf, sum } from '../../collections/lists.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ProbeSecond, RunEvent } from '../../events/events.ts';
 import { getSignalDisplayUnit } from '../signal-summary.ts';
@@ -140,8 +140,8 @@ function downsample(series: PageSeries, boundaries: ReadonlySet<number>): PageSe
     toMs,
     fromMs: groupStarts.map((at) => fromMs[at] ?? 0),
     value: groupStarts.map((_, i) => aggregate(value, i, mean)),
-    low: groupStarts.map((_, i) => aggregate(low, i, (knownValues) => Math.min(...knownValues))),
-    high: groupStarts.map((_, i) => aggregate(high, i, (knownValues) => Math.max(...knownValues))),
+    low: groupStarts.map((_, i) => aggregate(low, i, (knownValues) => minOf(knownValues))),
+    high: groupStarts.map((_, i) => aggregate(high, i, (knownValues) => maxOf(knownValues))),
   };
 }
 

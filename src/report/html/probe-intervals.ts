@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../collections/lists.ts';
 import { findLastChangeIndex, type SignalHistory } from '../../check/signal-history.ts';
 import type { TimeSpan } from '../../check/value-intervals.ts';
 import type { ProbeSecond } from '../../events/events.ts';
@@ -69,12 +70,12 @@ export function getDelayIntervals(
     const wholeBucket = { fromNs: bucket.since, toNs: bucket.since + NS_PER_S, value: bucket };
     const parts = splitAtFaultBoundaries(bucket, activeSpans);
     const adjacentMaxNs = [buckets[i - 1], buckets[i + 1]].flatMap((neighbor) => neighbor?.delayMaxNs ?? []);
-    const baselineNs = Math.min(...adjacentMaxNs) * DELAY_NOISE.ratio + DELAY_NOISE.ns;
+    const baselineNs = minOf(adjacentMaxNs) * DELAY_NOISE.ratio + DELAY_NOISE.ns;
     if (parts.length === 1 || (bucket.delayMaxNs ?? 0) <= baselineNs) return [wholeBucket];
     const activeFaultCounts = parts.map(({ fromNs: at }) => {
       return activeSpans.filter(({ fromNs, toNs }) => fromNs <= at && at < toNs).length;
     });
-    const maxCount = Math.max(...activeFaultCounts);
+    const maxCount = maxOf(activeFaultCounts);
     return parts.map((part, k) => ({
       ...part,
       value: activeFaultCounts[k] === maxCount ? bucket : null,

@@ -152,7 +152,7 @@ async function prepareImageLayers(
   const nameWithDigest = names.find((name) => parseImageReference(name).digest?.startsWith('sha256:'));
   if (nameWithDigest !== undefined) {
     throw new ChaosError('cannot-run-here', `Docker cannot load an image that is named by digest: ${nameWithDigest}`, {
-      hint: 'chaos images pull NAME:TAG, then use --image OLD=NEW',
+      hint: 'run: chaos images pull NAME:TAG, then use --image OLD=NEW',
     });
   }
   const builtInNames = names.filter((name) => parseBuiltInName(name) !== undefined);

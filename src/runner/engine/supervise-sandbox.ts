@@ -1,4 +1,4 @@
-import { tryParseJson } from '../try-parse-json.ts';
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { EngineMessage } from '../../events/engine-message.ts';
 import type { SandboxExit } from '../../kernel/sandbox.ts';

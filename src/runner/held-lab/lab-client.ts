@@ -34,7 +34,7 @@ function openSocket(lab: BackgroundLab): Promise<Socket> {
     socket.once('error', (cause) => {
       reject(
         new ChaosError('not-found', `the lab ${lab.name} is not responding`, {
-          hint: 'chaos lab list to see its state, or chaos cleanup to remove the files of a killed lab',
+          hint: 'use chaos lab list to see its state, or chaos cleanup to remove the files of a killed lab',
           cause,
         }),
       );

@@ -108,7 +108,7 @@ export function findBackgroundLab(environment: Environment, name: string | undef
     if (onlyLab !== undefined && labs.length === 1) return onlyLab;
     throw labs.length === 0
       ? new ChaosError('not-found', 'no lab is running', {
-          hint: 'chaos lab up -d FILE. To enter a scenario, use chaos debug RUN or chaos run --pause-at STEP',
+          hint: 'run: chaos lab up -d FILE. To enter a scenario, use chaos debug RUN or chaos run --pause-at STEP',
         })
       : new ChaosError('usage', `several labs are running: ${names.join(', ')}`, {
           hint: 'select one with --lab NAME',

@@ -53,7 +53,7 @@ export async function prepareLab(request: RunRequest, caller: Caller): Promise<P
   const lockFd = tryLockLab(path);
   if (lockFd === undefined) {
     throw new ChaosError('usage', `a lab named ${name} is already running`, {
-      hint: `chaos lab down ${name}, or choose another name with --name`,
+      hint: `run: chaos lab down ${name}, or choose another name with --name`,
     });
   }
   removeTree(path);

@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { tryParseJson } from '../try-parse-json.ts';
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import { KEEP_LAB_FILE, type EngineMessage, type HoldCause } from '../../events/engine-message.ts';

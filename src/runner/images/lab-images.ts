@@ -87,7 +87,7 @@ export async function ensureNodeImages(topology: Topology, options: StoreOptions
         : builtImages[imageNames.indexOf(formatImageName(builtIn))];
     if (manifest === undefined) {
       throw new ChaosError('cannot-run-here', `image ${node.image} is not installed`, {
-        hint: `chaos images pull ${node.image}`,
+        hint: `run: chaos images pull ${node.image}`,
       });
     }
     return { node, manifest };
@@ -141,7 +141,7 @@ export function layerDirectories(images: LabImages, environment: Environment, ke
     const path = layerDirectory(digest, environment, kernel);
     if (path !== undefined) return path;
     throw new ChaosError('cannot-run-here', `an image layer that the lab needs is missing: ${digest}`, {
-      hint: 'chaos images build',
+      hint: 'run: chaos images build',
     });
   });
 }

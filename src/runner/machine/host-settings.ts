@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { unique } from '../../collections/lists.ts';
-import { tryParseJson } from '../try-parse-json.ts';
 import { listDirectory } from '../../linux/fs/list-directory.ts';
 import { isResourceExhausted } from '../../linux/fs/read-or-default.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';

@@ -28,7 +28,7 @@ export async function readRunningLab(name: string, environment: Readonly<Record<
   if (process.getuid?.() !== 0) {
     throw new ChaosError('cannot-run-here', `accessing the nodes of lab '${name}' requires root`, {
       // src/remote/client/connection.ts recognizes this exact text.
-      hint: 'sudo chaos ...',
+      hint: 'run: sudo chaos ...',
     });
   }
   const file = containers[0]?.file ?? '';

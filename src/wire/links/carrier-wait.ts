@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import type { Wire } from './wire.ts';
 import type { WireSet } from './wire-set.ts';
 
@@ -26,7 +27,7 @@ export class CarrierWait {
 
   /** The next timeout, or Infinity if there are no waiters. */
   get dueNs(): number {
-    return Math.min(...this.#waiters.map(({ deadlineNs }) => deadlineNs));
+    return minOf(this.#waiters.map(({ deadlineNs }) => deadlineNs));
   }
 
   add(wires: readonly Wire[], nowNs: number, onDone: CarrierWaiter['onDone']): void {

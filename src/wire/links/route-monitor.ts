@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { SystemCallError } from '../../linux/syscall/libc.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
@@ -96,7 +97,7 @@ export class RouteMonitor {
       routing.state = state;
     }
     this.#changedNodes.clear();
-    this.dueNs = Math.min(this.#settingsDueNs, ...this.#pollAtNs.values());
+    this.dueNs = Math.min(this.#settingsDueNs, minOf(this.#pollAtNs.values()));
   }
 
   #pollSettings(tNs: number): void {

@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import type { DirectionState, ImpairRule, NetemSettings } from '../../desired-state/direction-state.ts';
 import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
 import { frameClassKey } from '../../desired-state/frame-class-key.ts';
@@ -107,7 +108,7 @@ function toFaultTiming({ fault, match, impairment }: ImpairRule, state: LinkDire
 /** Returns the lowest rate configured for a class, which is the one that netem applies. */
 function minClassRate({ impairs }: DirectionState, classKey: string): number {
   const classRules = impairs.filter(({ match }) => frameClassKey(match) === classKey);
-  return Math.min(...classRules.flatMap(({ impairment }) => impairment.rateBitPerSec ?? []));
+  return minOf(classRules.flatMap(({ impairment }) => impairment.rateBitPerSec ?? []));
 }
 
 /** Returns true if the fault applies to frames with this mark. */

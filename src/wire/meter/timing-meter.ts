@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import { FrameTap } from '../../linux/packet/frame-tap.ts';
 import { directionKey } from '../../desired-state/direction-state.ts';
@@ -130,7 +131,10 @@ export class TimingMeter {
     const metered = this.#listMeteredDirections();
     // Sampling starts after all earlier frames have left. Otherwise a departure could be matched to the arrival of an
     // identical frame.
-    const waitNs = Math.max(0, ...metered.map(([, { epochs }]) => maxTransitNs(epochsStartedBefore(epochs, nowNs))));
+    const waitNs = Math.max(
+      0,
+      maxOf(metered.map(([, { epochs }]) => maxTransitNs(epochsStartedBefore(epochs, nowNs)))),
+    );
     const byDirection = new Map<string, MeterWindow>();
     const devices = new Map<number, { in?: MeterWindow; out?: MeterWindow }>();
     const registerDevice = (device: number, end: { in?: MeterWindow; out?: MeterWindow }): number => {
@@ -205,7 +209,7 @@ function maxTransitNs(epochs: readonly TransitEpoch[]): number {
   const maxDelays = epochs.flatMap(({ expected }) =>
     [...(expected?.byMark.values() ?? [])].map(({ delay }) => delay.maxNs),
   );
-  return maxDelays.length === 0 ? 0 : Math.min(MAX_TRANSIT_NS, Math.max(...maxDelays) + MARGIN_NS);
+  return maxDelays.length === 0 ? 0 : Math.min(MAX_TRANSIT_NS, maxOf(maxDelays) + MARGIN_NS);
 }
 
 /** Returns the epochs that can have frames in flight. An epoch that starts now has none yet. */

@@ -1,4 +1,4 @@
-import { unique } from '../../collections/lists.ts';
+import { maxOf, minOf, unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { DatagramSender } from '../../linux/socket/datagram-sender.ts';
 import { libc } from '../../linux/syscall/libc.ts';
@@ -97,7 +97,7 @@ export class FrameInjector {
       const frames = rule.frames.map(({ hex, bytes }) => paddedFrame(hex, bytes));
       const datagramSender = new DatagramSender({
         batchSize: Math.min(MAX_BATCH, groupSize(rule)),
-        dataBytes: Math.max(...frames.map(({ length }) => length)),
+        dataBytes: maxOf(frames.map(({ length }) => length)),
       });
       this.#senders.push({
         wireDirection,
@@ -128,7 +128,7 @@ export class FrameInjector {
 
   #updateDueTime(): void {
     const due = this.#senders.filter(({ isAborted }) => !isAborted).map(nextGroupNs);
-    this.dueNs = Math.min(this.#stormPollNs, ...due);
+    this.dueNs = Math.min(this.#stormPollNs, minOf(due));
   }
 
   /** Sends every frame that is due by `untilNs`. */

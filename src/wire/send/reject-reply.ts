@@ -1,3 +1,4 @@
+import { internetChecksum } from '../../net/internet-checksum.ts';
 import type { RejectReply } from '../../desired-state/desired-effect.ts';
 
 /**
@@ -166,15 +167,4 @@ function pseudoHeader({ source, destination }: RejectedPacket, protocol: number,
   rest.writeUInt32BE(messageBytes, 0);
   rest.writeUInt8(protocol, 7);
   return Buffer.concat([destination, source, rest]);
-}
-
-/** Computes the Internet checksum (RFC 1071). */
-function internetChecksum(...parts: readonly Buffer[]): number {
-  const bytes = Buffer.concat(parts);
-  let sum = 0;
-  for (let offset = 0; offset < bytes.length; offset += 2) {
-    sum += ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);
-  }
-  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
-  return ~sum & 0xffff;
 }

@@ -1,3 +1,4 @@
+import { minOf } from '../../collections/lists.ts';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import type { Epoll } from '../../linux/syscall/epoll.ts';
 import { libcUnchecked, lastErrno } from '../../linux/syscall/libc.ts';
@@ -77,7 +78,7 @@ export class StreamScheduler {
   /** Plans the next send. A stopping stream stays in a running chain, because submitted packets cannot be recalled. */
   #scheduleNextSend(nowNs: number): void {
     const active = this.#streams.filter(({ isStopping }) => !isStopping);
-    const firstSendNs = Math.min(...active.map(({ nextNs }) => nextNs));
+    const firstSendNs = minOf(active.map(({ nextNs }) => nextNs));
     this.nextNs = firstSendNs;
     if (this.sendChain === undefined) return;
     if (this.sendChain.isRunning) this.nextNs = Infinity;

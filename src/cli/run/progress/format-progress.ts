@@ -1,3 +1,4 @@
+import { maxOf } from '../../../collections/lists.ts';
 import { formatCount } from '../../../check/format.ts';
 import { formatClockName, formatKernelChoice } from '../../../kernel/format-choice.ts';
 import { describePlan } from '../../../plan/describe/describe-plan.ts';
@@ -92,7 +93,7 @@ export function formatLabTimeProgress({ nowNs, estimatedDurationNs }: RunTracker
 
 function padStepName({ steps }: RunTracker, name: string): string {
   const names = [...steps.map((step) => step.name), 'recovery'];
-  const width = Math.min(MAX_NAME_WIDTH, Math.max(...names.map((stepName) => stepName.length)));
+  const width = Math.min(MAX_NAME_WIDTH, maxOf(names.map((stepName) => stepName.length)));
   return name.padEnd(width);
 }
 

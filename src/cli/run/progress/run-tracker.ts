@@ -1,4 +1,4 @@
-import { unique } from '../../../collections/lists.ts';
+import { maxOf, minOf, unique } from '../../../collections/lists.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { EngineMessage } from '../../../events/engine-message.ts';
 import type { RunEvent } from '../../../events/events.ts';
@@ -46,7 +46,7 @@ export class RunTracker {
     const checkedSignals = unique(plan.checks.flatMap(({ expression }) => getSignalPaths(expression)));
     this.signals = new SignalDeviationTracker(checkedSignals);
     const { recovery } = plan;
-    const lastStepEndNs = Math.max(0, ...plan.steps.map(({ endNs, latest }) => latest?.endNs ?? endNs));
+    const lastStepEndNs = Math.max(0, maxOf(plan.steps.map(({ endNs, latest }) => latest?.endNs ?? endNs)));
     const recoveryNs = recovery.type === 'time' ? recovery.forNs : recovery.holdNs;
     this.estimatedDurationNs = Math.max(lastStepEndNs + recoveryNs, plan.watchUntilNs ?? 0);
   }
@@ -77,7 +77,7 @@ export class RunTracker {
   takeFinishedSteps(all = false): readonly TrackedStep[] {
     if (this.#unreportedSteps.size === 0) {
       const activeStepStartsNs = this.activeSteps.flatMap(({ startedNs }) => startedNs ?? []);
-      this.signals.discardBefore(Math.min(this.nowNs - REPORT_DELAY_NS, ...activeStepStartsNs));
+      this.signals.discardBefore(Math.min(this.nowNs - REPORT_DELAY_NS, minOf(activeStepStartsNs)));
     }
     const dueSteps = [...this.#unreportedSteps].filter(
       ({ endedNs, skipped }) =>

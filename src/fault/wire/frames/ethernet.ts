@@ -16,17 +16,6 @@ export function encodeU16BE(value: number): Buffer {
   return Buffer.of((value >>> 8) & 0xff, value & 0xff);
 }
 
-/** Computes the Internet checksum (RFC 1071). */
-export function internetChecksum(...parts: readonly Buffer[]): number {
-  const bytes = Buffer.concat(parts);
-  let sum = 0;
-  for (let offset = 0; offset < bytes.length; offset += 2) {
-    sum += ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);
-  }
-  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
-  return ~sum & 0xffff;
-}
-
 /** Builds an Ethernet frame. A `typeOrLength` of 1500 or less is an 802.3 length, and a larger one is an EtherType. */
 export function buildEthernetFrame(
   destination: string,

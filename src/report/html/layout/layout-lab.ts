@@ -1,4 +1,4 @@
-import { sum } from '../../../collections/lists.ts';
+import { maxOf, sum } from '../../../collections/lists.ts';
 import type { Topology, TopologyNode } from '../../../lab/topology.ts';
 import { computeBends, type NodeBox } from './bends.ts';
 import { buildAdjacencyLists, type Graph, type NodePosition } from './graph.ts';
@@ -135,7 +135,7 @@ function tryTieredLayout(
   const hasLargeRing = nodeCountByTier.some(
     (size, tier) => size > MAX_RING_NODES_IN_ROW && (linkCountByTier[tier] ?? 0) >= size,
   );
-  const maxRowSize = Math.max(...nodeCountByTier);
+  const maxRowSize = maxOf(nodeCountByTier);
   if (hasLargeRing || maxRowSize > MAX_ROW_NODES || nodeCountByTier.length > MAX_ROWS) return undefined;
   const rows = nodes.map(({ labels }, i) => {
     const tier = tiers[i] ?? 0;

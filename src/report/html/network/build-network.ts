@@ -1,3 +1,4 @@
+import { maxOf } from '../../../collections/lists.ts';
 import type { RunTimes } from '../../../check/run-times.ts';
 import type { SignalHistories } from '../../../check/signal-history.ts';
 import type { TimeSpan } from '../../../check/value-intervals.ts';
@@ -52,7 +53,7 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
   for (const { at, as: stateTable } of overlays) {
     if (at.type !== 'node') continue;
     const labelLengths = Object.values(states[stateTable] ?? {}).map(({ say }) => say.length + 2);
-    labelLengthByNode.set(at.node, (labelLengthByNode.get(at.node) ?? -2) + Math.max(0, ...labelLengths));
+    labelLengthByNode.set(at.node, (labelLengthByNode.get(at.node) ?? -2) + Math.max(0, maxOf(labelLengths)));
   }
   const { positions, boxes, bends, ...frame } = layoutLab(topology, {
     clientNodes: new Set(definitions.flatMap(({ at }) => (at.type === 'flow' ? at.from : []))),

@@ -1,3 +1,4 @@
+import { getOwn } from '../../../collections/maps.ts';
 import type { RunTimes } from '../../../check/run-times.ts';
 import type { FaultTarget } from '../../../fault/planned-fault.ts';
 import { faultKinds } from '../../../fault/registry.ts';
@@ -75,7 +76,7 @@ export function buildFaultOverlays(
     if (active.length === 0) return [];
     const steps: PageSteps = active.flatMap(({ fromNs, toNs }) => [fromNs / 1e6, true, toNs / 1e6, null]);
     return faults.flatMap(({ kind: name, params, target }, fault): readonly PageOverlay[] => {
-      const kind = Object.hasOwn(faultKinds, name) ? faultKinds[name] : undefined;
+      const kind = getOwn(faultKinds, name);
       if (kind === undefined) return [];
       const description = describeEach?.[fault] ?? describe;
       const key = `${id}#${fault}`;

@@ -1,4 +1,5 @@
 import { useSignal } from '@preact/signals';
+import { maxOf } from '../../../collections/lists.ts';
 import { formatCount } from '../../../check/format.ts';
 import {
   getConvergenceNotes,
@@ -65,8 +66,8 @@ export function Convergence() {
 function EventTable(event: ReportConvergenceEvent) {
   const { flows, tables } = event;
   const scaleMs = Math.max(
-    ...flows.map(({ fullMs }) => fullMs ?? 0),
-    ...tables.map(({ nodes }) => nodes[0]?.lastMs ?? 0),
+    maxOf(flows.map(({ fullMs }) => fullMs ?? 0)),
+    maxOf(tables.map(({ nodes }) => nodes[0]?.lastMs ?? 0)),
   );
   const title = formatConvergenceEvent(event);
   const columns = [withNonBreakingUnits(title), 'Loss of connectivity', 'First route', 'Full convergence', 'Phases'];

@@ -1,4 +1,5 @@
 import { useRef, useEffect, useState } from 'preact/hooks';
+import { maxOf } from '../../../collections/lists.ts';
 import { MIXED_VALUE, type PageLane } from '../page-data.ts';
 import { spansToPath } from './timeline-frame.tsx';
 import {
@@ -206,7 +207,7 @@ function ValueLabels({ lane, episodes, x }: EpisodesProps) {
 }
 
 function getMaxCount(lane: PageLane): number {
-  return Math.max(1, ...getDistinctLaneValues(lane).filter((value) => typeof value === 'number'));
+  return Math.max(1, maxOf(getDistinctLaneValues(lane).filter((value) => typeof value === 'number')));
 }
 
 function countToY(value: number, maxCount: number): number {

@@ -1,4 +1,5 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
+import { getOwn } from '../../../collections/maps.ts';
 import { partitionPoint } from '../../../collections/partition-point.ts';
 import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { PageOverlay, PageSteps } from '../network/network-data.ts';
@@ -40,8 +41,7 @@ function buildTrack(
   const states: (DiagramSignalState | undefined)[] = [];
   for (let i = 0; i < steps.length; i += 2) {
     const value = String(steps[i + 1]);
-    const state =
-      value === MIXED_VALUE ? RAPIDLY_CHANGING_STATE : Object.hasOwn(stateTable, value) ? stateTable[value] : undefined;
+    const state = value === MIXED_VALUE ? RAPIDLY_CHANGING_STATE : getOwn(stateTable, value);
     if (state === states.at(-1)) continue;
     fromMs.push(Number(steps[i]));
     states.push(state);

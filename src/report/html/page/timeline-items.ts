@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../../collections/lists.ts';
 import { formatDecimal } from '../../../check/format.ts';
 import { formatMs } from '../../format-values.ts';
 import type { PageLane, PagePlot, PageStep, PageTrack } from '../page-data.ts';
@@ -99,8 +100,8 @@ function findPlotItem({ name, unit, series }: PagePlot, ms: number): TimelineIte
   });
   if (points.length === 0) return null;
   return {
-    fromMs: Math.max(...points.map(({ fromMs }) => fromMs)),
-    toMs: Math.min(...points.map(({ toMs }) => toMs)),
+    fromMs: maxOf(points.map(({ fromMs }) => fromMs)),
+    toMs: minOf(points.map(({ toMs }) => toMs)),
     text: `${name}: ${points.map(({ text }) => text).join(', ')}`,
   };
 }

@@ -1,3 +1,4 @@
+import { maxOf } from '../../../collections/lists.ts';
 import { formatCount } from '../../../check/format.ts';
 import { pointOnLink } from '../layout/bends.ts';
 import type { PageLink, PageNetwork, PageNode } from '../network/network-data.ts';
@@ -255,7 +256,7 @@ function LinkLabels({ network, currentStates }: CurrentStateProps) {
         const lines = [...new Set([...a, ...b, ...whole].flatMap(({ say }) => say.split(', ')))];
         const [from, to] = linkEndPoints(link, network);
         const middle = pointOnLink(from, to, link.bend ?? 0, 0.5);
-        const width = Math.max(...lines.map((line) => line.length)) * 6.1 + 6;
+        const width = maxOf(lines.map((line) => line.length)) * 6.1 + 6;
         const height = lines.length * LINE_HEIGHT_PX;
         const isVertical = Math.abs(to.y - from.y) > Math.abs(to.x - from.x);
         const candidates = isVertical
