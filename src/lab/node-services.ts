@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { unique } from '../collections/lists.ts';
@@ -224,7 +224,7 @@ class RunningService implements NodeService {
 
 function readLogStart(path: string): string {
   try {
-    return readFileStart(path, MAX_LOG_BYTES).toString('utf8');
+    return readFileStart(path, Math.min(statSync(path).size, MAX_LOG_BYTES)).toString('utf8');
   } catch {
     return '';
   }

@@ -5,19 +5,26 @@ import type { Environment } from '../../linux/process/environment.ts';
 import type { ContainerImages } from './container-images.ts';
 import { queryHostDocker } from './query-host-docker.ts';
 
-/** Loads an archive like `docker load`, without contacting a registry. */
+/** One line of Docker's response to a load. */
+interface LoadMessage {
+  readonly error?: string;
+}
+
+/**
+ * Loads an archive like `docker load`, without contacting a registry.
+ * @throws ChaosError 'cannot-run-here' if Docker reports a failure
+ */
 export async function loadImages(docker: Docker, archive: string): Promise<void> {
   const response = await docker.loadImage(createReadStream(archive));
-  const modem = docker.modem as {
-    followProgress(stream: NodeJS.ReadableStream, onEnd: (error: Error | null) => void): void;
-  };
-  // Docker reports a failure at the end of the response, not in the HTTP status.
-  await new Promise<void>((resolve, reject) => {
-    modem.followProgress(response, (error) => {
-      if (error === null) resolve();
+  const messages = await new Promise<readonly LoadMessage[]>((resolve, reject) => {
+    docker.modem.followProgress(response, (error, output: readonly LoadMessage[]) => {
+      if (error === null) resolve(output);
       else reject(error);
     });
   });
+  // Docker reports a failure at the end of the response, not in the HTTP status.
+  const failure = messages.find(({ error }) => error !== undefined)?.error;
+  if (failure !== undefined) throw new ChaosError('cannot-run-here', `Docker could not load ${archive}: ${failure}`);
 }
 
 /**
