@@ -71,10 +71,10 @@ export function readQuestion(message: Buffer): DnsQuestion | undefined {
   return { id: message.readUInt16BE(OFFSET.id), name: labels.join('.'), type, endOffset: offset + 4 };
 }
 
-/** Returns whether a name is the zone itself or a subdomain of it. */
+/** Returns whether a name is the zone itself or a subdomain of it. The root zone, '.', contains every name. */
 export function isInDnsZone(name: string, zone: string): boolean {
   const zoneName = zone.toLowerCase().replace(/\.$/u, '');
-  return name === zoneName || name.endsWith(`.${zoneName}`);
+  return zoneName === '' || name === zoneName || name.endsWith(`.${zoneName}`);
 }
 
 /** Builds a response that has an error code and no records. */
