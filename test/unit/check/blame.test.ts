@@ -4,6 +4,7 @@ import { evaluateRun, createCheckContext } from '../../../src/check/evaluate-run
 import { always, healthyHostEvents, makeRun, never } from './make-run.ts';
 
 describe('findBlamedSignals', () => {
+  // The [second, value] pairs of each signal.
   const signals = {
     a: [[-1, true]],
     b: [
@@ -16,22 +17,22 @@ describe('findBlamedSignals', () => {
       [50, 2],
     ],
   };
-  const blamed = (check) => {
+  const getBlamedSignals = (check) => {
     const { run, events } = makeRun({ signals, checks: [check] });
     const { checks } = evaluateRun(run, events, healthyHostEvents);
     return findBlamedSignals(checks[0], run.plan, createCheckContext(run, events).histories);
   };
 
   it('blames only the signals whose conditions failed', () => {
-    assert.deepEqual(blamed(always('a and b')), ['b']);
-    assert.deepEqual(blamed(always('a and b and n == 1')), ['b', 'n']);
+    assert.deepEqual(getBlamedSignals(always('a and b')), ['b']);
+    assert.deepEqual(getBlamedSignals(always('a and b and n == 1')), ['b', 'n']);
   });
 
   it('blames every signal of a violated never check', () => {
-    assert.deepEqual(blamed(never('a and n == 2')), ['a', 'n']);
+    assert.deepEqual(getBlamedSignals(never('a and n == 2')), ['a', 'n']);
   });
 
   it('returns all signals when there is no violation', () => {
-    assert.deepEqual(blamed(always('a')), ['a']);
+    assert.deepEqual(getBlamedSignals(always('a')), ['a']);
   });
 });

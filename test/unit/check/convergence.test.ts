@@ -6,10 +6,11 @@ import { buildConvergenceReport } from '../../../src/report/convergence.ts';
 import { makeConvergingRun, routeChange, routingStep } from './converging-run.ts';
 import { healthyHostEvents, S } from './make-run.ts';
 
+/** Evaluates a run from `makeConvergingRun`. `flow` and `tables` are the results for the start of the cut. */
 function analyze(spec) {
   const { run, events } = makeConvergingRun(spec);
   const convergence = buildConvergenceReport(run.plan, events, createCheckContext(run, events));
-  // The flow's values at the start and the end of the cut, then those of the tables.
+  // The convergence times in seconds: [flow at cut.start, flow at cut.end, tables at cut.start, tables at cut.end].
   const values = evaluateRun(run, events, healthyHostEvents).measures.map(({ value }) => value);
   const [{ flows: [flow], tables: [tables] }] = convergence.events; // prettier-ignore
   return { convergence, values, flow, tables };
@@ -20,7 +21,7 @@ describe('convergence', () => {
   it("reports loss and convergence time separately, for the failure and for the healing", () => {
     const { convergence, values } = analyze();
     assert.deepEqual(values, [4, 2, 3.75, 1.5]);
-    assert.deepEqual(getConvergenceRows({ convergence }).filter(([, of]) => of === 'users'), [
+    assert.deepEqual(getConvergenceRows({ convergence }).filter(([, source]) => source === 'users'), [
       ['cut starts at 10 s', 'users', '4 s', '4 s', '4 s ± 10 ms', 'detected 3 s, computed +250 ms, in the forwarding table +500 ms, traffic restored +250 ms'],
       ['cut is cleared at 30 s', 'users', 'none', '2 s', '2 s ± 10 ms', 'in the forwarding table 1.5 s, traffic restored +500 ms'],
     ]);
@@ -55,8 +56,8 @@ describe('convergence', () => {
   });
 
   describe('without a route change', () => {
-    /** `users` loses packets in these periods. The spare link is never used. */
-    function lossy(periods, { signals = {}, ...rest } = {}) {
+    /** Analyzes a run in which `users` loses packets in these [from, to] periods, in seconds. The path never changes. */
+    function analyzeWithLoss(periods, { signals = {}, ...rest } = {}) {
       const answered = [[-1, true], ...periods.flatMap(([from, to]) => [[from, false], [to, true]])];
       return analyze({ reroutes: false, ...rest, signals: {
         'users.answered': answered, 'users.way': [[-1, 'core']], 'fib.unreachable': [[-1, 0]], ...signals,
@@ -65,11 +66,11 @@ describe('convergence', () => {
     const scattered = [[11, 11.01], [17, 17.02], [28, 28.01]];
 
     it("reports \"no reroute\" for scattered loss, with no first route and no convergence time", () => {
-      const { convergence, values } = lossy(scattered);
+      const { convergence, values } = analyzeWithLoss(scattered);
       assert.deepEqual(getConvergenceRows({ convergence })[0].slice(3), ['-', 'no reroute', '']);
       assert.equal(values[0], null);
       for (const periods of [scattered.slice(0, 2), [[28, 28.01]], [...scattered, [29.98, 30]], [[12, 14], [26, 28]]]) {
-        assert.equal(lossy(periods).flow.outcome, 'no-reroute', JSON.stringify(periods));
+        assert.equal(analyzeWithLoss(periods).flow.outcome, 'no-reroute', JSON.stringify(periods));
       }
     });
 
@@ -78,24 +79,24 @@ describe('convergence', () => {
         [[10, 30]], [[29.5, 30]], [...scattered, [29.5, 30]], [[12, 16], [27, 30]], [[10, 20], [20.01, 29.99]],
         [[10, 14], [14.1, 18], [18.1, 22], [22.1, 26], [26.1, 29.9]], [[10, 29.2]],
       ]) {
-        assert.equal(lossy(periods).flow.outcome, 'unsettled', JSON.stringify(periods));
+        assert.equal(analyzeWithLoss(periods).flow.outcome, 'unsettled', JSON.stringify(periods));
       }
     });
 
     it('keeps the time of an outage that ended on the same route', () => {
-      assert.deepEqual([[[10, 10.25]], [[10, 13], [14, 16]]].map((periods) => lossy(periods).values[0]), [0.25, 6]);
+      assert.deepEqual([[[10, 10.25]], [[10, 13], [14, 16]]].map((periods) => analyzeWithLoss(periods).values[0]), [0.25, 6]);
     });
 
     it('claims "no reroute" only with evidence', () => {
       const withoutPath = { 'users.way': undefined };
-      assert.equal(lossy(scattered, { signals: withoutPath }).flow.outcome, 'no-reroute');
+      assert.equal(analyzeWithLoss(scattered, { signals: withoutPath }).flow.outcome, 'no-reroute');
       for (const change of [
         { more: [routeChange(17, 'r1')] },
         { signals: { 'users.way': [[-1, 'core'], [17, 'spare']] } },
         { signals: withoutPath, more: [routeChange(17, 'r2', '10.0.9.0/24')] },
         { signals: { ...withoutPath, 'fib.changes': [[-1, 0], [20, null]] } },
       ]) {
-        assert.notEqual(lossy(scattered, change).flow.outcome, 'no-reroute', JSON.stringify(change));
+        assert.notEqual(analyzeWithLoss(scattered, change).flow.outcome, 'no-reroute', JSON.stringify(change));
       }
     });
   });
@@ -113,30 +114,30 @@ describe('convergence', () => {
   });
 
   it('does not blame the end of the run for a network that is broken or oscillates', () => {
-    const last = (spec) => {
+    const getLastOutcomes = (spec) => {
       const { flows, tables } = analyze(spec).convergence.events.at(-1);
       return [flows[0].outcome, tables[0].outcome];
     };
-    assert.deepEqual(last({ endS: 34, signals: {
+    assert.deepEqual(getLastOutcomes({ endS: 34, signals: {
       'users.answered': [[-1, true], [33, false]], 'fib.unreachable': [[-1, 0], [33, 1]],
     } }), ['unsettled', 'unsettled']);
     const flapsS = [32, 36, 40, 44, 48];
-    assert.deepEqual(last({
+    assert.deepEqual(getLastOutcomes({
       more: flapsS.map((atS) => routeChange(atS, 'r1')),
       signals: { 'users.way': [[-1, 'core'], ...flapsS.map((atS, i) => [atS, i % 2 ? 'core' : 'spare'])] },
     }), ['unsettled', 'unsettled']);
   });
 
   it("takes the phases from BIRD's messages that arrive just after the route change", () => {
-    const stagesOf = (more) => analyze({ reroutes: false, more: [routeChange(18, 'r1'), ...more] }).tables.nodes[0].phases
+    const getStages = (more) => analyze({ reroutes: false, more: [routeChange(18, 'r1'), ...more] }).tables.nodes[0].phases
       .map(({ stage, afterMs }) => `${stage} ${afterMs}`);
     assert.deepEqual(
-      stagesOf([routingStep(15, 'r2', 'detected'), routingStep(18.0001, 'r1', 'detected'), routingStep(18.0002, 'r1', 'computed')]),
+      getStages([routingStep(15, 'r2', 'detected'), routingStep(18.0001, 'r1', 'detected'), routingStep(18.0002, 'r1', 'computed')]),
       ['detected 8000', 'computed 8000', 'in-fib 8000'],
     );
-    assert.deepEqual(stagesOf([routingStep(18.0001, 'r2', 'detected'), routingStep(18.5, 'r1', 'computed')]), ['in-fib 8000']);
+    assert.deepEqual(getStages([routingStep(18.0001, 'r2', 'detected'), routingStep(18.5, 'r1', 'computed')]), ['in-fib 8000']);
     // FRR timestamps its messages itself, so a later step is not the cause.
-    assert.deepEqual(stagesOf([routingStep(17.5, 'r1', 'in-zebra'), routingStep(18.0001, 'r1', 'computed')]), ['in-zebra 7500', 'in-fib 8000']);
+    assert.deepEqual(getStages([routingStep(17.5, 'r1', 'in-zebra'), routingStep(18.0001, 'r1', 'computed')]), ['in-zebra 7500', 'in-fib 8000']);
   });
 
   it("does not count tables as healed if they lack routes from before the fault", () => {
@@ -163,9 +164,9 @@ describe('convergence', () => {
   });
 
   it("has no value when records were lost", () => {
-    const gap = (source) => ({ more: [{ t: 21 * S, type: 'gap', source, lost: 1, since: 20 * S }] });
-    assert.deepEqual(analyze(gap('netlink')).values, [4, 2, null, 1.5]);
-    assert.equal(analyze(gap('users')).flow.loss, null);
+    const withGap = (source) => ({ more: [{ t: 21 * S, type: 'gap', source, lost: 1, since: 20 * S }] });
+    assert.deepEqual(analyze(withGap('netlink')).values, [4, 2, null, 1.5]);
+    assert.equal(analyze(withGap('users')).flow.loss, null);
     assert.equal(analyze({ signals: { 'users.way': [[-1, 'core'], [14, null], [15, 'spare']] } }).flow.outcome, 'unknown');
   });
 
@@ -189,8 +190,8 @@ describe('convergence', () => {
   });
 
   it("lists the active timers, and the nodes on which they differ", () => {
-    const dead = (atS, node, s) => ({ t: atS * S, type: 'routing-timers', node, protocol: 'ospf', timers: [{ name: 'dead', valueNs: s * S }] });
-    const { convergence } = analyze({ more: [dead(-1, 'r1', 40), dead(-0.5, 'r1', 4), dead(-1, 'r2', 8)] });
+    const deadTimerEvent = (atS, node, valueS) => ({ t: atS * S, type: 'routing-timers', node, protocol: 'ospf', timers: [{ name: 'dead', valueNs: valueS * S }] });
+    const { convergence } = analyze({ more: [deadTimerEvent(-1, 'r1', 40), deadTimerEvent(-0.5, 'r1', 4), deadTimerEvent(-1, 'r2', 8)] });
     assert.deepEqual(getConvergenceNotes(convergence), ['OSPF timers: dead 4 s (r1), dead 8 s (r2)']);
   });
 

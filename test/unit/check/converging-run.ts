@@ -1,6 +1,7 @@
 import { lab } from '../observe/two-site-lab.ts';
 import { edge, makeRun, makeMeasure, S } from './make-run.ts';
 
+/** Returns the event for a route change in the forwarding table of a node. */
 export const routeChange = (atS, node, prefix = '10.0.2.0/24', via = '10.0.0.1 eth1') => ({
   t: atS * S,
   type: 'routes-changed',
@@ -9,6 +10,7 @@ export const routeChange = (atS, node, prefix = '10.0.2.0/24', via = '10.0.0.1 e
   routes: [{ via, prefixes: [prefix] }],
 });
 
+/** Returns the event for an OSPF convergence stage on a node, such as 'detected' or 'computed'. */
 export const routingStep = (atS, node, stage, what = stage) => ({
   t: atS * S,
   type: 'routing-step',
@@ -26,9 +28,9 @@ export const routingStep = (atS, node, stage, what = stage) => ({
 export function makeConvergingRun({ signals = {}, more = [], reroutes = true, ...rest } = {}) {
   const measures = ['users', 'fib'].flatMap((id) =>
     ['start', 'end'].map((side) => {
-      const at = edge('cut', side);
+      const boundary = edge('cut', side);
       return {
-        ...makeMeasure('convergence', id, { text: `cut.${side}`, from: at, to: at }),
+        ...makeMeasure('convergence', id, { text: `cut.${side}`, from: boundary, to: boundary }),
         name: `${id}-${side}`,
       };
     }),

@@ -2,20 +2,23 @@ import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
 import { healthyHostEvents, during, makeRun, S } from './make-run.ts';
 
-function exitEvent(atS, status, more = {}) {
+/** Returns the event for the exit of `cmd` on node a. `status` is an exit code, a signal name, or null if unknown. */
+function exitEvent(atS, status, overrides = {}) {
   const [code, signal] = typeof status === 'number' ? [status, null] : [null, status];
   const program = { node: 'a', program: 'cmd', role: 'service', output: ['one', 'two'] };
-  return { t: atS * S, type: 'program-exited', ...program, code, signal, ...more };
+  return { t: atS * S, type: 'program-exited', ...program, code, signal, ...overrides };
 }
 
+/** Returns the event for a successful command of the action step `stop`. */
 function actionEvent(atS, node = 'a', argv = ['pkill', 'app']) {
   const t = atS * S;
   const command = { argv, rc: 0, expected: 0, output: '' };
   return { t, type: 'act', step: 'stop', node, ...command, from: t, to: t };
 }
 
-function evaluate(more, allowedExits = undefined) {
-  const { run, events } = makeRun({ more, steps: { cut: [10, 20] }, plan: { allowedExits } });
+/** Evaluates a run with these extra events. The step `cut` lasts from 10 s to 20 s. */
+function evaluate(extraEvents, allowedExits = undefined) {
+  const { run, events } = makeRun({ more: extraEvents, steps: { cut: [10, 20] }, plan: { allowedExits } });
   return evaluateRun(run, events, healthyHostEvents);
 }
 

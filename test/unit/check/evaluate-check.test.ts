@@ -5,6 +5,7 @@ import type { CheckResult } from '../../../src/check/result.ts';
 import type { PlannedCheck } from '../../../src/plan/plan.ts';
 import { always, back, during, edge, eventually, makeRun, never, S, that, type RunSpec } from './make-run.ts';
 
+/** The [second, value] pairs of a signal. A null value means unknown. */
 type Values = readonly (readonly [number, number | null])[];
 
 function runCheck(check: PlannedCheck, spec: RunSpec): CheckResult {
@@ -12,21 +13,28 @@ function runCheck(check: PlannedCheck, spec: RunSpec): CheckResult {
   return evaluateCheck(check, createCheckContext(run, events));
 }
 
-/** Signal x in a run of 100 s, with a step from 20 s to 60 s. */
-const x = (values: Values, resolutionMs = 0): RunSpec => ({
+/** Describes a run of 100 s in which the signal x has these values. The step `cut` lasts from 20 s to 60 s. */
+const runWithX = (values: Values, resolutionMs = 0): RunSpec => ({
   signals: { x: values },
   steps: { cut: [20, 60] },
   resolutionMs,
 });
 
-/** Values that exceed the limit only in these periods. */
+/** Returns values that are 2 in these [from, to] periods, in seconds, and 1 at all other times. */
 const withViolations = (...spans: readonly (readonly [number, number])[]): Values => [
   [-1, 1],
   ...spans.flatMap(([from, to]) => [[from, 2], [to, 1]] as const), // prettier-ignore
 ];
 
-type Case = readonly [string, PlannedCheck, RunSpec, CheckResult['outcome'], RegExp?];
+type Case = readonly [
+  name: string,
+  check: PlannedCheck,
+  spec: RunSpec,
+  outcome: CheckResult['outcome'],
+  observed?: RegExp,
+];
 
+/** Defines one test for each case. */
 function testCases(cases: readonly Case[]): void {
   for (const [name, check, spec, outcome, observed] of cases) {
     it(`returns ${outcome} for ${name}`, () => {
@@ -40,51 +48,51 @@ function testCases(cases: readonly Case[]): void {
 
 describe('always, with and without a budget', () => {
   const cases: readonly Case[] = [
-    ['a condition that is always true', always('x <= 1'), x(withViolations()), 'pass', /was always true/],
-    ['one violation without a budget', always('x <= 1'), x(withViolations([30, 31])), 'fail', /was false for 1 s in 1 episode/],
-    ['a violation outside the window', always('x <= 1', {}, during('cut')), x(withViolations([70, 71])), 'pass'],
-    ['a violation that extends into the window', always('x <= 1', {}, during('cut')), x(withViolations([10, 21])), 'fail', /for 1 s/],
-    ['an episode below the longest limit', always('x <= 1', { longest: 4 }), x(withViolations([30, 33])), 'pass'],
-    ['an episode exactly at the longest limit', always('x <= 1', { longest: 4 }), x(withViolations([30, 34])), 'pass'],
-    ['an episode above the longest limit', always('x <= 1', { longest: 4 }), x(withViolations([30, 34.001])), 'fail'],
-    ['violations below the total limit', always('x <= 1', { total: 5 }), x(withViolations([30, 32], [40, 42])), 'pass'],
-    ['violations above the total limit', always('x <= 1', { total: 3 }), x(withViolations([30, 32], [40, 42])), 'fail'],
-    ['as many episodes as allowed', always('x <= 1', { episodes: 2 }), x(withViolations([30, 32], [40, 42])), 'pass'],
-    ['more episodes than allowed', always('x <= 1', { episodes: 1 }), x(withViolations([30, 32], [40, 42])), 'fail'],
-    ['one exceeded limit among several', always('x <= 1', { longest: 9, total: 9, episodes: 1 }), x(withViolations([30, 32], [40, 42])), 'fail'],
-    ['a margin smaller than the resolution', always('x <= 1', { longest: 4 }), x(withViolations([30, 33.995]), 10), 'inconclusive'],
-    ['a margin of one sampling interval, with jitter', always('x <= 1', { longest: 4 }), x(withViolations([30, 33.50002]), 500), 'pass'],
-    ['a limit exceeded by less than the resolution', always('x <= 1', { longest: 4 }), x(withViolations([30, 34.005]), 10), 'inconclusive'],
-    ['a limit exceeded by more than the resolution', always('x <= 1', { longest: 4 }), x(withViolations([30, 34.02]), 10), 'fail'],
-    ['no violation, with a limit below the resolution', always('x <= 1', { longest: 0.001 }), x(withViolations(), 10), 'pass'],
-    ['a stale violation from the last sample before the window', always('x <= 1', {}, during('cut')), x(withViolations([10, 20.005]), 10), 'pass', /was always true/],
-    ['a violation only at the end of the window', always('x <= 1', {}, during('cut')), x(withViolations([59.995, 70]), 10), 'inconclusive'],
-    ['a signal that never had a value', always('x <= 1'), x([]), 'inconclusive', /not known/],
-    ['a signal that had a value only outside the window', always('x <= 1', {}, during('cut')), x([[-1, 1], [5, null], [70, 1]]), 'inconclusive'],
-    ['a period without data', always('x <= 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive', /^x <= 1 was true whenever it had a value$/],
-    ['a gap shorter than the resolution', always('x <= 1'), x([[-1, 1], [30, null], [30.005, 1]], 10), 'pass'],
-    ['a violation next to a gap', always('x <= 1'), x([[-1, 1], [30, null], [40, 2], [41, 1]]), 'fail'],
-    ['a gap that fits into the budget', always('x <= 1', { longest: 20, total: 30 }), x([[-1, 1], [30, null], [40, 1]]), 'pass'],
-    ['a gap that may exceed the longest limit', always('x <= 1', { longest: 11 }), x([[-1, 1], [30, null], [40, 2], [42, 1]]), 'inconclusive'],
-    ['a gap that may hide any number of episodes', always('x <= 1', { episodes: 1 }), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive'],
-    ['a gap that may hide more episodes than allowed', always('x <= 1', { episodes: 9 }), x([[-1, 1], [30, null], [40, 1]], 100), 'inconclusive'],
-    ['a gap too short to hide more episodes than allowed', always('x <= 1', { episodes: 9 }), x([[-1, 1], [30, null], [40, 1]], 1000), 'pass'],
-    ['a window between two samples', always('x <= 1', {}, during('cut')), x(withViolations(), 60_000), 'inconclusive', /not known/],
-    ['a violation that lasts for less than one sampling interval', never('x > 1', during('cut')), x(withViolations([20, 60]), 50_000), 'inconclusive', /was true for .* in 1 episode/],
-    ['a window that extends past the end of the run', always('x <= 1', {}, during('run', 5)), x(withViolations()), 'inconclusive'],
-    ['a violation in a window that extends past the end of the run', always('x <= 1', {}, during('run', 5)), x(withViolations([30, 31])), 'fail'],
-    ['a violation of zero duration', always('x <= 1'), x([[-1, 1], [30, 2], [30, 1]]), 'pass'],
-    ['never, with a condition that was briefly true', never('x > 1'), x(withViolations([30, 31])), 'fail', /was true for 1 s in 1/],
-    ['never, with a condition that stayed false', never('x > 1'), x(withViolations()), 'pass', /was never true/],
-    ['never, with a period without data', never('x > 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive'],
-    ['a step that was not injected', always('x <= 1', {}, during('other')), x(withViolations()), 'inconclusive'],
+    ['a condition that is always true', always('x <= 1'), runWithX(withViolations()), 'pass', /was always true/],
+    ['one violation without a budget', always('x <= 1'), runWithX(withViolations([30, 31])), 'fail', /was false for 1 s in 1 episode/],
+    ['a violation outside the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([70, 71])), 'pass'],
+    ['a violation that extends into the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([10, 21])), 'fail', /for 1 s/],
+    ['an episode below the longest limit', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 33])), 'pass'],
+    ['an episode exactly at the longest limit', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 34])), 'pass'],
+    ['an episode above the longest limit', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 34.001])), 'fail'],
+    ['violations below the total limit', always('x <= 1', { total: 5 }), runWithX(withViolations([30, 32], [40, 42])), 'pass'],
+    ['violations above the total limit', always('x <= 1', { total: 3 }), runWithX(withViolations([30, 32], [40, 42])), 'fail'],
+    ['as many episodes as allowed', always('x <= 1', { episodes: 2 }), runWithX(withViolations([30, 32], [40, 42])), 'pass'],
+    ['more episodes than allowed', always('x <= 1', { episodes: 1 }), runWithX(withViolations([30, 32], [40, 42])), 'fail'],
+    ['one exceeded limit among several', always('x <= 1', { longest: 9, total: 9, episodes: 1 }), runWithX(withViolations([30, 32], [40, 42])), 'fail'],
+    ['a margin smaller than the resolution', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 33.995]), 10), 'inconclusive'],
+    ['a margin of one sampling interval, with jitter', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 33.50002]), 500), 'pass'],
+    ['a limit exceeded by less than the resolution', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 34.005]), 10), 'inconclusive'],
+    ['a limit exceeded by more than the resolution', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 34.02]), 10), 'fail'],
+    ['no violation, with a limit below the resolution', always('x <= 1', { longest: 0.001 }), runWithX(withViolations(), 10), 'pass'],
+    ['a stale violation from the last sample before the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([10, 20.005]), 10), 'pass', /was always true/],
+    ['a violation only at the end of the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([59.995, 70]), 10), 'inconclusive'],
+    ['a signal that never had a value', always('x <= 1'), runWithX([]), 'inconclusive', /not known/],
+    ['a signal that had a value only outside the window', always('x <= 1', {}, during('cut')), runWithX([[-1, 1], [5, null], [70, 1]]), 'inconclusive'],
+    ['a period without data', always('x <= 1'), runWithX([[-1, 1], [30, null], [40, 1]]), 'inconclusive', /^x <= 1 was true whenever it had a value$/],
+    ['a gap shorter than the resolution', always('x <= 1'), runWithX([[-1, 1], [30, null], [30.005, 1]], 10), 'pass'],
+    ['a violation next to a gap', always('x <= 1'), runWithX([[-1, 1], [30, null], [40, 2], [41, 1]]), 'fail'],
+    ['a gap that fits into the budget', always('x <= 1', { longest: 20, total: 30 }), runWithX([[-1, 1], [30, null], [40, 1]]), 'pass'],
+    ['a gap that may exceed the longest limit', always('x <= 1', { longest: 11 }), runWithX([[-1, 1], [30, null], [40, 2], [42, 1]]), 'inconclusive'],
+    ['a gap that may hide any number of episodes', always('x <= 1', { episodes: 1 }), runWithX([[-1, 1], [30, null], [40, 1]]), 'inconclusive'],
+    ['a gap that may hide more episodes than allowed', always('x <= 1', { episodes: 9 }), runWithX([[-1, 1], [30, null], [40, 1]], 100), 'inconclusive'],
+    ['a gap too short to hide more episodes than allowed', always('x <= 1', { episodes: 9 }), runWithX([[-1, 1], [30, null], [40, 1]], 1000), 'pass'],
+    ['a window between two samples', always('x <= 1', {}, during('cut')), runWithX(withViolations(), 60_000), 'inconclusive', /not known/],
+    ['a violation that lasts for less than one sampling interval', never('x > 1', during('cut')), runWithX(withViolations([20, 60]), 50_000), 'inconclusive', /was true for .* in 1 episode/],
+    ['a window that extends past the end of the run', always('x <= 1', {}, during('run', 5)), runWithX(withViolations()), 'inconclusive'],
+    ['a violation in a window that extends past the end of the run', always('x <= 1', {}, during('run', 5)), runWithX(withViolations([30, 31])), 'fail'],
+    ['a violation of zero duration', always('x <= 1'), runWithX([[-1, 1], [30, 2], [30, 1]]), 'pass'],
+    ['never, with a condition that was briefly true', never('x > 1'), runWithX(withViolations([30, 31])), 'fail', /was true for 1 s in 1/],
+    ['never, with a condition that stayed false', never('x > 1'), runWithX(withViolations()), 'pass', /was never true/],
+    ['never, with a period without data', never('x > 1'), runWithX([[-1, 1], [30, null], [40, 1]]), 'inconclusive'],
+    ['a step that was not injected', always('x <= 1', {}, during('other')), runWithX(withViolations()), 'inconclusive'],
   ]; // prettier-ignore
 
   testCases(cases);
 
   it('reports the budget use, the violations and the smallest margin', () => {
     const check = always('x <= 1', { longest: 4, total: 20, episodes: 5 });
-    const result = runCheck(check, x(withViolations([30, 32], [40, 43])));
+    const result = runCheck(check, runWithX(withViolations([30, 32], [40, 43])));
     assert.deepEqual(result.budget, [
       { of: 'longest', unit: 'ns', observed: 3 * S, allowed: 4 * S, resolution: 0 },
       { of: 'total', unit: 'ns', observed: 5 * S, allowed: 20 * S, resolution: 0 },
@@ -102,23 +110,23 @@ describe('always, with and without a budget', () => {
   });
 
   it('reports the margin when it is smaller than the resolution', () => {
-    const result = runCheck(always('x <= 1', { longest: 4 }), x(withViolations([30, 33.995]), 10));
+    const result = runCheck(always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 33.995]), 10));
     assert.match(result.notes[0] ?? '', /margin \(5 ms\) is smaller than the signal's resolution \(10 ms\)/);
   });
 
   it('reports how long before the end of the window the run ended', () => {
-    const result = runCheck(always('x <= 1', {}, during('run', 5)), x(withViolations()));
+    const result = runCheck(always('x <= 1', {}, during('run', 5)), runWithX(withViolations()));
     assert.match(result.notes.join(), /5 s before the end of the window/);
   });
 
   it('names the signal that never had a value', () => {
-    const result = runCheck(always('x <= y'), x(withViolations()));
+    const result = runCheck(always('x <= y'), runWithX(withViolations()));
     assert.deepEqual(result.notes, ['y had no value in this window']);
   });
 
   it('reports a note only once for several budget components', () => {
     const spec = {
-      ...x(withViolations()),
+      ...runWithX(withViolations()),
       steps: { cut: [20, null] },
       endS: 30,
       reason: 'interrupted',
@@ -133,77 +141,77 @@ describe('always, with and without a budget', () => {
 });
 
 describe('eventually', () => {
-  const after = edge('cut', 'end');
+  const cutEnd = edge('cut', 'end');
   const cases: readonly Case[] = [
-    ['a condition that becomes true in time', eventually('x == 1', after, 5), x([[-1, 1], [20, 2], [63, 1]]), 'pass', /after 3 s/],
-    ['a condition that becomes true exactly at the deadline', eventually('x == 1', after, 3), x([[-1, 1], [20, 2], [63, 1]]), 'pass'],
-    ['a condition that is true from the start', eventually('x == 1', after, 5), x([[-1, 1]]), 'pass', /from the start/],
-    ['a condition that becomes true too late', eventually('x == 1', after, 2), x([[-1, 1], [20, 2], [63, 1]]), 'fail', /after 3 s/],
-    ['a condition that never becomes true', eventually('x == 1', after, 2), x([[-1, 1], [20, 2]]), 'fail', /never became true/],
-    ['a true period shorter than the hold time', eventually('x == 1', after, 5, 10), x([[-1, 2], [61, 1], [66, 2]]), 'fail', /never stayed true for 10 s/],
-    ['a second true period that lasts for the hold time', eventually('x == 1', after, 9, 10), x([[-1, 2], [61, 1], [62, 2], [68, 1]]), 'pass', /after 8 s/],
-    ['a long enough true period that starts too late', eventually('x == 1', after, 5, 10), x([[-1, 2], [61, 1], [62, 2], [68, 1]]), 'fail'],
-    ['a hold time that extends past the end of the run', eventually('x == 1', after, 35, 10), x([[-1, 2], [93, 1]]), 'inconclusive'],
-    ['a deadline after the end of the run', eventually('x == 1', after, 60), x([[-1, 2]]), 'inconclusive'],
-    ['a condition that may have been true during a gap', eventually('x == 1', after, 5), x([[-1, 2], [62, null], [64, 2]]), 'inconclusive'],
-    ['a condition that is true in time after a gap', eventually('x == 1', after, 5), x([[-1, 2], [62, null], [64, 1]]), 'pass'],
-    ['a signal without a value in the window', eventually('x == 1', after, 5), x([[-1, 1], [50, null]]), 'inconclusive'],
-    ['a margin smaller than the resolution', eventually('x == 1', after, 3), x([[-1, 2], [62.995, 1]], 10), 'inconclusive'],
-    ['a step that was not injected', eventually('x == 1', edge('other', 'end'), 5), x([[-1, 1]]), 'inconclusive'],
-    ['a stale true value from before the fault', eventually('x == 1', edge('cut', 'start'), 5), x([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /for the first 400 ms, then false, and true again after 41 s/],
-    ['a stale true value that outlasts the hold time', eventually('x == 1', edge('cut', 'start'), 5, 0.2), x([[-1, 1], [20.4, 2]]), 'fail', /never stayed true for 200 ms again/],
-    ['a condition that breaks after the boundary and recovers in time', eventually('x == 1', edge('cut', 'start'), 5), x([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /true again after 3 s/],
-    ['an earlier true value that lasts until the next fault boundary', eventually('x == 1', edge('cut', 'start'), 50), x([[-1, 1], [61, 2]]), 'inconclusive', /for the first 41 s/],
-    ['an earlier true value that lasts for less than one sampling interval', eventually('x == 1', edge('cut', 'start'), 0.5), x([[-1, 1], [20.7, 2]], 1000), 'inconclusive'],
-    ['an earlier true value that lasts until the run ends before the deadline', eventually('x == 1', edge('cut', 'end'), 50), x([[-1, 1]]), 'inconclusive'],
-    ['a value that became true within one sample before the boundary', eventually('x == 2', edge('cut', 'start'), 5), x([[-1, 1], [19.995, 2], [21, 1]], 10), 'pass', /from the start/],
+    ['a condition that becomes true in time', eventually('x == 1', cutEnd, 5), runWithX([[-1, 1], [20, 2], [63, 1]]), 'pass', /after 3 s/],
+    ['a condition that becomes true exactly at the deadline', eventually('x == 1', cutEnd, 3), runWithX([[-1, 1], [20, 2], [63, 1]]), 'pass'],
+    ['a condition that is true from the start', eventually('x == 1', cutEnd, 5), runWithX([[-1, 1]]), 'pass', /from the start/],
+    ['a condition that becomes true too late', eventually('x == 1', cutEnd, 2), runWithX([[-1, 1], [20, 2], [63, 1]]), 'fail', /after 3 s/],
+    ['a condition that never becomes true', eventually('x == 1', cutEnd, 2), runWithX([[-1, 1], [20, 2]]), 'fail', /never became true/],
+    ['a true period shorter than the hold time', eventually('x == 1', cutEnd, 5, 10), runWithX([[-1, 2], [61, 1], [66, 2]]), 'fail', /never stayed true for 10 s/],
+    ['a second true period that lasts for the hold time', eventually('x == 1', cutEnd, 9, 10), runWithX([[-1, 2], [61, 1], [62, 2], [68, 1]]), 'pass', /after 8 s/],
+    ['a long enough true period that starts too late', eventually('x == 1', cutEnd, 5, 10), runWithX([[-1, 2], [61, 1], [62, 2], [68, 1]]), 'fail'],
+    ['a hold time that extends past the end of the run', eventually('x == 1', cutEnd, 35, 10), runWithX([[-1, 2], [93, 1]]), 'inconclusive'],
+    ['a deadline after the end of the run', eventually('x == 1', cutEnd, 60), runWithX([[-1, 2]]), 'inconclusive'],
+    ['a condition that may have been true during a gap', eventually('x == 1', cutEnd, 5), runWithX([[-1, 2], [62, null], [64, 2]]), 'inconclusive'],
+    ['a condition that is true in time after a gap', eventually('x == 1', cutEnd, 5), runWithX([[-1, 2], [62, null], [64, 1]]), 'pass'],
+    ['a signal without a value in the window', eventually('x == 1', cutEnd, 5), runWithX([[-1, 1], [50, null]]), 'inconclusive'],
+    ['a margin smaller than the resolution', eventually('x == 1', cutEnd, 3), runWithX([[-1, 2], [62.995, 1]], 10), 'inconclusive'],
+    ['a step that was not injected', eventually('x == 1', edge('other', 'end'), 5), runWithX([[-1, 1]]), 'inconclusive'],
+    ['a stale true value from before the fault', eventually('x == 1', edge('cut', 'start'), 5), runWithX([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /for the first 400 ms, then false, and true again after 41 s/],
+    ['a stale true value that outlasts the hold time', eventually('x == 1', edge('cut', 'start'), 5, 0.2), runWithX([[-1, 1], [20.4, 2]]), 'fail', /never stayed true for 200 ms again/],
+    ['a condition that breaks after the boundary and recovers in time', eventually('x == 1', edge('cut', 'start'), 5), runWithX([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /true again after 3 s/],
+    ['an earlier true value that lasts until the next fault boundary', eventually('x == 1', edge('cut', 'start'), 50), runWithX([[-1, 1], [61, 2]]), 'inconclusive', /for the first 41 s/],
+    ['an earlier true value that lasts for less than one sampling interval', eventually('x == 1', edge('cut', 'start'), 0.5), runWithX([[-1, 1], [20.7, 2]], 1000), 'inconclusive'],
+    ['an earlier true value that lasts until the run ends before the deadline', eventually('x == 1', edge('cut', 'end'), 50), runWithX([[-1, 1]]), 'inconclusive'],
+    ['a value that became true within one sample before the boundary', eventually('x == 2', edge('cut', 'start'), 5), runWithX([[-1, 1], [19.995, 2], [21, 1]], 10), 'pass', /from the start/],
   ]; // prettier-ignore
 
   testCases(cases);
 
   it('reports the time until the condition was true, and the margin', () => {
-    const result = runCheck(eventually('x == 1', after, 2), x([[-1, 1], [20, 2], [63, 1]])); // prettier-ignore
+    const result = runCheck(eventually('x == 1', cutEnd, 2), runWithX([[-1, 1], [20, 2], [63, 1]])); // prettier-ignore
     assert.deepEqual(result.margin, { of: 'within', unit: 'ns', value: -S });
     assert.deepEqual(result.violations, [{ fromNs: 60 * S, toNs: 63 * S }]);
     assert.equal(result.expected, 'x == 1 to become true within 2 s of cut.end');
   });
 
-  it("is inconclusive when the run ended before the step did", () => {
+  it('is inconclusive when the run ended before the step did', () => {
     const spec = { signals: { x: [[-1, 1]] }, steps: { cut: [20, null] }, endS: 40, reason: 'truncated' } as const;
-    assert.equal(runCheck(eventually('x == 1', after, 5), spec).outcome, 'inconclusive');
-  }); // prettier-ignore
+    assert.equal(runCheck(eventually('x == 1', cutEnd, 5), spec).outcome, 'inconclusive');
+  });
 });
 
 describe('back', () => {
-  const cut = edge('cut', 'start');
+  const cutStart = edge('cut', 'start');
   const cases: readonly Case[] = [
-    ['a recovery in time', back('x == 1', cut, 5), x([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /recovered after 3 s/],
-    ['no outage', back('x == 1', cut, 5), x([[-1, 1]]), 'pass', /was always true/],
-    ['an outage that lasts as long as the fault', back('x == 1', cut, 5), x([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /^did not recover: x == 1 had been false for 39.6 s when step 'cut' ended/],
-    ['a long outage that starts just after the boundary', back('x == 1', edge('cut', 'end'), 5), x([[-1, 1], [60.2, 2], [90, 1]]), 'fail', /recovered after 30 s/],
-    ['a second outage after a recovery', back('x == 1', cut, 5), x([[-1, 1], [21, 2], [22, 1], [40, 2], [41, 1]]), 'fail', /recovered after 21 s/],
-    ['an outage after the next fault boundary', back('x == 1', cut, 5), x([[-1, 1], [21, 2], [22, 1], [60.1, 2]]), 'pass'],
-    ['a late recovery', back('x == 1', cut, 2), x([[-1, 1], [20, 2], [23, 1]]), 'fail', /recovered after 3 s/],
-    ['a margin smaller than the resolution', back('x == 1', cut, 3), x([[-1, 1], [20, 2], [22.995, 1]], 10), 'inconclusive'],
-    ['missing data after the deadline', back('x == 1', cut, 5), x([[-1, 1], [21, 2], [22, 1], [30, null]]), 'inconclusive'],
-    ['missing data before the deadline', back('x == 1', cut, 5), x([[-1, 1], [21, null], [24, 1]]), 'pass'],
-    ['a signal that never had a value', back('x == 1', cut, 5), x([]), 'inconclusive', /not known/],
-    ['a run that ended before the deadline', back('x == 1', edge('cut', 'end'), 50), x([[-1, 1], [61, 2]]), 'inconclusive'],
-    ['a recovery just before the end of the run', back('x == 1', edge('cut', 'end'), 40), x([[-1, 2], [99.5, 1]]), 'inconclusive'],
-    ['a step that was not injected', back('x == 1', edge('other', 'end'), 5), x([[-1, 1]]), 'inconclusive'],
+    ['a recovery in time', back('x == 1', cutStart, 5), runWithX([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /recovered after 3 s/],
+    ['no outage', back('x == 1', cutStart, 5), runWithX([[-1, 1]]), 'pass', /was always true/],
+    ['an outage that lasts as long as the fault', back('x == 1', cutStart, 5), runWithX([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /^did not recover: x == 1 had been false for 39.6 s when step 'cut' ended/],
+    ['a long outage that starts just after the boundary', back('x == 1', edge('cut', 'end'), 5), runWithX([[-1, 1], [60.2, 2], [90, 1]]), 'fail', /recovered after 30 s/],
+    ['a second outage after a recovery', back('x == 1', cutStart, 5), runWithX([[-1, 1], [21, 2], [22, 1], [40, 2], [41, 1]]), 'fail', /recovered after 21 s/],
+    ['an outage after the next fault boundary', back('x == 1', cutStart, 5), runWithX([[-1, 1], [21, 2], [22, 1], [60.1, 2]]), 'pass'],
+    ['a late recovery', back('x == 1', cutStart, 2), runWithX([[-1, 1], [20, 2], [23, 1]]), 'fail', /recovered after 3 s/],
+    ['a margin smaller than the resolution', back('x == 1', cutStart, 3), runWithX([[-1, 1], [20, 2], [22.995, 1]], 10), 'inconclusive'],
+    ['missing data after the deadline', back('x == 1', cutStart, 5), runWithX([[-1, 1], [21, 2], [22, 1], [30, null]]), 'inconclusive'],
+    ['missing data before the deadline', back('x == 1', cutStart, 5), runWithX([[-1, 1], [21, null], [24, 1]]), 'pass'],
+    ['a signal that never had a value', back('x == 1', cutStart, 5), runWithX([]), 'inconclusive', /not known/],
+    ['a run that ended before the deadline', back('x == 1', edge('cut', 'end'), 50), runWithX([[-1, 1], [61, 2]]), 'inconclusive'],
+    ['a recovery just before the end of the run', back('x == 1', edge('cut', 'end'), 40), runWithX([[-1, 2], [99.5, 1]]), 'inconclusive'],
+    ['a step that was not injected', back('x == 1', edge('other', 'end'), 5), runWithX([[-1, 1]]), 'inconclusive'],
   ]; // prettier-ignore
 
   testCases(cases);
 });
 
 describe('a fault that lasts for the whole window', () => {
-  const whole = during('cut');
+  const duringCut = during('cut');
   const checks: readonly PlannedCheck[] = [
-    always('x == 1', {}, whole),
-    always('x == 1', { longest: 5 }, whole),
-    always('x == 1', { total: 5 }, whole),
-    always('x == 1', { episodes: 0 }, whole),
-    never('x == 2', whole),
+    always('x == 1', {}, duringCut),
+    always('x == 1', { longest: 5 }, duringCut),
+    always('x == 1', { total: 5 }, duringCut),
+    always('x == 1', { episodes: 0 }, duringCut),
+    never('x == 2', duringCut),
     back('x == 1', edge('cut', 'start'), 5),
     eventually('x == 1', edge('cut', 'start'), 5),
     eventually('x == 1', edge('cut', 'start'), 5, 0.01),
@@ -216,25 +224,25 @@ describe('a fault that lasts for the whole window', () => {
     const probe = { id: 'ping', kind: 'icmp', params: {}, ok: { lossBelow: 0.2, windowNs: S } };
     const signals = { 'ping.ok': [[-1, true], [20.2, false], [30, true]] } as const; // prettier-ignore
     const spec = { signals, steps: { cut: [20, 20.1] }, resolutionMs: 100 } as const;
-    const found = [
-      always('ping.ok', {}, whole),
-      never('not ping.ok', whole),
+    const results = [
+      always('ping.ok', {}, duringCut),
+      never('not ping.ok', duringCut),
       back('ping.ok', edge('cut', 'end'), 5),
       eventually('ping.ok', edge('cut', 'end'), 5),
       eventually('ping.ok', edge('cut', 'end'), 0.05),
       that('ping.ok', edge('cut', 'end')),
     ].map((check) => runCheck(check, { ...spec, plan: { probes: [probe] } }));
     assert.deepEqual(
-      found.map(({ outcome }) => outcome),
+      results.map(({ outcome }) => outcome),
       ['inconclusive', 'inconclusive', 'fail', 'fail', 'inconclusive', 'inconclusive'],
     );
   });
 
   // The effect is seen immediately, or up to one sampling interval later.
-  for (const lateS of [0, 0.001, 0.5, 0.999]) {
+  for (const delayS of [0, 0.001, 0.5, 0.999]) {
     for (const check of checks) {
-      it(`never passes when the effect is seen ${String(lateS)} s late: ${check.form}`, () => {
-        const spec = x([[-1, 1], [20 + lateS, 2], [60 + lateS, 1]], 1000); // prettier-ignore
+      it(`never passes when the effect is seen ${String(delayS)} s late: ${check.form}`, () => {
+        const spec = runWithX([[-1, 1], [20 + delayS, 2], [60 + delayS, 1]], 1000); // prettier-ignore
         assert.notEqual(runCheck(check, spec).outcome, 'pass', JSON.stringify(runCheck(check, spec)));
       });
     }
@@ -243,14 +251,14 @@ describe('a fault that lasts for the whole window', () => {
 
 describe('that', () => {
   const cases: readonly Case[] = [
-    ['a true condition', that('x == 1', edge('run', 'end')), x([[-1, 1]]), 'pass', /x = 1/],
-    ['a false condition', that('x == 1', edge('run', 'end')), x([[-1, 2]]), 'fail', /x = 2/],
-    ['an unknown condition', that('x == 1', edge('cut', 'end')), x([[-1, 1], [50, null]]), 'inconclusive'],
-    ['a condition that becomes true at exactly that time', that('x == 1', edge('cut', 'end')), x([[-1, 2], [60, 1]]), 'pass'],
-    ['a change within the resolution', that('x == 1', edge('cut', 'end')), x([[-1, 2], [59.995, 1]], 10), 'inconclusive'],
-    ['a change earlier than the resolution', that('x == 1', edge('cut', 'end')), x([[-1, 2], [59.98, 1]], 10), 'pass'],
-    ['a time after the end of the run', that('x == 1', edge('run', 'end', 5)), x([[-1, 1]]), 'inconclusive'],
-    ['a step that was not injected', that('x == 1', edge('other', 'end')), x([[-1, 1]]), 'inconclusive'],
+    ['a true condition', that('x == 1', edge('run', 'end')), runWithX([[-1, 1]]), 'pass', /x = 1/],
+    ['a false condition', that('x == 1', edge('run', 'end')), runWithX([[-1, 2]]), 'fail', /x = 2/],
+    ['an unknown condition', that('x == 1', edge('cut', 'end')), runWithX([[-1, 1], [50, null]]), 'inconclusive'],
+    ['a condition that becomes true at exactly that time', that('x == 1', edge('cut', 'end')), runWithX([[-1, 2], [60, 1]]), 'pass'],
+    ['a change within the resolution', that('x == 1', edge('cut', 'end')), runWithX([[-1, 2], [59.995, 1]], 10), 'inconclusive'],
+    ['a change earlier than the resolution', that('x == 1', edge('cut', 'end')), runWithX([[-1, 2], [59.98, 1]], 10), 'pass'],
+    ['a time after the end of the run', that('x == 1', edge('run', 'end', 5)), runWithX([[-1, 1]]), 'inconclusive'],
+    ['a step that was not injected', that('x == 1', edge('other', 'end')), runWithX([[-1, 1]]), 'inconclusive'],
   ]; // prettier-ignore
 
   testCases(cases);
@@ -258,24 +266,24 @@ describe('that', () => {
 
 describe('evaluateCheck', () => {
   it('marks an expected failure as known, and keeps its violations', () => {
-    const result = runCheck(always('x <= 1', {}, during('run'), 'bug 7'), x(withViolations([30, 31])));
+    const result = runCheck(always('x <= 1', {}, during('run'), 'bug 7'), runWithX(withViolations([30, 31])));
     assert.equal(result.outcome, 'known');
     assert.equal(result.violations.length, 1);
     assert.match(result.notes.join(), /expected failure: bug 7/);
   });
 
   it('adds a note when an expected failure passes', () => {
-    const result = runCheck(always('x <= 1', {}, during('run'), 'bug 7'), x(withViolations()));
+    const result = runCheck(always('x <= 1', {}, during('run'), 'bug 7'), runWithX(withViolations()));
     assert.equal(result.outcome, 'pass');
     assert.match(result.notes.join(), /now passes.*"bug 7"/);
   });
 
   it('does not turn inconclusive into known', () => {
-    assert.equal(runCheck(always('x <= 1', {}, during('run'), 'bug 7'), x([])).outcome, 'inconclusive');
+    assert.equal(runCheck(always('x <= 1', {}, during('run'), 'bug 7'), runWithX([])).outcome, 'inconclusive');
   });
 
   it('is inconclusive and reports the error when the evaluation throws', () => {
-    const result = runCheck(always('x <= $limit'), x(withViolations()));
+    const result = runCheck(always('x <= $limit'), runWithX(withViolations()));
     assert.equal(result.outcome, 'inconclusive');
     assert.match(result.notes.join(), /internal error in this check: .*\$limit/);
   });

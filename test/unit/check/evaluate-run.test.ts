@@ -5,8 +5,10 @@ import type { PlannedStep } from '../../../src/plan/plan.ts';
 import type { FaultVerificationEvent, HostEvent, NodeFaultEvent, RunEvent } from '../../../src/events/events.ts';
 import { always, healthyHostEvents, makeRun, position, S, type RunSpec } from './make-run.ts';
 
-const good = { signals: { x: [[-1, 1]] } } as const satisfies RunSpec;
-const bad = { signals: { x: [[-1, 1], [30, 2], [31, 1]] } } as const satisfies RunSpec; // prettier-ignore
+/** A run that passes the check `x <= 1`. */
+const passingRun = { signals: { x: [[-1, 1]] } } as const satisfies RunSpec;
+/** A run that fails the check for 1 s. */
+const failingRun = { signals: { x: [[-1, 1], [30, 2], [31, 1]] } } as const satisfies RunSpec; // prettier-ignore
 const check = always('x <= 1');
 
 function evaluate(spec: RunSpec, host: readonly HostEvent[] = healthyHostEvents): RunResult {
@@ -26,8 +28,9 @@ const step: PlannedStep = {
   describe: 'drop 30%',
 }; // prettier-ignore
 
-const withMeasurement = (dose: Partial<FaultVerificationEvent>): RunSpec => ({
-  ...good,
+/** Describes a passing run with one measurement of the fault. By default, the fault drops 30 % of 1000 packets. */
+const withMeasurement = (overrides: Partial<FaultVerificationEvent>): RunSpec => ({
+  ...passingRun,
   steps: { cut: [20, 60] },
   plan: { steps: [step] },
   more: [
@@ -43,21 +46,21 @@ const withMeasurement = (dose: Partial<FaultVerificationEvent>): RunSpec => ({
       measured: 0.3,
       seen: 1000,
       hit: 300,
-      ...dose,
+      ...overrides,
     },
   ],
 });
 
-/** A measurement that is derived from frame timestamps. */
-const timedMeasurement = (quantity: string, asked: number, measured: number, half: number): Partial<FaultVerificationEvent> => ({
-   quantity, asked, measured, hit: 500,
-  interval: [measured - half, measured + half],
+/** Returns a measurement that is derived from frame timestamps, with its confidence interval. */
+const timedMeasurement = (quantity: string, configured: number, measured: number, halfWidth: number): Partial<FaultVerificationEvent> => ({
+   quantity, asked: configured, measured, hit: 500,
+  interval: [measured - halfWidth, measured + halfWidth],
 }); // prettier-ignore
 
 describe('the combined outcome of a run', () => {
-  const late = (maxMs: number): HostEvent => ({ wall: 1500, type: 'late', count: 3, maxMs });
+  const hostDelay = (maxMs: number): HostEvent => ({ wall: 1500, type: 'late', count: 3, maxMs });
   const stall: HostEvent = { wall: 1500, type: 'stall', wallMs: 9000, culprit: 'mariadbd' };
-  const failed = (message: string, key = 'exec'): RunEvent => ({
+  const setupFailure = (message: string, key = 'exec'): RunEvent => ({
     t: -S,
     type: 'notice',
     node: 'r1',
@@ -73,45 +76,45 @@ describe('the combined outcome of a run', () => {
     message: 'keepalived: Disabling track script up since not found/accessible',
   };
   const leftover: HostEvent = { wall: 2001, type: 'left-behind', what: ['veth w1a'] };
-  const missed = withMeasurement({ measured: 0, hit: 0 });
+  const faultWithoutEffect = withMeasurement({ measured: 0, hit: 0 });
 
-  const cases: readonly [string, RunSpec, readonly HostEvent[], RunResult['outcome'], RegExp][] = [
-    ['a passed check', good, healthyHostEvents, 'pass', /1 check passed/],
-    ['a failed check', bad, healthyHostEvents, 'fail', /^Failed: "it"\. x <= 1 was false for 1 s in 1 episode/],
-    ['a failed check when the fault had no effect', { ...missed, ...bad }, healthyHostEvents, 'inconclusive', /configured effect.*measured loss 0 %, configured 30 %/],
+  const cases: readonly [name: string, spec: RunSpec, host: readonly HostEvent[], outcome: RunResult['outcome'], reason: RegExp][] = [
+    ['a passed check', passingRun, healthyHostEvents, 'pass', /1 check passed/],
+    ['a failed check', failingRun, healthyHostEvents, 'fail', /^Failed: "it"\. x <= 1 was false for 1 s in 1 episode/],
+    ['a failed check when the fault had no effect', { ...faultWithoutEffect, ...failingRun }, healthyHostEvents, 'inconclusive', /configured effect.*measured loss 0 %, configured 30 %/],
     ['a passed check when the measured delay was wrong', withMeasurement(timedMeasurement('delay', 20e6, 23e6, 0.5e6)), healthyHostEvents, 'inconclusive', /measured delay 23 ms, configured 20 ms/],
-    ['a failed check when lab time stalled', bad, [...healthyHostEvents, stall], 'inconclusive', /^lab time stalled.*mariadbd/],
-    ['a failed check with a failed cleanup', bad, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
-    ['a passed check with a failed cleanup', good, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
+    ['a failed check when lab time stalled', failingRun, [...healthyHostEvents, stall], 'inconclusive', /^lab time stalled.*mariadbd/],
+    ['a failed check with a failed cleanup', failingRun, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
+    ['a passed check with a failed cleanup', passingRun, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
     ['a signal without a value', { signals: {} }, healthyHostEvents, 'inconclusive', /had no value/],
-    ['a host delay far below every limit', good, [...healthyHostEvents, late(300)], 'pass', /passed/],
-    ['a host delay long enough to cause an outage', good, [...healthyHostEvents, late(1500)], 'inconclusive', /3 packets were sent late/],
-    ['a host delay with the warp clock', { ...good, clock: 'warp' }, [...healthyHostEvents, late(1500)], 'pass', /passed/],
-    ['a host delay above the margin of a check', { ...bad, checks: [always('x <= 1', { longest: 1.2 })] }, [...healthyHostEvents, late(300)], 'inconclusive', /exceeds the margin of "it"/],
-    ['a host delay longer than the violation of a check without a budget', { signals: { x: [[-1, 1], [30, 2], [30.2, 1]] } }, [...healthyHostEvents, late(300)], 'inconclusive', /exceeds the margin of "it"/],
-    ['a host delay shorter than the violation of a check without a budget', bad, [...healthyHostEvents, late(300)], 'fail', /was false/],
-    ['a killed run', good, [...healthyHostEvents, { wall: 1, type: 'killed', reason: 'wall limit' }], 'inconclusive', /wall limit/],
-    ['an interrupted run', { ...good, reason: 'interrupted' }, healthyHostEvents, 'inconclusive', /interrupted/],
-    ['a run that was interrupted after a violation', { ...bad, reason: 'interrupted' }, healthyHostEvents, 'fail', /was false/],
-    ['a truncated log', { ...good, reason: 'truncated' }, healthyHostEvents, 'inconclusive', /killed/],
-    ['a lab that could not be started', { ...good, ready: false, reason: 'lab-failed' }, healthyHostEvents, 'inconclusive', /could not be started/],
-    ['a failed setup command', { ...good, more: [failed('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /the lab setup was incomplete.*r1: ip link add x/],
-    ['a missing sysctl from the lab file', { ...good, more: [failed('net.ipv4.ip_foward = 1: the kernel has no such sysctl', 'sysctl')] }, healthyHostEvents, 'inconclusive', /the lab setup was incomplete: r1: net.ipv4.ip_foward/],
-    ['a missing sysctl from an image', { ...good, more: [failed('net.ipv6.conf.all.forwarding = 1: none', 'sysctls')] }, healthyHostEvents, 'pass', /passed/],
-    ['a removal command whose target does not exist', { ...good, more: [failed('ip route del default: exit code 2: No such process')] }, healthyHostEvents, 'pass', /passed/],
-    ['a failed command whose error text contains a removal keyword', { ...good, more: [failed('ip route add 10.9.0.0/16 dev eth1: exit code 2: RTNETLINK answers: Network is down')] }, healthyHostEvents, 'inconclusive', /r1: ip route add/],
-    ['one failed command in a batch', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nError: Nexthop has invalid gateway.\nip route add 10.9.0.0/16 via 10.0.9.1\nCannot find device "eth9"\nip link del eth9')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: Error: Nexthop has invalid gateway.; ip route add/],
-    ['a failed removal that skipped the rest of a shell line', { ...good, more: [failed("sh -c ip link del br0 && ip link add br0 type bridge: exit code 1: Cannot find device \"br0\"")] }, healthyHostEvents, 'inconclusive', /sh -c/],
-    ['a removal that was not permitted', { ...good, more: [failed('ip link del eth1: exit code 2: RTNETLINK answers: Operation not permitted')] }, healthyHostEvents, 'inconclusive', /ip link del/],
-    ['a batch with only harmless failures', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nCannot find device "eth9"\nip link set eth9 down')] }, healthyHostEvents, 'pass', /passed/],
-    ['a daemon that ignored part of its configuration', { ...good, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
-    ['a failed check when a daemon ignored part of its configuration', { ...bad, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
-    ['a failed check after a failed setup command', { ...bad, more: [failed('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: ip link add/],
-    ['a configuration warning when a daemon restarts', { ...good, more: [{ ...ignoredConfig, t: S }] }, healthyHostEvents, 'pass', /passed/],
-    ['a configuration warning that is not specific to this lab', { ...good, more: [failed('nginx: conflicting server name', 'configuration')] }, healthyHostEvents, 'pass', /passed/],
-    ['a lab that never became ready after a daemon ignored part of its configuration', { ...good, ready: false, reason: 'never-ready', more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /; the lab setup was incomplete: r1: keepalived/],
-    ['a scenario without checks', { ...good, checks: [] }, healthyHostEvents, 'pass', /has no checks/],
-    ['an expected failure', { ...bad, checks: [always('x <= 1', {}, undefined, 'bug 7')] }, healthyHostEvents, 'pass', /^0 of 1 check passed, 1 expected failure: "it"$/],
+    ['a host delay far below every limit', passingRun, [...healthyHostEvents, hostDelay(300)], 'pass', /passed/],
+    ['a host delay long enough to cause an outage', passingRun, [...healthyHostEvents, hostDelay(1500)], 'inconclusive', /3 packets were sent late/],
+    ['a host delay with the warp clock', { ...passingRun, clock: 'warp' }, [...healthyHostEvents, hostDelay(1500)], 'pass', /passed/],
+    ['a host delay above the margin of a check', { ...failingRun, checks: [always('x <= 1', { longest: 1.2 })] }, [...healthyHostEvents, hostDelay(300)], 'inconclusive', /exceeds the margin of "it"/],
+    ['a host delay longer than the violation of a check without a budget', { signals: { x: [[-1, 1], [30, 2], [30.2, 1]] } }, [...healthyHostEvents, hostDelay(300)], 'inconclusive', /exceeds the margin of "it"/],
+    ['a host delay shorter than the violation of a check without a budget', failingRun, [...healthyHostEvents, hostDelay(300)], 'fail', /was false/],
+    ['a killed run', passingRun, [...healthyHostEvents, { wall: 1, type: 'killed', reason: 'wall limit' }], 'inconclusive', /wall limit/],
+    ['an interrupted run', { ...passingRun, reason: 'interrupted' }, healthyHostEvents, 'inconclusive', /interrupted/],
+    ['a run that was interrupted after a violation', { ...failingRun, reason: 'interrupted' }, healthyHostEvents, 'fail', /was false/],
+    ['a truncated log', { ...passingRun, reason: 'truncated' }, healthyHostEvents, 'inconclusive', /killed/],
+    ['a lab that could not be started', { ...passingRun, ready: false, reason: 'lab-failed' }, healthyHostEvents, 'inconclusive', /could not be started/],
+    ['a failed setup command', { ...passingRun, more: [setupFailure('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /the lab setup was incomplete.*r1: ip link add x/],
+    ['a missing sysctl from the lab file', { ...passingRun, more: [setupFailure('net.ipv4.ip_foward = 1: the kernel has no such sysctl', 'sysctl')] }, healthyHostEvents, 'inconclusive', /the lab setup was incomplete: r1: net.ipv4.ip_foward/],
+    ['a missing sysctl from an image', { ...passingRun, more: [setupFailure('net.ipv6.conf.all.forwarding = 1: none', 'sysctls')] }, healthyHostEvents, 'pass', /passed/],
+    ['a removal command whose target does not exist', { ...passingRun, more: [setupFailure('ip route del default: exit code 2: No such process')] }, healthyHostEvents, 'pass', /passed/],
+    ['a failed command whose error text contains a removal keyword', { ...passingRun, more: [setupFailure('ip route add 10.9.0.0/16 dev eth1: exit code 2: RTNETLINK answers: Network is down')] }, healthyHostEvents, 'inconclusive', /r1: ip route add/],
+    ['one failed command in a batch', { ...passingRun, more: [setupFailure('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nError: Nexthop has invalid gateway.\nip route add 10.9.0.0/16 via 10.0.9.1\nCannot find device "eth9"\nip link del eth9')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: Error: Nexthop has invalid gateway.; ip route add/],
+    ['a failed removal that skipped the rest of a shell line', { ...passingRun, more: [setupFailure("sh -c ip link del br0 && ip link add br0 type bridge: exit code 1: Cannot find device \"br0\"")] }, healthyHostEvents, 'inconclusive', /sh -c/],
+    ['a removal that was not permitted', { ...passingRun, more: [setupFailure('ip link del eth1: exit code 2: RTNETLINK answers: Operation not permitted')] }, healthyHostEvents, 'inconclusive', /ip link del/],
+    ['a batch with only harmless failures', { ...passingRun, more: [setupFailure('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nCannot find device "eth9"\nip link set eth9 down')] }, healthyHostEvents, 'pass', /passed/],
+    ['a daemon that ignored part of its configuration', { ...passingRun, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
+    ['a failed check when a daemon ignored part of its configuration', { ...failingRun, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
+    ['a failed check after a failed setup command', { ...failingRun, more: [setupFailure('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: ip link add/],
+    ['a configuration warning when a daemon restarts', { ...passingRun, more: [{ ...ignoredConfig, t: S }] }, healthyHostEvents, 'pass', /passed/],
+    ['a configuration warning that is not specific to this lab', { ...passingRun, more: [setupFailure('nginx: conflicting server name', 'configuration')] }, healthyHostEvents, 'pass', /passed/],
+    ['a lab that never became ready after a daemon ignored part of its configuration', { ...passingRun, ready: false, reason: 'never-ready', more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /; the lab setup was incomplete: r1: keepalived/],
+    ['a scenario without checks', { ...passingRun, checks: [] }, healthyHostEvents, 'pass', /has no checks/],
+    ['an expected failure', { ...failingRun, checks: [always('x <= 1', {}, undefined, 'bug 7')] }, healthyHostEvents, 'pass', /^0 of 1 check passed, 1 expected failure: "it"$/],
   ]; // prettier-ignore
 
   for (const [name, spec, host, outcome, reason] of cases) {
@@ -124,23 +127,23 @@ describe('the combined outcome of a run', () => {
 
   it('explains whether a fault was ignored or had no receiver', () => {
     const rogue = { ...step, faults: [{ ...step.faults[0]!, kind: 'rogue-vrrp' }] };
-    const getReason = (seen: number): string => {
-      const heeded = withMeasurement({ quantity: 'heeded', asked: 1, measured: 0, seen, hit: 0 });
-      return evaluate({ ...heeded, plan: { steps: [rogue] } }).reason;
+    const getReason = (routerCount: number): string => {
+      const spec = withMeasurement({ quantity: 'heeded', asked: 1, measured: 0, seen: routerCount, hit: 0 });
+      return evaluate({ ...spec, plan: { steps: [rogue] } }).reason;
     };
     assert.match(getReason(1), /the VRRP master did not step down/);
     assert.match(getReason(0), /no VRRP router with this VRID was seen on the LAN/);
   });
 
   it('reports each axis separately', () => {
-    const result = evaluate(bad, [...healthyHostEvents, leftover]);
+    const result = evaluate(failingRun, [...healthyHostEvents, leftover]);
     assert.equal(result.verdict.outcome, 'fail');
     assert.equal(result.host.outcome, 'valid');
     assert.equal(result.clean.outcome, 'not-clean');
   });
 
   it('names each condition and its last value when the lab never became ready', () => {
-    const never: RunEvent = {
+    const neverReady: RunEvent = {
       t: 99 * S,
       type: 'never-ready',
       conditions: [
@@ -149,7 +152,7 @@ describe('the combined outcome of a run', () => {
         { text: 'tree.roots == 1', value: true, signals: { 'tree.roots': 1 } },
       ],
     };
-    const result = evaluate({ ...good, ready: false, reason: 'never-ready', more: [never] });
+    const result = evaluate({ ...passingRun, ready: false, reason: 'never-ready', more: [neverReady] });
     assert.equal(result.outcome, 'inconclusive');
     assert.equal(
       result.reason,
@@ -158,21 +161,22 @@ describe('the combined outcome of a run', () => {
   });
 
   it('fails cleanup when the fingerprint differs, and is unknown when the final one is missing', () => {
-    const other = healthyHostEvents.map((event) =>
+    const changedFingerprint = healthyHostEvents.map((event) =>
       event.type === 'fingerprint' && event.when === 'after' ? { ...event, digest: 'b' } : event,
     );
-    assert.equal(evaluate(good, other).clean.outcome, 'not-clean');
-    assert.equal(evaluate(good, healthyHostEvents.slice(0, 2)).clean.outcome, 'unknown');
-    assert.equal(evaluate(good, []).host.outcome, 'unknown');
+    assert.equal(evaluate(passingRun, changedFingerprint).clean.outcome, 'not-clean');
+    assert.equal(evaluate(passingRun, healthyHostEvents.slice(0, 2)).clean.outcome, 'unknown');
+    assert.equal(evaluate(passingRun, []).host.outcome, 'unknown');
   });
 });
 
 describe('a step with an end condition', () => {
-  const until = (sinceS: number, holdS = 0): RunResult => {
+  /** Evaluates a step from 20 s to 21 s whose end condition has been true since `sinceS`. */
+  const evaluateUntil = (sinceS: number, holdS = 0): RunResult => {
     const ends = { type: 'condition', conditions: [], holdNs: holdS * S, leftoverNs: S } as const;
     const trigger = { type: 'triggered', step: 'cut', edge: 'end', text: 'x == 1' } as const;
     return evaluate({
-      ...good,
+      ...passingRun,
       steps: { cut: [20, 21] },
       plan: { steps: [{ ...step, ends }] },
       more: [...(withMeasurement({}).more ?? []), { t: 21 * S, ...trigger, since: sinceS * S }],
@@ -180,10 +184,13 @@ describe('a step with an end condition', () => {
   };
 
   it('is inconclusive when the condition was already true at the start and ended the step at once', () => {
-    assert.equal(until(20).outcome, 'inconclusive');
-    assert.match(until(20).reason, /'cut' lasted only 1 s: its end condition x == 1 was already true when it started/);
-    assert.equal(until(20.5).outcome, 'pass');
-    assert.equal(until(20, 2).outcome, 'pass');
+    assert.equal(evaluateUntil(20).outcome, 'inconclusive');
+    assert.match(
+      evaluateUntil(20).reason,
+      /'cut' lasted only 1 s: its end condition x == 1 was already true when it started/,
+    );
+    assert.equal(evaluateUntil(20.5).outcome, 'pass');
+    assert.equal(evaluateUntil(20, 2).outcome, 'pass');
   });
 });
 
@@ -199,26 +206,26 @@ describe('a rate limit that the traffic never reached', () => {
 describe('a fault with a frame filter', () => {
   const [fault] = step.faults;
   const filteredStep = { ...step, faults: [{ ...fault, params: { match: { protocol: 'vrrp' } } }] };
-  const outcome = (dose: Partial<FaultVerificationEvent>): RunResult =>
-    evaluate({ ...withMeasurement(dose), plan: { steps: [filteredStep as PlannedStep] } });
+  const evaluateFiltered = (overrides: Partial<FaultVerificationEvent>): RunResult =>
+    evaluate({ ...withMeasurement(overrides), plan: { steps: [filteredStep as PlannedStep] } });
 
   it('is inconclusive when no frame matched', () => {
-    const { outcome: found, reason } = outcome({ measured: null, seen: 0, hit: 0 });
-    assert.equal(found, 'inconclusive');
+    const { outcome, reason } = evaluateFiltered({ measured: null, seen: 0, hit: 0 });
+    assert.equal(outcome, 'inconclusive');
     assert.match(reason, /^1 check passed, but no packet matched the filter of step 'cut'/);
-    assert.equal(outcome({}).outcome, 'pass');
+    assert.equal(evaluateFiltered({}).outcome, 'pass');
   });
 
   it('passes with a size filter when senders switch to smaller frames', () => {
-    const none = { measured: null, seen: 0, hit: 0 };
-    const large = { ...step, faults: [{ ...fault, params: { match: { largerThanBytes: 1460 } } }] };
-    const judged = (dose: Partial<FaultVerificationEvent>): RunResult =>
-      evaluate({ ...withMeasurement(dose), plan: { steps: [large as PlannedStep] } });
-    const { outcome: found, reason } = judged({ ...none, near: 900 });
-    assert.equal(found, 'pass');
+    const noMatch = { measured: null, seen: 0, hit: 0 };
+    const sizeFilteredStep = { ...step, faults: [{ ...fault, params: { match: { largerThanBytes: 1460 } } }] };
+    const evaluateSizeFiltered = (overrides: Partial<FaultVerificationEvent>): RunResult =>
+      evaluate({ ...withMeasurement(overrides), plan: { steps: [sizeFilteredStep as PlannedStep] } });
+    const { outcome, reason } = evaluateSizeFiltered({ ...noMatch, near: 900 });
+    assert.equal(outcome, 'pass');
     assert.match(reason, /; no traffic hit the fault in 'cut'$/);
     // No sender came close to the size limit.
-    assert.equal(judged({ ...none, near: 0 }).outcome, 'inconclusive');
+    assert.equal(evaluateSizeFiltered({ ...noMatch, near: 0 }).outcome, 'inconclusive');
   });
 
   it('passes and is reported as idle when the filter matches all frames', () => {
@@ -229,7 +236,7 @@ describe('a fault with a frame filter', () => {
 });
 
 describe('fault verification', () => {
-  const cases: readonly [string, Partial<FaultVerificationEvent>, RunResult['dose']['outcome'], string][] = [
+  const cases: readonly [name: string, measurement: Partial<FaultVerificationEvent>, outcome: RunResult['dose']['outcome'], measurementResult: string][] = [
     ['the configured loss', {}, 'delivered', 'as-asked'],
     ['a loss within the sampling error', { measured: 0.34, hit: 340 }, 'delivered', 'as-asked'],
     ['a loss outside the sampling error', { measured: 0.42, hit: 420 }, 'not-delivered', 'off'],
@@ -253,30 +260,30 @@ describe('fault verification', () => {
     ['a quantity without a configured value', { asked: null, measured: null }, 'delivered', 'not-counted'],
   ]; // prettier-ignore
 
-  for (const [name, dose, outcome, judged] of cases) {
-    it(`returns ${judged} for ${name}`, () => {
-      const result = evaluate(withMeasurement(dose));
+  for (const [name, overrides, outcome, measurementResult] of cases) {
+    it(`returns ${measurementResult} for ${name}`, () => {
+      const result = evaluate(withMeasurement(overrides));
       assert.equal(result.dose.outcome, outcome, result.dose.problems.join());
-      assert.equal(result.dose.faults[0]?.doses[0]?.judged, judged);
+      assert.equal(result.dose.faults[0]?.doses[0]?.judged, measurementResult);
     });
   }
 
   it('is not delivered when a step was not injected', () => {
-    const result = evaluate({ ...good, plan: { steps: [step] } });
+    const result = evaluate({ ...passingRun, plan: { steps: [step] } });
     assert.equal(result.dose.outcome, 'not-delivered');
     assert.deepEqual(result.dose.problems, ["step 'cut' was not injected"]);
   });
 
   it('does not apply to a control run', () => {
-    const { run, events } = makeRun({ ...good, plan: { steps: [step] } });
+    const { run, events } = makeRun({ ...passingRun, plan: { steps: [step] } });
     const result = evaluateRun({ ...run, noFaults: true }, events, healthyHostEvents);
     assert.equal(result.dose.outcome, 'not-asked');
     assert.equal(result.dose.faults[0]?.window, null);
   });
 
   it('describes each fault of a step separately', () => {
-    const two = { ...step, faults: [...step.faults, ...step.faults], describeEach: ['a', 'b'] };
-    const { faults } = evaluate({ ...good, plan: { steps: [two] } }).dose;
+    const stepWithTwoFaults = { ...step, faults: [...step.faults, ...step.faults], describeEach: ['a', 'b'] };
+    const { faults } = evaluate({ ...passingRun, plan: { steps: [stepWithTwoFaults] } }).dose;
     assert.deepEqual(
       faults.map(({ describe }) => describe),
       ['a', 'b'],
@@ -292,8 +299,9 @@ describe('fault verification', () => {
 
 describe('settled', () => {
   const conditions = makeRun({}).run.plan.ready.that;
-  const judged = (value: boolean | null): RunSpec => ({
-    ...good,
+  /** Describes a run whose final condition has this value. Null means unknown. */
+  const withFinalCondition = (value: boolean | null): RunSpec => ({
+    ...passingRun,
     plan: { settled: conditions, recovery: { type: 'until', conditions, holdNs: 0, atMostNs: 9e9 } },
     more: [
       {
@@ -303,47 +311,48 @@ describe('settled', () => {
         conditions: [{ text: 'gw.masters == 1', value, signals: { 'gw.masters': value === null ? null : 2 } }],
       },
     ],
-  }); // prettier-ignore
-  const settled = (spec: RunSpec) => evaluate(spec).checks.find(({ name }) => name === 'settled');
+  });
+  const getSettledCheck = (spec: RunSpec) => evaluate(spec).checks.find(({ name }) => name === 'settled');
 
   it('fails and reports the condition with its values', () => {
-    const result = settled(judged(false));
+    const result = getSettledCheck(withFinalCondition(false));
     assert.equal(result?.outcome, 'fail');
     assert.equal(result.observed, 'gw.masters == 1 is false (gw.masters = 2)');
     assert.match(result.notes.join(), /did not recover within 9 s/);
   });
 
   it('passes when all conditions are true', () => {
-    assert.equal(settled(judged(true))?.outcome, 'pass');
+    assert.equal(getSettledCheck(withFinalCondition(true))?.outcome, 'pass');
   });
 
   it('is inconclusive when a condition is unknown', () => {
-    assert.equal(settled(judged(null))?.outcome, 'inconclusive');
+    assert.equal(getSettledCheck(withFinalCondition(null))?.outcome, 'inconclusive');
   });
 
-  it("is inconclusive while its signals may still lag behind the last fault", () => {
-    const after = (endS: number) => settled({ ...judged(true), steps: { cut: [20, endS] }, resolutionMs: 500 });
-    assert.equal(after(99.8)?.outcome, 'inconclusive');
-    assert.match(after(99.8)?.notes.join() ?? '', /200 ms after the last fault/);
-    assert.equal(after(99)?.outcome, 'pass');
-  }); // prettier-ignore
+  it('is inconclusive while its signals may still lag behind the last fault', () => {
+    const evaluateWithFaultEnd = (endS: number) =>
+      getSettledCheck({ ...withFinalCondition(true), steps: { cut: [20, endS] }, resolutionMs: 500 });
+    assert.equal(evaluateWithFaultEnd(99.8)?.outcome, 'inconclusive');
+    assert.match(evaluateWithFaultEnd(99.8)?.notes.join() ?? '', /200 ms after the last fault/);
+    assert.equal(evaluateWithFaultEnd(99)?.outcome, 'pass');
+  });
 
   it('is inconclusive when the run ended early', () => {
-    const spec = { ...good, reason: 'interrupted', plan: { settled: conditions } } as const;
-    assert.equal(settled(spec)?.outcome, 'inconclusive');
+    const spec = { ...passingRun, reason: 'interrupted', plan: { settled: conditions } } as const;
+    assert.equal(getSettledCheck(spec)?.outcome, 'inconclusive');
   });
 
   it('is absent when there are no final conditions', () => {
-    assert.equal(settled(good), undefined);
+    assert.equal(getSettledCheck(passingRun), undefined);
   });
 });
 
 describe('node faults', () => {
-  const node: PlannedStep = {
+  const killStep: PlannedStep = {
     ...step,
     faults: [{ kind: 'kill', params: {}, target: { directions: [], endpoints: [], nodes: ['r1'] } }],
   };
-  const evaluateNodeFault = (act: Partial<NodeFaultEvent>, ...more: readonly RunEvent[]): RunResult => {
+  const evaluateNodeFault = (overrides: Partial<NodeFaultEvent>, ...more: readonly RunEvent[]): RunResult => {
     const t = 20 * S;
     const event: RunEvent = {
       t,
@@ -356,10 +365,10 @@ describe('node faults', () => {
       to: t,
       readBack: 'r1: zebra exited',
       problems: [],
-      ...act,
+      ...overrides,
     };
-    const plan = { steps: [node] };
-    return evaluate({ ...good, steps: { cut: [20, 60] }, plan, more: [event, ...more] });
+    const plan = { steps: [killStep] };
+    return evaluate({ ...passingRun, steps: { cut: [20, 60] }, plan, more: [event, ...more] });
   };
 
   it('reports the state that was read back from the nodes', () => {
@@ -386,24 +395,24 @@ describe('node faults', () => {
     assert.equal(clean.outcome, 'clean');
   });
 
-  const gone = 'r1: zebra was restarted, but is no longer running';
-  const ended: RunEvent = { t: 99 * S, type: 'not-back', what: [gone] };
+  const restartProblem = 'r1: zebra was restarted, but is no longer running';
+  const restartFailure: RunEvent = { t: 99 * S, type: 'not-back', what: [restartProblem] };
 
   it('fails when a program does not restart, even if the other checks pass', () => {
-    const { outcome, reason, clean, checks } = evaluateNodeFault({}, ended);
+    const { outcome, reason, clean, checks } = evaluateNodeFault({}, restartFailure);
     assert.equal(outcome, 'fail');
     assert.match(reason, /^Failed: "stopped programs restart"\. r1: zebra was restarted/);
     assert.deepEqual(
-      checks.map(({ name, outcome: of }) => [name, of]),
+      checks.map(({ name, outcome }) => [name, outcome]),
       [['it', 'pass'], ['stopped programs restart', 'fail']],
     ); // prettier-ignore
     assert.equal(clean.outcome, 'clean');
   });
 
   it('counts a failed restart as a leftover in an existing lab', () => {
-    const { run, events } = makeRun({ ...good, checks: [check], more: [ended] });
+    const { run, events } = makeRun({ ...passingRun, checks: [check], more: [restartFailure] });
     const result = evaluateRun({ ...run, driver: 'attach' }, events, healthyHostEvents);
     assert.equal(result.outcome, 'not-clean');
-    assert.deepEqual(result.clean, { outcome: 'not-clean', left: [gone] });
+    assert.deepEqual(result.clean, { outcome: 'not-clean', left: [restartProblem] });
   });
 });

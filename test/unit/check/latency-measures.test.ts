@@ -28,7 +28,7 @@ function pings(rate: number, delayMsAt: (sentS: number, i: number) => number | n
   return events;
 }
 
-/** The step `slow` lasts from 2.55 s to 7.55 s. */
+/** Evaluates a measure over these events. The step `slow` lasts from 2.55 s to 7.55 s. */
 function runMeasure(more: readonly RunEvent[], form, text: string, window = during('slow')) {
   const { run, events } = makeRun({
     signals: { 'ping.rtt': [], 'ping.rtt-max': [], other: [[-1, 1e6]] },
@@ -41,7 +41,7 @@ function runMeasure(more: readonly RunEvent[], form, text: string, window = duri
 
 describe('latency measures', () => {
   const spikes = pings(20, (_, i) => (i % 10 === 0 ? 80 : 2));
-  const slowStep = (sentS: number): number => (sentS >= 2.55 && sentS < 7.55 ? 50 : 1);
+  const delayMsWithSlowStep = (sentS: number): number => (sentS >= 2.55 && sentS < 7.55 ? 50 : 1);
 
   it('are computed over individual packets', () => {
     const values = ['min', 'p50', 'p99', 'max'].map((form) => runMeasure(spikes, form, 'ping.rtt').value);
@@ -107,7 +107,7 @@ describe('latency measures', () => {
 
   for (const rate of [100, 2000]) {
     it(`count only packets sent in the window at ${rate}/s`, () => {
-      const events = pings(rate, slowStep);
+      const events = pings(rate, delayMsWithSlowStep);
       const minimum = runMeasure(events, 'min', 'ping.rtt');
       assert.equal(minimum.value, 50);
       assert.equal(/excludes up to 100 ms/.test(minimum.notes.join()), rate === 2000);
@@ -121,15 +121,15 @@ describe('latency measures', () => {
   });
 
   it('have no value when every packet of the window was lost', () => {
-    const outage = pings(20, (sentS) => (slowStep(sentS) === 50 ? null : 1));
+    const outage = pings(20, (sentS) => (delayMsWithSlowStep(sentS) === 50 ? null : 1));
     assert.equal(runMeasure(outage, 'max', 'ping.rtt').value, null);
   });
 
   it('are labeled when they come from one-second values', () => {
-    const stored = spikes.map((event) => ({ ...event, delays: undefined }));
-    const old = runMeasure(stored, 'p99', 'ping.rtt');
-    assert.equal(old.value?.toFixed(1), '9.8');
-    assert.match(old.notes.join(), /p99 of the one-second means in ping\.rtt.*did not record/);
+    const withoutPacketDelays = spikes.map((event) => ({ ...event, delays: undefined }));
+    const result = runMeasure(withoutPacketDelays, 'p99', 'ping.rtt');
+    assert.equal(result.value?.toFixed(1), '9.8');
+    assert.match(result.notes.join(), /p99 of the one-second means in ping\.rtt.*did not record/);
     assert.match(runMeasure(spikes, 'max', 'ping.rtt - other').notes.join(), /one-second means/);
     assert.match(runMeasure(spikes, 'p50', 'ping.rtt-max').notes.join(), /one-second maxima/);
   });

@@ -22,6 +22,7 @@ export interface RunSpec {
   readonly checks?: readonly PlannedCheck[];
   readonly measures?: readonly PlannedMeasure[];
   readonly clock?: 'real' | 'warp';
+  /** Events to add to the log. */
   readonly more?: readonly RunEvent[];
   readonly plan?: Partial<RunFile['plan']>;
 }
@@ -36,19 +37,19 @@ export function makeRun(spec: RunSpec): { readonly run: RunFile; readonly events
     const valueType = types[signal] ?? 'count';
     const resolutionNs = (spec.resolutionMs ?? 0) * 1e6;
     events.push({ t: -S, type: 'signal-declared', signal, about: '', valueType, unit: '', resolutionNs });
-    for (const [at, value] of values) events.push({ t: at * S, type: 'signal', signal, value });
+    for (const [atS, value] of values) events.push({ t: atS * S, type: 'signal', signal, value });
   }
   if (spec.ready !== false) events.push({ t: 0, type: 'ready' });
   for (const [step, [start, end]] of Object.entries(steps)) {
-    const edge = (at: number, name: 'start' | 'on' | 'off' | 'end'): void => {
-      const t = at * S;
+    const addBoundary = (atS: number, name: 'start' | 'on' | 'off' | 'end'): void => {
+      const t = atS * S;
       events.push({ t, type: 'edge', step, edge: name, scheduled: t, from: t, to: t });
     };
-    edge(start, 'start');
-    edge(start, 'on');
+    addBoundary(start, 'start');
+    addBoundary(start, 'on');
     if (end === null) continue;
-    edge(end, 'off');
-    edge(end, 'end');
+    addBoundary(end, 'off');
+    addBoundary(end, 'end');
   }
   const lastEnd = Math.max(0, ...Object.values(steps).map(([start, end]) => end ?? start));
   if (reason === 'completed' && spec.ready !== false) {
@@ -68,7 +69,7 @@ export function makeRun(spec: RunSpec): { readonly run: RunFile; readonly events
     ...spec.plan,
   };
   return { run: { ...template, plan, clock: spec.clock ?? 'real' }, events };
-} // prettier-ignore
+}
 
 /** Returns a window boundary: the start or end of the step `of`, plus an offset. */
 export function edge(of: string, side: 'start' | 'end', offsetS = 0): WindowBoundary {
@@ -80,6 +81,7 @@ export function during(of: string, offsetS = 0): PlannedWindow {
   return { text: of, from: edge(of, 'start'), to: edge(of, 'end', offsetS) };
 }
 
+/** Returns the fields that all checks share. Every check is named "it". `known` marks an expected failure. */
 const baseCheck = (text: string, known: string | null = null) => ({
   name: 'it',
   text,
@@ -88,6 +90,7 @@ const baseCheck = (text: string, known: string | null = null) => ({
   position,
 });
 
+/** Returns a check that the condition is true throughout the window. The budget's times are in seconds. */
 export function always(
   text: string,
   budget: { longest?: number; total?: number; episodes?: number } = {},
@@ -106,10 +109,12 @@ export function always(
   };
 }
 
+/** Returns a check that the condition is false throughout the window. */
 export function never(text: string, window: PlannedWindow = during('run')): PlannedCheck {
   return { ...baseCheck(text), form: 'never', during: window };
 }
 
+/** Returns a check that the condition becomes true at most `withinS` after the boundary, and stays true for `holdS`. */
 export function eventually(text: string, of: WindowBoundary, withinS: number, holdS = 0): PlannedCheck {
   return { ...baseCheck(text), form: 'eventually', of, withinNs: withinS * S, holdNs: holdS * S };
 }

@@ -7,7 +7,7 @@ import type { HostEvent } from '../../../src/events/events.ts';
 import { always, healthyHostEvents, makeRun, position, S, type RunSpec } from './make-run.ts';
 
 const paused: HostEvent = { wall: 1500, type: 'paused' };
-const touched: HostEvent = { wall: 1600, type: 'touched', node: 'r1' };
+const manualChange: HostEvent = { wall: 1600, type: 'touched', node: 'r1' };
 const cut: PlannedStep = {
   id: 'cut',
   position,
@@ -17,21 +17,22 @@ const cut: PlannedStep = {
   faults: [],
   describe: '',
 };
-const edge = (of: string, seconds = 0): WindowBoundary => ({
+/** Returns the boundary at this offset from the start of a step, or from `ready`. */
+const startOf = (of: string, seconds = 0): WindowBoundary => ({
   of,
   edge: 'start',
   offsetNs: seconds * S,
 });
 
 describe('a run with a manual change', () => {
-  function outcome(spec: RunSpec): readonly [string, string] {
+  function getOutcomeAndReason(spec: RunSpec): readonly [string, string] {
     const { run, events } = makeRun({ checks: [always('x <= 1')], ...spec });
-    const result = evaluateRun(run, events, [...healthyHostEvents, touched]);
+    const result = evaluateRun(run, events, [...healthyHostEvents, manualChange]);
     return [result.outcome, result.reason];
   }
 
   it('is inconclusive although its checks passed', () => {
-    assert.deepEqual(outcome({ signals: { x: [[-1, 1]] } }), [
+    assert.deepEqual(getOutcomeAndReason({ signals: { x: [[-1, 1]] } }), [
       'inconclusive',
       'the lab was changed manually: a shell or command ran in r1',
     ]);
@@ -39,7 +40,7 @@ describe('a run with a manual change', () => {
 
   it('has no passed check', () => {
     const { run, events } = makeRun({ checks: [always('x <= 1')], signals: { x: [[-1, 1]] } });
-    const { checks } = evaluateRun(run, events, [...healthyHostEvents, touched]);
+    const { checks } = evaluateRun(run, events, [...healthyHostEvents, manualChange]);
     assert.deepEqual(
       checks.map((check) => check.outcome),
       ['inconclusive'],
@@ -47,7 +48,7 @@ describe('a run with a manual change', () => {
   });
 
   it('keeps a failure', () => {
-    assert.equal(outcome({ signals: { x: [[-1, 2]] } })[0], 'fail');
+    assert.equal(getOutcomeAndReason({ signals: { x: [[-1, 2]] } })[0], 'fail');
   });
 });
 
@@ -65,21 +66,27 @@ describe('a paused run', () => {
     form: 'never',
     during: { text: '', from, to },
   });
-  const cases: readonly [string, string, PlannedCheck, RegExp | undefined][] = [
+  const cases: readonly [title: string, pauseAt: string, check: PlannedCheck, reason: RegExp | undefined][] = [
     ['before the first step', 'cut', base, undefined],
-    ['at a time before the first step', '5s', eventually(edge('cut'), 5), undefined],
-    ['after a fixed deadline', 'cut', eventually(edge('ready'), 10), undefined],
+    ['at a time before the first step', '5s', eventually(startOf('cut'), 5), undefined],
+    ['after a fixed deadline', 'cut', eventually(startOf('ready'), 10), undefined],
     ['inside a step', 'cut+1s', base, /after the first step/],
-    ['before a fixed deadline', 'cut', eventually(edge('ready'), 30), /changed the window/],
+    ['before a fixed deadline', 'cut', eventually(startOf('ready'), 30), /changed the window/],
     [
       'that moves the fault out of a fixed window',
       'cut',
-      never(edge('ready'), edge('ready', 70)),
+      never(startOf('ready'), startOf('ready', 70)),
       /changed the window/,
     ],
-    ['inside a window that counts back from a step', 'cut', never(edge('cut', -5), edge('cut')), /changed the window/],
+    [
+      'inside a window that counts back from a step',
+      'cut',
+      never(startOf('cut', -5), startOf('cut')),
+      /changed the window/,
+    ],
     ['at an unknown time', 'other', base, /unknown/],
   ];
+  // The expected outcomes are those of all checks together, of the `always` check and of the `eventually` check.
   for (const [pauseAt, x, expected] of [
     ['cut', 1, ['inconclusive', 'pass', 'inconclusive']],
     ['cut', 2, ['fail', 'fail', 'inconclusive']],
@@ -87,7 +94,7 @@ describe('a paused run', () => {
     ['cut+1s', 2, ['fail', 'fail', 'fail']],
   ] as const) {
     it(`evaluates each check after a pause at ${pauseAt}, with x = ${x}`, () => {
-      const checks = [base, { ...eventually(edge('ready'), 30), name: 'fixed deadline' }];
+      const checks = [base, { ...eventually(startOf('ready'), 30), name: 'fixed deadline' }];
       const { run, events } = makeRun({
         signals: { x: [[-1, x]] },
         checks,
@@ -102,10 +109,10 @@ describe('a paused run', () => {
   }
 
   it('drops the value of a measure whose fixed window no longer covers the fault, and does not pass', () => {
-    const measured = (name, window) => ({ ...base, name, form: 'time', window });
+    const timeMeasure = (name, window) => ({ ...base, name, form: 'time', window });
     const measures = [
-      measured('fixed', { text: '', from: edge('ready'), to: edge('ready', 30) }),
-      measured('before the pause', { text: '', from: edge('ready'), to: edge('ready', 10) }),
+      timeMeasure('fixed', { text: '', from: startOf('ready'), to: startOf('ready', 30) }),
+      timeMeasure('before the pause', { text: '', from: startOf('ready'), to: startOf('ready', 10) }),
     ];
     const { run, events } = makeRun({
       signals: { x: [[-1, 1]] },

@@ -10,34 +10,36 @@ function runMeasure(planned: PlannedMeasure, spec: RunSpec, clock: 'real' | 'war
   return evaluateMeasure(planned, createCheckContext(run, events), clock);
 }
 
-const masters: RunSpec = {
+/** Signal x is 2 for 2 s and for 3 s during the step `cut`, and for 1 s after it. */
+const countRun: RunSpec = {
   signals: { x: [[-1, 1], [30, 2], [32, 1], [40, 2], [43, 1], [80, 2], [81, 1]] },
   steps: { cut: [20, 60] },
   resolutionMs: 10,
 }; // prettier-ignore
 
-const rtt: RunSpec = {
+/** Signal d is a delay of 10 ms, then 20 ms, then 70 ms. It is unknown in the last second of the run. */
+const delayRun: RunSpec = {
   signals: { d: [[-1, 10e6], [50, 20e6], [90, 70e6], [99, null]] },
   types: { d: 'duration' },
 }; // prettier-ignore
 
 describe('evaluateMeasure', () => {
   const cases: readonly [string, PlannedMeasure, RunSpec, Partial<MeasureResult>][] = [
-    ['sums the time in which a condition is true', makeMeasure('time', 'x > 1', during('cut')), masters, { value: 5, unit: 's', n: 2, resolution: (0.01 * Math.sqrt(2)) }],
-    ['finds the longest episode', makeMeasure('longest', 'x > 1'), masters, { value: 3, unit: 's', n: 3, resolution: 0.01 }],
-    ['counts the episodes of a condition', makeMeasure('count', 'x > 1'), masters, { value: 3, unit: '', n: 3, resolution: 0 }],
-    ['counts the changes of a value', makeMeasure('count', 'x'), masters, { value: 6 }],
-    ['returns 0 for a condition that is never true', makeMeasure('time', 'x > 5'), masters, { value: 0, n: 0 }],
-    ['reads a value at a point in time', makeMeasure('value', 'x', { text: 'cut.start + 11s', from: edge('cut', 'start', 11), to: edge('cut', 'start', 11) }), masters, { value: 2, n: 1 }],
-    ['reads a condition as a boolean', makeMeasure('value', 'x == 1'), masters, { value: true, unit: '' }],
-    ['computes a time-weighted median', makeMeasure('p50', 'd'), rtt, { value: 10, unit: 'ms', n: 3 }],
-    ['computes a time-weighted 99th percentile', makeMeasure('p99', 'd'), rtt, { value: 70, unit: 'ms' }],
-    ['marks a time as exact when the whole window was observed', makeMeasure('time', 'x > 1'), masters, { status: 'exact' }],
-    ['marks a time as partial when data is missing', makeMeasure('time', 'd > 15ms'), rtt, { status: 'partial' }],
-    ['marks a maximum as partial when data is missing', makeMeasure('max', 'd'), rtt, { status: 'partial' }],
-    ['finds the minimum', makeMeasure('min', 'd'), rtt, { value: 10 }],
-    ['finds the maximum', makeMeasure('max', 'd'), rtt, { value: 70 }],
-    ['keeps the unit of a difference', makeMeasure('max', 'd - 5ms'), rtt, { value: 65, unit: 'ms' }],
+    ['sums the time in which a condition is true', makeMeasure('time', 'x > 1', during('cut')), countRun, { value: 5, unit: 's', n: 2, resolution: (0.01 * Math.sqrt(2)) }],
+    ['finds the longest episode', makeMeasure('longest', 'x > 1'), countRun, { value: 3, unit: 's', n: 3, resolution: 0.01 }],
+    ['counts the episodes of a condition', makeMeasure('count', 'x > 1'), countRun, { value: 3, unit: '', n: 3, resolution: 0 }],
+    ['counts the changes of a value', makeMeasure('count', 'x'), countRun, { value: 6 }],
+    ['returns 0 for a condition that is never true', makeMeasure('time', 'x > 5'), countRun, { value: 0, n: 0 }],
+    ['reads a value at a point in time', makeMeasure('value', 'x', { text: 'cut.start + 11s', from: edge('cut', 'start', 11), to: edge('cut', 'start', 11) }), countRun, { value: 2, n: 1 }],
+    ['reads a condition as a boolean', makeMeasure('value', 'x == 1'), countRun, { value: true, unit: '' }],
+    ['computes a time-weighted median', makeMeasure('p50', 'd'), delayRun, { value: 10, unit: 'ms', n: 3 }],
+    ['computes a time-weighted 99th percentile', makeMeasure('p99', 'd'), delayRun, { value: 70, unit: 'ms' }],
+    ['marks a time as exact when the whole window was observed', makeMeasure('time', 'x > 1'), countRun, { status: 'exact' }],
+    ['marks a time as partial when data is missing', makeMeasure('time', 'd > 15ms'), delayRun, { status: 'partial' }],
+    ['marks a maximum as partial when data is missing', makeMeasure('max', 'd'), delayRun, { status: 'partial' }],
+    ['finds the minimum', makeMeasure('min', 'd'), delayRun, { value: 10 }],
+    ['finds the maximum', makeMeasure('max', 'd'), delayRun, { value: 70 }],
+    ['keeps the unit of a difference', makeMeasure('max', 'd - 5ms'), delayRun, { value: 65, unit: 'ms' }],
     ['reports a ratio in percent', makeMeasure('max', 'l'), { signals: { l: [[-1, 0.25]] }, types: { l: 'ratio' } }, { value: 25, unit: '%' }],
   ]; // prettier-ignore
 
@@ -49,16 +51,16 @@ describe('evaluateMeasure', () => {
     });
   }
 
-  const unknown: readonly [string, PlannedMeasure, RunSpec, RegExp][] = [
-    ['a signal that never had a value', makeMeasure('time', 'y > 1'), masters, /y had no value in this window/],
-    ['a step that was not injected', makeMeasure('time', 'x > 1', during('other')), masters, /not injected/],
-    ['an empty window', makeMeasure('time', 'x > 1', { text: 'e', from: edge('cut', 'end'), to: edge('cut', 'end') }), masters, /empty/],
-    ['a signal that is unknown at the given time', makeMeasure('value', 'd'), rtt, /d had no value at this time/],
+  const casesWithoutValue: readonly [string, PlannedMeasure, RunSpec, RegExp][] = [
+    ['a signal that never had a value', makeMeasure('time', 'y > 1'), countRun, /y had no value in this window/],
+    ['a step that was not injected', makeMeasure('time', 'x > 1', during('other')), countRun, /not injected/],
+    ['an empty window', makeMeasure('time', 'x > 1', { text: 'e', from: edge('cut', 'end'), to: edge('cut', 'end') }), countRun, /empty/],
+    ['a signal that is unknown at the given time', makeMeasure('value', 'd'), delayRun, /d had no value at this time/],
     ['the maximum of a state signal', makeMeasure('max', 's'), { signals: { s: [[-1, 'full']] }, types: { s: 'state' } }, /no numeric value/],
-    ['a measure whose evaluation throws', makeMeasure('time', 'x > $y'), masters, /internal error/],
+    ['a measure whose evaluation throws', makeMeasure('time', 'x > $y'), countRun, /internal error/],
   ]; // prettier-ignore
 
-  for (const [name, planned, spec, note] of unknown) {
+  for (const [name, planned, spec, note] of casesWithoutValue) {
     it(`has no value for ${name}, and gives the reason`, () => {
       const result = runMeasure(planned, spec);
       assert.equal(result.value, null);
@@ -67,14 +69,14 @@ describe('evaluateMeasure', () => {
   }
 
   it('excludes time without data, and reports its length', () => {
-    const result = runMeasure(makeMeasure('time', 'd > 15ms'), rtt);
+    const result = runMeasure(makeMeasure('time', 'd > 15ms'), delayRun);
     assert.equal(result.value, 49);
     assert.match(result.notes.join(), /no data for 1 s of the window/);
   });
 
   it('adds the warp clock note only to latencies', () => {
-    assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), rtt, 'warp').notes, [WARP_CLOCK_NOTE]);
-    assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), rtt, 'real').notes, []);
-    assert.deepEqual(runMeasure(makeMeasure('time', 'x > 1'), masters, 'warp').notes, []);
+    assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), delayRun, 'warp').notes, [WARP_CLOCK_NOTE]);
+    assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), delayRun, 'real').notes, []);
+    assert.deepEqual(runMeasure(makeMeasure('time', 'x > 1'), countRun, 'warp').notes, []);
   });
 });

@@ -6,16 +6,16 @@ import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 /** Creates a run whose checks all pass, with logs in the current format. */
 function makeCompleteRun(clock = 'real') {
-  const old = flakyWanRun(1);
-  const checks = old.run.plan.checks.filter(({ name }) => name.startsWith('adjacency'));
-  const run = { ...old.run, clock, records: PROMISED_RECORDS, plan: { ...old.run.plan, checks } };
-  const lines = old.host.trimEnd().split('\n');
+  const golden = flakyWanRun(1);
+  const checks = golden.run.plan.checks.filter(({ name }) => name.startsWith('adjacency'));
+  const run = { ...golden.run, clock, records: PROMISED_RECORDS, plan: { ...golden.run.plan, checks } };
+  const lines = golden.host.trimEnd().split('\n');
   const { wall, wallMs } = JSON.parse(lines.pop());
   lines.splice(3, 0, JSON.stringify({ wall, type: 'late', count: 0, maxMs: 0 }));
-  const before = `${lines.join('\n')}\n`;
-  const seal = { events: computeLogChecksum(old.events), host: computeLogChecksum(before) };
-  const last = JSON.stringify({ wall, type: 'ended', wallMs, ...seal });
-  return { run, events: old.events, host: `${before}${last}\n` };
+  const earlierLines = `${lines.join('\n')}\n`;
+  const checksums = { events: computeLogChecksum(golden.events), host: computeLogChecksum(earlierLines) };
+  const endRecord = JSON.stringify({ wall, type: 'ended', wallMs, ...checksums });
+  return { run, events: golden.events, host: `${earlierLines}${endRecord}\n` };
 }
 
 const getRecordTypes = (text) => [
@@ -36,7 +36,7 @@ const duplicateRecords = (text, type) =>
     .split('\n')
     .flatMap((line) => (line !== '' && JSON.parse(line).type === type ? [line, line] : [line]))
     .join('\n');
-const getResult = (text) => renderReports(text).result;
+const getResult = (files) => renderReports(files).result;
 
 describe('a run with incomplete logs', () => {
   const complete = makeCompleteRun();
@@ -98,10 +98,10 @@ describe('a run with incomplete logs', () => {
       .split('\n')
       .filter((line) => !line.includes('"late"'));
     lines.pop();
-    const before = `${lines.join('\n')}\n`;
-    const seal = { events: computeLogChecksum(complete.events), host: computeLogChecksum(before) };
-    const last = JSON.stringify({ wall: 1, type: 'ended', wallMs: 1, ...seal });
-    const host = `${before}${last}\n`;
+    const earlierLines = `${lines.join('\n')}\n`;
+    const checksums = { events: computeLogChecksum(complete.events), host: computeLogChecksum(earlierLines) };
+    const endRecord = JSON.stringify({ wall: 1, type: 'ended', wallMs: 1, ...checksums });
+    const host = `${earlierLines}${endRecord}\n`;
     assert.match(getResult({ ...complete, host }).reason, /fast enough \(the engine recorded no timing data\)/);
     // The warp clock needs no timing data, because it waits for all processes.
     const warp = { ...complete, run: { ...complete.run, clock: 'warp' }, host };
@@ -117,23 +117,23 @@ describe('a run with incomplete logs', () => {
 
 describe('a run from an older version with fewer records', () => {
   const { run, events, host } = makeCompleteRun();
-  const old = { events, host: removeRecords(removeRecords(host, 'late'), 'ended') };
+  const oldLogs = { events, host: removeRecords(removeRecords(host, 'late'), 'ended') };
   const { records: _, ...oldRun } = run;
   const ended = `${JSON.stringify({ wall: 1, type: 'ended', wallMs: 1 })}\n`;
 
   it('passes without the records that its version did not write', () => {
-    const { outcome, reason } = getResult({ ...old, run: oldRun, host: old.host + ended });
+    const { outcome, reason } = getResult({ ...oldLogs, run: oldRun, host: oldLogs.host + ended });
     assert.equal(outcome, 'pass', reason);
   });
 
   for (const type of ['fingerprint', 'edge', 'dose', 'ready', 'run-ended', 'settled', 'signal-declared']) {
     it(`does not pass without '${type}'`, () => {
-      const text = {
+      const files = {
         run: oldRun,
         events: removeRecords(events, type),
-        host: removeRecords(old.host + ended, type),
+        host: removeRecords(oldLogs.host + ended, type),
       };
-      assert.notEqual(getResult(text).outcome, 'pass');
+      assert.notEqual(getResult(files).outcome, 'pass');
     });
   }
 });

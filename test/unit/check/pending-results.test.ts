@@ -5,12 +5,13 @@ import { getSignalValueAt } from '../../../src/check/signal-history.ts';
 describe('probe signals at the end of a run', () => {
   const probes = [{ id: 'ping', kind: 'icmp', params: { timeout: 1e9 }, ok: { windowNs: 5e8 } }];
   const run: any = { plan: { observers: [], steps: [], probes } };
-  const start = [
+  const initialEvents = [
     { t: 0, type: 'ready' },
     { t: 0, type: 'signal', signal: 'ping.answered', value: true },
   ];
-  const getValues = (...end: any[]) => {
-    const history = createCheckContext(run, [...start, ...end]).histories.get('ping.answered');
+  /** Returns the values of `ping.answered` at 2.9 s, 3 s and 5 s, in a log that ends with these events. */
+  const getValues = (...finalEvents: any[]) => {
+    const history = createCheckContext(run, [...initialEvents, ...finalEvents]).histories.get('ping.answered');
     return [2.9e9, 3e9, 5e9].map((atNs) => getSignalValueAt(history, atNs));
   };
   const interrupted = { t: 5e9, type: 'run-ended', reason: 'interrupted' };

@@ -70,7 +70,7 @@ describe('readEvents', () => {
   }
 
   it('accepts unknown types and fields', () => {
-    const { records } = readEvents('{"t":1,"type":"ready","more":{}}\n{"t":2,"type":"of-2030"}\n');
+    const { records } = readEvents('{"t":1,"type":"ready","more":{}}\n{"t":2,"type":"future-type"}\n');
     assert.equal(records.length, 2);
   });
 

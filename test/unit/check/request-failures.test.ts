@@ -4,7 +4,7 @@ import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import type { PlannedCheck } from '../../../src/plan/plan.ts';
 import { always, back, during, edge, makeRun, never, S } from './make-run.ts';
 
-/** The requests of `db` succeed, except for the request at 30 s. */
+/** Evaluates a check in a run in which every request of the probe `db` succeeds, except for the request at 30 s. */
 function runCheck(check: PlannedCheck, problem: 'exit' | 'crashed') {
   const ok = [[-1, true], [30, problem === 'exit' ? false : null], [31, true]] as const; // prettier-ignore
   const { run, events } = makeRun({

@@ -8,66 +8,69 @@ import {
 import type { RunEvent } from '../../../src/events/events.ts';
 import type { SignalValue } from '../../../src/scenario/expression/ast.ts';
 
-const set = (t: number, value: SignalValue, since?: number, signal = 'gw.x'): RunEvent => ({
+const signalEvent = (t: number, value: SignalValue, since?: number, signal = 'gw.x'): RunEvent => ({
   t,
   type: 'signal',
   signal,
   value,
   ...(since !== undefined && { since }),
 });
-const gap = (since: number, t: number, source: string): RunEvent => ({
+const gapEvent = (since: number, t: number, source: string): RunEvent => ({
   t,
   type: 'gap',
   source,
   lost: 3,
   since,
 });
-const steps = (events: RunEvent[], signal = 'gw.x'): readonly (readonly [number, SignalValue])[] => {
+/** Returns the history of a signal as [start time, value] pairs. */
+const getSteps = (events: RunEvent[], signal = 'gw.x'): readonly (readonly [number, SignalValue])[] => {
   const history = buildSignalHistories(events, new Set(['gw', 'tree'])).get(signal);
   assert.ok(history);
-  return history.fromNs.map((at, i) => [at, history.values[i] ?? null]);
+  return history.fromNs.map((fromNs, i) => [fromNs, history.values[i] ?? null]);
 };
 
 describe('buildSignalHistories', () => {
   it('builds a step function without redundant steps', () => {
-    assert.deepEqual(steps([set(1, 5), set(2, 5), set(3, 6)]), [[1, 5], [3, 6]]); // prettier-ignore
+    assert.deepEqual(getSteps([signalEvent(1, 5), signalEvent(2, 5), signalEvent(3, 6)]), [[1, 5], [3, 6]]); // prettier-ignore
   });
 
   it('backdates a value with since, and replaces later values', () => {
-    const events = [set(1, 1), set(5, 2), set(7, 1), set(9, 3, 4)];
-    assert.deepEqual(steps(events), [[1, 1], [4, 3]]); // prettier-ignore
+    const events = [signalEvent(1, 1), signalEvent(5, 2), signalEvent(7, 1), signalEvent(9, 3, 4)];
+    assert.deepEqual(getSteps(events), [[1, 1], [4, 3]]); // prettier-ignore
   });
 
   it('backdates a value to before the first step', () => {
-    assert.deepEqual(steps([set(5, 1), set(6, 2, 2)]), [[2, 2]]);
+    assert.deepEqual(getSteps([signalEvent(5, 1), signalEvent(6, 2, 2)]), [[2, 2]]);
   });
 
   it('keeps the last of several values at one instant', () => {
-    assert.deepEqual(steps([set(1, 1), set(4, 2), set(4, 3)]), [[1, 1], [4, 3]]); // prettier-ignore
+    assert.deepEqual(getSteps([signalEvent(1, 1), signalEvent(4, 2), signalEvent(4, 3)]), [[1, 1], [4, 3]]); // prettier-ignore
   });
 
   it('marks a signal unknown during a gap of its source, and then restores the latest value', () => {
-    const events = [set(1, 1), set(5, 2), gap(4, 6, 'gw'), set(9, 3)];
-    assert.deepEqual(steps(events), [[1, 1], [4, null], [6, 2], [9, 3]]); // prettier-ignore
+    const events = [signalEvent(1, 1), signalEvent(5, 2), gapEvent(4, 6, 'gw'), signalEvent(9, 3)];
+    assert.deepEqual(getSteps(events), [[1, 1], [4, null], [6, 2], [9, 3]]); // prettier-ignore
   });
 
   it('marks all observers but no probes unknown when the capture lost frames', () => {
-    const events = [set(1, 1), set(1, true, undefined, 'users.ok'), gap(4, 6, 'capture')];
-    assert.deepEqual(steps(events), [[1, 1], [4, null], [6, 1]]); // prettier-ignore
-    assert.deepEqual(steps(events, 'users.ok'), [[1, true]]);
+    const events = [signalEvent(1, 1), signalEvent(1, true, undefined, 'users.ok'), gapEvent(4, 6, 'capture')];
+    assert.deepEqual(getSteps(events), [[1, 1], [4, null], [6, 1]]); // prettier-ignore
+    assert.deepEqual(getSteps(events, 'users.ok'), [[1, true]]);
   });
 
   it('ignores an empty gap', () => {
-    assert.deepEqual(steps([set(1, 1), gap(4, 4, 'gw')]), [[1, 1]]);
+    assert.deepEqual(getSteps([signalEvent(1, 1), gapEvent(4, 4, 'gw')]), [[1, 1]]);
   });
 });
 
-describe('valueAt and wasEverKnown', () => {
-  const history = buildSignalHistories([set(2, 7), set(5, null), set(8, 9)], new Set()).get('gw.x');
+describe('getSignalValueAt and wasEverKnown', () => {
+  const history = buildSignalHistories([signalEvent(2, 7), signalEvent(5, null), signalEvent(8, 9)], new Set()).get(
+    'gw.x',
+  );
 
-  for (const [at, value] of [[0, null], [2, 7], [4.9, 7], [5, null], [8, 9], [99, 9]] as const) {
-    it(`is ${String(value)} at ${String(at)}`, () => {
-      assert.equal(getSignalValueAt(history, at), value);
+  for (const [atNs, value] of [[0, null], [2, 7], [4.9, 7], [5, null], [8, 9], [99, 9]] as const) {
+    it(`is ${String(value)} at ${String(atNs)}`, () => {
+      assert.equal(getSignalValueAt(history, atNs), value);
     });
   } // prettier-ignore
 
@@ -85,13 +88,16 @@ describe('valueAt and wasEverKnown', () => {
 
 describe('formatUnknownSignals', () => {
   it('explains why a probe has no value', () => {
-    const events = [set(1, 'refused', undefined, 'web.problem'), set(1, 'none', undefined, 'db.problem')];
+    const events = [
+      signalEvent(1, 'refused', undefined, 'web.problem'),
+      signalEvent(1, 'none', undefined, 'db.problem'),
+    ];
     const text = formatUnknownSignals(
       ['web.latency', 'db.latency', 'gw.x'],
       buildSignalHistories(events, new Set()),
       9,
     );
-    const why = 'the last request of web failed: refused';
-    assert.equal(text, `web.latency (${why}), db.latency and gw.x`);
+    const reason = 'the last request of web failed: refused';
+    assert.equal(text, `web.latency (${reason}), db.latency and gw.x`);
   });
 });

@@ -19,10 +19,10 @@ steps: { cut: [1, 3] },
 resolutionMs: 10,
 more: [{ t: S, type: 'probe', probe: 'ping', since: 0 } as RunEvent],
 }); // prettier-ignore
-  const declared = events.map((event) =>
+  const withCoarseRtt = events.map((event) =>
     event.type === 'signal-declared' && event.signal === 'ping.rtt' ? { ...event, resolutionNs: S } : event,
   );
-  return evaluateCheck(check, createCheckContext(run, declared));
+  return evaluateCheck(check, createCheckContext(run, withCoarseRtt));
 }
 
 describe('a latency check', () => {
@@ -48,12 +48,12 @@ describe('a latency check', () => {
   }
 
   it('is inconclusive if another signal decides only part of the window', () => {
-    const partly = [
+    const partlyDecidedChecks = [
       always('spare or ping.rtt < 1ms', {}, during('cut')),
       that('not spare and ping.rtt < 1ms', edge('cut', 'start', 1.2)),
     ];
     assert.deepEqual(
-      partly.map((check) => evaluate(check).outcome),
+      partlyDecidedChecks.map((check) => evaluate(check).outcome),
       ['inconclusive', 'inconclusive'],
     );
   });

@@ -9,18 +9,21 @@ const guard: RunEvent = {
   t: 12 * S, type: 'guard', guard: 'storm', step: 'bursts', then: 'heal', text: 'x > 1', since: 10 * S,
 }; // prettier-ignore
 
-function actionEvent(rc: number | null, problem?: string): RunEvent {
+/** Returns the event for an action that expects exit code 0. */
+function actionEvent(exitCode: number | null, problem?: string): RunEvent {
   return {
-    t: S, type: 'act', step: 'promote', node: 'r1', argv: ['promote'], rc, expected: 0,
+    t: S, type: 'act', step: 'promote', node: 'r1', argv: ['promote'], rc: exitCode, expected: 0,
     output: 'one\nnot allowed\n', from: S, to: S, ...(problem !== undefined && { problem }),
   };
 } // prettier-ignore
 
 describe('findInterferences', () => {
-  it("reports a guard that no check reads", () => {
+  it('reports a guard that no check reads', () => {
     const { run } = makeRun({});
-    assert.deepEqual(findInterferences(run, [guard]), ["guard 'storm' ended step 'bursts' at 12 s, because its condition was met: x > 1"]);
-  }); // prettier-ignore
+    assert.deepEqual(findInterferences(run, [guard]), [
+      "guard 'storm' ended step 'bursts' at 12 s, because its condition was met: x > 1",
+    ]);
+  });
 
   it('ignores a guard that a check reads', () => {
     const { run } = makeRun({ checks: [never('guard.storm')] });
@@ -41,35 +44,36 @@ describe('findInterferences', () => {
 
 describe('a guard whose condition was always unknown', () => {
   const condition = { text: 'web.latency > 1s', expression: parseExpression('web.latency > 1s') };
-  const planned = { name: 'slow', conditions: [condition], holdNs: 0, then: 'heal' };
-  const outcome = (latency, end = { guard: planned }) => {
+  const plannedGuard = { name: 'slow', conditions: [condition], holdNs: 0, then: 'heal' };
+  /** Returns the outcome and reason of a run in which `web.latency` has these [second, value] pairs. */
+  const evaluate = (latency, stepOverrides = { guard: plannedGuard }) => {
     const { run, events } = makeRun({
       signals: { 'web.latency': latency, 'web.problem': [[0, 'refused']] },
       steps: { cut: [10, 20] },
     });
-    const step = { id: 'cut', faults: [], active: [], describe: '', ...end };
-    const { outcome: actual, reason } = evaluateRun(
+    const step = { id: 'cut', faults: [], active: [], describe: '', ...stepOverrides };
+    const { outcome, reason } = evaluateRun(
       { ...run, plan: { ...run.plan, steps: [step] } },
       events,
       healthyHostEvents,
     );
-    return [actual, reason];
+    return [outcome, reason];
   };
 
   it('makes the run inconclusive, and gives the cause', () => {
-    const [actual, reason] = outcome([[0, null]]);
-    assert.equal(actual, 'inconclusive');
+    const [outcome, reason] = evaluate([[0, null]]);
+    assert.equal(outcome, 'inconclusive');
     assert.match(reason, /guard 'slow' of step 'cut' could not be evaluated: web\.latency \(.*refused\) had no value/);
   });
 
   it('is treated like an end condition that was always unknown', () => {
     const ends = { type: 'condition', conditions: [condition], holdNs: 0 };
-    const [actual, reason] = outcome([[0, null]], { ends });
-    assert.equal(actual, 'inconclusive');
+    const [outcome, reason] = evaluate([[0, null]], { ends });
+    assert.equal(outcome, 'inconclusive');
     assert.match(reason, /the end condition of step 'cut' could not be evaluated: web\.latency/);
   });
 
   it('does not affect the result if the condition had a value at least once', () => {
-    assert.equal(outcome([[0, null], [15, 1e6]])[0], 'pass'); // prettier-ignore
+    assert.equal(evaluate([[0, null], [15, 1e6]])[0], 'pass'); // prettier-ignore
   });
 });

@@ -4,14 +4,14 @@ import { computeMeasuredEffect } from '../../../src/desired-state/measured-effec
 
 const S = 1e9;
 
-/** Measures a fault that was active for 40 s the way the engine does, and verifies the measurement. */
+/** Verifies a loss fault that dropped `hit` of `seen` frames in 40 s. It is measured as in the engine. */
 function verifyLoss(ratio, [hit, seen], dependence) {
   const configured = { quantity: 'loss', ratio, ...(dependence && { dependence }) };
   const measurement = computeMeasuredEffect(configured, { seen, hit }, 40 * S);
-  const at = { link: 'dci', direction: 'a>b' };
-  const dose = { type: 'dose', ...at, ...configured, ...measurement, seen, hit };
+  const linkDirection = { link: 'dci', direction: 'a>b' };
+  const event = { type: 'dose', ...linkDirection, ...configured, ...measurement, seen, hit };
   const run = { plan: { topology: { links: [] } }, clock: 'warp' };
-  return verifyMeasurement(dose, 40 * S, [dose], run).judged;
+  return verifyMeasurement(event, 40 * S, [event], run).judged;
 }
 
 describe('verification of a loss ratio', () => {

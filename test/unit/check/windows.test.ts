@@ -3,11 +3,11 @@ import { computeRunTimes } from '../../../src/check/run-times.ts';
 import { resolveBoundary, resolveWindow } from '../../../src/check/windows.ts';
 import { during, edge, makeRun, S, type RunSpec } from './make-run.ts';
 
-const times = (spec: RunSpec) => {
+const getRunTimes = (spec: RunSpec) => {
   const { run, events } = makeRun(spec);
   return computeRunTimes(run, events);
 };
-const defaultTimes = times({ steps: { cut: [20, 50] }, endS: 90 });
+const defaultTimes = getRunTimes({ steps: { cut: [20, 50] }, endS: 90 });
 
 describe('resolveWindow', () => {
   for (const [window, from, to] of [
@@ -46,12 +46,12 @@ describe('resolveWindow', () => {
   } // prettier-ignore
 
   it('resolves nothing when the lab never became ready', () => {
-    const never = times({ ready: false, reason: 'never-ready' });
-    assert.match((resolveWindow(during('run'), never) as { reason: string }).reason, /never became ready/);
+    const neverReady = getRunTimes({ ready: false, reason: 'never-ready' });
+    assert.match((resolveWindow(during('run'), neverReady) as { reason: string }).reason, /never became ready/);
   });
 
   it('extends an unfinished step past the end of the run', () => {
-    const killed = times({ steps: { cut: [20, null] }, endS: 30, reason: 'truncated' });
+    const killed = getRunTimes({ steps: { cut: [20, null] }, endS: 30, reason: 'truncated' });
     assert.deepEqual(resolveBoundary(edge('cut', 'end', 5), killed), {
       found: true,
       atNs: Infinity,
@@ -60,30 +60,57 @@ describe('resolveWindow', () => {
   });
 
   it('has no recovery window when the run ended before it', () => {
-    const cut = times({ steps: { cut: [20, null] }, endS: 30, reason: 'interrupted' });
+    const interrupted = getRunTimes({ steps: { cut: [20, null] }, endS: 30, reason: 'interrupted' });
     assert.match(
-      (resolveBoundary(edge('recovery', 'start'), cut) as { reason: string }).reason,
+      (resolveBoundary(edge('recovery', 'start'), interrupted) as { reason: string }).reason,
       /before the recovery phase/,
     );
   });
 
-  it("uses the planned windows in a control run", () => {
+  it('uses the planned windows in a control run', () => {
     const { run, events } = makeRun({ endS: 90 });
-    const [bursts] = makeRun({}).run.plan.steps;
-    assert.equal(bursts, undefined);
-    const steps = [{ id: 's', position: { file: '', line: 1, column: 1 }, startNs: 10 * S, endNs: 20 * S, active: [], faults: [], describe: '' }];
+    const [firstStep] = makeRun({}).run.plan.steps;
+    assert.equal(firstStep, undefined);
+    const steps = [
+      {
+        id: 's',
+        position: { file: '', line: 1, column: 1 },
+        startNs: 10 * S,
+        endNs: 20 * S,
+        active: [],
+        faults: [],
+        describe: '',
+      },
+    ];
     const control = { ...run, noFaults: true, plan: { ...run.plan, steps } };
-    const found = resolveWindow(during('s'), computeRunTimes(control, events));
-    assert.deepEqual(found, { found: true, fromNs: 10 * S, toNs: 20 * S });
-  }); // prettier-ignore
+    const resolved = resolveWindow(during('s'), computeRunTimes(control, events));
+    assert.deepEqual(resolved, { found: true, fromNs: 10 * S, toNs: 20 * S });
+  });
 });
 
 describe('computeRunTimes', () => {
-  it("covers all the time in which a fault may have acted", () => {
+  it('covers all the time in which a fault may have acted', () => {
     const { run, events } = makeRun({ endS: 90 });
-    const at = (name: 'start' | 'on' | 'off' | 'end', s: number) =>
-      ({ t: s * S, type: 'edge', step: 's', edge: name, scheduled: s * S, from: s * S - 5, to: s * S + 7 }) as const;
-    const allEvents = [...events, at('start', 1), at('on', 1), at('off', 3), at('on', 5), at('off', 6), at('end', 8)];
+    /** Returns a boundary event that took from 5 ns before to 7 ns after its scheduled time. */
+    const boundaryEvent = (name: 'start' | 'on' | 'off' | 'end', atS: number) =>
+      ({
+        t: atS * S,
+        type: 'edge',
+        step: 's',
+        edge: name,
+        scheduled: atS * S,
+        from: atS * S - 5,
+        to: atS * S + 7,
+      }) as const;
+    const allEvents = [
+      ...events,
+      boundaryEvent('start', 1),
+      boundaryEvent('on', 1),
+      boundaryEvent('off', 3),
+      boundaryEvent('on', 5),
+      boundaryEvent('off', 6),
+      boundaryEvent('end', 8),
+    ];
     const step = computeRunTimes(run, allEvents).steps.get('s');
     assert.deepEqual(step, {
       id: 's',
@@ -94,5 +121,5 @@ describe('computeRunTimes', () => {
         { fromNs: 5 * S - 5, toNs: 6 * S + 7 },
       ],
     });
-  }); // prettier-ignore
+  });
 });

@@ -8,7 +8,7 @@ describe('engine.json', () => {
     const descriptiveFields = {
       about: 'another question',
       file: 'elsewhere.yml',
-      answers: [{ when: null, parts: ['It held for ', { measure: 'outage' }] }],
+      answers: [{ when: null, parts: ['The outage lasted ', { measure: 'outage' }] }],
     };
     const text = serializeEngineFile(run);
     assert.equal(serializeEngineFile({ ...run, plan: { ...run.plan, ...descriptiveFields } }), text);

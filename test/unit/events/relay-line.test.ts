@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { encodeRelayEnd, parseRelayLine, encodeRelayLines } from '../../../src/events/relay-line.ts';
 
 describe('relay lines', () => {
-  it('carries arbitrary bytes in lines that fit a terminal', () => {
+  it('carry arbitrary bytes in lines that fit a terminal', () => {
     const data = Buffer.from(Array.from({ length: 10_000 }, (_, k) => k % 256));
     const lines = encodeRelayLines(7, data);
     assert.ok(lines.every((line) => line.length < 2048 && /^[ -~]+$/.test(line)));
@@ -11,7 +11,7 @@ describe('relay lines', () => {
     assert.deepEqual(Buffer.concat(chunks.map((chunk) => chunk?.data ?? Buffer.of())), data);
   });
 
-  it('parses the end of a connection, and ignores other lines', () => {
+  it('mark the end of a connection, and are distinct from other lines', () => {
     assert.deepEqual(parseRelayLine(`${encodeRelayEnd(3)}`), { connectionId: 3, data: null });
     assert.equal(parseRelayLine('interrupt'), undefined);
   });

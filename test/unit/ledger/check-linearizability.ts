@@ -137,6 +137,7 @@ function applyOperation(
   }
 }
 
+/** A doubly linked list of the starts and ends of operations, in chronological order. */
 class HistoryPointList {
   readonly #points: readonly (HistoryPoint | undefined)[];
   readonly #next: Int32Array;

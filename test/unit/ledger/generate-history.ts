@@ -19,23 +19,23 @@ export type HistoryAnomaly = 'none' | 'lost' | 'duplicated' | 'stale' | 'reorder
  * Simulates a correct database with overlapping requests, some of which fail or get no response, and then injects the
  * given anomaly. Returns the log and the number of injected anomalies.
  */
-export function generateHistory(seed: number, anomaly: HistoryAnomaly): { log: LedgerLog; planted: number } {
+export function generateHistory(seed: number, anomaly: HistoryAnomaly): { log: LedgerLog; anomalyCount: number } {
   const randomBelow = createRandom(seed);
   const requests: LedgerRequestEvent[] = [];
   const stored: { atNs: number; client: string; record: number }[] = [];
   const writes: { atNs: number; register: string; value: string }[] = [];
-  const reads: { atNs: number; register: string; at: number }[] = [];
+  const reads: { atNs: number; register: string; index: number }[] = [];
   for (const client of ['a', 'b', 'c']) {
     let nowNs = randomBelow(50);
     let record = 0;
-    for (let turn = 0; turn < 30; turn += 1) {
+    for (let round = 0; round < 30; round += 1) {
       const since = nowNs;
       const t = since + 1 + randomBelow(60);
       const atNs = since + randomBelow(t - since + 1);
       nowNs = t + 1 + randomBelow(40);
       const roll = randomBelow(20);
-      const told = roll === 0 ? 'failed' : roll === 1 ? 'unknown' : 'acked';
-      const isApplied = told === 'acked' || (told === 'unknown' && randomBelow(2) === 0);
+      const outcome = roll === 0 ? 'failed' : roll === 1 ? 'unknown' : 'acked';
+      const isApplied = outcome === 'acked' || (outcome === 'unknown' && randomBelow(2) === 0);
       const base = {
         type: 'store-request',
         ledger: 'l',
@@ -43,41 +43,49 @@ export function generateHistory(seed: number, anomaly: HistoryAnomaly): { log: L
         member: 'm1',
         since,
         t,
-        told,
+        told: outcome,
       } as const;
       const register = `r${String(randomBelow(2))}`;
-      if (turn % 3 === 0) {
+      if (round % 3 === 0) {
         record += 1;
         requests.push({ ...base, does: 'append', record });
         if (isApplied) stored.push({ atNs, client, record });
-      } else if (turn % 3 === 1) {
-        const value = `${client}${String(turn)}`;
+      } else if (round % 3 === 1) {
+        const value = `${client}${String(round)}`;
         requests.push({ ...base, does: 'write', register, value });
         if (isApplied) writes.push({ atNs, register, value });
       } else {
-        reads.push({ atNs, register, at: requests.length });
+        reads.push({ atNs, register, index: requests.length });
         requests.push({ ...base, does: 'read', register, value: null });
       }
     }
   }
   writes.sort((a, b) => a.atNs - b.atNs);
-  for (const { atNs, register, at } of reads) {
+  for (const { atNs, register, index } of reads) {
     const value = writes.findLast((w) => w.register === register && w.atNs <= atNs)?.value ?? null;
-    requests[at] = { ...requests[at]!, does: 'read', register, value };
+    requests[index] = { ...requests[index]!, does: 'read', register, value };
   }
   stored.sort((a, b) => a.atNs - b.atNs);
   let anomalyCount = 0;
   if (anomaly === 'stale') anomalyCount = injectStaleRead(requests, randomBelow);
-  const order = new Map(['a', 'b', 'c'].map((client) => [client, stored.filter((k) => k.client === client).map((k) => k.record)])); // prettier-ignore
-  const acked = (client: string, record: number): boolean =>
-    requests.some((r) => r.does === 'append' && r.client === client && r.record === record && r.told === 'acked'); // prettier-ignore
+  const order = new Map(
+    ['a', 'b', 'c'].map((client) => [
+      client,
+      stored.filter((entry) => entry.client === client).map((entry) => entry.record),
+    ]),
+  );
+  const isAcknowledged = (client: string, record: number): boolean =>
+    requests.some((r) => r.does === 'append' && r.client === client && r.record === record && r.told === 'acked');
   const client = ['a', 'b', 'c'][randomBelow(3)]!;
   const clientRecords = order.get(client)!;
-  const ackedRecords = clientRecords.filter((record) => acked(client, record));
+  const ackedRecords = clientRecords.filter((record) => isAcknowledged(client, record));
   if (anomaly === 'lost') {
     anomalyCount = 1 + randomBelow(3);
     const lostRecords = ackedRecords.slice(-anomalyCount);
-    order.set(client, clientRecords.filter((record) => !lostRecords.includes(record))); // prettier-ignore
+    order.set(
+      client,
+      clientRecords.filter((record) => !lostRecords.includes(record)),
+    );
   } else if (anomaly === 'duplicated') {
     anomalyCount = 1;
     clientRecords.splice(randomBelow(clientRecords.length), 0, ackedRecords[randomBelow(ackedRecords.length)]!);
@@ -92,7 +100,7 @@ export function generateHistory(seed: number, anomaly: HistoryAnomaly): { log: L
   const endNs = Math.max(...requests.map(({ t }) => t));
   const content = { type: 'store-content', ledger: 'l', since: endNs, t: endNs } as const;
   return {
-    planted: anomalyCount,
+    anomalyCount,
     log: {
       ledger: 'l',
       requests: requests.sort((a, b) => a.t - b.t),
@@ -105,17 +113,16 @@ export function generateHistory(seed: number, anomaly: HistoryAnomaly): { log: L
 /** Makes one read return a value that was overwritten before it began. Returns the number of changed reads, 0 or 1. */
 function injectStaleRead(requests: LedgerRequestEvent[], randomBelow: (n: number) => number): number {
   const written = requests.filter((r) => r.does === 'write' && r.told === 'acked');
-  const candidates = requests.flatMap((read, at) => {
+  const candidates = requests.flatMap((read, index) => {
     if (read.does !== 'read' || read.told !== 'acked') return [];
-    const completed = written.filter((w) => w.does === 'write' && w.register === read.register && w.t < read.since); // prettier-ignore
-    return completed.flatMap(
-      (old) =>
-      completed.some((newer) => old.t < newer.since) && old.does === 'write' ? [{ at, value: old.value }] : [], // prettier-ignore
+    const completed = written.filter((w) => w.does === 'write' && w.register === read.register && w.t < read.since);
+    return completed.flatMap((old) =>
+      completed.some((newer) => old.t < newer.since) && old.does === 'write' ? [{ index, value: old.value }] : [],
     );
   });
   if (candidates.length === 0) return 0;
-  const { at, value } = candidates[randomBelow(candidates.length)]!;
-  requests[at] = { ...requests[at]!, value } as LedgerRequestEvent;
+  const { index, value } = candidates[randomBelow(candidates.length)]!;
+  requests[index] = { ...requests[index]!, value } as LedgerRequestEvent;
   return 1;
 }
 

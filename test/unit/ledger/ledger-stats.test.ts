@@ -12,51 +12,73 @@ function computeStats(log: LedgerLog) {
 }
 
 describe('computeLedgerStats', () => {
-  it('finds exactly the planted anomalies in 1,000 histories', () => {
-    const found = new Map<HistoryAnomaly, number>();
+  it('finds exactly the injected anomalies in 1,000 histories', () => {
+    const historyCounts = new Map<HistoryAnomaly, number>();
     for (let seed = 1; seed <= 1000; seed += 1) {
       const anomaly = ANOMALIES[seed % ANOMALIES.length]!;
-      const { log, planted } = generateHistory(seed, anomaly);
+      const { log, anomalyCount } = generateHistory(seed, anomaly);
       const stats = computeStats(log);
-      const expected = { lost: 0, duplicated: 0, stale: 0, reordered: 0, [anomaly]: planted };
+      const expected = { lost: 0, duplicated: 0, stale: 0, reordered: 0, [anomaly]: anomalyCount };
       const { classes, reordered, registers } = stats;
-      const actual = { lost: classes.lost, duplicated: classes.duplicated, stale: registers?.stale, reordered }; // prettier-ignore
+      const actual = { lost: classes.lost, duplicated: classes.duplicated, stale: registers?.stale, reordered };
       delete (expected as Record<string, number>)['none'];
       assert.deepEqual(actual, expected, `seed ${String(seed)}, ${anomaly}`);
       assert.equal(registers?.linearizable, expected.stale > 0 ? 'no' : 'yes', `seed ${String(seed)}`);
-      if (planted > 0) found.set(anomaly, (found.get(anomaly) ?? 0) + 1);
+      if (anomalyCount > 0) historyCounts.set(anomaly, (historyCounts.get(anomaly) ?? 0) + 1);
     }
-    for (const anomaly of ANOMALIES.slice(1)) assert.ok((found.get(anomaly) ?? 0) > 150, anomaly);
+    for (const anomaly of ANOMALIES.slice(1)) assert.ok((historyCounts.get(anomaly) ?? 0) > 150, anomaly);
   });
 
   it('depends only on the event log', () => {
     const { log } = generateHistory(3, 'lost');
     const text = toRunEvents(log).map((event) => JSON.stringify(event));
-    const [read] = extractLedgerLogs(text.map((line) => JSON.parse(line)));
-    assert.deepEqual(computeStats(read!), computeStats(log));
+    const [parsedLog] = extractLedgerLogs(text.map((line) => JSON.parse(line)));
+    assert.deepEqual(computeStats(parsedLog!), computeStats(log));
   });
 
   const request = { type: 'store-request', ledger: 'l', client: 'a', member: 'm1' } as const;
-  const append = (record: number, atS: number, told: 'acked' | 'failed' | 'unknown' = 'acked') =>
-    ({ ...request, does: 'append', record, since: atS * S, t: atS * S + 1, told }) as const;
+  const append = (record: number, atS: number, outcome: 'acked' | 'failed' | 'unknown' = 'acked') =>
+    ({ ...request, does: 'append', record, since: atS * S, t: atS * S + 1, told: outcome }) as const;
+  /**
+   * Returns the event for the final read of a member. `ranges` lists the records of client a, or is null if the read
+   * failed.
+   */
   const content = (member: string, ranges: string | null) =>
-    ({ type: 'store-content', ledger: 'l', member, since: 0, t: 60 * S, records: ranges === null ? null : { a: ranges } }) as const; // prettier-ignore
+    ({
+      type: 'store-content',
+      ledger: 'l',
+      member,
+      since: 0,
+      t: 60 * S,
+      records: ranges === null ? null : { a: ranges },
+    }) as const;
 
   it('classifies records as unknown when a member was not read', () => {
     const requests = [append(1, 1), append(2, 2), append(3, 3, 'failed')];
-    const none = computeStats({ ledger: 'l', requests, contents: [], closedNs: 60 * S });
-    assert.deepEqual([none.classes.acked, none.classes.unknown], [0, 3]);
+    const noMemberRead = computeStats({ ledger: 'l', requests, contents: [], closedNs: 60 * S });
+    assert.deepEqual([noMemberRead.classes.acked, noMemberRead.classes.unknown], [0, 3]);
     const contents = [content('m1', '1-2'), content('m2', null)];
-    const half = computeStats({ ledger: 'l', requests, contents, closedNs: 60 * S });
-    assert.deepEqual([half.classes.acked, half.classes.unknown, half.classes.lost], [0, 3, 0]);
-    assert.deepEqual(half.members.map(({ isRead }) => isRead), [true, false]); // prettier-ignore
-    const withMissingRecord = computeStats({ ledger: 'l', requests, contents: [content('m1', '1'), content('m2', null)], closedNs: 60 * S }); // prettier-ignore
+    const oneMemberRead = computeStats({ ledger: 'l', requests, contents, closedNs: 60 * S });
+    assert.deepEqual(
+      [oneMemberRead.classes.acked, oneMemberRead.classes.unknown, oneMemberRead.classes.lost],
+      [0, 3, 0],
+    );
+    assert.deepEqual(
+      oneMemberRead.members.map(({ isRead }) => isRead),
+      [true, false],
+    );
+    const withMissingRecord = computeStats({
+      ledger: 'l',
+      requests,
+      contents: [content('m1', '1'), content('m2', null)],
+      closedNs: 60 * S,
+    });
     assert.deepEqual([withMissingRecord.classes.lost, withMissingRecord.classes.unknown], [1, 2]);
   });
 
   it('distinguishes writes without a response from rejected writes', () => {
     const requests = [append(1, 1, 'unknown'), append(2, 2, 'unknown'), append(3, 3, 'failed')];
-    const { classes, told } = computeStats({ ledger: 'l', requests, contents: [content('m1', '2')], closedNs: 60 * S }); // prettier-ignore
+    const { classes, told } = computeStats({ ledger: 'l', requests, contents: [content('m1', '2')], closedNs: 60 * S });
     assert.deepEqual(told, { acked: 0, failed: 1, unknown: 2 });
     assert.deepEqual([classes.recovered, classes.failed], [1, 2]);
   });
@@ -70,17 +92,20 @@ describe('computeLedgerStats', () => {
   });
 
   it('names the member that kept acknowledging after another had taken over', () => {
-    const late = (record: number, atS: number) => ({ ...append(record, atS), client: 'b', member: 'm2' }); // prettier-ignore
-    const requests = [append(1, 1), append(2, 2), late(1, 3), append(3, 4), late(2, 5), append(4, 9)];
+    const appendToM2 = (record: number, atS: number) => ({ ...append(record, atS), client: 'b', member: 'm2' });
+    const requests = [append(1, 1), append(2, 2), appendToM2(1, 3), append(3, 4), appendToM2(2, 5), append(4, 9)];
     const records = { a: '1', b: '1-2' };
     const contents = ['m1', 'm2'].map((member) => ({ ...content(member, ''), records }));
     const { lost, clients } = computeStats({ ledger: 'l', requests, contents, closedNs: 10 * S });
     assert.equal(lost?.count, 3);
-    assert.deepEqual(lost.splitBrain, { member: 'm1', other: 'm2', fromNs: 3 * S + 1, toNs: 9 * S + 1 }); // prettier-ignore
-    assert.deepEqual(clients.map((item) => item.lost), [3, 0]); // prettier-ignore
+    assert.deepEqual(lost.splitBrain, { member: 'm1', other: 'm2', fromNs: 3 * S + 1, toNs: 9 * S + 1 });
+    assert.deepEqual(
+      clients.map((item) => item.lost),
+      [3, 0],
+    );
     // Behind proxies, the member is unknown.
-    const behind = contents.map((item) => ({ ...item, member: `behind ${item.member}` }));
-    const proxied = computeStats({ ledger: 'l', requests, contents: behind, closedNs: 10 * S });
+    const proxiedContents = contents.map((item) => ({ ...item, member: `behind ${item.member}` }));
+    const proxied = computeStats({ ledger: 'l', requests, contents: proxiedContents, closedNs: 10 * S });
     assert.deepEqual([proxied.lost?.count, proxied.lost?.splitBrain], [3, null]);
   });
 

@@ -16,11 +16,9 @@ const compareAndSet = (
   value: RegisterValue,
   applied: boolean | null,
   ...times: OperationTimes
-) =>
-  // prettier-ignore
-  operation({ type: 'compare-and-set', expected, value, applied }, times);
+) => operation({ type: 'compare-and-set', expected, value, applied }, times);
 
-/** Small histories with a known result. Porcupine also tests those from MIT 6.824. */
+/** Small histories with a known result. The Porcupine checker also uses the MIT 6.824 histories in its tests. */
 const KNOWN_HISTORIES: readonly {
   description: string;
   answer: 'yes' | 'no';
@@ -59,7 +57,12 @@ const KNOWN_HISTORIES: readonly {
   {
     description: 'an unanswered compare-and-set that the next one depends on',
     answer: 'yes',
-    operations: [write(1, 0, 1), compareAndSet(1, 2, null, 2, Infinity), compareAndSet(2, 3, true, 4, 8), read(3, 9, 10)], // prettier-ignore
+    operations: [
+      write(1, 0, 1),
+      compareAndSet(1, 2, null, 2, Infinity),
+      compareAndSet(2, 3, true, 4, 8),
+      read(3, 9, 10),
+    ],
   },
   {
     description: 'instantaneous operations at the same time',
@@ -109,18 +112,19 @@ function randomHistory(seed: number): RegisterOperation[] {
 
 describe('findSmallestProof', () => {
   it('finds a minimal proof exactly when the exhaustive search finds no order', () => {
-    let broken = 0;
+    let nonLinearizableCount = 0;
     for (let seed = 1; seed <= 3000; seed += 1) {
       const operations = randomHistory(seed);
       const answer = checkLinearizability(operations);
       const proof = findSmallestProof(operations);
       assert.equal(proof === undefined, answer === 'yes', `seed ${String(seed)}`);
       if (proof === undefined) continue;
-      broken += 1;
+      nonLinearizableCount += 1;
       assert.equal(checkLinearizability(proof), 'no', `seed ${String(seed)}`);
-      if (broken % 10 === 0) assert.equal(proof.length, bruteForceProofSize(operations), `seed ${String(seed)}`); // prettier-ignore
+      if (nonLinearizableCount % 10 === 0)
+        assert.equal(proof.length, bruteForceProofSize(operations), `seed ${String(seed)}`);
     }
-    assert.ok(broken > 500 && broken < 2900, String(broken));
+    assert.ok(nonLinearizableCount > 500 && nonLinearizableCount < 2900, String(nonLinearizableCount));
   });
 
   it('handles very long histories', () => {

@@ -18,10 +18,12 @@ export function append(record: number, startS: number) {
   return request('writer', startS, { does: 'append', record });
 }
 
+/** Returns a write of the register r0. `revision` is the revision that the database reported. */
 export function write(value: string, startS: number, revision?: number) {
   return request('writer', startS, { does: 'write', register: 'r0', value }, revision);
 }
 
+/** Returns a read of the register r0 that returned this value. Null means that the register was empty. */
 export function read(value: string | null, startS: number, revision?: number) {
   return request('reader', startS, { does: 'read', register: 'r0', value }, revision);
 }

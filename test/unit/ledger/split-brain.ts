@@ -16,12 +16,21 @@ export function splitBrainEvents(): RunEvent[] {
     member: string,
     record: number,
     atS: number,
-    told: DatabaseRequestOutcome,
+    outcome: DatabaseRequestOutcome,
   ): void => {
-    // prettier-ignore
     const t = atS * S + 1e7;
-    events.push({ t, type: 'store-request', ledger: 'orders', client, member, since: atS * S, told, does: 'append', record }); // prettier-ignore
-    if (told === 'acked' && (member === 'db-b' || atS < 30)) stored[client].push(record);
+    events.push({
+      t,
+      type: 'store-request',
+      ledger: 'orders',
+      client,
+      member,
+      since: atS * S,
+      told: outcome,
+      does: 'append',
+      record,
+    });
+    if (outcome === 'acked' && (member === 'db-b' || atS < 30)) stored[client].push(record);
   };
   for (let i = 0; i < 1000; i += 1) {
     const atS = i / 10;
@@ -30,7 +39,7 @@ export function splitBrainEvents(): RunEvent[] {
     addRequest('client-b', atS < 30 ? 'db-a' : 'db-b', i + 1, atS, isServed ? 'acked' : 'failed');
   }
   events.push({ t: 100 * S, type: 'store-closed', ledger: 'orders' });
-  const records = Object.fromEntries(Object.entries(stored).map(([name, all]) => [name, formatNumberRanges(all)])); // prettier-ignore
-  events.push({ t: 100 * S, type: 'store-content', ledger: 'orders', member: 'db-b', since: 100 * S, records }); // prettier-ignore
+  const records = Object.fromEntries(Object.entries(stored).map(([name, all]) => [name, formatNumberRanges(all)]));
+  events.push({ t: 100 * S, type: 'store-content', ledger: 'orders', member: 'db-b', since: 100 * S, records });
   return events;
 }

@@ -5,6 +5,7 @@ import { describeLedger } from '../../../src/report/format-ledger.ts';
 import { createRandom } from './generate-history.ts';
 import { append, toLedgerLog, read, timedOut, write } from './requests.ts';
 
+/** Returns the number of stale reads, and whether the requests are linearizable. */
 function evaluate(...requests) {
   const { stale, linearizable } = computeRegisterStats(toLedgerLog(requests));
   return [stale, linearizable];
@@ -12,9 +13,9 @@ function evaluate(...requests) {
 
 describe('stale reads', () => {
   it('orders a write that timed out by its revision', () => {
-    const old = timedOut(write('a', 1));
-    assert.deepEqual(evaluate(old, write('b', 3, 8), read('a', 5, 7)), [1, 'no']);
-    assert.deepEqual(evaluate(old, write('b', 3, 8), read('a', 5, 9)), [0, 'yes']);
+    const unansweredWrite = timedOut(write('a', 1));
+    assert.deepEqual(evaluate(unansweredWrite, write('b', 3, 8), read('a', 5, 7)), [1, 'no']);
+    assert.deepEqual(evaluate(unansweredWrite, write('b', 3, 8), read('a', 5, 9)), [0, 'yes']);
   });
 
   it('allows a write that timed out to take effect late in a database without revisions', () => {

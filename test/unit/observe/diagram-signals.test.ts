@@ -10,8 +10,8 @@ const withDatabases = {
 
 /** Returns the diagram label of each lab element for these signal values. */
 function getLabels(kind: string, params: object, values: Readonly<Record<string, string>>) {
-  const found = observerKinds[kind] ?? probeKinds[kind];
-  const diagramSignals = found?.getDiagramSignals?.('x', found.schema.parse(params), withDatabases) ?? [];
+  const plugin = observerKinds[kind] ?? probeKinds[kind];
+  const diagramSignals = plugin?.getDiagramSignals?.('x', plugin.schema.parse(params), withDatabases) ?? [];
   return diagramSignals.flatMap(({ signal, at, as }) => {
     const state = as[values[signal] ?? ''];
     const { type: _, ...target } = at;

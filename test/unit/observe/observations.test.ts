@@ -7,6 +7,7 @@ describe('withMonotonicTime', () => {
     const set = withMonotonicTime((...args) => {
       log.push(args);
     });
+    // The arguments are the signal, its value, the time of the observation, and optionally the time of the change.
     set('a', 1, 100);
     set('a', 1, 110);
     set('a', 2, 90);

@@ -16,8 +16,8 @@ describe('getBridgeNames', () => {
 
 describe('findLayer2Segments', () => {
   it('merges only the links that bridges connect', () => {
-    const found = findLayer2Segments(lab).map((ends) => ends.map(endpointName).join(' '));
-    assert.deepEqual(found, [
+    const segments = findLayer2Segments(lab).map((ends) => ends.map(endpointName).join(' '));
+    assert.deepEqual(segments, [
       'fw-a:eth1 fw-b:eth1 client-a:eth1',
       'fw-a:eth2 r1:eth1',
       'fw-b:eth2 r2:eth1',
@@ -45,7 +45,7 @@ describe('validateLinkNames', () => {
   it('suggests a similar name for an unknown link', () => {
     const { message, near, path } = validate('dcj') ?? {};
     assert.deepEqual([message, near, path], ["the lab has no link 'dcj'", 'dci', ['links']]);
-    assert.equal(validate('quite-another-thing')?.near, undefined);
+    assert.equal(validate('unrelated-link-name')?.near, undefined);
   });
 });
 

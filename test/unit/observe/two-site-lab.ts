@@ -40,7 +40,7 @@ function createLink(id: string, a: string, b: string, index: number): TopologyLi
   };
 }
 
-const LINKS: readonly (readonly [string, string, string])[] = [
+const LINKS: readonly (readonly [id: string, a: string, b: string])[] = [
   ['dci', 'sw-a:eth1', 'sw-b:eth1'],
   ['fw-a~sw-a', 'fw-a:eth1', 'sw-a:eth2'],
   ['fw-b~sw-b', 'fw-b:eth1', 'sw-b:eth2'],
@@ -109,6 +109,7 @@ function checkType(spec: SignalSpec, value: SignalValue): void {
   }
 }
 
+/** Returns the state of an interface at the second `tS`. `end` is 'node:interface'. By default, it is up. */
 export function createLinkObservation(
   tS: number,
   end: string,
@@ -128,11 +129,13 @@ export function createLinkObservation(
   };
 }
 
+/** Returns the observation that an address was added to 'node:interface', or removed from it. */
 export function createAddressObservation(tS: number, end: string, address: string, present = true): AddressObservation {
   const [name = '', port = ''] = end.split(':');
   return { tNs: Math.round(tS * S), node: name, interface: port, address, present };
 }
 
+/** Returns a captured frame. The stage 'in' means that it entered the link, and 'out' that it was delivered. */
 export function createFrame(
   tS: number,
   wire: readonly [link: string, direction: 'a>b' | 'b>a', stage: 'in' | 'out'],

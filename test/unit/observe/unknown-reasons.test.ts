@@ -11,11 +11,14 @@ describe('UnknownReasons', () => {
       beforeTimeline: (body) => (onReady = body),
       emit: (_tNs, { message }) => notices.push(message),
     });
-    report('r1', 'starting');
+    report('r1', 'transient reason');
     report('r1', undefined);
-    report('r2', 'lasting');
+    report('r2', 'persistent reason');
     onReady();
-    for (const reason of ['later', undefined, 'later']) report('r1', reason);
-    assert.deepEqual(notices, ['core: some signals are unknown: lasting', 'core: some signals are unknown: later']);
+    for (const reason of ['repeated reason', undefined, 'repeated reason']) report('r1', reason);
+    assert.deepEqual(notices, [
+      'core: some signals are unknown: persistent reason',
+      'core: some signals are unknown: repeated reason',
+    ]);
   });
 });

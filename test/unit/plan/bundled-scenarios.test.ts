@@ -41,11 +41,11 @@ groups: { east: site=a, west: site=b, fw: [fw-a, fw-b] }
 observe: { gw: { vrrp: { group: 51 } } }
 probes:
   users-a: { udp: { from: client-a, to: server, rate: 100/s, ok: { loss: "< 5%", over: 1s } } }
-ready: { within: 120s, hold: 10s, that: [gw.masters == 1, users-a.ok] }        # t = 0 is when this has held
+ready: { within: 120s, hold: 10s, that: [gw.masters == 1, users-a.ok] }        # t = 0 is when this has been true for 10 s
 timeline:
   - { id: bursts, at: 20s, for: 5m, impair: { link: dci, delay: 20ms, jitter: 5ms, loss: { burst: { mean: $loss, length: 200ms } } } }
   - { id: flapping, after: bursts + 20s, for: 1m, flap: { on: 2s, off: 4s }, black-hole: { link: dci } }
-  - { id: deaf, after: flapping + 30s, for: 45s, black-hole: { link: dci, toward: west } }
+  - { id: one-way-cut, after: flapping + 30s, for: 45s, black-hole: { link: dci, toward: west } }
 recovery: { until: ready, at-most: 90s }
 measure:
   dual-master: { time: gw.masters > 1, during: each step }
@@ -80,16 +80,28 @@ describe('bundled scenarios', () => {
   }
 });
 
-describe("the answers of bundled scenarios", () => {
+describe('the answers of bundled scenarios', () => {
   for (const file of readdirSync(directory).filter((name) => name.endsWith('.yml'))) {
     const plan = planScenario(readFileSync(join(directory, file), 'utf8'), file);
     const answerFor = (value: (form: string) => number | boolean): ReturnType<typeof selectAnswer> => {
       const measures = plan.measures.map(({ name, form, text, expression }) => {
         const isState = expression.type === 'binary' && ['==', '!='].includes(expression.operator);
         const isBoolean = form === 'value' && (isState || text.endsWith('.ok'));
-        const one = isBoolean ? value(form) !== 0 : value(form);
+        const measuredValue = isBoolean ? value(form) !== 0 : value(form);
         const unit = ['time', 'longest'].includes(form) ? 's' : '';
-        return {  name, form, text, unit, windowText: '', window: null, value: one, resolution: 0, n: 1, notes: [], unknownNs: 0 };
+        return {
+          name,
+          form,
+          text,
+          unit,
+          windowText: '',
+          window: null,
+          value: measuredValue,
+          resolution: 0,
+          n: 1,
+          notes: [],
+          unknownNs: 0,
+        };
       });
       return selectAnswer(plan, { outcome: 'fail', measures });
     };
@@ -102,4 +114,4 @@ describe("the answers of bundled scenarios", () => {
       assert.match(nonZeroAnswer, /\d/);
     });
   }
-}); // prettier-ignore
+});

@@ -209,6 +209,10 @@ export const kinds: PluginKinds = {
   probes: { udp },
 };
 
+/**
+ * A valid scenario that tests modify with `replaceInBase`. Its step `deaf` drops all packets in one direction, toward
+ * site b.
+ */
 export const baseScenario = `name: fw-pair
 lab: { file: lab.clab.yml, env: { ADVERT: $advert in s } }
 params:
@@ -234,6 +238,7 @@ expect:
 
 type Options = Partial<MakePlanOptions> & { readonly topology?: Topology };
 
+/** Plans a scenario with the test lab and the test plug-ins, unless the options give others. */
 export function plan(text: string, { topology: lab = topology, ...options }: Options = {}): Plan {
   const scenario = readScenario(text, 's.yml');
   labEnvironment(scenario, options.set);
@@ -264,6 +269,7 @@ export function getProblemAtMark(marked: string, code: ChaosError['code'] = 'inv
   return problem;
 }
 
+/** Plans an invalid scenario and returns its error. */
 export function getPlanError(text: string, options: Options = {}): ChaosError {
   try {
     plan(text, options);

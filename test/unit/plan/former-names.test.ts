@@ -3,10 +3,12 @@ import { serializeEngineFile } from '../../../src/events/engine-file.ts';
 import type { RunFile } from '../../../src/events/run-file.ts';
 import { baseScenario, plan, getProblemAtMark } from './fixture.ts';
 
+/** Returns the base scenario with one more check for each entry. */
 function withChecks(...entries: string[]): string {
   return baseScenario + entries.map((entry) => `  - { always: users-a.ok, ${entry} }\n`).join('');
 }
 
+/** Returns the [name, former names] of each added check. */
 function formerNames(...entries: string[]): unknown[] {
   const [, ...checks] = plan(withChecks(...entries)).checks;
   return checks.map(({ name, formerly }) => [name, formerly]);

@@ -12,15 +12,15 @@ const fragments = [
 describe('planning a randomly edited scenario', () => {
   it('succeeds or reports valid positions, and never crashes', () => {
     const edit = fc.record({
-      at: fc.nat({ max: baseScenario.length }),
-      removed: fc.nat({ max: 12 }),
-      put: fc.constantFrom('', ...fragments),
+      offset: fc.nat({ max: baseScenario.length }),
+      removedLength: fc.nat({ max: 12 }),
+      inserted: fc.constantFrom('', ...fragments),
     });
     fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 3 }), (edits) => {
         let text = baseScenario;
-        for (const { at, removed, put } of edits) {
-          text = text.slice(0, at) + put + text.slice(at + removed);
+        for (const { offset, removedLength, inserted } of edits) {
+          text = text.slice(0, offset) + inserted + text.slice(offset + removedLength);
         }
         try {
           plan(text);

@@ -5,24 +5,24 @@ import { plan, getProblemAtMark } from './fixture.ts';
 const options = { kinds: allKinds };
 const head = `name: values
 lab: lab.clab.yml
-params: { who: { default: fw-c }, all: { default: 100% }, n: { default: 3 } }
+params: { node: { default: fw-c }, total: { default: 100% }, n: { default: 3 } }
 observe:
   gw: { vrrp: { group: 51, nodes: [fw-a, fw-b] } }
   vip: { address: { address: 10.0.0.1, nodes: [fw-a, fw-b] } }
   flood: { traffic: {} }
   fib: { routes: { nodes: [fw-a, fw-b, server], prefixes: [10.0.0.1, 10.0.1.0/24] } }
-  found: { routes: {} }
+  discovered: { routes: {} }
   cache: { arp: { address: 10.0.0.1, nodes: [client-a] } }
 probes:
   flow: { path: { from: client-a, to: fw-b } }
   mesh: { matrix: { from: [fw-a, fw-b, server] } }
-  one: { matrix: { from: fw-a, to: server } }
+  pair: { matrix: { from: fw-a, to: server } }
   v4: { dns: { from: client-a, to: server, name: www.example.com, sites: { east: 10.0.0.7 } } }
   v6: { dns: { from: client-a, to: server, name: www.example.com, type: AAAA } }
   web: { http: { from: client-a, to: server } }
 `;
 const timeline = 'timeline:\n  - { id: cut, at: 1s, for: 1s, black-hole: { link: dci } }\n';
-const never = (condition) => `${head}${timeline}expect:\n  - name: it\n    never: ${condition}\n`;
+const withNeverCheck = (condition) => `${head}${timeline}expect:\n  - name: check\n    never: ${condition}\n`;
 const VALID_PATH = 'client-a~sw-a > dci > fw-b~sw-b';
 
 /** Each case has a condition with a marker at the impossible value, the message, and the suggestion. */
@@ -40,18 +40,18 @@ const rejected = [
   ['mesh.cut == ¶"fw-a>server"', /spacing/, 'fw-a > server'],
   ['mesh.cut == ¶"fw-a > sever"', /no node 'sever'/, 'fw-a > server'],
   ['mesh.cut != ¶None', /needs one '>'/, 'none'],
-  ['one.cut == ¶"server > fw-a"', /does not send from server to fw-a/, undefined],
+  ['pair.cut == ¶"server > fw-a"', /does not send from server to fw-a/, undefined],
   ['v4.answer == ¶east', /not a possible answer/, '10.0.0.7'],
   ['v4.answer == ¶"10.0.0.777"', /not a possible answer/, '10.0.0.7'],
   ['v4.answer == ¶"2001:db8::1"', /not a possible answer/, undefined],
   ['v6.answer == ¶"2001:DB8:0::1"', /canonical form/, '2001:db8::1'],
-  ['gw.master == ¶$who', /'fw-c' is not a state/, 'fw-a'],
-  ['(¶$who != gw.master)', /'fw-c' is not a state/, 'fw-a'],
+  ['gw.master == ¶$node', /'fw-c' is not a state/, 'fw-a'],
+  ['(¶$node != gw.master)', /'fw-c' is not a state/, 'fw-a'],
   ['(¶"fw-c" == gw.master)', /'fw-c' is not a state/, 'fw-a'],
-  ['gw.master in [fw-a, ¶$who]', /'fw-c' is not a state/, 'fw-a'],
-  ['(¶$who in [gw.master])', /'fw-c' is not a state/, 'fw-a'],
+  ['gw.master in [fw-a, ¶$node]', /'fw-c' is not a state/, 'fw-a'],
+  ['(¶$node in [gw.master])', /'fw-c' is not a state/, 'fw-a'],
   ['web.loss > ¶150%', /never be 150%/, '100%'],
-  ['web.loss <= ¶2 * $all', /never be 200%/, '100%'],
+  ['web.loss <= ¶2 * $total', /never be 200%/, '100%'],
   ['web.loss > ¶100%', /never be above 100%/, '>= 100%'],
   ['(¶0 > web.failed)', /never be below 0/, '<= 0'],
   ['web.failed == ¶-1', /never be -1/, '0'],
@@ -75,17 +75,17 @@ const accepted = [
   'gw.master == vip.holder',
   'gw.masters > $n / 2',
   'gw.masters >= 0 and web.loss <= 100% and web.loss == 100%',
-  'web.loss > $all',
+  'web.loss > $total',
   'web.loss + v4.loss > 150%',
   'web.failed - v4.failed == -1',
   'flood.amplification == 1.5',
-  'found.black-holes > 100 or found.unreachable > 1000',
+  'discovered.black-holes > 100 or discovered.unreachable > 1000',
 ];
 
 describe('values that a signal can never have', () => {
   for (const [condition, message, near] of rejected) {
     it(`rejects ${condition.replace('¶', '')}`, () => {
-      const problem = getProblemAtMark(never(condition), 'invalid', options);
+      const problem = getProblemAtMark(withNeverCheck(condition), 'invalid', options);
       assert.match(problem.message, message);
       assert.equal(problem.near, near);
       assert.ok(problem.expected);
@@ -94,13 +94,13 @@ describe('values that a signal can never have', () => {
 
   for (const condition of accepted) {
     it(`accepts ${condition}`, () => {
-      assert.equal(plan(never(condition), options).checks.length, 1);
+      assert.equal(plan(withNeverCheck(condition), options).checks.length, 1);
     });
   }
 
   it('names the parameter that the value comes from', () => {
-    const { hint } = getProblemAtMark(never('gw.master == ¶$who'), 'invalid', options);
-    assert.equal(hint, 'the value comes from $who');
+    const { hint } = getProblemAtMark(withNeverCheck('gw.master == ¶$node'), 'invalid', options);
+    assert.equal(hint, 'the value comes from $node');
   });
 
   it('rejects two signals without a common state', () => {
@@ -108,13 +108,13 @@ describe('values that a signal can never have', () => {
     assert.match(getProblemAtMark(text, 'invalid', options).message, /no state in common/);
   });
 
-  const bad = 'flow.way == ¶dci';
+  const impossibleCondition = 'flow.way == ¶dci';
   const sections = {
-    ready: `${timeline}ready: { that: [${bad}] }`,
-    settled: `${timeline}settled: [${bad}]`,
-    recovery: `${timeline}recovery: { until: [${bad}], at-most: 9s }`,
-    'a trigger': `timeline:\n  - { id: cut, when: { that: ${bad} }, for: 1s, black-hole: { link: dci } }`,
-    'a measure': `${timeline}measure: { m: { count: ${bad} } }`,
+    ready: `${timeline}ready: { that: [${impossibleCondition}] }`,
+    settled: `${timeline}settled: [${impossibleCondition}]`,
+    recovery: `${timeline}recovery: { until: [${impossibleCondition}], at-most: 9s }`,
+    'a trigger': `timeline:\n  - { id: cut, when: { that: ${impossibleCondition} }, for: 1s, black-hole: { link: dci } }`,
+    'a measure': `${timeline}measure: { m: { count: ${impossibleCondition} } }`,
     'an answer about a state': `${timeline}measure: { m: { value: flow.way, at: run.end } }\nanswer: [{ when: m == ¶dci, say: x }]`,
     'an answer about a maximum': `${timeline}measure: { m: { max: web.loss } }\nanswer: [{ when: m > ¶101%, say: x }]`,
     'an answer about a count': `${timeline}measure: { m: { count: web.ok } }\nanswer: [{ when: m == ¶0.5, say: x }]`,

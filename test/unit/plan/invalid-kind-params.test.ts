@@ -36,7 +36,7 @@ const ringLab: Topology = {
 /**
  * A kind, its parameters with a marker before the invalid value, the expected message, and optionally a different lab.
  */
-type Case = readonly [kind: string, written: string, message: RegExp, lab?: Topology];
+type Case = readonly [kind: string, params: string, message: RegExp, lab?: Topology];
 
 const observers: readonly Case[] = [
   ['vrrp', '{ group: 51, nodes: [fw-a, ¶fw-z] }', /no node 'fw-z'/],
@@ -67,7 +67,7 @@ const observers: readonly Case[] = [
 ]; // prettier-ignore
 
 /** Cases for the `from` and `to` parameters that probes share. */
-const endpointCases: readonly (readonly [written: string, message: RegExp])[] = [
+const endpointCases: readonly (readonly [params: string, message: RegExp])[] = [
   ['{ from: ¶fw-z, to: fw-a }', /no node 'fw-z'/],
   ['{ to: fw-a, from: ¶fw-z }', /no node 'fw-z'/],
   // The name occurs twice, and the sender is checked first.
@@ -91,18 +91,19 @@ const endpointCases: readonly (readonly [written: string, message: RegExp])[] = 
     /'fe80::1' is a link-local address; add an interface of fw-a, for example fe80::1%eth1/,
   ],
 ];
-const targets: readonly (readonly [written: string, message: RegExp])[] = [
+/** Cases in which `to` is an address. PORT is replaced with the port that the `tcp` probe needs. */
+const addressTargetCases: readonly (readonly [params: string, message: RegExp])[] = [
   ['{ from: fw-a, to: 10.0.0.1, PORT address: ¶10.0.0.1 }', /'to' is already an address; remove 'address'/],
   ['{ from: fw-a, to: ¶10.0.0.1, PORT family: ipv6 }', /'10\.0\.0\.1' is not an ipv6 address/],
 ];
 
 const probes: readonly Case[] = [
   ...['icmp', 'udp', 'tcp', 'http'].flatMap((kind) =>
-    endpointCases.map(([written, message]): Case => [kind, written, message]),
+    endpointCases.map(([params, message]): Case => [kind, params, message]),
   ),
   ...['icmp', 'tcp', 'http'].flatMap((kind) =>
-    targets.map(([written, message]): Case => {
-      return [kind, written.replace('PORT', kind === 'tcp' ? 'port: 22,' : ''), message];
+    addressTargetCases.map(([params, message]): Case => {
+      return [kind, params.replace('PORT', kind === 'tcp' ? 'port: 22,' : ''), message];
     }),
   ),
   ['icmp', '{ from: fw-a, to: fw-b, family: ipv6, size: ¶40B }', /at least 52B/],
@@ -220,16 +221,16 @@ const faults: readonly Case[] = [
 
 const HEAD = 'name: invalid\nlab: lab.clab.yml\n';
 const sections: readonly (readonly [readonly Case[], (entry: string) => string])[] = [
-  [observers, (entry) => `${HEAD}observe: { it: { ${entry} } }\n`],
-  [probes, (entry) => `${HEAD}probes: { it: { ${entry} } }\n`],
-  [faults, (entry) => `${HEAD}timeline: [{ id: it, at: 1s, for: 1s, ${entry} }]\n`],
+  [observers, (entry) => `${HEAD}observe: { subject: { ${entry} } }\n`],
+  [probes, (entry) => `${HEAD}probes: { subject: { ${entry} } }\n`],
+  [faults, (entry) => `${HEAD}timeline: [{ id: subject, at: 1s, for: 1s, ${entry} }]\n`],
 ];
 
 describe('the position of a parameter that a kind rejects', () => {
   for (const [cases, toScenario] of sections) {
-    for (const [kind, written, message, topology = lab] of cases) {
-      it(`points at the marked value in ${kind}: ${written}`, () => {
-        const text = toScenario(`${kind}: ${written}`);
+    for (const [kind, params, message, topology = lab] of cases) {
+      it(`points at the marked value in ${kind}: ${params}`, () => {
+        const text = toScenario(`${kind}: ${params}`);
         const problem = getProblemAtMark(text, 'invalid', { kinds: allKinds, topology });
         assert.match(problem.message, message);
       });

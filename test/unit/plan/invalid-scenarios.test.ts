@@ -212,7 +212,7 @@ describe('invalid scenarios', () => {
     assert.deepEqual(lines, [9, 9, 14]);
   });
 
-  const options: readonly (readonly [string, Parameters<typeof getPlanError>[1], RegExp])[] = [
+  const optionCases: readonly (readonly [string, Parameters<typeof getPlanError>[1], RegExp])[] = [
     ['a fractional seed', { seed: 1.5 }, /not a valid seed/],
     ['a negative seed', { seed: -1 }, /not a valid seed/],
     ['a seed that is too large', { seed: 2 ** 53 }, /not a valid seed/],
@@ -221,9 +221,9 @@ describe('invalid scenarios', () => {
     ['a parameter with the wrong unit', { set: { loss: '5' } }, /loss=5: expected a percentage/],
     ['a parameter that is not one of the choices', { set: { mode: 'slwo' } }, /one of fast, slow/],
   ];
-  for (const [name, given, message] of options) {
+  for (const [name, planOptions, message] of optionCases) {
     it(`rejects ${name}`, () => {
-      const error = getPlanError(baseScenario, given);
+      const error = getPlanError(baseScenario, planOptions);
       assert.equal(error.code, 'usage');
       assert.match(error.message, message);
     });

@@ -4,9 +4,9 @@ import { makePlan } from '../../../src/plan/make-plan.ts';
 import { evaluate } from '../../../src/scenario/expression/evaluate.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
 
-const N = 10_000;
+const STEP_COUNT = 10_000;
 
-const numbers = (n: number): readonly number[] => Array.from({ length: n }, (_, i) => i);
+const range = (n: number): readonly number[] => Array.from({ length: n }, (_, i) => i);
 
 function planTimeline(timeline: readonly string[], ready = 'p.ok'): ReturnType<typeof makePlan> {
   const lab = readTopology(
@@ -29,37 +29,37 @@ ${timeline.map((line) => `  - { ${line}, black-hole: { link: a~b } }\n`).join(''
 }
 
 describe('large inputs', () => {
-  it(`plans a timeline of ${String(N)} steps`, () => {
-    const { steps } = planTimeline(numbers(N).map((i) => `id: s${String(i)}, at: ${String(i)}s, for: 500ms`));
-    assert.equal(steps.length, N);
+  it(`plans a timeline of ${String(STEP_COUNT)} steps`, () => {
+    const { steps } = planTimeline(range(STEP_COUNT).map((i) => `id: s${String(i)}, at: ${String(i)}s, for: 500ms`));
+    assert.equal(steps.length, STEP_COUNT);
   });
 
   it('plans an equally long chain in which each step waits for the next one in the file', () => {
-    const last = `id: s${String(N)}, at: 0s, for: 1s`;
-    const chain = numbers(N).map((i) => `id: s${String(i)}, after: s${String(i + 1)} + 1s, for: 1s`);
+    const last = `id: s${String(STEP_COUNT)}, at: 0s, for: 1s`;
+    const chain = range(STEP_COUNT).map((i) => `id: s${String(i)}, after: s${String(i + 1)} + 1s, for: 1s`);
     const { steps } = planTimeline([...chain, last]);
     assert.equal(steps.at(-1)?.id, 's0');
-    assert.equal(steps.at(-1)?.startNs, N * 2e9);
+    assert.equal(steps.at(-1)?.startNs, STEP_COUNT * 2e9);
   });
 
   for (const [operator, text, value] of [
     [
       'and',
-      numbers(5000)
+      range(5000)
         .map(() => 'p.ok')
         .join(' and '),
       true,
     ],
     [
       'or',
-      `${numbers(5000)
+      `${range(5000)
         .map(() => 'not p.ok')
         .join(' or ')} or p.ok`,
       true,
     ],
     [
       '+ and -',
-      `${numbers(5001)
+      `${range(5001)
         .map(() => '1')
         .join(' + ')} - 5000 == 1`,
       true,
@@ -78,8 +78,8 @@ describe('large inputs', () => {
   }
 
   it('reads a lab with thousands of nodes', () => {
-    const nodes = numbers(3000).map((i) => `    n${String(i)}: {exec: [echo ${String(i)}]}\n`);
-    const links = numbers(2999).map((i) => `    - endpoints: ['n${String(i)}:eth2', 'n${String(i + 1)}:eth1']\n`);
+    const nodes = range(3000).map((i) => `    n${String(i)}: {exec: [echo ${String(i)}]}\n`);
+    const links = range(2999).map((i) => `    - endpoints: ['n${String(i)}:eth2', 'n${String(i + 1)}:eth1']\n`);
     const text = `name: l\ntopology:\n  defaults: {kind: linux, image: alpine}\n  nodes:\n${nodes.join('')}  links:\n${links.join('')}`;
     const topology = readTopology(text, 'l.yml', { environment: {}, directory: '/' });
     assert.equal(topology.nodes.length, 3000);

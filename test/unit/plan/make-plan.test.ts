@@ -60,8 +60,8 @@ describe('makePlan', () => {
         [12, 14],
       ],
     );
-    const cut = plan(replaceInBase('for: 1m, flap', 'for: 7s, flap')).steps[1]?.active;
-    assert.deepEqual(cut?.at(-1), { fromNs: 346 * S, toNs: 347 * S });
+    const truncated = plan(replaceInBase('for: 1m, flap', 'for: 7s, flap')).steps[1]?.active;
+    assert.deepEqual(truncated?.at(-1), { fromNs: 346 * S, toNs: 347 * S });
   });
 
   it('makes each repetition a separate step and window', () => {
@@ -115,10 +115,10 @@ describe('makePlan', () => {
     }
 
     it('resolves fault when there is exactly one step', () => {
-      const one = baseScenario
+      const singleStep = baseScenario
         .replace(/ {2}- \{ id: flapping.*\n.*\n/, '')
         .replace('during: bursts + 10s', 'during: fault');
-      const [check] = plan(one).checks;
+      const [check] = plan(singleStep).checks;
       assert.ok(check?.form === 'always');
       assert.deepEqual(
         [formatBoundary(check.during.from), formatBoundary(check.during.to)],
@@ -168,14 +168,14 @@ describe('makePlan', () => {
         ['max', 'run'],
       ],
     );
-    const [, eventually, never, that, again] = checks;
+    const [, eventually, never, that, duplicate] = checks;
     assert.ok(eventually?.form === 'eventually' && never?.form === 'never' && that?.form === 'that');
     assert.deepEqual(eventually.of, { of: 'deaf', edge: 'end', offsetNs: 0 });
     assert.deepEqual([eventually.withinNs, eventually.holdNs], [5 * S, 2 * S]);
     assert.equal(eventually.name, 'eventually users-a.ok');
     assert.equal(never.known, 'a bug upstream');
     assert.deepEqual(that.at, { of: 'ready', edge: 'start', offsetNs: 10 * S });
-    assert.equal(again?.name, 'that users-a.ok (2)', 'check names must be unique');
+    assert.equal(duplicate?.name, 'that users-a.ok (2)', 'check names must be unique');
   });
 
   it('omits the entries that only: excludes', () => {
@@ -188,9 +188,9 @@ describe('makePlan', () => {
       ['bursts', 'flapping'],
     );
     assert.equal(plan(text).checks.length, 0);
-    const other = plan(text, { set: { loss: '60%', mode: 'slow' } });
-    assert.equal(other.steps.length, 3);
-    assert.equal(other.checks.length, 1);
+    const withAllEntries = plan(text, { set: { loss: '60%', mode: 'slow' } });
+    assert.equal(withAllEntries.steps.length, 3);
+    assert.equal(withAllEntries.checks.length, 1);
   });
 
   describe('ready, recovery, settled', () => {
@@ -243,8 +243,8 @@ describe('makePlan', () => {
       params: { from: 'client-a', to: 'server', rate: 100 },
       ok: { lossBelow: 0.05, windowNs: S },
     });
-    const bare = plan(replaceInBase(', ok: { loss: "< 5%", over: 1s }', ''));
-    assert.deepEqual(bare.probes[0]?.ok, { lossBelow: 1, windowNs: 0 });
+    const withDefault = plan(replaceInBase(', ok: { loss: "< 5%", over: 1s }', ''));
+    assert.deepEqual(withDefault.probes[0]?.ok, { lossBelow: 1, windowNs: 0 });
     const param = plan(replaceInBase('"< 5%"', '< $loss'));
     assert.equal(param.probes[0]?.ok.lossBelow, 0.3);
   });
@@ -275,8 +275,8 @@ describe('makePlan', () => {
     );
     // A string without a parameter is not an expression, so 4 * 5ms is rejected while 4 * $advert is accepted.
     assert.throws(() => plan(text), { code: 'invalid' });
-    const fine = plan(text.replace('4 * 5ms', '4 * $advert'));
-    const step = fine.steps[2];
+    const result = plan(text.replace('4 * 5ms', '4 * $advert'));
+    const step = result.steps[2];
     assert.ok(step);
     assert.deepEqual(
       step.faults.map(({ kind, params }) => [kind, params]),
@@ -285,10 +285,10 @@ describe('makePlan', () => {
         ['impair', { delay: 4 * S }],
       ],
     );
-    const [hole, slow] = step.describeEach ?? [];
-    assert.match(hole ?? '', /^black-hole dci /);
-    assert.match(slow ?? '', /^impair fw-a~sw-a /);
-    assert.equal(step.describe, `${hole}; ${slow}`);
+    const [blackHoleText, impairText] = step.describeEach ?? [];
+    assert.match(blackHoleText ?? '', /^black-hole dci /);
+    assert.match(impairText ?? '', /^impair fw-a~sw-a /);
+    assert.equal(step.describe, `${blackHoleText}; ${impairText}`);
   });
 
   it('allows compatible steps to overlap', () => {
@@ -386,6 +386,6 @@ describe('expandSweep', () => {
   });
 });
 
-function formatBoundary({ of, edge: side, offsetNs }: { of: string; edge: string; offsetNs: number }): string {
-  return `${of}.${side}${offsetNs === 0 ? '' : `+${String(offsetNs / S)}`}`;
+function formatBoundary({ of, edge, offsetNs }: { of: string; edge: string; offsetNs: number }): string {
+  return `${of}.${edge}${offsetNs === 0 ? '' : `+${String(offsetNs / S)}`}`;
 }

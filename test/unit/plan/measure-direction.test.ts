@@ -7,12 +7,12 @@ import { checkExpression } from '../../../src/scenario/expression/type-check.ts'
 import { parseExpression } from '../../../src/scenario/expression/parse.ts';
 import { lab } from '../observe/two-site-lab.ts';
 
-const item = (kinds) => (id, kind, params) => ({
+const createFactory = (kinds) => (id, kind, params) => ({
   id,
   kind,
   params: kinds[kind].schema.parse(params),
 });
-const [observer, probe] = [item(observerKinds), item(probeKinds)];
+const [observer, probe] = [createFactory(observerKinds), createFactory(probeKinds)];
 const sources = {
   observers: [
     observer('gw', 'vrrp', { group: 51 }),
@@ -21,8 +21,9 @@ const sources = {
   ],
   probes: [probe('ping', 'icmp', { from: 'client-a', to: 'server' })],
 };
-const signals = new Map(listSignals({ ...sources, topology: lab }).map((one) => [one.path, one]));
+const signals = new Map(listSignals({ ...sources, topology: lab }).map((signal) => [signal.path, signal]));
 
+/** Returns which values of a measure are better: 'higher', 'lower', or undefined if that cannot be inferred. */
 function getDirection(form, text, better) {
   const { expression } = checkExpression(parseExpression(text), { signals, params: new Map() });
   return inferMeasureDirection({ form, expression, better }, sources);

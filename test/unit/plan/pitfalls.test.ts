@@ -3,13 +3,13 @@ import { findPitfalls } from '../../../src/plan/pitfalls.ts';
 import { baseScenario, replaceInBase, plan } from './fixture.ts';
 
 const getPitfallMessages = (text) => findPitfalls(plan(text)).map(({ message }) => message);
-const expecting = (check) => `${baseScenario}  - { name: it, ${check} }\n`;
+const withCheck = (check) => `${baseScenario}  - { name: check, ${check} }\n`;
 
 describe('conditions that ready already makes true', () => {
   const cases = [
-    ['an eventually check from the start of a fault', expecting('eventually: users-a.ok, of: deaf.start, within: 5s'), /'eventually' tests users-a.ok at deaf.start/],
-    ['a conjunction of ready conditions', expecting('eventually: gw.masters == 1 and users-a.ok, of: bursts.start, within: 5s'), /tests .* already makes it true/],
-    ['a that check at the start of a fault', expecting('that: users-a.ok, at: deaf.start'), /'that' tests/],
+    ['an eventually check from the start of a fault', withCheck('eventually: users-a.ok, of: deaf.start, within: 5s'), /'eventually' tests users-a.ok at deaf.start/],
+    ['a conjunction of ready conditions', withCheck('eventually: gw.masters == 1 and users-a.ok, of: bursts.start, within: 5s'), /tests .* already makes it true/],
+    ['a that check at the start of a fault', withCheck('that: users-a.ok, at: deaf.start'), /'that' tests/],
     ['a step that lasts until a ready condition', replaceInBase('for: 5m', 'until: { that: users-a.ok, at-most: 5m }'), /'bursts' lasts until users-a.ok/],
     ['a trigger that is armed at the start of a fault', replaceInBase('after: bursts + 20s', 'when: { that: users-a.ok, after: bursts.start }'), /'flapping' waits for users-a.ok/],
   ]; // prettier-ignore
@@ -20,22 +20,22 @@ describe('conditions that ready already makes true', () => {
   }
 
   it('accepts a check shortly before a fault if an earlier fault came first', () => {
-    assert.deepEqual(getPitfallMessages(expecting('that: users-a.ok, at: deaf.start - 1s')), []);
-    assert.deepEqual(getPitfallMessages(expecting('that: users-a.ok, at: bursts.start - 1s')), [
+    assert.deepEqual(getPitfallMessages(withCheck('that: users-a.ok, at: deaf.start - 1s')), []);
+    assert.deepEqual(getPitfallMessages(withCheck('that: users-a.ok, at: bursts.start - 1s')), [
       "'that' tests users-a.ok at bursts.start - 1s, but 'ready' already makes it true at that time",
     ]);
   });
 
   it('does not claim that ready still applies after an earlier fault', () => {
-    assert.deepEqual(getPitfallMessages(expecting('that: users-a.ok, at: deaf.start')), [
+    assert.deepEqual(getPitfallMessages(withCheck('that: users-a.ok, at: deaf.start')), [
       "'that' tests users-a.ok at deaf.start, before this fault has any effect, so it is probably true already",
     ]);
   });
 
   it('does not warn after the fault, for a new condition, or with back', () => {
     assert.deepEqual(getPitfallMessages(baseScenario), []);
-    assert.deepEqual(getPitfallMessages(expecting('eventually: users-a.ok, of: deaf.end, within: 5s')), []);
-    assert.deepEqual(getPitfallMessages(expecting('eventually: gw.masters == 2, of: deaf.start, within: 5s')), []);
-    assert.deepEqual(getPitfallMessages(expecting('back: users-a.ok, of: deaf.start, within: 5s')), []);
+    assert.deepEqual(getPitfallMessages(withCheck('eventually: users-a.ok, of: deaf.end, within: 5s')), []);
+    assert.deepEqual(getPitfallMessages(withCheck('eventually: gw.masters == 2, of: deaf.start, within: 5s')), []);
+    assert.deepEqual(getPitfallMessages(withCheck('back: users-a.ok, of: deaf.start, within: 5s')), []);
   });
 });

@@ -19,22 +19,22 @@ const files =
     if (name !== 'a.csv') throw new ChaosError('not-found', `the file ${name} does not exist`);
     return { path: `scenarios/${name}`, text };
   };
-const good = 'time in s,delay in ms,loss in %\n0,20,0\n1,50,10\n2,30,1\n';
+const validTrace = 'time in s,delay in ms,loss in %\n0,20,0\n1,50,10\n2,30,1\n';
 
 describe('a trace in a plan', () => {
-  it("is read relative to the scenario, also through a parameter, and embedded in the plan", () => {
+  it('is read relative to the scenario, also through a parameter, and embedded in the plan', () => {
     for (const trace of ['a.csv', '$file', '{ file: a.csv, at-end: loop }']) {
-      const result = plan(scenario('3s', trace), { kinds, files: files(good) });
+      const result = plan(scenario('3s', trace), { kinds, files: files(validTrace) });
       const [fault] = result.steps[0]?.faults ?? [];
       const { rows } = (fault?.params as { trace: { rows: unknown[] } }).trace;
       assert.equal(rows.length, 3);
       assert.ok(!JSON.stringify(result).includes('scenarios/a.csv'));
       assert.match(describePlan(result), /trace a.csv \(3 rows, 3s.*\): delay 20ms to 50ms, loss 0% to 10%/);
     }
-  }); // prettier-ignore
+  });
 
   it('reports errors at their position in the trace file', () => {
-    const text = good.replace('50,10', '50,x').replace('30,1', '30');
+    const text = validTrace.replace('50,10', '50,x').replace('30,1', '30');
     const { code, problems } = getPlanError(scenario('3s', 'a.csv'), { kinds, files: files(text) });
     assert.equal(code, 'invalid');
     assert.deepEqual(
@@ -48,7 +48,7 @@ describe('a trace in a plan', () => {
 
   it('reports a missing file at the reference in the scenario', () => {
     for (const trace of ['b.csv', '{ file: b.csv }']) {
-      const { problems } = getPlanError(scenario('3s', trace), { kinds, files: files(good) });
+      const { problems } = getPlanError(scenario('3s', trace), { kinds, files: files(validTrace) });
       assert.deepEqual(
         problems.map(({ position, message }) => [position.file, position.line, message]),
         [['s.yml', 5, 'the file b.csv does not exist']],
@@ -57,12 +57,12 @@ describe('a trace in a plan', () => {
   });
 
   it('rejects a step that is longer than the trace, unless at-end is set', () => {
-    const { problems } = getPlanError(scenario('4s', 'a.csv'), { kinds, files: files(good) });
+    const { problems } = getPlanError(scenario('4s', 'a.csv'), { kinds, files: files(validTrace) });
     assert.match(problems[0]?.message ?? '', /impair would be active for 4s, which is too long/);
     assert.match(problems[0]?.hint ?? '', /at-end: hold/);
     for (const end of ['hold', 'loop']) {
       const trace = `{ file: a.csv, at-end: ${end} }`;
-      assert.ok(plan(scenario('4s', trace), { kinds, files: files(good) }));
+      assert.ok(plan(scenario('4s', trace), { kinds, files: files(validTrace) }));
     }
   });
 

@@ -37,7 +37,7 @@ function getMessages(from: string, to: string): readonly string[] {
 }
 
 describe('typos in a scenario', () => {
-  for (const [from, to, at, hint] of [
+  for (const [from, to, position, hint] of [
     ['for: 2s', 'for: 2 s', '7:30', /write 2s$/],
     ['for: 2s', 'for: 2 seconds', '7:30', /write 2s$/],
     ['for: 2s', 'for: 1m 30s', '7:30', /write 1m30s$/],
@@ -56,10 +56,10 @@ describe('typos in a scenario', () => {
     ['20/s', '20 pps', '4:46', /write 20\/s$/],
   ] as const) {
     it(`reports one error with the correct spelling: ${to}`, () => {
-      const all = getMessages(from, to);
-      assert.equal(all.length, 1, all.join('\n'));
-      assert(all[0]?.startsWith(`s.yml:${at}: `), all[0]);
-      assert.match(all[0], hint);
+      const messages = getMessages(from, to);
+      assert.equal(messages.length, 1, messages.join('\n'));
+      assert(messages[0]?.startsWith(`s.yml:${position}: `), messages[0]);
+      assert.match(messages[0], hint);
     });
   }
 

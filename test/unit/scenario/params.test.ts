@@ -11,8 +11,8 @@ function substitute(written: string): unknown {
   const text = [...lines, `  - { id: e, at: 1s, for: 1s, ${fault} }`, ''].join('\n');
   const scenario = readScenario(text, 's.yml');
   const problems = new ProblemCollector(scenario.document);
-  const at = ['timeline', 0, 'exec', 'argv', 2];
-  const value = substituteParams(problems, at, written, resolveParams(scenario, {}));
+  const path = ['timeline', 0, 'exec', 'argv', 2];
+  const value = substituteParams(problems, path, written, resolveParams(scenario, {}));
   try {
     problems.throwIfAny();
     return typeof value === 'object' && value !== null && 'value' in value ? value.value : value;

@@ -14,7 +14,7 @@ import {
 } from '../../../src/scenario/units.ts';
 
 describe('quantities and units', () => {
-  const good: readonly (readonly [string, Dimension, number, string?])[] = [
+  const validCases: readonly (readonly [text: string, dimension: Dimension, value: number, canonical?: string])[] = [
     ['20ms', 'duration', 20e6],
     ['0.1ms', 'duration', 100e3, '100us'],
     ['1m30s', 'duration', 90e9],
@@ -42,14 +42,14 @@ describe('quantities and units', () => {
     ['0', 'count', 0],
     ['2.5', 'count', 2.5],
   ];
-  for (const [text, dimension, value, canonical] of good) {
+  for (const [text, dimension, value, canonical] of validCases) {
     it(`parses ${text}`, () => {
       assert.deepEqual(parseQuantity(text), { dimension, value, text });
       assert.equal(formatQuantity({ dimension, value }), canonical ?? text);
     });
   }
 
-  const bad: readonly (readonly [string, RegExp])[] = [
+  const invalidCases: readonly (readonly [string, RegExp])[] = [
     ['', /expected a number with a unit/],
     ['ms', /expected a number with a unit/],
     ['-5ms', /expected a number with a unit/],
@@ -78,7 +78,7 @@ describe('quantities and units', () => {
     ['1constructor', /is not a unit/],
     ['5\n', /is not a unit/],
   ];
-  for (const [text, message] of bad) {
+  for (const [text, message] of invalidCases) {
     it(`rejects ${JSON.stringify(text)}`, () => {
       assert.throws(() => parseQuantity(text), { name: 'ChaosError', code: 'invalid', message });
     });
@@ -91,11 +91,11 @@ describe('quantities and units', () => {
   });
 
   it('round-trips through format and parse', () => {
-    const whole = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });
-    const any = fc.oneof(
+    const wholeNumber = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });
+    const anyQuantity = fc.oneof(
       fc.record({
         dimension: fc.constantFrom<Dimension>('duration', 'size', 'bit-rate', 'count'),
-        value: whole,
+        value: wholeNumber,
       }),
       fc.record({
         dimension: fc.constantFrom<Dimension>('ratio', 'rate'),
@@ -103,10 +103,10 @@ describe('quantities and units', () => {
       }),
     );
     fc.assert(
-      fc.property(any, ({ dimension, value }) => {
-        const back = parseQuantity(formatQuantity({ dimension, value }));
-        assert.equal(back.dimension, dimension);
-        assert.equal(back.value, value);
+      fc.property(anyQuantity, ({ dimension, value }) => {
+        const parsed = parseQuantity(formatQuantity({ dimension, value }));
+        assert.equal(parsed.dimension, dimension);
+        assert.equal(parsed.value, value);
       }),
       { seed: 1 },
     );

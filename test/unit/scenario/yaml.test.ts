@@ -18,7 +18,8 @@ function getProblem(text: string, options?: YamlOptions): Problem {
   assert.fail('expected an error');
 }
 
-const at = (problem: Problem): string => `${String(problem.position.line)}:${String(problem.position.column)}`;
+const formatPosition = (problem: Problem): string =>
+  `${String(problem.position.line)}:${String(problem.position.column)}`;
 
 describe('readYaml', () => {
   it('yields plain data', () => {
@@ -39,21 +40,21 @@ describe('readYaml', () => {
       'base: &b\n  loss: 1\n  deep: {x: 1}\nlinks:\n  - <<: *b\n    delay: "2"\n  - *b\n',
       'x.yml',
     );
-    const where = (path: (string | number)[], part?: 'key' | 'value'): string => {
+    const getPosition = (path: (string | number)[], part?: 'key' | 'value'): string => {
       const { line, column } = document.positionOf(path, part);
       return `${String(line)}:${String(column)}`;
     };
-    assert.equal(where(['base', 'loss'], 'key'), '2:3');
-    assert.equal(where(['base', 'loss']), '2:9');
-    assert.equal(where(['links', 0, 'delay']), '6:12');
-    assert.equal(where(['links', 0, 'loss']), '2:9', 'a merged key has the position of its definition');
-    assert.equal(where(['links', 1]), '7:5', 'an alias has the position of its use');
-    assert.equal(where(['links', 1, 'deep', 'x']), '3:13');
-    assert.equal(where(['links', 7, 'nothing']), '4:1', 'a missing path has the position of its nearest parent');
-    assert.equal(where(['links', 0, 'nothing']), '5:5');
+    assert.equal(getPosition(['base', 'loss'], 'key'), '2:3');
+    assert.equal(getPosition(['base', 'loss']), '2:9');
+    assert.equal(getPosition(['links', 0, 'delay']), '6:12');
+    assert.equal(getPosition(['links', 0, 'loss']), '2:9', 'a merged key has the position of its definition');
+    assert.equal(getPosition(['links', 1]), '7:5', 'an alias has the position of its use');
+    assert.equal(getPosition(['links', 1, 'deep', 'x']), '3:13');
+    assert.equal(getPosition(['links', 7, 'nothing']), '4:1', 'a missing path has the position of its nearest parent');
+    assert.equal(getPosition(['links', 0, 'nothing']), '5:5');
   });
 
-  const inside: readonly (readonly [string, string, number, string])[] = [
+  const scalarCases: readonly (readonly [name: string, text: string, index: number, position: string])[] = [
     ['plain', 'a: bcd', 2, '1:6'],
     ['single-quoted', "a: 'b''cd'", 2, '1:8'],
     ['double-quoted', 'a: "b\\"cd"', 2, '1:8'],
@@ -61,7 +62,7 @@ describe('readYaml', () => {
     ['literal block', 'a: |\n  bc\n  de', 3, '3:3'],
     ['folded block', 'a: >\n  bc\n  de', 4, '3:4'],
   ];
-  for (const [name, text, index, expected] of inside) {
+  for (const [name, text, index, expected] of scalarCases) {
     it(`finds a character inside a ${name} scalar`, () => {
       const { line, column } = readYaml(text, 'x.yml').positionInside(['a'], index);
       assert.equal(`${String(line)}:${String(column)}`, expected);
@@ -123,10 +124,10 @@ describe('readYaml', () => {
     ['a bracket in a flow list', 'a: [x["p","q"] == 1]', '1:6', /comma or bracket/, /quotes/],
     ['any other syntax error', 'a: |\n  b\n c', '3:2', /invalid YAML/],
   ];
-  for (const [name, text, where, message, hint] of invalidCases) {
+  for (const [name, text, position, message, hint] of invalidCases) {
     it(`rejects ${name}`, () => {
       const problem = getProblem(text);
-      assert.ok(at(problem).startsWith(where), `${at(problem)} ${problem.message}`);
+      assert.ok(formatPosition(problem).startsWith(position), `${formatPosition(problem)} ${problem.message}`);
       assert.match(problem.message, message);
       if (hint !== undefined) assert.match(problem.hint ?? '', hint);
     });

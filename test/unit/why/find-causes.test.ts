@@ -9,13 +9,15 @@ const steps = [
 ];
 
 /**
- * @param fails Decides from the remaining steps and faults, and the draw, whether a run fails. Null means inconclusive.
+ * Runs `findCauses` with simulated trials. `fails(has, draw)` returns whether a trial fails, or null if it is
+ * inconclusive. `has` tells whether the trial still has a step ('a') or a fault ('b#1'). `draw` numbers the tries from
+ * 0.
  */
 async function find(fails, tries = 3) {
   const runs = [];
-  const finding = await findCauses(steps, tries, async (without, draw) => {
-    runs.push(`${without} ${draw}`);
-    const has = (name) => !without.includes(name) && !without.includes(name[0]);
+  const finding = await findCauses(steps, tries, async (removed, draw) => {
+    runs.push(`${removed} ${draw}`);
+    const has = (name) => !removed.includes(name) && !removed.includes(name[0]);
     const outcome = { true: 'fails', false: 'holds', null: 'unknown' }[fails(has, draw)];
     return { outcome, observed: '', directory: '' };
   });
@@ -24,6 +26,7 @@ async function find(fails, tries = 3) {
 }
 
 describe('findCauses', () => {
+  // Each case has the `fails` function, the expected answer followed by its causes, and the expected text.
   const cases = {
     'one needed step': [
       (has) => has('a'),

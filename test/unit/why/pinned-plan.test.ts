@@ -15,7 +15,7 @@ const planned = {
 };
 
 /** Pins the plan of a 100 s run in which `cut` was active from 10 s to 30 s. */
-function pinned(steps) {
+function pinPlan(steps) {
   const { run, events } = makeRun({ steps: { cut: [10, 30] }, plan: { steps } });
   return toPinnedPlan(run.plan, events, computeRunTimes(run, events), {
     name: 'it',
@@ -25,8 +25,8 @@ function pinned(steps) {
 
 describe('toPinnedPlan', () => {
   it('uses the actual step times, and drops steps that never ran', () => {
-    const live = { ...planned, starts: { type: 'when' }, ends: { type: 'condition' }, guard: {} };
-    const { steps, recovery } = pinned([live, { ...live, id: 'never' }]);
+    const triggered = { ...planned, starts: { type: 'when' }, ends: { type: 'condition' }, guard: {} };
+    const { steps, recovery } = pinPlan([triggered, { ...triggered, id: 'not-run' }]);
     const active = [{ fromNs: 10 * S, toNs: 30 * S }];
     assert.deepEqual(steps, [{ ...planned, startNs: 10 * S, endNs: 30 * S, active }]);
     assert.deepEqual(recovery, { type: 'time', forNs: 70 * S });
@@ -36,7 +36,7 @@ describe('toPinnedPlan', () => {
     const { plan: flaky } = await readPlan('scenarios/flaky-wan.yml', {});
     const [[bursts], [blackHole]] = flaky.steps.map(({ faults }) => faults);
     const faults = [blackHole, bursts];
-    const plan = pinned([{ ...planned, faults }]);
+    const plan = pinPlan([{ ...planned, faults }]);
     const getTimes = (steps, seed) => computeBoundaries(steps, seed).map(({ atNs }) => atNs);
     const original = getTimes([{ ...plan.steps[0], faults }], plan.seed);
     assert.ok(original.length > 20);

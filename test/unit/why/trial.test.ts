@@ -4,7 +4,8 @@ import { isFailureRateSignificant, toTrialSample } from '../../../src/why/trial.
 import { always, healthyHostEvents, during, makeRun } from '../check/make-run.ts';
 
 describe('toTrialSample', () => {
-  function outcome(value, { known = null, host = healthyHostEvents, ...spec } = {}) {
+  /** Returns the trial outcome of a run in which the checked signal has this value. The check expects 1. */
+  function getOutcome(value, { known = null, host = healthyHostEvents, ...spec } = {}) {
     const checks = [always('x.n == 1', {}, during('cut'), known)];
     const { run, events } = makeRun({
       signals: { 'x.n': [[0, value]] },
@@ -16,26 +17,27 @@ describe('toTrialSample', () => {
   }
 
   it('counts an expected failure as a failure', () => {
-    assert.deepEqual([outcome(1), outcome(2), outcome(2, { known: 'yes' })], ['holds', 'fails', 'fails']);
+    assert.deepEqual([getOutcome(1), getOutcome(2), getOutcome(2, { known: 'bug 7' })], ['holds', 'fails', 'fails']);
   });
 
   it('returns unknown for an unknown signal, or for a pass in an unfinished run', () => {
-    assert.equal(outcome(null), 'unknown');
-    assert.equal(outcome(1, { reason: 'interrupted' }), 'unknown');
+    assert.equal(getOutcome(null), 'unknown');
+    assert.equal(getOutcome(1, { reason: 'interrupted' }), 'unknown');
   });
 
   it('returns unknown for a run that a slow host invalidated', () => {
     const host = [...healthyHostEvents, { wall: 1500, type: 'stood-still', t: 8e9, ms: 6000 }];
-    for (const [value, known] of [[1], [2], [2, 'yes']]) {
-      assert.equal(outcome(value, { host, known }), 'unknown');
+    for (const [value, known] of [[1], [2], [2, 'bug 7']]) {
+      assert.equal(getOutcome(value, { host, known }), 'unknown');
     }
   });
 });
 
 describe('isFailureRateSignificant', () => {
   it('requires 3 failures in 3 runs, 4 in 10, and 5 in 100', () => {
-    const fewest = (tries) => [0, 1, 2, 3, 4, 5].find((failures) => isFailureRateSignificant(failures, tries));
-    assert.deepEqual([3, 4, 10, 13, 14, 100].map(fewest), [3, 4, 4, 4, 4, 5]);
+    const getMinimumFailures = (tries) =>
+      [0, 1, 2, 3, 4, 5].find((failures) => isFailureRateSignificant(failures, tries));
+    assert.deepEqual([3, 4, 10, 13, 14, 100].map(getMinimumFailures), [3, 4, 4, 4, 4, 5]);
     assert.ok(isFailureRateSignificant(100, 100));
   });
 });

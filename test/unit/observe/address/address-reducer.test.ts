@@ -5,14 +5,14 @@ import { createAddressObservation, SignalRecorder, lab, createLinkObservation } 
 
 const PAIR = { address: '10.0.0.100', nodes: ['fw-a', 'fw-b'] };
 
-function start(params: AddressParams): { board: SignalRecorder; reducer: AddressReducer } {
+function start(params: AddressParams): { recorder: SignalRecorder; reducer: AddressReducer } {
   const recorder = new SignalRecorder(address.signals('vip', params, lab));
-  return { board: recorder, reducer: new AddressReducer('vip', params, lab, recorder.set) };
+  return { recorder, reducer: new AddressReducer('vip', params, lab, recorder.set) };
 }
 
 describe('AddressReducer', () => {
   it('leaves the totals unset until every node has reported', () => {
-    const { board: recorder, reducer } = start(PAIR);
+    const { recorder, reducer } = start(PAIR);
     reducer.onAddress(createAddressObservation(1, 'fw-a:eth1', '10.0.0.100/24'));
     assert.equal(recorder.get('vip.holds["fw-a"]'), true);
     assert.equal(recorder.get('vip.holders'), undefined);
@@ -21,7 +21,7 @@ describe('AddressReducer', () => {
   });
 
   it('reports two holders and no holder', () => {
-    const { board: recorder, reducer } = start(PAIR);
+    const { recorder, reducer } = start(PAIR);
     reducer.onLink(createLinkObservation(1, 'fw-a:eth1'));
     reducer.onLink(createLinkObservation(1, 'fw-b:eth1'));
     reducer.onAddress(createAddressObservation(2, 'fw-a:eth1', '10.0.0.100/24'));
@@ -37,7 +37,7 @@ describe('AddressReducer', () => {
   });
 
   it('does not count an interface without carrier', () => {
-    const { board: recorder, reducer } = start({ ...PAIR, address: 'FD00:0::1' });
+    const { recorder, reducer } = start({ ...PAIR, address: 'FD00:0::1' });
     reducer.onLink(createLinkObservation(1, 'fw-a:eth1'));
     reducer.onLink(createLinkObservation(1, 'fw-b:eth1'));
     reducer.onAddress(createAddressObservation(2, 'fw-a:eth1', 'fd00::1/64'));
@@ -58,7 +58,7 @@ describe('AddressReducer', () => {
     const holders = (recorder: SignalRecorder) => recorder.history('vip.holders').map(([count]) => count);
 
     it('does not report a conflict for the same address in separate networks', () => {
-      const { board: recorder, reducer } = startWithAllNodes();
+      const { recorder, reducer } = startWithAllNodes();
       setAddress(reducer, 1, 'fw-a:eth2');
       setAddress(reducer, 2, 'fw-b:eth2');
       assert.deepEqual(holders(recorder), [0, 1]);
@@ -75,7 +75,7 @@ describe('AddressReducer', () => {
     });
 
     it('counts one holder when the address moves between networks', () => {
-      const { board: recorder, reducer } = startWithAllNodes();
+      const { recorder, reducer } = startWithAllNodes();
       setAddress(reducer, 1, 'fw-a:eth2');
       setAddress(reducer, 2, 'fw-a:eth2', false);
       setAddress(reducer, 3, 'fw-b:eth2');
@@ -84,7 +84,7 @@ describe('AddressReducer', () => {
     });
 
     it('counts two holders in a bridged LAN and adds a notice', () => {
-      const { board: recorder, reducer } = startWithAllNodes();
+      const { recorder, reducer } = startWithAllNodes();
       setAddress(reducer, 1, 'fw-a:eth1');
       setAddress(reducer, 2, 'fw-b:eth1');
       assert.deepEqual(holders(recorder), [0, 1, 2]);
@@ -102,7 +102,7 @@ describe('AddressReducer', () => {
         tunneled.reducer.onLink(createLinkObservation(1, end, port));
       const onLoopback = startWithAllNodes();
       setAddress(onLoopback.reducer, 1, 'r1:lo');
-      for (const { board: recorder, reducer } of [bridged, tunneled, onLoopback]) {
+      for (const { recorder, reducer } of [bridged, tunneled, onLoopback]) {
         setAddress(reducer, 2, 'fw-a:eth2');
         setAddress(reducer, 3, 'fw-b:eth2');
         assert.equal(recorder.get('vip.holder'), 'several');

@@ -5,7 +5,7 @@ import { MacTablesReducer } from '../../../../src/observe/arp/mac-tables-reducer
 import { createAddressObservation, SignalRecorder, lab, createLinkObservation, S } from '../two-site-lab.ts';
 
 const address = '10.0.0.1';
-const [A, B, VIRTUAL] = ['02:00:00:00:00:0a', '02:00:00:00:00:0b', '00:00:5e:00:01:33'];
+const [MAC_A, MAC_B, VIRTUAL_MAC] = ['02:00:00:00:00:0a', '02:00:00:00:00:0b', '00:00:5e:00:01:33'];
 
 describe('arp', () => {
   it('rejects an invalid MAC address, hosts without an address, and a lab with nothing to observe', () => {
@@ -17,6 +17,7 @@ describe('arp', () => {
 
 describe('NeighborCacheReducer', () => {
   let recorder, reducer;
+  /** Sets the neighbor entry of a host for the address. An empty MAC address removes the entry. */
   const learn = (host, mac) => reducer.onEntry(host, { key: 'k', address, mac, index: 2, present: mac !== '' }, S);
   const setAddress = (end, present = true) =>
     reducer.onAddress(createAddressObservation(1, end, `${address}/24`, present));
@@ -26,22 +27,22 @@ describe('NeighborCacheReducer', () => {
     const nodes = ['r1', 'r2'];
     recorder = new SignalRecorder(arp.signals('gw', { address, nodes }, lab));
     reducer = new NeighborCacheReducer('gw', address, nodes, recorder.set);
-    reducer.onLink(createLinkObservation(0, 'fw-a:eth1', { mac: A }));
-    reducer.onLink(createLinkObservation(0, 'fw-b:eth1', { mac: B }));
+    reducer.onLink(createLinkObservation(0, 'fw-a:eth1', { mac: MAC_A }));
+    reducer.onLink(createLinkObservation(0, 'fw-b:eth1', { mac: MAC_B }));
     setAddress('fw-a:eth1');
     for (const node of nodes) reducer.onKnown(node, 0);
-    learn('r1', A);
+    learn('r1', MAC_A);
   });
 
   it('counts a host as misled until its entry is removed, and counts the later move', () => {
     assert.deepEqual(readSignals(), ['fw-a', false, 0, 0]);
-    reducer.onLink(createLinkObservation(1, 'fw-a:eth1', { mac: A, gone: true }));
+    reducer.onLink(createLinkObservation(1, 'fw-a:eth1', { mac: MAC_A, gone: true }));
     assert.deepEqual(readSignals(), ['fw-a', false, 1, 0]);
     setAddress('fw-b:eth1');
     assert.deepEqual(readSignals(), ['fw-a', true, 1, 0]);
     learn('r1', '');
     assert.deepEqual(readSignals(), ['none', false, 0, 0]);
-    learn('r1', B);
+    learn('r1', MAC_B);
     assert.deepEqual(readSignals(), ['fw-b', false, 0, 1]);
   });
 
@@ -51,8 +52,8 @@ describe('NeighborCacheReducer', () => {
   });
 
   it('attributes a virtual MAC address to the nodes that hold the IP address', () => {
-    for (const end of ['fw-a:vrrp', 'fw-b:vrrp']) reducer.onLink(createLinkObservation(1, end, { mac: VIRTUAL }));
-    learn('r1', VIRTUAL);
+    for (const end of ['fw-a:vrrp', 'fw-b:vrrp']) reducer.onLink(createLinkObservation(1, end, { mac: VIRTUAL_MAC }));
+    learn('r1', VIRTUAL_MAC);
     setAddress('fw-b:vrrp');
     assert.deepEqual(readSignals(), ['several', true, 0, 1]);
     setAddress('fw-a:eth1', false);
@@ -61,7 +62,7 @@ describe('NeighborCacheReducer', () => {
 
   it('reports unknown totals while a cache is lost, and keeps the move count unknown afterward', () => {
     reducer.onLost('r2', S);
-    learn('r1', B);
+    learn('r1', MAC_B);
     assert.deepEqual(readSignals(), ['fw-b', null, null, null]);
     reducer.onKnown('r2', S);
     assert.deepEqual(readSignals(), ['fw-b', true, 1, null]);
@@ -70,12 +71,12 @@ describe('NeighborCacheReducer', () => {
 
 describe('MacTablesReducer', () => {
   it('distinguishes VLANs, and reports unknown for a switch that is not a Linux bridge', () => {
-    const recorder = new SignalRecorder(arp.signals('l2', { mac: A }, lab));
-    const reducer = new MacTablesReducer('l2', { mac: A }, lab, recorder.set);
+    const recorder = new SignalRecorder(arp.signals('l2', { mac: MAC_A }, lab));
+    const reducer = new MacTablesReducer('l2', { mac: MAC_A }, lab, recorder.set);
     const learn = (key, index) =>
       reducer.onEntry(
         'sw-a',
-        { key, address: null, mac: A, index, bridge: 5, vlan: Number(key.slice(5)), present: true },
+        { key, address: null, mac: MAC_A, index, bridge: 5, vlan: Number(key.slice(5)), present: true },
         S,
       );
     const readSignals = (node) => ['port', 'macs', 'mac-moves'].map((name) => recorder.get(`l2.${name}["${node}"]`));
@@ -93,10 +94,10 @@ describe('MacTablesReducer', () => {
   });
 
   it('uses only the entries that the bridge looks up, with and without VLAN filtering', () => {
-    const recorder = new SignalRecorder(arp.signals('l2', { mac: A }, lab));
-    const reducer = new MacTablesReducer('l2', { mac: A }, lab, recorder.set);
+    const recorder = new SignalRecorder(arp.signals('l2', { mac: MAC_A }, lab));
+    const reducer = new MacTablesReducer('l2', { mac: MAC_A }, lab, recorder.set);
     const learn = (vlan, index) =>
-      reducer.onEntry('sw-a', { key: `${vlan}`, address: null, mac: A, index, bridge: 5, vlan, present: true }, S);
+      reducer.onEntry('sw-a', { key: `${vlan}`, address: null, mac: MAC_A, index, bridge: 5, vlan, present: true }, S);
     const readSignals = () => ['port', 'mac-moves'].map((name) => recorder.get(`l2.${name}["sw-a"]`));
     for (const ifindex of [1, 2])
       reducer.onLink(createLinkObservation(0, `sw-a:eth${ifindex}`, { ifindex, portState: 3 }));

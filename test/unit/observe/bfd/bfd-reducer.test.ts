@@ -77,9 +77,9 @@ describe('BfdReducer with parallel links to one address', () => {
     const params = { nodes: ['r1'], poll: S };
     const recorder = new SignalRecorder(bfd.signals('fast', params, lab));
     const reducer = new BfdReducer('fast', params, lab, recorder.set);
-    const on = (name) => session('10.0.9.9', { name, target: '10.0.9.9', interface: name });
-    reducer.onResponse('r1', [on('eth2'), on('eth3')], S);
-    reducer.onResponse('r1', [on('eth2')], 2 * S);
+    const sessionOn = (name) => session('10.0.9.9', { name, target: '10.0.9.9', interface: name });
+    reducer.onResponse('r1', [sessionOn('eth2'), sessionOn('eth3')], S);
+    reducer.onResponse('r1', [sessionOn('eth2')], 2 * S);
     assert.deepEqual(recorder.history('fast.up'), [[true, 1], [false, 2]]); // prettier-ignore
   });
 });

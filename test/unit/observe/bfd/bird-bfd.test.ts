@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { birdBfdDialect } from '../../../../src/observe/bfd/bird-bfd.ts';
 
+/** Returns BIRD's table with one session that has been up since this time. */
 const upSince = (since) => `bfd1:\nfd00:12::2                eth1       Up         ${since}    0.300    0.900\n`;
 
 describe('BIRD BFD sessions', () => {

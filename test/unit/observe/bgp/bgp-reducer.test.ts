@@ -4,7 +4,7 @@ import { bgp } from '../../../../src/observe/bgp/bgp.ts';
 import { parseBgpSessions } from '../../../../src/observe/bgp/frr-bgp.ts';
 import { createAddressObservation, SignalRecorder, lab, createLinkObservation, S } from '../two-site-lab.ts';
 
-/** Parses a shortened response. FRR 8.4.4 and 10.3 both use these keys. */
+/** Parses a shortened FRR 8.4.4 or 10.3 response. `ends` are the local address and port, then the remote ones. */
 function createSessions(neighbors: Readonly<Record<string, readonly [state: string, ...ends: unknown[]]>>) {
   const lines = Object.entries(neighbors).map(([name, [bgpState, ...ends]]) => {
     const [hostLocal = 'Unknown', portLocal = -1, hostForeign = 'Unknown', portForeign = -1] = ends;
@@ -16,17 +16,17 @@ function createSessions(neighbors: Readonly<Record<string, readonly [state: stri
   return sessions;
 }
 
-const R1 = createSessions({ '10.0.12.2': ['Established', '10.0.12.1', 179, '10.0.12.2', 38800] });
-const R2 = createSessions({ '10.0.12.1': ['Established', '10.0.12.2', 38800, '10.0.12.1', 179] });
+const R1_SESSIONS = createSessions({ '10.0.12.2': ['Established', '10.0.12.1', 179, '10.0.12.2', 38800] });
+const R2_SESSIONS = createSessions({ '10.0.12.1': ['Established', '10.0.12.2', 38800, '10.0.12.1', 179] });
 
 function start(nodes?: readonly string[]) {
   const params = { nodes, poll: S };
-  const board = new SignalRecorder(bgp.signals('core', params, lab));
+  const recorder = new SignalRecorder(bgp.signals('core', params, lab));
   const reasons = new Map();
-  const core = new BgpReducer('core', params, lab, board.set, (key, reason) => reasons.set(key, reason));
-  core.onAddress(createAddressObservation(0, 'r1:eth2', '10.0.12.1/30'));
-  core.onAddress(createAddressObservation(0, 'r2:eth2', '10.0.12.2/30'));
-  return { board, core, reasons };
+  const reducer = new BgpReducer('core', params, lab, recorder.set, (key, reason) => reasons.set(key, reason));
+  reducer.onAddress(createAddressObservation(0, 'r1:eth2', '10.0.12.1/30'));
+  reducer.onAddress(createAddressObservation(0, 'r2:eth2', '10.0.12.2/30'));
+  return { recorder, reducer, reasons };
 }
 
 describe('parseBgpSessions', () => {
@@ -39,88 +39,90 @@ describe('parseBgpSessions', () => {
 
 describe('BgpReducer', () => {
   it('counts a session once, when both ends have it Established', () => {
-    const { board, core } = start();
-    core.onResponse('r1', R1, 1 * S);
-    assert.equal(board.get('core.sessions'), null);
-    core.onResponse('r2', createSessions({ '10.0.12.1': ['OpenConfirm'] }), 1 * S);
-    assert.equal(board.get('core.sessions'), 0);
-    assert.equal(board.get('core.state["r2","r1"]'), 'openconfirm');
-    core.onResponse('r2', R2, 2 * S);
-    assert.equal(board.get('core.sessions'), 1);
-    assert.equal(board.get('core.established'), true);
+    const { recorder, reducer } = start();
+    reducer.onResponse('r1', R1_SESSIONS, 1 * S);
+    assert.equal(recorder.get('core.sessions'), null);
+    reducer.onResponse('r2', createSessions({ '10.0.12.1': ['OpenConfirm'] }), 1 * S);
+    assert.equal(recorder.get('core.sessions'), 0);
+    assert.equal(recorder.get('core.state["r2","r1"]'), 'openconfirm');
+    reducer.onResponse('r2', R2_SESSIONS, 2 * S);
+    assert.equal(recorder.get('core.sessions'), 1);
+    assert.equal(recorder.get('core.established'), true);
   });
 
   it('does not match a lost connection with the next connection between the same routers', () => {
-    const { board, core } = start();
-    core.onResponse('r1', R1, 1 * S);
-    const next = ['Established', '10.0.12.2', 40000, '10.0.12.1', 179] as const;
-    core.onResponse('r2', createSessions({ '10.0.12.1': next }), 1 * S);
-    assert.equal(board.get('core.sessions'), 0);
-    assert.equal(board.get('core.established'), false);
+    const { recorder, reducer } = start();
+    reducer.onResponse('r1', R1_SESSIONS, 1 * S);
+    const nextConnection = ['Established', '10.0.12.2', 40000, '10.0.12.1', 179] as const;
+    reducer.onResponse('r2', createSessions({ '10.0.12.1': nextConnection }), 1 * S);
+    assert.equal(recorder.get('core.sessions'), 0);
+    assert.equal(recorder.get('core.established'), false);
   });
 
   it('counts the sessions of a dead or starting daemon as missing', () => {
-    const { board, core } = start(['r1', 'r2']);
-    const outside = createSessions({
+    const { recorder, reducer } = start(['r1', 'r2']);
+    const externalSessions = createSessions({
       '10.0.9.9': ['Established', '10.0.9.1', 179, '10.0.9.9', 41000],
     });
-    core.onResponse('r1', R1, 1 * S);
-    core.onResponse('r2', [...R2, ...outside], 1 * S);
-    assert.equal(board.get('core.sessions'), 2);
-    core.onResponse('r1', outside, 2 * S);
-    core.onResponse('r2', outside, 2 * S);
-    assert.equal(board.get('core.established'), true);
-    for (const bare of ['down', []] as const) {
-      core.onResponse('r2', null, 3 * S);
-      core.onResponse('r2', bare, 3 * S);
-      assert.equal(board.get('core.sessions'), 1);
-      assert.equal(board.get('core.established'), false);
+    reducer.onResponse('r1', R1_SESSIONS, 1 * S);
+    reducer.onResponse('r2', [...R2_SESSIONS, ...externalSessions], 1 * S);
+    assert.equal(recorder.get('core.sessions'), 2);
+    reducer.onResponse('r1', externalSessions, 2 * S);
+    reducer.onResponse('r2', externalSessions, 2 * S);
+    assert.equal(recorder.get('core.established'), true);
+    for (const emptyResponse of ['down', []] as const) {
+      reducer.onResponse('r2', null, 3 * S);
+      reducer.onResponse('r2', emptyResponse, 3 * S);
+      assert.equal(recorder.get('core.sessions'), 1);
+      assert.equal(recorder.get('core.established'), false);
     }
   });
 
   it('reports unknown for an unresponsive daemon from the time of the query', () => {
-    const { board, core } = start();
-    core.onResponse('r1', R1, 1 * S);
-    core.onResponse('r2', R2, 1 * S);
-    core.onResponse('r2', null, 5 * S, 2 * S);
-    assert.deepEqual(board.history('core.state["r2","r1"]'), [['established', 1], [null, 2]]); // prettier-ignore
-    assert.deepEqual(board.history('core.established'), [[null, 1], [true, 1], [null, 2]]); // prettier-ignore
-    assert.equal(board.get('core.state["r1","r2"]'), 'established');
+    const { recorder, reducer } = start();
+    reducer.onResponse('r1', R1_SESSIONS, 1 * S);
+    reducer.onResponse('r2', R2_SESSIONS, 1 * S);
+    reducer.onResponse('r2', null, 5 * S, 2 * S);
+    assert.deepEqual(recorder.history('core.state["r2","r1"]'), [['established', 1], [null, 2]]); // prettier-ignore
+    assert.deepEqual(recorder.history('core.established'), [[null, 1], [true, 1], [null, 2]]); // prettier-ignore
+    assert.equal(recorder.get('core.state["r1","r2"]'), 'established');
   });
 
   it("counts the flaps during a gap from the daemon's counter", () => {
-    const { board, core } = start();
-    core.onResponse('r1', R1, 1 * S);
-    core.onGap('r1');
-    core.onResponse(
+    const { recorder, reducer } = start();
+    reducer.onResponse('r1', R1_SESSIONS, 1 * S);
+    reducer.onGap('r1');
+    reducer.onResponse(
       'r1',
-      R1.map((row) => ({ ...row, dropCount: 2 })),
+      R1_SESSIONS.map((row) => ({ ...row, dropCount: 2 })),
       2 * S,
     );
-    assert.equal(board.get('core.flaps["r1","r2"]'), 2);
+    assert.equal(recorder.get('core.flaps["r1","r2"]'), 2);
   });
 
   it('resolves an interface to its remote node, and a duplicate address to the adjacent node', () => {
-    const { board, core } = start();
-    core.onResponse('r1', createSessions({ eth2: ['Idle'] }), 1 * S);
-    assert.equal(board.get('core.state["r1","r2"]'), 'idle');
-    for (const end of ['client-a:eth1', 'r2:eth3']) core.onAddress(createAddressObservation(1, end, '10.0.9.2/30'));
-    core.onResponse('r1', createSessions({ '10.0.9.2': ['Active'] }), 2 * S);
-    assert.equal(board.get('core.state["r1","r2"]'), 'active');
+    const { recorder, reducer } = start();
+    reducer.onResponse('r1', createSessions({ eth2: ['Idle'] }), 1 * S);
+    assert.equal(recorder.get('core.state["r1","r2"]'), 'idle');
+    for (const end of ['client-a:eth1', 'r2:eth3']) reducer.onAddress(createAddressObservation(1, end, '10.0.9.2/30'));
+    reducer.onResponse('r1', createSessions({ '10.0.9.2': ['Active'] }), 2 * S);
+    assert.equal(recorder.get('core.state["r1","r2"]'), 'active');
   });
 });
 
 describe('BgpReducer with dynamic neighbors', () => {
-  const spoke = (host: string) => ({
+  const dynamicNeighbor = (host: string) => ({
     bgpState: 'Established',
     hostForeign: host,
     peerSubnetRangeGroup: '10.0.0.0/16',
   });
   const table = (...hosts: string[]) =>
-    parseBgpSessions(JSON.stringify({ default: Object.fromEntries(hosts.map((host) => [host, spoke(host)])) }));
+    parseBgpSessions(
+      JSON.stringify({ default: Object.fromEntries(hosts.map((host) => [host, dynamicNeighbor(host)])) }),
+    );
 
   it('is not established while a dynamic neighbor is missing, even across a daemon restart', () => {
-    const { board, core } = start(['r1']);
+    const { recorder, reducer } = start(['r1']);
     const tables = [
       table('10.0.9.1', '10.0.9.2'),
       table('10.0.9.1'),
@@ -128,16 +130,16 @@ describe('BgpReducer with dynamic neighbors', () => {
       table('10.0.9.2'),
       table('10.0.9.2', '10.0.9.1'),
     ];
-    for (const [index, each] of tables.entries()) core.onResponse('r1', each, index * S);
-    assert.deepEqual(board.history('core.established'), [[true, 0], [false, 1], [true, 4]]); // prettier-ignore
+    for (const [index, response] of tables.entries()) reducer.onResponse('r1', response, index * S);
+    assert.deepEqual(recorder.history('core.established'), [[true, 0], [false, 1], [true, 4]]); // prettier-ignore
   });
 
   it('reports unknown flaps after a gap, because the counter is deleted with the neighbor', () => {
-    const { board, core } = start();
-    core.onResponse('r1', table('10.0.12.2'), S);
-    core.onGap('r1');
-    core.onResponse('r1', table('10.0.12.2'), 2 * S);
-    assert.equal(board.get('core.flaps["r1","r2"]'), null);
+    const { recorder, reducer } = start();
+    reducer.onResponse('r1', table('10.0.12.2'), S);
+    reducer.onGap('r1');
+    reducer.onResponse('r1', table('10.0.12.2'), 2 * S);
+    assert.equal(recorder.get('core.flaps["r1","r2"]'), null);
   });
 });
 
@@ -146,24 +148,25 @@ describe('BgpReducer with the same address on two nodes', () => {
     parseBgpSessions(JSON.stringify({ [vrf]: { '10.0.9.2': { bgpState: 'Established' } } }));
   function startWithDuplicateAddress() {
     const started = start(['r1', 'r2']);
-    for (const end of ['fw-a:eth2', 'r2:eth3']) started.core.onAddress(createAddressObservation(0, end, '10.0.9.2/30'));
-    started.core.onResponse('r2', [], 0);
+    for (const end of ['fw-a:eth2', 'r2:eth3'])
+      started.reducer.onAddress(createAddressObservation(0, end, '10.0.9.2/30'));
+    started.reducer.onResponse('r2', [], 0);
     return started;
   }
 
   it('finds the peer by the VRF of the session', () => {
-    const { board, core } = startWithDuplicateAddress();
-    core.onLink(createLinkObservation(0, 'r1:eth1', { bridge: 'red' }));
-    core.onLink(createLinkObservation(0, 'r1:eth3', { bridge: 'blue' }));
-    core.onResponse('r1', inVrf('red'), S);
-    core.onResponse('r1', inVrf('blue'), 2 * S);
-    assert.deepEqual(board.history('core.state["r1","r2"]'), [['none', 1], ['established', 2]]); // prettier-ignore
+    const { recorder, reducer } = startWithDuplicateAddress();
+    reducer.onLink(createLinkObservation(0, 'r1:eth1', { bridge: 'red' }));
+    reducer.onLink(createLinkObservation(0, 'r1:eth3', { bridge: 'blue' }));
+    reducer.onResponse('r1', inVrf('red'), S);
+    reducer.onResponse('r1', inVrf('blue'), 2 * S);
+    assert.deepEqual(recorder.history('core.state["r1","r2"]'), [['none', 1], ['established', 2]]); // prettier-ignore
   });
 
   it('is unknown if nothing distinguishes the two nodes, and names both', () => {
-    const { board, core, reasons } = startWithDuplicateAddress();
-    core.onResponse('r1', inVrf('default'), S);
-    const values = ['state["r1","r2"]', 'sessions', 'established'].map((name) => board.get(`core.${name}`));
+    const { recorder, reducer, reasons } = startWithDuplicateAddress();
+    reducer.onResponse('r1', inVrf('default'), S);
+    const values = ['state["r1","r2"]', 'sessions', 'established'].map((name) => recorder.get(`core.${name}`));
     assert.deepEqual(values, [null, null, null]);
     assert.match(reasons.get('peers of r1'), /could be fw-a or r2/);
   });
@@ -171,12 +174,12 @@ describe('BgpReducer with the same address on two nodes', () => {
 
 describe('bgp observer', () => {
   it('reports unknown totals once an unobserved router is found', () => {
-    const { board, core } = start();
-    core.onResponse('r1', R1, S);
-    core.onResponse('r2', R2, S);
-    core.onUnobserved('client-a', 2 * S);
-    core.onResponse('r2', R2, 3 * S);
-    assert.deepEqual([board.get('core.sessions'), board.get('core.established')], [null, null]);
+    const { recorder, reducer } = start();
+    reducer.onResponse('r1', R1_SESSIONS, S);
+    reducer.onResponse('r2', R2_SESSIONS, S);
+    reducer.onUnobserved('client-a', 2 * S);
+    reducer.onResponse('r2', R2_SESSIONS, 3 * S);
+    assert.deepEqual([recorder.get('core.sessions'), recorder.get('core.established')], [null, null]);
   });
 
   it('rejects a VRF without a prefix, for a node that is not a router, or with an invalid name', () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { birdBgpDialect } from '../../../../src/observe/bgp/bird-bgp.ts';
 
+/** Returns BIRD's description of one BGP protocol instance. */
 const instance = (name, state, neighbor) =>
   `${name}    BGP        ---        start  22:13:20.080\n  BGP state:          ${state}\n    Neighbor ${neighbor}\n`;
 

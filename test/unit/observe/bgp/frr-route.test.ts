@@ -14,7 +14,7 @@ const LEARNED = {
 const LOCAL = { ...LEARNED, sourced: true, local: true, peer: { peerId: '0.0.0.0' } };
 const leakedFrom = (nhVrfName) => ({ ...LOCAL, nhVrfName });
 
-/** @param tables the paths of each VRF, and of the VPN table */
+/** Returns a function that reads the prefix from a simulated FRR. It takes the paths of each VRF, and of `vpn`. */
 function createReader(vrf?) {
   const { query } = new FrrRouteReader({ prefix: PREFIX, vrf });
   return ({ vpn, ...tables }) =>

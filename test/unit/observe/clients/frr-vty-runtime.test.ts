@@ -89,9 +89,9 @@ describe('FrrVty', () => {
   it('returns null when the daemon disconnects, and then reconnects', async () => {
     assert.equal(await vty.query('one'), null);
     server.answer = (socket) => {
-      socket.write(reply('back'));
+      socket.write(reply('reconnected'));
     };
-    assert.equal((await vty.query('two'))?.text, 'back');
+    assert.equal((await vty.query('two'))?.text, 'reconnected');
     assert.equal(server.connections, 2);
   });
 

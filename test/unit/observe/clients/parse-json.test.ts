@@ -5,9 +5,9 @@ describe('splitJsonObjects', () => {
   it('finds the same objects for every split position, including strings with braces and quotes', () => {
     const objects = [{ a: { b: '}"{' } }, { c: '\\', d: '}}' }, {}].map((each) => JSON.stringify(each));
     const stream = objects.join('');
-    for (let at = 0; at <= stream.length; at += 1) {
-      const first = splitJsonObjects(stream.slice(0, at));
-      const second = splitJsonObjects(first.rest + stream.slice(at));
+    for (let splitIndex = 0; splitIndex <= stream.length; splitIndex += 1) {
+      const first = splitJsonObjects(stream.slice(0, splitIndex));
+      const second = splitJsonObjects(first.rest + stream.slice(splitIndex));
       assert.deepEqual([...first.objects, ...second.objects, second.rest], [...objects, '']);
     }
   });

@@ -2,26 +2,32 @@ import assert from 'node:assert/strict';
 import { startPolling } from '../../../../src/observe/clients/polling-runtime.ts';
 
 interface PollSimulation {
-  readonly silentFrom: number;
+  readonly hangsFromPoll: number;
   readonly polls: number;
   /** The poll at which the late response arrives. */
-  readonly lateAt?: number;
-  readonly isRound?: boolean;
+  readonly respondsAtPoll?: number;
+  readonly usesRounds?: boolean;
   readonly groupingProblem?: string;
 }
 
-/** Polls two daemons. Both respond immediately, except that b hangs from the poll `silentFrom` on. */
-async function simulatePolling({ silentFrom, polls, lateAt, isRound = true, groupingProblem }: PollSimulation) {
+/** Polls two daemons. Both respond immediately, except that b hangs from the poll `hangsFromPoll` on. */
+async function simulatePolling({
+  hangsFromPoll,
+  polls,
+  respondsAtPoll,
+  usesRounds = true,
+  groupingProblem,
+}: PollSimulation) {
   const events: string[] = [];
   let now = 0;
   let tick = (): void => undefined;
   let respond = (_: { name: string } | null): void => undefined;
   const open = (name: string) => ({
     query: () =>
-      name === 'b' && now >= silentFrom && now < (lateAt ?? Infinity)
+      name === 'b' && now >= hangsFromPoll && now < (respondsAtPoll ?? Infinity)
         ? new Promise<{ name: string } | null>((resolve) => (respond = resolve))
         : Promise.resolve({ name }),
-    ...(isRound && { cancelQuery: () => respond(null) }),
+    ...(usesRounds && { cancelQuery: () => respond(null) }),
     close: () => respond(null),
   });
   const watch = startPolling(
@@ -32,10 +38,10 @@ async function simulatePolling({ silentFrom, polls, lateAt, isRound = true, grou
       reducer: {
         groupingProblem,
         onResponse(node, response, tNs, sinceNs) {
-          if (response === null) events.push(`${node} silent since ${sinceNs}, reported at ${tNs}`);
-          else if (!isRound) events.push(`${node} at ${tNs}`);
+          if (response === null) events.push(`${node} unresponsive since ${sinceNs}, reported at ${tNs}`);
+          else if (!usesRounds) events.push(`${node} at ${tNs}`);
         },
-        ...(isRound && {
+        ...(usesRounds && {
           onRound: (tNs: number, sinceNs: number) => void events.push(`round of ${sinceNs} at ${tNs}`),
         }),
       },
@@ -50,7 +56,7 @@ async function simulatePolling({ silentFrom, polls, lateAt, isRound = true, grou
     } as unknown as Parameters<typeof startPolling>[1],
   );
   for (now = 1; now <= polls; now += 1) {
-    if (now === lateAt) respond({ name: 'b' });
+    if (now === respondsAtPoll) respond({ name: 'b' });
     tick();
     await new Promise(setImmediate);
   }
@@ -62,31 +68,31 @@ async function simulatePolling({ silentFrom, polls, lateAt, isRound = true, grou
 describe('startPolling', () => {
   it('reports since when a member has not responded, and explains the unknown signal', async () => {
     const { events, explanation } = await simulatePolling({
-      silentFrom: 3,
+      hangsFromPoll: 3,
       polls: 7,
     });
     assert.deepEqual(events.slice(0, 4), [
       'round of 1 at 1',
       'round of 2 at 2',
-      'b silent since 3, reported at 6',
+      'b unresponsive since 3, reported at 6',
       'round of 3 at 6',
     ]);
     assert.deepEqual(explanation, ['b does not respond']);
   });
 
   it('reports an overdue response at the end of a run', async () => {
-    const { events } = await simulatePolling({ silentFrom: 3, polls: 4 });
-    assert.deepEqual(events.slice(2), ['b silent since 3, reported at 5', 'round of 3 at 5']);
+    const { events } = await simulatePolling({ hangsFromPoll: 3, polls: 4 });
+    assert.deepEqual(events.slice(2), ['b unresponsive since 3, reported at 5', 'round of 3 at 5']);
   });
 
   it('does not treat a pending response as missing', async () => {
-    assert.deepEqual((await simulatePolling({ silentFrom: 3, polls: 3 })).events.length, 2);
+    assert.deepEqual((await simulatePolling({ hangsFromPoll: 3, polls: 3 })).events.length, 2);
   });
 
   it('warns once that the polled daemons do not belong together', async () => {
     const groupingProblem = 'a and b are different clusters';
     const { events, explanation } = await simulatePolling({
-      silentFrom: 9,
+      hangsFromPoll: 9,
       polls: 2,
       groupingProblem,
     });
@@ -96,14 +102,14 @@ describe('startPolling', () => {
 
   it('polls each daemon independently without rounds, and accepts a late response', async () => {
     const { events } = await simulatePolling({
-      silentFrom: 2,
-      lateAt: 6,
+      hangsFromPoll: 2,
+      respondsAtPoll: 6,
       polls: 7,
-      isRound: false,
+      usesRounds: false,
     });
     assert.deepEqual(events, [
       ...['a at 1', 'b at 1', 'a at 2', 'a at 3', 'a at 4'],
-      ...['b silent since 2, reported at 5', 'a at 5', 'b at 6', 'a at 6', 'a at 7', 'b at 7'],
+      ...['b unresponsive since 2, reported at 5', 'a at 5', 'b at 6', 'a at 6', 'a at 7', 'b at 7'],
     ]);
   });
 });

@@ -8,11 +8,11 @@ import { lab, createNode } from '../two-site-lab.ts';
 
 describe('getRouterNodes', () => {
   it('includes nodes that bind the configuration directory or add the package', () => {
-    const binding = (target) => ({ ...createNode(target, 'linux'), binds: [{ target }] });
-    const adding = (name) => ({ ...createNode(name, 'linux'), packages: [name] });
+    const nodeWithBind = (target) => ({ ...createNode(target, 'linux'), binds: [{ target }] });
+    const nodeWithPackage = (name) => ({ ...createNode(name, 'linux'), packages: [name] });
     const nodes = [
-      ...['/etc/frr', '/etc/frr/frr.conf', '/etc/frrouting'].map(binding),
-      ...['frr', 'bird3', 'birdfont'].map(adding),
+      ...['/etc/frr', '/etc/frr/frr.conf', '/etc/frrouting'].map(nodeWithBind),
+      ...['frr', 'bird3', 'birdfont'].map(nodeWithPackage),
     ];
     assert.deepEqual(getRouterNodes(undefined, { ...lab, nodes }), ['/etc/frr', '/etc/frr/frr.conf', 'frr', 'bird3']);
   });

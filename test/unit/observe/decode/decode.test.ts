@@ -37,7 +37,7 @@ const LINK_STATE_ACK =
 const ARP_REQUEST = 'ffffffffffffaac1ab00000108060001080006040001aac1ab0000010a000c010000000000000a000c03';
 const ARP_REPLY = 'aac1ab000001aac1ab00000308060001080006040002aac1ab0000030a000c03aac1ab0000010a000c01';
 const GRATUITOUS = 'ffffffffffffaac1ab00000108060001080006040001aac1ab0000010a000c67ffffffffffff0a000c67';
-const ALL = [
+const ALL_FRAMES = [
   CONFIG, CONFIG_TC_ACK, TCN, VRRP2, VRRP3, VRRP6, VRRP_AH, HELLO, HELLO6, DATABASE_DESCRIPTION, UPDATE, LINK_STATE_ACK,
   ARP_REQUEST, ARP_REPLY, GRATUITOUS,
 ]; // prettier-ignore
@@ -108,8 +108,8 @@ describe('decodeFrame', () => {
 
   it('decodes an RST BPDU (802.1D-2004 9.3.3)', () => {
     // Derived from a captured BPDU: version and type 2, one more byte (version 1 length), and LLC length 0x27.
-    const rapid = `${CONFIG.slice(0, 24)}0027${CONFIG.slice(28, 38)}0202${CONFIG.slice(42)}00`;
-    const body = decode(rapid)?.body;
+    const rstBpdu = `${CONFIG.slice(0, 24)}0027${CONFIG.slice(28, 38)}0202${CONFIG.slice(42)}00`;
+    const body = decode(rstBpdu)?.body;
     assert.ok(body?.protocol === 'bpdu');
     assert.equal(body.bpduType, 'rst');
     assert.equal(body.rootId, '8000.aac1ab0000b0');
@@ -153,10 +153,10 @@ describe('decodeFrame', () => {
 
   it('accepts every checksum variant of keepalived, and excludes the trailer from the checksum', () => {
     // With auth_hmac, the IP packet length grows by 28, so its header checksum decreases by 28.
-    const trailer = Buffer.from(VRRP3, 'hex');
-    trailer.writeUInt16BE(trailer.readUInt16BE(16) + 28, 16);
-    trailer.writeUInt16BE(trailer.readUInt16BE(24) - 28, 24);
-    const signed = `${trailer.toString('hex')}${'5a'.repeat(28)}`;
+    const packet = Buffer.from(VRRP3, 'hex');
+    packet.writeUInt16BE(packet.readUInt16BE(16) + 28, 16);
+    packet.writeUInt16BE(packet.readUInt16BE(24) - 28, 24);
+    const signed = `${packet.toString('hex')}${'5a'.repeat(28)}`;
     const vrids = [VRRP3_AS_2, VRRP_AH, VRRP_UNICAST, VRRP_PASSWORD, signed].map((hex) => {
       const body = decode(hex)?.body;
       return body?.protocol === 'vrrp' ? body.vrid : undefined;
@@ -227,28 +227,29 @@ describe('decodeFrame', () => {
 
   it('decodes tagged frames and reports their VLANs, ignoring priority-only tags', () => {
     for (const hex of [VRRP2, VRRP6, HELLO, ARP_REPLY, CONFIG]) {
-      const [one, two] = [decode(addVlanTags(hex, '8100')), decode(addVlanTags(hex, '88a8', '8100'))];
-      for (const frame of [one, two]) assert.deepEqual(frame?.body, decode(hex)?.body);
-      assert.deepEqual([one?.vlans, two?.vlans], [[10], [10, 10]]);
+      const [singleTagged, doubleTagged] = [decode(addVlanTags(hex, '8100')), decode(addVlanTags(hex, '88a8', '8100'))];
+      for (const frame of [singleTagged, doubleTagged]) assert.deepEqual(frame?.body, decode(hex)?.body);
+      assert.deepEqual([singleTagged?.vlans, doubleTagged?.vlans], [[10], [10, 10]]);
       const priorityTagged = decode(`${hex.slice(0, 24)}8100e000${hex.slice(24)}`);
       assert.deepEqual(priorityTagged, decode(hex));
     }
   });
 
   it('ignores Ethernet padding', () => {
-    for (const hex of ALL) assert.deepEqual(decode(`${hex}${'00'.repeat(40)}`), decode(hex));
+    for (const hex of ALL_FRAMES) assert.deepEqual(decode(`${hex}${'00'.repeat(40)}`), decode(hex));
   });
 
   it('rejects a corrupted IP, VRRP or OSPF packet, as its receiver would', () => {
     for (const hex of [VRRP2, VRRP3, VRRP6, HELLO, DATABASE_DESCRIPTION, UPDATE, LINK_STATE_ACK]) {
       const end = hex.startsWith('0100') && hex === VRRP2 ? 46 : hex.length / 2;
       // IPv6 has no header checksum, so start at the addresses.
-      for (let at = hex === VRRP6 ? 22 : 14; at < end; at += 1) {
+      for (let offset = hex === VRRP6 ? 22 : 14; offset < end; offset += 1) {
         const bytes = Buffer.from(hex, 'hex');
-        bytes[at] = (bytes[at] ?? 0) ^ 0x10;
-        const inAuthentication = ![VRRP2, VRRP3, VRRP6].includes(hex) && at >= 14 + 20 + 16 && at < 14 + 20 + 24;
+        bytes[offset] = (bytes[offset] ?? 0) ^ 0x10;
+        const inAuthentication =
+          ![VRRP2, VRRP3, VRRP6].includes(hex) && offset >= 14 + 20 + 16 && offset < 14 + 20 + 24;
         if (inAuthentication) continue; // The checksum does not cover these bytes (RFC 2328 D.4).
-        assert.equal(decodeFrame(toCapturedFrame(bytes)), undefined, `byte ${at} of ${hex}`);
+        assert.equal(decodeFrame(toCapturedFrame(bytes)), undefined, `byte ${offset} of ${hex}`);
       }
     }
   });
@@ -279,14 +280,14 @@ describe('decodeFrame', () => {
 
   it('never throws on truncated or modified real frames', () => {
     const mutation = fc.record({
-      hex: fc.constantFrom(...ALL),
-      keep: fc.nat({ max: 120 }),
+      hex: fc.constantFrom(...ALL_FRAMES),
+      length: fc.nat({ max: 120 }),
       changes: fc.array(fc.tuple(fc.nat({ max: 100 }), fc.nat({ max: 255 })), { maxLength: 4 }),
     });
     fc.assert(
-      fc.property(mutation, ({ hex, keep, changes }) => {
-        const bytes = Buffer.from(hex, 'hex').subarray(0, keep);
-        for (const [at, value] of changes) if (at < bytes.length) bytes[at] = value;
+      fc.property(mutation, ({ hex, length, changes }) => {
+        const bytes = Buffer.from(hex, 'hex').subarray(0, length);
+        for (const [offset, value] of changes) if (offset < bytes.length) bytes[offset] = value;
         const frame = decodeFrame(toCapturedFrame(bytes));
         if (frame !== undefined) assert.ok(summarizeFrame(frame).length > 0);
       }),
@@ -297,7 +298,7 @@ describe('decodeFrame', () => {
 
 describe('summarizeFrame', () => {
   it('summarizes each frame type in one line', () => {
-    assert.deepEqual(ALL.map(summarize), [
+    assert.deepEqual(ALL_FRAMES.map(summarize), [
       'STP root 8000.aac1ab0000b0 cost 0 from 8000.aac1ab0000b0 port 8004',
       'STP root 8000.aac1ab0000b0 cost 0 from 8000.aac1ab0000b0 port 8004 TC TCA',
       'STP topology change notification from 82:f3:11:58:7a:27',

@@ -50,23 +50,26 @@ describe('parseOspfNeighbors', () => {
   });
 
   it('parses the output of FRR 10, including several adjacencies with one router', () => {
-    const found = parseOspfNeighbors(inVrf(FRR_10))?.map((n) => [n.interface, n.localAddress, n.state]);
-    assert.deepEqual(found, [
+    const neighbors = parseOspfNeighbors(inVrf(FRR_10))?.map((n) => [n.interface, n.localAddress, n.state]);
+    assert.deepEqual(neighbors, [
       ['bond15.4093', '10.0.13.1', 'two-way'],
       ['eth2', '10.0.23.1', 'exstart'],
     ]);
   });
 
   it('parses the oldest format, which has only `state` and `address`', () => {
-    const line = { state: 'Init/DROther', address: '10.0.12.2', ifaceName: 'eth1:10.0.12.1' };
-    const found = parseOspfNeighbors(inVrf(JSON.stringify({ neighbors: { '2.2.2.2': [line] } })));
-    assert.deepEqual(found?.map((n) => [n.address, n.state]), [['10.0.12.2', 'init']]); // prettier-ignore
+    const row = { state: 'Init/DROther', address: '10.0.12.2', ifaceName: 'eth1:10.0.12.1' };
+    const neighbors = parseOspfNeighbors(inVrf(JSON.stringify({ neighbors: { '2.2.2.2': [row] } })));
+    assert.deepEqual(
+      neighbors?.map(({ address, state }) => [address, state]),
+      [['10.0.12.2', 'init']],
+    );
   });
 
   it('returns no neighbors without OSPF, and skips pseudo states', () => {
     assert.deepEqual(parseOspfNeighbors('{}'), []);
-    const line = { nbrState: 'Deleted/-', ifaceAddress: '10.0.12.2', ifaceName: 'eth1:10.0.12.1' };
-    const text = inVrf(JSON.stringify({ neighbors: { '2.2.2.2': [line] } }));
+    const row = { nbrState: 'Deleted/-', ifaceAddress: '10.0.12.2', ifaceName: 'eth1:10.0.12.1' };
+    const text = inVrf(JSON.stringify({ neighbors: { '2.2.2.2': [row] } }));
     assert.deepEqual(parseOspfNeighbors(text), []);
   });
 
@@ -107,9 +110,9 @@ describe('parseOspf6Neighbors', () => {
   });
 
   it('reads one JSON object for each VRF', () => {
-    const found = parseOspf6Neighbors(`${response('Full')}\n{"neighbors":[]}\n${response('Init')}\n`);
+    const neighbors = parseOspf6Neighbors(`${response('Full')}\n{"neighbors":[]}\n${response('Init')}\n`);
     assert.deepEqual(
-      found?.map(({ state }) => state),
+      neighbors?.map(({ state }) => state),
       ['full', 'init'],
     );
   });

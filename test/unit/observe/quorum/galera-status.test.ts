@@ -11,29 +11,29 @@ const STATUS = {
   wsrep_local_index: '2',
   wsrep_cluster_state_uuid: 'ff',
 };
-const member = (changed: Record<string, string> = {}): ReturnType<typeof parseGaleraStatus> =>
+const parseWith = (changed: Record<string, string> = {}): ReturnType<typeof parseGaleraStatus> =>
   parseGaleraStatus(new Map(Object.entries({ ...STATUS, ...changed })));
 
 describe('parseGaleraStatus', () => {
   it('returns the member and its membership', () => {
     const members = ['10.0.0.1:0', '10.0.0.2:0'];
     const view = { name: 'ff ,10.0.0.1:0,10.0.0.2:0', members, ownName: '10.0.0.2:0' };
-    assert.deepEqual(member(), { id: 'aa', leader: 'ff', term: 4, view });
+    assert.deepEqual(parseWith(), { id: 'aa', leader: 'ff', term: 4, view });
   });
 
   it("omits the member's own address while the list does not match the cluster size", () => {
     const list = { wsrep_incoming_addresses: ',10.0.0.1:0' };
-    assert.equal(member(list)?.view?.ownName, undefined);
+    assert.equal(parseWith(list)?.view?.ownName, undefined);
   });
 
   it('has no quorum outside the primary component, or while the member is not ready', () => {
-    assert.equal(member({ wsrep_cluster_status: 'non-Primary' })?.leader, null);
-    assert.equal(member({ wsrep_ready: 'OFF' })?.leader, null);
+    assert.equal(parseWith({ wsrep_cluster_status: 'non-Primary' })?.leader, null);
+    assert.equal(parseWith({ wsrep_ready: 'OFF' })?.leader, null);
   });
 
   it('returns term 0 outside the primary component, where Galera reports 2^64 - 1', () => {
     const outside = { wsrep_cluster_status: 'non-Primary' };
-    assert.equal(member({ ...outside, wsrep_cluster_conf_id: '18446744073709551615' })?.term, 0);
+    assert.equal(parseWith({ ...outside, wsrep_cluster_conf_id: '18446744073709551615' })?.term, 0);
   });
 
   it('returns null for a server without Galera', () => {

@@ -5,7 +5,7 @@ import { quorum } from '../../../../src/observe/quorum/quorum.ts';
 import { SignalRecorder, lab, S } from '../two-site-lab.ts';
 
 const params = { nodes: ['db-1', 'db-2', 'db-3'], poll: S };
-const name = (id: string | null): string | null => id && `db-${id}`;
+const toNodeName = (id: string | null): string | null => id && `db-${id}`;
 
 /** Runs rounds of responses. Each is 'id>leader@term', 'id>@term' without a leader, 'down', or '?' for no response. */
 function runRounds(...rounds: readonly (readonly string[])[]): SignalRecorder {
@@ -40,10 +40,10 @@ describe('QuorumReducer', () => {
 
   it('reports the leader that all members follow', () => {
     const recorder = runRounds(['1>2@5', '2>2@5', '3>2@5']);
-    const values = ['leaders', 'leader', 'quorate', 'majorities', 'term', 'changes'];
+    const signalNames = ['leaders', 'leader', 'quorate', 'majorities', 'term', 'changes'];
     assert.deepEqual(
-      values.map((each) => recorder.get(`db.${each}`)),
-      [1, name('2'), 3, 1, 5, 0],
+      signalNames.map((name) => recorder.get(`db.${name}`)),
+      [1, toNodeName('2'), 3, 1, 5, 0],
     );
     assert.equal(recorder.get('db.role["db-1"]'), 'follower');
     assert.equal(recorder.get('db.role["db-2"]'), 'leader');
@@ -83,7 +83,7 @@ describe('QuorumReducer', () => {
   });
 
   it('reports an unknown term and election count while members do not respond', () => {
-    const recorder = runRounds(['1>2@3', '2>2@3', '3>2@3'], ['?', '?', '3>@9'], ['1>2@10', '2>2@10', '3>2@10']); // prettier-ignore
+    const recorder = runRounds(['1>2@3', '2>2@3', '3>2@3'], ['?', '?', '3>@9'], ['1>2@10', '2>2@10', '3>2@10']);
     assert.deepEqual(recorder.history('db.term'), [
       [3, 0],
       [null, 1],
@@ -148,8 +148,8 @@ describe('QuorumReducer', () => {
     reducer.onResponse('db-3', 'down', S);
     reducer.onRound(S);
     assert.match(reducer.groupingProblem ?? '', /^db-1 and db-2 are different clusters/);
-    for (const each of ['leaders', 'leader', 'quorate', 'majorities', 'term', 'changes']) {
-      assert.equal(recorder.get(`db.${each}`), null, each);
+    for (const name of ['leaders', 'leader', 'quorate', 'majorities', 'term', 'changes']) {
+      assert.equal(recorder.get(`db.${name}`), null, name);
     }
     assert.equal(recorder.get('db.role["db-1"]'), 'leader');
   });

@@ -8,14 +8,15 @@ import { SignalRecorder, lab, S } from '../two-site-lab.ts';
 
 const params = { nodes: ['pg-a', 'pg-b'], poll: S };
 
+/** Returns the status of a primary. `branches` has the [timeline, end position] of each earlier timeline. */
 function primary(timeline: number, position: number, branches: [number, number][] = []): ReplicationStatus {
-  const left = new Map(branches.map(([history, at]) => [String(history), at]));
+  const branchPositions = new Map(branches.map(([history, endPosition]) => [String(history), endPosition]));
   return {
     role: 'primary',
     historyId: String(timeline),
     timeline,
     position,
-    branchPositions: left,
+    branchPositions,
   };
 }
 
@@ -92,12 +93,12 @@ describe('ReplicationReducer', () => {
         [primary(1, 500), replica(1, 100)],
         [primary(1, 500), replica(1, 500)],
       ).history('db.lag["pg-b"]');
-    const later = [
+    const expectedLag = [
       [3 * S, 4],
       [0, 5],
     ];
-    assert.deepEqual(lagAfterOutage('down').slice(-2), later);
-    assert.deepEqual(lagAfterOutage(null).slice(-2), later);
+    assert.deepEqual(lagAfterOutage('down').slice(-2), expectedLag);
+    assert.deepEqual(lagAfterOutage(null).slice(-2), expectedLag);
   });
 
   it('reports an unknown lag for data written before the first poll', () => {
@@ -151,24 +152,24 @@ describe('ReplicationReducer', () => {
   });
 
   it('does not count heartbeats as writes on the old or the new primary', () => {
-    const writes = (count: number, server: ReplicationStatus): ReplicationStatus => ({
+    const withWriteVersion = (count: number, server: ReplicationStatus): ReplicationStatus => ({
       ...server,
       writeVersion: count,
     });
-    const promoted = (position: number) => writes(4, primary(2, position, [[1, 100]]));
-    const start = [writes(4, primary(1, 100)), writes(4, replica(1, 100))] as const;
+    const promoted = (position: number) => withWriteVersion(4, primary(2, position, [[1, 100]]));
+    const start = [withWriteVersion(4, primary(1, 100)), withWriteVersion(4, replica(1, 100))] as const;
     const cut = [
-      [writes(4, primary(1, 180)), writes(4, replica(1, 100))],
-      [writes(4, primary(1, 260)), promoted(150)],
+      [withWriteVersion(4, primary(1, 180)), withWriteVersion(4, replica(1, 100))],
+      [withWriteVersion(4, primary(1, 260)), promoted(150)],
     ] as const;
     const idle = runRounds(start, ...cut);
-    const values = ['diverged', 'parted["pg-a"]', 'behind["pg-a"]', 'lag["pg-a"]'];
+    const signalNames = ['diverged', 'parted["pg-a"]', 'behind["pg-a"]', 'lag["pg-a"]'];
     assert.deepEqual(
-      values.map((name) => idle.get(`db.${name}`)),
+      signalNames.map((name) => idle.get(`db.${name}`)),
       [0, 0, 0, 0],
     );
     assert.equal(runRounds(start, cut[0]).get('db.in-sync'), true);
-    const written = runRounds(start, ...cut, [writes(5, primary(1, 300)), promoted(170)]);
+    const written = runRounds(start, ...cut, [withWriteVersion(5, primary(1, 300)), promoted(170)]);
     assert.equal(written.get('db.diverged'), 1);
     assert.equal(written.get('db.parted["pg-a"]'), 40);
   });
@@ -197,7 +198,7 @@ describe('ReplicationReducer', () => {
       ...primary(1, 100),
       historyId: history,
     });
-    const runRounds = (areListed: boolean): SignalRecorder => {
+    const observeTwoMasters = (areListed: boolean): SignalRecorder => {
       const recorder = new SignalRecorder(replication.signals('db', params, lab));
       const reducer = new ReplicationReducer('db', params.nodes, recorder.set, areListed);
       reducer.onResponse('pg-a', createStatus('aa'), S);
@@ -208,8 +209,8 @@ describe('ReplicationReducer', () => {
       reducer.onRound(2 * S);
       return recorder;
     };
-    assert.deepEqual(runRounds(false).history('db.primaries'), [[null, 1]]);
-    assert.deepEqual(runRounds(true).history('db.primaries'), [
+    assert.deepEqual(observeTwoMasters(false).history('db.primaries'), [[null, 1]]);
+    assert.deepEqual(observeTwoMasters(true).history('db.primaries'), [
       [2, 1],
       [1, 2],
     ]);
@@ -223,12 +224,12 @@ describe('ReplicationReducer', () => {
   });
 
   it('is not in sync without a running replica, or without a primary', () => {
-    const alone = runRounds([primary(1, 100), 'down'], [primary(1, 100), 'down']);
-    assert.equal(alone.get('db.in-sync'), false);
-    assert.equal(alone.get('db.role["pg-b"]'), 'down');
-    const headless = runRounds(['down', replica(1, 100)]);
-    assert.equal(headless.get('db.primary'), 'none');
-    assert.equal(headless.get('db.in-sync'), false);
+    const withoutReplica = runRounds([primary(1, 100), 'down'], [primary(1, 100), 'down']);
+    assert.equal(withoutReplica.get('db.in-sync'), false);
+    assert.equal(withoutReplica.get('db.role["pg-b"]'), 'down');
+    const withoutPrimary = runRounds(['down', replica(1, 100)]);
+    assert.equal(withoutPrimary.get('db.primary'), 'none');
+    assert.equal(withoutPrimary.get('db.in-sync'), false);
   });
 });
 

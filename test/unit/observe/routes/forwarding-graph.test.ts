@@ -5,20 +5,20 @@ import { ForwardingGraph, PATH_PROBLEM, NO_ROUTE_FORWARDING } from '../../../../
 const NODES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 /** Walks every path separately from the start, as a reference implementation. */
-function walk(all, node, passed = []) {
-  if (passed.includes(node)) return ['loop'];
-  const { next, problems } = all.get(node) ?? NO_ROUTE_FORWARDING;
+function walk(forwardingByNode, node, visited = []) {
+  if (visited.includes(node)) return ['loop'];
+  const { next, problems } = forwardingByNode.get(node) ?? NO_ROUTE_FORWARDING;
   const localOutcome = {
     0: 'delivered',
     [PATH_PROBLEM.DROP]: 'black-hole',
     [PATH_PROBLEM.UNKNOWN]: null,
   }[problems];
-  return [localOutcome, ...next.flatMap((each) => walk(all, each, [...passed, node]))];
+  return [localOutcome, ...next.flatMap((nextNode) => walk(forwardingByNode, nextNode, [...visited, node]))];
 }
 
-function getOutcomeByWalk(all, node) {
-  if ((all.get(node) ?? NO_ROUTE_FORWARDING) === NO_ROUTE_FORWARDING) return 'no-route';
-  return [null, 'loop', 'black-hole', 'delivered'].find((outcome) => walk(all, node).includes(outcome));
+function getOutcomeByWalk(forwardingByNode, node) {
+  if ((forwardingByNode.get(node) ?? NO_ROUTE_FORWARDING) === NO_ROUTE_FORWARDING) return 'no-route';
+  return [null, 'loop', 'black-hole', 'delivered'].find((outcome) => walk(forwardingByNode, node).includes(outcome));
 }
 
 describe('ForwardingGraph', () => {
@@ -29,18 +29,18 @@ describe('ForwardingGraph', () => {
     });
     const change = fc.tuple(fc.constantFrom(...NODES), fc.option(forwarding, { nil: NO_ROUTE_FORWARDING }));
     const batches = fc.array(fc.array(change, { maxLength: 3 }), { minLength: 20 });
-    const agrees = fc.property(batches, (each) => {
-      const [graph, all] = [new ForwardingGraph(), new Map()];
+    const property = fc.property(batches, (batchList) => {
+      const [graph, forwardingByNode] = [new ForwardingGraph(), new Map()];
       const reported = new Map(NODES.map((node) => [node, 'no-route']));
-      for (const batch of each) {
-        for (const [node, to] of batch) all.set(node, to);
+      for (const batch of batchList) {
+        for (const [node, nodeForwarding] of batch) forwardingByNode.set(node, nodeForwarding);
         for (const node of graph.set(batch)) reported.set(node, graph.getOutcome(node));
         assert.deepEqual(
           [...reported.values()],
-          NODES.map((node) => getOutcomeByWalk(all, node)),
+          NODES.map((node) => getOutcomeByWalk(forwardingByNode, node)),
         );
       }
     });
-    fc.assert(agrees, { seed: 1, numRuns: 100 });
+    fc.assert(property, { seed: 1, numRuns: 100 });
   });
 });

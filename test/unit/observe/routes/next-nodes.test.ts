@@ -26,10 +26,11 @@ const vlan = (id, overrides) => ({
   forwards: true,
   ...overrides,
 });
-const access = (id) => [vlan(id, { isPvid: true, isUntagged: true })];
+/** Returns the VLAN list of an access port. */
+const accessVlans = (id) => [vlan(id, { isPvid: true, isUntagged: true })];
 
 /** Creates a lab in which r2 reaches r1 over a bond of the links `core` and `spare`. */
-function createBondedLab(sharing, spare) {
+function createBondedLab(sharing, isSpareActive) {
   const lab = createRoutedLab();
   for (const node of ['r1', 'r2']) {
     const addresses = node === 'r1' ? ['10.0.2.1/24'] : [];
@@ -44,7 +45,7 @@ function createBondedLab(sharing, spare) {
       addresses: [],
       bondMember: { sends: true, receives: true },
     });
-    lab.device(`${node}:eth3`, { master: 40, bondMember: { sends: spare, receives: spare } });
+    lab.device(`${node}:eth3`, { master: 40, bondMember: { sends: isSpareActive, receives: isSpareActive } });
   }
   lab.table('r2', { [`${DESTINATION}/32`]: routeVia([40, '10.0.2.1']) });
   assert.equal(lab.outcome(), 'delivered');
@@ -79,7 +80,7 @@ describe('the path to a next hop', () => {
     assert.equal(outcome(), 'delivered');
   });
 
-  for (const [description, sharing, spare, link, expected] of [
+  for (const [description, sharing, isSpareActive, link, expected] of [
     ['the active member of an active-backup bond', 'by-mac', false, 'core', 'black-hole'],
     ['the backup member of an active-backup bond', 'by-mac', false, 'spare', 'delivered'],
     ['one member of a bond that spreads flows', 'spread', true, 'spare', 'black-hole'],
@@ -87,7 +88,7 @@ describe('the path to a next hop', () => {
     ['one member of a broadcast bond', 'copy', true, 'spare', 'delivered'],
   ]) {
     it(`is ${expected ?? 'unknown'} when ${description} is cut`, () => {
-      const { setLosses, outcome } = createBondedLab(sharing, spare);
+      const { setLosses, outcome } = createBondedLab(sharing, isSpareActive);
       setLosses([link, 'a>b'], [link, 'b>a']);
       assert.equal(outcome(), expected);
     });
@@ -106,8 +107,8 @@ describe('the path to a next hop', () => {
   it('stays in its VLAN', () => {
     const { device, outcome } = createRoutedLab();
     device('sw-a:br0', { type: { kind: 'bridge', filtersVlans: true } });
-    device('sw-a:eth3', { vlans: access(10) });
-    device('sw-a:eth1', { vlans: access(20) });
+    device('sw-a:eth3', { vlans: accessVlans(10) });
+    device('sw-a:eth1', { vlans: accessVlans(20) });
     assert.equal(outcome(), 'black-hole');
     device('sw-a:eth1', { vlans: [vlan(10)] });
     assert.equal(outcome(), 'black-hole');

@@ -9,6 +9,7 @@ import { SignalRecorder, lab } from '../two-site-lab.ts';
 export const DESTINATION = '10.9.0.1';
 export const BRIDGE_IFINDEX = 20;
 export const LOCAL_ROUTE = { action: 'local', hops: [] };
+/** Returns a route with these [ifindex, gateway] next hops. */
 export const routeVia = (...hops) => ({
   action: 'forward',
   hops: hops.map(([ifindex, gateway]) => ({ ifindex, gateway })),
@@ -107,11 +108,12 @@ function createLocalRouteChanges({ devices }, route) {
  * client-a cross both switches to fw-b, then r2, then r1, which has the destination address.
  */
 export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['client-a', 'r2'] }) {
-  const board = new SignalRecorder(routes.signals('fib', params, lab));
-  const reducer = new RoutesReducer('fib', params, lab, board.set);
+  const recorder = new SignalRecorder(routes.signals('fib', params, lab));
+  const reducer = new RoutesReducer('fib', params, lab, recorder.set);
   const networks = new Map(lab.nodes.map(({ name }) => [name, createNodeNetwork(name)]));
   const report = (node, overrides) => reducer.onRoutes({ tNs: 0, node, state: 'read', changes: [], ...overrides });
   const inTable = (number, changes) => Object.entries(changes).map((change) => [number, ...change]);
+  /** Changes routes of a node. `changes` maps each prefix to its route, or to null to remove it. */
   const table = (node, changes, number = ROUTE_TABLE.MAIN) => report(node, { changes: inTable(number, changes) });
   const configure = (node, change) => {
     const before = networks.get(node);
@@ -134,7 +136,7 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
   };
   const addRule = (node, added) => configure(node, { rules: networks.get(node).rules.toSpliced(1, 0, added) });
   for (const [node, network] of networks) {
-    assert.equal(board.get('fib.complete'), undefined, 'no signal is set before all tables are read');
+    assert.equal(recorder.get('fib.complete'), undefined, 'no signal is set before all tables are read');
     reducer.onKnown(node, 0);
     report(node, {
       network,
@@ -143,6 +145,7 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
   }
   const notices = [];
   reducer.startNotices(0, (message) => notices.push(message));
+  /** Sets the [link, direction, frame filter] combinations that drop frames. */
   const setLosses = (...losses) =>
     reducer.onObstacles(
       losses.map(([link, direction, match = {}]) => ({
@@ -154,11 +157,12 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
       })),
       0,
     );
-  const totals = () => ['complete', 'black-holes', 'loops'].map((name) => board.get(`fib.${name}`));
-  const viaAndOutcome = (node) => ['via', 'fate'].map((name) => board.get(`fib.${name}["${node}","${DESTINATION}"]`));
+  const totals = () => ['complete', 'black-holes', 'loops'].map((name) => recorder.get(`fib.${name}`));
+  const viaAndOutcome = (node) =>
+    ['via', 'fate'].map((name) => recorder.get(`fib.${name}["${node}","${DESTINATION}"]`));
   const outcome = () => viaAndOutcome('client-a')[1];
   return {
-    board,
+    recorder,
     reducer,
     notices,
     report,

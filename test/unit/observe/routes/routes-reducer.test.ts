@@ -12,7 +12,7 @@ import {
   DESTINATION,
 } from './routed-lab.ts';
 
-const RED = { index: 30, type: { kind: 'vrf', table: 1001 } };
+const RED_VRF = { index: 30, type: { kind: 'vrf', table: 1001 } };
 
 describe('RoutesReducer', () => {
   it('follows the longest match from node to node', () => {
@@ -107,8 +107,8 @@ describe('RoutesReducer', () => {
 
   it('uses the table of the VRF that a packet arrives in, and the main table after it', () => {
     const { device, addRule, table, outcome } = createRoutedLab();
-    device('fw-b:red', RED);
-    device('fw-b:eth1', { master: RED.index });
+    device('fw-b:red', RED_VRF);
+    device('fw-b:eth1', { master: RED_VRF.index });
     addRule('fw-b', createRule('vrf'));
     assert.equal(outcome(), 'delivered');
     const event = table('fw-b', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
@@ -120,9 +120,9 @@ describe('RoutesReducer', () => {
 
   it('follows a route into a VRF interface', () => {
     const { device, addRule, table, viaAndOutcome } = createRoutedLab();
-    device('r2:red', RED);
+    device('r2:red', RED_VRF);
     addRule('r2', createRule('vrf'));
-    table('r2', { [`${DESTINATION}/32`]: routeVia([RED.index, null]) });
+    table('r2', { [`${DESTINATION}/32`]: routeVia([RED_VRF.index, null]) });
     table('r2', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
     assert.deepEqual(viaAndOutcome('r2'), ['none', 'black-hole']);
     table('r2', { '10.9.0.0/16': routeVia([2, '10.0.2.1']) }, 1001);
@@ -137,7 +137,7 @@ describe('RoutesReducer', () => {
     });
     assert.deepEqual(viaAndOutcome('client-a'), [null, null]);
     assert.match(notices[0], /the missing VRF red/u);
-    device('r2:red', RED);
+    device('r2:red', RED_VRF);
     addRule('r2', createRule('vrf'));
     table('r2', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
     assert.deepEqual([viaAndOutcome('client-a')[1], viaAndOutcome('r2')[1]], ['delivered', 'black-hole']);
@@ -174,11 +174,11 @@ describe('RoutesReducer', () => {
   });
 
   it('counts nodes without a route as unreachable, unless they are unplugged', () => {
-    const { board, table, device } = createRoutedLab();
+    const { recorder, table, device } = createRoutedLab();
     table('r2', { [`${DESTINATION}/32`]: null });
-    assert.equal(board.get('fib.unreachable'), 2);
+    assert.equal(recorder.get('fib.unreachable'), 2);
     for (const port of [1, 2, 3]) device(`r2:eth${port}`, { isUp: false });
-    assert.equal(board.get('fib.unreachable'), 1);
+    assert.equal(recorder.get('fib.unreachable'), 1);
   });
 
   it('is not complete for a prefix of an address family that no node has', () => {

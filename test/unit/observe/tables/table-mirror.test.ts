@@ -3,6 +3,7 @@ import { TableMirror } from '../../../../src/observe/tables/table-mirror.ts';
 
 const entry = (key, value = 0, present = true) => ({ key, value, present });
 
+/** Returns a mirror that has these keys and has just begun a dump. */
 function startDump(...keys) {
   const mirror = new TableMirror((before, after) => before.value !== after.value);
   for (const key of keys) mirror.apply(entry(key));
@@ -12,17 +13,17 @@ function startDump(...keys) {
 
 describe('TableMirror', () => {
   it('does not let a dump overwrite concurrent events', () => {
-    const mirror = startDump('goes', 'changes', 'stays');
-    for (const each of [entry('goes', 0, false), entry('changes', 1), entry('comes')]) mirror.apply(each);
-    const dump = [entry('goes'), entry('changes'), entry('stays')];
-    assert.deepEqual(mirror.endDump(dump), { entries: [entry('stays')], missed: 0 });
+    const mirror = startDump('deleted', 'changed', 'unchanged');
+    for (const each of [entry('deleted', 0, false), entry('changed', 1), entry('added')]) mirror.apply(each);
+    const dump = [entry('deleted'), entry('changed'), entry('unchanged')];
+    assert.deepEqual(mirror.endDump(dump), { entries: [entry('unchanged')], missed: 0 });
   });
 
   it('reports entries that were added, deleted or changed without an event, once', () => {
-    const mirror = startDump('goes', 'changes');
-    const dump = [entry('changes', 1), entry('comes')];
+    const mirror = startDump('deleted', 'changed');
+    const dump = [entry('changed', 1), entry('added')];
     assert.deepEqual(mirror.endDump(dump), {
-      entries: [entry('goes', 0, false), ...dump],
+      entries: [entry('deleted', 0, false), ...dump],
       missed: 3,
     });
     mirror.beginDump();

@@ -39,15 +39,15 @@ function step(id: string, fromS: number, toS: number, ...faults: readonly Planne
   const position = { file: 's.yml', line: 1, column: 1 };
   const active = [{ fromNs: startNs, toNs: endNs }];
   return { id, position, startNs, endNs, active, faults, describe: '' };
-} // prettier-ignore
+}
 
 /** Formats a two-way cut as 'a b | c d', and a one-way cut as 'a > b'. */
 function describeWorstCase(topology: Topology, ...steps: readonly PlannedStep[]): readonly string[] {
-  const found = computeBlastRadius(steps, topology, allKinds).worst;
-  if (found === null) return [];
+  const worst = computeBlastRadius(steps, topology, allKinds).worst;
+  if (worst === null) return [];
   return [
-    found.steps.join(' '),
-    ...found.severed.map(({ from, to, isMutual }) => `${from.join(' ')} ${isMutual ? '|' : '>'} ${to.join(' ')}`),
+    worst.steps.join(' '),
+    ...worst.severed.map(({ from, to, isMutual }) => `${from.join(' ')} ${isMutual ? '|' : '>'} ${to.join(' ')}`),
   ];
 }
 
@@ -93,21 +93,25 @@ describe('the blast radius of a plan', () => {
     assert.deepEqual(describeWorstCase(ring, step('s', 1, 2, live)), ['s', 'h1 h3 sw1 sw2 sw3 | h2']);
   });
 
-  it("treats carrier loss, a stopped node, a disabled interface and total loss as cuts", () => {
+  it('treats carrier loss, a stopped node, a disabled interface and total loss as cuts', () => {
     const cut = ['s', 'a | sw1 sw2 b c'];
-    const carrier: PlannedFault = { kind: 'carrier-loss', params: {}, target: oneWay('a~sw1', 'a>b') };
-    const stop: PlannedFault = { kind: 'node-stop', params: {}, target: { ...emptyTarget, nodes: ['a'] } };
-    const shut: PlannedFault = { kind: 'admin-down', params: {}, target: { ...emptyTarget, endpoints: ['a:eth1'] } };
+    const carrierLoss: PlannedFault = { kind: 'carrier-loss', params: {}, target: oneWay('a~sw1', 'a>b') };
+    const nodeStop: PlannedFault = { kind: 'node-stop', params: {}, target: { ...emptyTarget, nodes: ['a'] } };
+    const adminDown: PlannedFault = {
+      kind: 'admin-down',
+      params: {},
+      target: { ...emptyTarget, endpoints: ['a:eth1'] },
+    };
     const params = { match: {}, loss: { type: 'random', ratio: 1 }, impairment: {} };
-    const total: PlannedFault = { kind: 'impair', params, target: bothDirections('a~sw1') };
-    for (const fault of [carrier, stop, shut, total]) {
+    const totalLoss: PlannedFault = { kind: 'impair', params, target: bothDirections('a~sw1') };
+    for (const fault of [carrierLoss, nodeStop, adminDown, totalLoss]) {
       assert.deepEqual(describeWorstCase(line, step('s', 1, 2, fault)), cut, fault.kind);
     }
-  }); // prettier-ignore
+  });
 
   it('follows a partition by source address beyond its link', () => {
     const mac = line.links[0]?.a.mac ?? '';
-    const silenced: PlannedFault = {
+    const partition: PlannedFault = {
       kind: 'partition',
       params: { inLab: { deaf: [], silences: [] } },
       target: oneWay('sw1~sw2', 'a>b'),
@@ -118,42 +122,45 @@ describe('the blast radius of a plan', () => {
         ...allKinds.faults,
         partition: {
           ...allKinds.faults['black-hole'],
-          getDesiredEffects: (_: unknown, at: { link: string; direction: 'a>b' | 'b>a' }) => [
-            { ...at, fault: '', kind: 'drop', match: { sourceMacs: [mac] }, ratio: 1 },
+          getDesiredEffects: (_: unknown, linkDirection: { link: string; direction: 'a>b' | 'b>a' }) => [
+            { ...linkDirection, fault: '', kind: 'drop', match: { sourceMacs: [mac] }, ratio: 1 },
           ],
         },
       },
     } as unknown as typeof allKinds;
-    const found = computeBlastRadius([step('s', 1, 2, silenced)], line, kinds).worst;
-    assert.deepEqual(found?.severed, [{ from: ['a'], to: ['sw2', 'b', 'c'], isMutual: false }]);
+    const worst = computeBlastRadius([step('s', 1, 2, partition)], line, kinds).worst;
+    assert.deepEqual(worst?.severed, [{ from: ['a'], to: ['sw2', 'b', 'c'], isMutual: false }]);
   });
 
-  it("summarizes links, directions, nodes and concurrent steps", () => {
+  it('summarizes links, directions, nodes and concurrent steps', () => {
     const stop: PlannedFault = { kind: 'node-stop', params: {}, target: { ...emptyTarget, nodes: ['c'] } };
     const steps = [
       step('bursts', 1, 9, loss(bothDirections('sw1~sw2'))),
       step('cut[1]', 2, 3, blackHole(oneWay('sw1~sw2', 'a>b'))),
       step('cut[2]', 4, 5, blackHole(oneWay('sw1~sw2', 'a>b'))),
-      step('dead', 20, 30, stop),
+      step('stop-c', 20, 30, stop),
     ];
     assert.deepEqual(describeBlastRadius(computeBlastRadius(steps, line, allKinds), line), [
       'faults affect 2 of 4 links (4 of 8 directions) and 1 of 5 nodes: c',
       "sw1~sw2: sw1 → sw2 cut or impaired by steps 'bursts', 'cut'; sw2 → sw1 impaired by step 'bursts'",
-      "sw2~c (sw2 ↔ c): cut by step 'dead'",
+      "sw2~c (sw2 ↔ c): cut by step 'stop-c'",
       'at most 2 steps are active at the same time: bursts, cut',
-      "worst case, during step 'dead':",
+      "worst case, during step 'stop-c':",
       '  [a, sw1, sw2, b] and c cannot reach each other',
       'chaos keeps control of the lab during faults, because it does not use the links of the lab',
     ]);
     assert.deepEqual(describeBlastRadius(computeBlastRadius([], line, allKinds), line), []);
-  }); // prettier-ignore
+  });
 
   it('stays short in a large lab', () => {
     const hosts = Array.from({ length: 200 }, (_, i) => `h${String(i)}`);
-    const star = createFaultTopology(['sw', ...hosts], hosts.map((name) => `${name} sw`));
-    const all = step('s', 1, 2, blackHole(bothDirections(...star.links.map(({ id }) => id))));
-    const lines = describeBlastRadius(computeBlastRadius([all], star, allKinds), star);
+    const star = createFaultTopology(
+      ['sw', ...hosts],
+      hosts.map((name) => `${name} sw`),
+    );
+    const cutAllLinks = step('s', 1, 2, blackHole(bothDirections(...star.links.map(({ id }) => id))));
+    const lines = describeBlastRadius(computeBlastRadius([cutAllLinks], star, allKinds), star);
     assert.ok(lines.length < 20 && lines.every((text) => text.length < 120), lines.join('\n'));
     assert.ok(lines.includes('and 194 more links'));
-  }); // prettier-ignore
+  });
 });

@@ -16,12 +16,12 @@ const cases: fc.Arbitrary<Case> = fc.integer({ min: 1, max: 9 }).chain((size) =>
     const link = fc.nat(links.length - 1);
     const end = fc.constantFrom('a' as const, 'b' as const);
     const sources = fc.array(
-      fc.tuple(link, end).map(([at, side]) => makeMac(at, side)),
+      fc.tuple(link, end).map(([index, side]) => makeMac(index, side)),
       { minLength: 1, maxLength: 3 },
     );
     const blocked = fc.record(
       {
-        link: link.map((at) => `l${String(at)}`),
+        link: link.map((index) => `l${String(index)}`),
         direction: fc.constantFrom('a>b' as const, 'b>a' as const),
         sources,
       },
@@ -42,10 +42,10 @@ function findReachable(from: number, { links, blocked }: Case): ReadonlySet<numb
   );
   const passes = (link: number, direction: string): boolean =>
     !blocked.some(
-      (one) =>
-        one.link === `l${String(link)}` &&
-        one.direction === direction &&
-        (one.sources === undefined || one.sources.some((mac) => ownMacs.has(mac))),
+      (block) =>
+        block.link === `l${String(link)}` &&
+        block.direction === direction &&
+        (block.sources === undefined || block.sources.some((mac) => ownMacs.has(mac))),
     );
   const reached = new Set([from]);
   for (let before = 0; before < reached.size;) {
@@ -71,12 +71,14 @@ describe('Reachability', () => {
         const topology = { nodes, links } as unknown as Topology;
         const { pairs, severed } = new Reachability(topology).without(lab.blocked);
         const expected = nodes.flatMap((_, from) => {
-          const now = findReachable(from, lab);
+          const reachable = findReachable(from, lab);
           const before = [...findReachable(from, { ...lab, blocked: [] })];
-          return before.filter((to) => !now.has(to)).map((to) => `${String(from)} ${String(to)}`);
+          return before.filter((to) => !reachable.has(to)).map((to) => `${String(from)} ${String(to)}`);
         });
         const actual = severed.flatMap(({ from, to, isMutual }) =>
-          from.flatMap((one) => to.flatMap((other) => [`${one} ${other}`, ...(isMutual ? [`${other} ${one}`] : [])])),
+          from.flatMap((source) =>
+            to.flatMap((target) => [`${source} ${target}`, ...(isMutual ? [`${target} ${source}`] : [])]),
+          ),
         );
         assert.deepEqual(actual.sort(), expected.sort());
         assert.equal(pairs, expected.length);

@@ -9,13 +9,14 @@ const lab = readTopology('name: l\ntopology: {nodes: {a: {kind: linux, image: al
   directory: '/',
 });
 
+/** Returns the planned command lines of an `exec` fault and of an action that have the same `argv`. */
 function planCommands(argv: string): { fault: unknown; act: unknown } {
   const text = `name: s
 lab: l.clab.yml
-params: { n: 3, t: 1500ms, who: a }
+params: { n: 3, t: 1500ms, node: a }
 timeline:
-  - { id: f, at: 1s, for: 1s, exec: { node: $who, argv: ${argv}, undo: [] } }
-  - { id: a, at: 3s, act: { as: $who, argv: ${argv} } }
+  - { id: f, at: 1s, for: 1s, exec: { node: $node, argv: ${argv}, undo: [] } }
+  - { id: a, at: 3s, act: { as: $node, argv: ${argv} } }
 `;
   const { steps } = makePlan(readScenario(text, 's.yml'), lab, { seed: 1 });
   return {
@@ -27,7 +28,7 @@ timeline:
 describe('the command line of an action', () => {
   for (const [written, argv] of [
     ['[sh, -c, \'test "$$HOME" = $$(id)\']', ['sh', '-c', 'test "$HOME" = $(id)']],
-    ['[ping, -c, $n, $who]', ['ping', '-c', '3', 'a']],
+    ['[ping, -c, $n, $node]', ['ping', '-c', '3', 'a']],
     ['[sleep, $t in s]', ['sleep', '1.5']],
     ['[sleep, 2 * $t]', ['sleep', '3s']],
   ] as const) {

@@ -28,26 +28,32 @@ describe('planned actions', () => {
 });
 
 describe('planned guards', () => {
-  it("let a step end early", () => {
+  it('let a step end early', () => {
     const { steps } = plan(withGuard);
     const step = steps.find(({ id }) => id === 'bursts');
     assert.deepEqual(step?.ends, { type: 'guard' });
     const { name, holdNs, then, conditions = [] } = step.guard ?? {};
     assert.deepEqual([name, holdNs, then], ['bursts', 2e9, 'stop']);
-    assert.deepEqual(conditions.map(({ text }) => text), ['gw.masters > 1']);
+    assert.deepEqual(
+      conditions.map(({ text }) => text),
+      ['gw.masters > 1'],
+    );
     const next = steps.find(({ id }) => id === 'flapping');
     assert.deepEqual(next?.starts, { type: 'edge', of: 'bursts', edge: 'end', offsetNs: 20e9 });
-  }); // prettier-ignore
+  });
 
-  it("publish signals that checks can read", () => {
+  it('publish signals that checks can read', () => {
     const text = withGuard.replace('always: gw.masters <= 1', 'never: guard.bursts').replace(/, budget:.*$/m, ' }');
     assert.equal(plan(text).checks[0]?.text, 'guard.bursts');
     const unknown = text.replace('guard.bursts', 'guard.flapping');
     assert.match(getPlanError(unknown).problems[0]?.message ?? '', /unknown signal 'guard\.flapping'/);
-  }); // prettier-ignore
+  });
 
-  it("need unique names", () => {
-    const twice = withGuard.replace('for: 45s', 'for: 45s, guard: { name: bursts, when: gw.masters > 1, then: heal }');
-    assert.match(getPlanError(twice).problems[0]?.message ?? '', /duplicate guard name 'bursts'/);
-  }); // prettier-ignore
+  it('need unique names', () => {
+    const duplicateName = withGuard.replace(
+      'for: 45s',
+      'for: 45s, guard: { name: bursts, when: gw.masters > 1, then: heal }',
+    );
+    assert.match(getPlanError(duplicateName).problems[0]?.message ?? '', /duplicate guard name 'bursts'/);
+  });
 });

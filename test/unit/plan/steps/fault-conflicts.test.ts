@@ -18,6 +18,7 @@ function getProblems(...steps: readonly string[]): readonly Problem[] {
   }
 }
 
+/** Returns the `faults` key of a step that delays each of these traffic classes. */
 function delayFaults(...classes: readonly string[]): string {
   const faults = classes.map((name) => `{ impair: { link: dci, delay: 5ms, match: ${name} } }`);
   return `faults: [${faults.join(', ')}]`;
@@ -31,7 +32,7 @@ describe('concurrent faults', () => {
   });
 
   it('rejects five classes even if each pair of steps is compatible, and names each step', () => {
-    const [problem, ...more] = getProblems(
+    const [problem, ...otherProblems] = getProblems(
       `id: one, at: 1s, for: 10s, ${delayFaults('arp', 'icmp')}`,
       `id: two, at: 2s, for: 10s, ${delayFaults('tcp', 'udp')}`,
       `id: idle, at: 2s, for: 10s, ${delayFaults('arp')}`,
@@ -42,7 +43,7 @@ describe('concurrent faults', () => {
       "steps 'one' (s.yml:5:11), 'two' (s.yml:6:11) and 'three' cannot be active at the same time: " +
         'at most 4 traffic classes can be impaired in one direction of a link at a time',
     );
-    assert.deepEqual([problem.position.line, more], [8, []]);
+    assert.deepEqual([problem.position.line, otherProblems], [8, []]);
   });
 
   it('allows five classes at different times', () => {
@@ -78,19 +79,20 @@ describe('concurrent faults', () => {
   });
 
   it('includes steps that are timed at run time', () => {
-    const live = (id: string, after: string, ...classes: string[]): string =>
+    const dependentStep = (id: string, after: string, ...classes: string[]): string =>
       `id: ${id}, after: ${after}, for: 10s, ${delayFaults(...classes)}`;
     const first = `id: first, at: 1s, until: { that: a.ok, at-most: 20s }, ${delayFaults('arp', 'icmp')}`;
     const probes = 'probes: { a: { icmp: { from: client-a, to: server } } }';
     const problems = (last: string): readonly Problem[] => {
-      const steps = [first, live('then', 'first.start + 1s', 'tcp', 'udp'), last];
+      const steps = [first, dependentStep('second', 'first.start + 1s', 'tcp', 'udp'), last];
+      // The probes section is appended to the last step. The `#` comments out the closing brace that follows.
       return getProblems(...steps.map((step, k) => (k === 2 ? `${step} }\n${probes} #` : step)));
     };
     assert.match(
-      problems(live('both', 'first.start + 2s', 'vrrp'))[0]?.message ?? '',
-      /^steps 'first' .*, 'then' .* and 'both' cannot/,
+      problems(dependentStep('overlapping', 'first.start + 2s', 'vrrp'))[0]?.message ?? '',
+      /^steps 'first' .*, 'second' .* and 'overlapping' cannot/,
     );
-    assert.deepEqual(problems(live('later', 'first', 'vrrp')), []);
+    assert.deepEqual(problems(dependentStep('later', 'first', 'vrrp')), []);
   });
 
   it('does not treat repetitions of a triggered step as concurrent', () => {

@@ -14,10 +14,10 @@ function lengths(on: string, off: string, seed = 1): Lengths {
   const text = replaceInBase('flap: { on: 2s, off: 4s }', `flap: { on: '${on}', off: '${off}' }`);
   const step = plan(text.replace('for: 1m', 'for: 1440m'), { seed }).steps.find(({ id }) => id === 'flapping');
   const active = step?.active ?? [];
-  const whole = active.slice(0, -1);
+  const completePeriods = active.slice(0, -1);
   return {
-    on: whole.map(({ fromNs, toNs }) => (toNs - fromNs) / 1e9),
-    off: whole.map(({ toNs }, i) => ((active[i + 1]?.fromNs ?? NaN) - toNs) / 1e9),
+    on: completePeriods.map(({ fromNs, toNs }) => (toNs - fromNs) / 1e9),
+    off: completePeriods.map(({ toNs }, i) => ((active[i + 1]?.fromNs ?? NaN) - toNs) / 1e9),
   };
 }
 
@@ -29,8 +29,8 @@ function mean(values: readonly number[]): number {
 function ksStatistic(values: readonly number[], cdf: (x: number) => number): number {
   const sorted = [...values].sort((a, b) => a - b);
   const n = sorted.length;
-  const each = sorted.map((x, i) => Math.max(cdf(x) - i / n, (i + 1) / n - cdf(x)));
-  return Math.max(...each) * Math.sqrt(n);
+  const distances = sorted.map((x, i) => Math.max(cdf(x) - i / n, (i + 1) / n - cdf(x)));
+  return Math.max(...distances) * Math.sqrt(n);
 }
 
 /** The critical value for a significance level of 0.001. */
@@ -51,9 +51,10 @@ describe('random flaps', () => {
 
   it('follow a normal distribution', () => {
     const { on } = lengths('normal(5s, 1s)', '1s');
-    const deviation = Math.sqrt(mean(on.map((x) => (x - mean(on)) ** 2)));
+    const standardDeviation = Math.sqrt(mean(on.map((x) => (x - mean(on)) ** 2)));
     assert.ok(Math.abs(mean(on) - 5) < 4 / Math.sqrt(on.length));
-    assert.ok(Math.abs(deviation - 1) < 4 / Math.sqrt(2 * on.length));
+    assert.ok(Math.abs(standardDeviation - 1) < 4 / Math.sqrt(2 * on.length));
+    // 68.27 % of a normal distribution lies within one standard deviation of the mean.
     const within = on.filter((x) => Math.abs(x - 5) < 1).length / on.length;
     assert.ok(Math.abs(within - 0.6827) < 4 * Math.sqrt((0.6827 * 0.3173) / on.length));
   });
@@ -84,28 +85,42 @@ describe('random flaps', () => {
   });
 
   it('differ between repetitions', () => {
-    const text = replaceInBase('for: 1m, flap: { on: 2s, off: 4s }', 'for: 20s, times: 2, every: 30s, flap: { on: exp(1s), off: 1s }');
+    const text = replaceInBase(
+      'for: 1m, flap: { on: 2s, off: 4s }',
+      'for: 20s, times: 2, every: 30s, flap: { on: exp(1s), off: 1s }',
+    );
     const [first, second] = plan(text).steps.filter(({ id }) => id.startsWith('flapping['));
     const spans = [first, second].map((step) => step?.active.map(({ fromNs }) => fromNs - step.startNs));
     assert.notDeepEqual(spans[0], spans[1]);
-  }); // prettier-ignore
+  });
 });
 
 describe('repeated steps and steps with several faults', () => {
-  it("gives each repetition a separate window", () => {
-    const text = replaceInBase('for: 45s', 'for: 5s, times: 5, every: 20s').replace('measure:', 'measure:\n  each: { time: gw.masters > 1, during: "deaf[3] + 2s" }').replace('during: "deaf[3] + 2s"', "during: 'deaf[3] + 2s'");
+  it('gives each repetition a separate window', () => {
+    const text = replaceInBase('for: 45s', 'for: 5s, times: 5, every: 20s')
+      .replace('measure:', 'measure:\n  each: { time: gw.masters > 1, during: "deaf[3] + 2s" }')
+      .replace('during: "deaf[3] + 2s"', "during: 'deaf[3] + 2s'");
     const result = plan(text);
     const ids = result.steps.map(({ id }) => id).filter((id) => id.startsWith('deaf'));
     assert.deepEqual(ids, ['deaf[1]', 'deaf[2]', 'deaf[3]', 'deaf[4]', 'deaf[5]']);
     assert.equal(result.measures.find(({ name }) => name === 'each')?.window.from.of, 'deaf[3]');
     const starts = result.steps.filter(({ id }) => id.startsWith('deaf')).map(({ startNs }) => startNs / 1e9);
-    assert.deepEqual(starts.map((s) => s - (starts[0] ?? 0)), [0, 20, 40, 60, 80]);
-  }); // prettier-ignore
+    assert.deepEqual(
+      starts.map((s) => s - (starts[0] ?? 0)),
+      [0, 20, 40, 60, 80],
+    );
+  });
 
-  it("gives all faults of a step one window", () => {
-    const text = replaceInBase('black-hole: { link: dci, toward: west }', 'faults: [{ impair: { link: dci, delay: 5ms } }, { black-hole: { end: "fw-a:eth1" } }]');
+  it('gives all faults of a step one window', () => {
+    const text = replaceInBase(
+      'black-hole: { link: dci, toward: west }',
+      'faults: [{ impair: { link: dci, delay: 5ms } }, { black-hole: { end: "fw-a:eth1" } }]',
+    );
     const step = plan(text).steps.find(({ id }) => id === 'deaf');
-    assert.deepEqual(step?.faults.map(({ kind }) => kind), ['impair', 'black-hole']);
+    assert.deepEqual(
+      step?.faults.map(({ kind }) => kind),
+      ['impair', 'black-hole'],
+    );
     assert.equal(step.active.length, 1);
-  }); // prettier-ignore
+  });
 });

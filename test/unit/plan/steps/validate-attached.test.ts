@@ -26,7 +26,8 @@ const LIMITS: readonly EndpointFaultRestriction[] = [
   { end: 'sw:eth1', bars: 'all', why: 'sw is not a container of the lab' },
 ];
 
-function attached(): Topology {
+/** Returns the topology of an existing lab, in which the nodes a and b are containers. */
+function createAttachedLab(): Topology {
   const options = { environment: {}, isRunning: true };
   return {
     ...readTopology(LAB, '/srv/pair.clab.yml', options),
@@ -48,7 +49,7 @@ timeline:
   - { id: one, at: 1s, for: 1s, ${fault} }
 recovery: 1s
 `;
-  return makePlan(readScenario(text, 'running.yml'), attached(), { seed: 1 });
+  return makePlan(readScenario(text, 'running.yml'), createAttachedLab(), { seed: 1 });
 }
 
 function getErrors(fault: string): string {
@@ -95,7 +96,6 @@ describe('a plan for an existing lab', () => {
       ],
       ['kill: { node: sw, process: x }', /kill cannot be applied to 'sw', which is not a container/],
     ] as const)
-      // prettier-ignore
       assert.match(getErrors(fault), reason, fault);
   });
 

@@ -4,6 +4,7 @@ import { baseScenario, replaceInBase, plan } from '../fixture.ts';
 
 const target = 'link: dci, toward: west';
 
+/** Plans the one-way black hole of the base scenario with another target, and returns the fault. */
 function faultWith(text: string, seed = 1): PlannedFault {
   const found = plan(replaceInBase(target, text), { seed }).steps.find(({ id }) => id === 'deaf');
   const [fault] = found?.faults ?? [];
@@ -21,8 +22,8 @@ function picks(text: string, seed: number): string[] {
 
 describe('signal-selected targets', () => {
   it('are resolved for every value that names a node', () => {
-    const { live, target: none } = faultWith('end: { now: gw.master }');
-    assert.deepEqual(none, { directions: [], endpoints: [] });
+    const { live, target: fixedTarget } = faultWith('end: { now: gw.master }');
+    assert.deepEqual(fixedTarget, { directions: [], endpoints: [] });
     assert.deepEqual([live?.key, live?.signal], ['end', 'gw.master']);
     assert.deepEqual(Object.keys(live?.choices ?? {}), ['fw-a', 'fw-b']);
     assert.deepEqual(
@@ -39,34 +40,37 @@ describe('signal-selected targets', () => {
     assert.deepEqual(links, ['eth1: dci', 'eth2: fw-a~sw-a']);
   });
 
-  it("can select only the direction", () => {
+  it('can select only the direction', () => {
     const { live } = faultWith('link: dci, toward: { now: gw.master }');
     const selected = Object.values(live?.choices ?? {}).map(({ directions }) => directions[0]?.direction);
     assert.deepEqual(selected, ['b>a', 'a>b']);
-  }); // prettier-ignore
+  });
 });
 
 describe('randomly picked targets', () => {
-  const one = 'link: { pick: 1, of: [dci, fw-a~sw-a, fw-b~sw-b] }';
+  const pickOneLink = 'link: { pick: 1, of: [dci, fw-a~sw-a, fw-b~sw-b] }';
 
-  it("come from the given list, and resolve like fixed targets", () => {
-    const { picked, target: found } = faultWith(one);
+  it('come from the given list, and resolve like fixed targets', () => {
+    const { picked, target: pickedTarget } = faultWith(pickOneLink);
     const [name = ''] = picked?.[0]?.names ?? [];
     assert.ok(['dci', 'fw-a~sw-a', 'fw-b~sw-b'].includes(name));
-    assert.deepEqual(found.directions.map(({ link }) => link), [name, name]);
+    assert.deepEqual(
+      pickedTarget.directions.map(({ link }) => link),
+      [name, name],
+    );
     assert.equal(picked?.[0]?.of, 3);
-  }); // prettier-ignore
+  });
 
   it('are determined by the seed, and picked again for each window', () => {
-    assert.deepEqual(picks(one, 1), picks(one, 1));
-    assert.notDeepEqual(picks(one, 1), picks(one, 2));
-    assert.equal(new Set(picks(one, 1)).size, 3);
+    assert.deepEqual(picks(pickOneLink, 1), picks(pickOneLink, 1));
+    assert.notDeepEqual(picks(pickOneLink, 1), picks(pickOneLink, 2));
+    assert.equal(new Set(picks(pickOneLink, 1)).size, 3);
   });
 
   it('have the requested count, without duplicates and in their original order', () => {
-    const two = picks('link: { pick: 2, of: [dci, fw-a~sw-a, fw-b~sw-b] }', 1);
+    const pickedPairs = picks('link: { pick: 2, of: [dci, fw-a~sw-a, fw-b~sw-b] }', 1);
     const possible = ['dci fw-a~sw-a', 'dci fw-b~sw-b', 'fw-a~sw-a fw-b~sw-b'];
-    assert.deepEqual([...new Set(two)].sort(), possible);
+    assert.deepEqual([...new Set(pickedPairs)].sort(), possible);
     const { picked } = faultWith('link: { pick: 3, of: [dci, fw-a~sw-a, fw-b~sw-b] }');
     assert.equal(picked?.[0]?.names.length, 3);
   });

@@ -10,17 +10,17 @@ function target(written: string, kind = 'black-hole'): readonly string[] {
   return [...directions.map(({ link, direction }) => `${link} ${direction}`), ...endpoints];
 }
 
-const both = (link: string): readonly string[] => [`${link} a>b`, `${link} b>a`];
+const bothDirections = (link: string): readonly string[] => [`${link} a>b`, `${link} b>a`];
 
 describe('resolveTarget', () => {
   const cases: readonly (readonly [string, readonly string[]])[] = [
-    ['link: dci', both('dci')],
-    ['link: sw-a~sw-b', both('dci')],
-    ['link: sw-b~sw-a', both('dci')],
-    ['link: "sw-a:eth1"', both('dci')],
-    ['link: "server:eth2~sw-a:eth5"', both('server:eth2~sw-a:eth5')],
-    ['link: "sw-a:eth5~server:eth2"', both('server:eth2~sw-a:eth5')],
-    ['link: [dci, fw-a~sw-a, dci]', [...both('dci'), ...both('fw-a~sw-a')]],
+    ['link: dci', bothDirections('dci')],
+    ['link: sw-a~sw-b', bothDirections('dci')],
+    ['link: sw-b~sw-a', bothDirections('dci')],
+    ['link: "sw-a:eth1"', bothDirections('dci')],
+    ['link: "server:eth2~sw-a:eth5"', bothDirections('server:eth2~sw-a:eth5')],
+    ['link: "sw-a:eth5~server:eth2"', bothDirections('server:eth2~sw-a:eth5')],
+    ['link: [dci, fw-a~sw-a, dci]', [...bothDirections('dci'), ...bothDirections('fw-a~sw-a')]],
     ['link: dci, toward: west', ['dci a>b']],
     ['link: dci, toward: east', ['dci b>a']],
     ['link: dci, toward: sw-b', ['dci a>b']],
@@ -29,15 +29,15 @@ describe('resolveTarget', () => {
     ['link: dci, toward: fw-b', ['dci a>b']],
     ['link: dci, toward: server', ['dci b>a']],
     ['link: [dci, fw-b~sw-b], toward: fw-b', ['dci a>b', 'fw-b~sw-b b>a']],
-    ['end: "sw-a:eth1"', both('dci')],
+    ['end: "sw-a:eth1"', bothDirections('dci')],
     ['end: fw-a', ['fw-a~sw-a a>b', 'fw-a~sw-a b>a']],
     ['link: dci, end: sw-b', ['dci b>a', 'dci a>b']],
     ['end: "sw-a:eth1", direction: out', ['dci a>b']],
     ['end: "sw-a:eth1", direction: in', ['dci b>a']],
     ['end: "sw-b:eth1", direction: out', ['dci b>a']],
-    ['end: ["sw-a:eth1", "sw-b:eth1"]', both('dci')],
+    ['end: ["sw-a:eth1", "sw-b:eth1"]', bothDirections('dci')],
     ['end: ["sw-a:eth1", "sw-a:eth1"], direction: out', ['dci a>b']],
-    ['node: fw-a', both('fw-a~sw-a')],
+    ['node: fw-a', bothDirections('fw-a~sw-a')],
     ['node: [fw-a, fw-b], direction: in', ['fw-a~sw-a b>a', 'fw-b~sw-b b>a']],
     ['end: [fw-a, fw-b], direction: in', ['fw-a~sw-a b>a', 'fw-b~sw-b b>a']],
   ];
@@ -46,7 +46,7 @@ describe('resolveTarget', () => {
   }
 
   it('maps a carrier fault on an end to the direction that enters there', () => {
-    assert.deepEqual(target('link: dci', 'carrier-loss'), both('dci'));
+    assert.deepEqual(target('link: dci', 'carrier-loss'), bothDirections('dci'));
     assert.deepEqual(target('end: "sw-b:eth1"', 'carrier-loss'), ['dci b>a']);
   });
 

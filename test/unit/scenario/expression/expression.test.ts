@@ -42,7 +42,8 @@ function catchError(body: () => unknown): ExpressionError {
   assert.fail('expected an error');
 }
 
-function run(source: string, values: Record<string, SignalValue> = {}): SignalValue {
+/** Parses, type-checks and evaluates an expression. Signals without a given value are unknown. */
+function evaluateSource(source: string, values: Record<string, SignalValue> = {}): SignalValue {
   const { expression } = checkExpression(parseExpression(source), { signals, params });
   return evaluate(expression, (path) => values[path] ?? null);
 }
@@ -101,13 +102,13 @@ describe('expressions', () => {
       ['-gw.masters < 0', true, values],
     ];
     for (const [source, expected, given] of cases) {
-      it(`evaluates ${source}`, () => assert.equal(run(source, given), expected));
+      it(`evaluates ${source}`, () => assert.equal(evaluateSource(source, given), expected));
     }
   });
 
   it('uses three-valued logic', () => {
-    const of = { t: true, f: false, u: null } as const;
-    const lookup = (path: string): SignalValue => of[path as keyof typeof of];
+    const values = { t: true, f: false, u: null } as const;
+    const lookup = (path: string): SignalValue => values[path as keyof typeof values];
     const table: readonly (readonly [string, SignalValue])[] = [
       ['t and u', null], ['u and t', null], ['f and u', false], ['u and f', false], ['u and u', null],
       ['t or u', true], ['u or t', true], ['f or u', null], ['u or f', null], ['not u', null],
@@ -125,7 +126,7 @@ describe('expressions', () => {
   });
 
   describe('invalid expressions', () => {
-    const cases: readonly (readonly [string, number, RegExp, RegExp?])[] = [
+    const cases: readonly (readonly [source: string, offset: number, message: RegExp, details?: RegExp])[] = [
       ['', 0, /end of the expression/],
       ['gw.masters <=', 13, /end of the expression/],
       ['gw.masters = 1', 11, /'=' is not a supported operator/, /'=='/],
@@ -163,13 +164,13 @@ describe('expressions', () => {
       ['not '.repeat(150), 396, /nested too deeply/],
       ['-'.repeat(150), 99, /nested too deeply/],
     ];
-    for (const [source, offset, message, more] of cases) {
+    for (const [source, offset, message, details] of cases) {
       it(`rejects ${source.slice(0, 40) || 'an empty expression'}`, () => {
-        const error = catchError(() => run(source));
+        const error = catchError(() => evaluateSource(source));
         assert.match(error.message, message);
         assert.equal(error.offset, offset);
-        if (more === undefined) return;
-        assert.match([error.hint, error.near, error.expected].join(' | '), more);
+        if (details === undefined) return;
+        assert.match([error.hint, error.near, error.expected].join(' | '), details);
       });
     }
   });
@@ -195,7 +196,7 @@ describe('expressions', () => {
     for (const [source, expected] of cases) {
       it(`evaluates ${source}`, () => assert.deepEqual(evaluateTime(parseExpression(source), scope), expected));
     }
-    const mistakes: readonly (readonly [string, number, RegExp])[] = [
+    const invalidCases: readonly (readonly [string, number, RegExp])[] = [
       ['burst + 20s', 0, /unknown step 'burst'/],
       ['bursts-10s', 0, /unknown step 'bursts-10s'/],
       ['bursts.middle', 0, /not the start or end of a step/],
@@ -205,7 +206,7 @@ describe('expressions', () => {
       ['20', 0, /^20 has no unit; write 20s or 20ms$/],
       ['30%', 0, /^30% is a percentage, not a duration$/],
     ];
-    for (const [source, offset, message] of mistakes) {
+    for (const [source, offset, message] of invalidCases) {
       it(`rejects ${source}`, () => {
         const error = catchError(() => evaluateTime(parseExpression(source), scope));
         assert.match(error.message, message);
