@@ -18,6 +18,7 @@ interface RandomFile {
   /** Selects one of the earlier directories, modulo their number. */
   readonly parentIndex: number;
   readonly name: string;
+  /** 'link' is a symbolic link. 'same file' is a hard link to the previous regular file. */
   readonly type: 'directory' | 'file' | 'link' | 'same file' | keyof typeof SPECIAL_FILES;
   readonly mode: number;
   readonly uid: number;
@@ -43,11 +44,12 @@ export function arbitraryFileTree(types: readonly RandomFile['type'][]): fc.Arbi
     mode: fc.integer({ min: 0, max: 0o7777 }).map((mode) => (isRoot ? mode : mode | 0o700)),
     uid: id,
     gid: isRoot ? id : fc.constant(process.getgid?.() ?? 0),
-    hasCapability: fc.boolean().map((is) => is && isRoot),
+    hasCapability: fc.boolean().map((hasCapability) => hasCapability && isRoot),
   });
   return fc.array(file, { minLength: 1, maxLength: 25 });
 }
 
+/** Creates the directory `root` and writes the generated files into it. */
 export function writeFileTree(root: string, tree: RandomFileTree): void {
   mkdirSync(root);
   const directories = [root];

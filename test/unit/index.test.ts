@@ -34,7 +34,7 @@ describe('the public API', () => {
     const scenario = chaos.readScenario(read(file), file);
     const environment = chaos.labEnvironment(scenario);
     const topology = chaos.readTopology(read(labFile), labFile, { environment });
-    const vrrp = { ...chaos.observerKinds['vrrp']!, refuse: () => 'not on a Sunday' };
+    const vrrp = { ...chaos.observerKinds['vrrp']!, refuse: () => 'rejected by a custom kind' };
     const kinds = {
       faults: chaos.faultKinds,
       observers: { ...chaos.observerKinds, vrrp },
@@ -42,14 +42,14 @@ describe('the public API', () => {
     };
     assert.throws(
       () => chaos.makePlan(scenario, topology, { seed: 1, kinds }),
-      ({ problems: [first] }: chaos.ChaosError) => first?.message === 'not on a Sunday',
+      ({ problems: [first] }: chaos.ChaosError) => first?.message === 'rejected by a custom kind',
     );
   });
 
   it('accepts custom faults that reject a target in the lab', () => {
     const scenario = chaos.readScenario(read(file), file);
     const topology = chaos.readTopology(read(labFile), labFile, { environment: {} });
-    const inLab = () => ({ refusal: 'not this link', path: ['link'] });
+    const inLab = () => ({ refusal: 'unsupported link', path: ['link'] });
     const faults = {
       ...chaos.faultKinds,
       'black-hole': { ...chaos.faultKinds['black-hole']!, inLab },
@@ -61,7 +61,7 @@ describe('the public API', () => {
         const found = problems.map(({ message, position }) => [message, position.line]);
         const findLine = (text: string): number => read(file).split(text)[0]!.split('\n').length;
         return found.some(
-          ([message, line]) => message === 'not this link' && line === findLine('black-hole: { link: dci }'),
+          ([message, line]) => message === 'unsupported link' && line === findLine('black-hole: { link: dci }'),
         );
       },
     );

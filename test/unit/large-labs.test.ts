@@ -8,8 +8,8 @@ interface PhaseWork {
 }
 
 describe('a lab with twice as many nodes', () => {
-  let once: Readonly<Record<string, PhaseWork>>;
-  let twice: Readonly<Record<string, PhaseWork>>;
+  let smallLab: Readonly<Record<string, PhaseWork>>;
+  let largeLab: Readonly<Record<string, PhaseWork>>;
 
   before(() => {
     const program = fileURLToPath(new URL('programs/work-of-large-labs.ts', import.meta.url));
@@ -21,21 +21,24 @@ describe('a lab with twice as many nodes', () => {
     delete env['NODE_V8_COVERAGE'];
     const argv = [...flags, '--import', 'tsx', program];
     const text = execFileSync(process.execPath, argv, { encoding: 'utf8', env });
-    [once, twice] = JSON.parse(text) as [typeof once, typeof twice];
+    [smallLab, largeLab] = JSON.parse(text) as [typeof smallLab, typeof largeLab];
   });
 
   for (const phase of ['planning', 'describing', 'observing', 'evaluating', 'layout', 'documents']) {
     it(`needs little more than twice the work: ${phase}`, () => {
-      const [one, two] = [once[phase]?.steps ?? NaN, twice[phase]?.steps ?? NaN];
+      const [smallSteps, largeSteps] = [smallLab[phase]?.steps ?? NaN, largeLab[phase]?.steps ?? NaN];
       // Quadratic work would give a factor of 4, and n log n gives 2.3 here.
-      assert.ok(two > 1.5 * one && two < 3 * one, `${String(one)} steps, then ${String(two)}`);
+      assert.ok(
+        largeSteps > 1.5 * smallSteps && largeSteps < 3 * smallSteps,
+        `${String(smallSteps)} steps, then ${String(largeSteps)}`,
+      );
     });
   }
 
   it('is evaluated without rendering any document', () => {
     const renderers = /^report\/(html\/|junit|summary-md)/;
     const usedRenderers = (phase: string): readonly string[] =>
-      (twice[phase]?.files ?? []).filter((file) => renderers.test(file));
+      (largeLab[phase]?.files ?? []).filter((file) => renderers.test(file));
     assert.deepEqual(usedRenderers('evaluating'), []);
     assert.ok(
       usedRenderers('documents').length > 3,

@@ -7,11 +7,11 @@ import { layerDigest } from '../../../src/image/layer-digest.ts';
 import { createLayersHasher } from '../../../src/runner/provenance.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
-describe('finding the parts that made a run', () => {
+describe('finding the layers and the kernel that a run used', () => {
   const { path } = useTempDirectory();
   const layerPath = (name) => join(path(), 'chaos/trees/layers', name);
 
-  /** No image refers to these layers, as after a rebuild. */
+  /** Adds a layer to the cache and returns its checksum. No image refers to it, as after a rebuild. */
   const addLayer = (content) => {
     mkdirSync(layerPath('new'), { recursive: true });
     writeFileSync(join(layerPath('new'), '.chaos-attributes.json'), '{}');

@@ -23,19 +23,19 @@ const LAYER = 'cache/trees/layers/0123456789abcdef';
 
 describe('the archive of an exported run', () => {
   const { path } = useTempDirectory();
-  const at = (...names) => join(path(), ...names);
+  const tempPath = (...names) => join(path(), ...names);
 
   const unpack = (bytes, signal = new AbortController().signal) => {
-    fs.writeFileSync(at('a.tar.gz'), bytes);
-    fs.rmSync(at('out'), { recursive: true, force: true });
-    fs.mkdirSync(at('out'));
-    return unpackArchive(at('a.tar.gz'), at('out'), signal);
+    fs.writeFileSync(tempPath('a.tar.gz'), bytes);
+    fs.rmSync(tempPath('out'), { recursive: true, force: true });
+    fs.mkdirSync(tempPath('out'));
+    return unpackArchive(tempPath('a.tar.gz'), tempPath('out'), signal);
   };
-  const packed = (sources) => buffer(packArchive(METADATA, sources));
-  const small = () => packed([{ name: 'run/run.json', text: 'the original text' }]);
+  const packSources = (sources) => buffer(packArchive(METADATA, sources));
+  const packSmallArchive = () => packSources([{ name: 'run/run.json', text: 'the original text' }]);
 
   /** Builds an archive with a valid manifest, followed by arbitrary members. */
-  const crafted = (members, manifest = {}) => {
+  const craftArchive = (members, manifest = {}) => {
     const tar = pack();
     const text = JSON.stringify({ ...METADATA, members: 9, bytes: 999, ...manifest });
     tar.entry({ name: 'chaos-archive/manifest.json' }, text);
@@ -49,35 +49,35 @@ describe('the archive of an exported run', () => {
 
   it('restores content, modes, times and links, and is readable by tar and sha256sum', async () => {
     const deep = join('layer', 'd'.repeat(120), 'ü \\ \n.txt');
-    fs.mkdirSync(at(deep, '..'), { recursive: true });
-    fs.writeFileSync(at(deep), '');
+    fs.mkdirSync(tempPath(deep, '..'), { recursive: true });
+    fs.writeFileSync(tempPath(deep), '');
     const large = createHash('shake256', { outputLength: 9 * 2 ** 20 }).digest();
-    fs.writeFileSync(at('layer/program'), large, { mode: 0o751 });
-    fs.utimesSync(at('layer/program'), 1e9, 1e9);
-    fs.linkSync(at('layer/program'), at('layer/second-name'));
-    fs.symlinkSync('/etc/nowhere', at('layer/link'));
-    execFileSync('mknod', [at('layer/deleted'), 'c', '0', '0']);
-    const bytes = await packed(listArchiveMembers(at('layer'), LAYER));
+    fs.writeFileSync(tempPath('layer/program'), large, { mode: 0o751 });
+    fs.utimesSync(tempPath('layer/program'), 1e9, 1e9);
+    fs.linkSync(tempPath('layer/program'), tempPath('layer/second-name'));
+    fs.symlinkSync('/etc/nowhere', tempPath('layer/link'));
+    execFileSync('mknod', [tempPath('layer/deleted'), 'c', '0', '0']);
+    const bytes = await packSources(listArchiveMembers(tempPath('layer'), LAYER));
 
     for (const form of [bytes, gunzipSync(bytes)]) {
       assert.deepEqual((await unpack(form)).run, METADATA.run);
-      const copy = at('out/chaos-archive', LAYER);
-      assert.equal(layerDigest(copy), layerDigest(at('layer')));
+      const copy = tempPath('out/chaos-archive', LAYER);
+      assert.equal(layerDigest(copy), layerDigest(tempPath('layer')));
       const { nlink, mtimeMs } = fs.statSync(join(copy, 'second-name'));
       assert.deepEqual([nlink, mtimeMs], [2, 1e12]);
     }
     execFileSync('tar', ['-xzf', '-', '-C', path()], { input: bytes });
-    execFileSync('sha256sum', ['--check', '--strict', 'SHA256SUMS'], { cwd: at('chaos-archive') });
+    execFileSync('sha256sum', ['--check', '--strict', 'SHA256SUMS'], { cwd: tempPath('chaos-archive') });
   });
 
   it('cannot hold a setuid file', () => {
-    fs.writeFileSync(at('su'), '');
-    fs.chmodSync(at('su'), 0o4755);
-    assert.throws(() => packArchive(METADATA, listArchiveMembers(at('su'), 'run/su')), /is setuid/);
+    fs.writeFileSync(tempPath('su'), '');
+    fs.chmodSync(tempPath('su'), 0o4755);
+    assert.throws(() => packArchive(METADATA, listArchiveMembers(tempPath('su'), 'run/su')), /is setuid/);
   });
 
   it('is rejected wherever it is truncated', async () => {
-    const bytes = await small();
+    const bytes = await packSmallArchive();
     for (let length = 0; length < bytes.length; length += 13) {
       await assert.rejects(unpack(bytes.subarray(0, length)), {
         code: 'invalid',
@@ -91,13 +91,13 @@ describe('the archive of an exported run', () => {
   });
 
   it('is rejected if a file was changed', async () => {
-    const tar = gunzipSync(await small());
+    const tar = gunzipSync(await packSmallArchive());
     tar.write('modified', tar.indexOf('original'));
     await assert.rejects(unpack(gzipSync(tar)), { code: 'invalid', message: /match SHA256SUMS/ });
   });
 
   it('is rejected if it has excessive data after its members', async () => {
-    const tar = Buffer.concat([gunzipSync(await small()), Buffer.alloc(4 * 2 ** 20)]);
+    const tar = Buffer.concat([gunzipSync(await packSmallArchive()), Buffer.alloc(4 * 2 ** 20)]);
     await assert.rejects(unpack(gzipSync(tar)), {
       code: 'invalid',
       message: /data outside its members/,
@@ -105,8 +105,8 @@ describe('the archive of an exported run', () => {
   });
 
   it('stops unpacking when it is interrupted', async () => {
-    await assert.rejects(unpack(await small(), AbortSignal.abort()));
-    assert.deepEqual(fs.readdirSync(at('out/chaos-archive')), []);
+    await assert.rejects(unpack(await packSmallArchive(), AbortSignal.abort()));
+    assert.deepEqual(fs.readdirSync(tempPath('out/chaos-archive')), []);
   });
 
   for (const [manifest, message] of [
@@ -118,19 +118,19 @@ describe('the archive of an exported run', () => {
     [{ members: 0 }, /larger than its manifest says/],
   ] as const) {
     it(`is rejected with ${JSON.stringify(manifest)} in its manifest`, async () => {
-      const bytes = await crafted([{ name: 'chaos-archive/file' }], manifest);
+      const bytes = await craftArchive([{ name: 'chaos-archive/file' }], manifest);
       await assert.rejects(unpack(bytes), { code: 'invalid', message });
     });
   }
 
   const name = 'chaos-archive/x';
   const outside = /is not in a directory of the archive/;
-  const link = () => ({ name, type: 'symlink', linkname: at('victim') });
+  const link = () => ({ name, type: 'symlink', linkname: tempPath('victim') });
   const unsafe = {
-    'an absolute path': [() => [{ name: at('victim/new') }], outside],
+    'an absolute path': [() => [{ name: tempPath('victim/new') }], outside],
     'a path with ..': [() => [{ name: 'chaos-archive/../../victim/new' }], outside],
     'a file below a symbolic link': [() => [link(), { name: `${name}/new` }], outside],
-    'a file over a symbolic link': [() => [{ ...link(), linkname: at('victim/file') }, { name }], /occurs twice/],
+    'a file over a symbolic link': [() => [{ ...link(), linkname: tempPath('victim/file') }, { name }], /occurs twice/],
     'a directory over a symbolic link': [() => [link(), { name, type: 'directory' }], /twice/],
     'a hard link to the outside': [
       () => [link(), { name: `${name}2`, type: 'link', linkname: `${name}/file` }],
@@ -142,11 +142,11 @@ describe('the archive of an exported run', () => {
   } as const;
   for (const [title, [members, message]] of Object.entries(unsafe)) {
     it(`is rejected with ${title}, and changes nothing outside`, async () => {
-      fs.mkdirSync(at('victim'));
-      fs.writeFileSync(at('victim/file'), 'untouched');
-      const before = layerDigest(at('victim'));
-      await assert.rejects(unpack(await crafted(members())), { code: 'invalid', message });
-      assert.equal(layerDigest(at('victim')), before);
+      fs.mkdirSync(tempPath('victim'));
+      fs.writeFileSync(tempPath('victim/file'), 'untouched');
+      const before = layerDigest(tempPath('victim'));
+      await assert.rejects(unpack(await craftArchive(members())), { code: 'invalid', message });
+      assert.equal(layerDigest(tempPath('victim')), before);
     });
   }
 });

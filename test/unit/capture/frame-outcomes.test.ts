@@ -3,14 +3,17 @@ import { FrameOutcomes } from '../../../src/capture/frame-outcomes.ts';
 import { WireFaultTimeline } from '../../../src/capture/fault-timeline.ts';
 
 const MS = 1e6;
-const at = { link: 'l', direction: 'a>b' };
-const span = (step, fromMs, toMs) => [
+const linkDirection = { link: 'l', direction: 'a>b' };
+const activePeriod = (step, fromMs, toMs) => [
   { type: 'edge', step, edge: 'on', from: fromMs * MS, to: fromMs * MS },
   { type: 'edge', step, edge: 'off', from: toMs * MS, to: toMs * MS },
 ];
-const verification = (step, quantity) => ({ type: 'dose', step, quantity, ...at });
+const verification = (step, quantity) => ({ type: 'dose', step, quantity, ...linkDirection });
 
-/** Returns the comments for frames written as 'in 5 x' (enters at 5 ms with content x) or 'out 7 x'. */
+/**
+ * Returns the comment for each frame. 'in 5 x' enters the link at 5 ms with the content x, 'out 7 x' leaves it at 7 ms,
+ * and 'lost 9' is a capture gap at 9 ms.
+ */
 function comments(events, frames, mtu = 1500) {
   const outcomes = new FrameOutcomes(new WireFaultTimeline(events), () => mtu);
   // Add a late frame, because frames that enter shortly before the end may still be in transit.
@@ -18,7 +21,7 @@ function comments(events, frames, mtu = 1500) {
     const [stage, ms, text] = frame.split(' ');
     const tNs = Number(ms) * MS;
     if (stage === 'lost') outcomes.addGap(tNs);
-    else outcomes.add({ ...at, tNs, isLeaving: stage === 'out', bytes: Buffer.from(text) });
+    else outcomes.add({ ...linkDirection, tNs, isLeaving: stage === 'out', bytes: Buffer.from(text) });
   }
   outcomes.end();
   return frames.filter((frame) => !frame.startsWith('lost')).map((_, index) => outcomes.getComment(index));
@@ -26,19 +29,19 @@ function comments(events, frames, mtu = 1500) {
 
 describe('FrameOutcomes', () => {
   it('adds no comment to frames that no fault affected', () => {
-    const events = [...span('bad', 100, 200), verification('bad', 'loss')];
+    const events = [...activePeriod('lossy', 100, 200), verification('lossy', 'loss')];
     assert.deepEqual(comments(events, ['in 10 x', 'out 10 x', 'in 150 y', 'out 150 y']), [...Array(4)]);
   });
 
   it('annotates a lost frame where it entered, with the active step', () => {
     const events = [
-      ...span('bad', 100, 200),
-      verification('bad', 'loss'),
-      ...span('cut', 300, 400),
+      ...activePeriod('lossy', 100, 200),
+      verification('lossy', 'loss'),
+      ...activePeriod('cut', 300, 400),
       verification('cut', 'cut'),
     ];
     assert.deepEqual(comments(events, ['in 150 x', 'in 250 x', 'out 250 x', 'in 350 x', 'in 450 y']), [
-      'dropped by bad',
+      'dropped by lossy',
       undefined,
       undefined,
       'dropped by cut',
@@ -47,75 +50,83 @@ describe('FrameOutcomes', () => {
   });
 
   it('matches identical frames by the typical delay of other frames', () => {
-    const events = [...span('bad', 0, 9e4), verification('bad', 'impair'), verification('bad', 'delay')];
+    const events = [...activePeriod('lossy', 0, 9e4), verification('lossy', 'impair'), verification('lossy', 'delay')];
     const others = Array.from({ length: 40 }, (_, i) => [`in ${i} n${i}`, `out ${i + 20} n${i}`]).flat();
     others.sort((a, b) => a.split(' ')[1] - b.split(' ')[1]);
     const frames = [...others, 'in 1000 x', 'in 2000 x', 'out 2020 x', 'in 2030 x', 'in 2040 x', 'out 2050 x'];
     assert.deepEqual(comments(events, frames).slice(-6), [
-      'dropped by bad',
+      'dropped by lossy',
       undefined,
-      'delayed by bad: 20 ms',
+      'delayed by lossy: 20 ms',
       undefined,
-      'dropped by bad',
-      'delayed by bad: 20 ms',
+      'dropped by lossy',
+      'delayed by lossy: 20 ms',
     ]);
   });
 
   it('annotates injected and duplicated frames', () => {
     const events = [
-      ...span('storm', 0, 100),
+      ...activePeriod('storm', 0, 100),
       verification('storm', 'sent'),
-      ...span('twice', 200, 300),
-      verification('twice', 'duplicate'),
+      ...activePeriod('duplicates', 200, 300),
+      verification('duplicates', 'duplicate'),
     ];
     assert.deepEqual(comments(events, ['out 5 s', 'in 210 x', 'out 210 x', 'out 210 x']), [
       'injected by storm',
       undefined,
       undefined,
-      'duplicated by twice',
+      'duplicated by duplicates',
     ]);
   });
 
   it('detects corruption as one flipped bit plus a changed checksum', () => {
-    const read = { type: 'in-force', step: 'bad', readBack: 'netem corrupt 5%', ...at };
-    const events = [...span('bad', 0, 100), read, verification('bad', 'impair')];
+    const readBackEvent = { type: 'in-force', step: 'lossy', readBack: 'netem corrupt 5%', ...linkDirection };
+    const events = [...activePeriod('lossy', 0, 100), readBackEvent, verification('lossy', 'impair')];
     const frames = ['in 1 ..bb00', 'in 2 ..bb11', 'out 2 XYbc11', 'in 3 ..dd', 'out 3 XYgg'];
     assert.deepEqual(comments(events, frames), [
-      'dropped by bad',
+      'dropped by lossy',
       undefined,
-      'corrupted by bad',
-      'dropped by bad',
+      'corrupted by lossy',
+      'dropped by lossy',
       undefined,
     ]);
   });
 
   it('detects a duplicate even if an identical frame was dropped earlier', () => {
-    const events = [...span('bad', 0, 9e3), verification('bad', 'loss'), verification('bad', 'duplicate')];
+    const events = [
+      ...activePeriod('lossy', 0, 9e3),
+      verification('lossy', 'loss'),
+      verification('lossy', 'duplicate'),
+    ];
     assert.deepEqual(comments(events, ['in 1 x', 'in 1000 x', 'out 1000 x', 'out 1000 x']), [
-      'dropped by bad',
+      'dropped by lossy',
       undefined,
       undefined,
-      'duplicated by bad',
+      'duplicated by lossy',
     ]);
   });
 
   it('does not treat a long delay as loss, and omits the delay if all frames are identical', () => {
-    const events = [...span('far', 0, 9e4), verification('far', 'delay'), verification('far', 'impair')];
+    const events = [
+      ...activePeriod('long-delay', 0, 9e4),
+      verification('long-delay', 'delay'),
+      verification('long-delay', 'impair'),
+    ];
     const frames = ['in 0 x', 'in 12000 x', 'out 15000 x'];
-    assert.equal(comments(events, frames)[2], 'delayed by far');
+    assert.equal(comments(events, frames)[2], 'delayed by long-delay');
     assert.deepEqual(comments(events, [...frames, 'out 27000 x']).slice(0, 2), [undefined, undefined]);
   });
 
   it('detects loss until shortly before the end if delays are short', () => {
-    const events = [...span('bad', 0, 9e4), verification('bad', 'delay'), verification('bad', 'loss')];
+    const events = [...activePeriod('lossy', 0, 9e4), verification('lossy', 'delay'), verification('lossy', 'loss')];
     assert.deepEqual(comments(events, ['in 58000 x', 'out 58020 x', 'in 59000 y', 'in 59990 z']).slice(2), [
-      'dropped by bad',
+      'dropped by lossy',
       undefined,
     ]);
   });
 
   it('adds no comment to frames that may have left during a capture gap', () => {
-    const events = [...span('cut', 0, 9e3), verification('cut', 'cut')];
+    const events = [...activePeriod('cut', 0, 9e3), verification('cut', 'cut')];
     assert.deepEqual(comments(events, ['in 1 x', 'in 1000 y', 'lost 2000', 'in 3000 z']), [
       'dropped by cut',
       undefined,
@@ -124,12 +135,12 @@ describe('FrameOutcomes', () => {
   });
 
   it('annotates every lost frame in a storm of identical frames', () => {
-    const events = [...span('bad', 0, 9e4), verification('bad', 'loss')];
+    const events = [...activePeriod('lossy', 0, 9e4), verification('lossy', 'loss')];
     const frames = Array.from({ length: 700_000 }, (_, i) =>
       i % 2 === 0 ? [`in ${i / 50} x`] : [`in ${i / 50} x`, `out ${i / 50} x`],
     ).flat();
     const found = comments(events, frames);
-    assert.ok(found.every((comment, i) => comment === (i % 3 === 0 ? 'dropped by bad' : undefined)));
+    assert.ok(found.every((comment, i) => comment === (i % 3 === 0 ? 'dropped by lossy' : undefined)));
   });
 
   it('adds no comment to oversized packets that are segmented', () => {

@@ -9,26 +9,27 @@ import {
 /** Parses the type and body of each block, following the specification. */
 function parseBlocks(bytes) {
   const blocks = [];
-  for (let at = 0; at < bytes.length;) {
-    const length = bytes.readUInt32LE(at + 4);
+  for (let position = 0; position < bytes.length;) {
+    const length = bytes.readUInt32LE(position + 4);
     assert.equal(length % 4, 0);
-    assert.equal(bytes.readUInt32LE(at + length - 4), length, 'the length appears at both ends');
-    blocks.push({ type: bytes.readUInt32LE(at), body: bytes.subarray(at + 8, at + length - 4) });
-    at += length;
+    assert.equal(bytes.readUInt32LE(position + length - 4), length, 'the length appears at both ends');
+    blocks.push({ type: bytes.readUInt32LE(position), body: bytes.subarray(position + 8, position + length - 4) });
+    position += length;
   }
   return blocks;
 }
 
+/** Parses the options of a block as [code, value]. */
 function parseOptions(bytes) {
   const options = [];
-  for (let at = 0; ;) {
-    const [code, length] = [bytes.readUInt16LE(at), bytes.readUInt16LE(at + 2)];
+  for (let position = 0; ;) {
+    const [code, length] = [bytes.readUInt16LE(position), bytes.readUInt16LE(position + 2)];
     if (code === 0) {
-      assert.equal(at + 4, bytes.length, 'nothing follows the last option');
+      assert.equal(position + 4, bytes.length, 'nothing follows the last option');
       return options;
     }
-    options.push([code, bytes.subarray(at + 4, at + 4 + length)]);
-    at += 4 + ((length + 3) & ~3);
+    options.push([code, bytes.subarray(position + 4, position + 4 + length)]);
+    position += 4 + ((length + 3) & ~3);
   }
 }
 
@@ -52,6 +53,7 @@ describe('pcapng', () => {
     assert.equal(interfaceDescription.type, 1);
     const options = new Map(parseOptions(interfaceDescription.body.subarray(8)));
     assert.equal(String(options.get(2)), 'fw-a:eth1');
+    // Option 9 is if_tsresol, and the value 9 means nanoseconds.
     assert.equal(options.get(9)[0], 9);
     assert.equal(names.type, 4);
     assert.equal(names.body.toString('latin1', 4, 13), '\x0a\0\0\x01fw-a\0');
@@ -65,17 +67,19 @@ describe('pcapng', () => {
         const [{ type, body }] = parseBlocks(encodeFrameBlock(info, content));
         assert.equal(type, 6);
         assert.equal(body.readUInt32LE(0), 3);
-        const stamp = (BigInt(body.readUInt32LE(4)) << 32n) + BigInt(body.readUInt32LE(8));
+        const timestamp = (BigInt(body.readUInt32LE(4)) << 32n) + BigInt(body.readUInt32LE(8));
+        // Option 14 of the interface is if_tsoffset, in seconds.
         const offset = BigInt(
           new Map(parseOptions(parseBlocks(encodeInterfaceBlock({ name: '', description: '' }))[0].body.subarray(8)))
             .get(14)
             .readBigInt64LE(),
         );
-        assert.equal(stamp + offset * 1_000_000_000n, 1_500_000_000n);
+        assert.equal(timestamp + offset * 1_000_000_000n, 1_500_000_000n);
         assert.deepEqual([body.readUInt32LE(12), body.readUInt32LE(16)], [bytes, bytes]);
         assert.deepEqual(body.subarray(20, 20 + bytes), content);
         const options = parseOptions(body.subarray(20 + ((bytes + 3) & ~3)));
         const flags = options.at(-1);
+        // Option 2 is epb_flags, and the value 2 means outbound.
         assert.deepEqual([flags[0], flags[1].readUInt32LE(0)], [2, 2]);
         assert.equal(options.length, comment === undefined ? 1 : 2);
       });

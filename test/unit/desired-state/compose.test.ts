@@ -6,15 +6,16 @@ import type { DirectionState } from '../../../src/desired-state/direction-state.
 import type { Impairment, DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
 import { arbitraryEffect, arbitraryEffects } from '../wire/arbitrary-effects.ts';
 
-const at = { link: 'dci', direction: 'a>b' } as const;
+const linkDirection = { link: 'dci', direction: 'a>b' } as const;
 const impair = (fault: string, impairment: Impairment): DesiredEffect => ({
-  ...at,
+  ...linkDirection,
   kind: 'impair',
   fault,
   match: {},
   impairment,
 });
 
+/** Composes effects that all apply to one link direction, and returns its state. */
 function composeSingle(effects: readonly DesiredEffect[]): DirectionState {
   const [state, ...others] = [...composeStates(effects).values()];
   assert.ok(state !== undefined && others.length === 0);
@@ -42,11 +43,11 @@ describe('composeStates', () => {
 
   it('keeps directions independent of each other', () => {
     fc.assert(
-      fc.property(arbitraryEffects, arbitraryEffects, (some, others) => {
-        const here = some.map((effect) => ({ ...effect, link: 'here' }));
-        const there = others.map((effect) => ({ ...effect, link: 'there' }));
-        const both = composeStates([...here, ...there]);
-        for (const [key, state] of composeStates(here)) assert.deepEqual(both.get(key), state);
+      fc.property(arbitraryEffects, arbitraryEffects, (firstEffects, secondEffects) => {
+        const onFirstLink = firstEffects.map((effect) => ({ ...effect, link: 'first' }));
+        const onSecondLink = secondEffects.map((effect) => ({ ...effect, link: 'second' }));
+        const both = composeStates([...onFirstLink, ...onSecondLink]);
+        for (const [key, state] of composeStates(onFirstLink)) assert.deepEqual(both.get(key), state);
       }),
       { seed: 1 },
     );
@@ -64,7 +65,7 @@ describe('composeStates', () => {
   });
 
   it('lists each fault that causes a cut once', () => {
-    const cut = (fault: string): DesiredEffect => ({ ...at, kind: 'cut', fault });
+    const cut = (fault: string): DesiredEffect => ({ ...linkDirection, kind: 'cut', fault });
     assert.deepEqual(composeSingle([cut('b'), cut('a'), cut('b')]).cut, ['a', 'b']);
   });
 
@@ -86,7 +87,7 @@ describe('composeStates', () => {
   it('turns loss and duplication into one rule per fault', () => {
     const state = composeSingle([
       impair('x', { lossRatio: 0.3, duplicateRatio: 0.1 }),
-      { ...at, kind: 'drop', fault: 'w', match: { protocol: 'vrrp' }, ratio: 0.2 },
+      { ...linkDirection, kind: 'drop', fault: 'w', match: { protocol: 'vrrp' }, ratio: 0.2 },
     ]);
     assert.deepEqual(state.drops, [
       { fault: 'w', match: { protocol: 'vrrp' }, ratio: 0.2 },
@@ -105,8 +106,8 @@ describe('composeStates', () => {
   it('keeps class impairments separate from those for all frames', () => {
     const state = composeSingle([
       impair('x', { delayNs: 1 }),
-      { ...at, kind: 'impair', fault: 'y', match: { protocol: 'bgp' }, impairment: { delayNs: 2 } },
-      { ...at, kind: 'impair', fault: 'z', match: { protocol: 'bgp' }, impairment: { delayNs: 3 } },
+      { ...linkDirection, kind: 'impair', fault: 'y', match: { protocol: 'bgp' }, impairment: { delayNs: 2 } },
+      { ...linkDirection, kind: 'impair', fault: 'z', match: { protocol: 'bgp' }, impairment: { delayNs: 3 } },
     ]);
     assert.equal(state.whole.delayNs, 1);
     assert.deepEqual(state.classes, [

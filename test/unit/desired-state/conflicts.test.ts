@@ -26,8 +26,8 @@ describe('findFaultConflict', () => {
     it(`accepts ${name} on different frames or directions`, () => {
       const vrrp = impair('two', second, { protocol: 'vrrp' });
       assert.equal(findFaultConflict([impair('one', first), vrrp]), undefined);
-      const back: DesiredEffect = { ...impair('two', second), direction: 'b>a' };
-      assert.equal(findFaultConflict([impair('one', first), back]), undefined);
+      const reverse: DesiredEffect = { ...impair('two', second), direction: 'b>a' };
+      assert.equal(findFaultConflict([impair('one', first), reverse]), undefined);
     });
   }
 
@@ -50,8 +50,8 @@ describe('findFaultConflict', () => {
     fc.assert(
       fc.property(arbitraryEffects, (effects) => {
         const forward = findFaultConflict(effects) === undefined;
-        const back = findFaultConflict([...effects].reverse()) === undefined;
-        assert.equal(forward, back);
+        const backward = findFaultConflict([...effects].reverse()) === undefined;
+        assert.equal(forward, backward);
       }),
       { seed: 1 },
     );

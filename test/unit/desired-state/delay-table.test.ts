@@ -11,13 +11,13 @@ function moments(parts: readonly JitterPart[]): { mean: number; sd: number; thir
   return { mean, sd: Math.sqrt(central(2)), third: central(3) };
 }
 
-function near(actual: number, expected: number, tolerance: number): void {
+function assertNear(actual: number, expected: number, tolerance: number): void {
   assert.ok(Math.abs(actual - expected) <= tolerance, `expected ${String(actual)} to be close to ${String(expected)}`);
 }
 
 describe('buildDelayTable', () => {
   it('matches the first, middle and last entries of the iproute2 6.1 tables', () => {
-    const of = (distribution: JitterPart['distribution']): Int16Array =>
+    const tableFor = (distribution: JitterPart['distribution']): Int16Array =>
       buildDelayTable([{ jitterNs: TABLE_SCALE * 1000, distribution }]).table;
     const expected: readonly [JitterPart['distribution'], readonly number[]][] = [
       ['normal', [-32768, -28307, -26871, -5, 5, 26164, 27159, 28858]],
@@ -25,20 +25,20 @@ describe('buildDelayTable', () => {
       ['paretonormal', [-12305, -11171, -10812, -1970, -1963, 31116, 31365, 31789]],
     ];
     for (const [distribution, entries] of expected) {
-      const table = of(distribution);
+      const table = tableFor(distribution);
       for (const [i, k] of [0, 1, 2, 2047, 2049, 4093, 4094, 4095].entries()) {
-        near(table[k] ?? NaN, entries[i] ?? NaN, 1);
+        assertNear(table[k] ?? NaN, entries[i] ?? NaN, 1);
       }
     }
   });
 
   it('uses the jitter as the half-range for uniform and as the standard deviation for normal', () => {
     const uniform = moments([{ jitterNs: 5e6, distribution: 'uniform' }]);
-    near(uniform.mean, 0, 1000);
-    near(uniform.sd, 5e6 / Math.sqrt(3), 5000);
+    assertNear(uniform.mean, 0, 1000);
+    assertNear(uniform.sd, 5e6 / Math.sqrt(3), 5000);
     const normal = moments([{ jitterNs: 5e6, distribution: 'normal' }]);
-    near(normal.mean, 0, 5000);
-    near(normal.sd, 5e6, 25_000);
+    assertNear(normal.mean, 0, 5000);
+    assertNear(normal.sd, 5e6, 25_000);
   });
 
   it('preserves the moments of a sum of jitters', () => {
@@ -48,16 +48,17 @@ describe('buildDelayTable', () => {
       { jitterNs: 4e6, distribution: 'normal' },
     ];
     const sum = moments(parts);
-    const each = parts.map((part) => moments([part]));
-    const total = (of: (m: (typeof each)[number]) => number): number => each.reduce((all, m) => all + of(m), 0);
+    const partMoments = parts.map((part) => moments([part]));
+    const total = (select: (m: (typeof partMoments)[number]) => number): number =>
+      partMoments.reduce((all, m) => all + select(m), 0);
     const sd = Math.sqrt(total((m) => m.sd ** 2));
-    near(
+    assertNear(
       sum.mean,
       total((m) => m.mean),
       sd / 200,
     );
-    near(sum.sd, sd, sd / 100);
-    near(Math.cbrt(sum.third), Math.cbrt(total((m) => m.third)), sd / 20);
+    assertNear(sum.sd, sd, sd / 100);
+    assertNear(Math.cbrt(sum.third), Math.cbrt(total((m) => m.third)), sd / 20);
   });
 
   it('gives a triangular distribution for two equal uniform jitters', () => {
@@ -68,7 +69,7 @@ describe('buildDelayTable', () => {
       const probability = (k + 0.5) / TABLE_LENGTH;
       const exact =
         probability < 0.5 ? 1e7 * (Math.sqrt(2 * probability) - 1) : 1e7 * (1 - Math.sqrt(2 * (1 - probability)));
-      near(((table[k] ?? NaN) / TABLE_SCALE) * jitterNs, exact, 10_000);
+      assertNear(((table[k] ?? NaN) / TABLE_SCALE) * jitterNs, exact, 10_000);
     }
   });
 

@@ -43,11 +43,17 @@ describe('computeMeasuredEffect', () => {
       const [low, high] = computeMeasuredEffect(dependence, { seen: 10_000, hit: 3000 }, 100e9).interval ?? [0, 0];
       return high - low;
     };
-    const alone = width(loss);
-    const chain = width({ ...loss, dependence: { per: 'frame', correlation: 0.9 } });
-    const bursts = width({ ...loss, dependence: { per: 'time', correlationNs: 0.14e9 } });
-    assert.ok(Math.abs(chain / alone - Math.sqrt(19)) < 0.1, String(chain / alone));
+    const independentWidth = width(loss);
+    const frameCorrelatedWidth = width({ ...loss, dependence: { per: 'frame', correlation: 0.9 } });
+    const timeCorrelatedWidth = width({ ...loss, dependence: { per: 'time', correlationNs: 0.14e9 } });
+    assert.ok(
+      Math.abs(frameCorrelatedWidth / independentWidth - Math.sqrt(19)) < 0.1,
+      String(frameCorrelatedWidth / independentWidth),
+    );
     // The effective sample size for 100 s is 357.
-    assert.ok(Math.abs(bursts / alone - Math.sqrt(10_000 / 357)) < 0.2, String(bursts / alone));
+    assert.ok(
+      Math.abs(timeCorrelatedWidth / independentWidth - Math.sqrt(10_000 / 357)) < 0.2,
+      String(timeCorrelatedWidth / independentWidth),
+    );
   });
 });

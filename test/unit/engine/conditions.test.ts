@@ -29,19 +29,19 @@ function startWaiting(withinNs = 60e9) {
     waitForPendingValues: () => new Promise((resolve, reject) => Object.assign(confirmation, { resolve, reject })),
   });
   const state = () => Promise.race([result, wait(5, 'waiting')]);
-  return { set, confirmation, held: result, state };
+  return { set, confirmation, result, state };
 }
 
 describe('waiting for conditions that probes must confirm', () => {
   it('ends only after the confirmation', async () => {
-    const { confirmation, held: result, state } = startWaiting();
+    const { confirmation, result, state } = startWaiting();
     assert.equal(await state(), 'waiting');
     confirmation.resolve();
     assert.equal(await result, 0);
   });
 
   it('waits for the end of an outage that is detected during the confirmation', async () => {
-    const { set, confirmation, held: result, state } = startWaiting();
+    const { set, confirmation, result, state } = startWaiting();
     set(false, 1.5e9);
     confirmation.resolve();
     assert.equal(await state(), 'waiting');
@@ -50,13 +50,13 @@ describe('waiting for conditions that probes must confirm', () => {
   });
 
   it('gives up if the outage is detected after the time limit', async () => {
-    const { set, held: result } = startWaiting(1e9);
+    const { set, result } = startWaiting(1e9);
     set(false, 1.5e9);
     assert.equal(await result, null);
   });
 
   it('passes on an error of the confirmation', async () => {
-    const { confirmation, held: result } = startWaiting();
+    const { confirmation, result } = startWaiting();
     confirmation.reject(new Error('interrupted'));
     await assert.rejects(result, /interrupted/);
   });

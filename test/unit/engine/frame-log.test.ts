@@ -6,9 +6,14 @@ import { FrameLog } from '../../../src/engine/frame-log.ts';
 
 function frame(tNs: number, stage: 'in' | 'out' = 'in'): ControlFrame {
   return {
-    tNs, link: 'dci', direction: 'a>b', stage, sourceMac: '', vlans: [],
+    tNs,
+    link: 'dci',
+    direction: 'a>b',
+    stage,
+    sourceMac: '',
+    vlans: [],
     body: { protocol: 'arp', operation: 'request', senderMac: '', senderIp: '', targetIp: '' },
-  }; // prettier-ignore
+  };
 }
 
 describe('FrameLog', () => {
@@ -27,10 +32,14 @@ describe('FrameLog', () => {
     assert.equal(count('frames-left-out'), 0);
     log.add(frame(6.5e9));
     assert.equal(count('frame'), 191);
-    const at = { link: 'dci', direction: 'a>b', stage: 'in' } as const;
+    const capturePoint = { link: 'dci', direction: 'a>b', stage: 'in' } as const;
     assert.deepEqual(events.at(-2), {
-      t: 6.5e9, type: 'frames-left-out', ...at, count: 150, since: 5.1e9,
-    }); // prettier-ignore
+      t: 6.5e9,
+      type: 'frames-left-out',
+      ...capturePoint,
+      count: 150,
+      since: 5.1e9,
+    });
   });
 
   it('logs a hello during a storm of another protocol', () => {

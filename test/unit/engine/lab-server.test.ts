@@ -42,14 +42,14 @@ describe('serveLab', () => {
     socket.write(`${line}\n`);
     return text(socket);
   };
-  const error = (message: string): string => `${JSON.stringify({ type: 'error', message })}\n`;
+  const errorReply = (message: string): string => `${JSON.stringify({ type: 'error', message })}\n`;
 
   it('replies with an error to a failed request, and keeps serving', async () => {
-    assert.equal(await sendRequest('{"type":"list"}'), error('r1 is gone'));
+    assert.equal(await sendRequest('{"type":"list"}'), errorReply('r1 is gone'));
     const exec = { type: 'exec', node: 'r1', argv: ['true'], terminal: false };
-    assert.equal(await sendRequest(JSON.stringify(exec)), error('r1 has no processes'));
+    assert.equal(await sendRequest(JSON.stringify(exec)), errorReply('r1 has no processes'));
     assert.match(await sendRequest('no JSON'), /^\{"type":"error","message":"Unexpected token/);
-    assert.equal(await sendRequest('{"type":"list"}'), error('r1 is gone'));
+    assert.equal(await sendRequest('{"type":"list"}'), errorReply('r1 is gone'));
   });
 
   it('returns the complete output when a command exits, and leaves its background process running', async () => {
@@ -68,8 +68,8 @@ describe('serveLab', () => {
     const backgroundPid = Number(readOutput('stderr'));
     try {
       assert.deepEqual(replies.at(-1), { type: 'exit', code: 3, signal: null });
-      const counted = readOutput('stdout').replaceAll('more\n', '').trimEnd().split('\n');
-      assert.deepEqual([counted.length, counted.at(-1)], [50_000, '50000']);
+      const numberLines = readOutput('stdout').replaceAll('more\n', '').trimEnd().split('\n');
+      assert.deepEqual([numberLines.length, numberLines.at(-1)], [50_000, '50000']);
       await sleep(200);
       process.kill(backgroundPid, 0); // Throws ESRCH if it is not running.
     } finally {

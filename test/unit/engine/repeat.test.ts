@@ -19,10 +19,10 @@ describe('repeat', () => {
     let extraMs = 0;
     const linkNamespace = { now: () => (timerMs + extraMs - aheadMs) * MS };
     const calls: number[] = [];
-    const end = new AbortController();
+    const abortController = new AbortController();
     repeat({
       linkNamespace,
-      signal: end.signal,
+      signal: abortController.signal,
       periodNs: 100 * MS,
       firstNs: 100 * MS,
       body: () => {
@@ -36,7 +36,7 @@ describe('repeat', () => {
       mock.timers.tick(1);
       await setImmediate();
     }
-    end.abort();
+    abortController.abort();
     return calls;
   }
 

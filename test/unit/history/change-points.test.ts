@@ -41,9 +41,9 @@ describe('findChangePoints', () => {
 
   it('finds a change in a series of ten batches', () => {
     const { normal } = createNoiseSources(7);
-    const found = series(20, () => findChangePoints([0, 0, 0, 0, 0, 0, 9, 9, 9, 9].map((level) => level + normal()))); // prettier-ignore
-    const right = found.filter((cuts) => cuts.length === 1 && cuts[0] === 6);
-    assert.ok(right.length >= 18, JSON.stringify(found));
+    const found = series(20, () => findChangePoints([0, 0, 0, 0, 0, 0, 9, 9, 9, 9].map((level) => level + normal())));
+    const correct = found.filter((changePoints) => changePoints.length === 1 && changePoints[0] === 6);
+    assert.ok(correct.length >= 18, JSON.stringify(found));
   });
 
   it('finds both ends of a segment between two equal levels', () => {
@@ -54,10 +54,10 @@ describe('findChangePoints', () => {
 
   it('ignores a single outlier, and finds a change despite it', () => {
     const { normal } = createNoiseSources(5);
-    const quiet = series(20, normal);
-    assert.deepEqual(findChangePoints([...quiet, 1e6, ...quiet]), []);
-    const moved = quiet.map((value) => value + 6);
-    assert.deepEqual(findChangePoints([...quiet.slice(0, 5), 1e6, ...quiet.slice(6), ...moved]), [20]);
+    const noise = series(20, normal);
+    assert.deepEqual(findChangePoints([...noise, 1e6, ...noise]), []);
+    const shifted = noise.map((value) => value + 6);
+    assert.deepEqual(findChangePoints([...noise.slice(0, 5), 1e6, ...noise.slice(6), ...shifted]), [20]);
   });
 
   it('reports a change in at most one of 30 series of pure noise', () => {

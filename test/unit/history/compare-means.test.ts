@@ -5,8 +5,8 @@ import { chernoffBound, computeMinPValue } from '../../../src/history/p-value.ts
 import { benjaminiHochberg } from '../../../src/history/benjamini-hochberg.ts';
 import { createNoiseSources } from './noise-sources.ts';
 
-const assertNear = (value, expected, by) => {
-  assert.ok(Math.abs(value - expected) <= by, `${String(value)}, not ${String(expected)}`);
+const assertNear = (value, expected, tolerance) => {
+  assert.ok(Math.abs(value - expected) <= tolerance, `${String(value)}, not ${String(expected)}`);
 };
 
 describe('compareMeans', () => {
@@ -14,11 +14,11 @@ describe('compareMeans', () => {
   // means. The interval is the range in which it does not reject at 5 %, searched in steps of 0.02.
   it('matches scipy', () => {
     const from = [1.2, 1.9, 0.7, 2.4, 1.1, 1.6, 0.9, 2.2];
-    const found = compareMeans(from, [2.1, 3, 1.8, 2.9, 2.6, 3.4, 1.7]);
-    assertNear(found.difference, 1, 1e-12);
-    assertNear(found.chance, 0.01305, 0.003);
-    assertNear(found.low, 0.28, 0.04);
-    assertNear(found.high, 1.7, 0.04);
+    const result = compareMeans(from, [2.1, 3, 1.8, 2.9, 2.6, 3.4, 1.7]);
+    assertNear(result.difference, 1, 1e-12);
+    assertNear(result.chance, 0.01305, 0.003);
+    assertNear(result.low, 0.28, 0.04);
+    assertNear(result.high, 1.7, 0.04);
     const ties = compareMeans([0, 0, 0, 0, 0, 0, 0, 0, 3, 0], [0, 1, 2, 0, 4, 1, 0, 3, 2, 0]);
     assertNear(ties.chance, 0.1192, 0.03);
   });
@@ -54,14 +54,14 @@ describe('compareMeans', () => {
       for (let i = 0; i < rounds; i++) {
         const [from, to] = sizes.map((size) => series(size, next));
         if (compareMeans(from, to).chance <= 0.05) falsePositives++;
-        const moved = compareMeans(
+        const shifted = compareMeans(
           from,
           to.map((value) => value + 2),
         );
-        if (moved.low <= 2 + 1e-9 && 2 - 1e-9 <= moved.high) covered++;
+        if (shifted.low <= 2 + 1e-9 && 2 - 1e-9 <= shifted.high) covered++;
       }
       // The expected count is 7.5 (5 % of 150). More than 15 occurs once in 300 tries.
-      assert.ok(falsePositives <= 15, `${String(falsePositives)} alarms`);
+      assert.ok(falsePositives <= 15, `${String(falsePositives)} false positives`);
       assert.ok(covered >= rounds - 15, `${String(covered)} of ${String(rounds)} intervals`);
     }
   });
@@ -96,13 +96,13 @@ describe('compareMeans', () => {
   it('agrees with the normal distribution for large normal samples', () => {
     const { normal } = createNoiseSources(9);
     const from = Array.from({ length: 5000 }, normal);
-    const moved = compareMeans(
+    const shifted = compareMeans(
       from,
       from.map((value) => value + 0.2),
     );
-    assertNear(moved.difference, 0.2, 1e-9);
-    assertNear(moved.high - moved.low, 2 * 1.96 * Math.sqrt(2 / 5000), 0.003);
-    assert.ok(moved.chance < 1e-5);
+    assertNear(shifted.difference, 0.2, 1e-9);
+    assertNear(shifted.high - shifted.low, 2 * 1.96 * Math.sqrt(2 / 5000), 0.003);
+    assert.ok(shifted.chance < 1e-5);
     const zeros = from.map(() => 0);
     assert.deepEqual(compareMeans(zeros, zeros), { difference: 0, low: 0, high: 0, chance: 1 });
   });

@@ -12,12 +12,12 @@ const singleScenario = ({ scenarios }) => {
 
 describe('compareRuns', () => {
   const { normal } = createNoiseSources(11);
-  const usual = () => 10 + normal();
+  const baselineValue = () => 10 + normal();
 
   it('reports a significant change and its size', () => {
     const [measure] = singleScenario(
       compare(
-        makeBatchEntries('a', 10, usual),
+        makeBatchEntries('a', 10, baselineValue),
         makeBatchEntries('b', 10, () => 14 + normal()),
       ),
     ).measures;
@@ -26,14 +26,16 @@ describe('compareRuns', () => {
   });
 
   it('distinguishes an unchanged measure from one that may have changed', () => {
-    const calm = () => 10 + normal() / 10;
+    const lowNoise = () => 10 + normal() / 10;
     assert.equal(
-      singleScenario(compare(makeBatchEntries('a', 10, calm), makeBatchEntries('b', 10, calm))).measures[0].judged,
+      singleScenario(compare(makeBatchEntries('a', 10, lowNoise), makeBatchEntries('b', 10, lowNoise))).measures[0]
+        .judged,
       'steady',
     );
-    const wild = () => 10 + 5 * normal();
+    const highNoise = () => 10 + 5 * normal();
     assert.equal(
-      singleScenario(compare(makeBatchEntries('a', 10, wild), makeBatchEntries('b', 10, wild))).measures[0].judged,
+      singleScenario(compare(makeBatchEntries('a', 10, highNoise), makeBatchEntries('b', 10, highNoise))).measures[0]
+        .judged,
       'open',
     );
   });
@@ -50,13 +52,16 @@ describe('compareRuns', () => {
   });
 
   it('counts identical runs as one sample', () => {
-    const batch = makeBatchEntries('a', 3, usual);
-    const again = compare(batch, batch);
-    assert.equal(singleScenario(again).measures[0].judged, 'steady');
-    assert.match(renderComparisonText(again), /^The runs are identical in 1 scenario/);
+    const batch = makeBatchEntries('a', 3, baselineValue);
+    const comparison = compare(batch, batch);
+    assert.equal(singleScenario(comparison).measures[0].judged, 'steady');
+    assert.match(renderComparisonText(comparison), /^The runs are identical in 1 scenario/);
     // Five batches of the same three runs are not fifteen samples.
     const batches = Array.from({ length: 5 }, () => batch).flat();
-    assert.equal(singleScenario(compare(batches, makeBatchEntries('b', 10, usual))).measures[0].before.length, 3);
+    assert.equal(
+      singleScenario(compare(batches, makeBatchEntries('b', 10, baselineValue))).measures[0].before.length,
+      3,
+    );
   });
 
   it('treats inconclusive runs as unknown, never as zero', () => {
@@ -64,22 +69,22 @@ describe('compareRuns', () => {
       isAsAsked: false,
       outcome: 'inconclusive',
     });
-    const one = singleScenario(compare(makeBatchEntries('a', 10, usual), inconclusive));
-    assert.equal(one.after.proofs, 0);
-    assert.deepEqual(one.measures[0].after, []);
-    assert.equal(one.measures[0].judged, 'unknown');
-    const { after, judged } = one.checks[0];
+    const scenario = singleScenario(compare(makeBatchEntries('a', 10, baselineValue), inconclusive));
+    assert.equal(scenario.after.proofs, 0);
+    assert.deepEqual(scenario.measures[0].after, []);
+    assert.equal(scenario.measures[0].judged, 'unknown');
+    const { after, judged } = scenario.checks[0];
     assert.deepEqual([after, judged], [{ held: 0, failed: 0, known: 0 }, 'unknown']);
   });
 
   it('counts the failed checks of a run that ended early, but not its passed checks', () => {
     const checks = [
-      { name: 'holds', outcome: 'fail' },
-      { name: 'too', outcome: 'pass' },
+      { name: 'failover', outcome: 'fail' },
+      { name: 'recovery', outcome: 'pass' },
     ];
     const ended = makeRunEntry({ batch: 'b', outcome: 'fail', isAsAsked: false, checks });
-    const [holds, too] = singleScenario(compare([makeRunEntry({ checks })], [ended])).checks;
-    assert.deepEqual([holds.after.failed, too.after.held], [1, 0]);
+    const [failedCheck, passedCheck] = singleScenario(compare([makeRunEntry({ checks })], [ended])).checks;
+    assert.deepEqual([failedCheck.after.failed, passedCheck.after.held], [1, 0]);
   });
 
   it('compares non-numeric values by their frequency', () => {

@@ -27,9 +27,9 @@ describe('batches', () => {
   });
 
   it('are separate when a scenario runs again with the same seed', () => {
-    const again = [run('a', '2026-12-01T01:00:00Z'), run('a', '2026-12-01T01:05:00Z')];
-    assert.deepEqual(commandsPerBatch(again), [1, 1]);
-    assert.deepEqual(commandsPerBatch([again[0], { ...again[1], seed: 2 }]), [2]);
+    const repeated = [run('a', '2026-12-01T01:00:00Z'), run('a', '2026-12-01T01:05:00Z')];
+    assert.deepEqual(commandsPerBatch(repeated), [1, 1]);
+    assert.deepEqual(commandsPerBatch([repeated[0], { ...repeated[1], seed: 2 }]), [2]);
   });
 });
 
@@ -50,21 +50,21 @@ describe('input changes between two runs', () => {
   });
 
   it('distinguish an added daemon from unrecorded daemon versions', () => {
-    const { frr, ...without } = madeOf;
-    assert.deepEqual(diffRunInputs(without, madeOf).changes.map(formatInputChange), [`frr ${frr} (added)`]);
-    const { keepalived: _, ...none } = without;
-    assert.deepEqual(diffRunInputs(none, madeOf).changes, []);
-    assert.deepEqual(diffRunInputs(none, madeOf).unknown, ['versions of daemons']);
+    const { frr, ...withoutFrr } = madeOf;
+    assert.deepEqual(diffRunInputs(withoutFrr, madeOf).changes.map(formatInputChange), [`frr ${frr} (added)`]);
+    const { keepalived: _, ...withoutDaemons } = withoutFrr;
+    assert.deepEqual(diffRunInputs(withoutDaemons, madeOf).changes, []);
+    assert.deepEqual(diffRunInputs(withoutDaemons, madeOf).unknown, ['versions of daemons']);
   });
 });
 
 describe('findUnrepeatableRuns', () => {
   const first = { ...entry, id: '1', digest: 'a' };
-  const found = (run) => findUnrepeatableRuns([first, run]).get(run)?.id;
+  const findConflictingId = (run) => findUnrepeatableRuns([first, run]).get(run)?.id;
 
   it('finds a run with the same inputs and a different checksum', () => {
-    assert.equal(found({ ...first, digest: 'b' }), '1');
-    assert.equal(found({ ...first }), undefined);
+    assert.equal(findConflictingId({ ...first, digest: 'b' }), '1');
+    assert.equal(findConflictingId({ ...first }), undefined);
   });
 
   it('ignores runs whose inputs differ or are unknown', () => {
@@ -77,7 +77,7 @@ describe('findUnrepeatableRuns', () => {
       { madeOf: { ...first.madeOf, engine: 'newer' } },
       { madeOf: { ...first.madeOf, images: undefined } },
     ]) {
-      assert.equal(found({ ...other, ...change }), undefined, JSON.stringify(change));
+      assert.equal(findConflictingId({ ...other, ...change }), undefined, JSON.stringify(change));
     }
   });
 });
@@ -85,7 +85,7 @@ describe('findUnrepeatableRuns', () => {
 describe('the dashboard', () => {
   const packed = packHistory(sampleHistory);
   const runs = unpackRuns(packed);
-  const board = buildDashboardGrid(runs, packed);
+  const grid = buildDashboardGrid(runs, packed);
   const last = packed.batches.length - 1;
 
   it('contains every run with its values, batch and link', () => {
@@ -96,12 +96,15 @@ describe('the dashboard', () => {
       assert.equal(packed.rows[run.row].scenario, scenario);
       assert.deepEqual([run.seed, run.answer], [seed, answer]);
       assert.equal(run.href, report === null ? null : `${directory}/report.html`);
-      assert.deepEqual(run.values, measures.map(({ value }) => value)); // prettier-ignore
+      assert.deepEqual(
+        run.values,
+        measures.map(({ value }) => value),
+      );
     }
   });
 
   it('classifies rows as new failures, still failing, fixed or unknown', () => {
-    const statuses = [...board].map(([row, cells]) => {
+    const statuses = [...grid].map(([row, cells]) => {
       const { kind, sinceBatch } = getRowStatus(cells, last);
       return [packed.rows[row].scenario, kind, last - sinceBatch];
     });
@@ -120,19 +123,25 @@ describe('the dashboard', () => {
   it('never treats a batch without a result as a pass', () => {
     const cells = (...states) => states.map((state, batch) => ({ row: 0, batch, state }));
     assert.equal(getRowStatus(cells('fail', 'unfinished'), 1).kind, 'unknown');
-    const still = getRowStatus(cells('pass', 'fail', 'not-run', 'fail'), 3);
-    assert.deepEqual([still.kind, still.sinceBatch], ['still', 1]);
+    const stillFailing = getRowStatus(cells('pass', 'fail', 'not-run', 'fail'), 3);
+    assert.deepEqual([stillFailing.kind, stillFailing.sinceBatch], ['still', 1]);
     assert.equal(getRowStatus(cells('pass', 'inconclusive', 'fail'), 2).kind, 'new');
     assert.equal(getRowStatus(cells('pass'), 1), undefined);
   });
 
   it('marks a step change, and the inputs that changed with it', () => {
     const row = packed.rows.findIndex(({ scenario }) => scenario === 'flaky-wan');
-    const deaf = packed.rows[row].measures.findIndex(({ name }) => name === 'dual-master[deaf]');
-    const points = buildTrend(runs.filter((run) => run.row === row), deaf); // prettier-ignore
+    const measureIndex = packed.rows[row].measures.findIndex(({ name }) => name === 'dual-master[deaf]');
+    const points = buildTrend(
+      runs.filter((run) => run.row === row),
+      measureIndex,
+    );
     assert.equal(points.length, 14);
     const changes = detectTrendChanges(points);
-    assert.deepEqual(changes.map(({ index }) => index), [9]); // prettier-ignore
+    assert.deepEqual(
+      changes.map(({ index }) => index),
+      [9],
+    );
     assert.deepEqual([changes[0].from, changes[0].to].map(Math.round), [42, 12]);
     assert.deepEqual(changes[0].inputs.changes.map(formatInputChange), ['images', 'keepalived 2.2.7 → 2.2.8']);
   });
@@ -142,14 +151,17 @@ describe('the dashboard', () => {
     const control = toRunEntry({ ...report, run: { ...report.run, noFaults: true } }, 'c', null);
     const swept = { ...control, variant: ['loss=30%'] };
     const { rows } = packHistory({ runs: [{ ...control, variant: [] }, control, swept] });
-    assert.deepEqual(rows.map(({ variant }) => variant), [[], ['--no-faults'], ['loss=30%']]); // prettier-ignore
+    assert.deepEqual(
+      rows.map(({ variant }) => variant),
+      [[], ['--no-faults'], ['loss=30%']],
+    );
   });
 
   it('drops the unstarted runs of an interrupted batch once they have run', () => {
     const { scenario, variant, seed, invokedAt } = entry;
     const stopped = { scenario, variant, seed, invokedAt, reason: 'not started: interrupted' };
-    const never = { ...stopped, seed: 99 };
-    const { notRun } = packHistory({ runs: [entry], notRun: [stopped, never, never] });
+    const neverRun = { ...stopped, seed: 99 };
+    const { notRun } = packHistory({ runs: [entry], notRun: [stopped, neverRun, neverRun] });
     assert.equal(notRun.length, 1);
   });
 
@@ -160,16 +172,16 @@ describe('the dashboard', () => {
   });
 
   it('escapes user-supplied text', () => {
-    const evil = '</script><script>alert(1)</script>"\u001b[31m';
+    const hostileText = '</script><script>alert(1)</script>"\u001b[31m';
     const run = {
       ...entry,
-      scenario: evil,
-      about: evil,
-      reason: evil,
-      answer: evil,
+      scenario: hostileText,
+      about: hostileText,
+      reason: hostileText,
+      answer: hostileText,
       directory: 'x"><b>',
     };
-    const html = renderDashboardHtml({ runs: [run], tables: [evil] }, { script: '', style: '' });
+    const html = renderDashboardHtml({ runs: [run], tables: [hostileText] }, { script: '', style: '' });
     assert.equal(html.match(/<script/gu).length, 2);
     assert.doesNotMatch(html, /alert\(1\)<\/script>"|\u001b|<b>/u);
   });

@@ -52,7 +52,7 @@ function makeBatch(history, { level, failingSeeds, build }, index) {
         digest: [scenario, i, level, outcome, build].join(),
         checks: [
           { name: 'flaky', outcome },
-          { name: 'solid', outcome: 'pass' },
+          { name: 'stable', outcome: 'pass' },
         ],
         measures: [{ name: 'outage', unit: 's', value, better: history.better }],
       });
@@ -60,13 +60,14 @@ function makeBatch(history, { level, failingSeeds, build }, index) {
   );
 }
 
-const inSome = (change) => (runs, history) =>
+/** Returns a function that applies `change` to the first `history.affected` runs. */
+const changeAffectedRuns = (change) => (runs, history) =>
   runs.map((run, i) => (i < history.affected ? { ...run, ...change(run) } : run));
-const measureInSome = (change) => inSome(({ measures }) => ({ measures: [{ ...measures[0], ...change }] }));
-const solidInSome = (outcome) =>
-  inSome((run) => ({
+const changeMeasure = (change) => changeAffectedRuns(({ measures }) => ({ measures: [{ ...measures[0], ...change }] }));
+const setStableCheckOutcome = (outcome) =>
+  changeAffectedRuns((run) => ({
     outcome: outcome === 'fail' || run.outcome === 'fail' ? 'fail' : outcome,
-    checks: run.checks.with(1, { name: 'solid', outcome }),
+    checks: run.checks.with(1, { name: 'stable', outcome }),
   }));
 
 /**
@@ -79,31 +80,31 @@ const WORSENINGS = {
     const change = ({ measures: [measure] }) => ({
       measures: [{ ...measure, value: measure.value + (better === 'higher' ? -step : step) }],
     });
-    return inSome(change)(runs, { affected });
+    return changeAffectedRuns(change)(runs, { affected });
   },
-  'a value is unknown': measureInSome({ value: null, status: 'unknown' }),
-  'a value is only a lower bound': measureInSome({ status: 'partial' }),
-  'a measure never converges': measureInSome({ value: null, status: 'not-converged' }),
-  'a measure has another unit': measureInSome({ unit: 'ms' }),
-  'a measure is missing': inSome(() => ({ measures: [] })),
-  'a check is missing': inSome(({ checks }) => ({ checks: checks.slice(0, 1) })),
-  'a check fails': solidInSome('fail'),
-  'a check is inconclusive': solidInSome('inconclusive'),
+  'a value is unknown': changeMeasure({ value: null, status: 'unknown' }),
+  'a value is only a lower bound': changeMeasure({ status: 'partial' }),
+  'a measure never converges': changeMeasure({ value: null, status: 'not-converged' }),
+  'a measure has another unit': changeMeasure({ unit: 'ms' }),
+  'a measure is missing': changeAffectedRuns(() => ({ measures: [] })),
+  'a check is missing': changeAffectedRuns(({ checks }) => ({ checks: checks.slice(0, 1) })),
+  'a check fails': setStableCheckOutcome('fail'),
+  'a check is inconclusive': setStableCheckOutcome('inconclusive'),
   'a check that failed in some runs fails in one more': (runs, history) => {
     const i = runs.findIndex(({ outcome }) => outcome === 'pass');
-    if (i < 0) return solidInSome('fail')(runs, history);
+    if (i < 0) return setStableCheckOutcome('fail')(runs, history);
     const checks = runs[i].checks.with(0, { name: 'flaky', outcome: 'fail' });
     return runs.with(i, { ...runs[i], outcome: 'fail', checks });
   },
-  'a run fails without a failed check': inSome(({ checks }) => ({
+  'a run fails without a failed check': changeAffectedRuns(({ checks }) => ({
     outcome: 'fail',
     checks: checks.map(({ name }) => ({ name, outcome: 'pass' })),
   })),
-  'a run is inconclusive': inSome(() => ({ outcome: 'inconclusive' })),
-  'a run ends early': inSome(() => ({ isAsAsked: false })),
-  'a run is killed': inSome(() => ({ outcome: 'unfinished', isAsAsked: false, checks: [] })),
-  'a run is not cleaned up': inSome(() => ({ outcome: 'not-clean' })),
-  'a run cannot start': inSome(() => ({ notRun: true })),
+  'a run is inconclusive': changeAffectedRuns(() => ({ outcome: 'inconclusive' })),
+  'a run ends early': changeAffectedRuns(() => ({ isAsAsked: false })),
+  'a run is killed': changeAffectedRuns(() => ({ outcome: 'unfinished', isAsAsked: false, checks: [] })),
+  'a run is not cleaned up': changeAffectedRuns(() => ({ outcome: 'not-clean' })),
+  'a run cannot start': changeAffectedRuns(() => ({ notRun: true })),
   'there are fewer seeds': (runs, { affected }) => runs.slice(affected),
   'one seed runs in place of the others': (runs) =>
     runs.length === 1 ? [] : runs.map((run) => ({ ...runs[0], id: run.id, directory: run.directory })),

@@ -10,68 +10,75 @@ const onDay = (day, runs) => {
   const invokedAt = `2026-12-${day}T02:00:00.000Z`;
   return runs.map((run) => ({ ...run, invokedAt, startedAt: invokedAt }));
 };
+/** Makes the first `count` runs fail. */
 const failingIn = (count, runs) =>
   runs.map((run, i) => (i < count ? { ...run, outcome: 'fail', checks: checksWithOutcome('fail') } : run));
-const checksWithOutcome = (outcome) => [{ name: 'holds', outcome }];
+const checksWithOutcome = (outcome) => [{ name: 'failover', outcome }];
 
 describe('the gate', () => {
   const { normal } = createNoiseSources(21);
   // Every batch has the same variation, so that no test depends on the random numbers that other tests have drawn.
-  const at = (level) => (seed) => level + Math.sin(seed);
-  const good = makeBatchEntries('a', 10, at(10));
+  const noisyValue = (level) => (seed) => level + Math.sin(seed);
+  const baseline = makeBatchEntries('a', 10, noisyValue(10));
 
   it('passes when nothing is worse', () => {
-    assert.equal(gate(good, makeBatchEntries('b', 10, at(10))).outcome, 'nothing-worse');
-    assert.equal(gate(good, makeBatchEntries('b', 10, at(4))).outcome, 'nothing-worse');
+    assert.equal(gate(baseline, makeBatchEntries('b', 10, noisyValue(10))).outcome, 'nothing-worse');
+    assert.equal(gate(baseline, makeBatchEntries('b', 10, noisyValue(4))).outcome, 'nothing-worse');
   });
 
   it('fails when a measure gets worse in its declared direction', () => {
-    const found = gate(good, makeBatchEntries('b', 10, at(16)));
-    assert.equal(found.outcome, 'worse');
-    assert.match(renderGateText(found), /flaky-wan: outage\n {4}\S+ s → \S+ s \(\+/);
-    const better = { better: 'higher' };
-    const [old, low, high] = [10, 4, 16].map((level, i) => makeBatchEntries(`h${i}`, 10, at(level), better));
+    const result = gate(baseline, makeBatchEntries('b', 10, noisyValue(16)));
+    assert.equal(result.outcome, 'worse');
+    assert.match(renderGateText(result), /flaky-wan: outage\n {4}\S+ s → \S+ s \(\+/);
+    const higherIsBetter = { better: 'higher' };
+    const [old, low, high] = [10, 4, 16].map((level, i) =>
+      makeBatchEntries(`h${i}`, 10, noisyValue(level), higherIsBetter),
+    );
     assert.equal(gate(old, low).outcome, 'worse');
     assert.equal(gate(old, high).outcome, 'nothing-worse');
   });
 
   it('accepts a significant change within the tolerance', () => {
-    const exact = (level) => (seed) => level + seed / 1000;
+    const preciseValue = (level) => (seed) => level + seed / 1000;
     assert.equal(
-      gate(makeBatchEntries('a', 10, exact(10)), makeBatchEntries('b', 10, exact(10.5))).outcome,
+      gate(makeBatchEntries('a', 10, preciseValue(10)), makeBatchEntries('b', 10, preciseValue(10.5))).outcome,
       'nothing-worse',
     );
-    assert.equal(gate(makeBatchEntries('a', 10, exact(10)), makeBatchEntries('b', 10, exact(11.5))).outcome, 'worse');
+    assert.equal(
+      gate(makeBatchEntries('a', 10, preciseValue(10)), makeBatchEntries('b', 10, preciseValue(11.5))).outcome,
+      'worse',
+    );
   });
 
   it('is unknown when a measure without a declared direction changes', () => {
-    const batches = (better) => [10, 16].map((level, i) => makeBatchEntries(`n${i}`, 10, at(level), { better }));
-    const found = gate(...batches(null));
-    assert.equal(found.outcome, 'unknown');
-    assert.match(found.unknown[0].why, /cannot tell whether this is better or worse/);
+    const batches = (better) =>
+      [10, 16].map((level, i) => makeBatchEntries(`n${i}`, 10, noisyValue(level), { better }));
+    const result = gate(...batches(null));
+    assert.equal(result.outcome, 'unknown');
+    assert.match(result.unknown[0].why, /cannot tell whether this is better or worse/);
     assert.equal(gate(...batches('neither')).outcome, 'nothing-worse');
   });
 
   it('fails when a check that always passed fails in one run', () => {
-    const failed = makeBatchEntries('b', 10, at(10));
+    const failed = makeBatchEntries('b', 10, noisyValue(10));
     failed[3] = { ...failed[3], outcome: 'fail', checks: checksWithOutcome('fail') };
-    const { outcome, worse } = gate(good, failed);
+    const { outcome, worse } = gate(baseline, failed);
     assert.equal(outcome, 'worse');
     assert.equal(worse[0].why, 'failed in 1 of 10 runs, but never in the baseline (10 runs)');
     // A check that failed occasionally in the baseline may do so again.
-    assert.equal(gate(failed, failingIn(1, makeBatchEntries('c', 10, at(10)))).outcome, 'nothing-worse');
+    assert.equal(gate(failed, failingIn(1, makeBatchEntries('c', 10, noisyValue(10)))).outcome, 'nothing-worse');
     const known = failed.with(3, {
       ...failed[3],
       outcome: 'pass',
       checks: checksWithOutcome('known'),
     });
-    assert.equal(gate(good, known).outcome, 'nothing-worse');
+    assert.equal(gate(baseline, known).outcome, 'nothing-worse');
   });
 
   it('fails when the cleanup fails', () => {
-    const dirty = makeBatchEntries('b', 10, at(10)).with(0, makeRunEntry({ batch: 'b', outcome: 'not-clean' }));
-    assert.equal(gate(good, dirty).worse[0].what, 'nothing is left behind on the machine');
-    assert.match(gate(good, dirty).worse[0].why, /failed in 1 of 10 runs/);
+    const dirty = makeBatchEntries('b', 10, noisyValue(10)).with(0, makeRunEntry({ batch: 'b', outcome: 'not-clean' }));
+    assert.equal(gate(baseline, dirty).worse[0].what, 'nothing is left behind on the machine');
+    assert.match(gate(baseline, dirty).worse[0].why, /failed in 1 of 10 runs/);
   });
 
   it('fails on a deterministic regression with three seeds, among many other measures', () => {
@@ -141,16 +148,16 @@ describe('the gate', () => {
         day,
         makeBatchEntries(`n${day}`, 4, () => value),
       ).map((run) => ({ ...run, measures: [{ ...run.measures[0], definition }] }));
-    const [old, changed, again] = [batch(10, 'a', 1), batch(11, 'b', 1), batch(12, 'b', 1)];
+    const [old, changed, unchanged] = [batch(10, 'a', 1), batch(11, 'b', 1), batch(12, 'b', 1)];
     assert.match(gate(old, changed).unknown[0].why, /its definition changed from 'a' to 'b'/);
-    assert.equal(gate([...batch(10, 'a', 0.1), ...changed], again).outcome, 'nothing-worse');
+    assert.equal(gate([...batch(10, 'a', 0.1), ...changed], unchanged).outcome, 'nothing-worse');
   });
 
   it('does not count the tested runs as part of the baseline', () => {
-    const failing = onDay(21, failingIn(1, makeBatchEntries('b', 10, at(10))));
-    assert.equal(gate([...good, ...failing], failing).outcome, 'worse');
+    const failing = onDay(21, failingIn(1, makeBatchEntries('b', 10, noisyValue(10))));
+    assert.equal(gate([...baseline, ...failing], failing).outcome, 'worse');
     assert.equal(gate(failing, failing).outcome, 'unknown');
-    assert.equal(gate(good, good).outcome, 'nothing-worse');
+    assert.equal(gate(baseline, baseline).outcome, 'nothing-worse');
   });
 
   it('ranks no change above a convergence time, and that above no convergence', () => {
@@ -164,21 +171,23 @@ describe('the gate', () => {
   });
 
   it('fails when a condition that should be true becomes false', () => {
-    const [yes, no] = [true, false].map((value) => makeBatchEntries(`${value}`, 5, () => value, { better: 'higher' }));
-    assert.equal(gate(yes, no).outcome, 'worse');
-    assert.equal(gate(no, yes).outcome, 'nothing-worse');
+    const [trueRuns, falseRuns] = [true, false].map((value) =>
+      makeBatchEntries(`${value}`, 5, () => value, { better: 'higher' }),
+    );
+    assert.equal(gate(trueRuns, falseRuns).outcome, 'worse');
+    assert.equal(gate(falseRuns, trueRuns).outcome, 'nothing-worse');
   });
 
   it('ignores an inconclusive attempt that the same command retried', () => {
-    const stalled = { ...good[0], outcome: 'inconclusive', isAsAsked: false, digest: 'stalled' };
-    assert.equal(gate(good, [stalled, ...good]).outcome, 'nothing-worse');
-    assert.equal(gate(good, [...good, stalled]).outcome, 'unknown');
+    const stalled = { ...baseline[0], outcome: 'inconclusive', isAsAsked: false, digest: 'stalled' };
+    assert.equal(gate(baseline, [stalled, ...baseline]).outcome, 'nothing-worse');
+    assert.equal(gate(baseline, [...baseline, stalled]).outcome, 'unknown');
   });
 
   const insufficientEvidence = {
     'a scenario that did not run': [
-      [...good, makeRunEntry({ scenario: 'other' })],
-      makeBatchEntries('b', 10, at(10)),
+      [...baseline, makeRunEntry({ scenario: 'other' })],
+      makeBatchEntries('b', 10, noisyValue(10)),
       /did not run/,
     ],
     'too few runs': [
@@ -187,8 +196,8 @@ describe('the gate', () => {
       /too few runs \(2 before, 2 now\).*about 4 seeds are needed/,
     ],
     'fewer seeds than the baseline': [
-      good,
-      good.slice(0, 9),
+      baseline,
+      baseline.slice(0, 9),
       /only 9 seeds ran, but the baseline has 10; run at least 10 seeds/,
     ],
     'a noisy measure that looks worse': [
@@ -202,18 +211,18 @@ describe('the gate', () => {
       /too few runs .* to rule out a regression of 20 % \(twice the tolerance\)/,
     ],
     'traffic that is no longer rerouted': [
-      good,
+      baseline,
       makeBatchEntries('b', 10, () => ({ value: null, status: 'no-reroute' })),
       /without a reroute in 0 of 10 runs before, and in 10 of 10 now/,
     ],
     'a value that is only a lower bound': [
-      good,
+      baseline,
       makeBatchEntries('b', 10, () => ({ value: 0, status: 'partial' })),
       /has a value in 10 of 10 runs before, and in 0 of 10 now; part of its window was not observed in 10 runs/,
     ],
     'a measure that only the baseline lacks': [
       makeBatchEntries('a', 10, () => null),
-      makeBatchEntries('b', 10, at(10)),
+      makeBatchEntries('b', 10, noisyValue(10)),
       /has a value in 0 of 10 runs before, and in 10 of 10 now/,
     ],
     'a latency that is based on fewer answered requests': [
@@ -231,17 +240,17 @@ describe('the gate', () => {
       /never had the value 'none'/,
     ],
     'a new scenario that fails': [
-      good,
-      [...good, makeRunEntry({ scenario: 'new', outcome: 'fail', checks: checksWithOutcome('fail') })],
+      baseline,
+      [...baseline, makeRunEntry({ scenario: 'new', outcome: 'fail', checks: checksWithOutcome('fail') })],
       /failed in 1 of 1 run, and the baseline has no runs of this scenario/,
     ],
     'a scenario that the baseline could not run': [
-      { ...toRunSet(good), notRun: [{ scenario: 'other', variant: [], reason: 'no image' }] },
-      [...good, makeRunEntry({ scenario: 'other' })],
+      { ...toRunSet(baseline), notRun: [{ scenario: 'other', variant: [], reason: 'no image' }] },
+      [...baseline, makeRunEntry({ scenario: 'other' })],
       /this scenario could not run in the baseline: no image/,
     ],
     'inconclusive runs': [
-      good,
+      baseline,
       makeBatchEntries('b', 10, () => null, {
         outcome: 'inconclusive',
         isAsAsked: false,
@@ -250,19 +259,27 @@ describe('the gate', () => {
       /no conclusive result in 10 of 10 runs/,
     ],
     'a batch in which half of the runs are inconclusive': [
-      makeBatchEntries('a', 30, at(10)),
-      makeBatchEntries('b', 30, at(10)).map((run, i) => (i < 15 ? { ...run, outcome: 'inconclusive' } : run)),
+      makeBatchEntries('a', 30, noisyValue(10)),
+      makeBatchEntries('b', 30, noisyValue(10)).map((run, i) => (i < 15 ? { ...run, outcome: 'inconclusive' } : run)),
       /no conclusive result in 15 of 30 runs/,
     ],
-    'a removed measure': [good, good.map((run) => ({ ...run, digest: '', measures: [] })), /missing in 10 of 10 runs/],
-    'a removed check': [good, good.map((run) => ({ ...run, digest: '', checks: [] })), /missing in 10 of 10 runs/],
-    'run sets with no scenario in common': [[makeRunEntry({ scenario: 'x' })], good, /did not run/],
+    'a removed measure': [
+      baseline,
+      baseline.map((run) => ({ ...run, digest: '', measures: [] })),
+      /missing in 10 of 10 runs/,
+    ],
+    'a removed check': [
+      baseline,
+      baseline.map((run) => ({ ...run, digest: '', checks: [] })),
+      /missing in 10 of 10 runs/,
+    ],
+    'run sets with no scenario in common': [[makeRunEntry({ scenario: 'x' })], baseline, /did not run/],
   };
   for (const [name, [before, after, why]] of Object.entries(insufficientEvidence)) {
     it(`is unknown for ${name}`, () => {
-      const found = gate(before, after);
-      assert.equal(found.outcome, 'unknown', JSON.stringify(found));
-      assert.match(found.unknown.map((one) => one.why).join('\n'), why);
+      const result = gate(before, after);
+      assert.equal(result.outcome, 'unknown', JSON.stringify(result));
+      assert.match(result.unknown.map((finding) => finding.why).join('\n'), why);
     });
   }
 });

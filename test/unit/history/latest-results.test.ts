@@ -6,22 +6,22 @@ import { MAX_DASHBOARD_RUNS, unpackRuns } from '../../../src/history/packed-hist
 import { makeRunEntry } from './make-run-entries.ts';
 
 const timestampOnDay = (day) => new Date(Date.UTC(2026, 11, day, 2)).toISOString();
-const run = (day, scenario, outcome, more = {}) =>
+const run = (day, scenario, outcome, overrides = {}) =>
   makeRunEntry({
     batch: `d${day}`,
     invokedAt: timestampOnDay(day),
     startedAt: timestampOnDay(day),
     scenario,
     outcome,
-    ...more,
+    ...overrides,
   });
-const rejected = (day, scenario, more = {}) => ({
+const rejected = (day, scenario, overrides = {}) => ({
   scenario,
   variant: [],
   seed: null,
   invokedAt: timestampOnDay(day),
   reason: 'no such image',
-  ...more,
+  ...overrides,
 });
 
 function latest(runs, notRun = [], running = []) {
@@ -73,8 +73,8 @@ describe('latest results', () => {
     const broken = rejected(2, 'x', { file: './x.yml' });
     assert.deepEqual(latest([run(1, 'a', 'pass', { file: 'x.yml' })], [broken]), ['x not-run']);
     assert.deepEqual(latest([run(3, 'a', 'pass', { file: 'x.yml' })], [broken]), ['d3-a-1 pass']);
-    const namesake = run(2, 'x', 'pass', { file: 'other/x.yml' });
-    assert.deepEqual(latest([namesake], [broken]), ['d2-x-1 pass', 'x not-run']);
+    const sameName = run(2, 'x', 'pass', { file: 'other/x.yml' });
+    assert.deepEqual(latest([sameName], [broken]), ['d2-x-1 pass', 'x not-run']);
   });
 
   it('keeps the previous result while a run is in progress, but not after it was killed', () => {

@@ -18,7 +18,7 @@ export function makeRunEntry(overrides = {}) {
     outcome: 'pass',
     reason: '',
     isAsAsked: true,
-    checks: [{ name: 'holds', outcome: 'pass' }],
+    checks: [{ name: 'failover', outcome: 'pass' }],
     clock: 'warp',
     measures: [],
     digest: `${batch}-${scenario}-${seed}`,

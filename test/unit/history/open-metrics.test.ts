@@ -37,19 +37,19 @@ function parseMetrics(text) {
 describe('OpenMetrics', () => {
   it('reports the values of the latest batch in base units', () => {
     const [monday, tuesday] = ['2026-12-20', '2026-12-21'].map((day, i) => {
-      const at = `${day}T02:00:00.000Z`;
-      return makeBatchEntries(day, 4, (seed) => seed + 10 * i, { invokedAt: at, startedAt: at });
+      const timestamp = `${day}T02:00:00.000Z`;
+      return makeBatchEntries(day, 4, (seed) => seed + 10 * i, { invokedAt: timestamp, startedAt: timestamp });
     });
     tuesday[0] = { ...tuesday[0], measures: [{ name: 'outage', unit: 's', value: null }] };
-    tuesday[1] = { ...tuesday[1], outcome: 'fail', checks: [{ name: 'holds', outcome: 'fail' }] };
+    tuesday[1] = { ...tuesday[1], outcome: 'fail', checks: [{ name: 'failover', outcome: 'fail' }] };
     const samples = parseMetrics(renderOpenMetrics({ runs: [...monday, ...tuesday] }));
-    const of = 'scenario="flaky-wan",variant=""';
-    assert.equal(samples.get(`chaos_measure_seconds{${of},measure="outage",statistic="mean"}`), 13);
-    assert.equal(samples.get(`chaos_measure_seconds{${of},measure="outage",statistic="min"}`), 12);
-    assert.equal(samples.get(`chaos_measure_missing_runs{${of},measure="outage"}`), 1);
-    assert.equal(samples.get(`chaos_runs{${of},outcome="fail"}`), 1);
-    assert.equal(samples.get(`chaos_runs{${of},outcome="unfinished"}`), 0);
-    assert.equal(samples.get(`chaos_check_runs{${of},check="holds",outcome="pass"}`), 3);
+    const labels = 'scenario="flaky-wan",variant=""';
+    assert.equal(samples.get(`chaos_measure_seconds{${labels},measure="outage",statistic="mean"}`), 13);
+    assert.equal(samples.get(`chaos_measure_seconds{${labels},measure="outage",statistic="min"}`), 12);
+    assert.equal(samples.get(`chaos_measure_missing_runs{${labels},measure="outage"}`), 1);
+    assert.equal(samples.get(`chaos_runs{${labels},outcome="fail"}`), 1);
+    assert.equal(samples.get(`chaos_runs{${labels},outcome="unfinished"}`), 0);
+    assert.equal(samples.get(`chaos_check_runs{${labels},check="failover",outcome="pass"}`), 3);
     assert.equal(samples.get('chaos_night_start_time_seconds{}'), Date.UTC(2026, 11, 21, 2) / 1000);
   });
 
@@ -79,9 +79,9 @@ describe('OpenMetrics', () => {
       reason: 'r',
     };
     const samples = parseMetrics(renderOpenMetrics({ runs: makeBatchEntries('a', 2, () => 1), notRun: [rejected] }));
-    const of = 'scenario="flaky-wan",variant=""';
-    assert.equal(samples.get(`chaos_runs{${of},outcome="pass"}`), 0);
-    assert.equal(samples.get(`chaos_runs{${of},outcome="not-run"}`), 1);
+    const labels = 'scenario="flaky-wan",variant=""';
+    assert.equal(samples.get(`chaos_runs{${labels},outcome="pass"}`), 0);
+    assert.equal(samples.get(`chaos_runs{${labels},outcome="not-run"}`), 1);
     assert.equal(samples.get('chaos_night_start_time_seconds{}'), Date.parse(later) / 1000);
     assert.ok(![...samples.keys()].some((key) => key.startsWith('chaos_measure')));
   });
@@ -110,13 +110,13 @@ describe('OpenMetrics', () => {
 
   it('has the same series after a hundred batches as after one', () => {
     const batches = Array.from({ length: 100 }, (_, i) => {
-      const at = new Date(Date.UTC(2026, 0, i + 1)).toISOString();
-      return makeBatchEntries(`n${i}`, 3, (seed) => seed, { invokedAt: at, startedAt: at });
+      const timestamp = new Date(Date.UTC(2026, 0, i + 1)).toISOString();
+      return makeBatchEntries(`n${i}`, 3, (seed) => seed, { invokedAt: timestamp, startedAt: timestamp });
     });
-    const [one, all] = [batches.slice(0, 1), batches].map((some) =>
-      parseMetrics(renderOpenMetrics({ runs: some.flat() })),
+    const [afterFirst, afterLast] = [batches.slice(0, 1), batches].map((selected) =>
+      parseMetrics(renderOpenMetrics({ runs: selected.flat() })),
     );
-    assert.deepEqual([...all.keys()], [...one.keys()]);
+    assert.deepEqual([...afterLast.keys()], [...afterFirst.keys()]);
   });
 
   it('contains only the EOF marker if there are no runs', () => {

@@ -26,12 +26,12 @@ function check(name: string, outcome: EntryCheckOutcome = 'pass', ...formerly: s
 }
 
 function runOn(day: number, checks: readonly EntryCheck[], change: Partial<RunEntry> = {}): RunEntry {
-  const at = `2026-12-${String(day)}T02:00:00.000Z`;
-  const outcome = checks.some((one) => one.outcome === 'fail') ? 'fail' : 'pass';
+  const timestamp = `2026-12-${String(day)}T02:00:00.000Z`;
+  const outcome = checks.some((entry) => entry.outcome === 'fail') ? 'fail' : 'pass';
   return makeRunEntry({
     batch: String(day),
-    invokedAt: at,
-    startedAt: at,
+    invokedAt: timestamp,
+    startedAt: timestamp,
     outcome,
     checks,
     ...change,
@@ -58,7 +58,7 @@ describe('renamed checks', () => {
     ] as const) {
       const [{ checks, missing }] = compareRuns([before], [after], options).scenarios;
       assert.deepEqual(
-        checks.map((one) => [one.name, one.before.held, one.after.held]),
+        checks.map((compared) => [compared.name, compared.before.held, compared.after.held]),
         [[name, 1, 1]],
       );
       assert.deepEqual(missing, []);
@@ -132,8 +132,8 @@ describe('renamed checks', () => {
 
   it('carry their former names from the plan through the report into the history', () => {
     const source = flakyWanRun(1);
-    const checks = source.run.plan.checks.map((one, i) => ({
-      ...one,
+    const checks = source.run.plan.checks.map((planned, i) => ({
+      ...planned,
       formerly: [`old ${String(i)}`],
     }));
     const run = { ...source.run, plan: { ...source.run.plan, checks } };
@@ -197,7 +197,7 @@ describe('the text of gate and compare', () => {
   });
 
   it('suggests formerly for a missing check only if another check has appeared', () => {
-    const why = (...names: string[]): string =>
+    const getUnknownReason = (...names: string[]): string =>
       gate(
         [runOn(10, [check('a'), check('b')])],
         [
@@ -208,9 +208,9 @@ describe('the text of gate and compare', () => {
         ],
       ).unknown[0].why;
     const missing = 'missing in 1 of 1 run, although the baseline has it';
-    assert.equal(why('a'), missing);
+    assert.equal(getUnknownReason('a'), missing);
     assert.equal(
-      why('a', 'c'),
+      getUnknownReason('a', 'c'),
       `${missing}. If you renamed the check, put its old name under 'formerly' in the scenario.`,
     );
   });

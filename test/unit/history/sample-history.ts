@@ -28,28 +28,28 @@ const SCENARIOS = {
       'dual-master[bursts]': [2.1, 0.5], 'dual-master[flapping]': [10.7, 0.3], 'dual-master[deaf]': [42, 0.1],
       'no-master': [0, 0], 'blackout-a[bursts]': [8.4, 1.6], 'blackout-b[bursts]': [181, 9], 'blackout-b[flapping]': [38, 2],
     }, // prettier-ignore
-    answer: ([bursts, flaps, deaf]) =>
-      `Both firewalls were master for ${formatSeconds(deaf)} while site B received nothing, for ${formatSeconds(flaps)} during flapping, and for ${formatSeconds(bursts)} during burst loss`,
+    answer: ([bursts, flaps, oneWayLoss]) =>
+      `Both firewalls were master for ${formatSeconds(oneWayLoss)} while site B received nothing, for ${formatSeconds(flaps)} during flapping, and for ${formatSeconds(bursts)} during burst loss`,
   },
   'stp-silent-cut': {
-    about: 'A link of a ring of switches dies without loss of carrier. How long do users wait?',
+about: 'A link in a ring of switches fails without carrier loss. How long is the outage?',
     measures: { outage: [21.4, 0.9], 'time-to-forward': [20.1, 0.4], roots: [1, 0] },
-    answer: ([outage]) => `Users waited ${formatSeconds(outage)} until the blocked port forwarded`,
+answer: ([outage]) => `The outage lasted ${formatSeconds(outage)}, until the blocked port forwarded`,
   },
   'stp-carrier-cut': {
-    about: 'One link of a ring of switches dies with loss of carrier. How long do users wait?',
+about: 'A link in a ring of switches fails with carrier loss. How long is the outage?',
     measures: { outage: [0.42, 0.03], 'time-to-forward': [0.39, 0.02] },
-    answer: ([outage]) => `Users waited ${formatSeconds(outage)}: both ends noticed immediately`,
+answer: ([outage]) => `The outage lasted ${formatSeconds(outage)}: both ends noticed immediately`,
   },
   'vrrp-silent-cut': {
-    about: 'The link between two routers is silently dead. Who is master, and when?',
+about: 'The link between two routers fails silently. How long does the failover take?',
     measures: { takeover: [3.6, 0.05], 'dual-master': [0, 0] },
     answer: ([takeover]) => `The backup took over after ${formatSeconds(takeover)}`,
   },
   'redis-two-masters': {
-    about: 'The site of the master is cut off. How many orders are lost?',
+about: "The master's site is cut off. How many orders are lost?",
     measures: { lost: [812, 60], 'two-masters': [31.2, 1.1], outage: [11.8, 0.7] },
-    answer: ([lost, two]) => `${lost.toFixed(0)} acknowledged orders were lost, while there were two masters for ${formatSeconds(two)}`,
+    answer: ([lost, dualMaster]) => `${lost.toFixed(0)} acknowledged orders were lost, while there were two masters for ${formatSeconds(dualMaster)}`,
   },
   'postgres-two-primaries': {
     about: 'An operator promotes the standby, and the old primary still runs. How many orders are lost?',
@@ -57,14 +57,14 @@ const SCENARIOS = {
     answer: ([lost]) => `${lost.toFixed(0)} confirmed orders were lost`,
   },
   'floating-ip': {
-    about: 'The link on which two nodes hear each other is cut. Is the address active twice?',
+about: 'The heartbeat link between two nodes is cut. Do both nodes claim the address?',
     measures: { 'active-twice': [24.9, 0.2] },
-    answer: ([twice]) => `The address was active twice for ${formatSeconds(twice)}`,
+answer: ([dualActive]) => `Both nodes had the address for ${formatSeconds(dualActive)}`,
   },
   'vxlan-storm': {
     about: 'A loop over an overlay. How much traffic is lost?',
     measures: { amplification: [31, 3], 'loss-of-users': [64, 5] },
-    answer: ([times]) => `Each broadcast passed ${times.toFixed(0)} times, and users lost most of their frames`,
+    answer: ([copies]) => `Each broadcast passed ${copies.toFixed(0)} times, and users lost most of their frames`,
   },
 }; // prettier-ignore
 
@@ -100,7 +100,7 @@ export function makeSampleHistory({ batches = 14, seeds = 2, scenarios = Object.
         const isKilled = name === 'postgres-two-primaries' && batch === lastBatch && seed === 2;
         const outcome = isKilled ? 'unfinished' : isFailing ? 'fail' : 'pass';
         const answerText = answer(measureEntries.map(({ value }) => value));
-        const judgement = isFailing
+        const resultText = isFailing
           ? 'Failed: "users are served within 20 s". Recovered after 21.9 s (limit 20 s).'
           : 'All 4 checks passed';
         runs.push({
@@ -110,7 +110,7 @@ export function makeSampleHistory({ batches = 14, seeds = 2, scenarios = Object.
            outcome, isAsAsked: !isKilled, wallMs: 19_000, durationMs: 450_000,
           ...(isKilled
             ? { report: null, reason: 'the run was killed', answer: undefined }
-            : { answer: answerText, reason: `${answerText}. ${judgement}` }),
+            : { answer: answerText, reason: `${answerText}. ${resultText}` }),
           checks: [{ name: 'users are served within 20 s', outcome: isFailing ? 'fail' : 'pass' }],
           measures: isKilled ? [] : measureEntries,
           digest: name === 'stp-carrier-cut' && batch === lastBatch && seed === 1 ? 'another' : name,

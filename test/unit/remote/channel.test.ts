@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { PassThrough, Readable } from 'node:stream';
-import { setImmediate as turn } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import fc from 'fast-check';
 import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { relayWithHeartbeat } from '../../../src/remote/heartbeat.ts';
@@ -11,9 +11,9 @@ describe('Channel', () => {
   it('delivers the messages sent before an error, then throws the error with its hint', async () => {
     const { client, server } = await createChannelPair();
     server.send(null);
-    server.close(new ChaosError('usage', 'no', { hint: 'yes' }));
+    server.close(new ChaosError('usage', 'bad option', { hint: 'see --help' }));
     assert.equal(await client.next(), null);
-    await assert.rejects(client.next(), { code: 'usage', message: 'no', hint: 'yes' });
+    await assert.rejects(client.next(), { code: 'usage', message: 'bad option', hint: 'see --help' });
   });
 
   it('throws when the channel closes without a response', async () => {
@@ -27,25 +27,26 @@ describe('Channel', () => {
     const large = 'x'.repeat(3 * 2 ** 20);
     client.send(large);
     const drained = client.drained();
-    assert.equal(await Promise.race([drained, turn('waits')]), 'waits');
+    assert.equal(await Promise.race([drained, setImmediate('pending')]), 'pending');
     await server.next();
     assert.equal(await drained, true);
     client.send(large);
     const waiting = client.drained();
-    channels.fail(new Error('gone'));
+    channels.fail(new Error('connection lost'));
     assert.equal(await waiting, false);
-    assert.throws(() => channels.open('call', null), /gone/);
+    assert.throws(() => channels.open('call', null), /connection lost/);
   });
 
   it('delivers the same messages wherever heartbeats are inserted', async () => {
     const property = fc.asyncProperty(
       fc.array(fc.string({ unit: 'binary' })),
       fc.integer({ min: 1, max: 9 }),
-      async (some, size) => {
-        const texts = [...some, '\0\u2028\r'];
+      async (randomTexts, size) => {
+        const texts = [...randomTexts, '\0\u2028\r'];
         const bytes = Buffer.from(texts.map((text) => `${JSON.stringify(text)}\n`).join(''));
         const chunks = [];
-        for (let at = 0; at < bytes.length; at += size) chunks.push(Buffer.from([...bytes.subarray(at, at + size), 0]));
+        for (let offset = 0; offset < bytes.length; offset += size)
+          chunks.push(Buffer.from([...bytes.subarray(offset, offset + size), 0]));
         const worker = { input: new PassThrough(), output: new PassThrough() };
         assert.equal(
           await relayWithHeartbeat({ input: Readable.from(chunks), output: new PassThrough() }, worker, 3600_000),

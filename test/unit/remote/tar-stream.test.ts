@@ -12,31 +12,34 @@ import { createChannelPair } from './channel-pair.ts';
 
 describe('file transfer to and from a lab host', () => {
   const { path } = useTempDirectory();
-  const at = (...names) => join(path(), ...names);
-  beforeEach(() => ['from', 'to'].forEach((name) => mkdirSync(at(name))));
+  const tempPath = (...names) => join(path(), ...names);
+  beforeEach(() => ['from', 'to'].forEach((name) => mkdirSync(tempPath(name))));
 
   function receive(bytes, options = {}) {
     const chunks = [bytes.toString('base64'), null];
-    return receiveArchive({ next: () => Promise.resolve(chunks.shift()) }, at('to'), options);
+    return receiveArchive({ next: () => Promise.resolve(chunks.shift()) }, tempPath('to'), options);
   }
 
   it('preserves files with any name and size', async () => {
-    const deep = at('from', 'ü'.repeat(100), 'a\nb');
+    const deep = tempPath('from', 'ü'.repeat(100), 'a\nb');
     mkdirSync(deep, { recursive: true });
     for (const size of [0, 1, 512, 5_000_000])
       writeFileSync(join(deep, `-${size}`), randomBytes(size), { mode: 0o750 });
-    symlinkSync(`/${'nowhere'.repeat(20)}`, at('from', 'link'));
-    symlinkSync('é'.repeat(60), at('from', 'other'));
+    symlinkSync(`/${'nowhere'.repeat(20)}`, tempPath('from', 'link'));
+    symlinkSync('é'.repeat(60), tempPath('from', 'other'));
     const { client, server } = await createChannelPair();
-    await Promise.all([sendArchive(client, listArchiveMembers(at('from'), 'x')), receiveArchive(server, at('to'))]);
-    execFileSync('diff', ['-r', '--no-dereference', at('from'), at('to', 'x')]);
+    await Promise.all([
+      sendArchive(client, listArchiveMembers(tempPath('from'), 'x')),
+      receiveArchive(server, tempPath('to')),
+    ]);
+    execFileSync('diff', ['-r', '--no-dereference', tempPath('from'), tempPath('to', 'x')]);
     const modes = (root) => [...listArchiveMembers(root, '')].map(({ name, stats }) => [name, stats.mode]);
-    assert.deepEqual(modes(at('to', 'x')), modes(at('from')));
+    assert.deepEqual(modes(tempPath('to', 'x')), modes(tempPath('from')));
   });
 
   it('rejects a truncated or modified archive', async () => {
-    writeFileSync(at('from', 'a'), randomBytes(100_000));
-    const archive = (name) => buffer(packArchiveMembers(listArchiveMembers(at('from'), name)));
+    writeFileSync(tempPath('from', 'a'), randomBytes(100_000));
+    const archive = (name) => buffer(packArchiveMembers(listArchiveMembers(tempPath('from'), name)));
     await assert.rejects(receive((await archive('x')).subarray(0, 50_000)), /damaged/);
     const changed = await archive('y');
     changed[50_000] ^= 1;
@@ -44,15 +47,15 @@ describe('file transfer to and from a lab host', () => {
   });
 
   it('fails when a file shrinks during the transfer', async () => {
-    writeFileSync(at('from', 'a'), 'long');
-    const members = [...listArchiveMembers(at('from'), 'x')];
-    writeFileSync(at('from', 'a'), 'l');
+    writeFileSync(tempPath('from', 'a'), 'long');
+    const members = [...listArchiveMembers(tempPath('from'), 'x')];
+    writeFileSync(tempPath('from', 'a'), 'l');
     await assert.rejects(buffer(packArchiveMembers(members)), /a changed while it was being read/);
   });
 
   for (const [description, headers] of Object.entries({
     'outside the target directory': () => [{ name: '../from/a' }],
-    'at an absolute path': () => [{ name: at('from', 'a') }],
+    'at an absolute path': () => [{ name: tempPath('from', 'a') }],
     'below a link': () => [{ name: 'l', type: 'symlink', linkname: '../from' }, { name: 'l/a' }],
     'that replaces a link': () => [{ name: 'l', type: 'symlink', linkname: '../from/a' }, { name: 'l' }],
     'with an unexpected name': () => [{ name: 'report.html' }],
@@ -65,7 +68,7 @@ describe('file transfer to and from a lab host', () => {
         receive(gzipSync(await buffer(archive)), { isExpected: (name) => name !== 'report.html' }),
         /damaged/,
       );
-      assert.deepEqual(readdirSync(at('from')), []);
+      assert.deepEqual(readdirSync(tempPath('from')), []);
     });
   }
 });

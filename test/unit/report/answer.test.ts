@@ -41,11 +41,11 @@ describe('the answer of a scenario', () => {
   }
 
   it('says "at least" for a partly unknown measure, and is absent if the unknown part decides the condition', () => {
-    const answerWithUnknownTime = (deaf: number) => {
-      const { outcome, measures } = resultWith({ 'dual-master[deaf]': deaf, lost: 6 });
+    const answerWithUnknownTime = (dualMasterS: number) => {
+      const { outcome, measures } = resultWith({ 'dual-master[deaf]': dualMasterS, lost: 6 });
       return selectAnswer(planned, {
         outcome,
-        measures: measures.map((one) => ({ ...one, unknownNs: one.name === 'lost' ? 0 : 4e9 })),
+        measures: measures.map((measure) => ({ ...measure, unknownNs: measure.name === 'lost' ? 0 : 4e9 })),
       });
     };
     assert.equal(answerWithUnknownTime(42), 'Two masters for at least 42 s, lost 6 %.');

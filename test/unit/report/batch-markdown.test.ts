@@ -4,7 +4,7 @@ import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const { report } = renderReports(flakyWanRun(1));
-const answered = (outcome) => ({
+const reportWithAnswer = (outcome) => ({
   ...report,
   verdict: { ...report.verdict, outcome, answer: 'For 42 s', judgement: 'all 7 checks passed' },
 });
@@ -12,15 +12,15 @@ const answered = (outcome) => ({
 describe('the batch summary', () => {
   it('lists the runs that did not pass, then the errors of those that could not run, then the rest', () => {
     const text = renderBatchMarkdown([
-      { label: 'a seed 1', report: answered('pass'), path: 'reports/a/report.html' },
+      { label: 'a seed 1', report: reportWithAnswer('pass'), path: 'reports/a/report.html' },
       { label: 'b seed 1', message: 'nft is missing\n  hint: ./setup' },
-      { label: 'c|d seed 1', report: answered('fail'), path: 'reports/c/report.html' },
+      { label: 'c|d seed 1', report: reportWithAnswer('fail'), path: 'reports/c/report.html' },
     ]);
     assert.match(text, /^## ❌ 3 runs: 1 failed, 1 could not run and 1 passed\n/u);
     const order = ['reports/c/report', 'nft is missing |', '  hint: ./setup', 'reports/a/report'];
     const positions = order.map((part) => text.indexOf(part));
     assert.ok(
-      positions.every((at, i) => at > (positions[i - 1] ?? 0)),
+      positions.every((position, i) => position > (positions[i - 1] ?? 0)),
       String(positions),
     );
     assert.match(text, /\| ❌ \| c\\\|d seed 1 \| For 42 s \| Failed: "dual master stays/u);
@@ -30,7 +30,7 @@ describe('the batch summary', () => {
     const entries = Array.from({ length: 10_000 }, (_, i) => ({
       label: `flaky-wan seed ${String(i)}`,
       path: `reports/nightly/${String(i)}/report.html`,
-      report: answered(i % 2 === 0 ? 'fail' : 'pass'),
+      report: reportWithAnswer(i % 2 === 0 ? 'fail' : 'pass'),
     }));
     for (const maxBytes of [900 * 1024, 10_000, 0]) {
       const text = renderBatchMarkdown(entries, maxBytes);

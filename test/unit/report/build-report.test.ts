@@ -5,27 +5,27 @@ import { reportJsonSchema, reportSchema } from '../../../src/report/report.schem
 import type { Report } from '../../../src/report/report.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
-const text = flakyWanRun(1);
-const { report } = renderReports(text);
+const source = flakyWanRun(1);
+const { report } = renderReports(source);
 const validate = new Ajv2020({ strict: true, allowUnionTypes: true }).compile(reportJsonSchema());
 
 describe('report.json', () => {
-  for (const [name, of] of [
-    ['a complete run', text],
-    ['a killed run', { ...text, events: text.events.slice(0, 200_000), host: '' }],
-    ['a run without events', { ...text, events: '', host: '' }],
+  for (const [name, input] of [
+    ['a complete run', source],
+    ['a killed run', { ...source, events: source.events.slice(0, 200_000), host: '' }],
+    ['a run without events', { ...source, events: '', host: '' }],
   ] as const) {
     it(`matches the published schema: ${name}`, () => {
-      const written = JSON.parse(renderReports(of).files['report.json'] ?? '') as unknown;
+      const written = JSON.parse(renderReports(input).files['report.json'] ?? '') as unknown;
       assert.equal(validate(written), true, JSON.stringify(validate.errors));
       assert.doesNotThrow(() => reportSchema.parse(written));
     });
   }
 
   it('is rejected by the schema if a field is missing or unknown', () => {
-    const without: Partial<Report> = { ...report };
-    delete without.digest;
-    assert.equal(validate(without), false);
+    const withoutDigest: Partial<Report> = { ...report };
+    delete withoutDigest.digest;
+    assert.equal(validate(withoutDigest), false);
     assert.equal(validate({ ...report, extra: 1 }), false);
   });
 
@@ -36,7 +36,7 @@ describe('report.json', () => {
 
   it('records the parameters that were set', () => {
     const command = ['chaos', 'run', 'x.yml', '--set', 'loss=30%', '--set=advert=1s'];
-    const varied = renderReports({ ...text, run: { ...text.run, command } });
+    const varied = renderReports({ ...source, run: { ...source.run, command } });
     assert.deepEqual(varied.report.run.variant, ['loss=30%', 'advert=1s']);
   });
 
@@ -62,25 +62,28 @@ describe('report.json', () => {
   });
 
   it('names the last active fault if the violation started after it was cleared', () => {
-    const ends = /"edge":"(?:off|end)","scheduled":[\d.]+,"from":[\d.]+,"to":[\d.]+/;
-    const [start = ''] = text.events.split('\n').filter((line) => ends.test(line));
-    const early = start.replaceAll(/"(t|scheduled|from|to)":[\d.]+/g, '"$1":30000000000');
-    const events = text.events.split('\n');
-    const at = events.findIndex((line) => Number(/^\{"t":(-?\d+)/.exec(line)?.[1]) > 30e9);
-    const healed = [...events.slice(0, at), early, ...events.slice(at)].join('\n');
-    const check = renderReports({ ...text, events: healed }).report.checks[0];
-    const after = /^bursts: .*, active from 20 s to 30 s \(cleared 1\.94 s earlier\)$/;
-    assert.match(check?.excerpt[0] ?? '', after);
+    const endPattern = /"edge":"(?:off|end)","scheduled":[\d.]+,"from":[\d.]+,"to":[\d.]+/;
+    const [firstEndLine = ''] = source.events.split('\n').filter((line) => endPattern.test(line));
+    const earlyEndLine = firstEndLine.replaceAll(/"(t|scheduled|from|to)":[\d.]+/g, '"$1":30000000000');
+    const events = source.events.split('\n');
+    const insertIndex = events.findIndex((line) => Number(/^\{"t":(-?\d+)/.exec(line)?.[1]) > 30e9);
+    const healed = [...events.slice(0, insertIndex), earlyEndLine, ...events.slice(insertIndex)].join('\n');
+    const check = renderReports({ ...source, events: healed }).report.checks[0];
+    const expected = /^bursts: .*, active from 20 s to 30 s \(cleared 1\.94 s earlier\)$/;
+    assert.match(check?.excerpt[0] ?? '', expected);
   });
 
   it('has an excerpt only for the first failed check', () => {
     const withExcerpt = report.checks.filter(({ excerpt }) => excerpt.length > 0);
-    assert.deepEqual(withExcerpt.map(({ name }) => name), ['dual master stays within budget']); // prettier-ignore
+    assert.deepEqual(
+      withExcerpt.map(({ name }) => name),
+      ['dual master stays within budget'],
+    );
     const lines = withExcerpt[0]?.excerpt ?? [];
-    const begins = lines.findIndex((line) => line.includes('the violation begins'));
-    assert.match(lines[begins + 1] ?? '', /gw\.masters: 1 -> 2/);
+    const violationIndex = lines.findIndex((line) => line.includes('the violation begins'));
+    assert.match(lines[violationIndex + 1] ?? '', /gw\.masters: 1 -> 2/);
     assert.match(lines[0] ?? '', /^bursts: .*, active since 20 s \(11\.94 s earlier\)$/);
     // Three consecutive VRRP advertisements were sent and lost.
-    assert.doesNotMatch(lines.slice(0, begins).join('\n'), /delivered/);
+    assert.doesNotMatch(lines.slice(0, violationIndex).join('\n'), /delivered/);
   });
 });

@@ -7,14 +7,14 @@ const EMPTY_REPORT = { faults: [], checks: [] };
 
 /** Returns the page lines for `texts`, each written at its given time. */
 function toLines(log, texts, mask = NO_MASK) {
-  const whole = Buffer.from(texts.map(([, text]) => text).join('')).toString('latin1');
+  const content = Buffer.from(texts.map(([, text]) => text).join('')).toString('latin1');
   let bytes = 0;
   const times = texts.map(([atNs, text]) => {
     bytes += Buffer.byteLength(text);
     return { atNs, log, bytes };
   });
   const chunks = toLogChunks([{ startedNs: 1e6 }, ...times], -5e9);
-  return toDaemonPageLines(chunks, ({ fromByte, toByte }) => whole.slice(fromByte, toByte), mask);
+  return toDaemonPageLines(chunks, ({ fromByte, toByte }) => content.slice(fromByte, toByte), mask);
 }
 
 describe('daemon log lines', () => {
@@ -36,8 +36,8 @@ describe('daemon log lines', () => {
   });
 
   it('are reassembled from several writes, even within a character', () => {
-    const [half, rest] = ['gr\u00fc', '\u00dfe an r1'];
-    const bytes = Buffer.from(half + rest);
+    const [firstPart, secondPart] = ['gr\u00fc', '\u00dfe an r1'];
+    const bytes = Buffer.from(firstPart + secondPart);
     const log = bytes.toString('latin1');
     const chunks = [
       { log: 'a/x.log', tMs: 1, fromByte: 0, toByte: 3 },
@@ -51,14 +51,14 @@ describe('daemon log lines', () => {
   });
 
   it("have the daemon's own timestamp removed", () => {
-    for (const stamp of [
+    for (const timestamp of [
       '2023/11/14 22:13:20 ',
       '[Tue Nov 14 22:13:20 2023] ',
       '2023-11-14 22:13:20.123 UTC ',
       '2023-11-14T22:13:20.123+00:00 ',
       'Nov 14 22:13:20 ',
     ]) {
-      assert.equal(toLines('a/b.log', [[0, `${stamp}says 1\n`]])[0].text, 'a b: says 1', stamp);
+      assert.equal(toLines('a/b.log', [[0, `${timestamp}message 1\n`]])[0].text, 'a b: message 1', timestamp);
     }
   });
 

@@ -13,7 +13,7 @@ const frame = (s: number, stage: 'in' | 'out', summary = 'hello', direction: 'a>
   direction,
   stage,
   summary,
-}); // prettier-ignore
+});
 const end: RunEvent = { t: 100 * S, type: 'phase', phase: 'tear-down' };
 const outcomes = (...events: RunEvent[]): string[] => matchFrameTransits([...events, end]).map(formatFrameOutcome);
 
@@ -44,8 +44,8 @@ describe('matchFrameTransits', () => {
 
   it('reports unknown delivery if frames of that link were omitted from the log', () => {
     const { link, direction } = frame(1, 'in') as { link: string; direction: 'a>b' | 'b>a' };
-    const at = { link, direction, stage: 'out' } as const;
-    const leftOut: RunEvent = { t: 6 * S, type: 'frames-left-out', ...at, count: 9, since: 5 * S };
+    const capturePoint = { link, direction, stage: 'out' } as const;
+    const leftOut: RunEvent = { t: 6 * S, type: 'frames-left-out', ...capturePoint, count: 9, since: 5 * S };
     assert.deepEqual(outcomes(frame(4, 'in'), leftOut, frame(7, 'in')), ['delivery unknown', 'lost']);
     const elsewhere: RunEvent = { ...leftOut, link: 'another' };
     assert.deepEqual(outcomes(frame(4, 'in'), elsewhere, frame(7, 'in')), ['lost', 'lost']);
@@ -56,26 +56,29 @@ describe('matchFrameTransits', () => {
   });
 
   const edge = (s: number, edge: 'on' | 'off'): RunEvent => {
-    const at = { scheduled: s * S, from: s * S, to: s * S };
-    return { t: s * S, type: 'edge', step: 'cut', edge, ...at };
+    const times = { scheduled: s * S, from: s * S, to: s * S };
+    return { t: s * S, type: 'edge', step: 'cut', edge, ...times };
   };
-  const dose = (quantity: string, hit: number): RunEvent => {
-    const of = { step: 'cut', fault: 0, link: 'dci', direction: 'a>b' } as const;
-    return { t: 99.5 * S, type: 'dose', ...of, quantity, asked: 1, measured: 1, seen: 9, hit };
+  const verification = (quantity: string, hit: number): RunEvent => {
+    const target = { step: 'cut', fault: 0, link: 'dci', direction: 'a>b' } as const;
+    return { t: 99.5 * S, type: 'dose', ...target, quantity, asked: 1, measured: 1, seen: 9, hit };
   };
   const completed: RunEvent = { t: 100 * S, type: 'run-ended', reason: 'completed' };
 
   it('reports a frame as lost if the link was cut, even near the end', () => {
     const cut = [edge(95, 'on'), frame(99, 'in'), edge(99.5, 'off')];
-    assert.deepEqual(outcomes(...cut, dose('cut', 9)), ['lost']);
+    assert.deepEqual(outcomes(...cut, verification('cut', 9)), ['lost']);
     // One frame got through the cut.
-    assert.deepEqual(outcomes(...cut, dose('cut', 8)), ['delivery unknown']);
+    assert.deepEqual(outcomes(...cut, verification('cut', 8)), ['delivery unknown']);
   });
 
   it('allows a long transit near the end only on links with a delaying fault', () => {
-    const near = [frame(99, 'in'), frame(99.95, 'in')];
-    assert.deepEqual(outcomes(...near, dose('loss', 3), completed), ['lost', 'delivery unknown']);
-    assert.deepEqual(outcomes(...near, dose('delay', 9), completed), ['delivery unknown', 'delivery unknown']);
+    const framesNearEnd = [frame(99, 'in'), frame(99.95, 'in')];
+    assert.deepEqual(outcomes(...framesNearEnd, verification('loss', 3), completed), ['lost', 'delivery unknown']);
+    assert.deepEqual(outcomes(...framesNearEnd, verification('delay', 9), completed), [
+      'delivery unknown',
+      'delivery unknown',
+    ]);
   });
 });
 

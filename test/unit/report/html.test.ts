@@ -14,9 +14,9 @@ import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { always, makeRun, S } from '../check/make-run.ts';
 import { MIXED_VALUE } from '../../../src/report/html/page-data.ts';
 
-const text = flakyWanRun(1);
+const source = flakyWanRun(1);
 const page = { script: 'const x = 1; // </script>', style: 'p { color: red }' };
-const html = renderReports({ ...text, page }).files['report.html'] ?? '';
+const html = renderReports({ ...source, page }).files['report.html'] ?? '';
 
 describe('report.html', () => {
   it('allows only its own script and style, by hash', () => {
@@ -33,15 +33,15 @@ describe('report.html', () => {
     assert.doesNotMatch(html, /@import|url\(/);
   });
 
-  it("escapes data that would close the script element", () => {
-    const run = { ...text.run, plan: { ...text.run.plan, about: '</script><script>alert(1)</script>\u2028' } };
-    const nasty = renderReports({ ...text, run, page }).files['report.html'] ?? '';
-    assert.equal(nasty.match(/<script/g)?.length, 2);
-    assert.equal(nasty.match(/<\/script/g)?.length, 2);
-    const data = /<script id="data" type="application\/json">([^]*?)<\/script>/.exec(nasty)?.[1];
+  it('escapes data that would close the script element', () => {
+    const run = { ...source.run, plan: { ...source.run.plan, about: '</script><script>alert(1)</script>\u2028' } };
+    const escapedHtml = renderReports({ ...source, run, page }).files['report.html'] ?? '';
+    assert.equal(escapedHtml.match(/<script/g)?.length, 2);
+    assert.equal(escapedHtml.match(/<\/script/g)?.length, 2);
+    const data = /<script id="data" type="application\/json">([^]*?)<\/script>/.exec(escapedHtml)?.[1];
     const parsed = JSON.parse(data ?? '') as { report: { run: { about: string } } };
     assert.equal(parsed.report.run.about, run.plan.about);
-  }); // prettier-ignore
+  });
 
   it('shows the result without JavaScript', () => {
     assert.match(html, /<noscript>[^]*Fail: flaky-wan[^]*dual master stays within budget[^]*<\/noscript>/);
@@ -53,9 +53,9 @@ describe('report.html', () => {
     const spec = { signals: { x: values, y: values }, checks: [always('x <= 1')] };
     const { run, events } = makeRun(spec);
     const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
-    const big = renderReports({ run, events: lines, host: '', page }).files['report.html'] ?? '';
+    const largeHtml = renderReports({ run, events: lines, host: '', page }).files['report.html'] ?? '';
     assert.ok(lines.length > 10e6);
-    assert.ok(big.length < 1e6, String(big.length));
+    assert.ok(largeHtml.length < 1e6, String(largeHtml.length));
   });
 });
 
@@ -91,22 +91,33 @@ describe('lanes', () => {
     assert.deepEqual([...new Set(steps.filter((_, i) => i % 2 === 1))], [7, MIXED_VALUE, 1, 9]);
     const times = steps.filter((_, i) => i % 2 === 0).map(Number);
     assert.ok(times.every((t, i) => i === 0 || t > (times[i - 1] ?? Infinity)));
-    const many = times[steps.indexOf(MIXED_VALUE) >> 1] ?? 0;
-    assert.ok(Math.abs(many - 40_000) < 70, String(many));
+    const mixedFromMs = times[steps.indexOf(MIXED_VALUE) >> 1] ?? 0;
+    assert.ok(Math.abs(mixedFromMs - 40_000) < 70, String(mixedFromMs));
   });
 });
 
 describe('a lab that never became ready', () => {
-  it("shows its setup, which lies before time 0", () => {
-    const spec = { signals: { x: [[-40, 0], [-20, 2]] }, endS: 0, ready: false, reason: 'never-ready', checks: [always('x <= 1')] } as const;
+  it('shows its setup, which lies before time 0', () => {
+    const spec = {
+      signals: {
+        x: [
+          [-40, 0],
+          [-20, 2],
+        ],
+      },
+      endS: 0,
+      ready: false,
+      reason: 'never-ready',
+      checks: [always('x <= 1')],
+    } as const;
     const { run, events } = makeRun(spec);
     const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
-    const never = renderReports({ run, events: lines, host: '', page }).files['report.html'] ?? '';
-    const data = /application\/json">([^]*?)<\/script>/.exec(never)?.[1] ?? '';
+    const reportHtml = renderReports({ run, events: lines, host: '', page }).files['report.html'] ?? '';
+    const data = /application\/json">([^]*?)<\/script>/.exec(reportHtml)?.[1] ?? '';
     const { span, lanes } = unpackPageData(JSON.parse(data));
     assert.deepEqual(span, { fromMs: -40_000, toMs: 0 });
     assert.deepEqual(lanes[0]?.steps, [-40_000, 0, -20_000, 2]);
-  }); // prettier-ignore
+  });
 });
 
 describe('the run table', () => {
@@ -114,12 +125,12 @@ describe('the run table', () => {
   const table = buildRunTable(reports);
 
   it('reports the variation between runs', () => {
-    const dual = table.spread.find(({ measure }) => measure === 'dual-master[bursts]');
+    const dualMaster = table.spread.find(({ measure }) => measure === 'dual-master[bursts]');
     const values = reports.map((r) => r.measures.find((m) => m.name === 'dual-master[bursts]')?.value);
     const [a, b] = values.map(Number);
-    assert.equal(dual?.n, 2);
-    assert.equal(dual.mean, ((a ?? 0) + (b ?? 0)) / 2);
-    assert.ok(Math.abs((dual.deviation ?? 0) - Math.abs((a ?? 0) - (b ?? 0)) / Math.SQRT2) < 1e-9);
+    assert.equal(dualMaster?.n, 2);
+    assert.equal(dualMaster.mean, ((a ?? 0) + (b ?? 0)) / 2);
+    assert.ok(Math.abs((dualMaster.deviation ?? 0) - Math.abs((a ?? 0) - (b ?? 0)) / Math.SQRT2) < 1e-9);
   });
 
   it('excludes a run from the statistics of a measure that it has no value for', () => {
@@ -145,8 +156,12 @@ describe('the run table', () => {
   });
 
   it('replaces bidirectional control characters, as the reports do', () => {
-    const turned = { ...table, scenario: 'flaky \u202Enaw' };
-    for (const text of [renderRunTableHtml(turned, ''), renderRunTableMarkdown(turned), renderRunTableText(turned)]) {
+    const withBidiControl = { ...table, scenario: 'flaky \u202Enaw' };
+    for (const text of [
+      renderRunTableHtml(withBidiControl, ''),
+      renderRunTableMarkdown(withBidiControl),
+      renderRunTableText(withBidiControl),
+    ]) {
       assert.match(text, /flaky \uFFFDnaw/u);
     }
   });
@@ -170,15 +185,18 @@ describe('the run table', () => {
   it('drops columns to fit the terminal width', () => {
     for (const width of [80, 60]) {
       const lines = renderRunTableText(table, width).split('\n');
-      assert.ok(lines.every((line) => line.length <= width), lines.join('\n')); // prettier-ignore
+      assert.ok(
+        lines.every((line) => line.length <= width),
+        lines.join('\n'),
+      );
       assert.ok(lines.some((line) => line.startsWith('dual-master[bursts]')));
     }
   });
 
   it('says when its statistics mix several parameter values', () => {
-    const swept = reports.map((one, i) => ({
-      ...one,
-      run: { ...one.run, variant: [`loss=${String(i)}%`] },
+    const swept = reports.map((report, i) => ({
+      ...report,
+      run: { ...report.run, variant: [`loss=${String(i)}%`] },
     }));
     assert.match(renderRunTableText(buildRunTable(swept)), /^all parameter values together:\nmeasure /m);
     assert.doesNotMatch(renderRunTableText(table), /all parameter values/);

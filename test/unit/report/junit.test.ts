@@ -16,8 +16,8 @@ interface ParsedTestCase {
 }
 
 /** Renders a report and parses it with an independent XML parser. */
-function parseJunit(of: Report): { suite: Record<string, unknown>; cases: ParsedTestCase[] } {
-  const xml = renderRunJunit(of);
+function parseJunit(rendered: Report): { suite: Record<string, unknown>; cases: ParsedTestCase[] } {
+  const xml = renderRunJunit(rendered);
   const parser = new XMLParser({
     ignoreAttributes: false,
     attributeNamePrefix: '@',
@@ -33,7 +33,10 @@ function parseJunit(of: Report): { suite: Record<string, unknown>; cases: Parsed
 describe('junit.xml', () => {
   it('reports a failed check as a failure and an expected failure as skipped', () => {
     const { suite, cases } = parseJunit(report);
-    const kinds = cases.map((one) => [one['@name'], one.failure ? 'failure' : one.error ? 'error' : one.skipped ? 'skipped' : '']); // prettier-ignore
+    const kinds = cases.map((testCase) => [
+      testCase['@name'],
+      testCase.failure ? 'failure' : testCase.error ? 'error' : testCase.skipped ? 'skipped' : '',
+    ]);
     assert.deepEqual(kinds, [
       ['run', ''],
       ['dual master stays within budget', 'failure'],
@@ -56,9 +59,12 @@ describe('junit.xml', () => {
   it('puts the seed in a property, not in any name', () => {
     const { suite, cases } = parseJunit(report);
     const properties = (suite['properties'] as { property: Record<string, string>[] }).property;
-    assert.ok(properties.some((one) => one['@name'] === 'seed' && one['@value'] === '1'));
+    assert.ok(properties.some((property) => property['@name'] === 'seed' && property['@value'] === '1'));
     const other = parseJunit(renderReports(flakyWanRun(2)).report).cases;
-    assert.deepEqual(other.map((one) => one['@name']), cases.map((one) => one['@name'])); // prettier-ignore
+    assert.deepEqual(
+      other.map((testCase) => testCase['@name']),
+      cases.map((testCase) => testCase['@name']),
+    );
   });
 
   it('puts the command-line parameters in the class name', () => {
@@ -68,15 +74,15 @@ describe('junit.xml', () => {
 
   it('assigns the whole wall-clock time to the first case', () => {
     const { suite, cases } = parseJunit({ ...report, run: { ...report.run, wallMs: 12_345 } });
-    const times = cases.map((one) => (one as unknown as Record<string, string>)['@time']);
+    const times = cases.map((testCase) => (testCase as unknown as Record<string, string>)['@time']);
     assert.deepEqual([suite['@time'], ...new Set(times)], ['12.345', '12.345', '0.000']);
   });
 
   it('keeps case names distinct after GitLab reduces them to letters and digits', () => {
     const names = ['loss < 5%', 'loss > 5%', 'loss = 5%', 'Wert größer', 'Wert größer'];
-    const checks = report.checks.slice(0, names.length).map((check, i) => ({ ...check, name: names[i] ?? '' })); // prettier-ignore
-    const keys = parseJunit({ ...report, checks }).cases.map((one) =>
-      `${one['@classname']}_${one['@name']}`.replaceAll(/[^0-9A-Za-z]/g, '-'),
+    const checks = report.checks.slice(0, names.length).map((check, i) => ({ ...check, name: names[i] ?? '' }));
+    const keys = parseJunit({ ...report, checks }).cases.map((testCase) =>
+      `${testCase['@classname']}_${testCase['@name']}`.replaceAll(/[^0-9A-Za-z]/g, '-'),
     );
     assert.equal(new Set(keys).size, names.length + 1, keys.join('\n'));
   });
@@ -97,8 +103,8 @@ describe('junit.xml', () => {
       '@message': reason,
       '#text': `${reason}\nrun: ${run.id}\nreport: report.html`,
     });
-    for (const one of parseJunit(report).cases) {
-      const element = one.failure ?? one.skipped;
+    for (const testCase of parseJunit(report).cases) {
+      const element = testCase.failure ?? testCase.skipped;
       if (element === undefined) continue;
       const text = (element as Record<string, string>)['#text'] ?? '';
       assert.ok(text.startsWith(element['@message']), text);
@@ -106,7 +112,11 @@ describe('junit.xml', () => {
   });
 
   it('reports an inconclusive check as an error', () => {
-    const checks = report.checks.map((check) => ({ ...check, outcome: 'inconclusive' as const, notes: ['never known'] })); // prettier-ignore
+    const checks = report.checks.map((check) => ({
+      ...check,
+      outcome: 'inconclusive' as const,
+      notes: ['never known'],
+    }));
     const verdict = {
       outcome: 'inconclusive',
       checks: 'inconclusive',
@@ -136,8 +146,13 @@ describe('junit.xml', () => {
   });
 
   it('handles control characters, markup and lone surrogates', () => {
-    const nasty = 'a\u0000b\u001b[31m<c attr="1">&amp;]]>\ud800 \ufffe é 🙂\n\tend';
-    const checks = report.checks.map((check) => ({ ...check, name: nasty, observed: nasty, excerpt: [nasty] })); // prettier-ignore
+    const hostileText = 'a\u0000b\u001b[31m<c attr="1">&amp;]]>\ud800 \ufffe é 🙂\n\tend';
+    const checks = report.checks.map((check) => ({
+      ...check,
+      name: hostileText,
+      observed: hostileText,
+      excerpt: [hostileText],
+    }));
     const { cases } = parseJunit({ ...report, checks });
     assert.equal(cases[1]?.failure?.['@message'].includes('<c attr="1">'), true);
     assert.doesNotMatch(renderRunJunit({ ...report, checks }), /[\u0000-\u0008\u001b\ufffe]|\\ud800/);

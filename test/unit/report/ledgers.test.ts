@@ -19,17 +19,17 @@ function ledgerSummary(more: readonly RunEvent[]): readonly string[] {
 
 describe('the ledger report', () => {
   const reports = renderWithEvents(splitBrainEvents());
-  const lost =
+  const lostSentence =
     '500 of 1,700 acknowledged orders were lost: db-a accepted them (30 s to 79.9 s), while db-b accepted other writes starting at 40 s.';
 
   it('starts with a plain summary of the lost writes', () => {
     assert.deepEqual(ledgerSummary(splitBrainEvents()), [
-      lost,
+      lostSentence,
       'client-a could not write for the last 20.1 s.',
       'client-b could not write for 10.1 s.',
     ]);
     const terminal = renderTerminalDetails(reports.report, { color: false, reportPath: 'r' });
-    assert.equal(terminal.split('\n')[1], lost);
+    assert.equal(terminal.split('\n')[1], lostSentence);
     assert.match(reports.files['summary.md'] ?? '', /500 of 1,700 acknowledged orders were lost/);
   });
 
@@ -39,10 +39,12 @@ describe('the ledger report', () => {
   });
 
   it('has a lane for each client that marks the writes that were lost later', () => {
-    const json = /<script id="data" type="application\/json">([^]*?)<\/script>/.exec(reports.files['report.html'] ?? '')?.[1]; // prettier-ignore
+    const json = /<script id="data" type="application\/json">([^]*?)<\/script>/.exec(
+      reports.files['report.html'] ?? '',
+    )?.[1];
     const { lanes } = unpackPageData(JSON.parse(json ?? ''));
-    const steps = lanes.map(({ name, steps: laneSteps }) => [name, ...laneSteps]);
-    assert.deepEqual(steps, [
+    const laneSteps = lanes.map(({ name, steps }) => [name, ...steps]);
+    assert.deepEqual(laneSteps, [
       ['orders: client-a', 0, 'acknowledged', 30_000, 'lost', 80_000, 'unknown', 81_000, 'rejected'], // prettier-ignore
       ['orders: client-b', 0, 'acknowledged', 30_000, 'rejected', 40_000, 'acknowledged'],
     ]);
@@ -53,7 +55,7 @@ describe('the ledger report', () => {
       event.type === 'store-content' ? { ...event, records: null, problem: 'refused' } : event,
     );
     assert.match(ledgerSummary(unread)[0] ?? '', /^It is unknown whether .*: db-b could not be read/);
-    const cut = splitBrainEvents().filter(({ type }) => type === 'store-request');
-    assert.match(ledgerSummary(cut)[0] ?? '', /^It is unknown whether .*: no member was read/);
+    const requestsOnly = splitBrainEvents().filter(({ type }) => type === 'store-request');
+    assert.match(ledgerSummary(requestsOnly)[0] ?? '', /^It is unknown whether .*: no member was read/);
   });
 });

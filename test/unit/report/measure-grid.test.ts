@@ -26,12 +26,21 @@ describe('buildMeasureGrid', () => {
         ['e', 'e[a]', 'e[b]'],
       ],
     );
-    assert.deepEqual(grid.ungroupedMeasures.map(({ name }) => name), ['f']); // prettier-ignore
+    assert.deepEqual(
+      grid.ungroupedMeasures.map(({ name }) => name),
+      ['f'],
+    );
   });
 
   it('leaves a cell empty for a step without that measure', () => {
     const grid = buildMeasureGrid(['d[a]', 'd[b]', 'e[b]', 'e[c]'].map(measure));
-    assert.deepEqual(grid.rows.map(({ cells }) => cells.map((cell) => cell?.name)), [['d[a]', 'd[b]', undefined], [undefined, 'e[b]', 'e[c]']]); // prettier-ignore
+    assert.deepEqual(
+      grid.rows.map(({ cells }) => cells.map((cell) => cell?.name)),
+      [
+        ['d[a]', 'd[b]', undefined],
+        [undefined, 'e[b]', 'e[c]'],
+      ],
+    );
   });
 
   it('does not create a row for a single value', () => {

@@ -30,7 +30,7 @@ import {
 } from '../check/make-run.ts';
 
 const OPTIONS = { color: false, reportPath: 'reports/x/report.html' };
-const CUT = edge('cut', 'start');
+const CUT_START = edge('cut', 'start');
 
 /** Evaluates a run in which `ping.ok` is false from 20.5 s to 34.15 s, during the step `cut`. */
 function makeReport(spec: RunSpec, host: readonly HostEvent[] = healthyHostEvents): Report {
@@ -81,7 +81,7 @@ describe('the description of a check', () => {
       '(ping.ok and not ping.ok) was never true',
     ],
     [
-      eventually('not ping.ok', CUT, 1, 30),
+      eventually('not ping.ok', CUT_START, 1, 30),
       {},
       'ping.ok to become false within 1 s of cut.start, and to stay false for 30 s',
       'ping.ok never stayed false for 30 s',
@@ -89,13 +89,13 @@ describe('the description of a check', () => {
     [always('ping.ok'), gap, 'always ping.ok during run', 'ping.ok was true whenever it had a value'],
     [never('not ping.ok'), gap, 'ping.ok to stay true during run', 'ping.ok was true whenever it had a value'],
     [
-      back('ping.ok', CUT, 2),
+      back('ping.ok', CUT_START, 2),
       gap,
       'ping.ok to be true again within 2 s of cut.start, and to stay true for 1 s',
       'ping.ok was true whenever it had a value',
     ],
     [
-      eventually('not ping.ok', CUT, 15),
+      eventually('not ping.ok', CUT_START, 15),
       gap,
       'ping.ok to become false within 15 s of cut.start',
       'ping.ok never became false while it had a value',
@@ -108,14 +108,14 @@ describe('the description of a check', () => {
   }
 
   it('says how long a recovery must last', () => {
-    const [{ notes }] = makeReport({ checks: [back('ping.ok', CUT, 20, 30)] }).checks;
+    const [{ notes }] = makeReport({ checks: [back('ping.ok', CUT_START, 20, 30)] }).checks;
     assert.deepEqual(notes, [
       "the recovery was observed for only 25.85 s before step 'cut' ended, but it must last at least 30 s",
     ]);
   });
 
   it('shows when a condition ended before its hold time', () => {
-    const [{ chain }] = makeReport({ checks: [eventually('not ping.ok', CUT, 1, 30)] }).checks;
+    const [{ chain }] = makeReport({ checks: [eventually('not ping.ok', CUT_START, 1, 30)] }).checks;
     assert.deepEqual(
       chain?.events.map(({ atMs, text }) => [atMs, text]),
       [
@@ -150,7 +150,7 @@ describe('the description of a check', () => {
 
   it('says that the chain shows the last of several outages', () => {
     const signals = { 'ping.ok': [[-1, true], [21, false], [22, true], [30, false], [31, true]] } as const; // prettier-ignore
-    const [{ chain }] = makeReport({ signals, checks: [back('ping.ok', CUT, 2)] }).checks;
+    const [{ chain }] = makeReport({ signals, checks: [back('ping.ok', CUT_START, 2)] }).checks;
     assert.equal(chain?.events[0].text, 'the last of 2 violations begins: ping.ok = false');
   });
 
@@ -197,8 +197,8 @@ describe('the description of a check', () => {
     assert.match(excerpt.join('\n'), /action cut starts/u);
   });
 
-  it('says "both" of two passed checks', () => {
-    const checks = ['a', 'b'].map((name) => ({ ...back('ping.ok', CUT, 20), name }));
+  it('says "Both checks passed" for two passed checks', () => {
+    const checks = ['a', 'b'].map((name) => ({ ...back('ping.ok', CUT_START, 20), name }));
     assert.match(renderTerminalSummary(makeReport({ checks }), OPTIONS), /^PASS +Both checks passed\./u);
   });
 });
@@ -216,7 +216,7 @@ describe('fault verification', () => {
 
 describe('a failed check', () => {
   for (const [check, expected] of [
-    [back('ping.ok', CUT, 10), 'Recovered after 14.15 s (limit 10 s)'],
+    [back('ping.ok', CUT_START, 10), 'Recovered after 14.15 s (limit 10 s)'],
     [always('ping.ok'), 'ping.ok was false for 13.65 s in 1 episode'],
     [
       always('ping.ok', { longest: 4, total: 5, episodes: 3 }),
@@ -241,7 +241,7 @@ describe('a failed check', () => {
 
   it('reports that the signal never recovered', () => {
     const signals = { 'ping.ok': [[-1, true], [20.5, false]] } as const; // prettier-ignore
-    const report = makeReport({ signals, checks: [back('ping.ok', CUT, 2)] });
+    const report = makeReport({ signals, checks: [back('ping.ok', CUT_START, 2)] });
     assert.equal(
       report.verdict.reason,
       `Failed: "it". Did not recover: ping.ok had been false for 39.5 s when step 'cut' ended (limit 2 s)`,
@@ -253,7 +253,7 @@ describe('a failed check', () => {
 describe('the result of a run', () => {
   it('does not say that all checks passed when one is an expected failure', () => {
     const known = { ...always('ping.ok', {}, during('run'), 'bug 7'), name: 'no outage' };
-    const report = makeReport({ checks: [back('ping.ok', CUT, 20), known] });
+    const report = makeReport({ checks: [back('ping.ok', CUT_START, 20), known] });
     assert.equal(report.verdict.reason, '1 of 2 checks passed, 1 expected failure: "no outage"');
     assert.match(renderTerminalSummary(report, OPTIONS), /^PASS {2}1 of 2 checks passed, 1 expected failure\.$/mu);
   });
@@ -319,7 +319,7 @@ describe('sentences', () => {
   it("capitalize chaos's own opening words", () => {
     assert.equal(toSentence('the lab never became ready'), 'The lab never became ready.');
     assert.equal(toSentence('all 7 checks passed'), 'All 7 checks passed.');
-    assert.equal(toSentence('Was it back?'), 'Was it back?');
+    assert.equal(toSentence('Did it recover?'), 'Did it recover?');
   });
 
   it('keep the case of a name', () => {

@@ -3,18 +3,18 @@ import { renderReports } from '../../../src/report/render-reports.ts';
 import { renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
-const EVIL = 'a\u001b[31m\u0007\0\u009b1m\u202Eb';
+const HOSTILE_TEXT = 'a\u001b[31m\u0007\0\u009b1m\u202Eb';
 
 describe('user-supplied text in reports', () => {
-  const text = flakyWanRun(1);
-  const checks = text.run.plan.checks.map((check) => ({ ...check, name: `${check.name}${EVIL}` }));
+  const source = flakyWanRun(1);
+  const checks = source.run.plan.checks.map((check) => ({ ...check, name: `${check.name}${HOSTILE_TEXT}` }));
   const run = {
-    ...text.run,
-    command: ['chaos', EVIL],
-    plan: { ...text.run.plan, about: EVIL, checks },
+    ...source.run,
+    command: ['chaos', HOSTILE_TEXT],
+    plan: { ...source.run.plan, about: HOSTILE_TEXT, checks },
   };
   const page = { script: '', style: '' };
-  const { files, report } = renderReports({ ...text, run, page });
+  const { files, report } = renderReports({ ...source, run, page });
   const summary = renderTerminalSummary(report, { color: false, reportPath: 'r.html' });
 
   for (const [name, written] of Object.entries({ ...files, terminal: summary })) {

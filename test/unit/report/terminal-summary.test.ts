@@ -26,17 +26,23 @@ const passed = {
 } as const;
 
 describe('the terminal summary', () => {
-  it("starts with the answer, and prints it only once", () => {
-    for (const [outcome, one] of [['FAIL', answered], ['PASS', passed]] as const) {
-      const text = renderTerminalSummary(one, plain);
+  it('starts with the answer, and prints it only once', () => {
+    for (const [outcome, input] of [
+      ['FAIL', answered],
+      ['PASS', passed],
+    ] as const) {
+      const text = renderTerminalSummary(input, plain);
       assert.equal(text.split('\n')[0], `${outcome}  Both were master for 42 s.`);
       assert.equal(text.match(/42 s/g)?.length, 1, text);
     }
-  }); // prettier-ignore
+  });
 
   it('shows failed checks in full with their chains, and counts the others in one line', () => {
     const text = renderTerminalSummary(answered, plain);
-    assert.match(text, /^✗ {2}dual master stays within budget\n {3}expected {2}always.*\n {3}observed .*\n {3}when {6}31\.94 s/m); // prettier-ignore
+    assert.match(
+      text,
+      /^✗ {2}dual master stays within budget\n {3}expected {2}always.*\n {3}observed .*\n {3}when {6}31\.94 s/m,
+    );
     assert.match(
       text,
       /5 consecutive VRRP advertisements from 10\.0\.0\.2 .*\n.*fw-b became master .*\n.*the violation begins/,
@@ -58,7 +64,7 @@ describe('the terminal summary', () => {
 
   it('warns when an expected failure passes', () => {
     const note = 'this check now passes but is marked as an expected failure ("x")';
-    const checks = passed.checks.map((check) => ({ ...check, outcome: 'pass', known: 'x', notes: [note] }) as const); // prettier-ignore
+    const checks = passed.checks.map((check) => ({ ...check, outcome: 'pass', known: 'x', notes: [note] }) as const);
     assert.match(renderTerminalSummary({ ...passed, checks }, plain), /^! {2}settled: this check now passes/m);
   });
 
@@ -74,11 +80,11 @@ describe('the terminal summary', () => {
     assert.match(text, /^note: core-a image: asked frr:10\.x, ran 8\.4\.4$/m);
   });
 
-  it("suggests a replay for the warp clock, and the original command for real time", () => {
+  it('suggests a replay for the warp clock, and the original command for real time', () => {
     assert.match(renderTerminalSummary(report, plain), /^reproduce {2}chaos replay reports\/x$/m);
     const run = { ...report.run, clock: 'real', command: ['chaos', 'run', "it's $HOME.yml"] } as const;
-    assert.match(renderTerminalSummary({ ...report, run }, plain), /^reproduce {2}chaos run 'it'\\''s \$HOME\.yml'$/m); // prettier-ignore
-  }); // prettier-ignore
+    assert.match(renderTerminalSummary({ ...report, run }, plain), /^reproduce {2}chaos run 'it'\\''s \$HOME\.yml'$/m);
+  });
 
   it('has no escape sequences without color, and the same text with color', () => {
     for (const render of [renderTerminalSummary, renderTerminalDetails]) {
@@ -94,34 +100,40 @@ describe('the terminal summary', () => {
     const { run } = flakyWanRun(1);
     const message = "node 'fw-a': service 'zebra' ended\nCould not lock pid_file";
     const ended = { t: 0, type: 'run-ended', reason: 'lab-failed', message };
-    const never = renderReports({ run, events: `${JSON.stringify(ended)}\n`, host: '' }).report;
+    const failedStart = renderReports({ run, events: `${JSON.stringify(ended)}\n`, host: '' }).report;
     for (const render of [renderTerminalSummary, renderTerminalDetails]) {
-      const text = render(never, plain);
-      assert.match(text, /^INCONCLUSIVE {2}.*[Tt]he lab could not be started: node 'fw-a'.* ended.?\n {2}Could not lock/); // prettier-ignore
+      const text = render(failedStart, plain);
+      assert.match(
+        text,
+        /^INCONCLUSIVE {2}.*[Tt]he lab could not be started: node 'fw-a'.* ended.?\n {2}Could not lock/,
+      );
       assert.match(text, /\? +none of the 7 checks could be evaluated: the lab never became ready/);
       assert.doesNotMatch(text, /expected/);
     }
   });
 
   it('removes control characters that come from a daemon or a scenario', () => {
-    const evil = 'x\u001b[2Jy\u009b1m\rz';
+    const hostileText = 'x\u001b[2Jy\u009b1m\rz';
     const checks = report.checks.map((check) => ({
       ...check,
-      name: evil,
-      observed: evil,
-      known: evil,
-      notes: [evil],
-      excerpt: [` 1.000 s  ${evil}`, ' 1.000 s  ------ the violation begins'],
-      chain: { events: [{ atMs: 1, type: 'seen', by: evil, text: evil }], omitted: 0 },
+      name: hostileText,
+      observed: hostileText,
+      known: hostileText,
+      notes: [hostileText],
+      excerpt: [` 1.000 s  ${hostileText}`, ' 1.000 s  ------ the violation begins'],
+      chain: { events: [{ atMs: 1, type: 'seen', by: hostileText, text: hostileText }], omitted: 0 },
     }));
-    const one = {
+    const hostileReport = {
       ...report,
       checks,
-      notes: [evil],
-      run: { ...report.run, about: `${evil}?`, scenario: evil, variant: [evil] },
-      verdict: { ...report.verdict, answer: evil, reason: evil, details: [evil] },
+      notes: [hostileText],
+      run: { ...report.run, about: `${hostileText}?`, scenario: hostileText, variant: [hostileText] },
+      verdict: { ...report.verdict, answer: hostileText, reason: hostileText, details: [hostileText] },
     };
-    const text = renderTerminalHeader(one) + renderTerminalSummary(one, plain) + renderTerminalDetails(one, plain);
+    const text =
+      renderTerminalHeader(hostileReport) +
+      renderTerminalSummary(hostileReport, plain) +
+      renderTerminalDetails(hostileReport, plain);
     assert.doesNotMatch(text, /[\u001b\u009b\r]/);
   });
 });

@@ -29,7 +29,10 @@ describe('the content security policy', () => {
       '',
     ]) {
       const head = `<meta http-equiv="Content-Security-Policy" content="${declared}">`;
-      assert.match(buildStoredPagePolicy(head), /^script-src 'none'; style-src 'unsafe-inline'; img-src data:; default-src 'none'/); // prettier-ignore
+      assert.match(
+        buildStoredPagePolicy(head),
+        /^script-src 'none'; style-src 'unsafe-inline'; img-src data:; default-src 'none'/,
+      );
       assert.doesNotMatch(buildStoredPagePolicy(head), /evil|same-origin|eval|\*/);
     }
   });

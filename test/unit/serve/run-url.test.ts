@@ -38,7 +38,7 @@ describe('run URLs', () => {
     for (const name of ['a b', 'a#b', 'a?live', '100%', '%2e%2e', 'é☃', '"<&>\'', '...', 'a\nb']) {
       assert.deepEqual(parseRequestTarget(toUrlPath([name, 'report.html']))?.directory, [name]);
     }
-    assert.equal(getReportUrlPath('night 1/run#2'), '/night%201/run%232/report.html');
+    assert.equal(getReportUrlPath('batch 1/run#2'), '/batch%201/run%232/report.html');
     assert.equal(getReportUrlPath(''), '/report.html');
   });
 });

@@ -10,15 +10,15 @@ describe('isWorldReadableDirectory', () => {
   it('is true only if other users can read the directory and enter its parents', () => {
     const runs = join(directory.path(), 'a', 'reports');
     mkdirSync(runs, { recursive: true });
-    const readable = (parentMode: number, mode: number): boolean => {
+    const isReadableWith = (parentMode: number, mode: number): boolean => {
       chmodSync(directory.path(), parentMode);
       chmodSync(runs, mode);
       return isWorldReadableDirectory(runs);
     };
-    assert.equal(readable(0o755, 0o755), true);
-    assert.equal(readable(0o711, 0o755), true);
-    assert.equal(readable(0o700, 0o755), false);
-    assert.equal(readable(0o755, 0o750), false);
-    assert.equal(readable(0o755, 0o711), false);
+    assert.equal(isReadableWith(0o755, 0o755), true);
+    assert.equal(isReadableWith(0o711, 0o755), true);
+    assert.equal(isReadableWith(0o700, 0o755), false);
+    assert.equal(isReadableWith(0o755, 0o750), false);
+    assert.equal(isReadableWith(0o755, 0o711), false);
   });
 });

@@ -60,7 +60,7 @@ export const arbitraryEffect: fc.Arbitrary<DesiredEffect> = fc
       }),
     ),
   )
-  .map(([at, effect]): DesiredEffect => ({ ...at, ...effect }));
+  .map(([common, effect]): DesiredEffect => ({ ...common, ...effect }));
 
 export const arbitraryEffects: fc.Arbitrary<DesiredEffect[]> = fc.array(arbitraryEffect, {
   maxLength: 12,

@@ -34,21 +34,22 @@ describe('Agenda', () => {
   let clock: ManualClock;
   let agenda: Agenda<string>;
   const lines: string[] = [];
-  const ends = new Map<string, () => void>();
+  const finishByTask = new Map<string, () => void>();
+  /** Logs the start and the end of a task. The task runs until the test calls its entry in `finishByTask`. */
   const runTask = async (task: string, atNs: number): Promise<void> => {
     lines.push(`${task} ${String(atNs)}`);
-    await new Promise<void>((resolve) => ends.set(task, resolve));
-    lines.push(`${task} over`);
+    await new Promise<void>((resolve) => finishByTask.set(task, resolve));
+    lines.push(`${task} done`);
   };
-  const schedule = (...all: readonly (readonly [string, number])[]): void => {
-    agenda.plan(all.map(([key, atNs]) => ({ key, atNs, task: key })));
+  const schedule = (...tasks: readonly (readonly [string, number])[]): void => {
+    agenda.plan(tasks.map(([key, atNs]) => ({ key, atNs, task: key })));
   };
 
   beforeEach(() => {
     clock = new ManualClock();
     agenda = new Agenda(clock.sleepUntil);
     lines.length = 0;
-    ends.clear();
+    finishByTask.clear();
   });
 
   it('starts each task once and on time, without waiting for others', async () => {
@@ -60,9 +61,9 @@ describe('Agenda', () => {
     agenda.finish();
     await clock.advanceTo(3);
     assert.deepEqual(lines.slice(2), ['last 3']);
-    for (const end of ends.values()) end();
+    for (const end of finishByTask.values()) end();
     await running;
-    assert.deepEqual(lines.slice(3).sort(), ['last over', 'next over', 'slow over']);
+    assert.deepEqual(lines.slice(3).sort(), ['last done', 'next done', 'slow done']);
   });
 
   it('is done when all tasks have finished, and notifies the listener', async () => {
@@ -75,7 +76,7 @@ describe('Agenda', () => {
     assert.equal(agenda.isDone, false);
     await clock.advanceTo(1);
     assert.equal(agenda.isDone, false);
-    ends.get('only')?.();
+    finishByTask.get('only')?.();
     await clock.advanceTo(1);
     assert.deepEqual([agenda.isDone, notifications], [true, 1]);
     agenda.finish();
@@ -88,26 +89,26 @@ describe('Agenda', () => {
     await clock.advanceTo(1);
     schedule(['early', 1]);
     await clock.advanceTo(1);
-    ends.get('early')?.();
+    finishByTask.get('early')?.();
     agenda.finish();
     await running;
-    assert.deepEqual(lines, ['early 1', 'early over']);
+    assert.deepEqual(lines, ['early 1', 'early done']);
   });
 
   it('rejects on the first failure or on abort, while other tasks are still running', async () => {
     schedule(['slow', 1], ['bad', 2]);
     const failing = agenda.run(
-      (task, atNs) => (task === 'bad' ? Promise.reject(new Error('no')) : runTask(task, atNs)),
+      (task, atNs) => (task === 'bad' ? Promise.reject(new Error('task failed')) : runTask(task, atNs)),
       neverAborted,
     );
-    const failed = assert.rejects(failing, /^Error: no$/);
+    const failed = assert.rejects(failing, /^Error: task failed$/);
     await clock.advanceTo(2);
     await failed;
     const abort = new AbortController();
     schedule(['other', 3]);
-    const aborted = assert.rejects(agenda.run(runTask, abort.signal), /enough/);
+    const aborted = assert.rejects(agenda.run(runTask, abort.signal), /stopped by the test/);
     await clock.advanceTo(3);
-    abort.abort(new Error('enough'));
+    abort.abort(new Error('stopped by the test'));
     await aborted;
   });
 });

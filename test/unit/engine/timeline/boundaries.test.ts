@@ -6,10 +6,10 @@ import type { PlannedFault } from '../../../../src/fault/planned-fault.ts';
 import { faultKinds } from '../../../../src/fault/registry.ts';
 import type { WireDirection } from '../../../../src/desired-state/desired-effect.ts';
 
-const ab: WireDirection = { link: 'dci', direction: 'a>b' };
-const ba: WireDirection = { link: 'dci', direction: 'b>a' };
+const aToB: WireDirection = { link: 'dci', direction: 'a>b' };
+const bToA: WireDirection = { link: 'dci', direction: 'b>a' };
 
-function fault(kind: string, input: unknown, directions = [ab], endpoints: string[] = []): PlannedFault {
+function fault(kind: string, input: unknown, directions = [aToB], endpoints: string[] = []): PlannedFault {
   return { kind, params: faultKinds[kind]?.schema.parse(input), target: { directions, endpoints } };
 }
 
@@ -30,8 +30,8 @@ function step(
   };
 }
 
-const hole = fault('black-hole', {});
-const bursts = fault('impair', { delay: '20ms', loss: { burst: { mean: '30%', length: '200ms' } } }, [ab, ba]);
+const blackHole = fault('black-hole', {});
+const bursts = fault('impair', { delay: '20ms', loss: { burst: { mean: '30%', length: '200ms' } } }, [aToB, bToA]);
 
 /** Formats each boundary as its time, its desired states and its changes. */
 function summarize(steps: PlacedStep[], seed = 1): string[] {
@@ -47,7 +47,7 @@ function summarize(steps: PlacedStep[], seed = 1): string[] {
 
 describe('computeBoundaries', () => {
   it('returns the complete desired state and the step changes at each time', () => {
-    const steps = [step('one', 10, 30, [hole]), step('two', 20, 40, [fault('drop', { protocol: 'vrrp' })])];
+    const steps = [step('one', 10, 30, [blackHole]), step('two', 20, 40, [fault('drop', { protocol: 'vrrp' })])];
     assert.deepEqual(summarize(steps), [
       '10s one=cut one.start one.on',
       '20s one=cut+two=drop two.start two.on',
@@ -57,7 +57,7 @@ describe('computeBoundaries', () => {
   });
 
   it('merges the end of one step and the start of the next', () => {
-    assert.deepEqual(summarize([step('one', 0, 10, [hole]), step('two', 10, 20, [hole])]), [
+    assert.deepEqual(summarize([step('one', 0, 10, [blackHole]), step('two', 10, 20, [blackHole])]), [
       '0s one=cut one.start one.on',
       '10s two=cut one.off one.end two.start two.on',
       '20s - two.off two.end',
@@ -69,7 +69,7 @@ describe('computeBoundaries', () => {
       'flap',
       0,
       10,
-      [hole],
+      [blackHole],
       [
         [0, 2],
         [6, 8],
@@ -85,7 +85,7 @@ describe('computeBoundaries', () => {
   });
 
   it('names the faults of a step separately', () => {
-    assert.deepEqual(summarize([step('both', 0, 1, [hole, fault('carrier-loss', {}, [ba])])]), [
+    assert.deepEqual(summarize([step('both', 0, 1, [blackHole, fault('carrier-loss', {}, [bToA])])]), [
       '0s both#0=cut+both#1=carrier both.start both.on',
       '1s - both.off both.end',
     ]);
@@ -107,11 +107,11 @@ describe('computeBoundaries', () => {
     for (const { effects } of inner) {
       assert.deepEqual(effects.map(({ kind }) => kind).sort(), ['drop', 'drop', 'impair', 'impair']);
     }
-    const lost = (direction: string): number[] =>
+    const lossRatios = (direction: string): number[] =>
       inner
-        .map(({ effects }) => effects.find((w) => w.kind === 'drop' && w.direction === direction))
+        .map(({ effects }) => effects.find((effect) => effect.kind === 'drop' && effect.direction === direction))
         .map((desired) => (desired?.kind === 'drop' ? desired.ratio : NaN));
-    assert.notDeepEqual(lost('a>b'), lost('b>a'));
+    assert.notDeepEqual(lossRatios('a>b'), lossRatios('b>a'));
   });
 
   it('is deterministic for a seed, and differs between seeds', () => {
@@ -125,7 +125,7 @@ describe('computeBoundaries', () => {
 
   it("does not move a step's boundaries when another step is added", () => {
     const alone = computeBoundaries([step('bursts', 0, 60, [bursts])], 7).map(({ atNs }) => atNs);
-    const both = computeBoundaries([step('other', 5, 6, [hole]), step('bursts', 0, 60, [bursts])], 7);
+    const both = computeBoundaries([step('other', 5, 6, [blackHole]), step('bursts', 0, 60, [bursts])], 7);
     const inBoth = new Set(both.map(({ atNs }) => atNs));
     assert.ok(alone.every((atNs) => inBoth.has(atNs)));
   });
@@ -133,8 +133,8 @@ describe('computeBoundaries', () => {
 
 describe('fault names', () => {
   it('uses the step ID, with an index if the step has several faults', () => {
-    assert.equal(formatFaultName({ id: 'cut[2]', faults: [hole] }, 0), 'cut[2]');
-    assert.equal(formatFaultName({ id: 'cut[2]', faults: [hole, hole] }, 1), 'cut[2]#1');
+    assert.equal(formatFaultName({ id: 'cut[2]', faults: [blackHole] }, 0), 'cut[2]');
+    assert.equal(formatFaultName({ id: 'cut[2]', faults: [blackHole, blackHole] }, 1), 'cut[2]#1');
     assert.deepEqual(parseFaultName('cut[2]#1'), { step: 'cut[2]', index: 1 });
     assert.deepEqual(parseFaultName('cut[2]'), { step: 'cut[2]', index: 0 });
   });

@@ -4,9 +4,9 @@ import { warmUpDesiredStates } from '../../../../src/engine/timeline/boundary-se
 import type { LinkNamespace } from '../../../../src/wire/link-namespace.ts';
 import type { DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
 
-const at = { link: 'dci', direction: 'a>b', fault: 'f' } as const;
-const cut: DesiredEffect = { ...at, kind: 'cut' };
-const delay: DesiredEffect = { ...at, kind: 'impair', match: {}, impairment: { delayNs: 1e6 } };
+const common = { link: 'dci', direction: 'a>b', fault: 'f' } as const;
+const cut: DesiredEffect = { ...common, kind: 'cut' };
+const delay: DesiredEffect = { ...common, kind: 'impair', match: {}, impairment: { delayNs: 1e6 } };
 
 describe('warmUpDesiredStates', () => {
   it('prepares each distinct desired state once', () => {

@@ -30,8 +30,9 @@ describe('ConditionWatch', () => {
     assert.equal(watch.getHoldStartNs(15), 5);
   });
 
-  it('requires the leftover time for a condition that was already true', () => {
-    const watch = new ConditionWatch(2, 10);
+  it('uses the minimum hold time for a condition that was already true when the trigger was armed', () => {
+    const [holdNs, minHoldIfAlreadyTrueNs] = [2, 10];
+    const watch = new ConditionWatch(holdNs, minHoldIfAlreadyTrueNs);
     watch.update(true, 5);
     assert.equal(watch.getFireTimeNs(100), 110);
     assert.equal(watch.getHoldStartNs(110), 100);
@@ -42,7 +43,7 @@ describe('ConditionWatch', () => {
     assert.equal(watch.getHoldStartNs(108), 106);
   });
 
-  it('ignores a hold before counting began', () => {
+  it('ignores a condition that was true only before the trigger was armed', () => {
     const watch = new ConditionWatch(0);
     watch.update(true, 5);
     watch.update(false, 6);

@@ -5,16 +5,24 @@ import { placeSteps, type StepPlacementInputs } from '../../../../src/engine/tim
 const position = { file: 's.yml', line: 1, column: 1 };
 const S = 1e9;
 
-function step(id: string, startS: number, endS: number, more: Partial<PlannedStep> = {}): PlannedStep {
+function step(id: string, startS: number, endS: number, overrides: Partial<PlannedStep> = {}): PlannedStep {
   const active = [{ fromNs: startS * S, toNs: endS * S }];
   return {
-    id, position, startNs: startS * S, endNs: endS * S, active, faults: [], describe: '', ...more,
+    id,
+    position,
+    startNs: startS * S,
+    endNs: endS * S,
+    active,
+    faults: [],
+    describe: '',
+    ...overrides,
   };
-} // prettier-ignore
+}
 
 const edge = (of: string, which: 'start' | 'end', offsetS = 0) =>
   ({ type: 'edge', of, edge: which, offsetNs: offsetS * S }) as const;
 
+/** Returns the start of a triggered step. The trigger is armed at `armed` and times out after `atMostS`. */
 const when = (armed = edge('ready', 'start'), atMostS = 60): PlannedStart => ({
   type: 'when',
   conditions: [],
@@ -88,15 +96,15 @@ describe('placeSteps', () => {
     assert.deepEqual(summarize(steps, { getTriggerTimeNs: () => 10 * S }), ['a[1] 10..12', 'a[2] 15..17']);
   });
 
-  it("shifts the periods of a flap, and truncates them at an early end", () => {
+  it('shifts the periods of a flap, and truncates them at an early end', () => {
     const active = [0, 4, 8].map((s) => ({ fromNs: s * S, toNs: (s + 2) * S }));
     const ends = { type: 'condition', conditions: [], holdNs: 0 } as const;
     const steps = [step('a', 0, 10, { starts: when(), ends, active })];
-    const fires = () => 50 * S;
-    assert.deepEqual(summarize(steps, { getTriggerTimeNs: fires }), ['a 50..60 (50..52 54..56 58..60)']);
-    assert.deepEqual(summarize(steps, { getTriggerTimeNs: fires, getEarlyEndNs: () => 55 * S }), ['a 50..55 (50..52 54..55)']);
-    assert.deepEqual(summarize(steps, { getTriggerTimeNs: fires, getEarlyEndNs: () => 53 * S }), ['a 50..53 (50..52)']);
-  }); // prettier-ignore
+    const getTriggerTimeNs = () => 50 * S;
+    assert.deepEqual(summarize(steps, { getTriggerTimeNs }), ['a 50..60 (50..52 54..56 58..60)']);
+    assert.deepEqual(summarize(steps, { getTriggerTimeNs, getEarlyEndNs: () => 55 * S }), ['a 50..55 (50..52 54..55)']);
+    assert.deepEqual(summarize(steps, { getTriggerTimeNs, getEarlyEndNs: () => 53 * S }), ['a 50..53 (50..52)']);
+  });
 
   it('ends a step with another step, or when that step is skipped', () => {
     const steps = [step('bg', 5, 90, { ends: edge('a', 'end', 1) }), step('a', 0, 2, { starts: when(undefined, 40) })];
@@ -121,10 +129,18 @@ describe('placeSteps', () => {
     );
   });
 
-  it("ends or skips all steps from a guard stop on", () => {
+  it('ends running steps and skips later steps when a guard stops the timeline', () => {
     const stop = { atNs: 6 * S, guard: 'g', hasTripped: true };
     const steps = [step('a', 1, 2), step('b', 5, 9), step('c', 7, 8), step('d', 0, 1, { starts: when() })];
-    const started = new Map([['a', S], ['b', 5 * S]]);
-    assert.deepEqual(summarize(steps, { stop, startTimesNs: started }), ['a 1..2', 'b 5..6', "c: guard 'g' stopped the timeline", "d: guard 'g' stopped the timeline"]);
-  }); // prettier-ignore
+    const started = new Map([
+      ['a', S],
+      ['b', 5 * S],
+    ]);
+    assert.deepEqual(summarize(steps, { stop, startTimesNs: started }), [
+      'a 1..2',
+      'b 5..6',
+      "c: guard 'g' stopped the timeline",
+      "d: guard 'g' stopped the timeline",
+    ]);
+  });
 });

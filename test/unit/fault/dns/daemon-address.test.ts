@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { findDnsDaemonAddress } from '../../../../src/fault/dns/daemon-address.ts';
 
 describe('findDnsDaemonAddress', () => {
+  /** Builds /proc/net/udp. Addresses are little-endian hexadecimal: 0100000A:0035 is 10.0.0.1 port 53. */
   const table = (...sockets: readonly string[]): string =>
     sockets.map((local, k) => `  ${k}: ${local} 00000000:0000 07\n`).join('');
 

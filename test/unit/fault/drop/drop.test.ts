@@ -9,11 +9,11 @@ function getError(input: unknown): string {
 
 describe('drop', () => {
   it('drops all frames of a class unless a ratio is given', () => {
-    const mtuHole = drop.schema.parse({ 'larger-than': '1400B' });
-    assert.deepEqual(mtuHole, { match: { largerThanBytes: 1400 }, ratio: 1 });
-    assert.equal(drop.describe(mtuHole), 'drop packets larger than 1400B');
-    const some = drop.schema.parse({ protocol: 'vrrp', ratio: '30%' });
-    assert.equal(drop.describe(some), 'drop 30% of vrrp');
+    const mtuBlackHole = drop.schema.parse({ 'larger-than': '1400B' });
+    assert.deepEqual(mtuBlackHole, { match: { largerThanBytes: 1400 }, ratio: 1 });
+    assert.equal(drop.describe(mtuBlackHole), 'drop packets larger than 1400B');
+    const partialDrop = drop.schema.parse({ protocol: 'vrrp', ratio: '30%' });
+    assert.equal(drop.describe(partialDrop), 'drop 30% of vrrp');
   });
 
   it('rejects an empty filter and suggests black-hole or impair', () => {
@@ -48,9 +48,9 @@ describe('drop', () => {
   });
 
   it('accepts connections: new only for TCP', () => {
-    const opening = drop.schema.parse({ connections: 'new' });
-    assert.deepEqual(opening, { match: { opens: true }, ratio: 1 });
-    assert.equal(drop.describe(opening), 'drop new TCP connections');
+    const newConnections = drop.schema.parse({ connections: 'new' });
+    assert.deepEqual(newConnections, { match: { opens: true }, ratio: 1 });
+    assert.equal(drop.describe(newConnections), 'drop new TCP connections');
     for (const protocol of ['tcp', 'bgp', 'dns', 'ipv4']) {
       assert.equal(getError({ protocol, connections: 'new' }), '', protocol);
     }

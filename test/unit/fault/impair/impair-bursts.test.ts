@@ -18,16 +18,16 @@ describe('generateBursts', () => {
   it('draws exponential lengths, whose mean and standard deviation equal the configured length', () => {
     const mean = total / lengths.length;
     const sd = Math.sqrt(lengths.reduce((sum, x) => sum + (x - mean) ** 2, 0) / lengths.length);
-    const error = model.lengthNs / Math.sqrt(lengths.length);
-    assert.ok(Math.abs(mean - model.lengthNs) < 4 * error, String(mean));
-    assert.ok(Math.abs(sd - model.lengthNs) < 6 * error, String(sd));
+    const standardError = model.lengthNs / Math.sqrt(lengths.length);
+    assert.ok(Math.abs(mean - model.lengthNs) < 4 * standardError, String(mean));
+    assert.ok(Math.abs(sd - model.lengthNs) < 6 * standardError, String(sd));
   });
 
   it('returns sorted bursts in whole nanoseconds', () => {
-    let at = 0;
+    let previousEndNs = 0;
     for (const { fromNs, toNs } of bursts) {
-      assert.ok(Number.isInteger(fromNs) && Number.isInteger(toNs) && fromNs >= at && toNs > fromNs);
-      at = toNs;
+      assert.ok(Number.isInteger(fromNs) && Number.isInteger(toNs) && fromNs >= previousEndNs && toNs > fromNs);
+      previousEndNs = toNs;
     }
   });
 

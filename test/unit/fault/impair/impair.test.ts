@@ -4,7 +4,7 @@ import type { ImpairParams } from '../../../../src/fault/impair/impair-schema.ts
 import { needsNetem } from '../../../../src/desired-state/compose.ts';
 import type { WireDirection } from '../../../../src/desired-state/desired-effect.ts';
 
-const at: WireDirection = { link: 'dci', direction: 'a>b' };
+const linkDirection: WireDirection = { link: 'dci', direction: 'a>b' };
 
 function parse(input: unknown): ImpairParams {
   return impair.schema.parse(input);
@@ -25,9 +25,9 @@ describe('impair', () => {
       match: { protocol: 'udp', 'larger-than': '100B' },
     }; // prettier-ignore
     const { limit: _, ...selective } = input;
-    const [desired] = impair.getDesiredEffects(parse(selective), at, 'f');
+    const [desired] = impair.getDesiredEffects(parse(selective), linkDirection, 'f');
     assert.deepEqual(desired, {
-      ...at,
+      ...linkDirection,
       kind: 'impair',
       fault: 'f',
       match: { protocol: 'udp', largerThanBytes: 100 },
@@ -100,23 +100,24 @@ describe('impair', () => {
   ];
   for (const [name, input, expected] of invalidCases) {
     it(`rejects ${name}`, () => {
-      const found = getProblems(input);
+      const problems = getProblems(input);
       assert.ok(
-        found.some((problem) => expected.test(problem)),
-        found.join('\n'),
+        problems.some((problem) => expected.test(problem)),
+        problems.join('\n'),
       );
     });
   }
 
   it('needs netem only for impairments that nftables and the link cannot provide', () => {
-    const needs = (input: unknown): boolean => impair.getDesiredEffects(parse(input), at, 'f').some(needsNetem);
+    const usesNetem = (input: unknown): boolean =>
+      impair.getDesiredEffects(parse(input), linkDirection, 'f').some(needsNetem);
     const burst = { mean: '30%', length: '200ms' };
     for (const input of [{ loss: '1%' }, { loss: { burst } }, { duplicate: '1%' }, { rate: '1mbit' }, { limit: 5 }]) {
-      assert.equal(needs(input), false, JSON.stringify(input));
+      assert.equal(usesNetem(input), false, JSON.stringify(input));
     }
     const gemodel = { p: '1%', r: '10%' };
     for (const input of [{ delay: '1ms' }, { corrupt: '1%' }, { loss: { gemodel } }, { rate: '1mbit', match: 'bgp' }]) {
-      assert.equal(needs(input), true, JSON.stringify(input));
+      assert.equal(usesNetem(input), true, JSON.stringify(input));
     }
   });
 
@@ -138,9 +139,12 @@ describe('impair', () => {
 
   it('keeps a counting rule that drops nothing between bursts', () => {
     const params = parse({ loss: { burst: { mean: '30%', length: '200ms' } } });
-    assert.deepEqual(impair.getDesiredEffects(params, at, 'f'), [
-      { ...at, kind: 'drop', fault: 'f', match: {}, ratio: 0 },
+    assert.deepEqual(impair.getDesiredEffects(params, linkDirection, 'f'), [
+      { ...linkDirection, kind: 'drop', fault: 'f', match: {}, ratio: 0 },
     ]);
-    assert.equal(impair.phases?.(parse({ loss: '1%' }), at, 'f', { fromNs: 0, toNs: 1 }, null as never), undefined);
+    assert.equal(
+      impair.phases?.(parse({ loss: '1%' }), linkDirection, 'f', { fromNs: 0, toNs: 1 }, null as never),
+      undefined,
+    );
   });
 });

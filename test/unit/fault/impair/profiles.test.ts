@@ -33,8 +33,8 @@ describe('impair profiles', () => {
     const expected = 1 - (1 - 1e-7) ** bits;
     assert.ok(loss?.type === 'random' && Math.abs(loss.ratio - expected) < 1e-4);
     const { impairment } = parseWithProfile({ profile: 'congested-wan' });
-    const fullNs = ((impairment.limitPackets ?? 0) * 1514 * 8e9) / (impairment.rateBitPerSec ?? 1);
-    assert.ok(Math.abs(fullNs - 606e6) < 1e6);
+    const fullQueueDelayNs = ((impairment.limitPackets ?? 0) * 1514 * 8e9) / (impairment.rateBitPerSec ?? 1);
+    assert.ok(Math.abs(fullQueueDelayNs - 606e6) < 1e6);
   });
 
   it('rejects an unknown profile and suggests a similar name', () => {

@@ -3,8 +3,8 @@ import { readTraceCsv } from '../../../../src/fault/impair/trace-csv.ts';
 
 /** Returns `line:column message` for each problem. */
 function getProblems(text: string): readonly string[] {
-  const { problems: found } = readTraceCsv(text);
-  return found.map(({ line, column, message }) => `${String(line)}:${String(column)} ${message}`);
+  const { problems } = readTraceCsv(text);
+  return problems.map(({ line, column, message }) => `${String(line)}:${String(column)} ${message}`);
 }
 
 describe('readTraceCsv', () => {
@@ -20,8 +20,8 @@ describe('readTraceCsv', () => {
       { atNs: 0, delayNs: 20e6, jitterNs: 500e3, lossRatio: 0.005, rateBitPerSec: 10e6 },
       { atNs: 1.5e9, delayNs: 40.25e6, jitterNs: 0, lossRatio: 1, rateBitPerSec: 250e3 },
     ];
-    for (const end of ['\n', '\r\n', '\r']) {
-      assert.deepEqual(readTraceCsv(`${text.join(end)}${end}`), {
+    for (const lineEnding of ['\n', '\r\n', '\r']) {
+      assert.deepEqual(readTraceCsv(`${text.join(lineEnding)}${lineEnding}`), {
         rows,
         problems: [],
         ignoredColumns: [],
@@ -70,8 +70,8 @@ describe('readTraceCsv', () => {
   ];
   for (const [label, text] of forms) {
     it(`parses the same rows with ${label}`, () => {
-      const { rows, problems: found } = readTraceCsv(text);
-      assert.deepEqual(found, []);
+      const { rows, problems } = readTraceCsv(text);
+      assert.deepEqual(problems, []);
       assert.equal(JSON.stringify(rows), JSON.stringify(expectedRows));
     });
   }

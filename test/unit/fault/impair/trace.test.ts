@@ -10,59 +10,57 @@ import { readTraceCsv } from '../../../../src/fault/impair/trace-csv.ts';
 import { needsNetem } from '../../../../src/desired-state/compose.ts';
 import { faultLab } from '../fault-lab.ts';
 
-const at = { link: 'dci', direction: 'a>b' } as const;
+const linkDirection = { link: 'dci', direction: 'a>b' } as const;
 const csv = 'time in s,delay in ms,loss in %\n0,20,0\n1,50,10\n3,0,0\n';
 
+/** Resolves the parameters of an impair fault whose trace file contains `text`. */
 function resolveWithCsv(input: Record<string, unknown>, text = csv): ImpairParams {
-  const found = impair.resolve?.(impair.schema.parse(input), {
+  const resolved = impair.resolve?.(impair.schema.parse(input), {
     topology: faultLab.star,
     nodes: () => undefined,
     random: xoroshiro128plus(1),
     read: () => ({ text, refuse: (_, { message }) => assert.fail(message) }),
   });
-  assert.ok(found !== undefined && 'params' in found, JSON.stringify(found));
-  return found.params;
+  assert.ok(resolved !== undefined && 'params' in resolved, JSON.stringify(resolved));
+  return resolved.params;
 }
 
 function getPhases(params: ImpairParams, fromS: number, toS: number): readonly FaultPhase[] {
   const span = { fromNs: fromS * 1e9, toNs: toS * 1e9 };
-  return impair.phases?.(params, at, 'f', span, xoroshiro128plus(1)) ?? [];
+  return impair.phases?.(params, linkDirection, 'f', span, xoroshiro128plus(1)) ?? [];
 }
 
 /** Formats each phase as `from-to row`, in seconds. */
-function formatPhases(found: readonly FaultPhase[]): readonly string[] {
-  return found.map(
-    ({ fromNs, toNs, row }) =>
-      `${String(fromNs / 1e9)}-${String(toNs / 1e9)} ${String(row)}`,
-  );
-} // prettier-ignore
+function formatPhases(phases: readonly FaultPhase[]): readonly string[] {
+  return phases.map(({ fromNs, toNs, row }) => `${String(fromNs / 1e9)}-${String(toNs / 1e9)} ${String(row)}`);
+}
 
 describe('impair with a trace', () => {
   it('starts with the fault, and applies each row until the next one', () => {
-    const found = getPhases(resolveWithCsv({ trace: 'drive.csv' }), 10, 13.5);
-    assert.deepEqual(formatPhases(found), ['10-11 1', '11-13 2', '13-13.5 3']);
+    const phases = getPhases(resolveWithCsv({ trace: 'drive.csv' }), 10, 13.5);
+    assert.deepEqual(formatPhases(phases), ['10-11 1', '11-13 2', '13-13.5 3']);
     assert.deepEqual(
-      found.map(({ wants }) => wants),
+      phases.map(({ wants }) => wants),
       [{ delayNs: 20e6, lossRatio: 0 }, { delayNs: 50e6, lossRatio: 0.1 }, { lossRatio: 0 }].map((impairment) => [
-        { ...at, kind: 'impair', fault: 'f', match: {}, impairment, changes: true },
+        { ...linkDirection, kind: 'impair', fault: 'f', match: {}, impairment, changes: true },
       ]),
     );
   });
 
   it('holds the last row, or loops after giving it the length of the previous row', () => {
-    const held = resolveWithCsv({ trace: { file: 'drive.csv', 'at-end': 'hold' } });
-    assert.deepEqual(formatPhases(getPhases(held, 0, 100)), ['0-1 1', '1-3 2', '3-100 3']);
-    const looped = resolveWithCsv({ trace: { file: 'drive.csv', 'at-end': 'loop' } });
-    const rounds = ['0-1 1', '1-3 2', '3-5 3', '5-6 1', '6-8 2', '8-9 3'];
-    assert.deepEqual(formatPhases(getPhases(looped, 0, 9)), rounds);
-    const longest = [resolveWithCsv({ trace: 'drive.csv' }), held, looped].map(
+    const holding = resolveWithCsv({ trace: { file: 'drive.csv', 'at-end': 'hold' } });
+    assert.deepEqual(formatPhases(getPhases(holding, 0, 100)), ['0-1 1', '1-3 2', '3-100 3']);
+    const looping = resolveWithCsv({ trace: { file: 'drive.csv', 'at-end': 'loop' } });
+    const expectedPhases = ['0-1 1', '1-3 2', '3-5 3', '5-6 1', '6-8 2', '8-9 3'];
+    assert.deepEqual(formatPhases(getPhases(looping, 0, 9)), expectedPhases);
+    const maxDurationsNs = [resolveWithCsv({ trace: 'drive.csv' }), holding, looping].map(
       (params) => impair.getMaxDuration?.(params).ns,
     );
-    assert.deepEqual(longest, [5e9, Infinity, 5e9 * Math.floor(20_000 / 3)]);
+    assert.deepEqual(maxDurationsNs, [5e9, Infinity, 5e9 * Math.floor(20_000 / 3)]);
   });
 
   it('creates one boundary per row for all directions, and clears the state at the end', () => {
-    const directions = [at, { link: 'dci', direction: 'b>a' } as const];
+    const directions = [linkDirection, { link: 'dci', direction: 'b>a' } as const];
     const params = resolveWithCsv({ trace: 'drive.csv' });
     const span = { fromNs: 2e9, toNs: 6e9 };
     const step = { id: 's', startNs: span.fromNs, endNs: span.toNs, active: [span] };
@@ -91,14 +89,14 @@ describe('impair with a trace', () => {
     ]);
   });
 
-  it("describes the trace without its directory", () => {
+  it('describes the trace without its directory', () => {
     const params = resolveWithCsv({ trace: { file: '/home/a/drive.csv', 'at-end': 'loop' }, match: 'udp' });
     assert.equal(
       impair.describe(params),
       'trace drive.csv (3 rows, 5s, then repeats): delay 0s to 50ms, loss 0% to 10% (udp only)',
     );
     assert.ok(!JSON.stringify(params).includes('home'));
-  }); // prettier-ignore
+  });
 
   it('rejects other impairments next to a trace', () => {
     const errorPaths = (input: unknown): readonly string[] =>
@@ -113,12 +111,12 @@ describe('impair with a trace', () => {
   });
 
   it('needs netem for delays, and for a rate limit on a class', () => {
-    const needs = (text: string, input = {}): boolean =>
-      impair.getDesiredEffects(resolveWithCsv({ trace: 'a.csv', ...input }, text), at, 'f').some(needsNetem);
-    assert.equal(needs(csv), true);
+    const usesNetem = (text: string, input = {}): boolean =>
+      impair.getDesiredEffects(resolveWithCsv({ trace: 'a.csv', ...input }, text), linkDirection, 'f').some(needsNetem);
+    assert.equal(usesNetem(csv), true);
     const rates = 'time in s,rate in mbit\n0,1\n1,2\n';
-    assert.equal(needs(rates), false);
-    assert.equal(needs(rates, { match: 'tcp' }), true);
+    assert.equal(usesNetem(rates), false);
+    assert.equal(usesNetem(rates, { match: 'tcp' }), true);
   });
 });
 

@@ -4,7 +4,7 @@ import { createReactionFixture, createNeighborLab } from '../reaction-fixture.ts
 
 describe('mac-flapping verification', () => {
   const mac = 'aa:c1:ab:00:00:07';
-  const learned = (index) => ({ index, address: null, mac, vlan: 0, present: true });
+  const learnedOnPort = (index) => ({ index, address: null, mac, vlan: 0, present: true });
   const measureAfter = async (...entries) => {
     const { monitor, measure } = await createReactionFixture('mac-flapping', {
       of: mac,
@@ -15,8 +15,8 @@ describe('mac-flapping verification', () => {
     monitor.onReady(createNeighborLab(updates), () => nowNs);
     const port = { type: 'link', ...createLinkObservation(1, 'sw-b:eth2'), lower: 0 };
     monitor.onReport({ ...port, ifindex: 2 });
-    for (const each of entries) {
-      updates['sw-b'].push(each);
+    for (const entry of entries) {
+      updates['sw-b'].push(entry);
       monitor.onReport({ type: 'boundary' });
       nowNs = 11 * S;
     }
@@ -24,11 +24,11 @@ describe('mac-flapping verification', () => {
   };
 
   it('detects that the address moved to the target port', async () => {
-    assert.deepEqual(await measureAfter(learned(1), learned(2)), { seen: 1, hit: 1 });
-    assert.deepEqual(await measureAfter(learned(1), learned(3)), { seen: 1, hit: 0 });
+    assert.deepEqual(await measureAfter(learnedOnPort(1), learnedOnPort(2)), { seen: 1, hit: 1 });
+    assert.deepEqual(await measureAfter(learnedOnPort(1), learnedOnPort(3)), { seen: 1, hit: 0 });
   });
 
   it('reports no reaction if the address was already on that port', async () => {
-    assert.deepEqual(await measureAfter(learned(2), learned(2)), { seen: 1, hit: 0 });
+    assert.deepEqual(await measureAfter(learnedOnPort(2), learnedOnPort(2)), { seen: 1, hit: 0 });
   });
 });

@@ -13,22 +13,24 @@ function resolvePartition(lab: ReturnType<typeof createFaultTopology>, input: ob
   const nodes = (name: string): readonly string[] | undefined =>
     lab.nodes.some((node) => node.name === name) ? [name] : undefined;
   const random = xoroshiro128plus(1);
-  const names = { topology: lab, nodes, random, read: () => undefined };
-  return partition.resolve?.(partition.schema.parse(input), names);
+  const context = { topology: lab, nodes, random, read: () => undefined };
+  return partition.resolve?.(partition.schema.parse(input), context);
 }
 
 /** Returns `link direction: cut` or `link direction: addresses` for each affected direction. */
-function formatCuts(found: ResolveResult): readonly string[] {
-  assert.ok(found !== undefined && 'params' in found, JSON.stringify(found));
-  const desiredStates = (found.directions ?? []).flatMap((at) => partition.getDesiredEffects(found.params, at, 'p'));
+function formatCuts(result: ResolveResult): readonly string[] {
+  assert.ok(result !== undefined && 'params' in result, JSON.stringify(result));
+  const desiredStates = (result.directions ?? []).flatMap((direction) =>
+    partition.getDesiredEffects(result.params, direction, 'p'),
+  );
   return desiredStates.map((desired) => {
     const effect = desired.kind === 'drop' ? desired.match.sourceMacs?.join(' ') : desired.kind;
     return `${desired.link} ${desired.direction}: ${effect ?? ''}`;
   });
 }
 
-const getError = (found: ResolveResult): string =>
-  found !== undefined && 'message' in found ? found.message : 'accepted';
+const getError = (result: ResolveResult): string =>
+  result !== undefined && 'message' in result ? result.message : 'accepted';
 
 describe('partition', () => {
   const mesh = createFaultTopology(['n1', 'n2', 'n3', 'n4'], ['n1 n2', 'n1 n3', 'n1 n4', 'n2 n3', 'n2 n4', 'n3 n4']);
@@ -52,7 +54,7 @@ describe('partition', () => {
     ]); // prettier-ignore
   });
 
-  it("drops by source address behind a switch on no side, and lets the switch's own frames pass", () => {
+  it("drops by source address behind a switch that is not in any group, and passes the switch's own frames", () => {
     assert.deepEqual(formatCuts(resolvePartition(star, { groups: ['n1', ['n2', 'n3']] })), [
       'n1~sw b>a: 02:00:00:00:01:01 02:00:00:00:02:01',
       'n2~sw b>a: 02:00:00:00:00:01',
@@ -61,20 +63,20 @@ describe('partition', () => {
   });
 
   it('drops by source address behind two switches', () => {
-    const two = createFaultTopology(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
-    assert.deepEqual(formatCuts(resolvePartition(two, { groups: ['n1', 'n2'] })), [
+    const twoSwitches = createFaultTopology(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
+    assert.deepEqual(formatCuts(resolvePartition(twoSwitches, { groups: ['n1', 'n2'] })), [
       'n1~sw1 b>a: 02:00:00:00:01:01', 'sw2~n2 a>b: 02:00:00:00:00:01',
     ]); // prettier-ignore
   });
 
   it('cuts off a switch together with its side', () => {
-    const two = createFaultTopology(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
-    assert.deepEqual(formatCuts(resolvePartition(two, { groups: [['n1', 'sw1'], ['n2', 'sw2']] })), [
+    const twoSwitches = createFaultTopology(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
+    assert.deepEqual(formatCuts(resolvePartition(twoSwitches, { groups: [['n1', 'sw1'], ['n2', 'sw2']] })), [
       'sw1~sw2 b>a: cut', 'sw1~sw2 a>b: cut',
     ]); // prettier-ignore
   });
 
-  it('rejects a partition that a router on no side bypasses', () => {
+  it('rejects a partition that can be bypassed through a router outside the groups', () => {
     const routed = createFaultTopology(['n1', 'r', 'n2'], ['n1 r', 'r n2']);
     assert.equal(
       getError(resolvePartition(routed, { groups: ['n1', 'n2'] })),
@@ -94,15 +96,21 @@ describe('partition', () => {
   for (const [label, exec] of [
     ['VLANs', ['ip link add link eth1 name eth1.10 type vlan id 10']],
     ['two networks', ['ip address add 10.0.1.1/24 dev eth1', 'ip address add 10.0.2.1/24 dev eth1']],
-    ['two networks added in a shell command', ["sh -c 'ip addr add 10.0.1.1/24 dev eth1; ip addr add 10.0.2.1/24 dev eth1'"]],
+    [
+      'two networks added in a shell command',
+      ["sh -c 'ip addr add 10.0.1.1/24 dev eth1; ip addr add 10.0.2.1/24 dev eth1'"],
+    ],
   ] as const) {
     it(`treats a router with ${label} on its only link as a bypass`, () => {
       const nodes = lan.nodes.map((node) =>
         node.name === 'c' ? { ...node, exec: exec.map((line) => line.split(' ')) } : node,
       );
-      assert.match(getError(resolvePartition({ ...lan, nodes }, { groups: ['a', 'b'] })), /b can also reach a through c/);
+      assert.match(
+        getError(resolvePartition({ ...lan, nodes }, { groups: ['a', 'b'] })),
+        /b can also reach a through c/,
+      );
     });
-  } // prettier-ignore
+  }
 
   it('treats a node with a loopback address and one link as a host', () => {
     const exec = ['ip address add 10.0.1.1/24 dev eth1', 'ip address add 10.9.9.9/32 dev lo'];
@@ -111,11 +119,11 @@ describe('partition', () => {
   });
 
   it('detects a bypass through two routers in a row', () => {
-    const around = createFaultTopology(
+    const twoRouters = createFaultTopology(
       ['a', 'b', 'r', 's', 'sw1', 'sw2'],
       ['a sw1', 'b sw1', 'r sw1', 'r sw2', 's sw2', 's sw1'],
     );
-    assert.match(getError(resolvePartition(around, { groups: ['a', 'b'] })), /b can also reach a through r/);
+    assert.match(getError(resolvePartition(twoRouters, { groups: ['a', 'b'] })), /b can also reach a through r/);
   });
 
   it('rejects a node on two sides, too few nodes, a node on no side, and unconnected sides', () => {
@@ -137,11 +145,11 @@ describe('partition', () => {
   });
 
   for (const [label, input] of [
-    ['neither groups nor of', {}],
-    ['both groups and of', { groups: ['a', 'b'], of: 'a', into: 'halves' }],
-    ['of without into', { of: ['a', 'b'] }],
-    ['one side', { groups: ['a'] }],
-    ['middle with into: halves', { of: ['a', 'b'], into: 'halves', middle: 'a' }],
+    ["neither 'groups' nor 'of'", {}],
+    ["both 'groups' and 'of'", { groups: ['a', 'b'], of: 'a', into: 'halves' }],
+    ["'of' without 'into'", { of: ['a', 'b'] }],
+    ['a single group', { groups: ['a'] }],
+    ["'middle' with 'into: halves'", { of: ['a', 'b'], into: 'halves', middle: 'a' }],
     ['shuffled groups', { groups: ['a', 'b'], shuffle: true }],
   ] as const) {
     it(`rejects ${label} in the schema`, () => {
@@ -151,10 +159,15 @@ describe('partition', () => {
 
   it('composes 200 link ends into one desired state, for one transaction', () => {
     const names = Array.from({ length: 100 }, (_, i) => `h${String(i)}`);
-    const wide = createFaultTopology([...names, 'sw'], names.map((name) => `${name} sw`)); // prettier-ignore
-    const found = resolvePartition(wide, { of: names, into: 'halves' });
-    assert.ok(found !== undefined && 'params' in found);
-    const desiredStates = (found.directions ?? []).flatMap((at) => partition.getDesiredEffects(found.params, at, 'p'));
+    const largeStar = createFaultTopology(
+      [...names, 'sw'],
+      names.map((name) => `${name} sw`),
+    );
+    const result = resolvePartition(largeStar, { of: names, into: 'halves' });
+    assert.ok(result !== undefined && 'params' in result);
+    const desiredStates = (result.directions ?? []).flatMap((direction) =>
+      partition.getDesiredEffects(result.params, direction, 'p'),
+    );
     const states = composeStates(desiredStates);
     assert.equal(states.size, 100);
     for (const { drops } of states.values()) assert.equal(drops[0]?.match.sourceMacs?.length, 50);

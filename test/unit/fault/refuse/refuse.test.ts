@@ -9,9 +9,9 @@ function getError(input: unknown): string {
 
 describe('refuse', () => {
   it('matches TCP by default', () => {
-    const all = refuse.schema.parse({});
-    assert.deepEqual(all, { match: { protocol: 'tcp' }, ratio: 1, answer: 'reset' });
-    assert.equal(refuse.describe(all), 'refuse tcp (reset)');
+    const defaults = refuse.schema.parse({});
+    assert.deepEqual(defaults, { match: { protocol: 'tcp' }, ratio: 1, answer: 'reset' });
+    assert.equal(refuse.describe(defaults), 'refuse tcp (reset)');
     const flow = { protocol: 'udp', 'destination-port': 53 };
     const udp = refuse.schema.parse({ flow, with: 'prohibited', ratio: '50%' });
     assert.deepEqual(udp.match, { flow: { ipProtocol: 'udp', destinationPort: 53 } });

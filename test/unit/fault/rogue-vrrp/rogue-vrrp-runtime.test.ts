@@ -34,19 +34,19 @@ describe('rogue-vrrp verification', () => {
 
   it('reports no receiver if no router of the group was seen on that LAN', async () => {
     const noReceiver = { seen: 0, hit: 0 };
-    const elsewhere = await createReactionFixture('rogue-vrrp', params);
-    assert.deepEqual(elsewhere.measure(), noReceiver);
-    elsewhere.monitor.onFrame(createFrame(1, ['core', 'a>b', 'in'], advert(255)));
-    assert.deepEqual(elsewhere.measure(), noReceiver);
+    const noRouterOnLan = await createReactionFixture('rogue-vrrp', params);
+    assert.deepEqual(noRouterOnLan.measure(), noReceiver);
+    noRouterOnLan.monitor.onFrame(createFrame(1, ['core', 'a>b', 'in'], advert(255)));
+    assert.deepEqual(noRouterOnLan.measure(), noReceiver);
     const attached = await createReactionFixture('rogue-vrrp', params, undefined, {
       ...lab,
       attached: {},
     });
     assert.equal(attached.measure(), null);
     // A router with equal priority on another LAN does not affect the result.
-    const both = await withMaster();
-    both.monitor.onFrame(createFrame(2, ['core', 'a>b', 'in'], { ...advert(255), source: '10.9.9.9' }));
-    assert.deepEqual(both.measure(), { seen: 1, hit: 0 });
+    const twoLans = await withMaster();
+    twoLans.monitor.onFrame(createFrame(2, ['core', 'a>b', 'in'], { ...advert(255), source: '10.9.9.9' }));
+    assert.deepEqual(twoLans.measure(), { seen: 1, hit: 0 });
   });
 
   it('returns null for a master with equal priority or a very short fault', async () => {

@@ -19,10 +19,10 @@ describe('BIRD export rules', () => {
   } // prettier-ignore
 
   it('copies a named filter with its variables, and leaves the original for imports', () => {
-    const filters = 'filter other { reject; } filter own int n; { n = 1; accept; } ';
+    const filters = 'filter other { reject; } filter custom int n; { n = 1; accept; } ';
     assert.equal(
-      rewritten(filters + bgp('import filter own; export filter own;')),
-      filters + bgp('import filter own; export filter int n; { RULES n = 1; accept; };'),
+      rewritten(filters + bgp('import filter custom; export filter custom;')),
+      filters + bgp('import filter custom; export filter int n; { RULES n = 1; accept; };'),
     );
   });
 

@@ -11,7 +11,7 @@ describe('superior-bpdu verification', () => {
     assert.deepEqual(measure(), { seen: 0, hit: 0 });
   });
 
-  it('detects the new root port by its silence', async () => {
+  it('detects that a port became the root port, because it stops sending BPDUs', async () => {
     const { monitor, measure } = await createReactionFixture('superior-bpdu', params);
     monitor.onFrame(createBpduFrame(9.8));
     assert.deepEqual(measure(), { seen: 1, hit: 1 });

@@ -3,6 +3,7 @@ import { createHmac } from 'node:crypto';
 import { rogueVrrp } from '../../../../src/fault/rogue-vrrp/rogue-vrrp.ts';
 import { superiorBpdu } from '../../../../src/fault/superior-bpdu/superior-bpdu.ts';
 
+/** Returns the parsed parameters, or `path: message` for each schema error. */
 const parseParams = (kind, input) => {
   const { success, data, error } = kind.schema.safeParse(input);
   return success ? data : error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
@@ -13,25 +14,27 @@ describe('VRRP advertisements with an authentication header', () => {
     group: 51,
     source: '10.0.0.9',
     addresses: '10.0.0.1',
-    password: 'geheim',
+    password: 'secret',
     authentication: 'ah',
   });
-  const at = { link: 'l', direction: 'a>b' };
+  const linkDirection = { link: 'l', direction: 'a>b' };
   const buildFrames = (fromNs, toNs) =>
     rogueVrrp
-      .phases(params, at, 'f', { fromNs, toNs })
+      .phases(params, linkDirection, 'f', { fromNs, toNs })
       .flatMap(({ wants }) => wants.flatMap(({ frames }) => frames))
       .map(({ hex }) => Buffer.from(hex, 'hex'));
 
   it('signs the immutable fields with HMAC-MD5-96', () => {
     const [frame] = buildFrames(0, 1e9);
+    // After the 14-byte Ethernet header, the IP protocol is AH (51) and the next header of AH is VRRP (112).
     assert.equal(frame.readUInt8(14 + 9), 51);
     assert.equal(frame.readUInt8(14 + 20), 112);
     const packet = Buffer.from(frame.subarray(14, 14 + frame.readUInt16BE(16)));
     const icv = Buffer.from(packet.subarray(32, 44));
+    // Zero the TOS, the fragment fields, the header checksum and the integrity check value (ICV).
     packet.fill(0, 1, 2).fill(0, 6, 8).fill(0, 10, 12).fill(0, 32, 44);
     const key = Buffer.alloc(8);
-    key.write('geheim');
+    key.write('secret');
     const expected = createHmac('md5', key).update(packet).digest().subarray(0, 12);
     assert.deepEqual(icv, expected);
   });

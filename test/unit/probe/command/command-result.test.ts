@@ -64,7 +64,7 @@ describe('evaluateCommand', () => {
     assert.equal((await evaluate('kill -TERM $$'))?.problem, 'crashed');
   });
 
-  const long = 'echo first; seq 300000; echo last';
+  const longOutputScript = 'echo first; seq 300000; echo last';
   for (const [expect, problem] of [
     ['first', undefined],
     [undefined, undefined],
@@ -73,8 +73,8 @@ describe('evaluateCommand', () => {
     ['^(?![^]*last)', 'truncated'],
   ]) {
     it(`returns ${problem ?? 'success'} for 2 MB of output and expect: ${String(expect)}`, async () => {
-      assert.equal((await evaluate(long, { expect }))?.problem, problem);
-      assert.equal((await evaluate(`(${long}) >&2`, { expect }))?.problem, problem);
+      assert.equal((await evaluate(longOutputScript, { expect }))?.problem, problem);
+      assert.equal((await evaluate(`(${longOutputScript}) >&2`, { expect }))?.problem, problem);
     });
   }
 });

@@ -24,13 +24,13 @@ describe('dns probe', () => {
 
   it('drops an expired address after a failed lookup, but keeps a fresh one when an older lookup fails', () => {
     const caches = new ClientCaches({ clients: 1, cache: 'ttl' });
-    const served = () => caches.ratioWhere(({ address }) => address !== undefined);
-    assert.equal(served(), null);
+    const servedRatio = () => caches.ratioWhere(({ address }) => address !== undefined);
+    assert.equal(servedRatio(), null);
     caches.store(0, 1e9, { address: '10.0.0.1', ttlS: 5 });
     caches.store(0, 0, undefined);
-    assert.deepEqual([served(), caches.findExpiredClients(5e9), caches.findExpiredClients(6e9)], [1, [], [0]]);
+    assert.deepEqual([servedRatio(), caches.findExpiredClients(5e9), caches.findExpiredClients(6e9)], [1, [], [0]]);
     caches.store(0, 6e9, undefined);
-    assert.deepEqual([served(), caches.findExpiredClients(7e9)], [0, [0]]);
+    assert.deepEqual([servedRatio(), caches.findExpiredClients(7e9)], [0, [0]]);
   });
 
   it('rejects invalid names, mismatched record types and excessive lookup rates', () => {

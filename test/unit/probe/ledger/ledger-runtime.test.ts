@@ -19,7 +19,7 @@ describe('ledger probe runtime', () => {
     let now = 0;
     const callbacks: (() => void)[] = [];
     const signals: Record<string, unknown> = { 'orders.ok': true };
-    const params = { store: 'etcd', from: ['c'], to: ['10.0.0.1'], members: ['m'], rate: 1, timeout: S }; // prettier-ignore
+    const params = { store: 'etcd', from: ['c'], to: ['10.0.0.1'], members: ['m'], rate: 1, timeout: S };
     await startLedger(
       { ...params, registers: 0, retry: false, reconnect: false, settle: 0 } as never,
       { lossBelow: 0.05, windowNs: 0 },
@@ -40,9 +40,19 @@ describe('ledger probe runtime', () => {
   describe('in an existing lab', () => {
     type Step = Parameters<WatchContext['journal']>[0];
 
-    async function journaled(keep: boolean): Promise<readonly Step[]> {
+    async function getJournaledSteps(keep: boolean): Promise<readonly Step[]> {
       const steps: Step[] = [];
-      const params = { store: 'redis', from: ['c'], to: ['10.0.0.1'], members: ['m'], port: 6380, 'member-port': 6379, rate: 1, timeout: 1e9, keep }; // prettier-ignore
+      const params = {
+        store: 'redis',
+        from: ['c'],
+        to: ['10.0.0.1'],
+        members: ['m'],
+        port: 6380,
+        'member-port': 6379,
+        rate: 1,
+        timeout: 1e9,
+        keep,
+      };
       const container = { docker: 'unix:///run/docker.sock', id: 'abc' };
       await startLedger(
         { ...params, registers: 0, retry: false, reconnect: false, settle: 0 } as never,
@@ -51,7 +61,12 @@ describe('ledger probe runtime', () => {
           id: 'orders',
           lab: {
             topology: { attached: {}, nodes: [], links: [] },
-            node: (name: string) => ({ name, container, initPid: process.pid, inNet: <T>(callback: () => T) => callback() }), // prettier-ignore
+            node: (name: string) => ({
+              name,
+              container,
+              initPid: process.pid,
+              inNet: <T>(callback: () => T) => callback(),
+            }),
           },
           linkNamespace: { now: () => 0 },
           every: () => undefined,
@@ -62,7 +77,7 @@ describe('ledger probe runtime', () => {
     }
 
     it('journals the removal of its records before the first write, unless keep is set', async () => {
-      const [step, ...more] = await journaled(false);
+      const [step, ...more] = await getJournaledSteps(false);
       assert.equal(more.length, 0);
       const undo = step?.undo;
       assert(undo?.do === 'remove-records');
@@ -73,7 +88,7 @@ describe('ledger probe runtime', () => {
         [['m', 'abc']],
       );
       await step?.release?.();
-      assert.deepEqual(await journaled(true), []);
+      assert.deepEqual(await getJournaledSteps(true), []);
     });
   });
 });

@@ -4,8 +4,8 @@ import { getProbeError } from '../../../contract/probe-contract.ts';
 
 describe('ledger probe', () => {
   it('requires one client per node and a valid target for each client', () => {
-    const both = { store: 'etcd', from: ['client-a', 'fw-a'], to: 'server' };
-    const problemFor = (overrides: object): string => getProbeError(ledger, { ...both, ...overrides });
+    const twoClients = { store: 'etcd', from: ['client-a', 'fw-a'], to: 'server' };
+    const problemFor = (overrides: object): string => getProbeError(ledger, { ...twoClients, ...overrides });
     assert.equal(problemFor({}), '');
     assert.equal(problemFor({ to: { 'client-a': 'fw-a', 'fw-a': ['fw-b', 'server'] } }), '');
     assert.equal(problemFor({ from: 'server' }), '');

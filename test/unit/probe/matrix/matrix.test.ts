@@ -31,9 +31,9 @@ describe('matrix probe', () => {
     const histories = new Map([
       [pairs[0].signal, { name: pairs[0].signal, fromNs: [-1e9, 1e9, 8e9], values: [false, true, false] }],
     ]);
-    const [drawn] = buildMatrices(plan, histories, { fromNs: 0, toNs: 10e9 });
+    const [pageMatrix] = buildMatrices(plan, histories, { fromNs: 0, toNs: 10e9 });
     assert.deepEqual(
-      drawn.pairs.map(({ cutMs }) => cutMs),
+      pageMatrix.pairs.map(({ cutMs }) => cutMs),
       [3000, 0],
     );
   });

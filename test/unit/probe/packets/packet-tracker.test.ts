@@ -17,17 +17,17 @@ interface SignalChange {
 }
 
 class Recorder {
-  readonly okSteps: SignalChange[] = [];
-  readonly answeredSteps: SignalChange[] = [];
+  readonly okChanges: SignalChange[] = [];
+  readonly answeredChanges: SignalChange[] = [];
   readonly decidedSeconds: (PacketBucket & { readonly knownMs: number })[] = [];
   readonly closedSeconds: (PacketBucket & { readonly knownMs: number })[] = [];
 
   onOkChange(value: boolean, sentNs: number, knownNs: number): void {
-    this.okSteps.push({ value, sentMs: sentNs / MS, knownMs: knownNs / MS });
+    this.okChanges.push({ value, sentMs: sentNs / MS, knownMs: knownNs / MS });
   }
 
   onAnsweredChange(value: boolean, sentNs: number, knownNs: number): void {
-    this.answeredSteps.push({ value, sentMs: sentNs / MS, knownMs: knownNs / MS });
+    this.answeredChanges.push({ value, sentMs: sentNs / MS, knownMs: knownNs / MS });
   }
 
   onBucketDecided(second: PacketBucket, knownNs: number): void {
@@ -39,6 +39,7 @@ class Recorder {
   }
 }
 
+/** Builds a report of sent and received packets. `failed` lists the sequence numbers that could not be sent. */
 function batch(
   firstSequence: number,
   sentMs: readonly number[],
@@ -61,21 +62,22 @@ function createTracker(options: Partial<PacketTrackerOptions> = {}): {
   recorder: Recorder;
 } {
   const recorder = new Recorder();
-  const all = { timeoutNs: S, lossBelow: 0.05, windowNs: 0, ...options };
-  return { tracker: new PacketTracker(all, recorder), recorder };
+  const allOptions = { timeoutNs: S, lossBelow: 0.05, windowNs: 0, ...options };
+  return { tracker: new PacketTracker(allOptions, recorder), recorder };
 }
 
-const steps = (from: readonly SignalChange[]): readonly (readonly [boolean, number])[] =>
-  from.map((step) => [step.value, step.sentMs] as const);
+/** Returns each signal change as [value, send time in ms]. */
+const toPairs = (changes: readonly SignalChange[]): readonly (readonly [boolean, number])[] =>
+  changes.map((change) => [change.value, change.sentMs] as const);
 
 describe('PacketTracker', () => {
   it('publishes the result of each packet at its send time, in order', () => {
     const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0, 100, 200, 300], [[0, 10], [1, 110], [3, 310]], 400)); // prettier-ignore
     // Packet 2 may still arrive, so neither it nor packet 3 is evaluated yet.
-    assert.deepEqual(steps(recorder.answeredSteps), [[true, 0]]);
+    assert.deepEqual(toPairs(recorder.answeredChanges), [[true, 0]]);
     tracker.add(batch(4, [], [], 1201));
-    assert.deepEqual(recorder.answeredSteps.slice(1), [
+    assert.deepEqual(recorder.answeredChanges.slice(1), [
       { value: false, sentMs: 200, knownMs: 1201 },
       { value: true, sentMs: 300, knownMs: 1201 },
     ]);
@@ -84,7 +86,14 @@ describe('PacketTracker', () => {
   it('counts a packet that is sent slightly early in the second in which it was due', () => {
     const { tracker, recorder } = createTracker({ earlyToleranceNs: 2 * MS });
     const sentMs = [1000.4, 1999.6, 3000.1, 3999.7];
-    tracker.add(batch(0, sentMs, sentMs.map((ms, i) => [i, ms + 5]), 5100)); // prettier-ignore
+    tracker.add(
+      batch(
+        0,
+        sentMs,
+        sentMs.map((ms, i) => [i, ms + 5]),
+        5100,
+      ),
+    );
     const counts = recorder.decidedSeconds.map(({ startNs, sent }) => [startNs / S, sent]);
     assert.deepEqual(counts, [[1, 1], [2, 1], [3, 1], [4, 1]]); // prettier-ignore
     assert.equal(recorder.decidedSeconds[1]?.delayMeanNs, 5 * MS);
@@ -93,16 +102,16 @@ describe('PacketTracker', () => {
   it('counts a packet as lost only after its timeout has passed', () => {
     const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0], [], 1000));
-    assert.deepEqual(recorder.answeredSteps, []);
+    assert.deepEqual(recorder.answeredChanges, []);
     tracker.add(batch(1, [], [[0, 1000]], 1001));
-    assert.deepEqual(steps(recorder.answeredSteps), [[true, 0]]);
+    assert.deepEqual(toPairs(recorder.answeredChanges), [[true, 0]]);
   });
 
   it('accepts reordered packets', () => {
     const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0, 10, 20], [[2, 30], [0, 35], [1, 36]], 100)); // prettier-ignore
     tracker.finish(100 * MS);
-    assert.deepEqual(steps(recorder.answeredSteps), [[true, 0]]);
+    assert.deepEqual(toPairs(recorder.answeredChanges), [[true, 0]]);
     assert.equal(recorder.closedSeconds[0]?.received, 3);
   });
 
@@ -122,7 +131,7 @@ describe('PacketTracker', () => {
     tracker.add(batch(0, [0, 10], [[1, 15]], 1100));
     tracker.add(batch(2, [], [[0, 1500], [0, 1600]], 2000)); // prettier-ignore
     tracker.add(batch(2, [], [], 3000));
-    assert.deepEqual(steps(recorder.answeredSteps), [[false, 0], [true, 10]]); // prettier-ignore
+    assert.deepEqual(toPairs(recorder.answeredChanges), [[false, 0], [true, 10]]); // prettier-ignore
     const [second] = recorder.closedSeconds;
     assert.deepEqual([second?.sent, second?.received, second?.late], [2, 1, 1]);
     assert.equal(second?.knownMs, 3000);
@@ -131,7 +140,7 @@ describe('PacketTracker', () => {
   it('counts a packet as late when it is sent and received in the same report', () => {
     const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0], [[0, 1200]], 1300));
-    assert.deepEqual(steps(recorder.answeredSteps), [[false, 0]]);
+    assert.deepEqual(toPairs(recorder.answeredChanges), [[false, 0]]);
     tracker.finish(1300 * MS);
     assert.equal(recorder.closedSeconds[0]?.late, 1);
   });
@@ -139,7 +148,7 @@ describe('PacketTracker', () => {
   it('counts a packet as lost immediately when sending fails', () => {
     const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0, 10, 20], [[0, 1], [2, 21]], 30, [1])); // prettier-ignore
-    assert.deepEqual(steps(recorder.answeredSteps), [[true, 0], [false, 10], [true, 20]]); // prettier-ignore
+    assert.deepEqual(toPairs(recorder.answeredChanges), [[true, 0], [false, 10], [true, 20]]); // prettier-ignore
     tracker.finish(30 * MS);
     assert.deepEqual([recorder.closedSeconds[0]?.sent, recorder.closedSeconds[0]?.received], [3, 2]);
   });
@@ -161,9 +170,15 @@ describe('PacketTracker', () => {
     const { tracker } = createTracker({ timeoutNs: S });
     assert.equal(tracker.isDecidedTo(0), false);
     tracker.add(batch(0, [0, 10], [[0, 5]], 20));
-    assert.deepEqual([10, 11, 20].map((ms) => tracker.isDecidedTo(ms * MS)), [true, false, false]); // prettier-ignore
+    assert.deepEqual(
+      [10, 11, 20].map((ms) => tracker.isDecidedTo(ms * MS)),
+      [true, false, false],
+    );
     tracker.add(batch(2, [], [], 1011));
-    assert.deepEqual([11, 1011, 1012].map((ms) => tracker.isDecidedTo(ms * MS)), [true, true, false]); // prettier-ignore
+    assert.deepEqual(
+      [11, 1011, 1012].map((ms) => tracker.isDecidedTo(ms * MS)),
+      [true, true, false],
+    );
   });
 
   it('excludes packets that are still in flight at the end', () => {
@@ -171,48 +186,48 @@ describe('PacketTracker', () => {
     tracker.add(batch(0, [0, 500, 600, 700], [[0, 10], [2, 610]], 1200)); // prettier-ignore
     tracker.finish(1200 * MS);
     assert.deepEqual([recorder.closedSeconds[0]?.sent, recorder.closedSeconds[0]?.received], [2, 2]);
-    assert.deepEqual(steps(recorder.answeredSteps), [[true, 0]]);
+    assert.deepEqual(toPairs(recorder.answeredChanges), [[true, 0]]);
   });
 });
 
 describe('PacketTracker with a loss window', () => {
-  const every100 = Array.from({ length: 40 }, (_, i) => i * 100);
+  const sendTimesMs = Array.from({ length: 40 }, (_, i) => i * 100);
   const window = { windowNs: S, lossBelow: 0.2, timeoutNs: 500 * MS };
-  const lose = (lost: readonly number[]): PacketBatch =>
+  const batchWithLosses = (lost: readonly number[]): PacketBatch =>
     batch(
       0,
-      every100,
-      every100.flatMap((ms, i) => (lost.includes(i) ? [] : [[i, ms + 5] as const])),
+      sendTimesMs,
+      sendTimesMs.flatMap((ms, i) => (lost.includes(i) ? [] : [[i, ms + 5] as const])),
       10_000,
     );
 
   it('leaves ok unknown until the first window is full', () => {
     const { tracker, recorder } = createTracker(window);
-    tracker.add(lose([]));
-    assert.deepEqual(steps(recorder.okSteps), [[true, 1000]]);
+    tracker.add(batchWithLosses([]));
+    assert.deepEqual(toPairs(recorder.okChanges), [[true, 1000]]);
   });
 
   it('sets ok to false from the loss that reaches the limit until the window recovers', () => {
     const { tracker, recorder } = createTracker(window);
     // A window has ten packets. One loss is below 20 %, but two are not.
-    tracker.add(lose([15, 18]));
+    tracker.add(batchWithLosses([15, 18]));
     // Packet 15 leaves the window (now - 1 s, now] when packet 25 is sent.
-    assert.deepEqual(steps(recorder.okSteps), [[true, 1000], [false, 1800], [true, 2500]]); // prettier-ignore
-    assert.equal(recorder.okSteps[1]?.knownMs, 10_000);
+    assert.deepEqual(toPairs(recorder.okChanges), [[true, 1000], [false, 1800], [true, 2500]]); // prettier-ignore
+    assert.equal(recorder.okChanges[1]?.knownMs, 10_000);
   });
 
   it('evaluates each packet individually when the window is 0', () => {
     const { tracker, recorder } = createTracker({ ...window, windowNs: 0 });
-    tracker.add(lose([15]));
-    assert.deepEqual(steps(recorder.okSteps), [[true, 0], [false, 1500], [true, 1600]]); // prettier-ignore
+    tracker.add(batchWithLosses([15]));
+    assert.deepEqual(toPairs(recorder.okChanges), [[true, 0], [false, 1500], [true, 1600]]); // prettier-ignore
   });
 
   it('keeps ok true when the stream ends with packets in flight', () => {
     const { tracker, recorder } = createTracker(window);
-    const received = every100.slice(0, -2).map((ms, i) => [i, ms + 5] as const);
-    tracker.add(batch(0, every100, received, 3_950));
+    const received = sendTimesMs.slice(0, -2).map((ms, i) => [i, ms + 5] as const);
+    tracker.add(batch(0, sendTimesMs, received, 3_950));
     tracker.finish(3_950 * MS);
-    assert.deepEqual(steps(recorder.okSteps), [[true, 1000]]);
+    assert.deepEqual(toPairs(recorder.okChanges), [[true, 1000]]);
   });
 });
 
@@ -241,29 +256,41 @@ describe('PacketTracker per-second statistics', () => {
     tracker.add(batch(0, [0, 500], [[0, 10], [1, 510]], 900)); // prettier-ignore
     assert.equal(recorder.decidedSeconds.length, 0);
     tracker.add(batch(2, [1000], [], 1050));
-    assert.deepEqual(recorder.decidedSeconds.map((s) => s.knownMs), [1050]); // prettier-ignore
+    assert.deepEqual(
+      recorder.decidedSeconds.map((s) => s.knownMs),
+      [1050],
+    );
     tracker.add(batch(3, [], [], 2999));
     assert.equal(recorder.closedSeconds.length, 0);
     tracker.add(batch(3, [], [], 3000));
-    assert.deepEqual(recorder.closedSeconds.map((s) => s.startNs), [0]); // prettier-ignore
+    assert.deepEqual(
+      recorder.closedSeconds.map((s) => s.startNs),
+      [0],
+    );
   });
 
   it('reports seconds in which nothing was sent', () => {
     const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [500, 3500], [[0, 510], [1, 3510]], 9000)); // prettier-ignore
-    assert.deepEqual(recorder.decidedSeconds.map((s) => s.sent), [1, 0, 0, 1]); // prettier-ignore
+    assert.deepEqual(
+      recorder.decidedSeconds.map((s) => s.sent),
+      [1, 0, 0, 1],
+    );
   });
 });
 
 describe('PacketTracker with random traffic', () => {
   const TIMEOUT_MS = 300;
   const packets = fc.array(
-    fc.record({ gapMs: fc.integer({ min: 1, max: 400 }), delaysMs: fc.array(fc.integer({ min: 1, max: 700 }), { maxLength: 3 }) }),
+    fc.record({
+      gapMs: fc.integer({ min: 1, max: 400 }),
+      delaysMs: fc.array(fc.integer({ min: 1, max: 700 }), { maxLength: 3 }),
+    }),
     { minLength: 1, maxLength: 60 },
-  ); // prettier-ignore
+  );
 
   /** Splits the events into reports at the given times, as the link namespace would. */
-  function reports(
+  function splitIntoReports(
     sentMs: readonly number[],
     arrivals: readonly (readonly [number, number])[],
     cutsMs: readonly number[],
@@ -291,22 +318,33 @@ describe('PacketTracker with random traffic', () => {
         const endMs = nowMs + 10_000;
         const cuts = Array.from({ length: Math.ceil(endMs / cutEveryMs) }, (_, i) => (i + 1) * cutEveryMs);
         const options = { timeoutNs: TIMEOUT_MS * MS, windowNs: S, lossBelow: 0.3 };
-        const [cut, whole] = [createTracker(options), createTracker(options)];
-        for (const report of reports(sentMs, arrivals, cuts)) cut.tracker.add(report);
-        for (const report of reports(sentMs, arrivals, [endMs])) whole.tracker.add(report);
-        assert.deepEqual(steps(cut.recorder.answeredSteps), steps(whole.recorder.answeredSteps));
-        assert.deepEqual(steps(cut.recorder.okSteps), steps(whole.recorder.okSteps));
+        const [split, unsplit] = [createTracker(options), createTracker(options)];
+        for (const report of splitIntoReports(sentMs, arrivals, cuts)) split.tracker.add(report);
+        for (const report of splitIntoReports(sentMs, arrivals, [endMs])) unsplit.tracker.add(report);
+        assert.deepEqual(toPairs(split.recorder.answeredChanges), toPairs(unsplit.recorder.answeredChanges));
+        assert.deepEqual(toPairs(split.recorder.okChanges), toPairs(unsplit.recorder.okChanges));
 
         const inTime = generated.filter(({ delaysMs }) => delaysMs.some((d) => d <= TIMEOUT_MS)).length;
-        const late = generated.filter(({ delaysMs }) => delaysMs.length > 0 && delaysMs.every((d) => d > TIMEOUT_MS)).length;
+        const late = generated.filter(
+          ({ delaysMs }) => delaysMs.length > 0 && delaysMs.every((d) => d > TIMEOUT_MS),
+        ).length;
         const sum = (select: (s: PacketBucket) => number): number =>
-          whole.recorder.closedSeconds.reduce((total, s) => total + select(s), 0);
-        assert.equal(sum((s) => s.sent), generated.length);
-        assert.equal(sum((s) => s.received), inTime);
-        assert.equal(sum((s) => s.late), late);
+          unsplit.recorder.closedSeconds.reduce((total, s) => total + select(s), 0);
+        assert.equal(
+          sum((s) => s.sent),
+          generated.length,
+        );
+        assert.equal(
+          sum((s) => s.received),
+          inTime,
+        );
+        assert.equal(
+          sum((s) => s.late),
+          late,
+        );
       }),
       { seed: 1 },
-    ); // prettier-ignore
+    );
   });
 });
 
@@ -321,9 +359,12 @@ describe('PacketTracker in long runs', () => {
       tracker.add(batch(first, sentMs, i % 2 === 0 ? received : [], first + perBatch + 3));
     }
     tracker.add(batch(20 * perBatch, [], [], 200_000));
-    assert.equal(recorder.closedSeconds.reduce((n, s) => n + s.received, 0), 10 * perBatch); // prettier-ignore
+    assert.equal(
+      recorder.closedSeconds.reduce((n, s) => n + s.received, 0),
+      10 * perBatch,
+    );
     assert.deepEqual(
-      steps(recorder.answeredSteps),
+      toPairs(recorder.answeredChanges),
       Array.from({ length: 20 }, (_, i) => [i % 2 === 0, i * perBatch]),
     );
   });

@@ -4,25 +4,25 @@ import { waitUntilDecided } from '../../../../src/probe/packets/tracker-runtime.
 describe('waitUntilDecided', () => {
   const S = 1e9;
   /** Every read of the clock advances it by one second. */
-  const clock = () => {
+  const createContext = () => {
     let now = 10 * S;
     return {
       linkNamespace: { now: () => (now += S) },
       signal: new AbortController().signal,
-      at: () => now,
+      peekNow: () => now,
     };
   };
 
   it('waits for packets in flight', async () => {
-    const context = clock();
-    const isDecidedTo = (): boolean => context.at() >= 12 * S;
+    const context = createContext();
+    const isDecidedTo = (): boolean => context.peekNow() >= 12 * S;
     await waitUntilDecided({ isDecidedTo, timeoutNs: 2 * S }, 10 * S, context);
-    assert.equal(context.at(), 12 * S);
+    assert.equal(context.peekNow(), 12 * S);
   });
 
   it('gives up when no packet can arrive any more', async () => {
-    const context = clock();
+    const context = createContext();
     await waitUntilDecided({ isDecidedTo: () => false, timeoutNs: 2 * S }, 10 * S, context);
-    assert.equal(context.at(), 13 * S);
+    assert.equal(context.peekNow(), 13 * S);
   });
 });

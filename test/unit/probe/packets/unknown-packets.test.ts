@@ -12,11 +12,11 @@ function trackPattern(outcomes: string, ok = { lossBelow: 1, windowNs: 0 }) {
     { timeoutNs: 50 * MS, ...ok },
     createTrackerSink({ id: 'p', set, emit: () => undefined }, 'latency'),
   );
-  const all = Array.from(outcomes, (_, i) => i);
-  const withOutcome = (outcome: string) => all.filter((i) => outcomes[i] === outcome);
+  const sequences = Array.from(outcomes, (_, i) => i);
+  const withOutcome = (outcome: string) => sequences.filter((i) => outcomes[i] === outcome);
   tracker.add({
     firstSequence: 0,
-    sentNs: Float64Array.from(all, (i) => i * 100 * MS),
+    sentNs: Float64Array.from(sequences, (i) => i * 100 * MS),
     sendErrors: [],
     unknown: withOutcome('?'),
     receivedSequence: Uint32Array.from(withOutcome('.')),

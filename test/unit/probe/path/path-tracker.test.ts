@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { PathTracker } from '../../../../src/probe/path/path-tracker.ts';
 
-/** The topology is a -first- s =upper,lower= t -last- b. Interfaces are named after their links. */
+const BR_STATE_BLOCKING = 4;
+
+/**
+ * The link `first` connects a to s, the parallel links `upper` and `lower` connect s to t, and `last` connects t to b.
+ * Interfaces are named after their links.
+ */
 const links = [
   ['first', 'a', 's'],
   ['upper', 's', 't'],
@@ -18,8 +23,8 @@ function sightingsOn(crossed: string[], tNs: number, stages = ['in', 'out']) {
 }
 
 /**
- * Returns the signals after one packet has crossed these links and arrived. `next` overrides parts of the following
- * report.
+ * Returns the signals [path, looping] after one packet has crossed these links and arrived. `next` overrides parts of
+ * the following report.
  */
 function signalsAfter(
   crossed: string[],
@@ -28,7 +33,7 @@ function signalsAfter(
   const signals = {};
   const params = { from: 'a', to: 'b', rate: 1, timeout: 1e9 };
   const tracker = new PathTracker('flow', params, { links }, (path, value) => (signals[path] = value));
-  tracker.addLinkEvent({ tNs: 0, node: 't', interface: blocked, portState: 4 });
+  tracker.addLinkEvent({ tNs: 0, node: 't', interface: blocked, portState: BR_STATE_BLOCKING });
   const empty = {
     firstSequence: 1,
     sentNs: [],

@@ -9,7 +9,10 @@ function publishedSeconds(perSecond: number, requests: readonly number[]): reado
   const seconds: number[] = [];
   const ignore = (): void => undefined;
   const decided = ({ startNs }: PacketBucket): number => seconds.push(startNs / S);
-  const sink = holdUntilNextRequest({ onOkChange: ignore, onAnsweredChange: ignore, onBucketClosed: ignore, onBucketDecided: decided }, S / perSecond); // prettier-ignore
+  const sink = holdUntilNextRequest(
+    { onOkChange: ignore, onAnsweredChange: ignore, onBucketClosed: ignore, onBucketDecided: decided },
+    S / perSecond,
+  );
   requests.forEach((sent, second) => {
     const delays = { delayMinNs: null, delayMeanNs: null, delayMaxNs: null };
     const counts = { sent, received: sent, late: 0 };

@@ -8,18 +8,18 @@ function decode(chunks: readonly Buffer[], contentType?: string): string {
 }
 
 describe('ResponseText', () => {
-  const ready = Buffer.from('{"état":"prêt"}');
+  const utf8Body = Buffer.from('{"état":"prêt"}');
 
   it('decodes UTF-8 regardless of chunk boundaries', () => {
-    for (let at = 0; at <= ready.length; at += 1) {
-      assert.equal(decode([ready.subarray(0, at), ready.subarray(at)]), '{"état":"prêt"}');
+    for (let offset = 0; offset <= utf8Body.length; offset += 1) {
+      assert.equal(decode([utf8Body.subarray(0, offset), utf8Body.subarray(offset)]), '{"état":"prêt"}');
     }
   });
 
   it('uses the charset that the server declares', () => {
     const latin1 = Buffer.from('prêt', 'latin1');
     assert.equal(decode([latin1], 'text/plain; charset="ISO-8859-1"'), 'prêt');
-    assert.equal(decode([ready], 'application/json; charset=no-such'), '{"état":"prêt"}');
+    assert.equal(decode([utf8Body], 'application/json; charset=no-such'), '{"état":"prêt"}');
   });
 
   it('falls back to raw bytes for binary data', () => {

@@ -7,8 +7,8 @@ describe('udp probe', () => {
     assert.ok(ports.every((port) => port >= 32768 && port < 61000));
     // The lowest three bits select among up to eight paths.
     for (const bit of [1, 2, 4]) {
-      const set = ports.filter((port) => (port & bit) !== 0).length;
-      assert.ok(set >= 20 && set <= 44, `${String(bit)}: ${String(set)}`);
+      const countWithBit = ports.filter((port) => (port & bit) !== 0).length;
+      assert.ok(countWithBit >= 20 && countWithBit <= 44, `${String(bit)}: ${String(countWithBit)}`);
     }
     assert.deepEqual(listSourcePorts('u1'), listSourcePorts('u1'));
   });

@@ -13,9 +13,9 @@ describe('LabHostInstaller', () => {
     const environment = { XDG_CACHE_HOME: path() };
     const host = listStoredImages(environment).map(({ manifest }) => manifest);
     const images = join(path(), 'chaos/trees/images');
-    const manifest = { name: 'example/own:1', release: '', layers: [], packages: {}, config: {} };
+    const manifest = { name: 'example/custom:1', release: '', layers: [], packages: {}, config: {} };
     mkdirSync(images, { recursive: true });
-    writeFileSync(join(images, 'own.json'), JSON.stringify(manifest));
+    writeFileSync(join(images, 'custom.json'), JSON.stringify(manifest));
 
     const installer = new LabHostInstaller({ name: 'labhost' }, { kernelDigests: [], trees: { host } });
     const install = (nodes, interrupts) =>

@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { listBuildArchiveMembers } from '../../../../src/remote/client/local-build.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
-describe('listBuildMembers', () => {
+describe('listBuildArchiveMembers', () => {
   const { path } = useTempDirectory();
 
   it("includes only the runtime dependencies from a project's packages, including two versions of one package", () => {

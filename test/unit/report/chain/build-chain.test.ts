@@ -15,7 +15,7 @@ const step = {
 
 /** Converts values that are keyed by second to a signal's value list. */
 function toSignalValues(bySecond) {
-  return Object.entries(bySecond).map(([at, value]) => [Number(at), value]);
+  return Object.entries(bySecond).map(([seconds, value]) => [Number(seconds), value]);
 }
 
 /** Builds the chain for a run in which `cut` is active from 10 s to 30 s, and `x.n` is 2 from 14 s to 31 s. */
@@ -25,13 +25,14 @@ function chainFor({ kind = 'vrrp', params = { group: 51 }, signals = {}, isProbe
   const { run, events } = makeRun({
     steps: { cut: [10, 30] },
     checks: [always('x.n == 1')],
-    signals: Object.fromEntries(all.map(([path, each]) => [`x.${path}`, toSignalValues(each)])),
+    signals: Object.fromEntries(all.map(([path, values]) => [`x.${path}`, toSignalValues(values)])),
     plan: { steps: [step], observers: isProbe ? [] : watched, probes: isProbe ? watched : [] },
     ...spec,
   });
   return evaluateLogs({ run, events, digest: '', host: undefined }).report.checks[0].chain;
 }
 
+/** Returns the texts of the chain events that the observer or probe `x` contributes. */
 function observedTexts(spec) {
   return chainFor(spec)
     .events.filter(({ by }) => by === 'x')
@@ -39,8 +40,8 @@ function observedTexts(spec) {
 }
 
 function frameEvents(stage, seconds, summary = 'VRRPv2 vrid 51 prio 150 from 10.0.0.2', protocol = 'vrrp') {
-  return seconds.map((at) => ({
-    t: at * S,
+  return seconds.map((atS) => ({
+    t: atS * S,
     type: 'frame',
     protocol,
     ...linkDirection,
@@ -49,7 +50,7 @@ function frameEvents(stage, seconds, summary = 'VRRPv2 vrid 51 prio 150 from 10.
   }));
 }
 
-function doseEvent(quantity) {
+function verificationEvent(quantity) {
   return {
     t: 30 * S,
     type: 'dose',
@@ -133,15 +134,15 @@ describe('the chain of events for a check', () => {
     assert.deepEqual(observedTexts({ more: [lost[0], ...tagged] }), []);
   });
 
-  for (const hole of [
+  for (const gap of [
     { type: 'gap', source: 'capture', lost: 9 },
     { type: 'frames-left-out', ...linkDirection, stage: 'out', count: 9 },
   ]) {
-    it(`does not infer a loss from a ${hole.type}, or count a streak across it`, () => {
-      const more = [...lost, { ...hole, since: 12.4 * S, t: 12.6 * S }];
+    it(`does not infer a loss from a ${gap.type}, or count a streak across it`, () => {
+      const more = [...lost, { ...gap, since: 12.4 * S, t: 12.6 * S }];
       assert.deepEqual(observedTexts({ more }), []);
       assert.match(
-        observedTexts({ more: [...more, doseEvent('cut')] }).join(),
+        observedTexts({ more: [...more, verificationEvent('cut')] }).join(),
         /^2 consecutive VRRP advertisements .* until 12 s$/,
       );
     });
@@ -161,7 +162,7 @@ describe('the chain of events for a check', () => {
   });
 
   it('reports frames as lost or delayed if a fault may have delayed them', () => {
-    assert.match(observedTexts({ more: [...lost, doseEvent('delay')] })[0], /lost or delayed/);
+    assert.match(observedTexts({ more: [...lost, verificationEvent('delay')] })[0], /lost or delayed/);
   });
 
   it('does not invent a change or its time while a signal was unknown', () => {
@@ -182,7 +183,7 @@ describe('the chain of events for a check', () => {
   });
 
   it('is built even if this version does not understand the observers', () => {
-    assert.deepEqual(observedTexts({ kind: 'of-the-future' }), []);
+    assert.deepEqual(observedTexts({ kind: 'unknown-kind' }), []);
     assert.deepEqual(observedTexts({ params: null }), []);
   });
 

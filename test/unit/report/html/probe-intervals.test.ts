@@ -3,6 +3,7 @@ import { getDelayIntervals, getLossIntervals } from '../../../../src/report/html
 
 const S = 1e9;
 const MS = 1e6;
+/** Builds the probe event for the second that starts at `s`. By default, all 10 packets were answered. */
 const second = (s: number, more = {}) => ({
   t: 0,
   type: 'probe' as const,
@@ -28,6 +29,7 @@ describe('a probe second in which a fault starts or ends', () => {
   it('assigns the loss to the part in which the lost packets were sent', () => {
     const fault = [{ fromNs: 2 * S, toNs: 3 * S }];
     const history = answered([0, true], [2.05, false], [2.25, true], [2.95, false], [3.05, true]);
+    /** Returns [start in s, end in s, loss in %] for each part of the second. */
     const parts = (since: number, received: number) =>
       getLossIntervals(second(since, { received }), fault, history).map(({ fromNs, toNs, value }) => [
         ...[fromNs / S, toNs / S],

@@ -12,7 +12,7 @@ describe('LogTimeRecorder', () => {
   it('records when logs grow, including those of nodes that start later', () => {
     let nowNs = 100;
     const times = new LogTimeRecorder(() => nowNs);
-    const at = (ns, body) => {
+    const runAt = (ns, body) => {
       nowNs = ns;
       body();
       times.onReadable(nowNs);
@@ -22,17 +22,23 @@ describe('LogTimeRecorder', () => {
     mkdirSync(join(root, 'a'), { recursive: true });
     writeFileSync(join(root, 'a/x.log'), 'before\n');
     times.start({ root, timesPath, startedNs: 90 });
-    at(200, () => appendFileSync(join(root, 'a/x.log'), 'one\n'));
-    at(300, () => mkdirSync(join(root, 'b')));
-    at(400, () => writeFileSync(join(root, 'b/y.log'), 'first\n'));
-    at(500, () => undefined);
+    runAt(200, () => appendFileSync(join(root, 'a/x.log'), 'one\n'));
+    runAt(300, () => mkdirSync(join(root, 'b')));
+    runAt(400, () => writeFileSync(join(root, 'b/y.log'), 'first\n'));
+    runAt(500, () => undefined);
     times.close();
-    assert.deepEqual(readFileSync(timesPath, 'utf8').trimEnd().split('\n').map((line) => JSON.parse(line)), [
-      { startedNs: 90 },
-      { atNs: 100, log: 'a/x.log', bytes: 7 },
-      { atNs: 200, log: 'a/x.log', bytes: 11 },
-      { atNs: 400, log: 'b/y.log', bytes: 6 },
-    ]); // prettier-ignore
+    assert.deepEqual(
+      readFileSync(timesPath, 'utf8')
+        .trimEnd()
+        .split('\n')
+        .map((line) => JSON.parse(line)),
+      [
+        { startedNs: 90 },
+        { atNs: 100, log: 'a/x.log', bytes: 7 },
+        { atNs: 200, log: 'a/x.log', bytes: 11 },
+        { atNs: 400, log: 'b/y.log', bytes: 6 },
+      ],
+    );
   });
 
   it('records nothing and does not fail when no inotify instance is available', function () {
@@ -50,7 +56,9 @@ describe('LogTimeRecorder', () => {
       console.log('finished', times.fd);`;
     const shell = `echo 0 >/proc/sys/user/max_inotify_instances && exec "$@"`;
     const node = [process.execPath, '--import=tsx', '--input-type=module', '--eval', program];
-    const { stdout, stderr } = spawnSync('unshare', ['--user', '--map-root-user', 'sh', '-c', shell, 'sh', ...node], { encoding: 'utf8' }); // prettier-ignore
+    const { stdout, stderr } = spawnSync('unshare', ['--user', '--map-root-user', 'sh', '-c', shell, 'sh', ...node], {
+      encoding: 'utf8',
+    });
     assert.equal(stdout, 'finished undefined\n', stderr);
     assert.equal(existsSync(timesPath), false);
   });

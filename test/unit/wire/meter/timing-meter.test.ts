@@ -11,9 +11,9 @@ import type { VerificationReport } from '../../../../src/wire/link-namespace.ts'
 import { assignClassBits, type LinkDirectionState } from '../../../../src/desired-state/steering.ts';
 import type { FrameClass, Impairment, DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
 
-const at = { link: 'dci', direction: 'a>b' } as const;
+const linkDirection = { link: 'dci', direction: 'a>b' } as const;
 const impair = (fault: string, impairment: Impairment, match: FrameClass = {}): DesiredEffect => ({
-  ...at,
+  ...linkDirection,
   kind: 'impair',
   fault,
   match,
@@ -53,25 +53,25 @@ function simulate(
   const random = xoroshiro128plus(7);
   const { jitterNs, table } = jitterTable(jitters);
   const window = new MeterWindow(0);
-  const left: { tNs: number; key: string; bytes: number; mark: number }[] = [];
+  const departures: { tNs: number; key: string; bytes: number; mark: number }[] = [];
   let lastNs = 0;
   for (const [k, { tNs, bytes = 100, mark = 0, key = String(k) }] of sent.entries()) {
     const t = table[(random.next() >>> 0) % Math.max(1, table.length)] ?? 0;
     const frameDelayNs = Math.max(0, delayNs + (jitterNs * t) / TABLE_SCALE);
     lastNs = Math.max(lastNs, tNs + frameDelayNs);
     window.recordArrival(tNs, key);
-    left.push({ tNs: lastNs + (mark === 0 ? 0 : classDelayNs), key, bytes, mark });
+    departures.push({ tNs: lastNs + (mark === 0 ? 0 : classDelayNs), key, bytes, mark });
   }
-  left.sort((a, b) => a.tNs - b.tNs);
+  departures.sort((a, b) => a.tNs - b.tNs);
   const bytesPerNs = rateBitPerSec / 8e9;
-  let [tokens, tokensAt] = [LINK.burstBytes, 0];
-  for (const frame of left) {
-    const ready = Math.max(frame.tNs, tokensAt);
-    const filled = Math.min(LINK.burstBytes, tokens + bytesPerNs * (ready - tokensAt));
-    const waits = Math.max(0, (frame.bytes - filled) / bytesPerNs);
-    tokensAt = ready + waits;
-    tokens = filled + waits * bytesPerNs - frame.bytes;
-    window.recordDeparture({ ...frame, tNs: tokensAt });
+  let [tokens, tokensAtNs] = [LINK.burstBytes, 0];
+  for (const frame of departures) {
+    const readyNs = Math.max(frame.tNs, tokensAtNs);
+    const availableTokens = Math.min(LINK.burstBytes, tokens + bytesPerNs * (readyNs - tokensAtNs));
+    const waitNs = Math.max(0, (frame.bytes - availableTokens) / bytesPerNs);
+    tokensAtNs = readyNs + waitNs;
+    tokens = availableTokens + waitNs * bytesPerNs - frame.bytes;
+    window.recordDeparture({ ...frame, tNs: tokensAtNs });
   }
   return evaluateWindow(effects, window);
 }
@@ -81,14 +81,14 @@ function evaluateWindow(effects: readonly DesiredEffect[], window: MeterWindow):
   const link = { ...LINK, rateBitPerSec: state.rateBitPerSec || LINK.rateBitPerSec };
   const expected = expectedTransit(state, link);
   const stats = new MeterStats();
-  for (const part of expected?.timings ?? []) stats.register(at, part);
+  for (const part of expected?.timings ?? []) stats.register(linkDirection, part);
   const epochs: readonly TransitEpoch[] = [{ fromNs: 0, untilNs: Infinity, expected }];
-  window.evaluate(epochs, stats.createSink(at));
+  window.evaluate(epochs, stats.createSink(linkDirection));
   return stats.getVerificationReports(() => true);
 }
 
-const every = (ns: number, n: number, more: Omit<SentFrame, 'tNs'> = {}): readonly SentFrame[] =>
-  Array.from({ length: n }, (_, k) => ({ ...more, tNs: k * ns }));
+const evenlySpaced = (ns: number, n: number, fields: Omit<SentFrame, 'tNs'> = {}): readonly SentFrame[] =>
+  Array.from({ length: n }, (_, k) => ({ ...fields, tNs: k * ns }));
 
 /** Generates frames at random times, with this mean rate. */
 function poisson(perSecond: number, n: number): readonly SentFrame[] {
@@ -115,13 +115,13 @@ describe('delay and jitter measurement', () => {
   const jittered = { delayNs: 20e6, jitterNs: 5e6 } as const;
   const uniform = [{ jitterNs: 5e6, distribution: 'uniform' }] as const;
 
-  it("measures a constant delay exactly", () => {
-    const [only, ...others] = simulate([impair('f', { delayNs: 20e6 })], { delayNs: 20e6 }, every(1e6, 500));
+  it('measures a constant delay exactly', () => {
+    const [report, ...others] = simulate([impair('f', { delayNs: 20e6 })], { delayNs: 20e6 }, evenlySpaced(1e6, 500));
     assert.deepEqual(others, []);
-    assert.deepEqual([only?.quantity, only?.asked, only?.seen], ['delay', 20e6, 500]);
+    assert.deepEqual([report?.quantity, report?.asked, report?.seen], ['delay', 20e6, 500]);
     // Allow for the order-preserving rate (80 ns per 100-byte frame), and for a bucket that may start empty.
-    assert.ok(Math.abs((only?.measured ?? 0) - 20e6) < 100 && (only?.hit ?? 0) > 490);
-  }); // prettier-ignore
+    assert.ok(Math.abs((report?.measured ?? 0) - 20e6) < 100 && (report?.hit ?? 0) > 490);
+  });
 
   for (const [distribution, perSecond] of [
     ['uniform', 50],
@@ -147,66 +147,79 @@ describe('delay and jitter measurement', () => {
     it(`finds the configured delay in dense traffic, where the mean is biased: ${distribution}`, () => {
       const effect = impair('f', { ...jittered, distribution });
       const jitters = [{ jitterNs: 5e6, distribution }];
-      const denseTraffic = every(1e6, 5000);
+      const denseTraffic = evenlySpaced(1e6, 5000);
       const delay = findReport(simulate([effect], { delayNs: 20e6, jitters }, denseTraffic), 'delay');
       assert.ok(delay.hit > 500, String(delay.hit));
       assertInInterval(delay);
       const [low = 0, high = 0] = delay.interval ?? [];
       assert.ok(high - low < 4e6, String(high - low));
-      const late = findReport(simulate([effect], { delayNs: 24e6, jitters }, denseTraffic), 'delay');
-      assert.ok((late.interval?.[0] ?? 0) > 20.5e6, String(late.interval));
+      const longerDelay = findReport(simulate([effect], { delayNs: 24e6, jitters }, denseTraffic), 'delay');
+      assert.ok((longerDelay.interval?.[0] ?? 0) > 20.5e6, String(longerDelay.interval));
     });
   }
 
-  it("detects a wire that differs from the configuration", () => {
+  it('detects a wire that differs from the configuration', () => {
     const effects = [impair('f', jittered)];
-    const late = simulate(effects, { delayNs: 22e6, jitters: uniform }, poisson(50, 2000));
-    assertInInterval(findReport(late, 'delay'), 22e6);
-    const [low] = findReport(late, 'delay').interval ?? [0];
+    const longerDelay = simulate(effects, { delayNs: 22e6, jitters: uniform }, poisson(50, 2000));
+    assertInInterval(findReport(longerDelay, 'delay'), 22e6);
+    const [low] = findReport(longerDelay, 'delay').interval ?? [0];
     assert.ok(low > 21e6);
-    const lowJitter = simulate(effects, { delayNs: 20e6, jitters: [{ jitterNs: 2e6, distribution: 'uniform' }] }, poisson(50, 2000));
+    const lowJitter = simulate(
+      effects,
+      { delayNs: 20e6, jitters: [{ jitterNs: 2e6, distribution: 'uniform' }] },
+      poisson(50, 2000),
+    );
     assertInInterval(findReport(lowJitter, 'jitter'), 2e6);
     assertInInterval(findReport(lowJitter, 'delay'), 20e6);
-  }); // prettier-ignore
+  });
 
-  it("attributes the error of the total delay to each of several faults", () => {
+  it('attributes the error of the total delay to each of several faults', () => {
     const effects = [impair('a', { delayNs: 20e6 }), impair('b', jittered)];
     const reports = simulate(effects, { delayNs: 41e6, jitters: uniform }, poisson(50, 4000));
     assert.deepEqual([findReport(reports, 'delay', 'a').asked, findReport(reports, 'delay', 'b').asked], [20e6, 20e6]);
     for (const fault of ['a', 'b']) assertInInterval(findReport(reports, 'delay', fault), 21e6);
     assertInInterval(findReport(reports, 'jitter', 'b'));
-  }); // prettier-ignore
+  });
 
-  it("measures a traffic class only from its own frames", () => {
+  it('measures a traffic class only from its own frames', () => {
     const effects = [impair('f', { delayNs: 20e6 }), impair('c', { delayNs: 7e6 }, { protocol: 'vrrp' })];
-    const sent = [...every(10e6, 200), ...every(10e6, 100, { mark: 1 })].map((frame, k) => ({ ...frame, key: String(k) }));
+    const sent = [...evenlySpaced(10e6, 200), ...evenlySpaced(10e6, 100, { mark: 1 })].map((frame, k) => ({
+      ...frame,
+      key: String(k),
+    }));
     sent.sort((a, b) => a.tNs - b.tNs);
     const reports = simulate(effects, { delayNs: 20e6, classDelayNs: 7e6 }, sent);
     assert.deepEqual([findReport(reports, 'delay', 'f').seen, findReport(reports, 'delay', 'c').seen], [300, 100]);
     assert.ok(Math.abs((findReport(reports, 'delay', 'c').measured ?? 0) - 7e6) < 200);
-    const without = simulate(effects, { delayNs: 20e6 }, every(10e6, 100));
-    assert.deepEqual([findReport(without, 'delay', 'c').seen, findReport(without, 'delay', 'c').measured], [0, null]);
-  }); // prettier-ignore
+    const withoutClassFrames = simulate(effects, { delayNs: 20e6 }, evenlySpaced(10e6, 100));
+    assert.deepEqual(
+      [findReport(withoutClassFrames, 'delay', 'c').seen, findReport(withoutClassFrames, 'delay', 'c').measured],
+      [0, null],
+    );
+  });
 
-  it("ignores frames that cannot be told apart", () => {
-    const sent = every(10e6, 50, { key: 'the same' });
-    const { seen, hit, measured } = findReport(simulate([impair('f', { delayNs: 20e6 })], { delayNs: 20e6 }, sent), 'delay');
+  it('ignores frames that cannot be told apart', () => {
+    const sent = evenlySpaced(10e6, 50, { key: 'identical' });
+    const { seen, hit, measured } = findReport(
+      simulate([impair('f', { delayNs: 20e6 })], { delayNs: 20e6 }, sent),
+      'delay',
+    );
     assert.deepEqual([seen, hit, measured], [0, 0, null]);
-  }); // prettier-ignore
+  });
 
-  it("ignores frames that waited for the rate limit", () => {
+  it('ignores frames that waited for the rate limit', () => {
     const effects = [impair('f', { delayNs: 20e6 })];
     // With 12 Mbit/s on a 10 Mbit/s link, every frame waits once the bucket is empty.
     const link = { delayNs: 20e6, rateBitPerSec: 10e6 };
-    const slow = [...effects, impair('r', { rateBitPerSec: 10e6 })];
-    const reports = simulate(slow, link, every(1e6, 2000, { bytes: 1500 }));
+    const rateLimited = [...effects, impair('r', { rateBitPerSec: 10e6 })];
+    const reports = simulate(rateLimited, link, evenlySpaced(1e6, 2000, { bytes: 1500 }));
     const { measured, hit } = findReport(reports, 'delay');
     assert.ok(hit < 100 && Math.abs((measured ?? 20e6) - 20e6) < 1e3, `${String(measured)} ${String(hit)}`);
-  }); // prettier-ignore
+  });
 
   it('takes no samples when frames are reordered', () => {
     const effect = impair('f', { delayNs: 20e6, reorderRatio: 0.1, reorderGap: 1 });
-    const { seen, hit } = findReport(simulate([effect], { delayNs: 20e6 }, every(1e6, 100)), 'delay');
+    const { seen, hit } = findReport(simulate([effect], { delayNs: 20e6 }, evenlySpaced(1e6, 100)), 'delay');
     assert.deepEqual([seen, hit], [100, 0]);
   });
 });
@@ -215,7 +228,7 @@ describe('rate measurement', () => {
   it('derives the rate from the gaps between queued frames', () => {
     const effects = [impair('f', { rateBitPerSec: 10e6 })];
     for (const rateBitPerSec of [10e6, 8e6, 20e6]) {
-      const reports = simulate(effects, { rateBitPerSec }, every(0.5e6, 2000, { bytes: 1500 }));
+      const reports = simulate(effects, { rateBitPerSec }, evenlySpaced(0.5e6, 2000, { bytes: 1500 }));
       const { asked, measured, hit } = findReport(reports, 'rate');
       assert.equal(asked, 10e6);
       assert.ok(hit > 1000, String(hit));
@@ -224,17 +237,20 @@ describe('rate measurement', () => {
     }
   });
 
-  it("returns no value if the link is never saturated", () => {
-    const reports = simulate([impair('f', { rateBitPerSec: 10e6 })], { rateBitPerSec: 10e6 }, every(10e6, 500));
+  it('returns no value if the link is never saturated', () => {
+    const reports = simulate([impair('f', { rateBitPerSec: 10e6 })], { rateBitPerSec: 10e6 }, evenlySpaced(10e6, 500));
     const { seen, hit, measured } = findReport(reports, 'rate');
     assert.deepEqual([seen, hit, measured], [500, 0, null]);
-  }); // prettier-ignore
+  });
 
-  it("reports only the fault with the lowest rate", () => {
+  it('reports only the fault with the lowest rate', () => {
     const effects = [impair('f', { rateBitPerSec: 10e6 }), impair('g', { rateBitPerSec: 20e6 })];
-    const reports = simulate(effects, { rateBitPerSec: 10e6 }, every(0.5e6, 2000, { bytes: 1500 }));
-    assert.deepEqual(reports.map(({ fault, quantity }) => `${fault} ${quantity}`), ['f rate']);
-  }); // prettier-ignore
+    const reports = simulate(effects, { rateBitPerSec: 10e6 }, evenlySpaced(0.5e6, 2000, { bytes: 1500 }));
+    assert.deepEqual(
+      reports.map(({ fault, quantity }) => `${fault} ${quantity}`),
+      ['f rate'],
+    );
+  });
 });
 
 describe('expectedTransit', () => {
@@ -242,7 +258,7 @@ describe('expectedTransit', () => {
     for (const impairment of [{ lossRatio: 0.1 }, { corruptRatio: 0.1 }]) {
       assert.equal(expectedTransit(composeState([impair('f', impairment)]), LINK), undefined);
     }
-    assert.equal(expectedTransit(composeState([{ ...at, kind: 'cut', fault: 'f' }]), LINK), undefined);
+    assert.equal(expectedTransit(composeState([{ ...linkDirection, kind: 'cut', fault: 'f' }]), LINK), undefined);
   });
 
   it('is cached for equal impairments, and differs for another link rate', () => {
@@ -264,11 +280,11 @@ describe('expectedBlockedDelay', () => {
     for (const jitters of tables) {
       const { jitterNs, table } = jitterTable(jitters);
       for (const blockedNs of [1e3, 12e6, 20e6, 23e6, 80e6]) {
-        const left = [...table].map((t) => Math.max(blockedNs, 20e6 + (jitterNs * t) / TABLE_SCALE));
-        const mean = left.reduce((sum, ns) => sum + ns) / left.length;
-        const variance = left.reduce((sum, ns) => sum + (ns - mean) ** 2, 0) / left.length;
+        const delays = [...table].map((t) => Math.max(blockedNs, 20e6 + (jitterNs * t) / TABLE_SCALE));
+        const mean = delays.reduce((sum, ns) => sum + ns) / delays.length;
+        const variance = delays.reduce((sum, ns) => sum + (ns - mean) ** 2, 0) / delays.length;
         const blocked = expectedBlockedDelay({ delayNs: 20e6, jitters }, blockedNs);
-        assert.equal(blocked.unblockedProbability, left.filter((ns) => ns > blockedNs).length / left.length);
+        assert.equal(blocked.unblockedProbability, delays.filter((ns) => ns > blockedNs).length / delays.length);
         assert.ok(Math.abs(blocked.meanNs - mean) < 1, `${blocked.meanNs} ${mean}`);
         assert.ok(
           Math.abs(blocked.varianceNs2 - variance) <= 1e-6 * variance + 1,

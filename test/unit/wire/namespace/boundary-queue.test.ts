@@ -13,18 +13,18 @@ function boundary(id: string, atNs: number, effects: DesiredEffect[] = [], key?:
 
 /** Takes all due boundaries, formatted as 'id: faults'. */
 function takeAllDue(queue: BoundaryQueue, nowNs: number): string[] {
-  const found: string[] = [];
+  const lines: string[] = [];
   for (;;) {
     const next = queue.takeDue(nowNs);
-    if (next === undefined) return found;
-    found.push(`${next.id}: ${next.effects.map(({ fault }) => fault).join(' ')}`);
+    if (next === undefined) return lines;
+    lines.push(`${next.id}: ${next.effects.map(({ fault }) => fault).join(' ')}`);
   }
 }
 
 describe('BoundaryQueue', () => {
   it('returns boundaries by time, and in insertion order for equal times', () => {
     const queue = new BoundaryQueue();
-    for (const each of [boundary('b', 2), boundary('a', 1), boundary('c', 2)]) queue.add(each);
+    for (const scheduled of [boundary('b', 2), boundary('a', 1), boundary('c', 2)]) queue.add(scheduled);
     assert.equal(queue.nextNs, 1);
     assert.deepEqual(takeAllDue(queue, 2), ['a: ', 'b: ', 'c: ']);
     assert.equal(queue.nextNs, Infinity);
@@ -44,7 +44,7 @@ describe('BoundaryQueue', () => {
     queue.add(boundary('1', 1, [cut('old')], 'x'));
     queue.add(boundary('2', 5, [], 'y'));
     takeAllDue(queue, 6);
-    // A step starts at 4. When the queue learns of it, the boundary at 5 has already ended 'old'.
+    // A step starts at 4, but it reaches the queue only after the boundary at 5 has ended the fault 'old'.
     queue.replace(
       [
         boundary('3', 4, [cut('old'), cut('new')], 'begins'),
@@ -59,7 +59,7 @@ describe('BoundaryQueue', () => {
 
   it('peeks at the next boundaries without removing them', () => {
     const queue = new BoundaryQueue();
-    for (const at of [3, 1, 2]) queue.add(boundary(String(at), at));
+    for (const atNs of [3, 1, 2]) queue.add(boundary(String(atNs), atNs));
     const next = queue.peek(2).map(({ id }) => id);
     assert.deepEqual([next, queue.nextNs], [['1', '2'], 1]);
   });

@@ -3,19 +3,47 @@ import { NEUTRAL_NETEM } from '../../../../src/desired-state/direction-state.ts'
 import type { NetemSettings } from '../../../../src/desired-state/direction-state.ts';
 import { encodeNetemOptions } from '../../../../src/wire/queue/netem-options.ts';
 
-const ALWAYS = [1, 3, 4, 6, 7, 8, 10, 11, 12];
+/** The attribute types of linux/pkt_sched.h. They are repeated here so that the test is independent of the source. */
+const TCA_NETEM = {
+  CORR: 1,
+  DELAY_DIST: 2,
+  REORDER: 3,
+  CORRUPT: 4,
+  LOSS: 5,
+  RATE: 6,
+  ECN: 7,
+  RATE64: 8,
+  LATENCY64: 10,
+  JITTER64: 11,
+  SLOT: 12,
+  PRNG_SEED: 14,
+};
+const NETEM_LOSS = { FOUR_STATE: 1, GEMODEL: 2 };
+const REQUIRED_ATTRIBUTES = [
+  TCA_NETEM.CORR,
+  TCA_NETEM.REORDER,
+  TCA_NETEM.CORRUPT,
+  TCA_NETEM.RATE,
+  TCA_NETEM.ECN,
+  TCA_NETEM.RATE64,
+  TCA_NETEM.LATENCY64,
+  TCA_NETEM.JITTER64,
+  TCA_NETEM.SLOT,
+];
+/** The size of struct tc_netem_qopt, which precedes the attributes. */
 const QOPT_BYTES = 24;
 
+/** Parses netlink attributes, and returns their payloads by type. */
 function attributes(options: Buffer, start = QOPT_BYTES): Map<number, Buffer> {
   const found = new Map<number, Buffer>();
-  let at = start;
-  while (at < options.length) {
-    const length = options.readUInt16LE(at);
-    assert.ok(length >= 4 && at + length <= options.length, 'an attribute is truncated');
-    found.set(options.readUInt16LE(at + 2), options.subarray(at + 4, at + length));
-    at += (length + 3) & ~3;
+  let offset = start;
+  while (offset < options.length) {
+    const length = options.readUInt16LE(offset);
+    assert.ok(length >= 4 && offset + length <= options.length, 'an attribute is truncated');
+    found.set(options.readUInt16LE(offset + 2), options.subarray(offset + 4, offset + length));
+    offset += (length + 3) & ~3;
   }
-  assert.equal(at, options.length);
+  assert.equal(offset, options.length);
   return found;
 }
 
@@ -23,12 +51,12 @@ function netem(changes: Partial<NetemSettings>): Buffer {
   return encodeNetemOptions({ ...NEUTRAL_NETEM, ...changes });
 }
 
-const bytesPerSec = (options: Buffer): bigint => attributes(options).get(8)?.readBigUInt64LE(0) ?? -1n;
+const bytesPerSec = (options: Buffer): bigint => attributes(options).get(TCA_NETEM.RATE64)?.readBigUInt64LE(0) ?? -1n;
 
 describe('encodeNetemOptions', () => {
   it('always includes every attribute, because omitted ones keep their old values', () => {
     for (const options of [netem({}), netem({ delayNs: 5e6, corruptRatio: 0.1 })]) {
-      for (const type of ALWAYS) assert.ok(attributes(options).has(type), `attribute ${String(type)}`);
+      for (const type of REQUIRED_ATTRIBUTES) assert.ok(attributes(options).has(type), `attribute ${String(type)}`);
     }
   });
 
@@ -39,13 +67,13 @@ describe('encodeNetemOptions', () => {
       [...new Uint32Array(options.buffer.slice(options.byteOffset, options.byteOffset + 24))],
       [0, 100_000, 0, 0, 0, 0],
     );
-    assert.equal(attributes(options).has(5), false);
-    assert.equal(attributes(options).has(2), false);
+    assert.equal(attributes(options).has(TCA_NETEM.LOSS), false);
+    assert.equal(attributes(options).has(TCA_NETEM.DELAY_DIST), false);
   });
 
   it('encodes a delay in nanoseconds, with a rate that preserves order', () => {
     const options = netem({ delayNs: 10_500_001 });
-    assert.equal(attributes(options).get(10)?.readBigInt64LE(0), 10_500_001n);
+    assert.equal(attributes(options).get(TCA_NETEM.LATENCY64)?.readBigInt64LE(0), 10_500_001n);
     assert.equal(options.readUInt32LE(0), Math.round(10_500_001 / 64));
     assert.equal(bytesPerSec(options), 1_250_000_000n);
     assert.equal(bytesPerSec(encodeNetemOptions(NEUTRAL_NETEM, { keepOrder: true })), 1_250_000_000n);
@@ -54,17 +82,17 @@ describe('encodeNetemOptions', () => {
 
   it('includes the jitter table', () => {
     const options = netem({ delayNs: 1e7, jitters: [{ jitterNs: 1e6, distribution: 'uniform' }] });
-    const table = attributes(options).get(2) ?? Buffer.alloc(0);
+    const table = attributes(options).get(TCA_NETEM.DELAY_DIST) ?? Buffer.alloc(0);
     assert.equal(table.length, 2 * 4096);
-    assert.equal(attributes(options).get(11)?.readBigInt64LE(0), 1_000_000n);
+    assert.equal(attributes(options).get(TCA_NETEM.JITTER64)?.readBigInt64LE(0), 1_000_000n);
     assert.equal(table.readInt16LE(0), -8190);
     assert.equal(table.readInt16LE(table.length - 2), 8190);
   });
 
   it('encodes Gilbert-Elliott as p, r, h, 1-k, where h is the pass probability in the bad state', () => {
     const loss = { type: 'gemodel', p: 0.25, r: 1, lossBad: 0.75, lossGood: 0 } as const;
-    const nested = attributes(netem({ loss })).get(5) ?? Buffer.alloc(0);
-    const model = attributes(nested, 0).get(2);
+    const nested = attributes(netem({ loss })).get(TCA_NETEM.LOSS) ?? Buffer.alloc(0);
+    const model = attributes(nested, 0).get(NETEM_LOSS.GEMODEL);
     assert.deepEqual(
       [0, 4, 8, 12].map((offset) => model?.readUInt32LE(offset)),
       [0x40000000, 0xffffffff, 0x40000000, 0],
@@ -73,8 +101,8 @@ describe('encodeNetemOptions', () => {
 
   it("encodes the four-state model in the kernel's order: p13 p31 p32 p14 p23", () => {
     const loss = { type: 'four-state', p13: 0, p31: 1, p32: 0, p23: 0.5, p14: 0.25 } as const;
-    const nested = attributes(netem({ loss })).get(5) ?? Buffer.alloc(0);
-    const model = attributes(nested, 0).get(1);
+    const nested = attributes(netem({ loss })).get(TCA_NETEM.LOSS) ?? Buffer.alloc(0);
+    const model = attributes(nested, 0).get(NETEM_LOSS.FOUR_STATE);
     assert.deepEqual(
       [0, 4, 8, 12, 16].map((offset) => model?.readUInt32LE(offset)),
       [0, 0xffffffff, 0, 0x40000000, 0x80000000],
@@ -90,14 +118,14 @@ describe('encodeNetemOptions', () => {
       slotMinNs: 5,
       slotMaxNs: 9,
     });
-    const all = attributes(options);
+    const byType = attributes(options);
     assert.equal(options.readUInt32LE(12), 3);
-    assert.equal(all.get(3)?.readUInt32LE(0), 0x80000000);
-    assert.equal(all.get(4)?.readUInt32LE(0), 0xffffffff);
-    assert.equal(all.get(12)?.length, 40);
-    assert.equal(all.get(12)?.readBigInt64LE(8), 9n);
-    assert.equal(all.has(14), false);
+    assert.equal(byType.get(TCA_NETEM.REORDER)?.readUInt32LE(0), 0x80000000);
+    assert.equal(byType.get(TCA_NETEM.CORRUPT)?.readUInt32LE(0), 0xffffffff);
+    assert.equal(byType.get(TCA_NETEM.SLOT)?.length, 40);
+    assert.equal(byType.get(TCA_NETEM.SLOT)?.readBigInt64LE(8), 9n);
+    assert.equal(byType.has(TCA_NETEM.PRNG_SEED), false);
     const seeded = attributes(encodeNetemOptions(NEUTRAL_NETEM, { seed: 7n }));
-    assert.equal(seeded.get(14)?.readBigUInt64LE(0), 7n);
+    assert.equal(seeded.get(TCA_NETEM.PRNG_SEED)?.readBigUInt64LE(0), 7n);
   });
 });

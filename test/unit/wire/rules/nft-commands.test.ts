@@ -14,8 +14,8 @@ import { arbitraryEffects } from '../arbitrary-effects.ts';
 
 const lookUpDevices = (link: string, direction: Direction): WireDevices => {
   const name = link === 'dci' ? 'w1' : 'w2';
-  const [enters, leaves] = direction === 'a>b' ? [`${name}a`, `${name}b`] : [`${name}b`, `${name}a`];
-  return { ingressDevice: enters, egressDevice: `"${leaves}"`, location: LINK_NAMESPACE_RULES };
+  const [ingress, egress] = direction === 'a>b' ? [`${name}a`, `${name}b`] : [`${name}b`, `${name}a`];
+  return { ingressDevice: ingress, egressDevice: `"${egress}"`, location: LINK_NAMESPACE_RULES };
 };
 
 function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, LinkDirectionState> {
@@ -38,9 +38,9 @@ function rulesByHook(effects: readonly DesiredEffect[]): ReadonlyMap<string, rea
   );
 }
 
-const at = { link: 'dci', direction: 'a>b' } as const;
+const linkDirection = { link: 'dci', direction: 'a>b' } as const;
 const ospf: DesiredEffect = {
-  ...at,
+  ...linkDirection,
   kind: 'drop',
   fault: 'cut[2]#0',
   match: { protocol: 'ospf' },
@@ -111,9 +111,9 @@ describe('fault rules', () => {
   it('drop before they mark, and mark before they duplicate', () => {
     const effects: DesiredEffect[] = [
       ospf,
-      { ...at, kind: 'cut', fault: 'hole' },
+      { ...linkDirection, kind: 'cut', fault: 'hole' },
       {
-        ...at,
+        ...linkDirection,
         kind: 'impair',
         fault: 'slow',
         match: { protocol: 'garp' },
@@ -153,11 +153,11 @@ describe('the base ruleset', () => {
       location: NODE_RULES,
     });
     const effects: DesiredEffect[] = [
-      { ...at, kind: 'cut', fault: 'hole' },
-      { ...at, kind: 'drop', fault: 'big', match: { largerThanBytes: 1000 }, ratio: 1 },
-      { ...at, kind: 'impair', fault: 'copy', match: {}, impairment: { duplicateRatio: 1 } },
-      { ...at, kind: 'impair', fault: 'slow', match: { protocol: 'bgp' }, impairment: { delayNs: 1 } },
-    ]; // prettier-ignore
+      { ...linkDirection, kind: 'cut', fault: 'hole' },
+      { ...linkDirection, kind: 'drop', fault: 'big', match: { largerThanBytes: 1000 }, ratio: 1 },
+      { ...linkDirection, kind: 'impair', fault: 'copy', match: {}, impairment: { duplicateRatio: 1 } },
+      { ...linkDirection, kind: 'impair', fault: 'slow', match: { protocol: 'bgp' }, impairment: { delayNs: 1 } },
+    ];
     const [state] = [...states(effects).values()];
     const [marks, copies] = hookRules(state!, inNode);
     assert.ok(marks !== undefined && copies !== undefined);

@@ -8,7 +8,7 @@ const singleTagMatches = (match) =>
     .filter((text) => !text.includes(DOUBLE_TAGGED_MATCH))
     .map((text) => text.replace(` ${NOT_DOUBLE_TAGGED_MATCH}`, ''));
 
-describe('selectFrames', () => {
+describe('buildFrameMatches', () => {
   it('matches every frame with an empty match', () => {
     assert.deepEqual(singleTagMatches({}), ['']);
   });

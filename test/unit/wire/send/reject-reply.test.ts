@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { buildRejectReply } from '../../../../src/wire/send/reject-reply.ts';
 
-const A = '020000000001';
-const B = '020000000002';
+const SENDER_MAC = '020000000001';
+const RECEIVER_MAC = '020000000002';
 const SYN = 0x02;
 const ACK = 0x10;
 const RST = 0x04;
@@ -22,33 +22,35 @@ function segment(flags: number, dataBytes = 0): Buffer {
   return tcp;
 }
 
-function ipv4(protocol: number, payload: Buffer, options: Partial<{ to: string; at: number }> = {}) {
+/** Builds an Ethernet frame with an IPv4 packet from 10.0.0.1. `to` is hexadecimal, and 10.0.0.2 by default. */
+function ipv4(protocol: number, payload: Buffer, options: Partial<{ to: string; fragmentOffset: number }> = {}) {
   const header = Buffer.from(`4500000000000000400000000a000001${options.to ?? '0a000002'}`, 'hex');
   header.writeUInt16BE(20 + payload.length, 2);
-  header.writeUInt16BE(options.at ?? 0, 6);
+  header.writeUInt16BE(options.fragmentOffset ?? 0, 6);
   header.writeUInt8(protocol, 9);
-  return Buffer.concat([Buffer.from(`${B}${A}0800`, 'hex'), header, payload]);
+  return Buffer.concat([Buffer.from(`${RECEIVER_MAC}${SENDER_MAC}0800`, 'hex'), header, payload]);
 }
 
 /** The ones' complement sum of all 16-bit words, including the checksum, must be 0xffff (RFC 1071). */
 function hasValidChecksum(...parts: readonly Buffer[]): boolean {
   const bytes = Buffer.concat(parts);
   let sum = 0;
-  for (let at = 0; at < bytes.length; at += 2) sum += ((bytes[at] ?? 0) << 8) + (bytes[at + 1] ?? 0); // prettier-ignore
+  for (let offset = 0; offset < bytes.length; offset += 2)
+    sum += ((bytes[offset] ?? 0) << 8) + (bytes[offset + 1] ?? 0);
   while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
   return sum === 0xffff;
 }
 
 function replyTo(frame: Buffer, answer: Parameters<typeof buildRejectReply>[1] = 'reset'): Buffer {
-  const found = buildRejectReply(frame, answer);
-  assert.ok(found !== null);
-  return found;
+  const reply = buildRejectReply(frame, answer);
+  assert.ok(reply !== null);
+  return reply;
 }
 
 describe('buildRejectReply', () => {
   it('answers a SYN with the reset of a closed port', () => {
     const reply = replyTo(ipv4(6, segment(SYN)));
-    assert.equal(reply.toString('hex', 0, 14), `${A}${B}0800`);
+    assert.equal(reply.toString('hex', 0, 14), `${SENDER_MAC}${RECEIVER_MAC}0800`);
     const [ip, tcp] = [reply.subarray(14, 34), reply.subarray(34, 54)];
     assert.equal(ip.toString('hex', 12), '0a0000020a000001');
     assert.deepEqual([tcp.readUInt16BE(0), tcp.readUInt16BE(2)], [80, 40000]);
@@ -87,12 +89,19 @@ describe('buildRejectReply', () => {
     }
   });
 
-  it("uses ICMPv6 and IPv6 checksums for IPv6", () => {
+  it('uses ICMPv6 and IPv6 checksums for IPv6', () => {
     const addresses = [`fd${'00'.repeat(14)}01`, `fd${'00'.repeat(14)}02`];
-    const header = (next: number, bytes: number): Buffer =>
-      Buffer.from(`60000000${bytes.toString(16).padStart(4, '0')}${next.toString(16).padStart(2, '0')}40${addresses.join('')}`, 'hex'); // prettier-ignore
-    const frame = (next: number, payload: Buffer): Buffer =>
-      Buffer.concat([Buffer.from(`${B}${A}86dd`, 'hex'), header(next, payload.length), payload]);
+    const header = (nextHeader: number, bytes: number): Buffer =>
+      Buffer.from(
+        `60000000${bytes.toString(16).padStart(4, '0')}${nextHeader.toString(16).padStart(2, '0')}40${addresses.join('')}`,
+        'hex',
+      );
+    const frame = (nextHeader: number, payload: Buffer): Buffer =>
+      Buffer.concat([
+        Buffer.from(`${RECEIVER_MAC}${SENDER_MAC}86dd`, 'hex'),
+        header(nextHeader, payload.length),
+        payload,
+      ]);
     const tcp = replyTo(frame(6, segment(SYN)));
     assert.equal(tcp.toString('hex', 22, 54), `${addresses[1] ?? ''}${addresses[0] ?? ''}`);
     assert.ok(hasValidChecksum(tcp.subarray(22, 54), Buffer.of(0, 0, 0, 20, 0, 0, 0, 6), tcp.subarray(54, 74)));
@@ -102,7 +111,7 @@ describe('buildRejectReply', () => {
     assert.ok(hasValidChecksum(udp.subarray(22, 54), Buffer.of(0, 0, 0, bytes, 0, 0, 0, 58), udp.subarray(54)));
     // A neighbor solicitation never gets a reject reply.
     assert.equal(buildRejectReply(frame(58, Buffer.of(135, ...Buffer.alloc(23))), 'reset'), null);
-  }); // prettier-ignore
+  });
 
   it('preserves VLAN tags', () => {
     const plain = ipv4(6, segment(SYN));
@@ -115,8 +124,8 @@ describe('buildRejectReply', () => {
     ['a reset', ipv4(6, segment(RST))],
     ['an ICMP error', ipv4(1, Buffer.of(3, 1, 0, 0, 0, 0, 0, 0))],
     ['a multicast packet', ipv4(17, Buffer.alloc(8), { to: 'e0000012' })],
-    ['a later fragment', ipv4(17, Buffer.alloc(8), { at: 10 })],
-    ['ARP', Buffer.concat([Buffer.from(`${B}${A}0806`, 'hex'), Buffer.alloc(46)])],
+    ['a later fragment', ipv4(17, Buffer.alloc(8), { fragmentOffset: 10 })],
+    ['ARP', Buffer.concat([Buffer.from(`${RECEIVER_MAC}${SENDER_MAC}0806`, 'hex'), Buffer.alloc(46)])],
     ['a truncated frame', ipv4(6, segment(SYN)).subarray(0, 40)],
   ];
   for (const [name, frame] of unanswered) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { buildArpFrame } from '../../../../../src/fault/wire/frames/arp.ts';
 import { buildConfigBpdu, buildTopologyChangeBpdu } from '../../../../../src/fault/wire/frames/bpdu.ts';
-import { internetChecksum } from '../../../../../src/fault/wire/frames/ethernet.ts';
+import { internetChecksum } from '../../../../../src/net/internet-checksum.ts';
 import { addressBytes } from '../../../../../src/net/ip-address.ts';
 import { buildNeighborAdvert } from '../../../../../src/fault/wire/frames/neighbor-advert.ts';
 import { buildVrrpAdvert } from '../../../../../src/fault/wire/frames/vrrp.ts';
@@ -14,8 +14,8 @@ const bpdu = { mac: MAC, priority: 0, helloNs: 2e9, maxAgeNs: 20e9, forwardDelay
 function decodeBody({ hex, bytes }: CraftedFrame): unknown {
   const frame = Buffer.alloc(bytes);
   frame.write(hex, 'hex');
-  const at = { tNs: 0, link: 'l', direction: 'a>b', stage: 'in' } as const;
-  return decodeFrame({ ...at, bytes: frame })?.body;
+  const capturePoint = { tNs: 0, link: 'l', direction: 'a>b', stage: 'in' } as const;
+  return decodeFrame({ ...capturePoint, bytes: frame })?.body;
 }
 
 /** Removes the spaces and underscores that separate the fields of the expected bytes. */
@@ -59,17 +59,17 @@ describe('crafted frames', () => {
   it('encodes a neighbor advertisement with a valid checksum (RFC 4861 4.4)', () => {
     const { hex: frame, bytes } = buildNeighborAdvert({ mac: MAC, address: 'FD00:0::C' });
     const address = 'fd00 0000 0000 0000 0000 0000 0000 000c';
-    const all = 'ff02 0000 0000 0000 0000 0000 0000 0001';
-    const sum = frame.slice(2 * 56, 2 * 58);
+    const allNodes = 'ff02 0000 0000 0000 0000 0000 0000 0001';
+    const checksum = frame.slice(2 * 56, 2 * 58);
     assert.equal(
       frame,
-      hex(`333300000001 02ca06000001 86dd  6000 0000 0020 3a ff ${address} ${all}
-        88 00 ${sum} 20000000 ${address} 02 01 02ca06000001`),
+      hex(`333300000001 02ca06000001 86dd  6000 0000 0020 3a ff ${address} ${allNodes}
+        88 00 ${checksum} 20000000 ${address} 02 01 02ca06000001`),
     );
     assert.equal(bytes, 86);
     // The checksum over the whole message, including the checksum field, is zero.
-    const whole = Buffer.from(frame, 'hex').subarray(14);
-    assert.equal(internetChecksum(whole.subarray(8, 40), Buffer.of(0, 32, 0, 58), whole.subarray(40)), 0);
+    const ipv6Packet = Buffer.from(frame, 'hex').subarray(14);
+    assert.equal(internetChecksum(ipv6Packet.subarray(8, 40), Buffer.of(0, 32, 0, 58), ipv6Packet.subarray(40)), 0);
   });
 
   it('encodes a VRRPv2 advertisement with TTL 255 and both checksums (RFC 3768 5.1)', () => {
@@ -98,18 +98,32 @@ describe('crafted frames', () => {
 
   it('produces frames that the built-in decoders accept, including checksums', () => {
     assert.deepEqual(decodeBody(buildConfigBpdu({ ...bpdu, version: 'stp' })), {
-      protocol: 'bpdu', bpduType: 'config', rootId: '0000.02ca06000001', rootPathCost: 0,
-      bridgeId: '0000.02ca06000001', portId: 0x8001, topologyChange: false,
-      topologyChangeAck: false, messageAgeMs: 0, maxAgeMs: 20_000, helloTimeMs: 2000,
+      protocol: 'bpdu',
+      bpduType: 'config',
+      rootId: '0000.02ca06000001',
+      rootPathCost: 0,
+      bridgeId: '0000.02ca06000001',
+      portId: 0x8001,
+      topologyChange: false,
+      topologyChangeAck: false,
+      messageAgeMs: 0,
+      maxAgeMs: 20_000,
+      helloTimeMs: 2000,
       forwardDelayMs: 15_000,
-    }); // prettier-ignore
+    });
     const advert = { group: 51, priority: 255, source: '10.0.0.9', addresses: ['10.0.0.1'] };
-    const expected = { protocol: 'vrrp', family: 'ipv4', vrid: 51, priority: 255, source: '10.0.0.9', addresses: ['10.0.0.1'] }; // prettier-ignore
+    const expected = {
+      protocol: 'vrrp',
+      family: 'ipv4',
+      vrid: 51,
+      priority: 255,
+      source: '10.0.0.9',
+      addresses: ['10.0.0.1'],
+    };
     for (const [version, intervalNs, advertIntervalMs] of [
       [2, 1e9, 1000],
       [3, 100e6, 100],
     ] as const) {
-      // prettier-ignore
       const body = decodeBody(buildVrrpAdvert({ ...advert, version, intervalNs }));
       assert.deepEqual(body, { ...expected, version, advertIntervalMs });
     }
@@ -131,10 +145,10 @@ describe('crafted frames', () => {
   });
 
   it('encodes every notation of an IPv6 address', () => {
-    const text = (address: string): string => addressBytes(address).toString('hex');
-    assert.equal(text('::'), '0'.repeat(32));
-    assert.equal(text('ff02::12'), `ff02${'0'.repeat(26)}12`);
-    assert.equal(text('1:2:3:4:5:6:7:8'), '00010002000300040005000600070008');
+    const toHex = (address: string): string => addressBytes(address).toString('hex');
+    assert.equal(toHex('::'), '0'.repeat(32));
+    assert.equal(toHex('ff02::12'), `ff02${'0'.repeat(26)}12`);
+    assert.equal(toHex('1:2:3:4:5:6:7:8'), '00010002000300040005000600070008');
   });
 
   it('computes the example checksum of RFC 1071 section 3', () => {

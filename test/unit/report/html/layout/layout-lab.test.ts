@@ -11,12 +11,13 @@ const labs = globSync('labs/*/*.clab.yml').sort();
 
 function makeLab(names: readonly string[], links: readonly (readonly [string, string])[]): Topology {
   const end = (name: string, i: number) => ({ node: name, interface: `eth${String(i)}`, mac: '' });
-  const [position, common] = [{ file: '', line: 1, column: 1 }, { mtu: 1500, rateBitPerSec: 1e8, queueLimitPackets: 1000 }]; // prettier-ignore
+  const position = { file: '', line: 1, column: 1 };
+  const common = { mtu: 1500, rateBitPerSec: 1e8, queueLimitPackets: 1000 };
   return {
     name: 'x',
     file: '',
     nodes: names.map((name) => createNode(name, 'linux')),
-    links: links.map(([a, b], i) => ({ id: `${a}~${b}`, a: end(a, i), b: end(b, i), position, ...common })), // prettier-ignore
+    links: links.map(([a, b], i) => ({ id: `${a}~${b}`, a: end(a, i), b: end(b, i), position, ...common })),
     notHonoured: [],
   };
 }
@@ -30,11 +31,11 @@ const ring = (size: number): Topology => {
 };
 
 const fabric = (spines: number, leaves: number): Topology => {
-  const above = Array.from({ length: spines }, (_, i) => `spine${String(i)}`);
-  const below = Array.from({ length: leaves }, (_, i) => `leaf${String(i)}`);
+  const spineNames = Array.from({ length: spines }, (_, i) => `spine${String(i)}`);
+  const leafNames = Array.from({ length: leaves }, (_, i) => `leaf${String(i)}`);
   return makeLab(
-    [...above, ...below],
-    above.flatMap((spine) => below.map((leaf): [string, string] => [spine, leaf])),
+    [...spineNames, ...leafNames],
+    spineNames.flatMap((spine) => leafNames.map((leaf): [string, string] => [spine, leaf])),
   );
 };
 
@@ -45,8 +46,8 @@ function assertNoOverlap({ width, height, positions, boxes }: LabLayout): void {
     assert.ok(a.y - box.height / 2 >= 0 && a.y + box.height / 2 <= height, String(i));
     for (const [j, b] of positions.entries()) {
       if (j <= i) continue;
-      const [wide, high] = [(box.width + boxes[j]!.width) / 2, (box.height + boxes[j]!.height) / 2];
-      const isApart = Math.abs(a.x - b.x) >= wide || Math.abs(a.y - b.y) >= high;
+      const [minDistanceX, minDistanceY] = [(box.width + boxes[j]!.width) / 2, (box.height + boxes[j]!.height) / 2];
+      const isApart = Math.abs(a.x - b.x) >= minDistanceX || Math.abs(a.y - b.y) >= minDistanceY;
       assert.ok(isApart, `${String(i)} overlaps ${String(j)}`);
     }
   }
@@ -61,7 +62,12 @@ function nodeRows(topology: Topology, { positions }: LabLayout): readonly string
   }
   return [...rows]
     .sort(([a], [b]) => a - b)
-    .map(([, row]) => row.sort((a, b) => a.x - b.x).map(({ name }) => name).join(' ')); // prettier-ignore
+    .map(([, row]) =>
+      row
+        .sort((a, b) => a.x - b.x)
+        .map(({ name }) => name)
+        .join(' '),
+    );
 }
 
 describe('layoutLab', () => {
@@ -71,19 +77,24 @@ describe('layoutLab', () => {
       const layout = layoutLab(topology);
       assertNoOverlap(layout);
       assert.deepEqual(layoutLab(topology), layout);
-      const at = new Map(topology.nodes.map(({ name }, i) => [name, i]));
-      for (const [l, { a, b, id }] of topology.links.entries()) {
-        const [from, to] = [at.get(a.node)!, at.get(b.node)!];
+      const indexByName = new Map(topology.nodes.map(({ name }, i) => [name, i]));
+      for (const [linkIndex, { a, b, id }] of topology.links.entries()) {
+        const [from, to] = [indexByName.get(a.node)!, indexByName.get(b.node)!];
         for (let fraction = 0; fraction <= 1; fraction += 0.05) {
-          const { x, y } = pointOnLink(layout.positions[from]!, layout.positions[to]!, layout.bends[l]!, fraction);
+          const { x, y } = pointOnLink(
+            layout.positions[from]!,
+            layout.positions[to]!,
+            layout.bends[linkIndex]!,
+            fraction,
+          );
           for (const [i, position] of layout.positions.entries()) {
             const { width, height } = layout.boxes[i]!;
-            const isOn = Math.abs(x - position.x) < width / 2 && Math.abs(y - position.y) < height / 2;
-            assert.ok(!isOn || i === from || i === to, `${id} runs through ${topology.nodes[i]!.name}`);
+            const isInsideNode = Math.abs(x - position.x) < width / 2 && Math.abs(y - position.y) < height / 2;
+            assert.ok(!isInsideNode || i === from || i === to, `${id} runs through ${topology.nodes[i]!.name}`);
           }
         }
       }
-    }); // prettier-ignore
+    });
   }
 
   it('puts users at the top, sites side by side, and a witness between them', () => {
@@ -122,14 +133,14 @@ describe('layoutLab', () => {
 
   it('uses manual positions, scaled so that the names fit', () => {
     const lab = ring(4);
-    const places = { sw1: { x: 0, y: 0 }, sw2: { x: 10, y: 0 }, sw3: { x: 10, y: 10 }, sw4: { x: 0, y: 10 } }; // prettier-ignore
+    const places = { sw1: { x: 0, y: 0 }, sw2: { x: 10, y: 0 }, sw3: { x: 10, y: 10 }, sw4: { x: 0, y: 10 } };
     const layout = layoutLab({ ...lab, drawing: { places } });
     assertNoOverlap(layout);
     assert.deepEqual(nodeRows(lab, layout), ['sw1 sw2', 'sw4 sw3']);
-    // Labels give the same result as an editor's file.
-    const nodes = lab.nodes.map((each) => {
-      const { x, y } = places[each.name as keyof typeof places];
-      return { ...each, labels: { 'graph-posX': String(x), 'graph-posY': String(y) } };
+    // Position labels give the same layout as positions that a topology editor saved.
+    const nodes = lab.nodes.map((node) => {
+      const { x, y } = places[node.name as keyof typeof places];
+      return { ...node, labels: { 'graph-posX': String(x), 'graph-posY': String(y) } };
     });
     assert.deepEqual(layoutLab({ ...lab, nodes }), layout);
   });

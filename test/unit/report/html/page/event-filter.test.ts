@@ -8,11 +8,11 @@ const lines = [
   { t: 3, kind: 'daemon', node: 'r1', text: 'ospfd: neighbour is down' },
   { t: 4, kind: 'signal', text: 'core.state["r1","r2"] = full' },
 ] as const;
-const all = new Set(['frame', 'fault', 'daemon', 'signal', 'run'] as const);
+const allKinds = new Set(['frame', 'fault', 'daemon', 'signal', 'run'] as const);
 
 describe('the event filter', () => {
   it('keeps the lines that mention a node or belong to it, and all fault lines', () => {
-    const forNode = (node: string) => filterEventLines(lines, { kinds: all, node, search: '' });
+    const forNode = (node: string) => filterEventLines(lines, { kinds: allKinds, node, search: '' });
     assert.deepEqual(forNode('r1'), [lines[0], lines[2], lines[3], lines[4]]);
     assert.deepEqual(forNode('r1-b'), [lines[1], lines[2]]);
     assert.deepEqual(forNode('r.*'), [lines[2]]);
@@ -26,6 +26,9 @@ describe('the event filter', () => {
   });
 
   it('finds the first line at or after a time', () => {
-    assert.deepEqual([0, 1, 2, 2.5, 9].map((ms) => findLineIndex(lines, ms)), [0, 0, 1, 3, 5]); // prettier-ignore
+    assert.deepEqual(
+      [0, 1, 2, 2.5, 9].map((ms) => findLineIndex(lines, ms)),
+      [0, 0, 1, 3, 5],
+    );
   });
 });
