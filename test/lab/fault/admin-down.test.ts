@@ -62,10 +62,10 @@ function adminDownFault(...endpoints: string[]): PlannedFault {
 
 describe('admin-down in a node', () => {
   let node: TestNode;
-  let fault: FaultHarness;
+  let harness: FaultHarness;
   beforeEach(() => {
     node = new TestNode();
-    fault = new FaultHarness();
+    harness = new FaultHarness();
     // Disable link-local addresses, which would be missing during duplicate address detection.
     node.sh(`
       ip link add e0 type veth peer name p0
@@ -83,21 +83,21 @@ describe('admin-down in a node', () => {
   });
 
   // Sort the lines, because routes with equal metrics appear in the order in which their interfaces got carrier.
-  const state = (): readonly string[] =>
+  const readNetworkState = (): readonly string[] =>
     node.sh('ip -br addr show e0; ip route show table all; ip -6 route show table all').split('\n').sort();
   /** Polls, because the kernel adds the local route of an IPv6 address asynchronously (addrconf_dad_work). */
   const assertRestored = async (before: readonly string[]): Promise<void> => {
-    for (let attempts = 100; attempts > 0 && state().join() !== before.join(); attempts--) await sleep(50);
-    assert.deepEqual(state(), before);
+    for (let attempts = 100; attempts > 0 && readNetworkState().join() !== before.join(); attempts--) await sleep(50);
+    assert.deepEqual(readNetworkState(), before);
   };
   const isUp = (): boolean => /\bUP\b/.test(node.sh('ip -br link show e0').split('<')[1] ?? '');
 
   it('takes the interface down, and restores everything that Linux deletes', async () => {
-    const before = state();
-    assert.equal(await fault.inject(adminDownFault('r1:e0'), node.lab), 'r1:e0 down');
+    const before = readNetworkState();
+    assert.equal(await harness.inject(adminDownFault('r1:e0'), node.lab), 'r1:e0 down');
     assert.equal(isUp(), false);
-    assert.doesNotMatch(state().join('\n'), /10\.9\.0\.0|fd00::1/);
-    await fault.heal();
+    assert.doesNotMatch(readNetworkState().join('\n'), /10\.9\.0\.0|fd00::1/);
+    await harness.heal();
     assert.equal(isUp(), true);
     await assertRestored(before);
   });
@@ -119,13 +119,13 @@ describe('admin-down in a node', () => {
         ip route add 10.6.0.0/16 nhid 3`);
       const multipath = (): string => node.sh('ip route show root 10.4.0.0/14 | sort');
       const before = multipath();
-      for (const dev of ['e0', 'e1']) await fault.inject(adminDownFault(`r1:${dev}`), node.lab, dev);
+      for (const dev of ['e0', 'e1']) await harness.inject(adminDownFault(`r1:${dev}`), node.lab, dev);
       assert.equal(multipath(), '');
-      assert.deepEqual((await fault.journal.undo(first)).failures, []);
+      assert.deepEqual((await harness.journal.undo(first)).failures, []);
       for (const to of ['10.5.0.1', '10.6.0.1']) {
         assert.match(node.sh(`ip route get ${to}`), new RegExp(`dev ${first}`));
       }
-      await fault.heal();
+      await harness.heal();
       for (let attempts = 100; attempts > 0 && multipath() !== before; attempts--) await sleep(50);
       assert.equal(multipath(), before);
     });
@@ -137,8 +137,8 @@ describe('admin-down in a node', () => {
       ip route append 10.4.0.0/16 dev lo
       ip route append 10.4.0.0/16 via 10.1.0.3`);
     const before = node.sh('ip route show 10.4.0.0/16');
-    await fault.inject(adminDownFault('r1:e0'), node.lab);
-    await fault.heal();
+    await harness.inject(adminDownFault('r1:e0'), node.lab);
+    await harness.heal();
     assert.deepEqual(node.sh('ip route show 10.4.0.0/16').match(/via \S+|dev lo/g), before.match(/via \S+|dev lo/g));
   });
 
@@ -146,48 +146,49 @@ describe('admin-down in a node', () => {
     node.sh(`
       ip address add fd01::1/64 dev e0 nodad valid_lft 900 preferred_lft 900
       ip route add fd08::/64 via fd00::2 expires 900`);
-    await fault.inject(adminDownFault('r1:e0'), node.lab);
-    await fault.heal();
+    await harness.inject(adminDownFault('r1:e0'), node.lab);
+    await harness.heal();
     assert.match(node.sh('ip -o address show to fd01::1'), /valid_lft \d{3}sec/);
     assert.match(node.sh('ip -6 route show fd08::/64'), /expires \d{3}sec/);
   });
 
   it('leaves the routes of daemons to the daemons', async () => {
+    // Routing protocol 186 is BGP (RTPROT_BGP).
     node.sh('ip route add 10.4.0.0/16 via 10.1.0.2 proto 186');
-    await fault.inject(adminDownFault('r1:e0'), node.lab);
-    await fault.heal();
+    await harness.inject(adminDownFault('r1:e0'), node.lab);
+    await harness.heal();
     assert.equal(node.sh('ip route show 10.4.0.0/16'), '');
   });
 
   it('names a route that it cannot restore, and restores the others', async () => {
     node.sh('ip address add 10.3.0.1/24 dev e0; ip route add 10.4.0.0/16 via 10.3.0.2');
-    await fault.inject(adminDownFault('r1:e0'), node.lab);
+    await harness.inject(adminDownFault('r1:e0'), node.lab);
     node.sh('ip address del 10.3.0.1/24 dev e0');
-    const { failures } = await fault.journal.undoAll();
+    const { failures } = await harness.journal.undoAll();
     assert.match(failures.join(), /could not restore route 10\.4\.0\.0\/16: ENETUNREACH[^;]*$/);
-    assert.match(state().join('\n'), /10\.9\.0\.0[^]*fd09::/);
+    assert.match(readNetworkState().join('\n'), /10\.9\.0\.0[^]*fd09::/);
   });
 
   it('reports an interface that came up before the fault ended', async () => {
-    await fault.inject(adminDownFault('r1:e0'), node.lab);
-    assert.equal(await fault.effectChecks[0]?.(), undefined);
+    await harness.inject(adminDownFault('r1:e0'), node.lab);
+    assert.equal(await harness.effectChecks[0]?.(), undefined);
     node.sh('ip link set e0 up');
-    assert.equal(await fault.effectChecks[0]?.(), 'r1:e0 came up again before the fault ended');
+    assert.equal(await harness.effectChecks[0]?.(), 'r1:e0 came up again before the fault ended');
   });
 
   it('heals idempotently', async () => {
-    const before = state();
-    await fault.inject(adminDownFault('r1:e0'), node.lab);
-    await fault.heal();
-    await fault.heal();
+    const before = readNetworkState();
+    await harness.inject(adminDownFault('r1:e0'), node.lab);
+    await harness.heal();
+    await harness.heal();
     await assertRestored(before);
   });
 
   it('leaves an interface down if it was already down', async () => {
     node.sh('ip link set e0 down');
-    await fault.inject(adminDownFault('r1:e0'), node.lab);
-    assert.equal(await fault.effectChecks.at(-1)?.(), 'r1:e0 was already down');
-    await fault.heal();
+    await harness.inject(adminDownFault('r1:e0'), node.lab);
+    assert.equal(await harness.effectChecks.at(-1)?.(), 'r1:e0 was already down');
+    await harness.heal();
     assert.equal(isUp(), false);
   });
 
@@ -198,22 +199,22 @@ describe('admin-down in a node', () => {
       ip route del fd00::/64 dev e0
       ip route add fd00::/64 dev e0 metric 700
       ip route add 10.4.0.0/16 via 10.1.0.2 proto kernel`);
-    const before = state();
-    await fault.inject(adminDownFault('r1:e0'), node.lab);
-    await fault.heal();
+    const before = readNetworkState();
+    await harness.inject(adminDownFault('r1:e0'), node.lab);
+    await harness.heal();
     await assertRestored(before);
   });
 
   it('undoes a partial injection', async () => {
-    const before = state();
-    const both = adminDownFault('r1:e0', 'r1:e9');
-    await assert.rejects(fault.inject(both, node.lab), /r1:e9 does not exist/);
-    await fault.heal();
+    const before = readNetworkState();
+    const withMissingInterface = adminDownFault('r1:e0', 'r1:e9');
+    await assert.rejects(harness.inject(withMissingInterface, node.lab), /r1:e9 does not exist/);
+    await harness.heal();
     await assertRestored(before);
   });
 
   it('rejects a link fault', async () => {
-    const other = { ...adminDownFault('r1:e0'), kind: 'black-hole' };
-    await assert.rejects(fault.inject(other, node.lab), /is not a node fault/);
+    const linkFault = { ...adminDownFault('r1:e0'), kind: 'black-hole' };
+    await assert.rejects(harness.inject(linkFault, node.lab), /is not a node fault/);
   });
 });

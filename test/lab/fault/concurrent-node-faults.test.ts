@@ -9,10 +9,10 @@ describe('concurrent node faults', function () {
     run = new RunEvents('concurrent-node-faults.yml');
   });
 
-  const lateUs = ({ from, scheduled }: TimedNodeFaultEvent): number => (from - scheduled) / 1000;
+  const latenessUs = ({ from, scheduled }: TimedNodeFaultEvent): number => (from - scheduled) / 1000;
   const durationS = ({ from, to }: TimedNodeFaultEvent): number => Math.round((to - from) / 1e8) / 10;
   const assertOnTime = (faultEvent: TimedNodeFaultEvent): void => {
-    assert.ok(lateUs(faultEvent) >= 0 && lateUs(faultEvent) < 200, `${String(lateUs(faultEvent))} us late`);
+    assert.ok(latenessUs(faultEvent) >= 0 && latenessUs(faultEvent) < 200, `${String(latenessUs(faultEvent))} us late`);
   };
 
   it('does not wait for a slow fault in another node', () => {
@@ -25,29 +25,29 @@ describe('concurrent node faults', function () {
   });
 
   it('runs faults in the same node in scheduled order', () => {
-    const gapUs = (run.nodeFaultEvent('after').from - run.nodeFaultEvent('slow').to) / 1000;
+    const gapUs = (run.nodeFaultEvent('queued').from - run.nodeFaultEvent('slow').to) / 1000;
     assert.ok(gapUs >= 0 && gapUs < 200, String(gapUs));
   });
 
   it('starts simultaneous faults together, and one fault in all of its nodes together', () => {
-    const both = run.events.flatMap((event) =>
-      event.type === 'node-fault' && event.step === 'both' && event.edge === 'on' ? [event] : [],
+    const simultaneous = run.events.flatMap((event) =>
+      event.type === 'node-fault' && event.step === 'simultaneous' && event.edge === 'on' ? [event] : [],
     );
-    assert.deepEqual(both.map(durationS), [1, 1]);
-    for (const each of both) assertOnTime(each);
-    const every = run.nodeFaultEvent('every');
-    assertOnTime(every);
-    assert.equal(durationS(every), 1);
-    assert.equal(every.readBack, 'left: sleep 1; right: sleep 1');
+    assert.deepEqual(simultaneous.map(durationS), [1, 1]);
+    for (const each of simultaneous) assertOnTime(each);
+    const multiNode = run.nodeFaultEvent('multi-node');
+    assertOnTime(multiNode);
+    assert.equal(durationS(multiNode), 1);
+    assert.equal(multiNode.readBack, 'left: sleep 1; right: sleep 1');
   });
 
   it('injects a fault completely or not at all', () => {
-    const half = run.events.find(
-      (event) => event.type === 'node-fault' && event.step === 'half' && event.edge === 'on',
+    const partial = run.events.find(
+      (event) => event.type === 'node-fault' && event.step === 'partial' && event.edge === 'on',
     );
-    assert.ok(half?.type === 'node-fault');
-    assert.equal(half.readBack, '');
-    assert.match(half.problems.join(), /^right: sh -c .*: exit code 1$/);
+    assert.ok(partial?.type === 'node-fault');
+    assert.equal(partial.readBack, '');
+    assert.match(partial.problems.join(), /^right: sh -c .*: exit code 1$/);
     assert.match(run.execOutput('show-addresses'), /127\.0\.0\.1/);
     assert.doesNotMatch(run.execOutput('show-addresses'), /10\.0\.0\.77/);
   });

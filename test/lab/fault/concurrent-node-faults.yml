@@ -12,20 +12,20 @@ timeline:
     exec: { node: left, argv: [sleep, '2'], undo: [sleep, '2'] }
   - { id: paused, at: 2s, for: 3s, node-pause: { node: right } }
   # This fault waits for the busy node until 3 s.
-  - { id: after, at: 2s, for: 1ms, exec: { node: left, argv: ['true'], undo: [] } }
+  - { id: queued, at: 2s, for: 1ms, exec: { node: left, argv: ['true'], undo: [] } }
   # Both faults start at the same time and take one second each.
-  - id: both
+  - id: simultaneous
     at: 10s
     for: 2s
     faults:
       - exec: { node: left, argv: [sleep, '1'], undo: [] }
       - exec: { node: right, argv: [sleep, '1'], undo: [] }
-  - id: every
+  - id: multi-node
     at: 14s
     for: 2s
     exec: { node: [left, right], argv: [sleep, '1'], undo: [] }
   # The command fails in right, so the whole fault is rolled back.
-  - id: half
+  - id: partial
     at: 18s
     for: 4s
     exec:

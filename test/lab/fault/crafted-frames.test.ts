@@ -7,6 +7,7 @@ import type { CraftedFrame } from '../../../src/desired-state/desired-effect.ts'
 function toPcap({ hex, bytes }: CraftedFrame): Buffer {
   const frame = Buffer.alloc(bytes);
   frame.write(hex, 'hex');
+  // The file header (magic number, version 2.4, snapshot length, Ethernet), then the packet header with two lengths.
   const header = Buffer.alloc(24 + 16);
   header.writeUInt32LE(0xa1b2c3d4, 0);
   header.writeUInt16LE(2, 4);
@@ -22,9 +23,9 @@ function toPcap({ hex, bytes }: CraftedFrame): Buffer {
 function decodeWithTcpdump(kind: string, params: object): string {
   const fault = faultKinds[kind];
   assert.ok(fault?.scope === 'wire');
-  const at = { link: 'l', direction: 'a>b' } as const;
-  const states = fault.getDesiredEffects(fault.schema.parse(params), at, 'f');
-  const frames = states.flatMap((desired) => (desired.kind === 'send' ? desired.frames : []));
+  const direction = { link: 'l', direction: 'a>b' } as const;
+  const effects = fault.getDesiredEffects(fault.schema.parse(params), direction, 'f');
+  const frames = effects.flatMap((effect) => (effect.kind === 'send' ? effect.frames : []));
   assert.ok(frames.length > 0);
   return frames
     .map((frame) =>
@@ -50,7 +51,7 @@ describe('crafted frames in tcpdump', () => {
       /10\.0\.0\.9 > 224\.0\.0\.18: VRRPv2, Advertisement, vrid 51, prio 255, authtype none, intvl 1s, length 20, addrs: 10\.0\.0\.1 $/],
     ['rogue-vrrp', { group: 51, version: 3, priority: 200, interval: '100ms', source: '10.0.0.9', addresses: ['10.0.0.1', '10.0.0.2'] },
       /VRRPv3, Advertisement, vrid 51, prio 200, intvl 10cs, length 16, addrs\(2\): 10\.0\.0\.1,10\.0\.0\.2/],
-    ['rogue-vrrp', { group: 51, source: '10.0.0.9', addresses: '10.0.0.1', password: 'geheim', authentication: 'ah' },
+    ['rogue-vrrp', { group: 51, source: '10.0.0.9', addresses: '10.0.0.1', password: 'secret', authentication: 'ah' },
       /proto AH \(51\)/, /AH\(.*spi=0x0a000009,.*VRRPv2, Advertisement, vrid 51, prio 255, authtype ah/],
     ['rogue-vrrp', { group: 51, version: 3, source: 'fe80::9', addresses: 'fe80::1' },
       /33:33:00:00:00:12/, /hlim 255, next-header VRRP \(112\)/, /fe80::9 > ff02::12:.*VRRPv3, Advertisement, vrid 51, prio 255, intvl 100cs, length 24, addrs: fe80::1/],

@@ -1,3 +1,4 @@
+# Each node except the client runs a program that exits by itself, in a different way.
 name: crashes
 topology:
   defaults: { kind: linux, image: chaos/linux }

@@ -1,7 +1,7 @@
 name: crashes
 lab: crashes.clab.yml
 probes:
-  # It leaves a pipeline, an orphan and another process group behind.
+  # The command starts a pipeline, an orphan and another process group. They create /tmp/late-* if they survive its timeout.
   slow:
     command:
       from: client
@@ -14,6 +14,6 @@ probes:
 timeline:
   - { id: killed, at: 1s, for: 1s, kill: { node: restarted, service: cmd } }
   - { id: stopped, at: 1s, for: 1s, restart: { node: shutdown, service: cmd } }
-  - { id: late, at: 12s, act: { as: client, argv: [ls, /tmp] } }
+  - { id: list-tmp, at: 12s, act: { as: client, argv: [ls, /tmp] } }
 recovery: 2s
 may-exit: [{ node: allowed, program: cmd, code: 5 }]

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { LedgerRequestEvent } from '../../../src/ledger/ledger-log.ts';
 import { RunEvents } from './run-events.ts';
 
-const S = 1e9;
+const NS_PER_S = 1e9;
 
 /** Tests faults on services that fork children, sync to disk and keep connections open. */
 describe('faults on PostgreSQL, Redis and etcd', function () {
@@ -16,9 +16,9 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
   const requestsBetween = (fromS: number, toS: number): readonly LedgerRequestEvent[] => {
     const matching = run.events.filter(
       (event): event is LedgerRequestEvent =>
-        event.type === 'store-request' && event.since >= fromS * S && event.since < toS * S,
+        event.type === 'store-request' && event.since >= fromS * NS_PER_S && event.since < toS * NS_PER_S,
     );
-    assert.deepEqual([...new Set(matching.map(({ ledger }) => ledger))].sort(), ['items', 'keys', 'rows']); // prettier-ignore
+    assert.deepEqual([...new Set(matching.map(({ ledger }) => ledger))].sort(), ['items', 'keys', 'rows']);
     return matching;
   };
 
@@ -33,7 +33,7 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
   });
 
   it('disk-slow delays writes', () => {
-    for (const { t, since, ledger } of requestsBetween(6, 7.5)) assert.ok(t - since >= 0.2 * S, ledger);
+    for (const { t, since, ledger } of requestsBetween(6, 7.5)) assert.ok(t - since >= 0.2 * NS_PER_S, ledger);
   });
 
   it('clock-skew shifts the time by an hour', () => {
@@ -48,7 +48,7 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
     for (const { told, ledger } of requestsBetween(20.5, 21.8)) assert.equal(told, 'failed', ledger);
     // A request to a powered-off node may succeed when the node returns at 31 s.
     for (const { told, t, ledger } of requestsBetween(29.5, 30.8)) {
-      assert.ok(told !== 'acked' || t >= 31 * S, ledger);
+      assert.ok(told !== 'acked' || t >= 31 * NS_PER_S, ledger);
     }
   });
 

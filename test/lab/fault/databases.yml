@@ -2,13 +2,13 @@
 name: databases
 lab: { file: databases.clab.yml }
 
-observe: { copies: { replication: { nodes: [pg] } } }
+observe: { replication: { replication: { nodes: [pg] } } }
 probes:
   rows: { ledger: { store: postgres, from: client, to: pg, rate: 5/s, timeout: 1s } }
   items: { ledger: { store: redis, from: client, to: redis, rate: 5/s, timeout: 1s } }
   keys: { ledger: { store: etcd, from: client, to: etcd, rate: 5/s, timeout: 1s } }
 
-ready: { within: 60s, hold: 1s, that: [rows.ok, items.ok, keys.ok, copies.primary == pg] }
+ready: { within: 60s, hold: 1s, that: [rows.ok, items.ok, keys.ok, replication.primary == pg] }
 
 timeline:
   - id: paused
@@ -56,7 +56,7 @@ timeline:
       - { kill: { node: pg, service: postgres } }
       - { kill: { node: redis, service: redis } }
       - { kill: { node: etcd, service: etcd } }
-  - id: full
+  - id: disk-full
     at: 25s
     for: 2s
     faults:
@@ -83,6 +83,6 @@ timeline:
         },
     }
   - { id: redis-full, at: 26s, act: { as: redis, argv: [redis-cli, save] } }
-  - { id: 'off', at: 29s, for: 2s, node-stop: { node: [pg, redis, etcd] } }
+  - { id: power-off, at: 29s, for: 2s, node-stop: { node: [pg, redis, etcd] } }
 
 recovery: { until: ready, at-most: 60s }

@@ -47,10 +47,13 @@ export interface ClassCase {
   readonly recoverySlots?: number;
 }
 
-const V6: readonly FrameType[] = ['ospfv3 hello', 'mld', 'ping6', 'neighbor solicitation'];
-const NOT_V4: readonly FrameType[] = [...V6, 'bpdu', 'arp request', 'arp reply', 'gratuitous arp'];
-const V4 = (Object.keys(FRAME_FILTERS) as FrameType[]).filter((frameType) => !NOT_V4.includes(frameType));
+const IPV6_TYPES: readonly FrameType[] = ['ospfv3 hello', 'mld', 'ping6', 'neighbor solicitation'];
+const NON_IPV4_TYPES: readonly FrameType[] = [...IPV6_TYPES, 'bpdu', 'arp request', 'arp reply', 'gratuitous arp'];
+const IPV4_TYPES = (Object.keys(FRAME_FILTERS) as FrameType[]).filter(
+  (frameType) => !NON_IPV4_TYPES.includes(frameType),
+);
 
+/** The classes that the switched lab carries. protocols/protocols.ts tests the other classes. */
 type SwitchedClass = Exclude<ProtocolClass, keyof typeof PROTOCOL_WORDS>;
 
 const PROTOCOLS: Readonly<Record<SwitchedClass, Omit<ClassCase, 'name' | 'match'>>> = {
@@ -73,15 +76,15 @@ const PROTOCOLS: Readonly<Record<SwitchedClass, Omit<ClassCase, 'name' | 'match'
   icmp: { matchedTypes: ['ping', 'large ping', 'ping6', 'mld'] },
   tcp: { matchedTypes: ['bgp', 'other tcp'], recoverySlots: 2 },
   udp: { matchedTypes: ['bfd', 'corosync', 'dns', 'vxlan', 'other udp'] },
-  ipv4: { matchedTypes: V4, recoverySlots: 2 },
-  ipv6: { matchedTypes: V6 },
+  ipv4: { matchedTypes: IPV4_TYPES, recoverySlots: 2 },
+  ipv6: { matchedTypes: IPV6_TYPES },
   broadcast: { matchedTypes: ['arp request', 'gratuitous arp'], suppressed: ['arp reply'] },
   multicast: {
     matchedTypes: ['bpdu', 'vrrp', 'ospf hello', 'ospfv3 hello', 'ospf update', 'igmp', 'mld', 'neighbor solicitation'],
   },
 };
 
-const toR2 = { source: '10.0.0.1', destination: '10.0.0.2', protocol: 'udp' };
+const UDP_TO_R2 = { source: '10.0.0.1', destination: '10.0.0.2', protocol: 'udp' };
 
 export const CLASS_CASES: readonly ClassCase[] = [
   ...Object.entries(PROTOCOLS).map(([protocol, rest]) => ({
@@ -91,7 +94,7 @@ export const CLASS_CASES: readonly ClassCase[] = [
   })),
   {
     name: 'a flow',
-    match: { flow: { ...toR2, 'destination-port': 7777 } },
+    match: { flow: { ...UDP_TO_R2, 'destination-port': 7777 } },
     matchedTypes: ['other udp'],
     matchedReverseTypes: [],
   },
@@ -123,25 +126,29 @@ const COUNT_SCRIPT = [
   ),
 ].join('\n');
 
+/** The exit code of timeout(1) after it has stopped its command. */
+const TIMEOUT_EXIT_CODE = 124;
+
 const buildActionStep = (id: string, atS: number, node: string, argv: readonly string[], rc = 0): object => ({
   id,
   at: `${atS}s`,
   act: { as: node, argv, rc, within: '10m' },
 });
 
+/** Returns the steps that capture incoming frames and count them. The step with the ID `side` prints the counts. */
 function buildCaptureSteps(side: string, node: string, device: string): readonly object[] {
   const tcpdump = ['tcpdump', '-ni', device, '-Q', 'in', '-Z', 'root', '-s', '128', '-w'];
   const forS = String(slotCount * SLOT_S + 4);
   const timeoutCommand = ['timeout', '--signal', 'INT', forS];
   return [
     buildActionStep(
-      `listen-${side}`,
+      `capture-${side}`,
       FIRST_SLOT_START_S - 2,
       node,
       [...timeoutCommand, ...tcpdump, '/run/capture'],
-      124,
+      TIMEOUT_EXIT_CODE,
     ),
-    buildActionStep(`first-${side}`, FIRST_SLOT_START_S, node, ['sh', '-c', 'date +%s.%N >/run/first']),
+    buildActionStep(`start-time-${side}`, FIRST_SLOT_START_S, node, ['sh', '-c', 'date +%s.%N >/run/first']),
     buildActionStep(side, FIRST_SLOT_START_S + slotCount * SLOT_S + 5, node, ['bash', '-c', COUNT_SCRIPT]),
   ];
 }
@@ -154,15 +161,15 @@ const scenario: object = {
   lab: {
     file: fileURLToPath(new URL('switched/switched.clab.yml', import.meta.url)),
   },
-  probes: { there: { icmp: { from: 'r1', to: 'r2', rate: '2/s' } } },
-  ready: { within: '60s', hold: '2s', that: ['there.ok'] },
+  probes: { ping: { icmp: { from: 'r1', to: 'r2', rate: '2/s' } } },
+  ready: { within: '60s', hold: '2s', that: ['ping.ok'] },
   timeline: [
-    buildActionStep('speak-r1', 1, 'r1', ['sh', '-c', 'bash /usr/local/bin/speak 1 2 >/dev/null 2>&1 &']),
-    buildActionStep('speak-r2', 1, 'r2', ['sh', '-c', 'bash /usr/local/bin/speak 2 1 >/dev/null 2>&1 &']),
+    buildActionStep('traffic-r1', 1, 'r1', ['sh', '-c', 'bash /usr/local/bin/speak 1 2 >/dev/null 2>&1 &']),
+    buildActionStep('traffic-r2', 1, 'r2', ['sh', '-c', 'bash /usr/local/bin/speak 2 1 >/dev/null 2>&1 &']),
     buildActionStep('tcp-server', 2, 'r1', ['iperf3', '--server', '--daemon']),
     buildActionStep('tcp', 3, 'r2', ['sh', '-c', `${TCP_CLIENT_COMMAND} </dev/null >/dev/null 2>&1 &`]),
-    ...buildCaptureSteps('toward', 'r2', 'eth1'),
-    ...buildCaptureSteps('back', 'sw-b', 'eth4'),
+    ...buildCaptureSteps('forward', 'r2', 'eth1'),
+    ...buildCaptureSteps('reverse', 'sw-b', 'eth4'),
     ...CLASS_CASES.flatMap(({ match }, k) => {
       const atS = FIRST_SLOT_START_S + (FIRST_SLOTS[k] ?? 0) * SLOT_S;
       const loss = { gemodel: { p: '50%', r: '50%', 'loss-bad': '100%', 'loss-good': '100%' } };
@@ -187,7 +194,7 @@ const scenario: object = {
 
 type FrameCounts = ReadonlyMap<FrameType, readonly number[]>;
 
-function readFrameCounts(run: RunEvents, side: 'toward' | 'back'): FrameCounts {
+function readFrameCounts(run: RunEvents, side: 'forward' | 'reverse'): FrameCounts {
   const lines = run.actionOutput(side).trimEnd().split('\n');
   const rows = lines.map((line): [FrameType, number[]] => {
     const [frameType, row = ''] = line.split(':');
@@ -212,8 +219,8 @@ export const frameClasses: MeasuredScenario = {
       about: 'tcpdump sees every frame type without a fault',
       check: (run) => {
         for (let slot = 0; slot < QUIET_SLOTS; slot++) {
-          assert.deepEqual(getMissingTypes(readFrameCounts(run, 'toward'), slot), []);
-          assert.deepEqual(getMissingTypes(readFrameCounts(run, 'back'), slot), ['bpdu']);
+          assert.deepEqual(getMissingTypes(readFrameCounts(run, 'forward'), slot), []);
+          assert.deepEqual(getMissingTypes(readFrameCounts(run, 'reverse'), slot), ['bpdu']);
         }
       },
     },
@@ -224,20 +231,26 @@ export const frameClasses: MeasuredScenario = {
           kind: 'drop',
           about: `${name}, one way: tcpdump misses only these frames, and sees them in the other direction`,
           check: (run: RunEvents): void => {
-            assert.deepEqual(sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot)), sorted(matchedTypes));
-            const back = getMissingTypes(readFrameCounts(run, 'back'), slot);
-            const receivedBack = matchedTypes.filter((frameType) => !back.includes(frameType));
-            assert.ok(receivedBack.length > 0 || name === 'bpdu' || name === 'arp-reply');
+            assert.deepEqual(sorted(getMissingTypes(readFrameCounts(run, 'forward'), slot)), sorted(matchedTypes));
+            const missingInReverse = getMissingTypes(readFrameCounts(run, 'reverse'), slot);
+            const receivedInReverse = matchedTypes.filter((frameType) => !missingInReverse.includes(frameType));
+            assert.ok(receivedInReverse.length > 0 || name === 'bpdu' || name === 'arp-reply');
           },
         },
         {
           kind: 'impair',
           about: `${name}, both ways: tcpdump misses only these frames`,
           check: (run: RunEvents): void => {
-            const toward = [...matchedTypes, ...suppressed];
-            assert.deepEqual(sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot + 1)), sorted(toward));
-            const back = new Set<FrameType>([...matchedReverseTypes, ...suppressed, 'bpdu']);
-            assert.deepEqual(sorted(getMissingTypes(readFrameCounts(run, 'back'), slot + 1)), sorted([...back]));
+            const missingForward = [...matchedTypes, ...suppressed];
+            assert.deepEqual(
+              sorted(getMissingTypes(readFrameCounts(run, 'forward'), slot + 1)),
+              sorted(missingForward),
+            );
+            const missingInReverse = new Set<FrameType>([...matchedReverseTypes, ...suppressed, 'bpdu']);
+            assert.deepEqual(
+              sorted(getMissingTypes(readFrameCounts(run, 'reverse'), slot + 1)),
+              sorted([...missingInReverse]),
+            );
           },
         },
       ];

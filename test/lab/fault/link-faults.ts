@@ -18,7 +18,7 @@ const ROGUE_MAC = '02:ca:06:00:00:01';
 
 /** Link faults, measured by fping, ping, iperf3, tcpdump, ip, bridge, nstat and ss. */
 export const linkFaults: MeasuredScenario = {
-  name: 'wires',
+  name: 'link faults',
   scenario: 'wires.yml',
   measurements: [
     {
@@ -46,7 +46,7 @@ export const linkFaults: MeasuredScenario = {
       kind: 'impair',
       about: 'loss: fping loses the configured fraction',
       check: (run) => {
-        const { sent, received } = parseFping(run, 'lost-fping');
+        const { sent, received } = parseFping(run, 'loss-fping');
         assert.equal(sent, 1000);
         assertRatio(sent - received, sent, 0.3);
       },
@@ -92,6 +92,7 @@ export const linkFaults: MeasuredScenario = {
         const rate = matchNumber(run, 'rate-limit-iperf3', /([\d.]+) Kbits\/sec .*receiver/);
         assertNear(rate, 1000 * 0.958, 0.03);
         const { max } = parseFping(run, 'rate-limit-fping');
+        // The queue holds 20 frames of 8000 bits, and drains at 1000 bits per millisecond.
         assert.ok(max > (18 * 8000) / 1000 && max < (22 * 8000) / 1000, `${max} ms`);
       },
     },
@@ -99,7 +100,7 @@ export const linkFaults: MeasuredScenario = {
       kind: 'impair',
       about: 'slot: fping waits until the end of each slot',
       check: (run) => {
-        const { received, average, max } = parseFping(run, 'slotted-fping');
+        const { received, average, max } = parseFping(run, 'slot-fping');
         assert.equal(received, 150);
         // A 50 ms slot starts with its first packet. With one request every 13 ms, the requests of a slot wait 50, 37,
         // 24 and 11 ms. Timers add up to 2 ms, while a request that missed its slot would wait at least 61 ms.
@@ -111,7 +112,7 @@ export const linkFaults: MeasuredScenario = {
       kind: 'impair',
       about: 'loss with TCP: each drop causes one retransmission and no local error',
       check: (run) => {
-        const { seen, hit } = run.dose('tcp');
+        const { seen, hit } = run.verificationCounts('tcp-loss');
         const increase = (counter: string): number =>
           nstat(run, 'tcp-after', counter) - nstat(run, 'tcp-before', counter);
         const retransmitted = increase('TcpRetransSegs');
@@ -121,7 +122,7 @@ export const linkFaults: MeasuredScenario = {
         // extra retransmission.
         assert.ok(Math.abs(retransmitted - hit) <= 0.1 * hit, `${retransmitted} for ${hit}`);
         assert.equal(increase('IpOutDiscards'), 0);
-        assert.equal(countCaptured(run, 'tcp-larger'), 0, 'frames larger than the MTU');
+        assert.equal(countCaptured(run, 'tcp-oversized'), 0, 'frames larger than the MTU');
         // The packet count must equal the byte count divided by the 1448-byte MSS. This shows that the rule saw single
         // segments, not GSO packets.
         const megabytes = matchNumber(run, 'tcp-iperf3', /([\d.]+) MBytes .*sender/);
@@ -134,7 +135,7 @@ export const linkFaults: MeasuredScenario = {
       about: 'new connections: a new TCP connection is refused immediately, while iperf3 keeps its connection',
       check: (run) => {
         assert.match(run.actionOutput('refused-bash'), /Connection refused/);
-        assertNear(matchNumber(run, 'old-iperf3', /([\d.]+) Mbits\/sec +receiver/), 1, 0.1);
+        assertNear(matchNumber(run, 'existing-iperf3', /([\d.]+) Mbits\/sec +receiver/), 1, 0.1);
       },
     },
     {
@@ -156,9 +157,9 @@ export const linkFaults: MeasuredScenario = {
       kind: 'black-hole',
       about: 'fping gets no replies, and ip shows carrier at both ends',
       check: (run) => {
-        const { sent, received } = parseFping(run, 'hole-fping');
+        const { sent, received } = parseFping(run, 'black-hole-fping');
         assert.deepEqual([sent, received], [10, 0]);
-        for (const step of ['hole-h1', 'hole-sw-a']) assert.match(run.actionOutput(step), UP);
+        for (const step of ['black-hole-h1', 'black-hole-sw-a']) assert.match(run.actionOutput(step), UP);
       },
     },
     {
@@ -173,9 +174,9 @@ export const linkFaults: MeasuredScenario = {
       kind: 'admin-down',
       about: 'ip shows the interface down, no carrier at the peer, and the address afterwards',
       check: (run) => {
-        assert.match(run.actionOutput('shut-h1'), /^eth1@\S+ +DOWN .*<BROADCAST,MULTICAST>/);
-        assert.match(run.actionOutput('shut-sw-a'), NO_CARRIER);
-        assert.match(run.actionOutput('open-h1'), /^eth1@\S+ +UP +10\.0\.0\.11\/24/);
+        assert.match(run.actionOutput('admin-down-h1'), /^eth1@\S+ +DOWN .*<BROADCAST,MULTICAST>/);
+        assert.match(run.actionOutput('admin-down-sw-a'), NO_CARRIER);
+        assert.match(run.actionOutput('admin-up-h1'), /^eth1@\S+ +UP +10\.0\.0\.11\/24/);
       },
     },
     {
@@ -183,16 +184,16 @@ export const linkFaults: MeasuredScenario = {
       about: 'fping reaches only its own side',
       check: (run) => {
         const reached = (step: string, ...lastOctets: readonly number[]): readonly number[] =>
-          lastOctets.filter((byte) => parseFping(run, step, `10.0.0.${byte}`).received === 5);
-        assert.deepEqual(reached('sides-h1', 1, 2, 12), [1]);
-        assert.deepEqual(reached('sides-h2', 1, 2, 11), [2]);
+          lastOctets.filter((octet) => parseFping(run, step, `10.0.0.${octet}`).received === 5);
+        assert.deepEqual(reached('partition-h1', 1, 2, 12), [1]);
+        assert.deepEqual(reached('partition-h2', 1, 2, 11), [2]);
       },
     },
     {
       kind: 'storm',
       about: 'tcpdump behind two switches counts every frame of three storm types',
       check: (run) => {
-        for (const step of ['flood', 'asking', 'unknown']) {
+        for (const step of ['broadcast-storm', 'arp-storm', 'unicast-storm']) {
           assert.equal(countCaptured(run, `${step}-tcpdump`), 500, step);
         }
       },
@@ -202,7 +203,7 @@ export const linkFaults: MeasuredScenario = {
       about: 'tcpdump behind two switches sees the rogue root, and the real root afterwards',
       check: (run) => {
         const root = (step: string): string | undefined => /root-id (\S+),/.exec(run.actionOutput(step))?.[1];
-        assert.equal(root('superior-tcpdump'), `0000.${ROGUE_MAC}`);
+        assert.equal(root('superior-bpdu-tcpdump'), `0000.${ROGUE_MAC}`);
         assert.match(root('root-before') ?? '', /^1000\.aa:c1:ab/);
         assert.equal(root('root-after'), root('root-before'));
       },
@@ -211,7 +212,7 @@ export const linkFaults: MeasuredScenario = {
       kind: 'topology-change',
       about: "ip shows the root's topology change flag only during the fault",
       check: (run) => {
-        const steps = ['changing-before', 'changing-sw-a', 'changing-after'];
+        const steps = ['topology-change-before', 'topology-change-during', 'topology-change-after'];
         const changes = steps.map((step) => getBridgeField(run, step, 'topology_change'));
         assert.deepEqual(changes, [0, 1, 0]);
       },
@@ -222,7 +223,7 @@ export const linkFaults: MeasuredScenario = {
       check: (run) => {
         for (const step of ['rogue-r1', 'rogue-r2']) assert.doesNotMatch(run.actionOutput(step), VIP);
         assert.equal(parseFping(run, 'rogue-fping', '10.0.0.254').received, 0);
-        assert.match(run.actionOutput('rogue-over'), VIP);
+        assert.match(run.actionOutput('rogue-after'), VIP);
         const log = run.logs.get('r1/keepalived') ?? '';
         assert.match(log, /\(first\) Master received advert from 10\.0\.0\.9 with higher priority 255/);
       },
@@ -243,27 +244,27 @@ export const linkFaults: MeasuredScenario = {
         const port = (step: string, mac: string): string | undefined =>
           new RegExp(`^${mac} dev (\\S+) `, 'm').exec(run.actionOutput(step))?.[1];
         const before = [...run.actionOutput('fdb-before').matchAll(/^(aa\S+) dev eth1 /gm)];
-        const moved = before.filter(([, mac]) => port('moving-sw-a', mac ?? '') === 'eth3');
-        assert.equal(moved.length, 1, run.actionOutput('moving-sw-a'));
-        assert.equal(parseFping(run, 'moving-fping').received, 0);
+        const moved = before.filter(([, mac]) => port('mac-flapping-sw-a', mac ?? '') === 'eth3');
+        assert.equal(moved.length, 1, run.actionOutput('mac-flapping-sw-a'));
+        assert.equal(parseFping(run, 'mac-flapping-fping').received, 0);
       },
     },
     {
       kind: 'loop',
       about: 'joined ports: bridge shows that spanning tree blocks the better port',
       check: (run) => {
-        assert.equal(getPortState(run, 'ports', 'eth3'), 'forwarding');
-        assert.equal(getPortState(run, 'cable-ports', 'eth3'), 'blocking');
+        assert.equal(getPortState(run, 'ports-before', 'eth3'), 'forwarding');
+        assert.equal(getPortState(run, 'extra-cable-ports', 'eth3'), 'blocking');
       },
     },
     {
       kind: 'loop',
       about: 'port that receives no BPDUs: bridge shows it forwarding, and tcpdump sees looping frames',
       check: (run) => {
-        assert.equal(getPortState(run, 'ports', 'eth2'), 'blocking');
-        assert.equal(getPortState(run, 'deaf-ports', 'eth2'), 'forwarding');
+        assert.equal(getPortState(run, 'ports-before', 'eth2'), 'blocking');
+        assert.equal(getPortState(run, 'no-bpdus-ports', 'eth2'), 'forwarding');
         // BPDUs and VRRP advertisements alone account for five frames per second.
-        assert.ok(countCaptured(run, 'deaf-tcpdump') > 50);
+        assert.ok(countCaptured(run, 'no-bpdus-tcpdump') > 50);
       },
     },
   ],

@@ -2,12 +2,12 @@
 name: no-effect-in-node
 lab: { file: routing/routing.clab.yml }
 
-probes: { there: { icmp: { from: client, to: ns, rate: 2/s } } }
+probes: { ping: { icmp: { from: client, to: ns, rate: 2/s } } }
 
-ready: { within: 60s, hold: 2s, that: [there.ok] }
+ready: { within: 60s, hold: 2s, that: [ping.ok] }
 
 timeline:
-  - { id: unread, at: 1s, for: 1s, config: { node: r1, file: /etc/frr/frr.conf, text: x } }
+  - { id: unread-file, at: 1s, for: 1s, config: { node: r1, file: /etc/frr/frr.conf, text: x } }
   - {
       id: not-reloaded,
       at: 3s,
@@ -15,11 +15,11 @@ timeline:
       config: { node: r1, file: /etc/frr/frr.conf, text: x, reload: bgpd },
     }
   - { id: no-query, at: 5s, for: 1s, dns: { node: ns, answer: servfail } }
-  - { id: idle, at: 7s, for: 1s, disk-slow: { node: r1, service: zebra, delay: 10ms } }
-  - { id: alone, at: 9s, for: 12s, carrier-loss: { link: core } }
+  - { id: no-sync, at: 7s, for: 1s, disk-slow: { node: r1, service: zebra, delay: 10ms } }
+  - { id: cut-core, at: 9s, for: 12s, carrier-loss: { link: core } }
   - { id: not-announced, at: 18s, for: 1s, route: { node: r2, leak: 10.9.0.0/16 } }
   - {
-      id: sleeper,
+      id: start-process,
       at: 21500ms,
       for: 1ms,
       exec:
@@ -34,4 +34,4 @@ timeline:
           undo: [],
         },
     }
-  - { id: immune, at: 22s, for: 1s, kill: { node: client, process: sleepy, signal: HUP } }
+  - { id: ignored-signal, at: 22s, for: 1s, kill: { node: client, process: sleepy, signal: HUP } }

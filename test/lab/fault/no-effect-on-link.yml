@@ -4,25 +4,30 @@ lab: { file: switched/switched.clab.yml }
 
 observe: { wires: { link: {} } }
 probes:
-  there: { icmp: { from: h1, to: 10.0.0.12, rate: 2/s } }
-  six: { icmp: { from: h1, to: 'fd00::12', rate: 2/s } }
+  ping: { icmp: { from: h1, to: 10.0.0.12, rate: 2/s } }
+  ping6: { icmp: { from: h1, to: 'fd00::12', rate: 2/s } }
 
-ready: { within: 60s, hold: 2s, that: [there.ok, six.ok] }
+ready: { within: 60s, hold: 2s, that: [ping.ok, ping6.ok] }
 
 timeline:
   - {
-      id: taken,
+      id: used-ip,
       at: 1s,
       for: 2s,
       duplicate-ip: { end: 'r1:eth1', direction: out, address: 10.0.0.12 },
     }
   - {
-      id: unused,
+      id: unused-ip,
       at: 5s,
       for: 2s,
       duplicate-ip: { end: 'r1:eth1', direction: out, address: 10.0.0.99 },
     }
-  - { id: moved, at: 9s, for: 2s, mac-flapping: { end: 'r1:eth1', direction: out, of: 'h2:eth1' } }
+  - {
+      id: other-port,
+      at: 9s,
+      for: 2s,
+      mac-flapping: { end: 'r1:eth1', direction: out, of: 'h2:eth1' },
+    }
   - {
       id: same-port,
       at: 13s,
@@ -35,15 +40,15 @@ timeline:
       for: 2s,
       mac-flapping: { end: 'h1:eth1', direction: in, of: 'h2:eth1' },
     }
-  - { id: blocked, at: 21s, for: 1s, storm: { link: spare, toward: sw-b, rate: 50/s } }
+  - { id: blocked-port, at: 21s, for: 1s, storm: { link: spare, toward: sw-b, rate: 50/s } }
   - {
-      id: taken-again,
+      id: used-ip-again,
       at: 24s,
       for: 2s,
       duplicate-ip: { end: 'r1:eth1', direction: out, address: 10.0.0.12 },
     }
   - {
-      id: taken-ipv6,
+      id: used-ipv6,
       at: 28s,
       for: 2s,
       duplicate-ip: { end: 'r1:eth1', direction: out, address: 'FD00::12', mac: 02-CA-06-00-00-02 },

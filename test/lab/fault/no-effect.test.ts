@@ -17,13 +17,13 @@ describe('a fault without effect', function () {
     });
 
     for (const [step, reason] of [
-      ['unread', /^no process in r1 read \/etc\/frr\/frr\.conf during the fault \(set 'reload' /],
+      ['unread-file', /^no process in r1 read \/etc\/frr\/frr\.conf during the fault \(set 'reload' /],
       [
         'not-reloaded',
         /^no process in r1 read \/etc\/frr\/frr\.conf during the fault \(bgpd does not reread it on SIGHUP\)$/,
       ],
       ['no-query', /^no other node sent ns a UDP query for any name$/],
-      ['idle', /^zebra on r1 made no sync call/],
+      ['no-sync', /^zebra on r1 made no sync call/],
       ['not-announced', /^r2 did not announce 10\.9\.0\.0\/16 to any neighbor/],
     ] as const) {
       it(`reports the reason for step ${step}`, () => {
@@ -35,9 +35,9 @@ describe('a fault without effect', function () {
     }
 
     it('fails the injection if the process ignores the signal', () => {
-      const immune = run.events.find((event) => event.type === 'node-fault' && event.step === 'immune');
-      assert.ok(immune?.type === 'node-fault');
-      assert.match(immune.problems.join(), /^client: sleepy \(pid \d+\) ignores SIGHUP$/);
+      const faultEvent = run.events.find((event) => event.type === 'node-fault' && event.step === 'ignored-signal');
+      assert.ok(faultEvent?.type === 'node-fault');
+      assert.match(faultEvent.problems.join(), /^client: sleepy \(pid \d+\) ignores SIGHUP$/);
     });
   });
 
@@ -47,15 +47,16 @@ describe('a fault without effect', function () {
     const reactions = run.events.flatMap((event) =>
       event.type === 'dose' && event.quantity === 'heeded' ? [[event.step, event.measured]] : [],
     );
+    // 1 means that a node reacted to the frames of the step, and 0 that no node did.
     assert.deepEqual(Object.fromEntries(reactions), {
-      taken: 1,
-      unused: 0,
-      moved: 1,
+      'used-ip': 1,
+      'unused-ip': 0,
+      'other-port': 1,
       'same-port': 0,
       'not-a-switch': 0,
-      blocked: 0,
-      'taken-again': 1,
-      'taken-ipv6': 1,
+      'blocked-port': 0,
+      'used-ip-again': 1,
+      'used-ipv6': 1,
     });
   });
 });

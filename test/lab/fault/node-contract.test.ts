@@ -16,9 +16,9 @@ import {
   type NodeFaultCheckResult,
 } from '../../contract/node-fault-checks.ts';
 
-const here = fileURLToPath(new URL('.', import.meta.url));
+const testDirectory = fileURLToPath(new URL('.', import.meta.url));
 const kinds = [
-  ...Object.values(faultKinds).filter(({ scope: acts }) => acts === 'node'),
+  ...Object.values(faultKinds).filter(({ scope }) => scope === 'node'),
   ...[...readDocExamples().keys()].flatMap((path) => {
     const [, name] = /\/src\/fault\/(.+)\/\1-runtime\.ts$/.exec(path) ?? [];
     return name === undefined ? [] : [{ name }];
@@ -36,13 +36,13 @@ describe('node fault contract', function () {
     if (detectHostIsolation() === undefined) this.skip();
     const runDirectory = mkdtempSync(join(tmpdir(), 'contract-'));
     try {
-      const files = join(here, 'routing');
+      const configDirectory = join(testDirectory, 'routing');
       for (const name of ['daemons', 'r1.frr.conf', 'r2.frr.conf']) {
-        const text = readFileSync(join(files, name), 'utf8');
+        const text = readFileSync(join(configDirectory, name), 'utf8');
         // Reconnect quickly, because most kinds end the BGP session and each check needs an established one.
         writeFileSync(join(runDirectory, name), text.replace('connect 5', 'connect 1'));
       }
-      const module = join(here, '../../contract/programs/node-faults.mjs');
+      const module = join(testDirectory, '../../contract/programs/node-faults.mjs');
       const sandboxOptions = { kernel: 'host', clock: 'real', seed: 1, memoryMb: 512 } as const;
       const dist = join(runDirectory, 'dist');
       mkdirSync(dist);
@@ -67,8 +67,8 @@ describe('node fault contract', function () {
 
   for (const { name } of kinds) {
     describe(name, () => {
-      for (const [check, about] of Object.entries(NODE_FAULT_CHECKS)) {
-        it(about, () => {
+      for (const [check, description] of Object.entries(NODE_FAULT_CHECKS)) {
+        it(description, () => {
           const result = results.get(name);
           assert.equal(result?.failed, undefined, name);
           assert.equal(result?.[check as NodeFaultCheckName], 'yes', name);

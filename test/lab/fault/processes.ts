@@ -38,7 +38,7 @@ export const processFaults: MeasuredScenario = {
       about: 'the daemon is silent but keeps its address, so there are two masters',
       check: (run) => {
         assert.match(run.nodeFaultEvent('paused').readBack, /paused \(cgroup freezer\)$/);
-        assert.match(run.execOutput('paused-cpu'), /\b0 packets captured/);
+        assert.match(run.execOutput('paused-tcpdump'), /\b0 packets captured/);
         assert.match(run.execOutput('paused-r1'), VIP);
         assert.match(run.execOutput('paused-r2'), VIP);
         assert.doesNotMatch(run.execOutput('resumed-r2'), VIP);
@@ -59,21 +59,21 @@ export const processFaults: MeasuredScenario = {
       kind: 'node-stop',
       about: "the node does not answer, and its peer's interface has no carrier",
       check: (run) => {
-        assert.match(run.nodeFaultEvent('off').readBack, /^r1: powered off \([1-9]\d* processes before, 0 now\)$/);
-        assert.match(run.execOutput('off-ping'), /unreachable/);
-        assert.match(run.execOutput('off-switch'), /eth1@\S+ +(DOWN|LOWERLAYERDOWN) .*NO-CARRIER/);
-        assert.match(run.execOutput('on-switch'), /eth1@\S+ +UP .*LOWER_UP/);
-        assert.match(run.execOutput('on-links'), /eth1@\S+ +UP +aa:c1:ab:/);
-        assert.match(run.execOutput('on-ping'), /alive/);
+        assert.match(run.nodeFaultEvent('stopped').readBack, /^r1: powered off \([1-9]\d* processes before, 0 now\)$/);
+        assert.match(run.execOutput('stopped-ping'), /unreachable/);
+        assert.match(run.execOutput('stopped-switch'), /eth1@\S+ +(DOWN|LOWERLAYERDOWN) .*NO-CARRIER/);
+        assert.match(run.execOutput('booted-switch'), /eth1@\S+ +UP .*LOWER_UP/);
+        assert.match(run.execOutput('booted-links'), /eth1@\S+ +UP +aa:c1:ab:/);
+        assert.match(run.execOutput('booted-ping'), /alive/);
       },
     },
     {
       kind: 'node-pause',
       about: 'the node does not answer, and its peer keeps carrier',
       check: (run) => {
-        assert.match(run.execOutput('still-ping'), /unreachable/);
-        assert.match(run.execOutput('still-switch'), /eth1@\S+ +UP .*LOWER_UP/);
-        assert.match(run.execOutput('awake-ping'), /alive/);
+        assert.match(run.execOutput('node-paused-ping'), /unreachable/);
+        assert.match(run.execOutput('node-paused-switch'), /eth1@\S+ +UP .*LOWER_UP/);
+        assert.match(run.execOutput('node-resumed-ping'), /alive/);
       },
     },
   ],

@@ -20,7 +20,7 @@ timeline:
   - { id: restarted-ps, at: 16s, for: 1ms, exec: { node: r1, argv: [ps, ax, -o, comm], undo: [] } }
   - { id: paused, at: 30s, for: 10s, pause: { node: r1, process: keepalived } }
   - {
-      id: paused-cpu,
+      id: paused-tcpdump,
       at: 36s,
       for: 1ms,
       exec:
@@ -57,47 +57,52 @@ timeline:
       for: 1ms,
       exec: { node: r1, argv: [pidof, keepalived], undo: [] },
     }
-  - { id: off, at: 60s, for: 10s, node-stop: { node: r1 } }
+  - { id: stopped, at: 60s, for: 10s, node-stop: { node: r1 } }
   - {
-      id: off-ping,
+      id: stopped-ping,
       at: 65s,
       for: 1ms,
       exec: { node: r2, argv: [fping, -r0, 10.0.0.1], undo: [], rc: 1 },
     }
   - {
-      id: off-switch,
+      id: stopped-switch,
       at: 66s,
       for: 1ms,
       exec: { node: sw, argv: [ip, -br, link, show, eth1], undo: [] },
     }
   - {
-      id: on-switch,
+      id: booted-switch,
       at: 72s,
       for: 1ms,
       exec: { node: sw, argv: [ip, -br, link, show, eth1], undo: [] },
     }
   - {
-      id: on-links,
+      id: booted-links,
       at: 72s,
       for: 1ms,
       exec: { node: r1, argv: [ip, -br, link, show, eth1], undo: [] },
     }
-  - { id: on-ping, at: 73s, for: 1ms, exec: { node: r2, argv: [fping, -r0, 10.0.0.1], undo: [] } }
-  - { id: still, at: 80s, for: 10s, node-pause: { node: r1 } }
   - {
-      id: still-switch,
+      id: booted-ping,
+      at: 73s,
+      for: 1ms,
+      exec: { node: r2, argv: [fping, -r0, 10.0.0.1], undo: [] },
+    }
+  - { id: node-paused, at: 80s, for: 10s, node-pause: { node: r1 } }
+  - {
+      id: node-paused-switch,
       at: 85s,
       for: 1ms,
       exec: { node: sw, argv: [ip, -br, link, show, eth1], undo: [] },
     }
   - {
-      id: still-ping,
+      id: node-paused-ping,
       at: 86s,
       for: 1ms,
       exec: { node: r2, argv: [fping, -r0, 10.0.0.1], undo: [], rc: 1 },
     }
   - {
-      id: awake-ping,
+      id: node-resumed-ping,
       at: 92s,
       for: 1ms,
       exec: { node: r2, argv: [fping, -r0, 10.0.0.1], undo: [] },

@@ -11,7 +11,7 @@ function getExits(run: RunEvents) {
 describe('a killed program', function () {
   this.timeout(600_000);
   let run: RunEvents;
-  const starts = (log: string) => (run.logs.get(log) ?? '').match(/^(?:started|wrapper).*/gm);
+  const getStartLines = (log: string) => (run.logs.get(log) ?? '').match(/^(?:started|wrapper).*/gm);
 
   before(() => {
     run = new RunEvents('programs.yml');
@@ -20,43 +20,44 @@ describe('a killed program', function () {
   it('does not count as a crash', () => {
     assert.equal(run.exitCode, 0, run.output);
     run.assertCompleted();
-    // Only the check knows that an action kills zebra.
+    // An action kills zebra. It is not a fault, so this is the only exit that chaos reports.
     assert.deepEqual(
       getExits(run).map(({ program }) => program),
       ['zebra'],
     );
   });
 
-  it('returns as its service, with the same user, groups, environment and log', () => {
+  it('restarts as its service, with the same user, groups, environment and log', () => {
     const line = 'started main uid=65534 groups=65534 4 7 in /';
-    assert.deepEqual(starts('main/cmd'), [line, line, line]);
+    assert.deepEqual(getStartLines('main/cmd'), [line, line, line]);
   });
 
-  it('returns with the wrapper that exited with it', () => {
+  it('restarts with the wrapper that exited with it', () => {
     const lines = ['wrapper', 'started wrapped uid=0 groups=0 in /'];
-    assert.deepEqual(starts('wrapped/cmd'), [...lines, ...lines]);
+    assert.deepEqual(getStartLines('wrapped/cmd'), [...lines, ...lines]);
   });
 
   it('does not duplicate the other programs of its wrapper', () => {
-    assert.equal(run.actionOutput('helpers'), '1\n');
+    assert.equal(run.actionOutput('count-siblings'), '1\n');
   });
 
-  it('returns with an empty last argument, and still ignores SIGHUP', () => {
+  it('restarts with an empty last argument, and still ignores SIGHUP', () => {
+    // SIGHUP is the lowest bit of the SigIgn mask, so the last hex digit must be odd.
     assert.match(run.actionOutput('empty-argument'), /^\/bin\/sh,\/worker\.sh,,SigIgn:\s+\w+[13579bdf]\n$/);
   });
 
-  it('returns in the background with its user, directory and output', () => {
-    assert.equal(run.actionOutput('file'), 'started file uid=65534 groups=1 7 in /var\n'.repeat(2));
+  it('restarts in the background with its user, directory and output', () => {
+    assert.equal(run.actionOutput('read-output-file'), 'started file uid=65534 groups=1 7 in /var\n'.repeat(2));
     // The third start is the reboot.
-    assert.deepEqual(starts('background/exec'), Array(3).fill('started captured uid=0 groups=0 in /'));
+    assert.deepEqual(getStartLines('background/exec'), Array(3).fill('started captured uid=0 groups=0 in /'));
   });
 
-  it('returns with its original command after it has changed its title', () => {
+  it('restarts with its original command after it has changed its title', () => {
     assert.deepEqual([run.actionOutput('titled-ping'), run.actionOutput('detached-ping')], ['PONG\n', 'PONG\n']);
   });
 
   it('gets the configuration that was saved during the run', () => {
-    assert.match(run.actionOutput('saved'), /^router bgp 64999$/m);
+    assert.match(run.actionOutput('show-config'), /^router bgp 64999$/m);
   });
 
   it('can have a skewed clock after a change of user', () => {
@@ -128,7 +129,8 @@ describe('a killed program that chaos cannot restore', function () {
 describe('programs that exit by themselves', function () {
   this.timeout(600_000);
   let run: RunEvents;
-  const exits = (node: string) =>
+  /** Returns the exits in a node as [program, signal or exit code, last output]. */
+  const getNodeExits = (node: string) =>
     getExits(run)
       .filter((exit) => exit.node === node)
       .map(({ program, code, signal, output }) => [program, signal ?? code, output]);
@@ -147,31 +149,31 @@ describe('programs that exit by themselves', function () {
 
   it('include a crash in the handler of the SIGTERM that a fault has sent', () => {
     assert.deepEqual(
-      exits('shutdown').map(([program, status]) => [program, status]),
+      getNodeExits('shutdown').map(([program, status]) => [program, status]),
       [['cmd', 'SIGSEGV']],
     );
   });
 
   it('include a background program whose shell has run exec', () => {
-    assert.deepEqual(exits('replaced').at(-1)?.[2], ['lost my peer']);
+    assert.deepEqual(getNodeExits('replaced').at(-1)?.[2], ['lost my peer']);
   });
 
   it('are only a notice if the exit code is 0', () => {
-    assert.deepEqual(exits('finished'), []);
+    assert.deepEqual(getNodeExits('finished'), []);
     const notice = run.events.find((event) => event.type === 'notice' && event.node === 'finished');
     assert.equal(notice?.message, 'cmd exited with code 0. Last output: all done');
   });
 
   it('are reported if they ran in the background or under a supervisor', () => {
-    assert.deepEqual(exits('background'), [['sh', 6, ['lost my peer']]]);
+    assert.deepEqual(getNodeExits('background'), [['sh', 6, ['lost my peer']]]);
     assert.deepEqual(
-      exits('supervisor').map(([program, status]) => [program, status]),
+      getNodeExits('supervisor').map(([program, status]) => [program, status]),
       [['bash', 'SIGSEGV']],
     );
   });
 
   it('do not include the processes of a timed-out command, which all end', () => {
-    assert.doesNotMatch(run.actionOutput('late'), /late/);
-    assert.deepEqual(exits('client'), []);
+    assert.doesNotMatch(run.actionOutput('list-tmp'), /late/);
+    assert.deepEqual(getNodeExits('client'), []);
   });
 });

@@ -6,9 +6,9 @@ timeline:
   - { id: skew, at: 6s, for: 4s, clock-skew: { node: main, service: cmd, ahead: 100h } }
   - { id: wrapped, at: 2s, for: 1s, kill: { node: wrapped, process: worker.sh } }
   - { id: siblings, at: 2s, for: 1s, kill: { node: siblings, process: worker.sh } }
-  - { id: helpers, at: 6s, act: { as: siblings, argv: [pgrep, -cxf, sleep 601] } }
+  - { id: count-siblings, at: 6s, act: { as: siblings, argv: [pgrep, -cxf, sleep 601] } }
   - { id: background, at: 2s, for: 1s, kill: { node: background, process: worker.sh } }
-  - { id: file, at: 6s, act: { as: background, argv: [grep, started, /tmp/out] } }
+  - { id: read-output-file, at: 6s, act: { as: background, argv: [grep, started, /tmp/out] } }
   - id: empty-argument
     at: 6s
     act:
@@ -24,7 +24,7 @@ timeline:
   - { id: detached, at: 2s, for: 1s, kill: { node: detached, process: redis-server } }
   - { id: detached-ping, at: 6s, act: { as: detached, argv: [redis-cli, -p, '7002', ping] } }
   - { id: bgpd, at: 2s, for: 1s, restart: { node: router, service: bgpd } }
-  - { id: saved, at: 6s, act: { as: router, argv: [vtysh, -c, show running-config bgpd] } }
-  - { id: stopped, at: 8s, act: { as: router, argv: [pkill, -KILL, zebra] } }
-  - { id: off, at: 11s, for: 1s, node-stop: { node: background } }
+  - { id: show-config, at: 6s, act: { as: router, argv: [vtysh, -c, show running-config bgpd] } }
+  - { id: kill-zebra, at: 8s, act: { as: router, argv: [pkill, -KILL, zebra] } }
+  - { id: reboot, at: 11s, for: 1s, node-stop: { node: background } }
 recovery: 5s

@@ -4,13 +4,13 @@ import { RunEvents } from './run-events.ts';
 
 const lab = fileURLToPath(new URL('routing/routing.clab.yml', import.meta.url));
 
-const BANDWIDTH = ['interface eth1', 'bandwidth 7'];
-const NO_BANDWIDTH = ['interface eth1', 'no bandwidth'];
+const SET_BANDWIDTH = ['interface eth1', 'bandwidth 7'];
+const UNDO_SET_BANDWIDTH = ['interface eth1', 'no bandwidth'];
 /** bgpd has no such neighbor. */
-const NEIGHBOR = ['router bgp 65001', 'neighbor 10.9.9.9 shutdown'];
-const NO_NEIGHBOR = ['router bgp 65001', 'no neighbor 10.9.9.9 shutdown'];
+const SHUT_DOWN_NEIGHBOR = ['router bgp 65001', 'neighbor 10.9.9.9 shutdown'];
+const UNDO_SHUT_DOWN_NEIGHBOR = ['router bgp 65001', 'no neighbor 10.9.9.9 shutdown'];
 
-const SHOW = { node: 'r1', argv: ['vtysh', '-c', 'show running-config'], undo: [] };
+const SHOW_CONFIG = { node: 'r1', argv: ['vtysh', '-c', 'show running-config'], undo: [] };
 
 describe('a config fault with a rejected FRR command', function () {
   this.timeout(600_000);
@@ -18,38 +18,38 @@ describe('a config fault with a rejected FRR command', function () {
 
   before(() => {
     run = new RunEvents({
-      name: 'refused-lines',
+      name: 'rejected-frr-command',
       lab,
-      probes: { there: { icmp: { from: 'client', to: 'ns', rate: '2/s' } } },
-      ready: { within: '60s', that: ['there.ok'] },
+      probes: { ping: { icmp: { from: 'client', to: 'ns', rate: '2/s' } } },
+      ready: { within: '60s', that: ['ping.ok'] },
       timeline: [
         {
-          id: 'unknown',
+          id: 'typo',
           at: '1s',
           for: '3s',
-          config: { node: 'r1', vtysh: [...BANDWIDTH, 'bandwidht 8'], undo: NO_BANDWIDTH },
+          config: { node: 'r1', vtysh: [...SET_BANDWIDTH, 'bandwidht 8'], undo: UNDO_SET_BANDWIDTH },
         },
-        { id: 'after-unknown', at: '2s', for: '1ms', exec: SHOW },
+        { id: 'after-typo', at: '2s', for: '1ms', exec: SHOW_CONFIG },
         {
-          id: 'refused',
+          id: 'no-neighbor',
           at: '5s',
           for: '3s',
           config: {
             node: 'r1',
-            vtysh: [...BANDWIDTH, ...NEIGHBOR],
-            undo: [...NO_NEIGHBOR, ...NO_BANDWIDTH],
+            vtysh: [...SET_BANDWIDTH, ...SHUT_DOWN_NEIGHBOR],
+            undo: [...UNDO_SHUT_DOWN_NEIGHBOR, ...UNDO_SET_BANDWIDTH],
           },
         },
-        { id: 'after-refused', at: '6s', for: '1ms', exec: SHOW },
+        { id: 'after-no-neighbor', at: '6s', for: '1ms', exec: SHOW_CONFIG },
       ],
       recovery: '1s',
-      expect: [{ name: 'served', eventually: 'there.ok', of: 'refused.end', within: '2s' }],
+      expect: [{ name: 'ping recovers', eventually: 'ping.ok', of: 'no-neighbor.end', within: '2s' }],
     });
   });
 
   for (const [step, problem] of [
-    ['unknown', /^r1: vtysh rejected 'bandwidht 8': Unknown command$/],
-    ['refused', /^r1: vtysh rejected 'neighbor 10\.9\.9\.9 shutdown': Specify remote-as/],
+    ['typo', /^r1: vtysh rejected 'bandwidht 8': Unknown command$/],
+    ['no-neighbor', /^r1: vtysh rejected 'neighbor 10\.9\.9\.9 shutdown': Specify remote-as/],
   ] as const) {
     it(`leaves none of its commands applied: ${step}`, () => {
       const faultEvent = run.events.find((event) => event.type === 'node-fault' && event.step === step);

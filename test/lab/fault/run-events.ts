@@ -40,19 +40,19 @@ export class RunEvents {
       });
       this.exitCode = result.status;
       this.output = result.stdout + result.stderr;
-      const text = (name: string): string => readFileSync(join(out, name), 'utf8');
-      const lines = (name: string): unknown[] =>
-        text(name)
+      const readText = (name: string): string => readFileSync(join(out, name), 'utf8');
+      const readJsonLines = (name: string): unknown[] =>
+        readText(name)
           .trimEnd()
           .split('\n')
           .filter((line) => line !== '')
           .map((line) => JSON.parse(line) as unknown);
-      this.events = lines('events.ndjson') as RunEvent[];
+      this.events = readJsonLines('events.ndjson') as RunEvent[];
       this.logs = new Map(
-        globSync('logs/**/*.log', { cwd: out }).map((path) => [path.replace(/^logs\/|\.log$/gu, ''), text(path)]),
+        globSync('logs/**/*.log', { cwd: out }).map((path) => [path.replace(/^logs\/|\.log$/gu, ''), readText(path)]),
       );
-      this.journal = lines('undo.ndjson') as JournalEntry[];
-      this.#plan = (JSON.parse(text('run.json')) as RunFile).plan;
+      this.journal = readJsonLines('undo.ndjson') as JournalEntry[];
+      this.#plan = (JSON.parse(readText('run.json')) as RunFile).plan;
     } finally {
       rmSync(out, { recursive: true, force: true });
       rmSync(scenarioPath, { force: true });
@@ -124,7 +124,7 @@ export class RunEvents {
   }
 
   /** Returns how many frames reached a fault's rule, and how many it affected. */
-  dose(step: string): { readonly seen: number; readonly hit: number } {
+  verificationCounts(step: string): { readonly seen: number; readonly hit: number } {
     const found = this.events.find((event) => event.type === 'dose' && event.step === step);
     assert.ok(found?.type === 'dose', `${step} has no verification event`);
     return found;

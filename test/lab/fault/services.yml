@@ -6,9 +6,9 @@ observe:
   core: { bgp: { poll: 500ms } }
 
 probes:
-  there: { icmp: { from: client, to: ns, rate: 2/s } }
+  ping: { icmp: { from: client, to: ns, rate: 2/s } }
 
-ready: { within: 60s, hold: 2s, that: [there.ok] }
+ready: { within: 60s, hold: 2s, that: [ping.ok] }
 
 timeline:
   - { id: black-hole, at: 5s, for: 4s, route: { node: r1, black-hole: 10.0.2.0/24 } }
@@ -25,7 +25,7 @@ timeline:
       exec: { node: r1, argv: [ip, route, show, '10.0.2.0/24'], undo: [] },
     }
   - {
-      id: black-hole-over,
+      id: black-hole-after,
       at: 10s,
       for: 1ms,
       exec: { node: client, argv: [fping, '-r0', '-t', '500', '10.0.2.53'], undo: [] },
@@ -38,7 +38,7 @@ timeline:
       exec: { node: r1, argv: [ip, route, show, '10.0.2.0/24'], undo: [] },
     }
   - {
-      id: withdrawn-over,
+      id: withdrawn-after,
       at: 21s,
       for: 1ms,
       exec: { node: r1, argv: [ip, route, show, '10.0.2.0/24'], undo: [] },
@@ -51,7 +51,7 @@ timeline:
       exec: { node: client, argv: [ip, route, show, '10.0.1.0/24'], undo: [] },
     }
   - {
-      id: no-route-over,
+      id: no-route-after,
       at: 27s,
       for: 1ms,
       exec: { node: client, argv: [ip, route, show, '10.0.1.0/24'], undo: [] },
@@ -64,13 +64,13 @@ timeline:
       exec: { node: r1, argv: [ip, route, show, '10.9.0.0/16'], undo: [] },
     }
   - {
-      id: leaked-over,
+      id: leaked-after,
       at: 39s,
       for: 1ms,
       exec: { node: r1, argv: [ip, route, show, '10.9.0.0/16'], undo: [] },
     }
   - {
-      id: pushed,
+      id: shutdown,
       at: 41s,
       for: 5s,
       config:
@@ -81,13 +81,13 @@ timeline:
         },
     }
   - {
-      id: pushed-route,
+      id: shutdown-route,
       at: 45s,
       for: 1ms,
       exec: { node: r1, argv: [ip, route, show, '10.0.2.0/24'], undo: [] },
     }
   - {
-      id: pushed-over,
+      id: shutdown-after,
       at: 61s,
       for: 1ms,
       exec: { node: r1, argv: [ip, route, show, '10.0.2.0/24'], undo: [] },
@@ -96,18 +96,18 @@ timeline:
       id: file,
       at: 63s,
       for: 3s,
-      config: { node: r1, file: /etc/frr/daemons, text: 'nothing=yes' },
+      config: { node: r1, file: /etc/frr/daemons, text: 'replaced=yes' },
     }
   - { id: file-cat, at: 64s, for: 1ms, exec: { node: r1, argv: [cat, /etc/frr/daemons], undo: [] } }
   - {
-      id: file-over,
+      id: file-after,
       at: 67s,
       for: 1ms,
       exec: { node: r1, argv: [cat, /etc/frr/daemons], undo: [] },
     }
   - { id: reset, at: 74s, for: 1s, bgp-reset: { node: r1 } }
   - {
-      id: reset-over,
+      id: reset-after,
       at: 92s,
       for: 1ms,
       exec: { node: r1, argv: [ip, route, show, '10.0.2.0/24'], undo: [] },
@@ -120,19 +120,19 @@ timeline:
       exec: { node: r1, argv: [ip, route, show, '10.0.2.0/24'], undo: [] },
     }
   - {
-      id: killed-over,
+      id: killed-after,
       at: 118s,
       for: 1ms,
       exec: { node: r1, argv: [ip, route, show, '10.0.2.0/24'], undo: [] },
     }
   - {
-      id: wrong,
+      id: wrong-answer,
       at: 120s,
       for: 4s,
       dns: { node: ns, answer: wrong, name: www.lab, address: 10.9.9.9 },
     }
   - {
-      id: wrong-dig,
+      id: wrong-answer-dig,
       at: 121s,
       for: 1ms,
       exec:
@@ -143,13 +143,13 @@ timeline:
         },
     }
   - {
-      id: wrong-other,
+      id: wrong-answer-other,
       at: 122s,
       for: 1ms,
       exec: { node: client, argv: [dig, '@10.0.2.53', mail.lab, '+short'], undo: [] },
     }
   - {
-      id: wrong-over,
+      id: wrong-answer-after,
       at: 125s,
       for: 1ms,
       exec:
@@ -193,7 +193,7 @@ timeline:
       exec: { node: client, argv: [dig, '@10.0.2.53', www.lab, '+tries=1', '+time=3'], undo: [] },
     }
   - {
-      id: slow-over,
+      id: slow-after,
       at: 150s,
       for: 1ms,
       exec: { node: client, argv: [dig, '@10.0.2.53', www.lab, '+tries=1', '+time=3'], undo: [] },
@@ -207,7 +207,7 @@ timeline:
       exec: { node: client, argv: [dig, '@10.0.2.53', www.lab, '+tries=1', '+time=3'], undo: [] },
     }
   - {
-      id: cpu-over,
+      id: cpu-after,
       at: 161s,
       for: 1ms,
       exec: { node: client, argv: [dig, '@10.0.2.53', www.lab, '+tries=1', '+time=3'], undo: [] },
@@ -233,15 +233,15 @@ timeline:
     }
   - { id: disk-rm, at: 166s, for: 1ms, exec: { node: r1, argv: [rm, /run/fill], undo: [] } }
   - {
-      id: disk-over,
+      id: disk-after,
       at: 168s,
       for: 1ms,
       exec:
         { node: r1, argv: [dd, 'if=/dev/zero', 'of=/run/fill', 'bs=4096', 'count=5'], undo: [] },
     }
-  - { id: etc, at: 170s, for: 4s, disk-full: { node: r1, path: /etc/default } }
+  - { id: etc-full, at: 170s, for: 4s, disk-full: { node: r1, path: /etc/default } }
   - {
-      id: etc-dd,
+      id: etc-full-dd,
       at: 171s,
       for: 1ms,
       exec:
@@ -253,14 +253,14 @@ timeline:
         },
     }
   - {
-      id: etc-other,
+      id: etc-full-other,
       at: 172s,
       for: 1ms,
       exec:
         { node: r2, argv: [dd, 'if=/dev/zero', 'of=/etc/fill', 'bs=4096', 'count=5'], undo: [] },
     }
   - {
-      id: etc-over,
+      id: etc-full-after,
       at: 175s,
       for: 1ms,
       exec:
@@ -268,7 +268,7 @@ timeline:
     }
   - { id: sync, at: 177s, for: 6s, disk-slow: { node: client, process: sh, delay: 200ms } }
   - { id: sync-dd, at: 182s, for: 1ms, exec: { node: client, argv: [cat, /tmp/sync], undo: [] } }
-  - { id: sync-over, at: 186s, for: 1ms, exec: { node: client, argv: [cat, /tmp/sync], undo: [] } }
+  - { id: sync-after, at: 186s, for: 1ms, exec: { node: client, argv: [cat, /tmp/sync], undo: [] } }
   - {
       id: memory,
       at: 188s,
@@ -282,7 +282,7 @@ timeline:
       exec: { node: client, argv: [cat, /tmp/memory], undo: [] },
     }
   - {
-      id: memory-over,
+      id: memory-after,
       at: 197s,
       for: 1ms,
       exec: { node: client, argv: [cat, /tmp/memory], undo: [] },

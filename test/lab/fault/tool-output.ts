@@ -52,6 +52,7 @@ export const assertNear = (measured: number, expected: number, relativeTolerance
 export const countCaptured = (run: RunEvents, step: string): number =>
   matchNumber(run, step, /^(\d+) packets captured/m);
 
+/** Returns a kernel counter from the output of `nstat`. */
 export const nstat = (run: RunEvents, step: string, counter: string): number =>
   matchNumber(run, step, new RegExp(`^${counter} +(\\d+)`, 'm'));
 

@@ -3,16 +3,16 @@ import { chaosRun } from '../run/chaos-run.ts';
 import { assertMatchesReference, getEpochMs, parseEventLog, getSignalSteps, valueAt } from './signal-steps.ts';
 import { crossCheckSeeds } from './cross-check-seeds.ts';
 
-const UP = ['full', 'established', 'up'];
+const UP_STATES = ['full', 'established', 'up'];
 /** Each entry has a signal, the lines in BIRD's log file that it is compared with, and its resolution in ms. */
 const REFERENCE_LOG_LINES = [
-  ['four.state["b1","b2"]', 'four: Neighbor 10.255.0.2 .* to (\\S+)', 20],
-  ['four.state["b1","f3"]', 'four: Neighbor 10.255.0.3 .* to (\\S+)', 20],
-  ['six.state["b1","b2"]', 'six: Neighbor 10.255.0.2 .* to (\\S+)', 20],
-  ['edge.state["b1","b2"]', 'b2: State changed to (\\S+)', 20],
-  ['edge.state["b1","f3"]', 'f3: State changed to (\\S+)', 20],
-  ['fast.state["b1","b2"]', 'bfd1: Session to fd00:12::2 .*?(\\S+)', 1020],
-  ['fast.state["b1","f3"]', 'bfd1: Session to 10.0.13.3 .*?(\\S+)', 1020],
+  ['ospf.state["b1","b2"]', 'ospfv2: Neighbor 10.255.0.2 .* to (\\S+)', 20],
+  ['ospf.state["b1","f3"]', 'ospfv2: Neighbor 10.255.0.3 .* to (\\S+)', 20],
+  ['ospf6.state["b1","b2"]', 'ospfv3: Neighbor 10.255.0.2 .* to (\\S+)', 20],
+  ['bgp.state["b1","b2"]', 'b2: State changed to (\\S+)', 20],
+  ['bgp.state["b1","f3"]', 'f3: State changed to (\\S+)', 20],
+  ['bfd.state["b1","b2"]', 'bfd1: Session to fd00:12::2 .*?(\\S+)', 1020],
+  ['bfd.state["b1","f3"]', 'bfd1: Session to 10.0.13.3 .*?(\\S+)', 1020],
 ];
 
 for (const seed of crossCheckSeeds) {
@@ -36,11 +36,11 @@ for (const seed of crossCheckSeeds) {
         const reference = [...lines]
           .filter(([, , word]) => word !== 'reconfigured')
           .map(([, stamp, state]) => ({
-            value: UP.includes(state.toLowerCase()),
+            value: UP_STATES.includes(state.toLowerCase()),
             ms: stamp * 1000 - getEpochMs(events),
           }));
         const observed = getSignalSteps(events, signal).map(({ value, ms }) => ({
-          value: value && UP.includes(value),
+          value: value && UP_STATES.includes(value),
           ms,
         }));
         assertMatchesReference(observed, reference, {
@@ -54,41 +54,41 @@ for (const seed of crossCheckSeeds) {
     it('counts each session once, with its prefixes, at the start and after all restarts', () => {
       for (const seconds of [0, Infinity]) {
         assertAt(seconds, {
-          'four.neighbors': 2,
-          'six.neighbors': 1,
-          'edge.sessions': 2,
-          'fast.sessions': 2,
-          'fast.detection-time["b1","b2"]': 900e6,
-          'edge.received["b1","b2"]': 2,
-          'edge.sent["b1","f3"]': 1,
-          'edge.via["b1"]': 'b2',
-          'edge.as-path-length["b1"]': 1,
-          'edge.via["b2"]': 'b2',
+          'ospf.neighbors': 2,
+          'ospf6.neighbors': 1,
+          'bgp.sessions': 2,
+          'bfd.sessions': 2,
+          'bfd.detection-time["b1","b2"]': 900e6,
+          'bgp.received["b1","b2"]': 2,
+          'bgp.sent["b1","f3"]': 1,
+          'bgp.via["b1"]': 'b2',
+          'bgp.as-path-length["b1"]': 1,
+          'bgp.via["b2"]': 'b2',
         });
       }
     });
 
     it('reports why a session went down', () => {
       assertAt(3.1, {
-        'edge.reason["b1","b2"]': 'bfd',
-        'edge.reason["b1","f3"]': 'unreachable',
-        'edge.flaps["b1","b2"]': 1,
-        'edge.paths["b1"]': 0,
-        'fast.diagnostic["b1","b2"]': null,
+        'bgp.reason["b1","b2"]': 'bfd',
+        'bgp.reason["b1","f3"]': 'unreachable',
+        'bgp.flaps["b1","b2"]': 1,
+        'bgp.paths["b1"]': 0,
+        'bfd.diagnostic["b1","b2"]': null,
       });
     });
 
     it('reports unknown for a frozen daemon, and no sessions for a dead daemon', () => {
-      const all = (value) => Object.fromEntries(REFERENCE_LOG_LINES.map(([signal]) => [signal, value]));
-      assertAt(36.1, all(null));
-      assertAt(39.9, all(null));
-      assertAt(46.1, all('none'));
-      assertAt(53.5, { 'edge.state["b2","b1"]': 'none', 'edge.established': false });
+      const allSignals = (value) => Object.fromEntries(REFERENCE_LOG_LINES.map(([signal]) => [signal, value]));
+      assertAt(36.1, allSignals(null));
+      assertAt(39.9, allSignals(null));
+      assertAt(46.1, allSignals('none'));
+      assertAt(53.5, { 'bgp.state["b2","b1"]': 'none', 'bgp.established': false });
     });
 
-    it('dates each SPF run like the log file, although BIRD delays the echo of these messages', () => {
+    it('timestamps each SPF run like the log file, although BIRD delays the echo of these messages', () => {
       const lines = run.serviceLogs['b1/bird.log'].matchAll(
-        /^(\S+) <TRACE> four: Starting routing table calculation$/gm,
+        /^(\S+) <TRACE> ospfv2: Starting routing table calculation$/gm,
       );
       const reference = [...lines]
         .map(([, stamp], value) => ({ value, ms: stamp * 1000 - getEpochMs(events) }))

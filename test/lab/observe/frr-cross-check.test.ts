@@ -4,25 +4,26 @@ import { assertNear, FrrScenarioRun, RESOLUTION_S } from './frr/frr-scenario.ts'
 import { assertMatchesFrames } from './frr/frame-evidence.ts';
 import { crossCheckSeeds } from './cross-check-seeds.ts';
 
-const UP = { ospf: 'full', ospf6: 'full', isis: 'up', bgp: 'established', bfd: 'up' };
+const UP_STATE_BY_PROTOCOL = { ospf: 'full', ospf6: 'full', isis: 'up', bgp: 'established', bfd: 'up' };
 
 /**
  * The lines that `log-adjacency-changes` and `log-neighbor-changes` write to a daemon's log file. No observer reads
  * these lines.
  */
-const NEW_STATE = {
+const STATE_CHANGE_PATTERNS = {
   ospf: /AdjChg: Nbr 10\..* -> (\S+)/,
   ospf6: /AdjChg: Nbr 10\..* -> (\S+)/,
   isis: /%ADJCHANGE: .* changed from \w+ to (\w+)/,
   bgp: /%ADJCHANGE: .* vrf default (\w+)/,
 };
 
+/** Returns the states that differ from the previous state. `wasUp` is the state before the first entry. */
 const getTransitions = (states, wasUp) => states.filter(({ isUp }, i) => isUp !== (states[i - 1]?.isUp ?? wasUp));
 
 /** Returns the transitions in a daemon's log file, in wall-clock time. */
 function readLoggedTransitions(run, node, protocol) {
   const states = run.lines(`logs/${node}/${protocol}d.log`).flatMap((line) => {
-    const [, state] = NEW_STATE[protocol].exec(line) ?? [];
+    const [, state] = STATE_CHANGE_PATTERNS[protocol].exec(line) ?? [];
     if (state === undefined) return [];
     const [, wholeSeconds, fraction] = /^(\S+ [\d:]+)(\.\d+)/.exec(line);
     return {
@@ -81,7 +82,7 @@ describe('observers of FRR 8.4 and 10.3, compared with log files, counters and d
       // Sessions end when the lab is stopped, less than a millisecond after this event.
       const endAt = run.events.find(({ type }) => type === 'settled').at - RESOLUTION_S;
       const isInRun = ({ at }) => at > 0 && at < endAt;
-      for (const [protocol, up] of Object.entries(UP)) {
+      for (const [protocol, upState] of Object.entries(UP_STATE_BY_PROTOCOL)) {
         for (const [node, peer] of [
           ['r1', 'r2'],
           ['r2', 'r1'],
@@ -101,7 +102,7 @@ describe('observers of FRR 8.4 and 10.3, compared with log files, counters and d
             `${label} was unknown`,
           );
           const observed = getTransitions(
-            history.map(({ at, value }) => ({ at, isUp: value === up })),
+            history.map(({ at, value }) => ({ at, isUp: value === upState })),
             true,
           );
           assert.ok(reference.length >= 2, label);

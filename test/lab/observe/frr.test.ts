@@ -18,16 +18,20 @@ describe('FRR observers', function () {
   const runScenario = (scenario) => new FrrScenarioRun(scenario, SEED, mkdtempSync(join(directory, 'run-')));
 
   describe('with known protocol timers', () => {
-    const [REMOVAL, CUT, HOLE, HEALED] = [1, 10, 30, 211];
+    // The times of the steps in physics.yml.
+    const [REMOVAL_S, CUT_S, BLACK_HOLE_S, HEALED_S] = [1, 10, 30, 211];
     let run, frames;
     before(() => {
       run = runScenario('physics.yml');
       frames = run.frames();
     });
 
-    const NAMES = { eth1: /eth1 went down/, eth2: /(eth2|10\.0\.2\.\d) went down/ };
+    const LINK_DOWN_PATTERNS = { eth1: /eth1 went down/, eth2: /(eth2|10\.0\.2\.\d) went down/ };
+    /** Returns the first routing step from `seconds` on in which a protocol detects that the link is down. */
     const lossAfter = (seconds, node, protocol, link) =>
-      run.steps(node, protocol, 'detected').find(({ at, what }) => at >= seconds && NAMES[link].test(what));
+      run
+        .steps(node, protocol, 'detected')
+        .find(({ at, what }) => at >= seconds && LINK_DOWN_PATTERNS[link].test(what));
 
     for (const [node, peer, release] of [
       ['r1', 'r2', '8.4'],
@@ -48,9 +52,9 @@ describe('FRR observers', function () {
         it(`${release}: ${protocol} detects a black hole ${seconds} s after the last packet`, () => {
           const last = frames.findLast(
             (each) =>
-              each.protocol === protocol && each.end === `${node}:${link}` && each.isInbound && each.at < HEALED,
+              each.protocol === protocol && each.end === `${node}:${link}` && each.isInbound && each.at < HEALED_S,
           );
-          const loss = lossAfter(HOLE, node, protocol, link);
+          const loss = lossAfter(BLACK_HOLE_S, node, protocol, link);
           // A poll(2) call may sleep 0.1% too long, and these daemons wake up every 10 s.
           assertNear(loss.at - last.at, seconds, RESOLUTION_S + 0.01);
           assert.match(loss.what, reasonPattern);
@@ -61,17 +65,17 @@ describe('FRR observers', function () {
 
       it(`${release}: all protocols except BFD detect a carrier loss immediately`, () => {
         for (const protocol of ['ospf', 'ospf6', 'isis', 'bgp']) {
-          const loss = lossAfter(CUT, node, protocol, 'eth1');
-          assertNear(loss.at, CUT, 0.02, protocol);
+          const loss = lossAfter(CUT_S, node, protocol, 'eth1');
+          assertNear(loss.at, CUT_S, 0.02, protocol);
           assert.match(loss.what, /interface down/);
         }
-        assertNear(lossAfter(CUT, node, 'bfd', 'eth1').at - CUT, 0.75, 0.15 + RESOLUTION_S);
+        assertNear(lossAfter(CUT_S, node, 'bfd', 'eth1').at - CUT_S, 0.75, 0.15 + RESOLUTION_S);
       });
 
       it(`${release}: signals report why a session ended`, () => {
-        const reasons = [0, CUT + 1, HOLE + 10].map((seconds) => pairValueAt('bgp.reason', seconds));
+        const reasons = [0, CUT_S + 1, BLACK_HOLE_S + 10].map((seconds) => pairValueAt('bgp.reason', seconds));
         assert.deepEqual(reasons, ['none', 'unreachable', 'hold-timer']);
-        assert.equal(pairValueAt('bfd.diagnostic', HOLE + 1), 'time-expired');
+        assert.equal(pairValueAt('bfd.diagnostic', BLACK_HOLE_S + 1), 'time-expired');
         assert.equal(pairValueAt('bfd.detection-time', 0), 900e6);
       });
 
@@ -101,15 +105,15 @@ describe('FRR observers', function () {
 
     it('BGP withdraws a removed address after its queue delays, and keeps a black-holed one for the hold time', () => {
       const withdrawal = run.steps('r2', 'bgp', 'computed').find(({ what }) => what === 'no path to 10.9.1.1/32');
-      assertNear(withdrawal.at - REMOVAL, 0.01 + 0.05 + 0.05, 0.02);
-      const at = (seconds) =>
+      assertNear(withdrawal.at - REMOVAL_S, 0.01 + 0.05 + 0.05, 0.02);
+      const routeAt = (seconds) =>
         ['via', 'paths', 'as-path-length'].map((name) => run.valueAt(`bgp.${name}["r2"]`, seconds));
-      assert.deepEqual(at(0), ['r1', 2, 1]);
-      assert.deepEqual(at(REMOVAL + 3), ['none', 0, null]);
-      assert.deepEqual(at(HOLE + 100), ['r1', 1, 1]);
-      assert.equal(run.valueAt('bgp6.paths["r2"]', HOLE), 2);
+      assert.deepEqual(routeAt(0), ['r1', 2, 1]);
+      assert.deepEqual(routeAt(REMOVAL_S + 3), ['none', 0, null]);
+      assert.deepEqual(routeAt(BLACK_HOLE_S + 100), ['r1', 1, 1]);
+      assert.equal(run.valueAt('bgp6.paths["r2"]', BLACK_HOLE_S), 2);
       for (const path of ['bgp.received["r2","r1"]', 'bgp.sent["r1","r2"]']) {
-        assert.equal(run.valueAt(path, 0) - run.valueAt(path, REMOVAL + 3), 2, path);
+        assert.equal(run.valueAt(path, 0) - run.valueAt(path, REMOVAL_S + 3), 2, path);
       }
     });
 
@@ -163,13 +167,15 @@ describe('FRR observers', function () {
   it('shift a run by only milliseconds when there are five instead of one', () => {
     const [one, five] = ['one-observer.yml', 'five-observers.yml'].map(runScenario);
     for (const stage of ['detected', 'flooded', 'computed']) {
-      const [few, many] = [one, five].map((run) => run.steps('r1', 'ospf6', stage).filter(({ at }) => at < 6));
-      assert.ok(few.length > 0);
-      assert.deepEqual(
-        many.map(({ what }) => what),
-        few.map(({ what }) => what),
+      const [stepsWithOne, stepsWithFive] = [one, five].map((run) =>
+        run.steps('r1', 'ospf6', stage).filter(({ at }) => at < 6),
       );
-      many.forEach(({ at }, i) => assertNear(at, few[i].at, 0.03, stage));
+      assert.ok(stepsWithOne.length > 0);
+      assert.deepEqual(
+        stepsWithFive.map(({ what }) => what),
+        stepsWithOne.map(({ what }) => what),
+      );
+      stepsWithFive.forEach(({ at }, i) => assertNear(at, stepsWithOne[i].at, 0.03, stage));
     }
   });
 });

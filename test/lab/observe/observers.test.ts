@@ -12,9 +12,9 @@ describe('observers with real daemons', function () {
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     // Only the group whose backup receives no advertisements has two masters.
-    assert.ok(getMeasure(report, 'two-of-inner') > 5);
-    assert.equal(getMeasure(report, 'two-of-any'), getMeasure(report, 'two-of-inner'));
-    assert.equal(getMeasure(report, 'two-inside'), 0);
+    assert.ok(getMeasure(report, 'inner-two-masters') > 5);
+    assert.equal(getMeasure(report, 'any-two-masters'), getMeasure(report, 'inner-two-masters'));
+    assert.equal(getMeasure(report, 'lan-two-masters'), 0);
     assert.match(run.logs[0] ?? '', /6 VRRP groups use VRID 51/);
   });
 
@@ -32,11 +32,11 @@ describe('observers with real daemons', function () {
   });
 
   it('do not report a split brain for the masters of separate databases', async () => {
-    const run = await chaosRun(scenario('several-stores/several-stores.yml'), ...['--kernel', 'embedded']);
+    const run = await chaosRun(scenario('several-stores/several-stores.yml'), '--kernel', 'embedded');
     const report = onlyReport(run);
     const outcomes = Object.fromEntries(report.checks.map((check) => [check.name, check.outcome]));
     assert.equal(outcomes['the cache has one primary'], 'pass', run.output);
-    assert.equal(outcomes['all have one primary'], 'inconclusive', run.output);
+    assert.equal(outcomes['the whole lab has one primary'], 'inconclusive', run.output);
     assert.match(run.output, /cache-1, cache-2 and sessions have different databases; /);
     assert.match(run.logs[0] ?? '', /ring-1 and ring-2 are different clusters/);
     assert.match(run.logs[0] ?? '', /etcd-1 and etcd-2 both have the member ID /);

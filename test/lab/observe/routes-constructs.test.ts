@@ -5,24 +5,24 @@ import { RunEvents } from '../fault/run-events.ts';
 const [V4, V6] = ['192.0.2.53', '2001:db8:9::1'];
 const ROUTE4 = 'ip route replace 192.0.2.0/24';
 const ROUTE6 = `ip -6 route replace ${V6}`;
-const [PLAIN4, PLAIN6] = [`${ROUTE4} via 10.0.1.2`, `${ROUTE6} via fd00:1::2`];
-const chain = (family, text) => `nft 'add table ${family} t { chain c { ${text}; }; }'`;
+const [RESTORE_ROUTE4, RESTORE_ROUTE6] = [`${ROUTE4} via 10.0.1.2`, `${ROUTE6} via fd00:1::2`];
+const addNftChain = (family, text) => `nft 'add table ${family} t { chain c { ${text}; }; }'`;
 const FLUSH = 'nft flush ruleset';
 
 /**
- * Each entry has a change on the router, its undo, the destination, and the expected outcome or the construct that the
+ * Each entry has a change on the router, its undo, the destination, and the expected outcome or the feature that the
  * notice must name.
  */
 const CHANGES = [
   ['ip rule add pref 9 fwmark 1 table 7', 'ip rule del pref 9', V4, /routing rule 9 with "fwmark" \(router\)/u],
   ['ip route add blackhole default table 700; ip rule add pref 9 to 192.0.2.0/25 table 700', 'ip rule del pref 9', V4, 'black-hole'],
-  ['ip link add t0 up type gre remote 10.0.1.2; ip route replace 192.0.2.0/24 dev t0', PLAIN4, V4, /an interface of type gre \(router:t0\)/u],
-  [`${ROUTE4} encap mpls 100 via 10.0.1.2`, PLAIN4, V4, /a route with encap mpls/u],
-  [`${ROUTE6} encap seg6 mode encap segs fd00:1::2 dev eth2`, PLAIN6, V6, /a route with encap seg6/u],
+  ['ip link add t0 up type gre remote 10.0.1.2; ip route replace 192.0.2.0/24 dev t0', RESTORE_ROUTE4, V4, /an interface of type gre \(router:t0\)/u],
+  [`${ROUTE4} encap mpls 100 via 10.0.1.2`, RESTORE_ROUTE4, V4, /a route with encap mpls/u],
+  [`${ROUTE6} encap seg6 mode encap segs fd00:1::2 dev eth2`, RESTORE_ROUTE6, V6, /a route with encap seg6/u],
   [`ip -6 route add blackhole ${V6} from fd00::/64 metric 2000`, `ip -6 route del ${V6} from fd00::/64`, V6, /a source-specific route/u],
-  [chain('inet', 'type filter hook forward priority 0; udp dport 9 drop'), FLUSH, V6, /nftables chain c in table t/u],
-  [chain('ip', 'type filter hook forward priority 0; policy drop'), FLUSH, V4, /nftables chain c in table t/u],
-  [chain('ip', 'type filter hook forward priority 0; tcp dport 22 counter accept'), FLUSH, V4, 'delivered'],
+  [addNftChain('inet', 'type filter hook forward priority 0; udp dport 9 drop'), FLUSH, V6, /nftables chain c in table t/u],
+  [addNftChain('ip', 'type filter hook forward priority 0; policy drop'), FLUSH, V4, /nftables chain c in table t/u],
+  [addNftChain('ip', 'type filter hook forward priority 0; tcp dport 22 counter accept'), FLUSH, V4, 'delivered'],
   ['iptables-nft -t nat -A POSTROUTING -o eth2 -j MASQUERADE; iptables-nft -t nat -A OUTPUT -d 127.0.0.11 -j DNAT --to 127.0.0.12', FLUSH, V4, 'delivered'],
   ['iptables-nft -A FORWARD -j REJECT', FLUSH, V4, /nftables chain FORWARD in table filter/u],
   ['ip xfrm policy add dst 192.0.2.0/24 dir fwd action block', 'ip xfrm policy flush', V4, /an IPsec policy/u],
@@ -38,8 +38,8 @@ const CHANGES = [
   ['tc qdisc add dev eth2 root fq_codel', 'tc qdisc del dev eth2 root', V4, 'delivered'],
   ['tc qdisc add dev eth2 root netem delay 1ms', 'tc qdisc del dev eth2 root', V4, 'delivered'],
   [`ip nexthop add id 1 via 10.0.1.2 dev eth2; ip nexthop add id 2 via 10.0.1.9 dev eth2; ip nexthop add id 3 group 1/2; ${ROUTE4} nhid 3`, 'ip nexthop del id 2', V4, 'black-hole'],
-  ['ip nexthop add id 4 blackhole; ip nexthop replace id 3 group 4', PLAIN4, V4, 'black-hole'],
-  [`${ROUTE4} via inet6 fd00:1::2 dev eth2`, PLAIN4, V4, 'delivered'],
+  ['ip nexthop add id 4 blackhole; ip nexthop replace id 3 group 4', RESTORE_ROUTE4, V4, 'black-hole'],
+  [`${ROUTE4} via inet6 fd00:1::2 dev eth2`, RESTORE_ROUTE4, V4, 'delivered'],
   ['ip neigh replace 10.0.1.2 dev eth2 lladdr 02:00:00:00:00:99', 'ip neigh del 10.0.1.2 dev eth2', V4, 'black-hole'],
   ['sysctl net.ipv4.conf.all.rp_filter=1', 'sysctl net.ipv4.conf.all.rp_filter=0', V4, /rp_filter \(router:eth1\)/u],
   ['sysctl net.ipv4.conf.eth1.forwarding=0', 'sysctl net.ipv4.conf.eth1.forwarding=1', V4, 'black-hole'],
@@ -47,7 +47,7 @@ const CHANGES = [
 ]; // prettier-ignore
 const EXPIRY_S = CHANGES.length + 1;
 
-const sh = (id, atS, line) => ({
+const shellStep = (id, atS, line) => ({
   id,
   at: `${atS}s`,
   act: { as: 'router', argv: ['sh', '-ec', line] },
@@ -58,18 +58,21 @@ const scenario = {
   observe: { fib: { routes: { nodes: ['client'], prefixes: [V4, V6] } } },
 
   timeline: [
-    ...CHANGES.flatMap(([change, undo], i) => [sh(`on-${i}`, i + 1, change), sh(`off-${i}`, i + 1.5, undo)]),
-    sh('expire', EXPIRY_S, `${PLAIN6} expires 2`),
-    { id: 'split', at: `${EXPIRY_S + 3}s`, for: '1s', partition: { groups: ['client', 'router'] } },
-    { id: 'member', at: `${EXPIRY_S + 5}s`, for: '1s', 'black-hole': { link: 'router:eth3' } },
-    sh('renew', EXPIRY_S + 2.8, PLAIN6),
-    sh('bond', EXPIRY_S + 4.5, `${ROUTE4} via 10.0.2.2`),
-    sh('legacy', EXPIRY_S + 7, 'iptables-legacy -A FORWARD -j DROP'),
+    ...CHANGES.flatMap(([change, undo], i) => [
+      shellStep(`on-${i}`, i + 1, change),
+      shellStep(`off-${i}`, i + 1.5, undo),
+    ]),
+    shellStep('expire', EXPIRY_S, `${RESTORE_ROUTE6} expires 2`),
+    { id: 'partition', at: `${EXPIRY_S + 3}s`, for: '1s', partition: { groups: ['client', 'router'] } },
+    { id: 'bond-member', at: `${EXPIRY_S + 5}s`, for: '1s', 'black-hole': { link: 'router:eth3' } },
+    shellStep('renew', EXPIRY_S + 2.8, RESTORE_ROUTE6),
+    shellStep('bond', EXPIRY_S + 4.5, `${ROUTE4} via 10.0.2.2`),
+    shellStep('legacy', EXPIRY_S + 7, 'iptables-legacy -A FORWARD -j DROP'),
   ],
   recovery: '2s',
 };
 
-describe('routes observer with the constructs of a real kernel', () => {
+describe('routes observer with the routing and filtering features of a real kernel', () => {
   let run;
   const outcomeAt = (to, atS) => run.signalAt(`fib.fate["client","${to}"]`, atS);
 

@@ -17,7 +17,7 @@ const ROUND_S = 5;
 const ROUNDS = 12;
 /** Spanning tree and LACP have settled by then. The traffic generators send their first burst one round later. */
 const GENERATOR_AT_S = 4;
-/** Each fault starts one second before a burst and lasts for two. The second and the fourth overlap with the next one. */
+/** Each fault starts one second before a burst and lasts two rounds. The second and fourth overlap the next. */
 const FAULT_ROUNDS = [1, 4, 5, 8, 9];
 /** A packet waits for ARP or NDP for up to 3 s, and may still arrive if the path opens in that time. */
 const QUEUED_NS = 3.1e9;
@@ -116,8 +116,8 @@ function describeSample({ lab, signal, atS, arrived, outcome }) {
 }
 
 /** Fails with the first wrong sample of each lab. */
-function assertNone(wrong) {
-  const first = wrong.filter((sample, i) => wrong.findIndex(({ lab }) => lab === sample.lab) === i);
+function assertNone(wrongSamples) {
+  const first = wrongSamples.filter((sample, i) => wrongSamples.findIndex(({ lab }) => lab === sample.lab) === i);
   assert.ok(first.length === 0, first.map(describeSample).join('\n'));
 }
 
@@ -152,9 +152,9 @@ for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += LABS_PER_RUN) 
     it('reports a known outcome for most delivered bursts and most lost bursts', () => {
       // Every path through a tunnel is unknown by design.
       const hasTunnel = ({ segments }) => segments.some(({ kind }) => kind.endsWith('+vxlan'));
-      const plain = samples.filter(({ lab }) => !hasTunnel(lab));
+      const withoutTunnel = samples.filter(({ lab }) => !hasTunnel(lab));
       for (const isLost of [false, true]) {
-        const selected = plain.filter(({ arrived }) => arrived < FLOWS === isLost);
+        const selected = withoutTunnel.filter(({ arrived }) => arrived < FLOWS === isLost);
         const known = selected.filter(({ outcome }) => outcome !== null);
         assert.ok(known.length > selected.length / 2, `${known.length} of ${selected.length} are known`);
       }

@@ -4,18 +4,18 @@ import { RunEvents } from '../fault/run-events.ts';
 
 const ADDRESSES = ['192.0.2.1', '2001:db8:9::1'];
 const forEachAddress = (command) => ADDRESSES.map(command).join('; ');
-const sh = (id, at, as, line) => ({ id, at, act: { as, argv: ['sh', '-ec', line] } });
+const shellStep = (id, at, node, line) => ({ id, at, act: { as: node, argv: ['sh', '-ec', line] } });
 
 const scenario = {
   name: 'redirects',
   lab: fileURLToPath(new URL('redirects/redirects.clab.yml', import.meta.url)),
   observe: { fib: { routes: { nodes: ['client'], prefixes: [...ADDRESSES, '192.0.2.2'] } } },
   timeline: [
-    sh('large', '1s', 'client', forEachAddress((to) => `ping -c 2 -i 0.2 -W 0.2 -s 1400 -M do ${to} || true`)),
-    sh('cached', '3s', 'client', 'ip -4 route show cache; ip -6 route show cache'),
-    sh('detour', '5s', 'router', 'ip route replace 192.0.2.0/24 via 10.0.0.3; ip route replace 2001:db8:9::1 via fe80::3 dev eth1'),
-    sh('ping', '6s', 'client', forEachAddress((to) => `ping -c 4 -i 0.3 ${to}`)),
-    sh('flush', '12s', 'client', 'ip -4 route flush cache; ip -6 route flush cache'),
+    shellStep('large', '1s', 'client', forEachAddress((to) => `ping -c 2 -i 0.2 -W 0.2 -s 1400 -M do ${to} || true`)),
+    shellStep('cached', '3s', 'client', 'ip -4 route show cache; ip -6 route show cache'),
+    shellStep('detour', '5s', 'router', 'ip route replace 192.0.2.0/24 via 10.0.0.3; ip route replace 2001:db8:9::1 via fe80::3 dev eth1'),
+    shellStep('ping', '6s', 'client', forEachAddress((to) => `ping -c 4 -i 0.3 ${to}`)),
+    shellStep('flush', '12s', 'client', 'ip -4 route flush cache; ip -6 route flush cache'),
   ],
   recovery: '3s',
 }; // prettier-ignore

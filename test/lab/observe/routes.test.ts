@@ -10,8 +10,8 @@ const RESOLUTION_NS = 1e6;
  * without an event.
  */
 const SILENT_CAUSE = /^(Deleted )?\d+: |^Deleted (id \d|.* proto kernel)/;
-const MARK = '192.0.2.0/24';
-const sh = (id, atS, line) => ({ id, at: `${atS}s`, act: { as: 'r1', argv: ['sh', '-c', line] } });
+const MARKER_PREFIX = '192.0.2.0/24';
+const shellStep = (id, atS, line) => ({ id, at: `${atS}s`, act: { as: 'r1', argv: ['sh', '-c', line] } });
 const SAMPLE_TIMES_S = [4, 12, 19, 26, 33, 38, 43, 46];
 
 const scenario = {
@@ -20,18 +20,18 @@ const scenario = {
   observe: { all: { routes: {} }, fib: { routes: { prefixes: ['10.0.0.2', 'fd00::2'] } } },
   ready: { hold: '5s', that: ['fib.complete'] },
   timeline: [
-    sh('mark', 1, `ip route add ${MARK} dev lo`),
-    { id: 'carrier', at: '2s', for: '38s', flap: { on: 'uniform(1s, 3s)', off: 'uniform(3s, 7s)' }, 'carrier-loss': { link: 'one' } },
-    { id: 'silent', at: '6s', for: '34s', flap: { on: 'uniform(3s, 5s)', off: 'uniform(3s, 6s)' }, 'black-hole': { link: 'two' } },
-    sh('down', 42, 'ip link set eth1 down'),
-    sh('unnumbered', 45, 'ip address del 10.0.2.1/24 dev eth2'),
-    ...SAMPLE_TIMES_S.map((atS) => sh(`sample-${atS}`, atS + 0.37, 'ip -o route; ip -o -6 route')),
-    sh('repair', 47, 'ip link set eth1 up; ip address add 10.0.2.1/24 dev eth2'),
-    { id: 'off', at: '50s', for: '3s', 'node-stop': { node: 'r2' } },
-    sh('rule', 75, 'ip rule add from 10.5.0.0/16 table 7'),
-    sh('no-rule', 77, 'ip rule del from 10.5.0.0/16 table 7'),
+    shellStep('marker', 1, `ip route add ${MARKER_PREFIX} dev lo`),
+    { id: 'carrier', at: '2s', for: '38s', flap: { on: 'uniform(1s, 3s)', off: 'uniform(3s, 7s)' }, 'carrier-loss': { link: 'link1' } },
+    { id: 'silent', at: '6s', for: '34s', flap: { on: 'uniform(3s, 5s)', off: 'uniform(3s, 6s)' }, 'black-hole': { link: 'link2' } },
+    shellStep('down', 42, 'ip link set eth1 down'),
+    shellStep('unnumbered', 45, 'ip address del 10.0.2.1/24 dev eth2'),
+    ...SAMPLE_TIMES_S.map((atS) => shellStep(`sample-${atS}`, atS + 0.37, 'ip -o route; ip -o -6 route')),
+    shellStep('repair', 47, 'ip link set eth1 up; ip address add 10.0.2.1/24 dev eth2'),
+    { id: 'power-off', at: '50s', for: '3s', 'node-stop': { node: 'r2' } },
+    shellStep('rule', 75, 'ip rule add from 10.5.0.0/16 table 7'),
+    shellStep('no-rule', 77, 'ip rule del from 10.5.0.0/16 table 7'),
     { id: 'denied', at: '79s', for: '1s', route: { node: 'r1', 'black-hole': '10.0.0.0/24' } },
-    { id: 'all-lost', at: '81s', for: '1500ms', impair: { link: 'one', loss: '100%' } },
+    { id: 'all-lost', at: '81s', for: '1500ms', impair: { link: 'link1', loss: '100%' } },
   ],
   recovery: '2s',
 }; // prettier-ignore
@@ -51,7 +51,7 @@ function parseRoute(line) {
 for (const seed of crossCheckSeeds) {
   describe(`routes observer compared with ip monitor and ip route, seed ${seed}`, () => {
     let run, changes, monitorEvents;
-    const act = (id) => run.events.find(({ type, step }) => type === 'act' && step === id);
+    const findAction = (id) => run.events.find(({ type, step }) => type === 'act' && step === id);
     const isNear = (a, b) => Math.abs(a.t - b.t) <= RESOLUTION_NS;
     const tableAt = (ns) => new Map(changes.filter(({ t }) => t <= ns).map(({ route }) => route));
 
@@ -72,9 +72,9 @@ for (const seed of crossCheckSeeds) {
         line,
       }));
       // `ip monitor` uses the wall clock. The marker route relates it to lab time.
-      const markUs = lines.find(({ line }) => line.startsWith(MARK)).us;
-      const markNs = changes.find(({ route }) => route[0] === MARK).t;
-      assert.ok(act('mark').from <= markNs && markNs <= act('mark').to);
+      const markUs = lines.find(({ line }) => line.startsWith(MARKER_PREFIX)).us;
+      const markNs = changes.find(({ route }) => route[0] === MARKER_PREFIX).t;
+      assert.ok(findAction('marker').from <= markNs && markNs <= findAction('marker').to);
       monitorEvents = lines
         .map(({ us, line }) => ({ t: (us - markUs) * 1e3 + markNs, line, route: parseRoute(line) }))
         .filter(({ t }) => t > 0 && t < 75e9);
@@ -86,8 +86,11 @@ for (const seed of crossCheckSeeds) {
       assert.ok(announced.length >= 10, `only ${announced.length}`);
       for (const each of announced) {
         const [prefix, hops] = each.route;
-        const near = changes.filter((change) => isNear(change, each) && change.route[0] === prefix);
-        const observedHops = [tableAt(each.t - RESOLUTION_NS).get(prefix), ...near.map(({ route }) => route[1])];
+        const nearbyChanges = changes.filter((change) => isNear(change, each) && change.route[0] === prefix);
+        const observedHops = [
+          tableAt(each.t - RESOLUTION_NS).get(prefix),
+          ...nearbyChanges.map(({ route }) => route[1]),
+        ];
         assert.ok(observedHops.map(String).includes(String(hops)), `${each.t}: ${each.line}`);
       }
     });
@@ -98,15 +101,15 @@ for (const seed of crossCheckSeeds) {
         .filter((change) => !monitorEvents.some((each) => isNear(each, change) && each.route?.[0] === change.route[0]));
       for (const change of silent) {
         const isCause = (each) => isNear(each, change) && SILENT_CAUSE.test(each.line);
-        const around = monitorEvents.filter(({ t }) => Math.abs(t - change.t) < 50e6);
-        assert.ok(around.some(isCause), JSON.stringify([change, ...around], null, 1));
+        const nearbyEvents = monitorEvents.filter(({ t }) => Math.abs(t - change.t) < 50e6);
+        assert.ok(nearbyEvents.some(isCause), JSON.stringify([change, ...nearbyEvents], null, 1));
       }
       const removed = silent.filter(({ route }) => route[1] === null).map(({ route }) => route[0]);
       for (const prefix of ['10.7.0.0/16', '10.9.0.0/16']) assert.ok(removed.includes(prefix), prefix);
     });
 
     it('has the same table as the node', () => {
-      const samples = SAMPLE_TIMES_S.map((atS) => act(`sample-${atS}`)).filter(
+      const samples = SAMPLE_TIMES_S.map((atS) => findAction(`sample-${atS}`)).filter(
         ({ from, to }) => !changes.some(({ t }) => t >= from && t <= to),
       );
       assert.ok(samples.length >= 5);

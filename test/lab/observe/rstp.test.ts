@@ -46,14 +46,14 @@ describe('Open vSwitch RSTP', function () {
 
       it('is unknown while a daemon is frozen or dead, and known again afterward', () => {
         const signals = ['tree.root', 'tree.forwarding', 'tree.sw3.root-port', 'tree.state["sw3","eth3"]'];
-        const at = (seconds) => signals.map((signal) => valueAt(events, signal, seconds));
+        const valuesAt = (seconds) => signals.map((signal) => valueAt(events, signal, seconds));
         for (const seconds of [35.1, 38.9, 41.1, 43.9, 46.1, 47.9, 54.1]) {
-          assert.deepEqual(at(seconds), [null, null, null, null], `at ${seconds} s`);
+          assert.deepEqual(valuesAt(seconds), [null, null, null, null], `at ${seconds} s`);
         }
         for (const seconds of [39.1, 61.9, Infinity]) {
-          assert.deepEqual(at(seconds), ['sw1', 7, 'eth2', 'blocking'], `at ${seconds} s`);
+          assert.deepEqual(valuesAt(seconds), ['sw1', 7, 'eth2', 'blocking'], `at ${seconds} s`);
         }
-        assert.deepEqual(at(67.9), ['sw2', 3, 'eth3', 'forwarding'], 'the root has no power');
+        assert.deepEqual(valuesAt(67.9), ['sw2', 3, 'eth3', 'forwarding'], 'the root has no power');
       });
     });
   }

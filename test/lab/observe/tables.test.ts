@@ -10,8 +10,8 @@ const RESOLUTION_MS = 1;
 const FROM_MS = 50;
 /** After this time a node is stopped, together with its reference monitor. */
 const UNTIL_MS = 26_900;
-const FW_A = '02:00:00:00:00:0a';
-const OWNERS = { [FW_A]: 'fw-a', '02:00:00:00:00:0b': 'fw-b' };
+const FW_A_MAC = '02:00:00:00:00:0a';
+const NODE_BY_MAC = { [FW_A_MAC]: 'fw-a', '02:00:00:00:00:0b': 'fw-b' };
 
 /** Parses the output of `ip -timestamp monitor` and `bridge -timestamp monitor`. */
 function parseMonitorLog(log) {
@@ -51,8 +51,8 @@ for (const seed of crossCheckSeeds) {
     before(async () => {
       run = await chaosRun(SCENARIO, '--kernel', 'embedded', '--seed', String(seed));
       events = parseEventLog(run.logs[0]);
-      const marked = parseMonitorLog(getNodeLog('client')).find(({ text }) => text.includes('192.0.2.1'));
-      epochMs = marked.ms - getSignalSteps(events, 'mark.holders').find(({ value }) => value === 1).ms;
+      const markerLine = parseMonitorLog(getNodeLog('client')).find(({ text }) => text.includes('192.0.2.1'));
+      epochMs = markerLine.ms - getSignalSteps(events, 'marker.holders').find(({ value }) => value === 1).ms;
     });
 
     /**
@@ -68,8 +68,8 @@ for (const seed of crossCheckSeeds) {
         referenceChanges.map(({ value }) => value),
         signal,
       );
-      const offMs = Math.max(...observedChanges.map(({ ms }, i) => Math.abs(ms - referenceChanges[i].ms)));
-      assert.ok(offMs <= RESOLUTION_MS, `${signal} is off by ${offMs} ms`);
+      const maxErrorMs = Math.max(...observedChanges.map(({ ms }, i) => Math.abs(ms - referenceChanges[i].ms)));
+      assert.ok(maxErrorMs <= RESOLUTION_MS, `${signal} is off by ${maxErrorMs} ms`);
     }
 
     it('arp agrees with ip monitor, for IPv4 and IPv6', () => {
@@ -78,7 +78,7 @@ for (const seed of crossCheckSeeds) {
         const macs = replay(lines, ({ deleted, text }) => !deleted && /lladdr (\S+)/.exec(text)?.[1]);
         assertSame(
           `${id}.owner["client"]`,
-          replay(macs, ({ value }) => (value ? (OWNERS[value] ?? 'other') : 'none')),
+          replay(macs, ({ value }) => (value ? (NODE_BY_MAC[value] ?? 'other') : 'none')),
         );
         const moves = macs.filter(({ value }) => value).filter(({ value }, i, all) => value !== all[i - 1]?.value);
         assertSame(
@@ -97,7 +97,7 @@ for (const seed of crossCheckSeeds) {
         if (ports.has(mac) && ports.get(mac) !== port) moves += 1;
         if (deleted) ports.delete(mac);
         else ports.set(mac, port);
-        return { macs: ports.size, 'mac-moves': moves, port: ports.get(FW_A) ?? 'none' };
+        return { macs: ports.size, 'mac-moves': moves, port: ports.get(FW_A_MAC) ?? 'none' };
       });
       for (const name of ['macs', 'mac-moves', 'port']) {
         assertSame(

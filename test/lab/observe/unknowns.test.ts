@@ -16,7 +16,7 @@ const getNotices = (events) =>
 describe('routing observers with VRFs, dynamic neighbors and graceful restart', function () {
   this.timeout(600_000);
   let events;
-  const at = (signal, ...seconds) => seconds.map((each) => valueAt(events, signal, each));
+  const valuesAt = (signal, ...seconds) => seconds.map((each) => valueAt(events, signal, each));
 
   before(async () => {
     events = await runAndReadEvents('vrfs/vrfs.yml');
@@ -24,37 +24,37 @@ describe('routing observers with VRFs, dynamic neighbors and graceful restart', 
 
   it('follow OSPFv2 and OSPFv3 in VRFs that use the same addresses on VLANs', () => {
     for (const id of ['v2', 'v3']) {
-      assert.deepEqual(at(`${id}.neighbors`, 0.9, 1.1, 19), [2, 1, 2]);
-      assert.deepEqual(at(`${id}.full`, 0.9, 1.1, 19), [true, false, true]);
+      assert.deepEqual(valuesAt(`${id}.neighbors`, 0.9, 1.1, 19), [2, 1, 2]);
+      assert.deepEqual(valuesAt(`${id}.full`, 0.9, 1.1, 19), [true, false, true]);
     }
   });
 
   it('are not established while bgpd has deleted a dynamic neighbor', () => {
     for (const id of ['hub1', 'hub2']) {
-      assert.deepEqual(at(`${id}.established`, 1, 6, 8.9, 19), [true, false, false, true]);
+      assert.deepEqual(valuesAt(`${id}.established`, 1, 6, 8.9, 19), [true, false, false, true]);
     }
   });
 
   it('distinguish two neighbors with the same address by their VRF', () => {
-    assert.deepEqual(at('leaked.state["pe1","ce1"]', 8, 22), ['none', 'established']);
-    assert.deepEqual(at('leaked.flaps["pe1","ce2"]', 8, 22), [0, 1]);
+    assert.deepEqual(valuesAt('leaked.state["pe1","ce1"]', 8, 22), ['none', 'established']);
+    assert.deepEqual(valuesAt('leaked.flaps["pe1","ce2"]', 8, 22), [0, 1]);
   });
 
   it('name the sender of a leaked route', () => {
     for (const node of ['pe1', 'pe2']) {
-      assert.deepEqual(at(`leaked.via["${node}"]`, 1, 8, 19), ['ce1', 'none', 'ce1']);
+      assert.deepEqual(valuesAt(`leaked.via["${node}"]`, 1, 8, 19), ['ce1', 'none', 'ce1']);
     }
   });
 
   it('count the stale path of a numbered, an unnumbered and a dynamic neighbor', () => {
     for (const node of ['pe1', 'pe2', 'ce1']) {
-      assert.deepEqual(at(`blue.stale-paths["${node}"]`, 19, 23), [0, 1], node);
-      assert.deepEqual(at(`blue.via["${node}"]`, 19, 23), ['ce2', 'ce2'], node);
+      assert.deepEqual(valuesAt(`blue.stale-paths["${node}"]`, 19, 23), [0, 1], node);
+      assert.deepEqual(valuesAt(`blue.via["${node}"]`, 19, 23), ['ce2', 'ce2'], node);
     }
   });
 
   it('do not report "no path" for a prefix that is only in a VRF, and explain why', () => {
-    assert.deepEqual([...at('no-vrf.paths["pe1"]', 1), ...at('no-vrf.paths["ce1"]', 1)], [null, null]);
+    assert.deepEqual([...valuesAt('no-vrf.paths["pe1"]', 1), ...valuesAt('no-vrf.paths["ce1"]', 1)], [null, null]);
     const notices = getNotices(events).sort();
     assert.equal(notices.length, 2, notices.join('\n'));
     assert.match(notices[0], /^no-vrf: .*ce1 has 10.12.0.0\/24 only in the table 't_green'/);

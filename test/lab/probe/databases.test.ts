@@ -19,13 +19,18 @@ describe('ledger databases with the warp clock', function () {
   });
 
   /** Returns the distinct outcomes of the writes in a time range. */
-  const writeOutcomes = (ledger: string, fromS: number, toS: number): readonly string[] => {
-    const writes = requests.filter(({ ledger: requestLedger, does, since }) => requestLedger === ledger && does !== 'read' && since >= fromS * 1e9 && since < toS * 1e9); // prettier-ignore
+  const writeOutcomes = (ledgerId: string, fromS: number, toS: number): readonly string[] => {
+    const writes = requests.filter(
+      ({ ledger, does, since }) => ledger === ledgerId && does !== 'read' && since >= fromS * 1e9 && since < toS * 1e9,
+    );
     return [...new Set(writes.map(({ told, problem }) => `${told} ${problem ?? ''}`.trim()))];
   };
 
-  const ackedBeforeKill = (ledger: string): number =>
-    requests.filter(({ ledger: requestLedger, does, told, t }) => requestLedger === ledger && does === 'append' && told === 'acked' && t < 5e9).length; // prettier-ignore
+  /** Counts the appends that were acknowledged before the databases were killed at 5 s. */
+  const ackedBeforeKill = (ledgerId: string): number =>
+    requests.filter(
+      ({ ledger, does, told, t }) => ledger === ledgerId && does === 'append' && told === 'acked' && t < 5e9,
+    ).length;
 
   it('reports writes that the server definitely rejected as failed', () => {
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);

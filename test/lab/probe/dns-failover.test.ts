@@ -23,13 +23,13 @@ describe('DNS failover with gdnsd', function () {
     // every second.
     const detectedS = getMeasure(report, 'detected');
     assert.ok(detectedS >= 12 && detectedS <= 19.1, String(detectedS));
-    for (const [clients, keptS] of [
+    for (const [clients, cacheTimeS] of [
       ['honouring', 10],
       ['pinning', 40],
     ] as const) {
       for (const percent of [50, 90, 99, 100]) {
         const tailS = getMeasure(report, `${clients}-${percent}`) - detectedS;
-        assert.ok(Math.abs(tailS - (keptS * percent) / 100) <= 1.5, `${clients}-${percent}: ${tailS}`);
+        assert.ok(Math.abs(tailS - (cacheTimeS * percent) / 100) <= 1.5, `${clients}-${percent}: ${tailS}`);
       }
     }
     assert.equal(getMeasure(report, 'once-moved'), 0);

@@ -26,9 +26,9 @@ describe('local and read-only ledger clients with the warp clock', function () {
   });
 
   it('leaves stale reads unknown if a read-only client never got an answer', () => {
-    assert.match(run.logs[0], /"ledger":"unread","client":"db".*"told":"acked","does":"read"/);
+    assert.match(run.logs[0], /"ledger":"unanswered","client":"db".*"told":"acked","does":"read"/);
     assert.match(run.logs[0], /"signal":"keys\.stale","value":0/);
-    assert.doesNotMatch(run.logs[0], /"signal":"unread\.(?:stale|linearizable)","value":(?!null)/);
+    assert.doesNotMatch(run.logs[0], /"signal":"unanswered\.(?:stale|linearizable)","value":(?!null)/);
   });
 
   it('sends only reads from a read-only client, to every register', () => {

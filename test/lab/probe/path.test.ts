@@ -34,7 +34,7 @@ describe('path, matrix and dns probes in one lab with the warp clock', function 
     });
 
     it('reports which node receives an anycast flow', () => {
-      assert.deepEqual(readSignalValues(run, 'anycast.receiver'), ['near', 'far']);
+      assert.deepEqual(readSignalValues(run, 'anycast.receiver'), ['site-a', 'site-b']);
       assert.deepEqual(readSignalValues(run, 'anycast.detour'), [0]);
     });
 
@@ -56,18 +56,18 @@ describe('path, matrix and dns probes in one lab with the warp clock', function 
       const changes = readSignalChanges(run, 'mesh.cut');
       assert.deepEqual(
         changes.slice(0, 3).map(({ value }) => value),
-        ['near > far', 'none', 'client > near; near > client'],
+        ['site-a > site-b', 'none', 'client > site-a; site-a > client'],
       );
       assert.ok(Math.abs(changes[2].fromS - 3) <= 0.1);
       assert.deepEqual(readSignalValues(run, 'mesh.ok'), [false, true, false, true]);
-      assert.deepEqual(readSignalValues(run, 'mesh.reaches["far","near"]'), [true]);
+      assert.deepEqual(readSignalValues(run, 'mesh.reaches["site-b","site-a"]'), [true]);
     });
   });
 
   describe('dns', () => {
     it('moves clients evenly over one TTL, for an alias of an AAAA record queried over IPv6', () => {
-      assert.deepEqual(readSignalValues(run, 'honouring.answer'), ['2001:db8:a::1', '2001:db8:b::1']);
-      const changes = readSignalChanges(run, 'honouring.share["b"]');
+      assert.deepEqual(readSignalValues(run, 'caching.answer'), ['2001:db8:a::1', '2001:db8:b::1']);
+      const changes = readSignalChanges(run, 'caching.share["b"]');
       const times = [0.25, 0.5, 0.75, 1].map((share) => changes.find(({ value }) => value === share).fromS);
       assert.deepEqual(
         times.map((s) => Math.round(s - times[0])),

@@ -36,8 +36,8 @@ describe('request probes with the warp clock', function () {
   });
 
   it('send the same requests at the same times in a second run', async () => {
-    const again = await chaosRun(scenario, '--kernel', 'embedded');
-    assert.equal(onlyReport(again).digest, onlyReport(run).digest);
+    const secondRun = await chaosRun(scenario, '--kernel', 'embedded');
+    assert.equal(onlyReport(secondRun).digest, onlyReport(run).digest);
   });
 });
 

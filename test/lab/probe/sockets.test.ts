@@ -21,6 +21,8 @@ import type { ProbeEndpoints } from '../../../src/probe/endpoints.ts';
 import { lab as topology } from '../../unit/observe/two-site-lab.ts';
 
 const IP = '/sbin/ip';
+const ICMP_ECHO_REQUEST = 8;
+const ICMPV6_ECHO_REQUEST = 128;
 const NODES = ['r1', 'r2'] as const;
 
 /** Two namespaces with two links between them, named like the routers of the test lab. Needs root. */
@@ -71,14 +73,14 @@ const pathTo = (address: string, port = 0) => ({ target: toSocketAddress(address
 const receiver = new DatagramReceiver({ batchSize: 8, dataBytes: 256, addressBytes: 0 });
 
 /** Returns the datagrams that the socket has received after a short wait. A veth pair only needs microseconds. */
-async function receiveAll(fd: number): Promise<readonly { bytes: Buffer; stamped: boolean }[]> {
+async function receiveAll(fd: number): Promise<readonly { bytes: Buffer; hasTimestamp: boolean }[]> {
   await new Promise((resolve) => setTimeout(resolve, 100));
   const count = receiver.receive(fd);
   return Array.from({ length: Math.max(0, count) }, (_, k) => {
-    const at = receiver.dataOffset(k);
+    const offset = receiver.dataOffset(k);
     return {
-      bytes: Buffer.from(receiver.data.subarray(at, at + receiver.length(k))),
-      stamped: receiver.timestampOffset(k) >= 0,
+      bytes: Buffer.from(receiver.data.subarray(offset, offset + receiver.length(k))),
+      hasTimestamp: receiver.timestampOffset(k) >= 0,
     };
   });
 }
@@ -94,8 +96,8 @@ describe('probe sockets in network namespaces', () => {
     routers.close();
   });
 
-  const probe = (rest: Partial<ProbeEndpoints> = {}) =>
-    ({ from: 'r1', to: 'r2', rate: 100, size: 84, timeout: 1e9, ...rest }) as const;
+  const probe = (overrides: Partial<ProbeEndpoints> = {}) =>
+    ({ from: 'r1', to: 'r2', rate: 100, size: 84, timeout: 1e9, ...overrides }) as const;
 
   it("uses the node's address on the first link of the lab file, not 127.0.0.1", () => {
     assert.equal(resolveTargetAddress(routers.lab, probe()).address, '10.0.12.2');
@@ -130,7 +132,7 @@ describe('probe sockets in network namespaces', () => {
     const { fd } = socket;
     assert.equal(connectDatagramSocket(fd, pathTo('10.0.12.2')), true);
     const packet = Buffer.alloc(64);
-    packet[0] = 8;
+    packet[0] = ICMP_ECHO_REQUEST;
     packet.writeUInt32BE(0xdeadbeef, 8);
     libc.send(fd, packet, packet.length, 0);
     const [reply, ...rest] = await receiveAll(fd);
@@ -140,7 +142,7 @@ describe('probe sockets in network namespaces', () => {
     assert.equal(reply.bytes.length, 64);
     assert.equal(reply.bytes[0], 0, 'echo reply');
     assert.equal(reply.bytes.readUInt32BE(8), 0xdeadbeef);
-    assert.equal(reply.stamped, true);
+    assert.equal(reply.hasTimestamp, true);
   });
 
   it('supports IPv6 on request and with link-local addresses', async () => {
@@ -157,7 +159,7 @@ describe('probe sockets in network namespaces', () => {
       const socket = openPingSocket(routers.lab.node('r1'), 'ipv6');
       assert.equal(connectDatagramSocket(socket.fd, { target, port: 0 }), true);
       const packet = Buffer.alloc(44);
-      packet[0] = 128;
+      packet[0] = ICMPV6_ECHO_REQUEST;
       packet.writeUInt32BE(0xdeadbeef, 8);
       libc.send(socket.fd, packet, packet.length, 0);
       const [reply] = await receiveAll(socket.fd);
@@ -212,20 +214,23 @@ describe('probe sockets in network namespaces', () => {
   });
 
   it('sends one-way datagrams, with several probes sharing a source port', async () => {
-    const into = openUdpReceiver(routers.lab.node('r2'), 23456);
-    const [out, other] = [1, 2].map(() => openUdpSender(routers.lab.node('r1')));
-    assert.equal(connectDatagramSocket(other.fd, { ...pathTo('10.0.12.2', 23457), sourcePort: 40000 }), true);
-    assert.equal(connectDatagramSocket(out.fd, { ...pathTo('10.0.12.2', 23456), sourcePort: 40000 }), true);
+    const receiverSocket = openUdpReceiver(routers.lab.node('r2'), 23456);
+    const [sender, otherSender] = [1, 2].map(() => openUdpSender(routers.lab.node('r1')));
+    assert.equal(connectDatagramSocket(otherSender.fd, { ...pathTo('10.0.12.2', 23457), sourcePort: 40000 }), true);
+    assert.equal(connectDatagramSocket(sender.fd, { ...pathTo('10.0.12.2', 23456), sourcePort: 40000 }), true);
     for (const sequence of [1, 2, 3]) {
       const packet = Buffer.alloc(56);
       packet.writeUInt32BE(sequence);
-      libc.send(out.fd, packet, packet.length, 0);
+      libc.send(sender.fd, packet, packet.length, 0);
     }
-    const got = await receiveAll(into.fd);
-    into.close();
-    for (const socket of [out, other]) socket.close();
-    assert.deepEqual(got.map(({ bytes }) => bytes.readUInt32BE()), [1, 2, 3]); // prettier-ignore
-    assert.ok(got.every(({ stamped, bytes }) => stamped && bytes.length === 56));
+    const datagrams = await receiveAll(receiverSocket.fd);
+    receiverSocket.close();
+    for (const socket of [sender, otherSender]) socket.close();
+    assert.deepEqual(
+      datagrams.map(({ bytes }) => bytes.readUInt32BE()),
+      [1, 2, 3],
+    );
+    assert.ok(datagrams.every(({ hasTimestamp, bytes }) => hasTimestamp && bytes.length === 56));
   });
 });
 

@@ -7,7 +7,7 @@ function runScenario(name: string): Promise<ChaosRunResult> {
   return chaosRun(scenario, '--kernel', 'embedded', '--clock', 'warp');
 }
 
-describe('MariaDB servers in a lab with a date', function () {
+describe('MariaDB servers in a scenario with a start date', function () {
   this.timeout(900_000);
   let run: ChaosRunResult;
   before(async () => {

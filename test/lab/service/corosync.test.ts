@@ -15,6 +15,7 @@ describe('two partitioned corosync nodes with a floating address', function () {
   it('both hold the address without fencing, because both claim the majority', async () => {
     const report = onlyReport(await runPartition('two-nodes', 'no-fencing'));
     assert.equal(report.verdict.outcome, 'fail');
+    // 'twice' is the time with two address holders, and 'split' the time with two majorities, in seconds.
     assert.ok(getMeasure(report, 'twice') > 25);
     assert.ok(getMeasure(report, 'split') > 25);
   });
@@ -49,9 +50,9 @@ describe('three corosync members', function () {
   });
 
   it('reports the state of a paused member as unknown', () => {
-    const known = onlyReport(run).measures.find(({ name }) => name === 'known-still')?.value ?? 0;
+    const knownS = onlyReport(run).measures.find(({ name }) => name === 'known-while-paused')?.value ?? 0;
     // The old state lasts until the next poll, every 500 ms, gets no answer.
-    assert.ok(known < 0.6, run.output);
+    assert.ok(knownS < 0.6, run.output);
     assert.match(run.logs[0] ?? '', /"signal":"cluster\.role\[\\"b\\"\]","value":null/);
   });
 });

@@ -4,11 +4,11 @@ lab: three-members/three-members.clab.yml
 observe: { cluster: { quorum: { poll: 500ms } } }
 ready: { within: 120s, hold: 2s, that: [cluster.quorate == 3, cluster.majorities == 1] }
 timeline:
-  - { id: still, at: 2s, for: 10s, pause: { node: b, service: corosync } }
-  - { id: split, after: still + 15s, for: 15s, black-hole: { link: c~sw } }
+  - { id: paused, at: 2s, for: 10s, pause: { node: b, service: corosync } }
+  - { id: split, after: paused + 15s, for: 15s, black-hole: { link: c~sw } }
 recovery: { until: ready, at-most: 60s }
 measure:
-  known-still: { time: 'cluster.role["b"] == "follower"', during: still }
+  known-while-paused: { time: 'cluster.role["b"] == "follower"', during: paused }
 expect:
   - { name: the member with the lowest id leads, always: cluster.leader == a, during: split }
   - {

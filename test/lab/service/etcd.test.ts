@@ -21,7 +21,7 @@ describe('an etcd cluster with the warp clock', function () {
   });
 
   it('repeats the run identically', async () => {
-    const again = await chaosRun(scenario, '--kernel', 'embedded');
-    assert.equal(onlyReport(again).digest, onlyReport(run).digest);
+    const secondRun = await chaosRun(scenario, '--kernel', 'embedded');
+    assert.equal(onlyReport(secondRun).digest, onlyReport(run).digest);
   });
 });

@@ -15,7 +15,7 @@ timeline:
     for: 5s
     kill: { node: { now: db.leader }, service: etcd }
   - { id: paused, after: killed + 5s, for: 5s, pause: { node: witness, service: etcd } }
-  - { id: 'off', after: paused + 5s, for: 5s, node-stop: { node: etcd-b } }
+  - { id: power-off, after: paused + 5s, for: 5s, node-stop: { node: etcd-b } }
 recovery: { until: ready, at-most: 30s }
 measure:
   elections: { value: db.changes, at: run.end }
@@ -43,7 +43,7 @@ expect:
     }
   - name: a member keeps its data after a power loss
     eventually: db.role["etcd-b"] in [leader, follower]
-    of: off.end
+    of: power-off.end
     within: 5s
     hold: 3s
   - {

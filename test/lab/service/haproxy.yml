@@ -2,7 +2,7 @@ name: haproxy
 about: Pauses the load balancer of site A, then kills that of site B. The other site keeps working each time.
 lab: ../../../labs/redis-behind-haproxy/redis-behind-haproxy.clab.yml
 observe:
-  copies: { replication: { poll: 500ms } }
+  replication: { replication: { poll: 500ms } }
 probes:
   orders:
     ledger:
@@ -13,10 +13,10 @@ probes:
       reconnect: true
       timeout: 500ms
       rate: 5/s
-ready: { within: 60s, hold: 3s, that: [copies.in-sync, orders.ok] }
+ready: { within: 60s, hold: 3s, that: [replication.in-sync, orders.ok] }
 timeline:
-  - { id: still, at: 2s, for: 5s, pause: { node: lb-a, service: haproxy } }
-  - { id: dead, after: still + 5s, for: 5s, kill: { node: lb-b, service: haproxy } }
+  - { id: paused, at: 2s, for: 5s, pause: { node: lb-a, service: haproxy } }
+  - { id: killed, after: paused + 5s, for: 5s, kill: { node: lb-b, service: haproxy } }
 recovery: { until: ready, at-most: 30s }
 measure:
   lost: { value: orders.lost, at: run.end }
@@ -24,27 +24,27 @@ expect:
   - {
       name: the paused balancer answers no request,
       never: 'orders.told["users-a"] == acked',
-      during: still.start + 1s .. still.end - 1s,
+      during: paused.start + 1s .. paused.end - 1s,
     }
   - {
       name: site B works while the balancer of site A is paused,
       always: 'orders.told["users-b"] == acked',
-      during: still,
+      during: paused,
     }
   - {
       name: requests to the killed balancer fail,
       always: 'orders.told["users-b"] == failed',
-      during: dead.start + 1s .. dead.end - 1s,
+      during: killed.start + 1s .. killed.end - 1s,
     }
   - {
       name: site A works while the balancer of site B is down,
       always: 'orders.told["users-a"] == acked',
-      during: dead,
+      during: killed,
     }
   - {
       name: both sites recover,
       eventually: 'orders.told["users-a"] == acked and orders.told["users-b"] == acked',
-      of: dead.end,
+      of: killed.end,
       within: 8s,
       hold: 3s,
     }

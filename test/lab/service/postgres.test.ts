@@ -17,6 +17,6 @@ describe('PostgreSQL across two sites with the warp clock', function () {
   });
 
   it('measures the writes that only the old primary has', () => {
-    assert.ok(getMeasure(onlyReport(run), 'parted') > 10_000);
+    assert.ok(getMeasure(onlyReport(run), 'unreplicated') > 10_000);
   });
 });

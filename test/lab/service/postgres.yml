@@ -1,8 +1,8 @@
 name: postgres
 about: Promotes an asynchronous standby while the link is cut. The old primary accepts more writes, and is then rewound.
 lab: ../../../labs/postgres-sites/postgres-sites.clab.yml
-observe: { copies: { replication: { poll: 500ms } } }
-ready: { within: 300s, hold: 2s, that: [copies.in-sync] }
+observe: { replication: { replication: { poll: 500ms } } }
+ready: { within: 300s, hold: 2s, that: [replication.in-sync] }
 timeline:
   - { id: cut, at: 2s, for: 15s, black-hole: { link: wan } }
   - { id: promote, at: 5s, act: { as: pg-b, argv: [pg-node, promote] } }
@@ -21,35 +21,35 @@ timeline:
           'create table t as select generate_series(1, 1000)',
         ]
   - { id: follow, after: cut + 3s, act: { as: pg-a, argv: [pg-node, follow, 10.1.0.2] } }
-  - { id: 'off', after: cut + 20s, for: 5s, node-stop: { node: pg-a } }
-  - { id: killed, after: off + 15s, for: 3s, kill: { node: pg-b, service: postgres } }
-recovery: { until: [copies.in-sync], at-most: 60s }
+  - { id: power-off, after: cut + 20s, for: 5s, node-stop: { node: pg-a } }
+  - { id: killed, after: power-off + 15s, for: 3s, kill: { node: pg-b, service: postgres } }
+recovery: { until: [replication.in-sync], at-most: 60s }
 measure:
-  two-primaries: { time: copies.primaries > 1, during: run }
-  parted: { max: 'copies.parted["pg-a"]', during: run }
+  two-primaries: { time: replication.primaries > 1, during: run }
+  unreplicated: { max: 'replication.parted["pg-a"]', during: run }
 expect:
   - {
       name: both servers accept writes,
-      eventually: copies.primaries == 2,
+      eventually: replication.primaries == 2,
       of: promote.start,
       within: 5s,
     }
   - {
       name: the old primary diverges,
-      eventually: copies.diverged == 1,
+      eventually: replication.diverged == 1,
       of: write.start,
       within: 3s,
     }
   - {
       name: the old primary follows the new primary,
-      eventually: copies.in-sync and copies.primary == pg-b,
+      eventually: replication.in-sync and replication.primary == pg-b,
       of: follow.start,
       within: 15s,
       hold: 3s,
     }
   - {
       name: the standby keeps its data after a power loss,
-      eventually: copies.in-sync,
-      of: off.end,
+      eventually: replication.in-sync,
+      of: power-off.end,
       within: 10s,
     }

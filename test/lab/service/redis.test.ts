@@ -14,6 +14,6 @@ describe('Redis with Sentinel across two sites with the warp clock', function ()
   it('has two masters until the old one learns of the new one', () => {
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
     assert.ok(getMeasure(onlyReport(run), 'two-masters') > 10);
-    assert.ok(getMeasure(onlyReport(run), 'parted') > 0);
+    assert.ok(getMeasure(onlyReport(run), 'unreplicated') > 0);
   });
 });

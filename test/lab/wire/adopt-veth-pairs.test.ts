@@ -14,14 +14,14 @@ describe('the link namespace with externally created veth pairs', function () {
 
   beforeEach(async () => {
     lab = await LinkLab.start();
-    await lab.linkNamespace.addWires(ENDS.map((ends) => createExternalPairs(lab.buildWireSpec(...ends))));
+    await lab.linkNamespace.addWires(LINKS.map((link) => createExternalPairs(lab.buildWireSpec(...link))));
   });
 
   afterEach(async () => {
     await lab.close();
   });
 
-  const ENDS: readonly [string, string, string][] = [
+  const LINKS: readonly [link: string, a: string, b: string][] = [
     ['l1', 'n1', 'n2'],
     ['l2', 'n1:eth2', 'n2:eth2'],
   ];
@@ -64,14 +64,14 @@ describe('the link namespace with externally created veth pairs', function () {
 
   it('mirrors the carrier of each wire separately', async () => {
     lab.ip('n2', 'link', 'set', 'eth1', 'down');
-    await lab.carrier('n1', false);
+    await lab.waitForCarrier('n1', false);
     assert.equal(lab.link('n1', 'eth2')?.carrier, true);
     lab.ip('n2', 'link', 'set', 'eth1', 'up');
-    await lab.carrier('n1', true);
+    await lab.waitForCarrier('n1', true);
     const { readBacks } = await lab.applyBoundary('carrier lost', [
       { link: 'l2', direction: 'a>b', fault: 'f', kind: 'carrier' },
     ]);
-    await lab.carrier('n1', false, 'eth2');
+    await lab.waitForCarrier('n1', false, 'eth2');
     assert.deepEqual(readBacks, [{ link: 'l2', direction: 'a>b', readBack: 'w2a down' }]);
   });
 });

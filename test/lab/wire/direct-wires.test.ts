@@ -8,9 +8,9 @@ import { LinkLab, type VerificationReport } from './link-lab.ts';
  * Tests externally created links between two nodes on the host kernel, with faults that need no netem. Requires root.
  */
 
-const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
+const A_TO_B = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
 
-const EXISTING_RULESET = `table netdev mine {
+const EXISTING_RULESET = `table netdev existing {
   chain out { type filter hook egress device "eth1" priority 10; ether type ip6 counter drop; }
 }
 table inet filter {
@@ -21,7 +21,7 @@ table inet filter {
 describe('direct wires', function () {
   this.timeout(600_000);
   let lab: LinkLab;
-  let untouched: readonly string[];
+  let initialConfig: readonly string[];
 
   before(function () {
     if (process.getuid?.() !== 0) this.skip();
@@ -30,7 +30,7 @@ describe('direct wires', function () {
   beforeEach(async () => {
     lab = await LinkLab.start();
     connectNodes('n1', 'n2');
-    untouched = snapshot();
+    initialConfig = snapshot();
     await lab.linkNamespace.addWires([{ ...lab.buildWireSpec('l1', 'n1', 'n2'), isDirect: true }]);
   });
 
@@ -88,7 +88,7 @@ describe('direct wires', function () {
 
   it('drop and count frames in one direction', async () => {
     assert.match(ping(), /3 received/);
-    const boundary = await lab.applyBoundary('1', [{ ...AB, kind: 'cut' }]);
+    const boundary = await lab.applyBoundary('1', [{ ...A_TO_B, kind: 'cut' }]);
     assert.deepEqual(boundary.readBacks, [
       { link: 'l1', direction: 'a>b', readBack: 'counter name "c_w1a_f"; fwd to 2147483647' },
     ]);
@@ -100,7 +100,7 @@ describe('direct wires', function () {
   });
 
   it('drop frames without notifying the sender', async () => {
-    await lab.applyBoundary('1', [{ ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 1 }]);
+    await lab.applyBoundary('1', [{ ...A_TO_B, kind: 'drop', match: { protocol: 'udp' }, ratio: 1 }]);
     // With IP_RECVERR, the kernel would report a full queue.
     const send = `import socket
 s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
@@ -114,7 +114,7 @@ print([s.sendto(b"x" * 600, ("10.0.0.2", 9)) for _ in range(3)])`;
     assert.match(ping(), /3 received/);
     const match = { protocol: 'tcp', opens: true } as const;
     await lab.applyBoundary('1', [
-      { ...AB, kind: 'drop', match, ratio: 1, answer: 'reset' },
+      { ...A_TO_B, kind: 'drop', match, ratio: 1, answer: 'reset' },
       // The cut blocks any reply from the real host.
       { link: 'l1', direction: 'b>a', fault: 'g', kind: 'cut' },
     ]);
@@ -128,8 +128,9 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
   });
 
   it('capture control frames before any fault and on arrival', async () => {
+    // Three control frames (BPDU, ARP and VRRP), and one UDP datagram.
     const frames = [bpdu(), arp(1, '10.0.0.1', '10.0.0.2'), ipv4(112, Buffer.alloc(20)), ipv4(17, udp(1, 2))]; // prettier-ignore
-    const seen = async (stage: 'in' | 'out', count: number, from: number): Promise<Buffer[]> => {
+    const waitForFrames = async (stage: 'in' | 'out', count: number, from: number): Promise<Buffer[]> => {
       const found: Buffer[] = [];
       await lab.waitForReport(
         `${String(count)} frames ${stage}`,
@@ -145,21 +146,26 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
       );
       return found;
     };
-    const control = frames.slice(0, 3);
+    const controlFrames = frames.slice(0, 3);
     let from = lab.reports.length;
     for (const frame of frames) lab.sendFrame('n1', 'eth1', frame);
-    assert.deepEqual(await seen('in', 3, from), control);
-    assert.deepEqual(await seen('out', 3, from), control);
-    await lab.applyBoundary('1', [{ ...AB, kind: 'drop', match: { protocol: 'vrrp' }, ratio: 1 }]);
+    assert.deepEqual(await waitForFrames('in', 3, from), controlFrames);
+    assert.deepEqual(await waitForFrames('out', 3, from), controlFrames);
+    await lab.applyBoundary('1', [{ ...A_TO_B, kind: 'drop', match: { protocol: 'vrrp' }, ratio: 1 }]);
     from = lab.reports.length;
     for (const frame of frames) lab.sendFrame('n1', 'eth1', frame);
-    assert.deepEqual(await seen('in', 3, from), control);
-    assert.deepEqual(await seen('out', 2, from), control.slice(0, 2));
+    assert.deepEqual(await waitForFrames('in', 3, from), controlFrames);
+    assert.deepEqual(await waitForFrames('out', 2, from), controlFrames.slice(0, 2));
   });
 
   it('duplicate frames without duplicating the copies', async () => {
-    const copy: DesiredEffect = { ...AB, kind: 'impair', match: { protocol: 'icmp' }, impairment: { duplicateRatio: 1 } }; // prettier-ignore
-    await lab.applyBoundary('1', [copy]);
+    const duplicate: DesiredEffect = {
+      ...A_TO_B,
+      kind: 'impair',
+      match: { protocol: 'icmp' },
+      impairment: { duplicateRatio: 1 },
+    };
+    await lab.applyBoundary('1', [duplicate]);
     assert.match(ping(), /3 received, \+2 duplicates|3 received, \+3 duplicates/);
     const [report] = (await clearFaults()).filter(({ quantity }) => quantity === 'duplicate');
     assert.deepEqual([report?.seen, report?.hit], [3, 3]);
@@ -167,7 +173,7 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
 
   it('keep faults active when a node flushes its ruleset', async () => {
     assert.match(ping(), /3 received/);
-    await lab.applyBoundary('1', [{ ...AB, kind: 'cut' }]);
+    await lab.applyBoundary('1', [{ ...A_TO_B, kind: 'cut' }]);
     runIn('n1', 'nft', 'flush', 'ruleset');
     assert.match(ping(), / 0 received/);
     await lab.applyBoundary('2', []);
@@ -177,13 +183,13 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
 
   it("restore the nodes' configuration exactly", async () => {
     await lab.applyBoundary('1', [
-      { ...AB, kind: 'cut' },
-      { ...AB, direction: 'b>a', kind: 'drop', match: {}, ratio: 0.5 },
+      { ...A_TO_B, kind: 'cut' },
+      { ...A_TO_B, direction: 'b>a', kind: 'drop', match: {}, ratio: 0.5 },
     ]);
     ping();
-    assert.notDeepEqual(snapshot(), untouched);
+    assert.notDeepEqual(snapshot(), initialConfig);
     // No final boundary is needed, because the rules are deleted with their owner.
     await lab.linkNamespace.close();
-    assert.deepEqual(snapshot(), untouched);
+    assert.deepEqual(snapshot(), initialConfig);
   });
 });

@@ -16,15 +16,16 @@ export function ethernetFrame(destination: string, type: number, payload: Buffer
 
 /** Returns a copy of the frame with another source MAC address. */
 export function withSourceMac(source: string, frame: Buffer): Buffer {
-  const other = Buffer.from(frame);
-  other.write(source.replaceAll(':', ''), 6, 'hex');
-  return other;
+  const copy = Buffer.from(frame);
+  copy.write(source.replaceAll(':', ''), 6, 'hex');
+  return copy;
 }
 
 function ipv4Bytes(address: string): Buffer {
   return Buffer.from(address.split('.').map(Number));
 }
 
+/** Returns the address fd00::<last>. */
 function ipv6Bytes(last: number): Buffer {
   const address = Buffer.alloc(16);
   address.writeUInt16BE(0xfd00, 0);
@@ -54,6 +55,7 @@ export function ipv6(nextHeader: number, payload: Buffer): Buffer {
   return ethernetFrame('02:00:00:00:00:0b', 0x86dd, Buffer.concat([header, payload]));
 }
 
+/** Builds a UDP header and `bytes` bytes of payload. Wrap it with `ipv4` or `ipv6`. */
 export function udp(sourcePort: number, destinationPort: number, bytes = 20): Buffer {
   return Buffer.concat([u16(sourcePort), u16(destinationPort), u16(8 + bytes), u16(0), Buffer.alloc(bytes)]);
 }
@@ -67,6 +69,7 @@ export function tcp(sourcePort: number, destinationPort: number, flags = 0): Buf
   return header;
 }
 
+/** Builds an ARP frame. Operation 1 is a request, and 2 is a reply. */
 export function arp(operation: number, sender: string, target: string, destinationMac = 'ff:ff:ff:ff:ff:ff'): Buffer {
   const head = Buffer.from('0001080006040000', 'hex');
   head.writeUInt16BE(operation, 6);

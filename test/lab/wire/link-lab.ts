@@ -23,10 +23,15 @@ export type VerificationReport = Extract<LinkNamespaceReport, { type: 'dose' }>;
 
 /** Generous, so that it catches hangs but not a busy machine. */
 const REPORT_TIMEOUT_MS = 60_000;
+const AF_INET = 2;
+const SOCK_DGRAM = 2;
+const SOCK_NONBLOCK = 0o4000;
+const SOCK_CLOEXEC = 0o2000000;
 const SOL_SOCKET = 1;
 const SO_TIMESTAMPNS = 35;
 const SO_RCVBUFFORCE = 33;
 
+/** Creates a network namespace without IPv6, so that the kernel sends no frames of its own. */
 function newNamespace(): NamespaceFds {
   return createNamespaces({ files: false, pid: false }, () => {
     for (const scope of ['all', 'default']) {
@@ -75,6 +80,7 @@ export class LinkLab {
     if (fds !== undefined) closeNamespaces(fds);
   }
 
+  /** Runs `body` in a node's network namespace. */
   in<T>(name: string, body: () => T): T {
     return inNetns(this.getNodeNetnsFd(name), body);
   }
@@ -136,7 +142,7 @@ export class LinkLab {
   }
 
   /** Waits until the node's interface is reported with or without carrier. */
-  async carrier(node: string, expected: boolean, iface = 'eth1'): Promise<void> {
+  async waitForCarrier(node: string, expected: boolean, iface = 'eth1'): Promise<void> {
     const deadline = Date.now() + REPORT_TIMEOUT_MS;
     while (this.link(node, iface)?.carrier !== expected) {
       if (Date.now() > deadline) throw new Error(`${node}:${iface}: carrier is not ${String(expected)}`);
@@ -161,14 +167,14 @@ export class LinkLab {
   /** Opens the two sockets for a UDP stream between two nodes. */
   udp(from: string, to: string, address: string, port: number): { send: number; receive: number } {
     const receive = this.in(to, () => {
-      const fd = libc.socket(2, 2 | 0o2004000, 0);
+      const fd = libc.socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
       libc.setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, int32(8 << 20), 4);
       libc.setsockopt(fd, SOL_SOCKET, SO_TIMESTAMPNS, int32(1), 4);
       libc.bind(fd, encodeSockaddrIn(address, port), 16);
       return fd;
     });
     const send = this.in(from, () => {
-      const fd = libc.socket(2, 2 | 0o2004000, 0);
+      const fd = libc.socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
       libc.connect(fd, encodeSockaddrIn(address, port), 16);
       return fd;
     });
@@ -194,12 +200,16 @@ export class LinkLab {
 
   /** Collects a stream's send times and receptions from all reports. */
   stream(id: string): { sent: number[]; received: Map<number, number>; order: number[] } {
-    const streamReports = this.reports.filter((r): r is StreamReport => r.type === 'stream' && r.id === id);
-    const order = streamReports.flatMap((r) => [...r.receivedSequence]);
-    const received = new Map(
-      streamReports.flatMap((r) => [...r.receivedSequence].map((s, k) => [s, r.receivedNs[k] ?? 0] as const)),
+    const streamReports = this.reports.filter(
+      (report): report is StreamReport => report.type === 'stream' && report.id === id,
     );
-    return { sent: streamReports.flatMap((r) => [...r.sentNs]), received, order };
+    const order = streamReports.flatMap((report) => [...report.receivedSequence]);
+    const received = new Map(
+      streamReports.flatMap((report) =>
+        [...report.receivedSequence].map((sequence, k) => [sequence, report.receivedNs[k] ?? 0] as const),
+      ),
+    );
+    return { sent: streamReports.flatMap((report) => [...report.sentNs]), received, order };
   }
 
   async close(): Promise<void> {
@@ -211,15 +221,15 @@ export class LinkLab {
 }
 
 function int32(value: number): Buffer {
-  const out = Buffer.alloc(4);
-  out.writeInt32LE(value);
-  return out;
+  const buffer = Buffer.alloc(4);
+  buffer.writeInt32LE(value);
+  return buffer;
 }
 
 function encodeSockaddrIn(address: string, port: number): Buffer {
-  const out = Buffer.alloc(16);
-  out.writeUInt16LE(2, 0);
-  out.writeUInt16BE(port, 2);
-  out.set(address.split('.').map(Number), 4);
-  return out;
+  const buffer = Buffer.alloc(16);
+  buffer.writeUInt16LE(AF_INET, 0);
+  buffer.writeUInt16BE(port, 2);
+  buffer.set(address.split('.').map(Number), 4);
+  return buffer;
 }

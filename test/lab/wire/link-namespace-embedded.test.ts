@@ -14,7 +14,9 @@ interface StreamResult {
   readonly maxNs: number;
   readonly readBack?: string;
   readonly verifications: readonly VerificationReport[];
-  readonly wrong: number;
+  /** The packets that arrived although the link was cut, or were lost although it was not. */
+  readonly wrongOutcomes: number;
+  /** The packets that were sent while a boundary was being applied. */
   readonly duringBoundary: number;
   readonly boundaryCount: number;
   /** One character per packet: 'x' if it was lost and '.' if it arrived. */
@@ -23,7 +25,7 @@ interface StreamResult {
 }
 
 describe('the link namespace with netem in the embedded kernel', function () {
-  // Lab time is cheap, but the machine may be busy.
+  // Virtual time passes quickly, but the machine may be busy.
   this.timeout(600_000);
   let results: ReadonlyMap<string, unknown>;
   before(async () => {
@@ -93,8 +95,8 @@ describe('the link namespace with netem in the embedded kernel', function () {
     assert.ok(resultFor('other class').maxNs < 1e6);
   });
 
-  const hitless = ['a delay', 'jitter', 'a class delay', 'a rate limit', 'a drop rule that drops nothing'];
-  for (const name of hitless) {
+  const hitlessCases = ['a delay', 'jitter', 'a class delay', 'a rate limit', 'a drop rule that drops nothing'];
+  for (const name of hitlessCases) {
     it(`loses and reorders none of 12,000 packets while ${name} is injected, changed and removed 200 times`, () => {
       const { sent, lost, duplicated, reordered, boundaryCount } = resultFor(`${name} cycles`);
       assert.ok(sent > 12_000);
@@ -110,9 +112,9 @@ describe('the link namespace with netem in the embedded kernel', function () {
 
   for (const name of ['cuts', 'fast cuts']) {
     it(`loses exactly the packets sent during a cut: ${name}`, () => {
-      const { lost, wrong, duringBoundary } = resultFor(name);
+      const { lost, wrongOutcomes, duringBoundary } = resultFor(name);
       assert.ok(lost > 300, String(lost));
-      assert.deepEqual([wrong, duringBoundary], [0, 0]);
+      assert.deepEqual([wrongOutcomes, duringBoundary], [0, 0]);
     });
   }
 });

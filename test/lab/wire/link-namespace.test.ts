@@ -5,9 +5,9 @@ import { LinkLab, type BoundaryReport } from './link-lab.ts';
 
 /** Tests the link namespace on the host kernel, with everything that needs no netem. Requires root. */
 
-const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
-const CUT: DesiredEffect = { ...AB, kind: 'cut' };
-const CARRIER: DesiredEffect = { ...AB, kind: 'carrier' };
+const A_TO_B = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
+const CUT: DesiredEffect = { ...A_TO_B, kind: 'cut' };
+const CARRIER_LOSS: DesiredEffect = { ...A_TO_B, kind: 'carrier' };
 
 describe('the link namespace', function () {
   this.timeout(600_000);
@@ -49,6 +49,7 @@ describe('the link namespace', function () {
     });
   }
 
+  /** Waits until a stream has sent `count` packets, and then stops it. */
   async function streamUntil(id: string, count: number): Promise<void> {
     await lab.waitForReport(`${String(count)} of ${id}`, (report) =>
       report.type === 'stream' && report.id === id && report.firstSequence >= count ? true : undefined,
@@ -90,55 +91,55 @@ describe('the link namespace', function () {
         const [node, state] = step.split(' ') as ['n1' | 'n2', string];
         up[node] = state === 'up';
         lab.ip(node, 'link', 'set', 'eth1', state);
-        await lab.carrier('n1', up.n1 && up.n2);
-        await lab.carrier('n2', up.n1 && up.n2);
+        await lab.waitForCarrier('n1', up.n1 && up.n2);
+        await lab.waitForCarrier('n2', up.n1 && up.n2);
       }
     }
   });
 
   it('removes the carrier of one end without affecting the other', async () => {
-    const boundary = await lab.applyBoundary('carrier lost', [CARRIER]);
-    await lab.carrier('n1', false);
+    const boundary = await lab.applyBoundary('carrier lost', [CARRIER_LOSS]);
+    await lab.waitForCarrier('n1', false);
     assert.equal(lab.link('n2')?.carrier, true);
     assert.deepEqual(boundary.readBacks, [{ link: 'l1', direction: 'a>b', readBack: 'w1a down' }]);
     await lab.applyBoundary('carrier restored', []);
-    await lab.carrier('n1', true);
+    await lab.waitForCarrier('n1', true);
   });
 
   it('removes the carrier of both ends at one boundary, like a cut cable', async () => {
-    await lab.applyBoundary('both carriers lost', [CARRIER, { ...CARRIER, direction: 'b>a' }]);
-    await lab.carrier('n1', false);
-    await lab.carrier('n2', false);
+    await lab.applyBoundary('both carriers lost', [CARRIER_LOSS, { ...CARRIER_LOSS, direction: 'b>a' }]);
+    await lab.waitForCarrier('n1', false);
+    await lab.waitForCarrier('n2', false);
     await lab.applyBoundary('both carriers restored', []);
-    await lab.carrier('n1', true);
-    await lab.carrier('n2', true);
+    await lab.waitForCarrier('n1', true);
+    await lab.waitForCarrier('n2', true);
   });
 
   it("takes a dead node's wires down and brings them up when it returns", async () => {
     lab.linkNamespace.setNodeAlive('n2', false);
-    await lab.carrier('n1', false);
+    await lab.waitForCarrier('n1', false);
     lab.linkNamespace.setNodeAlive('n2', true);
-    await lab.carrier('n1', true);
+    await lab.waitForCarrier('n1', true);
   });
 
   it('cuts one direction and counts exactly the dropped packets', async () => {
     addAddresses();
-    startStream('b', 1e6);
-    await lab.waitForReport('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
-    const closed = await lab.applyBoundary('cut', [CUT]);
-    assert.match(closed.readBacks[0]?.readBack ?? '', /^counter name "c_w1a_f"; drop$/);
-    await lab.waitForReport('packets sent during the cut', (r) =>
-      r.type === 'stream' && r.sentNs.some((ns) => ns > closed.toNs + 50e6) ? true : undefined,
+    startStream('udp', 1e6);
+    await lab.waitForReport('the first stream report', (report) => (report.type === 'stream' ? true : undefined));
+    const cutBoundary = await lab.applyBoundary('cut', [CUT]);
+    assert.match(cutBoundary.readBacks[0]?.readBack ?? '', /^counter name "c_w1a_f"; drop$/);
+    await lab.waitForReport('packets sent during the cut', (report) =>
+      report.type === 'stream' && report.sentNs.some((ns) => ns > cutBoundary.toNs + 50e6) ? true : undefined,
     );
     const from = lab.reports.length;
     await lab.applyBoundary('heal', []);
     const verification = await lab.waitForReport(
       'a verification report',
-      (r) => (r.type === 'dose' ? r : undefined),
+      (report) => (report.type === 'dose' ? report : undefined),
       from,
     );
-    await streamUntil('b', 300);
-    const { sent, received } = lab.stream('b');
+    await streamUntil('udp', 300);
+    const { sent, received } = lab.stream('udp');
     const lost = sent.length - received.size;
     assert.ok(lost > 0);
     assert.deepEqual([verification.quantity, verification.seen, verification.hit], ['cut', lost, lost]);
@@ -146,15 +147,15 @@ describe('the link namespace', function () {
 
   it('drops a fraction of the frames and counts each one', async () => {
     addAddresses();
-    await lab.applyBoundary('on', [{ ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 0.3 }]);
-    startStream('b', 1e6);
-    await streamUntil('b', 500);
-    const { sent, received } = lab.stream('b');
+    await lab.applyBoundary('on', [{ ...A_TO_B, kind: 'drop', match: { protocol: 'udp' }, ratio: 0.3 }]);
+    startStream('udp', 1e6);
+    await streamUntil('udp', 500);
+    const { sent, received } = lab.stream('udp');
     const from = lab.reports.length;
     await lab.applyBoundary('heal', []);
     const verification = await lab.waitForReport(
       'a verification report',
-      (r) => (r.type === 'dose' ? r : undefined),
+      (report) => (report.type === 'dose' ? report : undefined),
       from,
     );
     assert.equal(verification.seen, sent.length);
@@ -165,37 +166,39 @@ describe('the link namespace', function () {
 
   it('applies 200 boundaries without a packet on the wrong side of any', async () => {
     addAddresses();
-    startStream('b', 1e6);
-    await lab.waitForReport('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
-    const t0 = lab.linkNamespace.now() + 20e6;
+    startStream('udp', 1e6);
+    await lab.waitForReport('the first stream report', (report) => (report.type === 'stream' ? true : undefined));
+    const startNs = lab.linkNamespace.now() + 20e6;
     for (let k = 0; k < 200; k++) {
       lab.linkNamespace.schedule({
         id: `e${String(k)}`,
-        atNs: t0 + k * 10e6,
+        atNs: startNs + k * 10e6,
         effects: k % 2 === 0 ? [CUT] : [],
       });
     }
-    await lab.waitForReport('the last boundary', (r) => (r.type === 'boundary' && r.id === 'e199' ? r : undefined));
-    const seen = lab.stream('b').sent.length;
-    await streamUntil('b', seen + 100);
-    const boundaries = lab.reports.filter((r): r is BoundaryReport => r.type === 'boundary');
+    await lab.waitForReport('the last boundary', (report) =>
+      report.type === 'boundary' && report.id === 'e199' ? report : undefined,
+    );
+    const sentCount = lab.stream('udp').sent.length;
+    await streamUntil('udp', sentCount + 100);
+    const boundaries = lab.reports.filter((report): report is BoundaryReport => report.type === 'boundary');
     assert.deepEqual(
       boundaries.map(({ id }) => id),
       Array.from({ length: 200 }, (_, k) => `e${String(k)}`),
     );
-    const wrong = findWrongOutcomes(lab.stream('b'), boundaries);
+    const wrong = findWrongOutcomes(lab.stream('udp'), boundaries);
     assert.deepEqual(wrong, []);
   });
 
   it('recreates a wire whose end was deleted in the node', async () => {
     lab.ip('n1', 'link', 'del', 'eth1');
-    await lab.waitForReport('the deleted interface', (r) =>
-      r.type === 'link' && r.node === 'n1' && r.gone ? true : undefined,
+    await lab.waitForReport('the deleted interface', (report) =>
+      report.type === 'link' && report.node === 'n1' && report.gone ? true : undefined,
     );
-    await lab.carrier('n2', false);
+    await lab.waitForCarrier('n2', false);
     await lab.applyBoundary('cut', [CUT]);
     await lab.linkNamespace.addWires([lab.buildWireSpec('l1', 'n1', 'n2')]);
-    await lab.carrier('n2', true);
+    await lab.waitForCarrier('n2', true);
     addAddresses();
     // The cut was applied while the wire was missing, and is still active.
     assert.match(
@@ -212,12 +215,12 @@ describe('the link namespace', function () {
   it('recreates the wires of a restarted node', async () => {
     lab.linkNamespace.setNodeAlive('n2', false);
     lab.releaseNode('n2');
-    await lab.carrier('n1', false);
+    await lab.waitForCarrier('n1', false);
     // The kernel removes a namespace and its veth pair asynchronously.
     await waitUntilGone(() => lab.runInLinkNamespace('ip', '-o', 'link').includes('w1b'));
     lab.linkNamespace.setNodeAlive('n2', true);
     await lab.linkNamespace.addWires([lab.buildWireSpec('l1', 'n1', 'n2')]);
-    await lab.carrier('n2', true);
+    await lab.waitForCarrier('n2', true);
     addAddresses();
     assert.match(
       lab.in('n1', () => runPing('10.0.0.2')),
@@ -228,16 +231,17 @@ describe('the link namespace', function () {
   it('captures only control frames, at both ends of the wire', async () => {
     addAddresses();
     lab.in('n1', () => runPing('10.0.0.2'));
-    await lab.waitForReport('the reply leaving the wire', (r) =>
-      r.type === 'frame' && r.direction === 'b>a' && r.stage === 'out' ? true : undefined,
+    await lab.waitForReport('the reply leaving the wire', (report) =>
+      report.type === 'frame' && report.direction === 'b>a' && report.stage === 'out' ? true : undefined,
     );
-    const frames = lab.reports.filter((r) => r.type === 'frame');
+    const frames = lab.reports.filter((report) => report.type === 'frame');
     assert.deepEqual(frames.map(({ direction, stage }) => `${direction} ${stage}`).slice(0, 4), [
       'a>b in',
       'a>b out',
       'b>a in',
       'b>a out',
     ]);
+    // All captured frames are ARP.
     for (const { bytes } of frames) assert.equal(Buffer.from(bytes).readUInt16BE(12), 0x0806);
     const times = frames.map(({ tNs }) => tNs);
     assert.deepEqual(
@@ -251,18 +255,19 @@ describe('the link namespace', function () {
     lab.ip('n1', 'link', 'add', 'br0', 'type', 'bridge', 'stp_state', '1');
     lab.ip('n1', 'link', 'set', 'eth1', 'master', 'br0');
     lab.ip('n1', 'link', 'set', 'br0', 'up');
-    const port = await lab.waitForReport('listening', (r) =>
-      r.type === 'link' && r.interface === 'eth1' && r.portState === 1 ? r : undefined,
+    // Port state 1 is BR_STATE_LISTENING.
+    const port = await lab.waitForReport('listening', (report) =>
+      report.type === 'link' && report.interface === 'eth1' && report.portState === 1 ? report : undefined,
     );
     assert.equal(port.bridge, 'br0');
     lab.ip('n1', 'link', 'set', 'eth1', 'nomaster');
     const from = lab.reports.length;
     await lab.waitForReport('no port', () => (lab.link('n1')?.bridge === null ? true : undefined), from - 1);
     addAddresses();
-    const added = await lab.waitForReport('address', (r) => (r.type === 'address' ? r : undefined));
+    const added = await lab.waitForReport('address', (report) => (report.type === 'address' ? report : undefined));
     assert.deepEqual([added.address, added.present], ['10.0.0.1/24', true]);
     lab.ip('n1', 'addr', 'del', '10.0.0.1/24', 'dev', 'eth1');
-    await lab.waitForReport('removed', (r) => (r.type === 'address' && !r.present ? r : undefined));
+    await lab.waitForReport('removed', (report) => (report.type === 'address' && !report.present ? report : undefined));
   });
 
   it('reports a failed command and keeps working', async () => {
@@ -295,9 +300,9 @@ function findWrongOutcomes(stream: ReturnType<LinkLab['stream']>, boundaries: re
     const next = boundaries.findIndex(({ toNs }) => toNs > sentNs);
     const boundary = boundaries[next];
     if (boundary !== undefined && sentNs + HOP_NS > boundary.fromNs) return [];
-    const passed = next < 0 ? boundaries.length : next;
-    const open = passed % 2 === 0;
-    return open === stream.received.has(sequence) ? [] : [sequence];
+    const appliedCount = next < 0 ? boundaries.length : next;
+    const isOpen = appliedCount % 2 === 0;
+    return isOpen === stream.received.has(sequence) ? [] : [sequence];
   });
 }
 

@@ -62,6 +62,7 @@ describe('NetworkMonitor', function () {
     if (node !== undefined) inNetns(node.net, () => execFileSync('ip', args));
   }
 
+  /** Overflows the socket buffer by adding and deleting 200 addresses. */
   function flood(): void {
     const lines = Array.from({ length: 200 }, (_, k) => {
       const address = `dev eth2 172.16.${String(k)}.1/24`;
@@ -96,7 +97,7 @@ describe('NetworkMonitor', function () {
     flood();
     ip('link', 'del', 'eth1');
     monitor.drain();
-    const gone = reports.flatMap((r) => (r.type === 'link' && r.gone ? [r.interface] : []));
+    const gone = reports.flatMap((report) => (report.type === 'link' && report.gone ? [report.interface] : []));
     assert.deepEqual(gone.sort(), ['eth1', 'eth2']);
     assert.deepEqual(addressChanges('10.0.'), ['-eth1 10.0.0.1/24', '-eth1 10.0.1.1/24']);
   });

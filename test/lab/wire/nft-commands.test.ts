@@ -12,16 +12,17 @@ import type { Direction, FrameClass, ProtocolClass, DesiredEffect } from '../../
 import { arp, bpdu, ethernetFrame, withSourceMac, ipv4, ipv6, mld, ospf, tcp, udp } from './frames.ts';
 import { SingleWireNamespace } from './single-wire-namespace.ts';
 
-const at = { link: 'dci', direction: 'a>b' } as const;
+const A_TO_B = { link: 'dci', direction: 'a>b' } as const;
 
-function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, LinkDirectionState> {
+function toDirectionStates(effects: readonly DesiredEffect[]): ReadonlyMap<string, LinkDirectionState> {
   return new Map(
     [...composeStates(effects)].map(([key, state]) => [key, { ...state, steered: assignClassBits([], state) }]),
   );
 }
 
-const frame4 = (payload: Buffer, protocol: number): Buffer => ipv4(protocol, payload);
+const ipv4Frame = (payload: Buffer, protocol: number): Buffer => ipv4(protocol, payload);
 
+/** Builds an LLC payload from its first bytes in hexadecimal. */
 const llc = (header: string): Buffer => Buffer.concat([Buffer.from(header, 'hex'), Buffer.alloc(42)]);
 
 /** Sample frames, each with the protocol classes that it belongs to. */
@@ -30,61 +31,61 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly
   ['provider bridge BPDU', ethernetFrame('01:80:c2:00:00:08', 38, bpdu().subarray(14)), ['bpdu', 'multicast']],
   ['PVST+', ethernetFrame('01:00:0c:cc:cc:cd', 50, Buffer.from('aaaa0300000c010b', 'hex')), ['bpdu', 'multicast']],
   ['LLDP for the nearest customer bridge', ethernetFrame('01:80:c2:00:00:00', 0x88cc, Buffer.alloc(46)), ['multicast']],
-  ['VRRP with an authentication header', frame4(Buffer.concat([Buffer.of(112, 4), Buffer.alloc(42)]), 51), ['vrrp', 'ipv4']],
-  ['IPsec with an authentication header', frame4(Buffer.concat([Buffer.of(6, 4), Buffer.alloc(42)]), 51), ['ipv4']],
-  ['VRRP for IPv4', frame4(Buffer.alloc(20), 112), ['vrrp', 'ipv4']],
+  ['VRRP with an authentication header', ipv4Frame(Buffer.concat([Buffer.of(112, 4), Buffer.alloc(42)]), 51), ['vrrp', 'ipv4']],
+  ['IPsec with an authentication header', ipv4Frame(Buffer.concat([Buffer.of(6, 4), Buffer.alloc(42)]), 51), ['ipv4']],
+  ['VRRP for IPv4', ipv4Frame(Buffer.alloc(20), 112), ['vrrp', 'ipv4']],
   ['VRRP for IPv6', ipv6(112, Buffer.alloc(20)), ['vrrp', 'ipv6']],
   ['OSPFv2 hello', ospf(2, 1), ['ospf', 'ospf-hello', 'ipv4']],
   ['OSPFv2 LS update', ospf(2, 4), ['ospf', 'ipv4']],
   ['OSPFv3 hello', ospf(3, 1), ['ospf', 'ospf-hello', 'ipv6']],
-  ['BFD', frame4(udp(49152, 3784), 17), ['bfd', 'udp', 'ipv4']],
+  ['BFD', ipv4Frame(udp(49152, 3784), 17), ['bfd', 'udp', 'ipv4']],
   ['BFD over IPv6', ipv6(17, udp(49152, 3784)), ['bfd', 'udp', 'ipv6']],
-  ['BFD echo', frame4(udp(49152, 3785), 17), ['bfd', 'udp', 'ipv4']],
-  ['multihop BFD', frame4(udp(49152, 4784), 17), ['bfd', 'udp', 'ipv4']],
-  ['micro-BFD', frame4(udp(49152, 6784), 17), ['bfd', 'udp', 'ipv4']],
+  ['BFD echo', ipv4Frame(udp(49152, 3785), 17), ['bfd', 'udp', 'ipv4']],
+  ['multihop BFD', ipv4Frame(udp(49152, 4784), 17), ['bfd', 'udp', 'ipv4']],
+  ['micro-BFD', ipv4Frame(udp(49152, 6784), 17), ['bfd', 'udp', 'ipv4']],
   ['seamless BFD', ipv6(17, udp(49152, 7784)), ['bfd', 'udp', 'ipv6']],
   ['seamless BFD reflector reply', ipv6(17, udp(7784, 49152)), ['bfd', 'udp', 'ipv6']],
-  ['BGP to the server', frame4(tcp(40000, 179), 6), ['bgp', 'tcp', 'ipv4']],
-  ['BGP from the server', frame4(tcp(179, 40000), 6), ['bgp', 'tcp', 'ipv4']],
-  ['BGP, both ports 179', frame4(tcp(179, 179), 6), ['bgp', 'tcp', 'ipv4']],
-  ['other TCP', frame4(tcp(1179, 1791), 6), ['tcp', 'ipv4']],
+  ['BGP to the server', ipv4Frame(tcp(40000, 179), 6), ['bgp', 'tcp', 'ipv4']],
+  ['BGP from the server', ipv4Frame(tcp(179, 40000), 6), ['bgp', 'tcp', 'ipv4']],
+  ['BGP, both ports 179', ipv4Frame(tcp(179, 179), 6), ['bgp', 'tcp', 'ipv4']],
+  ['other TCP', ipv4Frame(tcp(1179, 1791), 6), ['tcp', 'ipv4']],
   ['ARP request', arp(1, '10.0.0.1', '10.0.0.2'), ['arp', 'arp-request', 'broadcast']],
   ['ARP reply', arp(2, '10.0.0.2', '10.0.0.1', '02:00:00:00:00:0b'), ['arp', 'arp-reply']],
   ['gratuitous ARP request', arp(1, '10.0.0.7', '10.0.0.7'), ['arp', 'arp-request', 'garp', 'broadcast']],
   ['gratuitous ARP reply', arp(2, '10.0.0.8', '10.0.0.8'), ['arp', 'arp-reply', 'garp', 'broadcast']],
   ['ARP probe', arp(1, '0.0.0.0', '10.0.0.8'), ['arp', 'arp-request', 'broadcast']],
   ['ARP request for a previously announced address', arp(1, '10.0.0.1', '10.0.0.7'), ['arp', 'arp-request', 'broadcast']],
-  ['IGMP', frame4(Buffer.alloc(8), 2), ['igmp', 'ipv4']],
+  ['IGMP', ipv4Frame(Buffer.alloc(8), 2), ['igmp', 'ipv4']],
   ['MLDv2 report', mld(143), ['mld', 'icmp', 'ipv6']],
   ...[133, 134, 135, 136, 137].map((type) => [`neighbor discovery ${type}`, ipv6(58, Buffer.of(type, ...Buffer.alloc(23))), ['ndp', 'ipv6']] as const),
   ...[1, 2, 128, 129].map((type) => [`ICMPv6 ${type}`, ipv6(58, Buffer.of(type, ...Buffer.alloc(23))), ['icmp', 'ipv6']] as const),
-  ['corosync', frame4(udp(5405, 5405), 17), ['corosync', 'udp', 'ipv4']],
-  ['corosync on the eighth knet link', frame4(udp(5412, 5412), 17), ['corosync', 'udp', 'ipv4']],
-  ['corosync over udp', frame4(udp(5404, 5405), 17), ['corosync', 'udp', 'ipv4']],
-  ['DNS query', frame4(udp(49152, 53), 17), ['dns', 'udp', 'ipv4']],
+  ['corosync', ipv4Frame(udp(5405, 5405), 17), ['corosync', 'udp', 'ipv4']],
+  ['corosync on the eighth knet link', ipv4Frame(udp(5412, 5412), 17), ['corosync', 'udp', 'ipv4']],
+  ['corosync over udp', ipv4Frame(udp(5404, 5405), 17), ['corosync', 'udp', 'ipv4']],
+  ['DNS query', ipv4Frame(udp(49152, 53), 17), ['dns', 'udp', 'ipv4']],
   ['DNS response', ipv6(17, udp(53, 49152)), ['dns', 'udp', 'ipv6']],
-  ['DNS between two servers', frame4(udp(53, 53), 17), ['dns', 'udp', 'ipv4']],
-  ['DNS response over TCP', frame4(tcp(53, 40000), 6), ['dns', 'tcp', 'ipv4']],
-  ['VXLAN', frame4(udp(49152, 4789), 17), ['vxlan', 'udp', 'ipv4']],
-  ['VXLAN on the Linux default port', frame4(udp(49152, 8472), 17), ['vxlan', 'udp', 'ipv4']],
+  ['DNS between two servers', ipv4Frame(udp(53, 53), 17), ['dns', 'udp', 'ipv4']],
+  ['DNS response over TCP', ipv4Frame(tcp(53, 40000), 6), ['dns', 'tcp', 'ipv4']],
+  ['VXLAN', ipv4Frame(udp(49152, 4789), 17), ['vxlan', 'udp', 'ipv4']],
+  ['VXLAN on the Linux default port', ipv4Frame(udp(49152, 8472), 17), ['vxlan', 'udp', 'ipv4']],
   ['LACP', ethernetFrame('01:80:c2:00:00:02', 0x8809, Buffer.of(1, 1, ...Buffer.alloc(108))), ['lacp', 'multicast']],
   ['Ethernet OAM, another slow protocol', ethernetFrame('01:80:c2:00:00:02', 0x8809, Buffer.of(3, ...Buffer.alloc(45))), ['multicast']],
   ['IS-IS', ethernetFrame('09:00:2b:00:00:05', 46, llc('fefe0383')), ['isis', 'multicast']],
   ['IS-IS in a jumbo LLC frame', ethernetFrame('01:80:c2:00:00:15', 0x8870, llc('fefe0383')), ['isis', 'multicast']],
   ['ES-IS', ethernetFrame('09:00:2b:00:00:05', 46, llc('fefe0382')), ['multicast']],
   ['IS-IS payload with another EtherType', ethernetFrame('02:00:00:00:00:0b', 0x88b5, llc('fefe0383')), []],
-  ['ESP', frame4(Buffer.alloc(24, 1), 50), ['esp', 'ipv4']],
+  ['ESP', ipv4Frame(Buffer.alloc(24, 1), 50), ['esp', 'ipv4']],
   ['ESP over IPv6', ipv6(50, Buffer.alloc(24, 1)), ['esp', 'ipv6']],
-  ['ESP behind an authentication header', frame4(Buffer.concat([Buffer.of(50, 4), Buffer.alloc(42)]), 51), ['esp', 'ipv4']],
-  ['ESP in UDP', frame4(udp(4500, 4500, 24).fill(1, 8), 17), ['esp', 'udp', 'ipv4']],
-  ['ESP in UDP to a peer behind NAT', frame4(udp(4500, 49152, 24).fill(1, 8), 17), ['esp', 'udp', 'ipv4']],
-  ['IKE on port 4500', frame4(udp(4500, 4500, 32).fill(0, 8, 12).fill(1, 12), 17), ['udp', 'ipv4']],
-  ['a padded NAT keepalive', Buffer.concat([frame4(udp(4500, 4500, 1).fill(0xff, 8), 17), Buffer.alloc(17)]), ['udp', 'ipv4']],
-  ['DHCP request', frame4(udp(68, 67), 17), ['dhcp', 'udp', 'ipv4']],
-  ['DHCP reply', frame4(udp(67, 68), 17), ['dhcp', 'udp', 'ipv4']],
+  ['ESP behind an authentication header', ipv4Frame(Buffer.concat([Buffer.of(50, 4), Buffer.alloc(42)]), 51), ['esp', 'ipv4']],
+  ['ESP in UDP', ipv4Frame(udp(4500, 4500, 24).fill(1, 8), 17), ['esp', 'udp', 'ipv4']],
+  ['ESP in UDP to a peer behind NAT', ipv4Frame(udp(4500, 49152, 24).fill(1, 8), 17), ['esp', 'udp', 'ipv4']],
+  ['IKE on port 4500', ipv4Frame(udp(4500, 4500, 32).fill(0, 8, 12).fill(1, 12), 17), ['udp', 'ipv4']],
+  ['a padded NAT keepalive', Buffer.concat([ipv4Frame(udp(4500, 4500, 1).fill(0xff, 8), 17), Buffer.alloc(17)]), ['udp', 'ipv4']],
+  ['DHCP request', ipv4Frame(udp(68, 67), 17), ['dhcp', 'udp', 'ipv4']],
+  ['DHCP reply', ipv4Frame(udp(67, 68), 17), ['dhcp', 'udp', 'ipv4']],
   ['DHCPv6 request', ipv6(17, udp(546, 547)), ['dhcp', 'udp', 'ipv6']],
   ['DHCPv6 reply', ipv6(17, udp(547, 546)), ['dhcp', 'udp', 'ipv6']],
-  ['ping', frame4(Buffer.alloc(8), 1), ['icmp', 'ipv4']],
+  ['ping', ipv4Frame(Buffer.alloc(8), 1), ['icmp', 'ipv4']],
   ['LLDP', ethernetFrame('01:80:c2:00:00:0e', 0x88cc, Buffer.alloc(46)), ['multicast']],
   ['unknown broadcast', ethernetFrame('ff:ff:ff:ff:ff:ff', 0x88b5, Buffer.alloc(46)), ['broadcast']],
   ['unknown unicast', ethernetFrame('02:00:00:00:00:0b', 0x88b5, Buffer.alloc(46)), []],
@@ -102,6 +103,7 @@ const TAGS = [
   ['with two 802.1Q tags', '810000648100000a'],
 ] as const;
 
+/** Inserts VLAN tags after the MAC addresses of a frame. */
 function tagged(frame: Buffer, hex: string): Buffer {
   return Buffer.concat([frame.subarray(0, 12), Buffer.from(hex, 'hex'), frame.subarray(12)]);
 }
@@ -140,52 +142,59 @@ for (const location of ['the link namespace', 'a node'] as const)
     });
 
     function lookUpDevices(_: string, direction: Direction): WireDevices {
-      const [enters, leaves] = direction === 'a>b' ? ['w1a', 'w1b'] : ['w1b', 'w1a'];
-      const own = direction === 'a>b' ? 'n1' : 'n2';
+      const [ingress, egress] = direction === 'a>b' ? ['w1a', 'w1b'] : ['w1b', 'w1a'];
+      const nodeDevice = direction === 'a>b' ? 'n1' : 'n2';
       return {
-        ingressDevice: enters,
-        egressDevice: `"${location === 'a node' ? own : leaves}"`,
+        ingressDevice: ingress,
+        egressDevice: `"${location === 'a node' ? nodeDevice : egress}"`,
         location: netns.ruleLocation,
       };
     }
 
-    const drop = location === 'a node' ? 'fwd to 2147483647' : 'drop';
+    const dropStatement = location === 'a node' ? 'fwd to 2147483647' : 'drop';
 
     /** Switches the rules from one set of effects to another. */
-    function change(before: readonly DesiredEffect[], after: readonly DesiredEffect[]): void {
+    function switchEffects(before: readonly DesiredEffect[], after: readonly DesiredEffect[]): void {
       // Device names are resolved in the thread's current namespace.
       namespace.runInside(() => {
-        rules.applyStates(states(before), states(after));
+        rules.applyStates(toDirectionStates(before), toDirectionStates(after));
       });
     }
 
+    /** Returns how many frames reached a fault's rule, and how many it affected. */
     function seenAndHit(effects: readonly DesiredEffect[], fault: string, quantity: string): [number, number] {
-      const all = [...states(effects).values()].flatMap((state) => listFaultCounters(state, 'w1a'));
-      const own = all.find((each) => each.fault === fault && each.quantity === quantity);
+      const faultCounters = [...toDirectionStates(effects).values()].flatMap((state) =>
+        listFaultCounters(state, 'w1a'),
+      );
+      const counterNames = faultCounters.find((each) => each.fault === fault && each.quantity === quantity);
       const counters = namespace.counters();
-      return [counters.get(own?.seen ?? '') ?? NaN, counters.get(own?.hit ?? '') ?? NaN];
+      return [counters.get(counterNames?.seen ?? '') ?? NaN, counters.get(counterNames?.hit ?? '') ?? NaN];
     }
 
     for (const [tags, hex] of location === 'a node' ? TAGS.slice(0, 1) : TAGS)
       it(`selects exactly the frames of each class, ${tags}`, () => {
         const effects = PROTOCOL_CLASSES.map((protocol): DesiredEffect => ({
-      ...at, kind: 'drop', fault: protocol, match: { protocol }, ratio: 0,
-    })); // prettier-ignore
-        change([], effects);
-        const [state] = [...states(effects).values()];
+          ...A_TO_B,
+          kind: 'drop',
+          fault: protocol,
+          match: { protocol },
+          ratio: 0,
+        }));
+        switchEffects([], effects);
+        const [state] = [...toDirectionStates(effects).values()];
         const counterByFault = new Map(listFaultCounters(state!, 'w1a').map(({ fault, seen }) => [fault, seen]));
-        const seen = (): Map<string, number | undefined> => {
+        const readSeenCounts = (): Map<string, number | undefined> => {
           const counters = namespace.counters();
           return new Map(PROTOCOL_CLASSES.map((each) => [each, counters.get(counterByFault.get(each) ?? '')]));
         };
-        let before = seen();
+        let before = readSeenCounts();
         for (const [name, frame, classes] of FRAMES) {
           namespace.send('n1', [tagged(frame, hex)]);
-          const after = seen();
+          const after = readSeenCounts();
           const matched = PROTOCOL_CLASSES.filter((protocol) => after.get(protocol) !== before.get(protocol));
           // Matching garp compares two named fields, which nft cannot find behind a second tag.
-          const inside = classes.filter((each) => hex.length < 16 || each !== 'garp');
-          assert.deepEqual([...matched].sort(), [...inside].sort(), name);
+          const expected = classes.filter((each) => hex.length < 16 || each !== 'garp');
+          assert.deepEqual([...matched].sort(), [...expected].sort(), name);
           before = after;
         }
         assert.equal(namespace.counters().get('n2'), FRAMES.length, 'all frames pass');
@@ -196,23 +205,29 @@ for (const location of ['the link namespace', 'a node'] as const)
       for (let from = 0; from < PROTOCOL_CLASSES.length; from += size) {
         const classes = PROTOCOL_CLASSES.slice(from, from + size);
         const effects = classes.flatMap((protocol): DesiredEffect[] => [
-        { ...at, kind: 'impair', fault: `i-${protocol}`, match: { protocol }, impairment: { delayNs: 1e6 } },
-        { ...at, kind: 'drop', fault: `d-${protocol}`, match: { protocol }, ratio: 0 },
-      ]); // prettier-ignore
-        change([], effects);
-        namespace.send('n1', FRAMES.map(([, frame]) => frame)); // prettier-ignore
-        namespace.send('n2', FRAMES.map(([, frame]) => frame)); // prettier-ignore
+          { ...A_TO_B, kind: 'impair', fault: `i-${protocol}`, match: { protocol }, impairment: { delayNs: 1e6 } },
+          { ...A_TO_B, kind: 'drop', fault: `d-${protocol}`, match: { protocol }, ratio: 0 },
+        ]);
+        switchEffects([], effects);
+        namespace.send(
+          'n1',
+          FRAMES.map(([, frame]) => frame),
+        );
+        namespace.send(
+          'n2',
+          FRAMES.map(([, frame]) => frame),
+        );
         for (const protocol of classes) {
-          const inside = FRAMES.filter(([, , of]) => of.includes(protocol)).length;
-          assert.ok(inside > 0 && inside < FRAMES.length, protocol);
-          assert.deepEqual(seenAndHit(effects, `d-${protocol}`, 'loss')[0], inside, protocol);
-          assert.deepEqual(seenAndHit(effects, `i-${protocol}`, 'impair')[0], inside, protocol);
+          const expectedCount = FRAMES.filter(([, , frameClasses]) => frameClasses.includes(protocol)).length;
+          assert.ok(expectedCount > 0 && expectedCount < FRAMES.length, protocol);
+          assert.deepEqual(seenAndHit(effects, `d-${protocol}`, 'loss')[0], expectedCount, protocol);
+          assert.deepEqual(seenAndHit(effects, `i-${protocol}`, 'impair')[0], expectedCount, protocol);
         }
-        change(effects, []);
+        switchEffects(effects, []);
       }
     });
 
-    const flows: readonly (readonly [string, FrameClass, Buffer, Buffer])[] = [
+    const flows: readonly (readonly [name: string, match: FrameClass, matching: Buffer, nonMatching: Buffer])[] = [
     ['a UDP flow by addresses and port', { flow: { source: '10.0.0.1', destination: '10.0.0.0/24', ipProtocol: 'udp', destinationPort: 53 } }, ipv4(17, udp(9, 53)), ipv4(6, tcp(9, 53))],
     ['a source address', { flow: { source: '10.0.0.1' } }, ipv4(17, udp(1, 1)), ipv4(17, udp(1, 1), '10.0.0.3')],
     ['a port of any protocol', { flow: { sourcePort: 7 } }, ipv4(6, tcp(7, 9)), ipv4(6, tcp(9, 7))],
@@ -228,49 +243,49 @@ for (const location of ['the link namespace', 'a node'] as const)
     ['DHCPv6', { protocol: 'dhcp', flow: { source: '::/0' } }, ipv6(17, udp(546, 547)), ipv4(17, udp(68, 67))],
     ['large UDP', { protocol: 'udp', largerThanBytes: 1400 }, ipv4(17, udp(1, 1, 2000)), ipv4(1, Buffer.alloc(2000))],
   ]; // prettier-ignore
-    for (const [name, match, inside, outside] of flows) {
+    for (const [name, match, matching, nonMatching] of flows) {
       it(`drops ${name} and nothing else`, () => {
-        const effects: DesiredEffect[] = [{ ...at, kind: 'drop', fault: 'f', match, ratio: 1 }];
-        change([], effects);
-        namespace.send('n1', [inside, outside, inside, outside, outside]);
+        const effects: DesiredEffect[] = [{ ...A_TO_B, kind: 'drop', fault: 'f', match, ratio: 1 }];
+        switchEffects([], effects);
+        namespace.send('n1', [matching, nonMatching, matching, nonMatching, nonMatching]);
         assert.deepEqual(seenAndHit(effects, 'f', 'loss'), [2, 2]);
         assert.equal(namespace.counters().get('n2'), 3);
         if (match.protocol === 'garp' || location === 'a node') return;
-        const twice = [outside, inside, outside].map((frame) => tagged(frame, '88a800648100000a'));
-        namespace.send('n1', twice);
+        const doubleTagged = [nonMatching, matching, nonMatching].map((frame) => tagged(frame, '88a800648100000a'));
+        namespace.send('n1', doubleTagged);
         assert.deepEqual(seenAndHit(effects, 'f', 'loss'), [3, 3]);
       });
     }
 
     it('cuts one direction, counts frames for each fault, and restores it', () => {
       const effects: DesiredEffect[] = ['one', 'two'].map((fault) => ({
-        ...at,
+        ...A_TO_B,
         kind: 'cut',
         fault,
       }));
       const frames = Array.from({ length: 10 }, () => ipv4(17, udp(1, 1)));
-      change([], effects);
+      switchEffects([], effects);
       namespace.send('n1', frames);
       namespace.send('n2', frames);
       assert.deepEqual(seenAndHit(effects, 'one', 'cut'), [10, 10]);
       assert.deepEqual(seenAndHit(effects, 'two', 'cut'), [10, 10]);
       assert.deepEqual([namespace.counters().get('n1'), namespace.counters().get('n2')], [10, 0]);
-      change(effects, []);
+      switchEffects(effects, []);
       namespace.send('n1', frames);
       assert.equal(namespace.counters().get('n2'), 10);
-      change([], effects.slice(0, 1));
+      switchEffects([], effects.slice(0, 1));
       namespace.send('n1', frames);
       assert.deepEqual(seenAndHit(effects, 'one', 'cut'), [20, 20], 'the counter continues from its previous value');
     });
 
     it('drops and duplicates with the configured probability, independently per fault', () => {
       const effects: DesiredEffect[] = [
-        { ...at, kind: 'drop', fault: 'a', match: {}, ratio: 0.3 },
-        { ...at, kind: 'drop', fault: 'b', match: {}, ratio: 0.2 },
-        { ...at, kind: 'impair', fault: 'c', match: {}, impairment: { duplicateRatio: 0.1 } },
-        { ...at, kind: 'impair', fault: 'd', match: {}, impairment: { duplicateRatio: 0.2 } },
+        { ...A_TO_B, kind: 'drop', fault: 'a', match: {}, ratio: 0.3 },
+        { ...A_TO_B, kind: 'drop', fault: 'b', match: {}, ratio: 0.2 },
+        { ...A_TO_B, kind: 'impair', fault: 'c', match: {}, impairment: { duplicateRatio: 0.1 } },
+        { ...A_TO_B, kind: 'impair', fault: 'd', match: {}, impairment: { duplicateRatio: 0.2 } },
       ];
-      change([], effects);
+      switchEffects([], effects);
       const n = 20_000;
       const frame = ipv4(17, udp(1, 1));
       for (let i = 0; i < n / 100; i++)
@@ -284,53 +299,53 @@ for (const location of ['the link namespace', 'a node'] as const)
       const [seenD, hitD] = seenAndHit(effects, 'd', 'duplicate');
       assert.deepEqual([seenA, seenB, seenC, seenD], [n, n - hitA, seenB - hitB, seenB - hitB]);
       // Allow five standard errors, because numgen cannot be seeded.
-      const within = (hit: number, seen: number, p: number): void => {
+      const assertRatio = (hit: number, seen: number, p: number): void => {
         assert.ok(Math.abs(hit / seen - p) < 5 * Math.sqrt((p * (1 - p)) / seen), `${String(hit)} of ${String(seen)}`);
       };
-      within(hitA, seenA, 0.3);
-      within(hitB, seenB, 0.2);
-      within(hitC, seenC, 0.1);
-      within(hitD, seenD, 0.2);
+      assertRatio(hitA, seenA, 0.3);
+      assertRatio(hitB, seenB, 0.2);
+      assertRatio(hitC, seenC, 0.1);
+      assertRatio(hitD, seenD, 0.2);
       const copies = (namespace.counters().get('n2') ?? 0) - seenC;
-      within(copies, seenC, 1 - 0.9 * 0.8);
+      assertRatio(copies, seenC, 1 - 0.9 * 0.8);
     });
 
     it("creates a state's chain once, in advance, and then jumps to it", () => {
-      const effects: DesiredEffect[] = [{ ...at, kind: 'cut', fault: 'hole' }];
+      const effects: DesiredEffect[] = [{ ...A_TO_B, kind: 'cut', fault: 'cut' }];
       const chains = (): string[] =>
         [
           ...namespace.run('nft', ['list', 'table', 'netdev', netns.ruleLocation.table]).matchAll(/chain (f_w1a\S*)/gu),
         ].map(([, name = '']) => name);
-      rules.warmUp(states(effects).values());
+      rules.warmUp(toDirectionStates(effects).values());
       const frames = [ipv4(17, udp(1, 1))];
       namespace.send('n1', frames);
       assert.equal(namespace.counters().get('n2'), 1, 'the chain is not active yet');
       for (let k = 0; k < 3; k++) {
-        change([], effects);
-        assert.deepEqual(rules.readBack(at), ['counter name "c_w1a_hole"', drop]);
+        switchEffects([], effects);
+        assert.deepEqual(rules.readBack(A_TO_B), ['counter name "c_w1a_cut"', dropStatement]);
         namespace.send('n1', frames);
-        change(effects, []);
-        assert.deepEqual(rules.readBack(at), []);
+        switchEffects(effects, []);
+        assert.deepEqual(rules.readBack(A_TO_B), []);
       }
       assert.deepEqual(chains(), ['f_w1a', 'f_w1a_1']);
-      assert.deepEqual(seenAndHit(effects, 'hole', 'cut'), [3, 3]);
+      assert.deepEqual(seenAndHit(effects, 'cut', 'cut'), [3, 3]);
     });
 
     it('keeps at most 256 chains per hook', () => {
       const lossEffects = (k: number): DesiredEffect[] => [
-        { ...at, kind: 'drop', fault: 'f', match: {}, ratio: k / 1000 },
+        { ...A_TO_B, kind: 'drop', fault: 'f', match: {}, ratio: k / 1000 },
       ];
-      for (let k = 0; k < 300; k++) change(lossEffects(k), lossEffects(k + 1));
+      for (let k = 0; k < 300; k++) switchEffects(lossEffects(k), lossEffects(k + 1));
       const listed = namespace.run('nft', ['list', 'table', 'netdev', netns.ruleLocation.table]);
       assert.equal([...listed.matchAll(/chain f_w1a_/gu)].length, 256);
-      assert.match(rules.readBack(at).join(), /numgen random mod 1000000 < 300000 /);
-      change(lossEffects(300), lossEffects(1));
-      assert.match(rules.readBack(at).join(), /numgen random mod 1000000 < 1000 /);
+      assert.match(rules.readBack(A_TO_B).join(), /numgen random mod 1000000 < 300000 /);
+      switchEffects(lossEffects(300), lossEffects(1));
+      assert.match(rules.readBack(A_TO_B).join(), /numgen random mod 1000000 < 1000 /);
     });
 
     it('changes nothing when the kernel rejects one of several switches', () => {
-      const effects: DesiredEffect[] = [{ ...at, kind: 'cut', fault: 'hole' }];
-      change([], effects);
+      const effects: DesiredEffect[] = [{ ...A_TO_B, kind: 'cut', fault: 'cut' }];
+      switchEffects([], effects);
       assert.throws(() => {
         namespace.runInside(() => {
           netns.switchChains([
@@ -339,6 +354,6 @@ for (const location of ['the link namespace', 'a node'] as const)
           ]);
         });
       }, /nowhere/);
-      assert.deepEqual(rules.readBack(at), ['counter name "c_w1a_hole"', drop]);
+      assert.deepEqual(rules.readBack(A_TO_B), ['counter name "c_w1a_cut"', dropStatement]);
     });
   });

@@ -20,11 +20,11 @@ describe('control frame capture', () => {
   });
 
   function drainCapture(): string[] {
-    const all: string[] = [];
+    const captured: string[] = [];
     capture.drain(({ isOutgoing, bytes }) => {
-      all.push(`${isOutgoing ? 'out' : 'in'} ${Buffer.from(bytes).toString('hex')}`);
+      captured.push(`${isOutgoing ? 'out' : 'in'} ${Buffer.from(bytes).toString('hex')}`);
     });
-    return all;
+    return captured;
   }
 
   const controlFrames = [ipv4(112, Buffer.alloc(20)), ipv6(112, Buffer.alloc(32)), arp(1, '10.0.0.1', '10.0.0.2')];
@@ -32,8 +32,8 @@ describe('control frame capture', () => {
 
   for (const tag of tags) {
     it(`preserves a frame's VLAN tags: ${tag === '' ? 'none' : tag}`, () => {
-      for (const plain of controlFrames) {
-        const frame = Buffer.concat([plain.subarray(0, 12), Buffer.from(tag, 'hex'), plain.subarray(12)]);
+      for (const untagged of controlFrames) {
+        const frame = Buffer.concat([untagged.subarray(0, 12), Buffer.from(tag, 'hex'), untagged.subarray(12)]);
         drainCapture();
         namespace.send('n1', [frame]);
         const hex = frame.toString('hex');

@@ -31,9 +31,15 @@ export async function runInEmbeddedKernel(program: string): Promise<ReadonlyMap<
       external: ['/chaos/*'],
     });
     const sandbox = await startSandbox({
-      kernel: 'embedded', clock: 'warp', seed: Number(SEED), runDirectory, module: '/run-dir/program.js', args: [],
-      memoryMb: 1024, stallAfterMs: 60_000,
-    }); // prettier-ignore
+      kernel: 'embedded',
+      clock: 'warp',
+      seed: Number(SEED),
+      runDirectory,
+      module: '/run-dir/program.js',
+      args: [],
+      memoryMb: 1024,
+      stallAfterMs: 60_000,
+    });
     const results = new Map<string, unknown>();
     sandbox.onLine((line) => {
       const { name, value } = JSON.parse(line) as { name: string; value: unknown };

@@ -14,7 +14,7 @@ describe('the link namespace with io_uring send chains', function () {
     if (process.getuid?.() !== 0) this.skip();
   });
 
-  async function start(): Promise<void> {
+  async function startLabWithStream(): Promise<void> {
     lab = await LinkLab.start({ sendAhead: true });
     await lab.linkNamespace.addWires([lab.buildWireSpec('l1', 'n1', 'n2')]);
     lab.ip('n1', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
@@ -24,40 +24,49 @@ describe('the link namespace with io_uring send chains', function () {
     lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', mac, 'dev', 'eth1');
     const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', 7000);
     lab.linkNamespace.startStream({
-      id: 'b', sendFd: send, receiveFds: [receive], firstAtNs: lab.linkNamespace.now(), intervalNs: 1e6,
-      packet: new Uint8Array(64), sendOffset: 4, receiveOffset: 4, drainEveryNs: 50e6,
-    }); // prettier-ignore
-    await lab.waitForReport('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
+      id: 'udp',
+      sendFd: send,
+      receiveFds: [receive],
+      firstAtNs: lab.linkNamespace.now(),
+      intervalNs: 1e6,
+      packet: new Uint8Array(64),
+      sendOffset: 4,
+      receiveOffset: 4,
+      drainEveryNs: 50e6,
+    });
+    await lab.waitForReport('the first stream report', (report) => (report.type === 'stream' ? true : undefined));
   }
 
   it('never reports a reception before the corresponding send', async () => {
-    await start();
-    await lab.waitForReport('300', (r) => (r.type === 'stream' && r.firstSequence >= 300 ? true : undefined));
-    await lab.stopStream('b');
+    await startLabWithStream();
+    await lab.waitForReport('300 sent packets', (report) =>
+      report.type === 'stream' && report.firstSequence >= 300 ? true : undefined,
+    );
+    await lab.stopStream('udp');
     let sent = 0;
     for (const report of lab.reports) {
       if (report.type !== 'stream') continue;
       sent += report.sentNs.length;
       assert.ok(report.receivedSequence.every((sequence) => sequence < sent));
     }
-    const { received } = lab.stream('b');
+    const { received } = lab.stream('udp');
     assert.deepEqual([received.size, sent > 300], [sent, true], 'all packets arrived');
     await lab.close();
   });
 
   it('counts exactly the packets that a cut drops', async () => {
-    await start();
+    await startLabWithStream();
     await lab.applyBoundary('cut', [CUT]);
     await new Promise((resolve) => setTimeout(resolve, 100));
     const from = lab.reports.length;
     await lab.applyBoundary('heal', []);
     const verification = await lab.waitForReport(
       'a verification report',
-      (r) => (r.type === 'dose' ? r : undefined),
+      (report) => (report.type === 'dose' ? report : undefined),
       from,
     );
-    await lab.stopStream('b');
-    const { sent, received } = lab.stream('b');
+    await lab.stopStream('udp');
+    const { sent, received } = lab.stream('udp');
     const lost = sent.length - received.size;
     assert.ok(lost > 0);
     assert.deepEqual([verification.quantity, verification.seen, verification.hit], ['cut', lost, lost]);
@@ -68,7 +77,7 @@ describe('the link namespace with io_uring send chains', function () {
   // worker and cause a SIGSEGV.
   it('can be closed during a chain and restarted repeatedly', async () => {
     for (let k = 0; k < 25; k++) {
-      await start();
+      await startLabWithStream();
       await lab.close();
     }
   });

@@ -8,6 +8,9 @@ import {
 import { libc } from '../../../src/linux/syscall/libc.ts';
 import { baseRuleset } from '../../../src/wire/rules/nft-commands.ts';
 
+const AF_PACKET = 17;
+const SOCK_RAW = 3;
+
 /**
  * A test namespace that holds one link and both of its node interfaces. It has the veth pairs n1/w1a and w1b/n2, and
  * nftables forwards between w1a and w1b. Requires root.
@@ -78,9 +81,9 @@ export class SingleWireNamespace {
     const listed = this.run('ip', ['-j', 'link', 'show', device]);
     const [link] = JSON.parse(listed) as { ifindex: number }[];
     const address = Buffer.alloc(20);
-    address.writeUInt16LE(17, 0);
+    address.writeUInt16LE(AF_PACKET, 0);
     address.writeInt32LE(link?.ifindex ?? -1, 4);
-    const fd = this.runInside(() => libc.socket(17, 3, 0));
+    const fd = this.runInside(() => libc.socket(AF_PACKET, SOCK_RAW, 0));
     libc.bind(fd, address, address.length);
     this.#sockets.set(device, fd);
     return fd;

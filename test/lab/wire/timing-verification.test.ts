@@ -16,8 +16,8 @@ function mean(values: readonly number[]): number {
 }
 
 function standardDeviation(values: readonly number[]): number {
-  const middle = mean(values);
-  return Math.sqrt(mean(values.map((value) => (value - middle) ** 2)));
+  const average = mean(values);
+  return Math.sqrt(mean(values.map((value) => (value - average) ** 2)));
 }
 
 describe('verification of delay, jitter and rate in the embedded kernel', function () {
@@ -30,12 +30,14 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
   const resultFor = (name: string): StreamResult => results.get(name) as StreamResult;
 
   function findReport(name: string, quantity: string, fault = 'f'): VerificationReport {
-    const found = resultFor(name).verifications.find((r) => r.quantity === quantity && r.fault === `${name} ${fault}`);
+    const found = resultFor(name).verifications.find(
+      (report) => report.quantity === quantity && report.fault === `${name} ${fault}`,
+    );
     assert.ok(found, `${name}: no ${quantity} of ${fault}`);
     return found;
   }
 
-  /** The interval misses one time in a thousand. Widened by half, it misses one time in a million. */
+  /** Asserts that the 99.9% confidence interval contains the value. Widened by half, it misses once in a million. */
   function assertInInterval({ interval }: VerificationReport, value: number): void {
     const [low, high] = interval ?? [NaN, NaN];
     const distance = Math.abs(value - (low + high) / 2);
@@ -57,8 +59,8 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
     assertInInterval(delay, 20e6);
     assertInInterval(jitter, 5e6);
     // Frames that are 20 ms apart rarely block each other, so the receiver's spread equals the jitter.
-    const seen = standardDeviation(resultFor('jitter').delays);
-    assert.ok(Math.abs((jitter.measured ?? 0) - seen) < 0.1 * seen, String(seen));
+    const receiverJitter = standardDeviation(resultFor('jitter').delays);
+    assert.ok(Math.abs((jitter.measured ?? 0) - receiverJitter) < 0.1 * receiverJitter, String(receiverJitter));
   });
 
   it('corrects for frames that block each other', () => {
@@ -77,23 +79,26 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
     assert.deepEqual([jitter.hit, jitter.measured], [0, null]);
   });
 
-  it("separates a fault on all frames from a fault on a traffic class", () => {
-    for (const [fault, ns] of [['f', 20e6], ['g', 10e6]] as const) {
+  it('separates a fault on all frames from a fault on a traffic class', () => {
+    for (const [fault, ns] of [
+      ['f', 20e6],
+      ['g', 10e6],
+    ] as const) {
       const { asked, measured, hit } = findReport('two faults', 'delay', fault);
       assert.equal(asked, ns);
       assert.ok(hit > 200 && Math.abs((measured ?? 0) - ns) < 40e3, String(measured));
     }
-  }); // prettier-ignore
+  });
 
   it('reports no value when no frame matches the class', () => {
     const { seen, measured } = findReport('no matching traffic', 'delay');
     assert.deepEqual([seen, measured], [0, null]);
   });
 
-  it("works with one packet per second", () => {
+  it('works with one packet per second', () => {
     const { hit, measured } = findReport('sparse traffic', 'delay');
     assert.ok(hit >= 5 && Math.abs((measured ?? 0) - 400e6) < 40e3, `${String(hit)} ${String(measured)}`);
-  }); // prettier-ignore
+  });
 
   it('detects external changes to the wire', () => {
     assert.ok(Math.abs((findReport('tampered delay', 'delay').measured ?? 0) - 23e6) < 40e3);

@@ -3,30 +3,30 @@ import { fileURLToPath } from 'node:url';
 import { RunEvents } from '../run-events.ts';
 
 /** The prefixes that each router learns from the other one: 10.1.5.0/24 by OSPF, the others by BGP. */
-const LEARNED = {
+const LEARNED_PREFIXES = {
   bird: ['10.1.1.1', '10.1.2.1', '10.1.3.1', '10.1.4.1', '10.1.5.0/24'],
   frr: ['10.2.1.0/24', '10.2.2.0/24', '10.2.3.1', '10.2.4.0/24', '10.2.5.0/24'],
 } as const;
 
-const withdraw = (id: string, atS: number, forS: number, node: string, ...prefixes: string[]) => ({
+const withdrawStep = (id: string, atS: number, forS: number, node: string, ...prefixes: string[]) => ({
   id,
   at: `${atS}s`,
   for: `${forS}s`,
   faults: prefixes.map((prefix) => ({ route: { node, withdraw: prefix } })),
 });
-const reset = (id: string, atS: number, params: object) => ({
+const resetStep = (id: string, atS: number, params: object) => ({
   id,
   at: `${atS}s`,
   for: '1s',
   'bgp-reset': params,
 });
-const routes = (id: string, atS: number, as: string) => ({
+const showRoutesStep = (id: string, atS: number, node: string) => ({
   id,
   at: `${atS}s`,
-  act: { as, argv: ['ip', '-4', 'route', 'show', 'table', 'all', 'type', 'unicast'] },
+  act: { as: node, argv: ['ip', '-4', 'route', 'show', 'table', 'all', 'type', 'unicast'] },
 });
 
-const ORIGINATE = [
+const DEFAULT_ORIGINATE_COMMANDS = [
   'configure terminal',
   'router bgp 65001',
   'address-family ipv4 unicast',
@@ -40,23 +40,23 @@ const scenario = {
   ready: { within: '40s', hold: '15s', that: ['peers.sessions == 2'] },
   timeline: [
     { id: 'disable', at: '0s', act: { as: 'bird', argv: ['birdc', 'disable', 'spare'] } },
-    withdraw('frr', 1, 8, 'frr', '10.1.1.1/32', '10.1.3.1/32'),
-    withdraw('redistributed', 10, 8, 'frr', '10.1.2.1/32'),
-    routes('during-frr', 8, 'bird'),
-    routes('during-redistributed', 17, 'bird'),
-    withdraw('bird-first', 1, 4, 'bird', '10.2.1.0/24', '10.2.4.0/24'),
-    withdraw('bird-second', 3, 6, 'bird', '10.2.3.1/32'),
-    routes('during-both', 4, 'frr'),
-    routes('during-second', 8, 'frr'),
-    routes('after-bird', 20, 'frr'),
-    routes('after-frr', 20, 'bird'),
-    withdraw('learned', 21, 2, 'frr', '10.2.2.0/24'),
-    withdraw('ospf', 24, 2, 'frr', '10.1.5.0/24'),
-    withdraw('unannounced', 27, 1, 'frr', '10.1.9.0/24'),
-    withdraw('static', 58, 1, 'frr', '10.1.8.0/24'),
+    withdrawStep('frr', 1, 8, 'frr', '10.1.1.1/32', '10.1.3.1/32'),
+    withdrawStep('redistributed', 10, 8, 'frr', '10.1.2.1/32'),
+    showRoutesStep('during-frr', 8, 'bird'),
+    showRoutesStep('during-redistributed', 17, 'bird'),
+    withdrawStep('bird-first', 1, 4, 'bird', '10.2.1.0/24', '10.2.4.0/24'),
+    withdrawStep('bird-second', 3, 6, 'bird', '10.2.3.1/32'),
+    showRoutesStep('during-both', 4, 'frr'),
+    showRoutesStep('during-second', 8, 'frr'),
+    showRoutesStep('after-bird', 20, 'frr'),
+    showRoutesStep('after-frr', 20, 'bird'),
+    withdrawStep('learned', 21, 2, 'frr', '10.2.2.0/24'),
+    withdrawStep('ospf', 24, 2, 'frr', '10.1.5.0/24'),
+    withdrawStep('unannounced', 27, 1, 'frr', '10.1.9.0/24'),
+    withdrawStep('static', 58, 1, 'frr', '10.1.8.0/24'),
     ...[
-      { id: 'own', route: { node: 'frr', 'black-hole': '10.1.1.1/32' } },
-      { id: 'around-own', route: { node: 'bird', 'black-hole': '10.2.3.0/24' } },
+      { id: 'local-address', route: { node: 'frr', 'black-hole': '10.1.1.1/32' } },
+      { id: 'local-subnet', route: { node: 'bird', 'black-hole': '10.2.3.0/24' } },
       { id: 'subnet', route: { node: 'frr', 'black-hole': '10.1.5.0/24' } },
       { id: 'announced', route: { node: 'frr', leak: '10.1.2.1/32' } },
       { id: 'unexported', route: { node: 'bird', withdraw: '10.2.9.0/24' } },
@@ -68,12 +68,12 @@ const scenario = {
     {
       id: 'originate',
       at: '66s',
-      act: { as: 'frr', argv: ['vtysh', ...ORIGINATE.flatMap((line) => ['-c', line])] },
+      act: { as: 'frr', argv: ['vtysh', ...DEFAULT_ORIGINATE_COMMANDS.flatMap((line) => ['-c', line])] },
     },
-    withdraw('default', 67, 1, 'frr', '0.0.0.0/0'),
-    reset('reset-frr', 30, { node: 'frr' }),
-    reset('reset-bird', 40, { node: 'bird' }),
-    reset('reset-one', 50, { node: 'frr', neighbor: '10.0.2.2' }),
+    withdrawStep('default', 67, 1, 'frr', '0.0.0.0/0'),
+    resetStep('reset-frr', 30, { node: 'frr' }),
+    resetStep('reset-bird', 40, { node: 'bird' }),
+    resetStep('reset-one', 50, { node: 'frr', neighbor: '10.0.2.2' }),
   ],
   recovery: '8s',
 };
@@ -86,9 +86,9 @@ describe('BGP faults with FRR and BIRD', function () {
   });
 
   /** Returns the prefixes that were missing from the node's kernel when the step ran. */
-  function getMissingPrefixes(step: string, node: keyof typeof LEARNED): readonly string[] {
+  function getMissingPrefixes(step: string, node: keyof typeof LEARNED_PREFIXES): readonly string[] {
     const present = run.actionOutput(step).match(/^\S+(?= .*via 10\.0\.)/gmu) ?? ([] as string[]);
-    return LEARNED[node].filter((prefix) => !present.includes(prefix));
+    return LEARNED_PREFIXES[node].filter((prefix) => !present.includes(prefix));
   }
 
   /** Returns the lowest session count that the observer reported in the five seconds from `atS`. */
@@ -135,8 +135,8 @@ describe('BGP faults with FRR and BIRD', function () {
       'ospf: bird still routed 10.1.5.0/24 via frr when the fault ended',
       'unannounced: frr was not announcing 10.1.9.0/24 to any BGP neighbor',
       'static: frr was not announcing 10.1.8.0/24 to any BGP neighbor',
-      'own: a black hole drops only routed packets, and frr receives 10.1.1.1 locally. Put the black hole on a router in front of frr',
-      'around-own: a black hole drops only routed packets, and bird receives 10.2.3.1 locally. Put the black hole on a router in front of bird',
+      'local-address: a black hole drops only routed packets, and frr receives 10.1.1.1 locally. Put the black hole on a router in front of frr',
+      'local-subnet: a black hole drops only routed packets, and bird receives 10.2.3.1 locally. Put the black hole on a router in front of bird',
       'typo: frr has no interface eht1',
     ]);
   });

@@ -15,8 +15,8 @@ topology:
         - ip address add 10.0.2.1/24 dev eth2
         - ip route add 10.0.3.0/24 via 10.0.2.2
     plain: { group: servers, exec: [ip address add 10.0.1.2/24 dev eth1] }
-    # Reached through `nat`. It does not listen on the loopback.
-    behind:
+    # The client reaches this server through `nat`. The server does not listen on the loopback interface.
+    remote:
       exec:
         - ip address add 10.0.3.2/24 dev eth1
         - ip route add 10.0.2.0/24 via 10.0.3.1
@@ -27,8 +27,8 @@ topology:
         - ip address add 10.0.2.2/24 dev eth1
         - ip address add 10.0.3.1/24 dev eth2
         - sysctl -qw net.ipv4.ip_forward=1
-        - nft 'table ip own { chain out { type nat hook postrouting priority 100; ip saddr 10.9.0.0/24 masquerade; }; chain in { type nat hook prerouting priority -100; }; }'
+        - nft 'table ip existing { chain out { type nat hook postrouting priority 100; ip saddr 10.9.0.0/24 masquerade; }; chain in { type nat hook prerouting priority -100; }; }'
   links:
     - endpoints: [client:eth1, plain:eth1]
     - endpoints: [client:eth2, nat:eth1]
-    - endpoints: [nat:eth2, behind:eth1]
+    - endpoints: [nat:eth2, remote:eth1]

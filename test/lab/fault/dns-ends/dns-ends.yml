@@ -8,14 +8,14 @@ timeline:
   - { id: wrong, at: 1s, for: 2s, dns: { node: nat, answer: wrong, address: 10.9.9.9 } }
   - id: during
     at: 2s
-    act: &ask
+    act: &query
       as: client
       argv: [dig, +short, +tries=1, +time=1, -b, '10.0.2.1#5300', '@10.0.2.2', www.lab]
-  - { id: ttl, at: 1s, for: 2s, dns: { node: behind, answer: ttl, ttl: 7s } }
+  - { id: ttl, at: 1s, for: 2s, dns: { node: remote, answer: ttl, ttl: 7s } }
   - id: routed
     at: 2500ms
     act: { as: client, argv: [dig, +short, +tries=1, +time=1, '@10.0.3.2', www.lab] }
-  - { id: after, at: 4s, act: *ask }
+  - { id: after, at: 4s, act: *query }
 recovery: 3s
 expect:
   - { name: no answer is lost, always: users.ok }

@@ -9,7 +9,7 @@ const bird = { node: 'router', service: 'bird' };
 const bgpd = { node: 'peer', service: 'bgpd' };
 const trunk = { link: 'trunk' };
 const fromPeer = { end: 'peer:eth1', direction: 'out' };
-const ADDRESS = ['10.7.7.7/32', 'dev', 'lo'];
+const ADDRESS_ARGS = ['10.7.7.7/32', 'dev', 'lo'];
 
 type Fault = Readonly<Record<string, object>>;
 
@@ -20,13 +20,13 @@ interface HealingCase {
   readonly nodes?: readonly string[];
 }
 
-const BOTH = ['router', 'peer'];
+const BOTH_ROUTERS = ['router', 'peer'];
 const LINKS = ['trunk', 'bonded', 'bridged'];
 
 /** Faults that do not interfere share a case, because reading the state costs more than a fault. */
 const CASES: readonly HealingCase[] = [
   { name: 'admin-down of a VLAN trunk', faults: [{ 'admin-down': { end: 'router:eth1' } }] },
-  { name: 'admin-down of both ends of the trunk, a bond member and a bridge port', nodes: BOTH, faults: LINKS.map((link) => ({ 'admin-down': { link } })) },
+  { name: 'admin-down of both ends of the trunk, a bond member and a bridge port', nodes: BOTH_ROUTERS, faults: LINKS.map((link) => ({ 'admin-down': { link } })) },
   { name: 'carrier-loss', faults: LINKS.map((link) => ({ 'carrier-loss': { link } })) },
   { name: 'faults that drop frames', faults: [
     { impair: { ...trunk, loss: '10%', delay: '20ms' } },
@@ -44,16 +44,16 @@ const CASES: readonly HealingCase[] = [
     { 'duplicate-ip': { ...fromPeer, address: '10.0.0.1' } },
     { 'mac-flapping': { ...fromPeer, of: 'router:eth2' } },
   ] },
-  { name: 'withdrawn, leaked and discarded routes', nodes: BOTH, faults: [
+  { name: 'withdrawn, leaked and discarded routes', nodes: BOTH_ROUTERS, faults: [
     ...['10.250.0.0/24', '10.3.0.0/16', '10.4.0.0/16', '10.7.0.0/16', 'FD03:0::/64'].map((withdraw) => ({ route: { ...router, withdraw } })),
     ...['10.200.0.0/24', '10.201.0.0/24'].map((withdraw) => ({ route: { ...peer, withdraw } })),
     { route: { ...peer, leak: '10.99.0.0/16' } },
     { route: { ...router, 'black-hole': '10.1.0.0/16' } },
   ] },
-  { name: 'configuration changes', nodes: BOTH, faults: [
+  { name: 'configuration changes', nodes: BOTH_ROUTERS, faults: [
     { config: { ...peer, vtysh: ['interface eth1', 'description other', 'do write memory'], undo: ['interface eth1', 'description trunk'] } },
     { config: { ...router, file: '/etc/bird/extra', text: 'x' } },
-    { exec: { ...router, argv: ['ip', 'address', 'add', ...ADDRESS], undo: ['ip', 'address', 'del', ...ADDRESS] } },
+    { exec: { ...router, argv: ['ip', 'address', 'add', ...ADDRESS_ARGS], undo: ['ip', 'address', 'del', ...ADDRESS_ARGS] } },
     { dns: { ...router, answer: 'servfail' } },
     { 'bgp-reset': router },
   ] },
@@ -64,15 +64,16 @@ const CASES: readonly HealingCase[] = [
     { 'memory-pressure': { ...bird, headroom: '10MiB' } },
     { 'cpu-pressure': { ...router, share: '50%' } },
   ] },
-  { name: 'pauses', nodes: BOTH, faults: [{ pause: bgpd }, { 'node-pause': router }] },
-  { name: 'daemon restarts', nodes: BOTH, faults: [{ kill: bird }, { restart: bgpd }] },
-  { name: 'node-stop of a neighbor', nodes: BOTH, faults: [{ 'node-stop': peer }] },
+  { name: 'pauses', nodes: BOTH_ROUTERS, faults: [{ pause: bgpd }, { 'node-pause': router }] },
+  { name: 'daemon restarts', nodes: BOTH_ROUTERS, faults: [{ kill: bird }, { restart: bgpd }] },
+  { name: 'node-stop of a neighbor', nodes: BOTH_ROUTERS, faults: [{ 'node-stop': peer }] },
   { name: 'node-stop', faults: [{ 'node-stop': router }] },
 ]; // prettier-ignore
 
+/** The seconds between two cases. The state is read one second before the next case starts. */
 const SLOT_S = 12;
 
-function readState(id: string, node: string, atS: number): object {
+function buildReadStateStep(id: string, node: string, atS: number): object {
   const act = { as: node, argv: ['sh', '/usr/local/bin/state'] };
   return { id: `${id}-${node}`, at: `${atS}s`, act };
 }
@@ -83,11 +84,11 @@ const scenario = {
   observe: { wires: { link: {} } },
   ready: { that: ['wires.up'] },
   timeline: [
-    ...BOTH.map((node) => readState('before', node, SLOT_S - 1)),
-    readState('during', 'router', SLOT_S + 1),
+    ...BOTH_ROUTERS.map((node) => buildReadStateStep('before', node, SLOT_S - 1)),
+    buildReadStateStep('during', 'router', SLOT_S + 1),
     ...CASES.flatMap(({ faults, nodes = ['router'] }, k) => [
       { id: `case-${k}`, at: `${(k + 1) * SLOT_S}s`, for: '2s', faults },
-      ...nodes.map((node) => readState(`after-${k}`, node, (k + 2) * SLOT_S - 1)),
+      ...nodes.map((node) => buildReadStateStep(`after-${k}`, node, (k + 2) * SLOT_S - 1)),
     ]),
   ],
   recovery: '1s',
@@ -97,7 +98,7 @@ describe('healing', function () {
   this.timeout(600_000);
 
   it('has a case for every fault kind', () => {
-    const kinds = new Set(CASES.flatMap(({ faults }) => faults.flatMap((one) => Object.keys(one))));
+    const kinds = new Set(CASES.flatMap(({ faults }) => faults.flatMap((fault) => Object.keys(fault))));
     assert.deepEqual([...kinds].sort(), Object.keys(faultKinds).sort());
   });
 

@@ -64,6 +64,6 @@ END
 ip -6 rule add pref 32765 table local
 ip -6 rule del pref 0
 tc qdisc add dev eth1 root handle 1: pfifo limit 500
-nft 'table inet own { chain out { type nat hook postrouting priority 100; ip saddr 10.0.40.0/24 masquerade; }; }'
+nft 'table inet existing { chain out { type nat hook postrouting priority 100; ip saddr 10.0.40.0/24 masquerade; }; }'
 echo 2 >/proc/sys/net/ipv4/conf/vlan10/rp_filter
 dnsmasq --conf-file=/dev/null --no-resolv --no-hosts --user=root --pid-file= --address=/www.lab/10.0.0.80

@@ -15,13 +15,13 @@ export const PROTOCOL_WORDS = {
 } as const;
 
 const ALL_WORDS = [...Object.values(PROTOCOL_WORDS).flat(), 'UDP, length'];
-const LISTEN_S = 2.5;
+const CAPTURE_S = 2.5;
 const SLOT_S = 4;
 
 /** Returns a step that prints tcpdump's names for the frames that reach the server. */
 function buildCaptureStep(id: string, atS: number): object {
   const patterns = ALL_WORDS.map((word) => `-e '${word}'`).join(' ');
-  const tcpdump = `timeout ${LISTEN_S} tcpdump -lni eth1 -Q in -Z root 2>/dev/null`;
+  const tcpdump = `timeout ${CAPTURE_S} tcpdump -lni eth1 -Q in -Z root 2>/dev/null`;
   const argv = ['sh', '-c', `${tcpdump} | grep -oF ${patterns} | sort -u`];
   return { id, at: `${atS}s`, act: { as: 'server', argv } };
 }
@@ -42,8 +42,8 @@ const scenario = {
 };
 
 function getMissingWords(run: RunEvents, step: string): readonly string[] {
-  const seenWords = run.actionOutput(step).split('\n');
-  return ALL_WORDS.filter((word) => !seenWords.includes(word));
+  const capturedWords = run.actionOutput(step).split('\n');
+  return ALL_WORDS.filter((word) => !capturedWords.includes(word));
 }
 
 export const protocols: MeasuredScenario = {

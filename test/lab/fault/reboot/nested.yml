@@ -4,4 +4,4 @@ observe:
   wires: { link: {} }
 ready: { that: [wires.up], within: 2s }
 timeline:
-  - { id: look, at: 1s, act: { as: outer, argv: ['true'] } }
+  - { id: no-op, at: 1s, act: { as: outer, argv: ['true'] } }

@@ -13,7 +13,7 @@ ip neighbor change "fd00::$2" dev eth1 nud permanent
 for family in ipv4 ipv6; do echo 600 >"/proc/sys/net/$family/neigh/eth1/delay_first_probe_time"; done
 fping -q -l -p 400 "$peer" "fd00::$2" &
 fping -q -l -p 400 -b 1200 "$peer" &
-ip link add one type dummy && ip link set one up
+ip link add dummy1 type dummy && ip link set dummy1 up
 coproc ip { exec ip -force -batch - 2>/dev/null; }
 while :; do
   for change in add del; do
@@ -21,7 +21,7 @@ while :; do
       "address $change 239.1.1.1/32 dev eth1 autojoin" \
       "address $change ff05::1:1/128 dev eth1 autojoin" \
       "neighbor flush to $arp_target" \
-      "address $change 192.0.2.$1/32 dev one"
+      "address $change 192.0.2.$1/32 dev dummy1"
     printf . >"/dev/udp/$arp_target/9"
     printf . >"/dev/udp/$peer/5405"
     printf . >"/dev/udp/$peer/53"

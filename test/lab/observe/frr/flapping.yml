@@ -15,9 +15,9 @@ timeline:
   - id: first-r2
     at: 1s
     act: { as: r2, argv: [sh, -c, "vtysh -c 'show bgp neighbors eth1' | grep Connections"] }
-  - { id: long, at: 2s, for: 10s, black-hole: { link: r1~r2 } }
+  - { id: outage, at: 2s, for: 10s, black-hole: { link: r1~r2 } }
   - id: flaps
-    after: long + 5s
+    after: outage + 5s
     for: 40s
     flap: { on: 'uniform(500ms, 10s)', off: 'uniform(1s, 5s)' }
     black-hole: { link: r1~r2 }

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 /** The neighbor states that the frames at a router's interface prove or allow. All values are times in seconds. */
 interface NeighborFrameEvidence {
   /** The only times at which the neighbor can come up, or go down. */
-  readonly mayRise: number[];
-  readonly mayFall: number[];
+  readonly mayGoUp: number[];
+  readonly mayGoDown: number[];
   /** The times at which the neighbor is certainly up, or down. */
   readonly up: number[];
   readonly down: number[];
@@ -64,12 +64,12 @@ function getOspfEvidence(frames): NeighborFrameEvidence {
     getExchangeEnd(frames.filter(({ at }) => at >= start && at < (starts[i + 1] ?? Infinity))),
   );
   // In ospfd, packets other than hellos also restart the dead timer.
-  const silences = [hellos, frames].flatMap((alive) =>
-    getExpiries(filterReceived(alive), HOLD_TIME_S.ospf, -MAX_REACTION_S),
+  const silences = [hellos, frames].flatMap((keepalives) =>
+    getExpiries(filterReceived(keepalives), HOLD_TIME_S.ospf, -MAX_REACTION_S),
   );
   return {
-    mayRise: up,
-    mayFall: [...silences, ...getTimes(filterReceived(oneWay)), ...starts],
+    mayGoUp: up,
+    mayGoDown: [...silences, ...getTimes(filterReceived(oneWay)), ...starts],
     up,
     down: [...getExpiries(filterReceived(frames), HOLD_TIME_S.ospf, MAX_REACTION_S), ...getTimes(oneWay), ...starts],
   };
@@ -82,8 +82,8 @@ function getOspfEvidence(frames): NeighborFrameEvidence {
 function getIsisEvidence(frames): NeighborFrameEvidence {
   const [outbound, inbound] = [filterSent(frames), filterReceived(frames)];
   return {
-    mayRise: getTimes(inbound.filter(({ threeWay }) => threeWay !== ISIS_THREE_WAY_STATE.down)),
-    mayFall: getExpiries(inbound, HOLD_TIME_S.isis, -MAX_REACTION_S),
+    mayGoUp: getTimes(inbound.filter(({ threeWay }) => threeWay !== ISIS_THREE_WAY_STATE.down)),
+    mayGoDown: getExpiries(inbound, HOLD_TIME_S.isis, -MAX_REACTION_S),
     up: getTimes(outbound.filter(({ threeWay }) => threeWay === ISIS_THREE_WAY_STATE.up)),
     down: [
       ...getExpiries(inbound, HOLD_TIME_S.isis, MAX_REACTION_S),
@@ -103,8 +103,8 @@ function getBgpEvidence(frames): NeighborFrameEvidence {
   );
   const opened = connections.filter((each) => filterByType(each, BGP_MESSAGE_TYPE.open).length > 0);
   return {
-    mayRise: opened.flatMap((each) => getTimes(filterByType(each, BGP_MESSAGE_TYPE.keepalive).slice(0, 1))),
-    mayFall: [
+    mayGoUp: opened.flatMap((each) => getTimes(filterByType(each, BGP_MESSAGE_TYPE.keepalive).slice(0, 1))),
+    mayGoDown: [
       ...connections.flatMap((each) => getExpiries(each, HOLD_TIME_S.bgp, -MAX_REACTION_S)),
       ...getTimes(filterByType(frames, BGP_MESSAGE_TYPE.notification)),
       ...getTimes(filterReceived(frames).filter(({ closes }) => closes)),
@@ -114,6 +114,7 @@ function getBgpEvidence(frames): NeighborFrameEvidence {
   };
 }
 
+/** Returns false for a TCP retransmission. */
 function hasNewBytes(segment, i, segments) {
   return segments.findIndex(({ nextSequence }) => nextSequence === segment.nextSequence) === i;
 }
@@ -130,19 +131,19 @@ const EVIDENCE_READERS = {
  * observed states. The neighbor must be up at the start.
  */
 export function assertMatchesFrames(transitions, frames, { protocol, end, isInRun }): void {
-  const { mayRise, mayFall, up, down } = EVIDENCE_READERS[protocol](
+  const { mayGoUp, mayGoDown, up, down } = EVIDENCE_READERS[protocol](
     frames.filter((frame) => frame.protocol === protocol && frame.end === end),
   );
   const isNear = (a, b) => Math.abs(a - b) <= MAX_REACTION_S;
-  const text = (isUp, at) => `${protocol} at ${end}: ${isUp ? 'up' : 'down'} at ${at} s`;
+  const formatState = (isUp, at) => `${protocol} at ${end}: ${isUp ? 'up' : 'down'} at ${at} s`;
   for (const { at, isUp } of transitions) {
-    const hasCause = (isUp ? mayRise : mayFall).some((cause) => isNear(cause, at));
-    assert.ok(hasCause, `${text(isUp, at)} has no cause in the frames`);
+    const hasCause = (isUp ? mayGoUp : mayGoDown).some((cause) => isNear(cause, at));
+    assert.ok(hasCause, `${formatState(isUp, at)} has no cause in the frames`);
   }
   const certain = [...up.map((at) => ({ at, isUp: true })), ...down.map((at) => ({ at, isUp: false }))];
   for (const { at, isUp } of certain.filter(isInRun)) {
     const observed = transitions.findLast((transition) => transition.at <= at)?.isUp ?? true;
     const isChanging = transitions.some((transition) => isNear(transition.at, at));
-    assert.ok(observed === isUp || isChanging, `${text(isUp, at)} was not observed`);
+    assert.ok(observed === isUp || isChanging, `${formatState(isUp, at)} was not observed`);
   }
 }

@@ -47,6 +47,7 @@ export class FrrScenarioRun {
     return readFileSync(join(this.#out, file), 'utf8').trim().split('\n');
   }
 
+  /** Returns the events of a signal. */
   history(path) {
     return this.events.filter(({ type, signal }) => type === 'signal' && signal === path);
   }
@@ -55,6 +56,7 @@ export class FrrScenarioRun {
     return this.history(path).findLast(({ at }) => at <= seconds).value;
   }
 
+  /** Returns a node's routing steps for one protocol and stage, such as 'detected'. */
   steps(node, protocol, stage) {
     return this.events.filter((each) => each.node === node && each.protocol === protocol && each.stage === stage);
   }

@@ -1,3 +1,4 @@
+# Faults that disturb the observers themselves: frozen and killed daemons, a wrong clock, a reboot and a log flood.
 name: mishaps
 lab: one-link.clab.yml
 observe:
@@ -11,7 +12,7 @@ timeline:
   - { id: frozen, at: 1s, for: 6s, pause: { node: r1, service: isisd } }
   - { id: killed, at: 1s, for: 2s, kill: { node: r2, service: bgpd } }
   - { id: skewed, at: 1s, for: 12s, clock-skew: { node: r1, service: ospfd, behind: 1h } }
-  - { id: off, at: 10s, for: 2s, node-stop: { node: r2 } }
+  - { id: power-off, at: 10s, for: 2s, node-stop: { node: r2 } }
   # This logs more lines at once than the socket of a live log can buffer.
   - id: flood
     at: 20s

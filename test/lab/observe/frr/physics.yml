@@ -1,3 +1,4 @@
+# Measures how long each protocol takes to detect a fault. frr.test.ts compares the times with the configured timers.
 name: physics
 lab: two-links.clab.yml
 observe:
@@ -20,5 +21,10 @@ timeline:
       argv: [ip, addr, del, 10.9.1.1/32, dev, lo]
       undo: [ip, addr, add, 10.9.1.1/32, dev, lo]
   - { id: cut, at: 10s, for: 2s, carrier-loss: { link: 'r1:eth1~r2:eth1' } }
-  - { id: hole, at: 30s, for: 181s, black-hole: { link: ['r1:eth1~r2:eth1', 'r1:eth2~r2:eth2'] } }
+  - {
+      id: black-hole,
+      at: 30s,
+      for: 181s,
+      black-hole: { link: ['r1:eth1~r2:eth1', 'r1:eth2~r2:eth2'] },
+    }
 recovery: { until: ready, at-most: 200s }

@@ -19,12 +19,12 @@ const FAULT_GENERATORS = {
   },
   partition: (lab) => {
     const order = [lab.hosts[0], lab.routers[0], ...lab.routers.slice(2), lab.routers[1], lab.hosts[1]];
-    const at = 1 + lab.pick([...order.keys()].slice(0, -1));
-    const groups = [order.slice(0, at), order.slice(at)];
+    const splitIndex = 1 + lab.pick([...order.keys()].slice(0, -1));
+    const groups = [order.slice(0, splitIndex), order.slice(splitIndex)];
     return {
       partition: {
         groups,
-        ...(lab.chance(0.3) && { toward: lab.pick(order.slice(at - 1, at + 1)) }),
+        ...(lab.chance(0.3) && { toward: lab.pick(order.slice(splitIndex - 1, splitIndex + 1)) }),
       },
     };
   },
@@ -95,7 +95,7 @@ function pickLink(lab) {
   return lab.pick(lab.pick(lab.segments).links);
 }
 
-/** Adds a more specific route for one of the service addresses on a random router. */
+/** Adds a more specific route for one of the service addresses on a random router. Family 0 is IPv4, and 1 is IPv6. */
 function createHostRoute(lab, route, family = lab.pick([0, 1])) {
   const node = lab.pick(lab.routers);
   const { device, peer } = lab.pick(lab.segments.flatMap(({ ends }) => ends).filter((end) => end.node === node));

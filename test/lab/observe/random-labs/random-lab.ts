@@ -49,11 +49,11 @@ export class RandomLab {
     const access = this.hosts.map((host, side) => this.#addSegment(host, this.routers[side]));
     const core = this.#addSegment(r1, r2);
     const paths = [[core.ends[1]], [core.ends[0]]];
-    const second = this.pick(['none', 'parallel', 'detour']);
-    if (second === 'parallel') {
+    const secondPath = this.pick(['none', 'parallel', 'detour']);
+    if (secondPath === 'parallel') {
       const { ends } = this.#addSegment(r1, r2);
       paths.forEach((path, side) => path.push(ends[1 - side]));
-    } else if (second === 'detour') {
+    } else if (secondPath === 'detour') {
       const r3 = this.#addRouter('r3');
       this.routers.push(r3);
       for (const side of [0, 1]) {
@@ -74,6 +74,7 @@ export class RandomLab {
     }
   }
 
+  /** Returns true with the given probability. */
   chance(ratio) {
     return uniform(this.#random) < ratio;
   }
@@ -131,6 +132,7 @@ export class RandomLab {
   #addRouter(name) {
     // Each router hashes on ports with a different seed, so that the test flows cover all equal-cost paths.
     const hashing = ['ipv4', 'ipv6'].flatMap((family) => [
+      // 0x37 selects both addresses, the IP protocol and both ports.
       [`net.${family}.fib_multipath_hash_fields`, String(0x37)],
       [`net.${family}.fib_multipath_hash_policy`, '3'],
     ]);
@@ -282,6 +284,7 @@ export class RandomLab {
   }
 }
 
+/** Returns the IPv4 and IPv6 network of the left host (side 0) or the right host (side 1). */
 export function getServiceNetworks(side) {
   const [v4, v6] = SERVICE_ADDRESSES[side];
   return [v4.replace(/1$/u, '0/24'), v6.replace(/1$/u, '/64')];

@@ -29,8 +29,8 @@ def open_socket(family, address, port):
 
 
 def receive_until(deadline):
-    while (left := deadline - time.monotonic()) > 0:
-        for udp in select.select(receivers, [], [], left)[0]:
+    while (remaining := deadline - time.monotonic()) > 0:
+        for udp in select.select(receivers, [], [], remaining)[0]:
             try:
                 while True:
                     number, flow = udp.recv(2)

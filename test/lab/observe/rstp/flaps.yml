@@ -16,19 +16,19 @@ timeline:
     at: 200ms
     act: { as: sw3, argv: [ovs-appctl, vlog/set, 'PATTERN:console:%D{%Y-%m-%dT%H:%M:%S.###Z} %m'] }
   - { id: clock, at: 500ms, act: { as: sw3, argv: [date, +%s%3N] } }
-  - id: near
+  - id: flap-ring13
     at: 1s
     for: 25s
     flap: { on: 'uniform(200ms, 2s)', off: 'uniform(200ms, 4s)' }
     carrier-loss: { link: ring13 }
-  - id: far
+  - id: flap-ring12
     at: 2s
     for: 24s
     flap: { on: 'uniform(200ms, 2s)', off: 'uniform(1s, 5s)' }
     carrier-loss: { link: ring12 }
   - { id: db-frozen, at: 35s, for: 4s, pause: { node: sw3, service: ovsdb-server } }
   - { id: frozen, at: 41s, for: 3s, pause: { node: sw3, service: ovs-vswitchd } }
-  - { id: dead, at: 46s, for: 2s, kill: { node: sw3, service: ovs-vswitchd } }
+  - { id: killed, at: 46s, for: 2s, kill: { node: sw3, service: ovs-vswitchd } }
   - { id: db-killed, at: 54s, for: 1s, kill: { node: sw3, service: ovsdb-server } }
   - { id: root-off, at: 62s, for: 6s, node-stop: { node: sw1 } }
 recovery: { until: ready, at-most: 30s }

@@ -24,4 +24,4 @@ measure:
   two-majorities: { time: rings.majorities > 1, during: run }
 expect:
   - { name: the cache has one primary, always: cache.primaries == 1 }
-  - { name: all have one primary, always: all.primaries <= 1 }
+  - { name: the whole lab has one primary, always: all.primaries <= 1 }

@@ -4,7 +4,7 @@ observe:
   v4: { arp: { address: 10.0.1.1, nodes: [client], mac: 'fw-a:eth1' } }
   v6: { arp: { address: 'FD01:0::1', nodes: [client] } }
   state: { conntrack: { pair: [fw-a, fw-b] } }
-  mark: { address: { address: 192.0.2.1, nodes: [client] } }
+  marker: { address: { address: 192.0.2.1, nodes: [client] } }
 probes:
   long4: { tcp: { from: client, to: server, session: true, rate: 2/s, timeout: 5s } }
   long6: { tcp: { from: client, to: server, family: ipv6, session: true, rate: 2/s, timeout: 5s } }
@@ -18,12 +18,16 @@ ready:
       'v4.owner["client"] == fw-a',
       'v6.owner["client"] == fw-a',
     ]
-settled: [mark.holders == 1]
+settled: [marker.holders == 1]
 timeline:
   # This marker relates the reference monitors' clock to lab time.
-  - { id: marked, at: 100ms, act: { as: client, argv: [ip, address, add, 192.0.2.1/32, dev, lo] } }
+  - {
+      id: add-marker,
+      at: 100ms,
+      act: { as: client, argv: [ip, address, add, 192.0.2.1/32, dev, lo] },
+    }
   # The connections last longer than their synchronization takes.
-  - { id: far, at: 500ms, for: 24s, impair: { link: 'server:eth1', delay: 50ms } }
+  - { id: server-delay, at: 500ms, for: 24s, impair: { link: 'server:eth1', delay: 50ms } }
   - { id: slow-sync, at: 1s, for: 3s, impair: { link: 'fw-b:eth1', delay: 30ms } }
   - { id: takeover, at: 4500ms, for: 5s, carrier-loss: { link: 'fw-a:eth1' } }
   - id: flaps
@@ -31,7 +35,7 @@ timeline:
     for: 9s
     flap: { on: 'uniform(800ms, 1500ms)', off: 'uniform(800ms, 1500ms)' }
     carrier-loss: { link: 'fw-a:eth1' }
-  - id: lies
+  - id: spoofing
     at: 11s
     for: 9s
     faults:
@@ -55,7 +59,7 @@ timeline:
         ]
   # These entries appear without an event.
   - {
-      id: silenced,
+      id: suppress-events,
       at: 31s,
       act:
         {
@@ -75,7 +79,7 @@ expect:
   - {
       name: spoofing causes a conflict,
       eventually: v4.conflict and v6.conflict,
-      of: lies.start,
+      of: spoofing.start,
       within: 9s,
     }
   - { name: no takeover yet, always: state.survived == 0, during: slow-sync }

@@ -25,5 +25,5 @@ topology:
         - ip address add 10.0.1.2/24 dev eth1
         - ip address add 10.0.2.2/24 dev eth2
   links:
-    - { endpoints: [r1:eth1, r2:eth1], vars: { chaos: { name: one } } }
-    - { endpoints: [r1:eth2, r2:eth2], vars: { chaos: { name: two } } }
+    - { endpoints: [r1:eth1, r2:eth1], vars: { chaos: { name: link1 } } }
+    - { endpoints: [r1:eth2, r2:eth2], vars: { chaos: { name: link2 } } }

@@ -13,8 +13,8 @@ ready:
   within: 30s
   that: [v2.full, v3.full, v2.neighbors == 2, v3.neighbors == 2, leaked.sessions == 5]
 timeline:
-  - { id: vlan, at: 1s, act: { as: pe2, argv: [ip, link, set, eth1.10, down] } }
-  - { id: vlan-back, at: 7s, act: { as: pe2, argv: [ip, link, set, eth1.10, up] } }
+  - { id: vlan-down, at: 1s, act: { as: pe2, argv: [ip, link, set, eth1.10, down] } }
+  - { id: vlan-up, at: 7s, act: { as: pe2, argv: [ip, link, set, eth1.10, up] } }
   - id: customer
     at: 2s
     for: 7s
@@ -22,4 +22,4 @@ timeline:
   - { id: crash, at: 20s, for: 4s, kill: { node: ce2, service: bgpd } }
 recovery: { until: ready, at-most: 60s }
 expect:
-  - { name: all sessions are back, that: leaked.established, at: crash.start - 1s }
+  - { name: all sessions recover, that: leaked.established, at: crash.start - 1s }

@@ -1,8 +1,8 @@
-# A client and a router on a switch. Behind the router are the sites near and far, which both hold 192.0.2.1.
+# A client and a router on a switch. Behind the router are site-a and site-b, which both have the address 192.0.2.1.
 #
-#   client -access- sw -trunk- router -short- near -cross- far
-#                    |            `----------long----------'
-#                neighbour
+#   client -access- sw -trunk- router -short- site-a -cross- site-b
+#                    |            `------------long-----------'
+#                neighbor
 name: path
 topology:
   defaults:
@@ -27,7 +27,7 @@ topology:
         - ip link set eth2 master br0
         - ip link set eth3 master br0
     # This node is in another subnet of the same LAN, so the router sends redirects, which quote packets.
-    neighbour:
+    neighbor:
       exec:
         - ip addr add 10.4.0.2/24 dev eth1
         - ip addr add 2001:db8:4::2/64 dev eth1 nodad
@@ -44,7 +44,7 @@ topology:
         - ip addr add 10.1.0.1/24 dev eth2
         - ip addr add 10.2.0.1/24 dev eth3
         - ip route add 192.0.2.0/24 via 10.1.0.2
-    near:
+    site-a:
       exec:
         - ip addr add 10.1.0.2/24 dev eth1
         - ip addr add 10.3.0.1/24 dev eth2
@@ -52,7 +52,7 @@ topology:
         - ip addr add 192.0.2.2/32 dev lo
         - ip route replace default via 10.1.0.1
         - ip route add blackhole 10.3.0.2
-    far:
+    site-b:
       exec:
         - ip addr add 10.2.0.2/24 dev eth1
         - ip addr add 10.3.0.2/24 dev eth2
@@ -64,7 +64,7 @@ topology:
   links:
     - { endpoints: ['client:eth1', 'sw:eth1'], vars: { chaos: { name: access } } }
     - { endpoints: ['router:eth1', 'sw:eth2'], vars: { chaos: { name: trunk } } }
-    - { endpoints: ['sw:eth3', 'neighbour:eth1'], vars: { chaos: { name: side } } }
-    - { endpoints: ['router:eth2', 'near:eth1'], vars: { chaos: { name: short } } }
-    - { endpoints: ['router:eth3', 'far:eth1'], vars: { chaos: { name: long } } }
-    - { endpoints: ['near:eth2', 'far:eth2'], vars: { chaos: { name: cross } } }
+    - { endpoints: ['sw:eth3', 'neighbor:eth1'], vars: { chaos: { name: side } } }
+    - { endpoints: ['router:eth2', 'site-a:eth1'], vars: { chaos: { name: short } } }
+    - { endpoints: ['router:eth3', 'site-b:eth1'], vars: { chaos: { name: long } } }
+    - { endpoints: ['site-a:eth2', 'site-b:eth2'], vars: { chaos: { name: cross } } }

@@ -1,5 +1,5 @@
 name: requests
-about: what users of a service notice, by probes that ask
+about: Checks what the http, tcp and command probes report for errors, a stalled link and reset connections.
 lab: requests.clab.yml
 probes:
   web:
@@ -26,7 +26,7 @@ probes:
         rate: 5/s,
       }
   missing: { http: { from: client, to: server, port: 8080, path: /none, rate: 1/s } }
-  nobody: { tcp: { from: client, to: server, port: 9, rate: 1/s } }
+  closed-port: { tcp: { from: client, to: server, port: 9, rate: 1/s } }
   redis:
     tcp:
       {
@@ -40,7 +40,8 @@ probes:
       }
   ssh: { tcp: { from: client, to: server, session: true, rate: 10/s } }
   file: { command: { from: server, run: [test, -e, /serve.pl], rate: 0.5/s } }
-  words: { command: { from: server, run: [cat, /serve.pl], expect: no such words, rate: 0.2/s } }
+  wrong-output:
+    { command: { from: server, run: [cat, /serve.pl], expect: no such words, rate: 0.2/s } }
   slow: { command: { from: server, run: [sleep, '10'], rate: 0.2/s, timeout: 1s } }
 ready:
   within: 60s
@@ -52,10 +53,10 @@ ready:
       redis.ok,
       ssh.ok,
       file.ok,
-      not words.ok,
+      not wrong-output.ok,
       not slow.ok,
       not missing.ok,
-      not nobody.ok,
+      not closed-port.ok,
     ]
 timeline:
   - { id: stall, at: 1s, for: 5s, black-hole: { link: 'client~server' } }
@@ -69,11 +70,11 @@ measure:
   ssh-lost: { value: ssh.lost, at: reset.start + 4s }
   web6-lost: { value: web6.lost, at: reset.start + 4s }
 expect:
-  - { name: an unexpected response, always: words.problem == "answer" }
+  - { name: an unexpected response, always: wrong-output.problem == "answer" }
   - { name: an error status, that: missing.problem == "answer", at: stall.start }
   - { name: a timeout, always: slow.problem == "timeout" }
   - {
       name: each second of a slow probe has a latency,
       always: file.latency < 1s and file.loss == 0%,
     }
-  - { name: a closed port, that: nobody.problem == "refused", at: stall.start }
+  - { name: a closed port, that: closed-port.problem == "refused", at: stall.start }

@@ -17,7 +17,7 @@ timeline:
     for: 5s
     flap: { on: 200ms, off: 800ms }
     impair: { link: client~server, toward: server, delay: 60ms }
-  - { id: hole, at: 8s, for: 2s, black-hole: { link: client~server } }
+  - { id: black-hole, at: 8s, for: 2s, black-hole: { link: client~server } }
 recovery: 3s
 measure:
   ping-p50: { p50: ping.rtt, during: spikes }

@@ -6,7 +6,7 @@ probes:
     ledger:
       { store: etcd, from: [db, reader], to: db, registers: 2, read-only: reader, timeout: 300ms }
   # The reader queries its own node, which has no database.
-  unread:
+  unanswered:
     ledger:
       store: etcd
       from: [db, reader]

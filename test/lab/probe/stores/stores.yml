@@ -1,5 +1,5 @@
 name: stores
-about: what the adapters of PostgreSQL and Redis make of acknowledgements, refusals and dead servers
+about: Checks how the PostgreSQL and Redis adapters report acknowledged writes, rejected writes and killed servers.
 lab: stores.clab.yml
 probes:
   rows: { ledger: { store: postgres, from: client, to: pg, rate: 10/s, registers: 1 } }
@@ -16,7 +16,7 @@ probes:
       rate: 10/s
 ready: { within: 60s, hold: 1s, that: [rows.ok, items.ok, orders.ok] }
 timeline:
-  - id: refuse-rows
+  - id: reject-rows
     at: 1s
     act:
       as: pg
@@ -33,7 +33,7 @@ timeline:
           'select pg_reload_conf()',
         ]
   - {
-      id: refuse-items,
+      id: reject-items,
       at: 1s,
       act: { as: redis, argv: [redis-cli, config, set, min-replicas-to-write, '1'] },
     }

@@ -6,18 +6,23 @@ probes:
   site: { http: { from: users, to: 10.0.0.9, port: 8080, rate: 5/s, timeout: 500ms } }
 ready: { within: 60s, hold: 3s, that: [vip.master == lb-a, site.ok] }
 timeline:
-  - { id: balancer, at: 2s, for: 10s, kill: { node: lb-a, service: haproxy } }
-  - { id: router, after: balancer + 15s, for: 10s, kill: { node: lb-a, service: keepalived } }
+  - { id: kill-haproxy, at: 2s, for: 10s, kill: { node: lb-a, service: haproxy } }
+  - {
+      id: kill-keepalived,
+      after: kill-haproxy + 15s,
+      for: 10s,
+      kill: { node: lb-a, service: keepalived },
+    }
 recovery: { until: ready, at-most: 30s }
 expect:
   - {
       name: the address moves when HAProxy is killed,
       always: vip.master == lb-b and site.ok,
-      during: balancer.start + 6s .. balancer.end,
+      during: kill-haproxy.start + 6s .. kill-haproxy.end,
     }
   # A killed router cannot release the address.
   - {
       name: the backup takes the address when keepalived is killed,
       always: 'vip.holds["lb-b"] and site.ok',
-      during: router.start + 6s .. router.end,
+      during: kill-keepalived.start + 6s .. kill-keepalived.end,
     }

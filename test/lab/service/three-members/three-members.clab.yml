@@ -1,4 +1,5 @@
-# Three corosync members. Node IDs from 10 up have two notations. Node c detects a lost token later than the others.
+# Three corosync members. Their node IDs start at 10, so that they differ in decimal and hexadecimal.
+# Node c detects a lost token later than the others.
 name: three-members
 topology:
   defaults: { kind: linux }

@@ -22,16 +22,22 @@ interface Arrival {
 }
 
 const ETHERTYPE = 0x88b5;
-const PAYLOAD = 100;
+const PAYLOAD_BYTES = 100;
+const AF_PACKET = 17;
+const SOCK_RAW = 3;
+const SOCK_NONBLOCK = 0o4000;
+const SOL_SOCKET = 1;
+const SO_RCVBUFFORCE = 33;
+const SO_TIMESTAMPNS = 35;
 
-function packetSocket(index: number): number {
+function openPacketSocket(index: number): number {
   const address = Buffer.alloc(20);
-  address.writeUInt16LE(17, 0);
+  address.writeUInt16LE(AF_PACKET, 0);
   address.writeUInt16BE(ETHERTYPE, 2);
   address.writeInt32LE(index, 4);
-  const fd = libc.socket(17, 3 | 0o4000, 0);
-  libc.setsockopt(fd, 1, 33, Buffer.from(Int32Array.of(8 << 20).buffer), 4);
-  libc.setsockopt(fd, 1, 35, Buffer.from(Int32Array.of(1).buffer), 4);
+  const fd = libc.socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK, 0);
+  libc.setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, Buffer.from(Int32Array.of(8 << 20).buffer), 4);
+  libc.setsockopt(fd, SOL_SOCKET, SO_TIMESTAMPNS, Buffer.from(Int32Array.of(1).buffer), 4);
   libc.bind(fd, address, address.length);
   return fd;
 }
@@ -39,8 +45,8 @@ function packetSocket(index: number): number {
 class NetemPath {
   readonly #socket = new NetlinkSocket();
   readonly #device: number;
-  readonly #out: number;
-  readonly #in: number;
+  readonly #sendFd: number;
+  readonly #receiveFd: number;
   readonly #receiver = new DatagramReceiver({ batchSize: 64, dataBytes: 256, addressBytes: 20 });
   readonly #sentNs: number[] = [];
   readonly #arrivals: Arrival[] = [];
@@ -51,10 +57,10 @@ class NetemPath {
     run('sysctl', '-qw', 'net.ipv6.conf.all.disable_ipv6=1');
     for (const device of ['n1', 'n2']) run('ip', 'link', 'set', device, 'up');
     const links = JSON.parse(run('ip', '-j', 'link')) as { ifname: string; ifindex: number }[];
-    const index = (name: string): number => links.find((l) => l.ifname === name)?.ifindex ?? -1;
+    const index = (name: string): number => links.find((link) => link.ifname === name)?.ifindex ?? -1;
     this.#device = index('n1');
-    this.#out = packetSocket(this.#device);
-    this.#in = packetSocket(index('n2'));
+    this.#sendFd = openPacketSocket(this.#device);
+    this.#receiveFd = openPacketSocket(index('n2'));
     const options = encodeNetemOptions(composeNetem([]), { seed: 1n });
     this.#socket.request([addQdisc(this.#location, { kind: 'netem', options })]);
   }
@@ -72,11 +78,11 @@ class NetemPath {
   }
 
   send(): void {
-    const frame = Buffer.alloc(14 + PAYLOAD, 0xa5);
+    const frame = Buffer.alloc(14 + PAYLOAD_BYTES, 0xa5);
     frame.write('02000000000b02000000000a88b5', 0, 'hex');
     frame.writeUInt32BE(this.#sentNs.length, 14);
     this.#sentNs.push(this.#now());
-    libc.send(this.#out, frame, frame.length, 0);
+    libc.send(this.#sendFd, frame, frame.length, 0);
   }
 
   #now(): number {
@@ -91,12 +97,12 @@ class NetemPath {
 
   drain(): void {
     for (;;) {
-      const count = this.#receiver.receive(this.#in);
+      const count = this.#receiver.receive(this.#receiveFd);
       if (count <= 0) return;
       for (let k = 0; k < count; k++) {
-        const at = this.#receiver.dataOffset(k);
-        const sequence = this.#receiver.data.readUInt32BE(at + 14);
-        const payload = this.#receiver.data.subarray(at + 18, at + 14 + PAYLOAD);
+        const offset = this.#receiver.dataOffset(k);
+        const sequence = this.#receiver.data.readUInt32BE(offset + 14);
+        const payload = this.#receiver.data.subarray(offset + 18, offset + 14 + PAYLOAD_BYTES);
         const arrived = this.#sinceStart(this.#receiver.control, this.#receiver.timestampOffset(k));
         const delayNs = arrived - (this.#sentNs[sequence] ?? NaN);
         this.#arrivals.push({ sequence, delayNs, intact: payload.every((byte) => byte === 0xa5) });
@@ -129,10 +135,10 @@ class NetemPath {
   async collectResults(tailMs: number): Promise<NetemResult> {
     await sleep(tailMs);
     this.drain();
-    const found = summarize(this.#sentNs.length, this.#arrivals);
+    const result = summarize(this.#sentNs.length, this.#arrivals);
     this.#sentNs.length = 0;
     this.#arrivals.length = 0;
-    return found;
+    return result;
   }
 
   read(): unknown {
@@ -143,7 +149,7 @@ class NetemPath {
 interface NetemResult {
   readonly sent: number;
   readonly received: number;
-  readonly damaged: number;
+  readonly corrupted: number;
   readonly meanNs: number;
   /** The correlation between consecutive delays. */
   readonly autocorrelation: number;
@@ -160,7 +166,7 @@ function summarize(sent: number, arrivals: readonly Arrival[]): NetemResult {
   return {
     sent,
     received: receivedSequences.size,
-    damaged: arrivals.filter(({ intact }) => !intact).length,
+    corrupted: arrivals.filter(({ intact }) => !intact).length,
     meanNs: Math.round(mean),
     autocorrelation: variance === 0 ? 0 : covariance / delays.length / variance,
     minNs: Math.round(Math.min(...delays)),

@@ -5,15 +5,15 @@ import type { Impairment, DesiredEffect } from '../../../../src/desired-state/de
 import { LinkLab, type BoundaryReport } from '../link-lab.ts';
 import { JITTERS_NS } from '../statistics.ts';
 
-const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
+const A_TO_B = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
 const impair = (impairment: Impairment, protocol?: 'udp' | 'arp'): DesiredEffect => ({
-  ...AB,
+  ...A_TO_B,
   kind: 'impair',
   match: protocol === undefined ? {} : { protocol },
   impairment,
 });
-const DELAY = 20e6;
-const JITTERED: Impairment = { delayNs: DELAY, jitterNs: 5e6, distribution: 'normal' };
+const DELAY_NS = 20e6;
+const JITTERED: Impairment = { delayNs: DELAY_NS, jitterNs: 5e6, distribution: 'normal' };
 
 const lab = await LinkLab.start({ sendAhead: true });
 await lab.linkNamespace.addWires([lab.buildWireSpec('l1', 'n1', 'n2')]);
@@ -26,19 +26,26 @@ let port = 7000;
 /**
  * Runs a stream while the boundaries from `plan` are applied. Then it clears all faults and waits for the last packets.
  */
-async function stream(
+async function runStream(
   name: string,
   seconds: number,
   plan: (startNs: number) => readonly { readonly atNs: number; readonly effects: readonly DesiredEffect[] }[],
-  raw = false,
+  includePackets = false,
 ): Promise<void> {
   const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', ++port);
   const firstAtNs = Math.ceil(lab.linkNamespace.now() / 1e6 + 20) * 1e6;
   const from = lab.reports.length;
   lab.linkNamespace.startStream({
-    id: name, sendFd: send, receiveFds: [receive], firstAtNs, intervalNs: 1e6, packet: new Uint8Array(64),
-    sendOffset: 0, receiveOffset: 0, drainEveryNs: 500e6,
-  }); // prettier-ignore
+    id: name,
+    sendFd: send,
+    receiveFds: [receive],
+    firstAtNs,
+    intervalNs: 1e6,
+    packet: new Uint8Array(64),
+    sendOffset: 0,
+    receiveOffset: 0,
+    drainEveryNs: 500e6,
+  });
   // Schedule boundaries between two packets, never at the same time as one.
   for (const [k, boundary] of plan(firstAtNs + 100.4e6).entries()) {
     lab.linkNamespace.schedule({ id: `${name} ${String(k)}`, ...boundary });
@@ -48,18 +55,19 @@ async function stream(
   await sleep(500);
   await lab.stopStream(name);
   const streamReports = lab.reports.slice(from);
-  const all = streamReports.filter((r): r is BoundaryReport => r.type === 'boundary');
-  const boundaries = all.slice(0, -1);
+  const allBoundaries = streamReports.filter((report): report is BoundaryReport => report.type === 'boundary');
+  const boundaries = allBoundaries.slice(0, -1);
   console.log(
     JSON.stringify({
       name,
       value: {
-        ...summarize(lab.stream(name), boundaries[0]?.toNs ?? 0, all[1]?.fromNs ?? Infinity),
+        ...summarize(lab.stream(name), boundaries[0]?.toNs ?? 0, allBoundaries[1]?.fromNs ?? Infinity),
         boundaryCount: boundaries.length,
         readBack: boundaries[0]?.readBacks[0]?.readBack,
-        verifications: streamReports.filter((r) => r.type === 'dose'),
-        ...countWrongSide(lab.stream(name), boundaries),
-        ...(raw && packetOutcomes(lab.stream(name), boundaries[0]?.toNs ?? 0, all[1]?.fromNs ?? Infinity)),
+        verifications: streamReports.filter((report) => report.type === 'dose'),
+        ...countWrongOutcomes(lab.stream(name), boundaries),
+        ...(includePackets &&
+          packetOutcomes(lab.stream(name), boundaries[0]?.toNs ?? 0, allBoundaries[1]?.fromNs ?? Infinity)),
       },
     }),
   );
@@ -102,66 +110,67 @@ function summarize(stream: ReturnType<LinkLab['stream']>, fromNs: number, toNs: 
 }
 
 /** Counts the packets with the wrong outcome, for boundaries that alternate between cut and open. */
-function countWrongSide(stream: ReturnType<LinkLab['stream']>, boundaries: readonly BoundaryReport[]): object {
-  let wrong = 0;
+function countWrongOutcomes(stream: ReturnType<LinkLab['stream']>, boundaries: readonly BoundaryReport[]): object {
+  let wrongOutcomes = 0;
   let duringBoundary = 0;
   for (const [sequence, sentNs] of stream.sent.entries()) {
     const next = boundaries.findIndex(({ toNs }) => toNs > sentNs);
-    const passed = next < 0 ? boundaries.length : next;
+    const appliedCount = next < 0 ? boundaries.length : next;
     if ((boundaries[next]?.fromNs ?? Infinity) <= sentNs) duringBoundary++;
-    else if ((passed % 2 === 0) !== stream.received.has(sequence)) wrong++;
+    else if ((appliedCount % 2 === 0) !== stream.received.has(sequence)) wrongOutcomes++;
   }
-  return { wrong, duringBoundary };
+  return { wrongOutcomes, duringBoundary };
 }
 
 const once = (effects: readonly DesiredEffect[]) => (atNs: number) => [{ atNs, effects }];
-const alternate = (count: number, everyNs: number, effects: readonly DesiredEffect[]) => (t0: number) =>
+/** Injects and removes the effects in turn, with `count` boundaries. */
+const alternate = (count: number, everyNs: number, effects: readonly DesiredEffect[]) => (startNs: number) =>
   Array.from({ length: count }, (_, k) => ({
-    atNs: t0 + k * everyNs,
+    atNs: startNs + k * everyNs,
     effects: k % 2 === 0 ? effects : [],
   }));
 
 /** Repeatedly injects, changes and removes a fault. */
-const cycles = (count: number, everyNs: number, a: DesiredEffect, b: DesiredEffect) => (t0: number) =>
+const cycles = (count: number, everyNs: number, a: DesiredEffect, b: DesiredEffect) => (startNs: number) =>
   Array.from({ length: 3 * count }, (_, k) => ({
-    atNs: t0 + k * everyNs,
+    atNs: startNs + k * everyNs,
     effects: [[a], [b], []][k % 3] ?? [],
   }));
 
 console.log(JSON.stringify({ name: 'qdiscSupport', value: await lab.linkNamespace.started }));
-await stream('neutral', 1, () => []);
-await stream('delay', 2, once([impair({ delayNs: DELAY })]));
+await runStream('neutral', 1, () => []);
+await runStream('delay', 2, once([impair({ delayNs: DELAY_NS })]));
 
 // Reports each packet separately, for statistical tests.
-const statistics = (name: string, effects: readonly DesiredEffect[]): Promise<void> =>
+const runForStatistics = (name: string, effects: readonly DesiredEffect[]): Promise<void> =>
   // Counters accumulate per fault name, so each case needs unique names.
-  stream(name, 10.2, once(effects.map((effect) => ({ ...effect, fault: `${name}-${effect.fault}` }))), true);
-await statistics('loss', [{ ...AB, kind: 'drop', match: {}, ratio: 0.3 }]);
+  runStream(name, 10.2, once(effects.map((effect) => ({ ...effect, fault: `${name}-${effect.fault}` }))), true);
+await runForStatistics('loss', [{ ...A_TO_B, kind: 'drop', match: {}, ratio: 0.3 }]);
 const gemodel = { p: 0.05, r: 0.2, lossBad: 0.9, lossGood: 0.01 };
-await statistics('gemodel', [impair({ gemodel })]);
+await runForStatistics('gemodel', [impair({ gemodel })]);
 const fourState = { p13: 0.04, p31: 0.2, p32: 0.1, p23: 0.3, p14: 0.02 };
-await statistics('four-state', [impair({ fourState })]);
+await runForStatistics('four-state', [impair({ fourState })]);
 // Four times the jitter is less than half of the packet interval, so no packet waits for another.
 for (const distribution of ['uniform', 'normal', 'pareto', 'paretonormal'] as const) {
   const jitterNs = JITTERS_NS[distribution];
-  await statistics(distribution, [impair({ delayNs: 1e6, jitterNs, distribution })]);
+  await runForStatistics(distribution, [impair({ delayNs: 1e6, jitterNs, distribution })]);
 }
-const half = impair({ delayNs: 500e3, jitterNs: JITTERS_NS.triangular });
-await statistics('triangular', [half, { ...half, fault: 'g' }]);
+const halfJitter = impair({ delayNs: 500e3, jitterNs: JITTERS_NS.triangular });
+await runForStatistics('triangular', [halfJitter, { ...halfJitter, fault: 'g' }]);
 
-await stream('class', 2, once([impair({ delayNs: DELAY }, 'udp')]));
-await stream('other class', 2, once([impair({ delayNs: DELAY }, 'arp')]));
+await runStream('class', 2, once([impair({ delayNs: DELAY_NS }, 'udp')]));
+await runStream('other class', 2, once([impair({ delayNs: DELAY_NS }, 'arp')]));
 const HITLESS: readonly (readonly [name: string, injected: DesiredEffect, changed: DesiredEffect])[] = [
-  ['a delay', impair({ delayNs: DELAY }), impair({ delayNs: 2 * DELAY })],
+  ['a delay', impair({ delayNs: DELAY_NS }), impair({ delayNs: 2 * DELAY_NS })],
   ['jitter', impair(JITTERED), impair({ ...JITTERED, distribution: 'pareto' })],
-  ['a class delay', impair({ delayNs: DELAY }, 'udp'), impair({ delayNs: 2 * DELAY }, 'udp')],
+  ['a class delay', impair({ delayNs: DELAY_NS }, 'udp'), impair({ delayNs: 2 * DELAY_NS }, 'udp')],
   ['a rate limit', impair({ rateBitPerSec: 10e6 }), impair({ rateBitPerSec: 5e6 })],
-  ['a drop rule that drops nothing', { ...AB, kind: 'drop', match: { protocol: 'tcp' }, ratio: 1 }, { ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 0 }],
+  ['a drop rule that drops nothing', { ...A_TO_B, kind: 'drop', match: { protocol: 'tcp' }, ratio: 1 }, { ...A_TO_B, kind: 'drop', match: { protocol: 'udp' }, ratio: 0 }],
 ]; // prettier-ignore
 for (const [name, injected, changed] of HITLESS) {
-  await stream(`${name} cycles`, 12.2, cycles(200, 20e6, injected, changed));
+  await runStream(`${name} cycles`, 12.2, cycles(200, 20e6, injected, changed));
 }
-await stream('drained class delay', 10, alternate(40, 250e6, [impair({ delayNs: DELAY }, 'udp')]));
-await stream('cuts', 4, alternate(200, 20e6, [{ ...AB, kind: 'cut' }]));
-await stream('fast cuts', 1, alternate(400, 2e6, [{ ...AB, kind: 'cut' }]));
+await runStream('drained class delay', 10, alternate(40, 250e6, [impair({ delayNs: DELAY_NS }, 'udp')]));
+await runStream('cuts', 4, alternate(200, 20e6, [{ ...A_TO_B, kind: 'cut' }]));
+await runStream('fast cuts', 1, alternate(400, 2e6, [{ ...A_TO_B, kind: 'cut' }]));
 await lab.close();

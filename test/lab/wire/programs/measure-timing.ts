@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { FrameClass, Impairment, DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
 import { LinkLab, type VerificationReport } from '../link-lab.ts';
 
-const AB = { link: 'l1', direction: 'a>b' } as const;
+const A_TO_B = { link: 'l1', direction: 'a>b' } as const;
 const impair = (impairment: Impairment, match: FrameClass = {}, fault = 'f'): DesiredEffect => ({
-  ...AB,
+  ...A_TO_B,
   kind: 'impair',
   fault,
   match,
@@ -38,7 +38,7 @@ function receivedFrames(): number {
   return link?.stats64.rx.packets ?? NaN;
 }
 
-async function stream(name: string, { effects, ...options }: StreamCase): Promise<void> {
+async function runStream(name: string, { effects, ...options }: StreamCase): Promise<void> {
   const { seconds = 20, perSecond = 50, bytes = 64, tampered } = options;
   const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', ++port);
   const from = lab.reports.length;
@@ -49,9 +49,16 @@ async function stream(name: string, { effects, ...options }: StreamCase): Promis
   if (tampered !== undefined) lab.runInLinkNamespace('tc', 'qdisc', 'change', 'dev', 'w1b', ...tampered);
   const firstAtNs = Math.ceil(boundary.toNs / 1e6 + 20) * 1e6;
   lab.linkNamespace.startStream({
-    id: name, sendFd: send, receiveFds: [receive], firstAtNs, intervalNs: 1e9 / perSecond, packet: new Uint8Array(bytes),
-    sendOffset: 0, receiveOffset: 0, drainEveryNs: 500e6,
-  }); // prettier-ignore
+    id: name,
+    sendFd: send,
+    receiveFds: [receive],
+    firstAtNs,
+    intervalNs: 1e9 / perSecond,
+    packet: new Uint8Array(bytes),
+    sendOffset: 0,
+    receiveOffset: 0,
+    drainEveryNs: 500e6,
+  });
   await sleep(seconds * 1000);
   lab.linkNamespace.stopStream(name);
   await lab.waitForReport(`the end of ${name}`, (report) =>
@@ -62,45 +69,48 @@ async function stream(name: string, { effects, ...options }: StreamCase): Promis
   await sleep(15_000);
   const { sent, received } = lab.stream(name);
   const delays = [...received].map(([k, atNs]) => atNs - (sent[k] ?? NaN));
-  const verifications = lab.reports.slice(from).filter((r): r is VerificationReport => r.type === 'dose');
+  const verifications = lab.reports
+    .slice(from)
+    .filter((report): report is VerificationReport => report.type === 'dose');
   const value = { verifications, sent: sent.length, delays, arrived: receivedFrames() - before };
   console.log(JSON.stringify({ name, value }));
 }
 
-await stream('delay', { effects: [impair({ delayNs: 20e6 })] });
-await stream('jitter', { effects: [impair(JITTERED)], seconds: 100 });
+await runStream('delay', { effects: [impair({ delayNs: 20e6 })] });
+await runStream('jitter', { effects: [impair(JITTERED)], seconds: 100 });
 const uniform = impair({ delayNs: 20e6, jitterNs: 5e6 });
-await stream('dense traffic', { effects: [uniform], seconds: 100, perSecond: 200 });
-await stream('very dense traffic', { effects: [impair(JITTERED)], seconds: 60, perSecond: 1000 });
-await stream('two faults', {
+await runStream('dense traffic', { effects: [uniform], seconds: 100, perSecond: 200 });
+await runStream('very dense traffic', { effects: [impair(JITTERED)], seconds: 60, perSecond: 1000 });
+await runStream('two faults', {
   effects: [impair({ delayNs: 20e6 }), impair({ delayNs: 10e6 }, { protocol: 'udp' }, 'g')],
 });
-await stream('no matching traffic', { effects: [impair({ delayNs: 20e6 }, { protocol: 'arp' })] });
-await stream('sparse traffic', {
+await runStream('no matching traffic', { effects: [impair({ delayNs: 20e6 }, { protocol: 'arp' })] });
+await runStream('sparse traffic', {
   effects: [impair({ delayNs: 400e6 })],
   perSecond: 1,
   seconds: 60,
 });
-const whole = ['parent', 'ca01:1', 'handle', 'ca10:', 'netem', 'limit', '100000', 'rate', '10gbit'];
-await stream('tampered delay', {
+// These tc arguments select the netem qdisc for all frames of the wire.
+const netemArgs = ['parent', 'ca01:1', 'handle', 'ca10:', 'netem', 'limit', '100000', 'rate', '10gbit'];
+await runStream('tampered delay', {
   effects: [impair({ delayNs: 20e6 })],
-  tampered: [...whole, 'delay', '23ms'],
+  tampered: [...netemArgs, 'delay', '23ms'],
 });
-await stream('tampered jitter', {
+await runStream('tampered jitter', {
   effects: [impair(JITTERED)],
-  tampered: [...whole, 'delay', '20ms', '2ms'],
+  tampered: [...netemArgs, 'delay', '20ms', '2ms'],
   seconds: 100,
 });
-const full = { perSecond: 2000, bytes: 1000, seconds: 10 };
-await stream('rate', { ...full, effects: [impair({ rateBitPerSec: 4e6 })] });
-await stream('class rate', {
-  ...full,
+const saturatingTraffic = { perSecond: 2000, bytes: 1000, seconds: 10 };
+await runStream('rate', { ...saturatingTraffic, effects: [impair({ rateBitPerSec: 4e6 })] });
+await runStream('class rate', {
+  ...saturatingTraffic,
   effects: [impair({ rateBitPerSec: 4e6 }, { protocol: 'udp' })],
   seconds: 3,
 });
-await stream('unsaturated rate', { effects: [impair({ rateBitPerSec: 4e6 })] });
-await stream('tampered rate', {
-  ...full,
+await runStream('unsaturated rate', { effects: [impair({ rateBitPerSec: 4e6 })] });
+await runStream('tampered rate', {
+  ...saturatingTraffic,
   effects: [impair({ rateBitPerSec: 4e6 })],
   tampered: ['root', 'handle', 'ca01:', 'tbf', 'rate', '6mbit', 'burst', '9518', 'limit', '1000000'],
 });
