@@ -26,8 +26,8 @@ export function createMeasurement(
   const rounded = Number(value.toPrecision(4));
   if (against === null) return { name, value: rounded, unit, against, ratio: null };
   const ratio = Number((value / against.value).toPrecision(3));
-  const other = { name: against.name, value: Number(against.value.toPrecision(4)) };
-  return { name, value: rounded, unit, against: other, ratio };
+  const baseline = { name: against.name, value: Number(against.value.toPrecision(4)) };
+  return { name, value: rounded, unit, against: baseline, ratio };
 }
 
 export function median(values: readonly number[]): number {

@@ -12,9 +12,9 @@ import { createMeasurement, median, type Benchmark, type Measurement } from './b
 
 const ROUNDS = 5;
 const SIZES = [10, 100, 300];
-const here = fileURLToPath(new URL('.', import.meta.url));
+const benchDirectory = fileURLToPath(new URL('.', import.meta.url));
 /** This is inside node_modules, so that the bundle can resolve koffi. */
-const out = join(here, '..', 'node_modules', '.cache', 'chaos-bench');
+const bundleDirectory = join(benchDirectory, '..', 'node_modules', '.cache', 'chaos-bench');
 
 export type ChainKind = 'ip' | 'net' | 'init';
 
@@ -23,13 +23,13 @@ export type ChainKind = 'ip' | 'net' | 'init';
  * program.
  */
 export async function compileChainProgram(): Promise<string> {
-  mkdirSync(out, { recursive: true });
+  mkdirSync(bundleDirectory, { recursive: true });
   await build({
     entryPoints: {
-      'chain-program': join(here, 'chain-program.ts'),
-      worker: join(here, '..', 'src', 'wire', 'namespace', 'worker.ts'),
+      'chain-program': join(benchDirectory, 'chain-program.ts'),
+      worker: join(benchDirectory, '..', 'src', 'wire', 'namespace', 'worker.ts'),
     },
-    outdir: out,
+    outdir: bundleDirectory,
     outExtension: { '.js': '.js' },
     bundle: true,
     platform: 'node',
@@ -40,7 +40,7 @@ export async function compileChainProgram(): Promise<string> {
       js: "import { createRequire as chaosRequire } from 'node:module';\nconst require = chaosRequire(import.meta.url);",
     },
   });
-  return join(out, 'chain-program.js');
+  return join(bundleDirectory, 'chain-program.js');
 }
 
 interface ChainResult {

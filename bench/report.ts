@@ -30,8 +30,8 @@ export function createLargeRun(): ReturnType<typeof makeRun> {
   const signals = names.map((name, i) => {
     const value = valueByType[types[i % 3] ?? 'count'];
     // No two signals change at the same time, and the intervals vary.
-    const at = (n: number): number => ((n + (n % 7) / 9 + i / SIGNALS) / (changes + 2)) * SECONDS;
-    return [name, Array.from({ length: changes }, (_, n) => [at(n), value(n)] as const)] as const;
+    const changeTimeS = (n: number): number => ((n + (n % 7) / 9 + i / SIGNALS) / (changes + 2)) * SECONDS;
+    return [name, Array.from({ length: changes }, (_, n) => [changeTimeS(n), value(n)] as const)] as const;
   });
   const frames = Array.from({ length: EVENTS / 10 }, (_, n): RunEvent[] => {
     const t = Math.round(((n + 0.5) / (EVENTS / 10)) * SECONDS * 1e9);
@@ -75,17 +75,17 @@ export const reportBenchmark: Benchmark = {
       writeFileSync(join(directory, 'events.ndjson'), `${lines}\n`);
       writeFileSync(join(directory, 'host.ndjson'), '');
       const printMaxRss = 'process.on("exit",()=>console.error("maxRSS",process.resourceUsage().maxRSS))';
-      const began = performance.now();
+      const startedMs = performance.now();
       const { stderr } = spawnSync(
         process.execPath,
         ['--import', `data:text/javascript,${printMaxRss}`, join(root, 'dist/cli/main.js'), 'report', directory],
         { encoding: 'utf8' },
       );
-      const tookS = (performance.now() - began) / 1e3;
+      const elapsedS = (performance.now() - startedMs) / 1e3;
       const [, kib = 'NaN'] = /maxRSS (\d+)/.exec(stderr) ?? [];
       const page = join(directory, 'report.html');
       return [
-        createMeasurement(`chaos report, ${String(events.length)} events`, tookS, 's'),
+        createMeasurement(`chaos report, ${String(events.length)} events`, elapsedS, 's'),
         createMeasurement('chaos report, peak memory', Number(kib) / 1024, 'MiB'),
         createMeasurement('report.html', statSync(page).size / 1e6, 'MB'),
         ...(await measureFirstPaint(page)),

@@ -25,6 +25,7 @@ async function runRing(count: number, changes: object, kernel: string, sample: (
   }
 }
 
+/** Adds up the named fields of a /proc file, which are in kB, and returns the sum in MB. */
 function readMegabytes(path: string, ...names: readonly string[]): number {
   const text = readFileSync(path, 'utf8');
   return names.reduce((sum, name) => sum + Number(new RegExp(`^${name}:\\s*(\\d+)`, 'm').exec(text)?.[1]) / 1024, 0);
@@ -64,7 +65,7 @@ export const routersBenchmark: Benchmark = {
 /** Measures the CPU load and memory of the engine's process, from ready through a link cut and its recovery. */
 async function measureEngineCost(changes: object): Promise<{ percent: number; megabytes: number }> {
   const samples: { atMs: number; busyMs: number; megabytes: number }[] = [];
-  const rest = {
+  const overrides = {
     probes: {},
     measure: {},
     expect: [],
@@ -72,10 +73,11 @@ async function measureEngineCost(changes: object): Promise<{ percent: number; me
     ...changes,
   };
   let pid: string | undefined;
-  await runRing(50, rest, 'host', (out) => {
+  await runRing(50, overrides, 'host', (out) => {
     // Events are written from ready on, and the lab stops after 56 s.
     if (!statSync(join(out, 'events.ndjson'), { throwIfNoEntry: false })?.size || samples.length > 50) return;
     pid ??= execFileSync('pgrep', ['-nf', `engine.*${out}`], { encoding: 'utf8' }).trim();
+    // Fields 14 and 15 are the user and system CPU time, in ticks of 10 ms.
     const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ').slice(13);
     const megabytes = readMegabytes(`/proc/${pid}/status`, 'VmHWM');
     samples.push({
@@ -97,7 +99,7 @@ export const observedRoutersBenchmark: Benchmark = {
   name: 'observed-routers',
   async run() {
     const link = { wire: { link: { link: 'r0~r1' } } };
-    const bare = await measureEngineCost({ observe: link });
+    const baseline = await measureEngineCost({ observe: link });
     const { percent, megabytes } = await measureEngineCost({
       observe: { ...link, core: { ospf: {} }, fib: { routes: {} } },
     });
@@ -105,11 +107,11 @@ export const observedRoutersBenchmark: Benchmark = {
     return [
       createMeasurement(name, percent, '% of a core', {
         name: 'without these observers',
-        value: bare.percent,
+        value: baseline.percent,
       }),
       createMeasurement(name, megabytes, 'MB', {
         name: 'without these observers',
-        value: bare.megabytes,
+        value: baseline.megabytes,
       }),
     ];
   },

@@ -5,17 +5,17 @@ import { reportSchema } from '../../src/report/report.schema.ts';
 import { makeConvergingRun, routeChange, routingStep } from '../unit/check/converging-run.ts';
 import { AXE_SCRIPT, startChromium } from './chromium.ts';
 
-const MARKUP = '<img src=x> went';
+const MARKUP = '<img src=x> is down';
 
 describe('convergence in report.html', () => {
-  let browser, page, first;
+  let browser, page, cutSection;
 
   before(async function () {
     browser = await startChromium();
     if (browser === undefined) this.skip();
-    const others = ['r2', 'fw-a', 'fw-b', 'client-a'].map((node) => routeChange(13.5, node));
+    const otherRouteChanges = ['r2', 'fw-a', 'fw-b', 'client-a'].map((node) => routeChange(13.5, node));
     const { run, events } = makeConvergingRun({
-      more: [...others, routingStep(13, 'r1', 'flooded', MARKUP)],
+      more: [...otherRouteChanges, routingStep(13, 'r1', 'flooded', MARKUP)],
     });
     const { files } = renderReports({
       run,
@@ -27,23 +27,23 @@ describe('convergence in report.html', () => {
     page = await browser.newPage({ viewport: { width: 1440, height: 900 }, bypassCSP: true });
     await page.setContent(files['report.html']);
     await page.locator('#convergence').click();
-    first = page.getByRole('group', { name: 'cut starts at 10 s' });
+    cutSection = page.getByRole('group', { name: 'cut starts at 10 s' });
   });
 
   after(() => browser?.close());
 
   it('draws the phases of a flow to scale', async () => {
-    const bar = first.locator('.phase-bar').first();
-    const [whole, detected] = [await bar.boundingBox(), await bar.locator('.phase-detected').boundingBox()];
-    assert.ok(Math.abs(detected.width / whole.width - 3 / 4) < 0.02);
+    const bar = cutSection.locator('.phase-bar').first();
+    const [barBox, detectionBox] = [await bar.boundingBox(), await bar.locator('.phase-detected').boundingBox()];
+    assert.ok(Math.abs(detectionBox.width / barBox.width - 3 / 4) < 0.02);
   });
 
   it('shows daemon messages as text, and all nodes on request', async () => {
-    await first.locator('summary').first().click();
-    assert.ok((await first.innerText()).includes(`3000.000 ms, r1: ${MARKUP}`));
-    assert.equal(await first.locator('.node-row').count(), 1);
-    await first.getByRole('button').click();
-    assert.equal(await first.locator('.node-row').count(), 5);
+    await cutSection.locator('summary').first().click();
+    assert.ok((await cutSection.innerText()).includes(`3000.000 ms, r1: ${MARKUP}`));
+    assert.equal(await cutSection.locator('.node-row').count(), 1);
+    await cutSection.getByRole('button').click();
+    assert.equal(await cutSection.locator('.node-row').count(), 5);
   });
 
   it('comes after the timeline, and has a link in the section navigation', async () => {

@@ -26,53 +26,53 @@ describe('index.html in a browser', function () {
     const write = (name, data) => {
       writeFileSync(join(directory, name), renderDashboardHtml(data, assets));
     };
-    const usual = makeSampleHistory();
-    write('usual.html', usual);
+    const history = makeSampleHistory();
+    write('sample.html', history);
     write('empty.html', { runs: [] });
-    write('one.html', { runs: usual.runs.slice(0, 1) });
-    const [run] = usual.runs;
-    const odd = '<b>"x" & \u202e#?% y</b>';
+    write('single-run.html', { runs: history.runs.slice(0, 1) });
+    const [run] = history.runs;
+    const hostileText = '<b>"x" & \u202e#?% y</b>';
     const hostile = {
       ...run,
-      scenario: odd,
-      about: odd,
-      answer: odd,
-      reason: odd,
+      scenario: hostileText,
+      about: hostileText,
+      answer: hostileText,
+      reason: hostileText,
       variant: ['a=<i>'],
     };
-    write('odd.html', {
+    write('hostile.html', {
       runs: [
         { ...hostile, directory: 'a b/50%?#<' },
         { ...hostile, report: null },
       ],
     });
-    const at = (minute) => {
+    const batchAtMinute = (minute) => {
       const time = `2026-12-20T02:0${minute}:00.000Z`;
       return { batch: `n${minute}`, invokedAt: time, startedAt: time };
     };
-    const running = makeRunEntry({ ...at(2), scenario: 'good', outcome: 'unfinished' });
+    const running = makeRunEntry({ ...batchAtMinute(2), scenario: 'good', outcome: 'unfinished' });
     write('rerun.html', {
       runs: [
-        makeRunEntry({ ...at(0), scenario: 'broken', outcome: 'fail' }),
-        makeRunEntry({ ...at(0), scenario: 'broken', seed: 2 }),
-        makeRunEntry({ ...at(0), scenario: 'good' }),
-        makeRunEntry({ ...at(1), scenario: 'broken', seed: 2 }),
-        makeRunEntry({ ...at(1), scenario: 'good' }),
+        makeRunEntry({ ...batchAtMinute(0), scenario: 'broken', outcome: 'fail' }),
+        makeRunEntry({ ...batchAtMinute(0), scenario: 'broken', seed: 2 }),
+        makeRunEntry({ ...batchAtMinute(0), scenario: 'good' }),
+        makeRunEntry({ ...batchAtMinute(1), scenario: 'broken', seed: 2 }),
+        makeRunEntry({ ...batchAtMinute(1), scenario: 'good' }),
         running,
       ],
       running: [running.directory],
     });
-    const long = 'a_very_long_name_without_a_place_to_break_'.repeat(2);
+    const longName = 'a_very_long_name_without_a_place_to_break_'.repeat(2);
     write('long.html', {
       runs: [0, 1].flatMap((minute) =>
         Array.from({ length: 20 }, (_, i) => {
-          const measures = [{ name: long, unit: 'kbit/s', value: 90_000 + 1000 * minute + i }];
+          const measures = [{ name: longName, unit: 'kbit/s', value: 90_000 + 1000 * minute + i }];
           const outcome = i < 2 ? 'fail' : 'pass';
-          const checks = [{ name: `${long}${String(i)}`, outcome }];
+          const checks = [{ name: `${longName}${String(i)}`, outcome }];
           const reason = i < 2 ? checks[0].name : 'all 4 checks passed';
           return makeRunEntry({
-            ...at(minute),
-            scenario: long,
+            ...batchAtMinute(minute),
+            scenario: longName,
             seed: i + 1,
             measures,
             outcome,
@@ -110,20 +110,20 @@ describe('index.html in a browser', function () {
   }
 
   for (const [name, width, scheme, hash] of [
-    ['usual.html', 1280, 'light', ''],
-    ['usual.html', 400, 'dark', ''],
-    ['usual.html', 1920, 'dark', '#scenario=flaky-wan'],
-    ['usual.html', 400, 'light', '#scenario=flaky-wan'],
+    ['sample.html', 1280, 'light', ''],
+    ['sample.html', 400, 'dark', ''],
+    ['sample.html', 1920, 'dark', '#scenario=flaky-wan'],
+    ['sample.html', 400, 'light', '#scenario=flaky-wan'],
     ['empty.html', 400, 'light', ''],
-    ['one.html', 1280, 'dark', ''],
-    ['odd.html', 400, 'light', ''],
+    ['single-run.html', 1280, 'dark', ''],
+    ['hostile.html', 400, 'light', ''],
     ['large.html', 1920, 'light', ''],
   ]) {
     it(`has no axe violations, errors or overflow: ${name}${hash}, ${scheme}, ${String(width)} px`, async () => {
       const { page, problems } = await open(name, { width, scheme, hash });
       // Inject axe through the debugger, because the page's policy blocks other scripts.
       const { violations } = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
-      const descriptions = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`); // prettier-ignore
+      const descriptions = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`);
       assert.deepEqual(descriptions, []);
       assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width);
       assert.deepEqual(problems, []);
@@ -134,7 +134,7 @@ describe('index.html in a browser', function () {
   const rowNames = (page) => page.locator('.board-row h3').allInnerTexts();
 
   it('shows new failures first, and lists failing scenarios at the top', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     assert.equal(await page.locator('h1').innerText(), '2 of 8 scenarios failing, 1 could not run, 2 inconclusive');
     assert.match(await page.locator('.status-list').first().innerText(), /^New failures\s+stp-silent-cut/);
     assert.match(await page.locator('.unrepeatable-runs').innerText(), /stp-carrier-cut/);
@@ -151,7 +151,7 @@ describe('index.html in a browser', function () {
   });
 
   it('keeps its filters in the URL for back, forward and reload', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     await page.getByRole('combobox', { name: 'Scenario' }).selectOption('flaky-wan');
     await page.waitForSelector('#measures');
     const table = page.getByRole('link', { name: 'Compare these runs side by side' });
@@ -160,7 +160,7 @@ describe('index.html in a browser', function () {
     await waitUntil(page, () => location.hash.includes('outcome=pass'));
     const url = page.url();
     await page.goBack();
-    assert.equal(await page.getByRole('button', { name: 'Pass' }).getAttribute('aria-pressed'), 'false'); // prettier-ignore
+    assert.equal(await page.getByRole('button', { name: 'Pass' }).getAttribute('aria-pressed'), 'false');
     await page.goBack();
     await page.waitForSelector('#measures', { state: 'detached' });
     assert.equal((await rowNames(page)).length, 8);
@@ -173,7 +173,7 @@ describe('index.html in a browser', function () {
   });
 
   it('searches while typing, without a history entry per letter', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     const before = await page.evaluate('history.length');
     await page.getByRole('searchbox').pressSequentially('acknowledged orders');
     assert.deepEqual(await rowNames(page), ['redis-two-masters']);
@@ -184,22 +184,25 @@ describe('index.html in a browser', function () {
   });
 
   it('marks a step change and names the inputs that changed with it', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     const changed = page.locator('section:has(#moved) .measure');
     await changed.first().waitFor();
-    assert.match(await changed.first().innerText(), /dual-master\[deaf\][^]*42\.\d+ s → 12\.\d+ s\. Changed at the same time: images and keepalived 2\.2\.7 → 2\.2\.8/); // prettier-ignore
+    assert.match(
+      await changed.first().innerText(),
+      /dual-master\[deaf\][^]*42\.\d+ s → 12\.\d+ s\. Changed at the same time: images and keepalived 2\.2\.7 → 2\.2\.8/,
+    );
     await page.context().close();
   });
 
   it('moves between batches and rows with the arrow keys, and opens a cell with Enter', async () => {
-    const { page } = await open('usual.html');
-    const at = () => page.evaluate('document.activeElement.getAttribute("aria-label")');
+    const { page } = await open('sample.html');
+    const focusedLabel = () => page.evaluate('document.activeElement.getAttribute("aria-label")');
     await page.locator('.board-row').first().locator('a.cell[tabindex="0"]').focus();
-    assert.match(await at(), /^redis-two-masters, 21 Dec: 2 fail/);
+    assert.match(await focusedLabel(), /^redis-two-masters, 21 Dec: 2 fail/);
     await page.keyboard.press('ArrowLeft');
-    assert.match(await at(), /^redis-two-masters, 20 Dec/);
+    assert.match(await focusedLabel(), /^redis-two-masters, 20 Dec/);
     await page.keyboard.press('ArrowDown');
-    assert.match(await at(), /^stp-silent-cut, 20 Dec: 2 pass/);
+    assert.match(await focusedLabel(), /^stp-silent-cut, 20 Dec: 2 pass/);
     await page.keyboard.press('Enter');
     await waitUntil(page, () => location.hash.includes('night='));
     assert.equal(await page.locator('.runs tbody .seeds a').count(), 2);
@@ -207,7 +210,7 @@ describe('index.html in a browser', function () {
   });
 
   it('links each run to its report, even with special characters in the directory name', async () => {
-    const { page } = await open('odd.html');
+    const { page } = await open('hostile.html');
     const links = page.locator('.runs tbody th a');
     assert.equal(await links.count(), 1);
     const { pathname } = new URL(await links.first().evaluate((link) => link.href));
@@ -226,7 +229,7 @@ describe('index.html in a browser', function () {
   });
 
   it('draws each trend on a labeled y axis, with a legend', async () => {
-    const { page } = await open('usual.html', { hash: '#scenario=flaky-wan' });
+    const { page } = await open('sample.html', { hash: '#scenario=flaky-wan' });
     const measure = page.locator('.measure', { hasText: 'dual-master[deaf]' });
     const labels = measure.locator('.y-axis span');
     assert.deepEqual(await labels.allInnerTexts(), ['0 s', '20 s', '40 s', '60 s']);
@@ -234,16 +237,16 @@ describe('index.html in a browser', function () {
       const { y, height } = await locator.boundingBox();
       return y + height / 2;
     };
-    const [zero, sixty] = [await centerY(labels.first()), await centerY(labels.last())];
-    const drawn = (60 * (zero - (await centerY(measure.locator('.dot').first())))) / (zero - sixty);
-    assert.ok(Math.abs(drawn - 42) < 1.5, `the first batch is drawn at ${String(drawn)} s`);
+    const [zeroY, sixtyY] = [await centerY(labels.first()), await centerY(labels.last())];
+    const drawnSeconds = (60 * (zeroY - (await centerY(measure.locator('.dot').first())))) / (zeroY - sixtyY);
+    assert.ok(Math.abs(drawnSeconds - 42) < 1.5, `the first batch is drawn at ${String(drawnSeconds)} s`);
     assert.match(await page.locator('#measures + .legend').innerText(), /Median[^]*Lowest to highest[^]*Step change/);
     assert.match(await page.locator('#scenarios + .legend').innerText(), /one batch[^]*Fail[^]*Pass/);
     await page.context().close();
   });
 
   it('shows the previous value of a measure, and all earlier values on request', async () => {
-    const { page } = await open('usual.html', { hash: '#scenario=flaky-wan' });
+    const { page } = await open('sample.html', { hash: '#scenario=flaky-wan' });
     const measure = page.locator('.measure', { hasText: 'dual-master[deaf]' });
     assert.match(await measure.locator('.previous').innerText(), /^previous 12\.\d+ s$/);
     await measure.getByText('Values of 14 batches').click();
@@ -268,7 +271,7 @@ describe('index.html in a browser', function () {
   });
 
   it('collapses the summaries of further seeds', async () => {
-    const { page } = await open('usual.html', { hash: '#scenario=flaky-wan&last=1' });
+    const { page } = await open('sample.html', { hash: '#scenario=flaky-wan&last=1' });
     const row = page.locator('.runs tbody tr');
     assert.equal((await row.innerText()).match(/Both firewalls/g).length, 1);
     await row.getByText('5 more summaries').click();
@@ -277,8 +280,8 @@ describe('index.html in a browser', function () {
   });
 
   for (const [name, hash] of [
-    ['usual.html', ''],
-    ['usual.html', '#scenario=flaky-wan'],
+    ['sample.html', ''],
+    ['sample.html', '#scenario=flaky-wan'],
     ['long.html', ''],
     ['long.html', `#scenario=${'a_very_long_name_without_a_place_to_break_'.repeat(2)}`],
   ]) {
@@ -298,7 +301,7 @@ describe('index.html in a browser', function () {
   }
 
   it('prints without its controls', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     await page.emulateMedia({ media: 'print' });
     assert.equal(await page.locator('.filters').isVisible(), false);
     assert.equal(await page.locator('.board').isVisible(), true);
@@ -308,7 +311,7 @@ describe('index.html in a browser', function () {
   it('lists the newest runs without JavaScript', async () => {
     const context = await browser.newContext({ javaScriptEnabled: false });
     const page = await context.newPage();
-    await page.goto(`file://${join(directory, 'usual.html')}`);
+    await page.goto(`file://${join(directory, 'sample.html')}`);
     const items = page.locator('li');
     assert.match(await items.first().innerText(), /^Fail: .*seed/);
     assert.match(await items.first().locator('a').getAttribute('href'), /report\.html$/);

@@ -13,12 +13,12 @@ import { makeRun } from '../unit/check/make-run.ts';
 import { splitBrainEvents } from '../unit/ledger/split-brain.ts';
 import { startChromium, waitUntil } from './chromium.ts';
 
-const COLLAPSED = ['Expected failures', 'Passed checks', 'Measures', 'Fault verification'];
-const LINKED = 'reports/batch #1/run/report.html';
-const COPIED = 'elsewhere/batch #1/run/report.html';
+const COLLAPSED_SECTIONS = ['Expected failures', 'Passed checks', 'Measures', 'Fault verification'];
+const LINKED_REPORT = 'reports/batch #1/run/report.html';
+const COPIED_REPORT = 'elsewhere/batch #1/run/report.html';
 
 /** Lists the elements that hide content horizontally, and the text that lies outside the window or its chart. */
-const CLIPPED = `[...document.querySelectorAll('#page *')].filter((element) => {
+const FIND_CLIPPED_SCRIPT = `[...document.querySelectorAll('#page *')].filter((element) => {
   const box = element.getBoundingClientRect();
   if (box.width <= 1 || element.closest('.hidden') !== null) return false;
   if (element instanceof SVGElement) {
@@ -52,8 +52,8 @@ describe('the layout of report.html', function () {
       'convergence.html': renderHtml(makeConvergingRun({})),
       'ledger.html': renderHtml(makeRun({ more: splitBrainEvents() })),
       'reports/index.html': '<h1>All runs</h1>',
-      [LINKED]: linked,
-      [COPIED]: linked,
+      [LINKED_REPORT]: linked,
+      [COPIED_REPORT]: linked,
     })) {
       mkdirSync(dirname(join(root, name)), { recursive: true });
       writeFileSync(join(root, name), html);
@@ -79,10 +79,10 @@ describe('the layout of report.html', function () {
 
   it('shows failed checks, then the timeline, then the collapsed sections', async () => {
     await open('failing.html');
-    const titles = ['Failed checks', 'Timeline', 'Topology', 'Events', ...COLLAPSED, 'Run details'];
+    const titles = ['Failed checks', 'Timeline', 'Topology', 'Events', ...COLLAPSED_SECTIONS, 'Run details'];
     assert.deepEqual(await page.locator('main h2').allTextContents(), titles);
     assert.deepEqual(await page.locator('nav a').allTextContents(), titles);
-    assert.deepEqual(await page.locator('.collapsed h2').allTextContents(), COLLAPSED);
+    assert.deepEqual(await page.locator('.collapsed h2').allTextContents(), COLLAPSED_SECTIONS);
     assert.deepEqual(await openSections(), []);
     assert.match(await page.locator('.check h3').first().innerText(), /^Failed “dual master/);
   });
@@ -107,18 +107,18 @@ describe('the layout of report.html', function () {
     await open('failing.html');
     await link('Measures').click();
     await page.evaluate(`dispatchEvent(new Event('beforeprint'))`);
-    assert.deepEqual(await openSections(), COLLAPSED);
+    assert.deepEqual(await openSections(), COLLAPSED_SECTIONS);
     await page.evaluate(`dispatchEvent(new Event('afterprint'))`);
     assert.deepEqual(await openSections(), ['Measures']);
   });
 
   it('links to the dashboard', async () => {
-    await open(LINKED);
+    await open(LINKED_REPORT);
     await link('Dashboard').click();
     await page.getByRole('heading', { name: 'All runs' }).waitFor();
   });
 
-  for (const name of ['failing.html', COPIED]) {
+  for (const name of ['failing.html', COPIED_REPORT]) {
     it(`has no dashboard link without a dashboard (${name})`, async () => {
       await open(name);
       assert.equal(await link('Dashboard').count(), 0);
@@ -132,18 +132,18 @@ describe('the layout of report.html', function () {
       await page.evaluate(
         `document.querySelectorAll('.more button, .tick input:not(:checked)').forEach((control) => control.click())`,
       );
-      assert.deepEqual(await page.evaluate(CLIPPED), []);
+      assert.deepEqual(await page.evaluate(FIND_CLIPPED_SCRIPT), []);
     });
   }
 
   it('aligns the directions in the fault table', async () => {
     await open('failing.html');
     await link('Fault verification').click();
-    const lefts = await page.evaluate<number[]>(
+    const leftOffsets = await page.evaluate<number[]>(
       `[...document.querySelectorAll('td.direction')].map((cell) => cell.offsetLeft + parseFloat(getComputedStyle(cell).paddingLeft))`,
     );
-    assert.ok(lefts.length > 3);
-    assert.equal(new Set(lefts).size, 1);
+    assert.ok(leftOffsets.length > 3);
+    assert.equal(new Set(leftOffsets).size, 1);
   });
 
   it('draws an outage larger than the healthy state, with a legend and y axes', async () => {

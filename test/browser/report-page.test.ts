@@ -44,16 +44,16 @@ describe('report.html in a browser', function () {
     const write = (name: string, html: string | undefined): void => {
       writeFileSync(join(directory, name), html ?? '');
     };
-    const usual = renderReports({ ...flakyWanRun(1), page });
-    write('usual.html', usual.files['report.html']);
-    write('table.html', renderRunTableHtml(buildRunTable([usual.report, usual.report]), page.style));
-    write('empty.html', renderReports({ ...flakyWanRun(1), events: '', host: '', page }).files['report.html']); // prettier-ignore
+    const sample = renderReports({ ...flakyWanRun(1), page });
+    write('sample.html', sample.files['report.html']);
+    write('table.html', renderRunTableHtml(buildRunTable([sample.report, sample.report]), page.style));
+    write('empty.html', renderReports({ ...flakyWanRun(1), events: '', host: '', page }).files['report.html']);
     const { run, events } = makeRun({ more: splitBrainEvents() });
     const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
     write('ledger.html', renderReports({ run, events: lines, host: '', page }).files['report.html']);
     write('large.html', renderReports({ ...largeRun(), host: '', page }).files['report.html']);
     write('daemons.html', daemonsPage(page));
-    write('lab.html', renderReports({ ...largeLabRun(), page }).files['report.html']);
+    write('large-lab.html', renderReports({ ...largeLabRun(), page }).files['report.html']);
   });
 
   after(async () => {
@@ -84,23 +84,23 @@ describe('report.html in a browser', function () {
     return { page, problems };
   }
 
-  for (const name of ['usual.html', 'empty.html', 'ledger.html', 'large.html', 'lab.html', 'table.html']) {
+  for (const name of ['sample.html', 'empty.html', 'ledger.html', 'large.html', 'large-lab.html', 'table.html']) {
     for (const scheme of ['light', 'dark'] as const) {
       for (const width of [375, 1440]) {
         // Test the special pages in only two combinations: one narrow and one wide.
-        if (name !== 'usual.html' && (scheme === 'light') === (width === 1440)) continue;
+        if (name !== 'sample.html' && (scheme === 'light') === (width === 1440)) continue;
         it(`has no axe violations, errors or overflow: ${name}, ${scheme}, ${String(width)} px`, async () => {
           const { page, problems } = await open(name, { width, scheme });
           await page.evaluate(OPEN_SECTIONS_SCRIPT);
           // Inject axe through the debugger, because the page's policy blocks other scripts.
-          const found = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
-          const { violations } = found as {
+          const axeResult = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
+          const { violations } = axeResult as {
             violations: { id: string; nodes: { html: string }[] }[];
           };
-          const shown = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`); // prettier-ignore
-          assert.deepEqual(shown, []);
-          const wide = await page.evaluate('document.documentElement.scrollWidth');
-          assert.equal(wide, width);
+          const descriptions = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`);
+          assert.deepEqual(descriptions, []);
+          const scrollWidth = await page.evaluate('document.documentElement.scrollWidth');
+          assert.equal(scrollWidth, width);
           assert.deepEqual(problems, []);
           await page.context().close();
         });
@@ -109,7 +109,7 @@ describe('report.html in a browser', function () {
   }
 
   it('shows the result, with the failed check first', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     assert.match(await page.locator('.answer').innerText(), /^Failed: "dual master stays within budget"/);
     assert.match(await page.locator('.check').first().innerText(), /dual master/);
     assert.equal(await page.locator('.pill').innerText(), 'Fail');
@@ -117,7 +117,7 @@ describe('report.html in a browser', function () {
   });
 
   it('shows a violation in the timeline when it is clicked, with values at the cursor', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     await page.locator('.check.fail .when button').first().click();
     const values = await page.locator('.lane .tl-label').allInnerTexts();
     assert.ok(
@@ -134,7 +134,7 @@ describe('report.html in a browser', function () {
   });
 
   it('zooms by dragging, and shows the whole run again with a button', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     const ticks = (): Promise<string[]> => page.locator('.tl-axis text').allTextContents();
     const before = await ticks();
     await page.locator('.tl').scrollIntoViewIfNeeded();
@@ -151,7 +151,7 @@ describe('report.html in a browser', function () {
   });
 
   it('supports the slider, zoom, details and search with the keyboard alone', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     await page.getByRole('slider').focus();
     await page.keyboard.press('ArrowRight');
     assert.match(await page.locator('.tools .at').innerText(), /^0\.5 s$/);
@@ -168,18 +168,20 @@ describe('report.html in a browser', function () {
   });
 
   it('reaches every control with Tab', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     await page.evaluate(OPEN_SECTIONS_SCRIPT);
-    const all = await page.evaluate(
+    const controlCount = await page.evaluate(
       `document.querySelectorAll('button:not([disabled]), input, summary, [tabindex="0"]').length`,
     );
     const reached = new Set<string>();
-    for (let i = 0; i < Number(all) + 5; i += 1) {
+    for (let i = 0; i < Number(controlCount) + 5; i += 1) {
       await page.keyboard.press('Tab');
-      const at = await page.evaluate(`[...document.querySelectorAll('*')].indexOf(document.activeElement).toString()`);
-      reached.add(String(at));
+      const focusedIndex = await page.evaluate(
+        `[...document.querySelectorAll('*')].indexOf(document.activeElement).toString()`,
+      );
+      reached.add(String(focusedIndex));
     }
-    assert.ok(reached.size >= Number(all), `${String(reached.size)} of ${String(all)}`);
+    assert.ok(reached.size >= Number(controlCount), `${String(reached.size)} of ${String(controlCount)}`);
     await page.context().close();
   });
 
@@ -189,19 +191,20 @@ describe('report.html in a browser', function () {
     await svg.scrollIntoViewIfNeeded();
     const box = await svg.boundingBox();
     assert.ok(box);
+    // The sample run lasts 497 s.
     return [box.x + (ms / 497_000) * box.width, box.y + box.height / 2];
   }
 
   const getHash = (page: Page): string => new URL(page.url()).hash;
 
   it('shows the events around a clicked episode, and links each event to the timeline', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     // There are two masters from 212.939 s to 214.33 s.
     await page.mouse.click(...(await screenPosition(page, 'lane gw.masters', 213_500)));
-    const here = page.locator('.log tr.here');
-    assert.match(await here.innerText(), /212\.939 s\s+gw\.masters = 2 for 1\.39\ss, a violation of/);
-    assert.equal(await here.isVisible(), true);
-    const next = await here.locator('xpath=following-sibling::tr[1]').innerText();
+    const selectedRow = page.locator('.log tr.here');
+    assert.match(await selectedRow.innerText(), /212\.939 s\s+gw\.masters = 2 for 1\.39\ss, a violation of/);
+    assert.equal(await selectedRow.isVisible(), true);
+    const next = await selectedRow.locator('xpath=following-sibling::tr[1]').innerText();
     assert.match(next, /212\.939 s\s+signal\s+gw\.masters = 2/);
     assert.equal(getHash(page), '#t=212.939s');
     // Control packets are listed, and can be filtered out.
@@ -214,25 +217,25 @@ describe('report.html in a browser', function () {
   });
 
   it('describes a clicked frame, step and second of loss', async () => {
-    const { page } = await open('usual.html');
-    const shown = page.locator('.log tr.here');
+    const { page } = await open('sample.html');
+    const selectedRow = page.locator('.log tr.here');
     await page.mouse.click(...(await screenPosition(page, 'track vrrp, sw-a to sw-b', 30_310)));
-    assert.match(await shown.innerText(), /30\.31 s\s+control packet \(vrrp, sw-a to sw-b\): dropped/);
+    assert.match(await selectedRow.innerText(), /30\.31 s\s+control packet \(vrrp, sw-a to sw-b\): dropped/);
     await page.locator('.step-bar', { hasText: 'flapping' }).click();
-    assert.match(await shown.innerText(), /340 s\s+step flapping: /);
+    assert.match(await selectedRow.innerText(), /340 s\s+step flapping: /);
     await page.getByRole('button', { name: 'Close the event panel' }).click();
     await page.mouse.click(...(await screenPosition(page, 'plot loss', 100_500)));
-    assert.match(await shown.innerText(), /loss: users-a \d/);
+    assert.match(await selectedRow.innerText(), /loss: users-a \d/);
     await page.context().close();
   });
 
   it('steps through the picked times with back and forward', async () => {
-    const { page } = await open('usual.html');
-    const when = page.locator('.check.fail .when button');
-    await when.nth(0).click();
+    const { page } = await open('sample.html');
+    const violationButtons = page.locator('.check.fail .when button');
+    await violationButtons.nth(0).click();
     const first = getHash(page);
     assert.match(first, /^#t=31\.939s&from=/);
-    await when.nth(1).click();
+    await violationButtons.nth(1).click();
     const second = getHash(page);
     // Moving the cursor creates no history entries.
     for (let i = 0; i < 5; i += 1) await page.keyboard.press('ArrowRight');
@@ -249,14 +252,14 @@ describe('report.html in a browser', function () {
   });
 
   it('opens at the time in a link, and warns if that time is not in the run', async () => {
-    const { page } = await open('usual.html#t=213s&from=200s&to=230s');
+    const { page } = await open('sample.html#t=213s&from=200s&to=230s');
     assert.match(await page.locator('#log').innerText(), /around 213 s/);
     assert.equal(await page.locator('.events.open').isVisible(), true);
     assert.equal(await page.locator('.tl-axis text').first().textContent(), '200 s');
     assert.equal(await page.locator('.tl').isVisible(), true);
     assert.ok((await page.evaluate<number>('scrollY')) > 300);
-    for (const wrong of ['#t=9000s', '#t=%3Cimg%20src=x%3E', '#t=1s&from=9s&to=3s']) {
-      const other = await open(`usual.html${wrong}`);
+    for (const invalidHash of ['#t=9000s', '#t=%3Cimg%20src=x%3E', '#t=1s&from=9s&to=3s']) {
+      const other = await open(`sample.html${invalidHash}`);
       assert.match(await other.page.locator('.tools .at').innerText(), /time “t=.*” is not in this run/);
       assert.equal(await other.page.locator('.events.open').count(), 0);
       assert.deepEqual(other.problems, []);
@@ -266,7 +269,7 @@ describe('report.html in a browser', function () {
   });
 
   it('copies a link to the current time', async () => {
-    const { page } = await open('usual.html#t=213s');
+    const { page } = await open('sample.html#t=213s');
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     await page.keyboard.press('c');
     await page.getByText('Link copied').waitFor();
@@ -275,7 +278,7 @@ describe('report.html in a browser', function () {
   });
 
   it('has shortcuts for violations, zoom, the cursor and events, except while typing', async () => {
-    const { page, problems } = await open('usual.html');
+    const { page, problems } = await open('sample.html');
     await page.keyboard.press('n');
     const title = page.locator('#log');
     assert.match(await title.innerText(), /around 31\.939 s/);
@@ -308,9 +311,9 @@ describe('report.html in a browser', function () {
     assert.match(await page.locator('.log tr.here').innerText(), /31\.939 s/);
     await page.keyboard.press('?');
     assert.match(await page.getByRole('dialog').innerText(), /next or previous violation/);
-    const found = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
+    const axeResult = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
     assert.deepEqual(
-      (found as { violations: { id: string }[] }).violations.map(({ id }) => id),
+      (axeResult as { violations: { id: string }[] }).violations.map(({ id }) => id),
       [],
     );
     await page.keyboard.press('Escape');
@@ -321,21 +324,21 @@ describe('report.html in a browser', function () {
 
   it('shows the daemon logs at that time as text, and filters them by node', async () => {
     const { page, problems } = await open('daemons.html#t=31.94s');
-    const shown = page.locator('.log tr.daemon');
-    assert.equal(await shown.count(), 2);
-    const [first = ''] = await shown.allInnerTexts();
+    const daemonRows = page.locator('.log tr.daemon');
+    assert.equal(await daemonRows.count(), 2);
+    const [first = ''] = await daemonRows.allInnerTexts();
     assert.match(first, /fw-b keepalived: <img src=x onerror=alert\(1\)><\/script> /);
 
     assert.doesNotMatch(first, /[\u001b\u202e]/);
     await page.getByRole('combobox', { name: 'Node' }).selectOption('fw-a');
-    assert.deepEqual((await shown.allInnerTexts()).length, 1);
-    assert.match((await shown.allInnerTexts())[0] ?? '', /Entering BACKUP STATE/);
+    assert.deepEqual((await daemonRows.allInnerTexts()).length, 1);
+    assert.match((await daemonRows.allInnerTexts())[0] ?? '', /Entering BACKUP STATE/);
     assert.deepEqual(problems, []);
     await page.context().close();
   });
 
   it('fits the width of a printed page', async () => {
-    const { page } = await open('usual.html#t=213s');
+    const { page } = await open('sample.html#t=213s');
     // The width of A4 without margins.
     await page.setViewportSize({ width: 688, height: 1000 });
     await page.emulateMedia({ media: 'print' });
@@ -348,7 +351,7 @@ describe('report.html in a browser', function () {
   });
 
   it('prints in full, without its controls', async () => {
-    const { page } = await open('usual.html');
+    const { page } = await open('sample.html');
     await page.emulateMedia({ media: 'print' });
     assert.equal(await page.locator('.tools').isVisible(), false);
     assert.equal(await page.locator('.tl').isVisible(), true);
@@ -361,6 +364,7 @@ describe('report.html in a browser', function () {
 /** Daemon output is untrusted. It may contain markup, terminal escapes and bidirectional control characters. */
 const HOSTILE_OUTPUT = '<img src=x onerror=alert(1)></script> \u001b[31mred\u001b[0m \u202egnp.exe';
 
+/** Renders the sample run with two daemon log lines, one of which is hostile. */
 function daemonsPage(page: PageAssets): string | undefined {
   const { run, events, host } = flakyWanRun(1);
   const daemonLines = (): PageLine[] => [

@@ -15,7 +15,7 @@ describe('chaos serve in a browser', function () {
   this.timeout(120_000);
   let browser: Browser;
   let root: string;
-  let serving: ServeProcess;
+  let serveProcess: ServeProcess;
 
   before(async function () {
     const started = await startChromium();
@@ -26,11 +26,11 @@ describe('chaos serve in a browser', function () {
     browser = started;
     root = mkdtempSync(join(tmpdir(), 'chaos-serve-'));
     await writeRun(join(root, 'old'), 2);
-    serving = await ServeProcess.start(root);
+    serveProcess = await ServeProcess.start(root);
   });
 
   after(async () => {
-    await (serving as ServeProcess | undefined)?.stop();
+    await (serveProcess as ServeProcess | undefined)?.stop();
     await (browser as Browser | undefined)?.close();
     if ((root as string | undefined) !== undefined) rmSync(root, { recursive: true });
   });
@@ -66,23 +66,23 @@ describe('chaos serve in a browser', function () {
       if (message.type() === 'error' || message.type() === 'warning') problems.push(message.text());
     });
     page.on('pageerror', (error) => problems.push(error.message));
-    await page.goto(serving.url.href);
+    await page.goto(serveProcess.url.href);
     await page.waitForSelector('h1:not(:text("Loading runs"))');
 
     const run = flakyWanRun(1);
     const lines = run.events.split('\n').filter((line) => line !== '');
     const directory = join(root, 'new #1');
-    let written = 0;
+    let writtenLines = 0;
     /** Appends lines as the engine does, sometimes with a partial line. */
     const writeUntil = (fraction: number): void => {
       const until = Math.floor(lines.length * fraction);
       const text = lines
-        .slice(written, until)
+        .slice(writtenLines, until)
         .map((line) => `${line}\n`)
         .join('');
       appendFileSync(join(directory, 'events.ndjson'), text.slice(0, 100));
       appendFileSync(join(directory, 'events.ndjson'), text.slice(100));
-      written = until;
+      writtenLines = until;
     };
     writeLogs(directory, { run: run.run, events: '', host: run.host.split('\n')[0] ?? '' });
     const lock = lockRunDirectory(directory);
@@ -122,14 +122,14 @@ describe('chaos serve in a browser', function () {
     // The updated page matches a freshly loaded one.
     await page.getByRole('searchbox').first().fill('');
     await page.getByRole('button', { name: 'Whole run' }).click();
-    const other = await page.context().newPage();
-    await other.goto(page.url().split('#')[0] ?? '');
-    await other.waitForSelector('.tl-axis');
-    for (const one of [page, other]) await one.evaluate(OPEN_SECTIONS_SCRIPT);
+    const freshPage = await page.context().newPage();
+    await freshPage.goto(page.url().split('#')[0] ?? '');
+    await freshPage.waitForSelector('.tl-axis');
+    for (const tab of [page, freshPage]) await tab.evaluate(OPEN_SECTIONS_SCRIPT);
     for (const selector of ['.hero', '.checks', '.steps', '.log']) {
-      assert.equal(await normalizedText(page, selector), await normalizedText(other, selector), selector);
+      assert.equal(await normalizedText(page, selector), await normalizedText(freshPage, selector), selector);
     }
-    await other.close();
+    await freshPage.close();
 
     writeUntil(1);
     writeFileSync(join(directory, 'host.ndjson'), run.host);
@@ -145,10 +145,10 @@ describe('chaos serve in a browser', function () {
 
   it('isolates a stored page from the rest of the server', async () => {
     const page = await browser.newPage();
-    await page.goto(new URL(`old/report.html${serving.url.search}`, serving.url).href);
+    await page.goto(new URL(`old/report.html${serveProcess.url.search}`, serveProcess.url).href);
     await page.waitForSelector('.tl-axis');
     assert.equal(await page.evaluate('self.origin'), 'null');
-    const fetchResult = await page.evaluate(`fetch('/').then(() => 'seen', () => 'refused')`);
+    const fetchResult = await page.evaluate(`fetch('/').then(() => 'fetched', () => 'refused')`);
     assert.equal(fetchResult, 'refused');
 
     // The page still works as it does from a file, including time links and a missing clipboard.

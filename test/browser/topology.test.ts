@@ -27,7 +27,7 @@ describe('the topology in report.html', function () {
     directory = mkdtempSync(join(tmpdir(), 'chaos-network-'));
     const page = await bundlePage('src/report/html/page');
     for (const [name, run] of Object.entries({
-      'small.html': takeover(),
+      'small.html': makeTakeoverRun(),
       'large.html': largeLabRun(),
     })) {
       const html = renderReports({ ...run, host: '', page }).files['report.html'];
@@ -92,10 +92,10 @@ describe('the topology in report.html', function () {
       await page.locator('.net-time b').getByText('50 s', { exact: true }).waitFor();
       await page.getByRole('button', { name: 'Play' }).click();
       await page.getByRole('button', { name: 'Pause' }).click();
-      const stopped = await shownTime(page);
+      const pausedTime = await shownTime(page);
       await page.evaluate('new Promise((next) => requestAnimationFrame(() => requestAnimationFrame(next)))');
-      assert.equal(await shownTime(page), stopped);
-      assert.notEqual(stopped, '50 s');
+      assert.equal(await shownTime(page), pausedTime);
+      assert.notEqual(pausedTime, '50 s');
       await page.context().close();
     });
   }
@@ -113,8 +113,8 @@ describe('the topology in report.html', function () {
 
   it('has no axe violation', async () => {
     const page = await open('small.html');
-    const found = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run('.network')`);
-    const { violations } = found as { violations: { id: string; nodes: { html: string }[] }[] };
+    const axeResult = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run('.network')`);
+    const { violations } = axeResult as { violations: { id: string; nodes: { html: string }[] }[] };
     assert.deepEqual(
       violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`),
       [],
@@ -127,7 +127,7 @@ describe('the topology in report.html', function () {
  * Returns a run in which fw-b becomes master after one direction of the inter-site link was cut. Both firewalls are
  * master for ten seconds.
  */
-function takeover() {
+function makeTakeoverRun() {
   const directions = [{ link: 'dci', direction: 'a>b' as const }];
   const fault = { kind: 'black-hole', params: {}, target: { directions, endpoints: [] } };
   const cut = {

@@ -7,31 +7,32 @@ import { runInProcess } from './chaos.ts';
 const SCENARIO = 'two-nodes.yml';
 const LAB = 'two-nodes.clab.yml';
 
-/** Replaces the first `from` in `file` with `to`. The error must point at the first `at` and match `message`. */
+/** Replaces the first `from` in `file` with `to`. The error must point at the first `errorAt` and match `message`. */
 interface BadFileCase {
   readonly file: typeof SCENARIO | typeof LAB;
   readonly from: string;
   readonly to: string;
-  readonly at: string;
+  readonly errorAt: string;
   readonly message: RegExp;
-  /** The expected suggestion. */
-  readonly near?: string;
+  readonly suggestion?: string;
 }
 
-const scenario = (from: string, to: string, at: string, message: RegExp, near?: string): BadFileCase => ({
+/** Creates a case that breaks the scenario file. */
+const scenario = (from: string, to: string, errorAt: string, message: RegExp, suggestion?: string): BadFileCase => ({
   file: SCENARIO,
   from,
   to,
-  at,
+  errorAt,
   message,
-  ...(near !== undefined && { near }),
+  ...(suggestion !== undefined && { suggestion }),
 });
-const lab = (from: string, to: string, at: string, message: RegExp, near?: string): BadFileCase => ({
-  ...scenario(from, to, at, message, near),
+/** Creates a case that breaks the lab file. */
+const lab = (from: string, to: string, errorAt: string, message: RegExp, suggestion?: string): BadFileCase => ({
+  ...scenario(from, to, errorAt, message, suggestion),
   file: LAB,
 });
 
-const HOLE = 'black-hole: { link: wire }';
+const FAULT = 'black-hole: { link: wire }';
 
 const cases: readonly BadFileCase[] = [
   scenario('name: two-nodes', `name: ${'x'.repeat(101)}`, 'xxx', /at most 100 characters/),
@@ -52,17 +53,17 @@ const cases: readonly BadFileCase[] = [
   scenario('[ping.ok]', '[pign.ok]', 'pign.ok', /unknown signal 'pign\.ok'/, 'ping.ok'),
   scenario('[ping.ok]', '[ping.loss < 5ms]', '5ms]', /left side is a percentage .* a duration/),
   scenario('[ping.ok]', '[ping.ok and]', '] } # the timeline', /unexpected end of the expression/),
-  scenario(HOLE, 'black-hole: { link: wrie }', 'wrie', /the lab has no link 'wrie'/, 'wire'),
-  scenario(HOLE, 'blackhole: { link: wire }', 'blackhole', /unknown key 'blackhole'/, 'black-hole'),
-  scenario(HOLE, 'impair: { link: wire, loss: 130% }', '130%', /130% is too large \(maximum 100%\)/),
-  scenario(HOLE, 'impair: { link: wire, delay: 20 }', '20 }', /a duration such as 20ms; 20 has no/),
-  scenario(HOLE, 'impair: { link: wire, limit: 5, delya: 1ms }', 'delya', /unknown key 'delya'/, 'delay'),
-  scenario(HOLE, 'black-hole: { link: wire, toward: me }', 'me }', /no node or group 'me'/),
-  scenario(HOLE, 'disk-full: { node: left, path: /a/../b }', '/a/..', /an absolute path/),
-  scenario(HOLE, 'disk-full: { node: left, path: /.. }', '/.. }', /an absolute path/),
-  scenario(HOLE, 'exec: { node: left, argv: [], undo: [] }', '[], undo', /the list must not be empty/),
-  scenario(HOLE, 'route: { node: left, withdraw: 10.0.3.0/33 }', '10.0.3.0', /expected a prefix/),
-  scenario(HOLE, 'drop: { link: wire, protocol: vrpp }', 'vrpp', /vrpp|expected/),
+  scenario(FAULT, 'black-hole: { link: wrie }', 'wrie', /the lab has no link 'wrie'/, 'wire'),
+  scenario(FAULT, 'blackhole: { link: wire }', 'blackhole', /unknown key 'blackhole'/, 'black-hole'),
+  scenario(FAULT, 'impair: { link: wire, loss: 130% }', '130%', /130% is too large \(maximum 100%\)/),
+  scenario(FAULT, 'impair: { link: wire, delay: 20 }', '20 }', /a duration such as 20ms; 20 has no/),
+  scenario(FAULT, 'impair: { link: wire, limit: 5, delya: 1ms }', 'delya', /unknown key 'delya'/, 'delay'),
+  scenario(FAULT, 'black-hole: { link: wire, toward: me }', 'me }', /no node or group 'me'/),
+  scenario(FAULT, 'disk-full: { node: left, path: /a/../b }', '/a/..', /an absolute path/),
+  scenario(FAULT, 'disk-full: { node: left, path: /.. }', '/.. }', /an absolute path/),
+  scenario(FAULT, 'exec: { node: left, argv: [], undo: [] }', '[], undo', /the list must not be empty/),
+  scenario(FAULT, 'route: { node: left, withdraw: 10.0.3.0/33 }', '10.0.3.0', /expected a prefix/),
+  scenario(FAULT, 'drop: { link: wire, protocol: vrpp }', 'vrpp', /vrpp|expected/),
   scenario('    for: 2s\n', '', 'id: hole', /the step has no duration/),
   scenario('at: 2s', 'at: 2s\n    after: hole', 'after: hole', /'at' and 'after' cannot be used together/),
   scenario('for: 2s', 'for: 0s', '0s\n', /the duration is zero/),
@@ -92,32 +93,32 @@ const cases: readonly BadFileCase[] = [
 
 /** Returns the 1-based `line:column` of the first occurrence of `text`. */
 function findPosition(text: string, source: string): string {
-  const at = source.indexOf(text);
-  assert.notEqual(at, -1, `the test is wrong: no ${JSON.stringify(text)}`);
-  const before = source.slice(0, at).split('\n');
+  const offset = source.indexOf(text);
+  assert.notEqual(offset, -1, `the test is wrong: no ${JSON.stringify(text)}`);
+  const before = source.slice(0, offset).split('\n');
   return `${before.length}:${(before.at(-1) ?? '').length + 1}`;
 }
 
 describe('a bad scenario or lab file', () => {
   const directory = useTempDirectory();
 
-  for (const { file, from, to, at, message, near } of cases) {
+  for (const { file, from, to, errorAt, message, suggestion } of cases) {
     it(`is rejected with its position: ${JSON.stringify(to)}`, async () => {
       await runInProcess(['init'], directory.path());
       const path = join(directory.path(), file);
       const source = readFileSync(path, 'utf8');
       assert(source.includes(from), `the test is wrong: no ${JSON.stringify(from)}`);
-      const wrong = source.replace(from, () => to);
-      writeFileSync(path, wrong);
+      const badSource = source.replace(from, () => to);
+      writeFileSync(path, badSource);
       // An editor jumps to the position that follows the file name.
       const { code, stdout, stderr } = await runInProcess(['run', SCENARIO, '--quiet'], directory.path());
       assert.equal(code, 64, stderr);
       assert.equal(stdout, '');
-      const location = `${file}:${findPosition(at, wrong)}: `;
-      const line = stderr.split('\n').find((one) => one.startsWith(location));
+      const location = `${file}:${findPosition(errorAt, badSource)}: `;
+      const line = stderr.split('\n').find((outputLine) => outputLine.startsWith(location));
       assert(line !== undefined, `no error at ${location}in\n${stderr}`);
       assert.match(line, message);
-      if (near !== undefined) assert.match(stderr, new RegExp(`did you mean: ${near}\\?`));
+      if (suggestion !== undefined) assert.match(stderr, new RegExp(`did you mean: ${suggestion}\\?`));
       assert.doesNotMatch(stderr, /\n {4}at |internal error/);
     });
   }

@@ -40,10 +40,10 @@ describe('chaos', () => {
   });
 
   it('run creates no directory if it is rejected', () => {
-    const scenario = new URL('../../labs/two-nodes/two-nodes.clab.yml', import.meta.url).pathname;
+    const labFile = new URL('../../labs/two-nodes/two-nodes.clab.yml', import.meta.url).pathname;
     const file = join(directory.path(), 'a.yml');
     const text = `name: a
-lab: ${scenario}
+lab: ${labFile}
 probes: { p: { icmp: { from: left, to: right } } }
 ready: { within: 5s, that: p.ok }
 timeline: [{ id: off, at: 1s, for: 1s, black-hole: { link: wire } }]
@@ -57,11 +57,11 @@ recovery: 1s
   });
 
   it('cleanup does not remove a directory that another process has just created', () => {
-    const others = join(directory.path(), 'chaos-a1B2c3');
-    mkdirSync(others);
+    const otherDirectory = join(directory.path(), 'chaos-a1B2c3');
+    mkdirSync(otherDirectory);
     const env = { TMPDIR: directory.path(), XDG_RUNTIME_DIR: directory.path() };
     assert.match(chaos(['cleanup'], undefined, { env }).stdout, /^nothing to clean up/);
-    assert.equal(existsSync(others), true);
+    assert.equal(existsSync(otherDirectory), true);
   });
 
   for (const entry of commands) {
@@ -139,11 +139,11 @@ recovery: 1s
     await runInProcess(['init'], directory.path());
     const scenario = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const absolute = `lab: ${join(directory.path(), 'two-nodes.clab.yml')}`;
-    mkdirSync(join(directory.path(), 'below'));
+    mkdirSync(join(directory.path(), 'nested'));
     const withLab = (lab: string): string => scenario.replace('lab: two-nodes.clab.yml', lab);
-    writeFileSync(join(directory.path(), 'below', 'absolute.yml'), withLab(absolute));
-    writeFileSync(join(directory.path(), 'below', 'up.yml'), withLab('lab: ../two-nodes.clab.yml'));
-    const { code, stderr } = await runInProcess(['validate', 'below'], directory.path());
+    writeFileSync(join(directory.path(), 'nested', 'absolute.yml'), withLab(absolute));
+    writeFileSync(join(directory.path(), 'nested', 'relative.yml'), withLab('lab: ../two-nodes.clab.yml'));
+    const { code, stderr } = await runInProcess(['validate', 'nested'], directory.path());
     assert.equal(code, 0, stderr);
   });
 
@@ -176,7 +176,7 @@ recovery: 1s
   });
 
   it('init refuses to overwrite, and then writes nothing', async () => {
-    writeFileSync(join(directory.path(), 'two-nodes.yml'), 'mine');
+    writeFileSync(join(directory.path(), 'two-nodes.yml'), 'user content');
     const { code, stderr } = await runInProcess(['init'], directory.path());
     assert.equal(code, 64);
     assert.match(stderr, /two-nodes\.yml already exists/);
@@ -192,8 +192,8 @@ recovery: 1s
   });
 
   it('schema prints JSON Schemas that compile', async () => {
-    for (const of of ['scenario', 'report']) {
-      const schema = JSON.parse((await runInProcess(['schema', of])).stdout) as object;
+    for (const schemaName of ['scenario', 'report']) {
+      const schema = JSON.parse((await runInProcess(['schema', schemaName])).stdout) as object;
       new Ajv2020({ strict: false, validateFormats: false }).compile(schema);
     }
   });
@@ -210,13 +210,13 @@ recovery: 1s
 
   it('completion for bash prints a working script', async () => {
     const { stdout } = await runInProcess(['completion', 'bash']);
-    const test = `${stdout}
+    const script = `${stdout}
 COMP_WORDS=(chaos run x.yml --ker) COMP_CWORD=3; _chaos; echo "\${COMPREPLY[*]}"
 COMP_WORDS=(chaos run --kernel emb) COMP_CWORD=3; _chaos; echo "\${COMPREPLY[*]}"
 COMP_WORDS=(chaos lab ex) COMP_CWORD=2; _chaos; echo "\${COMPREPLY[*]}"
 COMP_WORDS=(chaos list fau) COMP_CWORD=2; _chaos; echo "\${COMPREPLY[*]}"
 COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
-    const { stdout: completions, stderr } = bash(test);
+    const { stdout: completions, stderr } = bash(script);
     assert.equal(stderr, '');
     assert.equal(completions, '--kernel\nembedded\nexec\nfaults\nvalidate\n');
   });
@@ -254,12 +254,12 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
   it('reports a removed working directory and incomplete output', () => {
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
     const sh = (script: string) => spawnSync('sh', ['-c', script, 'sh', process.execPath, main], { encoding: 'utf8' });
-    const gone = sh('d=$(mktemp -d); cd "$d"; rmdir "$d"; "$1" "$2" validate x.yml');
-    assert.deepEqual([gone.status, gone.stdout], [69, '']);
-    assert.match(gone.stderr, /working directory no longer exists/);
-    const full = sh('"$1" "$2" schema >/dev/full');
-    assert.equal(full.status, 69);
-    assert.match(full.stderr, /no space left/);
+    const removedCwd = sh('d=$(mktemp -d); cd "$d"; rmdir "$d"; "$1" "$2" validate x.yml');
+    assert.deepEqual([removedCwd.status, removedCwd.stdout], [69, '']);
+    assert.match(removedCwd.stderr, /working directory no longer exists/);
+    const fullDisk = sh('"$1" "$2" schema >/dev/full');
+    assert.equal(fullDisk.status, 69);
+    assert.match(fullDisk.stderr, /no space left/);
   });
 
   it('help COMMAND is COMMAND --help', () => {
@@ -271,12 +271,12 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
     const scenario = new URL('../../scenarios/two-nodes.yml', import.meta.url).pathname;
     // The number of files that Node.js itself opens depends on its version.
-    const lowest = `exec "$0" -p 'fs.openSync("/dev/null")'`;
-    const open = Number(bash(lowest, [process.execPath]).stdout);
-    for (const more of [4, 8, 10, 14, 18, 22, 34, 54]) {
-      const command = `ulimit -n ${open + more}; exec "$0" "$1" validate "$2"`;
+    const printLowestFreeFd = `exec "$0" -p 'fs.openSync("/dev/null")'`;
+    const openFiles = Number(bash(printLowestFreeFd, [process.execPath]).stdout);
+    for (const extraFiles of [4, 8, 10, 14, 18, 22, 34, 54]) {
+      const command = `ulimit -n ${openFiles + extraFiles}; exec "$0" "$1" validate "$2"`;
       const { status, stderr } = bash(command, [process.execPath, main, scenario]);
-      assert.equal(status, 69, `${open} open files and ${more} more allowed`);
+      assert.equal(status, 69, `${openFiles} open files and ${extraFiles} more allowed`);
       assert.match(stderr, /^chaos: .*too many (?:open files|files are open).*\n {2}hint: .*ulimit -n 4096/);
     }
   });
@@ -285,12 +285,12 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
     // The process that owns the terminal is killed. The shell inside survives and records the command's exit status.
     // Some shells also print that status to the command's stderr, so the redirection runs in a subshell.
-    const inside = `trap "" HUP; echo $PPID >holder; until [ -e gone ]; do sleep 0.1; done
+    const innerScript = `trap "" HUP; echo $PPID >holder; until [ -e gone ]; do sleep 0.1; done
       (exec ${process.execPath} ${main} list faults 2>errors); echo $? >ended`;
-    const outside = `script -qc "$1" /dev/null >/dev/null 2>&1 </dev/null &
+    const outerScript = `script -qc "$1" /dev/null >/dev/null 2>&1 </dev/null &
       until [ -s holder ]; do sleep 0.1; done
       kill -KILL $!; wait; touch gone; until [ -s ended ]; do sleep 0.1; done; cat ended errors`;
-    const { stdout } = bash(outside, ['sh', inside], directory.path());
+    const { stdout } = bash(outerScript, ['sh', innerScript], directory.path());
     assert.equal(stdout, '129\n');
   });
 

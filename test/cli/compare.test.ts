@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInProcess } from './chaos.ts';
 
-const golden = new URL('../golden/flaky-wan/report.json', import.meta.url);
+const goldenReport = new URL('../golden/flaky-wan/report.json', import.meta.url);
 
 /** Writes run directories with reports for `count` seeds. The values of their measure start at `level`. */
 function writeBatch(directory, { level, day, count = 10, outcome = 'pass' }) {
   for (let seed = 1; seed <= count; seed++) {
-    const report = JSON.parse(readFileSync(golden, 'utf8'));
-    const at = `2026-12-${day}T02:00:00.000Z`;
-    Object.assign(report.run, { seed, startedAt: at, invokedAt: at, id: `${day}-${seed}` });
+    const report = JSON.parse(readFileSync(goldenReport, 'utf8'));
+    const timestamp = `2026-12-${day}T02:00:00.000Z`;
+    Object.assign(report.run, { seed, startedAt: timestamp, invokedAt: timestamp, id: `${day}-${seed}` });
     Object.assign(report.run, { endReason: 'completed' });
     report.verdict.outcome = outcome;
     report.host.outcome = 'valid';
@@ -59,14 +59,15 @@ describe('chaos compare, gate and metrics', () => {
   });
 
   it('compare writes a page without scripts, with report links and escaped names', async () => {
-    const { stderr } = await chaos('compare', 'reports', '--html', 'pages/moved.html');
-    assert.match(stderr, /pages\/moved.html/);
-    const page = readFileSync(join(directory, 'pages/moved.html'), 'utf8');
+    const { stderr } = await chaos('compare', 'reports', '--html', 'pages/comparison.html');
+    assert.match(stderr, /pages\/comparison.html/);
+    const page = readFileSync(join(directory, 'pages/comparison.html'), 'utf8');
     assert.ok(page.includes('href="../reports/20-1/report.html"'));
     assert.ok(page.includes('&lt;b&gt;two') && !page.includes('<b>'));
     assert.ok(!page.includes('<script') && page.includes("default-src 'none'; style-src 'sha256-"));
   });
 
+  // Each row has a title, the arguments, the expected exit code and the expected output.
   const gates = [
     ['no regression', ['reports@previous', '--baseline', 'reports@last'], 0, /^PASS/],
     ['a regression in a measure', ['reports@last', '--baseline', 'reports@earlier'], 1, /<b>two/],
@@ -81,9 +82,9 @@ describe('chaos compare, gate and metrics', () => {
   ];
   for (const [name, argv, code, text] of gates) {
     it(`gate exits with ${code} for ${name}`, async () => {
-      const ended = await chaos('gate', ...argv);
-      assert.equal(ended.code, code, ended.stderr);
-      assert.match(ended.stdout, text);
+      const result = await chaos('gate', ...argv);
+      assert.equal(result.code, code, result.stderr);
+      assert.match(result.stdout, text);
     });
   }
 
@@ -112,7 +113,7 @@ describe('chaos compare, gate and metrics', () => {
       const { code, stdout } = await gate();
       assert.equal(code, 2);
       assert.match(stdout, /history.ndjson:\d+ is damaged/);
-      for (const name of readdirSync(join(project, 'reports')).filter((one) => /^\d/.test(one))) {
+      for (const name of readdirSync(join(project, 'reports')).filter((entry) => /^\d/.test(entry))) {
         rmSync(join(project, 'reports', name), { recursive: true });
       }
       await inProject('report', 'reports');

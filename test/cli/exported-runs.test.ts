@@ -8,42 +8,42 @@ import { chaos, runInProcess } from './chaos.ts';
 
 describe('commands that are given an exported run', () => {
   const { path } = useTempDirectory();
-  const state = () => join(path(), 'state');
-  const withState = (argv) => chaos(argv, path(), { env: { XDG_STATE_HOME: state() } });
-  const archives = () => join(state(), 'chaos', 'archives');
+  const stateDirectory = () => join(path(), 'state');
+  const runWithStateDirectory = (argv) => chaos(argv, path(), { env: { XDG_STATE_HOME: stateDirectory() } });
+  const archivesDirectory = () => join(stateDirectory(), 'chaos', 'archives');
 
   beforeEach(async () => {
-    const about = {
+    const manifest = {
       schema: 'chaos.archive/1',
       platform: `${process.platform}-${process.arch}`,
       run: { id: 'a-run', digest: 'a'.repeat(64) },
       build: {},
       nodeLayer: '0123456789abcdef',
     } as const;
-    const bytes = await buffer(packArchive(about, [{ name: 'run/run.json', text: '{}' }]));
+    const bytes = await buffer(packArchive(manifest, [{ name: 'run/run.json', text: '{}' }]));
     writeFileSync(join(path(), 'my bug.tgz'), bytes);
   });
 
   it('replay asks for --trust before it unpacks anything', () => {
-    const { code, stderr } = withState(['replay', 'my bug.tgz']);
+    const { code, stderr } = runWithStateDirectory(['replay', 'my bug.tgz']);
     assert.equal(code, 64);
     assert.match(stderr, /runs the programs in it.*\n.*chaos replay 'my bug.tgz' --trust/);
     assert.deepEqual(readdirSync(path()), ['my bug.tgz']);
   });
 
   it('replay rejects truncated, incomplete and foreign files, and leaves nothing behind', () => {
-    const whole = readFileSync(join(path(), 'my bug.tgz'));
-    writeFileSync(join(path(), 'cut.tgz'), whole.subarray(0, -20));
+    const archive = readFileSync(join(path(), 'my bug.tgz'));
+    writeFileSync(join(path(), 'truncated.tgz'), archive.subarray(0, -20));
     writeFileSync(join(path(), 'notes.txt'), 'hello');
     for (const [file, message] of [
-      ['cut.tgz', /the archive cut.tgz is truncated/],
+      ['truncated.tgz', /the archive truncated.tgz is truncated/],
       ['my bug.tgz', /is damaged: it has no program\/dist\/cli\/main.js/],
       ['notes.txt', /neither a run directory nor an exported run/],
     ] as const) {
-      const { code, stderr } = withState(['replay', file, '--trust']);
+      const { code, stderr } = runWithStateDirectory(['replay', file, '--trust']);
       assert.equal(code, 64, stderr);
       assert.match(stderr, message);
-      assert.deepEqual(readdirSync(archives()), []);
+      assert.deepEqual(readdirSync(archivesDirectory()), []);
     }
     assert(!existsSync(join(path(), 'reports')));
   });
@@ -57,10 +57,10 @@ describe('commands that are given an exported run', () => {
   }
 
   it('the next replay removes the files that a killed replay unpacked', () => {
-    mkdirSync(join(archives(), 'killed', 'chaos-archive'), { recursive: true });
-    writeFileSync(join(archives(), 'killed.lock'), '');
-    assert.match(withState(['cleanup', '--dry-run']).stdout, /would remove .*archives\/killed\n/);
-    withState(['replay', 'my bug.tgz', '--trust']);
-    assert.deepEqual(readdirSync(archives()), []);
+    mkdirSync(join(archivesDirectory(), 'killed', 'chaos-archive'), { recursive: true });
+    writeFileSync(join(archivesDirectory(), 'killed.lock'), '');
+    assert.match(runWithStateDirectory(['cleanup', '--dry-run']).stdout, /would remove .*archives\/killed\n/);
+    runWithStateDirectory(['replay', 'my bug.tgz', '--trust']);
+    assert.deepEqual(readdirSync(archivesDirectory()), []);
   });
 });

@@ -6,15 +6,17 @@ import { runInProcess } from './chaos.ts';
 
 describe('hints for new users', () => {
   const directory = useTempDirectory();
-  const at = (name) => join(directory.path(), name);
+  const tempPath = (name) => join(directory.path(), name);
+  /** Runs a command that must fail with a usage error, and returns its stderr. */
   async function runForError(...argv) {
     const { code, stdout, stderr } = await runInProcess(argv, directory.path());
     assert.deepEqual([code, stdout], [64, ''], stderr);
     return stderr;
   }
+  /** Runs `chaos init`, and replaces `from` with `to` in one of the new files. */
   async function initWith(file, from, to) {
     await runInProcess(['init'], directory.path());
-    writeFileSync(at(file), readFileSync(at(file), 'utf8').replace(from, to));
+    writeFileSync(tempPath(file), readFileSync(tempPath(file), 'utf8').replace(from, to));
   }
 
   for (const [argv, hint] of [
@@ -41,7 +43,7 @@ describe('hints for new users', () => {
   }
 
   const FAULT = 'black-hole: { link: wire }';
-  for (const [from, to, near] of [
+  for (const [from, to, suggestion] of [
     [FAULT, 'impair: { link: wire, latency: 5ms }', 'delay'],
     [FAULT, 'impair: { link: wire, Bandwidth: 1mbit }', 'rate'],
     [FAULT, 'impair: { link: wire, percent: 5% }', 'loss'],
@@ -53,11 +55,11 @@ describe('hints for new users', () => {
     ['timeline:', 'steps:', 'timeline'],
     ['{ icmp:', '{ ping:', 'icmp'],
   ]) {
-    it(`suggests ${near} for ${to}`, async () => {
+    it(`suggests ${suggestion} for ${to}`, async () => {
       await initWith('two-nodes.yml', from, to);
       const stderr = await runForError('validate', 'two-nodes.yml');
       assert.match(stderr, /^two-nodes\.yml:\d+:\d+: unknown key/m);
-      assert.ok(stderr.includes(`did you mean: ${near}?`), stderr);
+      assert.ok(stderr.includes(`did you mean: ${suggestion}?`), stderr);
     });
   }
 
@@ -71,7 +73,7 @@ describe('hints for new users', () => {
     // The variable and the braces are not valid in a lab file.
     const service =
       "  web:\n    image: web:${TAG:?required}\n    logging: { options: { tag: '{{.Name}}' } }\n    ports: !reset []\n";
-    writeFileSync(at('compose.yaml'), `name: shop\nservices:\n${service}`);
+    writeFileSync(tempPath('compose.yaml'), `name: shop\nservices:\n${service}`);
     for (const argv of [
       ['plan', 'two-nodes.yml'],
       ['validate', 'compose.yaml'],
@@ -90,13 +92,13 @@ describe('hints for new users', () => {
   });
 
   it('recognizes a Chaos Toolkit experiment', async () => {
-    writeFileSync(at('experiment.json'), JSON.stringify({ title: 'x', method: [{ type: 'action' }] }));
+    writeFileSync(tempPath('experiment.json'), JSON.stringify({ title: 'x', method: [{ type: 'action' }] }));
     assert.match(await runForError('run', 'experiment.json'), /^experiment\.json:1:\d+: this is a Chaos Toolkit/);
   });
 
   it('recognizes several manifests in one file, and leaves them out of a directory', async () => {
     await runInProcess(['init'], directory.path());
-    writeFileSync(at('mesh.yml'), '---\napiVersion: v1\nkind: Pod\n'.repeat(2));
+    writeFileSync(tempPath('mesh.yml'), '---\napiVersion: v1\nkind: Pod\n'.repeat(2));
     assert.match(await runForError('run', 'mesh.yml'), /^mesh\.yml:2:1: this is a Kubernetes manifest/);
     const { code, stderr } = await runInProcess(['validate', '.'], directory.path());
     assert.equal(code, 0, stderr);
@@ -104,13 +106,13 @@ describe('hints for new users', () => {
 
   it('reports that a run does not exist, or that a file is not a run directory', async () => {
     assert.match(await runForError('replay', 'missing.tar.gz', '--trust'), /missing\.tar\.gz does not exist/);
-    writeFileSync(at('run.zip'), 'PK');
+    writeFileSync(tempPath('run.zip'), 'PK');
     assert.match(await runForError('check', 'run.zip'), /is a file, not a run directory\n.*extract/);
   });
 
   it('recognizes a Chaos Mesh experiment', async () => {
     const manifest = 'apiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\nspec: { action: delay }\n';
-    writeFileSync(at('mesh.yml'), manifest);
+    writeFileSync(tempPath('mesh.yml'), manifest);
     assert.match(await runForError('run', 'mesh.yml'), /^mesh\.yml:1:1: this is a Kubernetes manifest/);
   });
 

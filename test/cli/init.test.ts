@@ -11,9 +11,9 @@ import { runInProcess } from './chaos.ts';
 
 describe('chaos init', () => {
   const directory = useTempDirectory();
-  const at = (...names) => join(directory.path(), ...names);
+  const tempPath = (...names) => join(directory.path(), ...names);
   const init = (...argv) => runInProcess(['init', ...argv], directory.path());
-  const contents = () => readdirSync(directory.path(), { recursive: true }).sort();
+  const listFiles = () => readdirSync(directory.path(), { recursive: true }).sort();
 
   /**
    * Returns the plan with paths relative to `root`. Omits the former check names and the scenario positions, which
@@ -30,7 +30,7 @@ describe('chaos init', () => {
 
   for (const [name, file] of listBundledScenarios()) {
     it(`copies ${name} with everything that it needs`, async () => {
-      const copy = at('my tests');
+      const copy = tempPath('my tests');
       assert.equal((await init(name, 'my tests')).code, 0);
       // Validation covers the sweep and fails if a bound file is missing.
       const validated = await runInProcess(['validate', `./${name}.yml`], copy);
@@ -45,27 +45,27 @@ describe('chaos init', () => {
         assert.deepEqual(readFileSync(join(copy, source)), readFileSync(join(packageRoot, source)));
       }
       const { lab, text } = readScenarioFile(join(copy, `${name}.yml`));
-      const list = (root) =>
+      const listLabFiles = (root) =>
         readdirSync(join(root, dirname(lab.file)), { recursive: true })
-          .filter((one) => !one.startsWith('clab-'))
+          .filter((entry) => !entry.startsWith('clab-'))
           .sort();
-      assert.deepEqual(list(copy), list(packageRoot));
+      assert.deepEqual(listLabFiles(copy), listLabFiles(packageRoot));
       assert.ok(existsSync(join(copy, /^# yaml-language-server: \$schema=(.*)/.exec(text)[1])));
     });
   }
 
   it('writes the schema that the starter scenario refers to', async () => {
     await init();
-    assert.match(readFileSync(at('two-nodes.yml'), 'utf8'), /\$schema=\.\/chaos\.schema\.json\n/);
-    assert.equal(readFileSync(at('chaos.schema.json'), 'utf8'), (await runInProcess(['schema'])).stdout);
+    assert.match(readFileSync(tempPath('two-nodes.yml'), 'utf8'), /\$schema=\.\/chaos\.schema\.json\n/);
+    assert.equal(readFileSync(tempPath('chaos.schema.json'), 'utf8'), (await runInProcess(['schema'])).stdout);
   });
 
   it('keeps an existing schema and explains how to update it', async () => {
-    writeFileSync(at('chaos.schema.json'), '{}');
+    writeFileSync(tempPath('chaos.schema.json'), '{}');
     const { code, stderr } = await init();
     assert.equal(code, 0);
     assert.match(stderr, /chaos schema > chaos\.schema\.json/);
-    assert.equal(readFileSync(at('chaos.schema.json'), 'utf8'), '{}');
+    assert.equal(readFileSync(tempPath('chaos.schema.json'), 'utf8'), '{}');
   });
 
   it('selects the copy when the scenario is named afterwards', async () => {
@@ -77,7 +77,7 @@ describe('chaos init', () => {
 
   it('leaves the former names of checks out of the copy', async () => {
     await init('vrrp-loss');
-    const copy = readFileSync(at('vrrp-loss.yml'), 'utf8');
+    const copy = readFileSync(tempPath('vrrp-loss.yml'), 'utf8');
     assert.match(copy, /name: there is always a master\n +always:/);
     assert.doesNotMatch(copy, /formerly/);
   });
@@ -93,20 +93,20 @@ describe('chaos init', () => {
     ['a directory', (path) => mkdirSync(path)],
   ]) {
     it(`writes nothing if ${label} is in the way`, async () => {
-      mkdirSync(at('labs/vrrp-pair/config'), { recursive: true });
-      create(at('labs/vrrp-pair/config/r2.conf'));
-      const before = contents();
+      mkdirSync(tempPath('labs/vrrp-pair/config'), { recursive: true });
+      create(tempPath('labs/vrrp-pair/config/r2.conf'));
+      const before = listFiles();
       const { code, stderr } = await init('vrrp-loss');
       assert.equal(code, 64);
       assert.match(stderr, /config\/r2\.conf already exists; nothing was written/);
-      assert.deepEqual(contents(), before);
+      assert.deepEqual(listFiles(), before);
     });
   }
 
   it('removes the files that it wrote if a later file cannot be written', async () => {
-    writeFileSync(at('traces'), 'not a directory');
+    writeFileSync(tempPath('traces'), 'not a directory');
     assert.equal((await init('lte-drive')).code, 64);
-    assert.deepEqual(contents(), ['traces']);
+    assert.deepEqual(listFiles(), ['traces']);
   });
 
   it('sets the mode of a copied file regardless of the umask', () => {
@@ -117,14 +117,14 @@ describe('chaos init', () => {
     } finally {
       process.umask(umask);
     }
-    assert.equal(statSync(at('start.sh')).mode & 0o777, 0o755);
+    assert.equal(statSync(tempPath('start.sh')).mode & 0o777, 0o755);
   });
 
   it('treats any other single argument as a directory', async () => {
-    mkdirSync(at('flaky-wan'));
+    mkdirSync(tempPath('flaky-wan'));
     for (const name of ['scenarios', 'a/b', 'two-nodes', 'flaky-wan', './vrrp-loss', 'redis']) {
       assert.equal((await init(name)).code, 0, name);
-      assert.ok(existsSync(at(name, 'two-nodes.clab.yml')), name);
+      assert.ok(existsSync(tempPath(name, 'two-nodes.clab.yml')), name);
     }
   });
 
@@ -134,7 +134,7 @@ describe('chaos init', () => {
       assert.equal(code, 64);
       assert.match(stderr, /did you mean flaky-wan\?/);
     }
-    assert.deepEqual(contents(), []);
+    assert.deepEqual(listFiles(), []);
     assert.match((await init('flaky-wam')).stderr, /Did you mean the bundled scenario flaky-wan\?/);
   });
 

@@ -11,27 +11,27 @@ import { chaos, runInProcess } from './chaos.ts';
 
 describe('chaos open', () => {
   const directory = useTempDirectory();
-  const at = (...names) => join(directory.path(), ...names);
+  const tempPath = (...names) => join(directory.path(), ...names);
   const open = (...argv) => runInProcess(['open', ...argv], directory.path());
   const { run } = flakyWanRun(1);
   const { report } = renderReports(flakyWanRun(1));
 
   function makeRun(name, day, { isFinished = true } = {}) {
-    mkdirSync(at(name), { recursive: true });
+    mkdirSync(tempPath(name), { recursive: true });
     const times = { id: name, startedAt: `2020-01-0${day}T00:00:00.000Z` };
-    writeFileSync(at(name, 'run.json'), JSON.stringify({ ...run, ...times }));
-    writeFileSync(at(name, 'engine.json'), '{}');
+    writeFileSync(tempPath(name, 'run.json'), JSON.stringify({ ...run, ...times }));
+    writeFileSync(tempPath(name, 'engine.json'), '{}');
     if (!isFinished) return;
-    writeFileSync(at(name, 'report.json'), JSON.stringify({ ...report, run: { ...report.run, ...times } }));
-    writeFileSync(at(name, 'report.html'), '');
+    writeFileSync(tempPath(name, 'report.json'), JSON.stringify({ ...report, run: { ...report.run, ...times } }));
+    writeFileSync(tempPath(name, 'report.html'), '');
   }
 
-  /** Creates a program that records its arguments, one per line. */
-  function makeProgram(name, ending = '') {
-    const script = `#!/bin/sh\nprintf '%s\\n' "$@" > "$0.args"\n${ending}\n`;
-    writeFileSync(at(name), script, { mode: 0o755 });
+  /** Creates a program that records its arguments. Returns a function that reads them. */
+  function makeProgram(name, finalCommands = '') {
+    const script = `#!/bin/sh\nprintf '%s\\n' "$@" > "$0.args"\n${finalCommands}\n`;
+    writeFileSync(tempPath(name), script, { mode: 0o755 });
     return () =>
-      readFileSync(at(`${name}.args`), 'utf8')
+      readFileSync(tempPath(`${name}.args`), 'utf8')
         .trimEnd()
         .split('\n');
   }
@@ -39,7 +39,7 @@ describe('chaos open', () => {
   it('prints the path and exits with 69 if there is no display', async () => {
     makeRun('reports/a', 1);
     const { code, stdout, stderr } = await open();
-    assert.deepEqual([code, stdout], [69, `${at('reports/a/report.html')}\n`]);
+    assert.deepEqual([code, stdout], [69, `${tempPath('reports/a/report.html')}\n`]);
     assert.match(stderr, /there is no display\n.*chaos serve reports\/a\n/);
   });
 
@@ -54,12 +54,12 @@ describe('chaos open', () => {
       [['reports/z/report.html'], 'reports/z'],
       [['reports/z/report.json'], 'reports/z'],
     ]) {
-      assert.equal((await open(...argv)).stdout, `${at(expected, 'report.html')}\n`);
+      assert.equal((await open(...argv)).stdout, `${tempPath(expected, 'report.html')}\n`);
     }
   });
 
   it('does not show an older report if the latest run has none', async () => {
-    const rejects = async (message) => {
+    const assertOpenFails = async (message) => {
       const { code, stdout, stderr } = await open();
       assert.deepEqual([code, stdout], [64, '']);
       assert.match(stderr, message);
@@ -68,19 +68,19 @@ describe('chaos open', () => {
     makeRun('reports/old', 1);
     makeRun('reports/new', 2, { isFinished: false });
     {
-      using _lock = lockRunDirectory(at('reports/new'));
-      await rejects(/still in progress.*\n.*chaos serve reports\/new/);
+      using _lock = lockRunDirectory(tempPath('reports/new'));
+      await assertOpenFails(/still in progress.*\n.*chaos serve reports\/new/);
     }
-    await rejects(/did not finish.*\n.*chaos report reports\/new/);
-    writeFileSync(at('reports/new/run.json'), '{"cut off');
-    await rejects(/reports\/new did not finish/);
+    await assertOpenFails(/did not finish.*\n.*chaos report reports\/new/);
+    writeFileSync(tempPath('reports/new/run.json'), '{"cut off');
+    await assertOpenFails(/reports\/new did not finish/);
     makeRun('reports/new', 2);
-    rmSync(at('reports/new/report.html'));
-    await rejects(/reports\/new has no report\.html/);
+    rmSync(tempPath('reports/new/report.html'));
+    await assertOpenFails(/reports\/new has no report\.html/);
   });
 
   it('exits with 64 if there is nothing to open', async () => {
-    writeFileSync(at('notes.txt'), '');
+    writeFileSync(tempPath('notes.txt'), '');
     for (const [argv, message] of [
       [[], /there are no runs in the working directory/],
       [['.'], /there are no runs in \./],
@@ -96,15 +96,15 @@ describe('chaos open', () => {
   it('passes an unusual path to $BROWSER as one file URL', () => {
     const name = `a b#?%s $(x) 'ü';$&`;
     makeRun(name, 1);
-    const args = makeProgram('my browser');
-    const env = { BROWSER: `'${at('my browser')}' --new-tab %s --last` };
+    const readArguments = makeProgram('my browser');
+    const env = { BROWSER: `'${tempPath('my browser')}' --new-tab %s --last` };
     assert.equal(chaos(['open'], directory.path(), { env }).code, 0);
-    assert.deepEqual(args(), ['--new-tab', pathToFileURL(at(name, 'report.html')).href, '--last']);
+    assert.deepEqual(readArguments(), ['--new-tab', pathToFileURL(tempPath(name, 'report.html')).href, '--last']);
   });
 
   it('tries each command in $BROWSER, and then the opener of the desktop', async () => {
     makeProgram('broken', 'echo no profile >&2; exit 3');
-    const args = makeProgram('xdg-open');
+    const readArguments = makeProgram('xdg-open');
     const env = { PATH: directory.path(), BROWSER: 'missing:broken' };
     const problems = ['missing was not found', 'broken exited with code 3 (no profile)'];
     assert.deepEqual(await openInBrowser('file:///r', env), {
@@ -115,15 +115,15 @@ describe('chaos open', () => {
       isOpen: true,
       problems,
     });
-    assert.deepEqual(args(), ['file:///r']);
+    assert.deepEqual(readArguments(), ['file:///r']);
   });
 
   it('returns while the browser keeps running', () => {
     makeRun('reports/a', 1);
     makeProgram('browser', 'echo $$ > "$0.pid"; exec sleep 600');
-    const { code } = chaos(['open'], directory.path(), { env: { BROWSER: at('browser') } });
+    const { code } = chaos(['open'], directory.path(), { env: { BROWSER: tempPath('browser') } });
     // This throws if the browser has ended.
-    process.kill(Number(readFileSync(at('browser.pid'), 'utf8')));
+    process.kill(Number(readFileSync(tempPath('browser.pid'), 'utf8')));
     assert.equal(code, 0);
   });
 });

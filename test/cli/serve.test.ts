@@ -9,7 +9,7 @@ import { ServeProcess, writeLogs, writeRun } from './serve-process.ts';
 
 describe('chaos serve', function () {
   this.timeout(60_000);
-  const ODD = 'a run #1, 100% ?é "<b>';
+  const SPECIAL_NAME = 'a run #1, 100% ?é "<b>';
   let root: string;
   let runs: string;
   let server: ServeProcess;
@@ -20,7 +20,7 @@ describe('chaos serve', function () {
     chmodSync(root, 0o755);
     runs = join(root, 'reports');
     await writeRun(join(runs, 'batch', 'one'));
-    await writeRun(join(runs, ODD), 2);
+    await writeRun(join(runs, SPECIAL_NAME), 2);
     writeFileSync(join(root, 'secret'), 'SECRET');
     mkdirSync(join(runs, 'batch', 'one', 'logs', 'fw-a'), { recursive: true });
     writeFileSync(join(runs, 'batch', 'one', 'logs', 'fw-a', 'report.html'), 'SECRET');
@@ -38,10 +38,10 @@ describe('chaos serve', function () {
     const index = await server.get('/');
     assert.equal(index.status, 200);
     assert.match(index.body, /batch\/one/);
-    const report = await server.get(`/${encodeURIComponent(ODD)}/report.html`);
+    const report = await server.get(`/${encodeURIComponent(SPECIAL_NAME)}/report.html`);
     assert.equal(report.status, 200);
     assert.match(report.body, /flaky-wan/);
-    assert.equal((await server.get('/batch/one/junit.xml')).headers['content-type'], 'text/plain; charset=utf-8'); // prettier-ignore
+    assert.equal((await server.get('/batch/one/junit.xml')).headers['content-type'], 'text/plain; charset=utf-8');
     assert.equal((await server.get('/batch/one')).headers.location, '/batch/one/report.html');
   });
 
@@ -99,18 +99,18 @@ describe('chaos serve', function () {
   it('sends a file again only when it has changed', async () => {
     const path = '/batch/one/report.html';
     const { etag = '' } = (await server.get(path)).headers;
-    const again = await server.get(path, { 'if-none-match': etag });
-    assert.deepEqual([again.status, again.body], [304, '']);
+    const cached = await server.get(path, { 'if-none-match': etag });
+    assert.deepEqual([cached.status, cached.body], [304, '']);
   });
 
   it('shows runs that were added after it started', async () => {
-    const state = async (): Promise<string> =>
+    const getVersion = async (): Promise<string> =>
       (JSON.parse((await server.get('/?live')).body) as { version: string }).version;
     await server.waitUntilLoaded();
-    const before = await state();
+    const before = await getVersion();
     await writeRun(join(root, 'new'), 3);
     renameSync(join(root, 'new'), join(runs, 'new'));
-    while ((await state()) === before) await new Promise((resolve) => setTimeout(resolve, 50));
+    while ((await getVersion()) === before) await new Promise((resolve) => setTimeout(resolve, 50));
     assert.match((await server.get('/?data')).body, /"new"/);
   });
 
@@ -130,12 +130,12 @@ describe('chaos serve', function () {
         assert.equal(status, 403, path);
         assert.doesNotMatch(body, /flaky-wan/);
       }
-      const entered = await protectedServer.get(`/batch/one/report.html?token=${token}`);
-      assert.deepEqual([entered.status, entered.headers.location], [303, '/batch/one/report.html']);
-      const [cookie = ''] = entered.headers['set-cookie'] ?? [];
+      const loginResponse = await protectedServer.get(`/batch/one/report.html?token=${token}`);
+      assert.deepEqual([loginResponse.status, loginResponse.headers.location], [303, '/batch/one/report.html']);
+      const [cookie = ''] = loginResponse.headers['set-cookie'] ?? [];
       assert.match(cookie, /; HttpOnly; SameSite=Lax; Path=\/$/);
-      const shown = await protectedServer.get(pathname, { cookie: cookie.split(';')[0] });
-      assert.equal(shown.status, 200);
+      const pageResponse = await protectedServer.get(pathname, { cookie: cookie.split(';')[0] });
+      assert.equal(pageResponse.status, 200);
     } finally {
       await protectedServer.stop();
     }
@@ -171,18 +171,18 @@ describe('chaos serve', function () {
   it('explains how to start a run if the directory is empty', async () => {
     const empty = join(root, 'empty');
     mkdirSync(empty);
-    const other = await ServeProcess.start(empty);
-    await other.waitUntilLoaded();
-    assert.match((await other.get('/?live')).body, /No runs yet\. Start one with chaos run/);
-    await other.stop();
+    const secondServer = await ServeProcess.start(empty);
+    await secondServer.waitUntilLoaded();
+    assert.match((await secondServer.get('/?live')).body, /No runs yet\. Start one with chaos run/);
+    await secondServer.stop();
   });
 
   it('serves a single run directory', async () => {
-    const one = await ServeProcess.start(join(runs, 'batch', 'one'));
-    assert.equal((await one.get('/')).headers.location, '/report.html');
-    assert.equal((await one.get('/report.html')).status, 200);
-    assert.equal((await one.get('/run.json')).status, 404);
-    await one.stop();
+    const singleRunServer = await ServeProcess.start(join(runs, 'batch', 'one'));
+    assert.equal((await singleRunServer.get('/')).headers.location, '/report.html');
+    assert.equal((await singleRunServer.get('/report.html')).status, 200);
+    assert.equal((await singleRunServer.get('/run.json')).status, 404);
+    await singleRunServer.stop();
   });
 
   it('renders a run whose compressed event log is too large to unpack in one call', async () => {
@@ -194,33 +194,33 @@ describe('chaos serve', function () {
     const emptyMember = gzipSync('');
     const padding = Buffer.alloc(emptyMember.length * 250_000, emptyMember);
     writeFileSync(join(directory, 'events.ndjson.gz'), Buffer.concat([gzipSync(run.events), padding]));
-    const other = await ServeProcess.start(join(root, 'large'));
+    const secondServer = await ServeProcess.start(join(root, 'large'));
     try {
-      await other.waitUntilLoaded('/one/report.html');
-      const report = await other.get('/one/report.html');
+      await secondServer.waitUntilLoaded('/one/report.html');
+      const report = await secondServer.get('/one/report.html');
       assert.equal(report.status, 200);
       assert.match(report.body, /flaky-wan/);
     } finally {
-      await other.stop();
+      await secondServer.stop();
     }
   });
 
   it('exits on Ctrl-C, even with an open connection', async () => {
-    const other = await ServeProcess.start(runs);
-    await other.get('/', { connection: 'keep-alive' });
-    assert.equal(await other.stop(), 0);
+    const secondServer = await ServeProcess.start(runs);
+    await secondServer.get('/', { connection: 'keep-alive' });
+    assert.equal(await secondServer.stop(), 0);
   });
 
   it('reports an invalid directory or port', async () => {
     const assertRejected = async (argv: readonly string[], code: number, message: RegExp): Promise<void> => {
-      const ended = await runInProcess(['serve', ...argv], root);
-      assert.equal(ended.code, code, ended.stderr);
-      assert.match(ended.stderr, message);
-      assert.equal(ended.stdout, '');
+      const result = await runInProcess(['serve', ...argv], root);
+      assert.equal(result.code, code, result.stderr);
+      assert.match(result.stderr, message);
+      assert.equal(result.stdout, '');
     };
     await assertRejected(['nothing'], 64, /nothing does not exist\n {2}hint: .*chaos serve DIR/);
     await assertRejected(['secret'], 64, /secret is a file, not a directory of runs/);
-    await assertRejected([runs, '--port', server.url.port], 69, /port \d+ is already in use\n {2}hint: .*--port 0/); // prettier-ignore
+    await assertRejected([runs, '--port', server.url.port], 69, /port \d+ is already in use\n {2}hint: .*--port 0/);
     await assertRejected([runs, '--port', 'x'], 64, /--port: "x" is not a valid port/);
     if (process.geteuid?.() === 0) return;
     chmodSync(runs, 0);

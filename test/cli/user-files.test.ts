@@ -32,18 +32,18 @@ topology:
     assert.equal((await runInProcess(['validate', 'flaky-wan'], cwd)).code, 0);
     const input = readFileSync(join(cwd, 'two-nodes.yml'), 'utf8');
     assert.match(chaos(['plan', '-'], cwd, { input }).stdout, /^two-nodes, seed 1/);
-    const wrong = await runInProcess(['run', 'flaky-wna'], cwd);
-    assert.equal(wrong.code, 64);
-    assert.match(wrong.stderr, /did you mean flaky-wan\?/);
+    const misspelled = await runInProcess(['run', 'flaky-wna'], cwd);
+    assert.equal(misspelled.code, 64);
+    assert.match(misspelled.stderr, /did you mean flaky-wan\?/);
   });
 
   it('validate rejects a sweep that run would reject', async () => {
     await runInProcess(['init'], directory.path());
     const text = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
-    const wrong = text
+    const invalidSweep = text
       .replace('for: 2s', 'for: $t')
       .replace('recovery:', 'params: { t: 2s }\nsweep: { t: [1s, 0s] }\nrecovery:');
-    write('swept.yml', wrong);
+    write('swept.yml', invalidSweep);
     write('seeds.yml', text.replace('recovery:', 'sweep: { seeds: 1..100000000 }\nrecovery:'));
     const { code, stderr } = await runInProcess(['validate', 'swept.yml', 'seeds.yml'], directory.path());
     assert.equal(code, 64);
@@ -54,9 +54,9 @@ topology:
   it('does not pass control characters from a file to the terminal', async () => {
     await runInProcess(['init'], directory.path());
     const text = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
-    const evil = String.raw`"\e[31mred\e]0;title\a \u202Eturned \x9b1m"`;
-    write('esc.yml', text.replace(/about: .*/, `about: ${evil}`).replace('the ping notices', evil));
-    write('bad.yml', text.replace('name: two-nodes', `name: ${evil}`));
+    const hostileText = String.raw`"\e[31mred\e]0;title\a \u202Eturned \x9b1m"`;
+    write('esc.yml', text.replace(/about: .*/, `about: ${hostileText}`).replace('the ping notices', hostileText));
+    write('bad.yml', text.replace('name: two-nodes', `name: ${hostileText}`));
     for (const argv of [
       ['plan', 'esc.yml'],
       ['validate', 'bad.yml'],

@@ -9,8 +9,9 @@ import { runInProcess } from './chaos.ts';
 describe('chaos why', () => {
   const { path } = useTempDirectory();
   const stored = flakyWanRun(1);
-  const failed = 'the tree never loops';
+  const failedCheck = 'the tree never loops';
 
+  /** Stores the sample run with the given changes, expects `chaos why` to reject it, and returns the stderr. */
   async function errorFor(args, { events = stored.events, ...changes } = {}) {
     writeFileSync(join(path(), 'run.json'), JSON.stringify({ ...stored.run, ...changes }));
     writeFileSync(join(path(), 'events.ndjson'), events);
@@ -31,25 +32,28 @@ describe('chaos why', () => {
   });
 
   it('requires at least three tries', async () => {
-    assert.match(await errorFor([failed, '--tries', '2']), /--tries: must be at least 3/);
+    assert.match(await errorFor([failedCheck, '--tries', '2']), /--tries: must be at least 3/);
   });
 
   it('rejects runs that cannot be repeated', async () => {
-    assert.match(await errorFor([failed], { driver: 'attach' }), /it used an existing lab/);
-    assert.match(await errorFor([failed], { pauseAt: 'deaf' }), /changed manually/);
-    assert.match(await errorFor([failed], { events: stored.events.slice(0, 50_000) }), /did not complete/);
+    assert.match(await errorFor([failedCheck], { driver: 'attach' }), /it used an existing lab/);
+    assert.match(await errorFor([failedCheck], { pauseAt: 'deaf' }), /changed manually/);
+    assert.match(await errorFor([failedCheck], { events: stored.events.slice(0, 50_000) }), /did not complete/);
   });
 
   it('rejects a check that reads a guard', async () => {
-    const renamed = (text) => text.replaceAll('tree.roots', 'guard.roots');
-    const plan = JSON.parse(renamed(JSON.stringify(stored.run.plan)));
-    assert.match(await errorFor([failed], { plan, events: renamed(stored.events) }), /the check reads guard\.roots/);
+    const renameToGuard = (text) => text.replaceAll('tree.roots', 'guard.roots');
+    const plan = JSON.parse(renameToGuard(JSON.stringify(stored.run.plan)));
+    assert.match(
+      await errorFor([failedCheck], { plan, events: renameToGuard(stored.events) }),
+      /the check reads guard\.roots/,
+    );
   });
 
   it('does not touch the runs of another chaos why', async () => {
     mkdirSync(join(path(), '.why/2'), { recursive: true });
     using _lock = lockRunDirectory(join(path(), '.why'));
-    assert.match(await errorFor([failed]), /another 'chaos why' command is running/);
+    assert.match(await errorFor([failedCheck]), /another 'chaos why' command is running/);
     assert.ok(existsSync(join(path(), '.why/2')));
   });
 });

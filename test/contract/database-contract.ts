@@ -64,7 +64,10 @@ export function defineDatabaseTests(
     assert.equal(adapter().classifyError(new Error('x')), undefined);
     const session = await open('orders');
     sockets.at(-1)?.destroy();
-    const error: unknown = await session.append({ client: 'c', record: 1 }).then(() => null, (e: unknown) => e); // prettier-ignore
+    const error: unknown = await session.append({ client: 'c', record: 1 }).then(
+      () => null,
+      (e: unknown) => e,
+    );
     assert.ok(error instanceof Error);
     assert.equal(adapter().classifyError(error), undefined);
   });
@@ -73,7 +76,10 @@ export function defineDatabaseTests(
   it('classifies a rejected write as failed, and keeps the connection usable', async () => {
     const session = await open('refused');
     await makeReadOnly(session);
-    const error: unknown = await session.append({ client: 'c', record: 1 }).then(() => null, (e: unknown) => e); // prettier-ignore
+    const error: unknown = await session.append({ client: 'c', record: 1 }).then(
+      () => null,
+      (e: unknown) => e,
+    );
     assert.equal(adapter().classifyError(error)?.told, 'failed');
     assert.deepEqual(await session.records(), []);
   });

@@ -8,7 +8,7 @@ import { getSignalName } from '../../src/observe/signal-preference.ts';
 export function assertSignalPreferences(kind, specs) {
   for (const { path, valueType, states } of specs) {
     const preference = kind.preferences[getSignalName(path)];
-    assert.ok(preference !== undefined, `${path} is missing in \`better\``);
+    assert.ok(preference !== undefined, `${path} is missing from \`preferences\``);
     if (preference === 'depends') continue;
     assert.equal(typeof preference === 'object', valueType === 'state', path);
     for (const state of preference.good ?? preference.bad ?? []) {

@@ -45,10 +45,10 @@ function resolveParams(kind: FaultKind<unknown>, params: unknown): ResolvedFault
   const nodes = (name: string): readonly string[] | undefined =>
     groups[name] ?? (topology.nodes.some((node) => node.name === name) ? [name] : undefined);
   const random = xoroshiro128plus(1);
-  const found =
+  const resolved =
     kind.resolve === undefined ? { params } : kind.resolve(params, { topology, nodes, random, read: () => undefined });
-  assert.ok(found !== undefined && 'params' in found, JSON.stringify(found));
-  return found;
+  assert.ok(resolved !== undefined && 'params' in resolved, JSON.stringify(resolved));
+  return resolved;
 }
 
 /** Defines the contract tests that every fault kind must pass. */

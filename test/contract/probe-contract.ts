@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { load } from 'js-yaml';
 import type { Topology } from '../../src/lab/topology.ts';
 import type { ProbeKind } from '../../src/probe/probe.ts';
-import { lab as bare } from '../unit/observe/two-site-lab.ts';
+import { lab as twoSites } from '../unit/observe/two-site-lab.ts';
 import { assertSignalPreferences } from './directions.ts';
 import { assertValidDiagramSignals, assertValidSignals, withExtraKey } from './signals.ts';
 
 /** The lab of the examples, with an added server. */
 export const probeLab: Topology = {
-  ...bare,
-  nodes: [...bare.nodes, { ...bare.nodes.at(-1)!, name: 'server' }],
+  ...twoSites,
+  nodes: [...twoSites.nodes, { ...twoSites.nodes.at(-1)!, name: 'server' }],
 };
 
 /** Parses an example of the form `id: { kind: { ... } }`. It drops `ok`, which the planner handles. */
@@ -76,8 +76,8 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
     it('rejects unknown nodes', () => {
       assert.ok(endpointKeys.includes('from'));
       for (const key of endpointKeys) {
-        const other = kind.schema.parse({ ...params, [key]: 'clint-a' });
-        const { message, path, near } = kind.validate?.(other, probeLab) ?? {};
+        const withUnknownNode = kind.schema.parse({ ...params, [key]: 'clint-a' });
+        const { message, path, near } = kind.validate?.(withUnknownNode, probeLab) ?? {};
         assert.match(message ?? '', /no node 'clint-a'/);
         assert.deepEqual([path?.[0], near], [key, 'client-a']);
       }
@@ -86,8 +86,8 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
     // The `ledger` probe tests a database, not a network path, so its client may run on the database's node.
     if (endpointKeys.includes('to') && kind.name !== 'ledger') {
       it('rejects a probe from a node to itself', () => {
-        const same = kind.schema.parse({ ...params, to: params['from'] });
-        assert.match(kind.validate?.(same, probeLab)?.message ?? '', /both/);
+        const selfProbe = kind.schema.parse({ ...params, to: params['from'] });
+        assert.match(kind.validate?.(selfProbe, probeLab)?.message ?? '', /both/);
       });
     }
 

@@ -7,8 +7,8 @@ describe('state signal values', () => {
 
   it('requires declared values or the free-text format', () => {
     assert.throws(() => assertDeclaredValues(signal), /must declare either/);
-    const lax = { about: 'anything', problemOf: () => undefined };
-    assert.throws(() => assertDeclaredValues({ ...signal, format: lax }), /accepts anything/);
+    const permissiveFormat = { about: 'anything', problemOf: () => undefined };
+    assert.throws(() => assertDeclaredValues({ ...signal, format: permissiveFormat }), /accepts anything/);
     assertDeclaredValues({ ...signal, states: ['up', 'down'] });
     assertDeclaredValues({ ...signal, format: 'free-text' });
   });

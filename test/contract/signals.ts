@@ -75,14 +75,21 @@ export function assertValidDiagramSignals(
     }
     if (at.type === 'node') assert.ok(hasNode(at.node), signal);
     else if (at.type === 'link')
-      assert.ok(links.some(({ id }) => id === at.link), signal); // prettier-ignore
+      assert.ok(
+        links.some(({ id }) => id === at.link),
+        signal,
+      );
     else if (at.type === 'port')
-      assert.ok(endpoints.some((end) => end.node === at.node && end.interface === at.interface), signal); // prettier-ignore
+      assert.ok(
+        endpoints.some((end) => end.node === at.node && end.interface === at.interface),
+        signal,
+      );
     else assert.ok(hasNode(at.from), signal);
     if (at.type === 'neighbours') assert.ok(hasNode(at.to), signal);
   }
 }
 
+/** Returns the parameters with one key that no schema knows. */
 export function withExtraKey(params: unknown): unknown {
   return { ...(params as Record<string, unknown>), surplus: 1 };
 }

@@ -18,15 +18,15 @@ export function createToyDatabase(): {
     else if (verb === 'forget') {
       records.delete(ledger);
       for (const key of registers.keys()) if (key.startsWith(`${ledger}/`)) registers.delete(key);
-    } else return 'no: what?';
+    } else return 'no: unknown command';
     return 'ok';
   };
   const server = createServer((socket) => {
-    let rest = '';
+    let partialLine = '';
     socket.on('error', () => undefined);
     socket.on('data', (data) => {
-      const lines = (rest + data.toString()).split('\n');
-      rest = lines.pop() ?? '';
+      const lines = (partialLine + data.toString()).split('\n');
+      partialLine = lines.pop() ?? '';
       for (const line of lines) socket.write(`${answer(line.split(' '))}\n`);
     });
   });

@@ -11,17 +11,17 @@ export async function wrapExistingRouter(dist, pid, services = []) {
   const { ExternalUndoContext } = await load('undo/external-undo-context');
   const { createJournalFile } = await load('undo/journal-file');
   const { UndoJournal } = await load('undo/journal');
-  const found = await new ExternalUndoContext().node({ name: 'r1', init: readProcess(pid) });
-  if (found.absent) throw new Error('the router is gone');
+  const externalNode = await new ExternalUndoContext().node({ name: 'r1', init: readProcess(pid) });
+  if (externalNode.absent) throw new Error('the router is gone');
   const node = {
     name: 'r1',
-    initPid: found.initPid,
+    initPid: externalNode.initPid,
     level: 'pid',
     services,
     power: null,
     netnsFd: openSync(`/proc/${pid}/ns/net`, 'r'),
-    inNet: (body) => found.inNet(body),
-    exec: (argv, options) => found.exec(argv, { timeoutMs: 30_000, ...options }),
+    inNet: (body) => externalNode.inNet(body),
+    exec: (argv, options) => externalNode.exec(argv, { timeoutMs: 30_000, ...options }),
   };
   const undoContext = new EngineUndoContext();
   undoContext.lab = {

@@ -28,7 +28,7 @@ const { replayJournal, readRemainingSteps } = await import(`${dist}/undo/replay-
 const { startLinkNamespace } = await import(`${dist}/wire/namespace/client.js`);
 
 /** Parameters for the kinds whose example uses daemons that these routers do not run. */
-const CASES = {
+const PARAMS_BY_KIND = {
   'clock-skew': { service: 'bgpd', ahead: '1h' },
   config: { file: '/etc/frr/extra.conf', text: 'x', reload: 'zebra' },
   'disk-slow': { service: 'bgpd', delay: '1ms' },
@@ -62,7 +62,7 @@ const router = (n) => ({
   sysctls: {},
   position,
 });
-const end = (n) => ({ node: `r${n}`, interface: 'eth1', mac: `aa:c1:ab:00:00:0${n}` });
+const endpoint = (n) => ({ node: `r${n}`, interface: 'eth1', mac: `aa:c1:ab:00:00:0${n}` });
 const topology = {
   name: 'pair',
   file: 'lab.clab.yml',
@@ -71,8 +71,8 @@ const topology = {
   links: [
     {
       id: 'core',
-      a: end(1),
-      b: end(2),
+      a: endpoint(1),
+      b: endpoint(2),
       mtu: 1500,
       rateBitPerSec: 1e8,
       queueLimitPackets: 1000,
@@ -107,7 +107,7 @@ async function checkKind(kind) {
   const { example, on, schema } = faultKinds[kind];
   const { node: _node, end: _end, link: _link, ...input } = load(example)[kind];
   const target = on === 'ends' ? { endpoints: ['r1:eth1'] } : { endpoints: [], nodes: ['r1'] };
-  const params = schema.parse(CASES[kind] ?? input);
+  const params = schema.parse(PARAMS_BY_KIND[kind] ?? input);
   const fault = { kind, params, target: { directions: [], ...target } };
   await waitForBgpSession();
   const before = await readNodeState(r1, processesInNetns);
@@ -132,36 +132,41 @@ async function journaledFirst(fault, before) {
       return Promise.reject(new Error('simulated crash'));
     },
   };
-  const outcome = await start(fault, undo).catch((error) => error.message);
+  const outcome = await injectFault(fault, undo).catch((error) => error.message);
   const changed = await waitForRestoredState(before);
   return outcome === 'simulated crash' && planned.length === 1 && changed === '' ? 'yes' : `${outcome} ${changed}`;
 }
 
+/** Injects the fault after an abort. Nothing may be journaled or changed. */
 async function honorsAbort(fault, before) {
   const { journal, lines } = createRecordingJournal();
   const abort = new AbortController();
   abort.abort(new Error('aborted'));
   const undo = journal.scope('x', abort.signal);
-  const outcome = await start(fault, undo, abort.signal).catch((error) => error.message);
+  const outcome = await injectFault(fault, undo, abort.signal).catch((error) => error.message);
   const changed = await waitForRestoredState(before);
   return outcome === 'aborted' && lines.length === 0 && changed === '' ? 'yes' : `${outcome} ${changed}`;
 }
 
+/** Injects the fault and undoes it twice. The first undo must restore the node, and the second must do nothing. */
 async function undone(fault, before) {
   const { journal, lines } = createRecordingJournal();
-  const readBack = await start(fault, journal.scope('x', new AbortController().signal));
+  const readBack = await injectFault(fault, journal.scope('x', new AbortController().signal));
   const during = difference(before, await readNodeState(r1, processesInNetns));
   const changesNode = TRANSIENT_KINDS.includes(fault.kind) || during !== '' ? 'yes' : 'the node did not change';
   const failures = listFailures(await journal.undo('x'));
   const after = await waitForRestoredState(before);
   const steps = lines.length;
-  const again = await journal.undo('x');
-  const twice = await waitForRestoredState(before);
+  const secondUndo = await journal.undo('x');
+  const afterSecondUndo = await waitForRestoredState(before);
   return {
     readBack,
     changesNode,
     undone: failures.length === 0 && after === '' ? 'yes' : `${failures.join()} ${after}`,
-    idempotent: listFailures(again).length === 0 && lines.length === steps && twice === '' ? 'yes' : twice,
+    idempotent:
+      listFailures(secondUndo).length === 0 && lines.length === steps && afterSecondUndo === ''
+        ? 'yes'
+        : afterSecondUndo,
   };
 }
 
@@ -198,7 +203,7 @@ function requiresEngine(undo) {
 /** Injects and undoes a fault, and returns the undo actions that it journaled. */
 async function collectUndoActions(fault) {
   const { journal, lines } = createRecordingJournal();
-  await start(fault, journal.scope('x', new AbortController().signal));
+  await injectFault(fault, journal.scope('x', new AbortController().signal));
   await journal.undoAll();
   await waitForBgpSession();
   return lines.flatMap(({ undo }) => undo ?? []);
@@ -207,15 +212,15 @@ async function collectUndoActions(fault) {
 /** Makes each undo step fail once. The other steps must still run, and the next attempt must finish the undo. */
 async function survivesFailure(fault, before) {
   const { journal, lines } = createRecordingJournal();
-  await start(fault, journal.scope('x', new AbortController().signal));
+  await injectFault(fault, journal.scope('x', new AbortController().signal));
   const steps = lines.filter(({ state }) => state === 'planned').length;
   isUndoFailing = true;
-  const first = listFailures(await journal.undo('x'));
+  const firstFailures = listFailures(await journal.undo('x'));
   isUndoFailing = false;
-  const second = listFailures(await journal.undoAll());
+  const secondFailures = listFailures(await journal.undoAll());
   const changed = await waitForRestoredState(before);
-  const ok = first.length === steps && second.length === 0 && changed === '';
-  return ok ? 'yes' : `${first.length} of ${steps}; ${second.join()} ${changed}`;
+  const ok = firstFailures.length === steps && secondFailures.length === 0 && changed === '';
+  return ok ? 'yes' : `${firstFailures.length} of ${steps}; ${secondFailures.join()} ${changed}`;
 }
 
 /** Returns all undo problems, including daemons that did not restart. */
@@ -223,7 +228,7 @@ function listFailures({ failures, notRecovered, notReady }) {
   return [...failures, ...notRecovered, ...notReady];
 }
 
-function start(fault, undo, signal = new AbortController().signal) {
+function injectFault(fault, undo, signal = new AbortController().signal) {
   return startNodeFault({ fault, lab, undo, signal, now: () => linkNamespace.now() });
 }
 
@@ -242,8 +247,8 @@ function createRecordingJournal() {
  */
 async function waitForRestoredState(before) {
   for (let tries = 1; ; tries++) {
-    const found = difference(before, await readNodeState(r1, processesInNetns));
-    if (found === '' || tries === 200) return found;
+    const remaining = difference(before, await readNodeState(r1, processesInNetns));
+    if (remaining === '' || tries === 200) return remaining;
     await sleep(100);
   }
 }

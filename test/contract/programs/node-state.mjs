@@ -8,12 +8,12 @@ export async function readNodeState(node, processesInNetns) {
     const limits = readFileSync(`/proc/${entry.pid}/limits`, 'utf8');
     const traced = /TracerPid:\t0/.test(status) ? '' : ' traced';
     // A frozen process is visible only in its cgroup v2 events.
-    const group = readFileSync(`/proc/${entry.pid}/cgroup`, 'utf8').trim();
-    const space = /address space\s+(\S+)/.exec(limits)[1];
-    const events = `/sys/fs/cgroup${/^0::(.*)$/m.exec(group)?.[1] ?? ''}/cgroup.events`;
+    const cgroup = readFileSync(`/proc/${entry.pid}/cgroup`, 'utf8').trim();
+    const addressSpaceLimit = /address space\s+(\S+)/.exec(limits)[1];
+    const events = `/sys/fs/cgroup${/^0::(.*)$/m.exec(cgroup)?.[1] ?? ''}/cgroup.events`;
     const isFrozen = existsSync(events) && /frozen 1/.test(readFileSync(events, 'utf8'));
     const frozen = isFrozen ? ' frozen' : '';
-    return `${entry.command}${frozen}${entry.state === 'T' ? ' stopped' : ''}${traced} ${space} ${group}`;
+    return `${entry.command}${frozen}${entry.state === 'T' ? ' stopped' : ''}${traced} ${addressSpaceLimit} ${cgroup}`;
   });
   if (node.power?.isOn === false) return { processes: processes.sort(), power: 'off' };
   const root = `/proc/${node.initPid}/root`;
@@ -32,13 +32,13 @@ export async function readNodeState(node, processesInNetns) {
     files: files
       .split('\n')
       .filter((path) => path.startsWith('/etc') || path.includes('chaos'))
-      .map((path) => `${path} ${digest(root + path)}`)
+      .map((path) => `${path} ${hashFile(root + path)}`)
       .sort(),
     size: statfsSync(`${root}/run`).blocks,
   };
 }
 
-function digest(path) {
+function hashFile(path) {
   try {
     return createHash('sha256').update(readFileSync(path)).digest('hex');
   } catch (error) {
