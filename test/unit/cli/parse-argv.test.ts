@@ -7,11 +7,12 @@ import { command as pcap } from '../../../src/cli/command/pcap.ts';
 import { generateCompletionScript } from '../../../src/cli/completion/script.ts';
 import { formatCommandHelp } from '../../../src/cli/help.ts';
 
-const run = {
+const runCommand = {
   positionals: [{ name: 'file', about: 'scenarios', required: true, many: true }],
   options: runOptions,
 };
 
+/** Each row has the arguments, the expected error message and, optionally, the expected hint. */
 const invalidArguments: readonly (readonly [readonly string[], RegExp, RegExp?])[] = [
   [[], /missing argument FILE/],
   [['x.yml', '--sede', '3'], /unknown option --sede/, /did you mean --seed\?/],
@@ -40,7 +41,7 @@ const invalidArguments: readonly (readonly [readonly string[], RegExp, RegExp?])
 ];
 
 describe('a command that runs another program', () => {
-  const exec = {
+  const execCommand = {
     rest: 'COMMAND',
     positionals: [{ name: 'node', about: 'a node', required: true }],
     options: { lab: { type: 'string', about: 'which lab' } },
@@ -52,7 +53,7 @@ describe('a command that runs another program', () => {
   ]) {
     it(`passes the remaining options to the program: ${argv.join(' ')}`, () => {
       const rest = ['ip', '-br', 'a', '--', '--lab', 'x'];
-      assert.deepEqual(parseArgv(exec, argv), { node: 'a', lab: 'l', rest });
+      assert.deepEqual(parseArgv(execCommand, argv), { node: 'a', lab: 'l', rest });
     });
   }
 });
@@ -61,7 +62,7 @@ describe('parseArgv', () => {
   for (const [argv, message, hint] of invalidArguments) {
     it(`rejects ${argv.join(' ') || '(none)'}`, () => {
       assert.throws(
-        () => parseArgv(run, argv),
+        () => parseArgv(runCommand, argv),
         (error: unknown) => {
           assert(error instanceof ChaosError);
           assert.equal(error.code, 'usage');
@@ -74,21 +75,21 @@ describe('parseArgv', () => {
   }
 
   it('does not reinterpret a seed with leading zeros or a parameter with dots', () => {
-    const args = parseArgv(run, ['a.yml', '--seed', '007', '--set', 'a.b=1e3', 'b.yml']);
+    const args = parseArgv(runCommand, ['a.yml', '--seed', '007', '--set', 'a.b=1e3', 'b.yml']);
     assert.equal(args.seed, 7);
     assert.deepEqual(args.set, ['a.b=1e3']);
     assert.deepEqual(args.file, ['a.yml', 'b.yml']);
   });
 
   it('treats --no-faults as an option name, not as a negation', () => {
-    assert.equal(parseArgv(run, ['x', '--no-faults'])['no-faults'], true);
+    assert.equal(parseArgv(runCommand, ['x', '--no-faults'])['no-faults'], true);
   });
 });
 
 describe('option values', () => {
   it('accepts true and false for a boolean option', () => {
-    assert.equal(parseArgv(run, ['x', '--json=true']).json, true);
-    assert.equal(parseArgv(run, ['x', '--json=false']).json, false);
+    assert.equal(parseArgv(runCommand, ['x', '--json=true']).json, true);
+    assert.equal(parseArgv(runCommand, ['x', '--json=false']).json, false);
   });
 
   it('accepts a value that starts with a minus sign and a digit', () => {
@@ -97,7 +98,7 @@ describe('option values', () => {
   });
 
   it('treats everything after -- as positional arguments', () => {
-    assert.deepEqual(parseArgv(run, ['--', '-odd.yml']).file, ['-odd.yml']);
+    assert.deepEqual(parseArgv(runCommand, ['--', '-odd.yml']).file, ['-odd.yml']);
   });
 });
 

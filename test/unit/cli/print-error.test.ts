@@ -3,9 +3,10 @@ import { EXIT } from '../../../src/cli/exit-code.ts';
 import type { Io } from '../../../src/cli/io.ts';
 import { printError } from '../../../src/cli/print-error.ts';
 
+/** Prints an error, and returns the exit code and the printed text. */
 function capture(error: unknown): { readonly code: number; readonly text: string } {
   let text = '';
-  const err = (more: string): void => void (text += more);
+  const err = (chunk: string): void => void (text += chunk);
   const io: Io = { out: err, err, outIsTty: false, errIsTty: false, env: {}, cwd: '/' };
   return { code: printError(error, io), text };
 }

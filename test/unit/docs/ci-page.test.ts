@@ -17,7 +17,8 @@ const scripts = workflows.flatMap((workflow) =>
   ]),
 );
 
-async function load(words) {
+/** Loads the command that the first words name. Returns it with the remaining arguments. */
+async function loadCommand(words) {
   const [name, ...rest] = words;
   const entry = commands.find((item) => item.name === name);
   assert.ok(entry !== undefined, `chaos ${name}`);
@@ -53,8 +54,11 @@ describe('docs/guides/ci.md', () => {
   });
   for (const line of new Set(chaosLines)) {
     it(`uses only existing commands and options: ${line}`, async () => {
-      const words = line.split(' ').slice(2).map((word) => word.replaceAll('"', '')); // prettier-ignore
-      const [command, argv] = await load(words);
+      const words = line
+        .split(' ')
+        .slice(2)
+        .map((word) => word.replaceAll('"', ''));
+      const [command, argv] = await loadCommand(words);
       parseArgv(command, argv);
     });
   }

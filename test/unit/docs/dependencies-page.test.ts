@@ -9,8 +9,8 @@ describe('docs/contributing/dependencies.md', () => {
     'dependencies' | 'devDependencies',
     Record<string, string>
   >;
-  const [shipped = ''] = page.split('\n## ');
-  const rows = [...shipped.matchAll(/^\| ([a-z][a-z0-9-]*) +\|/gm)].map(([, name]) => name ?? '');
+  const [runtimeSection = ''] = page.split('\n## ');
+  const rows = [...runtimeSection.matchAll(/^\| ([a-z][a-z0-9-]*) +\|/gm)].map(([, name]) => name ?? '');
 
   it('has exactly one row for each runtime dependency', () => {
     assert.deepEqual(rows.filter((name) => name !== 'package').sort(), Object.keys(dependencies).sort());

@@ -28,10 +28,10 @@ describe('docs/reference/scenario.md', () => {
   it('mentions every supported top-level key', () => {
     const { properties } = scenarioJsonSchema() as { properties: object };
     const mentioned = new Set([...page.matchAll(/`([a-z-]+)`/g)].map(([, word]) => word));
-    const notYet = ['variants', 'compare'];
+    const unsupportedKeys = ['variants', 'compare'];
     assert.deepEqual(
       Object.keys(properties).filter((key) => !mentioned.has(key)),
-      notYet,
+      unsupportedKeys,
     );
   });
 });

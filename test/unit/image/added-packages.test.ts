@@ -27,10 +27,12 @@ describe('images with added packages', () => {
 
   it('names the image after its packages, and shortens a long name', () => {
     assert.equal(extendedImageName(request), 'keepalived+haproxy');
-    const many = Array.from({ length: 50 }, (_, n) => `package-${n}`);
-    const [one, other] = [many, [...many, 'zsh']].map((packages) => extendedImageName({ below, packages }));
-    assert.ok(one.length < 100);
-    assert.notEqual(one, other);
+    const manyPackages = Array.from({ length: 50 }, (_, n) => `package-${n}`);
+    const [longName, otherLongName] = [manyPackages, [...manyPackages, 'zsh']].map((packages) =>
+      extendedImageName({ below, packages }),
+    );
+    assert.ok(longName.length < 100);
+    assert.notEqual(longName, otherLongName);
   });
 
   it('does not match a different lower image, package list or package file', () => {

@@ -40,7 +40,7 @@ describe('bundled lab locks', function () {
 
 describe('user lab locks', () => {
   const { path } = useTempDirectory();
-  const one = { version: '1', sha256: 'a'.repeat(64) };
+  const lockedPackage = { version: '1', sha256: 'a'.repeat(64) };
   const manifestWith = (added) => ({
     name: 'x',
     layers: [],
@@ -50,16 +50,20 @@ describe('user lab locks', () => {
     added,
   });
 
-  it('keeps the time of each package, and guesses it for entries without one', () => {
+  it('keeps the time of each package, and estimates it for entries without one', () => {
     const lab = join(path(), 'a.clab.yml');
     writeFileSync(lab, '');
-    const undated = addToLabLock(readLabLock(lab), manifestWith({ old: one }));
-    const lock = addToLabLock(undated, manifestWith({ old: one, fresh: one }), Date.UTC(2024, 0, 2));
+    const undated = addToLabLock(readLabLock(lab), manifestWith({ old: lockedPackage }));
+    const lock = addToLabLock(
+      undated,
+      manifestWith({ old: lockedPackage, fresh: lockedPackage }),
+      Date.UTC(2024, 0, 2),
+    );
     writeLabLock(lock, () => undefined);
     utimesSync(lock.file, 86_400, 86_400);
     assert.deepEqual(getLockedPackages(withEstimatedLockTimes(readLabLock(lab)), 'bookworm'), {
-      old: { ...one, lockedAt: '19700102T000000Z' },
-      fresh: { ...one, lockedAt: '20240102T000000Z' },
+      old: { ...lockedPackage, lockedAt: '19700102T000000Z' },
+      fresh: { ...lockedPackage, lockedAt: '20240102T000000Z' },
     });
   });
 

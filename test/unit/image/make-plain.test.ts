@@ -20,15 +20,15 @@ import { useTempDirectory } from '../../scratch.ts';
 const isRoot = process.getuid?.() === 0;
 
 describe('plain layers', () => {
-  const work = useTempDirectory();
+  const directory = useTempDirectory();
   let counter = 0;
 
   it('includes every chunk of a large file in the digest', () => {
-    const digests = [0, 1 << 20, (3 << 20) - 1].map((changed) => {
-      const root = join(work.path(), String(counter++));
+    const digests = [0, 1 << 20, (3 << 20) - 1].map((changedOffset) => {
+      const root = join(directory.path(), String(counter++));
       mkdirSync(root);
       const file = Buffer.alloc(3 << 20);
-      file[changed] = 1;
+      file[changedOffset] = 1;
       writeFileSync(join(root, 'file'), file);
       return layerDigest(root);
     });
@@ -40,7 +40,7 @@ describe('plain layers', () => {
     const tree = arbitraryFileTree(isRoot ? [...types, 'device'] : types);
     fc.assert(
       fc.property(tree, (files) => {
-        const root = join(work.path(), String(counter++));
+        const root = join(directory.path(), String(counter++));
         writeFileTree(root, files);
         const digest = layerDigest(root);
         convertToPlainLayer(root, isRoot);
@@ -64,7 +64,7 @@ describe('plain layers', () => {
   };
 
   it('detects layers that are not plain or are writable by other users', () => {
-    const layers = work.path();
+    const layers = directory.path();
     for (const name of ['old', 'open', 'plain']) {
       mkdirSync(join(layers, name));
       if (name !== 'old') convertToPlainLayer(join(layers, name), isRoot);

@@ -30,6 +30,7 @@ const node = (image: string, mappedImage: string) => ({
 });
 
 describe('built-in image resolution', () => {
+  // Each row has the image in the lab file, the mapped image, and the expected built-in image and Debian release.
   const cases = [
     ['quay.io/frrouting/frr:10.2.1', 'frr', 'frr', 'trixie'],
     ['frrouting/frr:v8.1.0', 'frr', 'frr', 'bookworm'],
@@ -82,7 +83,7 @@ describe('built-in image resolution', () => {
   it('uses the default release for a container unless another is named, and suggests the closer one', () => {
     const nodes = [node('frrouting/frr:10.2.1', 'frr'), node('frr@trixie', 'frr')];
     assert.deepEqual(
-      nodes.map((one) => resolveContainerImage(one)?.release),
+      nodes.map((topologyNode) => resolveContainerImage(topologyNode)?.release),
       ['bookworm', 'trixie'],
     );
     const topology = { name: 'l', file: 'l', nodes, links: [], notHonoured: [] } as Topology;

@@ -13,8 +13,8 @@ describe('updateStore', () => {
     const environment = { XDG_CACHE_HOME: join(directory.path(), 'cache') };
     const store = userStorePath(environment);
     mkdirSync(store, { recursive: true });
-    const other = openSync(join(store, 'lock'), 'a+', 0o600);
-    assert.equal(tryLock(other), 'acquired');
+    const otherProcessLock = openSync(join(store, 'lock'), 'a+', 0o600);
+    assert.equal(tryLock(otherProcessLock), 'acquired');
     const messages: string[] = [];
     let polls = 0;
     await updateStore(
@@ -22,7 +22,7 @@ describe('updateStore', () => {
       () => assert.fail('the lock must not be acquired'),
       () => (polls += 1) === 2,
     );
-    closeSync(other);
+    closeSync(otherProcessLock);
     assert.equal(polls, 2);
     assert.deepEqual(messages, ['waiting for another process that is building images']);
   });

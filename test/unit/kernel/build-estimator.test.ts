@@ -28,8 +28,8 @@ function simulateEstimates(costMs: number, processors: readonly number[]): reado
 describe('BuildTimeEstimator', () => {
   it('estimates the remaining time at a constant speed', () => {
     const estimatesMin = simulateEstimates(20 * MINUTE_MS, [2, 2, 2, 2, 2]);
-    estimatesMin.forEach((expectedMin, minute) =>
-      assert(Math.abs(expectedMin - (9 - minute)) < 0.1, String(estimatesMin)),
+    estimatesMin.forEach((estimateMin, minute) =>
+      assert(Math.abs(estimateMin - (9 - minute)) < 0.1, String(estimatesMin)),
     );
   });
 

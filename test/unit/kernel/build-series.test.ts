@@ -9,7 +9,7 @@ import { KERNEL_SERIES, requireSeries, seriesToBuild } from '../../../src/kernel
 
 const STAGES = ['download', 'patch', 'compile', 'boot'] as const;
 const stepNames = (series: string, count = 4): string[] => STAGES.slice(0, count).map((stage) => `${stage} ${series}`);
-const broken = (message: string): Error => new ChaosError('cannot-run-here', message);
+const buildError = (message: string): Error => new ChaosError('cannot-run-here', message);
 const interrupted = new ChaosError('interrupted', 'Ctrl-C');
 
 describe('the kernel build over several series', () => {
@@ -24,10 +24,10 @@ describe('the kernel build over several series', () => {
   function build(errors: Record<string, Error> = {}, candidates = KERNEL_SERIES): Promise<readonly string[]> {
     steps = [];
     progress = [];
-    const step = (stage: BuildStage) => (work: SeriesWorkspace) => {
-      const name = `${stage} ${work.series.name}`;
+    const step = (stage: BuildStage) => (workspace: SeriesWorkspace) => {
+      const name = `${stage} ${workspace.series.name}`;
       steps.push(name);
-      for (const path of [work.logPath, join(work.out, 'object')]) appendFileSync(path, `${name}\n`);
+      for (const path of [workspace.logPath, join(workspace.out, 'object')]) appendFileSync(path, `${name}\n`);
       return name in errors ? Promise.reject(errors[name] as Error) : Promise.resolve();
     };
     return buildFirstWorkingSeries(
@@ -37,7 +37,7 @@ describe('the kernel build over several series', () => {
         candidates,
         onStep: (line) => progress.push(line),
         steps: {
-          download: (work) => step('download')(work).then(() => `${work.series.name}.1-1`),
+          download: (workspace) => step('download')(workspace).then(() => `${workspace.series.name}.1-1`),
           patch: step('patch'),
           compile: step('compile'),
           boot: step('boot'),
@@ -58,11 +58,11 @@ describe('the kernel build over several series', () => {
     assert.deepEqual(await build({}, seriesToBuild(['6.12.117-1'])), ['6.12.1-1']);
   });
 
-  const texts = ['could not be downloaded', 'could not be patched', 'did not compile', 'did not boot'];
+  const failureTexts = ['could not be downloaded', 'could not be patched', 'did not compile', 'did not boot'];
   for (const [index, stage] of STAGES.entries()) {
     it(`falls back to the next series after a ${stage} failure and keeps only the log`, async () => {
-      const reason = `Linux 7.3 ${texts[index] ?? ''}: the cause`;
-      const result = await build({ [`${stage} 7.3`]: broken('the cause\ndetails') });
+      const reason = `Linux 7.3 ${failureTexts[index] ?? ''}: the cause`;
+      const result = await build({ [`${stage} 7.3`]: buildError('the cause\ndetails') });
       assert.deepEqual(result, ['6.12.1-1', reason]);
       assert.deepEqual(steps, [...stepNames('7.3', index + 1), ...stepNames('6.12')]);
       assert.deepEqual(progress, [reason, 'trying Linux 6.12 instead']);
@@ -80,7 +80,7 @@ describe('the kernel build over several series', () => {
   }
 
   it('lists the reason and a hint for each series if all fail, and tries all again next time', async () => {
-    const errors = { 'compile 7.3': broken('no rule\noutput'), 'patch 6.12': new Error('ENOSPC') };
+    const errors = { 'compile 7.3': buildError('no rule\noutput'), 'patch 6.12': new Error('ENOSPC') };
     await assert.rejects(build(errors), {
       code: 'cannot-run-here',
       message: /7\.3 did not compile: no rule\n +output\n +log: .*\n +Linux 6\.12 could not be patched: ENOSPC/,
@@ -99,15 +99,15 @@ describe('the kernel build over several series', () => {
   });
 
   it('continues an interrupted fallback without compiling the failed series again', async () => {
-    await assert.rejects(build({ 'boot 7.3': broken('panic'), 'compile 6.12': interrupted }));
+    await assert.rejects(build({ 'boot 7.3': buildError('panic'), 'compile 6.12': interrupted }));
     assert.deepEqual(await build(), ['6.12.1-1', 'Linux 7.3 did not boot: panic']);
     assert.deepEqual(steps, ['compile 6.12', 'boot 6.12']);
   });
 
   it('tries a failed series again if the user asks for it, and does not fall back', async () => {
-    await assert.rejects(build({ 'boot 7.3': broken('panic'), 'compile 6.12': interrupted }));
-    const only = [requireSeries('7.3', '--series')];
-    await assert.rejects(build({ 'boot 7.3': broken('again') }, only), /did not boot: again/);
+    await assert.rejects(build({ 'boot 7.3': buildError('panic'), 'compile 6.12': interrupted }));
+    const requestedSeries = [requireSeries('7.3', '--series')];
+    await assert.rejects(build({ 'boot 7.3': buildError('again') }, requestedSeries), /did not boot: again/);
     assert.deepEqual(steps, stepNames('7.3'));
     assert.deepEqual(readdirSync(join(cache, 'build')), ['recipe-6.12']);
   });

@@ -11,7 +11,7 @@ const capableHost: HostFeatures = {
   nftNetdev: true,
   errors: {},
 };
-const built: EmbeddedKernel = {
+const builtKernel: EmbeddedKernel = {
   path: '/cache/linux',
   digest: 'd',
   version: '7.3.4',
@@ -20,13 +20,13 @@ const built: EmbeddedKernel = {
   wires: true,
   seccomp: true,
 };
-const packaged: EmbeddedKernel = { ...built, source: 'packaged', warp: false, seccomp: false };
+const packagedKernel: EmbeddedKernel = { ...builtKernel, source: 'packaged', warp: false, seccomp: false };
 const auto: KernelRequest = { kernel: 'auto', clock: 'auto' };
 const netem = { netem: true };
 
 describe('chooseKernel', () => {
   it('chooses the embedded kernel with the warp clock when it is installed', async () => {
-    const availability = { host: capableHost, embedded: built };
+    const availability = { host: capableHost, embedded: builtKernel };
     assert.deepEqual(await chooseKernel(netem, auto, availability), {
       kernel: 'embedded',
       clock: 'warp',
@@ -41,7 +41,7 @@ describe('chooseKernel', () => {
       { embedded: undefined },
       /no embedded kernel is installed \(.*chaos kernel build once/,
     ],
-    ['the embedded kernel has no warp clock', {}, { embedded: packaged }, /no warp clock \(.*chaos kernel build/],
+    ['the embedded kernel has no warp clock', {}, { embedded: packagedKernel }, /no warp clock \(.*chaos kernel build/],
     [
       'there is no space for guest memory',
       {},
@@ -55,12 +55,12 @@ describe('chooseKernel', () => {
       /^not in warp$/,
     ],
   ];
-  for (const [when, needs, availability, why] of realTimeCases)
-    it(`chooses the host kernel when ${when}, and gives the reason`, async () => {
-      const available = { host: capableHost, embedded: built, ...availability };
+  for (const [condition, needs, availability, expectedReason] of realTimeCases)
+    it(`chooses the host kernel when ${condition}, and gives the reason`, async () => {
+      const available = { host: capableHost, embedded: builtKernel, ...availability };
       const choice = await chooseKernel({ ...netem, ...needs }, auto, available);
       assert.deepEqual([choice.kernel, choice.clock], ['host', 'real']);
-      assert.match(choice.why, why);
+      assert.match(choice.why, expectedReason);
     });
 
   it('accepts a host without netem when the scenario does not need it', async () => {
@@ -71,7 +71,7 @@ describe('chooseKernel', () => {
 
   it('chooses the embedded kernel in real time when the host lacks a device type of the lab', async () => {
     const host: HostFeatures = { ...capableHost, missing: [{ type: 'link', name: 'vlan' }] };
-    const choice = await chooseKernel(netem, { kernel: 'auto', clock: 'real' }, { host, embedded: built });
+    const choice = await chooseKernel(netem, { kernel: 'auto', clock: 'real' }, { host, embedded: builtKernel });
     assert.deepEqual([choice.kernel, choice.clock], ['embedded', 'real']);
     assert.match(choice.why, /^the host kernel has no devices of type vlan; requested with --clock real/);
   });
@@ -80,7 +80,7 @@ describe('chooseKernel', () => {
     const requested: KernelRequest = { kernel: 'host', clock: 'auto' };
     const withEmbedded = await chooseKernel(netem, requested, {
       host: capableHost,
-      embedded: built,
+      embedded: builtKernel,
     });
     assert.match(withEmbedded.why, /the embedded kernel would skip idle time/);
     const withoutEmbedded = await chooseKernel(netem, requested, {
@@ -91,7 +91,7 @@ describe('chooseKernel', () => {
   });
 
   it('uses the requested clock', async () => {
-    const availability = { host: capableHost, embedded: built };
+    const availability = { host: capableHost, embedded: builtKernel };
     const warp = await chooseKernel(netem, { kernel: 'auto', clock: 'warp' }, availability);
     assert.deepEqual([warp.kernel, warp.clock], ['embedded', 'warp']);
     const real = await chooseKernel(netem, { kernel: 'embedded', clock: 'real' }, availability);
@@ -102,7 +102,7 @@ describe('chooseKernel', () => {
 
   it('uses a packaged kernel in real time', async () => {
     const host = { ...capableHost, netem: false };
-    const choice = await chooseKernel(netem, auto, { host, embedded: packaged });
+    const choice = await chooseKernel(netem, auto, { host, embedded: packagedKernel });
     assert.deepEqual([choice.kernel, choice.clock], ['embedded', 'real']);
     assert.match(choice.why, /no netem; .* has no warp clock/);
   });
@@ -112,7 +112,7 @@ describe('chooseKernel', () => {
       'a request for a host kernel without netem',
       { kernel: 'host', clock: 'auto' },
       { ...capableHost, netem: false },
-      built,
+      builtKernel,
       {
         code: 'cannot-run-here',
         message: /no netem/,
@@ -123,14 +123,14 @@ describe('chooseKernel', () => {
       'a host that lacks a program, and names its package',
       { kernel: 'host', clock: 'auto' },
       { ...capableHost, nftNetdev: false, errors: { nftNetdev: 'sh: 4: nft: not found' } },
-      built,
+      builtKernel,
       { code: 'cannot-run-here', hint: /apt-get install nftables/ },
     ],
     [
       'a request for a host kernel that lacks a qdisc of the lab',
       { kernel: 'host', clock: 'auto' },
       { ...capableHost, missing: [{ type: 'qdisc', name: 'htb' }] },
-      built,
+      builtKernel,
       {
         code: 'cannot-run-here',
         message: /no queueing discipline htb/,
@@ -141,7 +141,7 @@ describe('chooseKernel', () => {
       'the warp clock on the host kernel',
       { kernel: 'host', clock: 'warp' },
       capableHost,
-      built,
+      builtKernel,
       { code: 'usage', message: /only supports real time/ },
     ],
     [
@@ -155,14 +155,14 @@ describe('chooseKernel', () => {
       'the warp clock with a packaged kernel',
       { kernel: 'embedded', clock: 'warp' },
       capableHost,
-      packaged,
+      packagedKernel,
       { code: 'cannot-run-here', hint: 'chaos kernel build' },
     ],
     [
       'a packaged kernel that does not support wires',
       { kernel: 'embedded', clock: 'real' },
       capableHost,
-      { ...packaged, wires: false },
+      { ...packagedKernel, wires: false },
       { code: 'cannot-run-here', message: /which lab links need/, hint: 'chaos kernel build' },
     ],
     [

@@ -35,37 +35,37 @@ describe('kernel object compilation', () => {
   });
 
   it('produces the same objects with and without precompiled headers', () => {
-    const at = (name: string): string => join(directory.path(), name);
-    mkdirSync(at('include'));
-    writeFileSync(at('include/first.h'), '#ifdef OTHER\n#define FIRST 2\n#else\n#define FIRST 1\n#endif\n');
+    const tempPath = (name: string): string => join(directory.path(), name);
+    mkdirSync(tempPath('include'));
+    writeFileSync(tempPath('include/first.h'), '#ifdef OTHER\n#define FIRST 2\n#else\n#define FIRST 1\n#endif\n');
     const numbers = Array.from({ length: 24 }, (_, k) => k);
     const sources = numbers.map((k) => {
       // The last file defines a macro before it includes the header that uses it.
-      const early = k === 23 ? '#define OTHER\n' : '';
+      const earlyDefine = k === 23 ? '#define OTHER\n' : '';
       writeFileSync(
-        at(`f${k}.c`),
-        `${early}#include <first.h>\nint f${k}(void) { return ${k} + FIRST + sizeof NAME; }\n`,
+        tempPath(`f${k}.c`),
+        `${earlyDefine}#include <first.h>\nint f${k}(void) { return ${k} + FIRST + sizeof NAME; }\n`,
       );
-      return at(`f${k}.c`);
+      return tempPath(`f${k}.c`);
     });
     const commandFor = (k: number): string =>
-      `gcc -I${at('include')} -O1 -Wall -Wp,-MMD,d/.f${k}.o.d -DNAME='"$(pound)a"' -DKBUILD_BASENAME='"f${k}"' -c -o d/f${k}.o ${sources[k]}`;
+      `gcc -I${tempPath('include')} -O1 -Wall -Wp,-MMD,d/.f${k}.o.d -DNAME='"$(pound)a"' -DKBUILD_BASENAME='"f${k}"' -c -o d/f${k}.o ${sources[k]}`;
     const objects = parseObjectCommands(numbers.map((k) => dryRunLine(`d/f${k}.o`, commandFor(k))));
     assert.equal(objects.length, 24);
-    const makefile = at('objects.mk');
-    writeObjectMakefile(makefile, objects, { out: at(''), headers: '#include <first.h>\n' });
+    const makefile = tempPath('objects.mk');
+    writeObjectMakefile(makefile, objects, { out: tempPath(''), headers: '#include <first.h>\n' });
     const text = readFileSync(makefile, 'utf8');
     assert.equal(text.split('.gch\n').length - 1, 23);
-    const result = spawnSync('make', ['-f', makefile], { cwd: at(''), encoding: 'utf8' });
+    const result = spawnSync('make', ['-f', makefile], { cwd: tempPath(''), encoding: 'utf8' });
     assert.equal(result.status, 0, result.stderr);
     for (const k of numbers) {
-      const plain = commandFor(k)
-        .replace(`d/.f${k}.o.d`, at('x.d'))
-        .replace(`-o d/f${k}.o`, `-o ${at('plain.o')}`)
+      const plainCommand = commandFor(k)
+        .replace(`d/.f${k}.o.d`, tempPath('x.d'))
+        .replace(`-o d/f${k}.o`, `-o ${tempPath('plain.o')}`)
         .replace('$(pound)', '#');
-      assert.equal(spawnSync('sh', ['-c', plain]).status, 0);
-      assert.deepEqual(readFileSync(at(`d/f${k}.o`)), readFileSync(at('plain.o')));
-      assert.equal(readFileSync(at(`d/.f${k}.o.cmd`), 'utf8'), `savedcmd_d/f${k}.o := ${commandFor(k)}\n`);
+      assert.equal(spawnSync('sh', ['-c', plainCommand]).status, 0);
+      assert.deepEqual(readFileSync(tempPath(`d/f${k}.o`)), readFileSync(tempPath('plain.o')));
+      assert.equal(readFileSync(tempPath(`d/.f${k}.o.cmd`), 'utf8'), `savedcmd_d/f${k}.o := ${commandFor(k)}\n`);
     }
   });
 

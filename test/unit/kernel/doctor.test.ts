@@ -33,7 +33,7 @@ describe('doctor', () => {
   });
 });
 
-describe('fixCommands', () => {
+describe('collectFixCommands', () => {
   const checks: DoctorCheck[] = [
     { name: 'n', ok: false, optional: true, detail: '', fix: ['chaos', 'kernel', 'build'] },
     {

@@ -14,8 +14,8 @@ import { kernelCacheDirectory } from '../../../src/kernel/package-paths.ts';
 import { kernelRecipeDigest } from '../../../src/kernel/recipe.ts';
 
 describe('kernels in the cache', () => {
-  const before = process.env['XDG_CACHE_HOME'];
-  const seriesBefore = process.env['CHAOS_KERNEL_SERIES'];
+  const originalCacheHome = process.env['XDG_CACHE_HOME'];
+  const originalSeries = process.env['CHAOS_KERNEL_SERIES'];
   let cache = '';
 
   beforeEach(() => {
@@ -25,18 +25,18 @@ describe('kernels in the cache', () => {
   });
 
   afterEach(() => {
-    if (before === undefined) delete process.env['XDG_CACHE_HOME'];
-    else process.env['XDG_CACHE_HOME'] = before;
-    if (seriesBefore === undefined) delete process.env['CHAOS_KERNEL_SERIES'];
-    else process.env['CHAOS_KERNEL_SERIES'] = seriesBefore;
+    if (originalCacheHome === undefined) delete process.env['XDG_CACHE_HOME'];
+    else process.env['XDG_CACHE_HOME'] = originalCacheHome;
+    if (originalSeries === undefined) delete process.env['CHAOS_KERNEL_SERIES'];
+    else process.env['CHAOS_KERNEL_SERIES'] = originalSeries;
     rmSync(cache, { recursive: true, force: true });
   });
 
-  function add(info: Partial<KernelInfo> & { readonly digest: string }): void {
+  function addKernel(info: Partial<KernelInfo> & { readonly digest: string }): void {
     const complete: KernelInfo = {
       schema: 'chaos.kernel/1',
       recipe: kernelRecipeDigest(),
-      binary: `bytes of ${info.digest}`,
+      binary: `hash of ${info.digest}`,
       version: '7.3.4-1',
       seccomp: true,
       builtAt: '2026-11-21T00:00:00.000Z',
@@ -49,37 +49,38 @@ describe('kernels in the cache', () => {
   }
 
   /** Excludes any kernels in the shared cache. */
-  const builtHere = (): readonly EmbeddedKernel[] =>
+  const listTestKernels = (): readonly EmbeddedKernel[] =>
     listBuiltKernels().filter((kernel) => kernel.path.startsWith(cache));
-  const cachedHere = (): number => listCachedKernels().filter(({ directory }) => directory.startsWith(cache)).length;
+  const countTestKernels = (): number =>
+    listCachedKernels().filter(({ directory }) => directory.startsWith(cache)).length;
 
   it('finds none in an empty cache', () => {
-    assert.deepEqual(builtHere(), []);
-    assert.equal(cachedHere(), 0);
+    assert.deepEqual(listTestKernels(), []);
+    assert.equal(countTestKernels(), 0);
   });
 
   it('lists the kernels of this recipe newest first, and ignores other recipes', () => {
-    add({ digest: 'old', version: '7.9.1-1', seccomp: true });
-    add({ digest: 'new', version: '7.10.1-1' });
-    add({ digest: 'other', version: '9.9.9-1', recipe: 'another' });
+    addKernel({ digest: 'old', version: '7.9.1-1', seccomp: true });
+    addKernel({ digest: 'new', version: '7.10.1-1' });
+    addKernel({ digest: 'other', version: '9.9.9-1', recipe: 'another' });
     assert.deepEqual(
-      builtHere().map((kernel) => kernel.digest),
-      ['bytes of new', 'bytes of old'],
+      listTestKernels().map((kernel) => kernel.digest),
+      ['hash of new', 'hash of old'],
     );
-    assert.equal(builtHere()[0]?.path, join(cache, 'chaos', 'kernel', 'new', 'linux'));
-    assert.equal(cachedHere(), 3);
+    assert.equal(listTestKernels()[0]?.path, join(cache, 'chaos', 'kernel', 'new', 'linux'));
+    assert.equal(countTestKernels(), 3);
   });
 
   it('uses the series in CHAOS_KERNEL_SERIES, unless a kernel is requested by its digest', async () => {
-    add({ digest: 'new', version: '7.3.999-1' });
-    add({ digest: 'lts', version: '6.12.999-1' });
-    add({ digest: 'full', version: '6.12.999-1', recipe: kernelRecipeDigest('full') });
-    assert.equal((await findKernel())?.digest, 'bytes of new');
+    addKernel({ digest: 'new', version: '7.3.999-1' });
+    addKernel({ digest: 'lts', version: '6.12.999-1' });
+    addKernel({ digest: 'full', version: '6.12.999-1', recipe: kernelRecipeDigest('full') });
+    assert.equal((await findKernel())?.digest, 'hash of new');
     process.env['CHAOS_KERNEL_SERIES'] = '6.12';
-    assert.equal((await findKernel())?.digest, 'bytes of lts');
-    assert.equal((await findKernel('full'))?.digest, 'bytes of full');
-    assert.equal((await findKernel('lab', ['bytes of new']))?.digest, 'bytes of new');
-    assert.equal(findKernelByDigest('bytes of new')?.version, '7.3.999-1');
+    assert.equal((await findKernel())?.digest, 'hash of lts');
+    assert.equal((await findKernel('full'))?.digest, 'hash of full');
+    assert.equal((await findKernel('lab', ['hash of new']))?.digest, 'hash of new');
+    assert.equal(findKernelByDigest('hash of new')?.version, '7.3.999-1');
     assert.equal(kernelBuildHint('full'), 'chaos kernel build --full --series 6.12');
   });
 
@@ -91,6 +92,6 @@ describe('kernels in the cache', () => {
   it('ignores unfinished builds', () => {
     mkdirSync(join(kernelCacheDirectory(), 'build'), { recursive: true });
     mkdirSync(join(kernelCacheDirectory(), 'abc.new'), { recursive: true });
-    assert.deepEqual(builtHere(), []);
+    assert.deepEqual(listTestKernels(), []);
   });
 });

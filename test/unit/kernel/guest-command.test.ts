@@ -52,11 +52,11 @@ describe('the command line of the embedded kernel', () => {
 
 describe('the seed of the embedded kernel', () => {
   it('is hashed, so that consecutive seeds are unrelated', () => {
-    const [one, two] = [1, 2].map((seed) => BigInt(buildKernelEnvironment('warp', seed)['UML_SEED'] ?? 0));
-    assert.ok(one !== undefined && two !== undefined);
-    const difference = (one ^ two).toString(2).replaceAll('0', '').length;
-    assert.ok(difference > 10, `only ${difference} bits differ`);
-    assert.equal(buildKernelEnvironment('warp', 1)['UML_SEED'], one.toString());
+    const [first, second] = [1, 2].map((seed) => BigInt(buildKernelEnvironment('warp', seed)['UML_SEED'] ?? 0));
+    assert.ok(first !== undefined && second !== undefined);
+    const differentBits = (first ^ second).toString(2).replaceAll('0', '').length;
+    assert.ok(differentBits > 10, `only ${differentBits} bits differ`);
+    assert.equal(buildKernelEnvironment('warp', 1)['UML_SEED'], first.toString());
   });
 
   it('is not set in real time, where runs do not repeat anyway', () => {

@@ -11,13 +11,14 @@ import type { KernelSource } from '../../../src/kernel/kernel-source.ts';
 
 /** A signed index of the suite trixie that expired in January 2025. It has Linux 6.12 (twice), 7.4 and a release candidate of 7.5. */
 const FIXTURE = fileURLToPath(new URL('expired-mirror', import.meta.url));
-const TIME = '20250102T000000Z';
+const SNAPSHOT_TIME = '20250102T000000Z';
 
 describe('finding the kernel source with apt', () => {
   let directory = '';
   let lock = -1;
   let snapshotUrl = '';
 
+  /** Creates a mirror from the fixture, and returns its URL. */
   function addMirror(path: string): string {
     const suite = join(directory, path, 'dists', 'trixie');
     cpSync(join(FIXTURE, 'InRelease'), join(suite, 'InRelease'));
@@ -32,13 +33,13 @@ describe('finding the kernel source with apt', () => {
 
   function find(environment: Record<string, string>, name = '6.12', suite = 'trixie'): Promise<KernelSource> {
     const command = { cwd: directory, log: join(directory, 'log'), lockFd: lock };
-    return findKernelSource({ name, suite, snapshot: TIME }, resolveDebianMirror(environment), command);
+    return findKernelSource({ name, suite, snapshot: SNAPSHOT_TIME }, resolveDebianMirror(environment), command);
   }
 
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'kernel-source-'));
     lock = openSync(directory, 'r');
-    snapshotUrl = addMirror(`server/archive/debian/${TIME}`);
+    snapshotUrl = addMirror(`server/archive/debian/${SNAPSHOT_TIME}`);
   });
 
   afterEach(() => {

@@ -10,12 +10,12 @@ const unlimited = {
   groupMemoryMb: Infinity,
   machineMemoryMb: Infinity,
 };
-const large = { guestMemoryMb: 6144, memoryMb: 4100, processes: 908, openFiles: 1864 };
+const largeLab = { guestMemoryMb: 6144, memoryMb: 4100, processes: 908, openFiles: 1864 };
 
-describe('findShortages', () => {
+describe('findResourceShortages', () => {
   it('returns none without limits', () => {
     for (const kernel of ['host', 'embedded'])
-      for (const size of [DEFAULT_LAB_SIZE, large])
+      for (const size of [DEFAULT_LAB_SIZE, largeLab])
         assert.deepEqual(findResourceShortages(size, kernel, unlimited), []);
   });
 
@@ -30,13 +30,13 @@ describe('findShortages', () => {
   ]; // prettier-ignore
   for (const [limit, message, fix] of cases)
     it(`reports the required amount and the fix for ${Object.keys(limit).join()}`, () => {
-      const [found, ...others] = findResourceShortages(DEFAULT_LAB_SIZE, 'embedded', {
+      const [shortage, ...others] = findResourceShortages(DEFAULT_LAB_SIZE, 'embedded', {
         ...unlimited,
         ...limit,
       });
       assert.deepEqual(others, []);
-      assert.match(found.message, message);
-      assert.match(found.fix, fix);
+      assert.match(shortage.message, message);
+      assert.match(shortage.fix, fix);
     });
 
   it('accepts limits that are exactly sufficient', () => {
@@ -51,8 +51,8 @@ describe('findShortages', () => {
   });
 
   it("needs no memory file on the host kernel, but needs the engine's open files", () => {
-    assert.deepEqual(findResourceShortages(large, 'host', { ...unlimited, fileMb: 1 }), []);
-    const [found] = findResourceShortages(large, 'host', { ...unlimited, openFiles: 1024 });
-    assert.match(found.message, /1864 open files, but ulimit -Hn allows only 1024/);
+    assert.deepEqual(findResourceShortages(largeLab, 'host', { ...unlimited, fileMb: 1 }), []);
+    const [shortage] = findResourceShortages(largeLab, 'host', { ...unlimited, openFiles: 1024 });
+    assert.match(shortage.message, /1864 open files, but ulimit -Hn allows only 1024/);
   });
 });

@@ -9,11 +9,11 @@ import { readArgv } from '../../../src/linux/process/processes.ts';
 import { reserveCpu } from '../../../src/kernel/reserve-cpu.ts';
 
 const CPUS = availableParallelism();
-const module = fileURLToPath(new URL('../../../src/kernel/reserve-cpu.ts', import.meta.url));
-let tests = 0;
+const modulePath = fileURLToPath(new URL('../../../src/kernel/reserve-cpu.ts', import.meta.url));
+let lockCount = 0;
 
 /** Returns a lock namespace that real runs on this machine do not use. */
-const purpose = () => `test ${process.pid} ${tests++}`;
+const createLockName = () => `test ${process.pid} ${lockCount++}`;
 
 describe('reserveCpu', function () {
   before(function () {
@@ -21,36 +21,36 @@ describe('reserveCpu', function () {
   });
 
   it('gives each run an exclusive CPU while there are enough', async () => {
-    const name = purpose();
+    const name = createLockName();
     const reservations = await Promise.all(Array.from({ length: CPUS }, () => reserveCpu(name)));
     assert.equal(new Set(reservations.map(({ cpu }) => cpu)).size, CPUS);
     for (const { release } of reservations) release();
   });
 
   it('moves a run that shares its CPU as soon as another is free', async () => {
-    const name = purpose();
+    const name = createLockName();
     const reservations = await Promise.all(Array.from({ length: CPUS }, () => reserveCpu(name)));
-    const late = await reserveCpu(name);
-    const [free] = reservations.filter(({ cpu }) => cpu !== late.cpu);
-    const child = spawn('taskset', ['--cpu-list', String(late.cpu), 'sleep', '60']);
+    const sharing = await reserveCpu(name);
+    const [free] = reservations.filter(({ cpu }) => cpu !== sharing.cpu);
+    const child = spawn('taskset', ['--cpu-list', String(sharing.cpu), 'sleep', '60']);
     try {
       // Wait until taskset has set the affinity.
       while (readArgv(child.pid)[0] !== 'sleep') await sleep(5);
-      late.onKernelStarted(child.pid);
+      sharing.onKernelStarted(child.pid);
       free.release();
       const currentCpu = () =>
         /^Cpus_allowed_list:\s*(\S+)/m.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))[1];
       while (currentCpu() !== String(free.cpu)) await sleep(20);
     } finally {
       child.kill('SIGKILL');
-      for (const { release } of [late, ...reservations]) release();
+      for (const { release } of [sharing, ...reservations]) release();
     }
   });
 
   it('frees a CPU when its owner is killed', async () => {
-    const name = purpose();
+    const name = createLockName();
     const code = `
-      const { reserveCpu } = await import(${JSON.stringify(module)});
+      const { reserveCpu } = await import(${JSON.stringify(modulePath)});
       for (let n = 0; n < ${CPUS}; n++) await reserveCpu(${JSON.stringify(name)});
       console.log('reserved');
       setInterval(() => 0, 1000);`;

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import { computeRootFilesystemDigest } from '../../../src/kernel/root-digest.ts';
 
-describe('rootDigest', () => {
+describe('computeRootFilesystemDigest', () => {
   it('returns the same digest on a second call', () => {
     const digest = computeRootFilesystemDigest();
     assert.match(digest, /^[0-9a-f]{16}$/);

@@ -8,6 +8,7 @@ const parseStatus = (...lines: readonly string[]): KernelStatusSamples => {
 };
 
 describe('isStarved', () => {
+  // Each row has a title, the CPU time used, whether the sandbox is runnable, how long it was silent, and the result.
   const cases: readonly (readonly [string, number, boolean, number, boolean])[] = [
     ['is false for a busy loop that had a whole CPU', 15_000, true, 30_000, false],
     ['is true for a sandbox that got a tenth of a CPU', 1500, false, 30_000, true],

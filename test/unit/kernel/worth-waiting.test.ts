@@ -28,12 +28,12 @@ const availability: KernelAvailability = {
   embedded: undefined,
   buildProgress: building,
 };
-const plain = { netem: false };
+const noRequirements = { netem: false };
 const auto: KernelRequest = { kernel: 'auto', clock: 'auto' };
 
-function withoutEstimate(labMs: number): Promise<boolean> {
+function shouldWaitWithoutEstimate(labMs: number): Promise<boolean> {
   const { leftMs: _, ...starting } = building;
-  return shouldWaitForKernelBuild(plain, auto, labMs, { ...availability, buildProgress: starting });
+  return shouldWaitForKernelBuild(noRequirements, auto, labMs, { ...availability, buildProgress: starting });
 }
 
 describe('a run while the embedded kernel is being built', () => {
@@ -41,15 +41,15 @@ describe('a run while the embedded kernel is being built', () => {
     [
       'does not wait if it would finish before the build',
       false,
-      shouldWaitForKernelBuild(plain, auto, 400 * SECOND_MS, availability),
+      shouldWaitForKernelBuild(noRequirements, auto, 400 * SECOND_MS, availability),
     ],
     [
       'waits if it would take longer than the build',
       true,
-      shouldWaitForKernelBuild(plain, auto, 440 * SECOND_MS, availability),
+      shouldWaitForKernelBuild(noRequirements, auto, 440 * SECOND_MS, availability),
     ],
-    ['does not wait if it is short and the build has no estimate', false, withoutEstimate(10 * SECOND_MS)],
-    ['waits if it is long and the build has no estimate', true, withoutEstimate(3600 * SECOND_MS)],
+    ['does not wait if it is short and the build has no estimate', false, shouldWaitWithoutEstimate(10 * SECOND_MS)],
+    ['waits if it is long and the build has no estimate', true, shouldWaitWithoutEstimate(3600 * SECOND_MS)],
     [
       'waits if the host kernel lacks a required feature',
       true,
@@ -58,29 +58,29 @@ describe('a run while the embedded kernel is being built', () => {
     [
       'waits if the embedded kernel was requested',
       true,
-      shouldWaitForKernelBuild(plain, { kernel: 'embedded', clock: 'auto' }, 10 * SECOND_MS, availability),
+      shouldWaitForKernelBuild(noRequirements, { kernel: 'embedded', clock: 'auto' }, 10 * SECOND_MS, availability),
     ],
     [
       'does not wait if the host kernel was requested',
       false,
-      shouldWaitForKernelBuild(plain, { kernel: 'host', clock: 'auto' }, 440 * SECOND_MS, availability),
+      shouldWaitForKernelBuild(noRequirements, { kernel: 'host', clock: 'auto' }, 440 * SECOND_MS, availability),
     ],
     [
       'does not wait in real time, which uses the host kernel anyway',
       false,
-      shouldWaitForKernelBuild(plain, { kernel: 'auto', clock: 'real' }, 440 * SECOND_MS, availability),
+      shouldWaitForKernelBuild(noRequirements, { kernel: 'auto', clock: 'real' }, 440 * SECOND_MS, availability),
     ],
   ];
-  for (const [title, waits, worth] of cases)
+  for (const [title, expected, shouldWait] of cases)
     it(title, async () => {
-      assert.equal(await worth, waits);
+      assert.equal(await shouldWait, expected);
     });
 
   it('is rejected immediately if the new kernel would not help', async () => {
     const shortage = { message: 'no space for 2048 MB', fix: 'mount' };
     const requested: KernelRequest = { kernel: 'embedded', clock: 'auto' };
     await assert.rejects(
-      shouldWaitForKernelBuild(plain, requested, 0, {
+      shouldWaitForKernelBuild(noRequirements, requested, 0, {
         ...availability,
         guestMemoryShortage: shortage,
       }),
@@ -91,7 +91,7 @@ describe('a run while the embedded kernel is being built', () => {
   });
 
   it('explains why it uses the host kernel', async () => {
-    const { kernel, why } = await chooseKernel(plain, auto, availability);
+    const { kernel, why } = await chooseKernel(noRequirements, auto, availability);
     assert.equal(kernel, 'host');
     assert.equal(why, 'the embedded kernel is still being built (42 %, about 7 min left)');
   });

@@ -8,7 +8,7 @@ describe('node services', () => {
 
   it('continues after an unknown configuration line, also on restart', async () => {
     const notices = [];
-    let end;
+    let notifyExit;
     const node = {
       name: 'r1',
       topology: { exec: [] },
@@ -21,7 +21,7 @@ describe('node services', () => {
           stderr: 'line 6: % Unknown command',
         }),
       startDaemon: (_argv, _options, onEnd) => {
-        end = onEnd;
+        notifyExit = onEnd;
         return { pid: 7 };
       },
     };
@@ -39,15 +39,18 @@ describe('node services', () => {
       reconfigure: configure,
     };
     await startServices(node, { services: [zebra], setUp: [], configure: [configure] }, context);
-    end({ code: null, signal: 'SIGKILL' });
+    notifyExit({ code: null, signal: 'SIGKILL' });
     await node.services[0].start();
     assert.equal(node.services[0].pid, 7);
     const notice = 'vtysh -b: exit code 2: line 6: % Unknown command';
     assert.deepEqual(notices, [notice, notice]);
   });
 
-  /** Starts a service, ends it with the given exit status and log, and returns its warnings. */
-  async function warningsAfterExit(name, end, log) {
+  /**
+   * Starts a service, ends it with the given exit status and log, and returns its warnings. A warning starts with 'x'
+   * if it makes the run inconclusive, and with '-' otherwise.
+   */
+  async function warningsAfterExit(name, exitStatus, log) {
     const runDirectory = directory.path();
     const netns = openSync('/proc/self/ns/net', 'r');
     let notifyExit;
@@ -66,13 +69,13 @@ describe('node services', () => {
     const start = { services: [service], setUp: [], configure: [] };
     await startServices(node, start, { runDirectory, signal, onEvent: () => undefined });
     assert.deepEqual(node.services[0].getWarnings(), [], 'a running service has no warnings');
-    notifyExit(end);
+    notifyExit(exitStatus);
     const warnings = node.services[0].getWarnings();
     closeSync(netns);
     return warnings.map(({ message, makesRunInconclusive }) => `${makesRunInconclusive ? 'x' : '-'} ${message}`);
   }
 
-  for (const [name, end, log, expected] of [
+  for (const [name, exitStatus, log, expected] of [
     [
       'bird',
       { code: 1, signal: null },
@@ -87,8 +90,7 @@ describe('node services', () => {
     ['cmd', { code: 0, signal: null }, 'done', '- cmd: exited (exit code 0): done'],
     ['cmd', { code: 3, signal: null }, 'no', 'x cmd: exited (exit code 3): no'],
   ])
-    // prettier-ignore
-    it(`classifies the exit of ${name} with ${end.signal ?? end.code}`, async () => {
-      assert.deepEqual(await warningsAfterExit(name, end, log), expected === undefined ? [] : [expected]);
+    it(`classifies the exit of ${name} with ${exitStatus.signal ?? exitStatus.code}`, async () => {
+      assert.deepEqual(await warningsAfterExit(name, exitStatus, log), expected === undefined ? [] : [expected]);
     });
 });

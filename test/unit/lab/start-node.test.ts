@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { StartupStageTracker, startNodeInStages } from '../../../src/lab/start-node.ts';
 
 describe('startNodeInStages', () => {
-  /** Returns the order in which nodes without daemons run their exec lines. Each line takes `takesMs`. */
+  /** Returns the order in which nodes without daemons run their exec lines. Each line takes `durationMs`. */
   async function execOrder(nodes) {
     const stages = new StartupStageTracker();
     const order = [];
@@ -10,14 +10,14 @@ describe('startNodeInStages', () => {
     const context = { signal, runDirectory: '/nowhere', onEvent: () => undefined };
     const start = { services: [], setUp: [], configure: [] };
     await Promise.all(
-      nodes.map(({ name, takesMs = 0, ...settings }) => {
+      nodes.map(({ name, durationMs = 0, ...settings }) => {
         const node = {
           name,
-          topology: { exec: [['born']], settings },
+          topology: { exec: [['start']], settings },
           services: [],
           async exec(argv) {
-            if (argv[0] === 'born') order.push(name);
-            await new Promise((resolve) => setTimeout(resolve, takesMs));
+            if (argv[0] === 'start') order.push(name);
+            await new Promise((resolve) => setTimeout(resolve, durationMs));
             return { argv, code: 0, signal: null, stdout: '', stderr: '' };
           },
         };
@@ -30,14 +30,14 @@ describe('startNodeInStages', () => {
   it('keeps a node waiting while the node that it waits for is still waiting', async () => {
     const wait = (node, until, before) => ({ waitFor: [{ node, until, before }] });
     const second = { name: 'second', ...wait('first', 'healthy', 'created') };
-    const first = { name: 'first', takesMs: 30 };
+    const first = { name: 'first', durationMs: 30 };
     for (const until of ['created', 'linked']) {
       const third = { name: 'third', ...wait('second', until, 'created') };
       assert.deepEqual(await execOrder([third, second, first]), ['first', 'second', 'third'], until);
     }
     // A node that waits only before its daemons already counts as created.
-    const late = { name: 'second', ...wait('first', 'healthy') };
+    const secondWithLateWait = { name: 'second', ...wait('first', 'healthy') };
     const third = { name: 'third', ...wait('second', 'linked', 'created') };
-    assert.deepEqual(await execOrder([third, late, first]), ['first', 'third', 'second']);
+    assert.deepEqual(await execOrder([third, secondWithLateWait, first]), ['first', 'third', 'second']);
   });
 });

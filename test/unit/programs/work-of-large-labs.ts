@@ -19,7 +19,7 @@ const { describePlan } = await import('../../../src/plan/describe/describe-plan.
 const { makePlan } = await import('../../../src/plan/make-plan.ts');
 const { readScenario } = await import('../../../src/scenario/read-scenario.ts');
 const { LinkReducer } = await import('../../../src/observe/link/link-reducer.ts');
-const { createReportRenderers: reportRenderers, evaluateLogs } = await import('../../../src/report/render-reports.ts');
+const { createReportRenderers, evaluateLogs } = await import('../../../src/report/render-reports.ts');
 const { layoutLab } = await import('../../../src/report/html/layout/layout-lab.ts');
 const { flakyWanRun } = await import('../../golden/flaky-wan-run.ts');
 
@@ -108,7 +108,7 @@ function measure(n: number): Readonly<Record<string, MeasuredWork>> {
     }),
     layout: measureWork(() => layoutLab(plan.topology)),
     documents: measureWork(() => {
-      for (const make of Object.values(reportRenderers(evaluated, { script: '', style: '' }))) make();
+      for (const make of Object.values(createReportRenderers(evaluated, { script: '', style: '' }))) make();
     }),
   };
 }

@@ -27,7 +27,7 @@ function lab(node: Partial<TopologyNode>): Topology {
 const findFeatures = (...lines: readonly string[]): readonly string[] =>
   findLabKernelFeatures(lab({ exec: lines.map((line) => line.split(' ')) })).map(({ type, name }) => `${type} ${name}`);
 
-describe('findLabKernelParts', () => {
+describe('findLabKernelFeatures', () => {
   const lines: readonly [string, readonly string[]][] = [
     ['ip link add link eth1 name eth1.10 type vlan id 10', ['link vlan']],
     ['ip l a bond0 type bond mode 802.3ad', ['link bond']],
@@ -56,8 +56,8 @@ describe('findLabKernelParts', () => {
     try {
       writeFileSync(join(directory, 'up.sh'), '#!/bin/sh\nip link add red type vrf table 10\n');
       const binds = [{ source: directory, target: '/setup', readOnly: true }];
-      const parts = findLabKernelFeatures(lab({ binds, exec: [['bash', '/setup/up.sh']] }));
-      assert.deepEqual(parts, [{ type: 'link', name: 'vrf' }]);
+      const features = findLabKernelFeatures(lab({ binds, exec: [['bash', '/setup/up.sh']] }));
+      assert.deepEqual(features, [{ type: 'link', name: 'vrf' }]);
     } finally {
       rmSync(directory, { recursive: true });
     }

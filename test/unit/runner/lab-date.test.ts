@@ -15,11 +15,11 @@ const WARP = { clock: 'warp', why: '' } as const;
 const REAL = { clock: 'real', why: 'requested' } as const;
 
 describe('the date of a lab', () => {
-  const work = useTempDirectory();
+  const tempDirectory = useTempDirectory();
 
-  function createPlan(date?: string, bound: string | Buffer = PEM) {
-    const directory = work.path();
-    writeFileSync(join(directory, 'file'), bound);
+  function createPlan(date?: string, boundFile: string | Buffer = PEM) {
+    const directory = tempDirectory.path();
+    writeFileSync(join(directory, 'file'), boundFile);
     const lab = 'name: l\ntopology: {nodes: {a: {kind: linux, image: linux, binds: ["file:/tls"]}}}';
     const topology = readTopology(lab, 'lab.yml', { environment: {}, directory });
     const text = `name: s\nlab: lab.yml\n${date === undefined ? '' : `date: ${date}`}\n`;
@@ -60,8 +60,8 @@ describe('the date of a lab', () => {
   });
 
   it('makes a run inconclusive if a certificate is too new for the default date', () => {
-    for (const bound of [PEM, `<ca>\n${PEM}</ca>\n`, new X509Certificate(PEM).raw]) {
-      const [{ message, otherLab }] = findNotices(createPlan(undefined, bound));
+    for (const boundFile of [PEM, `<ca>\n${PEM}</ca>\n`, new X509Certificate(PEM).raw]) {
+      const [{ message, otherLab }] = findNotices(createPlan(undefined, boundFile));
       assert.match(message, /\/tls \(CN=web\) is not yet valid at the lab's date, 2023-11-14/);
       assert.equal(otherLab, true);
     }

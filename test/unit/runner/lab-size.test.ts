@@ -8,7 +8,7 @@ const lab = (counts, needs = { netem: false }) => ({
     nodes: Object.entries(counts).flatMap(([mappedImage, length]) => Array.from({ length }, () => ({ mappedImage }))),
   },
 });
-const guestMemoryMb = (...of) => estimateLabSize(lab(...of)).guestMemoryMb;
+const guestMemoryMb = (...labArguments) => estimateLabSize(lab(...labArguments)).guestMemoryMb;
 
 describe('estimateLabSize', () => {
   it('gives every typical lab the same guest memory, because the size affects the run', () => {
@@ -28,10 +28,12 @@ describe('estimateLabSize', () => {
 
   it('never decreases when a node is added', () => {
     const counts = fc.record({ linux: fc.nat(400), frr: fc.nat(400), mariadb: fc.nat(20) });
-    const grows = fc.property(counts, fc.constantFrom('linux', 'frr', 'mariadb'), (some, which) => {
-      const [less, more] = [some, { ...some, [which]: some[which] + 1 }].map((c) => estimateLabSize(lab(c)));
-      for (const key of Object.keys(less)) assert.ok(more[key] >= less[key], key);
-      assert.ok(less.guestMemoryMb >= less.memoryMb);
+    const grows = fc.property(counts, fc.constantFrom('linux', 'frr', 'mariadb'), (nodeCounts, image) => {
+      const [smaller, larger] = [nodeCounts, { ...nodeCounts, [image]: nodeCounts[image] + 1 }].map((c) =>
+        estimateLabSize(lab(c)),
+      );
+      for (const key of Object.keys(smaller)) assert.ok(larger[key] >= smaller[key], key);
+      assert.ok(smaller.guestMemoryMb >= smaller.memoryMb);
     });
     fc.assert(grows, { seed: 1, numRuns: 50 });
   });
@@ -40,7 +42,7 @@ describe('estimateLabSize', () => {
 describe('maxLabSize', () => {
   it('returns the maximum of each resource', () => {
     const [routers, hosts] = [lab({ frr: 200 }), lab({ linux: 2000 })].map(estimateLabSize);
-    const both = maxLabSize([routers, hosts]);
-    for (const key of Object.keys(both)) assert.equal(both[key], Math.max(routers[key], hosts[key]), key);
+    const maximum = maxLabSize([routers, hosts]);
+    for (const key of Object.keys(maximum)) assert.equal(maximum[key], Math.max(routers[key], hosts[key]), key);
   });
 });

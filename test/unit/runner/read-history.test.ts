@@ -22,8 +22,8 @@ const { report } = renderReports(golden);
 
 describe('the history of a directory', () => {
   let root: string;
-  const at = (...names: string[]): string => join(root, ...names);
-  const historyFile = (): string => at('history.ndjson');
+  const tempPath = (...names: string[]): string => join(root, ...names);
+  const historyFile = (): string => tempPath('history.ndjson');
 
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'chaos-history-'));
@@ -36,13 +36,13 @@ describe('the history of a directory', () => {
   function addRun(directory: string, hour: number, { reason = 'all checks passed', isEvaluated = true } = {}): void {
     const startedAt = new Date(Date.UTC(2026, 10, 21, hour)).toISOString();
     const id = `${String(hour)}-flaky-wan-1`;
-    mkdirSync(at(directory), { recursive: true });
+    mkdirSync(tempPath(directory), { recursive: true });
     const write = (name: string, value: unknown): void => {
-      writeFileSync(at(directory, name), JSON.stringify(value));
+      writeFileSync(tempPath(directory, name), JSON.stringify(value));
     };
     write('run.json', { ...golden.run, id, startedAt });
     write('engine.json', {});
-    rmSync(at(directory, 'report.json'), { force: true });
+    rmSync(tempPath(directory, 'report.json'), { force: true });
     if (!isEvaluated) return;
     const run = { ...report.run, id, startedAt };
     write('report.json', { ...report, run, verdict: { ...report.verdict, reason } });
@@ -54,15 +54,15 @@ describe('the history of a directory', () => {
     addRun('b', 1, { reason: 'first' });
     addRun('batch/a', 2, { reason: 'second' });
     assert.deepEqual(reasons(), ['first', 'second']);
-    const [alone] = readHistory(at('batch/a'));
-    assert.deepEqual([alone.directory, alone.report], ['', 'report.json']);
+    const [onlyEntry] = readHistory(tempPath('batch/a'));
+    assert.deepEqual([onlyEntry.directory, onlyEntry.report], ['', 'report.json']);
   });
 
   it('reads reports of older versions and omits their missing fields', () => {
     addRun('old', 1);
     const { answer: _, judgement: __, ...verdict } = report.verdict;
     const { invokedAt: ___, sources: ____, ...run } = report.run;
-    writeFileSync(at('old/report.json'), JSON.stringify({ ...report, run, verdict }));
+    writeFileSync(tempPath('old/report.json'), JSON.stringify({ ...report, run, verdict }));
     const [entry] = readHistory(root);
     assert.equal(entry.invokedAt, run.startedAt);
     assert.equal(entry.outcome, 'fail');
@@ -80,14 +80,14 @@ describe('the history of a directory', () => {
     ];
     const valid = { host: { outcome: 'valid' }, dose: { outcome: 'delivered' } };
     const run = { ...report.run, endReason: 'completed' };
-    writeFileSync(at('a/report.json'), JSON.stringify({ ...report, ...valid, run, measures }));
+    writeFileSync(tempPath('a/report.json'), JSON.stringify({ ...report, ...valid, run, measures }));
     const fromReports = readHistory(root);
     assert.deepEqual(
       fromReports[0].measures.map(({ status }) => status),
       ['partial', undefined, 'not-converged'],
     );
     writeDashboard(root);
-    rmSync(at('a'), { recursive: true });
+    rmSync(tempPath('a'), { recursive: true });
     assert.deepEqual(readHistory(root), [{ ...fromReports[0], report: null, isGone: true }]);
   });
 
@@ -99,7 +99,7 @@ describe('the history of a directory', () => {
     }));
     const valid = { host: { outcome: 'valid' }, dose: { outcome: 'delivered' } };
     const run = { ...report.run, endReason: 'completed' };
-    writeFileSync(at('a/report.json'), JSON.stringify({ ...report, ...valid, run, measures: older }));
+    writeFileSync(tempPath('a/report.json'), JSON.stringify({ ...report, ...valid, run, measures: older }));
     writeDashboard(root);
     const lines = readFileSync(historyFile(), 'utf8')
       .trimEnd()
@@ -112,13 +112,13 @@ describe('the history of a directory', () => {
     writeFileSync(historyFile(), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
     const [measure] = readHistory(root)[0].measures;
     assert.deepEqual([measure.better, measure.status], ['lower', 'partial']);
-    rmSync(at('a'), { recursive: true });
+    rmSync(tempPath('a'), { recursive: true });
     const [kept] = readHistory(root)[0].measures;
     assert.deepEqual([kept.value, kept.better], [measure.value, null]);
   });
 
   it('reports a directory that does not exist', () => {
-    assert.throws(() => readHistory(at('nowhere')), /nowhere does not exist/);
+    assert.throws(() => readHistory(tempPath('nowhere')), /nowhere does not exist/);
   });
 
   it('lists a killed run as unfinished', () => {
@@ -131,9 +131,9 @@ describe('the history of a directory', () => {
 
   it('does not treat a truncated report or one of another version as a result', () => {
     addRun('cut', 1);
-    truncateSync(at('cut/report.json'), 500);
+    truncateSync(tempPath('cut/report.json'), 500);
     addRun('newer', 2);
-    writeFileSync(at('newer/report.json'), JSON.stringify({ ...report, schema: 'chaos.report/9' }));
+    writeFileSync(tempPath('newer/report.json'), JSON.stringify({ ...report, schema: 'chaos.report/9' }));
     const runs = readHistory(root);
     assert.deepEqual(
       runs.map(({ outcome }) => outcome),
@@ -189,8 +189,10 @@ describe('the history of a directory', () => {
       addRun('c', 3);
       writeDashboard(root);
       assert.equal(readHistory(root).length, 3);
-      const known = readFileSync(historyFile(), 'utf8').split('\n').filter((line) => line.includes('"stamp"')); // prettier-ignore
-      for (const line of known) if (line.endsWith('}')) JSON.parse(line);
+      const runLines = readFileSync(historyFile(), 'utf8')
+        .split('\n')
+        .filter((line) => line.includes('"stamp"'));
+      for (const line of runLines) if (line.endsWith('}')) JSON.parse(line);
       if (state === 'from another version') assert.match(readFileSync(historyFile(), 'utf8'), /"version":99/);
     });
   }
@@ -200,20 +202,23 @@ describe('the history of a directory', () => {
     writeDashboard(root);
     addRun('same', 2, { reason: 'new' });
     assert.deepEqual(
-      readHistory(root).map(({ reason, report: page }) => [reason, page]),
-      [['old', null], ['new', 'report.json']], // prettier-ignore
+      readHistory(root).map(({ reason, report: reportPath }) => [reason, reportPath]),
+      [
+        ['old', null],
+        ['new', 'report.json'],
+      ],
     );
   });
 
   it('keeps the values when a batch moves its old runs aside and removes them', () => {
     addRun('batch/x', 1, { reason: 'old' });
     writeDashboard(root);
-    mkdirSync(at('batch/previous'));
-    renameSync(at('batch/x'), at('batch/previous/x'));
+    mkdirSync(tempPath('batch/previous'));
+    renameSync(tempPath('batch/x'), tempPath('batch/previous/x'));
     writeDashboard(root);
     assert.deepEqual(reasons(), ['old']);
     addRun('batch/x', 2, { reason: 'new' });
-    rmSync(at('batch/previous'), { recursive: true });
+    rmSync(tempPath('batch/previous'), { recursive: true });
     assert.deepEqual(reasons(), ['old', 'new']);
   });
 
@@ -222,8 +227,8 @@ describe('the history of a directory', () => {
     addRun('moved', 2);
     addRun('stays', 3);
     writeDashboard(root);
-    rmSync(at('deleted'), { recursive: true });
-    renameSync(at('moved'), at('elsewhere'));
+    rmSync(tempPath('deleted'), { recursive: true });
+    renameSync(tempPath('moved'), tempPath('elsewhere'));
     writeDashboard(root);
     assert.deepEqual(
       readHistory(root).map(({ directory }) => directory),
@@ -236,12 +241,15 @@ describe('the history of a directory', () => {
     addRun('old', 1);
     addRun('new', 2);
     retainInHistory(root, ['old']);
-    rmSync(at('old'), { recursive: true });
-    for (let again = 0; again < 2; again++) {
+    rmSync(tempPath('old'), { recursive: true });
+    for (let round = 0; round < 2; round++) {
       writeDashboard(root);
       assert.deepEqual(
-        readHistory(root).map(({ directory, report: page }) => [directory, page]),
-        [['old', null], ['new', 'report.json']], // prettier-ignore
+        readHistory(root).map(({ directory, report: reportPath }) => [directory, reportPath]),
+        [
+          ['old', null],
+          ['new', 'report.json'],
+        ],
       );
     }
   });
@@ -250,13 +258,13 @@ describe('the history of a directory', () => {
     addRun('first', 1);
     addRun('second', 2);
     writeDashboard(root);
-    for (const name of ['first', 'second']) rmSync(at(name), { recursive: true });
+    for (const name of ['first', 'second']) rmSync(tempPath(name), { recursive: true });
     for (const hour of [3, 4]) {
       addRun(String(hour), hour);
       writeDashboard(root);
     }
     assert.deepEqual(
-      readHistory(root).map(({ report: page }) => page),
+      readHistory(root).map(({ report: reportPath }) => reportPath),
       [null, null, 'report.json', 'report.json'],
     );
   });
@@ -284,9 +292,9 @@ describe('the history of a directory', () => {
 
   it('does not overwrite an index.html that chaos did not create', () => {
     addRun('a', 1);
-    writeFileSync(at('index.html'), '<!doctype html><title>my site</title>');
+    writeFileSync(tempPath('index.html'), '<!doctype html><title>my site</title>');
     assert.throws(() => writeDashboard(root), /was not created by chaos/);
-    assert.match(readFileSync(at('index.html'), 'utf8'), /my site/);
+    assert.match(readFileSync(tempPath('index.html'), 'utf8'), /my site/);
   });
 
   it('leaves no temporary file after a truncated history line', () => {

@@ -18,8 +18,8 @@ describe('readEventsFile', () => {
       assert.equal(records.length, 90_000);
       assert.equal(cut, true);
       assert.ok(records.every(({ t, message }, i) => t === i && message === 'ü€😀'.repeat(20)));
-      const whole = createHash('sha256').update(`${text}{"t":1,"ty`).digest('hex');
-      assert.equal(digest, whole);
+      const expectedChecksum = createHash('sha256').update(`${text}{"t":1,"ty`).digest('hex');
+      assert.equal(digest, expectedChecksum);
     } finally {
       rmSync(directory, { recursive: true });
     }

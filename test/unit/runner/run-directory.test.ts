@@ -55,12 +55,12 @@ describe('a run directory', () => {
   });
 
   it('removes only the files of an earlier run', () => {
-    for (const name of ['run.json', 'events.ndjson', 'mine.txt']) writeFileSync(join(base.path(), name), '');
+    for (const name of ['run.json', 'events.ndjson', 'notes.txt']) writeFileSync(join(base.path(), name), '');
     mkdirSync(join(base.path(), 'logs/a'), { recursive: true });
     prepareRunDirectory(base.path());
     assert(!existsSync(join(base.path(), 'events.ndjson')));
     assert(!existsSync(join(base.path(), 'logs')));
-    assert(existsSync(join(base.path(), 'mine.txt')));
+    assert(existsSync(join(base.path(), 'notes.txt')));
   });
 
   it('is rejected if it is a file or below a file', () => {
@@ -119,7 +119,7 @@ describe('a run directory', () => {
   });
 
   it('writes an engine.json that does not depend on paths, times or positions', () => {
-    const at = (file: string, startedAt: string): string => {
+    const writeEngineJson = (file: string, startedAt: string): string => {
       const position = { file, line: 3, column: startedAt.length };
       const plan = {
         checks: [],
@@ -131,12 +131,12 @@ describe('a run directory', () => {
       writeRunFile(base.path(), { ...run(startedAt), plan: plan as unknown as RunFile['plan'] });
       return readFileSync(join(base.path(), 'engine.json'), 'utf8');
     };
-    const text = at('/home/me/s.yml', '2026-11-21T12:00:00.000Z');
-    assert.equal(text, at('s.yml', 'x'));
+    const text = writeEngineJson('/home/me/s.yml', '2026-11-21T12:00:00.000Z');
+    assert.equal(text, writeEngineJson('s.yml', 'x'));
     assert.match(text, /"id":"dead"/);
-    const whole = JSON.parse(readFileSync(join(base.path(), 'run.json'), 'utf8')) as RunFile;
-    assert.equal(whole.startedAt, 'x');
-    assert.equal(whole.plan.file, 's.yml');
+    const runFile = JSON.parse(readFileSync(join(base.path(), 'run.json'), 'utf8')) as RunFile;
+    assert.equal(runFile.startedAt, 'x');
+    assert.equal(runFile.plan.file, 's.yml');
   });
 
   it('reads run.json back, and explains an invalid file', () => {

@@ -4,8 +4,8 @@ import { toScenarioRun } from '../../../src/runner/scenario-run.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 describe('the result of run()', () => {
-  const text = flakyWanRun(1);
-  const rendered = renderReports(text);
+  const runFiles = flakyWanRun(1);
+  const rendered = renderReports(runFiles);
   const createResult = (change = {}) => toScenarioRun({ ...rendered, directory: '/tmp/r/1', ...change }, '/tmp');
 
   it('has a summary with the failed checks and the report path', () => {
@@ -37,14 +37,14 @@ describe('the result of run()', () => {
     const [first, ...others] = rendered.report.measures;
     const report = { ...rendered.report, measures: [{ ...first, value: null }, ...others] };
     assert.throws(() => createResult({ report }).measure(first.name), /the value of the measure .* is unknown/);
-    const measures = rendered.result.measures.map((one) => ({ ...one, unknownNs: 1 }));
+    const measures = rendered.result.measures.map((measure) => ({ ...measure, unknownNs: 1 }));
     const result = { ...rendered.result, measures };
     assert.throws(() => createResult({ result }).measure(first.name), /the value of the measure .* is unknown/);
   });
 
   it('throws for the checks and measures of an inconclusive run', () => {
-    const cut = renderReports({ ...text, events: '', host: '' });
-    const result = createResult(cut);
+    const truncated = renderReports({ ...runFiles, events: '', host: '' });
+    const result = createResult(truncated);
     assert.equal(result.verdict.outcome, 'inconclusive');
     const [check] = result.checks;
     const message = /the (check|measure) .* has no reliable result\nINCONCLUSIVE {2}flaky-wan: /;

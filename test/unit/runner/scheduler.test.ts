@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { setImmediate as settled } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Interrupts } from '../../../src/runner/interrupts.ts';
 import { Scheduler } from '../../../src/runner/scheduler.ts';
 
@@ -8,16 +8,16 @@ const plan = { needs: {}, topology: { nodes } } as never;
 const onExistingLab = { needs: {}, topology: { nodes, attached: { lab: 'x' } } } as never;
 
 describe('Scheduler', () => {
-  /** Ends the runs one by one, and returns the active runs before each end. */
+  /** Ends the runs one by one, and returns the active runs before each one ends. */
   const traceActiveRuns = async (plans: readonly never[], machine) => {
     const scheduler = new Scheduler(() => machine);
     const running = new Map<number, Disposable>();
-    plans.forEach((one, index) => {
-      void scheduler.acquire(one, new Interrupts()).then((slot) => running.set(index, slot));
+    plans.forEach((runPlan, index) => {
+      void scheduler.acquire(runPlan, new Interrupts()).then((slot) => running.set(index, slot));
     });
     const trace: string[] = [];
     for (;;) {
-      await settled();
+      await nextTurn();
       const [first] = running;
       if (first === undefined) return trace;
       trace.push([...running.keys()].join(' '));
@@ -26,6 +26,7 @@ describe('Scheduler', () => {
     }
   };
 
+  // Each row has a title, the plans, the machine's capacity, and the indexes of the active runs over time.
   const cases = [
     ['starts one run per core, in order', [plan, plan, plan, plan], { cores: 2, freeMb: 2 ** 15 }, ['0 1', '1 2', '2 3', '3']],
     ['starts as many runs as fit in memory', [plan, plan, plan], { cores: 8, freeMb: 1000 }, ['0 1', '1 2', '2']],

@@ -16,22 +16,22 @@ const FORMS = {
 describe('scripts/pack-prebuilt.mjs', () => {
   const directory = useTempDirectory();
 
-  for (const [form, change] of Object.entries(FORMS)) {
+  for (const [form, conversion] of Object.entries(FORMS)) {
     it(`finds the tarball when npm pack --json prints ${form}`, () => {
-      const at = (...names) => join(directory.path(), form, ...names);
-      mkdirSync(at('bin'), { recursive: true });
-      writeFileSync(at('chaos-images.json'), '[]\n');
-      execFileSync('tar', ['-cf', at('images.tar'), '-C', at(), 'chaos-images.json']);
+      const tempPath = (...names) => join(directory.path(), form, ...names);
+      mkdirSync(tempPath('bin'), { recursive: true });
+      writeFileSync(tempPath('chaos-images.json'), '[]\n');
+      execFileSync('tar', ['-cf', tempPath('images.tar'), '-C', tempPath(), 'chaos-images.json']);
       const npm = execFileSync('sh', ['-c', 'command -v npm'], { encoding: 'utf8' }).trim();
       const wrapper = `#!${process.execPath}
 const { execFileSync } = require('node:child_process');
 const text = execFileSync(${JSON.stringify(npm)}, process.argv.slice(2), { encoding: 'utf8' });
 const output = JSON.parse(text);
-console.log(JSON.stringify(${change}));
+console.log(JSON.stringify(${conversion}));
 `;
-      writeFileSync(at('bin', 'npm'), wrapper, { mode: 0o755 });
-      const env = { ...process.env, PATH: `${at('bin')}${delimiter}${process.env.PATH}` };
-      const argv = [program, 'images', at('images.tar'), at('out')];
+      writeFileSync(tempPath('bin', 'npm'), wrapper, { mode: 0o755 });
+      const env = { ...process.env, PATH: `${tempPath('bin')}${delimiter}${process.env.PATH}` };
+      const argv = [program, 'images', tempPath('images.tar'), tempPath('out')];
       const { status, stdout, stderr } = spawnSync(process.execPath, argv, {
         env,
         encoding: 'utf8',

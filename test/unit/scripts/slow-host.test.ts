@@ -34,18 +34,18 @@ describe('tests that tolerate a slow host', () => {
 
   /** Runs one test file per outcome, in a copy of the test scripts. */
   function run(program, ...outcomes) {
-    const at = (path) => join(project.path(), path);
+    const projectPath = (path) => join(project.path(), path);
     for (const file of selectTests(['lab'])) {
-      mkdirSync(dirname(at(file)), { recursive: true });
-      writeFileSync(at(file), '');
+      mkdirSync(dirname(projectPath(file)), { recursive: true });
+      writeFileSync(projectPath(file), '');
     }
     const copied = ['package.json', '.mocharc.cjs', 'test/slow-host.ts', 'test/lab/run/assert-run-passed.ts'];
     for (const path of [...copied, 'scripts']) {
-      cpSync(join(root, path), at(path), { recursive: true });
+      cpSync(join(root, path), projectPath(path), { recursive: true });
     }
-    symlinkSync(join(root, 'node_modules'), at('node_modules'));
+    symlinkSync(join(root, 'node_modules'), projectPath('node_modules'));
     const files = outcomes.map((outcome, index) => {
-      writeFileSync(at(`test/lab/${index}.test.ts`), testFile(outcome));
+      writeFileSync(projectPath(`test/lab/${index}.test.ts`), testFile(outcome));
       return `test/lab/${index}.test.ts`;
     });
     const { status, stdout, stderr } = spawnSync(process.execPath, [...program, ...files], {

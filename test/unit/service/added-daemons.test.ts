@@ -25,13 +25,18 @@ const HAPROXY = '/etc/haproxy/haproxy.cfg';
 
 describe('daemons of added packages', () => {
   it('starts a daemon like its built-in image if its configuration is bound', () => {
-    const pair = ['haproxy', 'keepalived'];
-    assert.deepEqual(startedServices('linux', pair, [KEEPALIVED, HAPROXY]), ['haproxy', 'keepalived']);
-    assert.deepEqual(startedServices('linux', pair, [HAPROXY]), ['haproxy']);
-    assert.deepEqual(startedServices('linux', pair, []), []);
+    const twoPackages = ['haproxy', 'keepalived'];
+    assert.deepEqual(startedServices('linux', twoPackages, [KEEPALIVED, HAPROXY]), ['haproxy', 'keepalived']);
+    assert.deepEqual(startedServices('linux', twoPackages, [HAPROXY]), ['haproxy']);
+    assert.deepEqual(startedServices('linux', twoPackages, []), []);
     assert.deepEqual(startedServices('keepalived', ['haproxy'], [HAPROXY]), ['keepalived', 'haproxy']);
-    const all = ['frr', 'bird2', 'nginx'];
-    assert.deepEqual(startedServices('linux', all, Object.keys(CONFIGURATIONS)), ['zebra', 'bgpd', 'bird', 'nginx']);
+    const routingAndWebPackages = ['frr', 'bird2', 'nginx'];
+    assert.deepEqual(startedServices('linux', routingAndWebPackages, Object.keys(CONFIGURATIONS)), [
+      'zebra',
+      'bgpd',
+      'bird',
+      'nginx',
+    ]);
   });
 
   it('starts a daemon only once if the image already has it', () => {

@@ -4,12 +4,13 @@ import { images } from '../../../src/service/registry.ts';
 
 const ADDRESS = 'ip address add 10.0.0.1/24 dev eth1';
 
+/** Returns the index of the exec line before which the image's first service starts. */
 function startsBefore(image: string, lines: readonly string[], files = {}): number | undefined {
   const node = { name: 'a', image, env: {}, exec: lines.map((line) => splitCommand(line)) };
   return images[image].start(node, [], (path) => files[path]).services[0].beforeExecLine;
 }
 
-describe('beforeFirstClient', () => {
+describe('startBeforeFirstClient', () => {
   for (const [image, line] of [
     ['mariadb', 'mariadb -e "select 1 & 1"'],
     ['mariadb', 'sh -c "true && /usr/bin/mysql </schema.sql 2>&1"'],

@@ -95,7 +95,6 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
     ],
     ['redis', '2:M 20 Dec 2026 14:52:08.819 # WARNING Memory overcommit must be enabled!', undefined],
   ] as const)
-    // prettier-ignore
     it(`classifies ${image}: ${line.slice(0, 60)}`, () => {
       assert.deepEqual(classifyLog(image, image, line), expected === undefined ? [] : [expected]);
     });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { getMissingProgramAdvice } from '../../../src/service/missing-program.ts';
 
-describe('adviseOnMissingProgram', () => {
+describe('getMissingProgramAdvice', () => {
   it('suggests a built-in image that has the program', () => {
     assert.match(getMissingProgramAdvice('mtr') ?? '', /use the image tools, which includes it/);
     assert.match(getMissingProgramAdvice('birdc') ?? '', /use the image bird, which includes it/);

@@ -8,16 +8,16 @@ function createNode(definition, mapImage = (image) => image) {
   return readTopology(JSON.stringify(lab), 'lab.yml', { environment: {}, mapImage }).nodes[0];
 }
 
-/** @param files The file contents by path in the node. */
-function ignored(definition, files = {}, mapImage?) {
+/** Returns the replacement notices of a node. `files` has the contents of the bound files by path in the node. */
+function findNotices(definition, files = {}, mapImage?) {
   const binds = Object.keys(files).map((path) => `file:${path}`);
   const node = createNode({ ...definition, binds }, mapImage);
   return findImageReplacementNotices(node, () => new Map(Object.entries(files)));
 }
 
 /** Returns the messages that make a run inconclusive. */
-function blocking(definition, files = {}, mapImage?): string {
-  return ignored(definition, files, mapImage)
+function inconclusiveMessages(definition, files = {}, mapImage?): string {
+  return findNotices(definition, files, mapImage)
     .flatMap(({ message, otherLab }) => (otherLab ? [message] : []))
     .join('\n');
 }
@@ -42,7 +42,7 @@ describe('variables of a replaced image', () => {
     ['chaos/redis', 'REDIS_FOLOWS'],
   ]) {
     it(`reports ${variable} of ${image} without its value`, () => {
-      const message = blocking({ image, env: { [variable]: 'secret' } });
+      const message = inconclusiveMessages({ image, env: { [variable]: 'secret' } });
       assert.match(message, new RegExp(`ignores ${variable}\\. `));
       assert.doesNotMatch(message, /secret/);
     });
@@ -65,39 +65,39 @@ describe('variables of a replaced image', () => {
 
   it('only gives a notice for a harmless value', () => {
     const env = { REDIS_REPLICATION_MODE: 'master', ALLOW_EMPTY_PASSWORD: 'yes' };
-    const [notice, ...more] = ignored({ image: 'bitnami/redis', env });
+    const [notice, ...otherNotices] = findNotices({ image: 'bitnami/redis', env });
     assert.match(notice.message, /does not need REDIS_REPLICATION_MODE, ALLOW_EMPTY_PASSWORD$/);
-    assert.deepEqual([notice.otherLab, more], [undefined, []]);
-    assert.notEqual(blocking({ image: 'bitnami/redis', env: { REDIS_REPLICATION_MODE: 'slave' } }), '');
-    assert.equal(blocking({ image: 'postgres:16', env: { POSTGRES_PASSWORD: 'x' } }), '');
+    assert.deepEqual([notice.otherLab, otherNotices], [undefined, []]);
+    assert.notEqual(inconclusiveMessages({ image: 'bitnami/redis', env: { REDIS_REPLICATION_MODE: 'slave' } }), '');
+    assert.equal(inconclusiveMessages({ image: 'postgres:16', env: { POSTGRES_PASSWORD: 'x' } }), '');
   });
 
   it('ignores variables that no entrypoint reads', () => {
     for (const image of ['alpine:3', 'quay.io/frrouting/frr:10.2.1', 'postgres', 'frr@trixie']) {
-      assert.deepEqual(ignored({ image, env: { SITE: 'a' } }), [], image);
+      assert.deepEqual(findNotices({ image, env: { SITE: 'a' } }), [], image);
     }
   });
 
   it('ignores variables that a command or a bound file uses', () => {
     const node = { image: 'acme/frr', env: { SITE: 'a' } };
-    assert.equal(blocking({ ...node, exec: ['printenv SITE'] }), '');
-    assert.equal(blocking(node, { '/up.sh': 'echo "$SITE"' }), '');
-    assert.match(blocking(node, { '/up.sh': 'echo "$SITE_NAME"' }), /ignores SITE\./);
+    assert.equal(inconclusiveMessages({ ...node, exec: ['printenv SITE'] }), '');
+    assert.equal(inconclusiveMessages(node, { '/up.sh': 'echo "$SITE"' }), '');
+    assert.match(inconclusiveMessages(node, { '/up.sh': 'echo "$SITE_NAME"' }), /ignores SITE\./);
   });
 
   it('reports an entrypoint variable even if a script also reads it', () => {
     const node = { image: 'bitnami/redis', env: { REDIS_MASTER_HOST: 'b' } };
     const files = { '/wait.sh': 'ping -c1 $REDIS_MASTER_HOST' };
-    assert.match(blocking(node, files), /REDIS_MASTER_HOST/);
-    assert.equal(blocking({ ...node, cmd: 'sh /wait.sh' }, files), '');
+    assert.match(inconclusiveMessages(node, files), /REDIS_MASTER_HOST/);
+    assert.equal(inconclusiveMessages({ ...node, cmd: 'sh /wait.sh' }, files), '');
   });
 
   it('checks images that a label or --image replaces', () => {
     const node = { image: 'acme/router:7', env: { ASN: '65001' } };
     const expected = /"frr" replaces acme\/router:7 and ignores ASN/;
-    assert.match(blocking({ ...node, labels: { 'chaos.image': 'frr' } }), expected);
+    assert.match(inconclusiveMessages({ ...node, labels: { 'chaos.image': 'frr' } }), expected);
     assert.match(
-      blocking(node, {}, () => 'frr@trixie'),
+      inconclusiveMessages(node, {}, () => 'frr@trixie'),
       expected,
     );
   });
@@ -105,8 +105,8 @@ describe('variables of a replaced image', () => {
   it('lets the label chaos.ignore accept single variables', () => {
     const env = { MYSQL_ROOT_PASSWORD: 'x', MYSQL_DATABASE: 'shop' };
     const node = { image: 'mysql', env, labels: { 'chaos.ignore': 'MYSQL_ROOT_PASSWORD' } };
-    assert.match(blocking(node), /ignores MYSQL_DATABASE\./);
-    assert.match(ignored(node)[1].message, /ignores MYSQL_ROOT_PASSWORD \(chaos\.ignore\)/);
+    assert.match(inconclusiveMessages(node), /ignores MYSQL_DATABASE\./);
+    assert.match(findNotices(node)[1].message, /ignores MYSQL_ROOT_PASSWORD \(chaos\.ignore\)/);
   });
 });
 
@@ -125,27 +125,27 @@ describe('bound files of a replaced image', () => {
     ['acme/frr', '/entrypoint.sh'],
   ]) {
     it(`reports ${path} of ${image}`, () => {
-      assert.ok(blocking({ image }, { [path]: '' }).includes(`ignores ${path}. `));
+      assert.ok(inconclusiveMessages({ image }, { [path]: '' }).includes(`ignores ${path}. `));
     });
   }
 
   it('ignores files that the daemon or a command reads', () => {
-    assert.equal(blocking({ image: 'mysql' }, { '/etc/mysql/conf.d/log.cnf': '' }), '');
-    assert.equal(blocking({ image: 'postgres', exec: [`psql -f ${SCHEMA}`] }, { [SCHEMA]: '' }), '');
+    assert.equal(inconclusiveMessages({ image: 'mysql' }, { '/etc/mysql/conf.d/log.cnf': '' }), '');
+    assert.equal(inconclusiveMessages({ image: 'postgres', exec: [`psql -f ${SCHEMA}`] }, { [SCHEMA]: '' }), '');
     const script = 'cat /docker-entrypoint-initdb.d/*.sql | psql';
     const files = { [SCHEMA]: '', '/load.sh': script };
-    assert.equal(blocking({ image: 'postgres', exec: ['sh /load.sh'] }, files), '');
-    assert.notEqual(blocking({ image: 'postgres' }, files), '');
+    assert.equal(inconclusiveMessages({ image: 'postgres', exec: ['sh /load.sh'] }, files), '');
+    assert.notEqual(inconclusiveMessages({ image: 'postgres' }, files), '');
   });
 
   it('lets the label chaos.ignore accept a directory', () => {
     const labels = { 'chaos.ignore': 'X, /docker-entrypoint-initdb.d' };
-    assert.equal(blocking({ image: 'postgres', labels }, { [SCHEMA]: '' }), '');
+    assert.equal(inconclusiveMessages({ image: 'postgres', labels }, { [SCHEMA]: '' }), '');
   });
 });
 
 describe('commands of a replaced image', () => {
-  for (const [image, cmd, isLost] of [
+  for (const [image, cmd, isInconclusive] of [
     ['redis', '--replicaof 10.0.0.1 6379', true],
     ['postgres', 'postgres -c fsync=off', true],
     ['quay.io/coreos/etcd', '/usr/local/bin/etcd --name a', true],
@@ -154,15 +154,15 @@ describe('commands of a replaced image', () => {
     ['bitnami/redis', '/opt/bitnami/scripts/redis/entrypoint.sh /opt/bitnami/scripts/redis/run.sh', false],
     ['osixia/keepalived', '--copy-service', false],
   ] as const) {
-    it(`${isLost ? 'does not accept' : 'accepts'} the missing command '${cmd}' of ${image}`, () => {
-      assert.equal(missingCommandNotice(createNode({ image, cmd })).otherLab === true, isLost);
+    it(`${isInconclusive ? 'does not accept' : 'accepts'} the missing command '${cmd}' of ${image}`, () => {
+      assert.equal(missingCommandNotice(createNode({ image, cmd })).otherLab === true, isInconclusive);
     });
   }
 
   it('reports a default daemon that does not start', () => {
     const image = 'bitnami/redis-sentinel';
-    assert.match(blocking({ image }), /does not start a sentinel\. Set SENTINEL_WATCHES/);
-    assert.equal(blocking({ image, env: { SENTINEL_WATCHES: '10.0.0.1' } }), '');
+    assert.match(inconclusiveMessages({ image }), /does not start a sentinel\. Set SENTINEL_WATCHES/);
+    assert.equal(inconclusiveMessages({ image, env: { SENTINEL_WATCHES: '10.0.0.1' } }), '');
   });
 
   it('serves port 8080 for the unprivileged nginx images', () => {
@@ -174,35 +174,38 @@ describe('commands of a replaced image', () => {
 });
 
 describe('a cmd that starts Redis', () => {
-  const OPEN = 'redis-server --protected-mode no';
+  const UNPROTECTED_SERVER = 'redis-server --protected-mode no';
 
   it('reports protected mode, which the official image does not have', () => {
     for (const cmd of ['redis-server', 'redis-server --save 60 1', 'sh -c "exec redis-server"']) {
-      assert.match(blocking({ image: 'redis:7', cmd }), /Add --protected-mode no/, cmd);
+      assert.match(inconclusiveMessages({ image: 'redis:7', cmd }), /Add --protected-mode no/, cmd);
     }
-    for (const cmd of [OPEN, 'redis-server --requirepass x', 'docker-entrypoint.sh redis-server']) {
-      assert.equal(blocking({ image: 'redis:7', cmd }), '', cmd);
+    for (const cmd of [UNPROTECTED_SERVER, 'redis-server --requirepass x', 'docker-entrypoint.sh redis-server']) {
+      assert.equal(inconclusiveMessages({ image: 'redis:7', cmd }), '', cmd);
     }
-    assert.equal(blocking({ image: 'chaos/redis', cmd: 'redis-server --port 7000' }), '');
+    assert.equal(inconclusiveMessages({ image: 'chaos/redis', cmd: 'redis-server --port 7000' }), '');
   });
 
   it('reads the setting from a bound configuration file, but not from a comment', () => {
     const node = { image: 'redis', cmd: 'redis-server /r.conf' };
-    assert.equal(blocking(node, { '/r.conf': 'port 1\nprotected-mode no\n' }), '');
-    assert.match(blocking(node, { '/r.conf': '# requirepass x\n' }), /protected mode/);
+    assert.equal(inconclusiveMessages(node, { '/r.conf': 'port 1\nprotected-mode no\n' }), '');
+    assert.match(inconclusiveMessages(node, { '/r.conf': '# requirepass x\n' }), /protected mode/);
   });
 
   it('reports the variables of the built-in image, unless the server reads the generated file', () => {
     const node = { image: 'chaos/redis', env: { REDIS_FOLLOWS: '10.0.0.1' } };
-    assert.match(blocking({ ...node, cmd: OPEN }), /ignores REDIS_FOLLOWS\. /);
-    assert.match(blocking({ ...node, cmd: 'redis-server' }), /ignores REDIS_FOLLOWS\. /);
-    assert.equal(blocking({ ...node, cmd: 'redis-server /etc/redis/redis.conf' }), '');
+    assert.match(inconclusiveMessages({ ...node, cmd: UNPROTECTED_SERVER }), /ignores REDIS_FOLLOWS\. /);
+    assert.match(inconclusiveMessages({ ...node, cmd: 'redis-server' }), /ignores REDIS_FOLLOWS\. /);
+    assert.equal(inconclusiveMessages({ ...node, cmd: 'redis-server /etc/redis/redis.conf' }), '');
   });
 
   it("reports files in /data, unless that is the server's directory", () => {
     const files = { '/data/dump.rdb': '' };
-    assert.match(blocking({ image: 'redis', cmd: OPEN }, files), /ignores \/data\/dump\.rdb\. /);
-    assert.equal(blocking({ image: 'redis', cmd: `${OPEN} --dir /data` }, files), '');
+    assert.match(
+      inconclusiveMessages({ image: 'redis', cmd: UNPROTECTED_SERVER }, files),
+      /ignores \/data\/dump\.rdb\. /,
+    );
+    assert.equal(inconclusiveMessages({ image: 'redis', cmd: `${UNPROTECTED_SERVER} --dir /data` }, files), '');
   });
 });
 
@@ -210,9 +213,9 @@ describe('the /app directory of bitnami/nginx', () => {
   const files = { '/app/home.html': '<a href="/app">' };
 
   it('reports its files unless a configuration serves /app', () => {
-    assert.match(blocking({ image: 'bitnami/nginx:1.25' }, files), /ignores \/app\/home\.html\. /);
+    assert.match(inconclusiveMessages({ image: 'bitnami/nginx:1.25' }, files), /ignores \/app\/home\.html\. /);
     const server = { '/etc/nginx/conf.d/default.conf': 'server { root /app; }' };
-    assert.equal(blocking({ image: 'bitnami/nginx' }, { ...files, ...server }), '');
-    assert.equal(blocking({ image: 'nginx' }, files), '');
+    assert.equal(inconclusiveMessages({ image: 'bitnami/nginx' }, { ...files, ...server }), '');
+    assert.equal(inconclusiveMessages({ image: 'nginx' }, files), '');
   });
 });

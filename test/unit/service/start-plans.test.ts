@@ -34,15 +34,15 @@ function start(name: string, files: Record<string, string>, topologyNode = node(
 }
 
 /** Returns the names of the services that every version has. */
-const names = (started: ImageStartPlan): readonly string[] =>
-  started.services.filter((s) => s.isOptional !== true).map((s) => s.name);
+const serviceNames = (startPlan: ImageStartPlan): readonly string[] =>
+  startPlan.services.filter((s) => s.isOptional !== true).map((s) => s.name);
 
 describe('bridge image', () => {
   const links = [link('eth2', 'aa:c1:ab:00:00:02'), link('eth10', 'aa:c1:ab:00:00:01')];
   const batchLines = (env: Record<string, string>): readonly string[] => {
-    const started = image('bridge').start(node(env), links, () => undefined);
-    assert.deepEqual(started.setUp, [['ip', '-batch', '/run/bridge.ip']]);
-    return (started.files['/run/bridge.ip'] ?? '').trimEnd().split('\n');
+    const startPlan = image('bridge').start(node(env), links, () => undefined);
+    assert.deepEqual(startPlan.setUp, [['ip', '-batch', '/run/bridge.ip']]);
+    return (startPlan.files['/run/bridge.ip'] ?? '').trimEnd().split('\n');
   };
 
   it('creates a bridge without STP by default, with the lowest port address', () => {
@@ -101,19 +101,32 @@ describe('frr image', () => {
   });
 
   const daemons = [
-    'bgpd=no', 'ospfd=yes', 'bfdd="yes"', '#ripd=yes', 'vtysh_enable=yes',
-    `zebra_options="  -A 127.0.0.1 -s 90000000"`, `ospfd_options=" -d -A 10.0.0.1 -P 0" # why`,
-  ].join('\n'); // prettier-ignore
+    'bgpd=no',
+    'ospfd=yes',
+    'bfdd="yes"',
+    '#ripd=yes',
+    'vtysh_enable=yes',
+    `zebra_options="  -A 127.0.0.1 -s 90000000"`,
+    `ospfd_options=" -d -A 10.0.0.1 -P 0" # why`,
+  ].join('\n');
 
   it('starts zebra and then the enabled daemons, in the foreground', () => {
-    const started = start('frr', { '/etc/frr/daemons': daemons });
-    assert.deepEqual(names(started), ['zebra', 'ospfd', 'bfdd']);
-    assert.deepEqual(started.services[0]?.isOptional, true, 'mgmtd is optional');
-    assert.deepEqual(started.services[2]?.argv, [
-      '/usr/lib/frr/ospfd', '-A', '10.0.0.1', '-P', '0', '--log', 'stdout', '--log-level', 'info',
-    ]); // prettier-ignore
-    assert.equal(started.services[2].readyPath, '/run/frr/ospfd.vty');
-    assert.deepEqual(started.configure, []);
+    const startPlan = start('frr', { '/etc/frr/daemons': daemons });
+    assert.deepEqual(serviceNames(startPlan), ['zebra', 'ospfd', 'bfdd']);
+    assert.deepEqual(startPlan.services[0]?.isOptional, true, 'mgmtd is optional');
+    assert.deepEqual(startPlan.services[2]?.argv, [
+      '/usr/lib/frr/ospfd',
+      '-A',
+      '10.0.0.1',
+      '-P',
+      '0',
+      '--log',
+      'stdout',
+      '--log-level',
+      'info',
+    ]);
+    assert.equal(startPlan.services[2].readyPath, '/run/frr/ospfd.vty');
+    assert.deepEqual(startPlan.configure, []);
   });
 
   it('parses the daemons file like a shell', () => {
@@ -125,20 +138,20 @@ eigrpd_options=" -A 127.0.0.1 babeld=yes"
 babeld=
 nhrpd=yes#no
 `;
-    const started = start('frr', { '/etc/frr/daemons': text });
-    assert.deepEqual(names(started), ['zebra', 'ripd', 'ospfd', 'pimd', 'nhrpd']);
+    const startPlan = start('frr', { '/etc/frr/daemons': text });
+    assert.deepEqual(serviceNames(startPlan), ['zebra', 'ripd', 'ospfd', 'pimd', 'nhrpd']);
   });
 
   it('loads the integrated configuration once all daemons run', () => {
-    const started = start('frr', {
+    const startPlan = start('frr', {
       '/etc/frr/daemons': daemons,
       '/etc/frr/frr.conf': 'router ospf',
     });
-    assert.deepEqual(started.configure, [['vtysh', '-b']]);
+    assert.deepEqual(startPlan.configure, [['vtysh', '-b']]);
   });
 
   it('starts staticd only for static routes', () => {
-    const conf = (text: string): readonly string[] => names(start('frr', { '/etc/frr/frr.conf': text }));
+    const conf = (text: string): readonly string[] => serviceNames(start('frr', { '/etc/frr/frr.conf': text }));
     assert.deepEqual(conf('ip route 10.0.0.0/8 10.0.0.1\n'), ['zebra', 'staticd']);
     assert.deepEqual(conf('vrf x\n ipv6 route ::/0 fe80::1 eth0\n'), ['zebra', 'staticd']);
     assert.deepEqual(conf('hostname r1\n'), ['zebra']);
@@ -166,16 +179,16 @@ segment-routing
 
   it('starts them with a notice if no daemons file is bound', () => {
     const files = { '/etc/frr/frr.conf': config };
-    const started = start('frr', files);
-    assert.deepEqual(names(started), ['zebra', ...required]);
-    assert.match(started.files['/etc/frr/daemons'] ?? '', /^bgpd=yes\nripd=no$/m);
+    const startPlan = start('frr', files);
+    assert.deepEqual(serviceNames(startPlan), ['zebra', ...required]);
+    assert.match(startPlan.files['/etc/frr/daemons'] ?? '', /^bgpd=yes\nripd=no$/m);
     assert.match(notices(files)[0] ?? '', /needs bgpd, ospfd, ospf6d, bfdd, which chaos started although no/);
-    assert.deepEqual(names(start('frr', { '/etc/frr/isisd.conf': '' })), ['zebra', 'isisd']);
+    assert.deepEqual(serviceNames(start('frr', { '/etc/frr/isisd.conf': '' })), ['zebra', 'isisd']);
   });
 
-  it('reports those that a bound daemons file does not enable', () => {
+  it('reports the daemons that a bound daemons file does not enable', () => {
     const files = { '/etc/frr/frr.conf': config, '/etc/frr/daemons': 'bgpd=yes\nospfd=1\nbfdd=no' };
-    assert.deepEqual(names(start('frr', files)), ['zebra', 'bgpd', 'ospfd']);
+    assert.deepEqual(serviceNames(start('frr', files)), ['zebra', 'bgpd', 'ospfd']);
     assert.match(notices(files)[0] ?? '', /needs ospf6d, bfdd, which .* set ospf6d=yes, bfdd=yes in that file$/);
     assert.deepEqual(notices({ ...files, '/etc/frr/frr.conf': 'router bgp 1\n' }), []);
   });
@@ -186,7 +199,7 @@ segment-routing
       exec: [['sed', '-i', 's/bgpd=no/bgpd=yes/', '/etc/frr/daemons']],
     };
     const files = { '/etc/frr/frr.conf': config };
-    assert.deepEqual(names(start('frr', files, manualNode)), ['zebra']);
+    assert.deepEqual(serviceNames(start('frr', files, manualNode)), ['zebra']);
     assert.deepEqual(notices(files, manualNode), []);
   });
 
@@ -206,9 +219,8 @@ segment-routing
     pathd: 'segment-routing\n traffic-eng',
     bfdd: 'bfd\n peer 192.0.2.1',
   }))
-    // prettier-ignore
     it(`detects the configuration of ${daemon}`, () => {
-      assert.deepEqual(names(start('frr', { '/etc/frr/frr.conf': text })), ['zebra', daemon]);
+      assert.deepEqual(serviceNames(start('frr', { '/etc/frr/frr.conf': text })), ['zebra', daemon]);
     });
 });
 
@@ -222,10 +234,10 @@ describe('keepalived and firewall images', () => {
   });
 
   it("passes the node's env to keepalived as definitions", () => {
-    const started = start('keepalived', {}, node({ ADVERT: '0.1', B: 'x y', 'not-a-name': '1' }));
-    assert.deepEqual(started.files, { '/etc/keepalived/node.conf': '$ADVERT=0.1\n$B=x y\n' });
-    assert.deepEqual(names(started), ['keepalived']);
-    assert.equal(started.services[0]?.afterExec, true);
+    const startPlan = start('keepalived', {}, node({ ADVERT: '0.1', B: 'x y', 'not-a-name': '1' }));
+    assert.deepEqual(startPlan.files, { '/etc/keepalived/node.conf': '$ADVERT=0.1\n$B=x y\n' });
+    assert.deepEqual(serviceNames(startPlan), ['keepalived']);
+    assert.equal(startPlan.services[0]?.afterExec, true);
   });
 
   it('starts the firewall daemons whose configuration is bound, after loading the rules', () => {
@@ -237,10 +249,10 @@ describe('keepalived and firewall images', () => {
       '/etc/keepalived/keepalived.conf': '',
     });
     assert.deepEqual(all.setUp, [['nft', '-f', '/etc/nftables.conf']]);
-    assert.deepEqual(names(all), ['zebra', 'ospfd', 'conntrackd', 'keepalived']);
+    assert.deepEqual(serviceNames(all), ['zebra', 'ospfd', 'conntrackd', 'keepalived']);
     assert.deepEqual(all.configure, [['vtysh', '-b']]);
     const none = start('firewall', {});
-    assert.deepEqual([none.setUp, names(none), none.configure], [[], [], []]);
+    assert.deepEqual([none.setUp, serviceNames(none), none.configure], [[], [], []]);
   });
 });
 
@@ -266,8 +278,8 @@ describe('etcd image', () => {
   it('rejects a cluster without the node, and invalid members', () => {
     assert.deepEqual(validate(CLUSTER), []);
     assert.deepEqual(validate('etcd-a=http://10.0.0.1:2380'), ["ETCD_INITIAL_CLUSTER has no member 'n'"]);
-    for (const findProblems of ['n', 'n=10.0.0.2', 'n=http://10.0.0.2']) {
-      assert.match(validate(findProblems)[0] ?? '', /is not a valid cluster member/);
+    for (const member of ['n', 'n=10.0.0.2', 'n=http://10.0.0.2']) {
+      assert.match(validate(member)[0] ?? '', /is not a valid cluster member/);
     }
   });
 });
@@ -299,15 +311,15 @@ describe('postgres image', () => {
 });
 
 describe('redis image', () => {
-  const services = (env: Record<string, string>): readonly string[] => names(start('redis', {}, node(env)));
+  const services = (env: Record<string, string>): readonly string[] => serviceNames(start('redis', {}, node(env)));
   const findProblems = (env: Record<string, string>): readonly (string | undefined)[] =>
     (image('redis').validate?.(node(env), []) ?? []).map(({ variable }) => variable);
 
   it('runs a server, a sentinel, or both', () => {
     assert.deepEqual(services({}), ['redis']);
     assert.deepEqual(services({ SENTINEL_WATCHES: '10.0.0.1' }), ['redis', 'sentinel']);
-    const alone = { SENTINEL_WATCHES: '10.0.0.1', REDIS_SERVER: 'off' };
-    assert.deepEqual(services(alone), ['sentinel']);
+    const sentinelOnly = { SENTINEL_WATCHES: '10.0.0.1', REDIS_SERVER: 'off' };
+    assert.deepEqual(services(sentinelOnly), ['sentinel']);
   });
 
   it('writes the server and sentinel settings to their files', () => {

@@ -27,43 +27,44 @@ const localContext: UndoContext = {
 
 describe('executeUndo', () => {
   const directory = useTempDirectory();
-  const at = (name: string): string => join(directory.path(), name);
+  const tempPath = (name: string): string => join(directory.path(), name);
 
-  const sh = (script: string, more: Partial<UndoActionOf<'run'>> = {}): UndoActionOf<'run'> => {
-    return { do: 'run', node: nodeRef, argv: ['sh', '-c', script], rc: 0, ...more };
+  const sh = (script: string, overrides: Partial<UndoActionOf<'run'>> = {}): UndoActionOf<'run'> => {
+    return { do: 'run', node: nodeRef, argv: ['sh', '-c', script], rc: 0, ...overrides };
   };
 
   it('runs a command and returns its output', async () => {
-    const output = await executeUndo(sh('echo well; exit 3', { rc: 3 }), localContext);
-    assert.equal(output, 'r1: sh -c echo well; exit 3: well');
+    const output = await executeUndo(sh('echo hello; exit 3', { rc: 3 }), localContext);
+    assert.equal(output, 'r1: sh -c echo hello; exit 3: hello');
     await assert.rejects(executeUndo(sh('echo no >&2; false'), localContext), /exit code 1: no/);
   });
 
   it('skips the command if the snapshot is unchanged', async () => {
-    const look = { argv: ['cat', at('state')], said: 'b\n\na\n' };
-    const action = sh(`echo ran >${at('ran')}`, { look, shown: 'restored' });
-    writeFileSync(at('state'), 'a\nb\n');
+    // `look` is the stored name of a snapshot: `argv` reads the state, and `said` is its output before the fault.
+    const look = { argv: ['cat', tempPath('state')], said: 'b\n\na\n' };
+    const action = sh(`echo ran >${tempPath('ran')}`, { look, shown: 'restored' });
+    writeFileSync(tempPath('state'), 'a\nb\n');
     assert.equal(await executeUndo(action, localContext), 'restored');
-    assert.equal(existsSync(at('ran')), false);
-    writeFileSync(at('state'), 'a\nb\nc\n');
+    assert.equal(existsSync(tempPath('ran')), false);
+    writeFileSync(tempPath('state'), 'a\nb\nc\n');
     await executeUndo(action, localContext);
-    assert.equal(existsSync(at('ran')), true);
+    assert.equal(existsSync(tempPath('ran')), true);
   });
 
   it('runs the fallback command if the snapshot still differs', async () => {
-    const look = { argv: ['cat', at('state')], said: 'a\n', of: 'the state' };
-    writeFileSync(at('state'), 'b\n');
-    const otherwise = ['sh', '-c', `echo a >${at('state')}`];
+    const look = { argv: ['cat', tempPath('state')], said: 'a\n', of: 'the state' };
+    writeFileSync(tempPath('state'), 'b\n');
+    const otherwise = ['sh', '-c', `echo a >${tempPath('state')}`];
     const action = sh('echo stopped; false', { look, otherwise, shown: 'restored' });
     assert.equal(await executeUndo(action, localContext), 'restored');
   });
 
   it('decides by the snapshot, not by the exit code', async () => {
-    const look = { argv: ['cat', at('state')], said: 'a\n', of: 'the state' };
-    writeFileSync(at('state'), 'b\n');
-    const back = sh(`echo a >${at('state')}; false`, { look, shown: 'restored' });
-    assert.equal(await executeUndo(back, localContext), 'restored');
-    writeFileSync(at('state'), 'b\n');
+    const look = { argv: ['cat', tempPath('state')], said: 'a\n', of: 'the state' };
+    writeFileSync(tempPath('state'), 'b\n');
+    const restoring = sh(`echo a >${tempPath('state')}; false`, { look, shown: 'restored' });
+    assert.equal(await executeUndo(restoring, localContext), 'restored');
+    writeFileSync(tempPath('state'), 'b\n');
     await assert.rejects(executeUndo(sh('echo done', { look }), localContext), {
       message: 'the state was not restored: + b, - a (done)',
     });
@@ -71,18 +72,18 @@ describe('executeUndo', () => {
 
   it('notices a line that has moved to another block', async () => {
     const output = 'interface a\n cost 5\ninterface b\n';
-    const look = { argv: ['cat', at('state')], said: output, of: 'the state' };
-    writeFileSync(at('state'), 'interface a\ninterface b\n cost 5\n');
+    const look = { argv: ['cat', tempPath('state')], said: output, of: 'the state' };
+    writeFileSync(tempPath('state'), 'interface a\ninterface b\n cost 5\n');
     await assert.rejects(executeUndo(sh('true', { look }), localContext), {
       message: 'the state was not restored: + interface b > cost 5, - interface a > cost 5',
     });
   });
 
   it('compares only the lines with the given words', async () => {
-    const look = { argv: ['cat', at('state')], said: 'net a\n', of: 'the state', only: ['a'] };
-    writeFileSync(at('state'), 'net a\nnet ab\n');
+    const look = { argv: ['cat', tempPath('state')], said: 'net a\n', of: 'the state', only: ['a'] };
+    writeFileSync(tempPath('state'), 'net a\nnet ab\n');
     assert.equal(await executeUndo(sh('false', { look, shown: 'restored' }), localContext), 'restored');
-    writeFileSync(at('state'), 'net ab\n');
+    writeFileSync(tempPath('state'), 'net ab\n');
     await assert.rejects(executeUndo(sh('true', { look }), localContext), /was not restored: - net a$/);
   });
 
@@ -118,8 +119,8 @@ describe('executeUndo', () => {
   });
 
   it('removes only directories with a chaos name', async () => {
-    const chaosDirectory = at('clab-chaos-x');
-    const other = at('other');
+    const chaosDirectory = tempPath('clab-chaos-x');
+    const other = tempPath('other');
     for (const path of [chaosDirectory, other]) mkdirSync(join(path, 'in'), { recursive: true });
     await executeUndo({ do: 'remove-directories', paths: [chaosDirectory] }, localContext);
     assert.equal(existsSync(chaosDirectory), false);

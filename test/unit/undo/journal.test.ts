@@ -30,20 +30,20 @@ class RecordingJournal {
   }
 
   #execute(name: string): Promise<string> {
-    const other = this.undoOverrides.get(name);
-    if (other !== undefined) return other();
+    const override = this.undoOverrides.get(name);
+    if (override !== undefined) return override();
     this.lines.push(`undo ${name}`);
     return Promise.resolve(`${name} is restored`);
   }
 
-  step(name: string, more: Partial<UndoStep> = {}): UndoStep {
+  step(name: string, overrides: Partial<UndoStep> = {}): UndoStep {
     return {
       about: `undo ${name}`,
       apply: () => {
         this.lines.push(`do ${name}`);
       },
       undo: { do: 'remove-control-group', name },
-      ...more,
+      ...overrides,
     };
   }
 }
@@ -82,12 +82,12 @@ describe('undo journal', () => {
   it('waits for a change in progress before undoing it', async () => {
     recorder = new RecordingJournal(600_000);
     const scope = recorder.journal.scope('cut', neverAborted);
-    let end = (): void => undefined;
+    let finish = (): void => undefined;
     const applying = scope.step(
       recorder.step('a', {
         apply: () =>
           new Promise<void>((resolve) => {
-            end = () => {
+            finish = () => {
               recorder.lines.push('applied a');
               resolve();
             };
@@ -95,7 +95,7 @@ describe('undo journal', () => {
       }),
     );
     const undoing = recorder.journal.undoAll();
-    setImmediate(end);
+    setImmediate(finish);
     await Promise.all([applying, undoing]);
     assert.deepEqual(recorder.lines.indexOf('undo a') > recorder.lines.indexOf('applied a'), true);
   });
@@ -129,9 +129,9 @@ describe('undo journal', () => {
 
   it('distinguishes restart failures from undo failures', async () => {
     const scope = recorder.journal.scope('cut', neverAborted);
-    const starts = (service: string): UndoAction => ({ do: 'start-service', node: 'r1', service });
-    await scope.step(recorder.step('a', { undo: starts('a') }));
-    await scope.step(recorder.step('b', { undo: starts('b') }));
+    const startService = (service: string): UndoAction => ({ do: 'start-service', node: 'r1', service });
+    await scope.step(recorder.step('a', { undo: startService('a') }));
+    await scope.step(recorder.step('b', { undo: startService('b') }));
     recorder.undoOverrides.set('a', () => Promise.reject(new Error('exit code 1')));
     recorder.undoOverrides.set('b', () => new Promise(() => undefined));
     const { failures, notRecovered, notReady } = await recorder.journal.undo('cut');
@@ -181,14 +181,14 @@ describe('undo journal', () => {
   it('undoes owners concurrently, and waits for all of them at the end', async () => {
     await recorder.journal.scope('slow', neverAborted).step(recorder.step('a'));
     await recorder.journal.scope('quick', neverAborted).step(recorder.step('b'));
-    let end: ((message: string) => void) | undefined;
-    recorder.undoOverrides.set('a', () => new Promise((resolve) => (end = resolve)));
+    let finish: ((message: string) => void) | undefined;
+    recorder.undoOverrides.set('a', () => new Promise((resolve) => (finish = resolve)));
     const slow = recorder.journal.undo('slow');
     await recorder.journal.undo('quick');
     const all = recorder.journal.undoAll();
     assert.deepEqual(recorder.lines.slice(-3), ['2 undoing', 'undo b', '2 undone']);
-    end?.('at last');
-    assert.deepEqual((await slow).messages, ['at last']);
+    finish?.('a is restored');
+    assert.deepEqual((await slow).messages, ['a is restored']);
     assert.deepEqual((await all).messages, []);
   });
 

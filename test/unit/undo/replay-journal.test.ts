@@ -31,7 +31,7 @@ const canEnterNamespaces = process.getuid?.() === 0;
 describe('replayJournal', () => {
   let directory = '';
   let path = '';
-  const at = (name: string): string => join(directory, name);
+  const tempPath = (name: string): string => join(directory, name);
   const listCreated = (): string[] => readdirSync(directory).filter((name) => name.startsWith('chaos-'));
   const states = (): string[] =>
     readFileSync(path, 'utf8')
@@ -40,7 +40,7 @@ describe('replayJournal', () => {
 
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'replay-'));
-    path = at('undo.ndjson');
+    path = tempPath('undo.ndjson');
   });
   afterEach(() => {
     rmSync(directory, { recursive: true, force: true });
@@ -51,9 +51,9 @@ describe('replayJournal', () => {
     await scope.step({
       about: `remove ${name}`,
       apply: () => {
-        mkdirSync(at(name));
+        mkdirSync(tempPath(name));
       },
-      undo: undo ?? { do: 'remove-directories', paths: [at(name)] },
+      undo: undo ?? { do: 'remove-directories', paths: [tempPath(name)] },
     });
   }
 
@@ -67,20 +67,20 @@ describe('replayJournal', () => {
 
   it('undoes the remaining steps once, in reverse order', async () => {
     await leaveJournal(async (scope, journal) => {
-      await createDirectoryStep(journal.scope('over', neverAborted), 'chaos-over');
+      await createDirectoryStep(journal.scope('ended', neverAborted), 'chaos-ended');
       await createDirectoryStep(scope, 'chaos-a');
       await createDirectoryStep(scope, 'chaos-b');
-      await journal.undo('over');
+      await journal.undo('ended');
     });
     assert.deepEqual(
       readRemainingSteps(path).map(({ about }) => about),
       ['remove chaos-b', 'remove chaos-a'],
     );
     const { undone, failures } = await replayJournal(path);
-    assert.deepEqual(undone, [`${at('chaos-b')} removed`, `${at('chaos-a')} removed`]);
+    assert.deepEqual(undone, [`${tempPath('chaos-b')} removed`, `${tempPath('chaos-a')} removed`]);
     assert.deepEqual(failures, []);
     // According to the journal, the engine has already undone this step.
-    assert.deepEqual(listCreated(), ['chaos-over']);
+    assert.deepEqual(listCreated(), ['chaos-ended']);
     assert.deepEqual(states().slice(-4), ['3 undoing', '3 undone', '2 undoing', '2 undone']);
     const lines = states().length;
     assert.deepEqual(await replayJournal(path), { undone: [], failures: [] });
@@ -97,15 +97,15 @@ describe('replayJournal', () => {
       await createDirectoryStep(scope, 'chaos-a');
       await createDirectoryStep(scope, 'chaos-b');
     });
-    const whole = readFileSync(path);
-    const secondPlanned = whole.indexOf('{"id":2');
-    for (let bytes = secondPlanned; bytes < whole.length; bytes += 7) {
-      for (const name of ['chaos-a', 'chaos-b']) mkdirSync(at(name), { recursive: true });
+    const journalText = readFileSync(path);
+    const secondPlanned = journalText.indexOf('{"id":2');
+    for (let bytes = secondPlanned; bytes < journalText.length; bytes += 7) {
+      for (const name of ['chaos-a', 'chaos-b']) mkdirSync(tempPath(name), { recursive: true });
       rmSync(path);
-      appendFileSync(path, whole.subarray(0, bytes), { mode: 0o600 });
+      appendFileSync(path, journalText.subarray(0, bytes), { mode: 0o600 });
       const { failures } = await replayJournal(path);
       assert.deepEqual(failures, []);
-      const isPlanned = bytes >= whole.indexOf('\n', secondPlanned);
+      const isPlanned = bytes >= journalText.indexOf('\n', secondPlanned);
       assert.deepEqual(listCreated(), isPlanned ? [] : ['chaos-b'], `truncated at ${bytes}`);
       assert.equal(readRemainingSteps(path).length, 0);
     }
@@ -146,8 +146,8 @@ describe('replayJournal', () => {
       const { failures } = await replayJournal(path, { stepTimeoutMs: 100 });
       assert.deepEqual(failures, ['remove chaos-b: the undo timed out after 0.1 s']);
       assert.deepEqual(listCreated(), ['chaos-b']);
-      const none = await replayJournal(path, { totalTimeoutMs: 0 });
-      assert.deepEqual(none.failures, ['remove chaos-b: skipped because the cleanup ran out of time']);
+      const withoutTime = await replayJournal(path, { totalTimeoutMs: 0 });
+      assert.deepEqual(withoutTime.failures, ['remove chaos-b: skipped because the cleanup ran out of time']);
     } finally {
       slow.child.kill('SIGKILL');
     }
@@ -157,8 +157,8 @@ describe('replayJournal', () => {
     await leaveJournal(async (scope) => {
       for (const name of ['a', 'b', 'c']) await createDirectoryStep(scope, `chaos-${name}`);
     });
-    const both = await Promise.all([replayJournal(path), replayJournal(path)]);
-    assert.deepEqual(both.map(({ undone }) => undone.length).sort(), [0, 3]);
+    const results = await Promise.all([replayJournal(path), replayJournal(path)]);
+    assert.deepEqual(results.map(({ undone }) => undone.length).sort(), [0, 3]);
     assert.deepEqual(listCreated(), []);
   });
 
@@ -176,18 +176,18 @@ describe('replayJournal', () => {
   it('finds a node by its init process, and ignores a reused PID', async function () {
     if (!canEnterNamespaces) this.skip();
     const sleeper = await spawnProcess('sleep', ['60']);
-    const touch = ['touch', at('ran')];
+    const touch = ['touch', tempPath('ran')];
     const run = (init: ProcessRef): UndoAction => {
       return { do: 'run', node: { name: 'r1', init }, argv: touch, rc: 0 };
     };
-    const other = { ...sleeper.ref, startTicks: `${sleeper.ref.startTicks}0` };
+    const reusedPid = { ...sleeper.ref, startTicks: `${sleeper.ref.startTicks}0` };
     try {
-      await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a', run(other)));
+      await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a', run(reusedPid)));
       assert.deepEqual((await replayJournal(path)).undone, ['r1: no longer exists']);
-      assert.equal(existsSync(at('ran')), false);
+      assert.equal(existsSync(tempPath('ran')), false);
       await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-b', run(sleeper.ref)));
       assert.deepEqual((await replayJournal(path)).undone, [`r1: ${touch.join(' ')}`]);
-      assert.equal(existsSync(at('ran')), true);
+      assert.equal(existsSync(tempPath('ran')), true);
     } finally {
       sleeper.child.kill('SIGKILL');
     }
@@ -209,11 +209,11 @@ describe('replayJournal', () => {
       await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a', undo));
       assert.equal((await replayJournal(path)).failures.length, 1);
       assert.equal((await replayJournal(path)).failures.length, 1);
-      const whole = readFileSync(path, 'utf8');
+      const journalText = readFileSync(path, 'utf8');
       // Simulate an engine that died during the change, and one that died during the undo.
-      for (const end of ['"planned"', '"undoing"']) {
+      for (const lastState of ['"planned"', '"undoing"']) {
         truncateSync(path, 0);
-        appendFileSync(path, whole.slice(0, whole.indexOf('\n', whole.indexOf(end)) + 1));
+        appendFileSync(path, journalText.slice(0, journalText.indexOf('\n', journalText.indexOf(lastState)) + 1));
         const { undone, failures } = await replayJournal(path);
         assert.deepEqual(failures, []);
         assert.match(
@@ -259,7 +259,7 @@ describe('replayJournal', () => {
   });
 
   it('unregisters a run once it is fully undone, and records the cleanup in its host log', async () => {
-    const runs = new ActiveRunRegistry(at('runs'));
+    const runs = new ActiveRunRegistry(tempPath('runs'));
     const { ref, child } = await spawnProcess('sleep', ['60']);
     const run = { runDirectory: directory, runner: ref, engine: null };
     const file = runs.add(run);
@@ -279,7 +279,7 @@ describe('replayJournal', () => {
     await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-b'));
     await cleanUpAbandonedRun(file, run, 'watchdog');
     assert.equal(readActiveRun(file), undefined);
-    const log = readFileSync(at('host.ndjson'), 'utf8').trimEnd().split('\n');
+    const log = readFileSync(tempPath('host.ndjson'), 'utf8').trimEnd().split('\n');
     assert.deepEqual(
       log.map((line) => (JSON.parse(line) as { by: string }).by),
       ['cleanup', 'watchdog'],
@@ -288,32 +288,32 @@ describe('replayJournal', () => {
 
   it('neither executes nor writes files that another user controls', async function () {
     if (process.getuid?.() !== 0) this.skip();
-    const runs = new ActiveRunRegistry(at('runs'));
+    const runs = new ActiveRunRegistry(tempPath('runs'));
     const runner = { pid: 1, startTicks: '0', command: 'node' };
     const run = { runDirectory: directory, runner, engine: null };
     const file = runs.add(run);
     await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a'));
     chownSync(path, 65534, 65534);
-    symlinkSync(at('elsewhere'), at('host.ndjson'));
+    symlinkSync(tempPath('elsewhere'), tempPath('host.ndjson'));
     assert.throws(() => readRemainingSteps(path), /cannot use .*undo.ndjson: it is a file owned by user nobody/);
     const { undone, failures } = await cleanUpAbandonedRun(file, run, 'cleanup');
     assert.deepEqual(undone, []);
     assert.match(failures.join('\n'), /undo.ndjson: it is a file .*\n.*host.ndjson: it is a link owned by user root/);
     assert.deepEqual(listCreated(), ['chaos-a']);
-    assert.equal(existsSync(at('elsewhere')), false);
+    assert.equal(existsSync(tempPath('elsewhere')), false);
     assert.deepEqual(readActiveRun(file), run);
   });
 
   it('registers a run while another process removes its last one', async () => {
     const program = fileURLToPath(new URL('./programs/register-and-unregister.ts', import.meta.url));
-    const argv = ['--import', 'tsx', program, at('runs')];
-    const both = [1, 2].map(() => spawn(process.execPath, argv, { stdio: 'inherit' }));
-    const codes = await Promise.all(both.map((child) => once(child, 'exit')));
+    const argv = ['--import', 'tsx', program, tempPath('runs')];
+    const children = [1, 2].map(() => spawn(process.execPath, argv, { stdio: 'inherit' }));
+    const codes = await Promise.all(children.map((child) => once(child, 'exit')));
     assert.deepEqual(codes, [
       [0, null],
       [0, null],
     ]);
-    assert.equal(existsSync(at('runs')), false);
+    assert.equal(existsSync(tempPath('runs')), false);
   });
 
   it("ends all processes of the engine's session, and no others", async () => {

@@ -49,17 +49,17 @@ describe('chaos lab import', () => {
   });
 
   it('accepts images that are not installed', async () => {
-    const file = join(directory, 'own.clab.yml');
-    const nodes = 'a: {kind: linux, image: "example/own-tool:1"}';
-    writeFileSync(file, `name: own\ntopology:\n  nodes:\n    ${nodes}\n`);
+    const file = join(directory, 'custom.clab.yml');
+    const nodes = 'a: {kind: linux, image: "example/custom-tool:1"}';
+    writeFileSync(file, `name: custom\ntopology:\n  nodes:\n    ${nodes}\n`);
     assert.equal(await command.run({ file }, io), 0);
-    assert.match(output.out, /image: example\/own-tool:1/);
+    assert.match(output.out, /image: example\/custom-tool:1/);
     assert.equal(output.err, '');
   });
 
   it('writes only next to the original and does not overwrite a file', async () => {
     const file = join(directory, 'clab.yml');
-    const to = join(directory, 'mine.clab.yml');
+    const to = join(directory, 'imported.clab.yml');
     assert.equal(await command.run({ file, to }, io), 0);
     assert.match(readFileSync(to, 'utf8'), /^name: from-netlab$/m);
     assert.throws(() => command.run({ file, to }, io), /already exists/);

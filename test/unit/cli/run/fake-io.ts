@@ -53,4 +53,4 @@ function renderScreen(output: string): readonly string[] {
     else if (command === 'K') lines[row] = count === '2' ? '' : (lines[row] ?? '').slice(0, column);
   }
   return lines.map((line) => line.trimEnd());
-} // prettier-ignore
+}

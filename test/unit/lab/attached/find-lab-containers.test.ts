@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { selectLabContainers } from '../../../../src/lab/attached/find-lab-containers.ts';
 
-const container = (lab: string, node: string, more = {}) => ({
+const container = (lab: string, node: string, extraLabels = {}) => ({
   Id: `${lab}${node}`,
   Names: [`/clab-${lab}-${node}`],
   Labels: {
     containerlab: lab,
     'clab-node-name': node,
     'clab-topo-file': `/${lab}.clab.yml`,
-    ...more,
+    ...extraLabels,
   },
   State: 'running',
 });
@@ -32,9 +32,9 @@ describe('selectLabContainers', () => {
     assert.throws(() => selectLabContainers([...external, startedByChaos], 'rign', undefined), {
       message,
     });
-    const none = "lab 'ring' was not found; no containerlab lab is running";
+    const noLabMessage = "lab 'ring' was not found; no containerlab lab is running";
     assert.throws(() => selectLabContainers([startedByChaos], 'ring', undefined), {
-      message: none,
+      message: noLabMessage,
     });
   });
 
@@ -46,9 +46,9 @@ describe('selectLabContainers', () => {
       });
     }
     // The lab is held by chaos, but has no containers.
-    assert.throws(() => selectLabContainers(external, 'mine', '/labs/mine.clab.yml'), {
+    assert.throws(() => selectLabContainers(external, 'held', '/labs/held.clab.yml'), {
       code: 'cannot-run-here',
-      hint: /^write lab: \/labs\/mine\.clab\.yml in the scenario .*\n {2}or: containerlab deploy --topo \/labs\/mine\.clab\.yml$/,
+      hint: /^write lab: \/labs\/held\.clab\.yml in the scenario .*\n {2}or: containerlab deploy --topo \/labs\/held\.clab\.yml$/,
     });
     // A containerlab lab with the same name takes precedence.
     assert.equal(selectLabContainers(external, 'other', '/labs/other.clab.yml').length, 1);

@@ -24,9 +24,9 @@ describe('parseEnvFile', () => {
   ];
   for (const [text, variables] of cases) {
     it(JSON.stringify(text), () => {
-      for (const end of ['\n', '\r\n', '\r']) {
-        const written = `# first\n\n${text}\n`.replaceAll('\n', end);
-        assert.deepEqual(parseEnvFile(written), { variables, problems: [] }, JSON.stringify(end));
+      for (const lineEnding of ['\n', '\r\n', '\r']) {
+        const written = `# first\n\n${text}\n`.replaceAll('\n', lineEnding);
+        assert.deepEqual(parseEnvFile(written), { variables, problems: [] }, JSON.stringify(lineEnding));
       }
     });
   }

@@ -20,9 +20,9 @@ describe('lab key reference', () => {
     assert.deepEqual([...LAB_FILE_DRIVERS].sort(), labFileDrivers.sort());
   });
 
-  for (const [key, use] of Object.entries(nodeKeys)) {
+  for (const [key, supportByDriver] of Object.entries(nodeKeys)) {
     for (const driver of LAB_FILE_DRIVERS) {
-      const support = use[driver];
+      const support = supportByDriver[driver];
       if (!('ignoredNote' in support)) continue;
       it(`${key}: explains why ${driver} ignores it and gives a remedy`, () => {
         assert.match(support.ignoredNote, /^[^.]{10,}; [^.]{8,}[^.]$/);

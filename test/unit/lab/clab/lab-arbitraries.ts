@@ -29,12 +29,13 @@ const anyValue: fc.Arbitrary<DocumentValue> = fc.letrec<{ value: DocumentValue }
     anyString,
     fc.boolean(),
     fc.constant(null),
-    fc.constantFrom('0', '7', '1.0', '0x1f', '1_000', '1e3', '.5', '.inf', '18446744073709551615')
+    fc
+      .constantFrom('0', '7', '1.0', '0x1f', '1_000', '1e3', '.5', '.inf', '18446744073709551615')
       .map((n) => new NumberLiteral(n)),
     fc.array(tie('value'), { maxLength: 3 }),
     fc.dictionary(anyKey, tie('value'), { maxKeys: 3, noNullPrototype: true }),
   ),
-})).value; // prettier-ignore
+})).value;
 
 /** Generates any value of a shape. */
 export function arbitraryValue(shape: ValueShape): fc.Arbitrary<DocumentValue> {
@@ -97,8 +98,14 @@ export const anyLab: fc.Arbitrary<LabDocument> = fc
   .tuple(
     arbitraryRecord({ ...labFields, topology: 'any' }, 3),
     fc.record(
-      { defaults: arbitraryValue(nodeShape), kinds: anyNodeMap, groups: anyNodeMap, nodes: anyNodeMap, links: fc.array(anyLink, { maxLength: 4 }) },
+      {
+        defaults: arbitraryValue(nodeShape),
+        kinds: anyNodeMap,
+        groups: anyNodeMap,
+        nodes: anyNodeMap,
+        links: fc.array(anyLink, { maxLength: 4 }),
+      },
       { requiredKeys: ['nodes'], noNullPrototype: true },
     ),
   )
-  .map(([rest, topology]) => ({ ...rest, topology })); // prettier-ignore
+  .map(([rest, topology]) => ({ ...rest, topology }));

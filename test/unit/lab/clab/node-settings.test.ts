@@ -54,8 +54,10 @@ describe('node settings', () => {
     assert.deepEqual(waitsFor('create-links'), [{ node: 'b', until: 'linked', before }]);
     assert.deepEqual(waitsFor('configure'), [{ node: 'b', until: 'configured', before }]);
     assert.deepEqual(waitsFor('exit'), [{ node: 'b', until: 'exited', before }]);
-    const late = '{ stages: { configure: { wait-for: [{ node: b, stage: create }] } } }';
-    assert.deepEqual(read(`    a: ${late}\n    b: {}`).nodes[0]?.settings?.waitFor, [{ node: 'b', until: 'created' }]);
+    const waitInConfigure = '{ stages: { configure: { wait-for: [{ node: b, stage: create }] } } }';
+    assert.deepEqual(read(`    a: ${waitInConfigure}\n    b: {}`).nodes[0]?.settings?.waitFor, [
+      { node: 'b', until: 'created' },
+    ]);
   });
 
   it('rejects circular waits, unknown nodes, and waiting for a node that never exits', () => {
@@ -64,8 +66,8 @@ describe('node settings', () => {
     assert.deepEqual(readProblems(`    a: ${wait('b', 'healthy')}\n    b: ${wait('a', 'healthy')}`), [
       "circular wait-for: 'a' waits for a node that waits for 'a'",
     ]);
-    assert.deepEqual(readProblems(`    a: ${wait('nobody', 'healthy')}`), [
-      "'a' cannot wait for 'nobody': wait-for must name another node in the lab",
+    assert.deepEqual(readProblems(`    a: ${wait('unknown', 'healthy')}`), [
+      "'a' cannot wait for 'unknown': wait-for must name another node in the lab",
     ]);
     assert.deepEqual(readProblems(`    a: ${wait('b', 'exit')}\n    b: {}`), [
       "'a' waits for 'b' to exit, but 'b' has no cmd and never exits",
@@ -74,8 +76,8 @@ describe('node settings', () => {
 
   it('handles many nodes that each wait for all earlier ones', () => {
     const nodes = Array.from({ length: 40 }, (_, k) => {
-      const before = Array.from({ length: k }, (_, j) => `{ node: n${j}, stage: configure }`);
-      return `    n${k}: { stages: { create: { wait-for: [${before.join(', ')}] } } }`;
+      const earlierNodes = Array.from({ length: k }, (_, j) => `{ node: n${j}, stage: configure }`);
+      return `    n${k}: { stages: { create: { wait-for: [${earlierNodes.join(', ')}] } } }`;
     });
     assert.equal(read(nodes.join('\n')).nodes.at(-1)?.settings?.waitFor?.length, 39);
   });
@@ -87,7 +89,7 @@ describe('node settings', () => {
   });
 
   it('rejects an invalid size, mount point or health check', () => {
-    assert.deepEqual(readProblems('    a: { memory: much }'), ["'much' is not a valid size"]);
+    assert.deepEqual(readProblems('    a: { memory: large }'), ["'large' is not a valid size"]);
     assert.deepEqual(readProblems('    a: { tmpfs: { data: size=1m } }'), [
       "the mount point 'data' is not an absolute path",
     ]);

@@ -5,14 +5,14 @@ import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 const options = { environment: {}, directory: '/lab' };
 const packagesConfig = (...packages) => `config: {vars: {chaos: {packages: [${packages.join(', ')}]}}}`;
 
-function read(lines, more = {}) {
+function read(lines, extraOptions = {}) {
   const text = ['name: x', 'topology:', ...lines.map((line) => `  ${line}`), ''].join('\n');
-  return readTopology(text, 'x.clab.yml', { ...options, ...more });
+  return readTopology(text, 'x.clab.yml', { ...options, ...extraOptions });
 }
 
-function readProblems(lines, more) {
+function readProblems(lines, extraOptions) {
   try {
-    read(lines, more);
+    read(lines, extraOptions);
   } catch (error) {
     if (error instanceof ChaosError) return error.problems;
     throw error;
@@ -26,7 +26,7 @@ function readPackagesByNode(lines) {
 
 describe('added packages', () => {
   it('uses the whole list of the most specific level: node, group, kind, defaults', () => {
-    const found = readPackagesByNode([
+    const packagesByNode = readPackagesByNode([
       `defaults: {kind: linux, image: linux, ${packagesConfig('mtr-tiny')}}`,
       `kinds: {linux: {${packagesConfig('haproxy', 'keepalived')}}}`,
       `groups: {g: {${packagesConfig('nginx')}}, h: {config: {vars: {other: 1}}}}`,
@@ -37,7 +37,7 @@ describe('added packages', () => {
       '  d:',
       `  e: {${packagesConfig()}}`,
     ]);
-    assert.deepEqual(found, {
+    assert.deepEqual(packagesByNode, {
       a: ['bird2', 'zsh'],
       b: ['nginx'],
       c: ['haproxy', 'keepalived'],
@@ -66,7 +66,7 @@ describe('added packages', () => {
 
   it('rejects packages for containers and pulled images', () => {
     const lines = [`nodes: {a: {kind: linux, image: 'alpine:3', ${packagesConfig('haproxy')}}}`];
-    const messages = (more) => readProblems(lines, more).map(({ message }) => message);
+    const messages = (extraOptions) => readProblems(lines, extraOptions).map(({ message }) => message);
     assert.deepEqual(messages({ foreignImages: true }), ['packages cannot be added to containers']);
     assert.deepEqual(messages({ isPulled: () => true }), ["packages cannot be added to the pulled image 'alpine:3'"]);
   });
@@ -77,16 +77,16 @@ describe('added packages', () => {
   });
 
   it('warns about a daemon that is neither configured nor started', () => {
-    const idle = (more) =>
-      read([`nodes: {a: {kind: linux, image: linux, ${packagesConfig('haproxy')}${more}}}`]).notHonoured.map(
+    const noticesWith = (extraKeys) =>
+      read([`nodes: {a: {kind: linux, image: linux, ${packagesConfig('haproxy')}${extraKeys}}}`]).notHonoured.map(
         ({ message }) => message,
       );
-    assert.deepEqual(idle(''), [
+    assert.deepEqual(noticesWith(''), [
       'haproxy is installed but not started: bind /etc/haproxy/haproxy.cfg, or start it in exec',
     ]);
-    assert.deepEqual(idle(", binds: ['h.cfg:/etc/haproxy/haproxy.cfg']"), []);
-    assert.deepEqual(idle(", binds: ['haproxy:/etc/haproxy']"), []);
-    assert.deepEqual(idle(", exec: ['haproxy -D -f /h.cfg']"), []);
+    assert.deepEqual(noticesWith(", binds: ['h.cfg:/etc/haproxy/haproxy.cfg']"), []);
+    assert.deepEqual(noticesWith(", binds: ['haproxy:/etc/haproxy']"), []);
+    assert.deepEqual(noticesWith(", exec: ['haproxy -D -f /h.cfg']"), []);
   });
 
   it('suggests a package when the configuration of a missing daemon is bound', () => {

@@ -128,9 +128,9 @@ topology:
 name: lab
 topology:
   nodes:
-    a: {kind: linux, image: alpine, env-files: [common.env], env: {A: own}}
+    a: {kind: linux, image: alpine, env-files: [common.env], env: {A: node}}
 `);
-    assert.deepEqual(nodes[0]?.env, { A: 'own', B: 'from file' });
+    assert.deepEqual(nodes[0]?.env, { A: 'node', B: 'from file' });
   });
 
   it('substitutes environment variables before parsing', () => {
@@ -346,7 +346,7 @@ describe('readTopology: links', () => {
       "- endpoints: ['a:eth1', 'b:eth1']",
       "- endpoints: ['b:eth2', 'a:eth2']",
       "- endpoints: ['a:eth3', 'c:eth0']",
-      '- {type: veth, endpoints: [{node: b, interface: e.1}, {node: c, interface: x:y}]}'.replace('x:y', 'xy'),
+      '- {type: veth, endpoints: [{node: b, interface: e.1}, {node: c, interface: xy}]}',
       "- {endpoints: ['a:eth4', 'b:eth4'], vars: {chaos: {name: wan}}}",
     );
     assert.deepEqual(

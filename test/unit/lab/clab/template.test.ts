@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { renderTemplate } from '../../../../src/lab/clab/template.ts';
-import type { TemplateValue } from '../../../../src/lab/clab/template.ts';
+import type { TemplateValue } from '../../../../src/lab/clab/template-functions.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 
 const data: TemplateValue = {
@@ -14,7 +14,7 @@ const data: TemplateValue = {
   map: { b: 2, a: 1 },
 };
 
-const render = (text: string, given: TemplateValue = data): string => renderTemplate(text, given, 'f').text;
+const render = (text: string, variables: TemplateValue = data): string => renderTemplate(text, variables, 'f').text;
 
 /** The expected values were obtained by running Go's text/template with containerlab's functions. */
 const cases: readonly (readonly [string, string])[] = [
@@ -29,7 +29,7 @@ const cases: readonly (readonly [string, string])[] = [
   ['{{ if and .num (gt .num 1) }}yes{{ end }}{{ if not .missing }}!{{ end }}', 'yes!'],
   ['{{ with .map }}{{ .a }}{{ end }}{{ with .none }}x{{ end }}', '1'],
   ['{{ add .num 1 }} {{ subtract 5 .num }} {{ mul 3 4 }} {{ idiv 7 2 }} {{ rem 7 2 }} {{ div 7 2 }}', '3 3 12 3 1 3.5'],
-  ['{{ printf "%s-%02d" .prefix 7 }} {{ "x" | printf "%s%q" "a" }}', 'leaf-07 ax'.replace('ax', 'a"x"')],
+  ['{{ printf "%s-%02d" .prefix 7 }} {{ "x" | printf "%s%q" "a" }}', 'leaf-07 a"x"'],
   ['{{ index .pods 1 | len }} {{ (index .pods 1).name }} {{ len .prefix }}', '2 y 4'],
   ['{{ seq 3 1 }} {{ seq 0 6 3 }}', '[3 2 1] [0 3 6]'],
   ['{{ $x := 1 }}{{ range seq 3 }}{{ $x = add $x . }}{{ end }}{{ $x }}', '7'],
@@ -39,9 +39,9 @@ const cases: readonly (readonly [string, string])[] = [
 ]; // prettier-ignore
 
 describe('renderTemplate', () => {
-  for (const [given, expected] of cases) {
-    it(`renders ${given} as ${JSON.stringify(expected)}`, () => {
-      assert.equal(render(given), expected);
+  for (const [template, expected] of cases) {
+    it(`renders ${template} as ${JSON.stringify(expected)}`, () => {
+      assert.equal(render(template), expected);
     });
   }
 
@@ -49,16 +49,16 @@ describe('renderTemplate', () => {
     const text = '{{ if .a }}a{{ end }}{{ if .a.b }}b{{ else }}-{{ end }}{{ range .c }}c{{ end }}';
     assert.equal(renderTemplate(text, undefined, 'f').text, '-');
     assert.equal(render(text), '-');
-    for (const given of ['{{ .a }}', '{{ .a.b }}']) {
-      assert.throws(() => renderTemplate(given, undefined, 'f'), { code: 'invalid' });
+    for (const template of ['{{ .a }}', '{{ .a.b }}']) {
+      assert.throws(() => renderTemplate(template, undefined, 'f'), { code: 'invalid' });
     }
     assert.throws(() => render('{{ .prefix.b }}'), { code: 'invalid' });
   });
 
   it('rejects comparing a number with a string', () => {
     assert.equal(render('{{ eq .num 2 }} {{ ne .prefix "leaf" }} {{ eq .missing 2 }}'), 'true false false');
-    for (const given of ['{{ eq .num "2" }}', '{{ ne .num "2" }}']) {
-      assert.throws(() => render(given), { code: 'invalid' });
+    for (const template of ['{{ eq .num "2" }}', '{{ ne .num "2" }}']) {
+      assert.throws(() => render(template), { code: 'invalid' });
     }
   });
 
@@ -88,12 +88,12 @@ describe('renderTemplate', () => {
       lab.links.map(({ id, position }) => [id, position.line]),
       [['leaf1~leaf2', 10]],
     );
-    const wrong = text.replace('labels', 'lables');
+    const misspelled = text.replace('labels', 'lables');
     assert.throws(
-      () => readTopology(wrong, 't', { environment: {}, variables: data }),
+      () => readTopology(misspelled, 't', { environment: {}, variables: data }),
       (error: { problems?: { position: { line: number; column: number } }[] }) => {
-        const places = error.problems?.map(({ position: { line, column } }) => [line, column]);
-        assert.deepEqual(places, [
+        const positions = error.problems?.map(({ position: { line, column } }) => [line, column]);
+        assert.deepEqual(positions, [
           [6, 30],
           [6, 30],
         ]);

@@ -1,17 +1,20 @@
 import assert from 'node:assert/strict';
 import { parseContainerList } from '../../../../src/lab/containerlab/containerlab-cli.ts';
 
-const A = { lab_name: 'x', name: 'clab-x-a', container_id: '0a', image: 'i', state: 'running' };
-const OTHER = { ...A, lab_name: 'y', name: 'clab-y-a' };
+const CONTAINER = { lab_name: 'x', name: 'clab-x-a', container_id: '0a', image: 'i', state: 'running' };
+const OTHER_LAB_CONTAINER = { ...CONTAINER, lab_name: 'y', name: 'clab-y-a' };
 const EXPECTED = [{ name: 'clab-x-a', id: '0a', state: 'running' }];
 
 describe('parseContainerList', () => {
   it('reads a map of labs (0.68 and later)', () => {
-    assert.deepEqual(parseContainerList(JSON.stringify({ x: [A], y: [OTHER] }), 'x'), EXPECTED);
+    assert.deepEqual(parseContainerList(JSON.stringify({ x: [CONTAINER], y: [OTHER_LAB_CONTAINER] }), 'x'), EXPECTED);
   });
 
   it('reads a single list of containers (before 0.68)', () => {
-    assert.deepEqual(parseContainerList(JSON.stringify({ containers: [A, OTHER] }), 'x'), EXPECTED);
+    assert.deepEqual(
+      parseContainerList(JSON.stringify({ containers: [CONTAINER, OTHER_LAB_CONTAINER] }), 'x'),
+      EXPECTED,
+    );
   });
 
   it('rejects other formats', () => {

@@ -6,7 +6,7 @@ import { createTrustedKeysDirectory } from '../../../../src/linux/debian/debian-
 import { useTempDirectory } from '../../../scratch.ts';
 
 /** From https://ftp-master.debian.org/keys.html. */
-const PUBLISHED = {
+const PUBLISHED_FINGERPRINTS = {
   'Debian 12, archive': 'B8B80B5B623EAB6AD8775C45B7C5D7D6350947F8',
   'Debian 12, security': '05AB90340C0C5E797F44A8C8254CF3B5AEC0A8F0',
   'Debian 12, release': '4D64FEC119C2029067D6E791F8D2585B8783D481',
@@ -15,22 +15,22 @@ const PUBLISHED = {
   'Debian 13, release': '41587F7DB8C774BCCF131416762F67A0B2C39DE4',
 };
 
-const PUBLIC_KEY = 6;
+const PUBLIC_KEY_PACKET_TAG = 6;
 
 /** Returns the fingerprints of the public keys in a file of OpenPGP packets (RFC 4880, 4.2 and 12.2). */
 function fingerprints(file: Buffer): readonly string[] {
   const found: string[] = [];
-  for (let at = 0; at < file.length;) {
-    const header = file[at] ?? 0;
+  for (let offset = 0; offset < file.length;) {
+    const header = file[offset] ?? 0;
     assert((header & 0xc0) === 0x80, 'expected the old packet format');
     const lengthBytes = 1 << (header & 3);
-    const length = file.readUIntBE(at + 1, lengthBytes);
-    const body = file.subarray(at + 1 + lengthBytes, at + 1 + lengthBytes + length);
-    if ((header >> 2) % 16 === PUBLIC_KEY) {
+    const length = file.readUIntBE(offset + 1, lengthBytes);
+    const body = file.subarray(offset + 1 + lengthBytes, offset + 1 + lengthBytes + length);
+    if ((header >> 2) % 16 === PUBLIC_KEY_PACKET_TAG) {
       const start = Buffer.from([0x99, length >> 8, length & 0xff]);
       found.push(createHash('sha1').update(start).update(body).digest('hex').toUpperCase());
     }
-    at += 1 + lengthBytes + length;
+    offset += 1 + lengthBytes + length;
   }
   return found;
 }
@@ -42,6 +42,6 @@ describe('the bundled Debian keyring', () => {
     const keys = join(directory.path(), 'keys');
     createTrustedKeysDirectory(keys);
     const found = fingerprints(readFileSync(join(keys, 'chaos.gpg')));
-    assert.deepEqual([...found].sort(), Object.values(PUBLISHED).sort());
+    assert.deepEqual([...found].sort(), Object.values(PUBLISHED_FINGERPRINTS).sort());
   });
 });

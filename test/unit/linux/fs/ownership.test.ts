@@ -12,12 +12,12 @@ import { asUser } from '../../../as-user.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
 /** The first UID is in every Debian passwd(5) file, and the second is in none. */
-const NOBODY = 65534;
-const UNKNOWN = 64321;
+const NOBODY_UID = 65534;
+const UNKNOWN_UID = 64321;
 
 describe('ownership checks', () => {
   const base = useTempDirectory();
-  const at = (name: string): string => join(base.path(), name);
+  const tempPath = (name: string): string => join(base.path(), name);
   const expectedError = (message: RegExp, hint: string) => ({
     code: 'cannot-run-here',
     message,
@@ -34,9 +34,9 @@ describe('ownership checks', () => {
   it('creates a private directory regardless of the umask', () => {
     const umask = process.umask(0);
     try {
-      makePrivateDirectory(at('a/labs'));
-      assert.equal(lstatSync(at('a/labs')).mode & 0o777, 0o700);
-      makePrivateDirectory(at('a/labs'));
+      makePrivateDirectory(tempPath('a/labs'));
+      assert.equal(lstatSync(tempPath('a/labs')).mode & 0o777, 0o700);
+      makePrivateDirectory(tempPath('a/labs'));
     } finally {
       process.umask(umask);
     }
@@ -44,89 +44,89 @@ describe('ownership checks', () => {
 
   it("rejects another user's directory and names the owner", function () {
     requireRoot(this);
-    mkdirSync(at('labs'));
-    writeFileSync(at('labs/planted'), '');
+    mkdirSync(tempPath('labs'));
+    writeFileSync(tempPath('labs/planted'), '');
     for (const [owner, name] of [
-      [NOBODY, 'nobody'],
-      [UNKNOWN, String(UNKNOWN)],
+      [NOBODY_UID, 'nobody'],
+      [UNKNOWN_UID, String(UNKNOWN_UID)],
     ] as const) {
-      chownSync(at('labs'), owner, owner);
+      chownSync(tempPath('labs'), owner, owner);
       const message = new RegExp(`cannot use .*labs: it is a directory owned by user ${name}`);
       assert.throws(
-        () => makePrivateDirectory(at('labs')),
-        expectedError(message, `mv ${at('labs')} ${at('labs')}.old`),
+        () => makePrivateDirectory(tempPath('labs')),
+        expectedError(message, `mv ${tempPath('labs')} ${tempPath('labs')}.old`),
       );
-      assert.deepEqual(listOwnedEntries(at('labs')), []);
+      assert.deepEqual(listOwnedEntries(tempPath('labs')), []);
     }
   });
 
   it('suggests another location if the user cannot move the directory', function () {
     requireRoot(this);
     chmodSync(base.path(), 0o1777);
-    mkdirSync(at('labs'));
+    mkdirSync(tempPath('labs'));
     const error = expectedError(/owned by user root/, 'export XDG_RUNTIME_DIR=$(mktemp -d)');
-    assert.throws(() => asUser(UNKNOWN, () => makePrivateDirectory(at('labs'))), error);
-    chownSync(base.path(), UNKNOWN, UNKNOWN);
-    const movableError = expectedError(/owned by user root/, `mv ${at('labs')} ${at('labs')}.old`);
-    assert.throws(() => asUser(UNKNOWN, () => makePrivateDirectory(at('labs'))), movableError);
+    assert.throws(() => asUser(UNKNOWN_UID, () => makePrivateDirectory(tempPath('labs'))), error);
+    chownSync(base.path(), UNKNOWN_UID, UNKNOWN_UID);
+    const movableError = expectedError(/owned by user root/, `mv ${tempPath('labs')} ${tempPath('labs')}.old`);
+    assert.throws(() => asUser(UNKNOWN_UID, () => makePrivateDirectory(tempPath('labs'))), movableError);
   });
 
   it('rejects symlinks and hard links', () => {
-    mkdirSync(at('real'), { mode: 0o700 });
-    writeFileSync(at('real/run'), '', { mode: 0o600 });
-    symlinkSync(at('real'), at('labs'));
-    assert.throws(() => makePrivateDirectory(at('labs')), /labs: it is a link owned by user/);
-    assert.deepEqual(listOwnedEntries(at('labs')), []);
-    symlinkSync('run', at('real/link'));
-    assert.deepEqual(listOwnedEntries(at('real')), ['run']);
-    symlinkSync('real/run', at('journal'));
-    linkSync(at('real/run'), at('second'));
+    mkdirSync(tempPath('real'), { mode: 0o700 });
+    writeFileSync(tempPath('real/run'), '', { mode: 0o600 });
+    symlinkSync(tempPath('real'), tempPath('labs'));
+    assert.throws(() => makePrivateDirectory(tempPath('labs')), /labs: it is a link owned by user/);
+    assert.deepEqual(listOwnedEntries(tempPath('labs')), []);
+    symlinkSync('run', tempPath('real/link'));
+    assert.deepEqual(listOwnedEntries(tempPath('real')), ['run']);
+    symlinkSync('real/run', tempPath('journal'));
+    linkSync(tempPath('real/run'), tempPath('second'));
     for (const name of ['journal', 'second']) {
-      assert.throws(() => openOwnedFile(at(name), constants.O_RDONLY), /is a link owned by user/);
+      assert.throws(() => openOwnedFile(tempPath(name), constants.O_RDONLY), /is a link owned by user/);
     }
   });
 
   it('rejects a directory that other users can write to', () => {
-    mkdirSync(at('labs'));
-    chmodSync(at('labs'), 0o777);
-    const error = expectedError(/labs is writable by other users/, `chmod go-w ${at('labs')}`);
-    assert.throws(() => makePrivateDirectory(at('labs')), error);
-    assert.throws(() => listOwnedEntries(at('labs')), error);
+    mkdirSync(tempPath('labs'));
+    chmodSync(tempPath('labs'), 0o777);
+    const error = expectedError(/labs is writable by other users/, `chmod go-w ${tempPath('labs')}`);
+    assert.throws(() => makePrivateDirectory(tempPath('labs')), error);
+    assert.throws(() => listOwnedEntries(tempPath('labs')), error);
   });
 
   it('omits entries that belong to other users', function () {
     requireRoot(this);
-    for (const name of ['mine', 'theirs']) mkdirSync(at(name));
-    chownSync(at('theirs'), NOBODY, NOBODY);
+    for (const name of ['mine', 'theirs']) mkdirSync(tempPath(name));
+    chownSync(tempPath('theirs'), NOBODY_UID, NOBODY_UID);
     assert.deepEqual(listOwnedEntries(base.path()), ['mine']);
-    assert.deepEqual(listOwnedEntries(at('nowhere')), []);
+    assert.deepEqual(listOwnedEntries(tempPath('nowhere')), []);
   });
 
   it('uses XDG_RUNTIME_DIR only if it belongs to this user', function () {
     requireRoot(this);
-    mkdirSync(at('ann'), { mode: 0o700 });
-    const environment = { XDG_RUNTIME_DIR: at('ann') };
-    assert.equal(runtimeDirectory(environment), at('ann'));
-    assert.equal(userRuntimePath(environment, 'chaos-labs'), at('ann/chaos-labs'));
-    chownSync(at('ann'), UNKNOWN, UNKNOWN);
+    mkdirSync(tempPath('ann'), { mode: 0o700 });
+    const environment = { XDG_RUNTIME_DIR: tempPath('ann') };
+    assert.equal(runtimeDirectory(environment), tempPath('ann'));
+    assert.equal(userRuntimePath(environment, 'chaos-labs'), tempPath('ann/chaos-labs'));
+    chownSync(tempPath('ann'), UNKNOWN_UID, UNKNOWN_UID);
     assert.equal(runtimeDirectory(environment), undefined);
     assert.match(userRuntimePath(environment, 'chaos-labs'), /\/chaos-labs-0$/);
     // The parent's owner could move root's directory away.
-    mkdirSync(at('ann/root'), { mode: 0o700 });
-    assert.equal(runtimeDirectory({ XDG_RUNTIME_DIR: at('ann/root') }), undefined);
+    mkdirSync(tempPath('ann/root'), { mode: 0o700 });
+    assert.equal(runtimeDirectory({ XDG_RUNTIME_DIR: tempPath('ann/root') }), undefined);
     assert.equal(runtimeDirectory({ XDG_RUNTIME_DIR: 'relative' }), undefined);
-    assert.equal(runtimeDirectory({ XDG_RUNTIME_DIR: at('nowhere') }), undefined);
+    assert.equal(runtimeDirectory({ XDG_RUNTIME_DIR: tempPath('nowhere') }), undefined);
   });
 
   it('trusts a world-writable directory only if it has the sticky bit', () => {
-    mkdirSync(at('shared'));
+    mkdirSync(tempPath('shared'));
     for (const [mode, isSafe] of [
       [0o777, false],
       [0o1777, true],
       [0o755, true],
     ] as const) {
-      chmodSync(at('shared'), mode);
-      assert.equal(isTrustedDirectory(at('shared')), isSafe, mode.toString(8));
+      chmodSync(tempPath('shared'), mode);
+      assert.equal(isTrustedDirectory(tempPath('shared')), isSafe, mode.toString(8));
     }
   });
 });

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { exists, readOrDefault } from '../../../../src/linux/fs/read-or-default.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
-const failing = (code) => () => {
+const throwing = (code) => () => {
   throw Object.assign(new Error(code), { code });
 };
 
@@ -15,22 +15,22 @@ describe('missing files and processes', () => {
 
   it('returns the fallback only for errors that mean missing or inaccessible', () => {
     for (const code of ['ENOENT', 'ENOTDIR', 'ESRCH', 'EACCES', 'EPERM']) {
-      assert.equal(readOrDefault('nothing', failing(code)), 'nothing');
+      assert.equal(readOrDefault('nothing', throwing(code)), 'nothing');
     }
     for (const code of ['EMFILE', 'ENFILE', 'ENOMEM', 'EIO', 'ELOOP', 'EISDIR']) {
-      assert.throws(() => readOrDefault('nothing', failing(code)), { code });
+      assert.throws(() => readOrDefault('nothing', throwing(code)), { code });
     }
   });
 
   it('checks whether a path exists, and throws for a symlink loop', () => {
-    const at = (name) => join(directory.path(), name);
-    writeFileSync(at('file'), '');
-    mkdirSync(at('directory'));
-    symlinkSync('loop', at('loop'));
-    symlinkSync('nowhere', at('dangling'));
-    const found = ['file', 'directory', 'dangling', 'none', 'file/below'].map((each) => exists(at(each)));
+    const tempPath = (name) => join(directory.path(), name);
+    writeFileSync(tempPath('file'), '');
+    mkdirSync(tempPath('directory'));
+    symlinkSync('loop', tempPath('loop'));
+    symlinkSync('nowhere', tempPath('dangling'));
+    const found = ['file', 'directory', 'dangling', 'none', 'file/below'].map((name) => exists(tempPath(name)));
     assert.deepEqual(found, [true, true, false, false, false]);
-    assert.throws(() => exists(at('loop')), { code: 'ELOOP' });
+    assert.throws(() => exists(tempPath('loop')), { code: 'ELOOP' });
   });
 
   it('does not treat a process or directory as missing when descriptors run out', () => {

@@ -72,20 +72,20 @@ describe('decodeText', () => {
 
 describe('readTextFile', () => {
   const directory = useTempDirectory();
-  const at = (name) => join(directory.path(), name);
+  const tempPath = (name) => join(directory.path(), name);
 
   it('names the path and the reason when it is not a readable file', () => {
-    mkdirSync(at('directory'));
-    execFileSync('mkfifo', [at('pipe')]);
-    symlinkSync(at('circle'), at('circle'));
-    writeFileSync(at('file'), '');
+    mkdirSync(tempPath('directory'));
+    execFileSync('mkfifo', [tempPath('pipe')]);
+    symlinkSync(tempPath('cycle'), tempPath('cycle'));
+    writeFileSync(tempPath('file'), '');
     const cases = [
-      [at('none'), /^the lab \S+none does not exist$/],
-      [at('directory'), /directory is a directory$/],
-      [at('pipe'), /pipe is a named pipe, not a regular file$/],
-      [at('circle'), /circle is a symbolic link loop$/],
-      [at('file/below'), /below does not exist: part of its path is a file, not a directory$/],
-      [at('x'.repeat(300)), /has a name that is too long$/],
+      [tempPath('none'), /^the lab \S+none does not exist$/],
+      [tempPath('directory'), /directory is a directory$/],
+      [tempPath('pipe'), /pipe is a named pipe, not a regular file$/],
+      [tempPath('cycle'), /cycle is a symbolic link loop$/],
+      [tempPath('file/below'), /below does not exist: part of its path is a file, not a directory$/],
+      [tempPath('x'.repeat(300)), /has a name that is too long$/],
       ['/dev/zero', /\/dev\/zero is a device, not a regular file$/],
     ] as const;
     for (const [path, message] of cases) {
@@ -101,12 +101,12 @@ describe('readTextFile', () => {
   });
 
   it('returns undefined for a missing optional file', () => {
-    assert.equal(readTextFileIfExists(at('none')), undefined);
+    assert.equal(readTextFileIfExists(tempPath('none')), undefined);
   });
 
   it('enforces the size limit', () => {
-    writeFileSync(at('long'), 'x'.repeat(2 ** 20 + 1));
-    assert.throws(() => readTextFile(at('long'), { maxBytes: 2 ** 20 }), /larger than 1 MiB/);
+    writeFileSync(tempPath('long'), 'x'.repeat(2 ** 20 + 1));
+    assert.throws(() => readTextFile(tempPath('long'), { maxBytes: 2 ** 20 }), /larger than 1 MiB/);
   });
 
   it('reports a permission error with different codes for reading and writing', () => {

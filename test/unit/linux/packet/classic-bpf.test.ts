@@ -5,12 +5,13 @@ import { arp, bpdu, ethernetFrame, ipv4, ipv6, ospf, tcp, udp } from '../../../l
 
 /** Runs a program like the kernel's interpreter. A load beyond the frame returns 0. */
 function interpret(program: Buffer, frame: Buffer): number {
+  // The accumulator and the index register. `pc` is the program counter, and an instruction has 8 bytes.
   let [a, x] = [0, 0];
-  for (let at = 0; ; at++) {
-    const code = program.readUInt16LE(8 * at);
-    const k = program.readUInt32LE(8 * at + 4);
+  for (let pc = 0; ; pc++) {
+    const code = program.readUInt16LE(8 * pc);
+    const k = program.readUInt32LE(8 * pc + 4);
     const jump = (condition: boolean): void => {
-      at += program.readUInt8(8 * at + (condition ? 2 : 3));
+      pc += program.readUInt8(8 * pc + (condition ? 2 : 3));
     };
     try {
       if (code === BPF.LOAD_WORD) a = frame.readUInt32BE(k);
@@ -49,7 +50,7 @@ function withOptions(): Buffer {
   return frame;
 }
 
-const FRAMES: readonly (readonly [name: string, frame: Buffer, taken: boolean])[] = [
+const FRAMES: readonly (readonly [name: string, frame: Buffer, isAccepted: boolean])[] = [
   ['BPDU', bpdu(), true],
   ['ARP', arp(1, '10.0.0.1', '10.0.0.2'), true],
   ['VRRP', ipv4(112, Buffer.alloc(20)), true],
@@ -84,8 +85,8 @@ describe('the control traffic filter', () => {
   it('gives the same result with VLAN and QinQ tags', () => {
     for (const [name, frame, isAccepted] of FRAMES) {
       for (const tags of [[0x8100], [0x88a8], [0x88a8, 0x8100], [0x8100, 0x8100]]) {
-        const found = interpret(program, tagged(frame, ...tags));
-        assert.equal(found, isAccepted ? SNAP_BYTES : 0, `${name} in ${tags.join()}`);
+        const acceptedBytes = interpret(program, tagged(frame, ...tags));
+        assert.equal(acceptedBytes, isAccepted ? SNAP_BYTES : 0, `${name} in ${tags.join()}`);
       }
     }
   });

@@ -10,7 +10,7 @@ describe('findPrebuiltDirectories', () => {
 
   it('searches node_modules in the checkout and its ancestors, nearest first', () => {
     const checkout = join(directory.path(), 'work', 'checkout');
-    const directories = [checkout, directory.path()].map((at) => join(at, 'node_modules', name));
+    const directories = [checkout, directory.path()].map((parent) => join(parent, 'node_modules', name));
     for (const path of directories) mkdirSync(path, { recursive: true });
     assert.deepEqual(findPrebuiltDirectories('kernel', checkout), directories);
     assert.deepEqual(findPrebuiltDirectories('images', checkout), []);

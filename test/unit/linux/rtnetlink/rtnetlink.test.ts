@@ -30,8 +30,8 @@ function roundTrip(request: NetlinkRequest): NetlinkMessage {
 }
 
 /** Returns the attributes as hex strings by type, because their order does not matter. */
-function attributesAsHex(body: Buffer, start: number, without: readonly number[] = []): unknown {
-  const found = [...decodeAttributes(body, start)].filter(([type]) => !without.includes(type));
+function attributesAsHex(body: Buffer, start: number, ignoredTypes: readonly number[] = []): unknown {
+  const found = [...decodeAttributes(body, start)].filter(([type]) => !ignoredTypes.includes(type));
   return Object.fromEntries(found.map(([type, payload]) => [type, payload.toString('hex')]));
 }
 
@@ -51,8 +51,8 @@ describe('rtnetlink requests, compared with iproute2', () => {
     // The captured request also sets NLM_F_ACK.
     assert.equal(actual.flags | 4, expected.flags);
     assert.deepEqual(actual.body.subarray(0, 16), expected.body.subarray(0, 16));
-    const without = [IFLA_LINKINFO, IFLA_NET_NS_FD];
-    assert.deepEqual(attributesAsHex(actual.body, 16, without), attributesAsHex(expected.body, 16, without));
+    const ignoredTypes = [IFLA_LINKINFO, IFLA_NET_NS_FD];
+    assert.deepEqual(attributesAsHex(actual.body, 16, ignoredTypes), attributesAsHex(expected.body, 16, ignoredTypes));
     const [peer, expectedPeer] = [actual, expected].map(({ body }) => {
       const info = decodeAttributes(decodeAttributes(body, 16).get(IFLA_LINKINFO) ?? body);
       assert.match(info.get(1)?.toString() ?? '', /^veth\0?$/);
@@ -131,8 +131,8 @@ describe('rtnetlink messages from the kernel', () => {
       [port.isFromBridge, port.removed, port.name, port.master, port.portState],
       [true, false, 'eth1', 2, 3],
     );
-    const gone = decodeLink(decodeSingle(captured.bridgePortRemoved));
-    assert.deepEqual([gone.isFromBridge, gone.removed, gone.index], [true, true, 1000]);
+    const removedPort = decodeLink(decodeSingle(captured.bridgePortRemoved));
+    assert.deepEqual([removedPort.isFromBridge, removedPort.removed, removedPort.index], [true, true, 1000]);
   });
 
   it('decodes a link that is not a bridge port', () => {
@@ -157,14 +157,14 @@ describe('rtnetlink messages from the kernel', () => {
   });
 
   it('stops at a truncated message', () => {
-    const whole = captured.address4;
-    const two = Buffer.concat([whole, whole.subarray(0, 40)]);
-    assert.equal([...decodeMessages(two, two.length)].length, 1);
+    const complete = captured.address4;
+    const withTruncated = Buffer.concat([complete, complete.subarray(0, 40)]);
+    assert.equal([...decodeMessages(withTruncated, withTruncated.length)].length, 1);
   });
 });
 
 /** Cases for RFC 5952, section 4. */
-const IPV6 = [
+const IPV6_CASES = [
   ['20010db8000000000001000000000001', '2001:db8::1:0:0:1'],
   ['20010db8000000010001000100010001', '2001:db8:0:1:1:1:1:1'],
   ['00000000000000000000000000000000', '::'],
@@ -174,7 +174,7 @@ const IPV6 = [
 ] as const;
 
 describe('formatIpv6Bytes', () => {
-  for (const [hex, text] of IPV6) {
+  for (const [hex, text] of IPV6_CASES) {
     it(text, () => {
       assert.equal(formatIpv6Bytes(Buffer.from(hex, 'hex')), text);
     });

@@ -4,7 +4,10 @@ import { DatagramReceiver } from '../../../../src/linux/socket/datagram-receiver
 import { lastErrno, libc } from '../../../../src/linux/syscall/libc.ts';
 
 const AF_INET = 2;
-const UDP = 2 | 0o2004000;
+/** SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK. */
+const UDP_SOCKET_TYPE = 2 | 0o2004000;
+const SOL_SOCKET = 1;
+const SO_TIMESTAMPNS = 35;
 const EAGAIN = 11;
 
 /** Opens two UDP sockets on the loopback interface. The receiver has timestamps enabled. */
@@ -12,12 +15,12 @@ function openSocketPair(): { send: number; receive: number } {
   const address = Buffer.alloc(16);
   address.writeUInt16LE(AF_INET, 0);
   address.set([127, 0, 0, 1], 4);
-  const receive = libc.socket(AF_INET, UDP, 0);
-  const on = Buffer.from([1, 0, 0, 0]);
-  libc.setsockopt(receive, 1, 35, on, 4);
+  const receive = libc.socket(AF_INET, UDP_SOCKET_TYPE, 0);
+  const enabled = Buffer.from([1, 0, 0, 0]);
+  libc.setsockopt(receive, SOL_SOCKET, SO_TIMESTAMPNS, enabled, 4);
   libc.bind(receive, address, 16);
   libc.getsockname(receive, address, Buffer.from([16, 0, 0, 0]));
-  const send = libc.socket(AF_INET, UDP, 0);
+  const send = libc.socket(AF_INET, UDP_SOCKET_TYPE, 0);
   libc.connect(send, address, 16);
   return { send, receive };
 }
@@ -33,8 +36,8 @@ describe('DatagramReceiver', () => {
     // A busy kernel may receive and timestamp a packet after the send call has returned.
     const after = monotonicNs();
     for (let k = 0; k < 4; k++) {
-      const at = receiver.dataOffset(k);
-      assert.equal(receiver.data.toString('utf8', at, at + receiver.length(k)), `packet ${String(k)}`);
+      const offset = receiver.dataOffset(k);
+      assert.equal(receiver.data.toString('utf8', offset, offset + receiver.length(k)), `packet ${String(k)}`);
       assert.equal(receiver.senderAddresses.readUInt16LE(receiver.senderAddressOffset(k)), AF_INET);
       const tNs = clock.toLabNs(receiver.control, receiver.timestampOffset(k));
       // Allow for the small error in synchronizing the two clocks.

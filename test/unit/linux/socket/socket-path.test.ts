@@ -8,21 +8,21 @@ import { shortSocketPath } from '../../../../src/linux/socket/socket-path.ts';
 
 describe('shortSocketPath', () => {
   it('reaches a socket whose path is longer than the limit, and creates no other file', async () => {
-    const top = mkdtempSync(join(tmpdir(), 'socket-'));
+    const root = mkdtempSync(join(tmpdir(), 'socket-'));
     const name = 'long'.repeat(40);
-    const path = join(top, name, 'control.sock');
+    const path = join(root, name, 'control.sock');
     const server = createServer((socket) => socket.end('hello'));
     const client = new Socket();
     try {
-      mkdirSync(join(top, name));
+      mkdirSync(join(root, name));
       await once(server.listen(shortSocketPath(path, server)), 'listening');
       const [data] = await once(client.connect(shortSocketPath(path, client)), 'data');
       assert.equal(String(data), 'hello');
-      assert.deepEqual([readdirSync(top), readdirSync(join(top, name))], [[name], ['control.sock']]);
+      assert.deepEqual([readdirSync(root), readdirSync(join(root, name))], [[name], ['control.sock']]);
     } finally {
       client.destroy();
       await once(server.close(), 'close');
-      rmSync(top, { recursive: true });
+      rmSync(root, { recursive: true });
     }
   });
 });

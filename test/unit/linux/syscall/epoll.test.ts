@@ -17,27 +17,27 @@ describe('Epoll', () => {
     const event = openEventFd();
     epoll.add(event, EPOLL.IN);
     epoll.add(timer.fd, EPOLL.IN + EPOLL.EDGE);
-    const woken = (): number[] => {
+    const waitForReadyFds = (): number[] => {
       const fds: number[] = [];
       // A SIGCHLD from another test's child can also end the wait.
       while (fds.length === 0) epoll.wait((fd) => fds.push(fd));
       return fds;
     };
     signalEventFd(event);
-    assert.deepEqual(woken(), [event]);
+    assert.deepEqual(waitForReadyFds(), [event]);
     clearEventFd(event);
     for (let k = 0; k < 3; k++) {
-      const at = monotonicNs() + 2e6;
-      timer.arm(at);
-      assert.deepEqual(woken(), [timer.fd]);
-      assert.ok(monotonicNs() >= at, 'never fires early');
+      const deadlineNs = monotonicNs() + 2e6;
+      timer.arm(deadlineNs);
+      assert.deepEqual(waitForReadyFds(), [timer.fd]);
+      assert.ok(monotonicNs() >= deadlineNs, 'never fires early');
     }
     timer.arm(1);
-    assert.deepEqual(woken(), [timer.fd], 'fires immediately for a past deadline');
+    assert.deepEqual(waitForReadyFds(), [timer.fd], 'fires immediately for a past deadline');
     timer.arm(monotonicNs() + 1e6);
     timer.disarm();
     signalEventFd(event);
-    assert.deepEqual(woken(), [event]);
+    assert.deepEqual(waitForReadyFds(), [event]);
     libc.close(event);
     timer.close();
     epoll.close();
@@ -45,21 +45,21 @@ describe('Epoll', () => {
 
   it('reports a one-shot descriptor once until it is rearmed', () => {
     const epoll = new Epoll();
-    const [once, other] = [openEventFd(), openEventFd()];
-    epoll.add(once, EPOLL.IN + EPOLL.ONESHOT);
-    epoll.add(other, EPOLL.IN);
-    const woken = (): number[] => {
+    const [oneShotFd, otherFd] = [openEventFd(), openEventFd()];
+    epoll.add(oneShotFd, EPOLL.IN + EPOLL.ONESHOT);
+    epoll.add(otherFd, EPOLL.IN);
+    const waitForReadyFds = (): number[] => {
       const fds: number[] = [];
       while (fds.length === 0) epoll.wait((fd) => fds.push(fd));
       return fds;
     };
-    signalEventFd(once);
-    assert.deepEqual(woken(), [once]);
-    signalEventFd(other);
-    assert.deepEqual(woken(), [other]);
-    epoll.modify(once, EPOLL.IN + EPOLL.ONESHOT);
-    assert.deepEqual(woken().sort(), [once, other].sort());
-    for (const fd of [once, other]) libc.close(fd);
+    signalEventFd(oneShotFd);
+    assert.deepEqual(waitForReadyFds(), [oneShotFd]);
+    signalEventFd(otherFd);
+    assert.deepEqual(waitForReadyFds(), [otherFd]);
+    epoll.modify(oneShotFd, EPOLL.IN + EPOLL.ONESHOT);
+    assert.deepEqual(waitForReadyFds().sort(), [oneShotFd, otherFd].sort());
+    for (const fd of [oneShotFd, otherFd]) libc.close(fd);
     epoll.close();
   });
 });

@@ -5,7 +5,8 @@ import { IoUring } from '../../../../src/linux/syscall/io-uring.ts';
 import { bufferAddress, libcUnchecked, libc } from '../../../../src/linux/syscall/libc.ts';
 
 const AF_INET = 2;
-const UDP = 2 | 0o2004000;
+/** SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK. */
+const UDP_SOCKET_TYPE = 2 | 0o2004000;
 const EMSGSIZE = 90;
 
 /** Returns undefined if the kernel lacks or forbids io_uring, or is older than 6.5. */
@@ -17,7 +18,8 @@ function tryOpenRing(): IoUring | undefined {
   }
 }
 
-function inet(port: number): Buffer {
+/** Encodes a struct sockaddr_in for 127.0.0.1. */
+function loopbackAddress(port: number): Buffer {
   const out = Buffer.alloc(16);
   out.writeUInt16LE(AF_INET, 0);
   out.writeUInt16BE(port, 2);
@@ -37,7 +39,7 @@ function timespecs(times: readonly number[]): Buffer {
 
 describe('IoUring', () => {
   let ring: IoUring;
-  let other: IoUring;
+  let otherRing: IoUring;
 
   beforeEach(function () {
     const [first, second] = [tryOpenRing(), tryOpenRing()];
@@ -45,31 +47,31 @@ describe('IoUring', () => {
       this.skip();
     } else {
       ring = first;
-      other = second;
+      otherRing = second;
     }
   });
 
   afterEach(() => {
     ring.close();
-    other.close();
+    otherRing.close();
   });
 
   it('completes a poll when the descriptor is readable', () => {
     const event = openEventFd();
     ring.poll(event, 7);
     signalEventFd(event);
-    const seen: number[] = [];
-    ring.wait(({ tag }) => seen.push(tag));
-    assert.deepEqual(seen, [7]);
+    const tags: number[] = [];
+    ring.wait(({ tag }) => tags.push(tag));
+    assert.deepEqual(tags, [7]);
     libc.close(event);
   });
 
   it('runs a chain of waits and sends, then notifies another ring', () => {
-    const receive = libc.socket(AF_INET, UDP, 0);
-    const address = inet(0);
+    const receive = libc.socket(AF_INET, UDP_SOCKET_TYPE, 0);
+    const address = loopbackAddress(0);
     libc.bind(receive, address, 16);
     libc.getsockname(receive, address, Buffer.from([16, 0, 0, 0]));
-    const send = libc.socket(AF_INET, UDP, 0);
+    const send = libc.socket(AF_INET, UDP_SOCKET_TYPE, 0);
     libc.connect(send, address, 16);
     const start = monotonicNs() + 2e6;
     const times = Array.from({ length: 5 }, (_, k) => start + k * 2e6);
@@ -79,31 +81,31 @@ describe('IoUring', () => {
       ring.queueTimeout(Number(bufferAddress(waits)) + 16 * k, 100);
       ring.send(send, Number(bufferAddress(data)) + 2 * k, 2, 0, k);
     }
-    ring.notify(other, 42);
+    ring.notify(otherRing, 42);
     ring.submit();
     const notifications: number[] = [];
-    while (notifications.length === 0) other.wait(({ tag }) => notifications.push(tag));
+    while (notifications.length === 0) otherRing.wait(({ tag }) => notifications.push(tag));
     assert.deepEqual(notifications, [42]);
     assert.ok(monotonicNs() >= (times.at(-1) ?? 0), 'does not finish early');
     const ownCompletions: number[] = [];
     ring.drainCompletions(({ tag }) => ownCompletions.push(tag));
     assert.deepEqual(ownCompletions, [], 'successful requests produce no completion');
-    const got: string[] = [];
+    const received: string[] = [];
     const buffer = Buffer.alloc(16);
     for (let length; (length = libcUnchecked.recv(receive, buffer, 16, 0)) > 0;) {
-      got.push(buffer.toString('utf8', 0, length));
+      received.push(buffer.toString('utf8', 0, length));
     }
-    assert.deepEqual(got, ['01', '23', '45', '67', '89']);
+    assert.deepEqual(received, ['01', '23', '45', '67', '89']);
     libc.close(send);
     libc.close(receive);
   });
 
   it('continues after a failed send and reports its tag', () => {
-    const receive = libc.socket(AF_INET, UDP, 0);
-    const address = inet(0);
+    const receive = libc.socket(AF_INET, UDP_SOCKET_TYPE, 0);
+    const address = loopbackAddress(0);
     libc.bind(receive, address, 16);
     libc.getsockname(receive, address, Buffer.from([16, 0, 0, 0]));
-    const send = libc.socket(AF_INET, UDP, 0);
+    const send = libc.socket(AF_INET, UDP_SOCKET_TYPE, 0);
     libc.connect(send, address, 16);
     const waits = timespecs([1, 2, 3].map((k) => monotonicNs() + k * 5e6));
     // This exceeds the maximum datagram size.
@@ -112,10 +114,10 @@ describe('IoUring', () => {
       ring.queueTimeout(Number(bufferAddress(waits)) + 16 * k, 100);
       ring.send(send, Number(bufferAddress(data)), length, 0, k);
     }
-    ring.notify(other, 1);
+    ring.notify(otherRing, 1);
     ring.submit();
-    const ends: number[] = [];
-    while (ends.length === 0) other.wait(({ tag }) => ends.push(tag));
+    const notifications: number[] = [];
+    while (notifications.length === 0) otherRing.wait(({ tag }) => notifications.push(tag));
     const failed: (readonly [number, number])[] = [];
     ring.drainCompletions(({ tag, result }) => failed.push([tag, result]));
     assert.deepEqual(failed, [[1, -EMSGSIZE]]);

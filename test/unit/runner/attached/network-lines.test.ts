@@ -31,12 +31,12 @@ describe('the network settings of a node', () => {
   });
 
   it('detects changed settings of links, bridges and ports', () => {
-    const other = BRIDGE.listening
+    const changed = BRIDGE.listening
       .replace('"stp_state":1', '"stp_state":0')
       .replace('"hairpin":false', '"hairpin":true')
       .replace('"mtu":1500,"master":"br0"', '"mtu":1400')
       .replace('"MULTICAST","UP","LOWER_UP"', '"MULTICAST"');
-    const [before, after] = [BRIDGE.listening, other].map((text) => formatLinkSettings(parseJsonLists(text)));
+    const [before, after] = [BRIDGE.listening, changed].map((text) => formatLinkSettings(parseJsonLists(text)));
     assert.deepEqual(diffLines(before, after).toSorted(), [
       '+ br0: bridge stp_state 0',
       '+ p0: mtu 1400',
@@ -50,8 +50,8 @@ describe('the network settings of a node', () => {
   });
 
   it('lists addresses without their lifetimes, and omits temporary addresses', () => {
-    const output = (left: number, temporary: string): string =>
-      `[{"ifname":"eth0","operstate":"UP","addr_info":[{"family":"inet","local":"10.0.0.7","prefixlen":24,"scope":"global","dynamic":true,"label":"eth0","valid_life_time":${String(left)},"preferred_life_time":${String(left)}},{"family":"inet6","local":"${temporary}","prefixlen":64,"scope":"global","temporary":true,"dynamic":true,"valid_life_time":${String(left)}}]}]`;
+    const output = (lifetimeS: number, temporary: string): string =>
+      `[{"ifname":"eth0","operstate":"UP","addr_info":[{"family":"inet","local":"10.0.0.7","prefixlen":24,"scope":"global","dynamic":true,"label":"eth0","valid_life_time":${String(lifetimeS)},"preferred_life_time":${String(lifetimeS)}},{"family":"inet6","local":"${temporary}","prefixlen":64,"scope":"global","temporary":true,"dynamic":true,"valid_life_time":${String(lifetimeS)}}]}]`;
     const lines = formatAddressSettings(parseJsonLists(output(3600, '2001:db8::1')));
     assert.deepEqual(lines, ['10.0.0.7/24 on eth0 family inet scope global dynamic label eth0']);
     assert.deepEqual(formatAddressSettings(parseJsonLists(output(3540, '2001:db8::2'))), lines);
@@ -80,23 +80,23 @@ describe('the network settings of a node', () => {
   });
 
   it('lists nftables rules without the elements of dynamic sets', () => {
-    const output = (met: string, kept: string): string => `table ip a {
-	set met {
+    const output = (dynamicElements: string, staticElements: string): string => `table ip a {
+	set learned {
 		type ipv4_addr
 		flags dynamic,timeout
 		timeout 1m
-${met}	}
+${dynamicElements}	}
 
-	set kept {
+	set fixed {
 		type ipv4_addr
-		elements = { ${kept} }
+		elements = { ${staticElements} }
 	}
 }
 `;
-    const met = '\t\telements = { 1.2.3.4, 1.2.3.5,\n\t\t\t     1.2.3.9 }\n';
+    const dynamicElements = '\t\telements = { 1.2.3.4, 1.2.3.5,\n\t\t\t     1.2.3.9 }\n';
     const lines = formatNftRules(output('', '1.1.1.1'));
-    assert.deepEqual(formatNftRules(output(met, '1.1.1.1')), lines);
-    assert.deepEqual(diffLines(lines, formatNftRules(output(met, '1.1.1.2'))), [
+    assert.deepEqual(formatNftRules(output(dynamicElements, '1.1.1.1')), lines);
+    assert.deepEqual(diffLines(lines, formatNftRules(output(dynamicElements, '1.1.1.2'))), [
       '- \t\telements = { 1.1.1.1 }',
       '+ \t\telements = { 1.1.1.2 }',
     ]);

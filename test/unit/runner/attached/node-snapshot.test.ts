@@ -12,12 +12,13 @@ describe('diffLabSnapshots', () => {
   });
 
   it('ignores transient processes such as check scripts', () => {
-    const at = (...processes: readonly string[]): ReadonlyMap<string, NodeSnapshot> => lab({ r1: { processes } });
-    const before = [at('keepalived', 'pidof haproxy'), at('keepalived', 'sleep 1')];
-    assert.deepEqual(diffLabSnapshots(before, [at('keepalived')]), []);
-    assert.deepEqual(diffLabSnapshots(before, [at('curl', 'keepalived'), at('keepalived')]), []);
-    const left = [at('curl', 'dd', 'keepalived'), at('dd', 'keepalived')];
-    assert.deepEqual(diffLabSnapshots(before, left), ['r1: processes: + dd']);
+    const withProcesses = (...processes: readonly string[]): ReadonlyMap<string, NodeSnapshot> =>
+      lab({ r1: { processes } });
+    const before = [withProcesses('keepalived', 'pidof haproxy'), withProcesses('keepalived', 'sleep 1')];
+    assert.deepEqual(diffLabSnapshots(before, [withProcesses('keepalived')]), []);
+    assert.deepEqual(diffLabSnapshots(before, [withProcesses('curl', 'keepalived'), withProcesses('keepalived')]), []);
+    const withLeftover = [withProcesses('curl', 'dd', 'keepalived'), withProcesses('dd', 'keepalived')];
+    assert.deepEqual(diffLabSnapshots(before, withLeftover), ['r1: processes: + dd']);
   });
 
   it('ignores an address that moved to another node', () => {
@@ -27,10 +28,10 @@ describe('diffLabSnapshots', () => {
     const before = lab({ a: node(fixed[0], floating), b: node(fixed[1]) });
     const after = lab({ a: node(fixed[0]), b: node(fixed[1], floating) });
     assert.deepEqual(diffLabSnapshots([before], [after]), []);
-    const both = lab({ a: node(fixed[0], floating), b: node(fixed[1], floating) });
-    assert.deepEqual(diffLabSnapshots([before], [both]), [`b: addresses: + ${floating}`]);
-    const none = lab({ a: node(fixed[0]), b: node(fixed[1]) });
-    assert.deepEqual(diffLabSnapshots([before], [none]), [`a: addresses: - ${floating}`]);
+    const onBothNodes = lab({ a: node(fixed[0], floating), b: node(fixed[1], floating) });
+    assert.deepEqual(diffLabSnapshots([before], [onBothNodes]), [`b: addresses: + ${floating}`]);
+    const onNoNode = lab({ a: node(fixed[0]), b: node(fixed[1]) });
+    assert.deepEqual(diffLabSnapshots([before], [onNoNode]), [`a: addresses: - ${floating}`]);
   });
 
   it('reports a change in the order of rules', () => {

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { getHostProgramNotices, getServiceNotices } from '../../../../src/runner/bound/service-notices.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
-describe('serviceNotices', () => {
+describe('getServiceNotices', () => {
   const directory = useTempDirectory();
   const position = { file: 'lab.yml', line: 1, column: 1 };
-  const createNode = (more) => ({
+  const createNode = (overrides) => ({
     name: 'a',
     kind: 'linux',
     image: 'frr',
@@ -18,9 +18,9 @@ describe('serviceNotices', () => {
     labels: {},
     sysctls: {},
     position,
-    ...more,
+    ...overrides,
   });
-  const notices = (more) => getServiceNotices({ nodes: [createNode(more)] }).map(({ message }) => message);
+  const notices = (overrides) => getServiceNotices({ nodes: [createNode(overrides)] }).map(({ message }) => message);
   const bind = (source, target) => ({ source, target, readOnly: false });
 
   it('checks the configuration in a bound directory, and lets later binds override its files', () => {
@@ -29,9 +29,9 @@ describe('serviceNotices', () => {
     writeFileSync(join(etc, 'daemons'), 'bgpd=no\n');
     const binds = [bind(etc, '/etc/frr')];
     assert.match(notices({ binds })[0] ?? '', /needs bgpd, which \/etc\/frr\/daemons does not enable/);
-    const on = join(directory.path(), 'on');
-    writeFileSync(on, 'bgpd=yes\n');
-    assert.deepEqual(notices({ binds: [...binds, bind(on, '/etc/frr/daemons')] }), []);
+    const enabledFile = join(directory.path(), 'on');
+    writeFileSync(enabledFile, 'bgpd=yes\n');
+    assert.deepEqual(notices({ binds: [...binds, bind(enabledFile, '/etc/frr/daemons')] }), []);
   });
 
   it('warns about scripts that are not executable, and programs that exist only on the host', () => {

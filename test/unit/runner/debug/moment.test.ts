@@ -4,33 +4,33 @@ import { chooseMoment, findUnfinishedSteps } from '../../../../src/runner/debug/
 const edge = (seconds, step, edge) => ({ t: seconds * 1e9, type: 'edge', step, edge });
 const events = [
   { t: 0, type: 'ready' },
-  ...[edge(2, 'hole', 'start'), edge(2, 'hole', 'on'), edge(4, 'hole', 'off'), edge(4, 'hole', 'end')],
+  ...[edge(2, 'drop', 'start'), edge(2, 'drop', 'on'), edge(4, 'drop', 'off'), edge(4, 'drop', 'end')],
   ...[edge(10, 'flap', 'start'), edge(10, 'flap', 'on'), edge(11, 'flap', 'off')],
   ...[edge(12, 'flap', 'on'), edge(13, 'flap', 'off'), edge(14, 'flap', 'end')],
   { t: 16e9, type: 'act', step: 'reload', from: 15e9, to: 16e9 },
   { t: 20e9, type: 'phase', phase: 'settled' },
   { t: 21e9, type: 'phase', phase: 'tear-down' },
 ];
-const run = { events, stepIds: ['hole', 'flap', 'reload', 'skipped'], checks: [] };
+const run = { events, stepIds: ['drop', 'flap', 'reload', 'skipped'], checks: [] };
 const check = (name, outcome, fromMs, toMs) => ({ name, outcome, violations: [{ fromMs, toMs }] });
-const chooseMs = (at, stored = run) => chooseMoment(stored, at).atNs / 1e6;
-const choices = 'use --at with a time from 0 s to 20 s, or with a step: hole, flap, reload';
+const chooseMs = (moment, stored = run) => chooseMoment(stored, moment).atNs / 1e6;
+const choices = 'use --at with a time from 0 s to 20 s, or with a step: drop, flap, reload';
 
 describe('the moment of chaos debug', () => {
   it('accepts times as scenarios and reports write them, and stops just after them', () => {
     assert.deepEqual(
-      ['2s', '1.272 s', '+850 ms', '0m3s'].map((at) => chooseMs(at)),
+      ['2s', '1.272 s', '+850 ms', '0m3s'].map((moment) => chooseMs(moment)),
       [2001, 1273, 851, 3001],
     );
   });
 
   it('counts STEP+TIME from the first start of the step', () => {
     assert.deepEqual(
-      ['hole+1s', 'flap + 2.5s', 'reload+0s'].map((at) => chooseMs(at)),
+      ['drop+1s', 'flap + 2.5s', 'reload+0s'].map((moment) => chooseMs(moment)),
       [3001, 12_501, 15_001],
     );
     assert.throws(() => chooseMs('skipped+1s'), /never started/);
-    assert.throws(() => chooseMs('hole+1h'), /after the end/);
+    assert.throws(() => chooseMs('drop+1h'), /after the end/);
   });
 
   it('resolves the name of a repeated step to its last repetition that started', () => {
@@ -57,7 +57,7 @@ describe('the moment of chaos debug', () => {
 
   it('stops near the end of the last active period of a step', () => {
     assert.deepEqual(
-      ['hole', 'flap', 'reload'].map((at) => chooseMs(at)),
+      ['drop', 'flap', 'reload'].map((moment) => chooseMs(moment)),
       [3900, 12_900, 15_900],
     );
   });
@@ -76,15 +76,15 @@ describe('the moment of chaos debug', () => {
     assert.equal(chooseMs(undefined, { ...run, checks: checks.slice(0, 2) }), 2100);
   });
 
-  for (const [at, message] of [
+  for (const [moment, message] of [
     [undefined, /no violation/],
     ['22s', /after the end/],
     ['skipped', /never started/],
     ['-1s', /neither a step nor a time/],
     ['30%', /neither a step nor a time/],
   ]) {
-    it(`rejects ${at ?? 'a run without violations'} and lists the choices`, () => {
-      assert.throws(() => chooseMs(at), { code: 'usage', message, hint: choices });
+    it(`rejects ${moment ?? 'a run without violations'} and lists the choices`, () => {
+      assert.throws(() => chooseMs(moment), { code: 'usage', message, hint: choices });
     });
   }
 
@@ -97,7 +97,7 @@ describe('the moment of chaos debug', () => {
 
   it('counts from the start or the end of a step', () => {
     assert.deepEqual(
-      ['hole.start', 'hole.end', 'hole.end+1s'].map((at) => chooseMs(at)),
+      ['drop.start', 'drop.end', 'drop.end+1s'].map((moment) => chooseMs(moment)),
       [2001, 4001, 5001],
     );
   });
@@ -105,14 +105,14 @@ describe('the moment of chaos debug', () => {
   it('stops a run that never became ready at the ready timeout', () => {
     const stored = { ...run, events: [{ t: 0, type: 'never-ready', conditions: [] }] };
     assert.equal(chooseMs(undefined, stored), 0);
-    assert.throws(() => chooseMs('hole', stored), /never became ready/);
+    assert.throws(() => chooseMs('drop', stored), /never became ready/);
     assert.throws(() => chooseMs(undefined, { ...run, events: [] }), /no lab to enter/);
   });
 
   it('finds the unfinished steps, and whether a flapping step is on', () => {
-    const at = (seconds) => findUnfinishedSteps(events.filter(({ t }) => t <= seconds * 1e9));
-    assert.deepEqual(at(3), [{ id: 'hole', isActive: true }]);
-    assert.deepEqual(at(5), []);
-    assert.deepEqual(at(11.5), [{ id: 'flap', isActive: false }]);
+    const unfinishedStepsAt = (seconds) => findUnfinishedSteps(events.filter(({ t }) => t <= seconds * 1e9));
+    assert.deepEqual(unfinishedStepsAt(3), [{ id: 'drop', isActive: true }]);
+    assert.deepEqual(unfinishedStepsAt(5), []);
+    assert.deepEqual(unfinishedStepsAt(11.5), [{ id: 'flap', isActive: false }]);
   });
 });

@@ -33,7 +33,7 @@ describe('the container images of a lab', () => {
       'chaos/linux:latest',
       'acme/web:1',
     ]);
-    assert.deepEqual(findMissingImages({}, [...needed, 'acme/nobody-has-it:7']).slice(-1), ['acme/nobody-has-it:7']);
+    assert.deepEqual(findMissingImages({}, [...needed, 'acme/missing-image:7']).slice(-1), ['acme/missing-image:7']);
   });
 
   it('suggests the build command if they are missing', () => {

@@ -2,14 +2,15 @@ import assert from 'node:assert/strict';
 import { ClockJumpDetector } from '../../../../src/runner/engine/clock-jump-detector.ts';
 
 describe('ClockJumpDetector', () => {
+  /** Returns a function that advances both fake clocks and reports the detected jump in ms. */
   const createClocks = () => {
-    const clocks = { wallMs: 1e12, steadyMs: 0 };
+    const clocks = { wallMs: 1e12, monotonicMs: 0 };
     const detector = new ClockJumpDetector({
       wall: () => clocks.wallMs,
-      monotonic: () => clocks.steadyMs,
+      monotonic: () => clocks.monotonicMs,
     });
-    const advance = (steadyMs, wallMs = steadyMs) => {
-      clocks.steadyMs += steadyMs;
+    const advance = (monotonicMs, wallMs = monotonicMs) => {
+      clocks.monotonicMs += monotonicMs;
       clocks.wallMs += wallMs;
       return detector.poll();
     };

@@ -30,12 +30,12 @@ describe('detectOutOfMemory', () => {
     });
   });
 
-  const others = [
+  const otherCauses = [
     ['a crash', killedBy('SIGSEGV'), machine],
     ['a kill by the runner', killedBy('SIGKILL', 'second interrupt'), machine],
     ['a kill by another process', killedBy('SIGKILL'), { ...machine, hostOomKills: 0 }],
   ];
-  for (const [label, end, counters] of others)
+  for (const [label, end, counters] of otherCauses)
     it(`does not mistake ${label} for an OOM kill`, () =>
       assert.equal(detectOutOfMemory('', end, counters), undefined));
 });

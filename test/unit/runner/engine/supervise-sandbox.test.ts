@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { computeWallLimitMs } from '../../../../src/runner/engine/supervise-sandbox.ts';
 
-describe('wallLimitMs', () => {
+describe('computeWallLimitMs', () => {
   const ready = { withinNs: 60e9, holdNs: 0, that: [] };
   const topology = { nodes: [{}, {}, {}] };
 

@@ -14,11 +14,11 @@ const node = (image: string, mappedImage: string) => ({
   labels: {},
   sysctls: {},
 });
-const plan = (nodes, more = {}) => ({ topology: { name: 'l', nodes, links: [], ...more } });
+const plan = (nodes, overrides = {}) => ({ topology: { name: 'l', nodes, links: [], ...overrides } });
 const frr = { name: 'frr', release: 'bookworm', layers: [], packages: {}, config: {} };
 const selectImageChecks = (checks) => checks.filter(({ name }) => name.startsWith('image '));
 
-describe('imageChecks', () => {
+describe('checkBuiltInImages', () => {
   const nodes = [
     node('frrouting/frr:8.4', 'frr'),
     node('frrouting/frr:10.3', 'frr'),
@@ -48,8 +48,8 @@ describe('imageChecks', () => {
     assert.deepEqual(fix.slice(-5), ['images', 'build', 'base', 'engine', 'bird']);
     // Use an empty environment, because sudo replaces PATH.
     const argv = [...fix.slice(1, 3), '-p', 'process.execPath'];
-    const found = execFileSync('/usr/bin/env', argv, { env: {}, encoding: 'utf8' });
-    assert.equal(found.trim(), process.execPath);
+    const nodePath = execFileSync('/usr/bin/env', argv, { env: {}, encoding: 'utf8' });
+    assert.equal(nodePath.trim(), process.execPath);
   });
 
   it('suggests no fix if images cannot be built here', () => {

@@ -25,7 +25,7 @@ describe('the leftovers of a run', () => {
   it('ignores names that another program removed during the run', async () => {
     const after = await readHostState('/nowhere');
     for (const kind of ['files', 'mounts', 'namespaces', 'interfaces'] as const) {
-      const before = { ...after, [kind]: [...after[kind], 'chaos-theirs'] };
+      const before = { ...after, [kind]: [...after[kind], 'chaos-other-program'] };
       assert.equal(hashHostState(withoutUnrelatedChanges(before, after)), hashHostState(before), kind);
       assert.notEqual(hashHostState(withoutUnrelatedChanges(after, before)), hashHostState(after), kind);
     }
@@ -43,39 +43,39 @@ describe('the leftovers of a run', () => {
   });
 
   it('finds a process that left its parent and its session', async () => {
-    const others = listNamespacesInUse();
+    const otherNamespaces = listNamespacesInUse();
     // The shell starts a background process in a new session and exits, like a daemon.
     const shell = spawn('sh', ['-c', 'setsid sleep 30 & read line'], {
       stdio: ['pipe', 'ignore', 'ignore'],
     });
-    const footprint = new SandboxProcessTracker(shell.pid ?? 0, others);
-    const sleeper = await waitForProcess(shell.pid ?? 0, 'sleep');
-    footprint.scan();
+    const tracker = new SandboxProcessTracker(shell.pid ?? 0, otherNamespaces);
+    const sleepPid = await waitForProcess(shell.pid ?? 0, 'sleep');
+    tracker.scan();
     shell.stdin.end('\n');
     await once(shell, 'exit');
     try {
       assert.deepEqual(
-        footprint.listRemainingProcesses().map(({ pid }) => pid),
-        [sleeper],
+        tracker.listRemainingProcesses().map(({ pid }) => pid),
+        [sleepPid],
       );
     } finally {
-      process.kill(sleeper, 'SIGKILL');
+      process.kill(sleepPid, 'SIGKILL');
     }
-    await waitForExit(sleeper);
-    assert.deepEqual(footprint.listRemainingProcesses(), []);
+    await waitForExit(sleepPid);
+    assert.deepEqual(tracker.listRemainingProcesses(), []);
   });
 });
 
 async function waitForProcess(root: number, command: string): Promise<number> {
   for (;;) {
-    const found = descendants(root, listProcesses()).find((one) => one.command === command);
+    const found = descendants(root, listProcesses()).find((entry) => entry.command === command);
     if (found !== undefined) return found.pid;
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
 }
 
 async function waitForExit(pid: number): Promise<void> {
-  while (listProcesses().some((one) => one.pid === pid && one.state !== 'Z')) {
+  while (listProcesses().some((entry) => entry.pid === pid && entry.state !== 'Z')) {
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
 }

@@ -9,7 +9,7 @@ describe('a scenario argument', () => {
   const directory = useTempDirectory();
   const notices = [];
   beforeEach(() => notices.splice(0));
-  const find = (given) => findScenarioFile(given, { cwd: directory.path(), log: (line) => notices.push(line) });
+  const find = (argument) => findScenarioFile(argument, { cwd: directory.path(), log: (line) => notices.push(line) });
   const write = (name, text = 'not: [valid') => {
     const path = join(directory.path(), name);
     mkdirSync(dirname(path), { recursive: true });
@@ -17,16 +17,16 @@ describe('a scenario argument', () => {
   };
   const FORMS = ['flaky-wan.yml', 'flaky-wan.yaml', 'scenarios/flaky-wan.yml'];
 
-  for (const given of FORMS) {
-    it(`${given} selects the bundled scenario with a notice`, () => {
-      assert.equal(resolve(directory.path(), find(given)), resolve('scenarios/flaky-wan.yml'));
-      assert.deepEqual(notices, [`Using the bundled scenario flaky-wan (there is no file ${given}).`]);
+  for (const argument of FORMS) {
+    it(`${argument} selects the bundled scenario with a notice`, () => {
+      assert.equal(resolve(directory.path(), find(argument)), resolve('scenarios/flaky-wan.yml'));
+      assert.deepEqual(notices, [`Using the bundled scenario flaky-wan (there is no file ${argument}).`]);
     });
 
-    it(`${given} is kept if it is a dangling link`, () => {
+    it(`${argument} is kept if it is a dangling link`, () => {
       mkdirSync(join(directory.path(), 'scenarios'));
-      symlinkSync('gone.yml', join(directory.path(), given));
-      assert.equal(find(given), given);
+      symlinkSync('gone.yml', join(directory.path(), argument));
+      assert.equal(find(argument), argument);
     });
   }
 
@@ -52,8 +52,8 @@ describe('a scenario argument', () => {
   for (const similar of ['Flaky-WAN.yml', 'flaky-wan.YML', 'flaky_wan.yaml', 'scenarios/flaky-wan.yml.txt']) {
     it(`does not select the bundled scenario next to ${similar}`, () => {
       write(similar);
-      for (const given of ['flaky-wan', 'flaky-wan.yml']) {
-        assert.throws(() => find(given), { code: 'not-found', hint: `did you mean ${similar}?` });
+      for (const argument of ['flaky-wan', 'flaky-wan.yml']) {
+        assert.throws(() => find(argument), { code: 'not-found', hint: `did you mean ${similar}?` });
       }
     });
   }
@@ -75,7 +75,14 @@ describe('a scenario argument', () => {
   });
 
   it('is kept if it is any other path', () => {
-    const paths = ['./flaky-wan.yml', 'mine/flaky-wan.yml', '/flaky-wan.yml', 'scenarios/flaky-wan', './scenarios/flaky-wan.yml', '-']; // prettier-ignore
+    const paths = [
+      './flaky-wan.yml',
+      'mine/flaky-wan.yml',
+      '/flaky-wan.yml',
+      'scenarios/flaky-wan',
+      './scenarios/flaky-wan.yml',
+      '-',
+    ];
     assert.deepEqual(paths.map(find), paths);
     assert.deepEqual(notices, []);
   });

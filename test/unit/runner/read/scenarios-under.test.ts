@@ -38,10 +38,10 @@ describe('the scenarios in a directory', () => {
 
   it('finds a scenario by name, and returns a file path even if it does not exist', () => {
     writeFileSync(join(directory.path(), 'x.yml'), 'name: x\n');
-    const found = (given) => findScenarioFile(given, { cwd: directory.path() });
-    assert.equal(found('x.yml'), 'x.yml');
-    assert.equal(found('./X.yml'), './X.yml');
-    assert.match(found('two-nodes'), /scenarios\/two-nodes\.yml$/);
-    assert.throws(() => found('two-node'), { code: 'not-found', hint: 'did you mean two-nodes?' });
+    const find = (argument) => findScenarioFile(argument, { cwd: directory.path() });
+    assert.equal(find('x.yml'), 'x.yml');
+    assert.equal(find('./X.yml'), './X.yml');
+    assert.match(find('two-nodes'), /scenarios\/two-nodes\.yml$/);
+    assert.throws(() => find('two-node'), { code: 'not-found', hint: 'did you mean two-nodes?' });
   });
 });

@@ -19,7 +19,7 @@ const ANNOTATIONS = {
     { id: 'right-too' },
   ],
   aliasEndpointAnnotations: [],
-}; // prettier-ignore
+};
 
 describe('node positions from a topology editor', () => {
   const directory = useTempDirectory().path;

@@ -1,5 +1,6 @@
 import { ActiveRunRegistry, removeActiveRun } from '../../../../src/undo/active-runs.ts';
 
+// Registers and removes a run many times. replay-journal.test.ts runs two copies at once, to provoke a race.
 const TIMES = 1000;
 
 const [directory = ''] = process.argv.slice(2);

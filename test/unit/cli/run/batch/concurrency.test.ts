@@ -5,19 +5,26 @@ const plannedRun = (attached?: object, routers = 2) => {
   const nodes = Array.from({ length: routers }, () => ({ mappedImage: 'frr' }));
   return { inputs: { plan: { needs: { netem: false }, topology: { attached, nodes } } } };
 };
-const four = Array.from({ length: 4 }, () => plannedRun());
+const fourRuns = Array.from({ length: 4 }, () => plannedRun());
 const machine = { cores: 3, freeMb: 2 ** 15 };
 
 describe('chooseConcurrency', () => {
+  // Each row has a title, the planned runs, the options, the machine's capacity and the expected concurrency.
   const cases = [
-    ['starts one run per core', four, {}, machine, 3],
-    ['does not exceed the number of runs', four.slice(0, 1), {}, machine, 1],
-    ['is limited by the free memory', four, {}, { ...machine, freeMb: 1000 }, 2],
-    ['starts fewer runs if a lab is large', [...four, plannedRun(undefined, 300)], {}, { ...machine, freeMb: 9000 }, 2],
-    ['starts at least one run', four, {}, { ...machine, freeMb: 1 }, 1],
-    ['uses the value of --jobs', four, { jobs: 4 }, machine, 4],
-    ['starts one run at a time on an existing lab', [...four, plannedRun({ lab: 'x' })], {}, machine, 1],
-    ['starts one run at a time with --pause-at', four, { 'pause-at': 'dead' }, machine, 1],
+    ['starts one run per core', fourRuns, {}, machine, 3],
+    ['does not exceed the number of runs', fourRuns.slice(0, 1), {}, machine, 1],
+    ['is limited by the free memory', fourRuns, {}, { ...machine, freeMb: 1000 }, 2],
+    [
+      'starts fewer runs if a lab is large',
+      [...fourRuns, plannedRun(undefined, 300)],
+      {},
+      { ...machine, freeMb: 9000 },
+      2,
+    ],
+    ['starts at least one run', fourRuns, {}, { ...machine, freeMb: 1 }, 1],
+    ['uses the value of --jobs', fourRuns, { jobs: 4 }, machine, 4],
+    ['starts one run at a time on an existing lab', [...fourRuns, plannedRun({ lab: 'x' })], {}, machine, 1],
+    ['starts one run at a time with --pause-at', fourRuns, { 'pause-at': 'dead' }, machine, 1],
   ];
   for (const [title, plannedRuns, settings, capacity, expected] of cases)
     it(title, () => assert.equal(chooseConcurrency(plannedRuns, settings, capacity), expected));

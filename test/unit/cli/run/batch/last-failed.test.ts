@@ -16,7 +16,7 @@ describe('--last-failed', () => {
   const directory = useTempDirectory();
   const messages = [];
   const io = { cwd: process.cwd(), env: {}, out: () => {}, err: (text) => messages.push(text) };
-  const settings = (more = {}) => ({
+  const settings = (overrides = {}) => ({
     file: [],
     tag: [],
     set: [],
@@ -27,15 +27,23 @@ describe('--last-failed', () => {
     kernel: 'auto',
     clock: 'auto',
     'no-faults': false,
-    ...more,
+    ...overrides,
   });
   beforeEach(() => messages.splice(0));
 
+  /** Writes a finished run that started on the given day of the month. */
   function writeRun(name, day, { outcome, seed = 1, set = [], minute = 0, place = {}, scenario = 'two-nodes' }) {
     const path = join(directory.path(), name);
     mkdirSync(path, { recursive: true });
     const file = `scenarios/${scenario}.yml`;
-    const command = ['chaos', 'run', file, '--seed', String(seed), ...set.flatMap((one) => ['--set', one])]; // prettier-ignore
+    const command = [
+      'chaos',
+      'run',
+      file,
+      '--seed',
+      String(seed),
+      ...set.flatMap((assignment) => ['--set', assignment]),
+    ];
     const startedAt = new Date(Date.parse(batchStart(day)) + minute * 60e3).toISOString();
     const times = { id: name, startedAt, invokedAt: startedAt, command };
     const plan = { ...run.plan, file, seed };
@@ -51,15 +59,22 @@ describe('--last-failed', () => {
     writeRun('b', 2, { outcome: 'pass', seed: 2 });
     writeRun('c', 2, { outcome: 'fail', seed: 3 });
     writeRun('d', 2, { outcome: 'inconclusive', seed: 4 });
-    const file = 'scenarios/not-there.yml';
-    const notRun = { scenario: 'not-there', file, variant: [], seed: null, invokedAt: batchStart(2), reason: 'r' }; // prettier-ignore
+    const file = 'scenarios/missing.yml';
+    const notRun = { scenario: 'missing', file, variant: [], seed: null, invokedAt: batchStart(2), reason: 'r' };
     writeDashboard(directory.path(), [notRun]);
     const { plannedRuns, rejected } = await planLastFailed(settings(), io);
     assert.deepEqual(
       plannedRuns.map(({ inputs }) => [inputs.plan.name, inputs.plan.seed]),
-      [['two-nodes', 9], ['two-nodes', 3], ['two-nodes', 4]], // prettier-ignore
+      [
+        ['two-nodes', 9],
+        ['two-nodes', 3],
+        ['two-nodes', 4],
+      ],
     );
-    assert.deepEqual(rejected.map((one) => one.file), [file]); // prettier-ignore
+    assert.deepEqual(
+      rejected.map((entry) => entry.file),
+      [file],
+    );
     assert.match(messages[0], /^Rerunning 4 runs that did not pass/u);
   });
 
@@ -67,10 +82,10 @@ describe('--last-failed', () => {
     writeRun('a', 1, { outcome: 'fail', place: { kernel: 'host', clock: 'real', noFaults: true } });
     writeRun('b', 1, { outcome: 'fail', seed: 2, minute: 5 });
     writeRun('c', 1, { outcome: 'pass', seed: 3, minute: 10 });
-    const { plannedRuns, settings: own } = await planLastFailed(settings(), io);
+    const { plannedRuns, settings: rerunSettings } = await planLastFailed(settings(), io);
     assert.deepEqual(
       plannedRuns
-        .map((plannedRun) => toRunRequest(plannedRun, own))
+        .map((plannedRun) => toRunRequest(plannedRun, rerunSettings))
         .map(({ plan, place, noFaults }) => [plan.seed, place.kernel, place.clock, noFaults]),
       [
         [1, 'host', 'real', true],
@@ -119,7 +134,10 @@ describe('--last-failed', () => {
       cwd: directory.path(),
     });
     assert.deepEqual(plannedRuns, []);
-    assert.deepEqual(rejected.map((one) => one.file), ['scenarios/two-nodes.yml']); // prettier-ignore
+    assert.deepEqual(
+      rejected.map((entry) => entry.file),
+      ['scenarios/two-nodes.yml'],
+    );
   });
 
   it('rejects --no-faults unless the failed runs were control runs', async () => {
@@ -136,11 +154,11 @@ describe('--last-failed', () => {
 
   it('narrows the selection to the given files, and rejects --seeds', async () => {
     writeRun('a', 1, { outcome: 'fail' });
-    const other = await planLastFailed(settings({ file: ['scenarios/flaky-wan.yml'] }), io);
-    assert.deepEqual(other.plannedRuns, []);
-    const own = await planLastFailed(settings({ file: ['./scenarios/two-nodes.yml'] }), io);
-    assert.equal(own.plannedRuns.length, 1);
-    assert.equal(own.settings.out, join(directory.path(), 'two-nodes-1'));
+    const otherFile = await planLastFailed(settings({ file: ['scenarios/flaky-wan.yml'] }), io);
+    assert.deepEqual(otherFile.plannedRuns, []);
+    const sameFile = await planLastFailed(settings({ file: ['./scenarios/two-nodes.yml'] }), io);
+    assert.equal(sameFile.plannedRuns.length, 1);
+    assert.equal(sameFile.settings.out, join(directory.path(), 'two-nodes-1'));
     await assert.rejects(planLastFailed(settings({ seeds: '1..3' }), io), /--seeds cannot be used with --last-failed/u);
   });
 });

@@ -6,7 +6,7 @@ import type { PlannedRunOutcome } from '../../../../../src/cli/run/batch/run-que
 import { renderReports } from '../../../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
 
-function outcome(seed: number, more: Partial<PlannedRunOutcome> = {}): PlannedRunOutcome {
+function makeOutcome(seed: number, overrides: Partial<PlannedRunOutcome> = {}): PlannedRunOutcome {
   const plan = { name: 'flaky-wan', file: 'scenarios/flaky-wan.yml', seed };
   const plannedRun = {
     label: '',
@@ -14,7 +14,7 @@ function outcome(seed: number, more: Partial<PlannedRunOutcome> = {}): PlannedRu
     set: {},
     inputs: { plan },
   } as unknown as PlannedRunOutcome['plannedRun'];
-  return { plannedRun, code: 0, finished: undefined, note: '', ...more };
+  return { plannedRun, code: 0, finished: undefined, note: '', ...overrides };
 }
 
 const finished = (seed: number): Partial<PlannedRunOutcome> =>
@@ -48,25 +48,30 @@ function parseJunit(outcomes: readonly PlannedRunOutcome[], rejected: readonly R
 
 describe('formatBatchJunit', () => {
   it('includes the seed in the name when runs differ only by seed', () => {
-    const { cases } = parseJunit([1, 2, 3].map((seed) => outcome(seed, finished(seed))));
-    const names = cases.map((one) => one['@name']);
+    const { cases } = parseJunit([1, 2, 3].map((seed) => makeOutcome(seed, finished(seed))));
+    const names = cases.map((testCase) => testCase['@name']);
     assert.equal(new Set(names).size, 24);
     assert.ok(names.includes('run, seed 2') && names.includes('settled, seed 3'));
-    const alone = parseJunit([outcome(1, finished(1))]).cases;
-    assert.equal(alone[0]?.['@name'], 'run');
+    const singleRunCases = parseJunit([makeOutcome(1, finished(1))]).cases;
+    assert.equal(singleRunCases[0]?.['@name'], 'run');
   });
 
   it('reports an error with the reason for each requested run that did not run', () => {
     const errorOutput = 'bad.yml:3:4: expected a duration\nchaos: a problem in bad.yml';
     const { root, cases } = parseJunit(
       [
-        outcome(1, { note: 'did not run', errorOutput: 'chaos: nft is missing\n  hint: ./setup' }),
-        outcome(2, { note: 'not started: interrupted' }),
+        makeOutcome(1, { note: 'did not run', errorOutput: 'chaos: nft is missing\n  hint: ./setup' }),
+        makeOutcome(2, { note: 'not started: interrupted' }),
       ],
       [{ scenario: 'bad', file: 'bad.yml', code: 64, errorOutput }],
     );
     assert.deepEqual(
-      cases.map((one) => [one['@classname'], one['@name'], one.error?.['@type'], one.error?.['@message']]),
+      cases.map((testCase) => [
+        testCase['@classname'],
+        testCase['@name'],
+        testCase.error?.['@type'],
+        testCase.error?.['@message'],
+      ]),
       [
         ['bad', 'run', 'invalid', 'bad.yml:3:4: expected a duration'],
         ['flaky-wan', 'run, seed 1', 'did not run', 'nft is missing'],
@@ -83,7 +88,7 @@ describe('formatBatchJunit', () => {
     assert.ok(check !== undefined);
     const withBidiControl = { ...report, checks: [{ ...check, name: 'served \u202Eton' }] };
     const [, checkCase] = parseJunit([
-      outcome(1, { finished: { report: withBidiControl, directory: '/ci/out/1' } } as never),
+      makeOutcome(1, { finished: { report: withBidiControl, directory: '/ci/out/1' } } as never),
     ]).cases;
     assert.equal(checkCase?.['@name'], 'served \uFFFDton');
     const errorOutput = 'bad \u202E.yml is not a scenario';
@@ -97,14 +102,14 @@ describe('formatBatchJunit', () => {
   });
 
   it('includes the run directory in each test case, and marks reused runs', () => {
-    const why = 'kept from an interrupted batch (started 2026-11-21T09:30:00.000Z)';
-    const { cases } = parseJunit([outcome(1, finished(1)), outcome(2, { ...finished(2), reuseNote: why })]);
+    const reuseNote = 'kept from an interrupted batch (started 2026-11-21T09:30:00.000Z)';
+    const { cases } = parseJunit([makeOutcome(1, finished(1)), makeOutcome(2, { ...finished(2), reuseNote })]);
     assert.equal(cases.length, 16);
-    for (const one of cases) {
-      const text = JSON.stringify(one);
-      const seed = one['@name'].endsWith('seed 2') ? 2 : 1;
+    for (const testCase of cases) {
+      const text = JSON.stringify(testCase);
+      const seed = testCase['@name'].endsWith('seed 2') ? 2 : 1;
       assert.ok(text.includes(`run: out/${seed}\\nreport: out/${seed}/report.json`), text);
-      assert.equal(text.includes(why), seed === 2);
+      assert.equal(text.includes(reuseNote), seed === 2);
     }
   });
 

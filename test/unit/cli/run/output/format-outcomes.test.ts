@@ -8,38 +8,48 @@ import { createFakeIo } from '../fake-io.ts';
 const { report } = renderReports(flakyWanRun(1));
 const { io } = createFakeIo();
 
-function finishedRun(seed: number, outcome = 'fail', more: Partial<PlannedRunOutcome> = {}): PlannedRunOutcome {
-  const verdict = { ...report.verdict, outcome, answer: `It was ${String(seed)} s` };
+function finishedRun(seed: number, outcome = 'fail', overrides: Partial<PlannedRunOutcome> = {}): PlannedRunOutcome {
+  const verdict = { ...report.verdict, outcome, answer: `Recovered after ${String(seed)} s` };
   const finished = { report: { ...report, verdict }, directory: `/out/x-${String(seed)}`, bug: null };
-  return { plannedRun: { label: `x seed ${String(seed)}` }, code: 0, finished, note: '', ...more } as unknown as PlannedRunOutcome;
-} // prettier-ignore
+  return {
+    plannedRun: { label: `x seed ${String(seed)}` },
+    code: 0,
+    finished,
+    note: '',
+    ...overrides,
+  } as unknown as PlannedRunOutcome;
+}
 
 const toResults = (outcomes: readonly PlannedRunOutcome[]) => ({ outcomes, rejected: [] });
 
 describe('the summary of a batch', () => {
   it('lists failed runs with their answer, failed checks and report path', () => {
-    const all = toResults([finishedRun(1, 'pass'), finishedRun(2), finishedRun(3, 'pass')]);
-    assert.deepEqual(formatProblemRuns(all, io).split('\n'), [
-      'FAIL  x seed 2  It was 2 s',
+    const results = toResults([finishedRun(1, 'pass'), finishedRun(2), finishedRun(3, 'pass')]);
+    assert.deepEqual(formatProblemRuns(results, io).split('\n'), [
+      'FAIL  x seed 2  Recovered after 2 s',
       '      ✗  dual master stays within budget: gw.masters <= 1 was false for 5.74 s in 7 episodes, longest 2.39 s',
       '      ✗  the tree never loops: tree.roots > 1 was true for 26.2 s in 1 episode',
       '      out/x-2/report.json',
     ]);
-    assert.equal(formatPassedSummary(all), '2 of 3 runs passed.');
+    assert.equal(formatPassedSummary(results), '2 of 3 runs passed.');
     assert.equal(formatPassedSummary(toResults([finishedRun(1, 'pass'), finishedRun(2, 'pass')])), 'Both runs passed.');
   });
 
   it('prints only two lines per run when many runs fail', () => {
-    const all = toResults(Array.from({ length: 20 }, (_, seed) => finishedRun(seed)));
-    assert.equal(formatProblemRuns(all, io).split('\n').length, 40);
-    assert.equal(formatPassedSummary(all), '');
+    const results = toResults(Array.from({ length: 20 }, (_, seed) => finishedRun(seed)));
+    assert.equal(formatProblemRuns(results, io).split('\n').length, 40);
+    assert.equal(formatPassedSummary(results), '');
   });
 
   it('prints a shared reason for not running once, and does not count those runs as passed', () => {
-    const none = { finished: undefined, note: 'not started: interrupted' };
-    const all = toResults([finishedRun(1, 'pass'), finishedRun(2, 'pass', none), finishedRun(3, 'pass', none)]);
-    assert.equal(formatProblemRuns(all, io), 'NOT RUN  2 runs  not started: interrupted');
-    assert.equal(formatPassedSummary(all), '1 of 3 runs passed.');
+    const notStarted = { finished: undefined, note: 'not started: interrupted' };
+    const results = toResults([
+      finishedRun(1, 'pass'),
+      finishedRun(2, 'pass', notStarted),
+      finishedRun(3, 'pass', notStarted),
+    ]);
+    assert.equal(formatProblemRuns(results, io), 'NOT RUN  2 runs  not started: interrupted');
+    assert.equal(formatPassedSummary(results), '1 of 3 runs passed.');
     const unwritten = toResults([finishedRun(1, 'pass', { note: 'reports not written' })]);
     assert.match(formatProblemRuns(unwritten, io), /^pass {2}x seed 1 .*\(reports not written\)/);
   });
@@ -50,12 +60,12 @@ describe('the summary of a batch', () => {
     assert.match(formatProblemRuns(failed, io), / \(kept from an interrupted batch, started 2026\)\n/);
   });
 
-  it("lists an unreadable scenario and a reused run", () => {
+  it('lists an unreadable scenario and a reused run', () => {
     const rejected = [{ scenario: 'bad', file: 'bad.yml', code: 64, errorOutput: 'chaos: bad.yml:1:1: invalid' }];
     assert.equal(formatProblemRuns({ outcomes: [], rejected }, io), 'NOT RUN  bad.yml  bad.yml:1:1: invalid');
     const note = 'kept from an interrupted batch (started 2026)';
-    const kept = toResults([finishedRun(1, 'pass', { note, reuseNote: note }), finishedRun(2, 'pass')]);
-    assert.equal(formatProblemRuns(kept, io), '');
-    assert.equal(formatPassedSummary(kept), `Both runs passed.\nx seed 1  ${note}`);
-  }); // prettier-ignore
+    const reused = toResults([finishedRun(1, 'pass', { note, reuseNote: note }), finishedRun(2, 'pass')]);
+    assert.equal(formatProblemRuns(reused, io), '');
+    assert.equal(formatPassedSummary(reused), `Both runs passed.\nx seed 1  ${note}`);
+  });
 });

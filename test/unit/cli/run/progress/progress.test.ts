@@ -11,7 +11,8 @@ const messages = events
   .trimEnd()
   .split('\n')
   .map((line): EngineMessage => ({ type: 'event', event: JSON.parse(line) as RunEvent }));
-const messagesUntil = (endS: number) => messages.filter((one) => one.type === 'event' && one.event.t <= endS * 1e9);
+const messagesUntil = (endS: number) =>
+  messages.filter((message) => message.type === 'event' && message.event.t <= endS * 1e9);
 const defaultOptions = { quiet: false, verbose: false };
 
 describe('the progress of a run', () => {
@@ -52,7 +53,7 @@ describe('the progress of a run', () => {
 
   it('shows a held lab as paused, and shows the steps again when the hold ends', async () => {
     const { io, screenLines } = createFakeIo({ columns: 80, rows: 24 });
-    const redrawn = async () => {
+    const waitForRedraw = async () => {
       await new Promise((resolve) => setTimeout(resolve, 300));
       return screenLines().join('\n');
     };
@@ -66,9 +67,9 @@ describe('the progress of a run', () => {
       on: ' --on lab',
     });
     assert.match(screenLines().join(''), /chaos lab shell NODE --lab fw --on lab/);
-    assert.match(await redrawn(), /^▸ {2}paused; the lab is still running$/m);
+    assert.match(await waitForRedraw(), /^▸ {2}paused; the lab is still running$/m);
     progress.handleMessage({ type: 'lab-closed' });
-    assert.match(await redrawn(), /^▸ {2}deaf/m);
+    assert.match(await waitForRedraw(), /^▸ {2}deaf/m);
   });
 
   it('prints nothing with --quiet', async () => {
@@ -91,7 +92,10 @@ describe('the progress of a run', () => {
     assert.match(output(), / gw\.masters = 2\n/);
   });
 
-  for (const [label, env] of [['in CI', { CI: 'true' }], ['in a dumb terminal', { TERM: 'dumb' }]] as const)
+  for (const [label, env] of [
+    ['in CI', { CI: 'true' }],
+    ['in a dumb terminal', { TERM: 'dumb' }],
+  ] as const)
     it(`draws nothing ${label}`, async () => {
       const { io, output } = createFakeIo({ columns: 80, rows: 24 }, env);
       {
@@ -99,15 +103,15 @@ describe('the progress of a run', () => {
         for (const message of messages) progress.handleMessage(message);
       }
       assert.doesNotMatch(output(), /\u001b/);
-    }); // prettier-ignore
+    });
 
   it('does not pass escape sequences in names to the terminal', async () => {
     const { io, output } = createFakeIo({ columns: 60, rows: 24 });
-    const evil = 'x\u001b[2Jy';
-    const steps = run.plan.steps.map((step) => ({ ...step, id: evil }));
-    const plan = { ...run.plan, about: `${evil}?`, steps };
+    const hostileName = 'x\u001b[2Jy';
+    const steps = run.plan.steps.map((step) => ({ ...step, id: hostileName }));
+    const plan = { ...run.plan, about: `${hostileName}?`, steps };
     using progress = await startProgress({ ...run, plan }, io, defaultOptions);
-    progress.handleMessage({ type: 'progress', text: evil });
+    progress.handleMessage({ type: 'progress', text: hostileName });
     await new Promise((resolve) => setTimeout(resolve, 300));
     // Permanent lines go through `io.err`, which removes escape sequences. This test checks the redrawn lines.
     const drawn = output().slice(output().indexOf('\u001b[?2026h'));
@@ -121,8 +125,8 @@ describe('the progress of a batch', () => {
     const { io, screenLines } = createFakeIo({ columns: 60, rows: 24 });
     const batchProgress = await openBatchProgress(3, io, false);
     batchProgress.reportFinished(`pass  flaky-wan seed 1  ${'both were master and '.repeat(9)}`);
-    const two = batchProgress.trackRun('flaky-wan seed 2', run);
-    for (const message of messagesUntil(440)) two.handleMessage(message);
+    const secondRun = batchProgress.trackRun('flaky-wan seed 2', run);
+    for (const message of messagesUntil(440)) secondRun.handleMessage(message);
     batchProgress.io.err('building an image\n');
     await new Promise((resolve) => setTimeout(resolve, 600));
     assert.match(screenLines()[0] ?? '', /^pass {2}flaky-wan seed 1 {2}both were master.*…$/);
@@ -131,7 +135,7 @@ describe('the progress of a batch', () => {
     const text = screenLines().join('\n');
     assert.match(text, /^▸ {2}flaky-wan seed 2 {2}7m20s of about 8m\d\ds {2}deaf$/m);
     assert.match(text, /^ {3}1 of 3 runs done; .* elapsed, about .* left$/m);
-    two[Symbol.dispose]();
+    secondRun[Symbol.dispose]();
     batchProgress[Symbol.dispose]();
     assert.doesNotMatch(screenLines().join('\n'), /▸| left/);
   });

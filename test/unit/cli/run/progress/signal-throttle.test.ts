@@ -1,19 +1,20 @@
 import assert from 'node:assert/strict';
 import { SignalThrottle } from '../../../../../src/cli/run/progress/signal-throttle.ts';
 
-const S = 1e9;
+const SECOND_NS = 1e9;
 
 describe('SignalThrottle', () => {
-  const printedLines = (changes: readonly (readonly [s: number, signal: string])[], untilS: number) => {
-    const signals = new SignalThrottle();
+  /** Passes signal changes through a throttle, and returns the lines that are printed until `untilS`. */
+  const printedLines = (changes: readonly (readonly [seconds: number, signal: string])[], untilS: number) => {
+    const throttle = new SignalThrottle();
     const lines: string[] = [];
-    changes.forEach(([s, signal], i) => {
+    changes.forEach(([seconds, signal], i) => {
       const text = `${signal} = ${String(i)}`;
-      const event = { t: s * S, type: 'signal', signal, value: i } as const;
-      if (!signals.shouldSuppress(event, text)) lines.push(text);
-      lines.push(...signals.takeSummaries(s * S));
+      const event = { t: seconds * SECOND_NS, type: 'signal', signal, value: i } as const;
+      if (!throttle.shouldSuppress(event, text)) lines.push(text);
+      lines.push(...throttle.takeSummaries(seconds * SECOND_NS));
     });
-    return [...lines, ...signals.takeSummaries(untilS * S)];
+    return [...lines, ...throttle.takeSummaries(untilS * SECOND_NS)];
   };
 
   it('prints every change of a signal that changes rarely', () => {
@@ -31,8 +32,8 @@ describe('SignalThrottle', () => {
   });
 
   it('prints a suppressed change once the signal is quiet', () => {
-    const five = [0, 1, 2, 3, 4].map((s) => [s, 'ping.ok'] as const);
-    assert.deepEqual(printedLines(five, 13).length, 4);
-    assert.deepEqual(printedLines(five, 14).at(-1), 'ping.ok = 4');
+    const fiveChanges = [0, 1, 2, 3, 4].map((seconds) => [seconds, 'ping.ok'] as const);
+    assert.deepEqual(printedLines(fiveChanges, 13).length, 4);
+    assert.deepEqual(printedLines(fiveChanges, 14).at(-1), 'ping.ok = 4');
   });
 });
