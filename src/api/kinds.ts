@@ -57,8 +57,10 @@ export const observerKinds: PublicKinds['observers'] = mapValues(allKinds.observ
 /** All probe kinds, by their key under `probes`. */
 export const probeKinds: PublicKinds['probes'] = mapValues(allKinds.probes, (kind) => toPublicNames(kind, WATCH_NAMES));
 
-/** Converts the kinds that a library user supplies, so that the planner can use them. */
-export function fromPublicKinds({ faults, observers, probes }: PublicKinds): PluginKinds {
+/** Converts the kinds that a library user supplies, so that the planner can use them. The default is all kinds. */
+export function fromPublicKinds(kinds: PublicKinds | undefined): PluginKinds {
+  if (kinds === undefined) return allKinds;
+  const { faults, observers, probes } = kinds;
   return {
     faults: mapValues(faults, (kind) => fromPublicNames(kind, FAULT_NAMES)),
     observers: mapValues(observers, (kind) => fromPublicNames(kind, WATCH_NAMES)),

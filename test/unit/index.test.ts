@@ -67,14 +67,14 @@ describe('the public API', () => {
     );
   });
 
-  it('plans the same with the exported kinds as with the default kinds', () => {
+  it('gives the same plan, description and schema with the exported kinds as without them', () => {
     const scenario = chaos.readScenario(read(file), file);
     const topology = chaos.readTopology(read(labFile), labFile, { environment: chaos.labEnvironment(scenario) });
     const kinds = { faults: chaos.faultKinds, observers: chaos.observerKinds, probes: chaos.probeKinds };
-    assert.deepEqual(
-      chaos.makePlan(scenario, topology, { seed: 1, kinds }),
-      chaos.makePlan(scenario, topology, { seed: 1 }),
-    );
+    const plan = chaos.makePlan(scenario, topology, { seed: 1 });
+    assert.deepEqual(chaos.makePlan(scenario, topology, { seed: 1, kinds }), plan);
+    assert.equal(chaos.describePlan(plan, kinds), chaos.describePlan(plan));
+    assert.deepEqual(chaos.scenarioJsonSchema(kinds), chaos.scenarioJsonSchema());
   });
 
   it('accepts a kind that is a class instance with private fields', () => {

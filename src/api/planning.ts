@@ -1,7 +1,8 @@
 import type { Topology } from '../lab/topology.ts';
-import { allKinds } from '../plan/kinds.ts';
+import { describePlan as describeInternalPlan } from '../plan/describe/describe-plan.ts';
 import { makePlan as makeInternalPlan, type MakePlanOptions } from '../plan/make-plan.ts';
 import type { Plan } from '../plan/plan.ts';
+import { scenarioJsonSchema as buildScenarioJsonSchema } from '../plan/scenario-json-schema.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
 import { fromPublicKinds, type PublicKinds } from './kinds.ts';
 
@@ -16,6 +17,15 @@ export interface PlanOptions extends Omit<MakePlanOptions, 'kinds'> {
  * options
  */
 export function makePlan(scenario: Scenario, topology: Topology, options: PlanOptions): Plan {
-  const kinds = options.kinds === undefined ? allKinds : fromPublicKinds(options.kinds);
-  return makeInternalPlan(scenario, topology, { ...options, kinds });
+  return makeInternalPlan(scenario, topology, { ...options, kinds: fromPublicKinds(options.kinds) });
+}
+
+/** Describes a plan as `chaos plan` does: the steps, their times and their durations. */
+export function describePlan(plan: Plan, kinds?: PublicKinds): string {
+  return describeInternalPlan(plan, fromPublicKinds(kinds));
+}
+
+/** Builds the JSON Schema (draft 2020-12) of a scenario file, for completion and validation in editors. */
+export function scenarioJsonSchema(kinds?: PublicKinds): Record<string, unknown> {
+  return buildScenarioJsonSchema(fromPublicKinds(kinds));
 }
