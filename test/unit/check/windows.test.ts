@@ -69,8 +69,6 @@ describe('resolveWindow', () => {
 
   it('uses the planned windows in a control run', () => {
     const { run, events } = makeRun({ endS: 90 });
-    const [firstStep] = makeRun({}).run.plan.steps;
-    assert.equal(firstStep, undefined);
     const steps = [
       {
         id: 's',

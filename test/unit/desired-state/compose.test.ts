@@ -53,12 +53,12 @@ describe('composeStates', () => {
     );
   });
 
-  it('restores the previous state when an effect is removed', () => {
+  it('keeps no state between calls, so removing an effect restores the previous state', () => {
     fc.assert(
       fc.property(arbitraryEffects, arbitraryEffect, (effects, extra) => {
-        const before = composeStates(effects);
-        const after = composeStates([...effects, extra].filter((effect) => effect !== extra));
-        assert.deepEqual([...after], [...before]);
+        const before = structuredClone(composeStates(effects));
+        composeStates([...effects, extra]);
+        assert.deepEqual(composeStates(effects), before);
       }),
       { seed: 1 },
     );
