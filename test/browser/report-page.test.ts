@@ -163,7 +163,7 @@ describe('report.html in a browser', function () {
     assert.equal(await page.locator('.excerpt pre').first().isVisible(), true);
     await page.getByRole('searchbox').fill('several');
     const rows = await page.locator('.log tbody tr:not(.here)').allInnerTexts();
-    assert.ok(rows.every((text) => text.includes('several')));
+    assert.ok(rows.length > 0 && rows.every((text) => text.includes('several')), rows.join('\n'));
     await page.context().close();
   });
 

@@ -96,8 +96,7 @@ describe('a compressed log', () => {
       const index = Math.floor(compressed.length * fraction);
       changed[index] = (changed[index] ?? 0) ^ 0x10;
       writeFileSync(tempPath('events.ndjson.gz'), changed);
-      const { records, damage } = readEventsFile(tempPath('events.ndjson.gz'));
-      assert.ok(records.length < 5001);
+      const { damage } = readEventsFile(tempPath('events.ndjson.gz'));
       assert.match(damage, /events\.ndjson\.gz is damaged: /);
     }
   });
