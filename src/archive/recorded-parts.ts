@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { toShortHex } from '../linux/hash/short-checksum.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
 import { cacheDirectory, userCacheDirectory, SHARED_CACHE } from '../linux/paths/cache-directory.ts';
@@ -58,7 +59,7 @@ export function findRecordedKernel({ build, versions }: RunFile): RecordedKernel
 function fileDigest(path: string): string {
   const hash = createHash('sha256');
   addFileToHash(hash, path);
-  return hash.digest('hex').slice(0, 16);
+  return toShortHex(hash);
 }
 
 export interface RecordedLayers {

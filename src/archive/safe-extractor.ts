@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Headers } from 'tar-stream';
+import { isPlainRelativePath } from '../remote/tar-stream.ts';
 import { errorCode } from '../errors/chaos-error.ts';
 import { libc } from '../linux/syscall/libc.ts';
 import { ARCHIVE_ROOT } from '../runner/archive-signature.ts';
@@ -39,10 +40,7 @@ export class SafeExtractor implements Disposable {
    */
   add(header: Headers): void {
     const { name, type, mode = 0 } = header;
-    const isInside =
-      !name.includes('\0') &&
-      name.split('/').every((part) => !['', '.', '..'].includes(part)) &&
-      this.#directories.has(dirname(name));
+    const isInside = !name.includes('\0') && isPlainRelativePath(name) && this.#directories.has(dirname(name));
     if (!isInside) throw invalidMemberError(name, 'is not in a directory of the archive');
     if ((mode & ~allowedModeBits(type ?? '')) !== 0) throw invalidMemberError(name, 'is setuid or setgid');
     try {

@@ -1,3 +1,4 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import { getOrCreate } from '../collections/maps.ts';
 import { partitionPoint } from '../collections/partition-point.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
@@ -114,7 +115,7 @@ export class FrameOutcomes {
    * The periods in which the capture dropped frames, sorted by time. A frame may have left its link unnoticed during
    * such a period.
    */
-  readonly #gaps: { readonly fromNs: number; readonly toNs: number }[] = [];
+  readonly #gaps: TimeSpan[] = [];
   #count = 0;
   #lastNs = -Infinity;
 

@@ -1,5 +1,5 @@
 import { endpointName, type Topology } from '../lab/topology.ts';
-import { formatQuantity } from '../scenario/quantity-format.ts';
+import { formatBitRate } from '../scenario/quantity-format.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 import { formatPercent, formatDecimal } from './format.ts';
 
@@ -7,10 +7,7 @@ import { formatPercent, formatDecimal } from './format.ts';
 export function formatVerificationValue(quantity: string, value: number | null): string {
   if (value === null) return '-';
   if (quantity === 'delay' || quantity === 'jitter') return `${formatDecimal(value / 1e6, 3)} ms`;
-  if (quantity === 'rate') {
-    const rounded = Number(value.toPrecision(4));
-    return formatQuantity({ dimension: 'bit-rate', value: rounded });
-  }
+  if (quantity === 'rate') return formatBitRate(Number(value.toPrecision(4)));
   if (quantity === 'sent') return `${Number(value.toPrecision(4))}/s`;
   return value >= 0 && value <= 1 ? formatPercent(value) : String(value);
 }

@@ -1,3 +1,4 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import { getOrCreate } from '../collections/maps.ts';
 import { partitionPoint } from '../collections/partition-point.ts';
 import { formatRequestFailure } from '../probe/requests/failure.ts';
@@ -26,10 +27,8 @@ interface MutableSignalHistory {
 }
 
 /** A period in which a source, such as an observer or a probe, delivered no data. */
-export interface SignalGap {
+export interface SignalGap extends TimeSpan {
   readonly source: string;
-  readonly fromNs: number;
-  readonly toNs: number;
 }
 
 /**

@@ -1,13 +1,10 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import { maxOf, sumBy } from '../collections/lists.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
 import { findLastChangeIndex, getSignalValueAt, type SignalHistories, type SignalHistory } from './signal-history.ts';
 
-/** A period of lab time, [fromNs, toNs). */
-export interface TimeSpan {
-  readonly fromNs: number;
-  readonly toNs: number;
-}
+export type { TimeSpan };
 
 /** A period in which an expression has one value. Null means unknown. */
 export interface ValueInterval extends TimeSpan {

@@ -1,5 +1,5 @@
 import { errorMessage } from '../errors/chaos-error.ts';
-import { decodeLink, dumpLinks } from '../linux/rtnetlink/link.ts';
+import { listLinks } from '../linux/rtnetlink/link.ts';
 import { isPoweredOff, type StartedLab } from '../lab/lab.ts';
 import { isStaticProtocol } from '../undo/network-state/messages.ts';
 import { getNeighborInterfaceIndex, listProxyNeighbors } from '../undo/network-state/neighbors.ts';
@@ -48,7 +48,7 @@ export class CarrierLossRestorer {
     withNodeNetlink(node, (socket) => {
       if (snapshot !== undefined && snapshot.nextHops.length + snapshot.proxyNeighbors.length > 0) {
         // The report of a carrier loss may not have arrived yet.
-        for (const link of socket.dump(dumpLinks(), decodeLink)) {
+        for (const link of listLinks(socket)) {
           if ((link.adminUp || isLinkFault) && !link.carrier) recordCarrierLoss(snapshot, link.index);
         }
       }

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { Duplex } from 'node:stream';
 import { execFile, type ChildProcess } from 'node:child_process';
 import { promisify } from 'node:util';
-import { shortSocketPath } from '../linux/socket/socket-path.ts';
+import { listenOnSocketPath } from '../linux/socket/socket-path.ts';
 import { errorCode, errorMessage } from '../errors/chaos-error.ts';
 import { waitForOutput } from '../linux/process/pipes.ts';
 import type { StartedLab } from '../lab/lab.ts';
@@ -20,10 +20,7 @@ const execFileAsync = promisify(execFile);
 export async function serveLab(lab: StartedLab, socketPath: string, onDown: () => void): Promise<() => void> {
   rmSync(socketPath, { force: true });
   const server = createServer((connection) => handleConnection(lab, connection, onDown));
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(shortSocketPath(socketPath, server), resolve);
-  });
+  await listenOnSocketPath(server, socketPath);
   return () => {
     server.close();
   };

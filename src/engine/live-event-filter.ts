@@ -1,3 +1,4 @@
+import { isLogOnlyEvent } from '../events/log-only-event.ts';
 import type { Plan } from '../plan/plan.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { RunEvent } from '../events/events.ts';
@@ -16,6 +17,7 @@ export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean 
   const conditions = [...ready.that, ...settled, ...measures, ...checks, ...triggers];
   const usedSignals = new Set(conditions.flatMap((condition) => getSignalPaths(condition.expression)));
   return (event) => {
+    if (isLogOnlyEvent(event)) return false;
     switch (event.type) {
       case 'signal':
         return usedSignals.has(event.signal);
@@ -46,24 +48,6 @@ export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean 
         return true;
       case 'store-content':
         return event.records === null;
-      case 'run-started':
-      case 'node-up':
-      case 'service-started':
-      case 'signal-declared':
-      case 'in-force':
-      case 'dose':
-      case 'frame':
-      case 'frames-left-out':
-      case 'probe':
-      case 'request-failed':
-      case 'routing-step':
-      case 'routing-timers':
-      case 'routes-changed':
-      case 'flow-started':
-      case 'flow-disordered':
-      case 'store-request':
-      case 'store-closed':
-        return false;
       default:
         return event satisfies never;
     }

@@ -1,3 +1,4 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import { maxOf, minOf, unique } from '../collections/lists.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import { parseFaultName } from '../fault/fault-name.ts';
@@ -205,12 +206,10 @@ interface NodeFaultPart {
   readonly fault: PlannedFault;
 }
 
-interface NodeFaultPartResult {
+interface NodeFaultPartResult extends TimeSpan {
   readonly messages: readonly string[];
   readonly problems: readonly string[];
   readonly noEffectReasons?: readonly string[];
-  readonly fromNs: number;
-  readonly toNs: number;
 }
 
 function dropsCarrier({ kind }: PlannedFault): boolean {

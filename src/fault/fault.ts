@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
+import type { TimeSpan } from '../collections/time-span.ts';
 import type { StartReactionCheck } from './reaction.ts';
 import type { InjectNodeFault } from './inject.ts';
 import type { Topology } from '../lab/topology.ts';
@@ -152,10 +153,7 @@ export interface FrameReactionCheck<P> {
 }
 
 /** An interval of lab time, in nanoseconds since the lab became ready. `toNs` is exclusive. */
-export interface FaultSpan {
-  readonly fromNs: number;
-  readonly toNs: number;
-}
+export type FaultSpan = TimeSpan;
 
 /** A part of a fault's active period with different desired states, such as one loss burst or one row of a trace. */
 export interface FaultPhase extends FaultSpan {

@@ -1,3 +1,4 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import type { StartedLab } from '../lab/lab.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { Watch } from '../observe/watch.ts';
@@ -28,7 +29,7 @@ export type GetReactionListener = <L extends ReactionListener>(listenerClass: ne
  * Measures how the nodes reacted. It is called when the fault ends, with the fault's active period in lab time. Returns
  * null if the reaction cannot be observed.
  */
-export type MeasureReaction = (activePeriod: Readonly<{ fromNs: number; toNs: number }>) => ReactionCounts | null;
+export type MeasureReaction = (activePeriod: TimeSpan) => ReactionCounts | null;
 
 /**
  * Starts checking whether nodes react to a fault's frames on one link direction. It is declared as a method so that its

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readlinkSync, readSync } from 'node:fs';
+import { toShortHex } from '../linux/hash/short-checksum.ts';
 import { listLayerFiles, getFileType, type LayerFile } from './layer-files.ts';
 
 /**
@@ -14,7 +15,7 @@ export function layerDigest(root: string): string {
     if (capability !== undefined) fields.push(capability);
     digest.update(`${fields.join('\0')}\0${describeContent(file)}\n`);
   }
-  return digest.digest('hex').slice(0, 16);
+  return toShortHex(digest);
 }
 
 function describeContent({ path, attributes }: LayerFile): string {

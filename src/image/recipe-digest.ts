@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { shortChecksum } from '../linux/hash/short-checksum.ts';
 import { getOrCreate } from '../collections/maps.ts';
 import { ADDED_FILES } from './added-files.ts';
 import { getPackageLock } from './package-lock.ts';
@@ -21,5 +21,5 @@ function recipeInputs({ name, release }: BuiltInImageName): unknown {
 
 /** Returns the first 16 hex digits of the SHA-256 of a value's JSON. */
 export function shortDigest(value: unknown): string {
-  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
+  return shortChecksum(JSON.stringify(value));
 }

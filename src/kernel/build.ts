@@ -1,5 +1,6 @@
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { shortChecksum } from '../linux/hash/short-checksum.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { makeCacheDirectory } from '../linux/paths/cache-directory.ts';
 import { resolveDebianMirror, type DebianMirror } from '../linux/debian/debian-mirror.ts';
@@ -19,7 +20,7 @@ import {
 } from './find-kernel.ts';
 import { findKernelSource, unpackKernelSource } from './kernel-source.ts';
 import { kernelCacheDirectory } from './package-paths.ts';
-import { kernelBuildDigest, kernelRecipeDigest, listRecipePatches, shortSha256 } from './recipe.ts';
+import { kernelBuildDigest, kernelRecipeDigest, listRecipePatches } from './recipe.ts';
 import { summarizeSeriesFailure } from './series-failure.ts';
 import { selectedSeries, seriesToBuild, type KernelSeries } from './series.ts';
 import { getDieWithParentPrefix, requireToolchain } from './toolchain.ts';
@@ -113,7 +114,7 @@ function buildWhileLocked(
       schema: 'chaos.kernel/1',
       recipe,
       digest: kernelBuildDigest(recipe, version),
-      binary: shortSha256(readFileSync(linux)),
+      binary: shortChecksum(readFileSync(linux)),
       version,
       seccomp: hasSeccompMode(workspace.sourceTree),
       builtAt: new Date().toISOString(),

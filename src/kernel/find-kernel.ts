@@ -1,9 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { shortChecksum } from '../linux/hash/short-checksum.ts';
 import { findPrebuiltDirectories } from '../linux/paths/prebuilt.ts';
 import { kernelCacheDirectories } from './package-paths.ts';
-import { kernelRecipeDigest, shortSha256, type KernelConfig } from './recipe.ts';
+import { kernelRecipeDigest, type KernelConfig } from './recipe.ts';
 import { selectedSeries, parseSeriesName, type KernelSeries } from './series.ts';
 
 /** A User-Mode Linux kernel that can be started on this machine. */
@@ -140,7 +141,7 @@ function findPackagedKernel(): EmbeddedKernel | undefined {
   if (!existsSync(PACKAGED_KERNEL)) return undefined;
   return {
     path: PACKAGED_KERNEL,
-    digest: shortSha256(readFileSync(PACKAGED_KERNEL)),
+    digest: shortChecksum(readFileSync(PACKAGED_KERNEL)),
     version: 'packaged',
     source: 'packaged',
     warp: false,

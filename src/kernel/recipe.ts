@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { toShortHex, shortChecksum } from '../linux/hash/short-checksum.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { kernelFilesDirectory } from './package-paths.ts';
 
@@ -69,15 +70,10 @@ export function kernelRecipeDigest(config: KernelConfig = 'lab'): string {
       .update(`${name}\0`)
       .update(readFileSync(join(recipeDirectory, name)))
       .update('\0');
-  return hash.digest('hex').slice(0, 16);
+  return toShortHex(hash);
 }
 
 /** Returns the digest of a recipe and an exact source version, as 16 hex digits. */
 export function kernelBuildDigest(recipe: string, sourceVersion: string): string {
-  return shortSha256(`${recipe} ${sourceVersion}`);
-}
-
-/** Returns the first 16 hex digits of the SHA-256. */
-export function shortSha256(data: string | Buffer): string {
-  return createHash('sha256').update(data).digest('hex').slice(0, 16);
+  return shortChecksum(`${recipe} ${sourceVersion}`);
 }

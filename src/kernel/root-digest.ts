@@ -1,6 +1,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { toShortHex } from '../linux/hash/short-checksum.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
 import { kernelFilesDirectory } from './package-paths.ts';
@@ -21,7 +22,7 @@ export function computeRootFilesystemDigest(): string {
   const hash = createHash('sha256');
   hash.update(readOrEmpty('/var/lib/dpkg/status'));
   for (const directory of ['/etc', '/usr/local/sbin', '/usr/local/bin']) addTree(directory, hash);
-  return hash.update(computeGuestSetupDigest()).digest('hex').slice(0, 16);
+  return toShortHex(hash.update(computeGuestSetupDigest()));
 }
 
 /** Returns a digest of the files that set up a guest. */

@@ -8,7 +8,7 @@ import {
 } from '../linux/rtnetlink/link-settings.ts';
 import { NetlinkError, withNetlink } from '../linux/netlink/socket.ts';
 import { Nftables } from '../linux/nftables/nftables.ts';
-import { decodeLink, deleteLink, dumpLinks, moveLink, setLinkUp } from '../linux/rtnetlink/link.ts';
+import { deleteLink, moveLink, setLinkUp, listLinks } from '../linux/rtnetlink/link.ts';
 import { createNamespaces, inNetns } from '../linux/syscall/namespaces.ts';
 import type { NodeInitExit } from './lab.ts';
 
@@ -68,7 +68,7 @@ export function clearNetworkNamespace(parkingNetnsFd: number, initialSettings: r
     deleteAutojoinAddresses(socket);
     // Move them by index, because the node may have renamed them.
     socket.request(linkInterfaces.map(({ index, name }) => moveLinkAsRequest(index, name, parkingNetnsFd)));
-    const others = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => name !== 'lo');
+    const others = listLinks(socket).filter(({ name }) => name !== 'lo');
     for (const { index, name } of others) {
       try {
         socket.request([deleteLink(index, name)]);
@@ -99,7 +99,7 @@ export function unparkInterfaces(
   inNetns(parkingNetnsFd, () => {
     resetLinks(initialSettings);
     withNetlink((socket) => {
-      const links = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => interfaceNames.includes(name));
+      const links = listLinks(socket).filter(({ name }) => interfaceNames.includes(name));
       socket.request(links.map(({ index, name }) => moveLink(index, nodeNetnsFd, name)));
     });
   });
@@ -107,7 +107,7 @@ export function unparkInterfaces(
 
 export function setInterfacesUp(interfaceNames: readonly string[]): void {
   withNetlink((socket) => {
-    const links = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => interfaceNames.includes(name));
+    const links = listLinks(socket).filter(({ name }) => interfaceNames.includes(name));
     socket.request(links.map(({ index, name }) => setLinkUp(index, true, name)));
   });
 }

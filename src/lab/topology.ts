@@ -255,6 +255,11 @@ export function groupLinksByNode(links: readonly TopologyLink[]): ReadonlyMap<st
   return linksByNode;
 }
 
+/** Returns both ends of every link. */
+export function listEndpoints({ links }: Topology): readonly TopologyEndpoint[] {
+  return links.flatMap(({ a, b }) => [a, b]);
+}
+
 /** Returns the names of a node's interfaces on these links. */
 export function listNodeInterfaces(
   node: string,

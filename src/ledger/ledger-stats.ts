@@ -1,3 +1,4 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import { unique } from '../collections/lists.ts';
 import type { DatabaseRequestOutcome } from '../events/ledger-events.ts';
 import type { LedgerLog } from './ledger-log.ts';
@@ -90,10 +91,7 @@ export interface SplitBrain {
  * Computes the statistics of one `ledger` probe.
  * @param window the period in which outages count, from when the lab was ready to the end of the run
  */
-export function computeLedgerStats(
-  log: LedgerLog,
-  window: { readonly fromNs: number; readonly toNs: number },
-): LedgerStats {
+export function computeLedgerStats(log: LedgerLog, window: TimeSpan): LedgerStats {
   const readContents = parseMemberContents(log);
   const outcomes = classifyRecords(log, readContents);
   const toNs = log.closedNs ?? window.toNs;

@@ -1,12 +1,11 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import type { LedgerRequestEvent } from './ledger-log.ts';
 
 /**
  * A period in which no write of a client was acknowledged. For a read-only client, a period in which no read was
  * answered.
  */
-export interface ClientOutage {
-  readonly fromNs: number;
-  readonly toNs: number;
+export interface ClientOutage extends TimeSpan {
   /** True if the outage had not ended when the clients stopped. */
   readonly isOngoing: boolean;
 }
@@ -20,10 +19,7 @@ export function hasOnlyReads(requests: readonly LedgerRequestEvent[]): boolean {
  * Returns the longest gap between two acknowledged writes of a client. The start and end of the window also bound a
  * gap, so an outage counts even if the client never recovers.
  */
-export function findLongestOutage(
-  requests: readonly LedgerRequestEvent[],
-  { fromNs, toNs }: { readonly fromNs: number; readonly toNs: number },
-): ClientOutage {
+export function findLongestOutage(requests: readonly LedgerRequestEvent[], { fromNs, toNs }: TimeSpan): ClientOutage {
   const relevantRequests = hasOnlyReads(requests) ? requests : requests.filter(({ does }) => does !== 'read');
   const ackTimesNs = relevantRequests
     .filter(({ told, t }) => told === 'acked' && t > fromNs && t <= toNs)

@@ -1,3 +1,4 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 
 /**
@@ -16,9 +17,7 @@ export interface ChainEvent {
  * The time range in which a problem happened, for a signal that reports the problem only at the end of the run. A stale
  * read is an example.
  */
-export interface SignalOrigin {
-  readonly fromNs: number;
-  readonly toNs: number;
+export interface SignalOrigin extends TimeSpan {
   /**
    * Events after this time cannot have contributed to the problem. Infinity means that any event up to the end of the
    * run may have contributed.

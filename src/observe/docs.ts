@@ -1,11 +1,11 @@
 import { load } from 'js-yaml';
-import { endpointName, type Topology } from '../lab/topology.ts';
+import { endpointName, listEndpoints, type Topology } from '../lab/topology.ts';
 import { formatMarkdownRows, formatParameterTable } from '../scenario/parameter-table.ts';
-import { formatQuantity } from '../scenario/units.ts';
+import { formatDuration } from '../scenario/units.ts';
 import { getSignalName, type SignalPreference } from './signal-preference.ts';
 import type { SignalSpec, WatchKind } from './observer.ts';
 import { observerKinds } from './registry.ts';
-import { listEndpoints, listNodeNames } from './topology-queries.ts';
+import { listNodeNames } from './topology-queries.ts';
 
 /** Generates the Markdown for docs/reference/observers.md, which lists every kind with its parameters and signals. */
 export function generateObserverDocs(topology: Topology): string {
@@ -60,7 +60,7 @@ export function formatKindSections(
         `\`${signal.path}\``,
         formatValueType(signal),
         formatPreference(kind.preferences[getSignalName(signal.path)], signal),
-        formatQuantity({ dimension: 'duration', value: signal.resolutionNs }),
+        formatDuration(signal.resolutionNs),
         signal.about,
       ]),
     ),

@@ -4,6 +4,7 @@ import {
   isBridge,
   listLinkNames,
   findLinksByName,
+  listEndpoints,
   type Topology,
   type TopologyEndpoint,
   type TopologyLink,
@@ -31,10 +32,6 @@ export function listNodeNames(
 
 export function getBridgeNames(topology: Topology): readonly string[] {
   return listNodeNames(topology, isBridge);
-}
-
-export function listEndpoints({ links }: Topology): readonly TopologyEndpoint[] {
-  return links.flatMap(({ a, b }) => [a, b]);
 }
 
 export function getNodeEndpoints(topology: Topology, node: string): readonly TopologyEndpoint[] {

@@ -1,3 +1,4 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import type { PlannedFault } from '../fault/planned-fault.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
@@ -103,7 +104,7 @@ export interface PlannedStep {
   readonly startNs: number;
   readonly endNs: number;
   /** The periods in which the faults are active: the whole window, or the `on` periods of a flap. */
-  readonly active: readonly { readonly fromNs: number; readonly toNs: number }[];
+  readonly active: readonly TimeSpan[];
   readonly faults: readonly PlannedFault[];
   /** An action that runs instead of faults. The step ends when the command exits. */
   readonly act?: PlannedAction;

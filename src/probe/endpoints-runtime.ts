@@ -1,6 +1,6 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 import { decodeAddress, dumpAddressesRequest } from '../linux/rtnetlink/address.ts';
-import { decodeLink, dumpLinks } from '../linux/rtnetlink/link.ts';
+import { listLinks } from '../linux/rtnetlink/link.ts';
 import { toSocketAddress, type SocketAddress, type SocketEndpoints } from '../linux/socket/socket-address.ts';
 import { getIpFamily, type IpFamily } from '../net/ip-address.ts';
 import { toHostAddress, toNetworkPrefix } from '../net/ip-prefix.ts';
@@ -47,7 +47,7 @@ export function resolveSocketPath(lab: StartedLab, endpoints: ProbeEndpoints, po
 function toNodeSocketAddress(lab: StartedLab, node: string, text: string): SocketAddress {
   const [address = '', zone] = text.split('%');
   if (zone === undefined) return toSocketAddress(address);
-  const links = withNodeNetlink(lab.node(node), (socket) => socket.dump(dumpLinks(), decodeLink));
+  const links = withNodeNetlink(lab.node(node), listLinks);
   const found = links.find(({ name }) => name === zone);
   if (found !== undefined) return toSocketAddress(address, found.index);
   throw new ChaosError('lab-failed', `node '${node}' has no interface '${zone}' (used in ${text})`, {
@@ -62,7 +62,7 @@ function hasFamily(addresses: readonly CidrAddress[], family: IpFamily): boolean
 /** Lists a node's addresses over netlink. This needs no process, and includes interfaces that are not up yet. */
 function listNodeAddresses(lab: StartedLab, name: string): readonly CidrAddress[] {
   const { links, addresses } = withNodeNetlink(lab.node(name), (socket) => ({
-    links: socket.dump(dumpLinks(), decodeLink),
+    links: listLinks(socket),
     addresses: socket.dump(dumpAddressesRequest(), decodeAddress),
   }));
   const linkInterfaces = getNodeEndpoints(lab.topology, name).map((end) => end.interface);

@@ -114,9 +114,7 @@ export async function receiveArchive(
   const directories = new Map<string, number>();
   const unpack = async (header: Headers, content: Readable): Promise<void> => {
     const { name, type, linkname } = header;
-    const isInside =
-      name.split('/').every((part) => !['', '.', '..'].includes(part)) &&
-      (dirname(name) === '.' || directories.has(dirname(name)));
+    const isInside = isPlainRelativePath(name) && (dirname(name) === '.' || directories.has(dirname(name)));
     if (!isInside || !isExpected(name, type === 'symlink')) throw new Error(`unexpected entry ${name}`);
     const path = join(directory, name);
     const mode = (header.mode ?? 0) & modeMask;
@@ -157,4 +155,9 @@ async function* decodeChunks(channel: Pick<Channel<never, ArchiveChunk>, 'next'>
   for (let chunk = await channel.next(); chunk !== null; chunk = await channel.next()) {
     yield Buffer.from(chunk, 'base64');
   }
+}
+
+/** Returns false if an entry name is absolute, or has an empty, `.` or `..` component. */
+export function isPlainRelativePath(name: string): boolean {
+  return name.split('/').every((part) => !['', '.', '..'].includes(part));
 }

@@ -1,7 +1,7 @@
 import { appendFileSync, closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { shortChecksum } from '../linux/hash/short-checksum.ts';
 import { tryParseJson } from '../collections/try-parse-json.ts';
-import { shortChecksum } from './short-checksum.ts';
 import type { NotRun } from '../history/history-data.ts';
 import type { EntryMeasure, RunEntry } from '../history/run-entry.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';

@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { toShortHex } from './short-checksum.ts';
+import { compareText } from '../collections/lists.ts';
+import { toShortHex } from '../linux/hash/short-checksum.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
 import type { LabImages } from '../image/manifest.ts';
 import { findKernel } from '../kernel/find-kernel.ts';
@@ -105,7 +106,7 @@ export function createLayersHasher(): (layers: readonly string[]) => string {
 /** Returns the package versions of the daemons that the nodes run. */
 function packageVersions({ trees }: LabImages): Record<string, string> {
   const all = Object.values(trees).flatMap(({ packages }) => Object.entries(packages));
-  return Object.fromEntries(all.sort(([a], [b]) => (a < b ? -1 : 1)));
+  return Object.fromEntries(all.sort(([a], [b]) => compareText(a, b)));
 }
 
 export async function readGitState(directory: string): Promise<RunFile['git']> {

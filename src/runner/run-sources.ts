@@ -1,7 +1,8 @@
 import { createHash, type Hash } from 'node:crypto';
 import { constants, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { shortChecksum, toShortHex } from './short-checksum.ts';
+import { compareText } from '../collections/lists.ts';
+import { shortChecksum, toShortHex } from '../linux/hash/short-checksum.ts';
 import { readChunks } from './read-log-file.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { serializeEngineFile } from '../events/engine-file.ts';
@@ -40,7 +41,7 @@ function addDirectoryToHashes(
 ): void {
   const { files, executables } = hashes;
   const entries = readdirSync(join(labDirectory, directory), { withFileTypes: true });
-  for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+  for (const entry of entries.sort((a, b) => compareText(a.name, b.name))) {
     const name = join(directory, entry.name);
     const path = join(labDirectory, name);
     files.update(`${entry.name}\0`);

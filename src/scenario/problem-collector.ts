@@ -1,3 +1,4 @@
+import { omitUndefined } from '../collections/omit-undefined.ts';
 import { ChaosError, type Problem } from '../errors/chaos-error.ts';
 import { ExpressionError, type ProblemDetails } from './expression/expression-error.ts';
 import { toParamRejection, type ParamRejectionInput } from './rejection.ts';
@@ -31,13 +32,7 @@ export class ProblemCollector {
   /** Reports a problem at a known position. */
   addAt(position: Problem['position'], message: string, details: ProblemDetails = {}): void {
     const { expected, near, hint } = details;
-    this.#problems.push({
-      position,
-      message,
-      ...(expected !== undefined && { expected }),
-      ...(near !== undefined && { near }),
-      ...(hint !== undefined && { hint }),
-    });
+    this.#problems.push({ position, message, ...omitUndefined({ expected, near, hint }) });
   }
 
   /** Reports a problem with the key at `path`. */

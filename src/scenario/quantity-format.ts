@@ -239,7 +239,7 @@ export function formatQuantity(quantity: Pick<Quantity, 'dimension' | 'value'>):
     case 'rate':
       return formatWithLargestUnit(value, ['M/s', 'k/s', '/s']);
     case 'size':
-      return formatSize(value);
+      return formatBytes(value);
     case 'count':
       return formatPlain(value);
     default:
@@ -250,6 +250,19 @@ export function formatQuantity(quantity: Pick<Quantity, 'dimension' | 'value'>):
 /** Formats a duration in scenario syntax, such as `1m30s`. */
 export function formatDuration(ns: number): string {
   return formatQuantity({ dimension: 'duration', value: ns });
+}
+
+export function formatSize(bytes: number): string {
+  return formatQuantity({ dimension: 'size', value: bytes });
+}
+
+/** Formats a ratio as a percentage: 0.05 becomes `5%`. */
+export function formatRatio(ratio: number): string {
+  return formatQuantity({ dimension: 'ratio', value: ratio });
+}
+
+export function formatBitRate(bitPerSec: number): string {
+  return formatQuantity({ dimension: 'bit-rate', value: bitPerSec });
 }
 
 function formatWholeNs(ns: number): string {
@@ -270,7 +283,7 @@ function formatWholeNs(ns: number): string {
   return rest < 1e6 ? text + formatWholeNs(rest) : `${text}${formatScaled(rest, 1e9)}s`;
 }
 
-function formatSize(bytes: number): string {
+function formatBytes(bytes: number): string {
   for (const name of ['GB', 'GiB', 'MB', 'MiB', 'kB', 'KiB']) {
     const n = bytes / (units[name]?.factor ?? 1);
     if (n >= 1 && Number.isInteger(n)) return `${n}${name}`;

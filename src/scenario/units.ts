@@ -1,10 +1,17 @@
 import { z } from 'zod';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Dimension, Quantity } from './quantity.ts';
-import { dimensionExamples, formatDuration, formatQuantity, parseQuantity } from './quantity-format.ts';
+import { dimensionExamples, formatQuantity, parseQuantity } from './quantity-format.ts';
 import { addExpectedValueIssue } from './schema-fields.ts';
 
-export { formatDuration, formatQuantity, parseQuantity };
+export {
+  formatBitRate,
+  formatDuration,
+  formatQuantity,
+  formatRatio,
+  formatSize,
+  parseQuantity,
+} from './quantity-format.ts';
 
 /** Durations are in ns. */
 export const NS_PER_S = 1_000_000_000;

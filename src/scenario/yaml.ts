@@ -1,6 +1,6 @@
 import { YAMLException } from 'js-yaml';
 import { ChaosError, type SourcePosition } from '../errors/chaos-error.ts';
-import { formatQuantity } from './quantity-format.ts';
+import { formatSize } from './quantity-format.ts';
 import { parseYamlTree, YamlParseError } from './yaml-tree.ts';
 import type { YamlEntry, YamlNode, YamlNodeRef } from './yaml-node.ts';
 import { explainKey, explainSyntaxError, explainValue } from './yaml-hints.ts';
@@ -58,10 +58,7 @@ export function readYaml(text: string, file: string, options: YamlOptions = {}):
   const source = text.startsWith('\uFEFF') ? text.slice(1) : text;
   const lines = new LineIndex(source, file);
   if (source.length > maxBytes) {
-    throw yamlError(
-      lines.getPosition(0),
-      `the file is larger than ${formatQuantity({ dimension: 'size', value: maxBytes })}`,
-    );
+    throw yamlError(lines.getPosition(0), `the file is larger than ${formatSize(maxBytes)}`);
   }
   try {
     const keepMerges = merge !== undefined;

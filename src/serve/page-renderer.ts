@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { shortChecksum } from '../linux/hash/short-checksum.ts';
 import { renderDashboardHtml } from '../history/dashboard-html.ts';
 import { findRunningEntries } from '../history/latest-results.ts';
 import type { RunEntry } from '../history/run-entry.ts';
@@ -52,7 +52,7 @@ export class ServedPageRenderer {
       data.notRun,
       data.tables,
     ];
-    const currentVersion = hashVersion(JSON.stringify(content));
+    const currentVersion = shortChecksum(JSON.stringify(content));
     if (currentVersion === version) return undefined;
     const runs = data.runs.map((run) => withRenderedReport(run, runningEntries.has(run)));
     return createServedPage(renderDashboardHtml({ ...data, runs }, loadLiveAssets('history')), {
@@ -77,7 +77,7 @@ export class ServedPageRenderer {
       return createServedPage(html, { version: 'ended', isLive: false, status: '' });
     }
     const run = this.#getLiveRun(relativePath);
-    const currentVersion = hashVersion(run.getVersion());
+    const currentVersion = shortChecksum(run.getVersion());
     if (currentVersion === version) return undefined;
     const { reportSource, report, result } = run.evaluate();
     const html = renderRunPage({
@@ -135,10 +135,6 @@ function withRenderedReport(run: RunEntry, isRunning: boolean): RunEntry {
 
 function toRunningLink({ directory, scenario, variant, seed }: RunEntry): RunningRunLink {
   return { directory, text: [scenario, ...variant, `seed ${seed}`].join(', ') };
-}
-
-function hashVersion(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
 type ServedPageMetadata = Omit<ServedPage, 'html' | 'running'> & Partial<Pick<ServedPage, 'running'>>;

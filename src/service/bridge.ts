@@ -1,3 +1,4 @@
+import { compareText } from '../collections/lists.ts';
 import type { TopologyLink, TopologyNode } from '../lab/topology.ts';
 import { invalidValueProblem } from './variables.ts';
 import type { EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
@@ -116,7 +117,7 @@ export function listBridgePorts(node: TopologyNode, links: readonly TopologyLink
   return links
     .flatMap((link) => [link.a, link.b])
     .filter((end) => end.node === node.name)
-    .sort((x, y) => (x.interface < y.interface ? -1 : 1));
+    .sort((x, y) => compareText(x.interface, y.interface));
 }
 
 /** Returns the ip-link(8) commands for `bridge` and `bridge_slave`. Their times are in hundredths of a second. */

@@ -1,3 +1,4 @@
+import { compareText } from '../collections/lists.ts';
 import type { TopologyNode } from '../lab/topology.ts';
 import type { WarningPatterns } from './log-warnings.ts';
 import type { BoundFileReader, ServiceSpec } from './service.ts';
@@ -53,7 +54,7 @@ export function createKeepalivedService(files: BoundFileReader): ServiceSpec {
 export function createKeepalivedFiles(node: TopologyNode): Readonly<Record<string, string>> {
   const lines = Object.entries(node.env)
     .filter(([name, value]) => /^[A-Za-z_]\w*$/.test(name) && !value.includes('\n'))
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .sort(([a], [b]) => compareText(a, b))
     .map(([name, value]) => `$${name}=${value}\n`);
   return { [DEFINITIONS_PATH]: lines.join('') };
 }

@@ -1,7 +1,7 @@
 import { NetlinkError, withNetlink, type NetlinkSocket } from '../linux/netlink/socket.ts';
 import { NftError, Nftables } from '../linux/nftables/nftables.ts';
 import { deleteQdisc } from '../linux/rtnetlink/qdisc.ts';
-import { decodeLink, dumpLinks, setLinkUp, setQueueLength } from '../linux/rtnetlink/link.ts';
+import { setLinkUp, setQueueLength, listLinks } from '../linux/rtnetlink/link.ts';
 import { restoreNetwork } from './network-state/restore.ts';
 import type { UndoActionOf } from './undo-action.ts';
 import type { UndoNode } from './undo-context.ts';
@@ -33,7 +33,7 @@ export async function restoreInterface(action: UndoActionOf<'interface-up'>, nod
   const name = `${node.name}:${action.interface}`;
   if (!action.wasUp) return `${name} was already down before the fault`;
   const exists = withNodeNetlink(node, (socket) => {
-    const links = socket.dump(dumpLinks(), decodeLink);
+    const links = listLinks(socket);
     // A node that was powered off in the meantime has new, fully configured interfaces.
     if (!links.some(({ index }) => index === action.index)) return false;
     socket.request([setLinkUp(action.index, true, name)]);
@@ -61,7 +61,7 @@ export function removeTable({ table }: UndoActionOf<'remove-table'>, node: UndoN
 export function removeQdisc(action: UndoActionOf<'remove-qdisc'>, node: UndoNode): string {
   const { handle, parent } = action;
   withNodeNetlink(node, (socket) => {
-    const links = socket.dump(dumpLinks(), decodeLink);
+    const links = listLinks(socket);
     const device = links.find(({ name }) => name === action.interface)?.index;
     if (device === undefined) return;
     try {

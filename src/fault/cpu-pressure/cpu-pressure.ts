@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration, formatDuration, formatQuantity, ratio } from '../../scenario/units.ts';
+import { duration, formatDuration, ratio, formatRatio } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import { getTargetServices } from '../node/process-target.ts';
 
@@ -23,7 +23,7 @@ export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
   example: 'cpu-pressure: { node: r1, share: 10% }',
   verificationMethod: 'chaos measures how long the processes were frozen',
   describe: ({ service, share, period }) => {
-    const shareLabel = formatQuantity({ dimension: 'ratio', value: share });
+    const shareLabel = formatRatio(share);
     return `${service ?? 'all processes'}: throttled to ${shareLabel} of each ${formatDuration(period)}`;
   },
   getRequiredServices: getTargetServices,

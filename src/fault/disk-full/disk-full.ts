@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { formatQuantity, size } from '../../scenario/units.ts';
+import { size, formatSize } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import { nodePathSchema } from '../node/node-path-schema.ts';
 
@@ -19,8 +19,7 @@ export const diskFull: NodeFaultKind<DiskFullParams> = {
   schema,
   example: 'disk-full: { node: r1, path: /run }',
   verificationMethod: 'chaos reads back the free space. It does not detect whether a process tried to write',
-  describe: ({ path, free }) =>
-    `${path} full${free === 0 ? '' : ` except for ${formatQuantity({ dimension: 'size', value: free })}`}`,
+  describe: ({ path, free }) => `${path} full${free === 0 ? '' : ` except for ${formatSize(free)}`}`,
   checkSupport: (_params, { driver }) =>
     driver === 'attach'
       ? 'is not supported, because the containers of an existing lab share one filesystem'

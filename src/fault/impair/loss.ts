@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration, formatDuration, formatQuantity, ratio } from '../../scenario/units.ts';
+import { duration, formatDuration, ratio, formatRatio } from '../../scenario/units.ts';
 import type { FourStateLoss, GilbertElliott, LossDependence } from '../../desired-state/desired-effect.ts';
 import { textOrMap } from '../wire/text-or-map.ts';
 
@@ -144,8 +144,7 @@ function stateCorrelation({ p13, p31, p32, p23 }: FourStateLoss): number {
 }
 
 export function describeLoss(loss: ImpairLoss): string {
-  const formatPercent = (value: number): string =>
-    formatQuantity({ dimension: 'ratio', value: Number(value.toPrecision(4)) });
+  const formatPercent = (value: number): string => formatRatio(Number(value.toPrecision(4)));
   switch (loss.type) {
     case 'random':
       return `loss ${formatPercent(loss.ratio)}`;

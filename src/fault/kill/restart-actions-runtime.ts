@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { unique } from '../../collections/lists.ts';
-import { listAncestors, descendants, listProcesses, type ProcessInfo } from '../../linux/process/processes.ts';
+import { listAncestors, listProcesses, sessionTree, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { NodeService, StartedNode } from '../../lab/lab.ts';
 import { COMM_CHARS } from '../../undo/programs.ts';
 import { toNodeRef } from '../../undo/refs.ts';
@@ -41,10 +41,7 @@ export function buildRestartActions(node: StartedNode, targets: readonly Process
 
 /** Returns the descendants of a service, and the orphans that are still in its session. */
 function listServiceProcesses({ pid: mainPid }: NodeService): NonNullable<SavedProgram['siblings']> {
-  const all = listProcesses();
-  const members = all
-    .filter(({ pid, sessionId }) => pid === mainPid || sessionId === mainPid)
-    .flatMap(({ pid }) => descendants(pid, all));
+  const members = mainPid === null ? [] : sessionTree(mainPid, listProcesses());
   return unique(members).map(({ pid, startTicks }) => ({ pid, startTicks }));
 }
 

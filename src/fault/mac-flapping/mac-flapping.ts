@@ -1,10 +1,11 @@
 import { z } from 'zod';
+import { ETHER_TYPE } from '../../net/protocol-numbers.ts';
 import { normalizeMac } from '../../net/mac-address.ts';
-import { endpointName } from '../../lab/topology.ts';
+import { endpointName, listEndpoints } from '../../lab/topology.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { BROADCAST_MAC, ETHER_TYPE, buildEthernetFrame } from '../wire/frames/ethernet.ts';
+import { BROADCAST_MAC, buildEthernetFrame } from '../wire/frames/ethernet.ts';
 import { formatSendInterval, sendEffect, expectedSendRate } from '../wire/sent-frames.ts';
 
 export interface MacFlappingParams {
@@ -36,7 +37,7 @@ export const macFlapping: WireFaultKind<MacFlappingParams> = {
   resolve(params, { topology }) {
     const mac = normalizeMac(params.of);
     if (mac !== undefined) return { params: { ...params, of: mac } };
-    const ends = topology.links.flatMap(({ a, b }) => [a, b]);
+    const ends = listEndpoints(topology);
     const end = ends.find((each) => endpointName(each) === params.of);
     if (end !== undefined) return { params: { ...params, of: end.mac } };
     const message = `'${params.of}' is neither a link endpoint nor a MAC address`;

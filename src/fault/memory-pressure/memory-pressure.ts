@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { formatQuantity, size } from '../../scenario/units.ts';
+import { size, formatSize } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import {
   processTargetKeys,
@@ -26,8 +26,7 @@ export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
   schema,
   example: 'memory-pressure: { node: r1, service: bgpd, headroom: 1MiB }',
   verificationMethod: 'chaos reads back the limit. It does not detect whether the daemon tried to allocate more',
-  describe: (params) =>
-    `${formatProcessTarget(params)}: allocations fail after ${formatQuantity({ dimension: 'size', value: params.headroom })} more`,
+  describe: (params) => `${formatProcessTarget(params)}: allocations fail after ${formatSize(params.headroom)} more`,
   validate: validateProcessTarget,
   getRequiredServices: getTargetServices,
   getRequiredFiles: () => [{ path: '/usr/bin/prlimit', package: 'util-linux' }],

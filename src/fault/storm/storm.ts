@@ -1,16 +1,10 @@
 import { z } from 'zod';
-import { count, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
+import { ETHER_TYPE, ETHERNET_HEADER_BYTES, MIN_ETHERNET_FRAME_BYTES } from '../../net/protocol-numbers.ts';
+import { count, duration, formatQuantity, rate, size, formatSize } from '../../scenario/units.ts';
 import { STORM_MAC_PREFIX, type CraftedFrame } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildArpFrame } from '../wire/frames/arp.ts';
-import {
-  BROADCAST_MAC,
-  ETHER_TYPE,
-  ETHERNET_HEADER_BYTES,
-  buildEthernetFrame,
-  MAX_ETHERNET_FRAME_BYTES,
-  MIN_ETHERNET_FRAME_BYTES,
-} from '../wire/frames/ethernet.ts';
+import { BROADCAST_MAC, buildEthernetFrame, MAX_ETHERNET_FRAME_BYTES } from '../wire/frames/ethernet.ts';
 import { validateLoopRates, findRingLinks } from '../wire/switch-loops.ts';
 
 const FRAME_TYPES = ['broadcast', 'multicast', 'unknown-unicast', 'arp'] as const;
@@ -64,7 +58,7 @@ export const storm: WireFaultKind<StormParams> = {
   verificationMethod:
     'chaos counts the frames on every link. If spanning tree blocks the port where the storm enters, the run is inconclusive',
   describe({ of, perSecond, bytes }) {
-    const frameSize = formatQuantity({ dimension: 'size', value: bytes });
+    const frameSize = formatSize(bytes);
     return `${of} storm, ${formatQuantity({ dimension: 'rate', value: perSecond })}, ${frameSize} frames`;
   },
   canCauseStorm: true,

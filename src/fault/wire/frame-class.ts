@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { omitUndefined } from '../../collections/omit-undefined.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { count, formatQuantity, size } from '../../scenario/units.ts';
+import { count, size, formatSize, formatRatio } from '../../scenario/units.ts';
 import {
   isArp,
   PROTOCOL_CLASSES,
@@ -95,7 +95,7 @@ export function describeFrameClass(match: FrameClass): string {
   if (match.protocol !== undefined) parts.push(match.protocol);
   if (match.flow !== undefined) parts.push(describeFlow(match.flow));
   if (match.largerThanBytes !== undefined) {
-    parts.push(`larger than ${formatQuantity({ dimension: 'size', value: match.largerThanBytes })}`);
+    parts.push(`larger than ${formatSize(match.largerThanBytes)}`);
   }
   if (match.opens !== undefined) parts.push('new TCP connections');
   if (match.sourceMacs !== undefined) parts.push(`from ${match.sourceMacs.join(' or ')}`);
@@ -111,7 +111,7 @@ function describeFlow({ source, destination, ipProtocol, sourcePort, destination
 
 /** Returns a prefix such as '30% of ' for the label of a filter, or an empty string if the ratio is 100%. */
 export function formatRatioPrefix(ratio: number): string {
-  return ratio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: ratio })} of `;
+  return ratio === 1 ? '' : `${formatRatio(ratio)} of `;
 }
 
 type FlowTransport = NonNullable<FlowClass['ipProtocol']>;

@@ -1,6 +1,6 @@
 import { isBridge, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { formatQuantity } from '../../scenario/units.ts';
+import { formatBitRate } from '../../scenario/units.ts';
 
 /**
  * The maximum rate of a link on which frames may loop. On faster links, looping frames keep the CPU permanently busy,
@@ -30,8 +30,8 @@ export function findRingLinks(topology: Topology): readonly TopologyLink[] {
 export function validateLoopRates(links: readonly TopologyLink[]): ParamRejection | undefined {
   const tooFastLink = links.find(({ rateBitPerSec }) => rateBitPerSec > MAX_LOOP_BIT_PER_SEC);
   if (tooFastLink === undefined) return undefined;
-  const maxRate = formatQuantity({ dimension: 'bit-rate', value: MAX_LOOP_BIT_PER_SEC });
-  const actualRate = formatQuantity({ dimension: 'bit-rate', value: tooFastLink.rateBitPerSec });
+  const maxRate = formatBitRate(MAX_LOOP_BIT_PER_SEC);
+  const actualRate = formatBitRate(tooFastLink.rateBitPerSec);
   return {
     message: `frames may loop on link ${tooFastLink.id}, and its rate of ${actualRate} is too high for that; set a rate of at most ${maxRate} in the lab file (vars: {chaos: {rate: 2mbit}})`,
   };

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { unique } from '../../collections/lists.ts';
+import { unique, compareText } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { RUN_LABEL } from '../containerlab/docker-location.ts';
 
@@ -50,7 +50,7 @@ export function selectLabContainers(
       state: State,
       file: Labels[LABEL.file] ?? '',
     }))
-    .sort((a, b) => (a.node < b.node ? -1 : 1));
+    .sort((a, b) => compareText(a.node, b.node));
   if (found.length === 0) {
     if (backgroundLabFile !== undefined || all.some((container) => isStartedByChaos(container, lab)))
       throw labStartedByChaosError(lab, backgroundLabFile);

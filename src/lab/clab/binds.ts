@@ -1,4 +1,5 @@
 import { basename, posix, resolve } from 'node:path';
+import { compareText } from '../../collections/lists.ts';
 import type { LocatedString } from './node-definition.ts';
 import type { LabFile } from './lab-file.ts';
 import type { TopologyBind } from '../topology.ts';
@@ -33,7 +34,7 @@ export function readNodeBinds(
     if (bind !== undefined) bindsByTarget.set(bind.target, { bind, entry });
   }
   const validBinds: TopologyBind[] = [];
-  for (const [, { bind, entry }] of [...bindsByTarget].sort(([a], [b]) => (a < b ? -1 : 1))) {
+  for (const [, { bind, entry }] of [...bindsByTarget].sort(([a], [b]) => compareText(a, b))) {
     if (HOST_SYSTEM_PATHS.some((path) => bind.source === path || bind.source.startsWith(`${path}/`))) {
       reportIgnored(
         entry,

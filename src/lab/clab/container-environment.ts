@@ -1,5 +1,5 @@
 import { increment } from '../../collections/maps.ts';
-import type { Topology, TopologyNode } from '../topology.ts';
+import { listEndpoints, type Topology, type TopologyNode } from '../topology.ts';
 
 const NO_PROXY_HOSTS = ['localhost', '127.0.0.1', '::1', '*.local'];
 
@@ -12,7 +12,7 @@ export function createEnvironmentBuilder(topology: Topology): (node: TopologyNod
   const names = topology.nodes.map(({ name }) => name).sort();
   const allNodeNames = names.join(',');
   const interfaceCounts = new Map<string, number>();
-  for (const { node } of topology.links.flatMap(({ a, b }) => [a, b])) increment(interfaceCounts, node);
+  for (const { node } of listEndpoints(topology)) increment(interfaceCounts, node);
   return ({ name, kind, env, labels }) => {
     const configuredNoProxy = env['no_proxy'] ?? env['NO_PROXY'];
     const noProxyHosts =

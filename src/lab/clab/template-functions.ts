@@ -49,7 +49,7 @@ export function formatTemplateValue(value: TemplateValue): string {
   if (value === undefined) throw new MissingValueError();
   if (Array.isArray(value)) return `[${value.map(formatTemplateValue).join(' ')}]`;
   if (typeof value === 'object') {
-    const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+    const entries = Object.entries(value).sort(([a], [b]) => compareText(a, b));
     return `map[${entries.map(([key, item]) => `${key}:${formatTemplateValue(item)}`).join(' ')}]`;
   }
   return String(value);

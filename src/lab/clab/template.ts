@@ -1,3 +1,4 @@
+import { compareText } from '../../collections/lists.ts';
 import { getOwn } from '../../collections/maps.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { TextLines, MappedTextBuilder } from './mapped-text.ts';
@@ -205,7 +206,7 @@ function toRangeEntries(value: TemplateValue, offset: number): readonly (readonl
   if (typeof value === 'number') return Array.from({ length: value }, (_, i) => [i, i] as const);
   if (Array.isArray(value)) return value.map((item: TemplateValue, i) => [i, item] as const);
   if (typeof value === 'object') {
-    return Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+    return Object.entries(value).sort(([a], [b]) => compareText(a, b));
   }
   throw new TemplateError(offset, 'range needs a list, a map or a number');
 }

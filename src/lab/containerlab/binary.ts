@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { toShortHex } from '../../linux/hash/short-checksum.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { userCacheDirectory } from '../../linux/paths/cache-directory.ts';
 import type { Environment } from '../../linux/process/environment.ts';
@@ -69,7 +70,7 @@ export async function buildContainerlab(environment: Environment, onProgress: (l
 function binaryPath(environment: Environment): string {
   const digest = createHash('sha256');
   for (const file of MODULE_FILES) digest.update(readFileSync(join(moduleDirectory, file)));
-  return join(userCacheDirectory(environment), 'containerlab', digest.digest('hex').slice(0, 16), 'containerlab');
+  return join(userCacheDirectory(environment), 'containerlab', toShortHex(digest), 'containerlab');
 }
 
 function runGoBuild(

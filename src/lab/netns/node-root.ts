@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, openSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { compareText } from '../../collections/lists.ts';
 import { libc, SystemCallError } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 import type { TmpfsDirectory } from '../../service/service.ts';
@@ -101,7 +102,7 @@ export function mountNodeRoot(
   for (const { directory } of disks) setDirectoryOwner(directory);
   const inMemory = directories.filter(({ survivesPowerLoss }) => survivesPowerLoss !== true);
   const all = new Map([...DEFAULT_TMPFS, ...inMemory].map((directory) => [directory.path, directory]));
-  for (const directory of [...all.values()].sort((a, b) => (a.path < b.path ? -1 : 1))) mountTmpfs(directory);
+  for (const directory of [...all.values()].sort((a, b) => compareText(a.path, b.path))) mountTmpfs(directory);
   writeFileSync('/etc/hostname', `${hostname}\n`);
   writeFileSync('/etc/hosts', `127.0.0.1 localhost ${hostname}\n::1 localhost\n`);
   return tmpfsRootFd;

@@ -1,3 +1,4 @@
+import { ETHER_TYPE, IP_PROTOCOL } from '../../net/protocol-numbers.ts';
 import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, instruction, jumpIf, type BpfStep } from './classic-bpf.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
 import { libc } from '../syscall/libc.ts';
@@ -6,10 +7,8 @@ import { AF, setReceiveBuffer, SOCK } from '../socket/socket-options.ts';
 
 /** A flow is the source address, destination address, source port and destination port of a packet, as bytes in a string. */
 
-const ETHERTYPE = { IPV4: 0x0800, IPV6: 0x86dd, MPLS: 0x8847 } as const;
 /** Loads the EtherType. From linux/filter.h. */
 const SKF_AD_PROTOCOL = 0xfffff000;
-const IP_PROTOCOL = { TCP: 6, UDP: 17 } as const;
 /** IP in IP, IPv6 in IP, a routing header, ESP and AH. The kernel can add them without a tunnel interface. */
 const ENCAPSULATIONS = [4, 41, 43, 50, 51];
 const IPSEC_NAT_PORT = 4500;
@@ -27,9 +26,9 @@ const FILTER: readonly BpfStep[] = [
   instruction(BPF.LOAD_WORD, BPF_ANCILLARY.PACKET_TYPE),
   jumpIf(PACKET_OUTGOING, '', 'ignore'),
   instruction(BPF.LOAD_WORD, SKF_AD_PROTOCOL),
-  jumpIf(ETHERTYPE.MPLS, 'accept'),
-  jumpIf(ETHERTYPE.IPV6, 'ipv6'),
-  jumpIf(ETHERTYPE.IPV4, '', 'ignore'),
+  jumpIf(ETHER_TYPE.mpls, 'accept'),
+  jumpIf(ETHER_TYPE.ipv6, 'ipv6'),
+  jumpIf(ETHER_TYPE.ipv4, '', 'ignore'),
   instruction(BPF.SET_INDEX, 20),
   instruction(BPF.LOAD_BYTE, 9),
   jumpIf(0, 'protocol', 'protocol'),
@@ -37,8 +36,8 @@ const FILTER: readonly BpfStep[] = [
   instruction(BPF.SET_INDEX, 40),
   instruction(BPF.LOAD_BYTE, 6),
   { label: 'protocol' },
-  ...[IP_PROTOCOL.TCP, ...ENCAPSULATIONS].map((protocol) => jumpIf(protocol, 'accept')),
-  jumpIf(IP_PROTOCOL.UDP, '', 'ignore'),
+  ...[IP_PROTOCOL.tcp, ...ENCAPSULATIONS].map((protocol) => jumpIf(protocol, 'accept')),
+  jumpIf(IP_PROTOCOL.udp, '', 'ignore'),
   instruction(BPF.LOAD_HALF_INDEXED, 0),
   jumpIf(IPSEC_NAT_PORT, 'accept'),
   { label: 'ignore' },
@@ -94,13 +93,13 @@ function decodeSegment(
   ethertype: number,
   packet: Buffer,
 ): { readonly flow: string; readonly isReset: boolean } | undefined {
-  if (ethertype === ETHERTYPE.MPLS) return undefined;
+  if (ethertype === ETHER_TYPE.mpls) return undefined;
   const { protocol, addressesStart, addressesEnd, tcpOffset } =
-    ethertype === ETHERTYPE.IPV4
+    ethertype === ETHER_TYPE.ipv4
       ? { protocol: packet[9], addressesStart: 12, addressesEnd: 20, tcpOffset: 4 * ((packet[0] ?? 0) & 0x0f) }
       : { protocol: packet[6], addressesStart: 8, addressesEnd: 40, tcpOffset: 40 };
   const flags = packet[tcpOffset + 13];
-  if (protocol !== IP_PROTOCOL.TCP || flags === undefined) return undefined;
+  if (protocol !== IP_PROTOCOL.tcp || flags === undefined) return undefined;
   return {
     flow: packet.toString('latin1', addressesStart, addressesEnd) + packet.toString('latin1', tcpOffset, tcpOffset + 4),
     isReset: (flags & TCP_RST) !== 0,

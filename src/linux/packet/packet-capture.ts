@@ -1,3 +1,4 @@
+import { ETHER_TYPE, IP_PROTOCOL } from '../../net/protocol-numbers.ts';
 import { BPF, assembleBpf, attachFilter, instruction, jumpIf, type BpfStep } from './classic-bpf.ts';
 import type { TimestampConverter } from '../syscall/clock.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
@@ -26,12 +27,6 @@ export const SNAP_BYTES = 256;
 /** Larger than any packet that is passed to a device for segmentation offload. */
 export const WHOLE_FRAME_BYTES = 2 ** 17;
 
-const ETHERTYPE = { IPV4: 0x0800, ARP: 0x0806, IPV6: 0x86dd, VLAN: 0x8100, QINQ: 0x88a8 } as const;
-/**
- * Includes VRRP (RFC 9568), AH because keepalived can authenticate VRRP with it, OSPF (RFC 2328), and UDP for BFD (RFC
- * 5881).
- */
-const IP_PROTOCOL = { ICMP: 1, TCP: 6, UDP: 17, AH: 51, OSPF: 89, VRRP: 112 } as const;
 const BFD_PORT = 3784;
 /** The first byte of an IPv4 header without options. */
 const PLAIN_IPV4 = 0x45;
@@ -44,17 +39,18 @@ const FRAGMENT_OFFSET = 0x1fff;
 const jump = (label: string): BpfStep => jumpIf(0, label, label);
 
 /**
- * Matches control protocols: BPDUs (by destination address), ARP, VRRP, OSPF and BFD. It handles up to two VLAN tags in
- * addition to the one that the kernel stripped. Offsets are from the Ethernet header, and X is the length of the tags.
+ * Matches control protocols: BPDUs (by destination address), ARP, VRRP (RFC 9568), OSPF (RFC 2328) and BFD (RFC 5881).
+ * It also matches AH, because keepalived can authenticate VRRP with it. It handles up to two VLAN tags in addition to
+ * the one that the kernel stripped. Offsets are from the Ethernet header, and X is the length of the tags.
  */
 export const CONTROL_TRAFFIC_FILTER: readonly BpfStep[] = [
   instruction(BPF.LOAD_HALF, 12),
-  jumpIf(ETHERTYPE.IPV4, '', 'maybe tagged'),
+  jumpIf(ETHER_TYPE.ipv4, '', 'maybe tagged'),
   // A fast path for user traffic. The filter sees every frame on every wire, and nearly all of them are user traffic.
   instruction(BPF.LOAD_BYTE, 23),
-  jumpIf(IP_PROTOCOL.ICMP, 'ignore'),
-  jumpIf(IP_PROTOCOL.TCP, 'ignore'),
-  jumpIf(IP_PROTOCOL.UDP, '', 'untagged'),
+  jumpIf(IP_PROTOCOL.icmp, 'ignore'),
+  jumpIf(IP_PROTOCOL.tcp, 'ignore'),
+  jumpIf(IP_PROTOCOL.udp, '', 'untagged'),
   instruction(BPF.LOAD_BYTE, 14),
   jumpIf(PLAIN_IPV4, '', 'untagged'),
   instruction(BPF.LOAD_HALF, 20),
@@ -62,34 +58,34 @@ export const CONTROL_TRAFFIC_FILTER: readonly BpfStep[] = [
   instruction(BPF.LOAD_HALF, 36),
   jumpIf(BFD_PORT, 'accept', 'ignore'),
   { label: 'maybe tagged' },
-  jumpIf(ETHERTYPE.VLAN, 'tagged'),
-  jumpIf(ETHERTYPE.QINQ, 'tagged'),
+  jumpIf(ETHER_TYPE.vlan, 'tagged'),
+  jumpIf(ETHER_TYPE.qinq, 'tagged'),
   { label: 'untagged' },
   instruction(BPF.SET_INDEX, 0),
   jump('type'),
   { label: 'tagged' },
   instruction(BPF.LOAD_HALF, 16),
-  jumpIf(ETHERTYPE.VLAN, 'tagged twice'),
-  jumpIf(ETHERTYPE.QINQ, 'tagged twice'),
+  jumpIf(ETHER_TYPE.vlan, 'tagged twice'),
+  jumpIf(ETHER_TYPE.qinq, 'tagged twice'),
   instruction(BPF.SET_INDEX, 4),
   jump('type'),
   { label: 'tagged twice' },
   instruction(BPF.SET_INDEX, 8),
   { label: 'type' },
   instruction(BPF.LOAD_HALF_INDEXED, 12),
-  jumpIf(ETHERTYPE.IPV4, 'ipv4'),
-  jumpIf(ETHERTYPE.ARP, 'accept'),
-  jumpIf(ETHERTYPE.IPV6, 'ipv6'),
+  jumpIf(ETHER_TYPE.ipv4, 'ipv4'),
+  jumpIf(ETHER_TYPE.arp, 'accept'),
+  jumpIf(ETHER_TYPE.ipv6, 'ipv6'),
   instruction(BPF.LOAD_WORD, 0),
   jumpIf(0x0180c200, '', 'ignore'),
   instruction(BPF.LOAD_HALF, 4),
   jumpIf(0, 'accept', 'ignore'),
   { label: 'ipv4' },
   instruction(BPF.LOAD_BYTE_INDEXED, 23),
-  jumpIf(IP_PROTOCOL.VRRP, 'accept'),
-  jumpIf(IP_PROTOCOL.OSPF, 'accept'),
-  jumpIf(IP_PROTOCOL.AH, 'accept'),
-  jumpIf(IP_PROTOCOL.UDP, '', 'ignore'),
+  jumpIf(IP_PROTOCOL.vrrp, 'accept'),
+  jumpIf(IP_PROTOCOL.ospf, 'accept'),
+  jumpIf(IP_PROTOCOL.ah, 'accept'),
+  jumpIf(IP_PROTOCOL.udp, '', 'ignore'),
   instruction(BPF.LOAD_HALF_INDEXED, 20),
   { code: BPF.JUMP_SET, k: FRAGMENT_OFFSET, yes: 'ignore' },
   // Add the IPv4 header length to X.
@@ -102,9 +98,9 @@ export const CONTROL_TRAFFIC_FILTER: readonly BpfStep[] = [
   jumpIf(BFD_PORT, 'accept', 'ignore'),
   { label: 'ipv6' },
   instruction(BPF.LOAD_BYTE_INDEXED, 20),
-  jumpIf(IP_PROTOCOL.VRRP, 'accept'),
-  jumpIf(IP_PROTOCOL.OSPF, 'accept'),
-  jumpIf(IP_PROTOCOL.UDP, '', 'ignore'),
+  jumpIf(IP_PROTOCOL.vrrp, 'accept'),
+  jumpIf(IP_PROTOCOL.ospf, 'accept'),
+  jumpIf(IP_PROTOCOL.udp, '', 'ignore'),
   instruction(BPF.LOAD_HALF_INDEXED, 56),
   jumpIf(BFD_PORT, 'accept', 'ignore'),
   { label: 'ignore' },

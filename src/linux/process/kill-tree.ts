@@ -1,5 +1,5 @@
 import { findCrashSignal, type ExitStatus } from '../../errors/exit-status.ts';
-import { descendants, lastPid, processesBetween, sendSignal, type ProcessInfo } from './processes.ts';
+import { lastPid, processesBetween, sendSignal, sessionTree, type ProcessInfo } from './processes.ts';
 
 /** A process tree that still grows after this many rounds of SIGSTOP is killed anyway. */
 const MAX_ROUNDS = 20;
@@ -55,8 +55,5 @@ export function killTree(leader: number): void {
 
 function findProcessTree(leader: number): readonly ProcessInfo[] {
   // Older processes cannot belong to the tree, and a large lab has thousands of them.
-  const newerProcesses = processesBetween(leader - 1, lastPid());
-  return newerProcesses
-    .filter(({ pid, sessionId }) => pid === leader || sessionId === leader)
-    .flatMap(({ pid }) => descendants(pid, newerProcesses));
+  return sessionTree(leader, processesBetween(leader - 1, lastPid()));
 }

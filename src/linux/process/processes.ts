@@ -187,3 +187,10 @@ export function isListening(pid: number | null, port: number): boolean {
 
 /** TCP_LISTEN in include/net/tcp_states.h. */
 const TCP_LISTEN_STATE = '0A';
+
+/** Returns a process, the members of the session that it leads, and their descendants. A process may appear twice. */
+export function sessionTree(leader: number, all: readonly ProcessInfo[]): readonly ProcessInfo[] {
+  return all
+    .filter(({ pid, sessionId }) => pid === leader || sessionId === leader)
+    .flatMap(({ pid }) => descendants(pid, all));
+}

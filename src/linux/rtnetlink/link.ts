@@ -1,3 +1,4 @@
+import type { NetlinkSocket } from '../netlink/socket.ts';
 import { macToBytes, formatMac } from '../../net/mac-address.ts';
 import {
   NLM_F,
@@ -170,6 +171,11 @@ export function moveAndRenameLink(index: number, to: Pick<VethEnd, 'name' | 'ind
 export function dumpLinks(nsid?: number): NetlinkRequest {
   // A dump is a query without an interface index.
   return { ...getLink(0, nsid, 'links'), description: 'list links', flags: NLM_F.DUMP };
+}
+
+/** Returns the links of the socket's namespace. */
+export function listLinks(socket: NetlinkSocket): LinkMessage[] {
+  return socket.dump(dumpLinks(), decodeLink);
 }
 
 /**

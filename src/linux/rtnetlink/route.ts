@@ -17,7 +17,7 @@ import { AF } from '../socket/socket-options.ts';
 export const RTM_ROUTE = { NEW: 24, DEL: 25, GET: 26 } as const;
 
 /** The attributes that chaos supports, or that do not affect where a packet goes. */
-const RTA = {
+const SUPPORTED_RTA = {
   DST: 1,
   OIF: 4,
   GATEWAY: 5,
@@ -33,8 +33,9 @@ const RTA = {
   PAD: 24,
   NH_ID: 30,
 } as const;
-const KNOWN_ATTRIBUTES: ReadonlySet<number> = new Set(Object.values(RTA));
-const RTA_ENCAP_TYPE = 21;
+const KNOWN_ATTRIBUTES: ReadonlySet<number> = new Set(Object.values(SUPPORTED_RTA));
+/** All route attributes that chaos reads or writes. */
+export const RTA = { ...SUPPORTED_RTA, SRC: 2, ENCAP_TYPE: 21, ENCAP: 22, EXPIRES: 23 } as const;
 /** LWTUNNEL_ENCAP_*, as ip-route(8) spells them. */
 const ENCAPSULATIONS = 'none mpls ip ila ip6 seg6 bpf seg6local rpl ioam6 xfrm'.split(' ');
 /** The size of struct rtmsg and of struct fib_rule_hdr. */
@@ -45,7 +46,7 @@ const RTNH_F_DEAD = 1;
 /** The offset of rtm_flags in struct rtmsg. */
 const FLAGS_OFFSET = 8;
 /** Marks a route exception, which is a path MTU or an ICMP redirect that the kernel has cached for one destination. */
-const RTM_F_CLONED = 0x200;
+export const RTM_F_CLONED = 0x200;
 const RTCF_REDIRECTED = 0x40000;
 /** The offset of rta_expires in struct rta_cacheinfo. */
 const EXPIRES_OFFSET = 8;
@@ -192,7 +193,7 @@ export function decodeRoute({ type, body }: NetlinkMessage): KernelRoute | undef
 }
 
 function describeUnknownAttribute(attributes: ReadonlyMap<number, Buffer>): string | undefined {
-  const encap = attributes.get(RTA_ENCAP_TYPE)?.readUInt16LE(0);
+  const encap = attributes.get(RTA.ENCAP_TYPE)?.readUInt16LE(0);
   if (encap !== undefined) return `a route with encap ${ENCAPSULATIONS[encap] ?? encap}`;
   const unknown = [...attributes.keys()].find((type) => !KNOWN_ATTRIBUTES.has(type));
   return unknown === undefined ? undefined : `a route with netlink attribute ${unknown}`;

@@ -1,6 +1,7 @@
 import { closeSync, constants, openSync } from 'node:fs';
 import type { EventEmitter } from 'node:events';
 import { basename, dirname } from 'node:path';
+import type { Server } from 'node:net';
 
 /** The limit of `sun_path`. Node truncates a longer path without an error, and so uses another file. */
 const MAX_PATH_BYTES = 107;
@@ -17,4 +18,12 @@ export function shortSocketPath(path: string, owner: EventEmitter): string {
     closeSync(fd);
   });
   return `/proc/self/fd/${fd}/${basename(path)}`;
+}
+
+/** Starts a server on a Unix socket whose path may be long. Resolves when the server is listening. */
+export function listenOnSocketPath(server: Server, path: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    server.once('error', reject);
+    server.listen(shortSocketPath(path, server), resolve);
+  });
 }

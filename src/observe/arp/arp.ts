@@ -1,18 +1,11 @@
 import { z } from 'zod';
 import { unique } from '../../collections/lists.ts';
-import { endpointName, isEndpoint, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
+import { endpointName, isEndpoint, listEndpoints, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
 import { normalizeMac } from '../../net/mac-address.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { eventSignal } from '../signal-builder.ts';
-import {
-  getBridgeNames,
-  getNodeEndpoints,
-  isBridge,
-  validateNodeNames,
-  listNodeNames,
-  listEndpoints,
-} from '../topology-queries.ts';
+import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';

@@ -1,3 +1,4 @@
+import { ETHER_TYPE, IP_PROTOCOL } from '../../net/protocol-numbers.ts';
 import { decodeArp } from './arp.ts';
 import { decodeBpdu } from './bpdu.ts';
 import { readMacAddress, readUint16Be } from './bytes.ts';
@@ -19,14 +20,6 @@ const MAX_TAGS = 3;
 const PRIORITY_ONLY_VLAN_ID = 0;
 const MAX_802_3_LENGTH = 1500;
 const LLC_BYTES = 3;
-const ETHER_TYPE = {
-  ipv4: 0x0800,
-  ipv6: 0x86dd,
-  arp: 0x0806,
-  tag: 0x8100,
-  serviceTag: 0x88a8,
-} as const;
-const IP_PROTOCOL = { ospf: 89, vrrp: 112 } as const;
 
 /**
  * Decodes a BPDU, VRRP, OSPF or ARP frame. Returns undefined for any other frame, or an invalid one. It never throws.
@@ -62,7 +55,7 @@ function decodeBody(bytes: Uint8Array, offset: number): FrameBody | undefined {
 }
 
 function isVlanTag(type: number): boolean {
-  return type === ETHER_TYPE.tag || type === ETHER_TYPE.serviceTag;
+  return type === ETHER_TYPE.vlan || type === ETHER_TYPE.qinq;
 }
 
 /** Decodes 802.2 LLC. Spanning tree uses SAP 0x42 and unnumbered information frames. */

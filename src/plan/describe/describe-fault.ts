@@ -2,7 +2,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
 import { endpointName, type Topology, type TopologyLink } from '../../lab/topology.ts';
-import { formatQuantity } from '../../scenario/units.ts';
+import { formatBitRate } from '../../scenario/units.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 /** Describes a fault, for example 'impair dci (sw-a ↔ sw-b): delay 20ms ±5ms'. */
@@ -36,7 +36,7 @@ function formatSlowerLinkNote(
     ({ id, rateBitPerSec }) => linkIds.has(id) && rates.some((rate) => rate > rateBitPerSec),
   );
   if (slowerLink === undefined) return '';
-  const value = formatQuantity({ dimension: 'bit-rate', value: slowerLink.rateBitPerSec });
+  const value = formatBitRate(slowerLink.rateBitPerSec);
   return ` (${slowerLink.id} is already limited to ${value} by vars.chaos.rate in the lab)`;
 }
 

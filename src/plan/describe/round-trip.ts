@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../collections/maps.ts';
-import { formatDuration, formatQuantity } from '../../scenario/quantity-format.ts';
+import { formatDuration, formatRatio } from '../../scenario/quantity-format.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
@@ -80,7 +80,7 @@ function formatImpairment({ delayNs, jitterNs, lossRatio }: PathImpairment): str
   if (lossRatio >= 1) parts.push('100% lost');
   else if (lossRatio > 0) {
     const value = Number(lossRatio.toPrecision(3));
-    parts.push(`${formatQuantity({ dimension: 'ratio', value })} lost`);
+    parts.push(`${formatRatio(value)} lost`);
   }
   return parts.join(', ');
 }

@@ -2,7 +2,7 @@ import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { FaultTarget, LiveTarget, PickedTarget, PlannedFault } from '../../fault/planned-fault.ts';
 import { uniform } from '../../fault/random.ts';
-import { endpointName, type Topology } from '../../lab/topology.ts';
+import { endpointName, listEndpoints, type Topology } from '../../lab/topology.ts';
 import { checkExpression } from '../../scenario/expression/type-check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';
@@ -150,7 +150,7 @@ function parseTargetSignal(context: SignalPlanContext, text: string): KnownSigna
 function findTargetName(path: string, value: string, topology: Topology): string | undefined {
   if (topology.nodes.some(({ name }) => name === value)) return value;
   const segments = new Set(path.split(/[.[\]",]+/));
-  const ends = topology.links.flatMap(({ a, b }) => [a, b]);
+  const ends = listEndpoints(topology);
   const found = ends.find((end) => end.interface === value && segments.has(end.node));
   return found && endpointName(found);
 }

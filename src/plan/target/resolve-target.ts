@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { unique } from '../../collections/lists.ts';
 import type { FaultKind, NodeFaultKind } from '../../fault/fault.ts';
 import type { FaultTarget } from '../../fault/planned-fault.ts';
-import { endpointName, findLinksByName, type TopologyLink } from '../../lab/topology.ts';
+import { endpointName, findLinksByName, listEndpoints, type TopologyLink } from '../../lab/topology.ts';
 import { validateLinkNames } from '../../observe/topology-queries.ts';
 import { parseWithSchema } from '../../scenario/schema-problems.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
@@ -138,7 +138,7 @@ function findNodeEnds({ context, path, kind, spec }: TargetResolutionInput): rea
   }
   const nodes = groups.findAll(spec.node ?? [], problems, [...path, 'node']);
   if (nodes === undefined) return undefined;
-  const ends = topology.links.flatMap(({ a, b }) => [a, b]).filter(({ node }) => nodes.has(node));
+  const ends = listEndpoints(topology).filter(({ node }) => nodes.has(node));
   if (ends.length > 0) return ends.map(endpointName);
   problems.addAtKey([...path, 'node'], `'${asList(spec.node).join(', ')}' has no links`);
   return undefined;

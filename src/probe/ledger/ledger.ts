@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isMap } from '../../scenario/is-map.ts';
 import { unique } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { validateNodeNames } from '../../observe/topology-queries.ts';
@@ -43,8 +44,7 @@ const targetsSchema = z
   .unknown()
   .meta({ type: ['string', 'array', 'object'] })
   .transform((input, context): LedgerParams['to'] => {
-    const isMap = typeof input === 'object' && input !== null && !Array.isArray(input);
-    const result = (isMap ? z.record(z.string(), namesSchema) : namesSchema).safeParse(input);
+    const result = (isMap(input) ? z.record(z.string(), namesSchema) : namesSchema).safeParse(input);
     if (result.success) return result.data;
     for (const { path } of result.error.issues) {
       const message = 'expected a node, a list of nodes, or a map such as { client-a: db-a }';

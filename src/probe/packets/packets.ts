@@ -3,7 +3,7 @@ import type { Topology } from '../../lab/topology.ts';
 import type { SignalPreferences } from '../../observe/signal-preference.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { NS_PER_S, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
+import { NS_PER_S, duration, rate, size, formatSize } from '../../scenario/units.ts';
 import { endpointsShape, getRequestedFamily, validateEndpoints } from '../endpoints.ts';
 
 /** The IP header, the ICMP or UDP header (8 bytes) and the sequence number (4 bytes). */
@@ -81,7 +81,7 @@ export function validatePacketParams(params: PacketProbeParams, topology: Topolo
   if (problem !== undefined) return problem;
   const minBytes = MIN_PACKET_BYTES[getRequestedFamily(params) ?? 'ipv4'];
   if (params.size >= minBytes) return undefined;
-  const formatted = formatQuantity({ dimension: 'size', value: minBytes });
+  const formatted = formatSize(minBytes);
   const message = `'size' must be at least ${formatted} for IPv6, to fit the headers and a sequence number`;
   return { message, path: ['size'] };
 }

@@ -1,3 +1,4 @@
+import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatNs } from '../../check/format.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { parseTimeReference, getTimeReferenceHint } from '../../plan/time-reference.ts';
@@ -101,10 +102,7 @@ function momentInStep(run: RunToDebug, step: string): DebugMoment {
   return { atNs, description: `near the end of step "${step}"` };
 }
 
-function lastActiveSpan(
-  events: readonly RunEvent[],
-  step: string,
-): { readonly fromNs: number; readonly toNs: number } | undefined {
+function lastActiveSpan(events: readonly RunEvent[], step: string): TimeSpan | undefined {
   const act = events.filter((event) => event.type === 'act').find((event) => event.step === step);
   if (act !== undefined) return { fromNs: act.from, toNs: act.to };
   const boundaries = events.filter((event) => event.type === 'edge').filter((event) => event.step === step);

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { toShortHex } from '../short-checksum.ts';
+import { compareText } from '../../collections/lists.ts';
+import { toShortHex } from '../../linux/hash/short-checksum.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { cacheDirectory, makeCacheDirectory, SHARED_CACHE } from '../../linux/paths/cache-directory.ts';
 import { snapshotServer } from '../../linux/debian/debian-mirror.ts';
@@ -52,7 +53,7 @@ export function containerPackageVersions({ nodes }: Topology): Readonly<Record<s
       return version === undefined ? [] : [[name, version] as const];
     });
   });
-  return Object.fromEntries(versions.sort(([a], [b]) => (a < b ? -1 : 1)));
+  return Object.fromEntries(versions.sort(([a], [b]) => compareText(a, b)));
 }
 
 /** @throws ChaosError 'cannot-run-here' if the images have not been built */

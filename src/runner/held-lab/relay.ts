@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import { shortSocketPath } from '../../linux/socket/socket-path.ts';
+import { listenOnSocketPath } from '../../linux/socket/socket-path.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import type { EngineMessage } from '../../events/engine-message.ts';
 import { encodeRelayEnd, encodeRelayLines, type RelayLine } from '../../events/relay-line.ts';
@@ -35,10 +35,7 @@ export class LabSocketRelay {
       this.#queue = [];
     };
     void this.#sandbox.exited.then(close);
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(shortSocketPath(socketPath, server), resolve);
-    });
+    await listenOnSocketPath(server, socketPath);
     return close;
   }
 

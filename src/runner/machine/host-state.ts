@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { shortChecksum } from '../short-checksum.ts';
+import { shortChecksum } from '../../linux/hash/short-checksum.ts';
 import { diffHostSettings, CHAOS_INTERFACE, readHostSettings, type HostSettings } from './host-settings.ts';
 import { listDirectory } from '../../linux/fs/list-directory.ts';
 import { isOwnedEntry } from '../../linux/fs/ownership.ts';

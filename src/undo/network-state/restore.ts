@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { withNetlink, type NetlinkSocket } from '../../linux/netlink/socket.ts';
-import { decodeLink, dumpLinks, getLink } from '../../linux/rtnetlink/link.ts';
+import { getLink, listLinks } from '../../linux/rtnetlink/link.ts';
 import type { SavedNetwork } from '../undo-action.ts';
 import type { UndoNode } from '../undo-context.ts';
 import { buildAddressRequests } from './addresses.ts';
@@ -43,7 +43,7 @@ function restoreOnce(socket: NetlinkSocket, saved: SavedNetwork): readonly strin
   const decode = (bodies: readonly string[] = []): readonly Buffer[] =>
     bodies.map((body) => Buffer.from(body, 'base64'));
   const elapsedS = Math.floor((monotonicMs() - (saved.savedAtMs ?? monotonicMs())) / 1000);
-  const links = socket.dump(dumpLinks(), decodeLink);
+  const links = listLinks(socket);
   const upInterfaces = new Set(links.filter(({ adminUp }) => adminUp).map(({ index }) => index));
   // Querying a link makes the kernel apply a pending carrier change immediately.
   for (const { index, name } of links) socket.get([getLink(index, undefined, name)], () => null);

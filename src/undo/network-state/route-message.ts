@@ -1,35 +1,14 @@
 import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
 import { align4, attribute, decodeAttributes, encodeU32 } from '../../linux/netlink/message.ts';
 import { formatIpBytes } from '../../linux/rtnetlink/address.ts';
-import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
+import { RTM_ROUTE, ROUTE_HEADER_BYTES, RTA, RTM_F_CLONED } from '../../linux/rtnetlink/route.ts';
 import { AF } from '../../linux/socket/socket-options.ts';
 import { dumpBodies, isIpMessage, NESTED, pickAttributes, RTNH_F_ONLINK } from './messages.ts';
 
 /** From linux/rtnetlink.h. */
-const HEADER_BYTES = 12;
 const HOP_HEADER_BYTES = 8;
-const RTA = {
-  DST: 1,
-  SRC: 2,
-  OIF: 4,
-  GATEWAY: 5,
-  PRIORITY: 6,
-  PREFSRC: 7,
-  METRICS: 8,
-  MULTIPATH: 9,
-  FLOW: 11,
-  CACHEINFO: 12,
-  TABLE: 15,
-  VIA: 18,
-  PREF: 20,
-  ENCAP_TYPE: 21,
-  ENCAP: 22,
-  EXPIRES: 23,
-  NH_ID: 30,
-} as const;
 const ROUTE_SETTINGS = [RTA.DST, RTA.SRC, RTA.PRIORITY, RTA.PREFSRC, RTA.METRICS, RTA.TABLE, RTA.PREF, RTA.NH_ID];
 const HOP_SETTINGS = [RTA.GATEWAY, RTA.VIA, RTA.FLOW, RTA.ENCAP_TYPE, RTA.ENCAP | NESTED];
-const RTM_F_CLONED = 0x200;
 const TICKS_PER_S = 100;
 /** RTN_LOCAL to RTN_MULTICAST, the types of routes for the node's own addresses. */
 const OWN_ADDRESS_TYPES: readonly number[] = [2, 3, 4, 5];
@@ -66,14 +45,14 @@ export interface RouteMessage {
 
 /** Returns the IPv4 and IPv6 routes of all tables. */
 export function listRoutes(socket: NetlinkSocket): readonly RouteMessage[] {
-  return dumpBodies(socket, 'list routes', RTM_ROUTE.GET, Buffer.alloc(HEADER_BYTES))
+  return dumpBodies(socket, 'list routes', RTM_ROUTE.GET, Buffer.alloc(ROUTE_HEADER_BYTES))
     .filter((body) => isIpMessage(body) && (body.readUInt32LE(8) & RTM_F_CLONED) === 0)
     .map(parseRoute);
 }
 
 export function parseRoute(body: Buffer): RouteMessage {
   const [family, length, sourceLength, tos, , protocol = 0, , type = 0] = body;
-  const attributes = decodeAttributes(body, HEADER_BYTES);
+  const attributes = decodeAttributes(body, ROUTE_HEADER_BYTES);
   const readU32 = (key: number): number => attributes.get(key)?.readUInt32LE(0) ?? 0;
   const destination = attributes.get(RTA.DST) ?? Buffer.alloc(family === AF.INET ? 4 : 16);
   const prefix = `${formatIpBytes(destination)}/${String(length)}`;
@@ -128,11 +107,11 @@ export function encodeRoute({ body, nextHopId, hops, expiresS }: RouteMessage): 
   const listed = nextHopId === 0 ? hops : [];
   const [first] = listed;
   const isSingle = listed.length === 1 && first?.weightMinusOne === 0;
-  const header = Buffer.from(body.subarray(0, HEADER_BYTES));
+  const header = Buffer.from(body.subarray(0, ROUTE_HEADER_BYTES));
   header.writeUInt32LE(isSingle ? first.flags : 0, 8);
   return Buffer.concat([
     header,
-    pickAttributes(decodeAttributes(body, HEADER_BYTES), ROUTE_SETTINGS),
+    pickAttributes(decodeAttributes(body, ROUTE_HEADER_BYTES), ROUTE_SETTINGS),
     ...(expiresS === null ? [] : [attribute(RTA.EXPIRES, encodeU32(expiresS))]),
     ...(isSingle ? [attribute(RTA.OIF, encodeU32(first.interfaceIndex)), first.encodedAttributes] : encodeHops(listed)),
   ]);

@@ -32,7 +32,7 @@ export function monotonicMs(): number {
 
 /** Saves the static configuration that the kernel deletes when this interface goes down. */
 export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwork {
-  const links = listLinks(socket);
+  const links = listStackedInterfaces(socket);
   // VLANs go down with their parent. A bridge or a bond only loses carrier, which deletes its next-hop objects.
   const stacked = findAffectedInterfaces(index, links, (link, other) => other.parentIndex === link.index);
   const withoutCarrier = findAffectedInterfaces(
@@ -73,7 +73,7 @@ export function saveRoutes(routes: readonly RouteMessage[], nextHops: readonly N
   };
 }
 
-function listLinks(socket: NetlinkSocket): readonly StackedInterface[] {
+function listStackedInterfaces(socket: NetlinkSocket): readonly StackedInterface[] {
   return socket.dump(dumpLinks(), (message) => {
     const { index, adminUp, master } = decodeLink(message);
     const attributes = decodeAttributes(message.body, LINK_HEADER_BYTES);

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { shortChecksum } from '../../linux/hash/short-checksum.ts';
 import type { RejectReply } from '../../desired-state/desired-effect.ts';
 
 /**
@@ -16,5 +16,5 @@ export function rejectLogStatement(replyType: RejectReply, fault: string): strin
 
 /** Returns a fault identifier that is short enough for a log prefix. */
 export function faultHash(fault: string): string {
-  return createHash('sha256').update(fault).digest('hex').slice(0, 16);
+  return shortChecksum(fault);
 }

@@ -1,3 +1,9 @@
+import {
+  ETHER_TYPE,
+  ETHERNET_HEADER_BYTES,
+  IP_PROTOCOL,
+  MIN_ETHERNET_FRAME_BYTES,
+} from '../../net/protocol-numbers.ts';
 import { internetChecksum } from '../../net/internet-checksum.ts';
 import type { RejectReply } from '../../desired-state/desired-effect.ts';
 
@@ -6,12 +12,8 @@ import type { RejectReply } from '../../desired-state/desired-effect.ts';
  * RFC 4443.
  */
 
-const ETHERNET_HEADER_BYTES = 14;
-const MIN_ETHERNET_FRAME_BYTES = 60;
 const TAG_BYTES = 4;
-const ETHER_TYPE = { ipv4: 0x0800, ipv6: 0x86dd } as const;
-const VLAN_ETHER_TYPES: readonly number[] = [0x8100, 0x88a8];
-const PROTOCOL = { icmp: 1, tcp: 6, icmpv6: 58 } as const;
+const VLAN_ETHER_TYPES: readonly number[] = [ETHER_TYPE.vlan, ETHER_TYPE.qinq];
 const TCP_FLAG = { FIN: 0x01, SYN: 0x02, RST: 0x04, ACK: 0x10 } as const;
 const TTL = 64;
 /** How much of the rejected packet an ICMP error quotes. It covers the IP header, the ports and the sequence number. */
@@ -94,23 +96,23 @@ interface ReplyPayload {
 
 function buildPayload(packet: RejectedPacket, replyType: RejectReply): ReplyPayload | null {
   const { protocol, bytes, transportOffset, version } = packet;
-  if (protocol === PROTOCOL.tcp) {
+  if (protocol === IP_PROTOCOL.tcp) {
     if (transportOffset + 20 > bytes.length) return null;
     // A reset never gets a reply.
     if (((bytes[transportOffset + 13] ?? 0) & TCP_FLAG.RST) !== 0) return null;
     if (replyType === 'reset') return buildTcpReset(packet);
   }
   const type = bytes[transportOffset] ?? 0;
-  if (protocol === PROTOCOL.icmp && ICMP_ERROR_TYPES.includes(type)) return null;
+  if (protocol === IP_PROTOCOL.icmp && ICMP_ERROR_TYPES.includes(type)) return null;
   // Reply only to echo messages. Types below 128 are errors, and neighbor discovery and MLD are not user traffic.
-  if (protocol === PROTOCOL.icmpv6 && type !== 128 && type !== 129) return null;
+  if (protocol === IP_PROTOCOL.icmpv6 && type !== 128 && type !== 129) return null;
   const code = UNREACHABLE_CODES[replyType === 'reset' ? 'port-unreachable' : replyType];
   const quoted = bytes.subarray(0, QUOTED_BYTES);
   const icmpHeader = Buffer.alloc(8);
   icmpHeader.writeUInt8(version === 4 ? 3 : 1, 0);
   icmpHeader.writeUInt8(version === 4 ? code[0] : code[1], 1);
   const message = Buffer.concat([icmpHeader, quoted]);
-  const icmpProtocol = version === 4 ? PROTOCOL.icmp : PROTOCOL.icmpv6;
+  const icmpProtocol = version === 4 ? IP_PROTOCOL.icmp : IP_PROTOCOL.icmpv6;
   const pseudo = version === 4 ? Buffer.alloc(0) : pseudoHeader(packet, icmpProtocol, message.length);
   message.writeUInt16BE(internetChecksum(pseudo, message), 2);
   return { protocol: icmpProtocol, bytes: message };
@@ -134,8 +136,8 @@ function buildTcpReset(packet: RejectedPacket): ReplyPayload {
     segment.writeUInt8(TCP_FLAG.RST | TCP_FLAG.ACK, 13);
   }
   segment.writeUInt8(0x50, 12);
-  segment.writeUInt16BE(internetChecksum(pseudoHeader(packet, PROTOCOL.tcp, 20), segment), 16);
-  return { protocol: PROTOCOL.tcp, bytes: segment };
+  segment.writeUInt16BE(internetChecksum(pseudoHeader(packet, IP_PROTOCOL.tcp, 20), segment), 16);
+  return { protocol: IP_PROTOCOL.tcp, bytes: segment };
 }
 
 /** The reply appears to come from the original destination, so the rejecting device stays invisible. */

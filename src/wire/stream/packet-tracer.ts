@@ -1,3 +1,4 @@
+import { ETHERNET_HEADER_BYTES, IP_PROTOCOL } from '../../net/protocol-numbers.ts';
 import { BPF, type BpfStep } from '../../linux/packet/classic-bpf.ts';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import { PacketCapture, type InterfaceFrame } from '../../linux/packet/packet-capture.ts';
@@ -82,9 +83,8 @@ export class PacketTracer {
   }
 }
 
-const ETHERNET_HEADER_BYTES = 14;
 const IPV6_HEADER_BYTES = 40;
-const ICMP = { ipv4: 1, ipv6: 58 } as const;
+const ICMP = { ipv4: IP_PROTOCOL.icmp, ipv6: IP_PROTOCOL.icmpv6 } as const;
 
 /**
  * Detects ICMP errors and redirects, which quote a packet including its trailer. To see through tags and tunnels, it

@@ -1,3 +1,4 @@
+import { isLogOnlyEvent } from '../../../events/log-only-event.ts';
 import { formatProgramExit } from '../../../events/exit-events.ts';
 import type { NodeInitExit } from '../../../events/lab-events.ts';
 import type { ConditionState, RunEvent } from '../../../events/events.ts';
@@ -6,6 +7,7 @@ import type { SignalEvent } from './unusual-signals.ts';
 
 /** Describes an event in one line, without its time. Returns undefined for events that are not shown. */
 export function describeEvent(event: RunEvent, formattedValue?: string): string | undefined {
+  if (isLogOnlyEvent(event)) return undefined;
   switch (event.type) {
     case 'phase':
       return event.phase === 'ready' || event.phase === 'settled' ? undefined : event.phase;
@@ -55,24 +57,6 @@ export function describeEvent(event: RunEvent, formattedValue?: string): string 
       return `${event.node === undefined ? '' : `${event.node}: `}${event.message}`;
     case 'run-ended':
       return event.reason === 'completed' ? 'completed' : `ended: ${event.message ?? event.reason}`;
-    case 'run-started':
-    case 'node-up':
-    case 'service-started':
-    case 'signal-declared':
-    case 'in-force':
-    case 'dose':
-    case 'frame':
-    case 'frames-left-out':
-    case 'probe':
-    case 'request-failed':
-    case 'routing-step':
-    case 'routing-timers':
-    case 'routes-changed':
-    case 'flow-started':
-    case 'flow-disordered':
-    case 'store-request':
-    case 'store-closed':
-      return undefined;
     default:
       return event satisfies never;
   }

@@ -1,16 +1,12 @@
+import { MIN_ETHERNET_FRAME_BYTES } from '../../../net/protocol-numbers.ts';
 import { macToBytes } from '../../../net/mac-address.ts';
 import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
 
 /** Helpers that build the frames that faults send. All fields are big-endian. */
 
-/** The IEEE 802.3 minimum, without the frame check sequence. Shorter frames are padded. */
-export const MIN_ETHERNET_FRAME_BYTES = 60;
 /** A frame with a 1500-byte payload, without VLAN tag and frame check sequence. */
 export const MAX_ETHERNET_FRAME_BYTES = 1514;
-export const ETHERNET_HEADER_BYTES = 14;
 export const BROADCAST_MAC = 'ff:ff:ff:ff:ff:ff';
-
-export const ETHER_TYPE = { ipv4: 0x0800, arp: 0x0806, ipv6: 0x86dd, experimental: 0x88b5 } as const;
 
 export function encodeU16BE(value: number): Buffer {
   return Buffer.of((value >>> 8) & 0xff, value & 0xff);

@@ -1,0 +1,5 @@
+/** A period of lab time, [fromNs, toNs). */
+export interface TimeSpan {
+  readonly fromNs: number;
+  readonly toNs: number;
+}
