@@ -288,3 +288,21 @@ export function listLinkNames({ id, a, b }: TopologyLink): readonly string[] {
   const nodes = [`${a.node}~${b.node}`, `${b.node}~${a.node}`];
   return [id, left, right, ...nodes, `${left}~${right}`, `${right}~${left}`];
 }
+
+/** Returns the nodes that are reachable from one end of a link over `links`, without using that link. */
+export function findNodesBehind(
+  end: TopologyEndpoint,
+  excluded: TopologyLink,
+  links: readonly TopologyLink[],
+): ReadonlySet<string> {
+  const reached = new Set([end.node]);
+  // The loop also visits the nodes that it adds to the set.
+  for (const node of reached) {
+    for (const link of links) {
+      if (link === excluded) continue;
+      if (link.a.node === node) reached.add(link.b.node);
+      if (link.b.node === node) reached.add(link.a.node);
+    }
+  }
+  return reached;
+}

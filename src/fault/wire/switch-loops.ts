@@ -1,4 +1,4 @@
-import { isBridge, type Topology, type TopologyLink } from '../../lab/topology.ts';
+import { isBridge, findNodesBehind, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { formatBitRate } from '../../scenario/units.ts';
 
@@ -12,18 +12,7 @@ const MAX_LOOP_BIT_PER_SEC = 10e6;
 export function findRingLinks(topology: Topology): readonly TopologyLink[] {
   const switches = new Set(topology.nodes.filter(isBridge).map(({ name }) => name));
   const switchLinks = topology.links.filter(({ a, b }) => switches.has(a.node) && switches.has(b.node));
-  return switchLinks.filter((link) => {
-    const reached = new Set([link.a.node]);
-    // The loop also visits the nodes that it adds to the set.
-    for (const node of reached) {
-      for (const other of switchLinks) {
-        if (other === link) continue;
-        if (other.a.node === node) reached.add(other.b.node);
-        if (other.b.node === node) reached.add(other.a.node);
-      }
-    }
-    return reached.has(link.b.node);
-  });
+  return switchLinks.filter((link) => findNodesBehind(link.a, link, switchLinks).has(link.b.node));
 }
 
 /** Returns a validation error if one of the links exceeds `MAX_LOOP_BIT_PER_SEC`. */

@@ -1,10 +1,4 @@
-import {
-  endpointName,
-  isEndpoint,
-  type Topology,
-  type TopologyEndpoint,
-  type TopologyLink,
-} from '../../lab/topology.ts';
+import { endpointName, isEndpoint, findNodesBehind, type TopologyLink } from '../../lab/topology.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { ProblemCollector } from '../../scenario/problem-collector.ts';
 import { formatChoices } from '../../scenario/rejection.ts';
@@ -64,25 +58,11 @@ export function resolveDirectionToward(
     problems.add(path, `the direction is ambiguous: both ends of ${link.id} are in '${text}'`, { expected });
     return undefined;
   }
-  const sideA = findNodesBehind(link.a, link, topology);
-  const sideB = findNodesBehind(link.b, link, topology);
+  const sideA = findNodesBehind(link.a, link, topology.links);
+  const sideB = findNodesBehind(link.b, link, topology.links);
   const behindA = nodes.every((node) => sideA.has(node) && !sideB.has(node));
   const behindB = nodes.every((node) => sideB.has(node) && !sideA.has(node));
   if (behindA || behindB) return toDirection(behindA ? 'b>a' : 'a>b');
   problems.add(path, `the direction is ambiguous: '${text}' is not on exactly one side of ${link.id}`, { expected });
   return undefined;
-}
-
-/** Returns the nodes that are reachable from one end of a link without using that link. */
-function findNodesBehind(end: TopologyEndpoint, excluded: TopologyLink, topology: Topology): ReadonlySet<string> {
-  const reached = new Set([end.node]);
-  // The loop also visits the nodes that it adds to the set.
-  for (const node of reached) {
-    for (const link of topology.links) {
-      if (link === excluded) continue;
-      if (link.a.node === node) reached.add(link.b.node);
-      if (link.b.node === node) reached.add(link.a.node);
-    }
-  }
-  return reached;
 }
