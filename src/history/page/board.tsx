@@ -1,7 +1,7 @@
 import { signal, type Signal } from '@preact/signals';
-import { formatCount } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { getRunState, type DashboardCell } from '../board.ts';
+import { ShowMoreButton } from './controls.tsx';
 import { currentFilter, formatFilterHash } from './filter-state.ts';
 import { dashboard, presentStates } from './data.ts';
 import { DashboardLegend } from './legend.tsx';
@@ -19,10 +19,14 @@ window.addEventListener('resize', () => {
   maxColumns.value = computeMaxColumns();
 });
 
+/** Estimates the space for the cells from the layout in styles/board.css and styles/sizes.css. */
 function computeMaxColumns(): number {
-  const width = document.documentElement.clientWidth;
-  if (width < 720) return Math.floor((width - 58) / 15);
-  return Math.max(12, Math.floor(((Math.min(width, 1800) - 64) * 0.4) / 15));
+  const cellPx = 15;
+  const windowPx = document.documentElement.clientWidth;
+  // On a narrow screen, the cells have a line of their own. Otherwise they get 40 % of the page.
+  if (windowPx < 720) return Math.floor((windowPx - 58) / cellPx);
+  const pagePx = Math.min(windowPx, 1800) - 64;
+  return Math.max(12, Math.floor((pagePx * 0.4) / cellPx));
 }
 
 /**
@@ -50,17 +54,7 @@ export function ScenarioGrid() {
           </ul>
         </div>
       )}
-      {rows.length > rowLimit.value && (
-        <button
-          type="button"
-          class="more"
-          onClick={() => {
-            rowLimit.value += 200;
-          }}
-        >
-          Show more ({formatCount(rows.length - rowLimit.value, 'row')} hidden)
-        </button>
-      )}
+      <ShowMoreButton hiddenCount={rows.length - rowLimit.value} noun="row" onClick={() => (rowLimit.value += 200)} />
     </section>
   );
 }
@@ -101,7 +95,7 @@ interface GridRowProps {
 function GridRow({ row, columns }: GridRowProps) {
   const { newest } = row;
   const byBatch = new Map(row.cells.map((cell) => [cell.batch, cell]));
-  const last = columns.findLast((batch) => byBatch.has(batch));
+  const lastBatch = columns.findLast((batch) => byBatch.has(batch));
   return (
     <li class="board-row">
       <h3>
@@ -111,7 +105,7 @@ function GridRow({ row, columns }: GridRowProps) {
         {columns.map((batch) => {
           const cell = byBatch.get(batch);
           if (cell === undefined) return <span key={batch} class="cell none" />;
-          return <BatchTile key={batch} cell={cell} row={row} isTabStop={batch === last} />;
+          return <BatchTile key={batch} cell={cell} row={row} isTabStop={batch === lastBatch} />;
         })}
       </div>
       <p class="now">
@@ -137,9 +131,9 @@ function BatchTile({ cell, row, isTabStop }: BatchTileProps) {
   const { batch, runs, notRun } = cell;
   const [firstRun] = runs;
   const batchStart = dashboard.value.batches[batch] ?? '';
-  const { scenario, variant } = { ...currentFilter.value, scenario: row.scenario };
+  const { variant } = currentFilter.value;
   const runListHref = formatFilterHash({
-    scenario,
+    scenario: row.scenario,
     variant: variant === '' ? (row.variant[0] ?? '') : variant,
     batchStart,
   });

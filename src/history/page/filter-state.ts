@@ -23,15 +23,6 @@ export interface DashboardFilter {
 
 export const NO_PARAMETERS = '-';
 
-export const NO_FILTER: DashboardFilter = {
-  scenario: '',
-  variant: '',
-  states: [],
-  text: '',
-  batchStart: '',
-  last: 0,
-};
-
 export const currentFilter: Signal<DashboardFilter> = signal(parseFilterHash(location.hash));
 window.addEventListener('hashchange', () => {
   currentFilter.value = parseFilterHash(location.hash);

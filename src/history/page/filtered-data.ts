@@ -12,6 +12,15 @@ export const visibleBatches: ReadonlySignal<readonly number[]> = computed(() => 
   return last === 0 ? all : all.slice(-last);
 });
 
+/** Returns the cells or runs that belong to the range of `batches`, which must be sorted. */
+export function filterByBatches<Item extends { readonly batch: number }>(
+  items: readonly Item[],
+  batches: readonly number[],
+): Item[] {
+  const [firstBatch = 0, lastBatch = -1] = [batches[0], batches.at(-1)];
+  return items.filter(({ batch }) => batch >= firstBatch && batch <= lastBatch);
+}
+
 export interface VisibleRow extends DashboardRow {
   readonly index: number;
   readonly cells: readonly DashboardCell[];
@@ -20,13 +29,11 @@ export interface VisibleRow extends DashboardRow {
 
 /** The rows that match the filter, most severe first. */
 export const visibleRows: ReadonlySignal<readonly VisibleRow[]> = computed(() => {
-  const [firstBatch = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
   const matching = dashboard.value.rows.flatMap((row, index) => {
     if (!rowMatchesFilter(row, currentFilter.value)) return [];
-    const rowCells = cellsByRow.value.get(index) ?? [];
-    const cells = rowCells.filter(({ batch }) => batch >= firstBatch && batch <= last);
-    const current = currentFilter.value.batchStart === '' ? latestCellByRow.value.get(index) : undefined;
-    const newest = current ?? cells.at(-1);
+    const cells = filterByBatches(cellsByRow.value.get(index) ?? [], visibleBatches.value);
+    const latestResults = currentFilter.value.batchStart === '' ? latestCellByRow.value.get(index) : undefined;
+    const newest = latestResults ?? cells.at(-1);
     if (cells.length === 0 || newest === undefined || !cellMatchesFilter(newest, row)) return [];
     return [{ ...row, index, cells, newest }];
   });
@@ -44,13 +51,12 @@ function rowMatchesFilter({ scenario, variant }: DashboardRow, filter: Dashboard
   return filter.variant === '' || variant.includes(filter.variant);
 }
 
-function cellMatchesFilter({ state, runs: cellRuns, notRun }: DashboardCell, row: DashboardRow): boolean {
+function cellMatchesFilter({ state, runs, notRun }: DashboardCell, row: DashboardRow): boolean {
   const { states, text } = currentFilter.value;
-  if (states.length > 0 && !states.includes(state) && !cellRuns.some((run) => states.includes(getRunState(run))))
-    return false;
-  return (
-    text === '' || matchesSearch([row.about, ...notRun], row) || cellRuns.some((run) => runMatchesSearch(run, row))
-  );
+  const hasSelectedState =
+    states.length === 0 || states.includes(state) || runs.some((run) => states.includes(getRunState(run)));
+  if (!hasSelectedState) return false;
+  return text === '' || matchesSearch([row.about, ...notRun], row) || runs.some((run) => runMatchesSearch(run, row));
 }
 
 function matchesSearch(texts: readonly string[], { scenario, variant }: DashboardRow): boolean {
@@ -67,13 +73,11 @@ function runMatchesSearch({ seed, answer, judgement, failedChecks }: DashboardRu
 
 /** The runs that match the filter, sorted by newest batch and then by severity. */
 export const visibleRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() => {
-  const [firstBatch = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
   const { states, text } = currentFilter.value;
   const isShown = dashboard.value.rows.map((row) => rowMatchesFilter(row, currentFilter.value));
-  const matching = dashboardRuns.value.filter((run) => {
+  const matching = filterByBatches(dashboardRuns.value, visibleBatches.value).filter((run) => {
     const row = dashboard.value.rows[run.row];
     if (row === undefined || isShown[run.row] !== true) return false;
-    if (run.batch < firstBatch || run.batch > last) return false;
     if (states.length > 0 && !states.includes(getRunState(run))) return false;
     return text === '' || runMatchesSearch(run, row);
   });

@@ -1,11 +1,5 @@
-import {
-  NO_FILTER,
-  currentFilter,
-  formatFilterHash,
-  NO_PARAMETERS,
-  applyFilter,
-  replaceFilter,
-} from './filter-state.ts';
+import { unique } from '../../collections/lists.ts';
+import { currentFilter, formatFilterHash, NO_PARAMETERS, applyFilter, replaceFilter } from './filter-state.ts';
 import { dashboard, presentStates } from './data.ts';
 import { formatBatchName, STATE_LABELS } from './labels.ts';
 
@@ -15,34 +9,24 @@ const BATCH_COUNT_OPTIONS = [7, 30, 100];
 export function FilterBar() {
   const filter = currentFilter.value;
   const { rows, batches, runs, notRun } = dashboard.value;
-  const scenarios = [...new Set(rows.map(({ scenario }) => scenario))].sort();
-  const variants = [...new Set(rows.flatMap(({ variant }) => variant))].sort();
+  const scenarios = unique(rows.map(({ scenario }) => scenario)).sort();
+  const variants = unique(rows.flatMap(({ variant }) => variant)).sort();
   const selectedBatch = batches.indexOf(filter.batchStart);
   if (runs.length + notRun.length === 0) return null;
   return (
-    <form
-      class="filters"
-      aria-label="Filters"
-      onSubmit={(event) => {
-        event.preventDefault();
-      }}
-    >
+    <form class="filters" aria-label="Filters" onSubmit={(event) => event.preventDefault()}>
       <input
         type="search"
         aria-label="Search"
         placeholder="Search names and results"
         value={filter.text}
-        onInput={(event) => {
-          replaceFilter({ text: event.currentTarget.value });
-        }}
+        onInput={(event) => replaceFilter({ text: event.currentTarget.value })}
       />
       <FilterSelect
         name="Scenario"
         value={filter.scenario}
         options={[['', 'All scenarios'], ...scenarios.map((name) => [name, name] as const)]}
-        onSelect={(scenario) => {
-          applyFilter({ scenario });
-        }}
+        onSelect={(scenario) => applyFilter({ scenario })}
       />
       {variants.length > 0 && (
         <FilterSelect
@@ -53,9 +37,7 @@ export function FilterBar() {
             [NO_PARAMETERS, 'Default parameters'],
             ...variants.map((name) => [name, name] as const),
           ]}
-          onSelect={(variant) => {
-            applyFilter({ variant });
-          }}
+          onSelect={(variant) => applyFilter({ variant })}
         />
       )}
       <FilterSelect
@@ -69,9 +51,7 @@ export function FilterBar() {
           ),
           ...(selectedBatch < 0 ? [] : [[filter.batchStart, `Batch of ${formatBatchName(selectedBatch)}`] as const]),
         ]}
-        onSelect={(last) => {
-          applyFilter({ last: Number(last), batchStart: '' });
-        }}
+        onSelect={(last) => applyFilter({ last: Number(last), batchStart: '' })}
       />
       <span class="states" role="group" aria-label="Result">
         {presentStates.value.map((state) => {
@@ -83,16 +63,14 @@ export function FilterBar() {
               type="button"
               class={`state ${state}`}
               aria-pressed={isSelected}
-              onClick={() => {
-                applyFilter({ states: isSelected ? others : [...others, state] });
-              }}
+              onClick={() => applyFilter({ states: isSelected ? others : [...others, state] })}
             >
               <i class={`part ${state}`} aria-hidden="true" /> {STATE_LABELS[state]}
             </button>
           );
         })}
       </span>
-      {formatFilterHash(filter) !== formatFilterHash(NO_FILTER) && (
+      {formatFilterHash(filter) !== '#' && (
         <a class="reset" href="#">
           Clear filters
         </a>
@@ -110,13 +88,7 @@ interface FilterSelectProps {
 
 function FilterSelect({ name, value, options, onSelect }: FilterSelectProps) {
   return (
-    <select
-      aria-label={name}
-      value={value}
-      onChange={(event) => {
-        onSelect(event.currentTarget.value);
-      }}
-    >
+    <select aria-label={name} value={value} onChange={(event) => onSelect(event.currentTarget.value)}>
       {options.map(([key, text]) => (
         <option key={key} value={key}>
           {text}

@@ -1,3 +1,4 @@
+import { formatMeasure } from '../../report/format-values.ts';
 import type { DashboardCellState } from '../board.ts';
 import { dashboard } from './data.ts';
 
@@ -10,6 +11,10 @@ export const STATE_LABELS: Readonly<Record<DashboardCellState, string>> = {
   inconclusive: 'Inconclusive',
   pass: 'Pass',
 };
+
+export function formatMeasureValue(value: number | undefined, unit: string): string {
+  return formatMeasure({ value: value ?? null, unit });
+}
 
 const DAY_FORMAT = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 const DATE_TIME_FORMAT = new Intl.DateTimeFormat('en-GB', {

@@ -1,8 +1,8 @@
-import { signal, useSignal, type Signal } from '@preact/signals';
+import { signal, type Signal } from '@preact/signals';
 import { formatCount, formatList } from '../../check/format.ts';
-import { formatMeasure } from '../../report/format-values.ts';
 import type { TrendChange } from '../trends.ts';
 import { formatInputChange, getInputLabel } from '../input-changes.ts';
+import { LazyDetails, ShowMoreButton } from './controls.tsx';
 import { currentFilter } from './filter-state.ts';
 import { dashboard } from './data.ts';
 import { DashboardLegend } from './legend.tsx';
@@ -10,48 +10,36 @@ import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts
 import { getRowHref } from './summary.tsx';
 import { SeedSpread, TrendChart } from './trend-chart.tsx';
 import { detectedChanges, getTrendKey, buildRowTrends, type MeasureTrend } from './visible-trends.ts';
-import { formatBatchName } from './labels.ts';
+import { formatBatchName, formatMeasureValue } from './labels.ts';
 import { formatScenarioName } from '../comparison.ts';
 
-const COLUMNS = ['Median', 'Lowest', 'Highest', 'Runs'];
+const COLUMNS = ['Batch', 'Median', 'Lowest', 'Highest', 'Runs'];
 
-/** Shows the values of a trend chart, newest first. The rows are created only when the table is opened. */
+/** Shows the values of a trend chart, newest first. */
 function TrendTable({ trend: { unit, points } }: { readonly trend: MeasureTrend }) {
-  const isOpen = useSignal(false);
   return (
-    <details
-      class="values"
-      onToggle={(event) => {
-        isOpen.value = event.currentTarget.open;
-      }}
-    >
-      <summary>Values of {points.length} batches</summary>
-      {isOpen.value && (
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Batch</th>
-              {COLUMNS.map((name) => (
-                <th key={name} scope="col">
-                  {name}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {points.toReversed().map(({ batch, median, min, max, values }) => (
-              <tr key={batch}>
-                <th scope="row">{formatBatchName(batch)}</th>
-                {[median, min, max].map((value, i) => (
-                  <td key={i}>{formatMeasure({ value, unit })}</td>
-                ))}
-                <td>{values.length}</td>
-              </tr>
+    <table>
+      <thead>
+        <tr>
+          {COLUMNS.map((name) => (
+            <th key={name} scope="col">
+              {name}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {points.toReversed().map(({ batch, median, min, max, values }) => (
+          <tr key={batch}>
+            <th scope="row">{formatBatchName(batch)}</th>
+            {[median, min, max].map((value, i) => (
+              <td key={i}>{formatMeasureValue(value, unit)}</td>
             ))}
-          </tbody>
-        </table>
-      )}
-    </details>
+            <td>{values.length}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
   );
 }
 
@@ -84,19 +72,13 @@ export function TrendsSection() {
       <h2 id="measures">Measures</h2>
       <TrendLegend />
       {rowsWithMeasures.slice(0, rowLimit.value).map((row) => (
-        <RowMeasures key={row.index} row={row} isNamed={rowsWithMeasures.length > 1} />
+        <RowMeasures key={row.index} row={row} showHeading={rowsWithMeasures.length > 1} />
       ))}
-      {rowsWithMeasures.length > rowLimit.value && (
-        <button
-          type="button"
-          class="more"
-          onClick={() => {
-            rowLimit.value += ROWS_PER_PAGE;
-          }}
-        >
-          Show more ({formatCount(rowsWithMeasures.length - rowLimit.value, 'parameter combination')} hidden)
-        </button>
-      )}
+      <ShowMoreButton
+        hiddenCount={rowsWithMeasures.length - rowLimit.value}
+        noun="parameter combination"
+        onClick={() => (rowLimit.value += ROWS_PER_PAGE)}
+      />
     </section>
   );
 }
@@ -110,7 +92,8 @@ function RecentChanges() {
   const visibleRowIndexes = new Set(visibleRows.value.map(({ index }) => index));
   const recent = [...detectedChanges.value.values()]
     .map(({ trend, changes }) => {
-      return { trend, batch: trend.points[changes.at(-1)?.index ?? -1]?.batch ?? -1 };
+      const lastChangedPoint = trend.points[changes.at(-1)?.index ?? -1];
+      return { trend, batch: lastChangedPoint?.batch ?? -1 };
     })
     .filter(({ trend, batch }) => batch >= 0 && batch > recentAfterBatch && visibleRowIndexes.has(trend.row.index))
     .sort((a, b) => b.batch - a.batch);
@@ -135,7 +118,7 @@ function RecentChanges() {
   );
 }
 
-function RowMeasures({ row, isNamed }: { readonly row: VisibleRow; readonly isNamed: boolean }) {
+function RowMeasures({ row, showHeading }: { readonly row: VisibleRow; readonly showHeading: boolean }) {
   const trends = buildRowTrends(row);
   const isConstant = ({ points }: MeasureTrend): boolean => {
     const first = points[0]?.min;
@@ -146,7 +129,7 @@ function RowMeasures({ row, isNamed }: { readonly row: VisibleRow; readonly isNa
   const unknown = trends.filter(({ points }) => points.length === 0);
   return (
     <>
-      {isNamed && <h3>{formatScenarioName(row)}</h3>}
+      {showHeading && <h3>{formatScenarioName(row)}</h3>}
       {varying.length > 0 && (
         <ul class="measures">
           {varying.map((trend) => (
@@ -157,7 +140,10 @@ function RowMeasures({ row, isNamed }: { readonly row: VisibleRow; readonly isNa
       {constant.length > 0 && (
         <p class="hint">
           Same value in every run:{' '}
-          {formatList(constant.map(({ name, unit, points }) => `${name} = ${formatValue(points[0]?.median, unit)}`))}.
+          {formatList(
+            constant.map(({ name, unit, points }) => `${name} = ${formatMeasureValue(points[0]?.median, unit)}`),
+          )}
+          .
         </p>
       )}
       {unknown.length > 0 && <p class="hint">No numeric value: {formatList(unknown.map(({ name }) => name))}.</p>}
@@ -165,13 +151,8 @@ function RowMeasures({ row, isNamed }: { readonly row: VisibleRow; readonly isNa
   );
 }
 
-function formatValue(value: number | undefined, unit: string): string {
-  return formatMeasure({ value: value ?? null, unit });
-}
-
 interface TrendCardProps {
   readonly trend: MeasureTrend;
-  /** True to show the scenario name too. */
   readonly showScenarioName?: boolean;
 }
 
@@ -184,6 +165,7 @@ function TrendCard({ trend, showScenarioName = false }: TrendCardProps) {
   const [previous, newest] = [points.at(-2), points.at(-1)];
   if (newest === undefined) return null;
   const numberedChanges = changes.map((change, i) => ({ change, mark: i + 1 }));
+  const format = (value: number): string => formatMeasureValue(value, unit);
   return (
     <li class="measure">
       <h3>
@@ -197,14 +179,14 @@ function TrendCard({ trend, showScenarioName = false }: TrendCardProps) {
       <p class="latest-values">
         <strong>
           <span class="dim">latest </span>
-          {formatValue(newest.median, unit)}
+          {format(newest.median)}
         </strong>
         {newest.min !== newest.max && (
           <span class="dim">
-            {formatValue(newest.min, unit)} to {formatValue(newest.max, unit)}
+            {format(newest.min)} to {format(newest.max)}
           </span>
         )}
-        {previous !== undefined && <span class="dim previous">previous {formatValue(previous.median, unit)}</span>}
+        {previous !== undefined && <span class="dim previous">previous {format(previous.median)}</span>}
       </p>
       <TrendChart trend={trend} changes={changes} />
       <SeedSpread point={newest} points={points} />
@@ -216,13 +198,16 @@ function TrendCard({ trend, showScenarioName = false }: TrendCardProps) {
             .map(({ change, mark }) => (
               <li key={mark}>
                 <span class="mark-number">{mark}</span> {formatBatchName(points[change.index]?.batch ?? -1)}:{' '}
-                {formatValue(change.from, unit)} → {formatValue(change.to, unit)}.{' '}
-                {describeChangedInputs(change.inputs)}
+                {format(change.from)} → {format(change.to)}. {describeChangedInputs(change.inputs)}
               </li>
             ))}
         </ol>
       )}
-      {points.length > 1 && <TrendTable trend={trend} />}
+      {points.length > 1 && (
+        <LazyDetails class="values" summary={`Values of ${points.length} batches`}>
+          <TrendTable trend={trend} />
+        </LazyDetails>
+      )}
     </li>
   );
 }

@@ -7,6 +7,7 @@ import { numberColumn, ScrollingTable } from '../../report/html/page/scrolling-t
 import { getRunState } from '../board.ts';
 import { encodePathAsUrl, type DashboardRun } from '../packed-history.ts';
 import { groupRuns, type RunGroup } from '../run-groups.ts';
+import { LazyDetails, ShowMoreButton } from './controls.tsx';
 import { currentFilter } from './filter-state.ts';
 import { dashboard, dashboardRuns } from './data.ts';
 import { visibleBatches, visibleRuns } from './filtered-data.ts';
@@ -38,17 +39,7 @@ export function RunList() {
           ))}
         </ScrollingTable>
       )}
-      {hiddenRunCount > 0 && (
-        <button
-          type="button"
-          class="more"
-          onClick={() => {
-            rowLimit.value += 200;
-          }}
-        >
-          Show more ({formatCount(hiddenRunCount, 'run')} hidden)
-        </button>
-      )}
+      <ShowMoreButton hiddenCount={hiddenRunCount} noun="run" onClick={() => (rowLimit.value += 200)} />
       {dashboard.value.leftOut > 0 && (
         <p class="hint">This page leaves out {formatCount(dashboard.value.leftOut, 'older run')}.</p>
       )}
@@ -99,12 +90,7 @@ function SeedLinks({ group, name }: RunGroupProps & { readonly name: string }) {
           <SeedLink key={run.index} run={run} name={name} />
         ))}
         {listed.length < group.length && (
-          <button
-            type="button"
-            onClick={() => {
-              isExpanded.value = true;
-            }}
-          >
+          <button type="button" onClick={() => (isExpanded.value = true)}>
             Show {group.length - listed.length} more
           </button>
         )}
@@ -126,11 +112,9 @@ function SeedLink({ run, name }: { readonly run: DashboardRun; readonly name: st
 }
 
 /**
- * Shows the result summary of the first seed in a group. If other seeds have a different summary, it is shown in a
- * collapsed list.
+ * Shows the result summary of the first seed in a group. Different summaries of other seeds are in a collapsed list.
  */
 function GroupSummary({ group }: RunGroupProps) {
-  const isOpen = useSignal(false);
   const [first = '', ...others] = [...groupBy(group, describeDashboardRun)].map(([text, matching]) => {
     if (matching.length === group.length) return text;
     return `${matching.length === 1 ? 'Seed' : 'Seeds'} ${matching.map(({ seed }) => seed).join(', ')}: ${text}`;
@@ -139,14 +123,11 @@ function GroupSummary({ group }: RunGroupProps) {
     <>
       {first}
       {others.length > 0 && (
-        <details
-          onToggle={(event) => {
-            isOpen.value = event.currentTarget.open;
-          }}
-        >
-          <summary>{formatCount(others.length, 'more summary', 'more summaries')}</summary>
-          {isOpen.value && others.map((text) => <p key={text}>{text}</p>)}
-        </details>
+        <LazyDetails summary={formatCount(others.length, 'more summary', 'more summaries')}>
+          {others.map((text) => (
+            <p key={text}>{text}</p>
+          ))}
+        </LazyDetails>
       )}
     </>
   );
@@ -169,14 +150,17 @@ function RunTableLink() {
   const { scenario } = currentFilter.value;
   if (scenario === '') return null;
   const newestBatch = visibleBatches.value.at(-1);
-  const directories = new Set(
-    dashboardRuns.value.flatMap(({ href, batch }) => {
-      return href === null || batch !== newestBatch ? [] : [href.split('/').slice(0, -2).join('/')];
-    }),
+  // A link has the form <batch directory>/<run directory>/report.html.
+  const batchDirectories = new Set(
+    dashboardRuns.value.flatMap(({ href, batch }) =>
+      href === null || batch !== newestBatch ? [] : [href.split('/').slice(0, -2).join('/')],
+    ),
   );
   const tablePath = dashboard.value.tables.find((table) => {
     const path = encodePathAsUrl(table).split('/');
-    return directories.has(path.slice(0, -1).join('/')) && path.at(-1) === encodePathAsUrl(`table-${scenario}.html`);
+    return (
+      batchDirectories.has(path.slice(0, -1).join('/')) && path.at(-1) === encodePathAsUrl(`table-${scenario}.html`)
+    );
   });
   if (tablePath === undefined) return null;
   return (

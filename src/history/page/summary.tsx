@@ -1,9 +1,11 @@
+import type { ComponentChildren } from 'preact';
 import { formatCount, formatList, toSentence } from '../../check/format.ts';
+import { unique } from '../../collections/lists.ts';
 import { getRowStatus, getRunState, type DashboardCell, type RowStatus, type RowStatusKind } from '../board.ts';
 import { buildDashboardHeadline } from '../headline.ts';
 import type { DashboardRun, DashboardRow } from '../packed-history.ts';
 import { currentFilter, formatFilterHash, NO_PARAMETERS } from './filter-state.ts';
-import { cellsByRow, dashboard, latestCellByRow, dashboardRuns as allRuns } from './data.ts';
+import { cellsByRow, dashboard, latestCellByRow, dashboardRuns } from './data.ts';
 import { visibleBatches, visibleRows } from './filtered-data.ts';
 import { formatBatchName, formatBatchDateTime, STATE_LABELS } from './labels.ts';
 import { formatScenarioName } from '../comparison.ts';
@@ -14,68 +16,74 @@ export function DashboardSummary() {
   return scenario === '' ? <BatchSummary /> : <ScenarioSummary name={scenario} />;
 }
 
-function DashboardBreadcrumb() {
+/** The page header, with a breadcrumb. `outcome` selects the color of its top border. */
+function PageHeader({
+  outcome = '',
+  children,
+}: {
+  readonly outcome?: string | undefined;
+  readonly children: ComponentChildren;
+}) {
   return (
-    <p class="brand">
-      <span class="mark" aria-hidden="true" /> chaos <span class="sep">/</span>{' '}
-      {currentFilter.value.scenario === '' ? (
-        `${formatCount(dashboard.value.runs.length, 'run')} in total`
-      ) : (
-        <a href="#">all scenarios</a>
-      )}
-    </p>
+    <header class={`hero ${outcome}`}>
+      <div class="hero-in">
+        <p class="brand">
+          <span class="mark" aria-hidden="true" /> chaos <span class="sep">/</span>{' '}
+          {currentFilter.value.scenario === '' ? (
+            `${formatCount(dashboard.value.runs.length, 'run')} in total`
+          ) : (
+            <a href="#">all scenarios</a>
+          )}
+        </p>
+        {children}
+      </div>
+    </header>
   );
 }
 
 function BatchSummary() {
   const batch = visibleBatches.value.at(-1);
+  const isSingleBatch = currentFilter.value.batchStart !== '';
   if (batch === undefined) {
     return (
-      <header class="hero">
-        <div class="hero-in">
-          <DashboardBreadcrumb />
-          <h1>No runs</h1>
-          {currentFilter.value.batchStart !== '' && <p class="when">The batch in the URL does not exist.</p>}
-        </div>
-      </header>
+      <PageHeader>
+        <h1>No runs</h1>
+        {isSingleBatch && <p class="when">The batch in the URL does not exist.</p>}
+      </PageHeader>
     );
   }
-  const isSingleBatch = currentFilter.value.batchStart !== '';
   const statuses = isSingleBatch ? getStatusesInBatch(batch) : getLatestStatuses(batch);
   const runs = statuses.flatMap(({ cell }) => cell.runs);
   const running = dashboard.value.latest.running
-    .flatMap((index) => allRuns.value[index] ?? [])
+    .flatMap((index) => dashboardRuns.value[index] ?? [])
     .filter((run) => !isSingleBatch || run.batch === batch);
   const { text, outcome } = buildDashboardHeadline(
     statuses.map(({ cell }) => ({ scenario: getScenarioName(cell), state: cell.state })),
     running.map(getScenarioName),
   );
   return (
-    <header class={`hero ${outcome}`}>
-      <div class="hero-in">
-        <DashboardBreadcrumb />
-        <h1>{text}</h1>
-        <p class="when">
-          {!isSingleBatch && 'Latest result of each scenario · '}
-          {formatBatchDateTime(batch)} · {formatCount(runs.length, 'run')}
-          {isSingleBatch && (
-            <>
-              {' '}
-              · <a href="#">latest results</a>
-            </>
-          )}
-        </p>
-        {STATUS_GROUPS.map(([kind, title]) => (
-          <StatusList
-            key={kind}
-            title={title}
-            // Unrepeatable runs have a separate section.
-            statuses={statuses.filter((status) => status.kind === kind && status.cell.state !== 'not-repeatable')}
-          />
-        ))}
-        <UnrepeatableRuns runs={runs} />
-      </div>
-    </header>
+    <PageHeader outcome={outcome}>
+      <h1>{text}</h1>
+      <p class="when">
+        {!isSingleBatch && 'Latest result of each scenario · '}
+        {formatBatchDateTime(batch)} · {formatCount(runs.length, 'run')}
+        {isSingleBatch && (
+          <>
+            {' '}
+            · <a href="#">latest results</a>
+          </>
+        )}
+      </p>
+      {STATUS_GROUPS.map(([kind, title]) => (
+        <StatusList
+          key={kind}
+          title={title}
+          // Unrepeatable runs have a separate section.
+          statuses={statuses.filter((status) => status.kind === kind && status.cell.state !== 'not-repeatable')}
+        />
+      ))}
+      <UnrepeatableRuns runs={runs} />
+    </PageHeader>
   );
 }
 
@@ -193,7 +201,7 @@ function RunLinks({ runs }: { readonly runs: readonly DashboardRun[] }) {
 function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) {
   const unrepeatable = runs.filter(({ differsFrom }) => differsFrom >= 0);
   if (unrepeatable.length === 0) return null;
-  const names = [...new Set(unrepeatable.map(getScenarioName))];
+  const names = unique(unrepeatable.map(getScenarioName));
   return (
     <section class="unrepeatable-runs" aria-label="Not repeatable">
       <h2>Not repeatable</h2>
@@ -208,29 +216,25 @@ function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) 
 }
 
 function ScenarioSummary({ name }: { readonly name: string }) {
-  const scenarioRows = visibleRows.value;
-  const newest = scenarioRows[0]?.newest;
+  const newest = visibleRows.value[0]?.newest;
   const about = dashboard.value.rows.find(({ scenario }) => scenario === name)?.about ?? '';
   return (
-    <header class={`hero ${newest?.state ?? ''}`}>
-      <div class="hero-in">
-        <DashboardBreadcrumb />
-        <div class="title">
-          <h1>{name}</h1>
-          {newest !== undefined && <span class={`pill ${newest.state}`}>{STATE_LABELS[newest.state]}</span>}
-        </div>
-        {about !== '' && <p class="about">{about}</p>}
-        {newest === undefined ? (
-          <p class="when">No run of this scenario matches the filters.</p>
-        ) : (
-          <>
-            <p class="verdict">{describeDashboardCell(newest)}</p>
-            <p class="when">
-              {formatBatchDateTime(newest.batch)} <CellLinks cell={newest} />
-            </p>
-          </>
-        )}
+    <PageHeader outcome={newest?.state}>
+      <div class="title">
+        <h1>{name}</h1>
+        {newest !== undefined && <span class={`pill ${newest.state}`}>{STATE_LABELS[newest.state]}</span>}
       </div>
-    </header>
+      {about !== '' && <p class="about">{about}</p>}
+      {newest === undefined ? (
+        <p class="when">No run of this scenario matches the filters.</p>
+      ) : (
+        <>
+          <p class="verdict">{describeDashboardCell(newest)}</p>
+          <p class="when">
+            {formatBatchDateTime(newest.batch)} <CellLinks cell={newest} />
+          </p>
+        </>
+      )}
+    </PageHeader>
   );
 }

@@ -1,9 +1,8 @@
-import { maxOf, minOf } from '../../collections/lists.ts';
-import { formatMeasure } from '../../report/format-values.ts';
+import { maxOf, minOf, unique } from '../../collections/lists.ts';
 import { computeAxisTicks } from '../trend-axis.ts';
 import type { TrendChange, TrendPoint } from '../trends.ts';
 import type { MeasureTrend } from './visible-trends.ts';
-import { formatBatchName } from './labels.ts';
+import { formatBatchName, formatMeasureValue } from './labels.ts';
 
 const WIDTH = 600;
 const HEIGHT = 88;
@@ -37,16 +36,15 @@ export function TrendChart({ trend, changes }: TrendChartProps) {
   const formatPoint = (i: number, value: number): string => `${x(i).toFixed(1)},${y(value).toFixed(1)}`;
   const upper = points.map(({ max }, i) => formatPoint(i, max));
   const lower = points.map(({ min }, i) => formatPoint(i, min)).reverse();
-  const formatValue = (value: number | undefined): string => formatMeasure({ value: value ?? null, unit });
   const describePoint = (point: TrendPoint | undefined): string =>
-    `${formatValue(point?.median)} on ${formatBatchName(point?.batch ?? -1)}`;
+    `${formatMeasureValue(point?.median, unit)} on ${formatBatchName(point?.batch ?? -1)}`;
   const [first, last] = [points[0], points.at(-1)];
   return (
     <div class="chart">
       <div class="y-axis" aria-hidden="true">
         {ticks.map((tick) => (
           <span key={tick} style={{ top: `${y(tick).toFixed(1)}px` }}>
-            {formatValue(tick)}
+            {formatMeasureValue(tick, unit)}
           </span>
         ))}
       </div>
@@ -102,7 +100,7 @@ export function SeedSpread({ point, points }: SeedSpreadProps) {
   return (
     <svg class="spread" width={width} height={HEIGHT} aria-hidden="true">
       <line x1={middle} x2={middle} y1={y(point.min)} y2={y(point.max)} />
-      {[...new Set(point.values)].map((value) => (
+      {unique(point.values).map((value) => (
         <circle key={value} cx={middle} cy={y(value)} r={2.6} />
       ))}
       <rect x={middle - 8} width={16} y={y(point.median) - 1} height={2} />

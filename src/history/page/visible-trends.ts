@@ -1,9 +1,9 @@
 import { effect, signal, type Signal } from '@preact/signals';
 import { detectTrendChanges, buildTrend, type TrendChange, type TrendPoint } from '../trends.ts';
 import { runsByRow } from './data.ts';
-import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
+import { filterByBatches, visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
 
-/** A chart of this size cannot show more batches. */
+/** A trend chart is too small to show more batches than this. */
 const MAX_BATCHES = 200;
 
 export interface MeasureTrend {
@@ -15,15 +15,8 @@ export interface MeasureTrend {
 
 /** Returns the trend of each measure of a row, over the visible batches. */
 export function buildRowTrends(row: VisibleRow): readonly MeasureTrend[] {
-  const batches = visibleBatches.value.slice(-MAX_BATCHES);
-  const [first = 0, last = -1] = [batches[0], batches.at(-1)];
-  const runs = runsByRow.value.get(row.index) ?? [];
-  const visibleRuns = runs.filter(({ batch }) => batch >= first && batch <= last);
-  return row.measures.map((measure, i) => ({
-    row,
-    ...measure,
-    points: buildTrend(visibleRuns, i),
-  }));
+  const runs = filterByBatches(runsByRow.value.get(row.index) ?? [], visibleBatches.value.slice(-MAX_BATCHES));
+  return row.measures.map((measure, i) => ({ row, ...measure, points: buildTrend(runs, i) }));
 }
 
 export interface DetectedTrendChanges {
@@ -59,12 +52,9 @@ effect(() => {
           detectedChanges.value = changesByTrend;
           return;
         }
-        trends = [...buildRowTrends(next.value)].reverse();
+        trends = buildRowTrends(next.value).toReversed();
       } else if (!changesByTrend.has(getTrendKey(trend))) {
-        changesByTrend.set(getTrendKey(trend), {
-          trend,
-          changes: detectTrendChanges(trend.points),
-        });
+        changesByTrend.set(getTrendKey(trend), { trend, changes: detectTrendChanges(trend.points) });
       }
     }
     timer = window.setTimeout(detectNextSlice);

@@ -14,9 +14,7 @@ export function EventChain({ chain, isOpen }: { readonly chain: ReportChain; rea
             <button
               type="button"
               aria-label={`Show ${formatChainEventTime(event)} in the timeline`}
-              onClick={() => {
-                focusSpan({ fromMs: event.atMs, toMs: event.atMs }, formatChainEvent(event));
-              }}
+              onClick={() => focusSpan({ fromMs: event.atMs, toMs: event.atMs }, formatChainEvent(event))}
             >
               {formatChainEventTime(event)}
             </button>

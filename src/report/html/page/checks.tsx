@@ -1,17 +1,18 @@
 import { formatCount } from '../../../check/format.ts';
 import { formatBudget, formatMargin, formatMs, formatSpanMs } from '../../format-values.ts';
 import type { ReportCheck } from '../../report.ts';
-import type { OmittedViolations } from '../page-data.ts';
 import { EventChain } from './chain.tsx';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { data, focusSpan } from './state.ts';
-import { describeViolation } from './violations.ts';
+import { describeViolation, getOmittedViolations } from './violations.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
 /** Only the first violations get a button. The others appear only in `WindowStrip`. */
 const MAX_VIOLATION_BUTTONS = 5;
 
 type ReportCheckOutcome = ReportCheck['outcome'];
+/** One limit of a check, with the observed value. */
+type BudgetUse = ReportCheck['budget'][number];
 
 const CHECK_OUTCOME_LABELS: Readonly<Record<ReportCheckOutcome, string>> = {
   fail: 'Failed',
@@ -20,7 +21,7 @@ const CHECK_OUTCOME_LABELS: Readonly<Record<ReportCheckOutcome, string>> = {
   pass: 'Passed',
 };
 
-const LIMIT_LABELS: Readonly<Record<ReportCheck['budget'][number]['of'], string>> = {
+const LIMIT_LABELS: Readonly<Record<BudgetUse['of'], string>> = {
   longest: 'Longest',
   total: 'Total',
   episodes: 'Episodes',
@@ -149,7 +150,7 @@ function getExcerptLineClass(line: string): string {
 }
 
 interface BudgetMeterProps {
-  readonly budgetUse: ReportCheck['budget'][number];
+  readonly budgetUse: BudgetUse;
   readonly outcome: string;
 }
 
@@ -157,6 +158,7 @@ interface BudgetMeterProps {
 function BudgetMeter({ budgetUse, outcome }: BudgetMeterProps) {
   const observed = budgetUse.observed ?? Infinity;
   const isOverLimit = observed > budgetUse.allowed;
+  // The bar extends beyond both values, so that neither touches its end.
   const scaleMax = Math.max(budgetUse.allowed, Number.isFinite(observed) ? observed : budgetUse.allowed * 1.25) * 1.12;
   const percent = Math.min(1, observed / scaleMax) * 100;
   return (
@@ -171,7 +173,7 @@ function BudgetMeter({ budgetUse, outcome }: BudgetMeterProps) {
   );
 }
 
-function formatBudgetUse(use: ReportCheck['budget'][number]): string {
+function formatBudgetUse(use: BudgetUse): string {
   if (use.unit === 'episodes') return `${use.observed ?? 0} (limit ${use.allowed})`;
   const missingLabel = data.isInProgress === true ? 'pending' : 'never';
   return `${use.observed === null ? missingLabel : formatMs(use.observed)} (limit ${formatMs(use.allowed)})`;
@@ -186,10 +188,10 @@ function WindowStrip({ check }: { readonly check: ReportCheck }) {
   const width = runSpan.toMs - runSpan.fromMs;
   const x = (ms: number): number => ((ms - runSpan.fromMs) / width) * 400;
   const path = violations
-    .map(
-      ({ fromMs, toMs }) =>
-        `M${formatPx(x(fromMs))} 1h${formatPx(Math.max(1.5, x(toMs) - x(fromMs)))}v10h-${formatPx(Math.max(1.5, x(toMs) - x(fromMs)))}z`,
-    )
+    .map(({ fromMs, toMs }) => {
+      const barWidth = formatPx(Math.max(1.5, x(toMs) - x(fromMs)));
+      return `M${formatPx(x(fromMs))} 1h${barWidth}v10h-${barWidth}z`;
+    })
     .join('');
   const isInstant = window.fromMs === window.toMs;
   const label = `Evaluated ${isInstant ? 'at' : 'during'} ${formatSpanMs(window)}: ${formatBudget(check.budget) || check.observed}`;
@@ -212,10 +214,6 @@ function WindowStrip({ check }: { readonly check: ReportCheck }) {
   );
 }
 
-function getOmittedViolations(check: ReportCheck): OmittedViolations {
-  return data.omittedViolations[data.report.checks.indexOf(check)] ?? { count: 0, spans: [] };
-}
-
 function formatPx(px: number): string {
   return px.toFixed(1);
 }
@@ -232,9 +230,7 @@ function ViolationButtons({ check }: { readonly check: ReportCheck }) {
           type="button"
           key={violation.fromMs}
           aria-label={`Show the violation at ${formatSpanMs(violation)} in the timeline`}
-          onClick={() => {
-            focusSpan(violation, describeViolation(check, violation));
-          }}
+          onClick={() => focusSpan(violation, describeViolation(check, violation))}
         >
           {formatSpanMs({ fromMs: violation.fromMs, toMs: violation.fromMs })}
         </button>

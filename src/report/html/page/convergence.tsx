@@ -88,13 +88,12 @@ interface ConvergenceRowProps {
   readonly scaleMs: number;
 }
 
-function FullConvergenceCell({
-  of: convergence,
-  event,
-}: {
-  of: ReportFlow | ReportTables;
-  event: ReportConvergenceEvent;
-}) {
+interface FullConvergenceCellProps {
+  readonly convergence: ReportFlow | ReportTables;
+  readonly event: ReportConvergenceEvent;
+}
+
+function FullConvergenceCell({ convergence, event }: FullConvergenceCellProps) {
   const isExplanation = convergence.outcome === 'no-reroute' || convergence.outcome === 'too-early';
   return (
     <td class={isExplanation ? 'remark' : 'value'} data-label="Full convergence">
@@ -104,7 +103,7 @@ function FullConvergenceCell({
 }
 
 function FlowRow({ flow, event, scaleMs }: ConvergenceRowProps & { flow: ReportFlow }) {
-  const { name, loss, ways, phases, fullMs } = flow;
+  const { name, loss, ways: paths, phases, fullMs } = flow;
   return (
     <tr>
       <th scope="row">{name}</th>
@@ -112,12 +111,12 @@ function FlowRow({ flow, event, scaleMs }: ConvergenceRowProps & { flow: ReportF
         {withNonBreakingUnits(formatFlowLoss(flow))}
       </td>
       <td data-label="First route">{formatFirstRouteTime(flow)}</td>
-      <FullConvergenceCell of={flow} event={event} />
+      <FullConvergenceCell convergence={flow} event={event} />
       <td>
         {fullMs !== null && <PhaseBar phases={phases} endMs={fullMs} scaleMs={scaleMs} />}
-        {ways !== null && ways.before !== ways.after && (
-          <span class="fault-kind">
-            Path changed from <code>{ways.before}</code> to <code>{ways.after}</code>
+        {paths !== null && paths.before !== paths.after && (
+          <span class="subtext">
+            Path changed from <code>{paths.before}</code> to <code>{paths.after}</code>
           </span>
         )}
       </td>
@@ -135,7 +134,7 @@ function ForwardingTableRows({ tables, event, scaleMs }: ConvergenceRowProps & {
         <th scope="row">{name}</th>
         <td data-label="Loss of connectivity">{withNonBreakingUnits(formatRoutingImpact(tables))}</td>
         <td data-label="First route">{formatFirstRouteTime(tables)}</td>
-        <FullConvergenceCell of={tables} event={event} />
+        <FullConvergenceCell convergence={tables} event={event} />
         <td class="dim">
           {formatCount(nodes.length, 'forwarding table')} changed{' '}
           {shown.length < nodes.length && (
@@ -145,16 +144,16 @@ function ForwardingTableRows({ tables, event, scaleMs }: ConvergenceRowProps & {
           )}
         </td>
       </tr>
-      {shown.map((each) => (
-        <tr key={each.node} class="node-row">
+      {shown.map((table) => (
+        <tr key={table.node} class="node-row">
           <th scope="row">
-            {each.node} <span class="dim">{formatCount(each.changes, 'change')}</span>
+            {table.node} <span class="dim">{formatCount(table.changes, 'change')}</span>
           </th>
           <td />
-          <td data-label="First route">{formatFirstRouteTime(each)}</td>
-          <td data-label="Full convergence">{tables.outcome === 'converged' ? formatMs(each.lastMs) : '-'}</td>
+          <td data-label="First route">{formatFirstRouteTime(table)}</td>
+          <td data-label="Full convergence">{tables.outcome === 'converged' ? formatMs(table.lastMs) : '-'}</td>
           <td>
-            <PhaseBar phases={each.phases} endMs={each.lastMs} scaleMs={scaleMs} />
+            <PhaseBar phases={table.phases} endMs={table.lastMs} scaleMs={scaleMs} />
           </td>
         </tr>
       ))}
@@ -183,7 +182,7 @@ function PhaseBar({ phases, endMs, scaleMs }: PhaseBarProps) {
         ))}
       </div>
       {phases.length > 0 && (
-        <details class="fault-kind">
+        <details class="subtext">
           <summary>{withNonBreakingUnits(formatPhases(phases, endMs))}</summary>
           <ol>
             {phases.map(({ stage, node, what, afterMs }) => (

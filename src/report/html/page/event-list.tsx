@@ -56,9 +56,7 @@ export function EventList() {
             class="close"
             aria-label="Close the event panel"
             title="Close (Esc)"
-            onClick={() => {
-              isEventPanelOpen.value = false;
-            }}
+            onClick={() => (isEventPanelOpen.value = false)}
           >
             ×
           </button>
@@ -70,23 +68,14 @@ export function EventList() {
             <input
               type="checkbox"
               checked={!isHidden(kind)}
-              onChange={({ currentTarget }) => {
-                setKindOverrides({ ...kindOverrides, [kind]: currentTarget.checked });
-              }}
+              onChange={({ currentTarget }) => setKindOverrides({ ...kindOverrides, [kind]: currentTarget.checked })}
             />{' '}
             {name}
           </label>
         ))}
-        <NodeFilter node={node} choose={setNode} />
+        <NodeFilter node={node} onSelect={setNode} />
         <label>
-          Search{' '}
-          <input
-            type="search"
-            value={search}
-            onInput={(event) => {
-              setSearch(event.currentTarget.value);
-            }}
-          />
+          Search <input type="search" value={search} onInput={(event) => setSearch(event.currentTarget.value)} />
         </label>
       </div>
       {cursorTimeMs === null ? (
@@ -104,18 +93,13 @@ export function EventList() {
   );
 }
 
-function NodeFilter({ node, choose: onSelect }: { readonly node: string; readonly choose: (to: string) => void }) {
+function NodeFilter({ node, onSelect }: { readonly node: string; readonly onSelect: (node: string) => void }) {
   const { nodes } = data.network;
   if (nodes.length < 2) return null;
   return (
     <label>
       Node{' '}
-      <select
-        value={node}
-        onChange={(event) => {
-          onSelect(event.currentTarget.value);
-        }}
-      >
+      <select value={node} onChange={(event) => onSelect(event.currentTarget.value)}>
         <option value="">all</option>
         {nodes.map(({ name }) => (
           <option key={name}>{name}</option>
@@ -128,6 +112,7 @@ function NodeFilter({ node, choose: onSelect }: { readonly node: string; readonl
 function EventsInView({ lines }: { readonly lines: readonly PageLine[] }) {
   const { fromMs, toMs } = visibleSpan.value;
   const first = findLineIndex(lines, fromMs);
+  // Add 1 µs to include the events at the very end of the span.
   const matchCount = findLineIndex(lines, toMs + 1e-3) - first;
   const shown = lines.slice(first, first + Math.min(matchCount, 2 * MAX_ROWS));
   return (
@@ -204,13 +189,7 @@ function EventRows({ before, after, cursorTimeMs }: EventRowsProps) {
 /** A button that moves the cursor to the end of the selected timeline item, such as a fault or a violation. */
 function GoToEndButton({ ms }: { readonly ms: number }) {
   return (
-    <button
-      type="button"
-      class="link"
-      onClick={() => {
-        pickTime(ms);
-      }}
-    >
+    <button type="button" class="link" onClick={() => pickTime(ms)}>
       Go to the end ({formatTime(ms)})
     </button>
   );
@@ -219,23 +198,13 @@ function GoToEndButton({ ms }: { readonly ms: number }) {
 function EventRow({ line }: { readonly line: PageLine }) {
   const cursorTimeMs = cursorMs.value;
   return (
-    <tr
-      class={line.kind}
-      onPointerEnter={() => {
-        hoverMs.value = line.t;
-      }}
-      onPointerLeave={() => {
-        hoverMs.value = null;
-      }}
-    >
+    <tr class={line.kind} onPointerEnter={() => (hoverMs.value = line.t)} onPointerLeave={() => (hoverMs.value = null)}>
       <td class="num">
         <button
           type="button"
           class="link"
           title={cursorTimeMs === null ? '' : formatCursorDistance(line.t - cursorTimeMs)}
-          onClick={() => {
-            pickTime(line.t);
-          }}
+          onClick={() => pickTime(line.t)}
         >
           {formatTime(line.t)}
         </button>
@@ -251,6 +220,7 @@ function formatCursorDistance(ms: number): string {
   return `${formatMs(Math.abs(ms))} ${ms < 0 ? 'before' : 'after'} the cursor`;
 }
 
+/** Formats a time in seconds with a precision of 1 ms, at any zoom level. */
 function formatTime(ms: number): string {
   return formatAxisTime(ms, { fromMs: 0, toMs: 1000 });
 }

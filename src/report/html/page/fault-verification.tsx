@@ -41,7 +41,7 @@ function renderFaultRows(fault: ReportFault) {
         <>
           <th scope="rowgroup" rowSpan={rows.length}>
             <span class="fault-id">{fault.id}</span>
-            <span class="fault-kind">
+            <span class="subtext">
               {fault.asked.startsWith(fault.kind) ? fault.asked : `${fault.kind}: ${fault.asked}`}
             </span>
           </th>
@@ -91,13 +91,7 @@ function FaultTime({ fault }: { readonly fault: ReportFault }) {
   if (startMs === null || endMs === null) return <>not injected</>;
   const span = { fromMs: startMs, toMs: endMs };
   return (
-    <button
-      type="button"
-      class="link"
-      onClick={() => {
-        focusSpan(span, `fault ${fault.id}: ${fault.asked}`);
-      }}
-    >
+    <button type="button" class="link" onClick={() => focusSpan(span, `fault ${fault.id}: ${fault.asked}`)}>
       {formatSpanMs(span)}
     </button>
   );

@@ -8,9 +8,7 @@ export function HelpButton() {
       aria-label="Keyboard shortcuts"
       title="Keyboard shortcuts (?)"
       aria-haspopup="dialog"
-      onClick={() => {
-        isHelpOpen.value = true;
-      }}
+      onClick={() => (isHelpOpen.value = true)}
     >
       ?
     </button>
@@ -20,19 +18,12 @@ export function HelpButton() {
 /** Lists the keyboard shortcuts. */
 export function HelpDialog() {
   const dialog = useRef<HTMLDialogElement>(null);
-  const open = isHelpOpen.value;
+  const isOpen = isHelpOpen.value;
   useEffect(() => {
-    if (open) dialog.current?.showModal();
-  }, [open]);
+    if (isOpen) dialog.current?.showModal();
+  }, [isOpen]);
   return (
-    <dialog
-      ref={dialog}
-      class="keys"
-      aria-labelledby="keys"
-      onClose={() => {
-        isHelpOpen.value = false;
-      }}
-    >
+    <dialog ref={dialog} class="keys" aria-labelledby="keys" onClose={() => (isHelpOpen.value = false)}>
       <h2 id="keys">Keyboard shortcuts</h2>
       <dl>
         {KEYBOARD_SHORTCUTS.map(({ label, description }) => (

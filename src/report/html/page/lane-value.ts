@@ -1,3 +1,4 @@
+import { unique } from '../../../collections/lists.ts';
 import type { ReportSpan } from '../../report.ts';
 import { MIXED_VALUE, type PageLane } from '../page-data.ts';
 import { data } from './state.ts';
@@ -39,12 +40,7 @@ export function mergeThinEpisodes(lane: PageLane, span: ReportSpan, columnMs: nu
     isThin = episode.toMs - episode.fromMs < columnMs;
     if (last !== undefined && wasThin && isThin) {
       const includesBad = isBadEpisode(lane, last) || isBadEpisode(lane, episode);
-      drawn[drawn.length - 1] = {
-        fromMs: last.fromMs,
-        toMs: episode.toMs,
-        value: MIXED_VALUE,
-        includesBad,
-      };
+      drawn[drawn.length - 1] = { fromMs: last.fromMs, toMs: episode.toMs, value: MIXED_VALUE, includesBad };
     } else drawn.push(episode);
   }
   return drawn;
@@ -73,7 +69,7 @@ const distinctValuesCache = new WeakMap<PageLane, readonly LaneValue[]>();
 
 /** Returns the distinct values of a lane, in order of first appearance. */
 export function getDistinctLaneValues(lane: PageLane): readonly LaneValue[] {
-  const values = distinctValuesCache.get(lane) ?? [...new Set(lane.steps.filter((_, i) => i % 2 === 1))];
+  const values = distinctValuesCache.get(lane) ?? unique(lane.steps.filter((_, i) => i % 2 === 1));
   distinctValuesCache.set(lane, values);
   return values;
 }

@@ -11,21 +11,22 @@ import {
   type LaneEpisode,
   type LaneValue,
 } from './lane-value.ts';
-import { createTimeScale, type TimeScale } from './scale.ts';
+import { clamp, createTimeScale, MAX_X_PX, MIN_X_PX, type TimeScale } from './scale.ts';
 import { cursorMs, data, visibleSpan, pickTime, readoutMs } from './state.ts';
 import { toEpisodeItem } from './timeline-items.ts';
 import { formatTickLabel, YAxis } from './y-axis.tsx';
 import { isPrinting } from './printing.ts';
+import { getChecksBlaming, getOmittedViolations } from './violations.ts';
 
 /** Lanes within this distance of the viewport are drawn in advance, so that scrolling does not reveal an empty lane. */
 const VIEWPORT_MARGIN = '900px';
 
 /**
  * Returns true once an element has been in or near the viewport.
- * @param always true to draw immediately, for pages with few such elements
+ * @param isEager true to draw immediately, for pages with few such elements
  */
-function useNearViewport(ref: { readonly current: Element | null }, always: boolean): boolean {
-  const [isNear, setNear] = useState(always);
+function useNearViewport(ref: { readonly current: Element | null }, isEager: boolean): boolean {
+  const [isNear, setNear] = useState(isEager);
   useEffect(() => {
     if (isNear || ref.current === null) return undefined;
     const observer = new IntersectionObserver(
@@ -35,9 +36,7 @@ function useNearViewport(ref: { readonly current: Element | null }, always: bool
       { rootMargin: VIEWPORT_MARGIN },
     );
     observer.observe(ref.current);
-    return () => {
-      observer.disconnect();
-    };
+    return () => observer.disconnect();
   }, [ref, isNear]);
   return isNear || isPrinting.value;
 }
@@ -51,6 +50,7 @@ interface SignalLaneProps {
 
 /** If a page has more lanes than this, each lane is drawn only when it comes near the viewport. */
 const MAX_EAGER_LANES = 40;
+/** The row heights by signal type. */
 const BOOLEAN_PX = 24;
 const STATE_PX = 26;
 const COUNT_PX = 40;
@@ -123,9 +123,7 @@ function LaneName({ lane }: { readonly lane: PageLane }) {
       type="button"
       class="lane-name"
       aria-keyshortcuts="ArrowLeft ArrowRight"
-      onClick={() => {
-        pickAt(cursorMs.value ?? visibleSpan.value.fromMs);
-      }}
+      onClick={() => pickAt(cursorMs.value ?? visibleSpan.value.fromMs)}
       onKeyDown={(event) => {
         const { key } = event;
         if ((key !== 'ArrowLeft' && key !== 'ArrowRight') || event.altKey || event.metaKey) return;
@@ -145,9 +143,9 @@ function LaneName({ lane }: { readonly lane: PageLane }) {
 const EPSILON_MS = 1e-4;
 
 function ValueAtCursor({ lane }: { readonly lane: PageLane }) {
-  const at = readoutMs.value;
-  if (at === null) return null;
-  return <span class="lane-value">{formatLaneValue(episodeAt(lane, at)?.value ?? null)}</span>;
+  const ms = readoutMs.value;
+  if (ms === null) return null;
+  return <span class="lane-value">{formatLaneValue(episodeAt(lane, ms)?.value ?? null)}</span>;
 }
 
 interface EpisodesProps {
@@ -171,19 +169,15 @@ function BooleanEpisodes({ lane, episodes, x }: EpisodesProps) {
 
 /** Draws outages over the other values, so that a short outage is never hidden. */
 function Outages({ lane, episodes, x, height }: EpisodesProps & { readonly height: number }) {
-  const bars = (predicate: (episode: LaneEpisode) => boolean, minWidth?: number): string =>
+  const toPath = (predicate: (episode: LaneEpisode) => boolean, minWidth?: number): string =>
     spansToPath(episodes.filter(predicate), x, 3, height - 8, minWidth);
+  const isMixed = ({ value }: LaneEpisode): boolean => value === MIXED_VALUE;
+  const isBad = (episode: LaneEpisode): boolean => isBadEpisode(lane, episode);
   return (
     <>
-      <path class="many" d={bars((episode) => episode.value === MIXED_VALUE && !isBadEpisode(lane, episode))} />
-      <path
-        class="outage-many"
-        d={bars((episode) => episode.value === MIXED_VALUE && isBadEpisode(lane, episode), MIN_OUTAGE_PX)}
-      />
-      <path
-        class="outage"
-        d={bars((episode) => episode.value !== MIXED_VALUE && isBadEpisode(lane, episode), MIN_OUTAGE_PX)}
-      />
+      <path class="many" d={toPath((episode) => isMixed(episode) && !isBad(episode))} />
+      <path class="outage-many" d={toPath((episode) => isMixed(episode) && isBad(episode), MIN_OUTAGE_PX)} />
+      <path class="outage" d={toPath((episode) => !isMixed(episode) && isBad(episode), MIN_OUTAGE_PX)} />
     </>
   );
 }
@@ -216,33 +210,32 @@ function countToY(value: number, maxCount: number): number {
 
 function CountAxis({ lane }: { readonly lane: PageLane }) {
   const maxCount = getMaxCount(lane);
-  const ticks = [0, maxCount].map((value) => ({
-    y: countToY(value, maxCount),
-    label: formatTickLabel(value),
-  }));
+  const ticks = [0, maxCount].map((value) => ({ y: countToY(value, maxCount), label: formatTickLabel(value) }));
   return <YAxis height={COUNT_PX} ticks={ticks} />;
 }
 
-/** Draws a count as a step function. */
+/** Draws a count as a step function. An unknown or rapidly changing value leaves a gap. */
 function CountEpisodes({ lane, episodes, x }: EpisodesProps) {
   const maxCount = getMaxCount(lane);
-  const y = (value: number): number => countToY(value, maxCount);
+  const formatX = (ms: number): string => clamp(x(ms), MIN_X_PX, MAX_X_PX).toFixed(1);
+  const formatY = (value: number): string => countToY(value, maxCount).toFixed(1);
   let line = '';
   let area = '';
+  let isLineStarted = false;
   for (const { value, fromMs, toMs } of episodes) {
     if (typeof value !== 'number') {
-      line += 'M';
+      isLineStarted = false;
       continue;
     }
-    const [left, right] = [clamp(x(fromMs)), clamp(x(toMs))];
-    const from = line === '' || line.endsWith('M') ? 'M' : 'L';
-    line = `${line.endsWith('M') ? line.slice(0, -1) : line}${from}${left.toFixed(1)} ${y(value).toFixed(1)}H${right.toFixed(1)}`;
-    area += `M${left.toFixed(1)} ${y(0).toFixed(1)}V${y(value).toFixed(1)}H${right.toFixed(1)}V${y(0).toFixed(1)}z`;
+    const [left, right] = [formatX(fromMs), formatX(toMs)];
+    line += `${isLineStarted ? 'L' : 'M'}${left} ${formatY(value)}H${right}`;
+    area += `M${left} ${formatY(0)}V${formatY(value)}H${right}V${formatY(0)}z`;
+    isLineStarted = true;
   }
   return (
     <>
       <path class="count-area" d={area} />
-      <path class="count-line" d={line.endsWith('M') ? line.slice(0, -1) : line} />
+      <path class="count-line" d={line} />
     </>
   );
 }
@@ -263,21 +256,11 @@ function StateEpisodes({ lane, episodes, x }: EpisodesProps) {
 }
 
 /** Underlines the violations that this signal caused. */
-function ViolationMarks({
-  lane,
-  x,
-  height,
-}: {
-  readonly lane: PageLane;
-  readonly x: TimeScale;
-  readonly height: number;
-}) {
-  const blamingChecks = data.report.checks
-    .map(({ outcome, violations }, i) => ({
-      outcome,
-      spans: [...violations, ...(data.omittedViolations[i]?.spans ?? [])],
-    }))
-    .filter((_, i) => data.blamed[i]?.includes(lane.name));
+function ViolationMarks({ lane, x, height }: Omit<EpisodesProps, 'episodes'> & { readonly height: number }) {
+  const blamingChecks = getChecksBlaming(lane.name).map((check) => ({
+    outcome: check.outcome,
+    spans: [...check.violations, ...getOmittedViolations(check).spans],
+  }));
   const failedSpans = blamingChecks.filter(({ outcome }) => outcome === 'fail').flatMap(({ spans }) => spans);
   const toleratedSpans = blamingChecks.filter(({ outcome }) => outcome !== 'fail').flatMap(({ spans }) => spans);
   return (
@@ -294,19 +277,11 @@ function episodesWithLabelSpace(
 ): readonly { readonly episode: LaneEpisode; readonly left: number }[] {
   return episodes
     .filter(({ value }) => value !== null && value !== MIXED_VALUE)
-    .map((episode) => ({
-      episode,
-      left: Math.max(0, x(episode.fromMs)),
-      right: x(episode.toMs),
-    }))
+    .map((episode) => ({ episode, left: Math.max(0, x(episode.fromMs)), right: x(episode.toMs) }))
     .filter(({ episode, left, right }) => right - left > String(episode.value).length * CHARACTER_PX + 12)
     .slice(0, MAX_LABELS);
 }
 
 function filterByValue(episodes: readonly LaneEpisode[], value: LaneValue): readonly LaneEpisode[] {
   return episodes.filter((episode) => episode.value === value);
-}
-
-function clamp(px: number): number {
-  return Math.max(-4, Math.min(px, 1e5));
 }

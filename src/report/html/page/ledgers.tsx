@@ -31,19 +31,19 @@ function LedgerSection({ name, clients, members, registers, records }: ReportLed
         ))}
       </ScrollingTable>
       <ul class="notes">
-        {members.map(({ name: member, missing, problem }) => (
-          <li key={member}>
-            {missing === null
-              ? `${member} could not be read at the end of the run: ${problem}.`
-              : missing === 0
-                ? `${member} has all acknowledged records.`
-                : `${member} is missing ${formatThousands(missing)} of the acknowledged records.`}
-          </li>
+        {members.map((member) => (
+          <li key={member.name}>{describeMember(member)}</li>
         ))}
         {registers !== null && registers.proof.map((line) => <li key={line}>{line}</li>)}
       </ul>
     </CollapsedSection>
   );
+}
+
+function describeMember({ name, missing, problem }: ReportLedger['members'][number]): string {
+  if (missing === null) return `${name} could not be read at the end of the run: ${problem}.`;
+  if (missing === 0) return `${name} has all acknowledged records.`;
+  return `${name} is missing ${formatThousands(missing)} of the acknowledged records.`;
 }
 
 function LedgerClientRow({ name, acked, lost, failed, unknown, outage }: ReportLedgerClient) {

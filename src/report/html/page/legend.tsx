@@ -2,7 +2,7 @@ import type { PageLane } from '../page-data.ts';
 import { data } from './state.ts';
 
 /** The CSS class of the swatch in styles/legend.css, its label, and whether this report uses that symbol. */
-type LegendEntry = readonly [sample: string, text: string, isUsed: boolean];
+type LegendEntry = readonly [swatchClass: string, text: string, isUsed: boolean];
 
 function LegendList({ label, entries }: { readonly label: string; readonly entries: readonly LegendEntry[] }) {
   const usedEntries = entries.filter(([, , isUsed]) => isUsed);

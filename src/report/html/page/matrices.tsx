@@ -1,5 +1,6 @@
 import { formatCount } from '../../../check/format.ts';
 import { groupBy } from '../../../collections/group-by.ts';
+import { unique } from '../../../collections/lists.ts';
 import { formatMs } from '../../format-values.ts';
 import { MIXED_VALUE, type PageMatrix, type PagePair } from '../page-data.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
@@ -25,16 +26,15 @@ export function MatrixSections() {
 
 function MatrixSection({ probe, pairs }: PageMatrix) {
   const { ms } = diagramTime.value;
-  const id = `matrix-${probe}`;
   const rows = groupBy(pairs, ({ from }) => from);
   const receivers = new Set(pairs.map(({ to }) => to));
   // Order the columns like the rows, so that the cells from a node to itself are on the diagonal.
-  const columns = [...new Set([...rows.keys(), ...receivers])].filter((node) => receivers.has(node));
+  const columns = unique([...rows.keys(), ...receivers]).filter((node) => receivers.has(node));
   const isDense = columns.length > MAX_WIDE_COLUMNS;
   const outagePairCount = pairs.filter(({ cutMs }) => cutMs > 0).length;
   return (
     <CollapsedSection
-      id={id}
+      id={`matrix-${probe}`}
       class={isDense ? 'matrix dense' : 'matrix'}
       title={`Reachability: ${probe}`}
       summary={`${outagePairCount} of ${formatCount(pairs.length, 'pair')} had an outage`}

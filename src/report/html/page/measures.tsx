@@ -40,7 +40,7 @@ function MeasuresByStep({ grid }: { readonly grid: MeasureGrid }) {
     <ScrollingTable label="Measures by step" class="stacked" columns={columns}>
       {grid.rows.map((row) => (
         <tr key={row.name}>
-          <MeasureName of={row} />
+          <MeasureName measure={row} />
           {row.cells.map((measure, i) => (
             <td class="num" key={grid.steps[i]} data-label={grid.steps[i]}>
               {measure !== undefined && <MeasureCell measure={measure} />}
@@ -57,7 +57,7 @@ function OtherMeasures({ measures }: { readonly measures: readonly ReportMeasure
     <ScrollingTable label="Measured values" class="stacked" columns={['Measure', 'Window', numberColumn('Value')]}>
       {measures.map((measure) => (
         <tr key={measure.name}>
-          <MeasureName of={measure} />
+          <MeasureName measure={measure} />
           <td class="dim" data-label="Window">
             {measure.window}
           </td>
@@ -70,12 +70,12 @@ function OtherMeasures({ measures }: { readonly measures: readonly ReportMeasure
   );
 }
 
-function MeasureName({ of }: { readonly of: Pick<MeasureRow, 'name' | 'form' | 'text'> }) {
+function MeasureName({ measure }: { readonly measure: Pick<MeasureRow, 'name' | 'form' | 'text'> }) {
   return (
     <th scope="row">
-      {of.name}
-      <span class="fault-kind">
-        {of.form}: {of.text}
+      {measure.name}
+      <span class="subtext">
+        {measure.form}: {measure.text}
       </span>
     </th>
   );
@@ -88,7 +88,7 @@ function MeasureCell({ measure }: { readonly measure: ReportMeasure }) {
     <>
       <span class="value">{withNonBreakingUnits(formatMeasure(measure))}</span>
       {measure.notes.length > 0 && <sup>{measure.notes.map((note) => notes.indexOf(note) + 1).join(', ')}</sup>}
-      <span class="fault-kind">
+      <span class="subtext">
         {resolution !== '' && `${resolution}, `}n = {measure.n}
       </span>
     </>

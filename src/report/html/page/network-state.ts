@@ -1,12 +1,12 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
-import { getOwn } from '../../../collections/maps.ts';
+import { getOwn, increment } from '../../../collections/maps.ts';
 import { partitionPoint } from '../../../collections/partition-point.ts';
 import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { PageOverlay, PageSteps } from '../network/network-data.ts';
 import { data, readoutMs } from './state.ts';
 import { MIXED_VALUE } from '../page-data.ts';
 
-/** The state of one part of the topology at the diagram's time. */
+/** The state of one part of the topology at the diagram's time. `say` is its label, and `look` is its style. */
 export interface ActiveOverlayState extends DiagramSignalState {
   readonly overlay: PageOverlay;
   /** True if only one node should have this state, such as master, but another node has it too. */
@@ -80,7 +80,7 @@ const defaultTime: ReadonlySignal<DiagramTime> = computed(() => {
   if (violation !== undefined) {
     return { ms: (violation.fromMs + violation.toMs) / 2, reason: 'during the first violation' };
   }
-  const [step] = data.steps.filter(({ active }) => active.length > 0);
+  const step = data.steps.find(({ active }) => active.length > 0);
   const [first] = step?.active ?? [];
   return step === undefined || first === undefined
     ? { ms: data.span.toMs, reason: 'the end of the run' }
@@ -101,12 +101,14 @@ export const activeStates: ReadonlySignal<readonly ActiveOverlayState[]> = compu
     const state = states[findLastIndexAtOrBefore(fromMs, timeMs)];
     return state === undefined ? [] : [{ ...state, overlay }];
   });
-  const counts = new Map<string, number>();
-  const getKey = ({ say, overlay }: (typeof currentStates)[number]): string => `${overlay.sole ?? ''} ${say}`;
-  for (const each of currentStates) counts.set(getKey(each), (counts.get(getKey(each)) ?? 0) + 1);
-  return currentStates.map((each) => ({
-    ...each,
-    isConflict: each.overlay.sole !== undefined && each.look === 'lead' && (counts.get(getKey(each)) ?? 0) > 1,
+  // Overlays with the same `sole` compete for a role that only one node may have, such as VRRP master.
+  const holderCounts = new Map<string, number>();
+  const getRole = ({ say, overlay }: (typeof currentStates)[number]): string => `${overlay.sole ?? ''} ${say}`;
+  for (const state of currentStates) increment(holderCounts, getRole(state));
+  return currentStates.map((state) => ({
+    ...state,
+    isConflict:
+      state.overlay.sole !== undefined && state.look === 'lead' && (holderCounts.get(getRole(state)) ?? 0) > 1,
   }));
 });
 

@@ -1,5 +1,6 @@
 import { signal, type Signal } from '@preact/signals';
 import { changeTimesMs, findLastIndexAtOrBefore, diagramTime } from './network-state.ts';
+import { clamp } from './scale.ts';
 import { prefersReducedMotion, cursorMs, visibleSpan } from './state.ts';
 
 /**
@@ -22,8 +23,8 @@ export const isPlaying: Signal<boolean> = signal(false);
  */
 function play(): void {
   const { fromMs, toMs } = visibleSpan.value;
-  const at = cursorMs.value;
-  if (at === null || at < fromMs || at >= toMs) cursorMs.value = fromMs;
+  const startMs = cursorMs.value;
+  if (startMs === null || startMs < fromMs || startMs >= toMs) cursorMs.value = fromMs;
   isPlaying.value = true;
   let lastFrameMs = performance.now();
   const onAnimationFrame = (now: number): void => {
@@ -59,9 +60,9 @@ export function stepToChange(direction: 1 | -1): void {
   const changes = changeTimesMs.value;
   const { ms } = diagramTime.value;
   const index = findLastIndexAtOrBefore(changes, ms);
-  const next = direction === 1 ? index + 1 : changes[index] === ms ? index - 1 : index;
-  const at = changes[next];
-  if (at !== undefined) cursorMs.value = at;
+  const previousIndex = changes[index] === ms ? index - 1 : index;
+  const targetMs = changes[direction === 1 ? index + 1 : previousIndex];
+  if (targetMs !== undefined) cursorMs.value = targetMs;
 }
 
 /**
@@ -70,17 +71,18 @@ export function stepToChange(direction: 1 | -1): void {
  */
 function getPlaybackRate(ms: number): number {
   if (playbackSpeed.value === 'real time') return 1;
-  const { toMs } = visibleSpan.value;
+  const { fromMs, toMs } = visibleSpan.value;
   const changes = changeTimesMs.value;
   const index = findLastIndexAtOrBefore(changes, ms);
-  const gapMs = Math.max(0.001, (changes[index + 1] ?? toMs) - (changes[index] ?? visibleSpan.value.fromMs));
+  const gapMs = Math.max(0.001, (changes[index + 1] ?? toMs) - (changes[index] ?? fromMs));
   return gapMs / getDisplayDurationMs(gapMs);
 }
 
 function getDisplayDurationMs(gapMs: number): number {
   if (playbackSpeed.value === 'real time') return gapMs;
   const { maxMs, minMs, totalMs } = DISPLAY_TIMES_BY_SPEED[playbackSpeed.value];
-  return Math.min(maxMs, Math.max(gapMs, Math.min(minMs, totalMs / (changeTimesMs.value.length + 1))));
+  const shortestMs = Math.min(minMs, totalMs / (changeTimesMs.value.length + 1));
+  return clamp(gapMs, shortestMs, maxMs);
 }
 
 /**

@@ -10,11 +10,11 @@ export function PlaybackControls() {
   const index = findLastIndexAtOrBefore(changes, diagramTime.value.ms);
   if (changes.length === 0) return null;
   const onKeyDown = (event: KeyboardEvent): void => {
-    const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-    if (direction === undefined || event.target instanceof HTMLSelectElement) return;
+    if (event.key !== 'ArrowLeft' && event.key !== 'ArrowRight') return;
+    if (event.target instanceof HTMLSelectElement) return;
     event.preventDefault();
     event.stopPropagation();
-    stepToChange(direction === 1 ? 1 : -1);
+    stepToChange(event.key === 'ArrowRight' ? 1 : -1);
   };
   return (
     <div class="player" role="group" aria-label="Playback" onKeyDown={onKeyDown}>
@@ -23,9 +23,7 @@ export function PlaybackControls() {
         aria-label="Previous change"
         title="Previous change (←)"
         disabled={index < 0}
-        onClick={() => {
-          stepToChange(-1);
-        }}
+        onClick={() => stepToChange(-1)}
       >
         <Icon path="M4 3v10M13 3 6 8l7 5z" />
       </button>
@@ -38,9 +36,7 @@ export function PlaybackControls() {
         aria-label="Next change"
         title="Next change (→)"
         disabled={index >= changes.length - 1}
-        onClick={() => {
-          stepToChange(1);
-        }}
+        onClick={() => stepToChange(1)}
       >
         <Icon path="M12 3v10M3 3l7 5-7 5z" />
       </button>
@@ -48,9 +44,7 @@ export function PlaybackControls() {
         aria-label="Speed"
         title="Speed"
         value={playbackSpeed.value}
-        onChange={(event) => {
-          playbackSpeed.value = event.currentTarget.value as PlaybackSpeed;
-        }}
+        onChange={(event) => (playbackSpeed.value = event.currentTarget.value as PlaybackSpeed)}
       >
         {PLAYBACK_SPEEDS.map((name) => (
           <option key={name}>{name}</option>

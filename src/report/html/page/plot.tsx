@@ -17,7 +17,7 @@ interface SignalPlotProps {
 export function SignalPlot({ plot, width }: SignalPlotProps) {
   const span = visibleSpan.value;
   const x = createTimeScale(span, width);
-  const { top: axisTop, highest } = computeAxisTop(plot);
+  const { axisTop, clippedPeak } = computeAxisTop(plot);
   const y = (value: number): number =>
     PLOT_BOTTOM_PX - (Math.min(value, axisTop) / axisTop) * (PLOT_BOTTOM_PX - PLOT_TOP_PX);
   const tickValues = [0, axisTop / 2, axisTop];
@@ -30,9 +30,9 @@ export function SignalPlot({ plot, width }: SignalPlotProps) {
         {plot.series.map((series, i) => (
           <SeriesLegend key={series.name} series={series} index={i} showName={series.name !== plot.name} />
         ))}
-        {highest !== null && (
+        {clippedPeak !== null && (
           <span class="unit">
-            peak {formatDecimal(highest, highest < 10 ? 1 : 0)} {plot.unit}, off scale
+            peak {formatDecimal(clippedPeak, clippedPeak < 10 ? 1 : 0)} {plot.unit}, off scale
           </span>
         )}
       </div>
@@ -65,8 +65,8 @@ interface SeriesLegendProps {
 }
 
 function SeriesLegend({ series, index, showName }: SeriesLegendProps) {
-  const at = readoutMs.value;
-  const value = at === null ? undefined : valueAt(series, at);
+  const ms = readoutMs.value;
+  const value = ms === null ? undefined : valueAt(series, ms);
   return (
     <span class={`legend series-${index % 4}`}>
       <svg width="16" height="8" aria-hidden="true">
@@ -89,7 +89,7 @@ function valueAt({ fromMs, value, toMs }: PageSeries, ms: number): number | null
  * Computes the upper limit of the y axis. A few outliers would flatten all other values, so they are clipped. In that
  * case the result also has the peak value, which is shown next to the plot.
  */
-function computeAxisTop(plot: PagePlot): { readonly top: number; readonly highest: number | null } {
+function computeAxisTop(plot: PagePlot): { readonly axisTop: number; readonly clippedPeak: number | null } {
   const lineValues = plot.series.flatMap(({ value }) => value.filter((v) => v !== null));
   const maxValues = plot.series.flatMap(({ high = [] }) => high.filter((v) => v !== null));
   const sorted = [...lineValues, ...maxValues].sort((a, b) => a - b);
@@ -99,8 +99,8 @@ function computeAxisTop(plot: PagePlot): { readonly top: number; readonly highes
   // If all values are zero, use an axis from 0 to 1.
   const minTop = highest === 0 ? 1 : hasOutliers ? percentile99 * 1.3 : highest;
   const power = 10 ** Math.floor(Math.log10(minTop));
-  const top = ([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find((n) => n * power >= minTop) ?? 10) * power;
-  return { top, highest: hasOutliers ? highest : null };
+  const axisTop = ([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find((n) => n * power >= minTop) ?? 10) * power;
+  return { axisTop, clippedPeak: hasOutliers ? highest : null };
 }
 
 /** Returns a step line with one value per second. Unknown values leave a gap. */
@@ -113,8 +113,8 @@ function buildLinePath(series: PageSeries, x: TimeScale, y: (value: number) => n
       isLineStarted = false;
       return;
     }
-    const at = y(value).toFixed(1);
-    path += isLineStarted ? `V${at}` : `M${left.toFixed(1)} ${at}`;
+    const yText = y(value).toFixed(1);
+    path += isLineStarted ? `V${yText}` : `M${left.toFixed(1)} ${yText}`;
     path += `H${right.toFixed(1)}`;
     isLineStarted = true;
   });
@@ -139,8 +139,8 @@ function forEachVisiblePoint(
   width: number,
   visit: (left: number, right: number, index: number) => void,
 ): void {
-  fromMs.forEach((at, i) => {
-    const [left, right] = [x(at), x(fromMs[i + 1] ?? toMs)];
+  fromMs.forEach((ms, i) => {
+    const [left, right] = [x(ms), x(fromMs[i + 1] ?? toMs)];
     // Include one point beyond each edge, so that lines reach the edges.
     const length = Math.max(1, right - left);
     if (right < -length || left > width + length) return;

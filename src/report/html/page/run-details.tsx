@@ -92,9 +92,7 @@ function ReproduceCommand() {
   const copy = (): void => {
     // A page from file:// may have no clipboard. The reader can still select the text.
     const clipboard = navigator.clipboard as Clipboard | undefined;
-    void clipboard?.writeText(command).then(() => {
-      setCopied(true);
-    });
+    void clipboard?.writeText(command).then(() => setCopied(true));
   };
   return (
     <div class="command">

@@ -4,6 +4,14 @@ import { formatDecimal } from '../../../check/format.ts';
 /** Maps lab time to an x coordinate in px. */
 export type TimeScale = (ms: number) => number;
 
+/** Shapes are cut off at these x coordinates, because at a high zoom level they reach far outside the drawing. */
+export const MIN_X_PX = -4;
+export const MAX_X_PX = 1e5;
+
+export function clamp(value: number, min: number, max: number): number {
+  return Math.max(min, Math.min(value, max));
+}
+
 export function createTimeScale({ fromMs, toMs }: ReportSpan, width: number): TimeScale {
   const factor = width / Math.max(1e-6, toMs - fromMs);
   return (ms) => (ms - fromMs) * factor;
@@ -20,7 +28,7 @@ export function computeTimeTicks({ fromMs, toMs }: ReportSpan, width: number): r
       .filter((candidate) => candidate >= targetStep && (candidate < 1e4 || candidate % 5e3 === 0))
       .sort((a, b) => a - b)[0] ?? power * 10;
   const ticks: number[] = [];
-  for (let at = Math.ceil(fromMs / step) * step; at <= toMs; at += step) ticks.push(at);
+  for (let ms = Math.ceil(fromMs / step) * step; ms <= toMs; ms += step) ticks.push(ms);
   return ticks;
 }
 

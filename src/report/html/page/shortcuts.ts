@@ -37,25 +37,19 @@ export const KEYBOARD_SHORTCUTS: readonly KeyboardShortcut[] = [
     keys: ['.', ','],
     label: ', .',
     description: 'Go to the previous or next topology change',
-    onPress: ({ key }) => {
-      stepToChange(key === '.' ? 1 : -1);
-    },
+    onPress: ({ key }) => stepToChange(key === '.' ? 1 : -1),
   },
   {
     keys: ['n', 'p'],
     label: 'n p',
     description: 'Go to the next or previous violation',
-    onPress: ({ key }) => {
-      showViolation(key === 'n' ? 1 : -1);
-    },
+    onPress: ({ key }) => showViolation(key === 'n' ? 1 : -1),
   },
   {
     keys: ['+', '=', '-'],
     label: '+ −',
     description: 'Zoom in or out around the cursor',
-    onPress: ({ key }) => {
-      zoom(key === '-' ? 2 : 0.5);
-    },
+    onPress: ({ key }) => zoom(key === '-' ? 2 : 0.5),
   },
   { keys: ['0'], label: '0', description: 'Show the whole run', onPress: showWholeRun },
   {

@@ -1,19 +1,11 @@
-import { batch, computed, signal } from '@preact/signals';
-import type { ReadonlySignal, Signal } from '@preact/signals';
+import { batch, computed, signal, type ReadonlySignal, type Signal } from '@preact/signals';
 import type { ReportSpan } from '../../report.ts';
 import { unpackPageData, type PackedPageData } from '../packed-data.ts';
 import type { PageData } from '../page-data.ts';
+import { watchEmbeddedData } from './embedded-data.ts';
+import { clamp } from './scale.ts';
 
-const dataElement = document.getElementById('data');
-const embeddedData: Signal<PageData> = signal(parseEmbeddedData());
-// `chaos serve` rewrites the data of a run in progress, and then dispatches this event.
-dataElement?.addEventListener('change', () => {
-  embeddedData.value = parseEmbeddedData();
-});
-
-function parseEmbeddedData(): PageData {
-  return unpackPageData(JSON.parse(dataElement?.textContent ?? '') as PackedPageData);
-}
+const embeddedData = watchEmbeddedData((json) => unpackPageData(JSON.parse(json) as PackedPageData));
 
 /**
  * The run data that is embedded in the page. Read its properties inside components and not at module load, so that the
@@ -64,7 +56,7 @@ export function showSpan(span: ReportSpan): void {
   const runSpan = data.span;
   const runDurationMs = runSpan.toMs - runSpan.fromMs;
   const width = Math.min(runDurationMs, Math.max(MIN_SPAN_MS, span.toMs - span.fromMs));
-  const fromMs = Math.max(runSpan.fromMs, Math.min(span.fromMs, runSpan.toMs - width));
+  const fromMs = clamp(span.fromMs, runSpan.fromMs, runSpan.toMs - width);
   zoomState.value = width < runDurationMs ? { fromMs, toMs: fromMs + width } : null;
 }
 
@@ -100,8 +92,7 @@ export function pickTime(atMs: number, item: TimelineItem | null = null): void {
 
 /** Moves the cursor, and pans the timeline to keep it visible. */
 export function moveCursor(ms: number): void {
-  const runSpan = data.span;
-  const atMs = Math.max(runSpan.fromMs, Math.min(ms, runSpan.toMs));
+  const atMs = clamp(ms, data.span.fromMs, data.span.toMs);
   batch(() => {
     const { fromMs, toMs } = visibleSpan.value;
     const half = (toMs - fromMs) / 2;
@@ -113,12 +104,8 @@ export function moveCursor(ms: number): void {
 /** Zooms in (factor < 1) or out around a time. */
 export function zoom(factor: number, aroundMs?: number): void {
   const { fromMs, toMs } = visibleSpan.value;
-  const around = aroundMs ?? cursorMs.value ?? (fromMs + toMs) / 2;
-  const center = Math.max(fromMs, Math.min(around, toMs));
-  showSpan({
-    fromMs: center - (center - fromMs) * factor,
-    toMs: center + (toMs - center) * factor,
-  });
+  const center = clamp(aroundMs ?? cursorMs.value ?? (fromMs + toMs) / 2, fromMs, toMs);
+  showSpan({ fromMs: center - (center - fromMs) * factor, toMs: center + (toMs - center) * factor });
 }
 
 export function prefersReducedMotion(): boolean {

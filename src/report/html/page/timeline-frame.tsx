@@ -2,7 +2,7 @@ import { formatSpanMs } from '../../format-values.ts';
 import type { ReportSpan } from '../../report.ts';
 import type { PageStep } from '../page-data.ts';
 import type { DragSelection } from './use-drag.ts';
-import { formatAxisTime, createTimeScale, computeTimeTicks } from './scale.ts';
+import { formatAxisTime, createTimeScale, computeTimeTicks, MAX_X_PX, MIN_X_PX, type TimeScale } from './scale.ts';
 import { cursorMs, data, visibleSpan, hoverMs, moveCursor } from './state.ts';
 
 interface WidthProps {
@@ -29,15 +29,15 @@ export function FaultShading({ width }: WidthProps) {
 /** Returns one SVG path for many spans. Each is at least `minWidth` px wide and is clamped to the drawing. */
 export function spansToPath(
   spans: readonly ReportSpan[],
-  x: (ms: number) => number,
+  x: TimeScale,
   top: number,
   height: number,
   minWidth = 1,
 ): string {
   let path = '';
   for (const { fromMs, toMs } of spans) {
-    const left = Math.max(-4, x(fromMs));
-    const right = Math.min(1e5, Math.max(left + minWidth, x(toMs)));
+    const left = Math.max(MIN_X_PX, x(fromMs));
+    const right = Math.min(MAX_X_PX, Math.max(left + minWidth, x(toMs)));
     if (right < 0 || left >= right) continue;
     const barWidth = (right - left).toFixed(2);
     path += `M${left.toFixed(2)} ${top}h${barWidth}v${height}h-${barWidth}z`;
@@ -54,12 +54,12 @@ export function TimeAxis({ width }: WidthProps) {
       <div class="tl-label">Lab time</div>
       <svg width={width} height="24" aria-hidden="true">
         {ticks.map((ms) => {
-          const at = x(ms);
-          const anchor = at < 16 ? 'start' : at > width - 24 ? 'end' : 'middle';
+          const tickX = x(ms);
+          const anchor = tickX < 16 ? 'start' : tickX > width - 24 ? 'end' : 'middle';
           return (
             <g key={ms}>
-              <line x1={at} x2={at} y1="19" y2="24" />
-              <text x={at} y="14" text-anchor={anchor}>
+              <line x1={tickX} x2={tickX} y1="19" y2="24" />
+              <text x={tickX} y="14" text-anchor={anchor}>
                 {formatAxisTime(ms, span)}
               </text>
             </g>
@@ -95,7 +95,7 @@ export function StepRows({ width }: WidthProps) {
 
 interface StepBarProps {
   readonly step: PageStep;
-  readonly x: (ms: number) => number;
+  readonly x: TimeScale;
   readonly top: number;
   readonly width: number;
 }
@@ -105,17 +105,18 @@ function StepBar({ step, x, top, width }: StepBarProps) {
   const right = Math.min(width, Math.max(left + 2, x(step.span.toMs)));
   if (right <= 0 || left >= width) return null;
   const availablePx = right - left - 12;
-  const fullLabel = `${step.id}  ${step.describe}`;
-  const label = fullLabel.length * 5.8 < availablePx ? fullLabel : step.id.length * 6.6 < availablePx ? step.id : '';
+  // The factors are the approximate character widths in px. The id is bold, so it is wider.
+  const fitsDescription = `${step.id}  ${step.describe}`.length * 5.8 < availablePx;
+  const fitsId = step.id.length * 6.6 < availablePx;
   return (
     <g class="step-bar" data-row={`step ${step.id}`}>
       <title>{`${step.id}: ${step.describe}, on ${step.target}, ${formatSpanMs(step.span)}`}</title>
       <rect class="step-window" x={left} y={top} width={right - left} height={STEP_ROW_HEIGHT_PX - 4} rx="3" />
       <path class="step-active" d={spansToPath(step.active, x, top, STEP_ROW_HEIGHT_PX - 4)} />
-      {label !== '' && (
+      {(fitsDescription || fitsId) && (
         <text x={left + 6} y={top + 13}>
           <tspan class="step-id">{step.id}</tspan>
-          {label === fullLabel && <tspan dx="7">{step.describe}</tspan>}
+          {fitsDescription && <tspan dx="7">{step.describe}</tspan>}
         </text>
       )}
     </g>
@@ -135,7 +136,7 @@ function packIntoRows(steps: readonly PageStep[]): readonly (readonly PageStep[]
 /** Shows the cursor as a line through all rows, with a slider for touch and keyboard input. */
 export function TimelineCursor({ width, selection }: WidthProps & { readonly selection: DragSelection | null }) {
   const span = visibleSpan.value;
-  const at = cursorMs.value;
+  const cursor = cursorMs.value;
   const x = createTimeScale(span, width);
   const isVisible = (ms: number | null): ms is number => ms !== null && ms >= span.fromMs && ms <= span.toMs;
   const hover = hoverMs.value;
@@ -143,14 +144,11 @@ export function TimelineCursor({ width, selection }: WidthProps & { readonly sel
     <>
       <div class="tl-over" aria-hidden="true">
         {isVisible(hover) && <div class="tl-hover" style={{ left: `${x(hover)}px` }} />}
-        {isVisible(at) && <div class="tl-cursor" style={{ left: `${x(at)}px` }} />}
+        {isVisible(cursor) && <div class="tl-cursor" style={{ left: `${x(cursor)}px` }} />}
         {selection !== null && (
           <div
             class="tl-selection"
-            style={{
-              left: `${selection.from}px`,
-              width: `${selection.to - selection.from}px`,
-            }}
+            style={{ left: `${selection.from}px`, width: `${selection.to - selection.from}px` }}
           />
         )}
       </div>
@@ -158,14 +156,12 @@ export function TimelineCursor({ width, selection }: WidthProps & { readonly sel
         class="tl-slider"
         type="range"
         aria-label="Cursor time"
-        aria-valuetext={at === null ? 'none' : formatAxisTime(at, span)}
+        aria-valuetext={cursor === null ? 'none' : formatAxisTime(cursor, span)}
         min={span.fromMs}
         max={span.toMs}
         step={(span.toMs - span.fromMs) / 1000}
-        value={at ?? span.fromMs}
-        onInput={(event) => {
-          moveCursor(Number(event.currentTarget.value));
-        }}
+        value={cursor ?? span.fromMs}
+        onInput={(event) => moveCursor(Number(event.currentTarget.value))}
       />
     </>
   );

@@ -2,8 +2,9 @@ import { maxOf, minOf } from '../../../collections/lists.ts';
 import { formatDecimal } from '../../../check/format.ts';
 import { formatMs } from '../../format-values.ts';
 import type { PageLane, PagePlot, PageStep, PageTrack } from '../page-data.ts';
-import { episodeAt, getEpisodesInSpan, formatLaneValue } from './lane-value.ts';
+import { episodeAt, getEpisodesInSpan, formatLaneValue, type LaneEpisode } from './lane-value.ts';
 import { data, visibleSpan, type TimelineItem } from './state.ts';
+import { getChecksBlaming } from './violations.ts';
 
 /** The distance by which a click may miss an item. */
 const CLICK_TOLERANCE_PX = 5;
@@ -29,6 +30,7 @@ export function hitTestTimeline(
   return { atMs: isLong ? ms : item.fromMs, item };
 }
 
+/** @param rowKey the row's `data-row` attribute, such as 'lane ping.ok' */
 function findItem(rowKey: string | undefined, ms: number, toleranceMs: number): TimelineItem | null {
   const [, kind, name] = /^(\w+) (.*)$/su.exec(rowKey ?? '') ?? [];
   const hasName = (candidate: { readonly name: string }): boolean => candidate.name === name;
@@ -47,47 +49,30 @@ function findItem(rowKey: string | undefined, ms: number, toleranceMs: number): 
  * somewhere else.
  */
 function findLaneItem(lane: PageLane, ms: number, toleranceMs: number): TimelineItem | null {
-  const nearbyEpisodes = getEpisodesInSpan(lane, {
-    fromMs: ms - toleranceMs,
-    toMs: ms + toleranceMs,
-  });
+  const nearbyEpisodes = getEpisodesInSpan(lane, { fromMs: ms - toleranceMs, toMs: ms + toleranceMs });
   const unclippedEpisodes = nearbyEpisodes.flatMap(({ fromMs }) => episodeAt(lane, fromMs) ?? []);
   const [shortest] = unclippedEpisodes.sort((a, b) => a.toMs - a.fromMs - (b.toMs - b.fromMs));
   return shortest === undefined ? null : toEpisodeItem(lane, shortest);
 }
 
 /** Describes an episode, for example 'gw.masters = 2 for 391 ms, a violation of “two masters stay within budget”'. */
-export function toEpisodeItem(
-  lane: PageLane,
-  { fromMs, toMs, value }: NonNullable<ReturnType<typeof episodeAt>>,
-): TimelineItem {
-  const violatedChecks = data.report.checks.filter(
-    ({ violations }, i) =>
-      data.blamed[i]?.includes(lane.name) === true &&
-      violations.some((candidate) => candidate.fromMs < toMs && candidate.toMs > fromMs),
+export function toEpisodeItem(lane: PageLane, { fromMs, toMs, value }: LaneEpisode): TimelineItem {
+  const check = getChecksBlaming(lane.name).find(({ violations }) =>
+    violations.some((violation) => violation.fromMs < toMs && violation.toMs > fromMs),
   );
-  const [check] = violatedChecks;
   const suffix = check === undefined ? '' : `, a violation of “${check.name}”`;
-  return {
-    fromMs,
-    toMs,
-    text: `${lane.name} = ${formatLaneValue(value)} for ${formatMs(toMs - fromMs)}${suffix}`,
-  };
+  return { fromMs, toMs, text: `${lane.name} = ${formatLaneValue(value)} for ${formatMs(toMs - fromMs)}${suffix}` };
 }
 
 function findTrackItem(track: PageTrack, ms: number, toleranceMs: number): TimelineItem | null {
   const marks = [
-    ...track.lostMs.map((at) => ({ at, outcome: 'dropped', rank: 0 })),
-    ...track.unknownMs.map((at) => ({ at, outcome: 'delivery unknown', rank: 1 })),
-    ...track.passedMs.map((at) => ({ at, outcome: 'delivered', rank: 2 })),
-  ].filter(({ at }) => Math.abs(at - ms) <= toleranceMs);
-  const [first] = marks.sort((a, b) => a.rank - b.rank || Math.abs(a.at - ms) - Math.abs(b.at - ms));
-  if (first === undefined) return null;
-  return {
-    fromMs: first.at,
-    toMs: first.at,
-    text: `control packet (${track.name}): ${first.outcome}`,
-  };
+    ...track.lostMs.map((atMs) => ({ atMs, outcome: 'dropped', rank: 0 })),
+    ...track.unknownMs.map((atMs) => ({ atMs, outcome: 'delivery unknown', rank: 1 })),
+    ...track.passedMs.map((atMs) => ({ atMs, outcome: 'delivered', rank: 2 })),
+  ].filter(({ atMs }) => Math.abs(atMs - ms) <= toleranceMs);
+  const [best] = marks.sort((a, b) => a.rank - b.rank || Math.abs(a.atMs - ms) - Math.abs(b.atMs - ms));
+  if (best === undefined) return null;
+  return { fromMs: best.atMs, toMs: best.atMs, text: `control packet (${track.name}): ${best.outcome}` };
 }
 
 function findPlotItem({ name, unit, series }: PagePlot, ms: number): TimelineItem | null {

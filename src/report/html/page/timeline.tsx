@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { formatCount } from '../../../check/format.ts';
+import { groupBy } from '../../../collections/group-by.ts';
 import type { PageLane } from '../page-data.ts';
 import { TimeAxis, TimelineCursor, FaultShading, StepRows } from './timeline-frame.tsx';
 import { SignalLane } from './lane.tsx';
@@ -14,6 +15,8 @@ import { copyStatus, copyViewLink } from './copy-link.ts';
 import { HelpButton } from './help.tsx';
 import { data, visibleSpan, isZoomed, focusSpan, readoutMs, showWholeRun, zoom } from './state.ts';
 import { toStepItem } from './timeline-items.ts';
+
+const MAX_STEP_BUTTONS = 12;
 
 /** Shows all signals on one axis of lab time, with the faults shaded behind them. */
 export function TimelineSection() {
@@ -62,19 +65,12 @@ function TimelineToolbar() {
         −
       </button>
       <span class="gap" />
-      {data.steps.slice(0, 12).map((step) => (
-        <button
-          type="button"
-          class="step"
-          key={step.id}
-          onClick={() => {
-            focusSpan(step.span, toStepItem(step).text);
-          }}
-        >
+      {data.steps.slice(0, MAX_STEP_BUTTONS).map((step) => (
+        <button type="button" class="step" key={step.id} onClick={() => focusSpan(step.span, toStepItem(step).text)}>
           {step.id}
         </button>
       ))}
-      <CursorTime />
+      <ToolbarStatus />
       <button type="button" onClick={copyViewLink}>
         Copy link
       </button>
@@ -83,13 +79,14 @@ function TimelineToolbar() {
   );
 }
 
-function CursorTime() {
-  const at = readoutMs.value;
-  const linkError = invalidFragment.value === '' ? '' : `The link’s time “${invalidFragment.value}” is not in this run`;
-  const status = copyStatus.value === '' ? linkError : copyStatus.value;
-  return (
-    <output class="at">{status !== '' ? status : at === null ? '' : formatAxisTime(at, visibleSpan.value)}</output>
-  );
+function ToolbarStatus() {
+  return <output class="at">{getStatusText()}</output>;
+}
+
+function getStatusText(): string {
+  if (copyStatus.value !== '') return copyStatus.value;
+  if (invalidFragment.value !== '') return `The link’s time “${invalidFragment.value}” is not in this run`;
+  return readoutMs.value === null ? '' : formatAxisTime(readoutMs.value, visibleSpan.value);
 }
 
 /**
@@ -97,11 +94,10 @@ function CursorTime() {
  * collapsed.
  */
 function Lanes({ width }: { readonly width: number }) {
-  const owners = [...new Set(data.lanes.map(({ owner }) => owner))];
   return (
     <>
-      {owners.map((owner) => (
-        <LaneGroup key={owner} name={owner} lanes={data.lanes.filter((lane) => lane.owner === owner)} width={width} />
+      {[...groupBy(data.lanes, ({ owner }) => owner)].map(([owner, lanes]) => (
+        <LaneGroup key={owner} name={owner} lanes={lanes} width={width} />
       ))}
     </>
   );
@@ -148,15 +144,11 @@ function useWidth(ref: { readonly current: HTMLElement | null }): number {
   useLayoutEffect(() => {
     const element = ref.current;
     if (element === null) return undefined;
-    const measure = (): void => {
-      setWidth(Math.floor(element.getBoundingClientRect().width));
-    };
+    const measure = (): void => setWidth(Math.floor(element.getBoundingClientRect().width));
     const observer = new ResizeObserver(measure);
     observer.observe(element);
     measure();
-    return () => {
-      observer.disconnect();
-    };
+    return () => observer.disconnect();
   }, [ref]);
   return isPrinting.value ? PRINT_WIDTH_PX : width;
 }

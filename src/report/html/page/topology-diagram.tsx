@@ -1,10 +1,14 @@
-import { maxOf } from '../../../collections/lists.ts';
+import { maxOf, unique } from '../../../collections/lists.ts';
+import { appendTo, getOrCreate } from '../../../collections/maps.ts';
 import { formatCount } from '../../../check/format.ts';
 import { pointOnLink } from '../layout/bends.ts';
 import type { PageLink, PageNetwork, PageNode } from '../network/network-data.ts';
 import { activeStates, type ActiveOverlayState } from './network-state.ts';
 import { describeLinkDirection } from './topology-state-list.tsx';
 import { data } from './state.ts';
+
+// The overlay states come from stored data, in which `say` is the label, `look` is the style, and `overlay.at` is the
+// part of the topology that has the state.
 
 const CARD_HEIGHT = 38;
 /**
@@ -84,11 +88,14 @@ function linkPath(link: PageLink, network: PageNetwork): string {
   return curvePath(a, b, link.bend ?? 0);
 }
 
+function formatPoint({ x, y }: Point): string {
+  return `${x.toFixed(1)} ${y.toFixed(1)}`;
+}
+
 function curvePath(a: Point, b: Point, bend: number): string {
   const from = `M${a.x} ${a.y}`;
   if (bend === 0) return `${from}L${b.x} ${b.y}`;
-  const { x, y } = pointOnLink(a, b, 2 * bend, 0.5);
-  return `${from}Q${x.toFixed(1)} ${y.toFixed(1)} ${b.x} ${b.y}`;
+  return `${from}Q${formatPoint(pointOnLink(a, b, 2 * bend, 0.5))} ${b.x} ${b.y}`;
 }
 
 function NodeCards({ network }: NetworkProps) {
@@ -98,7 +105,7 @@ function NodeCards({ network }: NetworkProps) {
       <NeighborLines network={network} currentStates={currentStates} />
       <LinkStates network={network} currentStates={currentStates} />
       {network.nodes.map((node) => (
-        <NodeCard key={node.name} node={node} now={currentStates} />
+        <NodeCard key={node.name} node={node} currentStates={currentStates} />
       ))}
       <PortMarks network={network} currentStates={currentStates} />
       <LinkLabels network={network} currentStates={currentStates} />
@@ -112,30 +119,38 @@ interface CurrentStateProps extends NetworkProps {
 
 const STYLE_PRIORITY = { bad: 0, lead: 1, wait: 2, off: 3, good: 4 } as const;
 
-function NodeCard({
-  node,
-  now: currentStates,
-}: {
-  readonly node: PageNode;
-  readonly now: readonly ActiveOverlayState[];
-}) {
-  const nodeStates = currentStates
-    .filter(({ overlay }) => overlay.at.type === 'node' && overlay.at.node === node.name)
-    .map((each) => (each.isConflict ? { ...each, look: 'bad' as const } : each))
-    .sort((a, b) => STYLE_PRIORITY[a.look] - STYLE_PRIORITY[b.look]);
-  const [first, ...others] = nodeStates;
+/** Returns the style of a state. A conflict, such as a second master, is drawn as a failure. */
+function getStyle({ look, isConflict }: ActiveOverlayState): ActiveOverlayState['look'] {
+  return isConflict ? 'bad' : look;
+}
+
+function sortByStylePriority(states: readonly ActiveOverlayState[]): readonly ActiveOverlayState[] {
+  return states.toSorted((a, b) => STYLE_PRIORITY[getStyle(a)] - STYLE_PRIORITY[getStyle(b)]);
+}
+
+/** Returns 'bad' for a link that is cut, and 'wait' for a link that is impaired. */
+function getLinkStyle(states: readonly ActiveOverlayState[]): 'bad' | 'wait' {
+  return states.some(({ look }) => look === 'bad') ? 'bad' : 'wait';
+}
+
+/** Joins the labels if they fit. Otherwise returns the first label and the number of others, such as 'master +2'. */
+function fitLabels(labels: readonly string[], maxCharacters: number): string {
+  const joined = labels.join(', ');
+  return joined.length <= maxCharacters || labels.length === 1 ? joined : `${labels[0] ?? ''} +${labels.length - 1}`;
+}
+
+function NodeCard({ node, currentStates }: Omit<CurrentStateProps, 'network'> & { readonly node: PageNode }) {
+  const nodeStates = sortByStylePriority(
+    currentStates.filter(({ overlay }) => overlay.at.type === 'node' && overlay.at.node === node.name),
+  );
+  const [mainState] = nodeStates;
+  const labels = nodeStates.map(({ say }) => say);
   const maxCharacters = Math.floor((node.width - 8) / 5.6);
-  const allLabels = nodeStates.map(({ say }) => say).join(', ');
-  const text =
-    first === undefined
-      ? node.image
-      : allLabels.length <= maxCharacters
-        ? allLabels
-        : `${first.say}${others.length > 0 ? ` +${others.length}` : ''}`;
+  const text = mainState === undefined ? node.image : fitLabels(labels, maxCharacters);
   const flows = currentStates.filter(({ overlay }) => overlay.at.type === 'flow' && overlay.at.from === node.name);
   return (
-    <g class={`card look-${first?.look ?? 'plain'}`}>
-      <title>{[node.name, node.image, ...nodeStates.map(({ say }) => say)].join(', ')}</title>
+    <g class={`card look-${mainState === undefined ? 'plain' : getStyle(mainState)}`}>
+      <title>{[node.name, node.image, ...labels].join(', ')}</title>
       <rect x={node.x - node.width / 2} y={node.y - CARD_HEIGHT / 2} width={node.width} height={CARD_HEIGHT} rx="7" />
       <text class="card-name" x={node.x} y={text === '' ? node.y + 4 : node.y - 3}>
         {truncate(node.name, 24)}
@@ -152,18 +167,20 @@ function truncate(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
+const CHECK_MARK_PATH = 'M-3.5 0 -1 3 4-3';
+const CROSS_PATH = 'M-3-3 3 3M3-3-3 3';
+const DASH_PATH = 'M-4 0H4';
+const ELLIPSIS_PATH = 'M-3.5 0h.1M0 0h.1M3.5 0h.1';
+
 /** Shows in the corner of a client node whether all its probes succeed. */
 function ProbeBadge({ node, flows }: { readonly node: PageNode; readonly flows: readonly ActiveOverlayState[] }) {
-  const failingFlows = flows.filter(({ look }) => look !== 'good');
+  const isHealthy = flows.every(({ look }) => look === 'good');
   const [x, y] = [node.x + node.width / 2, node.y - CARD_HEIGHT / 2];
   return (
-    <g class={`served ${failingFlows.length === 0 ? 'good' : 'bad'}`}>
+    <g class={`served ${isHealthy ? 'good' : 'bad'}`}>
       <title>{flows.map(({ say, overlay }) => `${overlay.by.split(/[.[]/u, 1)[0] ?? ''}: ${say}`).join(', ')}</title>
       <circle cx={x} cy={y} r="8" />
-      <path
-        transform={`translate(${x} ${y})`}
-        d={failingFlows.length === 0 ? 'M-3.5 0 -1 3 4-3' : 'M-3-3 3 3M3-3-3 3'}
-      />
+      <path transform={`translate(${x} ${y})`} d={isHealthy ? CHECK_MARK_PATH : CROSS_PATH} />
     </g>
   );
 }
@@ -172,21 +189,19 @@ function ProbeBadge({ node, flows }: { readonly node: PageNode; readonly flows: 
 function LinkStates({ network, currentStates }: CurrentStateProps) {
   return (
     <>
-      {groupStatesByLink(network, currentStates).map(({ link, a, b, whole }) => {
+      {groupStatesByLink(network, currentStates).map(({ link, aToB, bToA, wholeLink }) => {
         const [from, to] = linkEndPoints(link, network);
         const bend = link.bend ?? 0;
-        const look = (states: readonly ActiveOverlayState[]): string =>
-          states.some((state) => state.look === 'bad') ? 'bad' : 'wait';
-        if (a.length > 0 && b.length > 0 && look(a) === look(b)) {
-          return <path key={link.id} class={`link-now look-${look(a)}`} d={curvePath(from, to, bend)} />;
+        if (aToB.length > 0 && bToA.length > 0 && getLinkStyle(aToB) === getLinkStyle(bToA)) {
+          return <path key={link.id} class={`link-now look-${getLinkStyle(aToB)}`} d={curvePath(from, to, bend)} />;
         }
-        if (whole.length > 0) {
+        if (wholeLink.length > 0) {
           return <path key={link.id} class="link-now look-bad" d={curvePath(from, to, bend)} />;
         }
         return (
           <g key={link.id}>
-            {a.length > 0 && <Arrow from={from} to={to} bend={bend} look={look(a)} />}
-            {b.length > 0 && <Arrow from={to} to={from} bend={-bend} look={look(b)} />}
+            {aToB.length > 0 && <Arrow from={from} to={to} bend={bend} look={getLinkStyle(aToB)} />}
+            {bToA.length > 0 && <Arrow from={to} to={from} bend={-bend} look={getLinkStyle(bToA)} />}
           </g>
         );
       })}
@@ -194,26 +209,20 @@ function LinkStates({ network, currentStates }: CurrentStateProps) {
   );
 }
 
-interface LinkStateGroup {
-  readonly link: PageLink;
-  /** The states of the direction from end `a` to end `b`. The next field has those of the opposite direction. */
-  readonly a: readonly ActiveOverlayState[];
-  readonly b: readonly ActiveOverlayState[];
-  /** The states of the link as a whole. */
-  readonly whole: readonly ActiveOverlayState[];
-}
+/** The states of a link: those of each direction, and those of the link as a whole. */
+type LinkStatesByPart = Readonly<Record<'aToB' | 'bToA' | 'wholeLink', ActiveOverlayState[]>>;
 
 function groupStatesByLink(
   network: PageNetwork,
   currentStates: readonly ActiveOverlayState[],
-): readonly LinkStateGroup[] {
-  const groups = new Map<string, { a: ActiveOverlayState[]; b: ActiveOverlayState[]; whole: ActiveOverlayState[] }>();
-  for (const each of currentStates) {
-    const { at } = each.overlay;
+): readonly (LinkStatesByPart & { readonly link: PageLink })[] {
+  const groups = new Map<string, LinkStatesByPart>();
+  for (const state of currentStates) {
+    const { at } = state.overlay;
     if (at.type !== 'direction' && at.type !== 'link') continue;
-    const group = groups.get(at.link) ?? { a: [], b: [], whole: [] };
-    groups.set(at.link, group);
-    group[at.type === 'link' ? 'whole' : at.direction === 'a>b' ? 'a' : 'b'].push(each);
+    const group = getOrCreate(groups, at.link, () => ({ aToB: [], bToA: [], wholeLink: [] }));
+    if (at.type === 'link') group.wholeLink.push(state);
+    else group[at.direction === 'a>b' ? 'aToB' : 'bToA'].push(state);
   }
   const { links } = getNetworkIndex(network);
   return [...groups].flatMap(([id, group]) => {
@@ -235,14 +244,15 @@ function Arrow({ from, to, bend, look }: ArrowProps) {
   const offset = { x: (-4 * (to.y - from.y)) / length, y: (4 * (to.x - from.x)) / length };
   const [start, end] = [pointOnLink(from, to, bend, 0.22), pointOnLink(from, to, bend, 0.72)];
   const angle = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
-  const at = `translate(${(end.x + offset.x).toFixed(1)} ${(end.y + offset.y).toFixed(1)}) rotate(${angle.toFixed(1)})`;
+  const formatWithOffset = ({ x, y }: Point): string => formatPoint({ x: x + offset.x, y: y + offset.y });
   return (
     <g class={`link-arrow look-${look}`}>
+      <path class="link-now" d={`M${formatWithOffset(start)}L${formatWithOffset(end)}`} />
       <path
-        class="link-now"
-        d={`M${(start.x + offset.x).toFixed(1)} ${(start.y + offset.y).toFixed(1)}L${(end.x + offset.x).toFixed(1)} ${(end.y + offset.y).toFixed(1)}`}
+        class="head"
+        transform={`translate(${formatWithOffset(end)}) rotate(${angle.toFixed(1)})`}
+        d="M0-6 10 0 0 6z"
       />
-      <path class="head" transform={at} d="M0-6 10 0 0 6z" />
     </g>
   );
 }
@@ -252,8 +262,9 @@ function LinkLabels({ network, currentStates }: CurrentStateProps) {
   const occupied: BoundingBox[] = network.nodes.map(({ x, y, width }) => boxAround(x, y, width, CARD_HEIGHT));
   return (
     <>
-      {groupStatesByLink(network, currentStates).map(({ link, a, b, whole }) => {
-        const lines = [...new Set([...a, ...b, ...whole].flatMap(({ say }) => say.split(', ')))];
+      {groupStatesByLink(network, currentStates).map(({ link, aToB, bToA, wholeLink }) => {
+        const states = [...aToB, ...bToA, ...wholeLink];
+        const lines = unique(states.flatMap(({ say }) => say.split(', ')));
         const [from, to] = linkEndPoints(link, network);
         const middle = pointOnLink(from, to, link.bend ?? 0, 0.5);
         const width = maxOf(lines.map((line) => line.length)) * 6.1 + 6;
@@ -281,17 +292,12 @@ function LinkLabels({ network, currentStates }: CurrentStateProps) {
         });
         if (position === undefined) return null;
         occupied.push(boxAround(position.x, position.y, width, height));
-        const isBad = [...a, ...b, ...whole].some(({ look }) => look === 'bad');
+        const causes = [...aToB, ...bToA].map(
+          ({ overlay: { about = '', at } }) => `${about}, ${at.type === 'direction' ? describeLinkDirection(at) : ''}`,
+        );
         return (
-          <text key={link.id} class={`link-text look-${isBad ? 'bad' : 'wait'}`}>
-            <title>
-              {[...a, ...b]
-                .map(
-                  ({ overlay }) =>
-                    `${overlay.about ?? ''}, ${overlay.at.type === 'direction' ? describeLinkDirection(overlay.at) : ''}`,
-                )
-                .join('; ')}
-            </title>
+          <text key={link.id} class={`link-text look-${getLinkStyle(states)}`}>
+            <title>{causes.join('; ')}</title>
             {lines.map((line, i) => (
               <tspan key={line} x={position.x} y={position.y - height / 2 + (i + 0.78) * LINE_HEIGHT_PX}>
                 {line}
@@ -342,15 +348,12 @@ function PortMarks({ network, currentStates }: CurrentStateProps) {
         if (at.type !== 'port') return null;
         const link = linksByEndpoint.get(`${at.node} ${at.interface}`);
         if (link === undefined) return null;
-        const { x, y } = pointNextToCard(link, at.node, network);
-        const mark = look === 'wait' ? 'M-3.5 0h.1M0 0h.1M3.5 0h.1' : look === 'off' ? 'M-4 0H4' : 'M-3-3 3 3M3-3-3 3';
+        const position = pointNextToCard(link, at.node, network);
+        const mark = look === 'wait' ? ELLIPSIS_PATH : look === 'off' ? DASH_PATH : CROSS_PATH;
+        const title = `${at.node} ${at.interface} ${say}`;
         return (
-          <g
-            key={`${at.node} ${at.interface} ${say}`}
-            class={`port look-${look}`}
-            transform={`translate(${x.toFixed(1)} ${y.toFixed(1)})`}
-          >
-            <title>{`${at.node} ${at.interface} ${say}`}</title>
+          <g key={title} class={`port look-${look}`} transform={`translate(${formatPoint(position)})`}>
+            <title>{title}</title>
             <circle r="7.5" />
             <path d={mark} />
           </g>
@@ -360,13 +363,15 @@ function PortMarks({ network, currentStates }: CurrentStateProps) {
   );
 }
 
+/** Follows a link from one of its nodes, and returns the first point that is clear of the node's card. */
 function pointNextToCard(link: PageLink, node: string, network: PageNetwork): Point {
-  const isA = link.a.node === node;
+  const startsAtA = link.a.node === node;
   const [a, b] = linkEndPoints(link, network);
   const card = getNetworkIndex(network).nodes.get(node);
   if (card === undefined) return a;
-  for (let step = 1; step < 40; step += 1) {
-    const point = pointOnLink(a, b, link.bend ?? 0, isA ? step / 40 : 1 - step / 40);
+  const steps = 40;
+  for (let step = 1; step < steps; step += 1) {
+    const point = pointOnLink(a, b, link.bend ?? 0, startsAtA ? step / steps : 1 - step / steps);
     const isOutsideCard =
       Math.abs(point.x - card.x) > card.width / 2 + PORT_MARK_OFFSET_PX ||
       Math.abs(point.y - card.y) > CARD_HEIGHT / 2 + PORT_MARK_OFFSET_PX;
@@ -413,51 +418,29 @@ function NodeDots({ network }: NetworkProps) {
   const { nodes } = getNetworkIndex(network);
   const currentStates = activeStates.value;
   const scale = Math.max(1, network.width / DISPLAY_WIDTH_PX);
-  const statesByNode = new Map<string, { readonly node: PageNode; readonly states: readonly ActiveOverlayState[] }>();
-  for (const each of currentStates) {
-    const { at } = each.overlay;
+  const statesByNode = new Map<PageNode, ActiveOverlayState[]>();
+  for (const state of currentStates) {
+    const { at } = state.overlay;
     const name = at.type === 'node' || at.type === 'port' ? at.node : at.type === 'flow' ? at.from : '';
     const node = nodes.get(name);
-    if (node !== undefined) {
-      statesByNode.set(name, { node, states: [...(statesByNode.get(name)?.states ?? []), each] });
-    }
+    if (node !== undefined) appendTo(statesByNode, node, state);
   }
-  const dots = [...statesByNode.values()].map(({ node, states }) => {
-    const [first] = states
-      .map(({ look, isConflict }) => (isConflict ? 'bad' : look))
-      .sort((a, b) => STYLE_PRIORITY[a] - STYLE_PRIORITY[b]);
-    return {
-      node,
-      look: first ?? 'good',
-      text: [...new Set(states.map(({ say }) => say))].join(', '),
-    };
+  const describe = (subject: string, states: readonly ActiveOverlayState[]): string =>
+    `${subject}: ${unique(states.map(({ say }) => say)).join(', ')}`;
+  const dots = [...statesByNode].map(([{ name, x, y }, states]) => {
+    const [look = 'good'] = sortByStylePriority(states).map(getStyle);
+    return { name, x, y, look, text: describe(name, states) };
   });
-  const links = groupStatesByLink(network, currentStates).map(({ link, a, b, whole }) => {
-    const all = [...a, ...b, ...whole];
-    const [from, to] = linkEndPoints(link, network);
-    const text = [...new Set(all.map(({ say }) => say))].join(', ');
-    const look = all.some((each) => each.look === 'bad') ? 'bad' : 'wait';
-    return { link, look, text, middle: pointOnLink(from, to, 0, 0.5) };
+  const links = groupStatesByLink(network, currentStates).map(({ link, aToB, bToA, wholeLink }) => {
+    const states = [...aToB, ...bToA, ...wholeLink];
+    const middle = pointOnLink(...linkEndPoints(link, network), 0, 0.5);
+    return { link, ...middle, look: getLinkStyle(states), text: describe(link.id, states) };
   });
-  const labels = [
-    ...links.map(({ link, look, text, middle }) => ({
-      ...middle,
-      look,
-      text: `${link.id}: ${text}`,
-    })),
-    ...dots
-      .filter(({ look }) => look === 'bad' || look === 'lead')
-      .map(({ node, look, text }) => ({
-        x: node.x,
-        y: node.y,
-        look,
-        text: `${node.name}: ${text}`,
-      })),
-  ];
+  const labels = [...links, ...dots.filter(({ look }) => look === 'bad' || look === 'lead')];
   return (
     <>
       <NeighborLines network={network} currentStates={currentStates} />
-      <AllDots network={network} unit={scale} />
+      <AllDots network={network} scale={scale} />
       {links.map(({ link, look, text }) => (
         <path
           key={link.id}
@@ -465,12 +448,12 @@ function NodeDots({ network }: NetworkProps) {
           style={{ strokeWidth: `${4 * scale}px` }}
           d={linkPath(link, network)}
         >
-          <title>{`${link.id}: ${text}`}</title>
+          <title>{text}</title>
         </path>
       ))}
-      {dots.map(({ node, look, text }) => (
-        <circle key={node.name} class={`dot look-${look}`} cx={node.x} cy={node.y} r={5 * scale}>
-          <title>{`${node.name}: ${text}`}</title>
+      {dots.map(({ name, x, y, look, text }) => (
+        <circle key={name} class={`dot look-${look}`} cx={x} cy={y} r={5 * scale}>
+          <title>{text}</title>
         </circle>
       ))}
       <DotLabels network={network} labels={labels} scale={scale} />
@@ -489,6 +472,7 @@ function DotLabels({ network, labels, scale }: DotLabelsProps) {
     <>
       {labels.slice(0, MAX_DOT_LABELS).map(({ x, y, look, text }) => {
         const [width, height] = [(text.length * 6.4 + 8) * scale, 15 * scale];
+        // Try the lines above and below the point, nearest first.
         const labelPosition = [1, -1, 2, -2, 3, -3]
           .map((row) => ({
             x: Math.max(width / 2, Math.min(x, network.width - width / 2)),
@@ -516,7 +500,7 @@ function DotLabels({ network, labels, scale }: DotLabelsProps) {
   );
 }
 
-function AllDots({ network, unit: scale }: NetworkProps & { readonly unit: number }) {
+function AllDots({ network, scale }: NetworkProps & { readonly scale: number }) {
   return (
     <>
       {network.nodes.map(({ name, x, y }) => (

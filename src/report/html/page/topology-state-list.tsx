@@ -1,3 +1,4 @@
+import { unique } from '../../../collections/lists.ts';
 import { activeStates, type ActiveOverlayState } from './network-state.ts';
 import { data } from './state.ts';
 
@@ -33,12 +34,12 @@ interface StateListItem {
 
 function toListItems(states: readonly ActiveOverlayState[]): readonly StateListItem[] {
   const lines = new Map<string, StateListItem>();
-  for (const each of states) {
-    const line = toListItem(each, states);
+  for (const state of states) {
+    const line = toListItem(state, states);
     if (line === undefined) continue;
     const key = `${line.subject} ${line.label}`;
-    const about = [lines.get(key)?.source ?? '', line.source].filter((text) => text !== '');
-    lines.set(key, { ...line, source: [...new Set(about)].join(', ') });
+    const sources = [lines.get(key)?.source ?? '', line.source].filter((text) => text !== '');
+    lines.set(key, { ...line, source: unique(sources).join(', ') });
   }
   return [...lines.values()].sort((a, b) => SORT_ORDER_BY_STYLE[a.look] - SORT_ORDER_BY_STYLE[b.look]);
 }
@@ -70,12 +71,8 @@ function toListItem(
           other.overlay.at.link === at.link &&
           other.overlay.at.direction !== at.direction,
       );
-      return {
-        look,
-        subject: at.link,
-        label: `${say}${isInBothDirections ? ', both directions' : `, ${describeLinkDirection(at)}`}`,
-        source: cause,
-      };
+      const direction = isInBothDirections ? 'both directions' : describeLinkDirection(at);
+      return { look, subject: at.link, label: `${say}, ${direction}`, source: cause };
     }
     // List routing neighbors only if their session has a problem. Healthy pairs would add a line for every link.
     case 'neighbours': {
@@ -95,15 +92,8 @@ function toListItem(
 }
 
 /** Returns, for example, 'from sw-a to sw-b'. */
-export function describeLinkDirection({
-  link,
-  direction,
-}: {
-  readonly link: string;
-  readonly direction: 'a>b' | 'b>a';
-}): string {
-  const pageLink = data.network.links.find(({ id }) => id === link);
-  const ends = [pageLink?.a.node ?? 'a', pageLink?.b.node ?? 'b'];
-  const [from, to] = direction === 'a>b' ? ends : ends.reverse();
-  return `from ${String(from)} to ${String(to)}`;
+export function describeLinkDirection(place: { readonly link: string; readonly direction: 'a>b' | 'b>a' }): string {
+  const link = data.network.links.find(({ id }) => id === place.link);
+  const [a, b] = [link?.a.node ?? 'a', link?.b.node ?? 'b'];
+  return place.direction === 'a>b' ? `from ${a} to ${b}` : `from ${b} to ${a}`;
 }

@@ -41,9 +41,9 @@ function FrameTrackRow({ track, width }: { readonly track: PageTrack; readonly w
         <span class="lane-name">{track.name}</span>
       </div>
       <svg width={width} height={TRACK_HEIGHT_PX} role="img" aria-label={`${track.name}: ${track.summary}`}>
-        <path class="tick-passed" d={ticksToPath(track.passedMs, x, width, [8, 6])} />
-        <path class="tick-unknown" d={ticksToPath(track.unknownMs, x, width, [3, 4])} />
-        <path class="tick-lost" d={ticksToPath(track.lostMs, x, width, [3, 16])} />
+        <path class="tick-passed" d={ticksToPath(track.passedMs, x, width, { top: 8, height: 6 })} />
+        <path class="tick-unknown" d={ticksToPath(track.unknownMs, x, width, { top: 3, height: 4 })} />
+        <path class="tick-lost" d={ticksToPath(track.lostMs, x, width, { top: 3, height: 16 })} />
       </svg>
     </div>
   );
@@ -53,12 +53,12 @@ function ticksToPath(
   timesMs: readonly number[],
   x: TimeScale,
   width: number,
-  [top, height]: readonly [number, number],
+  { top, height }: { readonly top: number; readonly height: number },
 ): string {
   let path = '';
   for (const ms of timesMs) {
-    const at = x(ms);
-    if (at >= -1 && at <= width + 1) path += `M${at.toFixed(1)} ${top}v${height}`;
+    const tickX = x(ms);
+    if (tickX >= -1 && tickX <= width + 1) path += `M${tickX.toFixed(1)} ${top}v${height}`;
   }
   return path;
 }

@@ -40,7 +40,11 @@ export function syncViewWithUrl(): void {
 /** Returns the URL of this page with the current cursor and zoom. */
 export function currentViewUrl(): string {
   const hash = formatViewFragment({ atMs: cursorMs.peek(), span: zoomedSpan.peek() });
-  return `${location.href.replace(/#.*$/su, '')}${hash}`;
+  return getUrlWithoutFragment() + hash;
+}
+
+function getUrlWithoutFragment(): string {
+  return location.href.replace(/#.*$/su, '');
 }
 
 /** Restores the view that the URL describes. */
@@ -65,7 +69,7 @@ function isViewFragment(hash: string): boolean {
 
 function writeHistory(method: 'pushState' | 'replaceState', hash: string): void {
   try {
-    history[method](null, '', hash === '' ? location.href.replace(/#.*$/su, '') : hash);
+    history[method](null, '', hash === '' ? getUrlWithoutFragment() : hash);
   } catch {
     // A page in a CI server's sandboxed frame cannot change its URL.
   }

@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { clamp } from './scale.ts';
 import { visibleSpan, hoverMs, pickTime, showWholeRun, showSpan, zoom } from './state.ts';
 import { hitTestTimeline } from './timeline-items.ts';
 
@@ -40,10 +41,7 @@ export function useTimelinePointer(body: ElementRef, ruler: ElementRef): DragSel
       const targetElement = event.target instanceof Element ? event.target : element;
       const { px, isInside } = locate(event);
       if (event.button !== 0 || targetElement.closest('button, input') !== null || !isInside) return;
-      start = {
-        px,
-        rowKey: targetElement.closest('[data-row]')?.getAttribute('data-row') ?? undefined,
-      };
+      start = { px, rowKey: targetElement.closest('[data-row]')?.getAttribute('data-row') ?? undefined };
       if (event.pointerType === 'touch') return;
       event.preventDefault();
       element.setPointerCapture(event.pointerId);
@@ -82,22 +80,16 @@ export function useTimelinePointer(body: ElementRef, ruler: ElementRef): DragSel
       event.preventDefault();
       zoom(event.deltaY > 0 ? 1.25 : 0.8, locate(event).ms);
     };
-    element.addEventListener('pointerdown', onPointerDown);
-    element.addEventListener('pointermove', onPointerMove);
-    element.addEventListener('pointerup', onPointerUp);
-    element.addEventListener('pointercancel', reset);
-    element.addEventListener('pointerleave', onPointerLeave);
-    element.addEventListener('dblclick', showWholeRun);
-    element.addEventListener('wheel', onWheel, { passive: false });
-    return () => {
-      element.removeEventListener('pointerdown', onPointerDown);
-      element.removeEventListener('pointermove', onPointerMove);
-      element.removeEventListener('pointerup', onPointerUp);
-      element.removeEventListener('pointercancel', reset);
-      element.removeEventListener('pointerleave', onPointerLeave);
-      element.removeEventListener('dblclick', showWholeRun);
-      element.removeEventListener('wheel', onWheel);
-    };
+    const listeners = new AbortController();
+    const { signal } = listeners;
+    element.addEventListener('pointerdown', onPointerDown, { signal });
+    element.addEventListener('pointermove', onPointerMove, { signal });
+    element.addEventListener('pointerup', onPointerUp, { signal });
+    element.addEventListener('pointercancel', reset, { signal });
+    element.addEventListener('pointerleave', onPointerLeave, { signal });
+    element.addEventListener('dblclick', showWholeRun, { signal });
+    element.addEventListener('wheel', onWheel, { signal, passive: false });
+    return () => listeners.abort();
   }, [body, ruler]);
   return selection;
 }
@@ -111,7 +103,7 @@ interface PointerPosition {
 function getPointerPosition(rulerElement: HTMLElement, event: MouseEvent): PointerPosition {
   const box = rulerElement.getBoundingClientRect();
   const unclampedPx = event.clientX - box.left;
-  const px = Math.max(0, Math.min(unclampedPx, box.width));
+  const px = clamp(unclampedPx, 0, box.width);
   const { fromMs, toMs } = visibleSpan.peek();
   const ms = fromMs + (px / Math.max(1, box.width)) * (toMs - fromMs);
   return { px, ms, isInside: unclampedPx >= 0 && unclampedPx <= box.width };

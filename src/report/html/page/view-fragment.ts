@@ -1,5 +1,6 @@
 import { formatDecimal } from '../../../check/format.ts';
 import type { ReportSpan } from '../../report.ts';
+import { clamp } from './scale.ts';
 
 /** The view that a URL fragment describes. A null `atMs` means no cursor, and a null `span` means the whole run. */
 export interface TimelineView {
@@ -43,7 +44,7 @@ function parseTimeMs(text: string, { fromMs, toMs }: ReportSpan): number | undef
   if (digits === undefined) return undefined;
   const ms = Number(digits) * MS_PER_UNIT[unit as keyof typeof MS_PER_UNIT];
   if (ms < fromMs - ROUNDING_TOLERANCE_MS || ms > toMs + ROUNDING_TOLERANCE_MS) return undefined;
-  return Math.max(fromMs, Math.min(ms, toMs));
+  return clamp(ms, fromMs, toMs);
 }
 
 function formatSeconds(ms: number, decimals: number): string {

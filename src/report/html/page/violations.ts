@@ -1,6 +1,17 @@
 import { formatMs } from '../../format-values.ts';
 import type { ReportCheck, ReportSpan } from '../../report.ts';
+import type { OmittedViolations } from '../page-data.ts';
 import { cursorMs, data, focusSpan } from './state.ts';
+
+/** Returns the violations of a check that the report does not list individually. */
+export function getOmittedViolations(check: ReportCheck): OmittedViolations {
+  return data.omittedViolations[data.report.checks.indexOf(check)] ?? { count: 0, spans: [] };
+}
+
+/** Returns the checks whose violations were caused by a signal. */
+export function getChecksBlaming(signalName: string): readonly ReportCheck[] {
+  return data.report.checks.filter((_, i) => data.blamed[i]?.includes(signalName));
+}
 
 /** Returns, for example, '“two masters stay within budget” was violated for 391 ms'. */
 export function describeViolation({ name }: ReportCheck, { fromMs, toMs }: ReportSpan): string {
