@@ -2,7 +2,8 @@ import { mean } from 'simple-statistics';
 import { formatCount, formatList, formatPercent } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { maxOf, sumBy } from '../collections/lists.ts';
-import { formatMeasure } from '../report/format-values.ts';
+import { getOwn } from '../collections/maps.ts';
+import { formatMeasure, OUTCOME_COUNT_LABELS } from '../report/format-values.ts';
 import { isOrdered, toAbsoluteTolerance } from './compare-measures.ts';
 import {
   formatScenarioName,
@@ -34,15 +35,14 @@ export function formatRenameLines(renamed: readonly RenamedCheck[]): readonly st
   return ["checks matched through 'formerly':", ...renamed.map((rename) => `  ${formatRename(rename)}`)];
 }
 
-export const RESULT_LABELS: Readonly<Record<string, string>> = {
-  pass: 'passed',
-  fail: 'failed',
-  'not-clean': 'with failed cleanup',
-};
+/** Returns a word such as 'passed'. An outcome without a label, such as 'unfinished', is returned unchanged. */
+export function formatRunOutcome(outcome: string): string {
+  return getOwn(OUTCOME_COUNT_LABELS, outcome) ?? outcome;
+}
 
 /** Returns, for example, '10 runs: 8 passed, 2 failed'. */
 export function formatComparedRuns({ runs, outcomes }: ComparedRuns): string {
-  const counts = Object.entries(outcomes).map(([outcome, count]) => `${count} ${RESULT_LABELS[outcome] ?? outcome}`);
+  const counts = Object.entries(outcomes).map(([outcome, count]) => `${count} ${formatRunOutcome(outcome)}`);
   return `${formatCount(runs.length, 'run')}: ${counts.join(', ')}`;
 }
 

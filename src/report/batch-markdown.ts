@@ -1,4 +1,5 @@
 import { formatCount, formatList } from '../check/format.ts';
+import { OUTCOME_COUNT_LABELS } from './format-values.ts';
 import { renderCodeBlock, joinBlocks, renderMarkdownTable, escapeParagraph, type MarkdownBlock } from './markdown.ts';
 import type { Report } from './report.ts';
 import { OUTCOME_ICONS, MAX_SUMMARY_BYTES } from './summary-markdown.ts';
@@ -16,14 +17,8 @@ export interface BatchSummaryEntry {
 
 type BatchEntryOutcome = 'fail' | 'not-clean' | 'inconclusive' | 'not run' | 'pass';
 
-/** The outcomes in order of priority, with their labels in the headline. */
-const OUTCOMES_BY_PRIORITY: readonly (readonly [BatchEntryOutcome, string])[] = [
-  ['fail', 'failed'],
-  ['not-clean', 'with failed cleanup'],
-  ['not run', 'could not run'],
-  ['inconclusive', 'inconclusive'],
-  ['pass', 'passed'],
-];
+const OUTCOMES_BY_PRIORITY: readonly BatchEntryOutcome[] = ['fail', 'not-clean', 'not run', 'inconclusive', 'pass'];
+const HEADLINE_LABELS = { ...OUTCOME_COUNT_LABELS, 'not run': 'could not run' };
 
 /**
  * Renders a Markdown summary of a batch, for a CI job. It lists the runs that did not pass, then the error messages of
@@ -36,10 +31,10 @@ export function renderBatchMarkdown(
 ): string {
   const entriesWithOutcome = (kind: BatchEntryOutcome): readonly BatchSummaryEntry[] =>
     entries.filter((entry) => getOutcome(entry) === kind);
-  const presentOutcomes = OUTCOMES_BY_PRIORITY.filter(([kind]) => entriesWithOutcome(kind).length > 0);
-  const worst = presentOutcomes[0]?.[0] ?? 'not run';
-  const countLabels = presentOutcomes.map(([kind, label]) => `${entriesWithOutcome(kind).length} ${label}`);
-  const notPassed = OUTCOMES_BY_PRIORITY.flatMap(([kind]) => (kind === 'pass' ? [] : entriesWithOutcome(kind)));
+  const presentOutcomes = OUTCOMES_BY_PRIORITY.filter((kind) => entriesWithOutcome(kind).length > 0);
+  const worst = presentOutcomes[0] ?? 'not run';
+  const countLabels = presentOutcomes.map((kind) => `${entriesWithOutcome(kind).length} ${HEADLINE_LABELS[kind]}`);
+  const notPassed = presentOutcomes.filter((kind) => kind !== 'pass').flatMap(entriesWithOutcome);
   const blocks: readonly MarkdownBlock[] = [
     { text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}` },
     { text: renderRunTable(notPassed), head: 2 },

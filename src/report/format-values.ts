@@ -105,6 +105,14 @@ export function formatShellCommand(command: readonly string[]): string {
   return command.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
 }
 
+/** The words that follow a number of runs, as in '2 failed'. */
+export const OUTCOME_COUNT_LABELS = {
+  pass: 'passed',
+  fail: 'failed',
+  inconclusive: 'inconclusive',
+  'not-clean': 'with failed cleanup',
+} as const;
+
 export const OUTCOME_LABELS: Readonly<Record<'pass' | 'fail' | 'inconclusive' | 'not-clean' | 'known', string>> = {
   pass: 'Pass',
   fail: 'Fail',

@@ -1,6 +1,6 @@
 import { formatCount, formatNs, formatDecimal } from '../check/format.ts';
 import { alignColumns } from './columns.ts';
-import { OUTCOME_LABELS } from './format-values.ts';
+import { OUTCOME_COUNT_LABELS, OUTCOME_LABELS } from './format-values.ts';
 import { escapeMarkupAndQuotes as escapeHtml } from './escape-text.ts';
 import { renderMarkdownTable, escapeMarkdown } from './markdown.ts';
 import type { Report, ReportMeasure } from './report.ts';
@@ -116,13 +116,6 @@ const OUTCOMES_WORST_FIRST: readonly RunTableRow['outcome'][] = ['not-clean', 'f
 function sortWorstFirst(rows: readonly RunTableRow[]): readonly RunTableRow[] {
   return OUTCOMES_WORST_FIRST.flatMap((outcome) => rows.filter((row) => row.outcome === outcome));
 }
-
-const OUTCOME_COUNT_LABELS: Readonly<Record<RunTableRow['outcome'], string>> = {
-  'not-clean': 'with failed cleanup',
-  fail: 'failed',
-  inconclusive: 'inconclusive',
-  pass: 'passed',
-};
 
 /** Returns, for example, 'flaky-wan: 20 runs, 2 failed, 18 passed'. */
 function formatHeadline({ scenario, rows }: RunTable): string {

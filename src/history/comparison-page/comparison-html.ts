@@ -18,7 +18,7 @@ import {
   hasNothingToReport,
   formatMeanOrCounts,
   formatRename,
-  RESULT_LABELS,
+  formatRunOutcome,
   formatComparedRuns,
   formatSeedsNeeded,
   classifyResults,
@@ -125,7 +125,7 @@ ${others.length === 0 ? '' : `<details><summary>${formatCount(others.length, 'ot
 /** Renders a link to each report, labeled with its seed. */
 function renderRunLinks({ runs }: ComparedRuns, { path }: ComparedLocation): string {
   const links = runs.map(({ seed, outcome, directory, report }) => {
-    const name = `seed ${seed}: ${RESULT_LABELS[outcome] ?? outcome}`;
+    const name = `seed ${seed}: ${formatRunOutcome(outcome)}`;
     const label = `class="${outcome}" title="${name}" aria-label="${name}"`;
     if (report === null) return `<li><span class="${outcome}" title="${name}">${seed}</span></li>`;
     const target = [path, directory, report].filter((part) => part !== '').join('/');

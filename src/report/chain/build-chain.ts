@@ -11,11 +11,9 @@ import { spansWhere, getExpressionIntervals, type TimeSpan } from '../../check/v
 import { resolveBoundary } from '../../check/windows.ts';
 import { formatNs } from '../../check/format.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
-import type { WatchKind } from '../../observe/observer.ts';
-import { findObserverKind } from '../../observe/registry.ts';
-import { findProbeKind } from '../../probe/registry.ts';
 import { toMs } from '../format-values.ts';
 import { tolerateOldParams } from '../html/network/tolerate-old-params.ts';
+import { listWatches } from '../plan-watches.ts';
 import type { ReportChain, ReportChainEvent } from '../report.ts';
 import { formatHistoryValue } from '../signal-summary.ts';
 import { createChainLog } from './chain-log.ts';
@@ -118,10 +116,7 @@ function findFirstOrigin(
   blamedSignals: readonly SignalHistory[],
   { run: { plan }, events }: ChainSource,
 ): (SignalOrigin & { readonly by: string }) | undefined {
-  const kinds = new Map<string, WatchKind<unknown> | undefined>([
-    ...plan.observers.map(({ id, kind }) => [id, findObserverKind(kind)] as const),
-    ...plan.probes.map(({ id, kind }) => [id, findProbeKind(kind)] as const),
-  ]);
+  const kinds = new Map(listWatches(plan).map(({ id, watchKind }) => [id, watchKind]));
   const origins = blamedSignals.flatMap(({ name }) => {
     const by = getSignalOwner(name);
     const origin = tolerateOldParams(() => kinds.get(by)?.findOrigin?.(by, name.slice(by.length + 1), events));
@@ -181,12 +176,8 @@ function collectObservedEvents(
   source: ChainSource,
 ): readonly TypedChainEvent[] {
   const { observers, probes } = source.run.plan;
-  const eventsByWatch = [
-    ...observers.map((each) => ({ ...each, watchKind: findObserverKind(each.kind) })),
-    ...probes
-      .filter(({ id }) => blamedOwners.has(id))
-      .map((each) => ({ ...each, watchKind: findProbeKind(each.kind) })),
-  ].map(({ id, params, watchKind }) => {
+  const watches = listWatches({ observers, probes: probes.filter(({ id }) => blamedOwners.has(id)) });
+  const eventsByWatch = watches.map(({ id, params, watchKind }) => {
     const extendedSpan = { ...span, toNs: span.toNs + getReportingDelayNs(id) };
     const events =
       tolerateOldParams(() => watchKind?.buildChain?.(createChainLog(id, extendedSpan, source), params)) ?? [];

@@ -1,9 +1,8 @@
 import type { SignalHistories } from '../../../check/signal-history.ts';
 import type { TimeSpan } from '../../../check/value-intervals.ts';
-import { findObserverKind } from '../../../observe/registry.ts';
 import type { DiagramSignal } from '../../../observe/diagram-signals.ts';
 import type { Plan } from '../../../plan/plan.ts';
-import { findProbeKind } from '../../../probe/registry.ts';
+import { listWatches } from '../../plan-watches.ts';
 import { limitSteps, getLaneSteps } from '../lanes.ts';
 import type { PageLane } from '../page-data.ts';
 import { tolerateOldParams } from './tolerate-old-params.ts';
@@ -46,12 +45,10 @@ export function buildSignalOverlays(
  * Returns the overlay definitions of all observers and probes. The definitions come from the current plug-in code and
  * not from the stored run, so they also work for runs that another chaos version recorded.
  */
-export function collectOverlayDefinitions({ observers, probes, topology }: Plan): readonly DiagramSignal[] {
+export function collectOverlayDefinitions(plan: Plan): readonly DiagramSignal[] {
+  const { topology } = plan;
   const nodes = new Set(topology.nodes.map(({ name }) => name));
-  return [
-    ...observers.map((each) => ({ ...each, watchKind: findObserverKind(each.kind) })),
-    ...probes.map((each) => ({ ...each, watchKind: findProbeKind(each.kind) })),
-  ]
+  return listWatches(plan)
     .flatMap(
       ({ id, params, watchKind }) =>
         tolerateOldParams(() => watchKind?.getDiagramSignals?.(id, params, topology)) ?? [],
