@@ -293,7 +293,7 @@ async function observeRecovery(run: EngineRun): Promise<void> {
 function createPaceMonitor(linkNamespace: LinkNamespace, runner: RunnerChannel): PaceMonitor {
   return new PaceMonitor({
     now: () => linkNamespace.now(),
-    busyMs() {
+    getCpuTimeMs() {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1000;
     },

@@ -9,7 +9,7 @@ export interface PaceMonitorContext {
   /** Returns lab time in ns. */
   readonly now: () => number;
   /** Returns the CPU time that this process has used. */
-  readonly busyMs: () => number;
+  readonly getCpuTimeMs: () => number;
   readonly send: (message: EngineMessage) => void;
 }
 
@@ -32,7 +32,7 @@ export class PaceMonitor {
 
   /** Starts monitoring, with `originNs` as t = 0. */
   startAt(originNs: number): void {
-    const { now, busyMs: getCpuTimeMs } = this.#context;
+    const { now, getCpuTimeMs } = this.#context;
     this.#originNs = originNs;
     this.#lastSampleNs = now();
     this.#lastCpuTimeMs = getCpuTimeMs();
@@ -59,7 +59,7 @@ export class PaceMonitor {
   }
 
   sample(): void {
-    const { now, busyMs: getCpuTimeMs, send } = this.#context;
+    const { now, getCpuTimeMs, send } = this.#context;
     const [nowNs, cpuTimeMs] = [now(), getCpuTimeMs()];
     const lateMs = (nowNs - this.#lastSampleNs) / 1e6 - SAMPLE_INTERVAL_MS;
     const stallMs = Math.round(lateMs - (cpuTimeMs - this.#lastCpuTimeMs));

@@ -11,7 +11,7 @@ export interface BootResult {
   /** The kernel's last output, if it did not boot. */
   readonly problem: string | undefined;
   /** The reason why the kernel's process could not be isolated from the host, or undefined if it is isolated. */
-  readonly unconfined: string | undefined;
+  readonly confinementProblem: string | undefined;
 }
 
 interface BootOptions {
@@ -71,7 +71,7 @@ export async function checkKernelBoots(
   clearTimeout(timer);
   return {
     problem: output.includes(BOOT_MARKER) ? undefined : output.slice(-5).join(' | '),
-    unconfined: findConfinementProblem(output),
+    confinementProblem: findConfinementProblem(output),
   };
 }
 

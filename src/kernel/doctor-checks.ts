@@ -197,9 +197,9 @@ function inScratchDirectory<T>(parent: string, use: (directory: string) => T): T
  */
 export function checkConfinement(
   { warp }: Pick<EmbeddedKernel, 'warp'>,
-  { unconfined }: Pick<BootResult, 'unconfined'>,
+  { confinementProblem }: Pick<BootResult, 'confinementProblem'>,
 ): DoctorCheck {
-  const reason = warp ? unconfined : "the distribution's kernel is not confined";
+  const reason = warp ? confinementProblem : "the distribution's kernel is not confined";
   return {
     name: 'confined guests',
     ok: reason === undefined,

@@ -148,7 +148,7 @@ async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
   }
   const booted = await checkKernelBoots(kernel.path).catch((error: unknown) => ({
     problem: errorMessage(error),
-    unconfined: undefined,
+    confinementProblem: undefined,
   }));
   const boots = booted.problem === undefined;
   const detail = `${kernel.version}, ${kernel.warp ? 'real time and warp clock' : 'real time only'}`;

@@ -25,13 +25,13 @@ export const DEFAULT_LAB_SIZE: LabSize = { guestMemoryMb: 2048, memoryMb: 512, p
 export interface ResourceLimits {
   /** RLIMIT_AS, RLIMIT_FSIZE and RLIMIT_NOFILE of setrlimit(2), which apply per process. */
   readonly addressSpaceMb: number;
-  readonly fileMb: number;
+  readonly fileSizeMb: number;
   readonly openFiles: number;
   /** RLIMIT_NPROC, which applies per user. */
   readonly processes: number;
   /** The cgroup's limits. */
-  readonly groupProcesses: number;
-  readonly groupMemoryMb: number;
+  readonly cgroupProcesses: number;
+  readonly cgroupMemoryMb: number;
   /** Available memory plus free swap. */
   readonly machineMemoryMb: number;
 }
@@ -74,8 +74,8 @@ export function findResourceShortages(
     },
     {
       needed: isGuest ? guestMemoryMb : 0,
-      available: limits.fileMb,
-      message: `a ${formatMb(guestMemoryMb)} file for guest memory, but ulimit -f allows only ${formatMb(limits.fileMb)}`,
+      available: limits.fileSizeMb,
+      message: `a ${formatMb(guestMemoryMb)} file for guest memory, but ulimit -f allows only ${formatMb(limits.fileSizeMb)}`,
       fix: raiseLimitHint('-f', 'fsize', 'unlimited'),
     },
     {
@@ -92,14 +92,14 @@ export function findResourceShortages(
     },
     {
       needed: processes,
-      available: limits.groupProcesses,
-      message: `${processes} processes, but the cgroup's pids.max allows only ${limits.groupProcesses} more`,
+      available: limits.cgroupProcesses,
+      message: `${processes} processes, but the cgroup's pids.max allows only ${limits.cgroupProcesses} more`,
       fix: 'increase pids.max (Docker: --pids-limit; systemd: TasksMax=)',
     },
     {
       needed: memoryMb,
-      available: limits.groupMemoryMb,
-      message: `${formatMb(memoryMb)} of memory, but the cgroup's limit allows only ${formatMb(limits.groupMemoryMb)} more`,
+      available: limits.cgroupMemoryMb,
+      message: `${formatMb(memoryMb)} of memory, but the cgroup's limit allows only ${formatMb(limits.cgroupMemoryMb)} more`,
       fix: 'increase the memory limit (Docker: --memory; systemd: MemoryMax=)',
     },
     {
@@ -137,12 +137,12 @@ export function readResourceLimits(): ResourceLimits {
   const kB = (name: string): number => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(memory)?.[1] ?? 0);
   return {
     addressSpaceMb: parseLimit(processLimits, 'Max address space').soft / MEGABYTE,
-    fileMb: parseLimit(processLimits, 'Max file size').soft / MEGABYTE,
+    fileSizeMb: parseLimit(processLimits, 'Max file size').soft / MEGABYTE,
     // Node raises its soft limit to the hard limit.
     openFiles: parseLimit(processLimits, 'Max open files').hard,
     processes: countAvailableProcesses(parseLimit(processLimits, 'Max processes').soft),
-    groupProcesses: remainingCgroupCapacity('pids'),
-    groupMemoryMb: remainingCgroupCapacity('memory') / MEGABYTE,
+    cgroupProcesses: remainingCgroupCapacity('pids'),
+    cgroupMemoryMb: remainingCgroupCapacity('memory') / MEGABYTE,
     machineMemoryMb: (kB('MemAvailable') + kB('SwapFree')) / 1024,
   };
 }

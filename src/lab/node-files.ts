@@ -45,7 +45,7 @@ function readTree(source: string, target: string): NodeFile[] {
   return [{ path: target, data: null, mode }, ...children];
 }
 
-export function toBoundFiles(files: readonly NodeFile[]): BoundFileReader {
+export function toBoundFileReader(files: readonly NodeFile[]): BoundFileReader {
   const byPath = new Map(files.map((file) => [file.path, file]));
   return (path) => byPath.get(path)?.data?.toString('utf8');
 }

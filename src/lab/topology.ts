@@ -85,7 +85,7 @@ export interface TopologyNode {
   /** The Debian packages added to the built-in image, sorted. */
   readonly packages?: readonly string[];
   /** Set for a foreign image: a third-party image that no built-in image replaces. */
-  readonly foreign?: ForeignImageSettings;
+  readonly foreign?: ThirdPartyImageSettings;
   readonly binds: readonly TopologyBind[];
   /** The commands to run once the node is up, split into arguments as containerlab does. */
   readonly exec: readonly (readonly string[])[];
@@ -170,7 +170,7 @@ export interface DnsSettings {
 }
 
 /** The lab file keys of a node with a foreign image, passed to containerlab unchanged. */
-export interface ForeignImageSettings {
+export interface ThirdPartyImageSettings {
   readonly 'image-pull-policy'?: string;
   readonly entrypoint?: string;
   readonly cmd?: string;

@@ -87,6 +87,6 @@ export class Scheduler {
 }
 
 export function readMachineCapacity(): MachineCapacity {
-  const { machineMemoryMb, groupMemoryMb } = readResourceLimits();
-  return { cores: availableParallelism(), freeMb: Math.min(machineMemoryMb, groupMemoryMb) };
+  const { machineMemoryMb, cgroupMemoryMb } = readResourceLimits();
+  return { cores: availableParallelism(), freeMb: Math.min(machineMemoryMb, cgroupMemoryMb) };
 }

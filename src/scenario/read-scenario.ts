@@ -1,4 +1,4 @@
-import { rejectForeignFile } from './foreign-file.ts';
+import { rejectOtherToolFile } from './other-tool-file.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import { checkScenarioRules } from './rules.ts';
 import { scenarioSchema, type ScenarioData } from './schema.ts';
@@ -26,7 +26,7 @@ export type ScenarioLab =
  * @throws ChaosError 'invalid' with every problem and its position
  */
 export function readScenario(text: string, file: string): Scenario {
-  rejectForeignFile(text, file);
+  rejectOtherToolFile(text, file);
   const document = readYaml(text, file);
   const problems = new ProblemCollector(document);
   rejectLabFile(problems);

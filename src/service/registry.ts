@@ -42,7 +42,7 @@ export const images: Readonly<Record<string, ImageDefinition>> = {
  * The definition used for a foreign image: a third-party image that no built-in image replaces. Such an image starts
  * its own services.
  */
-export const foreignImage: ImageDefinition = {
+export const thirdPartyImage: ImageDefinition = {
   ...linux,
   name: '',
   about: 'an unmodified image',

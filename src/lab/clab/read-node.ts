@@ -2,9 +2,9 @@ import { isMap } from '../../scenario/is-map.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { findUnconfiguredDaemons, withAddedDaemons, findMissingDaemons } from '../../service/added-daemons.ts';
-import { foreignImage, findBuiltInImage, images } from '../../service/registry.ts';
+import { thirdPartyImage, findBuiltInImage, images } from '../../service/registry.ts';
 import type { ImageDefinition } from '../../service/service.ts';
-import type { IgnoredSetting, TopologyNode, ForeignImageSettings } from '../topology.ts';
+import type { IgnoredSetting, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
 import { resolveHostPath, readNodeBinds, type BindContext } from './binds.ts';
 import type { LocatedString } from './node-definition.ts';
 import { parseEnvFile } from './env-file.ts';
@@ -24,7 +24,7 @@ const FOREIGN_IMAGE_KEYS = ['image-pull-policy', 'entrypoint', 'cmd', 'user'] as
  * Returns the settings that are passed unchanged to containerlab for a foreign image. A foreign image is a third-party
  * image that no built-in image replaces.
  */
-function readForeignImage(node: InheritedNode): ForeignImageSettings {
+function readForeignImage(node: InheritedNode): ThirdPartyImageSettings {
   const entries = FOREIGN_IMAGE_KEYS.flatMap((key) => {
     const text = node.getString(key)?.text;
     return text === undefined ? [] : [[key, text] as const];
@@ -94,7 +94,7 @@ class NodeReader {
     );
     const exec = readExec(this.#file, this.#node, this.#expandMagicVariables, this.#reportIgnored);
     const env = this.#readEnvironment();
-    const settings = readNodeSettings(this.#file, this.#node, baseImage === foreignImage);
+    const settings = readNodeSettings(this.#file, this.#node, baseImage === thirdPartyImage);
     if (kind === undefined || image === undefined) return undefined;
     const originalImage = kind === 'linux' ? this.#node.getString('image')?.text : undefined;
     const isMapped = originalImage !== undefined && originalImage !== this.#requestedImage()?.text;
@@ -105,7 +105,7 @@ class NodeReader {
       ...(isMapped && { writtenImage: originalImage }),
       mappedImage: image.name,
       ...(packages !== undefined && { packages }),
-      ...(baseImage === foreignImage && { foreign: readForeignImage(this.#node) }),
+      ...(baseImage === thirdPartyImage && { foreign: readForeignImage(this.#node) }),
       binds,
       exec,
       env,
@@ -114,7 +114,7 @@ class NodeReader {
       ...(settings !== undefined && { settings }),
       position: this.#file.positionOf(this.#path, 'key'),
     };
-    if (baseImage !== undefined && baseImage !== foreignImage) this.#reportUnstartedDaemons(baseImage, node);
+    if (baseImage !== undefined && baseImage !== thirdPartyImage) this.#reportUnstartedDaemons(baseImage, node);
     return { node, image, ignoredSettings: this.#ignoredSettings };
   }
 
@@ -130,7 +130,7 @@ class NodeReader {
         message: 'packages cannot be added to containers',
         hint: 'use --driver netns, or build a container image that includes the packages',
       });
-    } else if (image === foreignImage) {
+    } else if (image === thirdPartyImage) {
       this.#file.reportProblem(keyPath, {
         message: `packages cannot be added to the pulled image '${imageName}'`,
         hint: `use a built-in image instead, with --image '${imageName}=linux' or the label chaos.image`,
@@ -244,12 +244,12 @@ class NodeReader {
     }
     // This label, which containerlab ignores, selects the built-in image that replaces a custom image.
     const imageLabel = this.#node.getMap('labels').get(IMAGE_LABEL);
-    if (imageLabel === undefined && this.#context.isPulled(entry.text)) return foreignImage;
+    if (imageLabel === undefined && this.#context.isPulled(entry.text)) return thirdPartyImage;
     const { text, path } = imageLabel ?? entry;
     const match = findBuiltInImage(text);
     const releaseProblem = match && validateImageRelease(text);
     if (match !== undefined && releaseProblem === undefined) return match.image;
-    if (imageLabel === undefined && this.#context.allowsForeignImages) return foreignImage;
+    if (imageLabel === undefined && this.#context.allowsForeignImages) return thirdPartyImage;
     if (this.#context.reportedUnknownImages.has(text)) return undefined;
     this.#context.reportedUnknownImages.add(text);
     const { hint, ...problem } = releaseProblem ?? unknownImageProblem(text, this.#node.name);

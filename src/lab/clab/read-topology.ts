@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { groupBy } from '../../collections/group-by.ts';
 import { increment } from '../../collections/maps.ts';
-import { rejectForeignFile } from '../../scenario/foreign-file.ts';
+import { rejectOtherToolFile } from '../../scenario/other-tool-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { endpointName, groupLinksByNode, isBridge } from '../topology.ts';
 import type { IgnoredSetting, Topology, TopologyLink, TopologyNode } from '../topology.ts';
@@ -137,7 +137,7 @@ function openLabFile(
   file: string,
   options: Pick<ReadTopologyOptions, 'environment' | 'variables'>,
 ): LabFile {
-  rejectForeignFile(text, file);
+  rejectOtherToolFile(text, file);
   const lab = LabFile.read(text, file, options);
   if (!isMap(lab.valueAt([]))) {
     lab.reportProblem([], { message: 'a lab file must be a map', expected: 'name: … and topology: …' });

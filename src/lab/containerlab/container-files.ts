@@ -1,10 +1,10 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { foreignImage, images } from '../../service/registry.ts';
+import { thirdPartyImage, images } from '../../service/registry.ts';
 import type { ImageDefinition, ImageStartPlan } from '../../service/service.ts';
 import type { LabContext } from '../lab.ts';
-import { toBoundFiles, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
+import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import { makeOwnedDirectories } from '../owned-directory.ts';
 import { createDnsFiles } from '../start-node.ts';
 import type { Topology, TopologyNode } from '../topology.ts';
@@ -33,7 +33,7 @@ export function prepareContainerFiles(node: ContainerNode, topology: Topology, c
   const { binds, settings } = node.topology;
   const image = getImageDefinition(node.topology);
   const links = topology.links.filter(({ a, b }) => a.node === node.name || b.node === node.name);
-  const files = toBoundFiles(readBoundNodeFiles(node.topology, context.runDirectory));
+  const files = toBoundFileReader(readBoundNodeFiles(node.topology, context.runDirectory));
   const startPlan = image.start(node.topology, links, files);
   const isBound = (path: string): boolean =>
     binds.some(({ target }) => path === target || path.startsWith(`${target}/`));
@@ -53,7 +53,7 @@ export function getPersistentDirectories(node: TopologyNode): readonly string[] 
 }
 
 function getImageDefinition({ mappedImage, foreign }: TopologyNode): ImageDefinition {
-  const image = foreign === undefined ? images[mappedImage] : foreignImage;
+  const image = foreign === undefined ? images[mappedImage] : thirdPartyImage;
   if (image === undefined) throw new ChaosError('bug', `image '${mappedImage}' is not registered`);
   return image;
 }

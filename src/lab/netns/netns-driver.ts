@@ -6,14 +6,14 @@ import { createEnvironmentBuilder } from '../clab/container-environment.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
 import { mergeSysctls, toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';
 import { groupLinksByNode, listNodeInterfaces } from '../topology.ts';
-import type { Topology, TopologyLink, TopologyNode, ForeignImageSettings } from '../topology.ts';
+import type { Topology, TopologyLink, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
 import { NetnsNode } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
-import { toBoundFiles, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
+import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import { createDnsFiles, restartNodeServices, StartupStageTracker, startNodeInStages } from '../start-node.ts';
 import { prepareStagingDirectory } from './node-root.ts';
-import { foreignImage } from '../../service/registry.ts';
+import { thirdPartyImage } from '../../service/registry.ts';
 import { splitCommand } from '../clab/shlex.ts';
 import { COMMAND_SERVICE, isInteractiveShell } from '../node-command.ts';
 
@@ -138,7 +138,7 @@ async function connectLinks(topology: Topology, nodes: readonly NetnsNode[], con
 
 /** Writes all files that the node's daemons read. Returns the image's start plan. */
 function prepareFiles({ node, image, files, links }: CreatedNode): ImageStartPlan {
-  const startPlan = image.start(node.topology, links, toBoundFiles(files));
+  const startPlan = image.start(node.topology, links, toBoundFileReader(files));
   const generated = { ...startPlan.files, ...createDnsFiles(node.topology.settings?.dns) };
   // Bound files come last, so that they override the image's files.
   const all = [...toNodeFiles(generated), ...files];
@@ -170,7 +170,7 @@ function toStartedLab(topology: Topology, nodes: readonly NetnsNode[]): StartedL
  * Creates the definition of a foreign (third-party) image. As in Docker, the node runs the image's command unless the
  * lab file overrides it.
  */
-function createForeignImage(foreign: ForeignImageSettings, config: ImageConfig): ImageDefinition {
+function createForeignImage(foreign: ThirdPartyImageSettings, config: ImageConfig): ImageDefinition {
   const argv = resolveForeignCommand(foreign, config);
   const user = foreign.user ?? config.user;
   const service = {
@@ -181,11 +181,11 @@ function createForeignImage(foreign: ForeignImageSettings, config: ImageConfig):
     ...(config.workingDirectory !== undefined && { cwd: config.workingDirectory }),
   };
   const services = argv.length === 0 || isInteractiveShell(argv) ? [] : [service];
-  return { ...foreignImage, start: () => ({ ...EMPTY_START_PLAN, services }) };
+  return { ...thirdPartyImage, start: () => ({ ...EMPTY_START_PLAN, services }) };
 }
 
 /** Overriding the entrypoint discards the image's command. Overriding the command keeps its entrypoint. */
-function resolveForeignCommand(foreign: ForeignImageSettings, config: ImageConfig): readonly string[] {
+function resolveForeignCommand(foreign: ThirdPartyImageSettings, config: ImageConfig): readonly string[] {
   const entrypoint = foreign.entrypoint && splitCommand(foreign.entrypoint);
   const cmd = foreign.cmd && splitCommand(foreign.cmd);
   if (entrypoint) return [...entrypoint, ...(cmd || [])];

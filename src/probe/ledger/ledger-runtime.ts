@@ -123,15 +123,15 @@ class LedgerRecorder {
   readonly beginRequest = (): ((request: CompletedRequest) => void) => {
     const sequence = this.#tracker.recordStart();
     return (request) => {
-      if (request.told === 'acked') this.#tracker.answered(sequence);
-      else if (request.problem !== 'timeout') this.#tracker.failed(sequence);
+      if (request.told === 'acked') this.#tracker.recordAnswer(sequence);
+      else if (request.problem !== 'timeout') this.#tracker.recordFailure(sequence);
       this.#record(request);
     };
   };
 
   /** Counts a request that could not be sent as failed. Otherwise, `ok` would not notice a client that is waiting. */
   readonly recordStalledRequest = (): void => {
-    this.#tracker.failed(this.#tracker.recordStart());
+    this.#tracker.recordFailure(this.#tracker.recordStart());
   };
 
   /**

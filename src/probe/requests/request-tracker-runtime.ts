@@ -18,9 +18,9 @@ export class RequestTracker {
   /** The send times since the last flush. */
   readonly #sentNs: number[] = [];
   #firstSequence = 0;
-  readonly #failed: { readonly sequence: number }[] = [];
-  readonly #unknown: number[] = [];
-  readonly #answered: { readonly sequence: number; readonly atNs: number }[] = [];
+  readonly #recordFailure: { readonly sequence: number }[] = [];
+  readonly #recordInconclusive: number[] = [];
+  readonly #recordAnswer: { readonly sequence: number; readonly atNs: number }[] = [];
 
   constructor(
     { timeout: timeoutNs, rate }: RequestParams,
@@ -43,18 +43,18 @@ export class RequestTracker {
     return this.#firstSequence + this.#sentNs.length - 1;
   }
 
-  answered(sequence: number): void {
-    this.#answered.push({ sequence, atNs: this.#context.linkNamespace.now() });
+  recordAnswer(sequence: number): void {
+    this.#recordAnswer.push({ sequence, atNs: this.#context.linkNamespace.now() });
   }
 
   /** Records a failure before the timeout. The tracker detects timeouts itself. */
-  failed(sequence: number): void {
-    this.#failed.push({ sequence });
+  recordFailure(sequence: number): void {
+    this.#recordFailure.push({ sequence });
   }
 
   /** Records an inconclusive request. It counts as neither answered nor lost. */
-  unknown(sequence: number): void {
-    this.#unknown.push(sequence);
+  recordInconclusive(sequence: number): void {
+    this.#recordInconclusive.push(sequence);
   }
 
   /** Waits until the outcome of every request that began before `toNs` is known. */
@@ -71,14 +71,14 @@ export class RequestTracker {
   #flush(): void {
     const completeToNs = this.#context.linkNamespace.now();
     const sentNs = this.#sentNs.splice(0);
-    const answered = this.#answered.splice(0);
+    const answered = this.#recordAnswer.splice(0);
     const firstSequence = this.#firstSequence;
     this.#firstSequence += sentNs.length;
     this.#packetTracker.add({
       firstSequence,
       sentNs: Float64Array.from(sentNs),
-      sendErrors: this.#failed.splice(0),
-      unknown: this.#unknown.splice(0),
+      sendErrors: this.#recordFailure.splice(0),
+      unknown: this.#recordInconclusive.splice(0),
       receivedSequence: Uint32Array.from(answered, ({ sequence }) => sequence),
       receivedNs: Float64Array.from(answered, ({ atNs }) => atNs),
       completeToNs,

@@ -52,13 +52,13 @@ export function startRequestProbe(
     pending.delete(controller);
     if (isStopped) return;
     // The tracker detects timeouts itself, and counts a response that arrives late.
-    if (failure === null) tracker.answered(sequence);
+    if (failure === null) tracker.recordAnswer(sequence);
     if (signal.aborted) {
       if (failure?.output !== undefined) results.addTimeoutOutput(failure.output, sentNs);
       return;
     }
-    if (isInconclusiveProblem(failure?.problem)) tracker.unknown(sequence);
-    else if (failure !== null) tracker.failed(sequence);
+    if (isInconclusiveProblem(failure?.problem)) tracker.recordInconclusive(sequence);
+    else if (failure !== null) tracker.recordFailure(sequence);
     results.add(failure, sentNs);
   };
   scheduleAtRate(params.rate, context, () => {

@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { readTextFile } from '../../linux/fs/text-file.ts';
 import { isRunDirectory } from '../bound/bound-entries.ts';
-import { isForeignFile } from '../../scenario/foreign-file.ts';
+import { isOtherToolFile } from '../../scenario/other-tool-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { readYaml } from '../../scenario/yaml.ts';
 
@@ -45,7 +45,7 @@ const ANY_SCENARIO_KEY = new RegExp(`\\b(?:${SCENARIO_KEYS.join('|')})["']?\\s*:
 function isScenario(path: string): boolean {
   try {
     const text = readTextFile(path);
-    if (!ANY_SCENARIO_KEY.test(text) && isForeignFile(text, path)) return false;
+    if (!ANY_SCENARIO_KEY.test(text) && isOtherToolFile(text, path)) return false;
     const { value } = readYaml(text, path);
     return isMap(value) && SCENARIO_KEYS.some((key) => Object.hasOwn(value, key));
   } catch {

@@ -18,7 +18,7 @@ describe('PaceMonitor', () => {
     messages = [];
     pace = new PaceMonitor({
       now: () => clock.ns,
-      busyMs: () => clock.busyMs,
+      getCpuTimeMs: () => clock.busyMs,
       send: (message) => messages.push(message),
     });
   });

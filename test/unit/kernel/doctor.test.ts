@@ -76,11 +76,11 @@ describe('requireMemoryDirectory', () => {
 describe('confinement check', () => {
   it('fails when the machine cannot confine the kernel', () => {
     const output = ['Core dump limits :', 'files are not confined: Function not implemented', 'boots'];
-    const unconfined = findConfinementProblem(output);
-    const { ok, detail } = checkConfinement({ warp: true }, { unconfined });
+    const confinementProblem = findConfinementProblem(output);
+    const { ok, detail } = checkConfinement({ warp: true }, { confinementProblem });
     assert.equal(ok, false);
     assert.match(detail, /^files are not confined: Function not implemented: run only labs/);
-    assert.equal(checkConfinement({ warp: true }, { unconfined: findConfinementProblem(['boots']) }).ok, true);
-    assert.equal(checkConfinement({ warp: false }, { unconfined: undefined }).ok, false);
+    assert.equal(checkConfinement({ warp: true }, { confinementProblem: findConfinementProblem(['boots']) }).ok, true);
+    assert.equal(checkConfinement({ warp: false }, { confinementProblem: undefined }).ok, false);
   });
 });

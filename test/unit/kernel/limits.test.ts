@@ -3,11 +3,11 @@ import { findResourceShortages, DEFAULT_LAB_SIZE } from '../../../src/kernel/lim
 
 const unlimited = {
   addressSpaceMb: Infinity,
-  fileMb: Infinity,
+  fileSizeMb: Infinity,
   openFiles: Infinity,
   processes: Infinity,
-  groupProcesses: Infinity,
-  groupMemoryMb: Infinity,
+  cgroupProcesses: Infinity,
+  cgroupMemoryMb: Infinity,
   machineMemoryMb: Infinity,
 };
 const largeLab = { guestMemoryMb: 6144, memoryMb: 4100, processes: 908, openFiles: 1864 };
@@ -21,11 +21,11 @@ describe('findResourceShortages', () => {
 
   const cases = [
     [{ addressSpaceMb: 1953.1 }, /needs 2112 MB of address space, but ulimit -v allows only 1953 MB/, /^ulimit -v 2162688 .*--as=2214592512/],
-    [{ fileMb: 1000 }, /2048 MB file .*ulimit -f allows only 1000 MB/, /^ulimit -f unlimited/],
+    [{ fileSizeMb: 1000 }, /2048 MB file .*ulimit -f allows only 1000 MB/, /^ulimit -f unlimited/],
     [{ openFiles: 100 }, /164 open files, but ulimit -Hn allows only 100/, /^ulimit -n 164/],
     [{ processes: 5 }, /32 processes, but ulimit -u allows only 5 more/, /^ulimit -u unlimited/],
-    [{ groupProcesses: 31 }, /pids\.max allows only 31 more/, /TasksMax/],
-    [{ groupMemoryMb: 511 }, /512 MB of memory, .*cgroup.* 511 MB/, /--memory/],
+    [{ cgroupProcesses: 31 }, /pids\.max allows only 31 more/, /TasksMax/],
+    [{ cgroupMemoryMb: 511 }, /512 MB of memory, .*cgroup.* 511 MB/, /--memory/],
     [{ machineMemoryMb: 100 }, /512 MB of memory, but only 100 MB is available/, /--jobs/],
   ]; // prettier-ignore
   for (const [limit, message, fix] of cases)
@@ -43,7 +43,7 @@ describe('findResourceShortages', () => {
     const exact = {
       ...unlimited,
       addressSpaceMb: 2112,
-      fileMb: 2048,
+      fileSizeMb: 2048,
       openFiles: 164,
       processes: 32,
     };
@@ -51,7 +51,7 @@ describe('findResourceShortages', () => {
   });
 
   it("needs no memory file on the host kernel, but needs the engine's open files", () => {
-    assert.deepEqual(findResourceShortages(largeLab, 'host', { ...unlimited, fileMb: 1 }), []);
+    assert.deepEqual(findResourceShortages(largeLab, 'host', { ...unlimited, fileSizeMb: 1 }), []);
     const [shortage] = findResourceShortages(largeLab, 'host', { ...unlimited, openFiles: 1024 });
     assert.match(shortage.message, /1864 open files, but ulimit -Hn allows only 1024/);
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { toBoundFiles, readBoundNodeFiles, writeNodeFiles } from '../../../src/lab/node-files.ts';
+import { toBoundFileReader, readBoundNodeFiles, writeNodeFiles } from '../../../src/lab/node-files.ts';
 import type { TopologyNode } from '../../../src/lab/topology.ts';
 
 describe('node files', () => {
@@ -26,7 +26,7 @@ describe('node files', () => {
     for (const path of ['node/data/empty', 'node/logs']) {
       assert.ok(statSync(join(root, path)).isDirectory(), path);
     }
-    assert.equal(toBoundFiles(files)(join(root, 'node/data/a.txt')), 'a');
-    assert.equal(toBoundFiles(files)(join(root, 'node/logs')), undefined);
+    assert.equal(toBoundFileReader(files)(join(root, 'node/data/a.txt')), 'a');
+    assert.equal(toBoundFileReader(files)(join(root, 'node/logs')), undefined);
   });
 });

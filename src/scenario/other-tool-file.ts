@@ -3,7 +3,7 @@ import { isMap } from './is-map.ts';
 import { readYaml, type YamlDocument } from './yaml.ts';
 
 /** A YAML format of another tool, which users may pass to chaos by mistake. */
-interface ForeignFormat {
+interface OtherToolFormat {
   /** The top-level key that marks the format. */
   readonly key: string;
   readonly matches: (value: unknown) => boolean;
@@ -11,7 +11,7 @@ interface ForeignFormat {
   readonly hint: string;
 }
 
-const FORMATS: readonly ForeignFormat[] = [
+const FORMATS: readonly OtherToolFormat[] = [
   {
     key: 'services',
     matches: isMap,
@@ -38,7 +38,7 @@ const FORMATS: readonly ForeignFormat[] = [
  * Rejects another tool's file with one message instead of an error for each key.
  * @throws ChaosError 'invalid'
  */
-export function rejectForeignFile(text: string, file: string): void {
+export function rejectOtherToolFile(text: string, file: string): void {
   const found = findFormat(text, file);
   if (found === undefined) return;
   const { format, document } = found;
@@ -51,14 +51,14 @@ export function rejectForeignFile(text: string, file: string): void {
   throw new ChaosError('invalid', `1 problem in ${file}`, { problems: [problem] });
 }
 
-export function isForeignFile(text: string, file: string): boolean {
+export function isOtherToolFile(text: string, file: string): boolean {
   return findFormat(text, file) !== undefined;
 }
 
 function findFormat(
   text: string,
   file: string,
-): { readonly format: ForeignFormat; readonly document: YamlDocument } | undefined {
+): { readonly format: OtherToolFormat; readonly document: YamlDocument } | undefined {
   const candidates = FORMATS.filter(({ key }) => new RegExp(`\\b${key}["']?\\s*:`, 'u').test(text));
   if (candidates.length === 0 || /^["']?(?:lab|topology)["']?\s*:/mu.test(text)) return undefined;
   const document = readIfYaml(firstDocument(text), file);
