@@ -2,6 +2,7 @@ import type { PlannedCheck } from '../plan/plan.ts';
 import {
   inconclusiveFinding,
   getObservedIntervals,
+  getProbeTimeoutNs,
   getStalenessNs,
   describeUnobservedTime,
   explainMissingData,
@@ -30,6 +31,11 @@ interface RecoveryObservation {
   readonly unknownSpans: readonly TimeSpan[];
   /** How long the condition must stay true to count as recovered. */
   readonly minStableNs: number;
+  /**
+   * The probe timeout if the observed period ends with the end of a fault, and otherwise 0. Requests that were sent
+   * this close to the end may have been answered only because the fault was cleared.
+   */
+  readonly lateAnswerNs: number;
 }
 
 /**
@@ -57,6 +63,7 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
     outages: spansWhere(intervals, (value) => value === false),
     unknownSpans: spansWhere(intervals, (value) => value === null),
     minStableNs: Math.max(check.holdNs, getStalenessNs(check.expression, context)),
+    lateAnswerNs: toNs === nextBoundary?.atNs && nextBoundary.isEnd ? getProbeTimeoutNs(check.expression, context) : 0,
   };
   const lastOutage = observation.outages.at(-1);
   const isStillDown = lastOutage?.toNs === toNs;
@@ -84,7 +91,7 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
 function decideOutcome(
   check: BackCheck,
   { observed, resolution }: BudgetUsage,
-  { boundaryNs, toNs, endDescription, outages, unknownSpans, minStableNs }: RecoveryObservation,
+  { boundaryNs, toNs, endDescription, outages, unknownSpans, minStableNs, lateAnswerNs }: RecoveryObservation,
 ): Pick<CheckFinding, 'outcome' | 'observed' | 'notes'> {
   const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
   const deadlineNs = boundaryNs + check.withinNs;
@@ -120,6 +127,11 @@ function decideOutcome(
       stableNs < minStableNs ? `it must last at least ${formatNs(minStableNs)}` : 'it must last until the time limit';
     return inconclusive(
       `the recovery was observed for only ${formatNs(stableNs)} before ${endDescription}, but ${needed}`,
+    );
+  }
+  if (lateAnswerNs > 0 && stableNs <= lateAnswerNs) {
+    return inconclusive(
+      `the answers may have arrived only after ${endDescription}, because the probe waits up to ${formatNs(lateAnswerNs)} for each one. Lower the probe's timeout, or make the step longer`,
     );
   }
   return { outcome: 'pass', observed: description, notes: [] };

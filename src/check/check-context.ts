@@ -18,6 +18,8 @@ export interface CheckContext {
    * For each signal that summarizes a trailing window, the length of that window in ns. The signal lags by this much.
    */
   readonly lags: ReadonlyMap<string, number>;
+  /** The timeout of each probe in ns, by probe ID. */
+  readonly timeouts: ReadonlyMap<string, number>;
   /** Built on first use, because most runs do not need it. */
   readonly routing: () => RoutingLog;
 }
@@ -58,6 +60,15 @@ export function getObservedIntervals(
 export function getStalenessNs(expression: Expression, { histories, lags }: CheckContext): number {
   const lagging = getSignalPaths(expression).map((path) => lags.get(path) ?? 0);
   return Math.max(getResolutionNs(expression, histories), maxOf(lagging));
+}
+
+/**
+ * Returns the longest timeout of the probes in an expression, or 0 if it uses none. A probe's signals refer to the time
+ * at which a request was sent, and its answer may arrive this much later.
+ */
+export function getProbeTimeoutNs(expression: Expression, { timeouts }: CheckContext): number {
+  const probeIds = getSignalPaths(expression).map((path) => path.slice(0, path.indexOf('.')));
+  return Math.max(0, maxOf(probeIds.map((id) => timeouts.get(id) ?? 0)));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { inferMeasureDirection } from '../plan/measure-direction.ts';
-import { getProbeLags } from '../plan/signal-sources.ts';
+import { getProbeLags, getProbeTimeouts } from '../plan/signal-sources.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { CheckContext } from './check-context.ts';
@@ -113,6 +113,7 @@ export function createCheckContext(run: RunFile, events: readonly RunEvent[], un
     probes: buildProbeLog(events),
     routing: () => (routing ??= new RoutingLog(run.plan, events, times.endNs)),
     lags: getProbeLags(run.plan.probes),
+    timeouts: getProbeTimeouts(run.plan.probes),
   };
 }
 

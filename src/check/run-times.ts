@@ -146,11 +146,11 @@ function toPlannedTimes({ id, startNs, endNs }: PlannedStep, runEndNs: number): 
 export function findNextFaultBoundary(
   { steps }: RunTimes,
   afterNs: number,
-): { readonly atNs: number; readonly text: string } | undefined {
+): { readonly atNs: number; readonly isEnd: boolean; readonly text: string } | undefined {
   const faultSteps = [...steps.values()].filter(({ active }) => active.length > 0);
   const boundaries = faultSteps.flatMap(({ id, startNs, endNs }) => [
-    { atNs: startNs, text: `step '${id}' started` },
-    { atNs: endNs ?? Infinity, text: `step '${id}' ended` },
+    { atNs: startNs, isEnd: false, text: `step '${id}' started` },
+    { atNs: endNs ?? Infinity, isEnd: true, text: `step '${id}' ended` },
   ]);
   return boundaries.filter(({ atNs }) => atNs > afterNs && atNs !== Infinity).sort((a, b) => a.atNs - b.atNs)[0];
 }

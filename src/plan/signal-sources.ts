@@ -53,6 +53,15 @@ export function getProbeLags(probes: readonly Pick<PlannedProbe, 'id' | 'ok'>[])
   return new Map(probes.map(({ id, ok }) => [`${id}.ok`, ok.windowNs]));
 }
 
+/** Returns the timeout in ns of each probe that has one, by probe ID. */
+export function getProbeTimeouts(probes: readonly Pick<PlannedProbe, 'id' | 'params'>[]): ReadonlyMap<string, number> {
+  return new Map(
+    probes.flatMap(({ id, params }) =>
+      isMap(params) && typeof params['timeout'] === 'number' ? [[id, params['timeout']]] : [],
+    ),
+  );
+}
+
 function planSource(
   context: PlanContext,
   path: YamlPath,

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { evaluateRun } from '../../../src/check/evaluate-run.ts';
+import { back, edge, makeRun, S, type RunSpec } from './make-run.ts';
+
+describe('a recovery check on a probe', () => {
+  /** Evaluates a check that the ping recovers within 1.5 s after step "cut" starts at 2 s. */
+  function evaluateFailover(timeoutS: number, recoveredS: number, steps: RunSpec['steps'] = { cut: [2, 4] }) {
+    const { run, events } = makeRun({
+      signals: {
+        'ping.answered': [
+          [-1, true],
+          [2, false],
+          [recoveredS, true],
+        ],
+      },
+      types: { 'ping.answered': 'boolean' },
+      steps,
+      checks: [back('ping.answered', edge('cut', 'start'), 1.5, 0.5)],
+      plan: {
+        probes: [{ id: 'ping', kind: 'icmp', params: { timeout: timeoutS * S }, ok: { lossBelow: 0, windowNs: 0 } }],
+      },
+    });
+    return evaluateRun(run, events, []).checks.find(({ name }) => name === 'it')!;
+  }
+
+  it('is inconclusive if every answer may have arrived after the fault ended', () => {
+    const { outcome, notes } = evaluateFailover(1, 3.1);
+    assert.equal(outcome, 'inconclusive');
+    assert.match(notes[0]!, /^the answers may have arrived only after step 'cut' ended, .* up to 1 s /);
+  });
+
+  it('is inconclusive if the timeout is longer than the fault', () => {
+    assert.equal(evaluateFailover(5, 2.1).outcome, 'inconclusive');
+  });
+
+  it('passes if an answer must have arrived during the fault', () => {
+    assert.equal(evaluateFailover(0.5, 3.1).outcome, 'pass');
+    assert.equal(evaluateFailover(1, 2.9).outcome, 'pass');
+  });
+
+  it('passes if the observation ends because another fault starts', () => {
+    assert.equal(evaluateFailover(1, 3.1, { cut: [2, 9], next: [4, 5] }).outcome, 'pass');
+  });
+});
