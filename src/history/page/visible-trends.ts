@@ -1,4 +1,5 @@
 import { effect, signal, type Signal } from '@preact/signals';
+import { sumBy } from '../../collections/lists.ts';
 import { detectTrendChanges, buildTrend, type TrendChange, type TrendPoint } from '../trends.ts';
 import { runsByRow } from './data.ts';
 import { filterByBatches, visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
@@ -31,6 +32,11 @@ export function getTrendKey({ row, name, points }: MeasureTrend): string {
   return [row.index, name, points[0]?.batch, points.at(-1)?.batch].join('\0');
 }
 
+/** Counts the runs of a trend. Under `chaos serve`, a batch can gain runs, so a cached trend can be outdated. */
+function countRuns(trend: MeasureTrend | undefined): number | undefined {
+  return trend && sumBy(trend.points, ({ values }) => values.length);
+}
+
 /** The time slice for background change detection. It is short enough not to disturb scrolling or typing. */
 const SLICE_MS = 12;
 
@@ -53,7 +59,7 @@ effect(() => {
           return;
         }
         trends = buildRowTrends(next.value).toReversed();
-      } else if (!changesByTrend.has(getTrendKey(trend))) {
+      } else if (countRuns(changesByTrend.get(getTrendKey(trend))?.trend) !== countRuns(trend)) {
         changesByTrend.set(getTrendKey(trend), { trend, changes: detectTrendChanges(trend.points) });
       }
     }
