@@ -1,6 +1,7 @@
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import { planRuns, type PlannedRun } from '../../../runner/read/planned-runs.ts';
 import type { TargetMachine } from '../../../runner/read/read-lab.ts';
+import { parseSeeds } from '../../../scenario/sweep.ts';
 import { parseAssignments } from '../../common-arguments.ts';
 import type { Io } from '../../io.ts';
 import { findScenarios } from './find-scenarios.ts';
@@ -24,6 +25,10 @@ export interface BatchRequest extends PlannedBatch {
 
 /** Plans all runs for the given files, seeds and parameters. Also returns the scenarios that were rejected. */
 export async function planBatch(settings: RunSettings, io: Io, host?: TargetMachine): Promise<PlannedBatch> {
+  // These options are invalid for every scenario. A rejection would replace the scenario's latest result in the history.
+  const images = parseAssignments(settings.image, '--image');
+  const set = parseAssignments(settings.set);
+  if (settings.seeds !== undefined) parseSeeds(settings.seeds, 'usage');
   const found = findScenarios(settings.file, settings.tag, io);
   const rejected = [...found.rejected];
   const plannedRuns: PlannedRun[] = [];
@@ -32,8 +37,8 @@ export async function planBatch(settings: RunSettings, io: Io, host?: TargetMach
       const scenarioRuns = await planRuns(scenario, {
         host,
         driver: settings.driver,
-        images: parseAssignments(settings.image, '--image'),
-        set: parseAssignments(settings.set),
+        images,
+        set,
         // An explicit seed replaces the seeds of the scenario's sweep.
         seeds: settings.seeds ?? settings.seed?.toString(),
       });
