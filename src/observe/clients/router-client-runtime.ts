@@ -15,6 +15,7 @@ import { frrOspf6Dialect, frrOspfDialect } from '../ospf/frr-ospf.ts';
 import { DEFAULT_POLL_NS } from '../parameters.ts';
 import type { ReportUnknown, UnknownReasons } from '../unknown-reasons.ts';
 import type { Watch, WatchContext } from '../watch.ts';
+import { AbsentProtocolDetector } from './absent-protocol.ts';
 import { BirdMonitor } from './bird-monitor-runtime.ts';
 import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
 import type { DaemonResponse } from './daemon-session.ts';
@@ -76,6 +77,7 @@ export function subscribeToRouters<Row extends NeighborRow>(
     reducer,
     reportUnknown: unknownReasons.report,
     context,
+    absence: new AbsentProtocolDetector(),
     hasWarnedAboutResolution: false,
   };
   if (reducer.resetFlaps !== undefined) context.beforeTimeline(() => reducer.resetFlaps?.(context.linkNamespace.now()));
@@ -84,8 +86,13 @@ export function subscribeToRouters<Row extends NeighborRow>(
   if (nodes.some((node) => runsBird(context.lab.node(node).topology))) {
     context.limitResolution(BIRD_RESOLUTION_NS);
   }
+  const monitor = monitorRouters(nodes, context);
   return {
-    ...monitorRouters(nodes, context),
+    async stop() {
+      await monitor.stop();
+      const message = listener.absence.getNotice(context.id, dialect.protocol);
+      if (message !== undefined) context.emit(context.linkNamespace.now(), { type: 'notice', message });
+    },
     onReport(report) {
       if (report.type === 'address') reducer.onAddress?.(report);
       else if (report.type === 'link') reducer.onLink(report);
@@ -140,6 +147,7 @@ interface RouterTableListener {
   readonly reducer: NeighborTableReducer<NeighborRow>;
   readonly reportUnknown: ReportUnknown;
   readonly context: WatchContext;
+  readonly absence: AbsentProtocolDetector;
   hasWarnedAboutResolution: boolean;
 }
 
@@ -312,6 +320,7 @@ class RouterClient {
       for (const listener of source.listeners.filter((each) => each.protocol === protocol)) {
         if (noLogReason !== undefined) warnAboutResolution(listener, source.node, noLogReason);
         if (isGap) listener.reducer.onGap?.(source.node);
+        listener.absence.onResponse(table);
         listener.reducer.onResponse(source.node, table, nowNs, sinceNs);
       }
     }
