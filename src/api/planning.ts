@@ -16,7 +16,7 @@ export interface PlanOptions extends Omit<MakePlanOptions, 'kinds'> {
  * @throws ChaosError 'invalid' with all problems, 'not-yet' for valid but unsupported features, or 'usage' for invalid
  * options
  */
-export function makePlan(scenario: Scenario, topology: Topology, options: PlanOptions): Plan {
+export function makePlan(scenario: Scenario, topology: Topology, options: PlanOptions = { seed: 1 }): Plan {
   return makeInternalPlan(scenario, topology, { ...options, kinds: fromPublicKinds(options.kinds) });
 }
 

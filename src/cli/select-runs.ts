@@ -48,7 +48,7 @@ export function noRunsError(directory: string): ChaosError {
 function missingBatchError(directory: string, name: string, batches: readonly RunBatch[]): ChaosError {
   if (name === 'previous' || name === 'earlier') {
     return new ChaosError('usage', `${directory} has only one batch, so there is no earlier batch to compare with`, {
-      hint: 'commands less than an hour apart form one batch, unless they repeat a run; to compare runs of one batch, give their run directories',
+      hint: 'commands less than an hour apart form one batch, unless they run the same scenario, parameters and seed; to compare runs of one batch, give their run directories',
     });
   }
   // Suggest the start times of the last five batches. Show seconds only if two of them started in the same minute.

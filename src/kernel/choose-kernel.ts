@@ -71,6 +71,9 @@ const BASIC_FEATURES = [
 
 const WARP_REASON = 'idle time is skipped';
 
+/** The part of `KernelChoice.why` that explains a request for the real clock. */
+export const REAL_CLOCK_REASON = 'requested with --clock real; the warp clock would skip idle time';
+
 /**
  * Chooses the kernel and clock of a run. The first choice is the embedded kernel with the warp clock, if it is
  * installed and supports the scenario. The second is the host kernel, if it has the required features. The last is the
@@ -137,7 +140,7 @@ function explainNoWarp(
   requested: KernelRequest,
   { embedded: kernel, guestMemoryShortage, buildProgress }: KernelAvailability,
 ): string | undefined {
-  if (requested.clock === 'real') return 'requested with --clock real; the warp clock would skip idle time';
+  if (requested.clock === 'real') return REAL_CLOCK_REASON;
   const build = `to skip idle time, run ${kernelBuildHint(requirements.config)} once`;
   if (kernel?.warp !== true && buildProgress !== undefined)
     return `the embedded kernel is still being built (${formatBuildProgress(buildProgress.share ?? 0, buildProgress.leftMs)})`;

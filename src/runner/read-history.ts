@@ -161,8 +161,9 @@ function readUnevaluatedRun(
 function readReport(path: string, relativePath: string): RunEntry {
   const report = JSON.parse(readTextFile(path, { maxBytes: MAX_REPORT_BYTES })) as Report;
   const schema: unknown = report.schema;
+  if (schema === undefined) throw new Error("it has no 'schema' field, so it is damaged or was not written by chaos");
   if (schema !== REPORT_SCHEMA) {
-    throw new Error(`it was written by another version of chaos (schema ${String(schema)})`);
+    throw new Error(`it was written by another version of chaos (schema ${String(report.schema)})`);
   }
   // There is no HTML page when chaos runs from source.
   const page = exists(join(dirname(path), 'report.html')) ? 'report.html' : 'report.json';

@@ -257,16 +257,22 @@ export function readRunFile(runDirectory: string): RunFile {
     throw missingRunError(runDirectory);
   }
   const run = (parseJson(path) ?? {}) as Partial<RunFile>;
+  if (run.schema === undefined) throw missingFieldError(path, 'schema');
   if (run.schema !== 'chaos.run/1') {
     throw new ChaosError(
       'not-found',
       `${path} is not a run file that this version of chaos can read (schema ${String(run.schema)})`,
     );
   }
-  if (run.plan === undefined) {
-    throw new ChaosError('not-found', `${path} contains no plan; it may have been edited`);
-  }
+  if (run.plan === undefined) throw missingFieldError(path, 'plan');
   return run as RunFile;
+}
+
+function missingFieldError(path: string, field: string): ChaosError {
+  return new ChaosError(
+    'not-found',
+    `${path} has no '${field}' field; the file is damaged or was not written by chaos`,
+  );
 }
 
 function missingRunError(path: string): ChaosError {

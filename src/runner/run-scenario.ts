@@ -84,15 +84,26 @@ export async function run(scenario: string | URL, options: RunOptions = {}): Pro
     return await runOnce(loadScenario(scenario, parsedOptions.log), parsedOptions);
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;
-    if (error.code !== 'interrupted') throw withFullMessage(error);
+    if (error.code !== 'interrupted') throw withFullMessage(withScenarioTextHint(error));
     const reason = errorMessage(options.signal?.reason);
     throw new ChaosError('interrupted', `aborted before the run started: ${reason}`);
   }
 }
 
+/** Explains the file name `-`, which a scenario has if it was passed as text. */
+function withScenarioTextHint(error: ChaosError): ChaosError {
+  const { code, message, hint, problems, cause } = error;
+  if (hint !== undefined || !problems.some(({ position }) => position.file === '-')) return error;
+  return new ChaosError(code, message, {
+    hint: "'-' stands for the YAML text that was passed to run()",
+    problems,
+    cause,
+  });
+}
+
 function loadScenario(input: unknown, log: RunOptions['log']): Scenario {
   if (input instanceof URL) return readScenarioFile(fileURLToPath(input));
-  if (typeof input !== 'string') {
+  if (typeof input !== 'string' || input === '') {
     throw new ChaosError('usage', 'run() needs a scenario: a path, a file URL or YAML text');
   }
   if (input.includes('\n')) return readScenario(input, '-');
@@ -108,6 +119,7 @@ function parseOptions(options: RunOptions): z.output<typeof optionsSchema> {
   const [issue] = error.issues;
   if (issue?.code !== 'unrecognized_keys') {
     const name = issue?.path.join('.') ?? '';
+    if (name === '') throw new ChaosError('usage', 'the options of run() must be an object');
     throw new ChaosError('usage', `invalid option ${name} for run(): ${issue?.message ?? 'invalid value'}`);
   }
   const [key = ''] = issue.keys;

@@ -101,7 +101,7 @@ const EDITOR_PATTERNS: Readonly<Record<Dimension, string>> = {
 
 function resolveQuantity(input: unknown, dimension: Dimension, context: z.RefinementCtx): number | undefined {
   const expected = dimensionExamples[dimension];
-  const found = readInput(input, context, expected);
+  const found = readInput(input, context, dimension);
   if (found === undefined) return undefined;
   if (found.dimension === dimension) return found.value;
   const actual =
@@ -111,7 +111,8 @@ function resolveQuantity(input: unknown, dimension: Dimension, context: z.Refine
 }
 
 /** Accepts a YAML string, a bare number, or a quantity that the plan computed from parameters. */
-function readInput(input: unknown, context: z.RefinementCtx, expected: string): Quantity | undefined {
+function readInput(input: unknown, context: z.RefinementCtx, dimension: Dimension): Quantity | undefined {
+  const expected = dimensionExamples[dimension];
   if (typeof input === 'number') return { dimension: 'count', value: input, text: String(input) };
   if (isQuantity(input)) return input;
   if (typeof input !== 'string') {
@@ -123,7 +124,12 @@ function readInput(input: unknown, context: z.RefinementCtx, expected: string): 
     return parseQuantity(input);
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;
-    addError(context, `expected ${expected}; ${error.message}`);
+    // The parser's advice helps only if the text starts with a number. Advice about units does not apply to a count.
+    const isAdviceUseful = (dimension === 'count' ? /^\.?\d[\d.,]*$/u : /^\.?\d/u).test(input);
+    addError(
+      context,
+      isAdviceUseful ? `expected ${expected}; ${error.message}` : `expected ${expected}, not '${input}'`,
+    );
     return undefined;
   }
 }

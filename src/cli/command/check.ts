@@ -16,7 +16,10 @@ export const command = defineCommand({
       type: 'boolean',
       about: 'print report.json to standard output, as one JSON document per run',
     },
-    verbose: { type: 'boolean', about: 'also print margins, measures and fault verification' },
+    verbose: {
+      type: 'boolean',
+      about: 'also print how close each check came to its limit, measured values and fault verification',
+    },
     'allow-inconclusive': allowInconclusiveOption,
   },
   examples: [['chaos check reports/20261121-120000-flaky-wan-1', 'print the result of this run']],

@@ -24,7 +24,7 @@ export const command = defineCommand({
     at: {
       type: 'string',
       value: 'TIME|STEP',
-      about: 'where to stop: a time after ready, or a step (default: the first violation)',
+      about: 'where to stop: a time since the lab became ready, or a step (default: the first violation)',
     },
   },
   rest: '[COMMAND [ARGUMENTS]]',

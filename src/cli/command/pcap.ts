@@ -30,12 +30,16 @@ const options = {
     about: 'the output file, or - for standard output (default: RUN/frames.pcapng)',
   },
   link: { type: 'list', value: 'LINK', about: 'include only this link, named as in the report' },
-  from: { type: 'string', value: 'TIME', about: 'start at this time after ready, such as 4m50s' },
-  to: { type: 'string', value: 'TIME', about: 'stop at this time after ready' },
+  from: {
+    type: 'string',
+    value: 'TIME',
+    about: 'omit packets before this time, such as 4m50s (0s is when the lab became ready)',
+  },
+  to: { type: 'string', value: 'TIME', about: 'omit packets after this time (0s is when the lab became ready)' },
   around: {
     type: 'string',
     value: 'NAME',
-    about: 'include only the time around this step or failed check',
+    about: 'include only packets from 3 s before to 3 s after this step, or the first violation of this check',
   },
   quiet: quietOption,
 } as const satisfies OptionSpecs;

@@ -54,7 +54,7 @@ export const runOptions = {
     type: 'string',
     value: 'N',
     about:
-      'delete all runs except the newest N batches (commands less than an hour apart form one batch, unless they repeat a run)',
+      'delete all runs except the newest N batches (commands less than an hour apart form one batch; running the same scenario, parameters and seed again starts a new batch)',
     schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1')),
   },
   'last-failed': {
@@ -68,7 +68,8 @@ export const runOptions = {
   quiet: quietOption,
   verbose: {
     type: 'boolean',
-    about: 'also print the plan, signal changes, margins, measures and fault verification',
+    about:
+      'also print the plan, signal changes, how close each check came to its limit, measured values and fault verification',
   },
   'allow-inconclusive': allowInconclusiveOption,
   'retry-stalled': {

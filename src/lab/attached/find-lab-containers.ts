@@ -77,7 +77,7 @@ function isStartedByChaos({ Labels }: ListedContainer, lab: string): boolean {
 export function labStartedByChaosError(lab: string, file = 'LAB.clab.yml'): ChaosError {
   const message = `cannot attach to lab '${lab}': it was started by chaos, and only labs deployed with containerlab are supported`;
   return new ChaosError('cannot-run-here', message, {
-    hint: `write lab: ${file} in the scenario to start the lab for the run\n  or: containerlab deploy --topo ${file}`,
+    hint: `set "lab: ${file}" in the scenario, so that the run starts its own lab\n  or: containerlab deploy --topo ${file}`,
   });
 }
 
@@ -92,6 +92,6 @@ function labNotFoundError(lab: string, labs: readonly string[]): ChaosError {
     hint:
       labs.length === 0
         ? 'containerlab deploy --topo LAB.clab.yml'
-        : "in lab: {attach: NAME}, use the lab name without the 'clab-' prefix and the node name. To list labs: containerlab inspect --all",
+        : "set 'attach' to the name of a lab, not of a container: the container clab-ring-r1 belongs to the lab 'ring'. To list labs: containerlab inspect --all",
   });
 }

@@ -163,7 +163,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   config: ignored(
     nestedShapes.config,
     VENDOR_ONLY_NOTE,
-    '`vars.chaos.packages` adds packages to the image (netns only)',
+    '`vars.chaos.packages` adds packages to the image, but only with the netns driver',
   ),
   extras: ignored(nestedShapes.extras, VENDOR_ONLY_NOTE),
   components: ignored(nestedShapes.components, VENDOR_ONLY_NOTE),

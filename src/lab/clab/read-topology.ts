@@ -49,17 +49,19 @@ export interface ReadTopologyOptions {
 /**
  * Reads a containerlab topology file as containerlab 0.79 does, including substitution and inheritance.
  * @param file The path as the user gave it. It appears in errors and in `Topology.file`.
+ * @param options Without `environment`, no variable is set.
  * @throws ChaosError 'invalid' with the position of every problem
  */
-export function readTopology(text: string, file: string, options: ReadTopologyOptions): Topology {
-  const lab = openLabFile(text, file, options);
+export function readTopology(text: string, file: string, options: Partial<ReadTopologyOptions> = {}): Topology {
+  const { environment = {} } = options;
+  const lab = openLabFile(text, file, { ...options, environment });
   const name = readName(lab);
   checkNodes(lab);
   const isRunning = options.isRunning === true;
   const context = {
     labName: name,
     directory: options.directory ?? resolve(dirname(file)),
-    home: options.environment['HOME'],
+    home: environment['HOME'],
     pathExists: options.exists,
     readFile: options.readFile,
     envFileCache: new Map(),

@@ -106,7 +106,8 @@ function findNftFilters(socket: NetlinkSocket, faultTable: string): readonly Det
     if (layers.includes('link') && table === faultTable) return [];
     const accepts = readBigEndian(attributes, CHAIN.POLICY) === NF_ACCEPT;
     if (accepts && !filteringChains.has(`${family} ${table} ${name}`)) return [];
-    return [[layers, `nftables chain ${name} in table ${table}`]];
+    const owner = table.startsWith('chaos-dns-') ? ', which belongs to a dns fault' : '';
+    return [[layers, `nftables chain '${name}' in table '${table}'${owner}`]];
   });
 }
 

@@ -152,7 +152,16 @@ function validateHasTargets(params: ArpParams, topology: Topology): ParamRejecti
     };
   }
   if (getArpSwitches(params, topology).length > 0) return undefined;
-  const message = 'the lab has no bridge';
-  if (mac !== undefined) return { path: ['mac'], message, expected: "'bridges' with a list of switches" };
-  return address === undefined ? { message, expected: "'address' or 'bridges'" } : undefined;
+  if (mac !== undefined) {
+    return {
+      path: ['mac'],
+      message: "'mac' tracks an address in the MAC tables of switches, but the lab has no switch",
+      hint: "remove 'mac', or list the nodes that contain a Linux bridge in 'bridges'",
+    };
+  }
+  if (address !== undefined) return undefined;
+  return {
+    message: "there is nothing to observe: 'address' is not set, and the lab has no switch",
+    expected: "'address' or 'bridges'",
+  };
 }

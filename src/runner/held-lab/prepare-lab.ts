@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { REAL_CLOCK_REASON, type KernelChoice } from '../../kernel/choose-kernel.ts';
+import { formatKernelChoice } from '../../kernel/format-choice.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -48,7 +50,7 @@ export function createLabRunRequest(
 /** Reserves the lab's name and writes its directory. `runLabUntilStopped` then starts the lab. */
 export async function prepareLab(request: RunRequest, caller: Caller): Promise<PreparedLab> {
   const { name, command, home: client } = request;
-  const setup = await resolveRunSetup(request, caller);
+  const setup = withLabClockReason(await resolveRunSetup(request, caller));
   const path = join(makeLabsDirectory(caller.environment), name);
   const lockFd = tryLockLab(path);
   if (lockFd === undefined) {
@@ -59,10 +61,15 @@ export async function prepareLab(request: RunRequest, caller: Caller): Promise<P
   removeTree(path);
   const startedAt = new Date().toISOString();
   const prepared = fillRunDirectory(path, { ...setup, command, id: name, startedAt }, client?.links);
-  if (setup.kernel === 'embedded') caller.log(`embedded kernel: ${setup.why}`);
+  if (setup.kernel === 'embedded') caller.log(formatKernelChoice(setup));
   if (setup.docker) caller.log(`docker: ${setup.docker.why}`);
   prepareDocker(prepared, caller.environment);
   return { ...prepared, lockFd };
+}
+
+/** Replaces the reason that names `--clock`, because `chaos lab up` has no such option. */
+export function withLabClockReason<T extends KernelChoice>(choice: T): T {
+  return { ...choice, why: choice.why.replace(REAL_CLOCK_REASON, 'an interactive lab does not skip idle time') };
 }
 
 /** Returns a plan without observers, probes, steps or checks. */

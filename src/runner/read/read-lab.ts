@@ -51,8 +51,12 @@ export function readUserFile(path: string, description: string): string {
 
 /** Finds a file with a similar name in the same directory. Returns undefined if the path itself exists. */
 function findSimilarFile(path: string): string | undefined {
-  if (existsSync(path) || !existsSync(dirname(path))) return undefined;
-  const name = suggestName(basename(path), readdirSync(dirname(path)));
+  if (path === '' || existsSync(path) || !existsSync(dirname(path))) return undefined;
+  const files = readdirSync(dirname(path), { withFileTypes: true }).filter((entry) => !entry.isDirectory());
+  const name = suggestName(
+    basename(path),
+    files.map((file) => file.name),
+  );
   return name === undefined ? undefined : join(dirname(path), name);
 }
 

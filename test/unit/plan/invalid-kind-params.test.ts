@@ -48,6 +48,8 @@ const observers: readonly Case[] = [
   ['stp', '{ bridges: [sw-a, ¶sw-z] }', /no node 'sw-z'/],
   ['stp', '{ bridges: [sw-a, ¶r1] }', /'r1' is not a bridge \(bridges: sw-a, sw-b\)/],
   ['stp', '¶{}', /the lab has no bridge/, minimalLab],
+  ['arp', '{ address: 10.0.0.2, mac: ¶02:00:00:00:00:01 }', /^'mac' tracks .*, but the lab has no switch$/, minimalLab],
+  ['arp', '¶{}', /'address' is not set, and the lab has no switch/, minimalLab],
   ['ospf', '{ nodes: [r1, ¶r9] }', /no node 'r9'/],
   ['ospf', '{ nodes: [r1, ¶fw-a] }', /'fw-a' does not run FRR or BIRD \(its image is 'keepalived'\)/],
   ['ospf', '¶{}', /no node in the lab runs FRR or BIRD/, minimalLab],

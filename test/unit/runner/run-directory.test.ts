@@ -145,12 +145,12 @@ describe('a run directory', () => {
     assert.throws(() => readRunFile(base.path()), /is not valid JSON; it may be truncated/);
     writeFileSync(join(base.path(), 'run.json'), '{"schema": "chaos.run/9"}');
     assert.throws(() => readRunFile(base.path()), /is not a run file that this version of chaos can read/);
-    for (const text of ['null', '5']) {
+    for (const text of ['null', '5', '{}']) {
       writeFileSync(join(base.path(), 'run.json'), text);
-      assert.throws(() => readRunFile(base.path()), /is not a run file that this version of chaos can read/);
+      assert.throws(() => readRunFile(base.path()), /run\.json has no 'schema' field; the file is damaged/);
     }
     writeFileSync(join(base.path(), 'run.json'), '{"schema": "chaos.run/1"}');
-    assert.throws(() => readRunFile(base.path()), /contains no plan/);
+    assert.throws(() => readRunFile(base.path()), /has no 'plan' field/);
     writeRunFile(base.path(), run('now'));
     assert.equal(readRunFile(base.path()).startedAt, 'now');
   });

@@ -5,6 +5,9 @@ describe('run() rejects with a complete message', () => {
   const invalidCalls: readonly [string, string, object, string, RegExp][] = [
     ['for a misspelled scenario name', 'two-node', {}, 'not-found', /did you mean two-nodes\?/],
     ['without a scenario', undefined, {}, 'usage', /needs a scenario/],
+    ['for an empty scenario name', '', {}, 'usage', /needs a scenario/],
+    ['for options that are not an object', 'two-nodes', null, 'usage', /^the options of run\(\) must be an object$/],
+    ['for scenario text with a missing lab', 'name: x\nlab: nope.yml\n', {}, 'invalid', /\nhint: '-' stands for the YAML text/],
     ['for standard input', '-', {}, 'usage', /run\(TEXT\)/],
     ['for invalid scenario text', 'name: x\nlabb: y\n', {}, 'invalid', /-:2:1: .*\n[^]*did you mean: lab\?/],
     ['for a misspelled option', 'two-nodes', { seeds: 1 }, 'usage', /no option 'seeds'\nhint: did you mean seed\?/],

@@ -48,7 +48,7 @@ describe('selectLabContainers', () => {
     // The lab is held by chaos, but has no containers.
     assert.throws(() => selectLabContainers(external, 'held', '/labs/held.clab.yml'), {
       code: 'cannot-run-here',
-      hint: /^write lab: \/labs\/held\.clab\.yml in the scenario .*\n {2}or: containerlab deploy --topo \/labs\/held\.clab\.yml$/,
+      hint: /^set "lab: \/labs\/held\.clab\.yml" in the scenario, .*\n {2}or: containerlab deploy --topo \/labs\/held\.clab\.yml$/,
     });
     // A containerlab lab with the same name takes precedence.
     assert.equal(selectLabContainers(external, 'other', '/labs/other.clab.yml').length, 1);

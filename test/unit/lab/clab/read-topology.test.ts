@@ -438,3 +438,12 @@ topology:
     );
   });
 });
+
+describe('readTopology without options', () => {
+  it('uses an empty environment', () => {
+    const text = 'name: ${NAME:=ring}\ntopology: { nodes: { a: { kind: linux, image: chaos/frr } } }\n';
+    assert.equal(readTopology(text, 'x.yml').name, 'ring');
+    assert.equal(readTopology(text, 'x.yml', {}).name, 'ring');
+    assert.throws(() => readTopology('a: 1', 'x.yml'), { name: 'ChaosError', code: 'invalid' });
+  });
+});
