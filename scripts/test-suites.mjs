@@ -44,6 +44,7 @@ const WARP = [
   'probe/requests',
   'probe/results',
   'probe/scale',
+  'probe/shared-address/shared-address',
   'probe/sockets',
   'probe/databases',
   'run/acts-and-guards',

@@ -15,7 +15,7 @@ type CidrAddress = string;
 /**
  * Returns the address that a probe sends to. For a target node, this is its first address in a network shared with the
  * sender, or else its first address. Interfaces are ordered by the links in the lab file, then by the kernel's order.
- * IPv4 is preferred, unless one endpoint has no IPv4 address.
+ * IPv4 is preferred, unless one endpoint has no IPv4 address. Addresses that the sender also has are skipped.
  */
 export function resolveTargetAddress(lab: StartedLab, endpoints: ProbeEndpoints): SocketAddress {
   const explicit = endpoints.address ?? (isAddress(endpoints.to) ? endpoints.to : undefined);
@@ -27,10 +27,24 @@ export function resolveTargetAddress(lab: StartedLab, endpoints: ProbeEndpoints)
   const family =
     families.find((candidate) => hasFamily(targetAddresses, candidate) && hasFamily(senderAddresses, candidate)) ??
     families.find((candidate) => hasFamily(targetAddresses, candidate));
-  const usable = targetAddresses.filter((address) => getIpFamily(address) === family);
+  const candidates = targetAddresses.filter((address) => getIpFamily(address) === family);
+  // A packet to one of the sender's own addresses never leaves the sender, so it would be answered during any fault.
+  const localAddresses = new Set(endpoints.from === endpoints.to ? [] : senderAddresses.map(toHostAddress));
+  const usable = candidates.filter((address) => !localAddresses.has(toHostAddress(address)));
   const networks = new Set(senderAddresses.map((address) => toNetworkPrefix(address)));
   const chosen = usable.find((address) => networks.has(toNetworkPrefix(address))) ?? usable[0];
   if (chosen !== undefined) return toNodeSocketAddress(lab, endpoints.from, toHostAddress(chosen));
+  if (candidates.length > 0) {
+    const { from, to } = endpoints;
+    const shared = candidates.map(toHostAddress).join(', ');
+    throw new ChaosError(
+      'lab-failed',
+      `'${from}' and '${to}' both have the address ${shared}, so the probe would not leave '${from}'`,
+      {
+        hint: 'give each node its own address in the lab file',
+      },
+    );
+  }
   const missing = requestedFamily === undefined ? 'IP' : requestedFamily === 'ipv4' ? 'IPv4' : 'IPv6';
   throw new ChaosError('lab-failed', `node '${endpoints.to}' has no ${missing} address to send to`, {
     hint: `add an address to the node in the lab file, or set 'address' in the probe`,

@@ -1,0 +1,9 @@
+name: to-twin
+lab: lab.clab.yml
+probes:
+  ping: { icmp: { from: left, to: twin } }
+ready: { that: [ping.ok], hold: 1s, within: 10s }
+timeline:
+  - { id: stop, at: 1s, for: 4s, node-stop: { node: twin } }
+expect:
+  - { name: twin stays reachable, always: ping.ok }
