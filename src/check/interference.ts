@@ -17,6 +17,10 @@ export function findInterferences(run: RunFile, events: readonly RunEvent[]): re
     if (event.type === 'act' && event.rc !== event.expected) {
       const exitCodeMismatch = `exit code ${String(event.rc)} (expected ${event.expected})`;
       const lastLine = event.output.trim().split('\n').at(-1) ?? '';
+      if (event.problem?.startsWith('did not finish') === true) {
+        const output = lastLine === '' ? '' : ` (last output: ${lastLine})`;
+        return [`action '${event.step}' on ${event.node} ${event.problem}${output}`];
+      }
       const suffix = lastLine === '' ? '' : `: ${lastLine}`;
       return [`action '${event.step}' on ${event.node}: ${event.problem ?? exitCodeMismatch}${suffix}`];
     }

@@ -94,9 +94,9 @@ function formatHostReason({ problems: [problem = ''], byLab }: HostAxis): string
 const INTERFERENCE_PATTERN = /^(?:guard|action) '/u;
 
 function formatVerificationReason({ problems: [problem = ''] }: VerificationAxis): string {
-  return INTERFERENCE_PATTERN.test(problem)
-    ? `the timeline did not run as planned: ${problem}`
-    : `the fault did not have the configured effect: ${problem}`;
+  if (INTERFERENCE_PATTERN.test(problem)) return `the timeline did not run as planned: ${problem}`;
+  // An undo that fails at the end of the run belongs to no step. All other problems start with their step.
+  return problem.startsWith('could not be undone') ? `the fault ${problem}` : problem;
 }
 
 /**

@@ -7,6 +7,7 @@ import type { NodeFaultEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { VerificationAxis, FaultResult } from './result.ts';
 import { explainMissingData, getObservedIntervals, type CheckContext } from './check-context.ts';
+import { formatFaultFailure } from './format-fault-failure.ts';
 import { formatVerificationValue, formatLinkDirection } from './format-verification.ts';
 import { findWrongDurations } from './step-timing.ts';
 import { findInterferences } from './interference.ts';
@@ -56,13 +57,18 @@ export function verifyFaults(run: RunFile, events: readonly RunEvent[], context:
   const { times } = context;
   const faults = getFaultResults(run, events, times);
   if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults };
-  const faultProblems = faults.flatMap((fault) => findFaultProblems(fault, times));
+  const failedEvents = events
+    .filter((event) => event.type === 'node-fault')
+    .filter(({ problems }) => problems.length > 0);
+  const nodes = run.plan.topology.nodes.map(({ name }) => name);
+  const faultProblems = faults.flatMap((fault) => findFaultProblems(fault, failedEvents, nodes, times));
+  const reportedFailures = faults.flatMap(({ window, failures }) => (times.ready && window !== null ? failures : []));
   const wrongDurations = times.ready ? findWrongDurations(events) : [];
   const problems = [
     ...findInterferences(run, events),
     ...wrongDurations,
     ...faultProblems,
-    ...findUndoFailures(run, events),
+    ...findUndoFailures(run, events, reportedFailures),
   ];
   const idle = faults.filter(sawNoTraffic).map(({ step }) => step);
   const noEffect = times.hasEnd ? findIneffectiveSteps(faults) : [];
@@ -82,12 +88,12 @@ export function verifyFaults(run: RunFile, events: readonly RunEvent[], context:
 
 /**
  * A fault that could not be undone may have stayed active until the end. In an existing lab, `evaluateCleanup` reports
- * it as a leftover instead.
+ * it as a leftover instead. The end of the run retries a failed undo, so its step may have reported the same failure.
  */
-function findUndoFailures(run: RunFile, events: readonly RunEvent[]): readonly string[] {
+function findUndoFailures(run: RunFile, events: readonly RunEvent[], reported: readonly string[]): readonly string[] {
   if (labOutlivesRun(run)) return [];
   const failures = events.flatMap((event) => (event.type === 'not-undone' ? event.what : []));
-  return failures.map((text) => `could not be undone: ${text}`);
+  return failures.filter((text) => !reported.includes(text)).map((text) => `could not be undone: ${text}`);
 }
 
 /** Returns whether the fault has measurements, and all of them show that no frame reached it. */
@@ -132,7 +138,12 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
   });
 }
 
-function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string[] {
+function findFaultProblems(
+  fault: FaultResult,
+  failedEvents: readonly NodeFaultEvent[],
+  nodes: readonly string[],
+  times: RunTimes,
+): readonly string[] {
   if (!times.ready) return [];
   if (fault.window === null) {
     // An early end of the run is reported elsewhere. A step that was not triggered is not expected to run.
@@ -141,20 +152,22 @@ function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string
   }
   const kind = faultKinds[fault.kind];
   const reactionMessages = kind?.scope === 'wire' ? kind.reactionCheck : undefined;
-  const failed = fault.failures.map((failure) => `${fault.step}: ${failure}`);
+  const failed = failedEvents
+    .filter((event) => event.step === fault.step && event.fault === fault.index)
+    .flatMap((event) => event.problems.map((problem) => formatFaultFailure(event, problem, nodes)));
   const mismatches = fault.doses
     .filter((measurement) => measurement.judged === 'off')
     .map((measurement) => {
       const reason = measurement.seen === 0 ? reactionMessages?.unheard : reactionMessages?.ignored;
       if (measurement.quantity === 'heeded' && reason !== undefined) {
-        return `${fault.step}: ${reason} (on ${measurement.way})`;
+        return `${reason} (on ${measurement.way})`;
       }
       const configured = formatVerificationValue(measurement.quantity, measurement.asked);
       const measured = formatVerificationValue(measurement.quantity, measurement.measured);
       const n = `n = ${measurement.interval !== null && isTimedQuantity(measurement.quantity) ? measurement.hit : measurement.seen}`;
-      return `${fault.step}: measured ${measurement.quantity} ${measured}, configured ${configured} (${n}) on ${measurement.way}`;
+      return `measured ${measurement.quantity} ${measured}, configured ${configured} (${n}) on ${measurement.way}`;
     });
-  return [...failed, ...mismatches];
+  return [...failed, ...mismatches.map((text) => `step '${fault.step}' did not have the configured effect: ${text}`)];
 }
 
 /** Reports the steps whose faults had no effect in any repetition. The checks were not tested against these faults. */
@@ -165,16 +178,22 @@ function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[]
   return [...byStep.values()].flatMap((repetitions) => {
     const [first] = repetitions;
     if (first === undefined) return [];
-    const { step, describe } = first;
+    const { step } = first;
     const noEffect = first.unheeded.filter((reason) => repetitions.every(({ unheeded }) => unheeded.includes(reason)));
     return [
       // No frame matched the fault's filter.
       ...(repetitions.every((fault) => fault.needsFrames && sawNoTraffic(fault))
-        ? [`no packet matched the filter of step '${step}': ${describe}`]
+        ? [`no packet matched the filter of step '${step}' (${formatFilter(first)})`]
         : []),
       ...noEffect.map((reason) => `step '${step}' had no effect: ${reason}`),
     ];
   });
+}
+
+/** Shortens the description 'drop direct (r1 ↔ r2): drop vrrp' to 'drop vrrp on direct'. */
+function formatFilter({ describe, target }: FaultResult): string {
+  const [, ...effect] = describe.split(': ');
+  return effect.length === 0 || target === '' ? describe : `${effect.join(': ')} on ${target}`;
 }
 
 function formatTarget({ target }: PlannedStep['faults'][number], topology: Topology): string {

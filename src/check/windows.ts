@@ -1,5 +1,6 @@
 import { minOf } from '../collections/lists.ts';
 import type { PlannedWindow, WindowBoundary } from '../plan/plan.ts';
+import { describeRunEnd } from './check-context.ts';
 import { formatNs } from './format.ts';
 import type { RunTimes } from './run-times.ts';
 
@@ -29,14 +30,16 @@ export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedW
   if (from.atNs >= times.endNs) {
     const early = formatNs(from.atNs - times.endNs);
     const gap = from.atNs > times.endNs ? `${early} before` : 'just as';
-    return { found: false, reason: `the run ended ${gap} the window '${window.text}' started` };
+    return { found: false, reason: `${describeRunEnd(times)} ${gap} the window '${window.text}' started` };
   }
   return { found: true, fromNs: from.atNs, toNs: to.atNs };
 }
 
 /** Explains a run that never reached the ready state. If the log is incomplete, the lab may have become ready later. */
-export function explainNotReady({ hasEnd }: RunTimes): string {
-  return hasEnd ? 'the lab never became ready' : 'the log ends before it shows that the lab was ready';
+export function explainNotReady(times: RunTimes): string {
+  if (!times.hasEnd) return 'the log ends before it shows that the lab was ready';
+  const isCausedByLab = times.reason === 'never-ready' || times.reason === 'lab-failed';
+  return isCausedByLab ? 'the lab never became ready' : `${describeRunEnd(times)} before the lab was ready`;
 }
 
 /** Resolves a window boundary to lab time, or explains why it does not exist in this run. */
@@ -49,7 +52,7 @@ export function resolveBoundary(boundary: WindowBoundary, times: RunTimes): Reso
       return foundAt(boundary.edge === 'start' ? 0 : times.endNs, boundary);
     case 'recovery':
       if (times.recoveryFromNs === null) {
-        return { found: false, reason: 'the run ended before the recovery phase started' };
+        return { found: false, reason: `${describeRunEnd(times)} before the recovery phase` };
       }
       return foundAt(boundary.edge === 'start' ? times.recoveryFromNs : times.endNs, boundary);
     case 'baseline':
@@ -64,21 +67,32 @@ function resolveBaselineEnd(boundary: WindowBoundary, times: RunTimes): Resolved
   // An action does not end the baseline.
   const faultSteps = [...times.steps.values()].filter(({ active }) => active.length > 0);
   const starts = faultSteps.map(({ startNs }) => startNs);
-  if (starts.length === 0) return { found: false, reason: 'no step was injected' };
+  if (starts.length === 0) {
+    const isComplete = times.reason === 'completed';
+    return {
+      found: false,
+      reason: isComplete ? 'no step was injected' : `${describeRunEnd(times)} before the first fault`,
+    };
+  }
   return foundAt(minOf(starts), boundary);
 }
 
 function resolveStepBoundary(boundary: WindowBoundary, times: RunTimes): ResolvedBoundary {
   const step = times.steps.get(boundary.of);
-  if (step === undefined) {
-    const reason = times.skipped.get(boundary.of);
-    const message = `step '${boundary.of}' was not injected${reason === undefined ? '' : `: ${reason}`}`;
-    return { found: false, reason: message };
-  }
+  if (step === undefined) return { found: false, reason: explainMissingStep(boundary.of, times) };
   if (boundary.edge === 'start') return foundAt(step.startNs, boundary);
   // The window of a step that never ended extends past the end of the run, regardless of the offset.
   if (step.endNs === null) return { found: true, atNs: Infinity };
   return foundAt(step.endNs, boundary);
+}
+
+/** Explains why a step has no start time. If the log is truncated, the step may still have been injected. */
+function explainMissingStep(id: string, times: RunTimes): string {
+  const skipReason = times.skipped.get(id);
+  if (skipReason !== undefined) return `step '${id}' was not injected: ${skipReason}`;
+  return times.reason === 'completed'
+    ? `step '${id}' was not injected`
+    : `${describeRunEnd(times)} before step '${id}'`;
 }
 
 function foundAt(atNs: number, boundary: WindowBoundary): ResolvedBoundary {

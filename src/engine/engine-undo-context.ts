@@ -9,6 +9,7 @@ import { executeUndo } from '../undo/execute.ts';
 import { RestartTracker } from '../undo/restart-tracker.ts';
 import type { NodeRef, UndoAction } from '../undo/undo-action.ts';
 import type { AbsentNode, EngineUndo, UndoNode, UndoContext } from '../undo/undo-context.ts';
+import { formatCount } from '../scenario/format-count.ts';
 
 /** Executes undo actions inside the engine process, which has direct handles to the lab's nodes. */
 export class EngineUndoContext implements UndoContext, EngineUndo {
@@ -80,7 +81,7 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
   async turnOn(name: string): Promise<string> {
     const node = this.#node(name);
     await node.power?.turnOn();
-    return `${name}: powered on, ${processesInNetns(node.netnsFd).length} processes`;
+    return `${name}: powered on, ${formatCount(processesInNetns(node.netnsFd).length, 'process', 'processes')}`;
   }
 
   getServicePid(name: string, service: string): number | null {

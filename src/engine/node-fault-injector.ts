@@ -112,7 +112,7 @@ export class NodeFaultInjector {
   ): Promise<readonly NodeFaultPartResult[]> {
     const { journal, linkNamespace, log } = this.#context;
     const now = (): number => linkNamespace.now();
-    const results = await this.#forEachPart(parts, async ({ owner, fault }) => {
+    const results = await this.#forEachPart(parts, async ({ node, owner, fault }) => {
       const undo = journal.scope(owner, signal);
       const checks: EffectCheck[] = [];
       this.#effectChecks.set(owner, checks);
@@ -126,11 +126,11 @@ export class NodeFaultInjector {
           now,
           verifyEffect: (check) => void checks.push(check),
           reportNotRecovered: (text) => this.#logNotRecovered([text]),
-          notice: (node, text) => log.add(now(), { type: 'notice', node, key: fault.kind, message: text }),
+          notice: (name, text) => log.add(now(), { type: 'notice', node: name, key: fault.kind, message: text }),
         });
         return { messages: [message], problems: [] };
       } catch (error) {
-        return { messages: [], problems: [errorMessage(error)] };
+        return { messages: [], problems: [prefixWithNode(node, errorMessage(error))] };
       }
     });
     signal.throwIfAborted();
@@ -210,6 +210,11 @@ interface NodeFaultPartResult extends TimeSpan {
   readonly messages: readonly string[];
   readonly problems: readonly string[];
   readonly noEffectReasons?: readonly string[];
+}
+
+/** Adds the node's name to an error from a lower layer, such as a program that could not be started. */
+export function prefixWithNode(node: string, message: string): string {
+  return message.startsWith(`${node}:`) || message.startsWith(`${node} `) ? message : `${node}: ${message}`;
 }
 
 function dropsCarrier({ kind }: PlannedFault): boolean {

@@ -1,7 +1,7 @@
 import { mean } from 'simple-statistics';
 import { formatCount, formatList, formatPercent } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
-import { maxOf, sumBy } from '../collections/lists.ts';
+import { maxOf } from '../collections/lists.ts';
 import { getOwn } from '../collections/maps.ts';
 import { formatMeasure, OUTCOME_COUNT_LABELS } from '../report/format-values.ts';
 import { isOrdered, toAbsoluteTolerance } from './compare-measures.ts';
@@ -232,13 +232,15 @@ function formatChangeCounts({ scenarios, tolerance }: RunComparison): string {
     const noun = direction === 'moved' && count < directions.length ? 'other change' : CHANGE_NOUNS[direction];
     return count === 0 ? [] : [formatCount(count, noun)];
   });
-  const possibleChangeCount = sumBy(
-    classified,
-    (item) => item.possiblyChangedMeasures.length + item.possiblyWorseChecks.length,
+  const differing = classified.filter(
+    (item) => item.possiblyChangedMeasures.length + item.possiblyWorseChecks.length > 0,
   );
   const scenarioCount = formatCount(scenarios.length, 'scenario');
   if (counts.length > 0) return `${formatList(counts)} in ${scenarioCount}`;
-  if (possibleChangeCount > 0) return `Results differ in ${scenarioCount}, but more runs are needed to rule out chance`;
+  if (differing.length > 0) {
+    const share = differing.length < scenarios.length ? `${differing.length} of ${scenarioCount}` : scenarioCount;
+    return `Results differ in ${share}, but more runs are needed to rule out chance`;
+  }
   return scenarios.every(({ repeated, after }) => repeated === after.runs.length)
     ? `The runs are identical in ${scenarioCount}`
     : `No significant change in ${scenarioCount}`;

@@ -78,7 +78,7 @@ export function buildReport(source: ReportSource): Report {
       span: toOptionalSpan(window),
       notes: [...notes],
     })),
-    faults: dose.faults.map((fault) => toReportFault(fault, run)),
+    faults: dose.faults.map((fault) => toReportFault(fault, source)),
     signals: describeSignals(context.histories, result.endNs),
     ...(source.ledgers.length > 0 && { ledgers: source.ledgers.map(toReportLedger) }),
     ...(convergence !== undefined && { convergence }),
@@ -208,7 +208,9 @@ function getUnitScale(unit: BudgetUsage['unit']): { factor: number; unit: 'ms' |
   return unit === 'ns' ? { factor: 1e-6, unit: 'ms' } : { factor: 1, unit };
 }
 
-function toReportFault(fault: FaultResult, run: RunFile): ReportFault {
+function toReportFault(fault: FaultResult, { run, context: { times } }: ReportSource): ReportFault {
+  // A truncated log does not show whether a later step was injected.
+  const absence = times.hasEnd || run.noFaults || times.skipped.has(fault.step) ? 'not injected' : 'not in the log';
   const faultCount = run.plan.steps.find(({ id }) => id === fault.step)?.faults.length ?? 1;
   const measured = fault.doses.map(
     (dose) =>
@@ -223,9 +225,7 @@ function toReportFault(fault: FaultResult, run: RunFile): ReportFault {
     endMs: fault.window === null ? null : toMs(fault.window.toNs),
     asked: fault.describe,
     measured:
-      fault.window === null
-        ? 'not injected'
-        : [...fault.acted, ...fault.failures, ...measured].join('; ') || 'not measured',
+      fault.window === null ? absence : [...fault.acted, ...fault.failures, ...measured].join('; ') || 'not measured',
     doses: fault.doses.map((dose) => ({ ...dose })),
   };
 }

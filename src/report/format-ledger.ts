@@ -108,7 +108,8 @@ function describeOutages({ clients, readers }: LedgerStats): string[] {
     .filter(({ outage }) => outage.toNs - outage.fromNs >= MIN_OUTAGE_NS)
     .map(({ client, outage, verb }) => {
       const span = formatSeconds(outage.toNs - outage.fromNs);
-      return `${client} could not ${verb} for ${outage.isOngoing ? 'the last ' : ''}${span}.`;
+      const ending = outage.isOngoing ? ' and lasted until the end' : '';
+      return `The longest ${verb} outage of ${client} was ${span}${ending}.`;
     });
 }
 

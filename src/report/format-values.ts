@@ -76,6 +76,7 @@ export function formatMeasure({ value, unit }: Pick<ReportMeasure, 'value' | 'un
   if (value === null) return '-';
   if (typeof value !== 'number') return String(value);
   if (unit === 's') return formatNs(value * 1e9);
+  if (unit === 'ms' && Math.abs(value) >= 1000) return formatMs(value);
   const text = formatDecimal(value, Math.abs(value) >= 100 ? 1 : 3);
   return unit === '' ? text : `${text} ${unit}`;
 }
@@ -84,6 +85,13 @@ export function formatMeasure({ value, unit }: Pick<ReportMeasure, 'value' | 'un
 export function formatResolution({ resolution, unit }: ReportMeasure): string {
   if (resolution === null || resolution === 0) return '';
   return unit === 's' ? `± ${formatNs(resolution * 1e9)}` : `± ${formatDecimal(resolution, 3)} ${unit}`;
+}
+
+/** Formats a measure for a table: '5.74 s ± 2.6 ms (n = 7)'. A value read at one point in time has no sample count. */
+export function formatMeasureCell(measure: ReportMeasure | undefined): string {
+  if (measure === undefined) return '';
+  const value = `${formatMeasure(measure)} ${formatResolution(measure)}`.trimEnd();
+  return measure.form === 'value' ? value : `${value} (n = ${measure.n})`;
 }
 
 /** Returns, for example, 'host kernel, real time' or 'embedded kernel, warp clock'. */

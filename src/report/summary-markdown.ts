@@ -5,10 +5,9 @@ import {
   formatShellCommand,
   formatKernelAndClock,
   formatMargin,
-  formatMeasure,
+  formatMeasureCell,
   OUTCOME_LABELS,
   formatRunSpeed,
-  formatResolution,
   formatViolationTimes,
 } from './format-values.ts';
 import { CONVERGENCE_HEADER, getConvergenceNotes, getConvergenceRows } from './format-convergence.ts';
@@ -26,7 +25,7 @@ import {
 } from './markdown.ts';
 import { escapeMarkup } from './escape-text.ts';
 import { buildMeasureGrid } from './measure-grid.ts';
-import type { Report, ReportCheck, ReportMeasure } from './report.ts';
+import type { Report, ReportCheck } from './report.ts';
 import { formatEffectName, formatVerificationResult } from './verification-labels.ts';
 import { formatChainLines } from './chain/format-chain.ts';
 
@@ -115,16 +114,19 @@ function renderExcerpt(report: Report): string {
 
 function renderMeasureTables({ measures }: Report): string[] {
   const { steps, rows, ungroupedMeasures } = buildMeasureGrid(measures);
-  const formatCell = (measure: ReportMeasure | undefined): string =>
-    measure === undefined ? '' : `${formatMeasure(measure)} ${formatResolution(measure)} (n = ${measure.n})`;
   return [
     renderMarkdownTable(
       ['measure per step', ...steps],
-      rows.map((row) => [row.name, ...row.cells.map(formatCell)]),
+      rows.map((row) => [row.name, ...row.cells.map(formatMeasureCell)]),
     ),
     renderMarkdownTable(
       ['measure', 'value', 'during', 'notes'],
-      ungroupedMeasures.map((measure) => [measure.name, formatCell(measure), measure.window, measure.notes.join('; ')]),
+      ungroupedMeasures.map((measure) => [
+        measure.name,
+        formatMeasureCell(measure),
+        measure.window,
+        measure.notes.join('; '),
+      ]),
     ),
   ];
 }

@@ -5,10 +5,9 @@ import {
   formatShellCommand,
   formatKernelAndClock,
   formatMargin,
-  formatMeasure,
+  formatMeasureCell,
   OUTCOME_LABELS,
   formatRunSpeed,
-  formatResolution,
   formatViolationTimes,
 } from './format-values.ts';
 import { formatEffectName, formatVerificationResult } from './verification-labels.ts';
@@ -23,7 +22,7 @@ import {
   type Paint,
 } from './paint.ts';
 import { formatProblemLines } from './problem-lines.ts';
-import type { Report, ReportCheck, ReportMeasure } from './report.ts';
+import type { Report, ReportCheck } from './report.ts';
 import { alignColumns } from './columns.ts';
 import { CONVERGENCE_HEADER, getConvergenceNotes, getConvergenceRows } from './format-convergence.ts';
 import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from './fault-measurements.ts';
@@ -141,13 +140,6 @@ function formatMeasureLines(report: Report): string[] {
   );
   const notes = new Set(report.measures.flatMap((measure) => measure.notes));
   return [...(rows.length > 0 ? grid : []), ...otherLines, ...notes];
-}
-
-/** Returns, for example, '5.74 s ± 2.6 ms (n = 7)'. */
-function formatMeasureCell(measure: ReportMeasure | undefined): string {
-  if (measure === undefined) return '';
-  const value = `${formatMeasure(measure)} ${formatResolution(measure)}`.trimEnd();
-  return `${value} (n = ${measure.n})`;
 }
 
 /** Formats the convergence table. Phases are too long for a column, so they go below their row. */

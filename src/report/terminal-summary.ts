@@ -127,7 +127,7 @@ function formatPassedCheckLines(report: Report): string[] {
     return formatRunHeadline(report) === text || passed === 0 ? [] : [toSentence(text)];
   }
   if (passed === 0 || (verdict.outcome !== 'fail' && verdict.checks !== 'inconclusive')) return [];
-  return [`${formatCount(passed, 'other check')} passed.`];
+  return [`${formatCount(passed, passed < checks.length ? 'other check' : 'check')} passed.`];
 }
 
 function formatExpectedFailureLines(checks: readonly ReportCheck[], paint: Paint): string[] {

@@ -1,6 +1,7 @@
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { StartedLab } from '../../lab/lab.ts';
 import type { PlannedAction, PlannedStep } from '../../plan/plan.ts';
+import { formatQuantity } from '../../scenario/quantity-format.ts';
 import type { LinkNamespace } from '../../wire/link-namespace.ts';
 import { Agenda, type SleepUntil } from './agenda.ts';
 import type { EventLog } from '../event-log.ts';
@@ -9,6 +10,9 @@ import type { TimelinePlacement } from './place-steps.ts';
 
 /** Only the end of a command's output is kept. */
 const MAX_OUTPUT_CHARACTERS = 2000;
+
+/** Timers count whole milliseconds, so a timeout can expire this much too early. */
+const TIMER_TOLERANCE_NS = 2e6;
 
 export interface ActionRunnerContext {
   readonly steps: readonly PlannedStep[];
@@ -61,7 +65,7 @@ export class ActionRunner {
     const startNs = linkNamespace.now();
     onStepStart(id, atNs);
     log.add(startNs, { type: 'edge', step: id, edge: 'start', scheduled: scheduledNs, from: startNs, to: startNs });
-    const result = await runActionCommand(act, lab, signal);
+    const result = await runActionCommand(act, lab, signal, () => linkNamespace.now() - startNs);
     const endNs = linkNamespace.now();
     const { node, argv } = act;
     log.add(endNs, { type: 'act', step: id, node, argv, expected: act.rc, ...result, from: startNs, to: endNs });
@@ -77,15 +81,23 @@ interface ActionCommandResult {
   readonly problem?: string;
 }
 
-async function runActionCommand(
+/** Runs the command of an action, and kills it if it exceeds its timeout. */
+export async function runActionCommand(
   { node, argv, withinNs }: PlannedAction,
   lab: StartedLab,
   signal: AbortSignal,
+  getElapsedNs: () => number,
 ): Promise<ActionCommandResult> {
   try {
     const timeoutMs = Math.ceil(withinNs / 1e6);
     const result = await lab.node(node).exec(argv, { timeoutMs, signal });
     const output = (result.stdout + result.stderr).slice(-MAX_OUTPUT_CHARACTERS);
+    // Docker reports SIGKILL as exit code 137.
+    const wasKilled = result.signal === 'SIGKILL' || result.code === 137;
+    if (wasKilled && getElapsedNs() >= withinNs - TIMER_TOLERANCE_NS) {
+      const limit = formatQuantity({ dimension: 'duration', value: withinNs });
+      return { rc: null, output, problem: `did not finish within ${limit}, so chaos killed it; increase 'within'` };
+    }
     if (result.code !== null) return { rc: result.code, output };
     return { rc: null, output, problem: `killed by ${result.signal ?? 'a signal'}` };
   } catch (error) {

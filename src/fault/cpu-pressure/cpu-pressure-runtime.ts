@@ -5,6 +5,7 @@ import { createFreezer, type Freezer } from '../node/freezer-runtime.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { findProcessTrees } from '../node/process-runtime.ts';
+import { formatCount } from '../../scenario/format-count.ts';
 
 /** Simulates a CPU quota by repeatedly freezing and thawing the target processes. */
 export const injectCpuPressure: InjectNodeFault = injectInEachNode(async (node, { fault, undo, now }) => {
@@ -15,14 +16,14 @@ export const injectCpuPressure: InjectNodeFault = injectInEachNode(async (node, 
   const freezer = createFreezer(`cpu-${node.name}-${first.pid}`, processes);
   const throttle = new CpuThrottle(freezer, runFraction, period, now);
   await undo.step({
-    about: `${node.name}: stop throttling ${processes.length} processes`,
+    about: `${node.name}: stop throttling ${formatCount(processes.length, 'process', 'processes')}`,
     apply: () => throttle.start(),
     undo: freezer.undoAction,
     release: () => throttle.stop(),
     describeUndo: () =>
       `${node.name}: throttled for ${throttle.frozenPercent.toFixed(1)} % of the time, in ${throttle.periodCount} periods`,
   });
-  return `${node.name}: ${processes.length} processes are throttled (${freezer.method})`;
+  return `${node.name}: ${formatCount(processes.length, 'process is', 'processes are')} throttled (${freezer.method})`;
 });
 
 /** Freezes processes for the first part of each period. It uses absolute times, so the periods do not drift. */

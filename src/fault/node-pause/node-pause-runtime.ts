@@ -5,6 +5,7 @@ import type { ContainerRef } from '../../undo/undo-action.ts';
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { freezeProcesses } from '../node/freezer-runtime.ts';
+import { formatCount } from '../../scenario/format-count.ts';
 
 /**
  * Freezes all processes of each target node. The engine separately drops all frames on the node's links (see
@@ -36,5 +37,5 @@ async function pauseContainer(
   });
   const { State } = await container.inspect();
   const count = processesInNetns(netnsFd).length;
-  return `${name}: container is ${State.Status}, ${count} processes frozen`;
+  return `${name}: container is ${State.Status}, ${formatCount(count, 'process', 'processes')} frozen`;
 }

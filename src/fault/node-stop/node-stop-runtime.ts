@@ -1,6 +1,7 @@
 import { processesInNetns } from '../../linux/process/processes.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import { formatCount } from '../../scenario/format-count.ts';
 
 /** Powers off each target node, and powers it on again when the fault ends. */
 export const injectNodeStop: InjectNodeFault = injectInEachNode(async (node, { undo }) => {
@@ -12,5 +13,6 @@ export const injectNodeStop: InjectNodeFault = injectInEachNode(async (node, { u
     apply: () => power.turnOff(),
     undo: { do: 'turn-on', node: name },
   });
-  return `${name}: powered off (${processCountBefore} processes before, ${processesInNetns(node.netnsFd).length} now)`;
+  const before = formatCount(processCountBefore, 'process', 'processes');
+  return `${name}: ${before} before the power-off, ${processesInNetns(node.netnsFd).length} after`;
 });

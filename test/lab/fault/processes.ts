@@ -59,7 +59,10 @@ export const processFaults: MeasuredScenario = {
       kind: 'node-stop',
       about: "the node does not answer, and its peer's interface has no carrier",
       check: (run) => {
-        assert.match(run.nodeFaultEvent('stopped').readBack, /^r1: powered off \([1-9]\d* processes before, 0 now\)$/);
+        assert.match(
+          run.nodeFaultEvent('stopped').readBack,
+          /^r1: [1-9]\d* process(?:es)? before the power-off, 0 after$/,
+        );
         assert.match(run.execOutput('stopped-ping'), /unreachable/);
         assert.match(run.execOutput('stopped-switch'), /eth1@\S+ +(DOWN|LOWERLAYERDOWN) .*NO-CARRIER/);
         assert.match(run.execOutput('booted-switch'), /eth1@\S+ +UP .*LOWER_UP/);

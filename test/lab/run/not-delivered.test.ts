@@ -24,9 +24,10 @@ describe('a run whose faults do not have the configured effect', function () {
     assert.deepEqual([...new Set(report.checks.map(({ outcome }) => outcome))], ['pass']);
     assert.equal(report.verdict.outcome, 'inconclusive');
     assert.equal(report.dose.outcome, 'not-delivered');
-    const reason = /refused: left: ip link set eth9 up: exit code 1: Cannot find device "eth9"/;
+    const reason =
+      /step 'refused' could not be injected on left: ip link set eth9 up: exit code 1: Cannot find device "eth9"/;
     assert.match(report.dose.problems.join('\n'), reason);
-    assert.match(run.output, /The fault did not have the configured effect: refused: left: ip link set eth9 up/);
+    assert.match(run.output, /Step 'refused' could not be injected on left: ip link set eth9 up/);
   });
 
   it('reports that no packet hit an idle fault', () => {

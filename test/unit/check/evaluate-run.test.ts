@@ -209,6 +209,12 @@ describe('a fault with a frame filter', () => {
   const evaluateFiltered = (overrides: Partial<FaultVerificationEvent>): RunResult =>
     evaluate({ ...withMeasurement(overrides), plan: { steps: [filteredStep as PlannedStep] } });
 
+  it('names the filter and the link when no frame matched', () => {
+    const steps = [{ ...filteredStep, describe: 'drop dci (r1 ↔ r2): drop vrrp' } as PlannedStep];
+    const { reason } = evaluate({ ...withMeasurement({ measured: null, seen: 0, hit: 0 }), plan: { steps } });
+    assert.match(reason, /the filter of step 'cut' \(drop vrrp on dci[^:]*(?::eth\d[^:]*)*\)$/);
+  });
+
   it('is inconclusive when no frame matched', () => {
     const { outcome, reason } = evaluateFiltered({ measured: null, seen: 0, hit: 0 });
     assert.equal(outcome, 'inconclusive');
@@ -384,14 +390,23 @@ describe('node faults', () => {
       problems: ['r1: zebra is not running'],
     });
     assert.equal(outcome, 'inconclusive');
-    assert.match(reason, /cut: r1: zebra is not running/);
+    assert.match(reason, /^step 'cut' could not be injected.*: zebra is not running$/);
+  });
+
+  it('reports a failed undo once, and not as a missing effect', () => {
+    const problems = ['fw-a: remove the rules: exit code 1'];
+    const retry: RunEvent = { t: 99 * S, type: 'not-undone', what: problems };
+    const { outcome, reason, dose } = evaluateNodeFault({ edge: 'off', problems }, retry);
+    assert.equal(outcome, 'inconclusive');
+    assert.equal(reason, "step 'cut' could not be undone on fw-a: remove the rules: exit code 1");
+    assert.deepEqual(dose.problems, [reason]);
   });
 
   it('is inconclusive when the fault could not be undone', () => {
     const what = ['remove the DNS rules: nft: Permission denied'];
     const { outcome, reason, clean } = evaluateNodeFault({}, { t: 99 * S, type: 'not-undone', what });
     assert.equal(outcome, 'inconclusive');
-    assert.match(reason, /could not be undone: remove the DNS rules/);
+    assert.match(reason, /^the fault could not be undone: remove the DNS rules/);
     assert.equal(clean.outcome, 'clean');
   });
 

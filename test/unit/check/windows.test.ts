@@ -50,6 +50,18 @@ describe('resolveWindow', () => {
     assert.match((resolveWindow(during('run'), neverReady) as { reason: string }).reason, /never became ready/);
   });
 
+  for (const [spec, boundary, reason] of [
+    [{ reason: 'truncated' }, edge('cut', 'start'), "the log ends before step 'cut'"],
+    [{ reason: 'truncated' }, edge('baseline', 'end'), 'the log ends before the first fault'],
+    [{ reason: 'truncated' }, edge('recovery', 'start'), 'the log ends before the recovery phase'],
+    [{ reason: 'interrupted' }, edge('cut', 'start'), "the run was interrupted before step 'cut'"],
+    [{ reason: 'interrupted', ready: false }, edge('cut', 'start'), 'the run was interrupted before the lab was ready'],
+  ] as const) {
+    it(`says that ${reason}`, () => {
+      assert.deepEqual(resolveBoundary(boundary, getRunTimes(spec)), { found: false, reason });
+    });
+  }
+
   it('extends an unfinished step past the end of the run', () => {
     const killed = getRunTimes({ steps: { cut: [20, null] }, endS: 30, reason: 'truncated' });
     assert.deepEqual(resolveBoundary(edge('cut', 'end', 5), killed), {

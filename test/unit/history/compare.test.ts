@@ -51,6 +51,20 @@ describe('compareRuns', () => {
     assert.match(text, /outage +1 s +9 s +\+8 s/);
   });
 
+  it('counts only the scenarios that differ in the headline', () => {
+    const [same] = compare(
+      makeBatchEntries('a', 1, () => 1),
+      makeBatchEntries('b', 1, () => 1),
+    ).scenarios;
+    const comparison = compare(
+      makeBatchEntries('a', 1, () => 1),
+      makeBatchEntries('b', 1, () => 9),
+    );
+    assert.match(renderComparisonText(comparison), /^Results differ in 1 scenario, but/);
+    const scenarios = [...comparison.scenarios, same, same];
+    assert.match(renderComparisonText({ ...comparison, scenarios }), /^Results differ in 1 of 3 scenarios, but/);
+  });
+
   it('counts identical runs as one sample', () => {
     const batch = makeBatchEntries('a', 3, baselineValue);
     const comparison = compare(batch, batch);

@@ -96,6 +96,6 @@ describe('a read-only client', () => {
       stats.clients.map(({ client }) => client),
       ['writer'],
     );
-    assert.deepEqual(describeLedger(stats).slice(1), ['reader could not read for 5 s.']);
+    assert.deepEqual(describeLedger(stats).slice(1), ['The longest read outage of reader was 5 s.']);
   });
 });

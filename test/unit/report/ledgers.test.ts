@@ -25,8 +25,8 @@ describe('the ledger report', () => {
   it('starts with a plain summary of the lost writes', () => {
     assert.deepEqual(ledgerSummary(splitBrainEvents()), [
       lostSentence,
-      'client-a could not write for the last 20.1 s.',
-      'client-b could not write for 10.1 s.',
+      'The longest write outage of client-a was 20.1 s and lasted until the end.',
+      'The longest write outage of client-b was 10.1 s.',
     ]);
     const terminal = renderTerminalDetails(reports.report, { color: false, reportPath: 'r' });
     assert.equal(terminal.split('\n')[1], lostSentence);

@@ -5,13 +5,19 @@ import { toSentence } from '../../../src/check/format.ts';
 import type { HostEvent } from '../../../src/events/events.ts';
 import type { PlannedStep } from '../../../src/plan/plan.ts';
 import { formatStepSummary } from '../../../src/report/excerpt.ts';
-import { formatBudget, formatValueWithLimit, formatSpanMs } from '../../../src/report/format-values.ts';
+import {
+  formatBudget,
+  formatMeasure,
+  formatMeasureCell,
+  formatValueWithLimit,
+  formatSpanMs,
+} from '../../../src/report/format-values.ts';
 import { formatEffectName, formatVerificationResult } from '../../../src/report/verification-labels.ts';
 import { renderRunJunit } from '../../../src/report/junit.ts';
 import { renderBatchMarkdown } from '../../../src/report/batch-markdown.ts';
 import { toPrintableLine } from '../../../src/report/paint.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import type { Report } from '../../../src/report/report.ts';
+import type { Report, ReportMeasure } from '../../../src/report/report.ts';
 import { renderSummaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import { renderFailureSummary, renderTerminalDetails } from '../../../src/report/terminal-details.ts';
 import { renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
@@ -274,6 +280,45 @@ describe('the result of a run', () => {
       report.verdict.reason,
       "the timeline did not run as planned: action 'promote' on r1: exit code 1 (expected 0)",
     );
+  });
+
+  it('names the timeout of an action that did not finish', () => {
+    const problem = "did not finish within 1s, so chaos killed it; increase 'within'";
+    const action = { step: 'f', node: 'r1', argv: ['sleep', '9'], rc: null, expected: 0, output: 'waiting', problem };
+    const { verdict } = makeReport({ more: [{ t: S, type: 'act', ...action, from: 0, to: S }] });
+    assert.equal(verdict.outcome, 'inconclusive');
+    assert.equal(
+      verdict.reason,
+      `the timeline did not run as planned: action 'f' on r1 ${problem} (last output: waiting)`,
+    );
+  });
+
+  it('does not call the passed checks "other" if there are no others', () => {
+    const report = makeReport({
+      checks: [back('ping.ok', CUT_START, 20)],
+      more: [{ t: S, type: 'skipped', step: 'f', reason: 'no target' }],
+    });
+    assert.equal(report.verdict.outcome, 'inconclusive');
+    assert.match(renderTerminalSummary(report, OPTIONS), /^1 check passed\.$/mu);
+  });
+
+  it('gives no sample count for a value that is read once', () => {
+    const measure = { form: 'value', value: 9, unit: 'elections', resolution: null, n: 1 } as ReportMeasure;
+    assert.equal(formatMeasureCell(measure), '9 elections');
+    assert.equal(formatMeasureCell({ ...measure, form: 'max' }), '9 elections (n = 1)');
+  });
+
+  it('does not say that a fault was not injected if the log ends before it', () => {
+    const faults = [{ kind: 'kill', params: {}, target: { directions: [], endpoints: [], nodes: ['fw-a'] } }];
+    const step = { id: 'late', startNs: 200 * S, endNs: 201 * S, active: [], faults, describe: 'kill' };
+    const plan = { steps: [step as unknown as PlannedStep] };
+    assert.equal(makeReport({ plan, reason: 'truncated' }).faults[0]?.measured, 'not in the log');
+    assert.equal(makeReport({ plan }).faults[0]?.measured, 'not injected');
+  });
+
+  it('shows a measure of 1000 ms or more in seconds', () => {
+    assert.equal(formatMeasure({ value: 32056.3, unit: 'ms' }), '32.06 s');
+    assert.equal(formatMeasure({ value: 999.5, unit: 'ms' }), '999.5 ms');
   });
 
   it('states the value of a single signal once', () => {

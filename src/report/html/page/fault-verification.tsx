@@ -52,7 +52,7 @@ function renderFaultRows(fault: ReportFault) {
       )}
       {measurement === undefined ? (
         <td colSpan={6}>
-          {/* Name the target only for 'not injected' and 'not measured'. The other texts already name the node. */}
+          {/* Name the target only for texts such as 'not injected'. The other texts already name the node. */}
           {fault.measured.startsWith('not ') ? `${fault.target}: ` : ''}
           {fault.measured}
         </td>

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { PlannedStart, PlannedStep } from '../../../../src/plan/plan.ts';
 import { placeSteps, type StepPlacementInputs } from '../../../../src/engine/timeline/place-steps.ts';
+import { parseExpression } from '../../../../src/scenario/expression/parse.ts';
 
 const position = { file: 's.yml', line: 1, column: 1 };
 const S = 1e9;
@@ -25,7 +26,7 @@ const edge = (of: string, which: 'start' | 'end', offsetS = 0) =>
 /** Returns the start of a triggered step. The trigger is armed at `armed` and times out after `atMostS`. */
 const when = (armed = edge('ready', 'start'), atMostS = 60): PlannedStart => ({
   type: 'when',
-  conditions: [],
+  conditions: [{ text: 'not ping.ok', expression: parseExpression('not ping.ok') }],
   holdNs: 0,
   armed,
   atMostNs: atMostS * S,
@@ -73,7 +74,7 @@ describe('placeSteps', () => {
     ];
     assert.deepEqual(summarize(steps, { nowNs: 30 * S })[0], 'a waits until 30');
     assert.deepEqual(summarize(steps, { nowNs: 30 * S + 1, getTriggerTimeNs: () => 31 * S }), [
-      'a: its trigger did not fire in time',
+      "a: its trigger 'not ping.ok' did not fire within 20s",
       "b: it follows 'a', which was not injected",
       "c: it follows 'b', which was not injected",
     ]);
