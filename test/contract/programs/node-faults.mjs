@@ -104,9 +104,9 @@ for (const name of Object.keys(faultKinds).filter((kind) => faultKinds[kind].sco
 process.exit(0);
 
 async function checkKind(kind) {
-  const { example, on, schema } = faultKinds[kind];
+  const { example, targetType, schema } = faultKinds[kind];
   const { node: _node, end: _end, link: _link, ...input } = load(example)[kind];
-  const target = on === 'ends' ? { endpoints: ['r1:eth1'] } : { endpoints: [], nodes: ['r1'] };
+  const target = targetType === 'ends' ? { endpoints: ['r1:eth1'] } : { endpoints: [], nodes: ['r1'] };
   const params = schema.parse(PARAMS_BY_KIND[kind] ?? input);
   const fault = { kind, params, target: { directions: [], ...target } };
   await waitForBgpSession();
