@@ -18,12 +18,12 @@ export interface OptionSpec {
 
 export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
 
-/** The declaration of a positional argument. Only the last argument of a command may accept several values (`many`). */
+/** The declaration of a positional argument. Only the last argument of a command may be variadic. */
 export interface PositionalSpec {
   readonly name: string;
   readonly about: string;
   readonly required: boolean;
-  readonly many?: boolean;
+  readonly variadic?: boolean;
   readonly choices?: readonly string[];
   readonly default?: string;
   /** Returns the values that shells offer for completion. Unlike `choices`, they do not restrict the argument. */
@@ -51,7 +51,7 @@ type SingleValue<S> = S extends { schema: z.ZodType<infer T> }
 
 type ArgumentValue<S> = S extends { type: 'boolean' }
   ? boolean
-  : S extends { type: 'list' } | { many: true }
+  : S extends { type: 'list' } | { variadic: true }
     ? readonly SingleValue<S>[]
     : S extends { default: unknown } | { required: true }
       ? SingleValue<S>

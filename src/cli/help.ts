@@ -64,7 +64,7 @@ function describeOption(spec: OptionSpec): string {
 }
 
 function positionalUsage(spec: PositionalSpec): string {
-  const name = spec.name.toUpperCase() + (spec.many === true ? '...' : '');
+  const name = spec.name.toUpperCase() + (spec.variadic === true ? '...' : '');
   return spec.required ? name : `[${name}]`;
 }
 

@@ -90,7 +90,7 @@ function readPositionals(command: CommandSyntax, words: readonly string[]): Reco
   const values: Record<string, unknown> = {};
   let index = 0;
   for (const spec of command.positionals) {
-    const consumed = spec.many === true ? words.slice(index) : words.slice(index, index + 1);
+    const consumed = spec.variadic === true ? words.slice(index) : words.slice(index, index + 1);
     index += consumed.length;
     if (consumed.includes('')) throw new ChaosError('usage', `the argument ${spec.name.toUpperCase()} is empty`);
     if (consumed.length === 0 && spec.required) {
@@ -98,7 +98,7 @@ function readPositionals(command: CommandSyntax, words: readonly string[]): Reco
       throw new ChaosError('usage', `missing argument ${spec.name.toUpperCase()}: ${expected}`);
     }
     for (const word of consumed) checkChoice('invalid argument', word, spec.choices);
-    if (spec.many === true) values[spec.name] = consumed;
+    if (spec.variadic === true) values[spec.name] = consumed;
     else if (consumed.length > 0) values[spec.name] = consumed[0];
     else if (spec.default !== undefined) values[spec.name] = spec.default;
   }

@@ -144,7 +144,7 @@ export class LabHold {
       const stopServing = serveLabViaRunner(lab, runner, () => release('end'));
       runner.onResume(() => release('resume'));
       runner.onInterrupt(() => release('end'));
-      runner.send({ type: 'held', cause });
+      runner.send({ type: 'hold-started', cause });
     });
   }
 

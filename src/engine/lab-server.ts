@@ -40,7 +40,7 @@ export function serveLabViaRunner(
   let isServing = true;
   runner.onRelayChunk(({ connectionId, data }) => {
     if (!isServing) return;
-    runner.send({ type: 'heard' });
+    runner.send({ type: 'relay-ack' });
     const existing = connections.get(connectionId);
     if (data === null) {
       existing?.destroy();
@@ -61,7 +61,7 @@ export function serveLabViaRunner(
 }
 
 function createRelayedConnection(connectionId: number, runner: Pick<RunnerChannel, 'send'>): Duplex {
-  const send = (base64: string | null): void => runner.send({ type: 'talk', conversation: connectionId, base64 });
+  const send = (base64: string | null): void => runner.send({ type: 'relay-data', connectionId, base64 });
   return new Duplex({
     read: () => undefined,
     write(chunk: Buffer, _encoding, done) {

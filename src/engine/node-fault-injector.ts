@@ -54,7 +54,7 @@ export class NodeFaultInjector {
     await Promise.all(
       changes.map(async (change) => {
         const parts = splitByNode(change);
-        const results = change.on ? await this.#inject(parts, lab, signal) : await this.#verifyAndHeal(parts);
+        const results = change.isInjection ? await this.#inject(parts, lab, signal) : await this.#verifyAndHeal(parts);
         this.#log(change, scheduledNs, results);
         for (const { node } of parts) this.#carrierRestorer?.takeSnapshot(node, dropsCarrier(change.fault));
       }),
@@ -177,7 +177,7 @@ export class NodeFaultInjector {
     );
   }
 
-  #log({ faultName, on }: NodeChange, scheduledNs: number, results: readonly NodeFaultPartResult[]): void {
+  #log({ faultName, isInjection }: NodeChange, scheduledNs: number, results: readonly NodeFaultPartResult[]): void {
     const { linkNamespace, log } = this.#context;
     const nowNs = linkNamespace.now();
     const { step, index } = parseFaultName(faultName);
@@ -186,7 +186,7 @@ export class NodeFaultInjector {
       type: 'node-fault',
       step,
       fault: index,
-      edge: on ? 'on' : 'off',
+      edge: isInjection ? 'on' : 'off',
       scheduled: scheduledNs,
       from: Math.min(nowNs, minOf(results.map(({ fromNs }) => fromNs))),
       to: Math.max(maxOf(results.map(({ toNs }) => toNs)), results.length === 0 ? nowNs : 0),

@@ -8,7 +8,7 @@ import type { ImageManifest } from './manifest.ts';
 /** A request for an image that consists of a built-in image plus one layer of additional Debian packages. */
 export interface AddedPackagesRequest {
   /** The built-in image to extend. */
-  readonly below: ImageManifest;
+  readonly baseImage: ImageManifest;
   /** Sorted by name. */
   readonly packages: readonly string[];
 }
@@ -24,7 +24,7 @@ export function packagesNotInImage(image: string, packages: readonly string[]): 
 const MAX_NAME_LENGTH = 80;
 
 /** Returns a name such as 'keepalived+haproxy'. */
-export function extendedImageName({ below: baseImage, packages }: AddedPackagesRequest): string {
+export function extendedImageName({ baseImage, packages }: AddedPackagesRequest): string {
   const name = [baseImage.name, ...packages].join('+');
   if (name.length <= MAX_NAME_LENGTH) return name;
   return `${name.slice(0, MAX_NAME_LENGTH)}-${shortDigest(packages).slice(0, 8)}`;
@@ -32,7 +32,7 @@ export function extendedImageName({ below: baseImage, packages }: AddedPackagesR
 
 /** Returns a digest of the image's inputs. A different package version gives a different image. */
 export function extendedImageRecipeDigest(
-  { below: baseImage, packages }: AddedPackagesRequest,
+  { baseImage, packages }: AddedPackagesRequest,
   added: LockedPackages,
 ): string {
   const sorted = Object.entries(added).sort(([a], [b]) => compareText(a, b));
@@ -49,7 +49,7 @@ export function matchesAddedPackages(
   request: AddedPackagesRequest,
   locked: LockedPackages,
 ): boolean {
-  if (added === undefined || release !== request.below.release) return false;
+  if (added === undefined || release !== request.baseImage.release) return false;
   return recipe === extendedImageRecipeDigest(request, added) && findLockDifferences(added, locked).length === 0;
 }
 

@@ -38,7 +38,7 @@ export async function buildPackages(
   command: AddPackagesCommand,
   report: StoreProgressCallback,
 ): Promise<void> {
-  const { below: baseImage, packages, locked } = command;
+  const { baseImage, packages, locked } = command;
   const builtIn = parseBuiltInName(formatImageName(baseImage));
   if (builtIn === undefined) throw new Error(`${baseImage.name} is not a built-in image`);
   const { release } = builtIn;
@@ -100,7 +100,7 @@ function requireLockedVersions(added: LockedPackages, { locked, ...request }: Ad
   const [first, ...more] = findLockDifferences(added, selectMandatoryPackages(locked));
   if (first === undefined) return;
   const others = more.length === 0 ? '' : ` (and ${more.length} more)`;
-  const image = formatImageName({ name: extendedImageName(request), release: request.below.release });
+  const image = formatImageName({ name: extendedImageName(request), release: request.baseImage.release });
   const message = `the Debian archive has ${first.name} ${first.actual.version}, but the locked version ${first.locked.version} is unavailable or incompatible with the image`;
   throw new ChaosError('cannot-run-here', `${message}${others}`, {
     hint: `set CHAOS_DEBIAN_SNAPSHOT=1 to get the locked versions from Debian's snapshot archive, or lock the current versions with chaos lab lock LAB. You can also run chaos images export FILE ${image} on a machine that has the image, then chaos images import FILE here`,

@@ -35,7 +35,7 @@ export async function ensureImageWithPackages(
   const isDone = (): boolean => !refresh && find() !== undefined;
   const chooseCommand = (): AddPackagesCommand | undefined => {
     if (isDone()) return undefined;
-    const directories = request.below.layers.flatMap((digest) => layerDirectory(digest, options.environment) ?? []);
+    const directories = request.baseImage.layers.flatMap((digest) => layerDirectory(digest, options.environment) ?? []);
     return { action: 'packages', ...request, directories, locked };
   };
   await updateStore(options, chooseCommand, isDone);
@@ -72,7 +72,7 @@ function findLatestBuild(
  */
 function respectsBuiltInLock(
   { added = {} }: ImageManifest,
-  { below: baseImage }: AddedPackagesRequest,
+  { baseImage }: AddedPackagesRequest,
   locked: LockedPackages,
 ): boolean {
   const builtInName = parseBuiltInName(formatImageName(baseImage));

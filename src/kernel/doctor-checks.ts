@@ -58,7 +58,7 @@ export interface DoctorCheck {
   readonly detail: string;
   /** The command that fixes the problem. `collectFixCommands` combines the fixes of a report. */
   readonly fix?: readonly string[];
-  /** Set if only runs with this option need it, such as '--driver containerlab'. */
+  /** The optional feature that needs this check, such as '--driver containerlab'. Absent for ordinary runs. */
   readonly onlyFor?: string;
 }
 

@@ -30,7 +30,7 @@ export interface NodeStartResult {
 
 export interface DoctorOptions {
   readonly faultPrograms: readonly FaultProgram[];
-  /** Checks that the caller has already made. */
+  /** The results of the caller's own checks, which are added to the report. */
   readonly additionalChecks: readonly DoctorCheck[];
   /** The size of the largest lab. */
   readonly labSize: LabSize;
@@ -77,12 +77,13 @@ export async function checkMachine({
 
 /**
  * Returns the commands that fix the failed checks. Packages are combined into one apt-get command, and sudo is added
- * where needed. With `onlyFor`, it returns only the fixes for that option. Otherwise, it returns those for ordinary
- * runs.
+ * where needed.
+ * @param feature Selects the checks of one optional feature, such as '--driver containerlab'. By default, selects the
+ * checks for ordinary runs.
  */
-export function collectFixCommands(report: DoctorReport, onlyFor?: string): readonly (readonly string[])[] {
+export function collectFixCommands(report: DoctorReport, feature?: string): readonly (readonly string[])[] {
   const fixes = report.checks.flatMap((check) =>
-    check.ok || check.fix === undefined || check.onlyFor !== onlyFor ? [] : [check.fix],
+    check.ok || check.fix === undefined || check.onlyFor !== feature ? [] : [check.fix],
   );
   const install = ['apt-get', 'install', '-y'];
   const isInstall = (fix: readonly string[]): boolean => install.every((word, i) => fix[i] === word);
@@ -138,7 +139,8 @@ async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
   if (kernel === undefined && process.arch !== 'x64') {
     return { clock: 'real', ok: false, checks: [{ ...check, detail: 'needs x86-64' }] };
   }
-  if (kernel?.wires !== true) {
+  const supportsLinks = kernel?.wires === true;
+  if (!supportsLinks) {
     const detail =
       kernel === undefined
         ? 'not built: runs use real time, and can only use netem if the host kernel has it'

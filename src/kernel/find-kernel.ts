@@ -19,7 +19,7 @@ export interface EmbeddedKernel {
    * chaos patches. Debian's packaged kernel only supports real time.
    */
   readonly warp: boolean;
-  /** True if the kernel has nftables ingress hooks and forwarding, which every lab link needs. */
+  /** True if the kernel supports lab links, which need nftables ingress hooks and forwarding. */
   readonly wires: boolean;
   /**
    * True if guest processes run under seccomp instead of ptrace, which is twice as fast. This needs Linux 6.16 or
@@ -145,13 +145,13 @@ function findPackagedKernel(): EmbeddedKernel | undefined {
     version: 'packaged',
     source: 'packaged',
     warp: false,
-    wires: packagedKernelSupportsWires(),
+    wires: packagedKernelSupportsLinks(),
     seccomp: false,
   };
 }
 
 /** Returns whether Debian's packaged kernel has the options that lab links need. The kernel of Debian 12 does not. */
-function packagedKernelSupportsWires(): boolean {
+function packagedKernelSupportsLinks(): boolean {
   if (!existsSync(PACKAGED_CONFIG)) return false;
   const config = gunzipSync(readFileSync(PACKAGED_CONFIG)).toString();
   const has = (name: string): boolean => new RegExp(`^CONFIG_${name}=[ym]$`, 'm').test(config);

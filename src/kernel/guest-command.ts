@@ -16,6 +16,7 @@ export const GUEST_FD = {
   dist: 5,
   modules: 6,
   runDirectory: 7,
+  /** The directory of the Node.js binary. */
   node: 8,
   /** The file that receives all frames of the run, or an unwritable file if frames are not captured. */
   frames: 9,
@@ -29,14 +30,14 @@ export const GUEST_FD = {
 export const DEFAULT_LAB_DATE = '2023-11-14T22:13:20Z';
 
 /**
- * Node flags for the warp clock, which skips idle time.
+ * Node.js flags for the warp clock, which skips idle time.
  * `--predictable` stops V8 from shrinking its young generation. V8 does that after every garbage collection if a
  * program allocates less than 1000 bytes per ms (heap.cc). With the warp clock this is always the case, because one
  * second of lab time passes in 30 ms. The resulting page faults would cost a fifth of the run time.
  * The other flags disable CPU-specific code generation. Different code uses memory differently, so runs would differ
  * between CPUs.
  */
-const WARP_NODE_FLAGS = [
+const WARP_NODEJS_FLAGS = [
   '--predictable',
   ...['avx', 'avx2', 'fma3', 'bmi1', 'bmi2', 'lzcnt', 'popcnt'].map((name) => `--no-enable-${name}`),
   '--mcpu=any',
@@ -47,7 +48,7 @@ const PACKAGED_MODULES = '/usr/lib/uml/modules';
 
 export interface GuestOptions extends Pick<SandboxOptions, 'clock' | 'labDate' | 'memoryMb' | 'docker' | 'layers'> {
   readonly kernel: EmbeddedKernel;
-  /** The module that Node runs and its arguments, with paths as the guest sees them. */
+  /** The module that Node.js runs and its arguments, with paths as the guest sees them. */
   readonly engine: readonly string[];
 }
 
@@ -91,7 +92,7 @@ export function buildKernelArguments(options: GuestOptions): readonly string[] {
     `"mount -r -t hostfs -o ${toFdPath(GUEST_FD.init)} none /mnt && exec unshare --net sh /mnt/guest-init.sh $@"`,
     'sh',
     '/node/node',
-    ...(clock === 'warp' ? WARP_NODE_FLAGS : []),
+    ...(clock === 'warp' ? WARP_NODEJS_FLAGS : []),
     ...engine,
   ];
 }

@@ -50,7 +50,7 @@ export interface ResourceShortage {
 const KERNEL_OPEN_FILES = 100;
 /** The address space for the embedded kernel's code and the files that it maps. */
 const KERNEL_ADDRESS_SPACE_MB = 64;
-/** The address space that Node reserves for its heaps. */
+/** The address space that Node.js reserves for its heaps. */
 const ENGINE_ADDRESS_SPACE_MB = 1792;
 /** The limit inside the guest: INR_OPEN_MAX in linux/fs.h. */
 const MAX_GUEST_OPEN_FILES = 4096;
@@ -138,7 +138,7 @@ export function readResourceLimits(): ResourceLimits {
   return {
     addressSpaceMb: parseLimit(processLimits, 'Max address space').soft / MEGABYTE,
     fileSizeMb: parseLimit(processLimits, 'Max file size').soft / MEGABYTE,
-    // Node raises its soft limit to the hard limit.
+    // Node.js raises its soft limit to the hard limit.
     openFiles: parseLimit(processLimits, 'Max open files').hard,
     processes: countAvailableProcesses(parseLimit(processLimits, 'Max processes').soft),
     cgroupProcesses: remainingCgroupCapacity('pids'),

@@ -12,7 +12,8 @@ export const kernelFilesDirectory: string = dirname(fileURLToPath(import.meta.ur
 export const packageRoot: string = join(kernelFilesDirectory, '..', '..');
 
 /**
- * Returns the directory of the compiled JavaScript. A sandbox always runs that, because Node 20 cannot run TypeScript.
+ * Returns the directory of the compiled JavaScript. A sandbox always runs that, because Node.js 20 cannot run
+ * TypeScript.
  */
 export function distDirectory(): string {
   const dist = join(packageRoot, 'dist');

@@ -109,7 +109,7 @@ async function lockFirstFreeCpu(cpus: readonly number[], lockNamespace: string):
 }
 
 /**
- * A socket name has 108 bytes (unix(7)). Names are padded to this length, because only some versions of Node pad
+ * A socket name has 108 bytes (unix(7)). Names are padded to this length, because only some versions of Node.js pad
  * shorter names with zeros.
  */
 const SOCKET_NAME_BYTES = 108;

@@ -16,7 +16,7 @@ export interface SandboxOptions {
   readonly labDate?: string | undefined;
   /** An absolute path. The engine sees it as `/run-dir` in the embedded kernel, and unchanged on the host kernel. */
   readonly runDirectory: string;
-  /** The module under dist/ that Node runs in the sandbox, such as 'engine/engine-main.js'. */
+  /** The module under dist/ that Node.js runs in the sandbox, such as 'engine/engine-main.js'. */
   readonly module: string;
   readonly args: readonly string[];
   readonly memoryMb: number;

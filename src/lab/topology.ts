@@ -15,11 +15,11 @@ export interface Topology {
   /** Set for an existing lab, which keeps running after the run. */
   readonly attached?: AttachedLab;
   /** The node positions from an editor. They are used only for diagrams. */
-  readonly drawing?: LabDrawing;
+  readonly drawing?: EditorLayout;
 }
 
 /** The layout that topology editors store next to a lab file. */
-export interface LabDrawing {
+export interface EditorLayout {
   /** The position of each node, in pixels. */
   readonly places: Readonly<Record<string, { readonly x: number; readonly y: number }>>;
   /** The reason why the layout file is unusable. */

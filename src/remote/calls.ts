@@ -24,7 +24,7 @@ interface RemoteCall<Request, Response, FollowUp = never> {
  * same build, so the protocol has no version.
  */
 export interface RemoteCalls {
-  readonly facts: RemoteCall<null, LabHostInfo>;
+  readonly hostInfo: RemoteCall<null, LabHostInfo>;
   readonly runningLab: RemoteCall<
     { readonly name: string; readonly environment: Readonly<Record<string, string>> },
     LoadedLab
@@ -48,7 +48,7 @@ export interface RemoteCalls {
     ControlCommand
   >;
   /** Downloads the logs of a run directory. The client confirms when it has them. */
-  readonly fetch: RemoteCall<string, ArchiveChunk, 'arrived'>;
+  readonly fetch: RemoteCall<string, ArchiveChunk, 'received'>;
   /** Starts a detached job after all its runs have arrived, and returns the job ID. */
   readonly detach: RemoteCall<JobSpec, string, JobRunSpec>;
   /** Returns a detached job, and then each of its runs. If the ID is null, there must be exactly one job. */
@@ -71,7 +71,7 @@ export interface RemoteCalls {
 export interface LabHostInfo {
   readonly machine: MachineCapacity;
   /** The images that this user can use, for each kernel. */
-  readonly trees: Readonly<Record<KernelName, readonly ImageManifest[]>>;
+  readonly usableImages: Readonly<Record<KernelName, readonly ImageManifest[]>>;
   /** The digests of the installed kernels. */
   readonly kernelDigests: readonly string[];
 }

@@ -52,7 +52,7 @@ export interface FinishedRun {
   readonly report: Report;
   readonly result: RunResult;
   /** The path of the details file if the engine had an internal error. */
-  readonly bug: string | null;
+  readonly internalErrorLog: string | null;
   /** The error that prevented writing the reports, such as a full disk. The result is still valid. */
   readonly writeError?: unknown;
 }
@@ -113,7 +113,7 @@ export async function executeRun(
   await checkLeftovers(engineResult.processTracker);
   hostLog.end(engineResult.eventsChecksum);
   const evaluated = evaluateRunDirectory(directory, { host: hostLog.readText(), isFinished: true });
-  return { ...finishWithReports(directory, evaluated), bug: engineResult.bug };
+  return { ...finishWithReports(directory, evaluated), internalErrorLog: engineResult.internalErrorLog };
 }
 
 /** Chooses where a run executes, prepares its images, and records its build. `chaos lab up` also uses these steps. */
@@ -164,7 +164,7 @@ export function isInvalidatedByHost({ result: { outcome, host } }: FinishedRun):
 }
 
 /** Writes the reports. A write error is returned instead of thrown. */
-export function finishWithReports(directory: string, evaluated: EvaluatedRun): Omit<FinishedRun, 'bug'> {
+export function finishWithReports(directory: string, evaluated: EvaluatedRun): Omit<FinishedRun, 'internalErrorLog'> {
   const finished = { directory, report: evaluated.report, result: evaluated.result };
   try {
     writeReports(directory, evaluated);

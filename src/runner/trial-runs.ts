@@ -87,8 +87,8 @@ export class TrialRuns implements Disposable {
     // A CI job that collects every junit.xml below reports/ would treat this one as a result.
     rmSync(join(out, 'junit.xml'), { force: true });
     this.#caller.interrupts.signal.throwIfAborted();
-    const { result, bug } = finished;
-    if (bug !== null) throw new ChaosError('bug', `${result.reason}: see ${bug}`);
+    const { result, internalErrorLog } = finished;
+    if (internalErrorLog !== null) throw new ChaosError('bug', `${result.reason}: see ${internalErrorLog}`);
     if (result.outcome === 'not-clean') throw new TrialCleanupError(`${out}: ${result.reason}`);
     return finished;
   }

@@ -10,7 +10,7 @@ import { printReport } from '../run/output/print-report.ts';
 export const command = defineCommand({
   name: 'check',
   about: 'evaluate a stored run again and print the result, without writing any files',
-  positionals: [{ name: 'run', about: 'a run directory', required: true, many: true, file: true }],
+  positionals: [{ name: 'run', about: 'a run directory', required: true, variadic: true, file: true }],
   options: {
     json: {
       type: 'boolean',

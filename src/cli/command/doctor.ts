@@ -16,7 +16,7 @@ export const command = defineCommand({
       name: 'file',
       about: 'check only the requirements of these scenarios',
       required: false,
-      many: true,
+      variadic: true,
       file: true,
     },
   ],

@@ -13,7 +13,7 @@ export const command = defineCommand({
       name: 'names',
       about: 'the images to build (default: all)',
       required: false,
-      many: true,
+      variadic: true,
       choices: BUILT_IN_IMAGE_NAMES,
     },
   ],

@@ -11,7 +11,7 @@ export const command = defineCommand({
       required: true,
       file: true,
     },
-    { name: 'names', about: 'the images to export (default: all)', required: false, many: true },
+    { name: 'names', about: 'the images to export (default: all)', required: false, variadic: true },
   ],
   options: {},
   examples: [['chaos images export images.tar.gz frr frr@trixie', 'export two images; shared layers are stored once']],

@@ -9,7 +9,7 @@ export const command = defineCommand({
       name: 'references',
       about: 'a registry reference, as in `image:` of a lab, or docker-daemon:NAME for a local Docker image',
       required: true,
-      many: true,
+      variadic: true,
     },
   ],
   options: {},

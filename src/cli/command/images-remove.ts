@@ -4,7 +4,7 @@ import { runImageOperation } from '../with-images.ts';
 export const command = defineCommand({
   name: 'remove',
   about: 'remove images, and any layers that no other image uses',
-  positionals: [{ name: 'names', about: 'the images to remove', required: true, many: true }],
+  positionals: [{ name: 'names', about: 'the images to remove', required: true, variadic: true }],
   options: {},
   examples: [['chaos images remove frr@trixie', 'remove the trixie build of frr']],
   labHostMode: 'forward-command',

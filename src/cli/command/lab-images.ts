@@ -15,7 +15,7 @@ export const command = defineCommand({
       name: 'names',
       about: `the images that your lab uses (default: all except databases and clusters). Built-in images: ${Object.keys(images).join(', ')}. Also NAME@RELEASE, or a pulled or imported image`,
       required: false,
-      many: true,
+      variadic: true,
     },
   ],
   options: {

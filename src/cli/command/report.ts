@@ -26,7 +26,7 @@ export const command = defineCommand({
       name: 'run',
       about: 'a run directory, or a directory of runs (writes its dashboard, index.html)',
       required: true,
-      many: true,
+      variadic: true,
       file: true,
     },
   ],

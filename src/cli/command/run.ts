@@ -23,7 +23,7 @@ export const command = defineCommand({
       about: 'scenarios, or directories of scenarios',
       // Required unless `--last-failed` is given. `prepare` checks this.
       required: false,
-      many: true,
+      variadic: true,
       file: true,
     },
   ],

@@ -24,7 +24,7 @@ export const command = defineCommand({
       name: 'file',
       about: 'scenarios, labs, or directories of scenarios',
       required: true,
-      many: true,
+      variadic: true,
       file: true,
     },
   ],

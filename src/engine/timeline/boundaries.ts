@@ -41,7 +41,7 @@ export interface NodeChange {
   /** The fault's name, from `formatFaultName`. */
   readonly faultName: string;
   readonly fault: PlannedFault;
-  readonly on: boolean;
+  readonly isInjection: boolean;
 }
 
 /**
@@ -81,8 +81,8 @@ function addFault(
   const spans = getActiveSpans(step);
   if (kind.scope === 'node') {
     for (const { fromNs, toNs } of spans) {
-      builder.addNodeChange(fromNs, { faultName, fault: planned, on: true });
-      builder.addNodeChange(toNs, { faultName, fault: planned, on: false });
+      builder.addNodeChange(fromNs, { faultName, fault: planned, isInjection: true });
+      builder.addNodeChange(toNs, { faultName, fault: planned, isInjection: false });
       for (const direction of planned.target.directions) {
         const effects = kind.getDesiredEffects?.(planned.params, direction, faultName) ?? [];
         builder.addPhase({ fromNs, toNs, wants: effects });
@@ -178,7 +178,7 @@ class BoundaryBuilder {
         atNs,
         effects: [...activePhases].flatMap((phase) => phase.wants),
         stepChanges: stepChanges.sort((a, b) => CHANGE_ORDER.indexOf(a.edge) - CHANGE_ORDER.indexOf(b.edge)),
-        nodeChanges: nodeChanges.sort((a, b) => Number(a.on) - Number(b.on)),
+        nodeChanges: nodeChanges.sort((a, b) => Number(a.isInjection) - Number(b.isInjection)),
       });
     }
     return boundaries;

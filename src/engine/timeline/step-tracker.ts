@@ -149,7 +149,9 @@ export class StepTracker {
 
   /** Returns a boundary's node changes, without the injections of steps that were skipped for lack of a target. */
   selectNodeChanges({ nodeChanges }: TimelineBoundary): readonly NodeChange[] {
-    return nodeChanges.filter(({ faultName, on }) => !on || this.isInjected(parseFaultName(faultName).step));
+    return nodeChanges.filter(
+      ({ faultName, isInjection }) => !isInjection || this.isInjected(parseFaultName(faultName).step),
+    );
   }
 
   /** Returns the condition that starts or ends a step at this time, or undefined if it is a fixed time. */

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 export type DockerLocationName = DockerLocation['place'];
 
 /**
- * The content of docker.json in the run directory, which the runner writes for the engine.
+ * The content of docker.json in the run directory, which the runner writes for the engine. `place` is the
+ * location of the daemon. `own` and `host` are also values of the `--docker` option.
  * - `guest`: a private daemon in the embedded kernel, with a disk of images.
  * - `own`: a private daemon in a sandbox on the host kernel.
  * - `host`: the host's daemon. The run's containers are labeled with its ID.

@@ -9,7 +9,7 @@ import { startRemoteServer, type ConnectOptions } from './start-server.ts';
  */
 export type RelayEvent =
   | { readonly type: 'line'; readonly text: string }
-  | { readonly type: 'connected'; readonly about: string }
+  | { readonly type: 'connected'; readonly description: string }
   | { readonly type: 'ended'; readonly error: SerializedError };
 
 /**
@@ -20,7 +20,7 @@ async function relay(options: ConnectOptions): Promise<ChaosError> {
   const print = (text: string): void => void process.send?.({ type: 'line', text } satisfies RelayEvent);
   const { command, description } = await startRemoteServer(options, print);
   command.stderr.on('data', (text: string) => print(`${name}: ${text.replaceAll('\r', '').trimEnd()}`));
-  process.send?.({ type: 'connected', about: description } satisfies RelayEvent);
+  process.send?.({ type: 'connected', description } satisfies RelayEvent);
   process.stdin.on('end', () => command.output.end());
   const endReason = await relayWithHeartbeat(command, { input: process.stdin, output: process.stdout }, timeoutMs);
   const reason = endReason === 'silent' ? `no heartbeat for ${timeoutMs / 1000} s` : 'it was closed';

@@ -105,7 +105,7 @@ export class LabHostConnection implements AsyncDisposable {
     let reason = lostError('the connection process was killed');
     this.#relayProcess.on('message', (event: RelayEvent) => {
       if (event.type === 'line') print(event.text);
-      else if (event.type === 'connected') this.description = event.about;
+      else if (event.type === 'connected') this.description = event.description;
       else reason = deserializeError(event.error);
     });
     try {

@@ -50,6 +50,6 @@ export class DetachedJob implements Runner {
     const { connection } = this.#host;
     const next = this.#nextAttemptByName.get(name)!;
     using updates = connection.open('follow', { id: this.job.id, run: next.run, attempt: next.attempt++ });
-    return await followRemoteRun(connection, updates, { caller, out, follow: createProgress });
+    return await followRemoteRun(connection, updates, { caller, out, createProgress });
   }
 }

@@ -16,8 +16,7 @@ interface FollowOptions {
   readonly caller: Caller;
   /** The local run directory, if the user chose one. */
   readonly out: string | undefined;
-  /** Creates the progress display. */
-  readonly follow: ProgressFactory;
+  readonly createProgress: ProgressFactory;
 }
 
 /**
@@ -27,7 +26,7 @@ interface FollowOptions {
 export async function followRemoteRun(
   connection: LabHostConnection,
   updates: RunChannel,
-  { caller, out, follow }: FollowOptions,
+  { caller, out, createProgress }: FollowOptions,
 ): Promise<FinishedRun> {
   let first = await updates.next();
   for (; first.type !== 'prepared'; first = await updates.next()) {
@@ -40,7 +39,7 @@ export async function followRemoteRun(
   let end: RemoteRunEnd | undefined;
   try {
     writeRunFile(directory, first.run);
-    end = await showProgress(updates, first, follow, connection.commandSuffix);
+    end = await showProgress(updates, first, createProgress, connection.commandSuffix);
     return await fetchRun(connection, end, directory);
   } catch (error) {
     prepareRunDirectory(directory);
@@ -71,7 +70,7 @@ async function showProgress(
     if (next.type === 'end') return next;
     if (next.type === 'line') progress.print(next.text);
     if (next.type === 'engine') {
-      progress.handleMessage(next.message.type === 'lab-open' ? { ...next.message, on: commandSuffix } : next.message);
+      progress.handleMessage(next.message.type === 'lab-open' ? { ...next.message, commandSuffix } : next.message);
     }
   }
 }
@@ -92,6 +91,9 @@ async function fetchRun(connection: LabHostConnection, end: RemoteRunEnd, direct
       `the downloaded event log of ${connection.name}:${end.directory} does not match the run: its checksum is ${evaluated.report.digest}, expected ${end.digest}`,
     );
   }
-  channel.send('arrived');
-  return { ...finishWithReports(directory, evaluated), bug: end.isBug ? join(directory, 'engine-output.log') : null };
+  channel.send('received');
+  return {
+    ...finishWithReports(directory, evaluated),
+    internalErrorLog: end.isBug ? join(directory, 'engine-output.log') : null,
+  };
 }

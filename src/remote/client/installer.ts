@@ -59,7 +59,7 @@ export class LabHostInstaller {
     kernel: KernelName,
     { environment, interrupts, log }: Caller,
   ): Promise<void> {
-    const hostImages = [...this.#hostInfo.trees[kernel], ...this.#uploadedImages];
+    const hostImages = [...this.#hostInfo.usableImages[kernel], ...this.#uploadedImages];
     const missing = listStoredImages(environment)
       .map(({ manifest }) => manifest)
       .filter(

@@ -38,14 +38,14 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   static async connect(options: LabHostOptions, print: (line: string) => void): Promise<LabHost> {
     const connection = new LabHostConnection(options, print);
     try {
-      const host = new LabHost(connection, await connection.call('facts', null), options);
+      const host = new LabHost(connection, await connection.call('hostInfo', null), options);
       await host.#installer?.installKernels(print);
       return host;
     } catch (error) {
       connection.disconnect(error as Error);
       if (!(error instanceof ChaosError) || error.code !== 'cannot-run-here') throw error;
-      const trees = { host: [], embedded: listUsableImages(process.env) };
-      return new LabHost(connection, { machine: { cores: 1, freeMb: 0 }, trees, kernelDigests: [] }, options);
+      const usableImages = { host: [], embedded: listUsableImages(process.env) };
+      return new LabHost(connection, { machine: { cores: 1, freeMb: 0 }, usableImages, kernelDigests: [] }, options);
     }
   }
 
@@ -53,7 +53,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     this.connection = connection;
     this.connectionLost = connection.disconnectSignal;
     this.reports = reports;
-    this.installedImages = [...hostInfo.trees.embedded, ...(install ? listUsableImages(process.env) : [])];
+    this.installedImages = [...hostInfo.usableImages.embedded, ...(install ? listUsableImages(process.env) : [])];
     this.#hostInfo = hostInfo;
     this.#uploader = new LabUploader(connection);
     this.#installer = install ? new LabHostInstaller(connection, hostInfo) : undefined;
@@ -117,7 +117,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     const reports = request.isTrial === true ? null : this.reports;
     using updates = connection.open('run', { request: await this.uploadRunFiles(request, caller), reports });
     using _forwarded = connection.forwardInterrupts(caller.interrupts, updates);
-    const finished = await followRemoteRun(connection, updates, { caller, out, follow: createProgress });
+    const finished = await followRemoteRun(connection, updates, { caller, out, createProgress });
     if (request.repeats === undefined) updatePackageLock(request.plan.topology, finished, caller);
     return finished;
   }

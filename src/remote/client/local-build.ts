@@ -56,7 +56,7 @@ function resolveDependencies(root: string): ReadonlyMap<string, string> {
   return layout;
 }
 
-/** Returns the paths where Node looks for a package, nearest first. */
+/** Returns the paths where Node.js looks for a package, nearest first. */
 function listModulePaths(name: string, from: string): readonly string[] {
   const parents = dirname(from) === from ? [] : listModulePaths(name, dirname(from));
   return [join(from, 'node_modules', name), ...parents];

@@ -130,8 +130,8 @@ async function uploadMissing({ output }: SshCommand, startup: StartupReport): Pr
 }
 
 /**
- * Returns a Node binary to copy to the lab host. Prefers the one that runs the engine, which is a single file from
- * nodejs.org. A distribution's Node may need shared libraries.
+ * Returns a Node.js binary to copy to the lab host. Prefers the one that runs the engine, which is a single file from
+ * nodejs.org. A distribution's Node.js may need shared libraries.
  */
 async function findPortableNode(): Promise<string> {
   const { findEngineNodeDirectory } = await import('../../runner/images/lab-images.ts');

@@ -10,7 +10,7 @@ export async function uploadFiles(
   signal?.throwIfAborted();
   using channel = connection.open('files', null);
   const abort = (): void => channel.close();
-  // Use a derived signal, because Node warns about a signal with more than ten listeners.
+  // Use a derived signal, because Node.js warns about a signal with more than ten listeners.
   const derivedSignal = signal && AbortSignal.any([signal]);
   derivedSignal?.addEventListener('abort', abort);
   try {

@@ -37,13 +37,13 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
   const environment = process.env;
   const downloadedDirectories = new Set<string>();
   return {
-    facts(_, channel) {
+    hostInfo(_, channel) {
       const kernelDigests = [...listBuiltKernels('lab'), ...listBuiltKernels('full')].map(({ digest }) => digest);
-      const trees = {
+      const usableImages = {
         host: listUsableImages(environment, 'host'),
         embedded: listUsableImages(environment, 'embedded'),
       };
-      channel.send({ machine: readMachineCapacity(), trees, kernelDigests });
+      channel.send({ machine: readMachineCapacity(), usableImages, kernelDigests });
     },
 
     async runningLab(lab, channel) {

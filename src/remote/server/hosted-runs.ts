@@ -92,6 +92,6 @@ function createRunDirectory(parent: string, name: string): string {
   }
 }
 
-export function toRunEnd({ directory, report, bug }: FinishedRun, isKept: boolean): RemoteRunEnd {
-  return { type: 'end', directory, digest: report.digest, isBug: bug !== null, stays: isKept };
+export function toRunEnd({ directory, report, internalErrorLog }: FinishedRun, isKept: boolean): RemoteRunEnd {
+  return { type: 'end', directory, digest: report.digest, isBug: internalErrorLog !== null, stays: isKept };
 }

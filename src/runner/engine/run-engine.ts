@@ -25,7 +25,7 @@ export interface EngineRunResult {
   /** The SHA-256 of events.ndjson, as the engine wrote it. */
   readonly eventsChecksum: string | null;
   /** The path of the details file if the engine had an internal error. */
-  readonly bug: string | null;
+  readonly internalErrorLog: string | null;
 }
 
 /** Runs the engine, which starts the lab and executes the timeline. Waits until it ends for any reason. */
@@ -65,7 +65,7 @@ export async function runEngineInSandbox(
   return {
     processTracker,
     eventsChecksum: sandboxEnd.done?.digest ?? null,
-    bug: saveEngineOutput(directory, sandbox, sandboxEnd),
+    internalErrorLog: saveEngineOutput(directory, sandbox, sandboxEnd),
   };
 }
 

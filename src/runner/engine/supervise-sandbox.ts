@@ -147,7 +147,7 @@ class RunTimeLimits implements Disposable {
     if (this.#timer === undefined) return;
     if (message.type === 'beat' && message.labMs > this.#labLimitMs) {
       this.#stopper.kill('lab time ran far past the end of the timeline');
-    } else if (message.type === 'held') {
+    } else if (message.type === 'hold-started') {
       this[Symbol.dispose]();
       this.#remainingWallMs -= performance.now() - this.#periodStartMs;
       this.#periodStartMs = performance.now();

@@ -8,7 +8,8 @@ import { encodeRelayEnd, encodeRelayLines, type RelayLine } from '../../events/r
 
 /**
  * Listens on a lab's control socket on the host, and relays each connection to the engine through its standard input
- * and output. The engine acknowledges a line with a `heard` message, and sends reply data in `talk` messages.
+ * and output. The engine acknowledges a line with a `relay-ack` message, and sends reply data in `relay-data`
+ * messages.
  */
 export class LabSocketRelay {
   readonly #sandbox: Sandbox;
@@ -40,12 +41,12 @@ export class LabSocketRelay {
   }
 
   handleMessage(message: EngineMessage): void {
-    if (message.type === 'heard') {
+    if (message.type === 'relay-ack') {
       this.#queue = this.#queue.slice(1);
       this.#sendNextLine();
     }
-    if (message.type !== 'talk') return;
-    const { conversation: connectionId, base64 } = message;
+    if (message.type !== 'relay-data') return;
+    const { connectionId, base64 } = message;
     const socket = this.#connections.get(connectionId);
     if (base64 === null) socket?.end();
     else socket?.write(Buffer.from(base64, 'base64'));

@@ -65,14 +65,14 @@ export class LabHoldController implements Disposable {
   /** Handles a message from the engine. Returns true if the message belongs to a hold and needs no further handling. */
   handleMessage(message: EngineMessage): boolean {
     this.#relay.handleMessage(message);
-    if (message.type === 'held') {
+    if (message.type === 'hold-started') {
       this.#cause = message.cause;
       this.#beginHold(message.cause).catch((error: unknown) => {
         this.#context.progress.print(`cannot keep the lab running: ${errorMessage(error)}`);
         this.release();
       });
     }
-    return ['held', 'talk', 'heard'].includes(message.type);
+    return ['hold-started', 'relay-data', 'relay-ack'].includes(message.type);
   }
 
   /** Ends the hold. A paused run continues. After any other hold, the engine stops the lab. */

@@ -39,7 +39,7 @@ export async function withAddedPackages(
     const locked = getLockedPackages(withEstimatedLockTimes(updatedLock), manifest.release);
     const extended =
       builtImages.get(key) ??
-      (await ensureImageWithPackages({ below: manifest, packages }, locked, options, shouldUpdate));
+      (await ensureImageWithPackages({ baseImage: manifest, packages }, locked, options, shouldUpdate));
     builtImages.set(key, extended);
     updatedLock = addToLabLock(updatedLock, extended, getStoredTimeMs(extended, options.environment));
     result.push({ node, manifest: extended });

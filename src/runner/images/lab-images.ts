@@ -105,7 +105,7 @@ export function isImageUsedBy({ nodes }: Topology, manifest: ImageManifest): boo
       return manifest.release === '' && normalizeImageReference(manifest.name) === normalizeImageReference(node.image);
     }
     const packages = packagesNotInImage(builtIn.name, node.packages ?? []);
-    const names = [builtIn.name, extendedImageName({ below: { ...manifest, name: builtIn.name }, packages })];
+    const names = [builtIn.name, extendedImageName({ baseImage: { ...manifest, name: builtIn.name }, packages })];
     return manifest.release === builtIn.release && names.includes(manifest.name);
   });
 }

@@ -6,7 +6,7 @@ import { readTopology } from '../../lab/clab/read-topology.ts';
 import { queryHostDocker } from '../../lab/containerlab/query-host-docker.ts';
 import { listBackgroundLabs } from '../held-lab/lab-directory.ts';
 import { getLabVariables, readUserFile, type LoadedLab } from './read-lab.ts';
-import { withNodePositions } from './with-drawing.ts';
+import { withNodePositions } from './with-node-positions.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
 /**

@@ -145,7 +145,7 @@ describe('packages from a Debian mirror that changes', function () {
     assert.equal(await tryImageBuild(environment), undefined);
     assert.equal(existsSync(join(path(), 'chaos')), false);
     const options = { environment, progress: (line: string) => messages.push(line) };
-    const request = { below: base, packages: ['jq-extra'] };
+    const request = { baseImage: base, packages: ['jq-extra'] };
     const script = '#!/bin/sh\nset -e\nmktemp\nenv >/etc/postinst-env\n';
     const old = server.buildPackage('jq-extra', '1', { Depends: `jq (= ${base.packages.jq})` }, script);
     const update = [server.buildPackage('jq', '99'), server.buildPackage('jq-extra', '2', { Depends: 'jq (= 99)' })];

@@ -8,7 +8,7 @@ import { generateCompletionScript } from '../../../src/cli/completion/script.ts'
 import { formatCommandHelp } from '../../../src/cli/help.ts';
 
 const runCommand = {
-  positionals: [{ name: 'file', about: 'scenarios', required: true, many: true }],
+  positionals: [{ name: 'file', about: 'scenarios', required: true, variadic: true }],
   options: runOptions,
 };
 

@@ -9,16 +9,16 @@ import {
 
 const haproxy = { version: '2.6.12-1', sha256: 'a'.repeat(64) };
 const lua = { version: '5.3.6-2', sha256: 'b'.repeat(64) };
-const below = {
+const baseImage = {
   name: 'keepalived',
   layers: ['1', '2'],
   release: 'bookworm',
   packages: {},
   config: {},
 };
-const request = { below, packages: ['haproxy'] };
+const request = { baseImage, packages: ['haproxy'] };
 const added = { haproxy, lua };
-const manifest = { ...below, name: 'x', recipe: extendedImageRecipeDigest(request, added), added };
+const manifest = { ...baseImage, name: 'x', recipe: extendedImageRecipeDigest(request, added), added };
 
 describe('images with added packages', () => {
   it('omits packages that the image or the base already has', () => {
@@ -29,7 +29,7 @@ describe('images with added packages', () => {
     assert.equal(extendedImageName(request), 'keepalived+haproxy');
     const manyPackages = Array.from({ length: 50 }, (_, n) => `package-${n}`);
     const [longName, otherLongName] = [manyPackages, [...manyPackages, 'zsh']].map((packages) =>
-      extendedImageName({ below, packages }),
+      extendedImageName({ baseImage, packages }),
     );
     assert.ok(longName.length < 100);
     assert.notEqual(longName, otherLongName);
@@ -38,10 +38,10 @@ describe('images with added packages', () => {
   it('does not match a different lower image, package list or package file', () => {
     assert.ok(matchesAddedPackages(manifest, request, {}));
     assert.ok(!matchesAddedPackages(manifest, { ...request, packages: ['haproxy', 'zsh'] }, {}));
-    assert.ok(!matchesAddedPackages(manifest, { ...request, below: { ...below, layers: ['1', '3'] } }, {}));
-    assert.ok(!matchesAddedPackages(manifest, { ...request, below: { ...below, release: 'trixie' } }, {}));
+    assert.ok(!matchesAddedPackages(manifest, { ...request, baseImage: { ...baseImage, layers: ['1', '3'] } }, {}));
+    assert.ok(!matchesAddedPackages(manifest, { ...request, baseImage: { ...baseImage, release: 'trixie' } }, {}));
     assert.ok(!matchesAddedPackages({ ...manifest, added: { haproxy } }, request, {}));
-    assert.ok(!matchesAddedPackages(below, request, {}));
+    assert.ok(!matchesAddedPackages(baseImage, request, {}));
   });
 
   it('matches only if it has no other version of a locked package', () => {

@@ -31,8 +31,8 @@ const PREVIOUS_DIRECTORY = 'previous';
 type ResumeContext = Pick<PlannedRunContext, 'settings' | 'runner' | 'io' | 'interrupts'>;
 
 /** Marks a finished run in an unfinished batch, so that a resumed batch can reuse it. */
-export function markAsResumable({ directory, result, bug, writeError }: FinishedRun): void {
-  if (!ranToCompletion(result) || bug !== null || writeError !== undefined) return;
+export function markAsResumable({ directory, result, internalErrorLog, writeError }: FinishedRun): void {
+  if (!ranToCompletion(result) || internalErrorLog !== null || writeError !== undefined) return;
   try {
     writeFileSync(join(directory, UNFINISHED_BATCH_MARKER), '');
   } catch (error) {
@@ -73,7 +73,7 @@ export async function findResumableRun(
   if (!exists(reportPath) || readTextFile(reportPath) !== toSafeJson(report)) {
     writeReports(directory, evaluated);
   }
-  return { directory, report, result, bug: null };
+  return { directory, report, result, internalErrorLog: null };
 }
 
 async function usesSameComponents(run: RunFile, plannedRun: PlannedRun, context: ResumeContext): Promise<boolean> {

@@ -176,7 +176,7 @@ async function runOrReuse(
 }
 
 function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchContext): number {
-  if (finished.bug !== null) return EXIT.bug;
+  if (finished.internalErrorLog !== null) return EXIT.bug;
   const { exitCode } = interrupts;
   const { endReason } = finished.result;
   // With `--keep-on-failure`, the user presses Ctrl-C to stop the lab after the run. That must not change the exit
@@ -195,8 +195,8 @@ function printFinishedRun(
   plannedRun: PlannedRun,
   { settings, io, batchDirectory, batchProgress }: BatchContext,
 ): void {
-  const { directory, report, bug } = finished;
-  if (bug !== null) io.err(`chaos: internal error in the engine\n  details: ${bug}\n`);
+  const { directory, report, internalErrorLog } = finished;
+  if (internalErrorLog !== null) io.err(`chaos: internal error in the engine\n  details: ${internalErrorLog}\n`);
   batchProgress?.reportFinished(
     `${formatOutcomeWord(report)}  ${plannedRun.label}  ${formatRunHeadline(sanitizeStrings(report))}`,
   );

@@ -38,7 +38,7 @@ export function formatProblemRuns({ outcomes, rejected }: BatchResults, io: Io):
 
 function isPass({ finished, note, reuseNote }: PlannedRunOutcome): boolean {
   const isComplete = note === '' || reuseNote !== undefined;
-  return finished?.report.verdict.outcome === 'pass' && finished.bug === null && isComplete;
+  return finished?.report.verdict.outcome === 'pass' && finished.internalErrorLog === null && isComplete;
 }
 
 /** Formats the runs that have no result. Runs with the same reason share one line. */

@@ -4,8 +4,13 @@ import type { EngineMessage } from '../../../events/engine-message.ts';
  * Formats the message for a lab that is paused or kept after a failure. It gives the reason, and explains how to open a
  * shell and how to continue.
  */
-export function formatHoldMessage({ cause, lab, why, on = '' }: Extract<EngineMessage, { type: 'lab-open' }>): string {
-  const shell = `   To enter a node from another terminal: chaos lab shell NODE --lab ${lab}${on}`;
+export function formatHoldMessage({
+  cause,
+  lab,
+  why,
+  commandSuffix = '',
+}: Extract<EngineMessage, { type: 'lab-open' }>): string {
+  const shell = `   To enter a node from another terminal: chaos lab shell NODE --lab ${lab}${commandSuffix}`;
   const lines =
     cause === 'pause'
       ? [

@@ -65,8 +65,8 @@ export class RunTracker {
     if (message.type === 'lab-open') this.isHeld = true;
     if (message.type === 'lab-closed') this.isHeld = false;
     if (message.type !== 'event') return;
-    const { event, shown } = message;
-    if (event.type === 'signal') this.signals.recordChange(event, shown);
+    const { event, shown: formattedValue } = message;
+    if (event.type === 'signal') this.signals.recordChange(event, formattedValue);
     else this.#applyEvent(event);
     if (this.isReady) this.labTimeMs = event.t / 1e6;
   }

@@ -32,14 +32,14 @@ export class SignalDeviationTracker {
     this.#paths = paths;
   }
 
-  recordChange({ signal, value, since, t }: SignalEvent, shown: string = String(value)): void {
+  recordChange({ signal, value, since, t }: SignalEvent, formatted: string = String(value)): void {
     const atNs = since ?? t;
     const last = this.#periods.get(signal)?.at(-1);
     if (last?.toNs === Infinity) last.toNs = atNs;
-    this.#currentValues.set(signal, { value, formatted: shown });
+    this.#currentValues.set(signal, { value, formatted });
     const baseline = this.#baseline.get(signal);
     if (baseline === undefined || value === null || value === baseline.value) return;
-    appendTo(this.#periods, signal, { value, formatted: shown, fromNs: atNs, toNs: Infinity });
+    appendTo(this.#periods, signal, { value, formatted, fromNs: atNs, toNs: Infinity });
   }
 
   /** Uses the current values as the baseline. */
@@ -87,9 +87,9 @@ function formatState(path: string, values: readonly DisplayedValue[]): string {
   const [first] = values;
   if (first === undefined) return path;
   if (typeof first.value === 'boolean') return `${path} = ${first.value}`;
-  const shown = new Set(values.map((item) => item.formatted));
-  if (shown.size === 1) return `${path} = ${first.formatted}`;
-  if (typeof first.value !== 'number') return `${path} = ${[...shown].slice(0, 3).join(', ')}`;
+  const texts = new Set(values.map((item) => item.formatted));
+  if (texts.size === 1) return `${path} = ${first.formatted}`;
+  if (typeof first.value !== 'number') return `${path} = ${[...texts].slice(0, 3).join(', ')}`;
   const sorted = values.toSorted((a, b) => Number(a.value) - Number(b.value));
   return `${path} = ${sorted[0]?.formatted ?? ''} to ${sorted.at(-1)?.formatted ?? ''}`;
 }

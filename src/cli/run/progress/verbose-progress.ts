@@ -55,12 +55,12 @@ function applyMessage(status: StatusLineState, message: EngineMessage): string |
     case 'lab-open':
       return formatHoldMessage(message);
     case 'lab-closed':
-    case 'held':
+    case 'hold-started':
     case 'late':
     case 'log-failed':
     case 'done':
-    case 'talk':
-    case 'heard':
+    case 'relay-data':
+    case 'relay-ack':
       return undefined;
     case 'event': {
       const { event } = message;

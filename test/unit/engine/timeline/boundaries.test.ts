@@ -40,7 +40,7 @@ function summarize(steps: PlacedStep[], seed = 1): string[] {
       `${String(atNs / 1e9)}s`,
       effects.map((desired) => `${desired.fault}=${desired.kind}`).join('+') || '-',
       ...stepChanges.map((change) => `${change.step}.${change.edge}`),
-      ...nodeChanges.map((change) => `${change.faultName}:${change.on ? 'inject' : 'heal'}`),
+      ...nodeChanges.map((change) => `${change.faultName}:${change.isInjection ? 'inject' : 'heal'}`),
     ].join(' '),
   );
 }

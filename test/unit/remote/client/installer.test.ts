@@ -17,7 +17,7 @@ describe('LabHostInstaller', () => {
     mkdirSync(images, { recursive: true });
     writeFileSync(join(images, 'custom.json'), JSON.stringify(manifest));
 
-    const installer = new LabHostInstaller({ name: 'labhost' }, { kernelDigests: [], trees: { host } });
+    const installer = new LabHostInstaller({ name: 'labhost' }, { kernelDigests: [], usableImages: { host } });
     const install = (nodes, interrupts) =>
       installer.installImages({ nodes }, 'host', { environment, interrupts, log: () => undefined });
     const interrupted = new Interrupts();

@@ -10,7 +10,7 @@ const { io } = createFakeIo();
 
 function finishedRun(seed: number, outcome = 'fail', overrides: Partial<PlannedRunOutcome> = {}): PlannedRunOutcome {
   const verdict = { ...report.verdict, outcome, answer: `Recovered after ${String(seed)} s` };
-  const finished = { report: { ...report, verdict }, directory: `/out/x-${String(seed)}`, bug: null };
+  const finished = { report: { ...report, verdict }, directory: `/out/x-${String(seed)}`, internalErrorLog: null };
   return {
     plannedRun: { label: `x seed ${String(seed)}` },
     code: 0,

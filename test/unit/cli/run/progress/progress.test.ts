@@ -64,7 +64,7 @@ describe('the progress of a run', () => {
       cause: 'pause',
       lab: 'fw',
       why: 'paused',
-      on: ' --on lab',
+      commandSuffix: ' --on lab',
     });
     assert.match(screenLines().join(''), /chaos lab shell NODE --lab fw --on lab/);
     assert.match(await waitForRedraw(), /^▸ {2}paused; the lab is still running$/m);

@@ -1,15 +1,15 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
-import { annotationsPath, createFailedDrawing, readNodePositions } from '../../lab/clab/read-drawing.ts';
-import type { LabDrawing, Topology } from '../../lab/topology.ts';
+import { annotationsPath, createUnusableLayout, readNodePositions } from '../../lab/clab/read-node-positions.ts';
+import type { EditorLayout, Topology } from '../../lab/topology.ts';
 
 /** Adds the node positions that a topology editor saved next to the lab file, if there are any. */
 export function withNodePositions(topology: Topology, labFile: string): Topology {
-  const drawing = tryReadDrawing(labFile, topology);
-  return drawing === undefined ? topology : { ...topology, drawing };
+  const layout = tryReadLayout(labFile, topology);
+  return layout === undefined ? topology : { ...topology, drawing: layout };
 }
 
-function tryReadDrawing(labFile: string, { nodes }: Topology): LabDrawing | undefined {
+function tryReadLayout(labFile: string, { nodes }: Topology): EditorLayout | undefined {
   const file = annotationsPath(labFile);
   try {
     const text = readTextFileIfExists(file);
@@ -17,7 +17,7 @@ function tryReadDrawing(labFile: string, { nodes }: Topology): LabDrawing | unde
     return text === undefined ? undefined : readNodePositions(text, file, names);
   } catch (error) {
     // The file is too large, binary or unreadable. The lab works without it.
-    if (error instanceof ChaosError) return createFailedDrawing(file, error.message);
+    if (error instanceof ChaosError) return createUnusableLayout(file, error.message);
     throw error;
   }
 }

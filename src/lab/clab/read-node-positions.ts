@@ -1,5 +1,5 @@
 import { isMap } from '../../scenario/is-map.ts';
-import type { LabDrawing } from '../topology.ts';
+import type { EditorLayout } from '../topology.ts';
 
 const MAX_COORDINATE = 1e7;
 
@@ -12,16 +12,16 @@ export function annotationsPath(labFile: string): string {
  * Reads the node positions saved by an editor, skipping unknown nodes and invalid positions. An unreadable file results
  * in a `problem` instead of an error, because a lab works without positions.
  */
-export function readNodePositions(text: string, file: string, nodes: readonly string[]): LabDrawing {
+export function readNodePositions(text: string, file: string, nodes: readonly string[]): EditorLayout {
   const names = new Set(nodes);
   let annotations: unknown;
   try {
     annotations = JSON.parse(text);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    return createFailedDrawing(file, 'it is not valid JSON');
+    return createUnusableLayout(file, 'it is not valid JSON');
   }
-  if (!isMap(annotations)) return createFailedDrawing(file, 'it is not a JSON object');
+  if (!isMap(annotations)) return createUnusableLayout(file, 'it is not a JSON object');
   // The editors store a host bridge as a network, although it is a node in the lab file.
   const lists = [annotations['networkNodeAnnotations'], annotations['nodeAnnotations']];
   const entries = lists.flatMap((list): readonly unknown[] => (Array.isArray(list) ? list : []));
@@ -35,7 +35,7 @@ export function readNodePositions(text: string, file: string, nodes: readonly st
   return { places: Object.fromEntries(positions) };
 }
 
-export function createFailedDrawing(file: string, reason: string): LabDrawing {
+export function createUnusableLayout(file: string, reason: string): EditorLayout {
   return { places: {}, problem: `cannot use the node positions in ${file}: ${reason}` };
 }
 

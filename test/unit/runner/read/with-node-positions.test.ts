@@ -24,7 +24,7 @@ const ANNOTATIONS = {
 describe('node positions from a topology editor', () => {
   const directory = useTempDirectory().path;
 
-  function loadDrawing(content: string | Uint8Array) {
+  function loadLayout(content: string | Uint8Array) {
     const lab = join(directory(), 'two-nodes.clab.yml');
     copyFileSync('labs/two-nodes/two-nodes.clab.yml', lab);
     writeFileSync(`${lab}.annotations.json`, content);
@@ -34,9 +34,9 @@ describe('node positions from a topology editor', () => {
   it('reads the file next to the lab file, in any supported encoding', () => {
     const text = JSON.stringify(ANNOTATIONS, null, 2);
     const places = { left: { x: 290, y: 35.5 }, right: { x: -430, y: 35 } };
-    assert.deepEqual(loadDrawing(text), { places });
-    assert.deepEqual(loadDrawing(`\uFEFF${text.replaceAll('\n', '\r\n')}`), { places });
-    assert.deepEqual(loadDrawing(Buffer.from(`\uFEFF${text}`, 'utf16le')), { places });
+    assert.deepEqual(loadLayout(text), { places });
+    assert.deepEqual(loadLayout(`\uFEFF${text.replaceAll('\n', '\r\n')}`), { places });
+    assert.deepEqual(loadLayout(Buffer.from(`\uFEFF${text}`, 'utf16le')), { places });
   });
 
   it('reports an invalid file as a note, and still reads the lab', () => {
@@ -47,7 +47,7 @@ describe('node positions from a topology editor', () => {
       [Buffer.alloc(17 * 2 ** 20, ' '), /larger than 16 MiB/],
       [Buffer.from([0x7b, 0xff, 0xfe, 0x80]), /: cannot read \S+annotations\.json/],
     ] as const) {
-      const drawing = loadDrawing(content);
+      const drawing = loadLayout(content);
       assert.deepEqual(drawing?.places, {});
       assert.match(drawing?.problem ?? '', message);
     }
@@ -62,7 +62,7 @@ describe('node positions from a topology editor', () => {
         { id: 'right', position: { x: 1e300, y: 1 } },
       ],
     ]) {
-      assert.deepEqual(loadDrawing(JSON.stringify({ nodeAnnotations })), { places: {} });
+      assert.deepEqual(loadLayout(JSON.stringify({ nodeAnnotations })), { places: {} });
     }
   });
 });
