@@ -6,7 +6,7 @@ import type {
   DirectionState,
   DropRule,
   ImpairRule,
-  JoinRule,
+  MirrorRule,
   LossModel,
   NetemSettings,
   SendRule,
@@ -58,11 +58,11 @@ function composeCached(effects: readonly DesiredEffect[]): DirectionState {
 function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
   const [first] = effects;
   if (first === undefined) throw new Error('cannot compose the state of a link direction from an empty list');
-  const impairs = effects.filter((effect) => effect.kind === 'impair');
+  const impairEffects = effects.filter((effect) => effect.kind === 'impair');
   const drops: DropRule[] = effects.filter((effect) => effect.kind === 'drop').map(toDropRule);
   const duplicates: DropRule[] = [];
   const netemRules: ImpairRule[] = [];
-  for (const { fault, match, impairment, changes } of impairs) {
+  for (const { fault, match, impairment, changes } of impairEffects) {
     const { lossRatio, duplicateRatio, ...rest } = impairment;
     if (lossRatio !== undefined) drops.push({ fault, match, ratio: lossRatio, ...(changes && { changes }) });
     if (duplicateRatio !== undefined) duplicates.push({ fault, match, ratio: duplicateRatio });
@@ -76,12 +76,12 @@ function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
     cut: faultsOfKind(effects, 'cut'),
     drops: sortRules(drops),
     duplicates: sortRules(duplicates),
-    joins: sortRules(effects.filter((effect) => effect.kind === 'join').map(toJoinRule)),
-    sends: sortRules(effects.filter((effect) => effect.kind === 'send').map(toSendRule)),
-    impairs: rules,
+    mirrorRules: sortRules(effects.filter((effect) => effect.kind === 'join').map(toMirrorRule)),
+    sendRules: sortRules(effects.filter((effect) => effect.kind === 'send').map(toSendRule)),
+    impairRules: rules,
     rateBitPerSec: minPositive(wholeLinkImpairments.map((each) => each.rateBitPerSec)),
     limitPackets: minPositive(wholeLinkImpairments.map((each) => each.limitPackets)),
-    whole: { ...composeNetem(wholeLinkImpairments), rateBitPerSec: 0 },
+    allFramesNetem: { ...composeNetem(wholeLinkImpairments), rateBitPerSec: 0 },
     classes: composeClasses(rules),
   };
 }
@@ -91,7 +91,7 @@ function toDropRule(effect: DesiredEffect & { readonly kind: 'drop' }): DropRule
   return { fault, match, ratio, ...(answer !== undefined && { answer }) };
 }
 
-function toJoinRule({ fault, to }: DesiredEffect & { readonly kind: 'join' }): JoinRule {
+function toMirrorRule({ fault, to }: DesiredEffect & { readonly kind: 'join' }): MirrorRule {
   return { fault, to: { link: to.link, direction: to.direction } };
 }
 

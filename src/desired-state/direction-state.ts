@@ -52,8 +52,8 @@ export interface SendRule extends SentFrames {
   readonly fault: string;
 }
 
-/** Frames that enter this direction are also delivered to the receiver of direction `to`. */
-export interface JoinRule {
+/** Port mirroring for a 'join' effect: frames that enter this direction are copied to the receiver of direction `to`. */
+export interface MirrorRule {
   readonly fault: string;
   readonly to: WireDirection;
 }
@@ -66,15 +66,15 @@ export interface DirectionState extends WireDirection {
   readonly cut: readonly string[];
   readonly drops: readonly DropRule[];
   readonly duplicates: readonly DropRule[];
-  readonly joins: readonly JoinRule[];
-  readonly sends: readonly SendRule[];
+  readonly mirrorRules: readonly MirrorRule[];
+  readonly sendRules: readonly SendRule[];
   /** The netem impairments of each fault, kept separately so that each fault's frames can be counted. */
-  readonly impairs: readonly ImpairRule[];
+  readonly impairRules: readonly ImpairRule[];
   /** The reduced rate and queue limit of the link itself. A value of 0 keeps the lab's setting. */
   readonly rateBitPerSec: number;
   readonly limitPackets: number;
   /** The settings of the netem qdisc that applies to all frames. */
-  readonly whole: NetemSettings;
+  readonly allFramesNetem: NetemSettings;
   /** The impairments of traffic classes, applied in addition to those for all frames. Sorted by key. */
   readonly classes: readonly TrafficClassState[];
 }
@@ -117,12 +117,12 @@ export function neutralState(link: string, direction: Direction): DirectionState
     cut: [],
     drops: [],
     duplicates: [],
-    joins: [],
-    sends: [],
-    impairs: [],
+    mirrorRules: [],
+    sendRules: [],
+    impairRules: [],
     rateBitPerSec: 0,
     limitPackets: 0,
-    whole: NEUTRAL_NETEM,
+    allFramesNetem: NEUTRAL_NETEM,
     classes: [],
   };
 }

@@ -16,10 +16,10 @@ export interface Obstacle extends WireDirection {
 
 /** Returns one obstacle, or none if the direction carries every class of frames. */
 export function findObstacles(state: DirectionState): readonly Obstacle[] {
-  const { link, direction, cut, drops, impairs, joins } = state;
+  const { link, direction, cut, drops, impairRules, mirrorRules } = state;
   const lost = cut.length > 0 ? [{}] : drops.filter(({ ratio }) => ratio === 1).map(({ match }) => match);
-  const mayBeLost = impairs.filter(({ impairment }) => mayDropAllFrames(impairment)).map(({ match }) => match);
-  const copiedTo = joins.map(({ to }) => to);
+  const mayBeLost = impairRules.filter(({ impairment }) => mayDropAllFrames(impairment)).map(({ match }) => match);
+  const copiedTo = mirrorRules.map(({ to }) => to);
   const hasNoObstacle = lost.length + mayBeLost.length + copiedTo.length === 0;
   return hasNoObstacle ? [] : [{ link, direction, lost, mayBeLost, copiedTo }];
 }

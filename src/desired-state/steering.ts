@@ -17,7 +17,7 @@ export interface MarkedTrafficClass extends TrafficClassState {
 }
 
 /** The desired state of a link direction, together with the packet mark bit of each impaired traffic class. */
-export type LinkDirectionState = DirectionState & { readonly steered: readonly MarkedTrafficClass[] };
+export type LinkDirectionState = DirectionState & { readonly markedClasses: readonly MarkedTrafficClass[] };
 
 /**
  * Assigns a packet mark bit to each traffic class of a direction. A class keeps its bit across changes, so that later

@@ -189,7 +189,7 @@ export interface StreamTrace {
   /** The captures since the last report, in order. A packet's captures are reported no later than its reception. */
   readonly sightings: readonly PacketObservation[];
   /** Captures before this time may be missing because the socket buffer overflowed. -Infinity if it never did. */
-  readonly blindToNs: number;
+  readonly incompleteUntilNs: number;
 }
 
 export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
@@ -201,6 +201,7 @@ export type FaultFilter = (fault: string, wireDirection: WireDirection) => boole
 
 /** An event that the worker thread sends to the main thread. */
 export type LinkNamespaceReport =
+  /** A boundary was applied. The kernel changes were made between `fromNs` and `toNs`. */
   | {
       readonly type: 'boundary';
       readonly id: string;
@@ -215,6 +216,7 @@ export type LinkNamespaceReport =
   | VerificationReport
   | ({ readonly type: 'routes' } & RoutesReport)
   | NetlinkReport
+  /** A control frame, captured as it entered a wire ('in', before any fault) or left it ('out'). */
   | (WireDirection & {
       readonly type: 'frame';
       readonly tNs: number;
@@ -230,6 +232,7 @@ export type LinkNamespaceReport =
       readonly count: number;
       readonly sinceNs: number;
     })
+  /** A node's interface was added, changed or deleted (`gone`). */
   | {
       readonly type: 'link';
       readonly tNs: number;
@@ -252,6 +255,7 @@ export type LinkNamespaceReport =
       /** The VLAN tag of its frames on the lower interface, or null if they are untagged. */
       readonly vlan: number | null;
     }
+  /** An IP address was added to a node's interface (`present`) or removed from it. */
   | {
       readonly type: 'address';
       readonly tNs: number;
@@ -261,6 +265,7 @@ export type LinkNamespaceReport =
       readonly address: string;
       readonly present: boolean;
     }
+  /** The probe packets that a stream has sent and received since its last report. */
   | {
       readonly type: 'stream';
       readonly id: string;
@@ -272,7 +277,7 @@ export type LinkNamespaceReport =
       readonly receivedSequence: Uint32Array;
       readonly receivedNs: Float64Array;
       /** For each received packet, the index in `receiveFds` of the socket that received it. */
-      readonly receivedBy: Float64Array;
+      readonly receiverIndexes: Float64Array;
       readonly trace?: StreamTrace;
       /** All sends and receptions before this time have been reported. */
       readonly completeToNs: number;
@@ -301,8 +306,9 @@ export type LinkNamespaceReport =
       readonly segment: WireDirection;
       readonly amplification: number;
       /** The configured amplification limit. */
-      readonly most: number;
+      readonly maxAmplification: number;
     })
+  /** A socket buffer overflowed, so frames or netlink events between `sinceNs` and `tNs` were lost. */
   | {
       readonly type: 'gap';
       readonly source: 'capture' | 'netlink';
@@ -337,9 +343,9 @@ export interface SegmentTraffic extends WireDirection {
   /** Storm frames per frame sent, since the current or most recent storms began. It is 0 before any storm. */
   readonly amplification: number;
   /** The number of frames dropped because this direction's queue was full. */
-  readonly overflowed: number;
+  readonly queueDrops: number;
   /** The number of frames that are currently in that queue. */
-  readonly waiting: number;
+  readonly queuedFrames: number;
 }
 
 /**
@@ -347,7 +353,7 @@ export interface SegmentTraffic extends WireDirection {
  * `hit` is the number that it affected.
  */
 export interface VerificationReport extends WireDirection {
-  readonly type: 'dose';
+  readonly type: 'verification';
   /** The fault name from `DesiredEffect.fault`. */
   readonly fault: string;
   readonly quantity: ExpectedEffect['quantity'];

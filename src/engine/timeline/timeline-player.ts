@@ -156,7 +156,7 @@ export class TimelinePlayer {
 
   onReport(report: LinkNamespaceReport): void {
     this.#reactionMonitor.onReport(report);
-    if (report.type === 'dose') this.#recorder.verificationCollector.add(report);
+    if (report.type === 'verification') this.#recorder.verificationCollector.add(report);
     if (report.type === 'storm-aborted') this.#recorder.logStormAborted(report);
     if (report.type !== 'boundary') return;
     const applied = this.#sender?.markApplied(report);

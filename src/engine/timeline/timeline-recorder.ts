@@ -58,9 +58,8 @@ export class TimelineRecorder {
   }
 
   logStormAborted(report: Extract<LinkNamespaceReport, { type: 'storm-aborted' }>): void {
-    const { tNs, fault, link, direction, segment, amplification, most } = report;
+    const { tNs, fault, link, direction, segment, amplification, maxAmplification: most } = report;
     const { step, index } = parseFaultName(fault);
-    // `most` is the amplification limit.
     this.#log.add(tNs, { type: 'storm-aborted', step, fault: index, link, direction, segment, amplification, most });
   }
 

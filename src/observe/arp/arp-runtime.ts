@@ -75,7 +75,7 @@ function combineReducers(
       if ('filtersVlans' in entry) macTablesReducer.onBridge(node, entry, tNs);
       else for (const each of reducers) each.onEntry(node, entry, tNs);
     },
-    onKnown: (...args) => reducers.forEach((each) => each.onKnown(...args)),
-    onLost: (...args) => reducers.forEach((each) => each.onLost(...args)),
+    onSynced: (...args) => reducers.forEach((each) => each.onSynced(...args)),
+    onOutOfSync: (...args) => reducers.forEach((each) => each.onOutOfSync(...args)),
   };
 }

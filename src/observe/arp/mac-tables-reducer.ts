@@ -108,13 +108,13 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
     });
   }
 
-  onKnown(node: string, tNs: number): void {
+  onSynced(node: string, tNs: number): void {
     this.#updateSwitch(node, tNs, (state) => {
       state.isKnown = true;
     });
   }
 
-  onLost(node: string, tNs: number): void {
+  onOutOfSync(node: string, tNs: number): void {
     this.#updateSwitch(node, tNs, (state) => {
       state.isKnown = false;
       state.moveCount = null;

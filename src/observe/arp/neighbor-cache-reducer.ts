@@ -60,14 +60,14 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
     if (this.#knownCaches.has(cache)) this.#publish([cache], tNs);
   }
 
-  onKnown(host: string, tNs: number): void {
+  onSynced(host: string, tNs: number): void {
     const cache = this.#caches.get(host);
     if (cache === undefined) return;
     this.#knownCaches.add(cache);
     this.#publish([cache], tNs);
   }
 
-  onLost(host: string, tNs: number): void {
+  onOutOfSync(host: string, tNs: number): void {
     const cache = this.#caches.get(host);
     if (cache === undefined) return;
     this.#knownCaches.delete(cache);

@@ -55,7 +55,8 @@ export class FrrMonitor {
   #unsupportedReason: string | undefined;
   #isReportingSteps = false;
   #isTableDue = false;
-  #timersDue: 'no' | 'at-poll' | 'now' = 'no';
+  /** When to query the protocol timers again. */
+  #timersDue: 'no' | 'next-poll' | 'now' = 'no';
 
   constructor(node: StartedNode, dialect: FrrDialect, context: DaemonMonitorContext) {
     this.#node = node;
@@ -73,7 +74,7 @@ export class FrrMonitor {
           if (!this.#isReportingSteps) return;
           this.#emitStep({ stage: 'detected', what, since });
           // Sessions negotiate their timers, so the values may have changed.
-          if (this.#timersDue === 'no') this.#timersDue = 'at-poll';
+          if (this.#timersDue === 'no') this.#timersDue = 'next-poll';
         },
       });
   }
@@ -99,7 +100,7 @@ export class FrrMonitor {
       // skewed clock, so enable the settings at every poll.
       if (this.#neighborHistory.isClockSkewed) this.reapplyDebugSettings();
     }
-    if (this.#timersDue === 'at-poll') this.#timersDue = 'now';
+    if (this.#timersDue === 'next-poll') this.#timersDue = 'now';
     this.#isTableDue = true;
     void this.#refresh();
   }
@@ -203,7 +204,7 @@ export class FrrMonitor {
     if (this.#neighborHistory !== undefined) this.#neighborHistory.hasReliableLog = noLogReason === undefined;
     if (noLogReason !== undefined) this.#context.onLogUnavailable(this.#dialect.protocol, noLogReason);
     this.#isTableDue = true;
-    if (this.#isReportingSteps && this.#timersDue === 'no') this.#timersDue = 'at-poll';
+    if (this.#isReportingSteps && this.#timersDue === 'no') this.#timersDue = 'next-poll';
     return connection;
   }
 

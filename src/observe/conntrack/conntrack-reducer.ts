@@ -119,7 +119,7 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     this.#publishPair(tNs);
   }
 
-  onKnown(node: string, tNs: number): void {
+  onSynced(node: string, tNs: number): void {
     const table = this.#tables.get(node);
     if (table === undefined) return;
     this.#publishLag(this.#sessions.missingSinceNs, tNs);
@@ -129,7 +129,7 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     this.#publishPair(tNs);
   }
 
-  onLost(node: string, tNs: number): void {
+  onOutOfSync(node: string, tNs: number): void {
     const table = this.#tables.get(node);
     if (table === undefined) return;
     this.#publishLag(this.#sessions.missingSinceNs, tNs);

@@ -89,7 +89,7 @@ export class FirewallPairSessions {
     this.#evaluate(session, firewallIndex);
 
     const phases = sides.map(({ phase }) => phase);
-    if (!phases.includes('established') || !phases.includes('lacking')) this.#missingSinceNsByKey.delete(key);
+    if (!phases.includes('established') || !phases.includes('not-established')) this.#missingSinceNsByKey.delete(key);
     else if (!this.#missingSinceNsByKey.has(key)) this.#missingSinceNsByKey.set(key, tNs);
     // A session that disappeared when one firewall lost power may still continue on the other.
     const mayContinue =
@@ -103,7 +103,7 @@ export class FirewallPairSessions {
     session.hasSurvived = false;
     for (const [firewallIndex, side] of session.sides.entries()) {
       for (const flow of side.flows ?? []) this.#egressFlows[firewallIndex]?.delete(flow);
-      side.phase = 'lacking';
+      side.phase = 'not-established';
       side.receivedByDirection = [false, false];
       side.forwardedByDirection = [false, false];
     }
@@ -129,7 +129,7 @@ export class FirewallPairSessions {
 
 function createSide(): FirewallSessionState {
   return {
-    phase: 'lacking',
+    phase: 'not-established',
     present: false,
     tcpState: null,
     packets: [0, 0],
@@ -159,7 +159,7 @@ function updateSide(side: FirewallSessionState, { present, tcpState, packets, fl
   side.packets = present ? (packets ?? side.packets) : [0, 0];
   if (!present) {
     side.tcpState = null;
-    if (side.phase === 'established') side.phase = 'lacking';
+    if (side.phase === 'established') side.phase = 'not-established';
   } else if (tcpState !== null && tcpState !== side.tcpState) {
     side.tcpState = tcpState;
     side.phase = getConnectionPhase(tcpState);

@@ -27,11 +27,11 @@ export interface EgressSample {
 }
 
 /**
- * 'lacking' means that the firewall would drop the session's packets, because its entry is missing or not established.
+ * 'not-established' means that the firewall would drop the session's packets, because its entry is missing or not established.
  */
-export type ConnectionPhase = 'lacking' | 'established' | 'ended';
+export type ConnectionPhase = 'not-established' | 'established' | 'ended';
 
 export function getConnectionPhase(tcpState: number): ConnectionPhase {
   if (tcpState === TCP_STATE.ESTABLISHED) return 'established';
-  return tcpState >= TCP_STATE.FIN_WAIT && tcpState <= TCP_STATE.CLOSE ? 'ended' : 'lacking';
+  return tcpState >= TCP_STATE.FIN_WAIT && tcpState <= TCP_STATE.CLOSE ? 'ended' : 'not-established';
 }

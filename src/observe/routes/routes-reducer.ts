@@ -82,12 +82,12 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     if (neighbors.apply(entry) && neighbors.isKnown) this.#onPathsChanged([toDependencyKey(node, entry.key)], tNs);
   }
 
-  onKnown(node: string, tNs: number): void {
+  onSynced(node: string, tNs: number): void {
     this.#getNode(node).neighbors.isKnown = true;
     this.#onPathsChanged([node], tNs);
   }
 
-  onLost(node: string, tNs: number): void {
+  onOutOfSync(node: string, tNs: number): void {
     this.#getNode(node).neighbors.isKnown = false;
     this.#onPathsChanged([node], tNs);
   }

@@ -10,9 +10,9 @@ export interface TableReducer<E> {
   /** Called for each added, changed or deleted entry, even while the table is out of sync. */
   onEntry(node: string, entry: E, tNs: number): void;
   /** Called when the reported entries form the complete table, as verified by a dump. */
-  onKnown(node: string, tNs: number): void;
+  onSynced(node: string, tNs: number): void;
   /** Called when changes were missed, so the table is out of sync. */
-  onLost(node: string, tNs: number): void;
+  onOutOfSync(node: string, tNs: number): void;
 }
 
 /**

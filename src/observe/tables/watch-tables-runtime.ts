@@ -97,7 +97,7 @@ class NodeTableWatcher<E extends TableEntry> {
       this.#unsubscribe();
       if (isComplete) this.#reportFlood(tNs);
       else this.#reportGap(1, this.#completeUntilNs, tNs);
-      reducer.onLost(this.#node, tNs);
+      reducer.onOutOfSync(this.#node, tNs);
       return;
     }
     this.#completeUntilNs = tNs;
@@ -125,7 +125,7 @@ class NodeTableWatcher<E extends TableEntry> {
     const { entries, missed } = this.#mirror.endDump(dump);
     if (dumpedNs !== null && missed > 0) this.#reportGap(missed, dumpedNs, tNs);
     for (const entry of entries) reducer.onEntry(this.#node, entry, tNs);
-    reducer.onKnown(this.#node, tNs);
+    reducer.onSynced(this.#node, tNs);
   }
 
   stop(): void {

@@ -12,7 +12,7 @@ export interface TrafficSample {
     readonly link: string;
     readonly frames: number;
     readonly stormFrames: number;
-    readonly overflowed: number;
+    readonly queueDrops: number;
     readonly amplification: number;
   }[];
 }
@@ -20,7 +20,7 @@ export interface TrafficSample {
 const RATE_COUNTERS = [
   ['rate', 'frames'],
   ['storm-rate', 'stormFrames'],
-  ['overflow', 'overflowed'],
+  ['overflow', 'queueDrops'],
 ] as const;
 
 /** Turns link counters into signals such as `<id>.rate` and `<id>.amplification`. */

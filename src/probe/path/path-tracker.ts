@@ -70,12 +70,12 @@ export class PathTracker {
   add(report: StreamReport): void {
     const { firstSequence, trace } = report;
     for (const [k, sentNs] of report.sentNs.entries()) this.#packets.set(firstSequence + k, { sentNs });
-    this.#traceIncompleteUntilNs = trace?.blindToNs ?? Infinity;
+    this.#traceIncompleteUntilNs = trace?.incompleteUntilNs ?? Infinity;
     for (const sighting of trace?.sightings ?? []) {
       if (sighting.sequence >= this.#firstPendingSequence) this.#getJourney(sighting.sequence).add(sighting);
     }
     for (const [k, sequence] of report.receivedSequence.entries()) {
-      this.#receive(sequence, this.#receivers[report.receivedBy[k]!]!, report.receivedNs[k]!);
+      this.#receive(sequence, this.#receivers[report.receiverIndexes[k]!]!, report.receivedNs[k]!);
     }
     const unsent = report.sendErrors.map(({ sequence }) => this.#packets.get(sequence));
     for (const packet of unsent) if (packet !== undefined) packet.isUnsent = true;

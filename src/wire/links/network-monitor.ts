@@ -105,7 +105,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
     if (change !== undefined) this.#reportInterface(nsid, change);
   }
 
-  dumpBegan(nsid: number, kind: DumpKind): void {
+  onDumpStart(nsid: number, kind: DumpKind): void {
     // A dump follows a new namespace or lost events.
     const node = this.nodes.byNsid(nsid);
     if (node !== undefined) this.#routeMonitor?.markStale(node);
@@ -113,7 +113,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
     else this.#addresses.startDump(nsid);
   }
 
-  dumpEnded(nsid: number, kind: DumpKind): void {
+  onDumpEnd(nsid: number, kind: DumpKind): void {
     if (kind === 'links') {
       for (const change of this.interfaces.endDump(nsid)) this.#reportInterface(nsid, change);
     } else {

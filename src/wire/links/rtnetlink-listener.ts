@@ -34,9 +34,10 @@ export interface RtnetlinkHandler {
   onAddress(nsid: number, address: AddressMessage): void;
   /** Called for every message, regardless of its type. */
   onMessage?(nsid: number, message: NetlinkMessage): void;
-  /** A dump of this namespace starts. Any object that it has not listed by `dumpEnded` is gone. */
-  dumpBegan(nsid: number, kind: DumpKind): void;
-  dumpEnded(nsid: number, kind: DumpKind): void;
+  /** Called when a netlink dump (a listing of all links or all addresses) of the namespace is requested. */
+  onDumpStart(nsid: number, kind: DumpKind): void;
+  /** Called when the dump is complete. Links or addresses not reported since `onDumpStart` no longer exist. */
+  onDumpEnd(nsid: number, kind: DumpKind): void;
   /** The socket buffer overflowed and an unknown number of events was lost. New dumps follow. */
   onOverflow(): void;
 }
@@ -79,7 +80,10 @@ export class RtnetlinkListener {
     for (const group of groups) setNetlinkOption(this.fd, NETLINK_OPTION.ADD_MEMBERSHIP, group);
   }
 
-  /** Starts reporting a namespace. Calls `done` after its current state has been reported. */
+  /**
+   * Starts passing a namespace's link and address events to the handler. Calls `done` after the initial dumps of its
+   * links and addresses.
+   */
   watch(nsid: number, done: () => void): void {
     this.#watchedNsids.add(nsid);
     this.#queueDump({ nsid, kind: 'links', done: () => undefined });
@@ -114,7 +118,7 @@ export class RtnetlinkListener {
       const isDumpReply = dump !== undefined && message.sequence === this.#sequence;
       if (isDumpReply && message.flags & NLM_F_DUMP_INTR) this.#isDumpInterrupted = true;
       if (isDumpReply && (message.type === NLMSG.DONE || message.type === NLMSG.ERROR)) {
-        this.#dumpEnded(dump, message);
+        this.#finishDump(dump, message);
       } else {
         this.#dispatch(isDumpReply ? dump.nsid : eventNsid, message);
       }
@@ -139,14 +143,14 @@ export class RtnetlinkListener {
 
   #sendDump(dump: PendingDump): void {
     const nsid = dump.nsid === LOCAL_NSID ? undefined : dump.nsid;
-    this.#handler.dumpBegan(dump.nsid, dump.kind);
+    this.#handler.onDumpStart(dump.nsid, dump.kind);
     this.#isDumpInterrupted = false;
     const request = dump.kind === 'links' ? dumpLinks(nsid) : dumpAddressesRequest(nsid);
     const data = encodeMessage(request, ++this.#sequence);
     libc.send(this.fd, data, data.length, 0);
   }
 
-  #dumpEnded(dump: PendingDump, message: NetlinkMessage): void {
+  #finishDump(dump: PendingDump, message: NetlinkMessage): void {
     const { errno, kernelMessage } = decodeNetlinkError(message);
     if (errno === 0 && this.#isDumpInterrupted) {
       this.#sendDump(dump);
@@ -155,7 +159,7 @@ export class RtnetlinkListener {
     this.#dumps.shift();
     try {
       if (errno !== 0) this.#handleDumpError(dump, errno, kernelMessage);
-      this.#handler.dumpEnded(dump.nsid, dump.kind);
+      this.#handler.onDumpEnd(dump.nsid, dump.kind);
       dump.done();
     } finally {
       const next = this.#dumps[0];

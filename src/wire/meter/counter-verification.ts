@@ -43,10 +43,10 @@ export class CounterVerification {
     after: LinkDirectionState | undefined,
   ): void {
     if (before !== undefined) this.#updateExpectedLoss(before);
-    if ((before?.impairs.length ?? 0) + (after?.impairs.length ?? 0) === 0) return;
+    if ((before?.impairRules.length ?? 0) + (after?.impairRules.length ?? 0) === 0) return;
     const drops = direction.netemDrops();
     if (before !== undefined) this.#updateNetemDrops(before, drops);
-    for (const { fault, match } of after?.impairs ?? []) {
+    for (const { fault, match } of after?.impairRules ?? []) {
       const tally = this.#getTally(faultDirectionKey(direction, fault));
       tally.lastCount = dropsForClass(drops, after, frameClassKey(match));
     }
@@ -72,7 +72,7 @@ export class CounterVerification {
   }
 
   #updateNetemDrops(state: LinkDirectionState, drops: NetemDrops): void {
-    for (const { fault, match } of state.impairs) {
+    for (const { fault, match } of state.impairRules) {
       const tally = this.#getTally(faultDirectionKey(state, fault));
       const dropped = dropsForClass(drops, state, frameClassKey(match));
       // A recreated device counts from 0.
@@ -131,7 +131,7 @@ export class CounterVerification {
 }
 
 function reportHeader(state: LinkDirectionState): Pick<VerificationReport, 'type' | 'link' | 'direction'> {
-  return { type: 'dose', link: state.link, direction: state.direction };
+  return { type: 'verification', link: state.link, direction: state.direction };
 }
 
 /**
@@ -139,7 +139,7 @@ function reportHeader(state: LinkDirectionState): Pick<VerificationReport, 'type
  * of those bands. Any other class uses the netem qdisc for all frames.
  */
 function dropsForClass(drops: NetemDrops, state: LinkDirectionState | undefined, classKey: string): number {
-  const steered = state?.steered.find(({ key }) => key === classKey);
-  if (steered === undefined) return drops.allFrames;
-  return sumBy(drops.bands, ([mark, dropped]) => ((mark & (1 << steered.bit)) === 0 ? 0 : dropped));
+  const marked = state?.markedClasses.find(({ key }) => key === classKey);
+  if (marked === undefined) return drops.allFrames;
+  return sumBy(drops.bands, ([mark, dropped]) => ((mark & (1 << marked.bit)) === 0 ? 0 : dropped));
 }

@@ -19,7 +19,7 @@ function emptyEstimate(frameCount: number): TimingEstimate {
 }
 
 const MIN_JITTER_SAMPLES = 30;
-/** Bounds the error of a rate with few samples, because a burst is measured only to within one full-size frame. */
+/** The minimum uncertainty of a rate estimate. The bits of a burst are known only to within one full-size frame. */
 const MAX_FRAME_BITS = 1518 * 8;
 
 /**
@@ -50,8 +50,8 @@ export class DelayEstimator {
    * Adds one frame's delay sample.
    * @param residualNs the measured delay minus the expected delay of all faults on the frame
    * @param varianceNs2 the expected variance of the residual
-   * @param weight how much of a change in the delay would be visible in this frame: 1, or less if it may have waited
-   * behind the previous frame
+   * @param weight the sample's weight, from 0 to 1: the probability that the frame did not wait behind the previous
+   * frame. A frame that waited gives no information about its own delay.
    */
   addSample(timing: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void {
     this.#sampleCount++;
@@ -139,14 +139,14 @@ export class RateEstimator {
     this.#frameCount++;
   }
 
-  /** Adds a queued frame that left `ns` after the previous one. */
-  addSample(timing: FaultTiming, bytes: number, ns: number): void {
+  /** Adds a queued frame that left `gapNs` after the previous one. */
+  addSample(timing: FaultTiming, bytes: number, gapNs: number): void {
     this.#sampleCount++;
     this.#bits += bytes * 8;
-    this.#durationNs += ns;
-    this.#expectedBits += (timing.rateBitPerSec * ns) / 1e9;
+    this.#durationNs += gapNs;
+    this.#expectedBits += (timing.rateBitPerSec * gapNs) / 1e9;
     this.#windowBits += bytes * 8;
-    this.#windowExpectedBits += (timing.rateBitPerSec * ns) / 1e9;
+    this.#windowExpectedBits += (timing.rateBitPerSec * gapNs) / 1e9;
   }
 
   /** Ends a window. The variation between windows gives the confidence interval. */

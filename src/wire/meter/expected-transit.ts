@@ -54,31 +54,38 @@ const cache = new WeakMap<readonly ImpairRule[], ExpectedTransit | null>();
 export function expectedTransit(state: LinkDirectionState, link: LinkRate): ExpectedTransit | undefined {
   // `composeStates` returns the same rules object for equal input, so a repeating burst of loss costs only a cache
   // lookup.
-  const cached = cache.get(state.impairs);
+  const cached = cache.get(state.impairRules);
   if (cached === null) return undefined;
   if (cached?.key === cacheKey(state, link)) return cached;
   const found = computeExpectedTransit(state, link);
-  cache.set(state.impairs, found ?? null);
+  cache.set(state.impairRules, found ?? null);
   return found;
 }
 
-function cacheKey({ whole: allFrames, steered, impairs }: LinkDirectionState, link: LinkRate): string {
-  return JSON.stringify([allFrames, steered.map(({ key, bit }) => [key, bit]), impairs, link]);
+function cacheKey({ allFramesNetem, markedClasses, impairRules }: LinkDirectionState, link: LinkRate): string {
+  return JSON.stringify([allFramesNetem, markedClasses.map(({ key, bit }) => [key, bit]), impairRules, link]);
 }
 
 function computeExpectedTransit(state: LinkDirectionState, link: LinkRate): ExpectedTransit | undefined {
-  const timings = state.impairs
+  const timings = state.impairRules
     .map((rule) => toFaultTiming(rule, state))
     .filter(({ delayNs, rateBitPerSec }) => delayNs > 0 || rateBitPerSec > 0);
   if (timings.length === 0) return undefined;
-  const allFramesDelay = expectedNetemDelay(state.whole);
-  const byMark = new Map<number, TransitModel>([[0, toTransitModel(state.whole, NEUTRAL_NETEM)]]);
-  const bands = bandNetems(state.steered);
+  const allFramesDelay = expectedNetemDelay(state.allFramesNetem);
+  const byMark = new Map<number, TransitModel>([[0, toTransitModel(state.allFramesNetem, NEUTRAL_NETEM)]]);
+  const bands = bandNetems(state.markedClasses);
   for (let mark = 1; mark <= BAND_MASK; mark++) {
     const band = bands.get(markToBand(mark));
-    if (band !== undefined) byMark.set(mark, toTransitModel(state.whole, band));
+    if (band !== undefined) byMark.set(mark, toTransitModel(state.allFramesNetem, band));
   }
-  return { key: cacheKey(state, link), allFramesDelay, allFramesNetem: state.whole, byMark, timings, linkRate: link };
+  return {
+    key: cacheKey(state, link),
+    allFramesDelay,
+    allFramesNetem: state.allFramesNetem,
+    byMark,
+    timings,
+    linkRate: link,
+  };
 }
 
 function toTransitModel(allFrames: NetemSettings, band: NetemSettings): TransitModel {
@@ -93,7 +100,7 @@ function toTransitModel(allFrames: NetemSettings, band: NetemSettings): TransitM
 function toFaultTiming({ fault, match, impairment }: ImpairRule, state: LinkDirectionState): FaultTiming {
   const { delayNs = 0, jitterNs = 0, distribution = 'uniform', rateBitPerSec = 0 } = impairment;
   const key = frameClassKey(match);
-  const bit = state.steered.find((each) => each.key === key)?.bit ?? null;
+  const bit = state.markedClasses.find((each) => each.key === key)?.bit ?? null;
   const minRate = key === '' ? state.rateBitPerSec : minClassRate(state, key);
   return {
     fault,
@@ -106,8 +113,8 @@ function toFaultTiming({ fault, match, impairment }: ImpairRule, state: LinkDire
 }
 
 /** Returns the lowest rate configured for a class, which is the one that netem applies. */
-function minClassRate({ impairs }: DirectionState, classKey: string): number {
-  const classRules = impairs.filter(({ match }) => frameClassKey(match) === classKey);
+function minClassRate({ impairRules }: DirectionState, classKey: string): number {
+  const classRules = impairRules.filter(({ match }) => frameClassKey(match) === classKey);
   return minOf(classRules.flatMap(({ impairment }) => impairment.rateBitPerSec ?? []));
 }
 

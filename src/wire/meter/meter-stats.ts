@@ -46,8 +46,8 @@ export class MeterStats {
       delay: (timing, residualNs, varianceNs2, weight) => {
         this.#statsFor(wireDirection, timing).delay.addSample(timing, residualNs, varianceNs2, weight);
       },
-      rate: (timing, bytes, ns) => {
-        this.#statsFor(wireDirection, timing).rate.addSample(timing, bytes, ns);
+      rate: (timing, bytes, gapNs) => {
+        this.#statsFor(wireDirection, timing).rate.addSample(timing, bytes, gapNs);
       },
       endWindow: () => {
         for (const stats of this.#stats.values()) {
@@ -81,7 +81,7 @@ function toReport(
   { configured, measured, interval, frameCount, sampleCount }: TimingEstimate,
 ): VerificationReport {
   return {
-    type: 'dose',
+    type: 'verification',
     ...wireDirection,
     fault,
     quantity,

@@ -30,11 +30,11 @@ export interface MeterSink {
   /** Counts a frame that the fault applied to. */
   countFrame(timing: FaultTiming): void;
   /**
-   * `weight` says how much of a change in the delay would be visible in this frame. It is 1 if the frame cannot have
-   * waited behind an earlier frame.
+   * Adds a delay sample. `weight` is the probability that the frame did not wait behind an earlier frame.
    */
   delay(timing: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void;
-  rate(timing: FaultTiming, bytes: number, ns: number): void;
+  /** Adds a rate sample: a queued frame that left `gapNs` after the previous frame. */
+  rate(timing: FaultTiming, bytes: number, gapNs: number): void;
   endWindow(): void;
 }
 

@@ -13,7 +13,7 @@ const DIRECTIONS: readonly Direction[] = ['a>b', 'b>a'];
 const STORM_FRAME_MATCH = `ether saddr & ff:ff:ff:00:00:00 == ${STORM_MAC_PREFIX}:00:00:00`;
 
 type AmplifiedSegment = WireDirection & { readonly amplification: number };
-type QueueStats = Pick<SegmentTraffic, 'overflowed' | 'waiting'>;
+type QueueStats = Pick<SegmentTraffic, 'queueDrops' | 'queuedFrames'>;
 
 export interface TrafficContext {
   readonly linkNamespace: NetnsHandle;
@@ -175,14 +175,14 @@ export class TrafficCounter {
           : netns.socket.dump(dumpQdiscs(), decodeQdisc);
       for (const { end, location } of group) {
         const state = states.find((each) => hasLocation(each, location));
-        if (state !== undefined) found.set(end.device, { overflowed: state.drops, waiting: state.queuePackets });
+        if (state !== undefined) found.set(end.device, { queueDrops: state.drops, queuedFrames: state.queuePackets });
       }
     }
     return found;
   }
 }
 
-const NO_QUEUE = { overflowed: 0, waiting: 0 } as const;
+const NO_QUEUE = { queueDrops: 0, queuedFrames: 0 } as const;
 
 function hasLocation({ location }: QdiscState, { ifindex, handle }: QdiscState['location']): boolean {
   return location.ifindex === ifindex && location.handle === handle;

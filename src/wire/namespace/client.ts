@@ -25,7 +25,7 @@ export function startLinkNamespace(origin: bigint, options: LinkNamespaceOptions
   return new LinkNamespaceClient(Number(origin), options);
 }
 
-type WithoutCall<C> = C extends LinkWorkerCall ? Omit<C, 'call'> : never;
+type WithoutCallId<C> = C extends LinkWorkerCall ? Omit<C, 'callId'> : never;
 
 interface PendingCall {
   readonly resolve: () => void;
@@ -159,12 +159,12 @@ class LinkNamespaceClient implements LinkNamespace {
     signalEventFd(this.#eventFd);
   };
 
-  #call(command: WithoutCall<LinkWorkerCommand>): Promise<void> {
+  #call(command: WithoutCallId<LinkWorkerCommand>): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    const call = ++this.#lastCallId;
+    const callId = ++this.#lastCallId;
     return new Promise((resolve, reject) => {
-      this.#pendingCalls.set(call, { resolve, reject });
-      this.#send({ ...command, call });
+      this.#pendingCalls.set(callId, { resolve, reject });
+      this.#send({ ...command, callId });
     });
   }
 
@@ -183,12 +183,12 @@ class LinkNamespaceClient implements LinkNamespace {
         for (const listener of this.#listeners) listener(message.reports);
         return;
       case 'returned':
-        this.#takePendingCall(message.call)?.resolve();
+        this.#takePendingCall(message.callId)?.resolve();
         return;
       case 'failed': {
         const cause = new Error(message.stack);
         const error = new ChaosError('lab-failed', `link namespace: ${message.message}`, { cause });
-        this.#takePendingCall(message.call)?.reject(error);
+        this.#takePendingCall(message.callId)?.reject(error);
         return;
       }
       default:
@@ -196,9 +196,9 @@ class LinkNamespaceClient implements LinkNamespace {
     }
   }
 
-  #takePendingCall(call: number): PendingCall | undefined {
-    const pending = this.#pendingCalls.get(call);
-    this.#pendingCalls.delete(call);
+  #takePendingCall(callId: number): PendingCall | undefined {
+    const pending = this.#pendingCalls.get(callId);
+    this.#pendingCalls.delete(callId);
     return pending;
   }
 

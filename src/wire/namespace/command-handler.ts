@@ -32,7 +32,7 @@ export class LinkCommandHandler {
    * throws.
    */
   handle(command: LinkWorkerCommand): void {
-    if (!('call' in command)) {
+    if (!('callId' in command)) {
       this.#handleOneWay(command);
       return;
     }
@@ -40,7 +40,7 @@ export class LinkCommandHandler {
       this.#handleCall(command);
     } catch (error) {
       const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
-      this.#context.post({ type: 'failed', call: command.call, message, stack });
+      this.#context.post({ type: 'failed', callId: command.callId, message, stack });
     }
   }
 
@@ -88,10 +88,10 @@ export class LinkCommandHandler {
 
   #handleCall(command: LinkWorkerCall): void {
     const { components, post, close } = this.#context;
-    const { call } = command;
+    const { callId } = command;
     const done = (failure?: string): void => {
-      if (failure === undefined) post({ type: 'returned', call });
-      else post({ type: 'failed', call, message: failure, stack: '' });
+      if (failure === undefined) post({ type: 'returned', callId });
+      else post({ type: 'failed', callId, message: failure, stack: '' });
     };
     switch (command.type) {
       case 'watch-node':

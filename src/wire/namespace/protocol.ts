@@ -24,29 +24,29 @@ export interface LinkWorkerData {
   readonly options: LinkNamespaceOptions;
 }
 
-/** A command from the main thread. A command with `call` gets exactly one `returned` or `failed` reply. */
+/** A command from the main thread. A command with `callId` gets exactly one `returned` or `failed` reply. */
 export type LinkWorkerCommand =
-  | { readonly type: 'watch-node'; readonly call: number; readonly node: string; readonly netnsFd: number }
-  | { readonly type: 'add-wires'; readonly call: number; readonly wires: readonly WireSpec[] }
+  | { readonly type: 'watch-node'; readonly callId: number; readonly node: string; readonly netnsFd: number }
+  | { readonly type: 'add-wires'; readonly callId: number; readonly wires: readonly WireSpec[] }
   | { readonly type: 'set-node-alive'; readonly node: string; readonly alive: boolean }
   | { readonly type: 'schedule'; readonly boundary: ScheduledBoundary }
   | { readonly type: 'replace-boundaries'; readonly boundaries: readonly ScheduledBoundary[] }
   | { readonly type: 'warm-up'; readonly effects: readonly DesiredEffect[] }
   | { readonly type: 'start-stream'; readonly stream: StreamSpec }
   | { readonly type: 'watch-traffic'; readonly everyNs: number }
-  | { readonly type: 'watch-routes'; readonly call: number }
+  | { readonly type: 'watch-routes'; readonly callId: number }
   | ({ readonly type: 'watch-logs' } & WatchedLogs)
   | { readonly type: 'stop-stream'; readonly id: string }
   | { readonly type: 'watch-netlink'; readonly id: string; readonly fd: number }
-  | { readonly type: 'drain-netlink'; readonly call: number; readonly fd: number }
+  | { readonly type: 'drain-netlink'; readonly callId: number; readonly fd: number }
   | { readonly type: 'close-netlink'; readonly fd: number }
-  | { readonly type: 'close'; readonly call: number };
+  | { readonly type: 'close'; readonly callId: number };
 
-export type LinkWorkerCall = Extract<LinkWorkerCommand, { call: number }>;
+export type LinkWorkerCall = Extract<LinkWorkerCommand, { callId: number }>;
 
 /** A message from the worker. */
 export type LinkWorkerMessage =
   | { readonly type: 'started'; readonly qdiscSupport: QdiscSupport }
   | { readonly type: 'reports'; readonly reports: readonly LinkNamespaceReport[] }
-  | { readonly type: 'returned'; readonly call: number }
-  | { readonly type: 'failed'; readonly call: number; readonly message: string; readonly stack: string };
+  | { readonly type: 'returned'; readonly callId: number }
+  | { readonly type: 'failed'; readonly callId: number; readonly message: string; readonly stack: string };

@@ -84,9 +84,9 @@ export class StateApplier {
     this.#preparedStateKeys.add(key);
     const states = [...composeStates(effects).values()];
     for (const state of states) DirectionQueue.warmUp(state);
-    this.#rules.warmUp(states.map((state) => ({ ...state, steered: assignClassBits([], state) })));
+    this.#rules.warmUp(states.map((state) => ({ ...state, markedClasses: assignClassBits([], state) })));
     this.#context.injector.warmUp(states);
-    this.#context.rejecter.prepare(states.map((state) => ({ ...state, steered: [] })));
+    this.#context.rejecter.prepare(states.map((state) => ({ ...state, markedClasses: [] })));
   }
 
   /**
@@ -163,7 +163,9 @@ export class StateApplier {
   /** Polls while a netem is draining, or while a class is still steered but no longer impaired. */
   #scheduleDrainPoll(nowNs: number): void {
     const draining = [...this.#queues.values()].some((queue) => queue.isDraining);
-    const hasStaleSteering = [...this.#states.values()].some(({ steered, classes }) => steered.length > classes.length);
+    const hasStaleSteering = [...this.#states.values()].some(
+      ({ markedClasses, classes }) => markedClasses.length > classes.length,
+    );
     this.dueNs = draining || hasStaleSteering ? nowNs + DRAIN_POLL_NS : Infinity;
   }
 
@@ -191,9 +193,9 @@ export class StateApplier {
       const createQueue = (): DirectionQueue =>
         new DirectionQueue(wires.get(state.link), state.direction, qdiscSupport);
       const queue = getOrCreate(this.#queues, key, createQueue);
-      const steered = assignClassBits(before?.steered ?? [], state, (bit) => queue.isDrained(bit));
-      const after = { ...state, steered };
-      if (desired.has(key) || steered.length > 0) states.set(key, after);
+      const markedClasses = assignClassBits(before?.markedClasses ?? [], state, (bit) => queue.isDrained(bit));
+      const after = { ...state, markedClasses };
+      if (desired.has(key) || markedClasses.length > 0) states.set(key, after);
       const changes = queue.buildChangeRequests(after);
       requests.push(...toQueueRequests(queue, changes));
       if (changes.length > 0 || !isSameState(before, after)) changedQueues.push(queue);
@@ -244,14 +246,14 @@ function sendRequests(all: readonly QueueRequest[]): void {
 /** Returns the names of all faults that contribute to a state. */
 function activeFaults(state: LinkDirectionState | undefined): ReadonlySet<string> {
   if (state === undefined) return new Set();
-  const { carrier, cut, drops, duplicates, impairs, joins, sends } = state;
-  const rules = [...drops, ...duplicates, ...impairs, ...joins, ...sends].map(({ fault }) => fault);
+  const { carrier, cut, drops, duplicates, impairRules, mirrorRules, sendRules } = state;
+  const rules = [...drops, ...duplicates, ...impairRules, ...mirrorRules, ...sendRules].map(({ fault }) => fault);
   return new Set([...carrier, ...cut, ...rules]);
 }
 
 /** Compares by value. Both states are plain data with a fixed key order. */
 function isSameState(before: LinkDirectionState | undefined, after: LinkDirectionState): boolean {
-  const neutral = { ...neutralState(after.link, after.direction), steered: [] };
+  const neutral = { ...neutralState(after.link, after.direction), markedClasses: [] };
   return JSON.stringify(before ?? neutral) === JSON.stringify(after);
 }
 

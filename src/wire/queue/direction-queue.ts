@@ -71,7 +71,7 @@ export class DirectionQueue {
 
   /** Precomputes the delay tables that this state needs. */
   static warmUp(state: DirectionState): void {
-    encodeNetemOptions(state.whole);
+    encodeNetemOptions(state.allFramesNetem);
     for (const { impairments } of state.classes) encodeNetemOptions(composeNetem(impairments));
   }
 
@@ -90,8 +90,8 @@ export class DirectionQueue {
     if (!this.#isInstalled && !this.#isNeeded) return [];
     const requests = this.#isInstalled ? [] : this.#install();
     requests.push(...this.#rateAndLimitRequests(state));
-    if (this.#allFramesNetem !== undefined) pushIfDefined(requests, this.#allFramesNetem.change(state.whole));
-    const netems = bandNetems(state.steered);
+    if (this.#allFramesNetem !== undefined) pushIfDefined(requests, this.#allFramesNetem.change(state.allFramesNetem));
+    const netems = bandNetems(state.markedClasses);
     // A netem that is no longer needed stays in place, because no frames are steered to it.
     for (const [band, netem] of netems) pushIfDefined(requests, this.#getBandNetem(band).change(netem));
     return requests;
@@ -230,9 +230,9 @@ export class DirectionQueue {
   }
 }
 
-function needsTree({ whole, steered, rateBitPerSec, limitPackets }: LinkDirectionState): boolean {
-  if (rateBitPerSec > 0 || limitPackets > 0 || steered.length > 0) return true;
-  return !isDeepStrictEqual(whole, NEUTRAL_NETEM);
+function needsTree({ allFramesNetem, markedClasses, rateBitPerSec, limitPackets }: LinkDirectionState): boolean {
+  if (rateBitPerSec > 0 || limitPackets > 0 || markedClasses.length > 0) return true;
+  return !isDeepStrictEqual(allFramesNetem, NEUTRAL_NETEM);
 }
 
 function pushIfDefined(requests: NetlinkRequest[], request: NetlinkRequest | undefined): void {

@@ -3,21 +3,34 @@ import { unique } from '../../collections/lists.ts';
 import type { DirectionState, DropRule } from '../../desired-state/direction-state.ts';
 import type { ExpectedEffect, FrameClass } from '../../desired-state/desired-effect.ts';
 
-/**
- * The kinds of nftables counter that a fault can have in one link direction. `seen` counts the frames that a rule
- * matched, and `hit` counts the frames that it affected.
- */
-export type CounterKind = 'cut' | 'seen' | 'hit' | 'dup-seen' | 'dup-hit' | 'impair' | 'join' | 'near';
+/** The kinds of nftables counter that a fault can have in one link direction. */
+export type CounterKind =
+  /** Frames dropped by a cut, which drops every frame. */
+  | 'cut'
+  /** Frames that matched the filter of a drop rule. */
+  | 'drop-matched'
+  /** Matched frames that the rule selected at random and dropped. */
+  | 'dropped'
+  /** Frames that matched the filter of a duplication rule. */
+  | 'duplicate-matched'
+  /** Matched frames that the rule selected at random and duplicated. */
+  | 'duplicated'
+  /** Frames that matched the filter of an impairment, such as delay, and were passed on to the qdiscs. */
+  | 'impair-matched'
+  /** Frames copied to another link by a `loop` fault with `join`. Their verification quantity is 'joined'. */
+  | 'mirrored'
+  /** Frames close to a `larger-than` size limit or above it. */
+  | 'near-limit';
 
 const COUNTER_PREFIX: Readonly<Record<CounterKind, string>> = {
   cut: 'c',
-  seen: 's',
-  hit: 'h',
-  'dup-seen': 't',
-  'dup-hit': 'u',
-  impair: 'i',
-  join: 'j',
-  near: 'n',
+  'drop-matched': 's',
+  dropped: 'h',
+  'duplicate-matched': 't',
+  duplicated: 'u',
+  'impair-matched': 'i',
+  mirrored: 'j',
+  'near-limit': 'n',
 };
 
 /** Returns the counter statement for a rule. */
@@ -39,10 +52,11 @@ function counterName(kind: CounterKind, fault: string, device: string): string {
 export interface FaultCounters {
   readonly fault: string;
   readonly quantity: ExpectedEffect['quantity'];
+  /** Counts the frames that the fault matched. */
   readonly seen: string;
-  /** Null if netem drops the frames. The rules then count only the frames passed to it. */
+  /** Counts the frames that the fault affected. Null for a netem impairment, whose drops nftables cannot count. */
   readonly hit: string | null;
-  /** For a `larger-than` fault, counts the frames close to the limit. See `nearLimitClass`. */
+  /** For a `larger-than` fault, counts the frames close to the limit. See `getNearLimitFilter`. */
   readonly near?: string;
 }
 
@@ -51,7 +65,7 @@ export interface FaultCounters {
  * exceeds the limit, the senders have reduced their packet size. The threshold stays below 1280 bytes, the minimum IPv6
  * MTU (RFC 8200).
  */
-export function nearLimitClass(match: FrameClass): FrameClass | undefined {
+export function getNearLimitFilter(match: FrameClass): FrameClass | undefined {
   const { largerThanBytes } = match;
   if (largerThanBytes === undefined) return undefined;
   return { ...match, largerThanBytes: Math.min(Math.floor(largerThanBytes * 0.75), 1279) };
@@ -59,12 +73,12 @@ export function nearLimitClass(match: FrameClass): FrameClass | undefined {
 
 /** Returns the rules that have a `larger-than` limit, one per fault. */
 export function sizeLimitedRules(state: DirectionState): readonly Pick<DropRule, 'fault' | 'match'>[] {
-  const { drops, duplicates, impairs } = state;
-  const sized = [...drops, ...duplicates, ...impairs].filter(({ match }) => match.largerThanBytes !== undefined);
+  const { drops, duplicates, impairRules } = state;
+  const sized = [...drops, ...duplicates, ...impairRules].filter(({ match }) => match.largerThanBytes !== undefined);
   return [...new Map(sized.map((rule) => [rule.fault, rule])).values()];
 }
 
-/** Returns the names in the fault table of each fault's counters. Carrier faults have none. */
+/** Returns the nftables counter names of each fault in one link direction. Carrier faults have no counters. */
 export function listFaultCounters(state: DirectionState, entryDevice: string): readonly FaultCounters[] {
   const nameFor = (kind: CounterKind, fault: string): string => counterName(kind, fault, entryDevice);
   const countersFor = (
@@ -78,12 +92,14 @@ export function listFaultCounters(state: DirectionState, entryDevice: string): r
   const sized = faultsOf(sizeLimitedRules(state));
   const counters = [
     ...countersFor(state.cut, 'cut', 'cut', 'cut'),
-    ...countersFor(faultsOf(state.drops), 'loss', 'seen', 'hit'),
-    ...countersFor(faultsOf(state.duplicates), 'duplicate', 'dup-seen', 'dup-hit'),
-    ...countersFor(faultsOf(state.joins), 'joined', 'join', 'join'),
-    ...countersFor(faultsOf(state.impairs), 'impair', 'impair', null),
+    ...countersFor(faultsOf(state.drops), 'loss', 'drop-matched', 'dropped'),
+    ...countersFor(faultsOf(state.duplicates), 'duplicate', 'duplicate-matched', 'duplicated'),
+    ...countersFor(faultsOf(state.mirrorRules), 'joined', 'mirrored', 'mirrored'),
+    ...countersFor(faultsOf(state.impairRules), 'impair', 'impair-matched', null),
   ];
-  return counters.map((each) => (sized.includes(each.fault) ? { ...each, near: nameFor('near', each.fault) } : each));
+  return counters.map((each) =>
+    sized.includes(each.fault) ? { ...each, near: nameFor('near-limit', each.fault) } : each,
+  );
 }
 
 /** Returns the names of all counters that a state needs. */

@@ -155,6 +155,6 @@ function changedStates(before: StatesByDirection, after: StatesByDirection): Lin
     const [old, desired] = [before.get(key), after.get(key)];
     if (old !== undefined && desired !== undefined && hasSameRules(old, desired)) return [];
     if (desired !== undefined) return [desired];
-    return old === undefined ? [] : [{ ...neutralState(old.link, old.direction), steered: [] }];
+    return old === undefined ? [] : [{ ...neutralState(old.link, old.direction), markedClasses: [] }];
   });
 }

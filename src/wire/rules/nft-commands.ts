@@ -1,5 +1,5 @@
 import { rejectLogStatement } from './reject-log.ts';
-import { counterStatement, nearLimitClass, sizeLimitedRules } from './fault-counters.ts';
+import { counterStatement, getNearLimitFilter, sizeLimitedRules } from './fault-counters.ts';
 import { TC_PRIO_CONTROL } from '../../linux/rtnetlink/qdisc.ts';
 import type { DirectionState, DropRule } from '../../desired-state/direction-state.ts';
 import { LINK_NAMESPACE_RULES, type RuleLocation } from './rule-location.ts';
@@ -89,7 +89,7 @@ export function hookRules(state: LinkDirectionState, lookUpDevices: WireDevicesL
     { hook: `f_${devices.ingressDevice}`, rules: dropAndMarkRules(state, devices) },
     {
       hook: `d_${devices.ingressDevice}`,
-      rules: [...duplicateRules(state, devices), ...joinRules(state, devices, lookUpDevices)],
+      rules: [...duplicateRules(state, devices), ...buildMirrorRules(state, devices, lookUpDevices)],
     },
   ];
 }
@@ -127,19 +127,19 @@ export function hasSameRules(a: LinkDirectionState, b: LinkDirectionState): bool
     a.cut === b.cut &&
     a.drops === b.drops &&
     a.duplicates === b.duplicates &&
-    a.joins === b.joins &&
-    a.impairs === b.impairs &&
-    a.steered.length === b.steered.length &&
-    a.steered.every(({ key, bit }, i) => b.steered[i]?.key === key && b.steered[i].bit === bit)
+    a.mirrorRules === b.mirrorRules &&
+    a.impairRules === b.impairRules &&
+    a.markedClasses.length === b.markedClasses.length &&
+    a.markedClasses.every(({ key, bit }, i) => b.markedClasses[i]?.key === key && b.markedClasses[i].bit === bit)
   );
 }
 
 function dropAndMarkRules(state: LinkDirectionState, { ingressDevice, location }: WireDevices): readonly string[] {
   const { hook } = location;
-  const matches = [...state.drops, ...state.duplicates, ...state.steered].map(({ match }) => match);
+  const matches = [...state.drops, ...state.duplicates, ...state.markedClasses].map(({ match }) => match);
   const hasGarp = matches.some(needsGarpPrelude);
   const drop = DROP_STATEMENT[hook];
-  const isMarked = hasGarp || state.duplicates.length > 0 || state.steered.length > 0;
+  const isMarked = hasGarp || state.duplicates.length > 0 || state.markedClasses.length > 0;
   const rulesFor = (match: FrameClass, statement: string): readonly string[] =>
     buildFrameMatches(match, hook).map((matchExpression) => joinParts(matchExpression, statement));
   return [
@@ -150,12 +150,14 @@ function dropAndMarkRules(state: LinkDirectionState, { ingressDevice, location }
     ...state.cut.map((fault) => counterStatement('cut', fault, ingressDevice)),
     ...(state.cut.length > 0 ? [drop] : []),
     ...sizeLimitedRules(state).flatMap(({ fault, match }) =>
-      rulesFor(nearLimitClass(match) ?? match, counterStatement('near', fault, ingressDevice)),
+      rulesFor(getNearLimitFilter(match) ?? match, counterStatement('near-limit', fault, ingressDevice)),
     ),
     ...state.drops.flatMap((rule) => ratioRules(rule, 'drop', ingressDevice, drop, hook)),
-    ...state.impairs.flatMap(({ fault, match }) => rulesFor(match, counterStatement('impair', fault, ingressDevice))),
-    ...state.steered.flatMap(({ match, bit }) => rulesFor(match, `meta mark set meta mark | ${1 << bit}`)),
-    ...(hook === 'egress' && state.steered.length > 0 ? [SELECT_BAND_STATEMENT] : []),
+    ...state.impairRules.flatMap(({ fault, match }) =>
+      rulesFor(match, counterStatement('impair-matched', fault, ingressDevice)),
+    ),
+    ...state.markedClasses.flatMap(({ match, bit }) => rulesFor(match, `meta mark set meta mark | ${1 << bit}`)),
+    ...(hook === 'egress' && state.markedClasses.length > 0 ? [SELECT_BAND_STATEMENT] : []),
   ];
 }
 
@@ -194,14 +196,14 @@ function duplicateRules(state: DirectionState, devices: WireDevices): readonly s
 /**
  * Returns the rules that copy each frame to the egress device of another link, where that link's rate and queue apply.
  */
-function joinRules(
-  { joins }: DirectionState,
+function buildMirrorRules(
+  { mirrorRules }: DirectionState,
   { ingressDevice }: WireDevices,
   lookUpDevices: WireDevicesLookup,
 ): readonly string[] {
-  return joins.map(({ fault, to }) => {
+  return mirrorRules.map(({ fault, to }) => {
     const { egressDevice } = lookUpDevices(to.link, to.direction);
-    return `${counterStatement('join', fault, ingressDevice)} dup to ${egressDevice}`;
+    return `${counterStatement('mirrored', fault, ingressDevice)} dup to ${egressDevice}`;
   });
 }
 
@@ -216,8 +218,8 @@ function ratioRules(
   verdict: string,
   hook: RuleLocation['hook'],
 ): readonly string[] {
-  const seen = counterStatement(kind === 'drop' ? 'seen' : 'dup-seen', rule.fault, device);
-  const hit = counterStatement(kind === 'drop' ? 'hit' : 'dup-hit', rule.fault, device);
+  const seen = counterStatement(kind === 'drop' ? 'drop-matched' : 'duplicate-matched', rule.fault, device);
+  const hit = counterStatement(kind === 'drop' ? 'dropped' : 'duplicated', rule.fault, device);
   const logStatement = rule.answer === undefined ? '' : rejectLogStatement(rule.answer, rule.fault);
   const perMillion = Math.round(rule.ratio * 1e6);
   return buildFrameMatches(rule.match, hook).map((matchExpression) => {

@@ -69,9 +69,9 @@ export class FrameInjector {
   }
 
   /** Does the setup that would otherwise delay the first frame. */
-  warmUp(states: Iterable<{ readonly sends: readonly SendRule[] }>): void {
-    for (const { sends } of states) {
-      if (sends.some(({ mostAmplified }) => mostAmplified !== null)) this.#context.traffic.installStormCounters();
+  warmUp(states: Iterable<{ readonly sendRules: readonly SendRule[] }>): void {
+    for (const { sendRules } of states) {
+      if (sendRules.some(({ mostAmplified }) => mostAmplified !== null)) this.#context.traffic.installStormCounters();
     }
   }
 
@@ -83,7 +83,7 @@ export class FrameInjector {
     const desired = new Map<string, Pick<FrameSender, 'wireDirection' | 'rule'>>();
     for (const [key, state] of states) {
       const wireDirection = { link: state.link, direction: state.direction };
-      for (const rule of state.sends) desired.set(`${key} ${JSON.stringify(rule)}`, { wireDirection, rule });
+      for (const rule of state.sendRules) desired.set(`${key} ${JSON.stringify(rule)}`, { wireDirection, rule });
     }
     if (desired.size === 0 && this.#senders.length === 0) return;
     // A frame that is due exactly at the boundary belongs to the new state.
@@ -186,7 +186,7 @@ export class FrameInjector {
         ...wireDirection,
         segment: { link: worst.link, direction: worst.direction },
         amplification: worst.amplification,
-        most: maxAmplification,
+        maxAmplification,
       });
     }
     if (this.#activeStorms().length === 0) this.#stormPollNs = Infinity;
@@ -213,7 +213,7 @@ export class FrameInjector {
     return [...this.#tallies.values()]
       .filter(({ fault, wireDirection }) => isSelected(fault, wireDirection))
       .map(({ wireDirection, fault, attemptedCount, acceptedCount }) => ({
-        type: 'dose',
+        type: 'verification',
         ...wireDirection,
         fault,
         quantity: 'sent',

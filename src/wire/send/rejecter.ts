@@ -130,7 +130,7 @@ export class Rejecter {
     return [...this.#tallies.values()]
       .filter(({ fault, wireDirection }) => isSelected(fault, wireDirection))
       .map(({ wireDirection, fault, rejectedCount, repliedCount }) => ({
-        type: 'dose',
+        type: 'verification',
         ...wireDirection,
         fault,
         quantity: 'refused',

@@ -62,7 +62,7 @@ export class PacketTracer {
     if (traced === undefined || this.#capture === undefined) return undefined;
     this.#capture.drain((frame) => this.#recordSighting(frame));
     if (this.#capture.takeDropCount() > 0) this.#incompleteUntilNs = this.#now();
-    return { sightings: traced.sightings.splice(0), blindToNs: this.#incompleteUntilNs };
+    return { sightings: traced.sightings.splice(0), incompleteUntilNs: this.#incompleteUntilNs };
   }
 
   #recordSighting(frame: InterfaceFrame): void {

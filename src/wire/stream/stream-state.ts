@@ -105,7 +105,7 @@ export class StreamState {
       sendErrors,
       receivedSequence: Uint32Array.from(sequences),
       receivedNs: times,
-      receivedBy: socketIndexes,
+      receiverIndexes: socketIndexes,
       completeToNs,
       maxLateNs,
       lateSends,
@@ -172,7 +172,7 @@ export function transferableBuffers(reports: readonly LinkNamespaceReport[]): Ar
   return reports.flatMap((report) => {
     if (report.type === 'frame') return [report.bytes.buffer as ArrayBuffer];
     if (report.type !== 'stream') return [];
-    const { sentNs, receivedSequence, receivedNs, receivedBy } = report;
-    return [sentNs, receivedSequence, receivedNs, receivedBy].map(({ buffer }) => buffer as ArrayBuffer);
+    const { sentNs, receivedSequence, receivedNs, receiverIndexes } = report;
+    return [sentNs, receivedSequence, receivedNs, receiverIndexes].map(({ buffer }) => buffer as ArrayBuffer);
   });
 }

@@ -74,7 +74,7 @@ describe('direct wires', function () {
   async function clearFaults(): Promise<readonly VerificationReport[]> {
     const from = lab.reports.length;
     await lab.applyBoundary('healed', []);
-    return lab.reports.slice(from).filter((each) => each.type === 'dose');
+    return lab.reports.slice(from).filter((each) => each.type === 'verification');
   }
 
   function ping(): string {

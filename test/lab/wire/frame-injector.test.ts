@@ -56,8 +56,8 @@ describe('frame injection', function () {
     );
     const verification = lab.reports
       .slice(from)
-      .find((report) => report.type === 'dose' && (report.quantity === 'sent' || report.quantity === 'joined'));
-    assert.ok(verification?.type === 'dose');
+      .find((report) => report.type === 'verification' && (report.quantity === 'sent' || report.quantity === 'joined'));
+    assert.ok(verification?.type === 'verification');
     return [verification.seen, verification.hit];
   }
 
@@ -107,7 +107,7 @@ describe('frame injection', function () {
     await lab.applyBoundary('off', []);
     const verification = await lab.waitForReport(
       'a verification report',
-      (report) => (report.type === 'dose' ? report : undefined),
+      (report) => (report.type === 'verification' ? report : undefined),
       reportCount,
     );
     assert.deepEqual([verification.quantity, verification.seen, verification.hit], ['joined', 3, 3]);
@@ -144,7 +144,7 @@ describe('frame injection', function () {
       (report) => (report.type === 'storm-aborted' ? report : undefined),
       from,
     );
-    assert.deepEqual([aborted.fault, aborted.link, aborted.most], ['f', 'l1', 10]);
+    assert.deepEqual([aborted.fault, aborted.link, aborted.maxAmplification], ['f', 'l1', 10]);
     assert.ok(aborted.amplification > 10);
     // No frames are looping anymore.
     const reportsAfterAbort = lab.reports.length;

@@ -19,7 +19,7 @@ import type {
 type StreamReport = Extract<LinkNamespaceReport, { type: 'stream' }>;
 export type LinkReport = Extract<LinkNamespaceReport, { type: 'link' }>;
 export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
-export type VerificationReport = Extract<LinkNamespaceReport, { type: 'dose' }>;
+export type VerificationReport = Extract<LinkNamespaceReport, { type: 'verification' }>;
 
 /** Generous, so that it catches hangs but not a busy machine. */
 const REPORT_TIMEOUT_MS = 60_000;

@@ -135,7 +135,7 @@ describe('the link namespace', function () {
     await lab.applyBoundary('heal', []);
     const verification = await lab.waitForReport(
       'a verification report',
-      (report) => (report.type === 'dose' ? report : undefined),
+      (report) => (report.type === 'verification' ? report : undefined),
       from,
     );
     await streamUntil('udp', 300);
@@ -155,7 +155,7 @@ describe('the link namespace', function () {
     await lab.applyBoundary('heal', []);
     const verification = await lab.waitForReport(
       'a verification report',
-      (report) => (report.type === 'dose' ? report : undefined),
+      (report) => (report.type === 'verification' ? report : undefined),
       from,
     );
     assert.equal(verification.seen, sent.length);

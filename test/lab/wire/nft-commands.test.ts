@@ -16,7 +16,7 @@ const A_TO_B = { link: 'dci', direction: 'a>b' } as const;
 
 function toDirectionStates(effects: readonly DesiredEffect[]): ReadonlyMap<string, LinkDirectionState> {
   return new Map(
-    [...composeStates(effects)].map(([key, state]) => [key, { ...state, steered: assignClassBits([], state) }]),
+    [...composeStates(effects)].map(([key, state]) => [key, { ...state, markedClasses: assignClassBits([], state) }]),
   );
 }
 

@@ -62,7 +62,7 @@ describe('the link namespace with io_uring send chains', function () {
     await lab.applyBoundary('heal', []);
     const verification = await lab.waitForReport(
       'a verification report',
-      (report) => (report.type === 'dose' ? report : undefined),
+      (report) => (report.type === 'verification' ? report : undefined),
       from,
     );
     await lab.stopStream('udp');

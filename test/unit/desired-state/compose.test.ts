@@ -74,14 +74,14 @@ describe('composeStates', () => {
       impair('x', { delayNs: 10e6, jitterNs: 2e6, rateBitPerSec: 5e6, limitPackets: 50 }),
       impair('y', { delayNs: 5e6, jitterNs: 1e6, distribution: 'normal', rateBitPerSec: 2e6 }),
     ]);
-    assert.equal(state.whole.delayNs, 15e6);
-    assert.deepEqual(state.whole.jitters, [
+    assert.equal(state.allFramesNetem.delayNs, 15e6);
+    assert.deepEqual(state.allFramesNetem.jitters, [
       { jitterNs: 1e6, distribution: 'normal' },
       { jitterNs: 2e6, distribution: 'uniform' },
     ]);
     assert.equal(state.rateBitPerSec, 2e6);
     assert.equal(state.limitPackets, 50);
-    assert.equal(state.whole.rateBitPerSec, 0, 'the rate belongs to the link, not to the netem');
+    assert.equal(state.allFramesNetem.rateBitPerSec, 0, 'the rate belongs to the link, not to the netem');
   });
 
   it('turns loss and duplication into one rule per fault', () => {
@@ -94,8 +94,8 @@ describe('composeStates', () => {
       { fault: 'x', match: {}, ratio: 0.3 },
     ]);
     assert.deepEqual(state.duplicates, [{ fault: 'x', match: {}, ratio: 0.1 }]);
-    assert.deepEqual(state.whole, NEUTRAL_NETEM);
-    assert.deepEqual(state.impairs, [], 'nothing is left for netem');
+    assert.deepEqual(state.allFramesNetem, NEUTRAL_NETEM);
+    assert.deepEqual(state.impairRules, [], 'nothing is left for netem');
   });
 
   it('combines corruption ratios as independent probabilities', () => {
@@ -109,11 +109,11 @@ describe('composeStates', () => {
       { ...linkDirection, kind: 'impair', fault: 'y', match: { protocol: 'bgp' }, impairment: { delayNs: 2 } },
       { ...linkDirection, kind: 'impair', fault: 'z', match: { protocol: 'bgp' }, impairment: { delayNs: 3 } },
     ]);
-    assert.equal(state.whole.delayNs, 1);
+    assert.equal(state.allFramesNetem.delayNs, 1);
     assert.deepEqual(state.classes, [
       { key: 'bgp', match: { protocol: 'bgp' }, impairments: [{ delayNs: 2 }, { delayNs: 3 }] },
     ]);
-    assert.equal(state.impairs.length, 3);
+    assert.equal(state.impairRules.length, 3);
   });
 
   it('leaves a neutral direction neutral', () => {

@@ -21,8 +21,8 @@ function impairedState(...protocols: readonly ProtocolClass[]): DirectionState {
   return state;
 }
 
-const formatBits = (steered: ReturnType<typeof assignClassBits>): string =>
-  steered.map(({ key, bit }) => `${key}:${String(bit)}`).join(' ');
+const formatBits = (markedClasses: ReturnType<typeof assignClassBits>): string =>
+  markedClasses.map(({ key, bit }) => `${key}:${String(bit)}`).join(' ');
 
 describe('traffic class steering', () => {
   it('gives each class a separate bit', () => {

@@ -64,7 +64,7 @@ async function runStream(
         ...summarize(lab.stream(name), boundaries[0]?.toNs ?? 0, allBoundaries[1]?.fromNs ?? Infinity),
         boundaryCount: boundaries.length,
         readBack: boundaries[0]?.readBacks[0]?.readBack,
-        verifications: streamReports.filter((report) => report.type === 'dose'),
+        verifications: streamReports.filter((report) => report.type === 'verification'),
         ...countWrongOutcomes(lab.stream(name), boundaries),
         ...(includePackets &&
           packetOutcomes(lab.stream(name), boundaries[0]?.toNs ?? 0, allBoundaries[1]?.fromNs ?? Infinity)),

@@ -71,7 +71,7 @@ async function runStream(name: string, { effects, ...options }: StreamCase): Pro
   const delays = [...received].map(([k, atNs]) => atNs - (sent[k] ?? NaN));
   const verifications = lab.reports
     .slice(from)
-    .filter((report): report is VerificationReport => report.type === 'dose');
+    .filter((report): report is VerificationReport => report.type === 'verification');
   const value = { verifications, sent: sent.length, delays, arrived: receivedFrames() - before };
   console.log(JSON.stringify({ name, value }));
 }

@@ -30,7 +30,7 @@ describe('NeighborCacheReducer', () => {
     reducer.onLink(createLinkObservation(0, 'fw-a:eth1', { mac: MAC_A }));
     reducer.onLink(createLinkObservation(0, 'fw-b:eth1', { mac: MAC_B }));
     setAddress('fw-a:eth1');
-    for (const node of nodes) reducer.onKnown(node, 0);
+    for (const node of nodes) reducer.onSynced(node, 0);
     learn('r1', MAC_A);
   });
 
@@ -61,10 +61,10 @@ describe('NeighborCacheReducer', () => {
   });
 
   it('reports unknown totals while a cache is lost, and keeps the move count unknown afterward', () => {
-    reducer.onLost('r2', S);
+    reducer.onOutOfSync('r2', S);
     learn('r1', MAC_B);
     assert.deepEqual(readSignals(), ['fw-b', null, null, null]);
-    reducer.onKnown('r2', S);
+    reducer.onSynced('r2', S);
     assert.deepEqual(readSignals(), ['fw-b', true, 1, null]);
   });
 });
@@ -83,7 +83,7 @@ describe('MacTablesReducer', () => {
     reducer.onLink(createLinkObservation(0, 'sw-a:eth1', { ifindex: 1, portState: 3 }));
     reducer.onLink(createLinkObservation(0, 'sw-a:vxlan0', { ifindex: 9, portState: 3 }));
     reducer.onLink(createLinkObservation(0, 'sw-b:eth1', { ifindex: 1, bridge: 'ovs-system' }));
-    for (const node of ['sw-a', 'sw-b']) reducer.onKnown(node, 0);
+    for (const node of ['sw-a', 'sw-b']) reducer.onSynced(node, 0);
     reducer.onBridge('sw-a', { index: 5, filtersVlans: true, present: true }, 0);
     learn('vlan 10', 1);
     learn('vlan 20', 9);
@@ -101,7 +101,7 @@ describe('MacTablesReducer', () => {
     const readSignals = () => ['port', 'mac-moves'].map((name) => recorder.get(`l2.${name}["sw-a"]`));
     for (const ifindex of [1, 2])
       reducer.onLink(createLinkObservation(0, `sw-a:eth${ifindex}`, { ifindex, portState: 3 }));
-    reducer.onKnown('sw-a', 0);
+    reducer.onSynced('sw-a', 0);
     learn(0, 1);
     learn(1, 1);
     learn(0, 2);

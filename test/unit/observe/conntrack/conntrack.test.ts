@@ -36,12 +36,12 @@ describe('ConntrackReducer', () => {
   beforeEach(() => {
     recorder = new SignalRecorder(conntrack.signals('ct', params, lab));
     reducer = new ConntrackReducer('ct', params, lab, recorder.set);
-    for (const node of params.pair) reducer.onKnown(node, 0);
+    for (const node of params.pair) reducer.onSynced(node, 0);
   });
 
   it('increases the lag at each poll until the session is synchronized', () => {
     reportEntry(1, 'fw-a');
-    reducer.onKnown('fw-a', 2 * S);
+    reducer.onSynced('fw-a', 2 * S);
     reportEntry(2.5, 'fw-b');
     assert.deepEqual(recorder.history('ct.lag').slice(-3), [[S, 1], [1.5 * S, 2], [0, 2.5]]); // prettier-ignore
     assert.deepEqual(recorder.history('ct.missing').slice(-2), [[1, 1], [0, 2.5]]); // prettier-ignore
@@ -123,10 +123,10 @@ describe('ConntrackReducer', () => {
   });
 
   it('reports missing sessions but an unknown lag after lost events', () => {
-    reducer.onLost('fw-a', S);
+    reducer.onOutOfSync('fw-a', S);
     reportEntry(2, 'fw-a');
     assert.deepEqual(readSignals('entries["fw-a"]', 'missing', 'lag'), [null, null, null]);
-    for (const tS of [2, 3]) reducer.onKnown('fw-a', tS * S);
+    for (const tS of [2, 3]) reducer.onSynced('fw-a', tS * S);
     assert.deepEqual(readSignals('missing', 'lag', 'survived'), [1, null, null]);
     reportEntry(4, 'fw-b');
     assert.deepEqual(readSignals('missing', 'lag', 'survived'), [0, 0, null]);

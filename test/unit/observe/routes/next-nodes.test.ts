@@ -128,7 +128,7 @@ describe('the path to a next hop', () => {
     assert.match(notices[0], /an outdated neighbor entry for 10\.0\.0\.2 \(client-a:eth1\)/u);
     reducer.onEntry('client-a', entry(key, getEndpointMac('fw-b:eth1'), 1), 0);
     assert.equal(outcome(), 'delivered');
-    reducer.onLost('client-a', 0);
+    reducer.onOutOfSync('client-a', 0);
     assert.equal(outcome(), null);
   });
 

@@ -137,7 +137,7 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
   const addRule = (node, added) => configure(node, { rules: networks.get(node).rules.toSpliced(1, 0, added) });
   for (const [node, network] of networks) {
     assert.equal(recorder.get('fib.complete'), undefined, 'no signal is set before all tables are read');
-    reducer.onKnown(node, 0);
+    reducer.onSynced(node, 0);
     report(node, {
       network,
       changes: [...createLocalRouteChanges(network, LOCAL_ROUTE), ...inTable(ROUTE_TABLE.MAIN, ROUTES[node] ?? {})],

@@ -15,8 +15,8 @@ const sample = (atS: number, ...segments: TrafficSample['segments']): TrafficSam
 });
 
 /** Returns the counters of one direction of a link. */
-const segment = (link: string, frames: number, stormFrames = 0, amplification = 0, overflowed = 0): TrafficSample['segments'][number] => ({
-  link, frames, stormFrames, amplification, overflowed,
+const segment = (link: string, frames: number, stormFrames = 0, amplification = 0, queueDrops = 0): TrafficSample['segments'][number] => ({
+  link, frames, stormFrames, amplification, queueDrops,
 }); // prettier-ignore
 
 describe('TrafficReducer', () => {

@@ -28,7 +28,7 @@ function sightingsOn(crossed: string[], tNs: number, stages = ['in', 'out']) {
  */
 function signalsAfter(
   crossed: string[],
-  { blindToNs = -Infinity, blocked = '', later = [], next = {}, isLost = false } = {},
+  { incompleteUntilNs = -Infinity, blocked = '', later = [], next = {}, isLost = false } = {},
 ) {
   const signals = {};
   const params = { from: 'a', to: 'b', rate: 1, timeout: 1e9 };
@@ -40,17 +40,17 @@ function signalsAfter(
     sendErrors: [],
     receivedSequence: [],
     receivedNs: [],
-    receivedBy: [],
+    receiverIndexes: [],
   };
   tracker.add({
     ...empty,
     firstSequence: 0,
     sentNs: [1],
-    ...(!isLost && { receivedSequence: [0], receivedNs: [3], receivedBy: [0] }),
+    ...(!isLost && { receivedSequence: [0], receivedNs: [3], receiverIndexes: [0] }),
     completeToNs: 4,
-    trace: { sightings: sightingsOn(crossed, 2), blindToNs },
+    trace: { sightings: sightingsOn(crossed, 2), incompleteUntilNs },
   });
-  tracker.add({ ...empty, completeToNs: 2e9, trace: { sightings: later, blindToNs }, ...next });
+  tracker.add({ ...empty, completeToNs: 2e9, trace: { sightings: later, incompleteUntilNs }, ...next });
   return [signals['flow.way'], signals['flow.looping']];
 }
 
@@ -96,6 +96,6 @@ describe('PathTracker', () => {
   });
 
   it('returns unknown for a packet that was sent before the capture overflowed', () => {
-    assert.deepEqual(signalsAfter(['first', 'upper', 'last'], { blindToNs: 4 }), [null, null]);
+    assert.deepEqual(signalsAfter(['first', 'upper', 'last'], { incompleteUntilNs: 4 }), [null, null]);
   });
 });

@@ -23,7 +23,7 @@ const impair = (fault: string, impairment: Impairment, match: FrameClass = {}): 
 function composeState(effects: readonly DesiredEffect[]): LinkDirectionState {
   const [state] = composeStates(effects).values();
   assert.ok(state);
-  return { ...state, steered: assignClassBits([], state) };
+  return { ...state, markedClasses: assignClassBits([], state) };
 }
 
 interface SentFrame {

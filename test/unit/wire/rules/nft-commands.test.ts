@@ -20,7 +20,7 @@ const lookUpDevices = (link: string, direction: Direction): WireDevices => {
 
 function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, LinkDirectionState> {
   return new Map(
-    [...composeStates(effects)].map(([key, state]) => [key, { ...state, steered: assignClassBits([], state) }]),
+    [...composeStates(effects)].map(([key, state]) => [key, { ...state, markedClasses: assignClassBits([], state) }]),
   );
 }
 
