@@ -19,11 +19,11 @@ async function takeScreenshot(run, picture) {
   try {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
     await page.goto(`file://${join(run, 'report.html')}`);
-    const moment = page.locator('.moment');
-    await moment.waitFor();
+    const section = page.locator('.timeline-and-topology');
+    await section.waitFor();
     await page.waitForTimeout(500); // Plots are drawn after the first layout.
     // Only the upper part, so that the README's commands stay on its first screen.
-    const { x, y, width } = await moment.boundingBox();
+    const { x, y, width } = await section.boundingBox();
     const clip = { x: x - 16, y: y + 24, width: width + 32, height: 506 };
     await page.screenshot({ path: picture, fullPage: true, clip });
   } finally {

@@ -75,11 +75,8 @@ export function buildDashboardGrid(
   return groupBy(cells, ({ row }) => row);
 }
 
-/**
- * The trend of a row: newly failing ('new'), still failing ('still'), no conclusive result ('unknown'), passing after a
- * failure ('fixed'), or passing ('good').
- */
-export type RowStatusKind = 'new' | 'still' | 'unknown' | 'fixed' | 'good';
+/** The trend of a row. 'unknown' means no conclusive result, and 'fixed' means passing after a failure. */
+export type RowStatusKind = 'newly-failing' | 'still-failing' | 'unknown' | 'fixed' | 'passing';
 
 /** The state of a row in a batch, compared with the earlier batches. */
 export interface RowStatus {
@@ -103,9 +100,9 @@ export function getRowStatus(cells: readonly DashboardCell[], batch: number): Ro
   if (!isFailingState(cell.state)) {
     return wasFailing
       ? { kind: 'fixed', cell, sinceBatch: previousCell.batch }
-      : { kind: 'good', cell, sinceBatch: batch };
+      : { kind: 'passing', cell, sinceBatch: batch };
   }
-  if (!wasFailing) return { kind: 'new', cell, sinceBatch: batch };
+  if (!wasFailing) return { kind: 'newly-failing', cell, sinceBatch: batch };
   const lastPassIndex = earlierCells.findLastIndex(({ state }) => !isFailingState(state));
-  return { kind: 'still', cell, sinceBatch: earlierCells[lastPassIndex + 1]?.batch ?? batch };
+  return { kind: 'still-failing', cell, sinceBatch: earlierCells[lastPassIndex + 1]?.batch ?? batch };
 }

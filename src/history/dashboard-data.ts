@@ -43,7 +43,7 @@ export function buildDashboardData(data: HistoryData, latest: LatestResults): Da
   });
   return {
     ...packed,
-    leftOut: data.runs.length - runs.length,
+    omittedRunCount: data.runs.length - runs.length,
     latest: { runs: toIndexes(latest.runs), notRun, running: toIndexes(latest.running) },
   };
 }

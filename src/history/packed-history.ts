@@ -9,7 +9,7 @@ import { findUnrepeatableRuns } from './unrepeatable.ts';
 /** A row of the dashboard: one scenario with one set of parameters, over all its seeds. */
 export interface DashboardRow {
   readonly scenario: string;
-  readonly about: string;
+  readonly description: string;
   readonly variant: readonly string[];
   readonly measures: readonly { readonly name: string; readonly unit: string }[];
 }
@@ -23,18 +23,18 @@ export interface PackedHistory {
   /** The start time of each batch in ISO 8601, oldest first. */
   readonly batches: readonly string[];
   readonly texts: readonly string[];
-  readonly madeOf: readonly RunEntry['madeOf'][];
+  readonly inputVersions: readonly RunEntry['madeOf'][];
   readonly runs: readonly PackedRun[];
   readonly notRun: readonly PackedNotRun[];
   readonly tables: readonly string[];
   /** The number of older runs that the page omits. */
-  readonly leftOut: number;
+  readonly omittedRunCount: number;
   /** The indexes of the runs that were created by `chaos replay`. */
   readonly replays: readonly number[];
 }
 
 /**
- * A run as a compact tuple. `row`, `batch`, `madeOf` (the versions of the run's inputs) and the `...Text` elements are
+ * A run as a compact tuple. `row`, `batch`, `inputVersions` and the `...Text` elements are
  * indexes into the lists of `PackedHistory`. An index of -1 means none.
  */
 export type PackedRun = readonly [
@@ -48,9 +48,9 @@ export type PackedRun = readonly [
   directory: string,
   report: string | null,
   answerText: number,
-  judgementText: number,
+  reasonText: number,
   failedChecksText: number,
-  madeOf: number,
+  inputVersions: number,
   /** The index of an earlier run that had the same inputs but a different checksum, or -1. */
   differsFromRun: number,
   ...values: PackedMeasureValue[],
@@ -76,14 +76,14 @@ export function packHistory(data: HistoryData): PackedHistory {
   const runs = all.slice(-MAX_DASHBOARD_RUNS);
   const notRun = getUnresolvedNotRun(data);
   const texts = new InternTable<string>();
-  const madeOf = new InternTable<RunEntry['madeOf']>();
+  const inputVersions = new InternTable<RunEntry['madeOf']>();
   const rows = new InternTable<MutableDashboardRow>();
   const internText = (text: string): number => (text === '' ? -1 : texts.add(replaceControlCharacters(text)));
   const internRow = (scenario: string, variant: readonly string[]): number => {
     const row = {
       scenario: replaceControlCharacters(scenario),
       variant: variant.map(replaceControlCharacters),
-      about: '',
+      description: '',
       measures: [],
       measureIndexes: new Map<string, number>(),
     };
@@ -114,7 +114,7 @@ export function packHistory(data: HistoryData): PackedHistory {
       internText(answer),
       internText(getReasonWithoutAnswer(run)),
       internText(failed.join('; ')),
-      madeOf.add(run.madeOf, JSON.stringify(run.madeOf)),
+      inputVersions.add(run.madeOf, JSON.stringify(run.madeOf)),
       original === undefined ? -1 : (indexes.get(original) ?? -1),
       ...(row === undefined ? [] : packMeasureValues(run, row)),
     ];
@@ -127,15 +127,15 @@ export function packHistory(data: HistoryData): PackedHistory {
   return {
     rows: rows.items.map(({ measureIndexes: _, ...row }) => ({
       ...row,
-      about: replaceControlCharacters(descriptionByScenario.get(row.scenario) ?? '').trim(),
+      description: replaceControlCharacters(descriptionByScenario.get(row.scenario) ?? '').trim(),
     })),
     batches: batches.map(({ startedAt }) => startedAt),
     texts: texts.items,
-    madeOf: madeOf.items,
+    inputVersions: inputVersions.items,
     runs: packed,
     notRun: packedNotRun,
     tables,
-    leftOut: all.length - runs.length,
+    omittedRunCount: all.length - runs.length,
     replays: runs.flatMap(({ isReplay }, i) => (isReplay === true ? [i] : [])),
   };
 }
@@ -197,9 +197,9 @@ export interface DashboardRun {
   /** The URL of the report, or null if there is none. */
   readonly href: string | null;
   readonly answer: string;
-  readonly judgement: string;
+  readonly reason: string;
   readonly failedChecks: string;
-  readonly madeOf: RunEntry['madeOf'];
+  readonly inputVersions: RunEntry['madeOf'];
   /**
    * The index of an earlier run that had the same inputs but a different checksum, or -1. Such a difference is a bug in
    * chaos.
@@ -208,7 +208,7 @@ export interface DashboardRun {
   readonly values: readonly PackedMeasureValue[];
 }
 
-export function unpackRuns({ runs, texts, madeOf }: PackedHistory): readonly DashboardRun[] {
+export function unpackRuns({ runs, texts, inputVersions }: PackedHistory): readonly DashboardRun[] {
   // Avoids object spread, which is too slow for thousands of runs.
   return runs.map((run, index) => {
     const [row, batch, seed, outcome, startedS, durationMs, wallMs, directory, report] = run;
@@ -223,9 +223,9 @@ export function unpackRuns({ runs, texts, madeOf }: PackedHistory): readonly Das
       startedMs: startedS * 1e3,
       href: report === null ? null : encodePathAsUrl(directory, report),
       answer: texts[run[9]] ?? '',
-      judgement: texts[run[10]] ?? '',
+      reason: texts[run[10]] ?? '',
       failedChecks: texts[run[11]] ?? '',
-      madeOf: madeOf[run[12]] ?? {},
+      inputVersions: inputVersions[run[12]] ?? {},
       differsFrom: run[13],
       values: run.slice(FIRST_VALUE_INDEX),
     };

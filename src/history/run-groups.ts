@@ -17,7 +17,7 @@ export function groupRuns(runs: readonly DashboardRun[]): readonly RunGroup[] {
   );
 }
 
-function getFailureCause({ outcome, failedChecks, judgement }: DashboardRun): string {
+function getFailureCause({ outcome, failedChecks, reason }: DashboardRun): string {
   if (outcome === 'pass') return '';
-  return outcome === 'fail' && failedChecks !== '' ? failedChecks : judgement;
+  return outcome === 'fail' && failedChecks !== '' ? failedChecks : reason;
 }

@@ -12,7 +12,7 @@ export interface TrendPoint {
   readonly max: number;
   /** Sorted in ascending order. */
   readonly values: readonly number[];
-  readonly madeOf: DashboardRun['madeOf'];
+  readonly inputVersions: DashboardRun['inputVersions'];
 }
 
 /**
@@ -27,7 +27,7 @@ export function buildTrend(runs: readonly DashboardRun[], measureIndex: number):
     const [first] = runsWithValue;
     if (first === undefined) return [];
     const [min = NaN, max = NaN] = [values[0], values.at(-1)];
-    return [{ batch, min, median: medianSorted(values), max, values, madeOf: first.madeOf }];
+    return [{ batch, min, median: medianSorted(values), max, values, inputVersions: first.inputVersions }];
   });
 }
 
@@ -50,7 +50,7 @@ export function detectTrendChanges(trend: readonly TrendPoint[]): readonly Trend
   const changePoints = findChangePoints(medians);
   const getLevelMedian = (i: number): number => median(medians.slice(i < 0 ? 0 : changePoints[i], changePoints[i + 1]));
   return changePoints.map((index, i) => {
-    const [before = {}, after = {}] = [trend[index - 1]?.madeOf, trend[index]?.madeOf];
+    const [before = {}, after = {}] = [trend[index - 1]?.inputVersions, trend[index]?.inputVersions];
     return { index, from: getLevelMedian(i - 1), to: getLevelMedian(i), inputs: diffRunInputs(before, after) };
   });
 }

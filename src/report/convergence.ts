@@ -51,11 +51,11 @@ export function buildConvergenceReport(
 
 function toReportFlow(name: string, event: TimeSpan, context: CheckContext): ReportFlow {
   const flow = computeFlowConvergence(name, event, context);
-  const { outcome, losses, ways } = flow;
+  const { outcome, losses, paths } = flow;
   return {
     name,
     outcome,
-    ways,
+    ways: paths,
     resolutionMs: toMs(flow.resolutionNs),
     loss: losses && {
       count: losses.length,

@@ -13,19 +13,19 @@ export type JunitEntry =
   | {
       readonly report: Report;
       /** If true, the seed is added to the test case names. This distinguishes runs that differ only in their seeds. */
-      readonly namesSeed?: boolean;
+      readonly includeSeedInName?: boolean;
       readonly location: JunitRunLocation;
       /**
        * Set if the result comes from an earlier run that was not executed again. The text explains why it is included.
        */
-      readonly kept?: string | undefined;
+      readonly reuseNote?: string | undefined;
     }
   | {
       /** The scenario name, or the file name if the file could not be read. */
       readonly scenario: string;
       readonly variant: readonly string[];
       readonly seed: number | null;
-      readonly namesSeed?: boolean;
+      readonly includeSeedInName?: boolean;
       readonly file: string;
       readonly type: 'invalid' | 'did not run' | 'not started';
       readonly reason: string;
@@ -99,15 +99,19 @@ export function renderJunit(entries: readonly JunitEntry[]): string {
 }
 
 function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
-  const { report, namesSeed = false, location, kept } = entry;
+  const { report, includeSeedInName = false, location, reuseNote } = entry;
   const { run } = report;
   const { answer } = report.verdict;
   const context: JunitCaseContext = {
     answerLines: answer === undefined ? [] : [answer],
-    locationLines: [...(kept === undefined ? [] : [kept]), `run: ${location.directory}`, `report: ${location.report}`],
+    locationLines: [
+      ...(reuseNote === undefined ? [] : [reuseNote]),
+      `run: ${location.directory}`,
+      `report: ${location.report}`,
+    ],
     attachment: location.artifact === undefined ? '' : `\n${renderSystemOut([`[[ATTACHMENT|${location.artifact}]]`])}`,
   };
-  const suffix = namesSeed ? formatSeedSuffix(run.seed) : '';
+  const suffix = includeSeedInName ? formatSeedSuffix(run.seed) : '';
   const seconds = (run.wallMs ?? 0) / 1e3;
   const cases = [toRunCase(report, seconds, context), ...report.checks.map((check) => toCheckCase(check, context))];
   return {
@@ -126,7 +130,7 @@ function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
       command: formatShellCommand(run.command),
       run: location.directory,
       report: location.report,
-      ...(kept !== undefined && { kept }),
+      ...(reuseNote !== undefined && { kept: reuseNote }),
     },
     cases: cases.map((each) => ({ ...each, name: `${each.name}${suffix}` })),
   };
@@ -134,7 +138,7 @@ function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
 
 function toSuiteWithoutReport(entry: Exclude<JunitEntry, { report: Report }>): JunitSuite {
   const { seed, type, reason, details } = entry;
-  const name = `run${entry.namesSeed === true && seed !== null ? formatSeedSuffix(seed) : ''}`;
+  const name = `run${entry.includeSeedInName === true && seed !== null ? formatSeedSuffix(seed) : ''}`;
   return {
     name: formatClassName(entry.scenario, entry.variant),
     seconds: 0,

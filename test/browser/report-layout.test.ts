@@ -100,7 +100,7 @@ describe('the layout of report.html', function () {
     await waitUntil(page, `Math.abs(document.getElementById('measures').getBoundingClientRect().top) < 50`);
     assert.deepEqual(await openSections(), ['Measures']);
     await page.evaluate(`location.hash = '#dose'`);
-    await page.locator('.dose table').waitFor();
+    await page.locator('.fault-verification table').waitFor();
   });
 
   it('opens every section for printing, and closes them again', async () => {

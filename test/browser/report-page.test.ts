@@ -162,7 +162,7 @@ describe('report.html in a browser', function () {
     await page.keyboard.press('Enter');
     assert.equal(await page.locator('.excerpt pre').first().isVisible(), true);
     await page.getByRole('searchbox').fill('several');
-    const rows = await page.locator('.log tbody tr:not(.here)').allInnerTexts();
+    const rows = await page.locator('.log tbody tr:not(.cursor-row)').allInnerTexts();
     assert.ok(rows.length > 0 && rows.every((text) => text.includes('several')), rows.join('\n'));
     await page.context().close();
   });
@@ -201,7 +201,7 @@ describe('report.html in a browser', function () {
     const { page } = await open('sample.html');
     // There are two masters from 212.939 s to 214.33 s.
     await page.mouse.click(...(await screenPosition(page, 'lane gw.masters', 213_500)));
-    const selectedRow = page.locator('.log tr.here');
+    const selectedRow = page.locator('.log tr.cursor-row');
     assert.match(await selectedRow.innerText(), /212\.939 s\s+gw\.masters = 2 for 1\.39\ss, a violation of/);
     assert.equal(await selectedRow.isVisible(), true);
     const next = await selectedRow.locator('xpath=following-sibling::tr[1]').innerText();
@@ -218,7 +218,7 @@ describe('report.html in a browser', function () {
 
   it('describes a clicked frame, step and second of loss', async () => {
     const { page } = await open('sample.html');
-    const selectedRow = page.locator('.log tr.here');
+    const selectedRow = page.locator('.log tr.cursor-row');
     await page.mouse.click(...(await screenPosition(page, 'track vrrp, sw-a to sw-b', 30_310)));
     assert.match(await selectedRow.innerText(), /30\.31 s\s+control packet \(vrrp, sw-a to sw-b\): dropped/);
     await page.locator('.step-bar', { hasText: 'flapping' }).click();
@@ -304,11 +304,11 @@ describe('report.html in a browser', function () {
     // On a signal name, the arrow keys move from change to change.
     await page.getByRole('button', { name: 'gw.masters' }).focus();
     await page.keyboard.press('ArrowRight');
-    assert.match(await page.locator('.log tr.here').innerText(), /31\.939 s\s+gw\.masters = 2 for 391\sms/);
+    assert.match(await page.locator('.log tr.cursor-row').innerText(), /31\.939 s\s+gw\.masters = 2 for 391\sms/);
     await page.keyboard.press('ArrowRight');
-    assert.match(await page.locator('.log tr.here').innerText(), /32\.33 s\s+gw\.masters = 1/);
+    assert.match(await page.locator('.log tr.cursor-row').innerText(), /32\.33 s\s+gw\.masters = 1/);
     await page.keyboard.press('ArrowLeft');
-    assert.match(await page.locator('.log tr.here').innerText(), /31\.939 s/);
+    assert.match(await page.locator('.log tr.cursor-row').innerText(), /31\.939 s/);
     await page.keyboard.press('?');
     assert.match(await page.getByRole('dialog').innerText(), /next or previous violation/);
     const axeResult = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);

@@ -65,7 +65,7 @@ describe('the topology in report.html', function () {
     const page = await open('small.html');
     await page.getByRole('button', { name: 'Next change' }).click();
     assert.equal(await shownTime(page), '20 s');
-    assert.deepEqual(await page.locator('.card.look-bad .card-name').allTextContents(), ['fw-a', 'fw-b']);
+    assert.deepEqual(await page.locator('.card.style-bad .card-name').allTextContents(), ['fw-a', 'fw-b']);
     await page.getByRole('button', { name: 'Next change' }).press('ArrowRight');
     assert.equal(await shownTime(page), '30 s');
     assert.deepEqual(await stateList(page), ['fw-b: master']);
@@ -80,7 +80,7 @@ describe('the topology in report.html', function () {
     const page = await open('small.html');
     await page.getByRole('slider').fill('40000');
     assert.deepEqual(await stateList(page), ['fw-b: master']);
-    assert.equal(await page.locator('.link-now').count(), 0);
+    assert.equal(await page.locator('.link-state').count(), 0);
     await page.context().close();
   });
 
@@ -102,11 +102,11 @@ describe('the topology in report.html', function () {
 
   it('shows a link fault among hundreds of nodes', async () => {
     const page = await open('large.html');
-    assert.equal(await page.locator('.net.large .dot:not([class*=look])').count(), 309);
+    assert.equal(await page.locator('.net.large .dot:not([class*=style-])').count(), 309);
     await page.getByRole('slider').fill('0');
-    assert.equal(await page.locator('.link-now').count(), 0);
+    assert.equal(await page.locator('.link-state').count(), 0);
     await page.getByRole('slider').fill('30000');
-    assert.equal(await page.locator('.link-now').count(), 1);
+    assert.equal(await page.locator('.link-state').count(), 1);
     assert.match((await page.locator('.dot-name').allTextContents()).join(), /^dci: /);
     await page.context().close();
   });

@@ -1,7 +1,7 @@
 import type { TimeSpan } from '../value-intervals.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 
-/** Changes that continue for longer than this without a quiet period are an oscillation. */
+/** Changes that continue for longer than this without a pause of 5 s are an oscillation. */
 const MAX_SETTLING_NS = 3 * MIN_SUSTAINED_CONVERGENCE_NS;
 /**
  * How long the network must be stable before the next event to count as recovered. Packets that are queued during a

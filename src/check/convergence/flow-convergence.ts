@@ -12,7 +12,7 @@ import { isBriefLoss, isScatteredLoss } from './scattered-loss.ts';
  * How a flow or the forwarding tables reacted to an event. The less obvious outcomes are:
  * - restored: packets arrive again, on a path that the probe cannot see.
  * - no-reroute: some packets were lost or reordered, but the flow stayed alive on the same route.
- * - too-early: the network had recovered, but the run ended or the next event came before the quiet period was over.
+ * - too-early: the network had recovered, but the run ended or the next event came before it had been stable for 5 s.
  * - unsettled: the network was still broken or still changing.
  */
 export type ConvergenceOutcome =
@@ -40,7 +40,7 @@ export interface FlowConvergence {
   readonly fullNs: number | null;
   readonly resolutionNs: number;
   /** The flow's path before and after the event, or null if it is not known. */
-  readonly ways: { readonly before: string; readonly after: string } | null;
+  readonly paths: { readonly before: string; readonly after: string } | null;
   readonly milestones: readonly ConvergenceMilestone[];
 }
 
@@ -62,7 +62,7 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
   };
   const span = { fromNs: getCutoffNs(event.fromNs), toNs: getCutoffNs(event.toNs) };
   const resolutionNs = getSignalResolutionNs(histories.get(`${probe}.answered`));
-  const defaults = { resolutionNs, firstNs: null, fullNs: null, ways: null, milestones: [] };
+  const defaults = { resolutionNs, firstNs: null, fullNs: null, paths: null, milestones: [] };
   const answered = getSignalIntervals(`${probe}.answered`, histories, span);
   // An interrupted run never logs the outcome of its last packets.
   const wasInterrupted = context.times.reason !== 'completed' && event.toNs >= context.times.endNs;
@@ -76,10 +76,10 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
 
   const transitionsNs = [...losses.map(({ toNs }) => toNs), ...pathsTaken.slice(1).map(({ fromNs }) => fromNs)];
   transitionsNs.sort((a, b) => a - b);
-  const disorder = routing()
+  const lastReordering = routing()
     .disorders.get(probe)
     ?.findLast(({ from, to }) => to >= event.fromNs && from < event.toNs);
-  const stableFromNs = Math.max(transitionsNs.at(-1) ?? -Infinity, disorder?.to ?? -Infinity);
+  const stableFromNs = Math.max(transitionsNs.at(-1) ?? -Infinity, lastReordering?.to ?? -Infinity);
   if (stableFromNs === -Infinity) return { ...defaults, outcome: 'unaffected', losses };
 
   // The flow must be stable for at least five packets and five seconds.
@@ -94,7 +94,7 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
   const isLossWithoutOutage =
     isScatteredLoss(losses, span, resolutionNs) &&
     (!isSustained || losses.every((loss) => isBriefLoss(loss, resolutionNs)));
-  if (keptRoute && isLossWithoutOutage) return { ...defaults, outcome: 'no-reroute', losses, ways: paths };
+  if (keptRoute && isLossWithoutOutage) return { ...defaults, outcome: 'no-reroute', losses, paths };
 
   const sinceEvent = (ns: number): number => Math.max(0, ns - event.fromNs);
   const [firstTransitionNs = Infinity] = transitionsNs;
@@ -102,7 +102,7 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
     ...defaults,
     losses,
     firstNs: firstTransitionNs < span.toNs ? sinceEvent(firstTransitionNs) : null,
-    ways: paths,
+    paths,
   };
   if (!isSustained) {
     const changesNs = [...transitionsNs, stableFromNs];
@@ -110,7 +110,8 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
     const isTooEarly = isAlive && isConvergenceCutShort(changesNs, event, context.times.endNs);
     return { ...partial, outcome: isTooEarly ? 'too-early' : 'unsettled' };
   }
-  const untilArrived = {
+  // The span ends when the first packet of the stable flow has arrived.
+  const milestoneSpan = {
     fromNs: event.fromNs,
     toNs: stableFromNs + getTransitNs(probe, stableFromNs + MIN_SUSTAINED_CONVERGENCE_NS, context),
   };
@@ -118,7 +119,7 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
     ...partial,
     outcome: hasPathSignal ? 'converged' : 'restored',
     fullNs: sinceEvent(stableFromNs),
-    milestones: findMilestones(probe, untilArrived, partial.ways?.after, routing()),
+    milestones: findMilestones(probe, milestoneSpan, partial.paths?.after, routing()),
   };
 }
 

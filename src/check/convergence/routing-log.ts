@@ -32,6 +32,7 @@ export class RoutingLog {
   readonly events: readonly ConvergenceEvent[];
   /** The destination address of each probe. */
   readonly addresses: ReadonlyMap<string, string>;
+  /** For each probe, the periods in which its packets were reordered or duplicated. */
   readonly disorders: ReadonlyMap<string, readonly RoutingLogEvent<'flow-disordered'>[]>;
   readonly #changes: readonly RoutesChangedEvent[];
   readonly #steps: ReadonlyMap<string, readonly RoutingLogEvent<'routing-step'>[]>;

@@ -45,7 +45,7 @@ export function ScenarioGrid() {
       {rows.length === 0 && <p class="lead">No scenario matches the filters.</p>}
       {rows.length > 0 && <GridLegend />}
       {rows.length > 0 && (
-        <div class={`board ${isSingleRow ? 'one' : ''}`} onKeyDown={moveFocus}>
+        <div class={`board ${isSingleRow ? 'single-row' : ''}`} onKeyDown={moveFocus}>
           {columns.length > 2 && <DayLabels columns={columns} />}
           <ul>
             {rows.slice(0, rowLimit.value).map((row) => (
@@ -108,7 +108,7 @@ function GridRow({ row, columns }: GridRowProps) {
           return <BatchTile key={batch} cell={cell} row={row} isTabStop={batch === lastBatch} />;
         })}
       </div>
-      <p class="now">
+      <p class="latest-result">
         <span class={`badge ${newest.state}`}>{STATE_LABELS[newest.state]}</span>
         {describeDashboardCell(newest)}
         {newest.batch !== visibleBatches.value.at(-1) && (

@@ -56,7 +56,9 @@ function cellMatchesFilter({ state, runs, notRun }: DashboardCell, row: Dashboar
   const hasSelectedState =
     states.length === 0 || states.includes(state) || runs.some((run) => states.includes(getRunState(run)));
   if (!hasSelectedState) return false;
-  return text === '' || matchesSearch([row.about, ...notRun], row) || runs.some((run) => runMatchesSearch(run, row));
+  return (
+    text === '' || matchesSearch([row.description, ...notRun], row) || runs.some((run) => runMatchesSearch(run, row))
+  );
 }
 
 function matchesSearch(texts: readonly string[], { scenario, variant }: DashboardRow): boolean {
@@ -67,8 +69,8 @@ function matchesSearch(texts: readonly string[], { scenario, variant }: Dashboar
     .every((word) => all.includes(word));
 }
 
-function runMatchesSearch({ seed, answer, judgement, failedChecks }: DashboardRun, row: DashboardRow): boolean {
-  return matchesSearch([`seed ${seed}`, answer, judgement, failedChecks], row);
+function runMatchesSearch({ seed, answer, reason, failedChecks }: DashboardRun, row: DashboardRow): boolean {
+  return matchesSearch([`seed ${seed}`, answer, reason, failedChecks], row);
 }
 
 /** The runs that match the filter, sorted by newest batch and then by severity. */

@@ -40,8 +40,8 @@ export function RunList() {
         </ScrollingTable>
       )}
       <ShowMoreButton hiddenCount={hiddenRunCount} noun="run" onClick={() => (rowLimit.value += 200)} />
-      {dashboard.value.leftOut > 0 && (
-        <p class="hint">This page leaves out {formatCount(dashboard.value.leftOut, 'older run')}.</p>
+      {dashboard.value.omittedRunCount > 0 && (
+        <p class="hint">This page leaves out {formatCount(dashboard.value.omittedRunCount, 'older run')}.</p>
       )}
     </section>
   );

@@ -26,7 +26,7 @@ function PageHeader({
 }) {
   return (
     <header class={`hero ${outcome}`}>
-      <div class="hero-in">
+      <div class="hero-content">
         <p class="brand">
           <span class="mark" aria-hidden="true" /> chaos <span class="sep">/</span>{' '}
           {currentFilter.value.scenario === '' ? (
@@ -88,8 +88,8 @@ function BatchSummary() {
 }
 
 const STATUS_GROUPS: readonly (readonly [RowStatusKind, string])[] = [
-  ['new', 'New failures'],
-  ['still', 'Still failing'],
+  ['newly-failing', 'New failures'],
+  ['still-failing', 'Still failing'],
   ['unknown', 'Inconclusive'],
   ['fixed', 'Fixed'],
 ];
@@ -108,7 +108,7 @@ function getLatestStatuses(newestBatch: number): readonly RowStatus[] {
     const status = getRowStatus([...earlier, cell], cell.batch);
     if (status === undefined) return [];
     // A row is listed as fixed only if it was fixed in the newest batch.
-    return status.kind === 'fixed' && cell.batch < newestBatch ? { ...status, kind: 'good' } : status;
+    return status.kind === 'fixed' && cell.batch < newestBatch ? { ...status, kind: 'passing' } : status;
   });
 }
 
@@ -143,7 +143,7 @@ function StatusItem({ status: { kind, cell, sinceBatch } }: { readonly status: R
         {kind === 'fixed' ? `Last failed on ${formatBatchName(sinceBatch)}. ` : ''}
         {describeDashboardCell(cell)}
       </span>{' '}
-      {kind === 'still' && <span class="dim">Failing since {formatBatchName(sinceBatch)}. </span>}
+      {kind === 'still-failing' && <span class="dim">Failing since {formatBatchName(sinceBatch)}. </span>}
       <CellLinks cell={cell} />
     </li>
   );
@@ -168,9 +168,9 @@ export function describeDashboardCell({ state, runs, notRun }: DashboardCell): s
  * Returns the result of a run as text: the scenario's `answer`, preceded by the reason if the run did not pass. Without
  * an answer, returns only the reason.
  */
-export function describeDashboardRun({ answer, judgement, outcome }: DashboardRun): string {
-  if (answer === '') return toSentence(judgement);
-  return outcome === 'pass' ? toSentence(answer) : `${toSentence(judgement)} ${toSentence(answer)}`;
+export function describeDashboardRun({ answer, reason, outcome }: DashboardRun): string {
+  if (answer === '') return toSentence(reason);
+  return outcome === 'pass' ? toSentence(answer) : `${toSentence(reason)} ${toSentence(answer)}`;
 }
 
 function CellLinks({ cell: { state, runs } }: { readonly cell: DashboardCell }) {
@@ -217,14 +217,14 @@ function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) 
 
 function ScenarioSummary({ name }: { readonly name: string }) {
   const newest = visibleRows.value[0]?.newest;
-  const about = dashboard.value.rows.find(({ scenario }) => scenario === name)?.about ?? '';
+  const description = dashboard.value.rows.find(({ scenario }) => scenario === name)?.description ?? '';
   return (
     <PageHeader outcome={newest?.state}>
       <div class="title">
         <h1>{name}</h1>
         {newest !== undefined && <span class={`pill ${newest.state}`}>{STATE_LABELS[newest.state]}</span>}
       </div>
-      {about !== '' && <p class="about">{about}</p>}
+      {description !== '' && <p class="about">{description}</p>}
       {newest === undefined ? (
         <p class="when">No run of this scenario matches the filters.</p>
       ) : (

@@ -42,7 +42,7 @@ const END_MESSAGES: Readonly<Record<RunEndReason, string>> = {
 interface EventList {
   readonly lines: readonly PageLine[];
   /** The number of lines that were omitted because of the size limit. */
-  readonly leftOut: number;
+  readonly omittedLineCount: number;
 }
 
 /**
@@ -167,7 +167,7 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
 
 /** Limits the number of lines, preferring those nearest to violations and faults. */
 function limitLines(lines: readonly PageLine[], report: Report): EventList {
-  if (lines.length <= MAX_LINES) return { lines, leftOut: 0 };
+  if (lines.length <= MAX_LINES) return { lines, omittedLineCount: 0 };
   const getDistanceToKeyTime = createDistanceLookup(Float64Array.from(getKeyTimesMs(report)).sort());
   const ranks = Float64Array.from(lines, (line) => {
     const distanceMs = getDistanceToKeyTime(line.t);
@@ -177,7 +177,7 @@ function limitLines(lines: readonly PageLine[], report: Report): EventList {
   });
   const limit = Float64Array.from(ranks).sort()[MAX_LINES] ?? Infinity;
   const chosen = lines.filter((_, i) => (ranks[i] ?? Infinity) < limit);
-  return { lines: chosen, leftOut: lines.length - chosen.length };
+  return { lines: chosen, omittedLineCount: lines.length - chosen.length };
 }
 
 /**

@@ -21,7 +21,7 @@ export function buildPageData(source: ReportSource, report: Report): PageData {
   const span = { fromNs: times.ready ? 0 : Math.min(0, events[0]?.t ?? 0), toNs: result.endNs };
   const activeSpans = [...times.steps.values()].flatMap(({ active }) => active);
   const lanes = buildLanes({ histories, plan: run.plan, report, span });
-  const { lines, leftOut } = buildEventList(source, report, lanes);
+  const { lines, omittedLineCount } = buildEventList(source, report, lanes);
   const fromMs = span.fromNs / 1e6;
   const spanMs = { fromMs, toMs: Math.max(fromMs + 1, span.toNs / 1e6) };
   const limitedChecks = report.checks.map((check) => limitViolations(check, spanMs));
@@ -31,7 +31,7 @@ export function buildPageData(source: ReportSource, report: Report): PageData {
     span: spanMs,
     omittedViolations: limitedChecks.map(({ omitted }) => omitted),
     ...(source.isInProgress === true && { isInProgress: true }),
-    blamed: result.checks.map((check) => findBlamedSignals(check, run.plan, histories)),
+    violatingSignals: result.checks.map((check) => findBlamedSignals(check, run.plan, histories)),
     recoveryFromMs: times.recoveryFromNs === null ? null : times.recoveryFromNs / 1e6,
     steps: run.plan.steps.flatMap((step) => toPageStep(step, source, report) ?? []),
     tracks: buildFrameTracks(source.frames, run.plan, span.fromNs),
@@ -39,7 +39,7 @@ export function buildPageData(source: ReportSource, report: Report): PageData {
     plots: buildPlots({ events, histories, plan: run.plan, span, activeSpans }),
     ...(matrices.length > 0 && { matrices }),
     log: lines,
-    logLeftOut: leftOut,
+    omittedLineCount,
     network: buildPageNetwork({ plan: run.plan, events, histories, times, span, lanes }),
   };
 }
@@ -55,7 +55,7 @@ function toPageStep(
   const faults = report.faults.filter((fault) => fault.step === id);
   return {
     id,
-    describe,
+    description: describe,
     kinds: unique(faults.map((fault) => fault.kind)),
     target: unique(faults.map((fault) => fault.target)).join(', '),
     span: toSpanMs(stepTimes.startNs, stepTimes.endNs ?? result.endNs),

@@ -48,7 +48,7 @@ export function buildLanes({ histories, plan, report, span }: LaneSource): PageL
     lanes.push({
       name: history.name,
       owner: getSignalOwner(history.name),
-      about: reportSignal?.about ?? '',
+      description: reportSignal?.about ?? '',
       type,
       unit: reportSignal?.unit ?? '',
       summary: reportSignal?.summary.text ?? '',

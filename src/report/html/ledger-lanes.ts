@@ -19,7 +19,7 @@ export function buildLedgerLanes(ledgers: readonly LedgerStats[], span: TimeSpan
       return {
         name: `${stats.ledger}: ${client}`,
         owner: stats.ledger,
-        about: `the result of each write by ${client}, shown from the start of the write; "lost" means acknowledged, but missing at the end of the run`,
+        description: `the result of each write by ${client}, shown from the start of the write; "lost" means acknowledged, but missing at the end of the run`,
         type: 'state',
         unit: '',
         summary: `${formatThousands(responses.acked)} acknowledged (${formatThousands(lost)} lost), ${formatThousands(responses.failed)} rejected, ${formatThousands(responses.unknown)} unknown`,

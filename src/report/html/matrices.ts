@@ -21,7 +21,7 @@ export function buildMatrices(plan: Plan, histories: SignalHistories, span: Time
         from,
         to,
         steps: limitSteps(steps, span, MAX_STEPS / signals.length),
-        cutMs: Math.round(totalNs(outages) / 1e6),
+        outageMs: Math.round(totalNs(outages) / 1e6),
       };
     });
     return [{ probe: id, pairs }];

@@ -12,7 +12,7 @@ export interface PageData {
   /** The span that the timeline shows initially. */
   readonly span: ReportSpan;
   /** For each check of the report, the signals that caused its violations. */
-  readonly blamed: readonly (readonly string[])[];
+  readonly violatingSignals: readonly (readonly string[])[];
   /** For each check of the report, the violations that were omitted from it. */
   readonly omittedViolations: readonly OmittedViolations[];
   readonly recoveryFromMs: number | null;
@@ -22,7 +22,7 @@ export interface PageData {
   readonly plots: readonly PagePlot[];
   readonly log: readonly PageLine[];
   /** The number of lines far from faults and violations that were omitted to keep the file small. */
-  readonly logLeftOut: number;
+  readonly omittedLineCount: number;
   readonly network: PageNetwork;
   readonly matrices?: readonly PageMatrix[];
 }
@@ -37,7 +37,7 @@ export interface PagePair extends Pick<PageLane, 'steps'> {
   readonly from: string;
   readonly to: string;
   /** The total time for which the pair is known to have been unreachable. */
-  readonly cutMs: number;
+  readonly outageMs: number;
 }
 
 /** The violations of a check beyond those that the report lists individually. */
@@ -50,7 +50,7 @@ export interface OmittedViolations {
 /** A step of the scenario, as drawn in the timeline. */
 export interface PageStep {
   readonly id: string;
-  readonly describe: string;
+  readonly description: string;
   readonly kinds: readonly string[];
   readonly target: string;
   readonly span: ReportSpan;
@@ -66,7 +66,7 @@ export interface PageLane {
   readonly name: string;
   /** The observer or probe that publishes the signal. */
   readonly owner: string;
-  readonly about: string;
+  readonly description: string;
   readonly type: 'boolean' | 'count' | 'state';
   readonly unit: string;
   readonly summary: string;
@@ -85,7 +85,7 @@ export interface PageTrack {
   /** For example 'vrrp, sw-a to sw-b'. */
   readonly name: string;
   /** For example 'sw-a:eth3 -> sw-b:eth3'. */
-  readonly about: string;
+  readonly description: string;
   readonly summary: string;
   readonly passedMs: readonly number[];
   readonly lostMs: readonly number[];

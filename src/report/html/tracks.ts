@@ -45,7 +45,7 @@ function buildTrack(frames: readonly FrameTransit[], topology: Topology): PageTr
   const stride = Math.max(1, Math.ceil(deliveredMs.length / MAX_TICKS));
   return {
     name: `${protocol}, ${from?.node ?? link} to ${to?.node ?? link}`,
-    about: [from, to].map((end) => (end === undefined ? link : endpointName(end))).join(' -> '),
+    description: [from, to].map((end) => (end === undefined ? link : endpointName(end))).join(' -> '),
     passedMs: deliveredMs.filter((_, i) => i % stride === 0),
     lostMs,
     unknownMs,

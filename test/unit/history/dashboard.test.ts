@@ -109,14 +109,14 @@ describe('the dashboard', () => {
       return [packed.rows[row].scenario, kind, last - sinceBatch];
     });
     assert.deepEqual(Object.fromEntries(statuses.map(([name, ...status]) => [name, status])), {
-      'flaky-wan': ['good', 0],
-      'stp-silent-cut': ['new', 0],
+      'flaky-wan': ['passing', 0],
+      'stp-silent-cut': ['newly-failing', 0],
       'stp-carrier-cut': ['unknown', 0],
       'vrrp-silent-cut': ['fixed', 1],
-      'redis-two-masters': ['still', 4],
+      'redis-two-masters': ['still-failing', 4],
       'postgres-two-primaries': ['unknown', 0],
       'floating-ip': ['unknown', 0],
-      'vxlan-storm': ['good', 0],
+      'vxlan-storm': ['passing', 0],
     });
   });
 
@@ -124,8 +124,8 @@ describe('the dashboard', () => {
     const cells = (...states) => states.map((state, batch) => ({ row: 0, batch, state }));
     assert.equal(getRowStatus(cells('fail', 'unfinished'), 1).kind, 'unknown');
     const stillFailing = getRowStatus(cells('pass', 'fail', 'not-run', 'fail'), 3);
-    assert.deepEqual([stillFailing.kind, stillFailing.sinceBatch], ['still', 1]);
-    assert.equal(getRowStatus(cells('pass', 'inconclusive', 'fail'), 2).kind, 'new');
+    assert.deepEqual([stillFailing.kind, stillFailing.sinceBatch], ['still-failing', 1]);
+    assert.equal(getRowStatus(cells('pass', 'inconclusive', 'fail'), 2).kind, 'newly-failing');
     assert.equal(getRowStatus(cells('pass'), 1), undefined);
   });
 

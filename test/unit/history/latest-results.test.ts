@@ -121,6 +121,6 @@ describe('the dashboard headline', () => {
         ['c', 2, 'not-run', ['no such image']],
       ],
     );
-    assert.equal(data.leftOut, 1);
+    assert.equal(data.omittedRunCount, 1);
   });
 });

@@ -38,10 +38,10 @@ export function formatBatchJunit(
           report: path,
           artifact: isInsideCwd ? path : undefined,
         };
-        return { report, namesSeed: includeSeedInName, location, kept: outcome.reuseNote };
+        return { report, includeSeedInName, location, reuseNote: outcome.reuseNote };
       }
       const type = errorOutput === '' ? 'not started' : 'did not run';
-      return { ...describeNotRun(outcome), namesSeed: includeSeedInName, type, details: errorOutput };
+      return { ...describeNotRun(outcome), includeSeedInName, type, details: errorOutput };
     }),
   ]);
 }

@@ -2,13 +2,12 @@ import { maxOf } from '../../../collections/lists.ts';
 import type { RunTimes } from '../../../check/run-times.ts';
 import type { SignalHistories } from '../../../check/signal-history.ts';
 import type { TimeSpan } from '../../../check/value-intervals.ts';
-import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { RunEvent } from '../../../events/events.ts';
 import { InternTable } from '../../intern-table.ts';
 import { layoutLab } from '../layout/layout-lab.ts';
 import type { PageLane } from '../page-data.ts';
-import type { PageNetwork } from './network-data.ts';
+import type { OverlayStateTable, PageNetwork } from './network-data.ts';
 import { buildFaultOverlays } from './fault-overlays.ts';
 import { buildLifecycleOverlays } from './lifecycle-overlays.ts';
 import { collectOverlayDefinitions, buildSignalOverlays } from './signal-overlays.ts';
@@ -30,17 +29,16 @@ interface NetworkSource {
 export function buildPageNetwork(source: NetworkSource): PageNetwork {
   const { plan, events, times, span } = source;
   const { topology } = plan;
-  const stateTables = new InternTable<Readonly<Record<string, DiagramSignalState>>>();
-  const states = stateTables.items;
-  const internStates = (table: (typeof states)[number]): number => stateTables.add(table, JSON.stringify(table));
+  const stateTables = new InternTable<OverlayStateTable>();
+  const internStates = (table: OverlayStateTable): number => stateTables.add(table, JSON.stringify(table));
   const definitions = collectOverlayDefinitions(plan);
   const faults = buildFaultOverlays(plan, events, times, internStates);
   const hasNodeFault = (node: string, atNs: number): boolean =>
     faults.some(
-      ({ at, by }) =>
-        at.type === 'node' &&
-        at.node === node &&
-        times.steps.get(by)?.active.some(({ fromNs, toNs }) => fromNs <= atNs && atNs <= toNs),
+      ({ target, source: stepId }) =>
+        target.type === 'node' &&
+        target.node === node &&
+        times.steps.get(stepId)?.active.some(({ fromNs, toNs }) => fromNs <= atNs && atNs <= toNs),
     );
   const overlays = [
     ...faults,
@@ -50,10 +48,10 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
   // Reserve space under each node for labels that can appear at the same time, for example 'leader' and a virtual IP
   // address.
   const labelLengthByNode = new Map<string, number>();
-  for (const { at, as: stateTable } of overlays) {
-    if (at.type !== 'node') continue;
-    const labelLengths = Object.values(states[stateTable] ?? {}).map(({ say }) => say.length + 2);
-    labelLengthByNode.set(at.node, (labelLengthByNode.get(at.node) ?? -2) + Math.max(0, maxOf(labelLengths)));
+  for (const { target, stateTableIndex } of overlays) {
+    if (target.type !== 'node') continue;
+    const labelLengths = Object.values(stateTables.items[stateTableIndex] ?? {}).map(({ label }) => label.length + 2);
+    labelLengthByNode.set(target.node, (labelLengthByNode.get(target.node) ?? -2) + Math.max(0, maxOf(labelLengths)));
   }
   const { positions, boxes, bends, ...frame } = layoutLab(topology, {
     clientNodes: new Set(definitions.flatMap(({ at }) => (at.type === 'flow' ? at.from : []))),
@@ -75,7 +73,7 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
       ...(bends[i] !== 0 && { bend: bends[i] ?? 0 }),
     })),
     overlays,
-    states,
+    stateTables: stateTables.items,
     ...(topology.drawing?.problem !== undefined && { problem: topology.drawing.problem }),
   };
 }

@@ -3,10 +3,9 @@ import type { RunTimes } from '../../../check/run-times.ts';
 import type { FaultTarget } from '../../../fault/planned-fault.ts';
 import { faultKinds } from '../../../fault/registry.ts';
 import { endpointName, type Topology } from '../../../lab/topology.ts';
-import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { RunEvent } from '../../../events/events.ts';
-import type { PageOverlayTarget, PageOverlay, PageSteps } from './network-data.ts';
+import type { OverlayState, OverlayStateTable, PageOverlayTarget, PageOverlay, PageSteps } from './network-data.ts';
 import { formatVerificationValue } from '../../../check/format-verification.ts';
 import type { FaultKind } from '../../../fault/fault.ts';
 import type { ExpectedEffect } from '../../../desired-state/desired-effect.ts';
@@ -19,18 +18,18 @@ const MAX_LABEL_LENGTH = 24;
  * Returns a label that fits in the middle of a link, such as 'cut' or 'loss 30%, delay 20 ms'.
  * @param description the fault's description from the plan
  */
-function toFaultLabel(kind: FaultKind<unknown>, params: unknown, description: string): DiagramSignalState {
+function toFaultLabel(kind: FaultKind<unknown>, params: unknown, description: string): OverlayState {
   const effects = tolerateOldParams(() => kind.getExpectedEffects?.(params)) ?? [];
   const isTotalOutage =
     effects.some(({ quantity }) => quantity === 'cut' || quantity === 'carrier') ||
     (kind.scope === 'node' && kind.disconnects !== undefined);
-  const look = isTotalOutage ? 'bad' : 'wait';
+  const style = isTotalOutage ? 'bad' : 'wait';
   if (kind.scope === 'wire' && tolerateOldParams(() => kind.hasTrafficFilter?.(params)) !== true) {
     const labels = effects.flatMap((effect) => formatEffect(effect, isTotalOutage));
-    if (labels.length > 0) return { say: labels.join(', '), look };
+    if (labels.length > 0) return { label: labels.join(', '), style };
   }
   const isShort = description.length <= MAX_LABEL_LENGTH;
-  return { say: isShort ? description : kind.name.replaceAll('-', ' '), look };
+  return { label: isShort ? description : kind.name.replaceAll('-', ' '), style };
 }
 
 function formatEffect(effect: ExpectedEffect, isTotalOutage: boolean): string | readonly [] {
@@ -60,7 +59,7 @@ export function buildFaultOverlays(
   plan: Plan,
   events: readonly RunEvent[],
   times: RunTimes,
-  internStates: (stateTableIndex: Readonly<Record<string, DiagramSignalState>>) => number,
+  internStates: (table: OverlayStateTable) => number,
 ): readonly PageOverlay[] {
   const selectedTargets = collectSelectedTargets(events);
   const traceFaultKeys = new Set(
@@ -80,18 +79,18 @@ export function buildFaultOverlays(
       if (kind === undefined) return [];
       const description = describeEach?.[fault] ?? describe;
       const key = `${id}#${fault}`;
-      const { say, look } = toFaultLabel(kind, params, description);
+      const { label, style } = toFaultLabel(kind, params, description);
       // A trace fault applies a series of rows with changing values. Its label shows the average over all rows.
       const stateTableIndex = internStates({
-        true: { say: traceFaultKeys.has(key) ? `${say} on average` : say, look },
+        true: { label: traceFaultKeys.has(key) ? `${label} on average` : label, style },
       });
       const targets = toOverlayTargets(selectedTargets.get(key) ?? target, endpointsByName);
       return targets.map((overlayTarget) => ({
-        at: overlayTarget,
-        by: id,
-        as: stateTableIndex,
+        target: overlayTarget,
+        source: id,
+        stateTableIndex,
         steps,
-        about: description,
+        description,
       }));
     });
   });

@@ -1,7 +1,6 @@
 import type { TimeSpan } from '../../../check/value-intervals.ts';
-import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { RunEvent } from '../../../events/events.ts';
-import type { PageOverlay } from './network-data.ts';
+import type { OverlayState, OverlayStateTable, PageOverlay } from './network-data.ts';
 
 const FENCED = 'fenced';
 
@@ -15,7 +14,7 @@ export function buildLifecycleOverlays(
   events: readonly RunEvent[],
   span: TimeSpan,
   hasNodeFault: (node: string, atNs: number) => boolean,
-  internStates: (as: Readonly<Record<string, DiagramSignalState>>) => number,
+  internStates: (table: OverlayStateTable) => number,
 ): readonly PageOverlay[] {
   const histories = new Map<string, { readonly node: string; readonly steps: (number | string | null)[] }>();
   const recordChange = (node: string, service: string, t: number, value: string | null): void => {
@@ -38,9 +37,7 @@ export function buildLifecycleOverlays(
   }
   return [...histories.values()].map(({ node, steps }) => {
     const labels = [...new Set(steps.filter((value) => typeof value === 'string'))];
-    const as = Object.fromEntries(
-      labels.map((label): [string, DiagramSignalState] => [label, { say: label, look: 'bad' }]),
-    );
-    return { at: { type: 'node', node }, by: '', as: internStates(as), steps };
+    const table = Object.fromEntries(labels.map((label): [string, OverlayState] => [label, { label, style: 'bad' }]));
+    return { target: { type: 'node', node }, source: '', stateTableIndex: internStates(table), steps };
   });
 }

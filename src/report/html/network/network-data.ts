@@ -1,4 +1,4 @@
-import type { DiagramSignalTarget, DiagramSignalState } from '../../../observe/diagram-signals.ts';
+import type { DiagramSignalTarget, DiagramSignalStyle } from '../../../observe/diagram-signals.ts';
 
 /**
  * The topology diagram and its changes over time, as plain JSON. Lengths are in px. Times are in ms since the lab
@@ -13,7 +13,7 @@ export interface PageNetwork {
   readonly links: readonly PageLink[];
   readonly overlays: readonly PageOverlay[];
   /** The tables that map signal values to labels and styles. Overlays refer to them by index. */
-  readonly states: readonly Readonly<Record<string, DiagramSignalState>>[];
+  readonly stateTables: readonly OverlayStateTable[];
   /** The reason why the manual node positions were not used. */
   readonly problem?: string;
 }
@@ -45,17 +45,27 @@ export interface PageLinkEnd {
  * group, in which only one node at a time should be the leader.
  */
 export interface PageOverlay {
-  readonly at: PageOverlayTarget;
+  readonly target: PageOverlayTarget;
   /** The source of the overlay: a signal name, or the step ID of a fault. */
-  readonly by: string;
-  readonly sole?: string;
+  readonly source: string;
+  /** The name of the exclusive group, such as a VRRP group. */
+  readonly exclusiveGroup?: string;
   /** The index of the state table that maps this overlay's values to labels. */
-  readonly as: number;
+  readonly stateTableIndex: number;
   /** Alternating times and values. If absent, the values come from the timeline lane of the overlay's signal. */
   readonly steps?: PageSteps;
   /** The full description of a fault. */
-  readonly about?: string;
+  readonly description?: string;
 }
+
+/** How an overlay is drawn for one value. */
+export interface OverlayState {
+  readonly label: string;
+  readonly style: DiagramSignalStyle;
+}
+
+/** Maps the values of an overlay, as strings, to their states. Other values are not drawn. */
+export type OverlayStateTable = Readonly<Record<string, OverlayState>>;
 
 export type PageOverlayTarget =
   | DiagramSignalTarget

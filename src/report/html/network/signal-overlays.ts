@@ -1,12 +1,13 @@
 import type { SignalHistories } from '../../../check/signal-history.ts';
 import type { TimeSpan } from '../../../check/value-intervals.ts';
+import { getOwn } from '../../../collections/maps.ts';
 import type { DiagramSignal } from '../../../observe/diagram-signals.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { listWatches } from '../../plan-watches.ts';
 import { limitSteps, getLaneSteps } from '../lanes.ts';
 import type { PageLane } from '../page-data.ts';
 import { tolerateOldParams } from './tolerate-old-params.ts';
-import type { PageOverlay } from './network-data.ts';
+import type { OverlayStateTable, PageOverlay } from './network-data.ts';
 
 /** The maximum number of value changes for a signal that appears only in the diagram and has no row in the timeline. */
 const MAX_OVERLAY_STEPS = 400;
@@ -24,21 +25,38 @@ interface SignalOverlaySource {
 export function buildSignalOverlays(
   definitions: readonly DiagramSignal[],
   { histories, span, lanes }: SignalOverlaySource,
-  internStates: (as: DiagramSignal['as']) => number,
+  internStates: (table: OverlayStateTable) => number,
 ): readonly PageOverlay[] {
   const laneNames = new Set(lanes.map(({ name }) => name));
-  return definitions.flatMap(({ signal, at, as, sole }): readonly PageOverlay[] => {
-    const history = histories.get(signal);
-    if (history === undefined) return [];
-    const allSteps = getLaneSteps(history, span);
-    const values = allSteps.filter((_, i) => i % 2 === 1);
-    const states = values.flatMap((value) => (Object.hasOwn(as, String(value)) ? as[String(value)] : []));
-    // Skip ports that always forward, nodes that are never master, and routers that were never neighbors.
-    const isRelevant = at.type === 'neighbours' ? states.some((state) => state?.look === 'good') : states.length > 0;
-    if (!isRelevant) return [];
-    const steps = laneNames.has(signal) ? undefined : limitSteps(allSteps, span, MAX_OVERLAY_STEPS);
-    return [{ at, by: signal, as: internStates(as), ...(sole !== undefined && { sole }), ...(steps && { steps }) }];
-  });
+  return definitions.flatMap(
+    ({ signal, at: target, as: statesByValue, sole: exclusiveGroup }): readonly PageOverlay[] => {
+      const history = histories.get(signal);
+      if (history === undefined) return [];
+      const allSteps = getLaneSteps(history, span);
+      const values = allSteps.filter((_, i) => i % 2 === 1);
+      const states = values.flatMap((value) => getOwn(statesByValue, String(value)) ?? []);
+      // Skip ports that always forward, nodes that are never master, and routers that were never neighbors.
+      const isRelevant =
+        target.type === 'neighbours' ? states.some((state) => state.look === 'good') : states.length > 0;
+      if (!isRelevant) return [];
+      const steps = laneNames.has(signal) ? undefined : limitSteps(allSteps, span, MAX_OVERLAY_STEPS);
+      return [
+        {
+          target,
+          source: signal,
+          stateTableIndex: internStates(toStateTable(statesByValue)),
+          ...(exclusiveGroup !== undefined && { exclusiveGroup }),
+          ...(steps && { steps }),
+        },
+      ];
+    },
+  );
+}
+
+function toStateTable(statesByValue: DiagramSignal['as']): OverlayStateTable {
+  return Object.fromEntries(
+    Object.entries(statesByValue).map(([value, { say, look }]) => [value, { label: say, style: look }]),
+  );
 }
 
 /**

@@ -145,7 +145,7 @@ function CheckCard({ check }: { readonly check: ReportCheck }) {
 }
 
 function getExcerptLineClass(line: string): string {
-  if (line.includes(' ------ ')) return 'begins';
+  if (line.includes(' ------ ')) return 'violation-start';
   return line.includes('  LOST') ? 'lost' : '';
 }
 
@@ -162,7 +162,7 @@ function BudgetMeter({ budgetUse, outcome }: BudgetMeterProps) {
   const scaleMax = Math.max(budgetUse.allowed, Number.isFinite(observed) ? observed : budgetUse.allowed * 1.25) * 1.12;
   const percent = Math.min(1, observed / scaleMax) * 100;
   return (
-    <div class={`meter ${isOverLimit ? 'over' : 'within'} ${outcome}`}>
+    <div class={`meter ${isOverLimit ? 'over-limit' : 'within-limit'} ${outcome}`}>
       <span class="meter-name">{LIMIT_LABELS[budgetUse.of]}</span>
       <span class="meter-bar" aria-hidden="true">
         <span class="meter-fill" style={{ width: `${percent}%` }} />

@@ -96,7 +96,7 @@ interface FullConvergenceCellProps {
 function FullConvergenceCell({ convergence, event }: FullConvergenceCellProps) {
   const isExplanation = convergence.outcome === 'no-reroute' || convergence.outcome === 'too-early';
   return (
-    <td class={isExplanation ? 'remark' : 'value'} data-label="Full convergence">
+    <td class={isExplanation ? 'explanation' : 'value'} data-label="Full convergence">
       {formatFullConvergence(convergence, event)}
     </td>
   );

@@ -83,10 +83,10 @@ export function EventList() {
       ) : (
         <EventsAroundCursor lines={matchingLines} cursorTimeMs={cursorTimeMs} />
       )}
-      {data.logLeftOut > 0 && (
+      {data.omittedLineCount > 0 && (
         <p class="note">
-          This report omits {formatCount(data.logLeftOut, 'event')} far from any fault or violation. The run directory
-          has the complete logs.
+          This report omits {formatCount(data.omittedLineCount, 'event')} far from any fault or violation. The run
+          directory has the complete logs.
         </p>
       )}
     </section>
@@ -169,7 +169,7 @@ function EventRows({ before, after, cursorTimeMs }: EventRowsProps) {
             <EventRow key={`${line.t} ${i - before.length}`} line={line} />
           ))}
           {cursorTimeMs !== undefined && (
-            <tr class="here" ref={cursorRow}>
+            <tr class="cursor-row" ref={cursorRow}>
               <td class="num">{formatTime(cursorTimeMs)}</td>
               <td colSpan={2}>
                 {item === null ? 'cursor' : withNonBreakingUnits(item.text)}

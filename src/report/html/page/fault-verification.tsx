@@ -20,7 +20,7 @@ export function FaultVerificationSection() {
   return (
     <CollapsedSection
       id="dose"
-      class="dose"
+      class="fault-verification"
       title="Fault verification"
       summary={`${formatCount(report.faults.length, 'fault')}${result}`}
     >

@@ -70,7 +70,7 @@ export function SignalLane({ lane, width, isFirstOfOwner }: SignalLaneProps) {
   const isNear = useNearViewport(chart, data.lanes.length <= MAX_EAGER_LANES);
   return (
     <div class={`tl-row lane ${isFirstOfOwner ? 'owner' : ''}`} data-row={`lane ${lane.name}`}>
-      <div class="tl-label" title={`${lane.name}: ${lane.about}`}>
+      <div class="tl-label" title={`${lane.name}: ${lane.description}`}>
         <LaneName lane={lane} />
         <ValueAtCursor lane={lane} />
       </div>

@@ -20,12 +20,12 @@ function LegendList({ label, entries }: { readonly label: string; readonly entri
 }
 
 export function TimelineLegend() {
-  const { lanes, tracks, steps, plots, report, blamed, recoveryFromMs } = data;
+  const { lanes, tracks, steps, plots, report, violatingSignals, recoveryFromMs } = data;
   const hasBadValues = ({ badValues = [] }: PageLane): boolean => badValues.length > 0;
   const booleans = lanes.filter(({ type }) => type === 'boolean');
   const hasNeutral = !booleans.every(hasBadValues);
   const underlinedChecks = report.checks.filter(
-    ({ violations }, i) => violations.length > 0 && lanes.some(({ name }) => blamed[i]?.includes(name)),
+    ({ violations }, i) => violations.length > 0 && lanes.some(({ name }) => violatingSignals[i]?.includes(name)),
   );
   return (
     <LegendList

@@ -23,7 +23,7 @@ function ReportPage() {
       <main>
         <SectionLinks />
         <FailedChecks />
-        <div class="moment">
+        <div class="timeline-and-topology">
           <TimelineSection />
           <TopologySection />
         </div>

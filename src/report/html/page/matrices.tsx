@@ -31,7 +31,7 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
   // Order the columns like the rows, so that the cells from a node to itself are on the diagonal.
   const columns = unique([...rows.keys(), ...receivers]).filter((node) => receivers.has(node));
   const isDense = columns.length > MAX_WIDE_COLUMNS;
-  const outagePairCount = pairs.filter(({ cutMs }) => cutMs > 0).length;
+  const outagePairCount = pairs.filter(({ outageMs }) => outageMs > 0).length;
   return (
     <CollapsedSection
       id={`matrix-${probe}`}
@@ -75,7 +75,7 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
 function MatrixCell({ pair, ms }: { readonly pair: PagePair | undefined; readonly ms: number }) {
   if (pair === undefined) return <td />;
   const { className, symbol, label } = getCellAppearance(episodeAt(pair, ms)?.value ?? null);
-  const outage = pair.cutMs > 0 ? withNonBreakingUnits(formatMs(pair.cutMs)) : '';
+  const outage = pair.outageMs > 0 ? withNonBreakingUnits(formatMs(pair.outageMs)) : '';
   return (
     <td class={className} title={`${pair.from} to ${pair.to}: ${label}${outage && `; total outage ${outage}`}`}>
       <span role="img" aria-label={label}>

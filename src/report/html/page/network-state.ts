@@ -1,13 +1,12 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
 import { getOwn, increment } from '../../../collections/maps.ts';
 import { partitionPoint } from '../../../collections/partition-point.ts';
-import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
-import type { PageOverlay, PageSteps } from '../network/network-data.ts';
+import type { OverlayState, OverlayStateTable, PageOverlay, PageSteps } from '../network/network-data.ts';
 import { data, readoutMs } from './state.ts';
 import { MIXED_VALUE } from '../page-data.ts';
 
-/** The state of one part of the topology at the diagram's time. `say` is its label, and `look` is its style. */
-export interface ActiveOverlayState extends DiagramSignalState {
+/** The state of one part of the topology at the diagram's time. */
+export interface ActiveOverlayState extends OverlayState {
   readonly overlay: PageOverlay;
   /** True if only one node should have this state, such as master, but another node has it too. */
   readonly isConflict: boolean;
@@ -17,28 +16,24 @@ interface OverlayTrack {
   readonly overlay: PageOverlay;
   /** The times at which the state changes, and the state from each time on. */
   readonly fromMs: readonly number[];
-  readonly states: readonly (DiagramSignalState | undefined)[];
+  readonly states: readonly (OverlayState | undefined)[];
 }
 
-const RAPIDLY_CHANGING_STATE: DiagramSignalState = { say: 'changing rapidly', look: 'wait' };
+const RAPIDLY_CHANGING_STATE: OverlayState = { label: 'changing rapidly', style: 'wait' };
 
 const overlayTracks: ReadonlySignal<readonly OverlayTrack[]> = computed(() => {
   const { network, lanes } = data;
   // A lane's values are unpacked on first access, so read only the lanes that the diagram needs.
   const lanesByName = new Map(lanes.map((lane) => [lane.name, lane]));
   return network.overlays.map((overlay) => {
-    const stateTable = network.states[overlay.as] ?? {};
-    return buildTrack(overlay, overlay.steps ?? lanesByName.get(overlay.by)?.steps ?? [], stateTable);
+    const stateTable = network.stateTables[overlay.stateTableIndex] ?? {};
+    return buildTrack(overlay, overlay.steps ?? lanesByName.get(overlay.source)?.steps ?? [], stateTable);
   });
 });
 
-function buildTrack(
-  overlay: PageOverlay,
-  steps: PageSteps,
-  stateTable: Readonly<Record<string, DiagramSignalState>>,
-): OverlayTrack {
+function buildTrack(overlay: PageOverlay, steps: PageSteps, stateTable: OverlayStateTable): OverlayTrack {
   const fromMs: number[] = [];
-  const states: (DiagramSignalState | undefined)[] = [];
+  const states: (OverlayState | undefined)[] = [];
   for (let i = 0; i < steps.length; i += 2) {
     const value = String(steps[i + 1]);
     const state = value === MIXED_VALUE ? RAPIDLY_CHANGING_STATE : getOwn(stateTable, value);
@@ -101,14 +96,17 @@ export const activeStates: ReadonlySignal<readonly ActiveOverlayState[]> = compu
     const state = states[findLastIndexAtOrBefore(fromMs, timeMs)];
     return state === undefined ? [] : [{ ...state, overlay }];
   });
-  // Overlays with the same `sole` compete for a role that only one node may have, such as VRRP master.
+  // Overlays in the same exclusive group compete for a role that only one node may have, such as VRRP master.
   const holderCounts = new Map<string, number>();
-  const getRole = ({ say, overlay }: (typeof currentStates)[number]): string => `${overlay.sole ?? ''} ${say}`;
+  const getRole = ({ label, overlay }: (typeof currentStates)[number]): string =>
+    `${overlay.exclusiveGroup ?? ''} ${label}`;
   for (const state of currentStates) increment(holderCounts, getRole(state));
   return currentStates.map((state) => ({
     ...state,
     isConflict:
-      state.overlay.sole !== undefined && state.look === 'lead' && (holderCounts.get(getRole(state)) ?? 0) > 1,
+      state.overlay.exclusiveGroup !== undefined &&
+      state.style === 'lead' &&
+      (holderCounts.get(getRole(state)) ?? 0) > 1,
   }));
 });
 

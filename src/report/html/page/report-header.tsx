@@ -13,7 +13,7 @@ export function ReportHeader() {
   const { run, verdict } = report;
   return (
     <header class={`hero ${verdict.outcome}`}>
-      <div class="hero-in">
+      <div class="hero-content">
         <ReportBreadcrumb />
         <div class="title">
           <h1>{run.scenario}</h1>
@@ -94,7 +94,9 @@ function ResultSummary() {
   ];
   return (
     <>
-      <p class={otherSentences.length === 0 ? 'answer alone' : 'answer'}>{withNonBreakingUnits(firstSentence)}</p>
+      <p class={otherSentences.length === 0 ? 'answer single-sentence' : 'answer'}>
+        {withNonBreakingUnits(firstSentence)}
+      </p>
       {otherSentences.map((text) => (
         <p class="judgement" key={text}>
           {withNonBreakingUnits(text)}

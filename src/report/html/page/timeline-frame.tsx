@@ -75,7 +75,7 @@ export function StepRows({ width }: WidthProps) {
   const rows = packIntoRows(data.steps);
   const x = createTimeScale(visibleSpan.value, width);
   const height = Math.max(1, rows.length) * STEP_ROW_HEIGHT_PX + 4;
-  const labels = data.steps.map((step) => `${step.id}: ${step.describe}, ${formatSpanMs(step.span)}`);
+  const labels = data.steps.map((step) => `${step.id}: ${step.description}, ${formatSpanMs(step.span)}`);
   return (
     <div class="tl-row steps">
       <div class="tl-label">Steps</div>
@@ -106,17 +106,17 @@ function StepBar({ step, x, top, width }: StepBarProps) {
   if (right <= 0 || left >= width) return null;
   const availablePx = right - left - 12;
   // The factors are the approximate character widths in px. The id is bold, so it is wider.
-  const fitsDescription = `${step.id}  ${step.describe}`.length * 5.8 < availablePx;
+  const fitsDescription = `${step.id}  ${step.description}`.length * 5.8 < availablePx;
   const fitsId = step.id.length * 6.6 < availablePx;
   return (
     <g class="step-bar" data-row={`step ${step.id}`}>
-      <title>{`${step.id}: ${step.describe}, on ${step.target}, ${formatSpanMs(step.span)}`}</title>
+      <title>{`${step.id}: ${step.description}, on ${step.target}, ${formatSpanMs(step.span)}`}</title>
       <rect class="step-window" x={left} y={top} width={right - left} height={STEP_ROW_HEIGHT_PX - 4} rx="3" />
       <path class="step-active" d={spansToPath(step.active, x, top, STEP_ROW_HEIGHT_PX - 4)} />
       {(fitsDescription || fitsId) && (
         <text x={left + 6} y={top + 13}>
           <tspan class="step-id">{step.id}</tspan>
-          {fitsDescription && <tspan dx="7">{step.describe}</tspan>}
+          {fitsDescription && <tspan dx="7">{step.description}</tspan>}
         </text>
       )}
     </g>

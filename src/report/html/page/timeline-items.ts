@@ -91,6 +91,6 @@ function findPlotItem({ name, unit, series }: PagePlot, ms: number): TimelineIte
   };
 }
 
-export function toStepItem({ id, describe, span }: PageStep): TimelineItem {
-  return { ...span, text: `step ${id}: ${describe}` };
+export function toStepItem({ id, description, span }: PageStep): TimelineItem {
+  return { ...span, text: `step ${id}: ${description}` };
 }

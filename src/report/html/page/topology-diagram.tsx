@@ -7,9 +7,6 @@ import { activeStates, type ActiveOverlayState } from './network-state.ts';
 import { describeLinkDirection } from './topology-state-list.tsx';
 import { data } from './state.ts';
 
-// The overlay states come from stored data, in which `say` is the label, `look` is the style, and `overlay.at` is the
-// part of the topology that has the state.
-
 const CARD_HEIGHT = 38;
 /**
  * The approximate width of the diagram on the page. The diagram of a large lab is scaled down to this width, so its
@@ -120,8 +117,8 @@ interface CurrentStateProps extends NetworkProps {
 const STYLE_PRIORITY = { bad: 0, lead: 1, wait: 2, off: 3, good: 4 } as const;
 
 /** Returns the style of a state. A conflict, such as a second master, is drawn as a failure. */
-function getStyle({ look, isConflict }: ActiveOverlayState): ActiveOverlayState['look'] {
-  return isConflict ? 'bad' : look;
+function getStyle({ style, isConflict }: ActiveOverlayState): ActiveOverlayState['style'] {
+  return isConflict ? 'bad' : style;
 }
 
 function sortByStylePriority(states: readonly ActiveOverlayState[]): readonly ActiveOverlayState[] {
@@ -130,7 +127,7 @@ function sortByStylePriority(states: readonly ActiveOverlayState[]): readonly Ac
 
 /** Returns 'bad' for a link that is cut, and 'wait' for a link that is impaired. */
 function getLinkStyle(states: readonly ActiveOverlayState[]): 'bad' | 'wait' {
-  return states.some(({ look }) => look === 'bad') ? 'bad' : 'wait';
+  return states.some(({ style }) => style === 'bad') ? 'bad' : 'wait';
 }
 
 /** Joins the labels if they fit. Otherwise returns the first label and the number of others, such as 'master +2'. */
@@ -141,15 +138,17 @@ function fitLabels(labels: readonly string[], maxCharacters: number): string {
 
 function NodeCard({ node, currentStates }: Omit<CurrentStateProps, 'network'> & { readonly node: PageNode }) {
   const nodeStates = sortByStylePriority(
-    currentStates.filter(({ overlay }) => overlay.at.type === 'node' && overlay.at.node === node.name),
+    currentStates.filter(({ overlay }) => overlay.target.type === 'node' && overlay.target.node === node.name),
   );
   const [mainState] = nodeStates;
-  const labels = nodeStates.map(({ say }) => say);
+  const labels = nodeStates.map(({ label }) => label);
   const maxCharacters = Math.floor((node.width - 8) / 5.6);
   const text = mainState === undefined ? node.image : fitLabels(labels, maxCharacters);
-  const flows = currentStates.filter(({ overlay }) => overlay.at.type === 'flow' && overlay.at.from === node.name);
+  const flows = currentStates.filter(
+    ({ overlay }) => overlay.target.type === 'flow' && overlay.target.from === node.name,
+  );
   return (
-    <g class={`card look-${mainState === undefined ? 'plain' : getStyle(mainState)}`}>
+    <g class={`card style-${mainState === undefined ? 'plain' : getStyle(mainState)}`}>
       <title>{[node.name, node.image, ...labels].join(', ')}</title>
       <rect x={node.x - node.width / 2} y={node.y - CARD_HEIGHT / 2} width={node.width} height={CARD_HEIGHT} rx="7" />
       <text class="card-name" x={node.x} y={text === '' ? node.y + 4 : node.y - 3}>
@@ -174,11 +173,13 @@ const ELLIPSIS_PATH = 'M-3.5 0h.1M0 0h.1M3.5 0h.1';
 
 /** Shows in the corner of a client node whether all its probes succeed. */
 function ProbeBadge({ node, flows }: { readonly node: PageNode; readonly flows: readonly ActiveOverlayState[] }) {
-  const isHealthy = flows.every(({ look }) => look === 'good');
+  const isHealthy = flows.every(({ style }) => style === 'good');
   const [x, y] = [node.x + node.width / 2, node.y - CARD_HEIGHT / 2];
   return (
-    <g class={`served ${isHealthy ? 'good' : 'bad'}`}>
-      <title>{flows.map(({ say, overlay }) => `${overlay.by.split(/[.[]/u, 1)[0] ?? ''}: ${say}`).join(', ')}</title>
+    <g class={`probe-badge ${isHealthy ? 'good' : 'bad'}`}>
+      <title>
+        {flows.map(({ label, overlay }) => `${overlay.source.split(/[.[]/u, 1)[0] ?? ''}: ${label}`).join(', ')}
+      </title>
       <circle cx={x} cy={y} r="8" />
       <path transform={`translate(${x} ${y})`} d={isHealthy ? CHECK_MARK_PATH : CROSS_PATH} />
     </g>
@@ -193,15 +194,15 @@ function LinkStates({ network, currentStates }: CurrentStateProps) {
         const [from, to] = linkEndPoints(link, network);
         const bend = link.bend ?? 0;
         if (aToB.length > 0 && bToA.length > 0 && getLinkStyle(aToB) === getLinkStyle(bToA)) {
-          return <path key={link.id} class={`link-now look-${getLinkStyle(aToB)}`} d={curvePath(from, to, bend)} />;
+          return <path key={link.id} class={`link-state style-${getLinkStyle(aToB)}`} d={curvePath(from, to, bend)} />;
         }
         if (wholeLink.length > 0) {
-          return <path key={link.id} class="link-now look-bad" d={curvePath(from, to, bend)} />;
+          return <path key={link.id} class="link-state style-bad" d={curvePath(from, to, bend)} />;
         }
         return (
           <g key={link.id}>
-            {aToB.length > 0 && <Arrow from={from} to={to} bend={bend} look={getLinkStyle(aToB)} />}
-            {bToA.length > 0 && <Arrow from={to} to={from} bend={-bend} look={getLinkStyle(bToA)} />}
+            {aToB.length > 0 && <Arrow from={from} to={to} bend={bend} style={getLinkStyle(aToB)} />}
+            {bToA.length > 0 && <Arrow from={to} to={from} bend={-bend} style={getLinkStyle(bToA)} />}
           </g>
         );
       })}
@@ -218,11 +219,11 @@ function groupStatesByLink(
 ): readonly (LinkStatesByPart & { readonly link: PageLink })[] {
   const groups = new Map<string, LinkStatesByPart>();
   for (const state of currentStates) {
-    const { at } = state.overlay;
-    if (at.type !== 'direction' && at.type !== 'link') continue;
-    const group = getOrCreate(groups, at.link, () => ({ aToB: [], bToA: [], wholeLink: [] }));
-    if (at.type === 'link') group.wholeLink.push(state);
-    else group[at.direction === 'a>b' ? 'aToB' : 'bToA'].push(state);
+    const { target } = state.overlay;
+    if (target.type !== 'direction' && target.type !== 'link') continue;
+    const group = getOrCreate(groups, target.link, () => ({ aToB: [], bToA: [], wholeLink: [] }));
+    if (target.type === 'link') group.wholeLink.push(state);
+    else group[target.direction === 'a>b' ? 'aToB' : 'bToA'].push(state);
   }
   const { links } = getNetworkIndex(network);
   return [...groups].flatMap(([id, group]) => {
@@ -235,19 +236,19 @@ interface ArrowProps {
   readonly from: Point;
   readonly to: Point;
   readonly bend: number;
-  readonly look: string;
+  readonly style: string;
 }
 
 /** Draws an arrow next to the link, on the right side in the direction of travel. */
-function Arrow({ from, to, bend, look }: ArrowProps) {
+function Arrow({ from, to, bend, style }: ArrowProps) {
   const length = Math.max(1, Math.hypot(to.x - from.x, to.y - from.y));
   const offset = { x: (-4 * (to.y - from.y)) / length, y: (4 * (to.x - from.x)) / length };
   const [start, end] = [pointOnLink(from, to, bend, 0.22), pointOnLink(from, to, bend, 0.72)];
   const angle = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
   const formatWithOffset = ({ x, y }: Point): string => formatPoint({ x: x + offset.x, y: y + offset.y });
   return (
-    <g class={`link-arrow look-${look}`}>
-      <path class="link-now" d={`M${formatWithOffset(start)}L${formatWithOffset(end)}`} />
+    <g class={`link-arrow style-${style}`}>
+      <path class="link-state" d={`M${formatWithOffset(start)}L${formatWithOffset(end)}`} />
       <path
         class="head"
         transform={`translate(${formatWithOffset(end)}) rotate(${angle.toFixed(1)})`}
@@ -264,7 +265,7 @@ function LinkLabels({ network, currentStates }: CurrentStateProps) {
     <>
       {groupStatesByLink(network, currentStates).map(({ link, aToB, bToA, wholeLink }) => {
         const states = [...aToB, ...bToA, ...wholeLink];
-        const lines = unique(states.flatMap(({ say }) => say.split(', ')));
+        const lines = unique(states.flatMap(({ label }) => label.split(', ')));
         const [from, to] = linkEndPoints(link, network);
         const middle = pointOnLink(from, to, link.bend ?? 0, 0.5);
         const width = maxOf(lines.map((line) => line.length)) * 6.1 + 6;
@@ -293,10 +294,11 @@ function LinkLabels({ network, currentStates }: CurrentStateProps) {
         if (position === undefined) return null;
         occupied.push(boxAround(position.x, position.y, width, height));
         const causes = [...aToB, ...bToA].map(
-          ({ overlay: { about = '', at } }) => `${about}, ${at.type === 'direction' ? describeLinkDirection(at) : ''}`,
+          ({ overlay: { description = '', target } }) =>
+            `${description}, ${target.type === 'direction' ? describeLinkDirection(target) : ''}`,
         );
         return (
-          <text key={link.id} class={`link-text look-${getLinkStyle(states)}`}>
+          <text key={link.id} class={`link-text style-${getLinkStyle(states)}`}>
             <title>{causes.join('; ')}</title>
             {lines.map((line, i) => (
               <tspan key={line} x={position.x} y={position.y - height / 2 + (i + 0.78) * LINE_HEIGHT_PX}>
@@ -344,15 +346,15 @@ function PortMarks({ network, currentStates }: CurrentStateProps) {
   const { linksByEndpoint } = getNetworkIndex(network);
   return (
     <>
-      {currentStates.map(({ overlay: { at }, say, look }) => {
-        if (at.type !== 'port') return null;
-        const link = linksByEndpoint.get(`${at.node} ${at.interface}`);
+      {currentStates.map(({ overlay: { target }, label, style }) => {
+        if (target.type !== 'port') return null;
+        const link = linksByEndpoint.get(`${target.node} ${target.interface}`);
         if (link === undefined) return null;
-        const position = pointNextToCard(link, at.node, network);
-        const mark = look === 'wait' ? ELLIPSIS_PATH : look === 'off' ? DASH_PATH : CROSS_PATH;
-        const title = `${at.node} ${at.interface} ${say}`;
+        const position = pointNextToCard(link, target.node, network);
+        const mark = style === 'wait' ? ELLIPSIS_PATH : style === 'off' ? DASH_PATH : CROSS_PATH;
+        const title = `${target.node} ${target.interface} ${label}`;
         return (
-          <g key={title} class={`port look-${look}`} transform={`translate(${formatPoint(position)})`}>
+          <g key={title} class={`port style-${style}`} transform={`translate(${formatPoint(position)})`}>
             <title>{title}</title>
             <circle r="7.5" />
             <path d={mark} />
@@ -384,13 +386,13 @@ function pointNextToCard(link: PageLink, node: string, network: PageNetwork): Po
 function NeighborLines({ network, currentStates }: CurrentStateProps) {
   const { nodes } = getNetworkIndex(network);
   const pairs = new Map<string, { from: Point; to: Point; isGood: boolean }>();
-  for (const { overlay, look } of currentStates) {
-    if (overlay.at.type !== 'neighbours') continue;
-    const [one = '', other = ''] = [overlay.at.from, overlay.at.to].sort();
+  for (const { overlay, style } of currentStates) {
+    if (overlay.target.type !== 'neighbours') continue;
+    const [one = '', other = ''] = [overlay.target.from, overlay.target.to].sort();
     const [from, to] = [nodes.get(one), nodes.get(other)];
     if (from === undefined || to === undefined) continue;
     const key = JSON.stringify([one, other]);
-    const isGood = look === 'good' && pairs.get(key)?.isGood !== false;
+    const isGood = style === 'good' && pairs.get(key)?.isGood !== false;
     pairs.set(key, { from, to, isGood });
   }
   const all = [...pairs.values()];
@@ -420,39 +422,40 @@ function NodeDots({ network }: NetworkProps) {
   const scale = Math.max(1, network.width / DISPLAY_WIDTH_PX);
   const statesByNode = new Map<PageNode, ActiveOverlayState[]>();
   for (const state of currentStates) {
-    const { at } = state.overlay;
-    const name = at.type === 'node' || at.type === 'port' ? at.node : at.type === 'flow' ? at.from : '';
+    const { target } = state.overlay;
+    const name =
+      target.type === 'node' || target.type === 'port' ? target.node : target.type === 'flow' ? target.from : '';
     const node = nodes.get(name);
     if (node !== undefined) appendTo(statesByNode, node, state);
   }
   const describe = (subject: string, states: readonly ActiveOverlayState[]): string =>
-    `${subject}: ${unique(states.map(({ say }) => say)).join(', ')}`;
+    `${subject}: ${unique(states.map(({ label }) => label)).join(', ')}`;
   const dots = [...statesByNode].map(([{ name, x, y }, states]) => {
-    const [look = 'good'] = sortByStylePriority(states).map(getStyle);
-    return { name, x, y, look, text: describe(name, states) };
+    const [style = 'good'] = sortByStylePriority(states).map(getStyle);
+    return { name, x, y, style, text: describe(name, states) };
   });
   const links = groupStatesByLink(network, currentStates).map(({ link, aToB, bToA, wholeLink }) => {
     const states = [...aToB, ...bToA, ...wholeLink];
     const middle = pointOnLink(...linkEndPoints(link, network), 0, 0.5);
-    return { link, ...middle, look: getLinkStyle(states), text: describe(link.id, states) };
+    return { link, ...middle, style: getLinkStyle(states), text: describe(link.id, states) };
   });
-  const labels = [...links, ...dots.filter(({ look }) => look === 'bad' || look === 'lead')];
+  const labels = [...links, ...dots.filter(({ style }) => style === 'bad' || style === 'lead')];
   return (
     <>
       <NeighborLines network={network} currentStates={currentStates} />
       <AllDots network={network} scale={scale} />
-      {links.map(({ link, look, text }) => (
+      {links.map(({ link, style, text }) => (
         <path
           key={link.id}
-          class={`link-now look-${look}`}
+          class={`link-state style-${style}`}
           style={{ strokeWidth: `${4 * scale}px` }}
           d={linkPath(link, network)}
         >
           <title>{text}</title>
         </path>
       ))}
-      {dots.map(({ name, x, y, look, text }) => (
-        <circle key={name} class={`dot look-${look}`} cx={x} cy={y} r={5 * scale}>
+      {dots.map(({ name, x, y, style, text }) => (
+        <circle key={name} class={`dot style-${style}`} cx={x} cy={y} r={5 * scale}>
           <title>{text}</title>
         </circle>
       ))}
@@ -462,7 +465,7 @@ function NodeDots({ network }: NetworkProps) {
 }
 
 interface DotLabelsProps extends NetworkProps {
-  readonly labels: readonly (Point & { readonly look: string; readonly text: string })[];
+  readonly labels: readonly (Point & { readonly style: string; readonly text: string })[];
   readonly scale: number;
 }
 
@@ -470,7 +473,7 @@ function DotLabels({ network, labels, scale }: DotLabelsProps) {
   const occupied: BoundingBox[] = [];
   return (
     <>
-      {labels.slice(0, MAX_DOT_LABELS).map(({ x, y, look, text }) => {
+      {labels.slice(0, MAX_DOT_LABELS).map(({ x, y, style, text }) => {
         const [width, height] = [(text.length * 6.4 + 8) * scale, 15 * scale];
         // Try the lines above and below the point, nearest first.
         const labelPosition = [1, -1, 2, -2, 3, -3]
@@ -487,7 +490,7 @@ function DotLabels({ network, labels, scale }: DotLabelsProps) {
         return (
           <text
             key={text}
-            class={`dot-name look-${look}`}
+            class={`dot-name style-${style}`}
             x={labelPosition.x}
             y={labelPosition.y + 4 * scale}
             style={{ fontSize: `${11 * scale}px`, strokeWidth: `${4 * scale}px` }}

@@ -12,8 +12,8 @@ export function TopologyStateList() {
   const shown = lines.slice(0, MAX_LINES);
   return (
     <ul class="net-states" aria-label="Network state">
-      {shown.map(({ look, subject, label, source }) => (
-        <li key={`${subject} ${label}`} class={`look-${look}`}>
+      {shown.map(({ style, subject, label, source }) => (
+        <li key={`${subject} ${label}`} class={`style-${style}`}>
           <b>{subject}:</b> {label}
           {source !== '' && <span class="dim"> ({source})</span>}
         </li>
@@ -25,7 +25,7 @@ export function TopologyStateList() {
 }
 
 interface StateListItem {
-  readonly look: keyof typeof SORT_ORDER_BY_STYLE;
+  readonly style: keyof typeof SORT_ORDER_BY_STYLE;
   readonly subject: string;
   readonly label: string;
   /** The step that caused the state, or the probes that report it. */
@@ -41,53 +41,53 @@ function toListItems(states: readonly ActiveOverlayState[]): readonly StateListI
     const sources = [lines.get(key)?.source ?? '', line.source].filter((text) => text !== '');
     lines.set(key, { ...line, source: unique(sources).join(', ') });
   }
-  return [...lines.values()].sort((a, b) => SORT_ORDER_BY_STYLE[a.look] - SORT_ORDER_BY_STYLE[b.look]);
+  return [...lines.values()].sort((a, b) => SORT_ORDER_BY_STYLE[a.style] - SORT_ORDER_BY_STYLE[b.style]);
 }
 
 function toListItem(
-  { overlay, say, look, isConflict }: ActiveOverlayState,
+  { overlay, label, style, isConflict }: ActiveOverlayState,
   states: readonly ActiveOverlayState[],
 ): StateListItem | undefined {
-  const { at } = overlay;
-  const cause = overlay.about === undefined ? '' : `step ${overlay.by}`;
-  switch (at.type) {
+  const { target } = overlay;
+  const cause = overlay.description === undefined ? '' : `step ${overlay.source}`;
+  switch (target.type) {
     case 'node':
       return {
-        look: isConflict ? 'bad' : look,
-        subject: at.node,
-        label: isConflict ? `${say}, in conflict with another node` : say,
+        style: isConflict ? 'bad' : style,
+        subject: target.node,
+        label: isConflict ? `${label}, in conflict with another node` : label,
         source: cause,
       };
     case 'port':
-      return { look, subject: `${at.node} ${at.interface}`, label: say, source: cause };
+      return { style, subject: `${target.node} ${target.interface}`, label, source: cause };
     case 'link':
-      return { look, subject: at.link, label: say, source: cause };
+      return { style, subject: target.link, label, source: cause };
     case 'direction': {
       const isInBothDirections = states.some(
         (other) =>
-          other.say === say &&
-          other.overlay.by === overlay.by &&
-          other.overlay.at.type === 'direction' &&
-          other.overlay.at.link === at.link &&
-          other.overlay.at.direction !== at.direction,
+          other.label === label &&
+          other.overlay.source === overlay.source &&
+          other.overlay.target.type === 'direction' &&
+          other.overlay.target.link === target.link &&
+          other.overlay.target.direction !== target.direction,
       );
-      const direction = isInBothDirections ? 'both directions' : describeLinkDirection(at);
-      return { look, subject: at.link, label: `${say}, ${direction}`, source: cause };
+      const direction = isInBothDirections ? 'both directions' : describeLinkDirection(target);
+      return { style, subject: target.link, label: `${label}, ${direction}`, source: cause };
     }
     // List routing neighbors only if their session has a problem. Healthy pairs would add a line for every link.
     case 'neighbours': {
-      const pair = [at.from, at.to].sort().join(' and ');
-      return look === 'good' ? undefined : { look, subject: pair, label: `neighbor state is ${say}`, source: '' };
+      const pair = [target.from, target.to].sort().join(' and ');
+      return style === 'good' ? undefined : { style, subject: pair, label: `neighbor state is ${label}`, source: '' };
     }
     case 'flow':
       return {
-        look,
-        subject: at.to === undefined ? at.from : `${at.from} → ${at.to}`,
-        label: say,
-        source: overlay.by.replace(/[.[].*$/u, ''),
+        style,
+        subject: target.to === undefined ? target.from : `${target.from} → ${target.to}`,
+        label,
+        source: overlay.source.replace(/[.[].*$/u, ''),
       };
     default:
-      return at satisfies never;
+      return target satisfies never;
   }
 }
 

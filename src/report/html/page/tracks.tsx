@@ -37,7 +37,7 @@ function FrameTrackRow({ track, width }: { readonly track: PageTrack; readonly w
   const x = createTimeScale(visibleSpan.value, width);
   return (
     <div class="tl-row lane" data-row={`track ${track.name}`}>
-      <div class="tl-label" title={track.about}>
+      <div class="tl-label" title={track.description}>
         <span class="lane-name">{track.name}</span>
       </div>
       <svg width={width} height={TRACK_HEIGHT_PX} role="img" aria-label={`${track.name}: ${track.summary}`}>

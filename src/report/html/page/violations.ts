@@ -10,7 +10,7 @@ export function getOmittedViolations(check: ReportCheck): OmittedViolations {
 
 /** Returns the checks whose violations were caused by a signal. */
 export function getChecksBlaming(signalName: string): readonly ReportCheck[] {
-  return data.report.checks.filter((_, i) => data.blamed[i]?.includes(signalName));
+  return data.report.checks.filter((_, i) => data.violatingSignals[i]?.includes(signalName));
 }
 
 /** Returns, for example, '“two masters stay within budget” was violated for 391 ms'. */

@@ -33,7 +33,7 @@ describe('matrix probe', () => {
     ]);
     const [pageMatrix] = buildMatrices(plan, histories, { fromNs: 0, toNs: 10e9 });
     assert.deepEqual(
-      pageMatrix.pairs.map(({ cutMs }) => cutMs),
+      pageMatrix.pairs.map(({ outageMs }) => outageMs),
       [3000, 0],
     );
   });

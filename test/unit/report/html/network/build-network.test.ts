@@ -31,13 +31,13 @@ function buildNetwork(spec: RunSpec, lanes = []): PageNetwork {
 }
 
 /** Returns the labels at a time, such as 'fw-a: master'. */
-function labelsAt({ overlays, states }: PageNetwork, seconds: number): readonly string[] {
-  return overlays.flatMap(({ at, as, steps = [] }) => {
+function labelsAt({ overlays, stateTables }: PageNetwork, seconds: number): readonly string[] {
+  return overlays.flatMap(({ target, stateTableIndex, steps = [] }) => {
     let value: unknown;
     for (let i = 0; i < steps.length && Number(steps[i]) <= seconds * 1e3; i += 2) value = steps[i + 1];
-    const state = states[as]?.[String(value)];
-    const { type: _, ...location } = at;
-    return state === undefined ? [] : [`${Object.values(location).join(' ')}: ${state.say}`];
+    const state = stateTables[stateTableIndex]?.[String(value)];
+    const { type: _, ...location } = target;
+    return state === undefined ? [] : [`${Object.values(location).join(' ')}: ${state.label}`];
   });
 }
 
@@ -63,8 +63,8 @@ describe('buildPageNetwork', () => {
     assert.deepEqual(labelsAt(network, 5), ['fw-a: master']);
     assert.deepEqual(labelsAt(network, 25), ['dci a>b: cut', 'fw-a: master', 'fw-b: master']);
     assert.deepEqual(labelsAt(network, 50), ['fw-b: master']);
-    // The page uses `sole` to detect that two masters are a conflict.
-    assert.deepEqual([...new Set(network.overlays.map(({ sole }) => sole))], [undefined, 'gw']);
+    // The page uses `exclusiveGroup` to detect that two masters are a conflict.
+    assert.deepEqual([...new Set(network.overlays.map(({ exclusiveGroup }) => exclusiveGroup))], [undefined, 'gw']);
   });
 
   it('marks the values of a trace as averages', () => {
@@ -127,7 +127,7 @@ describe('buildPageNetwork', () => {
       plan: { observers: [{ id: 'core', kind: 'ospf', params: { nodes: ['r1', 'r2'] } }] },
     });
     assert.deepEqual(
-      network.overlays.map(({ by }) => by),
+      network.overlays.map(({ source }) => source),
       [path('r1', 'r2')],
     );
     assert.ok(JSON.stringify(network.overlays).length < 10_000);
