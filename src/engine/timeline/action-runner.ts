@@ -1,7 +1,7 @@
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { StartedLab } from '../../lab/lab.ts';
 import type { PlannedAction, PlannedStep } from '../../plan/plan.ts';
-import { formatQuantity } from '../../scenario/quantity-format.ts';
+import { formatDuration } from '../../scenario/quantity-format.ts';
 import type { LinkNamespace } from '../../wire/link-namespace.ts';
 import { Agenda, type SleepUntil } from './agenda.ts';
 import type { EventLog } from '../event-log.ts';
@@ -95,7 +95,7 @@ export async function runActionCommand(
     // Docker reports SIGKILL as exit code 137.
     const wasKilled = result.signal === 'SIGKILL' || result.code === 137;
     if (wasKilled && getElapsedNs() >= withinNs - TIMER_TOLERANCE_NS) {
-      const limit = formatQuantity({ dimension: 'duration', value: withinNs });
+      const limit = formatDuration(withinNs);
       return { rc: null, output, problem: `did not finish within ${limit}, so chaos killed it; increase 'within'` };
     }
     if (result.code !== null) return { rc: result.code, output };

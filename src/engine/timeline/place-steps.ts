@@ -3,7 +3,7 @@ import { getOrCreate } from '../../collections/maps.ts';
 import type { FaultSpan } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
 import type { PlannedStep, WindowBoundary } from '../../plan/plan.ts';
-import { formatQuantity } from '../../scenario/quantity-format.ts';
+import { formatDuration } from '../../scenario/quantity-format.ts';
 
 /** The run state that determines when steps happen. All times are in ns since ready. */
 export interface StepPlacementInputs {
@@ -141,7 +141,6 @@ class StepPlacer {
     const firesNs = this.#inputs.getTriggerTimeNs(step, armed.ns);
     if (firesNs !== undefined && firesNs <= deadlineNs) return { type: 'at', ns: firesNs + startNs };
     if (this.#inputs.nowNs <= deadlineNs) return { type: 'waiting', untilNs: deadlineNs };
-    const formatDuration = (value: number): string => formatQuantity({ dimension: 'duration', value });
     const condition = starts.conditions.map(({ text }) => `'${text}'`).join(' and ');
     const hold = starts.holdNs > 0 ? ` (hold ${formatDuration(starts.holdNs)})` : '';
     return this.#skip(`its trigger ${condition}${hold} did not fire within ${formatDuration(starts.atMostNs)}`);
