@@ -55,11 +55,12 @@ export function TimelineLegend() {
 }
 
 export function TopologyLegend() {
-  const { overlays, states } = data.network;
+  const { overlays, stateTables } = data.network;
   const hasOverlay = (types: readonly string[], ...styles: readonly string[]): boolean =>
     overlays.some(
-      ({ at, as }) =>
-        types.includes(at.type) && Object.values(states[as] ?? {}).some(({ look }) => styles.includes(look)),
+      ({ target, stateTableIndex }) =>
+        types.includes(target.type) &&
+        Object.values(stateTables[stateTableIndex] ?? {}).some(({ style }) => styles.includes(style)),
     );
   return (
     <LegendList
