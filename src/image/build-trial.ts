@@ -40,7 +40,7 @@ export async function runTrialBuild(workspace: StoreWorkspace): Promise<void> {
   await tryStep("cannot change file ownership to the image's users", idsHint, () => {
     chownSync(pathTo('true'), MAX_BASE_ID, MAX_BASE_ID);
   });
-  await tryStep('an overlay cannot be mounted in the cache directory', LOCAL_DISK_HINT, () => {
+  await tryStep('cannot mount an overlay file system in the cache directory', LOCAL_DISK_HINT, () => {
     mountOverlay(workspace, workspace.work, [pathTo('lower')]);
   });
   mkdirSync(pathTo('archives'));

@@ -29,7 +29,8 @@ const XDP_ATTACHED = 2;
 const VLAN = { ID: 1, PROTOCOL: 5 } as const;
 /** ETH_P_8021Q in network byte order. */
 const DOT1Q = 0x0081;
-const DOT1AD_TAGS = 4096;
+/** Added to an 802.1ad VLAN ID, to distinguish it from the same 802.1Q ID. */
+const DOT1AD_TAG_OFFSET = 4096;
 const MACVLAN = { MODE: 1, PRIVATE: 1, VEPA: 2, BRIDGE: 4 } as const;
 const VRF_TABLE = 1;
 const BRIDGE = { VLAN_FILTERING: 7, VLAN_PROTOCOL: 8 } as const;
@@ -119,9 +120,9 @@ function decodeDeviceType({ flags, attributes, info }: RawLink): DeviceType | { 
   if (flags & IFF.LOOPBACK) return { kind: 'loopback' };
   const [kind, data] = [info.text(INFO.KIND), info.nested(INFO.DATA)];
   const lower = attributes.number(IFLA.LINK);
-  const isLowerElsewhere = attributes.has(IFLA.LINK_NETNSID);
-  if (kind === 'veth') return isLowerElsewhere ? { kind } : { kind, peer: lower };
-  if (isLowerElsewhere) return { unsupported: `a ${kind} interface that leads to another namespace` };
+  const isLowerInOtherNamespace = attributes.has(IFLA.LINK_NETNSID);
+  if (kind === 'veth') return isLowerInOtherNamespace ? { kind } : { kind, peer: lower };
+  if (isLowerInOtherNamespace) return { unsupported: `a ${kind} interface that leads to another namespace` };
   switch (kind) {
     case 'dummy':
       return { kind };
@@ -130,7 +131,7 @@ function decodeDeviceType({ flags, attributes, info }: RawLink): DeviceType | { 
     case 'vlan': {
       const id = data.number(VLAN.ID);
       if (id === 0) return { unsupported: 'VLAN ID 0' };
-      return { kind, lower, tag: id + (data.number(VLAN.PROTOCOL) === DOT1Q ? 0 : DOT1AD_TAGS) };
+      return { kind, lower, tag: id + (data.number(VLAN.PROTOCOL) === DOT1Q ? 0 : DOT1AD_TAG_OFFSET) };
     }
     case 'macvlan': {
       const mode = data.number(MACVLAN.MODE);

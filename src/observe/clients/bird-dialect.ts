@@ -39,6 +39,7 @@ export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
    * protocol. Returns an explanation if it does.
    */
   describeUnobservedNeighbors?(getResponse: (protocol: RoutingProtocol) => string): string | undefined;
+  /** Set if the protocol does its work on a timer that fires once per second, which BIRD calls a tick. */
   readonly tickRule?: BirdTickRule;
   /** Returns the additional debug flags that make BIRD log convergence steps, such as SPF runs. */
   getStepDebugFlags?(instances: readonly BirdInstance[]): readonly string[];

@@ -45,7 +45,7 @@ export function evaluateTime(expression: Expression, scope: TimeScope): TimeValu
   const left = evaluateTime(expression.left, scope);
   const right = evaluateTime(expression.right, scope);
   if (right.type === 'duration') {
-    if (left.type === 'duration') throw new Error('a sum of durations should have been folded already');
+    if (left.type === 'duration') throw new Error('a sum of durations was not reduced to a constant');
     const sign = expression.operator === '-' ? -1 : 1;
     return { ...left, offsetNs: left.offsetNs + sign * right.ns };
   }

@@ -14,7 +14,7 @@ async function runWithRangeAssertion(scenario, ...settings) {
 describe('gateways of a stretched VLAN', function () {
   this.timeout(600_000);
 
-  it('adds four crossings per round trip when the gateway moves to the other site, and keeps sessions', async () => {
+  it('crosses between the sites four times per round trip after the gateway moves, and keeps TCP sessions open', async () => {
     const assertInRange = await runWithRangeAssertion('tromboning');
     assertInRange('hops-before', 4);
     assertInRange('hops-after', 6);
@@ -23,7 +23,7 @@ describe('gateways of a stretched VLAN', function () {
     assertInRange('survived', 1, 2);
   });
 
-  it("hangs a session on an asymmetric path, and loses a second when a response overtakes conntrackd's sync", async () => {
+  it("stalls an open session on an asymmetric path, and delays a request by 1 s when its reply overtakes conntrackd's sync", async () => {
     const assertInRange = await runWithRangeAssertion('tromboning', 'routing=asymmetric', 'back=4ms');
     assertInRange('drops-before', 0);
     assertInRange('drops-after', 20, Infinity);

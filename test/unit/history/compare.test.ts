@@ -122,7 +122,7 @@ describe('compareRuns', () => {
       const { measures: all } = singleScenario(compare(batch('a'), batch('b')));
       if (all.some(({ judged }) => judged === 'moved')) falsePositives++;
     }
-    // At 1 %, 40 rounds give more than 3 false positives once in 1,000 tries.
+    // At a false positive rate of 1 %, more than 3 in 40 rounds have a probability of about 0.001.
     assert.ok(falsePositives <= 3, `${falsePositives} of ${rounds}`);
   });
 

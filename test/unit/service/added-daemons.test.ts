@@ -24,7 +24,7 @@ const KEEPALIVED = '/etc/keepalived/keepalived.conf';
 const HAPROXY = '/etc/haproxy/haproxy.cfg';
 
 describe('daemons of added packages', () => {
-  it('starts a daemon like its built-in image if its configuration is bound', () => {
+  it('starts an added daemon as its built-in image does, if its configuration file is bind-mounted', () => {
     const twoPackages = ['haproxy', 'keepalived'];
     assert.deepEqual(startedServices('linux', twoPackages, [KEEPALIVED, HAPROXY]), ['haproxy', 'keepalived']);
     assert.deepEqual(startedServices('linux', twoPackages, [HAPROXY]), ['haproxy']);
@@ -45,7 +45,7 @@ describe('daemons of added packages', () => {
     assert.deepEqual(startedServices('haproxy', ['haproxy'], [HAPROXY]), ['haproxy']);
   });
 
-  it("adds the daemon's sysctls below those of the image", () => {
+  it('adds the sysctls that the added daemon needs', () => {
     const sysctls = getNodeImageDefinition({
       mappedImage: 'linux',
       packages: ['keepalived'],

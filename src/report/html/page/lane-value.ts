@@ -3,6 +3,7 @@ import type { ReportSpan } from '../../report.ts';
 import { MIXED_VALUE, type PageLane } from '../page-data.ts';
 import { data } from './state.ts';
 
+/** A lane stores its changes in `steps` as a flat array: [time, value, time, value, ...]. */
 export type LaneValue = PageLane['steps'][number];
 
 /** A period in which a signal has one value. */
@@ -15,12 +16,12 @@ export interface LaneEpisode extends ReportSpan {
 /** Returns the episodes of a lane (a signal's row in the timeline), clipped to a span. */
 export function getEpisodesInSpan({ steps }: PageLane, { fromMs, toMs }: ReportSpan): readonly LaneEpisode[] {
   const episodes: LaneEpisode[] = [];
-  for (let i = Math.max(0, findStepIndex(steps, fromMs)); i < steps.length; i += 2) {
+  for (let i = Math.max(0, findChangeIndex(steps, fromMs)); i < steps.length; i += 2) {
     const start = Number(steps[i]);
     if (start > toMs) break;
     episodes.push({
       fromMs: Math.max(start, fromMs),
-      toMs: Math.min(getStepEndMs(steps, i), toMs),
+      toMs: Math.min(getEpisodeEndMs(steps, i), toMs),
       value: steps[i + 1] ?? null,
     });
   }
@@ -56,11 +57,11 @@ export function isBadEpisode({ type, badValues = [] }: PageLane, { value, includ
 
 /** Returns the complete episode that contains a time. */
 export function episodeAt({ steps }: Pick<PageLane, 'steps'>, ms: number): LaneEpisode | undefined {
-  const stepIndex = findStepIndex(steps, ms);
+  const stepIndex = findChangeIndex(steps, ms);
   if (stepIndex < 0) return undefined;
   return {
     fromMs: Number(steps[stepIndex]),
-    toMs: getStepEndMs(steps, stepIndex),
+    toMs: getEpisodeEndMs(steps, stepIndex),
     value: steps[stepIndex + 1] ?? null,
   };
 }
@@ -79,7 +80,7 @@ export function formatLaneValue(value: LaneValue): string {
   return value === null ? 'unknown' : value === MIXED_VALUE ? 'changing' : String(value);
 }
 
-function getStepEndMs(steps: PageLane['steps'], stepIndex: number): number {
+function getEpisodeEndMs(steps: PageLane['steps'], stepIndex: number): number {
   return stepIndex + 2 < steps.length ? Number(steps[stepIndex + 2]) : data.span.toMs;
 }
 
@@ -87,7 +88,7 @@ function getStepEndMs(steps: PageLane['steps'], stepIndex: number): number {
  * Returns the array index of the last time/value pair at or before `ms`. Returns -2 if there is none, because each pair
  * takes two elements.
  */
-function findStepIndex(steps: PageLane['steps'], ms: number): number {
+function findChangeIndex(steps: PageLane['steps'], ms: number): number {
   let [low, high] = [0, steps.length / 2];
   while (low < high) {
     const middle = (low + high) >> 1;
