@@ -40,6 +40,9 @@ describe('Open vSwitch RSTP', function () {
             label: port,
             untilMs: 33_000,
             resolutionMs: 40,
+            // The datapath logs only the states that it applies. The database can also show a brief state in between,
+            // such as a designated port that discards until its neighbor agrees.
+            referenceResolutionMs: 5,
           });
         }
       });

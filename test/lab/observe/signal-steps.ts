@@ -31,19 +31,24 @@ export function getEpochMs(events: any[]): number {
 
 /**
  * Asserts that from lab time 0 on, the observed changes match the reference and are on time. Only a state that is
- * shorter than the resolution may be missed.
+ * shorter than the resolution may be missed. The reference itself may miss a state that is shorter than
+ * `referenceResolutionMs`.
  */
 export function assertMatchesReference(
   observed: SignalStep[],
   reference: SignalStep[],
-  { label, untilMs, resolutionMs },
+  { label, untilMs, resolutionMs, referenceResolutionMs = 0 },
 ): void {
   const [observedChanges, referenceChanges] = [observed, reference].map((steps) =>
     steps.filter(({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= 0 && ms < untilMs),
   );
   const details = JSON.stringify({ observedChanges, referenceChanges });
   assert.ok(referenceChanges.length >= 2, `${label} did not flap: ${details}`);
-  for (const { value, ms } of observedChanges) {
+  for (const [i, { value, ms }] of observedChanges.entries()) {
+    const startsShortState = (observedChanges[i + 1]?.ms ?? Infinity) - ms < referenceResolutionMs;
+    const endsShortState = ms - (observedChanges[i - 1]?.ms ?? -Infinity) < referenceResolutionMs;
+    const isUnchangedInReference = reference.findLast((step) => step.ms <= ms)?.value === value;
+    if (startsShortState || (endsShortState && isUnchangedInReference)) continue;
     const isInReference = referenceChanges.some(
       (step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs,
     );
