@@ -282,7 +282,7 @@ describe('a reworded scenario', () => {
     });
     assert.equal(gate([runs[0]], [runs[1]]).outcome, 'nothing-worse');
     assert.deepEqual(
-      packHistory({ runs }).rows.map(({ about, measures }) => [about, measures.length]),
+      packHistory({ runs }).rows.map(({ description, measures }) => [description, measures.length]),
       [['wording 11', 1]],
     );
   });

@@ -91,7 +91,7 @@ describe('buildFrameTracks', () => {
     assert.deepEqual(buildFrameTracks(matchFrameTransits(events), plan, 0), [
       {
         name: 'vrrp, sw-a to sw-b',
-        about: 'sw-a:eth3 -> sw-b:eth3',
+        description: 'sw-a:eth3 -> sw-b:eth3',
         summary: '2 packets, 1 dropped',
         passedMs: [1000],
         lostMs: [2000],

@@ -11,7 +11,7 @@ describe('arp', () => {
   it('rejects an invalid MAC address, hosts without an address, and a lab with nothing to observe', () => {
     assert.equal(arp.validate({ mac: 'fw-a:eht1' }, lab).near, 'fw-a:eth1');
     assert.deepEqual(arp.validate({ nodes: ['r1'] }, lab).path, ['nodes']);
-    assert.match(arp.validate({}, { ...lab, nodes: lab.nodes.slice(2) }).message, /no bridge/);
+    assert.match(arp.validate({}, { ...lab, nodes: lab.nodes.slice(2) }).message, /nothing to observe/);
   });
 });
 
