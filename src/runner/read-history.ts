@@ -163,7 +163,7 @@ function readReport(path: string, relativePath: string): RunEntry {
   const schema: unknown = report.schema;
   if (schema === undefined) throw new Error("it has no 'schema' field, so it is damaged or was not written by chaos");
   if (schema !== REPORT_SCHEMA) {
-    throw new Error(`it was written by another version of chaos (schema ${String(report.schema)})`);
+    throw new Error(`it was written by another version of chaos (schema ${report.schema})`);
   }
   // There is no HTML page when chaos runs from source.
   const page = exists(join(dirname(path), 'report.html')) ? 'report.html' : 'report.json';

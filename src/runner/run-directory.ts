@@ -257,8 +257,9 @@ export function readRunFile(runDirectory: string): RunFile {
     throw missingRunError(runDirectory);
   }
   const run = (parseJson(path) ?? {}) as Partial<RunFile>;
-  if (run.schema === undefined) throw missingFieldError(path, 'schema');
-  if (run.schema !== 'chaos.run/1') {
+  const schema: unknown = run.schema;
+  if (schema === undefined) throw missingFieldError(path, 'schema');
+  if (schema !== 'chaos.run/1') {
     throw new ChaosError(
       'not-found',
       `${path} is not a run file that this version of chaos can read (schema ${String(run.schema)})`,
