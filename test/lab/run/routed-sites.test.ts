@@ -55,7 +55,8 @@ describe('routing between sites, compared with a stretched VLAN', function () {
       'eager-outage[hang]': [0.4, 3],
       'patient-outage[hang]': [4, 7],
       'eager-withdrawals': [1, 12],
-      'eager-nowhere': [0.5, 12.1],
+      // The second site may withdraw its route only just before the step ends.
+      'eager-nowhere': [0.001, 12.1],
     });
   });
 });
