@@ -24,7 +24,11 @@ const LAYERS = [
 
   // Values and types that two layers share.
   { name: 'desired-state', files: /^desired-state\// },
-  { name: 'topology', files: /^(lab\/topology|image\/manifest)\.ts$/ },
+  {
+    name: 'topology',
+    files: /^(lab\/(topology|plan-copies|shlex|container-environment)|image\/manifest)\.ts$/,
+    node: 'path',
+  },
   { name: 'event-types', files: /^events\/([\w-]+-)?events\.ts$/, may: 'scenario desired-state' },
   { name: 'link-namespace', files: /^wire\/link-namespace\.ts$/, may: 'desired-state' },
   {

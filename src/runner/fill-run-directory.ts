@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, statSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { planCopies } from '../lab/clab/plan-copies.ts';
+import { planCopies } from '../lab/plan-copies.ts';
 import type { Plan } from '../plan/plan.ts';
 import { PROMISED_RECORDS, type RunFile } from '../events/run-file.ts';
 import { copyBoundFiles, withoutSpecialFiles } from './bound/bound-entries.ts';

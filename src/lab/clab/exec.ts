@@ -2,7 +2,7 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import type { LocatedString } from './node-definition.ts';
 import type { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
-import { UnclosedQuoteError, splitCommand } from './shlex.ts';
+import { UnclosedQuoteError, splitCommand } from '../shlex.ts';
 
 type ReportIgnoredKey = (key: string, path: YamlPath, message: string) => void;
 

@@ -3,7 +3,7 @@ import type { DnsSettings, HealthCheck, NodeSettings, WaitFor } from '../topolog
 import { parseGoNumber } from './go-scalars.ts';
 import type { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
-import { UnclosedQuoteError, splitCommand } from './shlex.ts';
+import { UnclosedQuoteError, splitCommand } from '../shlex.ts';
 
 /** These keys are passed to Docker unchanged. */
 const CONTAINER_STRING_KEYS = ['memory', 'cpu-set', 'cgroupns-mode'] as const;

@@ -2,7 +2,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import type { ImageManifest, ImageConfig } from '../../image/manifest.ts';
 import { getNodeImageDefinition } from '../../service/added-daemons.ts';
 import { EMPTY_START_PLAN, type ImageDefinition, type ImageStartPlan } from '../../service/service.ts';
-import { createEnvironmentBuilder } from '../clab/container-environment.ts';
+import { createEnvironmentBuilder } from '../container-environment.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
 import { mergeSysctls, toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';
 import { groupLinksByNode, listNodeInterfaces } from '../topology.ts';
@@ -14,7 +14,7 @@ import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } fr
 import { createDnsFiles, restartNodeServices, StartupStageTracker, startNodeInStages } from '../start-node.ts';
 import { prepareStagingDirectory } from './node-root.ts';
 import { thirdPartyImage } from '../../service/registry.ts';
-import { splitCommand } from '../clab/shlex.ts';
+import { splitCommand } from '../shlex.ts';
 import { COMMAND_SERVICE, isInteractiveShell } from '../node-command.ts';
 
 /**

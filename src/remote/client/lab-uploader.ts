@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { getOrCreate } from '../../collections/maps.ts';
 import { readLabLock } from '../../image/lab-lock.ts';
 import { listDefaultKernels } from '../../kernel/find-kernel.ts';
-import { planCopies, mapBindSources } from '../../lab/clab/plan-copies.ts';
+import { planCopies, mapBindSources } from '../../lab/plan-copies.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { walkBoundEntries, withoutSpecialFiles } from '../../runner/bound/bound-entries.ts';
 import type { ClientContext } from '../../runner/caller.ts';

@@ -5,7 +5,7 @@ import type { RunFile } from '../../events/run-file.ts';
 import { findEventsFile } from '../read-log-file.ts';
 import { readRunFile } from '../run-directory.ts';
 import type { RunRequest } from '../run.ts';
-import { mapBindSources } from '../../lab/clab/plan-copies.ts';
+import { mapBindSources } from '../../lab/plan-copies.ts';
 
 const minimalPlanSchema = z.object({
   steps: z.array(z.object({})),

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { planCopies } from '../../../src/lab/clab/plan-copies.ts';
+import { planCopies } from '../../../src/lab/plan-copies.ts';
 import { prepareLabImages } from '../../lab-images.ts';
 import { findTestGuestDocker } from './find-guest-docker.ts';
 

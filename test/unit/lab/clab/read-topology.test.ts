@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ChaosError } from '../../../../src/errors/chaos-error.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
-import { planCopies } from '../../../../src/lab/clab/plan-copies.ts';
+import { planCopies } from '../../../../src/lab/plan-copies.ts';
 import type { Topology, TopologyNode } from '../../../../src/lab/topology.ts';
 
 function read(text: string, environment: Record<string, string> = {}): Topology {

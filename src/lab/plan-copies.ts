@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import type { Topology } from '../topology.ts';
+import type { Topology } from './topology.ts';
 
 export interface PlannedCopies {
   /** The same lab, with bind sources relative to the run directory. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { createEnvironmentBuilder } from '../../../../src/lab/clab/container-environment.ts';
-import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
+import { createEnvironmentBuilder } from '../../../src/lab/container-environment.ts';
+import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 
 describe('node environment', () => {
   it("adds containerlab's labels, interface count and NO_PROXY to the node's variables", () => {

@@ -1,5 +1,5 @@
-import { increment } from '../../collections/maps.ts';
-import { listEndpoints, type Topology, type TopologyNode } from '../topology.ts';
+import { increment } from '../collections/maps.ts';
+import { listEndpoints, type Topology, type TopologyNode } from './topology.ts';
 
 const NO_PROXY_HOSTS = ['localhost', '127.0.0.1', '::1', '*.local'];
 
