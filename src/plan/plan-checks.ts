@@ -11,12 +11,6 @@ import { evaluateParamAt, isIncluded, parseDurationAt, type SignalPlanContext } 
 import type { ExpandedWindow, WindowResolver } from './window-resolver.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 
-/**
- * Matches the signals that show convergence: `<probe>.way` (the path of a flow) and `<observer>.black-holes` (from the
- * routing tables).
- */
-const CONVERGENCE_SIGNAL = /^([^.[]+)\.(?:way|black-holes)$/;
-
 /** Plans `{convergence: flow, of: cut.start}`. Returns undefined after reporting a problem. */
 function planConvergenceMeasure(
   context: SignalPlanContext,
@@ -26,9 +20,8 @@ function planConvergenceMeasure(
 ): Pick<PlannedMeasure, 'expression' | 'window'> | undefined {
   const { problems, signals } = context;
   const signalByOwner = new Map<string, string>();
-  for (const name of signals.keys()) {
-    const owner = CONVERGENCE_SIGNAL.exec(name)?.[1];
-    if (owner !== undefined) signalByOwner.set(owner, name);
+  for (const { path: name, role } of signals.values()) {
+    if (role === 'convergence') signalByOwner.set(name.slice(0, name.indexOf('.')), name);
   }
   const signal = signalByOwner.get(id);
   if (signal === undefined) {

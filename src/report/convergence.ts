@@ -1,7 +1,7 @@
 import type { CheckContext } from '../check/check-context.ts';
 import type { ConvergenceEvent } from '../check/convergence/convergence-events.ts';
 import { computeFlowConvergence } from '../check/convergence/flow-convergence.ts';
-import type { ConvergenceMilestone } from '../check/convergence/routing-log.ts';
+import { listRouteObservers, type ConvergenceMilestone } from '../check/convergence/routing-log.ts';
 import { computeTableConvergence } from '../check/convergence/table-convergence.ts';
 import { longestNs, totalNs, type TimeSpan } from '../check/value-intervals.ts';
 import { groupBy } from '../collections/group-by.ts';
@@ -28,7 +28,7 @@ export function buildConvergenceReport(
 ): ReportConvergence | undefined {
   const { histories, routing } = context;
   const flowProbeIds = plan.probes.map(({ id }) => id).filter((id) => histories.has(`${id}.answered`));
-  const routeObserverIds = plan.observers.map(({ id }) => id).filter((id) => histories.has(`${id}.black-holes`));
+  const routeObserverIds = listRouteObservers(plan.observers).filter((id) => histories.has(`${id}.black-holes`));
   if (routeObserverIds.length === 0 && !flowProbeIds.some((id) => histories.has(`${id}.way`))) return undefined;
   const allEvents = routing().events;
   if (allEvents.length === 0) return undefined;

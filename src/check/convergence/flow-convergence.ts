@@ -132,9 +132,8 @@ function getTransitNs(probe: string, atNs: number, { histories }: CheckContext):
 
 /** Returns true only if a `routes` observer covered the whole span and saw no route change. */
 function areTablesUnchanged(span: TimeSpan, { histories, routing }: CheckContext): boolean {
-  const isWatched = [...histories.keys()]
-    .filter((path) => path.endsWith('.black-holes'))
-    .map((path) => getSignalIntervals(path.replace(/black-holes$/u, 'changes'), histories, span))
+  const isWatched = routing()
+    .routeObservers.map((id) => getSignalIntervals(`${id}.changes`, histories, span))
     .some((intervals) => intervals.length > 0 && intervals.every(({ value }) => value !== null));
   return isWatched && routing().changesIn(span).length === 0;
 }

@@ -27,6 +27,11 @@ const STAGES_IN_REVERSE: readonly RoutingStage[] = ['in-zebra', 'computed', 'flo
  */
 const ARRIVAL_DELAY_NS = 10e6;
 
+/** Returns the IDs of the observers that follow forwarding tables. */
+export function listRouteObservers(observers: Plan['observers']): readonly string[] {
+  return observers.filter(({ kind }) => kind === 'routes').map(({ id }) => id);
+}
+
 /** The routing events of a run, indexed for queries by time span. */
 export class RoutingLog {
   readonly events: readonly ConvergenceEvent[];
@@ -34,17 +39,19 @@ export class RoutingLog {
   readonly addresses: ReadonlyMap<string, string>;
   /** For each probe, the periods in which its packets were reordered or duplicated. */
   readonly disorders: ReadonlyMap<string, readonly RoutingLogEvent<'flow-disordered'>[]>;
+  readonly routeObservers: readonly string[];
   readonly #changes: readonly RoutesChangedEvent[];
   readonly #steps: ReadonlyMap<string, readonly RoutingLogEvent<'routing-step'>[]>;
   readonly #nodesByLink: ReadonlyMap<string, readonly string[]>;
 
-  constructor({ steps, topology }: Plan, events: readonly RunEvent[], endNs: number) {
+  constructor({ observers, steps, topology }: Plan, events: readonly RunEvent[], endNs: number) {
     const eventsOfType = <T extends RunEvent['type']>(type: T): RoutingLogEvent<T>[] =>
       events.filter((event): event is RoutingLogEvent<T> => event.type === type);
     const actions = new Set(steps.filter(({ act }) => act !== undefined).map(({ id }) => id));
     this.events = findConvergenceEvents(events, actions, endNs);
     this.addresses = new Map(eventsOfType('flow-started').map(({ probe, address }) => [probe, address]));
     this.disorders = groupBy(eventsOfType('flow-disordered'), ({ probe }) => probe);
+    this.routeObservers = listRouteObservers(observers);
     this.#changes = eventsOfType('routes-changed');
     this.#steps = groupBy(
       eventsOfType('routing-step').sort((a, b) => a.since - b.since),

@@ -77,12 +77,15 @@ export const routes: ObserverKind<RoutesParams> = {
         `${id}.complete`,
         'every node has a working route to every prefix, including prefixes that were routed earlier',
       ),
-      eventSignal.count(
-        `${id}.black-holes`,
-        'prefixes',
-        'number of prefixes with a route that leads into a black hole',
-        prefixCount,
-      ),
+      {
+        ...eventSignal.count(
+          `${id}.black-holes`,
+          'prefixes',
+          'number of prefixes with a route that leads into a black hole',
+          prefixCount,
+        ),
+        role: 'convergence',
+      },
       eventSignal.count(`${id}.loops`, 'prefixes', 'number of prefixes with a routing loop', prefixCount),
       eventSignal.count(
         `${id}.unreachable`,

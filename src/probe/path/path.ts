@@ -71,6 +71,7 @@ export const path: ProbeKind<PathParams> = {
       {
         ...stateSpec,
         path: `${id}.way`,
+        role: 'convergence',
         about: `the links that ${lastPacket} crossed, in order, joined by ' > '`,
         format: createPathFormat(params.from, receivers, topology),
       },

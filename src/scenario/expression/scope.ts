@@ -11,6 +11,11 @@ export interface SignalValues {
   readonly format?: TextFormat | 'free-text';
   /** For a numeric signal, in the canonical unit. */
   readonly range?: ValueRange;
+  /**
+   * Marks the signal from which a `convergence` measure is computed. Users can name their own signals, so the name
+   * alone does not identify it.
+   */
+  readonly role?: 'convergence';
 }
 
 export interface TextFormat {
