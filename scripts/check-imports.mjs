@@ -26,7 +26,7 @@ const LAYERS = [
   { name: 'desired-state', files: /^desired-state\// },
   {
     name: 'topology',
-    files: /^(lab\/(topology|plan-copies|shlex|container-environment)|image\/manifest)\.ts$/,
+    files: /^(lab\/(topology|exec-addresses|plan-copies|shlex|container-environment)|image\/manifest)\.ts$/,
     node: 'path',
   },
   { name: 'event-types', files: /^events\/([\w-]+-)?events\.ts$/, may: 'scenario desired-state' },

@@ -6,6 +6,7 @@ import { formatCommandFailure } from './exec-lines.ts';
 import type { LabContext, LabEvent } from './lab.ts';
 import { COMMAND_SERVICE, applyNodeCommand } from './node-command.ts';
 import { startServices, type ServiceNode } from './node-services.ts';
+import { setAddresses } from './set-addresses.ts';
 import type { DnsSettings, HealthCheck, WaitFor } from './topology.ts';
 
 /**
@@ -57,6 +58,7 @@ export async function startNodeInStages(
 ): Promise<void> {
   const { waitFor = [], startupDelayS = 0 } = node.topology.settings ?? {};
   const { signal } = context;
+  setAddresses(node);
   const waitBefore = async (stage: WaitFor['before']): Promise<void> => {
     for (const wait of waitFor) if (wait.before === stage) await stages.wait(wait, signal);
   };
@@ -75,9 +77,14 @@ export async function startNodeInStages(
 }
 
 /** Starts a node's daemons and `exec` lines after a power loss, without waiting for other nodes. */
-export function restartNodeServices(node: ServiceNode, startPlan: ImageStartPlan, context: LabContext): Promise<void> {
+export async function restartNodeServices(
+  node: ServiceNode,
+  startPlan: ImageStartPlan,
+  context: LabContext,
+): Promise<void> {
+  setAddresses(node);
   // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
-  return startNodeServices(node, startPlan, { ...context, signal: new AbortController().signal });
+  await startNodeServices(node, startPlan, { ...context, signal: new AbortController().signal });
 }
 
 async function startNodeServices(

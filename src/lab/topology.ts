@@ -1,6 +1,7 @@
 import { groupBy } from '../collections/group-by.ts';
 import { unique } from '../collections/lists.ts';
 import { appendTo } from '../collections/maps.ts';
+import { buildUnionFind } from '../collections/union-find.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 
 /** A lab file with all inheritance resolved, ready for a driver to start. It is plain JSON, stored in run.json. */
@@ -96,9 +97,20 @@ export interface TopologyNode {
   readonly settings?: NodeSettings;
   /** Absent for a switch, and if the lab file disables it. */
   readonly management?: ManagementInterface;
+  /**
+   * The addresses that chaos sets before the node runs anything, in link order: automatic addresses, and those in the
+   * links' `ipv4` and `ipv6` fields. Absent if the node uses neither.
+   */
+  readonly addresses?: readonly InterfaceAddress[];
   /** The interfaces that have no peer. */
   readonly looseEnds?: readonly UnconnectedInterface[];
   readonly position: SourcePosition;
+}
+
+export interface InterfaceAddress {
+  readonly interface: string;
+  /** The address with its prefix length, such as '10.200.1.1/24'. */
+  readonly address: string;
 }
 
 /** The node's eth0, which containerlab adds to each container. */
@@ -256,8 +268,19 @@ export function groupLinksByNode(links: readonly TopologyLink[]): ReadonlyMap<st
 }
 
 /** Returns both ends of every link. */
-export function listEndpoints({ links }: Topology): readonly TopologyEndpoint[] {
+export function listEndpoints({ links }: Pick<Topology, 'links'>): readonly TopologyEndpoint[] {
   return links.flatMap(({ a, b }) => [a, b]);
+}
+
+/** Returns a function that maps an endpoint to a name that all endpoints of its LAN share. */
+export function createLanLookup({
+  nodes,
+  links,
+}: Pick<Topology, 'nodes' | 'links'>): (end: TopologyEndpoint) => string {
+  const bridges = new Set(nodes.filter(isBridge).map(({ name }) => name));
+  const getKey = (end: TopologyEndpoint): string => (bridges.has(end.node) ? end.node : endpointName(end));
+  const findRoot = buildUnionFind(links.map(({ a, b }) => [getKey(a), getKey(b)]));
+  return (end) => findRoot(getKey(end));
 }
 
 /** Returns the names of a node's interfaces on these links. */

@@ -29,3 +29,15 @@ export function addressBytes(address: string): Buffer {
   const [first, last] = [groupsToBytes(head), groupsToBytes(tail)];
   return Buffer.concat([first, Buffer.alloc(16 - first.length - last.length), last]);
 }
+
+/** Returns an IPv4 address as a number, or undefined if the text is not an IPv4 address. */
+export function parseIpv4(text: string): number | undefined {
+  if (!/^\d{1,3}(?:\.\d{1,3}){3}$/u.test(text)) return undefined;
+  const bytes = text.split('.').map(Number);
+  if (bytes.some((byte) => byte > 255)) return undefined;
+  return bytes.reduce((sum, byte) => sum * 256 + byte, 0);
+}
+
+export function formatIpv4(address: number): string {
+  return [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
+}

@@ -1,4 +1,4 @@
-import { addressBytes, canonicalAddress, getIpFamily } from './ip-address.ts';
+import { addressBytes, canonicalAddress, formatIpv4, getIpFamily, parseIpv4 } from './ip-address.ts';
 
 /** Returns the network in canonical form: '10.0.0.0/24' for '10.0.0.7/24', and '10.0.0.7/32' for '10.0.0.7'. */
 export function toNetworkPrefix(address: string, length: number = getPrefixLength(address)): string {
@@ -37,6 +37,14 @@ export function coveringPrefixes(address: string): readonly string[] {
   return Array.from({ length: longest + 1 }, (_, i) => toNetworkPrefix(address, longest - i));
 }
 
-function getPrefixLength(address: string): number {
+export function getPrefixLength(address: string): number {
   return Number(address.split('/')[1] ?? (getIpFamily(address) === 'ipv4' ? 32 : 128));
+}
+
+/** Checks for an IPv4 or IPv6 address with a prefix length, such as '10.0.0.7/24'. */
+export function isValidPrefix(text: string): boolean {
+  const [, address = '', length] = /^([\da-f:.]+)\/(0|[1-9]\d*)$/iu.exec(text) ?? [];
+  if (getIpFamily(address) === 'ipv6') return Number(length) <= 128 && URL.canParse(`http://[${address}]`);
+  const number = parseIpv4(address);
+  return number !== undefined && formatIpv4(number) === address && Number(length) <= 32;
 }

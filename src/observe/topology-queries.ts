@@ -1,5 +1,6 @@
 import { appendTo, getOrCreate } from '../collections/maps.ts';
 import {
+  createLanLookup,
   endpointName,
   isBridge,
   listLinkNames,
@@ -13,7 +14,7 @@ import {
 import { rejectUnknownName, type ParamRejection } from '../scenario/rejection.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { WireDirection } from '../desired-state/desired-effect.ts';
-import { groupBySharedKeys, buildUnionFind } from './union-find.ts';
+import { groupBySharedKeys } from '../collections/union-find.ts';
 
 /** Topology queries that observers and probes use before a run starts. */
 
@@ -141,12 +142,4 @@ export function getLanIndexByLink(topology: Topology): ReadonlyMap<string, numbe
   const getLan = createLanLookup(topology);
   const numbers = new Map<string, number>();
   return new Map(topology.links.map(({ id, a }) => [id, getOrCreate(numbers, getLan(a), () => numbers.size)]));
-}
-
-/** Returns a function that maps an endpoint to a name that all endpoints of its LAN share. */
-function createLanLookup(topology: Topology): (end: TopologyEndpoint) => string {
-  const bridges = new Set(getBridgeNames(topology));
-  const getKey = (end: TopologyEndpoint): string => (bridges.has(end.node) ? end.node : endpointName(end));
-  const findRoot = buildUnionFind(topology.links.map(({ a, b }) => [getKey(a), getKey(b)]));
-  return (end) => findRoot(getKey(end));
 }

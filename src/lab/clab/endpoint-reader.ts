@@ -1,3 +1,6 @@
+import { appendTo } from '../../collections/maps.ts';
+import { canonicalAddress, getIpFamily, type IpFamily } from '../../net/ip-address.ts';
+import { getPrefixLength, isValidPrefix, toHostAddress } from '../../net/ip-prefix.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
@@ -7,6 +10,9 @@ import { resolveInterfaceName, validateInterfaceName } from './interface-name.ts
 import { deriveMac } from './mac.ts';
 import { endpointFields } from './shape.ts';
 import { checkStrictly } from './strict-check.ts';
+
+export const IP_FAMILIES = ['ipv4', 'ipv6'] as const;
+export const EXAMPLE_ADDRESSES = { ipv4: '10.0.0.1/31', ipv6: '2001:db8::1/64' } as const;
 
 /** The nodes that link endpoints may refer to. */
 export interface LinkNodes {
@@ -18,6 +24,8 @@ export interface LinkNodes {
 
 /** Reads link endpoints and checks that each interface is used only once. */
 export class EndpointReader {
+  /** The addresses read so far, by `node:interface`. */
+  readonly addresses: Map<string, string[]> = new Map();
   readonly #file: LabFile;
   readonly #nodes: LinkNodes;
   readonly #names: ReadonlySet<string>;
@@ -58,7 +66,22 @@ export class EndpointReader {
     if (node === '') this.#file.reportProblem(path, { message: 'the endpoint has no node' });
     if (name === '') this.#file.reportProblem(path, { message: 'the endpoint has no interface' });
     if (node === '' || name === '') return undefined;
+    for (const family of IP_FAMILIES) this.readAddress([...path, family], family, `${node}:${name}`);
     return this.#readEndpoint([...path, 'node'], [...path, 'interface'], node, name, this.#readMac([...path, 'mac']));
+  }
+
+  /** @param endpoint `node:interface`, as in the lab file. */
+  readAddress(path: YamlPath, family: IpFamily, endpoint: string): void {
+    const text = (this.#file.textAt(path) ?? '').trim();
+    if (text === '') return;
+    if (!isValidPrefix(text) || getIpFamily(text) !== family) {
+      const message = `'${text}' is not a valid endpoint address`;
+      this.#file.reportProblem(path, { message, expected: EXAMPLE_ADDRESSES[family] });
+      return;
+    }
+    const [node = '', name = ''] = endpoint.split(':');
+    const address = `${canonicalAddress(toHostAddress(text))}/${getPrefixLength(text)}`;
+    appendTo(this.addresses, `${node}:${resolveInterfaceName(node, name).interface}`, address);
   }
 
   #readEndpoint(

@@ -4,7 +4,7 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import type { IgnoredSetting, TopologyEndpoint, TopologyLink } from '../topology.ts';
 import type { LabFile } from './lab-file.ts';
 import { readChaosVars } from './link-vars.ts';
-import { EndpointReader } from './endpoint-reader.ts';
+import { EXAMPLE_ADDRESSES, EndpointReader, IP_FAMILIES } from './endpoint-reader.ts';
 import type { LinkNodes } from './endpoint-reader.ts';
 import { OneEndedLinks } from './one-ended-link.ts';
 import type { ExternalLan, UnpairedEndpoint, OneEndedLink } from './one-ended-link.ts';
@@ -24,10 +24,12 @@ export interface ParsedLinks {
   readonly looseEnds: readonly UnpairedEndpoint[];
   /** External networks that several endpoints share. Each network is replaced by a bridge node. */
   readonly externalLans: readonly ExternalLan[];
+  /** The `ipv4` and `ipv6` fields, by `node:interface`. */
+  readonly addresses: ReadonlyMap<string, readonly string[]>;
   readonly ignoredSettings: readonly IgnoredSetting[];
 }
 
-const NO_LINKS: ParsedLinks = { links: [], looseEnds: [], externalLans: [], ignoredSettings: [] };
+const NO_LINKS: ParsedLinks = { links: [], looseEnds: [], externalLans: [], addresses: new Map(), ignoredSettings: [] };
 
 /** Parses and validates `topology.links`. Problems are reported to `file`. */
 export function readLinks(file: LabFile, nodes: LinkNodes): ParsedLinks {
@@ -45,19 +47,20 @@ export function readLinks(file: LabFile, nodes: LinkNodes): ParsedLinks {
     links: links.flatMap((_, index) => reader.read(['topology', 'links', index]) ?? []),
     looseEnds: reader.oneEndedLinks.unpairedEndpoints,
     externalLans: reader.oneEndedLinks.externalLans,
+    addresses: reader.endpointReader.addresses,
     ignoredSettings: reader.oneEndedLinks.ignoredSettings,
   };
 }
 
 class LinkReader {
   readonly oneEndedLinks: OneEndedLinks;
+  readonly endpointReader: EndpointReader;
   readonly #file: LabFile;
-  readonly #endpointReader: EndpointReader;
 
   constructor(file: LabFile, nodes: LinkNodes) {
     this.#file = file;
-    this.#endpointReader = new EndpointReader(file, nodes);
-    this.oneEndedLinks = new OneEndedLinks(file, this.#endpointReader);
+    this.endpointReader = new EndpointReader(file, nodes);
+    this.oneEndedLinks = new OneEndedLinks(file, this.endpointReader);
   }
 
   read(path: YamlPath): ParsedLinks['links'][number] | undefined {
@@ -84,7 +87,7 @@ class LinkReader {
       this.oneEndedLinks.read(path, type, { ...vars, mtu });
       return undefined;
     }
-    if (type === 'brief') this.#checkAddresses(path);
+    if (type === 'brief') this.#readBriefAddresses(path);
     const ends = this.#readEndpoints(path, type === 'brief', { ...vars, mtu });
     if (ends === undefined) return undefined;
     const [a, b] = ends;
@@ -121,28 +124,22 @@ class LinkReader {
     if (isBriefFormat && this.oneEndedLinks.readBrief(path, link)) return undefined;
     const [a, b] = [0, 1].map((i) =>
       isBriefFormat
-        ? this.#endpointReader.readBrief([...endpointsPath, i])
-        : this.#endpointReader.readExtended([...endpointsPath, i]),
+        ? this.endpointReader.readBrief([...endpointsPath, i])
+        : this.endpointReader.readExtended([...endpointsPath, i]),
     );
     return a === undefined || b === undefined ? undefined : [a, b];
   }
 
-  /**
-   * Validates `ipv4: [10.0.0.1/31, 10.0.0.2/31]`. Linux nodes do not use these addresses, but invalid ones are rejected
-   * for all kinds.
-   */
-  #checkAddresses(path: YamlPath): void {
-    for (const family of ['ipv4', 'ipv6'] as const) {
+  /** Reads `ipv4: [10.0.0.1/31, 10.0.0.2/31]`, and `ipv6`. An empty string skips an endpoint. */
+  #readBriefAddresses(path: YamlPath): void {
+    for (const family of IP_FAMILIES) {
       for (const [index, itemPath] of this.#file.itemPathsAt([...path, family]).entries()) {
-        const text = (this.#file.textAt(itemPath) ?? '').trim();
-        if (index < 2 && (text === '' || isPrefix(text, family))) continue;
-        this.#file.reportProblem(itemPath, {
-          message:
-            index < 2
-              ? `'${text}' is not a valid endpoint address`
-              : 'too many addresses: a link has only two endpoints',
-          expected: family === 'ipv4' ? '10.0.0.1/31' : '2001:db8::1/64',
-        });
+        const endpoint = this.#file.textAt([...path, 'endpoints', index]);
+        if (index < 2) this.endpointReader.readAddress(itemPath, family, endpoint ?? '');
+        else {
+          const message = 'too many addresses: a link has only two endpoints';
+          this.#file.reportProblem(itemPath, { message, expected: EXAMPLE_ADDRESSES[family] });
+        }
       }
     }
   }
@@ -157,14 +154,4 @@ class LinkReader {
     });
     return undefined;
   }
-}
-
-/** A rough check that catches typos. `netip.ParsePrefix` is stricter about IPv6. */
-function isPrefix(text: string, family: 'ipv4' | 'ipv6'): boolean {
-  const byte = '(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)';
-  const pattern =
-    family === 'ipv4'
-      ? `${byte}(?:\\.${byte}){3}/(?:3[0-2]|[12]?\\d)`
-      : '(?=.*:)[\\da-fA-F:.]+/(?:12[0-8]|1[01]\\d|\\d?\\d)';
-  return new RegExp(`^${pattern}$`).test(text);
 }

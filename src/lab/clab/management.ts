@@ -1,3 +1,4 @@
+import { formatIpv4, parseIpv4 } from '../../net/ip-address.ts';
 import type { ManagementInterface } from '../topology.ts';
 import type { LabFile } from './lab-file.ts';
 import { deriveMac } from './mac.ts';
@@ -69,15 +70,4 @@ function readConfiguredAddresses(
     } else owners.set(address, node.name);
   }
   return new Map([...owners].map(([address, name]) => [name, address]));
-}
-
-function parseIpv4(text: string): number | undefined {
-  if (!/^\d{1,3}(?:\.\d{1,3}){3}$/u.test(text)) return undefined;
-  const bytes = text.split('.').map(Number);
-  if (bytes.some((byte) => byte > 255)) return undefined;
-  return bytes.reduce((sum, byte) => sum * 256 + byte, 0);
-}
-
-function formatIpv4(address: number): string {
-  return [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
 }

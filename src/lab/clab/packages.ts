@@ -10,11 +10,11 @@ export type PackageNames = ReadonlySet<string> | undefined;
 
 /** See deb-control(5). */
 const PACKAGE_NAME_PATTERN = /^[a-z\d][a-z\d+.-]+$/;
-const CHAOS_VAR_KEYS = ['packages'];
+const CHAOS_VAR_KEYS = ['packages', 'addresses'];
 const PACKAGES_EXAMPLE = 'config: {vars: {chaos: {packages: [haproxy]}}}';
 
 /** Returns the path of `config: {vars: {chaos: {…}}}` at each level that defines it, most specific first. */
-function findChaosVarsPaths(file: LabFile, node: InheritedNode): readonly YamlPath[] {
+export function findChaosVarsPaths(file: LabFile, node: InheritedNode): readonly YamlPath[] {
   return node.levels
     .map(({ path }) => [...path, 'config', 'vars', 'chaos'])
     .filter((path) => file.valueAt(path) !== undefined);

@@ -5,6 +5,7 @@ import { rejectOtherToolFile } from '../../scenario/other-tool-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { endpointName, groupLinksByNode, isBridge } from '../topology.ts';
 import type { IgnoredSetting, Topology, TopologyLink, TopologyNode } from '../topology.ts';
+import { assignAddresses } from './assign-addresses.ts';
 import type { LabDocument } from './document.ts';
 import { InheritedNode } from './inherited-node.ts';
 import { buildAltNameCommands } from './interface-name.ts';
@@ -116,7 +117,14 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
     })),
     ...switches.map(({ node }) => node),
   ];
-  return { name, file, nodes: topologyNodes, links, notHonoured: isRunning ? [] : notHonoured };
+  if (isRunning) return { name, file, nodes: topologyNodes, links, notHonoured: [] };
+  const addressedNodes = assignAddresses(
+    lab,
+    { nodes: topologyNodes, links },
+    { linkAddresses: parsedLinks.addresses, usesContainers: context.allowsForeignImages },
+  );
+  lab.throwIfInvalid();
+  return { name, file, nodes: addressedNodes, links, notHonoured };
 }
 
 /**

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { thirdPartyImage, images } from '../../service/registry.ts';
 import type { ImageDefinition, ImageStartPlan } from '../../service/service.ts';
+import { createHostsFile } from '../hosts-file.ts';
 import type { LabContext } from '../lab.ts';
 import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import { makeOwnedDirectories } from '../owned-directory.ts';
@@ -37,7 +38,12 @@ export function prepareContainerFiles(node: ContainerNode, topology: Topology, c
   const startPlan = image.start(node.topology, links, files);
   const isBound = (path: string): boolean =>
     binds.some(({ target }) => path === target || path.startsWith(`${target}/`));
-  const generated = { ...startPlan.files, ...createDnsFiles(settings?.dns) };
+  const hosts = createHostsFile(topology, node.topology);
+  const generated = {
+    ...startPlan.files,
+    ...(hosts !== undefined && { '/etc/hosts': hosts }),
+    ...createDnsFiles(settings?.dns),
+  };
   const unboundFiles = toNodeFiles(generated).filter(({ path }) => !isBound(path));
   node.runInNamespaces(() => {
     makeOwnedDirectories(image.privateDirectories);

@@ -3,6 +3,7 @@ import type { ImageManifest, ImageConfig } from '../../image/manifest.ts';
 import { getNodeImageDefinition } from '../../service/added-daemons.ts';
 import { EMPTY_START_PLAN, type ImageDefinition, type ImageStartPlan } from '../../service/service.ts';
 import { createEnvironmentBuilder } from '../container-environment.ts';
+import { createHostsFile } from '../hosts-file.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
 import { mergeSysctls, toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';
 import { groupLinksByNode, listNodeInterfaces } from '../topology.ts';
@@ -40,7 +41,7 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   const buildEnvironment = createEnvironmentBuilder(topology);
   const nodeLinks = groupLinksByNode(topology.links);
   const createdNodes = topology.nodes.map((node) => ({
-    ...createNode(node, buildEnvironment(node), context),
+    ...createNode(node, topology, buildEnvironment(node), context),
     links: nodeLinks.get(node.name) ?? [],
   }));
   const nodes = createdNodes.map(({ node }) => node);
@@ -90,7 +91,12 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
   });
 }
 
-function createNode(topology: TopologyNode, env: TopologyNode['env'], context: LabContext): Omit<CreatedNode, 'links'> {
+function createNode(
+  topology: TopologyNode,
+  lab: Topology,
+  env: TopologyNode['env'],
+  context: LabContext,
+): Omit<CreatedNode, 'links'> {
   const manifest = getNodeImage(topology, context);
   const image =
     topology.foreign === undefined
@@ -103,6 +109,7 @@ function createNode(topology: TopologyNode, env: TopologyNode['env'], context: L
   const rootFiles = {
     layers: manifest.layers.map((layer) => context.images?.layerDirectory(layer) ?? '').reverse(),
     env: manifest.config.env ?? {},
+    getHostsFile: () => createHostsFile(lab, topology),
     isHostRoot: context.isHostRoot === true,
     inMemory: image.privateDirectories,
   };

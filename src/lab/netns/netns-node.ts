@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { collectCommandResult, resolveProcessOwner, spawnInNamespaces } from '../../linux/process/spawn.ts';
 import { libcUnchecked, ERRNO, lastErrno, libc, O } from '../../linux/syscall/libc.ts';
 import {
@@ -45,6 +45,8 @@ interface NodeRootFiles {
   readonly inMemory: readonly TmpfsDirectory[];
   /** The image's environment. The lab file overrides it. */
   readonly env: Readonly<Record<string, string>>;
+  /** Returns the content of /etc/hosts, or undefined to keep the default. */
+  readonly getHostsFile: () => string | undefined;
   /** Whether root in the node is the host's root, without a user namespace in between. */
   readonly isHostRoot: boolean;
 }
@@ -105,6 +107,8 @@ export class NetnsNode implements StartedNode, ServiceNode {
     this.#namespaceFds = createNamespaces({ files: true, pid: true, netnsFd: this.#namespaceFds.net }, () => {
       libc.sethostname(hostname, Buffer.byteLength(hostname));
       this.#tmpfsRootFd = mountNodeRoot(layers, directories, hostname, disks);
+      const hosts = this.#rootFiles.getHostsFile();
+      if (hosts !== undefined) writeFileSync('/etc/hosts', hosts);
       if (topology.foreign === undefined && hasBusyboxShell(topology.image)) useBusyboxShell();
       const init = new VforkProcess(getInitPath(), ['init'], {}, [devNull, ready, devNull]);
       this.#watchInit(init);

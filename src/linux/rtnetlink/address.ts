@@ -13,6 +13,7 @@ import { AF } from '../socket/socket-options.ts';
 export const RTM_ADDRESS = { NEW: 20, DEL: 21, GET: 22 } as const;
 
 const IFA = { ADDRESS: 1, LOCAL: 2, TARGET_NETNSID: 10 } as const;
+const IFA_F_NODAD = 2;
 
 export interface AddressMessage {
   readonly index: number;
@@ -21,11 +22,16 @@ export interface AddressMessage {
   readonly address: string;
 }
 
-/** Builds the equivalent of `ip address add ADDRESS/LENGTH dev INDEX`, for IPv4. */
+/**
+ * Builds the equivalent of `ip address add ADDRESS/LENGTH dev INDEX`. An IPv6 address skips duplicate address detection,
+ * so that programs can bind to it at once.
+ */
 export function addAddressRequest(index: number, address: Uint8Array, length: number): NetlinkRequest {
   const header = Buffer.alloc(8);
-  header.writeUInt8(AF.INET, 0);
+  const isIpv6 = address.length === 16;
+  header.writeUInt8(isIpv6 ? AF.INET6 : AF.INET, 0);
   header.writeUInt8(length, 1);
+  header.writeUInt8(isIpv6 ? IFA_F_NODAD : 0, 2);
   header.writeUInt32LE(index, 4);
   return {
     description: 'add an address',

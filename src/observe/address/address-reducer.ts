@@ -6,7 +6,7 @@ import { setMembership } from '../set-membership.ts';
 import { getAddressNodes, type AddressParams } from './address.ts';
 import { BroadcastDomains, type LanIndex } from './broadcast-domains.ts';
 import { canonicalAddress } from '../../net/ip-address.ts';
-import { groupBySharedKeys } from '../union-find.ts';
+import { groupBySharedKeys } from '../../collections/union-find.ts';
 import {
   withMonotonicTime,
   isLinkUp,

@@ -1,5 +1,5 @@
 import type { Topology } from '../../lab/topology.ts';
-import { buildUnionFind } from '../union-find.ts';
+import { buildUnionFind } from '../../collections/union-find.ts';
 import { getNodeEndpoints } from '../topology-queries.ts';
 import { LanLocator } from '../lan-locator.ts';
 import type { LinkObservation } from '../observations.ts';

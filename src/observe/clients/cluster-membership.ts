@@ -1,7 +1,7 @@
 import { groupBy } from '../../collections/group-by.ts';
 import type { TopologyNode } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { groupBySharedKeys } from '../union-find.ts';
+import { groupBySharedKeys } from '../../collections/union-find.ts';
 
 /** The known facts about a node's cluster membership. */
 export interface ClusterMembership {

@@ -1,4 +1,4 @@
-import { groupBySharedKeys } from '../union-find.ts';
+import { groupBySharedKeys } from '../../collections/union-find.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 
 /**

@@ -40,6 +40,7 @@ export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): re
   return [
     `${plan.name}, seed ${plan.seed}${plan.about === '' ? '' : `: ${plan.about.trim()}`}`,
     ...formatSection('lab', [lab]),
+    ...formatSection('addresses', describeAddresses(topology)),
     ...formatSection('attached', describeAttachedLab(topology)),
     ...formatSection('params', [params.join(' ')]),
     ...formatSection('observe', [formatKinds(plan.observers)]),
@@ -53,6 +54,13 @@ export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): re
     ...formatSection('expect', plan.checks.map(formatCheckLine)),
     ...formatSection('time', [describeDuration(plan)]),
   ];
+}
+
+/** Lists the addresses that chaos sets, one node per line. */
+function describeAddresses({ nodes }: Plan['topology']): readonly string[] {
+  return nodes.flatMap(({ name, addresses = [] }) =>
+    addresses.length === 0 ? [] : `${name}: ${addresses.map((each) => `${each.interface} ${each.address}`).join(', ')}`,
+  );
 }
 
 /**

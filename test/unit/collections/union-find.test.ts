@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { groupBySharedKeys } from '../../../src/observe/union-find.ts';
+import { groupBySharedKeys } from '../../../src/collections/union-find.ts';
 
 describe('groupBySharedKeys', () => {
   const groups = (...words: readonly string[]) => groupBySharedKeys(words, (word) => [...word]);

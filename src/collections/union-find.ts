@@ -1,4 +1,4 @@
-import { groupBy } from '../collections/group-by.ts';
+import { groupBy } from './group-by.ts';
 
 /**
  * Merges sets of keys that overlap, directly or transitively.

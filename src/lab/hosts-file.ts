@@ -1,0 +1,79 @@
+import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
+import { increment } from '../collections/maps.ts';
+import { getIpFamily } from '../net/ip-address.ts';
+import { toHostAddress, toNetworkPrefix } from '../net/ip-prefix.ts';
+import { listExecAddresses } from './exec-addresses.ts';
+import { listEndpoints, type Topology, type TopologyNode } from './topology.ts';
+
+interface NamedHost {
+  /** The canonical name comes first. */
+  readonly names: readonly string[];
+  /** The addresses on the node's links, IPv4 first. */
+  readonly addresses: readonly { readonly host: string; readonly network: string }[];
+}
+
+const hostsByTopology = new WeakMap<Topology, ReadonlyMap<string, NamedHost>>();
+
+/**
+ * Returns a node's /etc/hosts with the names of the lab's nodes. Returns undefined in a lab that sets all of its
+ * addresses itself. A name resolves to an address in a subnet that both nodes share, or else to the first address on
+ * the other node's links.
+ */
+export function createHostsFile(topology: Topology, node: TopologyNode): string | undefined {
+  const hosts = hostsByTopology.get(topology) ?? listNamedHosts(topology);
+  hostsByTopology.set(topology, hosts);
+  const own = hosts.get(node.name);
+  if (own === undefined) return undefined;
+  const networks = new Set(own.addresses.map(({ network }) => network));
+  const peers = usesNameServer(node) ? [] : [...hosts.values()].filter((host) => host !== own);
+  const ownNames = unique([getHostname(node), ...own.names]);
+  const lines = [
+    '127.0.0.1 localhost',
+    '::1 localhost',
+    `${own.addresses[0]?.host ?? '127.0.0.1'} ${ownNames.join(' ')}`,
+    ...peers.flatMap(({ names, addresses }) => {
+      const address = addresses.find(({ network }) => networks.has(network)) ?? addresses[0];
+      return address === undefined || names.length === 0 ? [] : `${address.host} ${names.join(' ')}`;
+    }),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** An entry in /etc/hosts would hide the name server's answer, and DNS faults would miss the lookup. */
+function usesNameServer({ settings, binds }: TopologyNode): boolean {
+  return (settings?.dns?.servers.length ?? 0) > 0 || binds.some(({ target }) => target === '/etc/resolv.conf');
+}
+
+function getHostname({ name, settings }: TopologyNode): string {
+  return settings?.hostname ?? name;
+}
+
+function listNamedHosts(topology: Topology): ReadonlyMap<string, NamedHost> {
+  if (topology.nodes.every(({ addresses }) => addresses === undefined)) return new Map();
+  const endpointsByNode = groupBy(listEndpoints(topology), ({ node }) => node);
+  const nodes = topology.nodes.map((node) => ({
+    node,
+    addresses: [...(node.addresses ?? []), ...listExecAddresses(node)],
+  }));
+  // Counts the nodes that have each address, and the nodes that have each hostname or name.
+  const [addressOwners, nameOwners] = [new Map<string, number>(), new Map([['localhost', 1]])];
+  for (const { node, addresses } of nodes) {
+    const all = [...addresses, ...(node.management === undefined ? [] : [node.management])];
+    for (const host of unique(all.map(({ address }) => toHostAddress(address)))) increment(addressOwners, host);
+    for (const name of unique([node.name, getHostname(node)])) increment(nameOwners, name);
+  }
+  return new Map(
+    nodes.map(({ node, addresses }) => {
+      const interfaces = new Set(endpointsByNode.get(node.name)?.flatMap((end) => [end.interface, end.altName]));
+      const usable = addresses
+        .filter((each) => interfaces.has(each.interface))
+        .map(({ address }) => ({ host: toHostAddress(address), network: toNetworkPrefix(address) }))
+        // Traffic to an address that the sender also has would never cross a link.
+        .filter(({ host }) => addressOwners.get(host) === 1 && !/^(?:127\.|0\.|::1?$|fe80:)/u.test(host))
+        .sort((a, b) => Number(getIpFamily(a.host) === 'ipv6') - Number(getIpFamily(b.host) === 'ipv6'));
+      const names = unique([getHostname(node), node.name]).filter((name) => nameOwners.get(name) === 1);
+      return [node.name, { names, addresses: usable }];
+    }),
+  );
+}
