@@ -39,6 +39,7 @@ const WARP = [
   'observe/tables',
   'observe/unknowns',
   'probe/dns-failover',
+  'probe/https',
   'probe/local-client',
   'probe/path',
   'probe/requests',

@@ -1,5 +1,6 @@
 import { unique } from '../collections/lists.ts';
 import type { RunFile } from '../events/run-file.ts';
+import { findHeaderSecrets } from '../probe/http/http-request.ts';
 import { escapeRegExp } from './escape-text.ts';
 
 const MASK = '***';
@@ -28,8 +29,8 @@ export function findPasswords(text: string): readonly string[] {
 }
 
 /**
- * Returns the strings to mask in a run's logs: the nontrivial values of the nodes' `env` and `env-files`, and the
- * passwords in the scenario and lab files.
+ * Returns the strings to mask in a run's logs: the nontrivial values of the nodes' `env` and `env-files`, the
+ * passwords in the scenario and lab files, and the credentials in HTTP request headers.
  */
 export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): readonly string[] {
   const { nodes } = plan.topology;
@@ -40,7 +41,8 @@ export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): rea
       ([name, value]) => SECRET_NAME_PATTERN.test(name) || !(HARMLESS_VALUE_PATTERN.test(value) || names.has(value)),
     )
     .map(([, value]) => value);
-  return [...values, ...findPasswords(labText), ...findPasswords(scenarioText)];
+  const inHeaders = [...plan.probes, ...plan.observers].flatMap(({ params }) => findHeaderSecrets(params));
+  return [...values, ...inHeaders, ...findPasswords(labText), ...findPasswords(scenarioText)];
 }
 
 /**

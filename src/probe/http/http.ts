@@ -10,20 +10,12 @@ import {
   sessionSchema,
 } from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
+import { httpRequestShape, validateHttpRequest } from './http-request.ts';
 
 const schema = z.strictObject({
   ...endpointsShape,
-  port: portSchema.default(80).describe('server port (default 80)'),
-  path: z
-    .string()
-    .regex(/^\/[^\s#]*$/, 'expected a path such as /health')
-    .default('/')
-    .describe('request path (default `/`)'),
-  host: z
-    .string()
-    .regex(/^[^\s/]+$/, 'expected a name such as www.example.com')
-    .optional()
-    .describe('value of the Host header (default: the address, with the port if it is not 80)'),
+  port: portSchema.optional().describe('server port (default 80, or 443 with `tls`)'),
+  ...httpRequestShape,
   status: count({ min: 100, max: 599 }).optional().describe('expected status code (default: any status below 400)'),
   expect: regexSchema.optional().describe('regular expression that the response body must match'),
   session: sessionSchema,
@@ -32,16 +24,21 @@ const schema = z.strictObject({
 
 export type HttpParams = Readonly<z.output<typeof schema>>;
 
-/** The `http` probe, which sends GET requests at a fixed rate and checks the status and body of each response. */
+/** The `http` probe, which sends requests at a fixed rate and checks the status and body of each response. */
 export const http: ProbeKind<HttpParams> = {
   name: 'http',
-  about: 'sends HTTP requests to a server in the lab, and measures failures, latency and session survival',
+  about: 'sends HTTP or HTTPS requests to a server in the lab, and measures failures, latency and session survival',
   schema,
   example: 'web: { http: { from: client-a, to: server, path: /health, rate: 10/s } }',
   preferences: REQUEST_SIGNAL_PREFERENCES,
-  signals: (id, params) => requestSignals(id, params, `GET ${params.path} on ${params.to}`),
+  signals: (id, params) => requestSignals(id, params, `${params.method ?? 'GET'} ${params.path} on ${params.to}`),
   getDiagramSignals: getFlowDisplay,
-  validate: validateEndpoints,
+  validate(params, topology) {
+    if (params.method === 'HEAD' && params.expect !== undefined) {
+      return { message: "'expect' cannot match, because a response to HEAD has no body", path: ['expect'] };
+    }
+    return validateHttpRequest(params) ?? validateEndpoints(params, topology);
+  },
   buildChain: requestsChain,
   load: async () => (await import('./http-runtime.ts')).startHttp,
 };

@@ -14,12 +14,15 @@ export const FAILURE_PROBLEMS = [
   'exit',
 ] as const;
 
+/** Further reasons why a request over TLS failed: a certificate was rejected, or another TLS error occurred. */
+export const TLS_PROBLEMS = ['certificate', 'tls'] as const;
+
 /**
  * Reasons why a request is inconclusive ("has no result" in messages). It counts as neither a success nor a failure.
  */
 export const INCONCLUSIVE_PROBLEMS = ['not-started', 'crashed', 'truncated', 'not-understood', 'local-error'] as const;
 
-export type RequestProblem = (typeof FAILURE_PROBLEMS)[number] | (typeof INCONCLUSIVE_PROBLEMS)[number];
+export type RequestProblem = (typeof FAILURE_PROBLEMS | typeof TLS_PROBLEMS | typeof INCONCLUSIVE_PROBLEMS)[number];
 
 export interface RequestFailure {
   readonly problem: RequestProblem;
@@ -28,6 +31,16 @@ export interface RequestFailure {
   readonly exitCode?: number | undefined;
   /** The end of the program's output or of the response. */
   readonly output?: string | undefined;
+}
+
+/** An error whose meaning for the request is already known. */
+export class RequestError extends Error {
+  readonly failure: RequestFailure;
+
+  constructor(failure: RequestFailure) {
+    super(failure.detail ?? failure.problem);
+    this.failure = failure;
+  }
 }
 
 const MAX_OUTPUT_CHARACTERS = 300;

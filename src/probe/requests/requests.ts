@@ -3,7 +3,7 @@ import type { SignalPreferences } from '../../observe/signal-preference.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
 import { duration, NS_PER_S, rate } from '../../scenario/units.ts';
 import { PACKET_SIGNAL_PREFERENCES, trackerSignals, type TrackerSignalDescriptions } from '../packets/packets.ts';
-import { FAILURE_PROBLEMS, INCONCLUSIVE_PROBLEMS } from './failure.ts';
+import { FAILURE_PROBLEMS, INCONCLUSIVE_PROBLEMS, TLS_PROBLEMS } from './failure.ts';
 
 /** The parameters of the probes that send requests: `command`, `dns`, `http`, `ledger` and `tcp`. */
 export interface RequestParams {
@@ -61,18 +61,19 @@ export function responseSignals(
 /** Returns the signals of a request probe. `subject` describes the request, as in 'GET /health on server'. */
 export function requestSignals(
   id: string,
-  params: RequestParams & { readonly session?: boolean },
+  params: RequestParams & { readonly session?: boolean; readonly tls?: object | undefined },
   subject: string,
 ): readonly SignalSpec[] {
   const resolutionNs = Math.ceil(NS_PER_S / params.rate);
   const stateSpec = { valueType: 'state', unit: '', resolutionNs } as const;
   const countSpec = { valueType: 'count', resolutionNs } as const;
+  const failures = [...FAILURE_PROBLEMS, ...(params.tls === undefined ? [] : TLS_PROBLEMS)];
   const sessionSignals: readonly SignalSpec[] = [
     {
       ...stateSpec,
       path: `${id}.session`,
       about: 'state of the connection: open, or how it was lost; the probe then reconnects',
-      states: ['connecting', 'open', ...FAILURE_PROBLEMS],
+      states: ['connecting', 'open', ...failures],
     },
     {
       ...countSpec,
@@ -97,7 +98,7 @@ export function requestSignals(
       ...stateSpec,
       path: `${id}.problem`,
       about: "why the last request failed or has no result; 'none' if it succeeded",
-      states: ['none', ...FAILURE_PROBLEMS, ...INCONCLUSIVE_PROBLEMS],
+      states: ['none', ...failures, ...INCONCLUSIVE_PROBLEMS],
     },
     ...(params.session === true ? sessionSignals : []),
   ];

@@ -2,8 +2,9 @@ import type { Socket } from 'node:net';
 import { classifyConnectionError } from '../../linux/socket/tcp-socket.ts';
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import type { WatchContext } from '../../observe/watch.ts';
-import type { RequestProblem } from './failure.ts';
+import { isInconclusiveProblem, type RequestProblem } from './failure.ts';
 import type { SendRequest } from './requests-runtime.ts';
+import { classifyTlsError } from './tls-error-runtime.ts';
 
 /**
  * A single connection that carries all requests, one at a time. If it is lost, the next request reconnects. Publishes
@@ -16,6 +17,8 @@ export class ProbeSession {
   #socket: Socket | null = null;
   /** The connection that was open when the client's node last went down. */
   #socketAtPowerOff: Socket | null = null;
+  /** The last connection that completed its TCP and TLS handshakes. */
+  #openSocket: Socket | null = null;
   #isRequestPending = false;
   #isClosed = false;
   #lostConnectionCount = 0;
@@ -40,14 +43,16 @@ export class ProbeSession {
     let problem: RequestProblem = 'closed';
     let isOpen = false;
     this.#publish('session', 'connecting');
-    socket.once('connect', () => {
+    socket.once('encrypted' in socket ? 'secureConnect' : 'connect', () => {
       isOpen = true;
+      this.#openSocket = socket;
       this.#publish('session', 'open');
       // `lost` stays unknown until the session has been open once.
       this.#publish('lost', this.#lostConnectionCount);
     });
     socket.once('error', (error) => {
-      problem = classifyConnectionError(error);
+      const tlsProblem = classifyTlsError(error)?.problem;
+      problem = isInconclusiveProblem(tlsProblem) ? 'closed' : (tlsProblem ?? classifyConnectionError(error));
     });
     socket.once('close', () => {
       if (this.#socket === socket) this.#socket = null;
@@ -73,7 +78,7 @@ export class ProbeSession {
       this.#isRequestPending = true;
       // Give up a connection attempt at the timeout.
       signal.addEventListener('abort', () => {
-        if (this.#socket?.connecting === true) this.#socket.destroy();
+        if (this.#socket !== this.#openSocket) this.#socket?.destroy();
       });
       try {
         return await send(signal);

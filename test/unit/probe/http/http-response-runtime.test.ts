@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
-import { sendHttpRequest } from '../../../../src/probe/http/http-response-runtime.ts';
+import { checkHttpResponse, receiveHttpResponse } from '../../../../src/probe/http/http-response-runtime.ts';
 import { classifyRequestError } from '../../../../src/probe/requests/classify-error-runtime.ts';
 
 /** Serves these bytes on the loopback interface and evaluates them with `expect: leader`. */
@@ -15,9 +15,8 @@ async function evaluate(head: string, body: string | Buffer) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   try {
     const { port } = server.address() as AddressInfo;
-    return await sendHttpRequest(request({ host: '127.0.0.1', port, agent: false }), {
-      expect: 'leader',
-    });
+    const response = await receiveHttpResponse(request({ host: '127.0.0.1', port, agent: false }));
+    return checkHttpResponse(response, { expect: 'leader' });
   } catch (error) {
     return classifyRequestError(error, true);
   } finally {
