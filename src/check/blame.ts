@@ -1,6 +1,8 @@
 import type { Plan } from '../plan/plan.ts';
 import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
-import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { findNotableSignals } from '../scenario/expression/describe-aggregates.ts';
+import { evaluate, getSignalPaths, type SignalLookup } from '../scenario/expression/evaluate.ts';
+import { getOperands } from '../scenario/expression/operands.ts';
 import type { CheckResult } from './result.ts';
 import { getSignalValueAt, type SignalHistories } from './signal-history.ts';
 
@@ -33,15 +35,14 @@ export function findBlamedSignals(check: CheckResult, plan: Plan, histories: Sig
 
 /**
  * Returns the signals without which the expression would no longer evaluate to `value`. Each signal is tested by
- * replacing it with an unknown value.
+ * replacing it with an unknown value. An aggregate or a derived signal is tested as a whole, because no single member is
+ * decisive if, for example, three nodes are leaders.
  */
-function findDecisiveSignals(
-  expression: Expression,
-  value: boolean,
-  lookup: (path: string) => SignalValue,
-): readonly string[] {
+function findDecisiveSignals(expression: Expression, value: boolean, lookup: SignalLookup): readonly string[] {
   if (evaluate(expression, lookup) !== value) return [];
-  return getSignalPaths(expression).filter(
-    (path) => evaluate(expression, (name) => (name === path ? null : lookup(name))) !== value,
-  );
+  return getOperands(expression).flatMap((operand) => {
+    const paths = new Set(getSignalPaths(operand));
+    const isDecisive = evaluate(expression, (path) => (paths.has(path) ? null : lookup(path))) !== value;
+    return isDecisive ? findNotableSignals(operand, lookup) : [];
+  });
 }

@@ -1,6 +1,7 @@
 import { maxOf } from '../collections/lists.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { getOperands } from '../scenario/expression/operands.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
 import type { ProbeLog } from './probe-log.ts';
 import { getSignalValueAt, wasEverKnown, formatUnknownSignals, type SignalHistories } from './signal-history.ts';
@@ -79,9 +80,25 @@ export function explainMissingData(expression: Expression, context: CheckContext
   const missingSignals = getSignalPaths(expression).filter(
     (path) => !wasEverKnown(context.histories.get(path), span.fromNs, span.toNs),
   );
-  if (missingSignals.length === 0) return undefined;
+  if (missingSignals.length === 0 || isDecidedWithout(missingSignals, expression, context, span)) return undefined;
   const names = formatUnknownSignals(missingSignals, context.histories, span.toNs);
   return `${names} had no value in this window`;
+}
+
+/**
+ * Returns whether the missing signals are only members of aggregates, and the other members give the expression a value
+ * at some time. For example, a node that is down for the whole window must not hide two leaders among the other nodes.
+ */
+function isDecidedWithout(
+  missingSignals: readonly string[],
+  expression: Expression,
+  context: CheckContext,
+  span: TimeSpan,
+): boolean {
+  const isMissing = (part: Expression): boolean =>
+    part.type === 'signal' && part.definition === undefined && missingSignals.includes(part.path);
+  if (getOperands(expression).some(isMissing)) return false;
+  return getObservedIntervals(expression, context, span).some(({ value }) => value !== null);
 }
 
 /** Explains why an expression has no value at a point in time. */

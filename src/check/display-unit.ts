@@ -22,6 +22,8 @@ export function getExpressionUnit(expression: Expression, histories: SignalHisto
       return getSignalUnit(expression.path, histories);
     case 'negative':
       return getExpressionUnit(expression.of, histories);
+    case 'aggregate':
+      return getDimensionUnit(expression.valueType ?? '') ?? NO_UNIT;
     case 'quantity':
       return getDimensionUnit(expression.dimension) ?? NO_UNIT;
     case 'binary': {

@@ -1,5 +1,6 @@
 import type { PlannedCheck } from '../plan/plan.ts';
-import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { describeAggregates } from '../scenario/expression/describe-aggregates.ts';
+import { getWrittenSignalPaths } from '../scenario/expression/operands.ts';
 import { formatSignalValue } from '../scenario/format-signal-value.ts';
 import {
   explainMissingValue,
@@ -27,7 +28,7 @@ export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFind
   const atNs = boundary.atNs;
   if (atNs > times.endNs) return inconclusiveFinding('the run ended before this time');
   const value = evaluateExpressionAt(check.expression, histories, atNs);
-  const paths = getSignalPaths(check.expression);
+  const paths = getWrittenSignalPaths(check.expression);
   const window = { fromNs: atNs, toNs: atNs };
   if (value === null) {
     return inconclusiveFinding(explainMissingValue(check.expression, context, atNs), window);
@@ -41,9 +42,10 @@ export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFind
     const history = histories.get(path);
     return `${path} = ${formatSignalValue(getSignalValueAt(history, atNs), history?.declared?.valueType)}`;
   });
+  const aggregates = describeAggregates(check.expression, (path) => getSignalValueAt(histories.get(path), atNs));
   return {
     outcome: isSteady ? (value === true ? 'pass' : 'fail') : 'inconclusive',
-    observed: values.join(', '),
+    observed: [...values, ...aggregates].join(', '),
     margin: null,
     notes: isSteady
       ? []

@@ -1,6 +1,8 @@
 import { unique } from '../collections/lists.ts';
 import type { PlannedCondition } from '../plan/plan.ts';
+import { describeAggregates } from '../scenario/expression/describe-aggregates.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { getWrittenSignalPaths } from '../scenario/expression/operands.ts';
 import type { ConditionState } from '../events/events.ts';
 import type { SignalBoard } from './signal-board.ts';
 
@@ -17,8 +19,14 @@ export function getConditionStates(
 ): readonly ConditionState[] {
   return conditions.map((condition) => {
     const value = evaluate(condition.expression, (path) => board.get(path));
-    const paths = getSignalPaths(condition.expression);
-    const reasons = value === true ? [] : unique(paths.flatMap(explain));
+    const paths = getWrittenSignalPaths(condition.expression);
+    const reasons =
+      value === true
+        ? []
+        : unique([
+            ...describeAggregates(condition.expression, (path) => board.get(path)),
+            ...getSignalPaths(condition.expression).flatMap(explain),
+          ]);
     return {
       text: condition.text,
       value,

@@ -1,6 +1,8 @@
+import type { DerivedSignalSpec } from '../observe/derived-signals.ts';
 import type { SignalSpec } from '../observe/observer.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import { formatSignalValue } from '../scenario/format-signal-value.ts';
+import { DerivedSignalTracker } from './derived-signal-tracker.ts';
 import type { EventLog } from './event-log.ts';
 
 /**
@@ -10,6 +12,7 @@ import type { EventLog } from './event-log.ts';
 export class SignalBoard {
   readonly #log: EventLog;
   readonly #specs: ReadonlyMap<string, SignalSpec>;
+  readonly #derived: DerivedSignalTracker;
   /** When each signal took its current value. */
   readonly #valueSinceNs = new Map<string, number>();
   readonly #values = new Map<string, SignalValue>();
@@ -19,9 +22,10 @@ export class SignalBoard {
   /** Whether the `onSettled` listeners have been notified of the last change. */
   #isSettled = true;
 
-  constructor(log: EventLog, specs: readonly SignalSpec[]) {
+  constructor(log: EventLog, specs: readonly (SignalSpec | DerivedSignalSpec)[]) {
     this.#log = log;
     this.#specs = new Map(specs.map((spec) => [spec.path, spec]));
+    this.#derived = new DerivedSignalTracker(specs.filter((spec) => 'definition' in spec));
   }
 
   /** Declares every signal. A signal is unknown until it is set. */
@@ -49,14 +53,8 @@ export class SignalBoard {
     // Changes with the same timestamp are reported to the listeners together, so that they never see an intermediate
     // state of zero duration.
     if (atNs > this.#lastChangeNs) this.#notifySettled();
-    this.#values.set(path, value);
-    this.#valueSinceNs.set(path, fromNs);
-    this.#log.add(atNs, {
-      type: 'signal',
-      signal: path,
-      value,
-      ...(sinceNs !== undefined && sinceNs !== atNs && { since: sinceNs }),
-    });
+    this.#write(path, value, atNs, fromNs);
+    this.#derived.recordInput(path, value, fromNs);
     for (const listener of this.#listeners) listener(atNs);
     this.#lastChangeNs = Math.max(this.#lastChangeNs, atNs);
     if (!this.#isSettled) return;
@@ -64,9 +62,17 @@ export class SignalBoard {
     queueMicrotask(() => this.#notifySettled());
   }
 
+  #write(path: string, value: SignalValue, atNs: number, fromNs: number): void {
+    this.#values.set(path, value);
+    this.#valueSinceNs.set(path, fromNs);
+    this.#log.add(atNs, { type: 'signal', signal: path, value, ...(fromNs !== atNs && { since: fromNs }) });
+  }
+
   #notifySettled(): void {
     if (this.#isSettled) return;
     this.#isSettled = true;
+    for (const { path, value, fromNs } of this.#derived.takeChanges())
+      this.#write(path, value, this.#lastChangeNs, fromNs);
     for (const listener of this.#settledListeners) listener(this.#lastChangeNs);
   }
 

@@ -1,4 +1,5 @@
 import type { WireDirection } from '../desired-state/desired-effect.ts';
+import type { Expression } from '../scenario/expression/ast.ts';
 
 /** The resolved target of a fault. */
 export interface FaultTarget {
@@ -34,7 +35,10 @@ export interface PlannedFault {
 export interface LiveTarget {
   /** The target key, such as `end`. */
   readonly key: string;
+  /** The name of the signal, or the text of a `which` call. */
   readonly signal: string;
+  /** The expression to evaluate for a `which` call or a derived signal. */
+  readonly expression?: Expression;
   /** Maps each possible signal value to a target. Other values have no target in the lab. */
   readonly choices: Readonly<Record<string, FaultTarget>>;
 }

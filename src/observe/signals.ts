@@ -1,5 +1,6 @@
 import type { Topology } from '../lab/topology.ts';
 import { findProbeKind } from '../probe/registry.ts';
+import type { DerivedSignalSpec } from './derived-signals.ts';
 import type { SignalSpec } from './observer.ts';
 import { findObserverKind } from './registry.ts';
 
@@ -23,13 +24,17 @@ export interface SignalProducer {
   readonly kind: string;
   /** Already validated by the kind's schema. */
   readonly params: unknown;
+  readonly derived?: readonly DerivedSignalSpec[];
 }
 
 /** Returns all signals of a scenario in the scenario's order, observers first. They are known before the run starts. */
 export function listSignals(producers: SignalProducers): readonly SignalSpec[] {
   const { topology, observers, probes, steps = [] } = producers;
   return [
-    ...observers.flatMap(({ id, kind, params }) => findObserverKind(kind)?.signals(id, params, topology) ?? []),
+    ...observers.flatMap(({ id, kind, params, derived = [] }) => [
+      ...(findObserverKind(kind)?.signals(id, params, topology) ?? []),
+      ...derived,
+    ]),
     ...probes.flatMap(({ id, kind, params }) => findProbeKind(kind)?.signals(id, params, topology) ?? []),
     ...buildGuardSignals(steps),
   ];

@@ -1,4 +1,5 @@
 import { checkExpression, checkExpressionAs } from '../scenario/expression/type-check.ts';
+import { findKnownSignal } from '../scenario/expression/literals.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import { getDefaultRange, type KnownSignal } from '../scenario/expression/scope.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
@@ -79,7 +80,7 @@ function getMeasureType(
   }
   if (form === 'count') return { valueType: 'count', ...getDefaultRange('count') };
   const { expression, type } = checkExpression(parseExpression(text), context);
-  const signal = expression.type === 'signal' ? context.signals.get(expression.path) : undefined;
+  const signal = findKnownSignal(expression, context.signals);
   const { states, format, range } = signal ?? {};
   // A percentile may lie between two values of the signal.
   const isSample = form === 'value' || form === 'min' || form === 'max';

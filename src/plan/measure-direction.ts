@@ -29,7 +29,10 @@ export function inferMeasureDirection(
 
 function getSign(expression: Expression, sources: SignalSources): BetterSign {
   switch (expression.type) {
+    case 'aggregate':
+      return expression.function === 'which' ? 0 : getSign(expression.of, sources);
     case 'signal': {
+      if (expression.definition !== undefined) return getSign(expression.definition, sources);
       const direction = getSignalDirection(expression.path, sources);
       return Number(direction === 'higher') - Number(direction === 'lower');
     }

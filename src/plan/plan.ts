@@ -1,6 +1,7 @@
 import type { TimeSpan } from '../collections/time-span.ts';
 import type { PlannedFault } from '../fault/planned-fault.ts';
 import type { Topology } from '../lab/topology.ts';
+import type { DerivedSignalSpec } from '../observe/derived-signals.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import type { Quantity } from '../scenario/quantity.ts';
 import type { BetterDirection, measureForms } from '../scenario/schema-check.ts';
@@ -65,6 +66,8 @@ export interface PlannedObserver {
   readonly kind: string;
   /** Validated by the kind's schema, in canonical units. */
   readonly params: unknown;
+  /** The signals that the observer's `derived` key defines. */
+  readonly derived?: readonly DerivedSignalSpec[];
 }
 
 export interface PlannedProbe extends PlannedObserver {

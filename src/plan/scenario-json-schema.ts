@@ -3,6 +3,7 @@ import { mapValues } from '../collections/map-values.ts';
 import { scenarioSchema } from '../scenario/schema.ts';
 import { allKinds, type PluginKinds } from './kinds.ts';
 import { targetInputSchema } from './target/resolve-target.ts';
+import { derivedSchema } from './plan-derived-signals.ts';
 import { okSchema } from './signal-sources.ts';
 import { toJsonSchema } from '../scenario/json-schema.ts';
 
@@ -30,7 +31,9 @@ export function scenarioJsonSchema(kinds: PluginKinds = allKinds): JsonSchemaObj
   Object.assign(stepProperties, fault);
   step['additionalProperties'] = false;
   asJson(properties['observe'])['additionalProperties'] = exactlyOneProperty(
-    kindProperties(kinds.observers, (kindSchema) => kindSchema),
+    kindProperties(kinds.observers, (kindSchema) =>
+      withProperties(kindSchema, { derived: toJsonSchema(derivedSchema) }),
+    ),
   );
   asJson(properties['probes'])['additionalProperties'] = exactlyOneProperty(probe);
   return {

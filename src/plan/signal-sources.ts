@@ -9,6 +9,7 @@ import { substituteParams } from '../scenario/params.ts';
 import { addUnknownKey, parseWithSchema } from '../scenario/schema-problems.ts';
 import { durationField } from '../scenario/schema-fields.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
+import { planDerivedSignals } from './plan-derived-signals.ts';
 import type { PlannedObserver, PlannedProbe, PlannedProbeOk } from './plan.ts';
 import { evaluateParamAt, type PlanContext } from './plan-context.ts';
 
@@ -24,9 +25,15 @@ export function planSignalSources(context: PlanContext): PlannedSignalSources {
   const specs: SignalSpec[] = [];
   const observers: PlannedObserver[] = [];
   const probes: PlannedProbe[] = [];
+  const derivedData = new Map<string, unknown>();
   for (const [id, entry] of Object.entries(scenario.data.observe ?? {})) {
-    const planned = planSource(context, ['observe', id], entry, kinds.observers, specs);
+    const [name = ''] = Object.keys(entry);
+    const body = entry[name];
+    const { derived, ...params } = isMap(body) ? body : {};
+    const ownKeys = derived === undefined ? entry : { [name]: params };
+    const planned = planSource(context, ['observe', id], ownKeys, kinds.observers, specs, ['derived']);
     if (planned !== undefined) observers.push({ id, ...planned });
+    if (derived !== undefined) derivedData.set(id, derived);
   }
   for (const [id, entry] of Object.entries(scenario.data.probes ?? {})) {
     const [name = ''] = Object.keys(entry);
@@ -42,7 +49,14 @@ export function planSignalSources(context: PlanContext): PlannedSignalSources {
     ...spec,
     lagNs: lags.get(spec.path) ?? 0,
   }));
-  return { observers, probes, signals: new Map(signals.map((signal) => [signal.path, signal])) };
+  const signalsByPath = new Map<string, KnownSignal>(signals.map((signal) => [signal.path, signal]));
+  const withDerived = observers.map((observer) => {
+    const data = derivedData.get(observer.id);
+    return data === undefined
+      ? observer
+      : { ...observer, derived: planDerivedSignals(context, observer, data, signalsByPath) };
+  });
+  return { observers: withDerived, probes, signals: signalsByPath };
 }
 
 /**

@@ -13,8 +13,10 @@ import {
   type SkippedStepInfo,
   type GuardStop,
 } from './place-steps.ts';
+import type { SignalValue } from '../../scenario/expression/ast.ts';
+import { evaluate } from '../../scenario/expression/evaluate.ts';
 import type { SignalBoard } from '../signal-board.ts';
-import type { PlannedFault } from '../../fault/planned-fault.ts';
+import type { LiveTarget, PlannedFault } from '../../fault/planned-fault.ts';
 
 export type ResolvedFaults = Pick<PlacedStep, 'faults' | 'skipReason'>;
 
@@ -30,7 +32,7 @@ function resolveFaults({ faults }: PlannedStep, board: SignalBoard): ResolvedFau
       resolved.push(fault);
       continue;
     }
-    const value = board.get(live.signal);
+    const value = readLiveTarget(live, board);
     const target = typeof value === 'string' ? live.choices[value] : undefined;
     if (target === undefined) {
       const valueLabel = value === null ? 'unknown' : String(value);
@@ -39,6 +41,10 @@ function resolveFaults({ faults }: PlannedStep, board: SignalBoard): ResolvedFau
     resolved.push({ ...fault, target });
   }
   return { faults: resolved };
+}
+
+function readLiveTarget({ signal, expression }: LiveTarget, board: SignalBoard): SignalValue {
+  return expression === undefined ? board.get(signal) : evaluate(expression, (path) => board.get(path));
 }
 
 function hasLiveTarget({ faults }: PlannedStep): boolean {
@@ -92,8 +98,8 @@ export class StepTracker {
 
   /** Reads the signal values that apply from `atNs` on. Returns whether a trigger or a target has changed. */
   updateFromSignals(atNs: number): boolean {
-    const signals = this.#liveTargetSteps.flatMap(({ faults }) => faults.map(({ live }) => live?.signal ?? ''));
-    const targetValues = signals.map((signal) => String(this.#board.get(signal))).join(' ');
+    const targets = this.#liveTargetSteps.flatMap(({ faults }) => faults.flatMap(({ live }) => live ?? []));
+    const targetValues = targets.map((live) => String(readLiveTarget(live, this.#board))).join(' ');
     let hasChanged = targetValues !== this.#lastTargetValues;
     this.#lastTargetValues = targetValues;
     for (const { watch, conditions } of this.#allWatches()) {

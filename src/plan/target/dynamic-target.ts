@@ -5,6 +5,7 @@ import { uniform } from '../../fault/random.ts';
 import { endpointName, listEndpoints, type Topology } from '../../lab/topology.ts';
 import { checkExpression } from '../../scenario/expression/type-check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
+import { findKnownSignal } from '../../scenario/expression/literals.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';
 import type { KnownSignal } from '../../scenario/expression/scope.ts';
 import { isMap } from '../../scenario/is-map.ts';
@@ -129,7 +130,8 @@ function planLiveTarget(
     if (found === undefined) return undefined;
     choices[value] = found;
   }
-  if (Object.keys(choices).length > 0) return { key, signal: signal.path, choices };
+  const { definition: expression } = signal;
+  if (Object.keys(choices).length > 0) return { key, signal: signal.path, ...(expression && { expression }), choices };
   context.problems.add(nowPath, `no value of '${signal.path}' is a node or a port in the lab`, {
     expected: 'a signal such as gw.master, or tree.sw3.root-port',
   });
@@ -139,7 +141,7 @@ function planLiveTarget(
 /** @throws ExpressionError */
 function parseTargetSignal(context: SignalPlanContext, text: string): KnownSignal {
   const { expression, type } = checkExpression(parseExpression(text), context);
-  const signal = expression.type === 'signal' ? context.signals.get(expression.path) : undefined;
+  const signal = findKnownSignal(expression, context.signals);
   if (signal !== undefined && type === 'state') return signal;
   throw new ExpressionError(expression.offset, `'${text}' cannot be used as a target`, {
     expected: 'a signal whose value is the name of a node or a port, such as gw.master',

@@ -11,6 +11,7 @@ import { spansWhere, getExpressionIntervals, type TimeSpan } from '../../check/v
 import { resolveBoundary } from '../../check/windows.ts';
 import { formatNs } from '../../check/format.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
+import { buildDerivedChain } from '../../observe/derived-signals.ts';
 import { toMs } from '../format-values.ts';
 import { tolerateOldParams } from '../html/network/tolerate-old-params.ts';
 import { listWatches } from '../plan-watches.ts';
@@ -179,8 +180,12 @@ function collectObservedEvents(
   const watches = listWatches({ observers, probes: probes.filter(({ id }) => blamedOwners.has(id)) });
   const eventsByWatch = watches.map(({ id, params, watchKind }) => {
     const extendedSpan = { ...span, toNs: span.toNs + getReportingDelayNs(id) };
-    const events =
-      tolerateOldParams(() => watchKind?.buildChain?.(createChainLog(id, extendedSpan, source), params)) ?? [];
+    const log = createChainLog(id, extendedSpan, source);
+    const derived = observers.find((observer) => observer.id === id)?.derived ?? [];
+    const events = [
+      ...(tolerateOldParams(() => watchKind?.buildChain?.(log, params)) ?? []),
+      ...buildDerivedChain(log, derived),
+    ];
     return events.map((event): TypedChainEvent => ({ ...event, type: 'seen', by: id }));
   });
   const labWideEvents = collectLabEvents(span, source).map((event): TypedChainEvent => ({ ...event, type: 'seen' }));

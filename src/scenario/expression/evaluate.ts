@@ -1,27 +1,81 @@
-import type { BinaryExpression, BinaryOperator, Expression, SignalValue } from './ast.ts';
+import { unique } from '../../collections/lists.ts';
+import { aggregate } from './aggregate.ts';
+import type { AggregateExpression, BinaryExpression, Expression, SignalValue } from './ast.ts';
+import { getOperands, type Operand } from './operands.ts';
+import { applyNumericOperator, areEqual, isOneOf, toBounds, toSignalValue, fromBounds } from './partial-value.ts';
+import type { PartialValue } from './partial-value.ts';
 
 /** Returns the current value of a signal, or null if it is unknown. */
 export type SignalLookup = (path: string) => SignalValue;
+
+type OperandLookup = (operand: Operand) => PartialValue;
 
 /**
  * Evaluates an expression in three-valued (Kleene) logic. Null means unknown, but a result that does not depend on the
  * unknown part is still known: `false and null` is false. Parameters must have been resolved by `checkExpression`.
  */
 export function evaluate(expression: Expression, lookup: SignalLookup): SignalValue {
+  return toSignalValue(evaluateOperators(expression, (operand) => evaluateOperand(operand, lookup)));
+}
+
+/** Returns the value of a call's argument for each of its members. */
+export function evaluateMembers(call: AggregateExpression, lookup: SignalLookup): readonly PartialValue[] {
+  // An operand without a wildcard, such as a nested call, has the same value for all members.
+  const shared = new Map<Operand, PartialValue>();
+  return call.members.map(({ paths }) =>
+    evaluateOperators(call.of, (operand) => {
+      const path = getMemberPath(operand, paths);
+      if (path !== undefined) return lookup(path);
+      if (!shared.has(operand)) shared.set(operand, evaluateOperand(operand, lookup));
+      return shared.get(operand) ?? null;
+    }),
+  );
+}
+
+/**
+ * Returns the paths of all signals that an expression reads, without duplicates, in order of appearance. They include
+ * the members of aggregates and the inputs of derived signals.
+ */
+export function getSignalPaths(expression: Expression): readonly string[] {
+  return unique(getOperands(expression).flatMap(getOperandPaths));
+}
+
+function getOperandPaths(operand: Operand): readonly string[] {
+  if (operand.type === 'signal')
+    return [operand.path, ...(operand.definition ? getSignalPaths(operand.definition) : [])];
+  const { of, members } = operand;
+  const shared = getOperands(of).filter((inner) => getMemberPath(inner, members[0]?.paths ?? {}) === undefined);
+  return [...members.flatMap(({ paths }) => Object.values(paths)), ...shared.flatMap(getOperandPaths)];
+}
+
+/** Returns a member's signal for an operand with a wildcard, and undefined for any other operand. */
+export function getMemberPath(operand: Operand, paths: Readonly<Record<string, string>>): string | undefined {
+  return operand.type === 'signal' && Object.hasOwn(paths, operand.path) ? paths[operand.path] : undefined;
+}
+
+function evaluateOperand(operand: Operand, lookup: SignalLookup): PartialValue {
+  if (operand.type === 'aggregate') {
+    if (operand.members.length === 0) throw new Error(`${operand.text} was not expanded before evaluation`);
+    return aggregate(operand, evaluateMembers(operand, lookup));
+  }
+  if (operand.definition === undefined) return lookup(operand.path);
+  return evaluateOperators(operand.definition, (inner) => evaluateOperand(inner, lookup));
+}
+
+function evaluateOperators(expression: Expression, lookup: OperandLookup): PartialValue {
   switch (expression.type) {
     case 'quantity':
     case 'boolean':
     case 'string':
       return expression.value;
     case 'signal':
-      return lookup(expression.path);
-    case 'not': {
-      const value = evaluate(expression.of, lookup);
-      return typeof value === 'boolean' ? !value : null;
-    }
+    case 'aggregate':
+      return lookup(expression);
+    case 'not':
+      return negate(evaluateOperators(expression.of, lookup));
     case 'negative': {
-      const value = evaluate(expression.of, lookup);
-      return typeof value === 'number' ? -value : null;
+      const bounds = toBounds(evaluateOperators(expression.of, lookup));
+      return bounds === undefined ? null : fromBounds(-bounds.max, -bounds.min);
     }
     case 'binary':
       return evaluateBinary(expression, lookup);
@@ -34,45 +88,23 @@ export function evaluate(expression: Expression, lookup: SignalLookup): SignalVa
   }
 }
 
-/** Returns the paths of all signals that an expression reads, without duplicates, in order of appearance. */
-export function getSignalPaths(expression: Expression): readonly string[] {
-  const found = new Set<string>();
-  const visit = (e: Expression): void => {
-    switch (e.type) {
-      case 'signal':
-        found.add(e.path);
-        return;
-      case 'not':
-      case 'negative':
-        visit(e.of);
-        return;
-      case 'binary':
-        visit(e.left);
-        visit(e.right);
-        return;
-      case 'list':
-        e.items.forEach(visit);
-        return;
-      case 'quantity':
-      case 'boolean':
-      case 'string':
-      case 'param':
-        return;
-      default:
-        e satisfies never;
-    }
-  };
-  visit(expression);
-  return [...found];
+function negate(value: PartialValue): boolean | null {
+  return typeof value === 'boolean' ? !value : null;
 }
 
-function evaluateBinary(expression: BinaryExpression, lookup: SignalLookup): SignalValue {
+function evaluateBinary(expression: BinaryExpression, lookup: OperandLookup): PartialValue {
   const { operator } = expression;
-  const left = evaluate(expression.left, lookup);
-  if (operator === 'in') return evaluateMembership(left, expression.right, lookup);
+  const left = evaluateOperators(expression.left, lookup);
+  if (operator === 'in') {
+    const items = expression.right.type === 'list' ? expression.right.items : [expression.right];
+    return isOneOf(
+      left,
+      items.map((item) => evaluateOperators(item, lookup)),
+    );
+  }
   if (operator === 'and' && left === false) return false;
   if (operator === 'or' && left === true) return true;
-  const right = evaluate(expression.right, lookup);
+  const right = evaluateOperators(expression.right, lookup);
   if (operator === 'and' && right === false) return false;
   if (operator === 'or' && right === true) return true;
   if (left === null || right === null) return null;
@@ -82,47 +114,10 @@ function evaluateBinary(expression: BinaryExpression, lookup: SignalLookup): Sig
     case 'or':
       return false;
     case '==':
-      return left === right;
+      return areEqual(left, right);
     case '!=':
-      return left !== right;
+      return negate(areEqual(left, right));
     default:
-      if (typeof left !== 'number' || typeof right !== 'number') return null;
       return applyNumericOperator(operator, left, right);
   }
-}
-
-function applyNumericOperator(
-  operator: Exclude<BinaryOperator, 'and' | 'or' | 'in' | '==' | '!='>,
-  left: number,
-  right: number,
-): SignalValue {
-  switch (operator) {
-    case '<':
-      return left < right;
-    case '<=':
-      return left <= right;
-    case '>':
-      return left > right;
-    case '>=':
-      return left >= right;
-    case '+':
-      return left + right;
-    case '-':
-      return left - right;
-    case '*':
-      return left * right;
-    case '/':
-      // The result of a division by zero is unknown.
-      return right === 0 ? null : left / right;
-    default:
-      return operator satisfies never;
-  }
-}
-
-function evaluateMembership(left: SignalValue, list: Expression, lookup: SignalLookup): boolean | null {
-  const items = list.type === 'list' ? list.items : [list];
-  const values = items.map((item) => evaluate(item, lookup));
-  if (left === null) return null;
-  if (values.includes(left)) return true;
-  return values.includes(null) ? null : false;
 }

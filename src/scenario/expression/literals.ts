@@ -35,12 +35,26 @@ export function rejectImpossibleComparison(
   right: ComparisonOperand,
   signals: ReadonlyMap<string, KnownSignal>,
 ): void {
-  const [first, second] = [left, right].map(({ resolved }) =>
-    resolved.type === 'signal' ? signals.get(resolved.path) : undefined,
-  );
+  const [first, second] = [left, right].map(({ resolved }) => findKnownSignal(resolved, signals));
   if (first !== undefined && second !== undefined) rejectDisjointStates(first, second, right);
   else if (first !== undefined) rejectImpossibleConstant(first, operator, right);
   else if (second !== undefined) rejectImpossibleConstant(second, SWAPPED_OPERATORS[operator], left);
+}
+
+/** Returns the type and the possible values of a type-checked expression that is a single signal or a single call. */
+export function findKnownSignal(
+  expression: Expression,
+  signals: ReadonlyMap<string, KnownSignal>,
+): KnownSignal | undefined {
+  if (expression.type === 'signal') return signals.get(expression.path);
+  if (expression.type !== 'aggregate') return undefined;
+  const { text: path, members } = expression;
+  if (expression.function === 'count') {
+    return { path, valueType: 'count', range: { min: 0, max: members.length, isInteger: true } };
+  }
+  if (expression.function !== 'which') return undefined;
+  const states = [...members.map(({ name }) => name), 'none', 'several'];
+  return { path, valueType: 'state', states, definition: expression };
 }
 
 function rejectDisjointStates(first: KnownSignal, second: KnownSignal, { original }: ComparisonOperand): void {

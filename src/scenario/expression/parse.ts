@@ -1,5 +1,6 @@
 import { findCanonicalUnit, getDecimalCommaHint } from '../quantity-format.ts';
-import type { BinaryOperator, Expression } from './ast.ts';
+import { suggestName } from '../suggest-name.ts';
+import { AGGREGATE_FUNCTIONS, type BinaryOperator, type Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
 import { tokenize, type ExpressionToken, type Punctuation } from './tokenize.ts';
 
@@ -265,13 +266,32 @@ class ExpressionParser {
       case 'param':
         return { type: 'param', name: token.value, offset, length };
       case 'name':
-        if (this.#token.type === 'symbol' && this.#token.value === '(') {
-          throw new ExpressionError(offset, `cannot call '${token.value}': expressions do not support functions`);
-        }
+        if (this.takeSymbol('(')) return this.#parseCall(token.value, offset);
         return { type: 'signal', path: token.value, offset, length };
       default:
         return token satisfies never;
     }
+  }
+
+  /** Parses the rest of a call after its opening parenthesis. */
+  #parseCall(name: string, offset: number): Expression {
+    const aggregate = AGGREGATE_FUNCTIONS.find((known) => known === name);
+    if (aggregate === undefined) {
+      throw new ExpressionError(offset, `cannot call '${name}': there is no such function`, {
+        expected: `one of ${AGGREGATE_FUNCTIONS.join(', ')}`,
+        near: suggestName(name, AGGREGATE_FUNCTIONS),
+      });
+    }
+    const of = this.parseOr();
+    if (this.takeSymbol(',')) {
+      throw new ExpressionError(offset, `cannot call '${name}' with several arguments`, {
+        expected: "one argument in which '*' stands for the node, as in max(db.*.lag)",
+      });
+    }
+    const end = this.#token.offset + 1;
+    if (!this.takeSymbol(')')) throw this.#diagnoseTypo() ?? new ExpressionError(end - 1, "expected ')'");
+    const text = this.#source.slice(offset, end);
+    return { type: 'aggregate', function: aggregate, text, of, members: [], offset, length: end - offset };
   }
 
   #parseParenthesized(open: ExpressionToken): Expression {

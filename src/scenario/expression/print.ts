@@ -31,6 +31,8 @@ export function printExpression(expression: Expression): string {
       return expression.value.includes('"') ? `'${expression.value}'` : `"${expression.value}"`;
     case 'signal':
       return expression.path;
+    case 'aggregate':
+      return `${expression.function}(${printExpression(expression.of)})`;
     case 'param':
       return `$${expression.name}`;
     case 'not':

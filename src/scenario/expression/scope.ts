@@ -58,6 +58,8 @@ export interface KnownSignal extends SignalValues {
   readonly resolutionNs?: number;
   /** The longest delay between a change in the lab and the change of the signal. */
   readonly lagNs?: number;
+  /** The type-checked expression of a derived signal. */
+  readonly definition?: Expression;
 }
 
 export type ParamValue = Quantity | string | boolean;

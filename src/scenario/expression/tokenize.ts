@@ -50,8 +50,10 @@ const unsupportedOperators: readonly (readonly [string, string])[] = [
 const spacePattern = /\s+/y;
 const stringPattern = /"([^"]*)"|'([^']*)'/y;
 const segmentPattern = /[A-Za-z_0-9]+(?:-+[A-Za-z_0-9]+)*/y;
+/** A `*` between two dots is a wildcard. Anywhere else outside of brackets, it is a multiplication. */
+const wildcardSegmentPattern = /\.\*(?=\.[A-Za-z_0-9])/y;
 const nameStartPattern = /[A-Za-z_]/;
-const indexKeyPattern = /\s*(?:"([^"]*)"|'([^']*)'|(\d+))\s*/y;
+const indexKeyPattern = /\s*(?:"([^"]*)"|'([^']*)'|(\d+|\*))\s*/y;
 const paramPattern = /\$([A-Za-z_][A-Za-z_0-9]*(?:-[A-Za-z_0-9]+)*)/y;
 
 /**
@@ -111,6 +113,7 @@ function suggestAscii(rest: string): string | undefined {
   if ('“”„«»‘’‚'.includes(character)) return 'use straight quotes; a quantity needs no quotes';
   const decimal = /^\.\d+[\w%]*/u.exec(rest)?.[0];
   if (decimal !== undefined) return `write 0${decimal}`;
+  if (rest.startsWith('.*')) return "'*' replaces a whole node name, as in db.*.role or db.role[*]";
   if (character === ':') return CLOCK_FORMAT_HINT;
   const normalized = character.normalize('NFKC');
   return normalized !== character && /^[!-~]+$/u.test(normalized) ? `write ${normalized}` : undefined;
@@ -140,6 +143,9 @@ function readName(source: string, offset: number): ExpressionToken {
       value += index.text;
       end = index.end;
     }
+    const wildcard = matchAt(wildcardSegmentPattern, source, end)?.[0] ?? '';
+    value += wildcard;
+    end += wildcard.length;
     // `a..b` is a range of two names. A trailing dot, as in `a.`, is reported later as an error.
     if (source[end] !== '.' || !/[A-Za-z_0-9]/.test(source[end + 1] ?? '')) break;
     value += '.';
@@ -148,7 +154,7 @@ function readName(source: string, offset: number): ExpressionToken {
   return { type: 'name', value, offset, length: end - offset };
 }
 
-/** Reads `["spine1","leaf1"]` or `[1]` directly after a name, and returns it in canonical form without spaces. */
+/** Reads `["spine1","leaf1"]`, `[1]` or `[*]` directly after a name, and returns it without spaces. */
 function readInstanceKeys(source: string, openBracketOffset: number): { readonly text: string; readonly end: number } {
   const keys: string[] = [];
   let end = openBracketOffset + 1;

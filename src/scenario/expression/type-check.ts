@@ -1,5 +1,6 @@
 import { suggestName } from '../suggest-name.ts';
-import type { BinaryExpression, Expression } from './ast.ts';
+import { AGGREGATE_FUNCTIONS } from './ast.ts';
+import type { AggregateExpression, AggregateFunction, BinaryExpression, Expression } from './ast.ts';
 import { getTypeName, getResultDimension, assertSameType, getShortTypeName, toTypedBinary } from './dimensions.ts';
 import type { NumericExpression, TypedExpression } from './dimensions.ts';
 import { evaluate } from './evaluate.ts';
@@ -7,6 +8,7 @@ import { ExpressionError } from './expression-error.ts';
 import { rejectImpossibleComparison, type ComparisonOperator, type ComparisonOperand } from './literals.ts';
 import { printExpression } from './print.ts';
 import { unknownSignalError, type ExpressionScope, type ExpressionType, type ParamValue } from './scope.ts';
+import { expandWildcards, hasWildcard } from './wildcards.ts';
 
 /**
  * Substitutes parameters, resolves signals and states, and checks units.
@@ -74,7 +76,8 @@ const EXAMPLE_COMPARISONS: Readonly<Record<ExpressionType, string>> = {
 
 /** Returns an example condition, using the user's signal if the expression is one. */
 function formatExampleCondition(expression: Expression, type: ExpressionType): string {
-  return expression.type === 'signal' ? `${expression.path} ${EXAMPLE_COMPARISONS[type]}` : 'ping.loss < 5%';
+  const isNamed = expression.type === 'signal' || expression.type === 'aggregate';
+  return isNamed ? `${printExpression(expression)} ${EXAMPLE_COMPARISONS[type]}` : 'ping.loss < 5%';
 }
 
 /** Returns for example 'ping.loss is a percentage'. */
@@ -85,6 +88,14 @@ function describeType(expression: Expression, type: ExpressionType): string {
 function toOperand(written: Expression, { expression }: TypedExpression): ComparisonOperand {
   return { original: written, resolved: expression };
 }
+
+/** The result types of the functions that take a condition. The other functions take a number and return its type. */
+const CONDITION_RESULT_TYPES: Readonly<Partial<Record<AggregateFunction, ExpressionType>>> = {
+  count: 'count',
+  all: 'boolean',
+  any: 'boolean',
+  which: 'state',
+};
 
 class TypeChecker {
   readonly #scope: ExpressionScope;
@@ -105,6 +116,8 @@ class TypeChecker {
         return this.#checkParam(expression);
       case 'signal':
         return this.#checkSignal(expression);
+      case 'aggregate':
+        return this.#checkAggregate(expression);
       case 'not':
         return {
           expression: { ...expression, of: this.#expectBoolean(expression.of) },
@@ -138,8 +151,26 @@ class TypeChecker {
 
   #checkSignal(expression: Extract<Expression, { type: 'signal' }>): TypedExpression {
     const signal = this.#scope.signals.get(expression.path);
+    if (signal === undefined && hasWildcard(expression.path)) {
+      throw new ExpressionError(expression.offset, `'*' in '${expression.path}' is allowed only inside a function`, {
+        expected: `a call of ${AGGREGATE_FUNCTIONS.join(', ')}`,
+      });
+    }
     if (signal === undefined) throw unknownSignalError(expression, this.#scope.signals);
-    return { expression, type: signal.valueType };
+    const { definition } = signal;
+    return { expression: { ...expression, ...(definition && { definition }) }, type: signal.valueType };
+  }
+
+  #checkAggregate(call: AggregateExpression): TypedExpression {
+    const { members, wildcardSignals } = expandWildcards(call, this.#scope.signals);
+    const signals = new Map([...this.#scope.signals, ...wildcardSignals]);
+    const checker = new TypeChecker({ params: this.#scope.params, signals });
+    const resultType = CONDITION_RESULT_TYPES[call.function];
+    const { expression: of, type } =
+      resultType === undefined
+        ? checker.#expectNumber(call.of)
+        : { expression: checker.#expectBoolean(call.of), type: resultType };
+    return { expression: { ...call, of, members, valueType: type }, type };
   }
 
   #checkBinary(expression: BinaryExpression): TypedExpression {

@@ -1,3 +1,4 @@
+import { getDerivedDiagramSignals } from '../../../observe/derived-signals.ts';
 import type { SignalHistories } from '../../../check/signal-history.ts';
 import type { TimeSpan } from '../../../check/value-intervals.ts';
 import { getOwn } from '../../../collections/maps.ts';
@@ -71,5 +72,6 @@ export function collectOverlayDefinitions(plan: Plan): readonly DiagramSignal[] 
       ({ id, params, watchKind }) =>
         tolerateOldParams(() => watchKind?.getDiagramSignals?.(id, params, topology)) ?? [],
     )
+    .concat(plan.observers.flatMap(({ derived = [] }) => derived.flatMap(getDerivedDiagramSignals)))
     .filter(({ at }) => at.type === 'link' || nodes.has('from' in at ? at.from : at.node));
 }

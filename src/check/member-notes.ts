@@ -1,0 +1,36 @@
+import type { PlannedCheck } from '../plan/plan.ts';
+import { describeAggregates, findAggregates } from '../scenario/expression/describe-aggregates.ts';
+import { getObservedIntervals, type CheckContext, type CheckFinding } from './check-context.ts';
+import { getSignalValueAt } from './signal-history.ts';
+import { longestNs, spansWhere } from './value-intervals.ts';
+
+/** Adds notes that name the nodes behind the aggregates of a check that failed or had no value. */
+export function withMemberNotes(check: PlannedCheck, finding: CheckFinding, context: CheckContext): CheckFinding {
+  if (finding.outcome === 'pass' || findAggregates(check.expression).length === 0) return finding;
+  const moment = findMoment(check, finding, context);
+  if (moment === undefined) return finding;
+  const texts = describeAggregates(check.expression, (path) =>
+    getSignalValueAt(context.histories.get(path), moment.atNs),
+  );
+  return { ...finding, notes: [...finding.notes, ...texts.map((text) => `${moment.label}, ${text}`)] };
+}
+
+function findMoment(
+  check: PlannedCheck,
+  { outcome, violations, window }: CheckFinding,
+  context: CheckContext,
+): { readonly atNs: number; readonly label: string } | undefined {
+  // A `that` check already names the members in its observation.
+  if (window === null || check.form === 'that') return undefined;
+  const [first] = violations;
+  const last = violations.at(-1);
+  if (outcome === 'fail' && first !== undefined && last !== undefined) {
+    return check.form === 'always' || check.form === 'never'
+      ? { atNs: first.fromNs, label: 'at the first violation' }
+      : { atNs: last.toNs - 1, label: 'at the end of the violation' };
+  }
+  const unknown = spansWhere(getObservedIntervals(check.expression, context, window), (value) => value === null);
+  const lengthNs = longestNs(unknown);
+  const longest = unknown.find(({ fromNs, toNs }) => toNs - fromNs === lengthNs);
+  return longest && { atNs: longest.fromNs, label: 'in the longest period without data' };
+}

@@ -1,0 +1,73 @@
+import { z } from 'zod';
+import { maxOf } from '../collections/lists.ts';
+import type { DerivedSignalSpec } from '../observe/derived-signals.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { ExpressionError } from '../scenario/expression/expression-error.ts';
+import { findKnownSignal } from '../scenario/expression/literals.ts';
+import { parseExpression } from '../scenario/expression/parse.ts';
+import type { ExpressionScope, KnownSignal } from '../scenario/expression/scope.ts';
+import { checkExpression } from '../scenario/expression/type-check.ts';
+import { DISPLAY_UNITS } from '../scenario/format-signal-value.ts';
+import { parseWithSchema } from '../scenario/schema-problems.ts';
+import type { PlannedObserver } from './plan.ts';
+import type { PlanContext } from './plan-context.ts';
+
+const NAME_PATTERN = /^[A-Za-z_]\w*(?:-\w+)*$/u;
+/** A definition contains the definitions that it uses, so a chain of derived signals can grow exponentially. */
+const MAX_DEFINITION_BYTES = 1_000_000;
+
+/** The schema of an observer's `derived` key, which appears next to the parameters of its kind. */
+export const derivedSchema: z.ZodType<Readonly<Record<string, string>>> = z
+  .record(z.string(), z.string().describe('an expression such as count(db.*.role == primary)'))
+  .describe('signals that are computed from other signals, by name');
+
+/** Plans an observer's `derived` key. Adds each signal to `signals`, so that later expressions can use it. */
+export function planDerivedSignals(
+  { problems, params }: PlanContext,
+  { id, kind }: PlannedObserver,
+  data: unknown,
+  signals: Map<string, KnownSignal>,
+): readonly DerivedSignalSpec[] {
+  const derivedPath = ['observe', id, kind, 'derived'];
+  const result = parseWithSchema(problems, derivedPath, derivedSchema, data);
+  if (!result.success) return [];
+  return Object.entries(result.data).flatMap(([name, text]) => {
+    const [path, yamlPath] = [`${id}.${name}`, [...derivedPath, name]];
+    if (!NAME_PATTERN.test(name)) {
+      problems.addAtKey(yamlPath, `'${name}' is not a valid signal name`, {
+        expected: "a letter, followed by letters, digits, '-' and '_'",
+      });
+      return [];
+    }
+    if (signals.has(path)) {
+      problems.addAtKey(yamlPath, `the signal '${path}' already exists`, { hint: 'choose another name' });
+      return [];
+    }
+    const spec = problems.attempt(yamlPath, () => defineSignal(path, text, { signals, params }));
+    if (spec !== undefined) signals.set(path, spec);
+    return spec ?? [];
+  });
+}
+
+/** @throws ExpressionError */
+function defineSignal(path: string, text: string, scope: ExpressionScope): DerivedSignalSpec {
+  const { expression: definition, type: valueType } = checkExpression(parseExpression(text), scope);
+  if (JSON.stringify(definition).length > MAX_DEFINITION_BYTES) {
+    throw new ExpressionError(0, 'the expression is too large, together with the derived signals that it uses');
+  }
+  const inputs = getSignalPaths(definition).map((input) => scope.signals.get(input));
+  if (inputs.length === 0) {
+    throw new ExpressionError(0, `'${text}' reads no signal`, { hint: "define a constant under 'params'" });
+  }
+  const { states, range } = findKnownSignal(definition, scope.signals) ?? {};
+  return {
+    path,
+    about: text,
+    valueType,
+    unit: DISPLAY_UNITS[valueType]?.unit ?? '',
+    resolutionNs: maxOf(inputs.map((input) => input?.resolutionNs ?? 0)),
+    ...(states && { states }),
+    ...(range && { range }),
+    definition,
+  };
+}

@@ -1,0 +1,32 @@
+import { unique } from '../../collections/lists.ts';
+import type { Expression } from './ast.ts';
+
+export type Operand = Extract<Expression, { type: 'signal' | 'aggregate' }>;
+
+/** Returns the signals and calls of an expression in order of appearance, without looking inside them. */
+export function getOperands(expression: Expression): readonly Operand[] {
+  switch (expression.type) {
+    case 'signal':
+    case 'aggregate':
+      return [expression];
+    case 'not':
+    case 'negative':
+      return getOperands(expression.of);
+    case 'binary':
+      return [...getOperands(expression.left), ...getOperands(expression.right)];
+    case 'list':
+      return expression.items.flatMap(getOperands);
+    case 'quantity':
+    case 'boolean':
+    case 'string':
+    case 'param':
+      return [];
+    default:
+      return expression satisfies never;
+  }
+}
+
+/** Returns the signals that an expression names outside of calls, without duplicates. */
+export function getWrittenSignalPaths(expression: Expression): readonly string[] {
+  return unique(getOperands(expression).flatMap((operand) => (operand.type === 'signal' ? [operand.path] : [])));
+}
