@@ -8,6 +8,7 @@ import { evaluateBack } from './back.ts';
 import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
 import { toConditionSubject } from './condition-subject.ts';
 import { evaluateEventually } from './eventually.ts';
+import { withLedgerProblems } from './ledger-problems.ts';
 import { withMemberNotes } from './member-notes.ts';
 import { withRequestFailures } from './request-failures.ts';
 import type { CheckResult } from './result.ts';
@@ -47,7 +48,8 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
 function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFinding {
   try {
     const finding = rejectStaleLatencyPass(check, evaluateByForm(check, context), context);
-    return withMemberNotes(check, withRequestFailures(check, finding, context), context);
+    const explained = withMemberNotes(check, withRequestFailures(check, finding, context), context);
+    return withLedgerProblems(check, explained, context);
   } catch (error) {
     return inconclusiveFinding(`internal error in this check: ${errorMessage(error)}`);
   }

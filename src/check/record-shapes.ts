@@ -245,6 +245,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     problem: optional(text),
   },
   'store-closed': { ledger: text },
+  'store-problem': { ledger: text, scope: oneOf('run', 'records'), message: text },
   gap: { source: text, lost: number, since: number },
   recovered: { since: number },
   'not-recovered': { conditions },

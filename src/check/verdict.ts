@@ -16,6 +16,9 @@ export function evaluateVerdict(
 ): VerdictAxis {
   const [setupFailure] = findSetupFailures(events);
   const setupProblem = setupFailure === undefined ? '' : `the lab setup was incomplete: ${setupFailure}`;
+  // A broken ledger client explains both a lab that never became ready and a failed check.
+  const clientFailure = events.find((event) => event.type === 'store-problem' && event.scope === 'run');
+  if (clientFailure?.type === 'store-problem') return inconclusive(clientFailure.message);
   if (!times.ready) {
     return inconclusive([explainNeverReady(events, times), setupProblem].filter((text) => text !== '').join('; '));
   }

@@ -118,6 +118,7 @@ function createRun(file: EngineFile, resources: LabResources, runner: RunnerChan
     plan,
     linkNamespace,
     log,
+    logDirectory: join(directory, 'logs'),
     board,
     journal,
     signal: abortController.signal,

@@ -44,6 +44,7 @@ export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean 
       case 'not-back':
       case 'not-undone':
       case 'node-down':
+      case 'store-problem':
       case 'run-ended':
         return true;
       case 'store-content':

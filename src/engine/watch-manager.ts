@@ -17,6 +17,7 @@ export interface WatchManagerContext {
   readonly plan: Plan;
   readonly linkNamespace: LinkNamespace;
   readonly log: EventLog;
+  readonly logDirectory: string;
   readonly board: SignalBoard;
   readonly signal: AbortSignal;
   readonly journal: UndoJournal;
@@ -125,6 +126,7 @@ export class WatchManager {
       lab,
       linkNamespace,
       signal,
+      logDirectory: this.#context.logDirectory,
       set: (path, value, atNs, sinceNs) => board.set(path, value, atNs, sinceNs),
       emit: (atNs, event) => log.add(atNs, event),
       beforeTimeline: (body) => this.#beforeTimelineHooks.push(body),

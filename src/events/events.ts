@@ -1,7 +1,12 @@
 import type { Dimension } from '../scenario/quantity.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { LabEvent } from './lab-events.ts';
-import type { DatabaseClosedEvent, DatabaseContentEvent, DatabaseRequestEvent } from './ledger-events.ts';
+import type {
+  DatabaseClosedEvent,
+  DatabaseContentEvent,
+  DatabaseProblemEvent,
+  DatabaseRequestEvent,
+} from './ledger-events.ts';
 import type { FlowDisordered, FlowStarted, RoutesChanged, RoutingStep, RoutingTimers } from './routing-events.ts';
 import type {
   ActionFinishedEvent,
@@ -63,6 +68,7 @@ export type RunEventBody =
   | DatabaseRequestEvent
   | DatabaseContentEvent
   | DatabaseClosedEvent
+  | DatabaseProblemEvent
   /**
    * A gap in the measurements: `lost` records from `source` were dropped. Signals that depend on that source are
    * unknown from `since` until `t`.

@@ -58,3 +58,15 @@ export interface DatabaseClosedEvent {
   readonly type: 'store-closed';
   readonly ledger: string;
 }
+
+/** A problem with a user's own client, which prevents a result. */
+export interface DatabaseProblemEvent {
+  readonly type: 'store-problem';
+  readonly ledger: string;
+  /**
+   * 'run': The client has misbehaved, so the whole run is inconclusive. 'records': Only the signals about the stored
+   * records, such as `lost`, are unknown.
+   */
+  readonly scope: 'run' | 'records';
+  readonly message: string;
+}

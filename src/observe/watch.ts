@@ -11,6 +11,8 @@ export interface WatchContext {
   readonly lab: StartedLab;
   readonly linkNamespace: LinkNamespace;
   readonly signal: AbortSignal;
+  /** The run's logs/ directory, which has a subdirectory for each node. */
+  readonly logDirectory: string;
   /**
    * Sets a signal. An unchanged value is not written. `sinceNs` is when the value took effect, if it became known only
    * later.

@@ -1,7 +1,8 @@
-import { openSync, readFileSync } from 'node:fs';
+import { openSync } from 'node:fs';
 import { collectCommandResult, spawnInNamespaces } from '../linux/process/spawn.ts';
 import { closeNamespaces, inNetns, type NamespaceFds } from '../linux/syscall/namespaces.ts';
 import { isAlive, readNamespaceId, readProcess } from '../linux/process/processes.ts';
+import { readEnvironment } from '../linux/process/process-details.ts';
 import { createDockerClient, nullIfGone } from './docker.ts';
 import type { NodeRef, ProcessRef } from './undo-action.ts';
 import type { AbsentNode, UndoNode, UndoContext } from './undo-context.ts';
@@ -78,13 +79,4 @@ class ExternalUndoNode implements UndoNode {
   close(): void {
     closeNamespaces(this.#fds);
   }
-}
-
-/** Reads the environment that a process was started with. */
-function readEnvironment(pid: number): Readonly<Record<string, string>> {
-  const pairs = readFileSync(`/proc/${pid}/environ`, 'utf8')
-    .split('\0')
-    .filter((pair) => pair.includes('='))
-    .map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)] as const);
-  return Object.fromEntries(pairs);
 }

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { findCrashSignal, type ExitStatus } from '../../errors/exit-status.ts';
 import { ExitMonitor, type MonitoredExit } from '../../linux/process/exit-monitor.ts';
-import { wasKilled } from '../../linux/process/kill-tree.ts';
-import { isAlive, isExiting, type ProcessInfo } from '../../linux/process/processes.ts';
+import { endedWithNode, wasKilled } from '../../linux/process/kill-tree.ts';
+import type { ProcessInfo } from '../../linux/process/processes.ts';
 import type { LabEvent, StartedLab, StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
 import { formatProgramExit, type ProgramExited } from '../../events/exit-events.ts';
@@ -127,13 +127,4 @@ export class ProgramWatch {
     if (container === undefined) send();
     else setTimeout(send, DOCKER_OUTPUT_DELAY_MS).unref();
   }
-}
-
-/**
- * Returns whether a process was killed because its node went down. The kernel sends SIGKILL to every process of a node
- * whose init exits.
- */
-function endedWithNode(init: ProcessInfo | undefined, { code, signal }: ExitStatus): boolean {
-  if (code !== null || (signal !== null && signal !== 'SIGKILL')) return false;
-  return init === undefined || !isAlive(init) || isExiting(init);
 }

@@ -1,5 +1,13 @@
 import { findCrashSignal, type ExitStatus } from '../../errors/exit-status.ts';
-import { lastPid, processesBetween, sendSignal, sessionTree, type ProcessInfo } from './processes.ts';
+import {
+  isAlive,
+  isExiting,
+  lastPid,
+  processesBetween,
+  sendSignal,
+  sessionTree,
+  type ProcessInfo,
+} from './processes.ts';
 
 /** A process tree that still grows after this many rounds of SIGSTOP is killed anyway. */
 const MAX_ROUNDS = 20;
@@ -32,6 +40,15 @@ export function wasKilled({ pid, startTicks }: ProcessId, status: ExitStatus): b
   const record = killed.get(pid);
   if (record?.startTicks !== startTicks || performance.now() > record.expiresAtMs) return false;
   return record.isCrashExpected || findCrashSignal(status) === undefined;
+}
+
+/**
+ * Returns whether a process was killed because its node went down. The kernel sends SIGKILL to every process of a node
+ * whose init exits.
+ */
+export function endedWithNode(init: ProcessInfo | undefined, { code, signal }: ExitStatus): boolean {
+  if (code !== null || (signal !== null && signal !== 'SIGKILL')) return false;
+  return init === undefined || !isAlive(init) || isExiting(init);
 }
 
 /**

@@ -42,3 +42,12 @@ export function splitStatFields(stat: string): readonly string[] {
 export function readStatField(pid: number, number: number): string {
   return splitStatFields(readProcFile(pid, 'stat'))[number - 3] ?? '0';
 }
+
+/** Reads the environment that a process was started with. */
+export function readEnvironment(pid: number): Readonly<Record<string, string>> {
+  const pairs = readFileSync(`/proc/${pid}/environ`, 'utf8')
+    .split('\0')
+    .filter((pair) => pair.includes('='))
+    .map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)] as const);
+  return Object.fromEntries(pairs);
+}

@@ -123,7 +123,7 @@ export function killOnTimeoutOrAbort(
  * Builds the error message for a missing program. A node has only the files of its image and the host files that the
  * lab bind-mounts.
  */
-function programNotFoundMessage(program: string): string {
+export function programNotFoundMessage(program: string): string {
   const bind = program.startsWith('/') ? `; to use the host's copy, add binds: [${program}:${program}]` : '';
   return `'${program}' was not found in the node${bind}`;
 }

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { StartedLab, StartedNode } from '../../lab/lab.ts';
 import { computeLedgerStats } from '../../ledger/ledger-stats.ts';
 import type { LedgerContentEvent, LedgerRequestEvent } from '../../ledger/ledger-log.ts';
+import { explainUnknownLoss } from '../../ledger/unknown-loss.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import type { WatchContext } from '../../observe/watch.ts';
 import type { DatabaseContentEvent, DatabaseRequestEvent } from '../../events/ledger-events.ts';
@@ -14,6 +15,9 @@ import type { ProbeOkThreshold, StartProbe } from '../probe.ts';
 import { RequestTracker } from '../requests/request-tracker-runtime.ts';
 import { isReadOnlyClient, getLedgerMembers, type LedgerParams } from './ledger.ts';
 import { DatabaseClient, type CompletedRequest } from './database-client-runtime.ts';
+import type { CustomStore } from './custom/custom-store.ts';
+import { DatabaseTransport } from './database-transport-runtime.ts';
+import type { LedgerStore } from './ledger-store.ts';
 import { getMemberAddresses, readMembers } from './read-members-runtime.ts';
 
 /**
@@ -21,50 +25,71 @@ import { getMemberAddresses, readMembers } from './read-members-runtime.ts';
  * records from each database member to find lost writes.
  */
 export const startLedger: StartProbe<LedgerParams> = async (params, ok, context) => {
-  const database = databaseKinds[params.store];
-  const adapter = await database.load();
-  const recorder = new LedgerRecorder(params, ok, context);
-  const { port = database.port, 'member-port': memberPort = port, settle } = params;
-  const members = getLedgerMembers(params);
-  const ledgerKey = createLedgerKey(
-    context.id,
-    members.map((member) => context.lab.node(member)),
-  );
   const clients: DatabaseClient[] = [];
   const stopClients = async (): Promise<void> => {
     await Promise.all(clients.map((client) => client.stop()));
   };
-  if (context.lab.topology.attached !== undefined && !params.keep) {
-    await context.journal({
-      about: `remove records of ${context.id} from ${members.join(', ')}`,
-      undo: createRemoveRecordsAction(params.store, { members, port: memberPort, ledger: ledgerKey }, context.lab),
-      apply: () => undefined,
-      release: stopClients,
-    });
-  }
+  const store =
+    typeof params.store === 'string'
+      ? await openDatabase(params.store, params, context, stopClients)
+      : await openCustomStore(params.store, params, context);
+  const recorder = new LedgerRecorder(params, ok, context);
   const clientOptions = {
-    port,
     params,
-    adapter,
-    ledgerKey,
     context,
     onRequestStart: recorder.beginRequest,
     onStalled: recorder.recordStalledRequest,
     onPoweredOff: recorder.recordPoweredOffClient,
   };
-  for (const [index, name] of params.from.entries())
-    clients.push(new DatabaseClient({ name, index, ...clientOptions }));
+  for (const [index, name] of params.from.entries()) {
+    clients.push(new DatabaseClient({ name, index, transport: store.createTransport(name), ...clientOptions }));
+  }
   return {
     waitUntilKnown: (toNs) => recorder.waitUntilKnown(toNs),
+    explain: () => store.explain?.() ?? [],
     async stop() {
       await stopClients();
       recorder.recordClientsStopped();
-      recorder.publishFinalSignals(
-        await readMembers({ members, port: memberPort, settleTimeoutNs: settle, adapter, ledgerKey, context }),
-      );
+      const contents = await store.readRecords();
+      recorder.publishFinalSignals(contents, store.hasFailed === true);
     },
   };
 };
+
+async function openDatabase(
+  name: DatabaseName,
+  params: LedgerParams,
+  context: WatchContext,
+  stopClients: () => Promise<void>,
+): Promise<LedgerStore> {
+  const { id, lab } = context;
+  const database = databaseKinds[name];
+  const adapter = await database.load();
+  const { port = database.port, 'member-port': memberPort = port, settle } = params;
+  const members = getLedgerMembers(params);
+  const ledgerKey = createLedgerKey(
+    id,
+    members.map((member) => lab.node(member)),
+  );
+  if (lab.topology.attached !== undefined && !params.keep) {
+    await context.journal({
+      about: `remove records of ${id} from ${members.join(', ')}`,
+      undo: createRemoveRecordsAction(name, { members, port: memberPort, ledger: ledgerKey }, lab),
+      apply: () => undefined,
+      release: stopClients,
+    });
+  }
+  return {
+    createTransport: (client) => new DatabaseTransport({ name: client, port, params, adapter, ledgerKey, lab }),
+    readRecords: () => readMembers({ members, port: memberPort, settleTimeoutNs: settle, adapter, ledgerKey, context }),
+  };
+}
+
+async function openCustomStore(store: CustomStore, params: LedgerParams, context: WatchContext): Promise<LedgerStore> {
+  const { CustomLedgerStore } = await import('./custom/custom-store-runtime.ts');
+  const nodes = [...params.from, ...getLedgerMembers(params)].map((name) => context.lab.node(name));
+  return new CustomLedgerStore(store, params, createLedgerKey(context.id, nodes), context);
+}
 
 /**
  * Returns the key under which this run stores its records. A database in a container can still hold identical records
@@ -195,11 +220,12 @@ class LedgerRecorder {
     this.#context.emit(nowNs, { type: 'store-closed', ledger: id });
   }
 
-  /** Publishes the signals that are only known at the end. They apply to the whole run. */
-  publishFinalSignals(contents: readonly DatabaseContentEvent[]): void {
+  /** Publishes the signals that are only known at the end. They apply to the whole run, and stay unknown if a custom client has failed. */
+  publishFinalSignals(contents: readonly DatabaseContentEvent[], hasClientFailed: boolean): void {
     const { id, linkNamespace, set } = this.#context;
     const nowNs = linkNamespace.now();
     for (const content of contents) this.#context.emit(nowNs, content);
+    if (hasClientFailed) return;
     const fromNs = this.#requests.reduce((min, { since }) => Math.min(min, since), nowNs);
     const log = {
       ledger: id,
@@ -228,6 +254,13 @@ class LedgerRecorder {
       else if (wereAllReadersAnswered && linearizable === 'yes') publish('linearizable', true);
     }
     publish('acked', told.acked);
+    const { store, from } = this.#params;
+    const writers = from.filter((client) => !isReadOnlyClient(this.#params, client));
+    const message = typeof store === 'string' ? undefined : explainUnknownLoss(log, writers, lost !== null);
+    if (message !== undefined) {
+      this.#context.emit(nowNs, { type: 'store-problem', ledger: id, scope: 'records', message });
+      return;
+    }
     // The remaining signals stay unknown if a member could not be read or no write was acknowledged.
     if (told.acked === 0 || members.some(({ isRead }) => !isRead)) return;
     publish('lost', 0);

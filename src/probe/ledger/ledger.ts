@@ -14,6 +14,7 @@ import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
 import { isAddress, portSchema } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import { responseSignals, requestShape, type RequestParams } from '../requests/requests.ts';
+import { storeSchema, type CustomStore } from './custom/custom-store.ts';
 import { ledgerChain } from './ledger-chain.ts';
 import { PACKET_SIGNAL_PREFERENCES } from '../packets/packets.ts';
 import { findLedgerOrigin } from './ledger-origin.ts';
@@ -22,7 +23,7 @@ import { findLedgerOrigin } from './ledger-origin.ts';
  * The parameters of a `ledger` probe. The schema below describes each field. A member is one server of the database.
  */
 export interface LedgerParams extends RequestParams {
-  readonly store: DatabaseName;
+  readonly store: DatabaseName | CustomStore;
   readonly from: readonly string[];
   /** The members that a client tries, in order. This is one list for all clients, or a list per client. */
   readonly to: readonly string[] | Readonly<Record<string, readonly string[]>>;
@@ -61,10 +62,10 @@ export const ledger: ProbeKind<LedgerParams> = {
   name: 'ledger',
   about: 'writes numbered records to a database, and reports which records were acknowledged and which were lost',
   schema: z.strictObject({
-    store: z.enum(Object.keys(databaseKinds) as [DatabaseName]).describe(
+    store: storeSchema.describe(
       `database type: ${Object.values(databaseKinds)
         .map(({ about }) => about)
-        .join('; ')}`,
+        .join('; ')}. For any other store, [your own client](ledger-clients.md): \`{ run }\` or \`{ append, read }\``,
     ),
     from: namesSchema.describe(
       'client nodes, with one client in each; a client can run on the same node as a database member',
@@ -131,7 +132,8 @@ export const ledger: ProbeKind<LedgerParams> = {
   },
   signals: ledgerSignals,
   getDiagramSignals: getClientDisplays,
-  validate: (params, topology) => validateLedger(params, topology) ?? validateReadOnly(params),
+  validate: (params, topology) =>
+    validateLedger(params, topology) ?? validateReadOnly(params) ?? validateCustomStore(params),
   buildChain: ledgerChain,
   findOrigin: findLedgerOrigin,
   load: async () => (await import('./ledger-runtime.ts')).startLedger,
@@ -182,7 +184,8 @@ function validateLedger(params: LedgerParams, topology: Topology): ParamRejectio
     }
   }
   const memberProblem = validateNodeNames(members, topology, ['members']);
-  if (memberProblem !== undefined || getLedgerMembers(params).length > 0) return memberProblem;
+  const hasOneCopy = typeof params.store !== 'string' && params.store['final-read'] !== 'each-member';
+  if (memberProblem !== undefined || hasOneCopy || getLedgerMembers(params).length > 0) return memberProblem;
   const message = `'to' contains only addresses; set 'members' to the nodes whose data is checked at the end of the run`;
   return { message, path: ['to'] };
 }
@@ -206,6 +209,17 @@ function validateReadOnly(params: LedgerParams): ParamRejection | undefined {
   if (from.some((client) => !readers.includes(client))) return undefined;
   const message = 'all clients are read-only, so there is nothing to read';
   return { message, hint: "add a writing client to 'from'", path: ['read-only'] };
+}
+
+function validateCustomStore({ store, registers, reconnect }: LedgerParams): ParamRejection | undefined {
+  if (typeof store === 'string') return undefined;
+  if (reconnect) {
+    const message = "'reconnect' works only with a built-in store, because your own client opens its own connections";
+    return { message, path: ['reconnect'] };
+  }
+  if (registers === 0 || 'run' in store) return undefined;
+  const message = "the commands 'append' and 'read' cannot read or write registers";
+  return { message, hint: "use a client program: 'store: { run: [...] }'", path: ['registers'] };
 }
 
 const OUTCOMES = ['acked', 'failed', 'unknown'] as const;

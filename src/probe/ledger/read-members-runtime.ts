@@ -46,7 +46,7 @@ export function getMemberAddresses(lab: StartedLab, member: string): readonly So
   return [resolveTargetAddress(lab, { from: member, to: member }), ...LOOPBACKS];
 }
 
-function haveSameRecords(contents: readonly DatabaseContentEvent[]): boolean {
+export function haveSameRecords(contents: readonly DatabaseContentEvent[]): boolean {
   const serialized = new Set(contents.map(({ records }) => JSON.stringify(records)));
   return serialized.size <= 1 && !serialized.has('null');
 }
@@ -74,7 +74,7 @@ async function readMember(member: string, options: ReadMembersOptions): Promise<
   return { ...base, records: null, problem };
 }
 
-function formatRecordsByClient(records: readonly StoredRecord[]): Readonly<Record<string, string>> {
+export function formatRecordsByClient(records: readonly StoredRecord[]): Readonly<Record<string, string>> {
   const clients = [...groupBy(records, ({ client }) => client)].sort(([a], [b]) => compareText(a, b));
   return Object.fromEntries(
     clients.map(([client, clientRecords]) => [client, formatNumberRanges(clientRecords.map(({ record }) => record))]),

@@ -49,6 +49,8 @@ export function describeEvent(event: RunEvent, formattedValue?: string): string 
       return event.what.join('; ');
     case 'not-undone':
       return `could not be undone: ${event.what.join('; ')}`;
+    case 'store-problem':
+      return event.message;
     case 'store-content':
       return event.records === null
         ? `${event.ledger}: ${event.member} could not be read (${event.problem ?? 'no answer'})`
