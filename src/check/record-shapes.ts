@@ -102,7 +102,14 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     end: optional(objectWith({ code: number, signal: orNull(text), outOfMemory: booleanField })),
   },
   'service-started': { node: text, service: text },
-  'service-exited': { node: text, service: text, code: number, signal: orNull(text) },
+  'service-exited': {
+    node: text,
+    service: text,
+    code: number,
+    signal: orNull(text),
+    willRestart: optional(booleanField),
+  },
+  'service-restarted': { node: text, service: text, count: number, delayMs: number },
   'program-exited': {
     node: text,
     program: text,

@@ -39,6 +39,7 @@ export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean 
       case 'notice':
       case 'settled':
       case 'service-exited':
+      case 'service-restarted':
       case 'program-exited':
       case 'node-fault':
       case 'not-back':

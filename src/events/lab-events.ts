@@ -12,6 +12,16 @@ export type LabEvent =
       readonly service: string;
       readonly code: number | null;
       readonly signal: string | null;
+      /** Set if the node's restart policy will start the service again. */
+      readonly willRestart?: true;
+    }
+  /** The node's restart policy starts a service again. `count` starts at 1 in each boot, and `delayMs` is the back-off. */
+  | {
+      readonly type: 'service-restarted';
+      readonly node: string;
+      readonly service: string;
+      readonly count: number;
+      readonly delayMs: number;
     }
   | ProgramExited
   /** A setting of the lab that was not applied as configured. */

@@ -114,6 +114,8 @@ export interface NodeService {
   readonly logPath?: string;
   /** Starts the service if it is not running. Resolves when it is ready. */
   start(): Promise<void>;
+  /** Delays the restarts of the node's restart policy until the returned function is called. */
+  holdRestarts?(): () => void;
   /** Returns the configuration warnings logged so far, plus a warning if the daemon exited unexpectedly. */
   getWarnings?(): readonly ServiceWarning[];
   /**

@@ -11,9 +11,11 @@ import type { ImageStartPlan, ServiceSpec } from '../service/service.ts';
 import { formatCommandFailure, runExecLinesWithServices } from './exec-lines.ts';
 import { createFaketimeSharedMemory } from './faketime-memory.ts';
 import type { LabContext, NodeService, ServiceWarning, StartedNode } from './lab.ts';
+import { SERVICE_VARIABLE } from './leftover-processes.ts';
 import { readLogTail } from './log-tail.ts';
 import { COMMAND_SERVICE, hasProgram } from './node-command.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
+import { ServiceSupervisor } from './service-supervisor.ts';
 
 const READY_TIMEOUT_S = 30;
 const READY_POLL_MS = 20;
@@ -41,6 +43,8 @@ export interface DaemonOptions {
   readonly logPath: string;
   readonly user?: string;
   readonly cwd?: string;
+  /** Whether the daemon must lead its own session. In a container it always does. */
+  readonly newSession?: boolean;
 }
 
 export interface DaemonProcess {
@@ -91,6 +95,7 @@ class RunningService implements NodeService {
   process: ProcessInfo | undefined;
   readonly #node: ServiceNode;
   readonly #context: LabContext;
+  readonly #supervisor: ServiceSupervisor | undefined;
   #daemon: DaemonProcess | null = null;
   #lastExit: DaemonExit | undefined;
 
@@ -98,6 +103,9 @@ class RunningService implements NodeService {
     this.#node = node;
     this.spec = spec;
     this.#context = context;
+    const policy = node.topology.settings?.restartPolicy;
+    const service = { name: spec.name, isRunning: () => this.#daemon !== null, relaunch: () => this.#relaunch() };
+    this.#supervisor = policy && new ServiceSupervisor(node, service, policy, context);
   }
 
   get name(): string {
@@ -110,10 +118,18 @@ class RunningService implements NodeService {
 
   async start(): Promise<void> {
     if (this.#daemon !== null) return;
+    await (this.#supervisor?.start() ?? this.#relaunch());
+  }
+
+  holdRestarts(): () => void {
+    return this.#supervisor?.scheduler.hold() ?? (() => undefined);
+  }
+
+  async #relaunch(): Promise<void> {
     // Remove the old readiness file. If a killed daemon left it behind, the new daemon would look ready immediately.
     if (this.spec.readyPath !== null) rmSync(this.#toHostPath(this.spec.readyPath), { force: true });
     // Undoing a fault must restart the daemon even after the run has ended.
-    await this.launch(new AbortController().signal);
+    await this.#launch(new AbortController().signal);
     const { reconfigure } = this.spec;
     if (reconfigure !== undefined) await runConfigureCommand(this.#node, reconfigure, this.#context);
   }
@@ -131,6 +147,8 @@ class RunningService implements NodeService {
     const { name } = this.spec;
     const exit = this.#lastExit;
     if (this.#daemon !== null || exit === undefined || 'error' in exit) return [];
+    // The exit was reported as a crash, which the scenario can allow.
+    if (this.#supervisor?.scheduler.isPending === true) return [];
     const { code, signal } = exit;
     const hasFailed =
       signal === null ? code !== 0 && findStopSignal(exit) === undefined : findCrashSignal(exit) !== undefined;
@@ -147,10 +165,19 @@ class RunningService implements NodeService {
     return join(this.#context.runDirectory, 'logs', this.#node.name, `${this.spec.name}.log`);
   }
 
-  async launch(signal: AbortSignal): Promise<void> {
+  launch(signal: AbortSignal): Promise<void> {
+    return this.#supervisor?.runExclusive(() => this.#launch(signal)) ?? this.#launch(signal);
+  }
+
+  async #launch(signal: AbortSignal): Promise<void> {
     const { name, argv, user, cwd } = this.spec;
     const context = this.#context;
-    const env = { ...this.spec.env, ...context.extraEnvironment?.(this.#node.name, name) };
+    const supervisor = this.#supervisor;
+    const env = {
+      ...this.spec.env,
+      ...context.extraEnvironment?.(this.#node.name, name),
+      ...(supervisor && { [SERVICE_VARIABLE]: name }),
+    };
     createFaketimeSharedMemory(this.#node.initPid, env);
     const logPath = this.logPath;
     mkdirSync(dirname(logPath), { recursive: true });
@@ -158,9 +185,17 @@ class RunningService implements NodeService {
     this.process = undefined;
     let exitReason: string | undefined;
     let code = null as number | null;
+    let willRestart = false as boolean;
+    supervisor?.onLaunch();
     this.#daemon = await this.#node.startDaemon(
       argv,
-      { env, logPath, ...(user !== undefined && { user }), ...(cwd !== undefined && { cwd }) },
+      {
+        env,
+        logPath,
+        ...(user !== undefined && { user }),
+        ...(cwd !== undefined && { cwd }),
+        ...(supervisor && { newSession: true }),
+      },
       (exit) => {
         this.#daemon = null;
         this.#lastExit = exit;
@@ -168,15 +203,24 @@ class RunningService implements NodeService {
         const diagnose = (): string | undefined => diagnoseStartFailure(this.#node.initPid, argv[0] ?? '');
         exitReason = 'error' in exit ? (diagnose() ?? exit.error) : (exit.signal ?? `exit code ${String(exit.code)}`);
         if ('error' in exit || context.signal.aborted) return;
-        context.onEvent({ type: 'service-exited', node: this.#node.name, service: name, ...exit });
+        willRestart = supervisor?.onExit(exit.code !== 0) ?? false;
+        context.onEvent({
+          type: 'service-exited',
+          node: this.#node.name,
+          service: name,
+          ...exit,
+          ...(willRestart && { willRestart }),
+        });
       },
     );
+    supervisor?.onSpawned(this.pid);
     if (exitReason !== undefined) this.#daemon = null;
     if (this.pid !== null) this.process = readProcess(this.pid);
     if (this.spec.readyPath === null && this.spec.readyPort === undefined) {
       await sleep(MIN_UPTIME_MS);
       // A node's `cmd` may exit right away, but a built-in daemon may not.
-      const mayExit = name === COMMAND_SERVICE && code !== null && !START_FAILURE_CODES.includes(code);
+      const mayExit = name === COMMAND_SERVICE && (code === null ? willRestart : !START_FAILURE_CODES.includes(code));
+      if (mayExit && willRestart) return;
       if (mayExit) exitReason = undefined;
     }
     await this.#waitUntilReady(() => exitReason, signal);

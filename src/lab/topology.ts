@@ -137,6 +137,8 @@ export interface NodeSettings {
   /** The user for the command and the `exec` lines: a name or ID, optionally with `:group`. Default: root. */
   readonly user?: string;
   readonly startupDelayS?: number;
+  /** Absent if the node's services are not restarted when they exit. */
+  readonly restartPolicy?: RestartPolicy;
   /** The stages that other nodes must reach before this node's daemons and `exec` lines start. */
   readonly waitFor?: readonly WaitFor[];
   readonly healthcheck?: HealthCheck;
@@ -147,6 +149,9 @@ export interface NodeSettings {
   /** The container-only settings in containerlab's format: memory, cpu, cap-add and so on. */
   readonly container?: Readonly<Record<string, string | number | boolean | readonly string[]>>;
 }
+
+/** `always` and `unless-stopped` behave the same, because they differ only when the Docker daemon restarts. */
+export type RestartPolicy = 'on-failure' | 'always' | 'unless-stopped';
 
 export interface WaitFor {
   readonly node: string;

@@ -160,6 +160,8 @@ function describeEvent(event: RunEvent, actions: ReadonlySet<string>): string | 
       return `${actions.has(event.step) ? 'action' : 'fault '} ${event.step} ${formatBoundaryLabel(event)}`;
     case 'service-exited':
       return `exit   ${event.service} on ${event.node} (${event.signal ?? String(event.code)})`;
+    case 'service-restarted':
+      return `start  ${event.service} on ${event.node} (restart ${event.count})`;
     case 'gap':
       return `gap    ${formatCount(event.lost, 'record')} from ${event.source} lost`;
     case 'phase':

@@ -61,7 +61,14 @@ export class ProgramWatch {
 
   onLabEvent(event: LabEvent): void {
     const node = this.#nodes.find(({ name }) => name === event.node);
-    if (node === undefined) return;
+    if (node === undefined) {
+      // While the lab starts, other exits are found when it is ready. A restart would hide this one.
+      if (this.#finder === undefined && event.type === 'service-exited' && event.willRestart === true) {
+        const log = logFileSource(join(this.#logDirectory, event.node, `${event.service}.log`));
+        this.#report({ name: event.node }, event.service, 'service', event, [log]);
+      }
+      return;
+    }
     if (event.type === 'node-up') this.#rememberInit(node);
     else if (event.type === 'service-exited') this.#serviceExited(node, event.service, event);
     else if (event.type === 'node-down' && event.end !== undefined) this.#initExited(node, event.end);
@@ -110,7 +117,7 @@ export class ProgramWatch {
   }
 
   #report(
-    { name: node, container }: StartedNode,
+    { name: node, container }: Pick<StartedNode, 'name' | 'container'>,
     program: string,
     role: ProgramExited['role'],
     { code, signal }: ExitStatus,

@@ -7,6 +7,7 @@ import type { TerminatedProgram, UndoAction } from '../../undo/undo-action.ts';
 import type { KillParams } from './kill.ts';
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import { holdRestarts } from '../node/hold-restarts-runtime.ts';
 import {
   markExpectedExits,
   findMainProcesses,
@@ -37,6 +38,8 @@ export const injectKill: InjectNodeFault = injectInEachNode(async (node, context
   const actions = shouldRestart ? buildUndoActions(node, service, params) : [];
   const [undo = { do: 'nothing', ended: listTerminatedPrograms(node, terminating) }, ...otherActions] = actions;
   const about = shouldRestart ? `${node.name}: start ${programName}` : `${node.name}: nothing to undo`;
+  // Any service may depend on a process that is selected by name, and exit with it.
+  if (shouldRestart) await holdRestarts(node, service === undefined ? node.services : [service], context);
   // Write every restart action to the undo journal before sending the first signal.
   for (const each of otherActions) await context.undo.step({ about, apply: () => undefined, undo: each });
   await context.undo.step({
@@ -48,7 +51,9 @@ export const injectKill: InjectNodeFault = injectInEachNode(async (node, context
   // in its handler.
   const ended = params.signal === 'KILL' ? 'ended by' : 'ended after';
   const outcome = terminates ? ended : 'received';
-  const restartNote = terminates && !params.restart ? ' (no restart)' : '';
+  const noRestart =
+    node.topology.settings?.restartPolicy === undefined ? ' (no restart)' : ' (left to the restart policy)';
+  const restartNote = terminates && !params.restart ? noRestart : '';
   return `${node.name}: ${processes.map(formatProcessName).join(', ')} ${outcome} SIG${params.signal}${restartNote}`;
 });
 

@@ -20,7 +20,7 @@ const schema = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      'restart the program when the fault ends, with its original command, user, environment and log (default `true`)',
+      "restart the program when the fault ends, with its original command, user, environment and log (default `true`). With `false`, only a supervisor or the node's [restart policy](crashes.md#restart-policy) restarts it",
     ),
 });
 

@@ -5,6 +5,7 @@ import type { ContainerRef } from '../../undo/undo-action.ts';
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { freezeProcesses } from '../node/freezer-runtime.ts';
+import { holdRestarts } from '../node/hold-restarts-runtime.ts';
 import { formatCount } from '../../scenario/format-count.ts';
 
 /**
@@ -12,6 +13,7 @@ import { formatCount } from '../../scenario/format-count.ts';
  * node-pause.ts).
  */
 export const injectNodePause: InjectNodeFault = injectInEachNode(async (node, context) => {
+  await holdRestarts(node, node.services, context);
   if (node.container !== undefined) return pauseContainer(node, node.container, context);
   const processes = processesInNetns(node.netnsFd);
   if (processes.length === 0) return `${node.name}: no processes to pause; its links drop all packets`;

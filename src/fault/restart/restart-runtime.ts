@@ -24,15 +24,20 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
   await context.undo.step({
     about: `${node.name}: start ${name} if it is not running`,
     apply: async () => {
-      markExpectedExits(node, oldProcesses, 'SIGTERM');
-      for (const target of oldProcesses) {
-        sendSignal(target, 'SIGTERM');
-        if (await waitForProcessExit(target, context.signal)) continue;
-        sendSignal(target, 'SIGKILL');
-        await waitForProcessExit(target, context.signal);
+      const release = service.holdRestarts?.();
+      try {
+        markExpectedExits(node, oldProcesses, 'SIGTERM');
+        for (const target of oldProcesses) {
+          sendSignal(target, 'SIGTERM');
+          if (await waitForProcessExit(target, context.signal)) continue;
+          sendSignal(target, 'SIGKILL');
+          await waitForProcessExit(target, context.signal);
+        }
+        await waitForServiceExit(service, oldProcesses, context.signal);
+        startError = await tryStart(service);
+      } finally {
+        release?.();
       }
-      await waitForServiceExit(service, oldProcesses, context.signal);
-      startError = await tryStart(service);
     },
     undo: buildServiceRestartAction(node, service),
     // The undo has no message, because the daemon was already restarted during injection.

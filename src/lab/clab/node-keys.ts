@@ -132,9 +132,13 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     'text',
     'applies only to images that no built-in image replaces; other images are never pulled',
   ),
-  'restart-policy': supported(
+  'restart-policy': perDriver(
     'text',
-    'no effect: nothing is restarted automatically, because that would change the effect of a fault',
+    {
+      behavior:
+        "[restarts](crashes.md#restart-policy) `cmd` or the image's daemons when they exit; the default is `no`",
+    },
+    { behavior: 'same as netns for built-in images; for other images, only `no` is accepted' },
   ),
   'auto-remove': supported('flag', 'no effect: everything is removed when the run ends'),
   'link-apply-mode': supported('text', NO_EFFECT),
@@ -163,7 +167,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   config: ignored(
     nestedShapes.config,
     VENDOR_ONLY_NOTE,
-    '`vars.chaos.packages` adds packages to the image, but only with the netns driver',
+    '`vars.chaos.addresses` turns on [automatic addresses](lab-files.md#addresses-and-names). `vars.chaos.packages` adds packages to the image, but only with the netns driver',
   ),
   extras: ignored(nestedShapes.extras, VENDOR_ONLY_NOTE),
   components: ignored(nestedShapes.components, VENDOR_ONLY_NOTE),

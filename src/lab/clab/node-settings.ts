@@ -1,8 +1,9 @@
 import type { YamlPath } from '../../scenario/yaml.ts';
-import type { DnsSettings, HealthCheck, NodeSettings, WaitFor } from '../topology.ts';
+import type { DnsSettings, HealthCheck, NodeSettings, RestartPolicy, WaitFor } from '../topology.ts';
 import { parseGoNumber } from './go-scalars.ts';
 import type { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
+import { nodeKinds } from './node-kinds.ts';
 import { UnclosedQuoteError, splitCommand } from '../shlex.ts';
 
 /** These keys are passed to Docker unchanged. */
@@ -11,6 +12,8 @@ const CONTAINER_LIST_KEYS = ['cap-add', 'security-opts', 'devices'] as const;
 
 /** Docker's defaults (moby, daemon/health.go). */
 const HEALTH_CHECK_DEFAULTS = { interval: 30, timeout: 30, retries: 3, 'start-period': 0 } as const;
+
+const RESTART_POLICIES: readonly RestartPolicy[] = ['on-failure', 'always', 'unless-stopped'];
 
 /** The state that a node reaches at the end of each stage. */
 const STATE_AFTER_STAGE: Readonly<Record<string, WaitFor['until']>> = {
@@ -27,6 +30,30 @@ const WAITING_STAGES: readonly (readonly [stage: string, before: WaitFor['before
   ['create-links', 'linked'],
   ['configure', undefined],
 ];
+
+/**
+ * Reads `restart-policy`. Unlike in containerlab, the default is `no`.
+ * @param foreignContainerImage The image, if Docker itself runs the node's command.
+ */
+export function readRestartPolicy(
+  file: LabFile,
+  node: InheritedNode,
+  foreignContainerImage: string | undefined,
+): RestartPolicy | undefined {
+  const entry = node.getString('restart-policy');
+  if (entry === undefined || entry.text === 'no') return undefined;
+  const policy = RESTART_POLICIES.find((each) => each === entry.text);
+  if (policy === undefined) {
+    const expected = ['no', ...RESTART_POLICIES].join(', ');
+    file.reportProblem(entry.path, { message: `unknown restart policy '${entry.text}'`, expected });
+  } else if (foreignContainerImage !== undefined) {
+    file.reportProblem(entry.path, {
+      message: `node '${node.name}' cannot have a restart policy: a container of '${foreignContainerImage}' would restart without its links`,
+      hint: "use --driver netns, or set restart-policy: 'no' on this node",
+    });
+  }
+  return policy;
+}
 
 /** Reads the settings that control how a node runs. Returns undefined if there are none. */
 export function readNodeSettings(
@@ -55,8 +82,8 @@ class NodeSettingsReader {
     const user = this.#node.getString('user')?.text;
     // Go truncates the fraction when it decodes an integer.
     const delayS = Math.trunc(this.#node.getNumber('startup-delay') ?? 0);
-    const command = [...this.#readCommand('entrypoint'), ...this.#readCommand('cmd')];
-    const healthcheck = this.#readHealthCheck();
+    const command = ['entrypoint', 'cmd'].flatMap((key) => (this.#isForHosts(key) ? [] : this.#readCommand(key)));
+    const healthcheck = this.#isForHosts('healthcheck') ? undefined : this.#readHealthCheck();
     const dns = this.#readDns();
     const tmpfs = this.#readTmpfs();
     const shmBytes = this.#readByteSize('shm-size');
@@ -76,6 +103,12 @@ class NodeSettingsReader {
       ...(Object.keys(container).length > 0 && { container }),
       ...(waitFor.length > 0 && { waitFor }),
     };
+  }
+
+  /** Checks whether a switch would get this key only from `defaults`, which describe the lab's other nodes. */
+  #isForHosts(key: string): boolean {
+    const isSwitch = nodeKinds[this.#node.kind?.text.toLowerCase() ?? ''] === 'bridge';
+    return isSwitch && this.#node.findDefinition(key) === this.#node.levels.at(-1);
   }
 
   #readCommand(key: string): readonly string[] {

@@ -12,7 +12,7 @@ import { readExec } from './exec.ts';
 import { InheritedNode } from './inherited-node.ts';
 import { findIgnoredKeys } from './ignored-keys.ts';
 import { nodeKinds, vendorKinds } from './node-kinds.ts';
-import { readNodeSettings } from './node-settings.ts';
+import { readNodeSettings, readRestartPolicy } from './node-settings.ts';
 import type { LabFile } from './lab-file.ts';
 import { checkNodeName } from './node-name.ts';
 import { checkPackageNames, readPackages, type PackageNames } from './packages.ts';
@@ -94,7 +94,7 @@ class NodeReader {
     );
     const exec = readExec(this.#file, this.#node, this.#expandMagicVariables, this.#reportIgnored);
     const env = this.#readEnvironment();
-    const settings = readNodeSettings(this.#file, this.#node, baseImage === thirdPartyImage);
+    const settings = this.#readSettings(baseImage === thirdPartyImage);
     if (kind === undefined || image === undefined) return undefined;
     const originalImage = kind === 'linux' ? this.#node.getString('image')?.text : undefined;
     const isMapped = originalImage !== undefined && originalImage !== this.#requestedImage()?.text;
@@ -116,6 +116,16 @@ class NodeReader {
     };
     if (baseImage !== undefined && baseImage !== thirdPartyImage) this.#reportUnstartedDaemons(baseImage, node);
     return { node, image, ignoredSettings: this.#ignoredSettings };
+  }
+
+  #readSettings(isForeign: boolean): TopologyNode['settings'] {
+    const { isRunning, allowsForeignImages } = this.#context;
+    const settings = readNodeSettings(this.#file, this.#node, isForeign);
+    // In a running lab, Docker applies the policy.
+    if (isRunning) return settings;
+    const containerImage = isForeign && allowsForeignImages ? this.#requestedImage()?.text : undefined;
+    const restartPolicy = readRestartPolicy(this.#file, this.#node, containerImage);
+    return restartPolicy === undefined ? settings : { ...settings, restartPolicy };
   }
 
   /** Returns the packages to add to the image, or undefined if there are none. */

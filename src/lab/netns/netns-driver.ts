@@ -79,7 +79,10 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
       const configured = toSysctlNode(node.topology, image);
       for (const [key, value] of Object.entries(sysctls)) setSysctl(key, value, configured, context);
     },
-    startServices: () => restartNodeServices(node, prepareFiles(created), context),
+    startServices: () => {
+      bootIfNeeded(node, image);
+      return restartNodeServices(node, prepareFiles(created), context);
+    },
     onIncompleteReset: (problems) => {
       const message = `the node did not boot in its initial state: ${problems.join('; ')}`;
       context.onEvent({ type: 'notice', node: node.name, key: 'boot', message, otherLab: true });
@@ -117,10 +120,14 @@ function createNode(
   node.inNet(() => {
     setInitialSysctls(mergeSysctls(topology, image), toSysctlNode(topology, image), context);
   });
-  // A node with a command needs its root file system now, because the command is looked up there.
-  if (image.isolation === 'pid' || topology.settings?.command !== undefined) node.boot();
+  bootIfNeeded(node, image);
   context.onEvent({ type: 'node-up', node: node.name, level: node.level });
   return { node, image, files };
+}
+
+/** A node with a command needs its root file system at once, because the command is looked up there. */
+function bootIfNeeded(node: NetnsNode, image: ImageDefinition): void {
+  if (image.isolation === 'pid' || node.topology.settings?.command !== undefined) node.boot();
 }
 
 function getNodeImage({ name }: TopologyNode, { images: available }: LabContext): ImageManifest {

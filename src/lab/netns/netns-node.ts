@@ -186,13 +186,14 @@ export class NetnsNode implements StartedNode, ServiceNode {
 
   startDaemon(
     argv: readonly string[],
-    { env, logPath, user, cwd }: DaemonOptions,
+    { env, logPath, user, cwd, newSession = false }: DaemonOptions,
     onEnd: (end: DaemonExit) => void,
   ): DaemonProcess {
     const log = openSync(logPath, 'a');
     const child = this.spawn(argv, {
       stdio: ['ignore', log, log],
       env,
+      newSession,
       ...(user !== undefined && { user }),
       ...(cwd !== undefined && { cwd }),
     });

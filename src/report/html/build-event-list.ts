@@ -150,6 +150,12 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
       const status = event.signal ?? `exit code ${String(event.code)}`;
       return { t, kind: 'run', text: `${event.service} on ${event.node} exited (${status})` };
     }
+    case 'service-restarted':
+      return {
+        t,
+        kind: 'run',
+        text: `${event.service} on ${event.node} restarted by its policy (restart ${event.count})`,
+      };
     case 'not-back':
       return { t, kind: 'run', text: event.what.join('; ') };
     case 'gap':

@@ -41,6 +41,8 @@ export function describeEvent(event: RunEvent, formattedValue?: string): string 
       const status = event.signal ?? `code ${event.code?.toString() ?? '?'}`;
       return `${event.node}: ${event.service} exited (${status})`;
     }
+    case 'service-restarted':
+      return `${event.node}: ${event.service} restarted by its policy (restart ${event.count})`;
     case 'program-exited':
       return formatProgramExit(event);
     case 'node-down':
