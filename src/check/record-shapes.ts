@@ -123,6 +123,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     key: optional(text),
     message: text,
     otherLab: optional(booleanField),
+    inconclusive: optional(booleanField),
   },
   'signal-declared': {
     signal: text,

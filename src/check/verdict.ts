@@ -32,6 +32,8 @@ export function evaluateVerdict(
     return { outcome: 'fail', reason: `${formatFailureSentence(first)}${rest}` };
   }
   if (times.reason !== 'completed') return inconclusive(explainEarlyEnd(times));
+  const unusable = events.find((event) => event.type === 'notice' && event.inconclusive === true);
+  if (unusable?.type === 'notice') return inconclusive(unusable.message);
   const undecided = checks.find((check) => check.outcome === 'inconclusive');
   if (undecided !== undefined) {
     return inconclusive(`could not evaluate "${undecided.name}": ${undecided.notes[0] ?? undecided.observed}`);

@@ -35,6 +35,8 @@ export type LabEvent =
        * different lab than the one intended.
        */
       readonly otherLab?: true;
+      /** True if a source of signals delivered unusable data. The run can then fail, but it cannot pass. */
+      readonly inconclusive?: true;
     };
 
 /** How the init process of a node exited. */

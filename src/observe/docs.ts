@@ -2,7 +2,7 @@ import { load } from 'js-yaml';
 import { endpointName, listEndpoints, type Topology } from '../lab/topology.ts';
 import { formatMarkdownRows, formatParameterTable } from '../scenario/parameter-table.ts';
 import { formatDuration } from '../scenario/units.ts';
-import { getSignalName, type SignalPreference } from './signal-preference.ts';
+import { findPreference, type SignalPreference } from './signal-preference.ts';
 import type { SignalSpec, WatchKind } from './observer.ts';
 import { observerKinds } from './registry.ts';
 import { listNodeNames } from './topology-queries.ts';
@@ -59,7 +59,7 @@ export function formatKindSections(
       getExampleSignals(kind, topology).map((signal) => [
         `\`${signal.path}\``,
         formatValueType(signal),
-        formatPreference(kind.preferences[getSignalName(signal.path)], signal),
+        formatPreference(findPreference(kind, parseExample(kind).params, signal.path), signal),
         formatDuration(signal.resolutionNs),
         signal.about,
       ]),
@@ -95,11 +95,16 @@ function formatStates(states: readonly string[]): string {
   return states.map((state) => `\`${state}\``).join(' ');
 }
 
-/** Returns the signals of a kind's example. If several differ only in their node, port or link, it keeps the first. */
-function getExampleSignals(kind: WatchKind<unknown>, topology: Topology): readonly SignalSpec[] {
+function parseExample(kind: WatchKind<unknown>): { readonly id: string; readonly params: unknown } {
   const entries = load(kind.example) as Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   const [[id, entry] = ['', {}]] = Object.entries(entries);
   const { ok: _, ...params } = entry[kind.name] as Readonly<Record<string, unknown>>;
+  return { id, params: kind.schema.parse(params) };
+}
+
+/** Returns the signals of a kind's example. If several differ only in their node, port or link, it keeps the first. */
+function getExampleSignals(kind: WatchKind<unknown>, topology: Topology): readonly SignalSpec[] {
+  const { id, params } = parseExample(kind);
   const ends = listEndpoints(topology);
   const names = [
     ...ends.map(endpointName),
@@ -108,7 +113,7 @@ function getExampleSignals(kind: WatchKind<unknown>, topology: Topology): readon
     ...ends.map((end) => end.interface),
   ].sort((a, b) => b.length - a.length);
   const signalsByPattern = new Map<string, SignalSpec>();
-  for (const signal of kind.signals(id, kind.schema.parse(params), topology)) {
+  for (const signal of kind.signals(id, params, topology)) {
     const suffix = signal.path.slice(id.length);
     const pattern = names.reduce((text, name) => text.replaceAll(name, '*'), suffix);
     if (!signalsByPattern.has(pattern)) signalsByPattern.set(pattern, signal);

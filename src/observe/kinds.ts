@@ -12,4 +12,5 @@ export { replication } from './replication/replication.ts';
 export { routes } from './routes/routes.ts';
 export { stp } from './stp/stp.ts';
 export { traffic } from './traffic/traffic.ts';
+export { values } from './values/values.ts';
 export { vrrp } from './vrrp/vrrp.ts';

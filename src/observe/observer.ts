@@ -24,10 +24,14 @@ export interface WatchKind<P> {
   readonly about: string;
   readonly schema: z.ZodType<P>;
   readonly example: string;
+  /** Set if the parameter `nodes` may contain groups and selectors. The planner replaces them with node names. */
+  readonly selectsNodes?: true;
   /**
    * The preferred values or direction for each signal of the kind. They distinguish a regression from an improvement.
    */
   readonly preferences: SignalPreferences;
+  /** Returns the preferences for the signals that the scenario names. They add to `preferences`. */
+  getPreferences?(params: P): SignalPreferences;
   /** Returns all signals of an instance with this ID in this lab. */
   signals(id: string, params: P, topology: Topology): readonly SignalSpec[];
   /** Maps signals to elements of the topology diagram. Absent if the kind has nothing to draw. */

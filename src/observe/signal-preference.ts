@@ -1,3 +1,5 @@
+import { getOwn } from '../collections/maps.ts';
+
 /**
  * Which values of a signal are better. `chaos gate` uses it to decide whether a change in a measurement is a
  * regression.
@@ -12,6 +14,15 @@ export type SignalPreference =
 
 /** The preferences for a kind's signals, keyed by `getSignalName`. */
 export type SignalPreferences = Readonly<Record<string, SignalPreference>>;
+
+/** Returns the preference for a signal of a kind with these parameters, or undefined if the kind declares none. */
+export function findPreference<P>(
+  kind: { readonly preferences: SignalPreferences; getPreferences?(params: P): SignalPreferences },
+  params: P,
+  path: string,
+): SignalPreference | undefined {
+  return getOwn({ ...kind.preferences, ...kind.getPreferences?.(params) }, getSignalName(path));
+}
 
 /** Returns the name part of a path: 'holds' for 'gw.holds["fw-a"]', and 'root-port' for 'tree.sw-a.root-port'. */
 export function getSignalName(path: string): string {

@@ -1,4 +1,4 @@
-import { getSignalName, type SignalPreference } from '../observe/signal-preference.ts';
+import { findPreference, type SignalPreference } from '../observe/signal-preference.ts';
 import { findObserverKind } from '../observe/registry.ts';
 import { findProbeKind } from '../probe/registry.ts';
 import type { BinaryExpression, Expression } from '../scenario/expression/ast.ts';
@@ -59,7 +59,7 @@ export function getSignalDirection(path: string, { observers, probes }: SignalSo
   // A guard's signal is true once the guard has tripped.
   if (id === 'guard' && (observer ?? probe) === undefined) return 'lower';
   const kind = observer === undefined ? findProbeKind(probe?.kind ?? '') : findObserverKind(observer.kind);
-  return kind?.preferences[getSignalName(path)] ?? 'depends';
+  return (kind && findPreference<unknown>(kind, (observer ?? probe)?.params, path)) ?? 'depends';
 }
 
 function binarySign(expression: BinaryExpression, sources: SignalSources): BetterSign {

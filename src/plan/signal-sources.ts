@@ -95,13 +95,22 @@ function planSource(
   const substituted = substituteParams(problems, kindPath, entry[name] ?? {}, context.params);
   const result = parseWithSchema(problems, kindPath, kind.schema, substituted, extraKeys);
   if (!result.success) return undefined;
-  const problem = kind.validate?.(result.data, topology);
+  const params = kind.selectsNodes ? resolveNodesParam(context, kindPath, result.data) : result.data;
+  if (params === undefined) return undefined;
+  const problem = kind.validate?.(params, topology);
   if (problem !== undefined) {
     problems.addRejection(kindPath, problem);
     return undefined;
   }
-  for (const spec of kind.signals(String(path.at(-1)), result.data, topology)) specs.push(spec);
-  return { kind: name, params: result.data };
+  for (const spec of kind.signals(String(path.at(-1)), params, topology)) specs.push(spec);
+  return { kind: name, params };
+}
+
+/** Replaces the groups and selectors in `nodes` with node names. Returns undefined after reporting a problem. */
+function resolveNodesParam({ groups, problems }: PlanContext, path: YamlPath, params: unknown): unknown {
+  const written = params as { readonly nodes: readonly string[] };
+  const nodes = groups.findAll(written.nodes, problems, [...path, 'nodes']);
+  return nodes && { ...written, nodes: [...nodes] };
 }
 
 /** The schema of a probe's `ok` key, which appears next to the parameters of its kind. */

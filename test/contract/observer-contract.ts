@@ -51,7 +51,7 @@ export function defineObserverTests(kind: ObserverKind<unknown>): void {
     });
 
     it('declares which values are better for every signal', () => {
-      assertSignalPreferences(kind, signals());
+      assertSignalPreferences(kind, signals(), kind.schema.parse(params));
     });
 
     it('shows only valid signal values and existing nodes and links in the diagram', () => {

@@ -13,6 +13,8 @@ export interface DaemonSession<T> {
   query(): Promise<DaemonResponse<T>>;
   /** Cancels the pending query. If a session lacks this method, a late response is still used. */
   cancelQuery?(): void;
+  /** For a session that has its own timeout and reports it as a response: whether the last query timed out. */
+  hasTimedOut?(): boolean;
   close(): void;
 }
 

@@ -127,7 +127,7 @@ class PolledDaemon<T> {
       return null;
     });
     this.isPending = false;
-    this.isResponsive = response !== null;
+    this.isResponsive = response !== null && this.#session.hasTimedOut?.() !== true;
     return response;
   }
 

@@ -1,0 +1,125 @@
+import { errorMessage } from '../../errors/chaos-error.ts';
+import { isPoweredOff, type LabEvent, type StartedNode } from '../../lab/lab.ts';
+import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
+import { isAlive, processesInNetns, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
+import type { WatchContext } from '../watch.ts';
+import { LogTail } from './log-tail-runtime.ts';
+import type { LogValues } from './log-values.ts';
+import { failedPoll, invalidPoll, silentPoll, type Poll } from './poll.ts';
+import { waitUntilResumed, type ValueSource } from './source-runtime.ts';
+import type { LogSourceParams } from './values-schema.ts';
+
+/** The kernel keeps this much of a process name (TASK_COMM_LEN). */
+const MAX_PROCESS_NAME_LENGTH = 15;
+
+/** Reads the new lines of a log for each poll. The values of a line are valid only while its program runs. */
+export class LogSource implements ValueSource {
+  readonly #node: StartedNode;
+  readonly #params: LogSourceParams;
+  readonly #values: LogValues;
+  readonly #tail = new LogTail();
+  readonly #addLine = (line: string): void => this.#values.addLine(line);
+  #process: ProcessInfo | undefined;
+  /** Why lines were skipped. This is permanent, because the counts and the last match are no longer known. */
+  #failure: string | undefined;
+  #hasFoundLog = false;
+  #isClosed = false;
+
+  constructor(
+    node: StartedNode,
+    params: LogSourceParams,
+    values: LogValues,
+    context: Pick<WatchContext, 'onLabEvent'>,
+  ) {
+    this.#node = node;
+    this.#params = params;
+    this.#values = values;
+    context.onLabEvent((event) => this.#onLabEvent(event));
+  }
+
+  async poll(signal: AbortSignal): Promise<Poll> {
+    const { program, file } = this.#params;
+    const previous = this.#process;
+    const current = this.#findProcess();
+    this.#process = current;
+    if (current === undefined) {
+      this.#endProgram();
+      const isOff = isPoweredOff(this.#node);
+      return this.#withCounts(isOff ? 'the node is stopped' : `no service or process '${program}' is running`);
+    }
+    const isReplaced = previous !== undefined && previous !== current;
+    if (isReplaced) this.#values.reset();
+    this.#readLines((line) => this.#values.addLine(line, isReplaced));
+    if (!(await waitUntilResumed(current.pid, signal))) return silentPoll('the poll has timed out');
+    if (this.#failure !== undefined) return invalidPoll(this.#failure);
+    if (this.#tail.isOpen) return { responds: true, readings: this.#values.read(true) };
+    return failedPoll(
+      file === undefined ? `chaos does not record the output of '${program}'` : `${file} does not exist`,
+    );
+  }
+
+  onTimeout(): Poll {
+    return this.#withCounts(`'${this.#params.program}' is paused`);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#tail.close();
+  }
+
+  /** Reads the last lines of a program as soon as it ends, so that they are not taken for lines of its successor. */
+  #onLabEvent(event: LabEvent): void {
+    const hasExited = event.type === 'service-exited' && event.service === this.#params.program;
+    if (!(hasExited || event.type === 'node-down') || event.node !== this.#node.name) return;
+    this.#endProgram();
+    this.#process = undefined;
+    // An open file would keep the node's file system mounted.
+    if (event.type === 'node-down') this.#tail.close();
+  }
+
+  #endProgram(): void {
+    this.#readLines(this.#addLine);
+    this.#tail.endLine(this.#addLine);
+    this.#values.reset();
+  }
+
+  #withCounts(reason: string): Poll {
+    if (this.#failure !== undefined) return invalidPoll(this.#failure);
+    return { ...silentPoll(reason), ...(this.#hasFoundLog && { readings: this.#values.read(false) }) };
+  }
+
+  #readLines(onLine: (line: string) => void): void {
+    if (this.#failure !== undefined || this.#isClosed) return;
+    try {
+      this.#tail.read(this.#findPath(), onLine);
+      this.#hasFoundLog ||= this.#tail.isOpen;
+    } catch (error) {
+      this.#failure = errorMessage(error);
+      this.#tail.close();
+    }
+  }
+
+  /** A process that is not a service usually inherits the output of the node's `cmd`. */
+  #findPath(): string | undefined {
+    const { initPid, services } = this.#node;
+    const { file, program } = this.#params;
+    if (file === undefined) {
+      return (services.find(({ name }) => name === program) ?? services.find(({ name }) => name === 'cmd'))?.logPath;
+    }
+    return initPid === null || isPoweredOff(this.#node) ? undefined : resolveInRoot(`/proc/${initPid}/root`, file);
+  }
+
+  /** Returns the same object for as long as the same process runs. */
+  #findProcess(): ProcessInfo | undefined {
+    if (isPoweredOff(this.#node)) return undefined;
+    if (this.#process !== undefined && isAlive(this.#process)) return this.#process;
+    const { program } = this.#params;
+    const service = this.#node.services.find(({ name }) => name === program);
+    if (service !== undefined) {
+      const found = service.pid === null ? undefined : readProcess(service.pid);
+      return found !== undefined && isAlive(found) ? found : undefined;
+    }
+    const name = program.slice(0, MAX_PROCESS_NAME_LENGTH);
+    return processesInNetns(this.#node.netnsFd).find(({ command }) => command === name);
+  }
+}

@@ -1,0 +1,60 @@
+import { convertMissing } from './convert-value.ts';
+import type { DeclaredSignal } from './declared-signal.ts';
+import type { CompilePattern } from './linear-pattern.ts';
+import type { Reading } from './poll.ts';
+import { convertMatch, searchPattern } from './read-response.ts';
+
+interface LogSignal {
+  readonly name: string;
+  readonly signal: DeclaredSignal;
+  readonly pattern: RegExp;
+  count: number;
+  /** From the last matching line of the running program. */
+  last?: Reading | undefined;
+  /** An invalid value that a later line has replaced before it was reported. */
+  unreported?: Reading | undefined;
+}
+
+/** Turns the lines of one node's log into values. */
+export class LogValues {
+  readonly #signals: readonly LogSignal[];
+
+  constructor(signals: Readonly<Record<string, DeclaredSignal>>, compile: CompilePattern) {
+    this.#signals = Object.entries(signals).map(([name, signal]) => {
+      const pattern = compile(signal.match ?? signal.matches ?? signal.count ?? '');
+      return { name, signal, pattern, count: 0 };
+    });
+  }
+
+  /** @param isAmbiguous whether the line may have come from an earlier process */
+  addLine(line: string, isAmbiguous = false): void {
+    for (const entry of this.#signals) {
+      const match = searchPattern(entry.pattern, line);
+      if (match === null) continue;
+      entry.count += 1;
+      const reading = entry.signal.match === undefined ? { value: true } : convertMatch(match, entry.signal);
+      if ('isInvalid' in reading) entry.unreported ??= reading;
+      entry.last = isAmbiguous ? { reason: 'the last matching line may be from before the restart' } : reading;
+    }
+  }
+
+  /** Forgets the state of a program that has ended. The counts remain. */
+  reset(): void {
+    for (const entry of this.#signals) entry.last = undefined;
+  }
+
+  /** Returns the current values. While the program is not running, only the counts are known. */
+  read(isRunning: boolean): ReadonlyMap<string, Reading> {
+    const readings = new Map<string, Reading>();
+    for (const entry of this.#signals) {
+      const { name, signal, pattern, count, last, unreported } = entry;
+      entry.unreported = undefined;
+      if (unreported !== undefined) readings.set(name, unreported);
+      else if (signal.count !== undefined) readings.set(name, { value: count });
+      else if (!isRunning) continue;
+      else if (signal.matches !== undefined) readings.set(name, last ?? { value: false });
+      else readings.set(name, last ?? convertMissing(signal, `no line has matched /${pattern.source}/`));
+    }
+    return readings;
+  }
+}

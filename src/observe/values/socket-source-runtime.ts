@@ -1,0 +1,145 @@
+import type { Socket } from 'node:net';
+import type { StartedNode } from '../../lab/lab.ts';
+import { toSocketAddress, type SocketEndpoints } from '../../linux/socket/socket-address.ts';
+import { connectTcpFrom } from '../../linux/socket/tcp-socket.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
+import { HttpClient } from '../../probe/http/http-client-runtime.ts';
+import { maskHeaderSecrets } from '../../probe/http/http-request.ts';
+import { decodeHttpBody, type HttpResponse } from '../../probe/http/http-response-runtime.ts';
+import { classifyRequestError } from '../../probe/requests/classify-error-runtime.ts';
+import { FAILURE_PROBLEMS, RequestError } from '../../probe/requests/failure.ts';
+import { MAX_RESPONSE_BYTES } from '../../probe/requests/match-response.ts';
+import { ResponseText } from '../../probe/requests/response-text.ts';
+import { invalidPoll, quote, silentPoll, type Poll } from './poll.ts';
+import type { ResponseReader } from './read-response.ts';
+import { checkCode, type CodeRules, type ValueSource } from './source-runtime.ts';
+import { isIpAddress, type HttpSourceParams, type TcpSourceParams } from './values-schema.ts';
+
+const TOO_LARGE = `the response is larger than ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`;
+
+/** Remembers the first address of each interface. IPv4 is preferred, and link-local IPv6 addresses are ignored. */
+export class InterfaceAddresses {
+  readonly #addresses = new Map<string, string>();
+
+  add(node: string, name: string, address: string): void {
+    const key = `${node}:${name}`;
+    const known = this.#addresses.get(key);
+    const isBetter = known === undefined || (getIpFamily(known) === 'ipv6' && getIpFamily(address) === 'ipv4');
+    if (isBetter && !address.startsWith('fe80:')) this.#addresses.set(key, address);
+  }
+
+  /** @throws RequestError if the interface has had no address */
+  resolve(node: string, { address = '127.0.0.1', port }: Pick<TcpSourceParams, 'address' | 'port'>): SocketEndpoints {
+    const found = isIpAddress(address) ? address : this.#addresses.get(`${node}:${address}`);
+    if (found === undefined) throw new RequestError({ problem: 'unreachable', detail: `${address} has no address` });
+    return { target: toSocketAddress(found), port };
+  }
+}
+
+/** Sends an HTTP request on a new connection for each poll, and reads the body. */
+export function openHttpSource(
+  node: StartedNode,
+  params: HttpSourceParams,
+  rules: CodeRules,
+  addresses: InterfaceAddresses,
+  read: ResponseReader,
+): ValueSource {
+  let client: HttpClient | undefined;
+  const evaluate = (response: HttpResponse): Poll => {
+    const { status } = response;
+    const body = decodeHttpBody(response);
+    const text = 'text' in body ? body.text : '';
+    const output = maskHeaderSecrets(text, params);
+    const failure = checkCode({ noun: 'status', code: status, isSuccess: status < 300, output }, rules);
+    if (failure !== undefined) return failure;
+    if (!('text' in body)) return invalidPoll(body.detail ?? body.problem);
+    if (body.isTruncated) return invalidPoll(TOO_LARGE);
+    return body.hasKnownCharset ? read(text) : invalidPoll('the charset of the response is not supported');
+  };
+  return {
+    async poll(signal) {
+      try {
+        client ??= new LimitedHttpClient(node, addresses.resolve(node.name, params), params);
+        return evaluate(await client.fetch(signal));
+      } catch (error) {
+        return classifyError(error, params.port);
+      }
+    },
+  };
+}
+
+/** Ends a connection that delivers too much, because an endless response would otherwise look like a timeout. */
+class LimitedHttpClient extends HttpClient {
+  #isTooLarge = false;
+
+  override connect(): Socket {
+    const socket = super.connect();
+    let bytes = 0;
+    return socket.on('data', ({ length }: Buffer) => {
+      bytes += length;
+      if (bytes <= MAX_RESPONSE_BYTES) return;
+      this.#isTooLarge = true;
+      socket.destroy();
+    });
+  }
+
+  override async fetch(signal: AbortSignal): Promise<HttpResponse> {
+    this.#isTooLarge = false;
+    return super.fetch(signal).finally(() => {
+      if (this.#isTooLarge) throw new RequestError({ problem: 'truncated', detail: TOO_LARGE });
+    });
+  }
+}
+
+/** Opens a TCP connection for each poll, sends the request, and reads the response. */
+export function openTcpSource(
+  node: StartedNode,
+  params: TcpSourceParams,
+  addresses: InterfaceAddresses,
+  read: ResponseReader,
+): ValueSource {
+  return {
+    async poll(signal) {
+      try {
+        const socket = connectTcpFrom(node, addresses.resolve(node.name, params));
+        signal.addEventListener('abort', () => socket.destroy());
+        const response = new ResponseText();
+        response.add(await exchange(socket, params));
+        return read(response.text);
+      } catch (error) {
+        return classifyError(error, params.port);
+      }
+    },
+  };
+}
+
+/** Returns the response up to the end of the terminator, or up to the end of the connection if there is none. */
+async function exchange(socket: Socket, { send = '', until }: TcpSourceParams): Promise<Buffer> {
+  if (send !== '') socket.write(send);
+  const terminator = Buffer.from(until ?? '');
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  let tail = Buffer.alloc(0);
+  // Leaving the loop closes the socket.
+  for await (const chunk of socket as AsyncIterable<Buffer>) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > MAX_RESPONSE_BYTES) throw new RequestError({ problem: 'truncated', detail: TOO_LARGE });
+    if (until === undefined) continue;
+    const recent = Buffer.concat([tail, chunk]);
+    const index = recent.indexOf(terminator);
+    if (index >= 0) return Buffer.concat(chunks, bytes - recent.length + index + terminator.length);
+    tail = recent.subarray(-terminator.length);
+  }
+  if (bytes === 0) throw new RequestError({ problem: 'closed' });
+  const received = Buffer.concat(chunks);
+  if (until === undefined) return received;
+  const detail = `the response ended without ${quote(until)}: ${quote(received.toString())}`;
+  throw new RequestError({ problem: 'not-understood', detail });
+}
+
+function classifyError(error: unknown, port: number): Poll {
+  const { problem, detail } = classifyRequestError(error, true);
+  if (!FAILURE_PROBLEMS.some((each) => each === problem)) return invalidPoll(detail ?? problem);
+  return silentPoll(detail ?? `the connection to port ${port} failed (${problem})`);
+}

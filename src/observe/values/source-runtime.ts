@@ -1,0 +1,43 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isSuspended } from '../../linux/process/processes.ts';
+import { failedPoll, quote, silentPoll, type Poll } from './poll.ts';
+import type { ValuesParams } from './values-schema.ts';
+
+/** Where the `values` observer reads the values of one node. */
+export interface ValueSource {
+  /** Never rejects. After `signal` is aborted, the result is ignored. */
+  poll(signal: AbortSignal): Promise<Poll>;
+  /** Returns the result of a poll that has timed out, if the source knows more than that. */
+  onTimeout?(): Poll | undefined;
+  close?(): void;
+}
+
+/** The meaning of exit codes or HTTP statuses. */
+export type CodeRules = Pick<ValuesParams, 'accept' | 'down'>;
+
+/** A prime, so that the checks do not keep the same phase as a `cpu-pressure` fault. */
+const RESUME_CHECK_MS = 7;
+
+/**
+ * Waits while a process is paused, as a query to it would. A `cpu-pressure` fault pauses processes too, but only for a
+ * part of each period. Returns false if `signal` was aborted first.
+ */
+export async function waitUntilResumed(pid: number | null, signal: AbortSignal): Promise<boolean> {
+  while (pid !== null && !signal.aborted && isSuspended(pid)) await sleep(RESUME_CHECK_MS);
+  return !signal.aborted;
+}
+
+/**
+ * Returns the poll for an exit code or HTTP status, or undefined if the response should be read. An unexpected code does
+ * not make `responds` false, because checks would then skip a node whose status script is broken.
+ */
+export function checkCode(
+  { noun, code, isSuccess, output }: { noun: string; code: number; isSuccess: boolean; output: string },
+  { accept = [], down = [] }: CodeRules,
+): Poll | undefined {
+  if (down.includes(code)) return silentPoll(`${noun} ${code}`);
+  if (isSuccess || accept.includes(code)) return undefined;
+  const lastLine = output.trim().split('\n').at(-1) ?? '';
+  const detail = lastLine === '' ? '' : ` (${quote(lastLine)})`;
+  return failedPoll(`${noun} ${code}${detail}; if this is expected, list it under 'down' or 'accept'`);
+}

@@ -1,0 +1,100 @@
+import { maxOf } from '../../collections/lists.ts';
+import type { SignalValue } from '../../scenario/expression/ast.ts';
+import { withMonotonicTime, type SetSignal } from '../observations.ts';
+import type { Poll } from './poll.ts';
+import { getValuePath, RESPONDS, type ValuesParams } from './values-schema.ts';
+
+/** A poll with its times. The node read its values at some time between the two. */
+export interface TimedPoll extends Poll {
+  readonly queriedNs: number;
+  readonly endedNs: number;
+}
+
+/** Checks allow this much jitter in a sampling interval (see `isWithinResolution`). */
+const MAX_JITTER_RATIO = 0.01;
+/** The resolution grows in steps of this fraction of the poll interval, because each step declares all signals again. */
+const RESOLUTION_STEP_RATIO = 0.1;
+
+/**
+ * Turns polls into the signals of the `values` observer.
+ *
+ * A value is dated by its response, so it is never earlier than the change itself. A missing value is dated by its
+ * query, so the previous value does not cover the time in which the node was silent. The values of one round are
+ * published together: otherwise, an old and a new leader would overlap for the time between their responses.
+ */
+export class ValuesReducer {
+  readonly #id: string;
+  readonly #names: readonly string[];
+  readonly #pollNs: number;
+  readonly #set: SetSignal;
+  readonly #limitResolution: (resolutionNs: number) => void;
+  readonly #round = new Map<string, TimedPoll>();
+  readonly #previous = new Map<string, TimedPoll>();
+  #isRoundOpen = false;
+  #isReady = false;
+  #resolutionNs: number;
+
+  constructor(id: string, params: ValuesParams, set: SetSignal, limitResolution: (resolutionNs: number) => void) {
+    this.#id = id;
+    this.#names = [RESPONDS, ...Object.keys(params.signals)];
+    this.#pollNs = params.poll;
+    this.#resolutionNs = params.poll;
+    this.#set = withMonotonicTime(set);
+    this.#limitResolution = limitResolution;
+  }
+
+  /** Slow responses before this call do not affect the resolution, because programs are often slow while they start. */
+  onReady(): void {
+    this.#isReady = true;
+  }
+
+  onQuery(): void {
+    this.#isRoundOpen = true;
+  }
+
+  /** A round does not wait for a node that timed out last time, so its poll may arrive after the round has ended. */
+  onPoll(node: string, poll: TimedPoll, tNs: number): void {
+    this.#round.set(node, poll);
+    if (!this.#isRoundOpen) this.onRound(tNs);
+  }
+
+  onRound(tNs: number): void {
+    this.#isRoundOpen = false;
+    const polls = [...this.#round];
+    this.#round.clear();
+    const answeredNs = maxOf(polls.map(([, poll]) => (poll.responds === true ? poll.endedNs : poll.queriedNs)));
+    for (const [node, poll] of polls) {
+      for (const name of this.#names) this.#publish(node, name, poll, answeredNs, tNs);
+      this.#previous.set(node, poll);
+    }
+  }
+
+  #publish(node: string, name: string, poll: TimedPoll, answeredNs: number, tNs: number): void {
+    const path = getValuePath(this.#id, node, name);
+    const value = getValue(poll, name);
+    const isAbsent = value === null || (name === RESPONDS && value === false);
+    const sinceNs = isAbsent ? poll.queriedNs : Math.max(answeredNs, poll.endedNs);
+    const previous = this.#previous.get(node);
+    if (previous?.responds === true) {
+      const uncertaintyNs = sinceNs - previous.queriedNs;
+      // The engine was too busy to poll.
+      if (uncertaintyNs > 2 * this.#pollNs) this.#set(path, null, tNs, previous.queriedNs + this.#pollNs);
+      else if (value !== getValue(previous, name)) this.#coverUncertainty(uncertaintyNs);
+    }
+    this.#set(path, value, tNs, sinceNs);
+  }
+
+  /** A change happened between the previous query and this response, so a slow response makes its time less precise. */
+  #coverUncertainty(uncertaintyNs: number): void {
+    if (!this.#isReady || uncertaintyNs <= this.#resolutionNs * (1 + MAX_JITTER_RATIO)) return;
+    const stepNs = Math.round(this.#pollNs * RESOLUTION_STEP_RATIO);
+    this.#resolutionNs = Math.ceil(uncertaintyNs / stepNs) * stepNs;
+    this.#limitResolution(this.#resolutionNs);
+  }
+}
+
+function getValue({ responds, readings }: Poll, name: string): SignalValue {
+  if (name === RESPONDS) return responds;
+  const reading = readings?.get(name);
+  return reading !== undefined && 'value' in reading ? reading.value : null;
+}

@@ -1,0 +1,111 @@
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { toHostAddress } from '../../net/ip-prefix.ts';
+import { formatDuration, NS_PER_MS } from '../../scenario/units.ts';
+import { hasResponseData, type DaemonSession } from '../clients/daemon-session.ts';
+import { startPolling, type ResponseReducer } from '../clients/polling-runtime.ts';
+import type { StartWatch, WatchContext } from '../watch.ts';
+import { openCommandSource } from './command-source-runtime.ts';
+import { compileLinearPattern } from './linear-pattern-runtime.ts';
+import { LogSource } from './log-source-runtime.ts';
+import { LogValues } from './log-values.ts';
+import { silentPoll, type Poll } from './poll.ts';
+import { createResponseReader } from './read-response.ts';
+import { InterfaceAddresses, openHttpSource, openTcpSource } from './socket-source-runtime.ts';
+import type { ValueSource } from './source-runtime.ts';
+import { ValueProblems } from './value-problems.ts';
+import { ValuesReducer, type TimedPoll } from './values-reducer.ts';
+import type { ValuesParams } from './values-schema.ts';
+
+/** A poll must end before the next is due. A later response could be older than the signal's resolution allows. */
+const TIMEOUT_RATIO = 0.9;
+
+/** Starts the `values` observer, which polls each node from inside. */
+export const startValues: StartWatch<ValuesParams> = (params, context) => {
+  const { id, linkNamespace } = context;
+  const values = new ValuesReducer(id, params, context.set, (resolutionNs) => context.limitResolution(resolutionNs));
+  const problems = new ValueProblems(id, params, (notice) => context.emit(linkNamespace.now(), notice));
+  context.beforeTimeline(() => {
+    values.onReady();
+    problems.onReady();
+  });
+  const reducer: ResponseReducer<TimedPoll> = {
+    onResponse(node, poll, tNs) {
+      // Without data, the engine stopped while this poll was overdue.
+      if (!hasResponseData(poll)) return;
+      problems.onPoll(node, poll);
+      values.onPoll(node, poll, tNs);
+    },
+    onRound: (tNs) => values.onRound(tNs),
+  };
+  const addresses = new InterfaceAddresses();
+  const openSource = createSourceOpener(params, addresses, context);
+  const openSession = (node: StartedNode): DaemonSession<TimedPoll> =>
+    openTimedSession(openSource(node), params.poll * TIMEOUT_RATIO, () => values.onQuery(), context);
+  const polling = startPolling({ nodes: params.nodes, pollNs: params.poll, openSession, reducer }, context);
+  return {
+    onReport(report) {
+      if (report.type === 'address' && report.present) {
+        addresses.add(report.node, report.interface, toHostAddress(report.address));
+      }
+    },
+    explain: (path) => problems.explain(path),
+    async stop() {
+      await polling.stop();
+      values.onRound(linkNamespace.now());
+      problems.onEnd();
+    },
+  };
+};
+
+function createSourceOpener(
+  params: ValuesParams,
+  addresses: InterfaceAddresses,
+  context: WatchContext,
+): (node: StartedNode) => ValueSource {
+  const { run, tcp, log, signals } = params;
+  if (log !== undefined)
+    return (node) => new LogSource(node, log, new LogValues(signals, compileLinearPattern), context);
+  const read = createResponseReader(signals, compileLinearPattern);
+  const open = (node: StartedNode): ValueSource => {
+    if (run !== undefined) return openCommandSource(node, run, params, read);
+    if (tcp !== undefined) return openTcpSource(node, tcp, addresses, read);
+    return openHttpSource(node, (params.http ?? params.metrics)!, params, addresses, read);
+  };
+  return (node) => {
+    const source = open(node);
+    return { poll: async (signal) => (isPoweredOff(node) ? silentPoll('the node is stopped') : source.poll(signal)) };
+  };
+}
+
+/** Limits the time of each poll, and records when it started and ended. */
+function openTimedSession(
+  source: ValueSource,
+  timeoutNs: number,
+  onQuery: () => void,
+  { linkNamespace }: WatchContext,
+): DaemonSession<TimedPoll> {
+  const timeoutMs = Math.floor(timeoutNs / NS_PER_MS);
+  const timedOut = silentPoll(`no complete response within ${formatDuration(timeoutMs * NS_PER_MS)} (90% of 'poll')`);
+  let controller = new AbortController();
+  let hasTimedOut = false;
+  return {
+    async query() {
+      onQuery();
+      const queriedNs = linkNamespace.now();
+      controller = new AbortController();
+      const { signal } = controller;
+      const timer = setTimeout(() => controller.abort(), timeoutMs);
+      const aborted = new Promise<Poll>((resolve) => {
+        signal.addEventListener('abort', () => resolve(source.onTimeout?.() ?? timedOut));
+      });
+      const poll = await Promise.race([aborted, source.poll(signal)]).finally(() => clearTimeout(timer));
+      hasTimedOut = signal.aborted;
+      return { ...poll, queriedNs, endedNs: linkNamespace.now() };
+    },
+    hasTimedOut: () => hasTimedOut,
+    close() {
+      controller.abort();
+      source.close?.();
+    },
+  };
+}

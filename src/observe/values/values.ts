@@ -1,0 +1,53 @@
+import { mapValues } from '../../collections/map-values.ts';
+import type { ObserverKind } from '../observer.ts';
+import { createSignalBuilder } from '../signal-builder.ts';
+import { describeValues, getPreference, type DeclaredSignal } from './declared-signal.ts';
+import { validateValues } from './validate-values.ts';
+import { valuesChain } from './values-chain.ts';
+import { getValuesDiagramSignals } from './values-diagram.ts';
+import { getValuePath, RESPONDS, valuesSchema, type ValuesParams } from './values-schema.ts';
+
+/** Defines the `values` observer, which reads signals that the scenario declares from any software. */
+export const values: ObserverKind<ValuesParams> = {
+  name: 'values',
+  about: 'reads your own signals in each node from a command, HTTP, Prometheus metrics, TCP or a log',
+  schema: valuesSchema,
+  example: [
+    'app:',
+    '  values:',
+    '    nodes: [server]',
+    '    http: { port: 8080, path: /status }',
+    '    signals:',
+    '      role: { pointer: /role, states: [leader, follower], lead: leader }',
+    '      lag: { pointer: /lag_ms, type: duration, unit: ms, better: lower }',
+  ].join('\n'),
+  selectsNodes: true,
+  preferences: { [RESPONDS]: 'higher' },
+  getPreferences: ({ signals }) => mapValues(signals, getPreference),
+  signals: (id, { nodes, signals, poll }) =>
+    nodes.flatMap((node) => [
+      createSignalBuilder(poll).boolean(
+        getValuePath(id, node, RESPONDS),
+        `${node} responds; false after a timeout or a refused connection, and while the node is stopped or paused`,
+      ),
+      ...Object.entries(signals).map(([name, signal]) => ({
+        path: getValuePath(id, node, name),
+        about: `${signal.about ?? describeSelector(signal)}, on ${node}`,
+        ...describeValues(signal),
+        resolutionNs: poll,
+      })),
+    ]),
+  getDiagramSignals: getValuesDiagramSignals,
+  validate: validateValues,
+  buildChain: valuesChain,
+  load: async () => (await import('./values-runtime.ts')).startValues,
+};
+
+function describeSelector({ match, matches, count, pointer, metric, sum }: DeclaredSignal): string {
+  if (match !== undefined) return `the value that /${match}/ captures`;
+  if (matches !== undefined) return `/${matches}/ matches`;
+  if (count !== undefined) return `number of lines that match /${count}/`;
+  if (pointer !== undefined) return `the JSON value at ${pointer}`;
+  if (metric !== undefined) return `the ${sum === true ? 'sum of the ' : ''}metric ${metric}`;
+  return 'the whole response';
+}
