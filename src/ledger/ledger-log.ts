@@ -1,5 +1,6 @@
 import { getOrCreate } from '../collections/maps.ts';
 import type { RunEvent } from '../events/events.ts';
+import type { DatabaseProblemEvent } from '../events/ledger-events.ts';
 
 export type LedgerRequestEvent = Extract<RunEvent, { type: 'store-request' }>;
 export type LedgerContentEvent = Extract<RunEvent, { type: 'store-content' }>;
@@ -18,19 +19,29 @@ export interface LedgerLog {
   readonly contents: readonly LedgerContentEvent[];
   /** The time at which the clients stopped. Null if the log ends earlier, in which case requests may be missing. */
   readonly closedNs: number | null;
+  /** The first problem of a user's own client, if there was one. */
+  readonly problem?: DatabaseProblemEvent;
 }
 
 /** Groups a run's events by `ledger` probe. The logs are in the order of their first event. */
 export function extractLedgerLogs(events: readonly RunEvent[]): readonly LedgerLog[] {
   const logs = new Map<
     string,
-    { requests: LedgerRequestEvent[]; contents: LedgerContentEvent[]; closedNs: number | null }
+    {
+      requests: LedgerRequestEvent[];
+      contents: LedgerContentEvent[];
+      closedNs: number | null;
+      problem?: DatabaseProblemEvent;
+    }
   >();
   for (const event of events) {
-    if (event.type !== 'store-request' && event.type !== 'store-content' && event.type !== 'store-closed') continue;
+    const { type } = event;
+    if (type !== 'store-request' && type !== 'store-content' && type !== 'store-closed' && type !== 'store-problem')
+      continue;
     const log = getOrCreate(logs, event.ledger, () => ({ requests: [], contents: [], closedNs: null }));
     if (event.type === 'store-request') log.requests.push(event);
     else if (event.type === 'store-content') log.contents.push(event);
+    else if (event.type === 'store-problem') log.problem ??= event;
     else log.closedNs = event.t;
   }
   return [...logs].map(([ledger, log]) => ({ ledger, ...log }));

@@ -36,6 +36,7 @@ export interface LedgerStats {
   /** The number of acknowledged records that are stored after a later record of the same client. */
   readonly reordered: number;
   readonly registers: RegisterStats | null;
+  readonly problem?: LedgerLog['problem'];
   /** The time at which the clients stopped, or the end of the log. */
   readonly untilNs: number;
 }
@@ -126,7 +127,8 @@ export function computeLedgerStats(log: LedgerLog, window: TimeSpan): LedgerStat
     })),
     lost: summarizeLostRecords(outcomes, log.contents, readContents.length),
     reordered: findReorderedRecords(readContents, outcomes).length,
-    registers: computeRegisterStats(log),
+    registers: log.problem?.scope === 'run' ? null : computeRegisterStats(log),
+    ...(log.problem !== undefined && { problem: log.problem }),
     untilNs: toNs,
   };
 }

@@ -19,7 +19,8 @@ export function getLedgerSentences({ ledgers = [] }: Report): string[] {
 
 /** Describes the data loss, outages and stale reads of a database in sentences for non-experts. */
 export function describeLedger(stats: LedgerStats): string[] {
-  return [...describeLoss(stats), ...describeOutages(stats), ...describeRegisters(stats)];
+  if (stats.problem?.scope === 'run') return [`The ${getRecordNoun(stats)} were not checked, because a client failed.`];
+  return [...describeLoss(stats), ...describeDuplicates(stats), ...describeOutages(stats), ...describeRegisters(stats)];
 }
 
 function describeLoss(stats: LedgerStats): string[] {
@@ -29,6 +30,8 @@ function describeLoss(stats: LedgerStats): string[] {
   const total = formatThousands(responses.acked);
   const unreadMembers = members.filter(({ isRead }) => !isRead);
   if (lost === null) {
+    if (stats.problem !== undefined)
+      return [`It is unknown whether acknowledged ${records} were lost: ${stats.problem.message}.`];
     if (classes.unknown === 0) return [`None of the ${total} acknowledged ${records} was lost.`];
     const reason =
       unreadMembers.length === 0
@@ -48,6 +51,14 @@ function describeLoss(stats: LedgerStats): string[] {
     );
   }
   return sentences;
+}
+
+function describeDuplicates(stats: LedgerStats): string[] {
+  const { duplicated } = stats.classes;
+  if (duplicated === 0) return [];
+  return [
+    `${formatThousands(duplicated)} of the ${getRecordNoun(stats)} ${duplicated === 1 ? 'was' : 'were'} stored more than once.`,
+  ];
 }
 
 /** If lost writes were accepted in more periods than this, the summary gives one total per database member instead. */

@@ -12,6 +12,7 @@ import { matchFrameTransits } from './frame-transits.ts';
 import { buildPageData } from './html/build-page-data.ts';
 import type { PageAssets } from './html/html-page.ts';
 import { renderReportHtml } from './html/report-html.ts';
+import { createJepsenRenderers } from './jepsen-files.ts';
 import { computeRunLedgerStats } from './ledgers.ts';
 import { renderRunJunit } from './junit.ts';
 import { buildReport, type ReportSource } from './build-report.ts';
@@ -112,5 +113,6 @@ export function createReportRenderers(
     ...(page !== undefined && {
       'report.html': () => renderReportHtml(sanitizeStrings(buildPageData(reportSource, report)), page),
     }),
+    ...createJepsenRenderers(reportSource.events),
   };
 }

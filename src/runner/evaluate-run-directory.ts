@@ -1,8 +1,9 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { computeLogChecksum } from '../check/log-state.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
+import { makeDirectory } from '../linux/fs/make-directory.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
 import type { PageAssets } from '../report/html/html-page.ts';
 import { createReportRenderers, evaluateLogs, type EvaluatedRun } from '../report/render-reports.ts';
@@ -66,6 +67,7 @@ export function writeReports(directory: string, evaluated: EvaluatedRun): readon
     const path = join(directory, name);
     const text = name === 'report.html' ? withDashboardLink(render(), directory) : render();
     try {
+      if (dirname(name) !== '.') makeDirectory(dirname(path));
       writeFileSync(`${path}.new`, text);
       renameSync(`${path}.new`, path);
       return path;

@@ -6,6 +6,7 @@ import { tryLock } from '../linux/fs/file-lock.ts';
 import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
 import { writeFileWithPathInError } from '../linux/fs/full-disk.ts';
 import { serializeEngineFile } from '../events/engine-file.ts';
+import { JEPSEN_DIRECTORY } from '../report/jepsen-files.ts';
 import { LOG_TIMES_FILE } from '../events/log-times.ts';
 import { KEEP_LAB_FILE } from '../events/engine-message.ts';
 import type { RunFile } from '../events/run-file.ts';
@@ -65,7 +66,13 @@ export const RECORD_FILES: readonly string[] = [
   'host.ndjson',
 ];
 
-export const RUN_REPORT_FILES: readonly string[] = ['report.json', 'report.html', 'junit.xml', 'summary.md'];
+export const RUN_REPORT_FILES: readonly string[] = [
+  'report.json',
+  'report.html',
+  'junit.xml',
+  'summary.md',
+  JEPSEN_DIRECTORY,
+];
 
 /** The files that a run writes into its directory. No other file in it is ever removed. */
 const RUN_FILES = [
