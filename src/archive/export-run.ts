@@ -131,7 +131,7 @@ export async function exportRun(directory: string, file: string, caller: Caller)
  * older one.
  */
 function kernelSources({ info, path }: RecordedKernel, run: RunFile): readonly ArchiveSource[] {
-  const recipe = kernelRecipeDigest(chooseKernelConfig(run.plan.topology));
+  const recipe = kernelRecipeDigest(chooseKernelConfig(run.plan));
   return [
     ...listArchiveMembers(path, join(ARCHIVE_PATHS.kernel, 'linux')),
     { name: join(ARCHIVE_PATHS.kernel, 'info.json'), text: toSafeJson({ ...info, recipe }) },

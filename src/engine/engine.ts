@@ -195,6 +195,7 @@ async function setUp(run: EngineRun): Promise<StartedLab> {
   const lab = await startLabWithDriver(run, plan.topology, engineFile.driver, {
     signal: abortController.signal,
     ...getFaultEnvironment(engineFile),
+    blockDiskNodes: plan.needs.blockDiskNodes,
     ...locateImageLayers(engineFile.images, process.env['CHAOS_LAYERS']),
     isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
     onEvent: (event: LabEvent) => {

@@ -3,7 +3,7 @@ import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import type { TimeSpan } from '../collections/time-span.ts';
 import type { StartReactionCheck } from './reaction.ts';
 import type { InjectNodeFault } from './inject.ts';
-import type { Topology } from '../lab/topology.ts';
+import type { Topology, TopologyNode } from '../lab/topology.ts';
 import type { ParamRejection, ParamRejectionInput, ParamRejectionDetails } from '../scenario/rejection.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { ExpectedEffect, WireDirection, DesiredEffect } from '../desired-state/desired-effect.ts';
@@ -180,6 +180,10 @@ export interface NodeFaultKind<P> extends FaultKindBase<P> {
    * starts, for example to preload a library that the fault needs.
    */
   getServiceEnvironment?(params: P, service: string): Readonly<Record<string, string>>;
+  /** Returns the reason why the parameters do not suit a target node, or undefined if they do. */
+  validateNode?(params: P, node: TopologyNode): string | undefined;
+  /** Returns whether the disks of the target nodes must be block devices. They need the full embedded kernel. */
+  needsBlockDisks?(params: P): boolean;
   /** Returns the programs and libraries that the fault requires. */
   getRequiredFiles?(): readonly RequiredFile[];
   /**

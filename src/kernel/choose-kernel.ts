@@ -19,6 +19,8 @@ export interface KernelRequirements {
   readonly netem: boolean;
   /** The required configuration of the embedded kernel. */
   readonly config?: KernelConfig;
+  /** Set if only a kernel that chaos has built will do. The text says why. */
+  readonly embeddedOnlyReason?: string;
   /** Defaults to the size of a typical lab. */
   readonly size?: LabSize;
   /** The devices and qdiscs that the lab's commands create. */
@@ -87,11 +89,21 @@ export async function chooseKernel(
   availability?: KernelAvailability,
 ): Promise<KernelChoice> {
   const available = availability ?? (await detectKernelAvailability(requirements));
+  const { embeddedOnlyReason } = requirements;
+  if (embeddedOnlyReason !== undefined && requested.kernel === 'host') {
+    throw new ChaosError('cannot-run-here', embeddedOnlyReason, { hint: 'use --kernel embedded' });
+  }
+  if (embeddedOnlyReason !== undefined && available.embedded?.source !== 'built') {
+    const hint = kernelBuildHint(requirements.config);
+    throw new ChaosError('cannot-run-here', `${embeddedOnlyReason}, which is not installed`, { hint });
+  }
   if (requested.kernel === 'host') return chooseHost(requirements, requested, available);
   if (requested.clock === 'warp') return chooseEmbedded('warp', requirements, available, WARP_REASON);
   const realTimeReason = explainNoWarp(requirements, requested, available);
   if (realTimeReason === undefined) return chooseEmbedded('warp', requirements, available, WARP_REASON);
-  if (requested.kernel === 'embedded') return chooseEmbedded('real', requirements, available, realTimeReason);
+  if (requested.kernel === 'embedded' || embeddedOnlyReason !== undefined) {
+    return chooseEmbedded('real', requirements, available, realTimeReason);
+  }
   const missing = findMissingHostFeatures(requirements, available.host);
   if (missing.length === 0) {
     rejectShortages(available.shortages?.host ?? []);

@@ -4,6 +4,7 @@ import type { ProcessInfo } from '../linux/process/processes.ts';
 import type { LabEvent, NodeInitExit, NodeLevel } from '../events/lab-events.ts';
 import type { LinkNamespace } from '../wire/link-namespace.ts';
 import type { ContainerRef, UndoAction } from '../undo/undo-action.ts';
+import type { Ext4Volume } from '../linux/block/ext4-volume.ts';
 import type { LabImages } from '../image/manifest.ts';
 import type { Topology, TopologyNode } from './topology.ts';
 
@@ -35,6 +36,8 @@ export interface LabContext {
   readonly images?: AvailableImages;
   /** Whether root in a node is the host's real root. That is the case on the host kernel without a user namespace. */
   readonly isHostRoot?: boolean;
+  /** The nodes whose disks must be block devices, because a fault drops their unsynced data. */
+  readonly blockDiskNodes?: readonly string[] | undefined;
   /** Returns the additional environment variables that a daemon needs for one of the run's faults. */
   extraEnvironment?(node: string, service: string): Readonly<Record<string, string>>;
 }
@@ -65,6 +68,8 @@ export interface StartedNode {
    * A descriptor for the root of the tmpfs that stores the node's file writes. Absent if the node has no such tmpfs.
    */
   readonly tmpfsRootFd?: number | null;
+  /** Absent if the driver does not mount the disks itself. */
+  readonly disks?: readonly NodeDisk[];
   /** The node's daemons in start order. Empty if the driver does not manage them. */
   readonly services: readonly NodeService[];
   /** Identifies the Docker container, so that another process can find it. */
@@ -83,6 +88,16 @@ export interface StartedNode {
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess;
   /** Runs a command and waits for it to exit. */
   exec(argv: readonly string[], options?: NodeExecOptions): Promise<CommandResult>;
+}
+
+/** A directory of a node that survives when the node is powered off. */
+export interface NodeDisk {
+  /** The path in the node. */
+  readonly path: string;
+  /** The path in the engine's mount namespace. */
+  readonly source: string;
+  /** Undefined for a tmpfs. If the volume is shut down, `NodePower.turnOff` recovers it. */
+  readonly volume: Ext4Volume | undefined;
 }
 
 /**

@@ -85,6 +85,8 @@ export interface TopologyNode {
   readonly mappedImage: string;
   /** The Debian packages added to the built-in image, sorted. */
   readonly packages?: readonly string[];
+  /** The directories that the lab file declares to survive a power-off. Never empty. */
+  readonly disks?: readonly DiskSettings[];
   /** Set for a foreign image: a third-party image that no built-in image replaces. */
   readonly foreign?: ThirdPartyImageSettings;
   readonly binds: readonly TopologyBind[];
@@ -111,6 +113,12 @@ export interface InterfaceAddress {
   readonly interface: string;
   /** The address with its prefix length, such as '10.200.1.1/24'. */
   readonly address: string;
+}
+
+export interface DiskSettings {
+  /** A normalized absolute path in the node. */
+  readonly path: string;
+  readonly bytes: number;
 }
 
 /** The node's eth0, which containerlab adds to each container. */

@@ -1,4 +1,6 @@
+import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
+import { getPossibleTargets } from '../fault/planned-fault.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { KnownSignal } from '../scenario/expression/scope.ts';
 import { rejectUnsupportedFeatures } from '../scenario/unsupported-features.ts';
@@ -69,6 +71,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
     positive: true,
   });
   problems.throwIfAny();
+  const blockDiskNodes = findBlockDiskNodes(context, steps);
   return {
     schema: 'chaos.plan/1',
     name: data.name,
@@ -93,6 +96,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
     needs: {
       netem: data.needs?.netem === true || steps.some((step) => getStepImpairments(context, step).some(needsNetem)),
       ...(data.needs?.memory !== undefined && { memoryBytes: data.needs.memory }),
+      ...(blockDiskNodes.length > 0 && { blockDiskNodes }),
     },
     wallLimitNs: wallLimitNs ?? null,
     longestNs: Math.max(
@@ -101,6 +105,16 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
     ),
     watchUntilNs: getObservationEndNs({ measures, checks }, (edge) => windows.getKnownTimeNs(edge)),
   };
+}
+
+function findBlockDiskNodes({ kinds }: PlanContext, steps: Plan['steps']): readonly string[] {
+  const faults = steps
+    .flatMap((step) => step.faults)
+    .filter(({ kind: name, params }) => {
+      const kind = kinds.faults[name];
+      return kind?.scope === 'node' && kind.needsBlockDisks?.(params) === true;
+    });
+  return unique(faults.flatMap(getPossibleTargets).flatMap(({ nodes = [] }) => nodes));
 }
 
 const noFiles: ScenarioFileReader = (name) => {

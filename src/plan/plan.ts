@@ -45,6 +45,8 @@ export interface Plan {
     readonly netem: boolean;
     /** The total memory of all nodes, if the scenario specifies it. */
     readonly memoryBytes?: number;
+    /** The nodes whose disks must be block devices. Never empty. */
+    readonly blockDiskNodes?: readonly string[];
   };
   readonly wallLimitNs: number | null;
   /** The maximum duration of the run after ready, in lab time. */

@@ -12,6 +12,8 @@ import { estimateLabSize } from './lab-size.ts';
 /** A larger file is not treated as a script. */
 const MAX_SCRIPT_BYTES = 1 << 18;
 
+const BLOCK_DISK_REASON = "a power failure ('unsynced: lose') needs the full embedded kernel";
+
 /** Returns the kernel features that a run's faults and its lab's commands need. */
 export function findKernelRequirements(
   plan: Plan,
@@ -20,7 +22,9 @@ export function findKernelRequirements(
   const features = findLabKernelFeatures(plan.topology);
   const isNetem = ({ type, name }: KernelFeature): boolean => type === 'qdisc' && name === 'netem';
   return {
-    config: chooseKernelConfig(plan.topology),
+    config: chooseKernelConfig(plan),
+    // A fault that needs block devices is rejected separately for the other drivers.
+    ...(driver === 'netns' && plan.needs.blockDiskNodes !== undefined && { embeddedOnlyReason: BLOCK_DISK_REASON }),
     size: estimateLabSize(plan),
     netem: (plan.needs.netem && !noFaults) || features.some(isNetem),
     features: features.filter((feature) => !isNetem(feature)),
@@ -29,11 +33,16 @@ export function findKernelRequirements(
 }
 
 /**
- * Chooses the embedded kernel configuration. Docker needs the full one, and so do commands that load BPF or create file
- * systems.
+ * Chooses the embedded kernel configuration. Docker needs the full one, and so do power failures and commands that load
+ * BPF or create file systems.
  */
-export function chooseKernelConfig(topology: Topology, docker?: RunFile['docker']): KernelConfig {
-  const needsFullKernel = topology.nodes.some((node) => listNodeCommands(node).some(usesBpfOrDiskTools));
+export function chooseKernelConfig(
+  { topology, needs }: Pick<Plan, 'topology' | 'needs'>,
+  docker?: RunFile['docker'],
+): KernelConfig {
+  const needsFullKernel =
+    needs.blockDiskNodes !== undefined ||
+    topology.nodes.some((node) => listNodeCommands(node).some(usesBpfOrDiskTools));
   return docker?.place === 'guest' || needsFullKernel ? 'full' : 'lab';
 }
 

@@ -9,7 +9,6 @@ import type { LabImages } from '../image/manifest.ts';
 import { findKernel } from '../kernel/find-kernel.ts';
 import { distDirectory, packageRoot } from '../kernel/package-paths.ts';
 import { computeGuestSetupDigest, computeRootFilesystemDigest } from '../kernel/root-digest.ts';
-import type { Topology } from '../lab/topology.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import { tryRun } from '../linux/process/try-run.ts';
@@ -22,8 +21,7 @@ import { chooseKernelConfig } from './kernel-needs.ts';
 export type Provenance = Pick<RunFile, 'build' | 'buildId' | 'versions' | 'git'>;
 
 /** The components of a run other than chaos itself. */
-interface ProvenanceInputs extends Pick<RunFile, 'kernel' | 'docker'> {
-  readonly topology: Topology;
+interface ProvenanceInputs extends Pick<RunFile, 'kernel' | 'docker' | 'plan'> {
   /** Undefined if the driver has its own images. */
   readonly images: LabImages | undefined;
   readonly client?: ClientContext | undefined;
@@ -32,17 +30,17 @@ interface ProvenanceInputs extends Pick<RunFile, 'kernel' | 'docker'> {
 }
 
 export async function readProvenance(
-  { kernel, docker, topology, images, client, repeats: originalRun }: ProvenanceInputs,
+  { kernel, docker, plan, images, client, repeats: originalRun }: ProvenanceInputs,
   environment: Environment,
 ): Promise<Provenance> {
   const preferredKernels = originalRun ? [originalRun.build.kernel] : client?.kernels;
   const [git, embeddedKernel] = await Promise.all([
     client ? client.git : readGitState(process.cwd()),
-    kernel === 'embedded' ? findKernel(chooseKernelConfig(topology, docker), preferredKernels) : undefined,
+    kernel === 'embedded' ? findKernel(chooseKernelConfig(plan, docker), preferredKernels) : undefined,
   ]);
   // The images in the host's Docker daemon are not recorded, because they may come from another chaos version.
   const usesOwnImages = docker && docker.place !== 'host';
-  const containersDigest = (usesOwnImages && containerImagesDigest(environment, topology)) ?? '';
+  const containersDigest = (usesOwnImages && containerImagesDigest(environment, plan.topology)) ?? '';
   return {
     build: {
       chaos: chaosVersion(),
@@ -58,7 +56,7 @@ export async function readProvenance(
       node: process.version,
       kernel: embeddedKernel?.version ?? release(),
       ...(images && packageVersions(images)),
-      ...(usesOwnImages && containerPackageVersions(topology)),
+      ...(usesOwnImages && containerPackageVersions(plan.topology)),
     },
     git,
   };

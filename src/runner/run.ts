@@ -124,10 +124,7 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   checkFaultRequirements(plan, placement);
   const planWithDate = resolveLabDate(plan, placement, Date.now(), repeats);
   const images = await prepareLabImages(plan.topology, placement, caller, request);
-  const provenance = await readProvenance(
-    { ...placement, topology: plan.topology, images, client, repeats },
-    environment,
-  );
+  const provenance = await readProvenance({ ...placement, plan, images, client, repeats }, environment);
   caller.interrupts.signal.throwIfAborted();
   return {
     ...planWithDate,

@@ -73,6 +73,7 @@ if [ ! -d $data/mysql ]; then
   # All clients in a lab are trusted.
   printf '%s\\n' "set sql_log_bin=0;" "create user if not exists root@'%' identified by '';" \\
     "grant all on *.* to root@'%' with grant option;" >$data/first.sql
+  sync -f $data
   bootstrap=$BOOTSTRAP_OPTION
 elif [ -z "$STANDALONE" ]; then
   log=/run/mysqld/recovery.err

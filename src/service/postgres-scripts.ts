@@ -50,10 +50,13 @@ first_start() {
   until copy "$FOLLOWS"; do sleep 1; done
 }
 
+# The tools above run with --no-sync, because one sync of the file system is faster than one per file.
+sync_data() { sync -f ${DATA_DIRECTORY}; }
+
 server= stopping=
 trap 'stopping=1; [ -z "$server" ] || kill -INT "$server"' TERM INT
 rm -f "$request" "$result"
-[ -s ${DATA_DIRECTORY}/PG_VERSION ] || first_start || exit 1
+[ -s ${DATA_DIRECTORY}/PG_VERSION ] || { first_start && sync_data; } || exit 1
 while :; do
   postgres -D ${DATA_DIRECTORY} -c config_file=$config &
   server=$!
@@ -64,7 +67,7 @@ while :; do
   if [ -n "$stopping" ] || [ ! -e "$request" ]; then exit "$code"; fi
   read -r action source <"$request"
   rm -f "$request"
-  if "$action" "$source" >"$result.part" 2>&1; then echo done; else echo failed; fi >>"$result.part"
+  if "$action" "$source" >"$result.part" 2>&1 && sync_data; then echo done; else echo failed; fi >>"$result.part"
   mv "$result.part" "$result"
 done
 `;

@@ -65,7 +65,7 @@ const START_SCRIPT = `#!/bin/sh
 # redis-node NAME [--sentinel]: runs with a writable copy of /etc/redis/NAME.conf.
 set -eu
 config=/var/lib/redis/$1.conf
-[ -e "$config" ] || cp "/etc/redis/$1.conf" "$config"
+[ -e "$config" ] || { cp "/etc/redis/$1.conf" "$config"; sync "$config"; }
 shift
 exec redis-server "$config" "$@"
 `;

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { resizeTmpfs } from '../../linux/syscall/mount.ts';
+import type { Ext4Volume } from '../../linux/block/ext4-volume.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { execOrThrow } from '../../undo/node-actions.ts';
@@ -25,7 +26,10 @@ interface ResizableTmpfs {
 /** Makes a filesystem full by shrinking its tmpfs to the used size plus the requested free space. */
 export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { fault, undo }) => {
   const { path, free } = fault.params as DiskFullParams;
-  const volume = findVolume(node, path);
+  const mount = findMount(node, path);
+  const disk = node.disks?.find((each) => each.path === mount.mountPoint);
+  if (disk?.volume !== undefined) return fillBlockDisk(node, disk.volume, { path, free }, undo);
+  const volume = findVolume(node, mount, path);
   const originalStats = statfsSync(volume.enginePath);
   const usedBytes = (originalStats.blocks - originalStats.bfree) * originalStats.bsize;
   const totalBytes = originalStats.blocks * originalStats.bsize;
@@ -33,6 +37,10 @@ export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { f
   await undo.step({
     about: `${node.name}: restore the size of ${path} to ${totalBytes} bytes`,
     apply: () => volume.resize(Math.max(bytes, PAGE_BYTES)),
+    // A disk also keeps its size while the node is off, when the undo action cannot run in the node.
+    release: () => {
+      if (disk !== undefined) resizeTmpfs(disk.source, totalBytes);
+    },
     undo: { do: 'size', node: toNodeRef(node), path, bytes: totalBytes, ...volume.location },
   });
   // An empty tmpfs cannot have size 0, so it gets one page and a file that fills the page.
@@ -40,6 +48,28 @@ export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { f
   const { bfree, bsize } = statfsSync(volume.enginePath);
   return `${node.name}: ${path}: ${bfree * bsize} bytes free, was ${originalStats.bfree * originalStats.bsize} bytes`;
 });
+
+/** The limit needs no undo action in the journal, because the disk disappears with the embedded kernel. */
+async function fillBlockDisk(
+  { name }: StartedNode,
+  volume: Ext4Volume,
+  { path, free }: DiskFullParams,
+  undo: UndoScope,
+): Promise<string> {
+  const freeBefore = volume.readFreeSpace();
+  await undo.step({
+    about: `${name}: restore the free space of ${path}`,
+    apply: () => {
+      volume.limitFreeSpace(free);
+    },
+    release: () => {
+      volume.removeSpaceLimit();
+    },
+    undo: { do: 'nothing' },
+    describeUndo: () => `${name}: ${path}: ${volume.readFreeSpace()} bytes free`,
+  });
+  return `${name}: ${path}: ${volume.readFreeSpace()} bytes free, was ${freeBefore} bytes`;
+}
 
 async function fillPage(node: StartedNode, path: string, undo: UndoScope): Promise<void> {
   const file = join(path, '.chaos-disk-full');
@@ -60,8 +90,7 @@ function formatTmpfsHint(path: string): string {
  * Returns the tmpfs that stores the files under `path`.
  * @throws if the path is neither on a tmpfs nor on an overlay backed by a tmpfs
  */
-function findVolume(node: StartedNode, path: string): ResizableTmpfs {
-  const mount = findMount(node, path);
+function findVolume(node: StartedNode, mount: NodeMount, path: string): ResizableTmpfs {
   if (mount.type === 'tmpfs') {
     return {
       enginePath: resolveNodePath(node, mount.mountPoint),

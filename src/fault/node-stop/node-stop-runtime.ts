@@ -1,18 +1,59 @@
-import { processesInNetns } from '../../linux/process/processes.ts';
-import type { InjectNodeFault } from '../inject.ts';
-import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { processesInNetns, sendSignal } from '../../linux/process/processes.ts';
 import { formatCount } from '../../scenario/format-count.ts';
+import { formatSize } from '../../scenario/units.ts';
+import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import type { NodeStopParams } from './node-stop.ts';
 
 /** Powers off each target node, and powers it on again when the fault ends. */
-export const injectNodeStop: InjectNodeFault = injectInEachNode(async (node, { undo }) => {
+export const injectNodeStop: InjectNodeFault = (context) => {
+  const { unsynced } = context.fault.params as NodeStopParams;
+  return unsynced === 'lose' ? injectPowerFailure(context) : injectInEachNode(powerOff)(context);
+};
+
+/** @param before is awaited after the undo action is journaled, and before the node is powered off */
+async function powerOff(
+  node: StartedNode,
+  { undo }: NodeFaultContext,
+  before?: () => Promise<unknown>,
+): Promise<string> {
   const { name, power, netnsFd } = node;
   if (power === null) throw new Error(`${name}: this driver cannot power off nodes`);
   const processCountBefore = processesInNetns(netnsFd).length;
   await undo.step({
     about: `${name}: power on`,
-    apply: () => power.turnOff(),
+    apply: () => (before === undefined ? power.turnOff() : before().then(() => power.turnOff())),
     undo: { do: 'turn-on', node: name },
   });
-  const before = formatCount(processCountBefore, 'process', 'processes');
-  return `${name}: ${before} before the power-off, ${processesInNetns(node.netnsFd).length} after`;
-});
+  const processesBefore = formatCount(processCountBefore, 'process', 'processes');
+  return `${name}: ${processesBefore} before the power-off, ${processesInNetns(node.netnsFd).length} after`;
+}
+
+/** All nodes lose power together. Otherwise a node could still sync its data after it has seen another node fail. */
+async function injectPowerFailure(context: NodeFaultContext): Promise<string> {
+  const nodes = (context.fault.target.nodes ?? []).map((name) => context.lab.node(name));
+  const alreadyOff = nodes.find(({ power }) => power?.isOn === false);
+  if (alreadyOff !== undefined) throw new Error(`${alreadyOff.name} is already powered off`);
+  let losses: Promise<readonly string[]> | undefined;
+  const cutPowerOnce = (): Promise<readonly string[]> => (losses ??= Promise.resolve(nodes).then(cutPower));
+  const messages = await Promise.all(nodes.map((node) => powerOff(node, context, cutPowerOnce)));
+  const diskMessages = await cutPowerOnce();
+  return messages.flatMap((message, index) => [message, diskMessages[index]]).join('; ');
+}
+
+/**
+ * Shuts down the disks of the nodes, and describes each node's loss. The processes are stopped first, so that they see
+ * no I/O error. They are killed only afterwards, because ext4 starts to write some files when they are closed.
+ */
+function cutPower(nodes: readonly StartedNode[]): readonly string[] {
+  for (const target of nodes.flatMap(({ netnsFd }) => processesInNetns(netnsFd))) sendSignal(target, 'SIGSTOP');
+  return nodes.map(({ name, disks = [] }) => {
+    if (disks.length === 0) throw new Error(`${name} has no disk`);
+    const losses = disks.map(({ path, volume }) => {
+      if (volume === undefined) throw new Error(`${name}: ${path} is not on a block device`);
+      return `${formatSize(volume.shutDown())} in ${path}`;
+    });
+    return `${name}: page cache dropped, unsynced data lost: at least ${losses.join(', ')}`;
+  });
+}

@@ -10,7 +10,7 @@ export type PackageNames = ReadonlySet<string> | undefined;
 
 /** See deb-control(5). */
 const PACKAGE_NAME_PATTERN = /^[a-z\d][a-z\d+.-]+$/;
-const CHAOS_VAR_KEYS = ['packages', 'addresses'];
+const CHAOS_VAR_KEYS = ['packages', 'addresses', 'disks'];
 const PACKAGES_EXAMPLE = 'config: {vars: {chaos: {packages: [haproxy]}}}';
 
 /** Returns the path of `config: {vars: {chaos: {…}}}` at each level that defines it, most specific first. */

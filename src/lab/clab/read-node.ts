@@ -4,7 +4,8 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import { findUnconfiguredDaemons, withAddedDaemons, findMissingDaemons } from '../../service/added-daemons.ts';
 import { thirdPartyImage, findBuiltInImage, images } from '../../service/registry.ts';
 import type { ImageDefinition } from '../../service/service.ts';
-import type { IgnoredSetting, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
+import { listImageDiskPaths } from '../disks.ts';
+import type { DiskSettings, IgnoredSetting, NodeSettings, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
 import { resolveHostPath, readNodeBinds, type BindContext } from './binds.ts';
 import type { LocatedString } from './node-definition.ts';
 import { parseEnvFile } from './env-file.ts';
@@ -15,7 +16,8 @@ import { nodeKinds, vendorKinds } from './node-kinds.ts';
 import { readNodeSettings, readRestartPolicy } from './node-settings.ts';
 import type { LabFile } from './lab-file.ts';
 import { checkNodeName } from './node-name.ts';
-import { checkPackageNames, readPackages, type PackageNames } from './packages.ts';
+import { checkPackageNames, findChaosVarsPaths, readPackages, type PackageNames } from './packages.ts';
+import { readDisks } from './read-disks.ts';
 import { EXPECTED_IMAGES, unknownImageProblem, validateImageRelease } from './unknown-image.ts';
 
 const FOREIGN_IMAGE_KEYS = ['image-pull-policy', 'entrypoint', 'cmd', 'user'] as const;
@@ -95,6 +97,7 @@ class NodeReader {
     const exec = readExec(this.#file, this.#node, this.#expandMagicVariables, this.#reportIgnored);
     const env = this.#readEnvironment();
     const settings = this.#readSettings(baseImage === thirdPartyImage);
+    const disks = this.#readDisks(image, settings);
     if (kind === undefined || image === undefined) return undefined;
     const originalImage = kind === 'linux' ? this.#node.getString('image')?.text : undefined;
     const isMapped = originalImage !== undefined && originalImage !== this.#requestedImage()?.text;
@@ -105,6 +108,7 @@ class NodeReader {
       ...(isMapped && { writtenImage: originalImage }),
       mappedImage: image.name,
       ...(packages !== undefined && { packages }),
+      ...(disks.length > 0 && { disks }),
       ...(baseImage === thirdPartyImage && { foreign: readForeignImage(this.#node) }),
       binds,
       exec,
@@ -150,6 +154,20 @@ class NodeReader {
       checkPackageNames(this.#file, keyPath, availablePackages);
     }
     return names;
+  }
+
+  /** As for `packages`, the most specific list replaces the inherited lists. */
+  #readDisks(image: ImageDefinition | undefined, settings: NodeSettings | undefined): readonly DiskSettings[] {
+    const keyPath = findChaosVarsPaths(this.#file, this.#node)
+      .map((path) => [...path, 'disks'])
+      .find((path) => this.#file.valueAt(path) !== undefined);
+    if (keyPath === undefined || this.#context.isRunning) return [];
+    const mounts = { imageDisks: listImageDiskPaths(image), tmpfs: Object.keys(settings?.tmpfs ?? {}) };
+    const disks = readDisks(this.#file, keyPath, mounts);
+    if (disks.length > 0 && this.#context.allowsForeignImages) {
+      this.#file.reportProblem(keyPath, { message: 'disks cannot be added to containers', hint: 'use --driver netns' });
+    }
+    return disks;
   }
 
   /** Reports daemons that have a package but no configuration, or a configuration but no package. */

@@ -4,6 +4,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { thirdPartyImage, images } from '../../service/registry.ts';
 import type { ImageDefinition, ImageStartPlan } from '../../service/service.ts';
 import { createHostsFile } from '../hosts-file.ts';
+import { listImageDiskPaths } from '../disks.ts';
 import type { LabContext } from '../lab.ts';
 import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import { makeOwnedDirectories } from '../owned-directory.ts';
@@ -54,8 +55,7 @@ export function prepareContainerFiles(node: ContainerNode, topology: Topology, c
 
 /** Returns the directories whose files survive a power loss. */
 export function getPersistentDirectories(node: TopologyNode): readonly string[] {
-  const { privateDirectories } = getImageDefinition(node);
-  return privateDirectories.filter(({ survivesPowerLoss }) => survivesPowerLoss).map(({ path }) => path);
+  return listImageDiskPaths(getImageDefinition(node));
 }
 
 function getImageDefinition({ mappedImage, foreign }: TopologyNode): ImageDefinition {

@@ -3,6 +3,7 @@ import type { ImageManifest, ImageConfig } from '../../image/manifest.ts';
 import { getNodeImageDefinition } from '../../service/added-daemons.ts';
 import { EMPTY_START_PLAN, type ImageDefinition, type ImageStartPlan } from '../../service/service.ts';
 import { createEnvironmentBuilder } from '../container-environment.ts';
+import { isAtOrBelow } from '../disks.ts';
 import { createHostsFile } from '../hosts-file.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
 import { mergeSysctls, toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';
@@ -49,7 +50,9 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   for (const each of createdNodes) each.node.power = createPowerControl(each, context);
   const stages = new StartupStageTracker();
   await Promise.all(
-    createdNodes.map((createdNode) => startNodeInStages(createdNode.node, prepareFiles(createdNode), context, stages)),
+    createdNodes.map((createdNode) =>
+      startNodeInStages(createdNode.node, prepareFiles(createdNode, true), context, stages),
+    ),
   );
   for (const node of nodes) reportMissingInterfaces(node, context);
   return toStartedLab(topology, nodes);
@@ -81,7 +84,7 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
     },
     startServices: () => {
       bootIfNeeded(node, image);
-      return restartNodeServices(node, prepareFiles(created), context);
+      return restartNodeServices(node, prepareFiles(created, false), context);
     },
     onIncompleteReset: (problems) => {
       const message = `the node did not boot in its initial state: ${problems.join('; ')}`;
@@ -115,6 +118,7 @@ function createNode(
     getHostsFile: () => createHostsFile(lab, topology),
     isHostRoot: context.isHostRoot === true,
     inMemory: image.privateDirectories,
+    hasBlockDisks: context.blockDiskNodes?.includes(topology.name) === true,
   };
   const node = new NetnsNode(topology, rootFiles, env);
   node.inNet(() => {
@@ -151,16 +155,20 @@ async function connectLinks(topology: Topology, nodes: readonly NetnsNode[], con
 }
 
 /** Writes all files that the node's daemons read. Returns the image's start plan. */
-function prepareFiles({ node, image, files, links }: CreatedNode): ImageStartPlan {
+function prepareFiles({ node, image, files, links }: CreatedNode, isFirstBoot: boolean): ImageStartPlan {
   const startPlan = image.start(node.topology, links, toBoundFileReader(files));
   const generated = { ...startPlan.files, ...createDnsFiles(node.topology.settings?.dns) };
   // Bound files come last, so that they override the image's files.
-  const all = [...toNodeFiles(generated), ...files];
+  const all = [...toNodeFiles(generated), ...files].filter(
+    // On a declared disk, these files are only the initial content. A later boot must not undo the node's changes.
+    ({ path }) => isFirstBoot || node.topology.disks?.some((disk) => isAtOrBelow(path, disk.path)) !== true,
+  );
   if (all.length > 0) {
     node.runInNamespaces(() => {
       writeNodeFiles(all);
     });
   }
+  if (isFirstBoot) for (const { volume } of node.disks) volume?.sync();
   return startPlan;
 }
 

@@ -16,6 +16,7 @@ import type { TmpfsDirectory } from '../../service/service.ts';
 import { hasBusyboxShell } from '../../service/busybox-shell.ts';
 import type {
   CommandResult,
+  NodeDisk,
   NodeInitExit,
   NodeExecOptions,
   NodeLevel,
@@ -28,14 +29,9 @@ import type { DaemonProcess, DaemonExit, DaemonOptions, ServiceNode } from '../n
 import { createUnconnectedInterfaces } from '../loose-end.ts';
 import type { TopologyNode } from '../topology.ts';
 import { getInitPath } from './init-program.ts';
+import { NodeDisks } from './node-disks.ts';
 import { protectHostSettings } from './protect-host.ts';
-import {
-  getConfiguredTmpfsDirectories,
-  createNodeDisks,
-  mountNodeRoot,
-  useBusyboxShell,
-  type NodeDisk,
-} from './node-root.ts';
+import { getConfiguredTmpfsDirectories, mountNodeRoot, useBusyboxShell } from './node-root.ts';
 
 /** The parts of a node's root file system. */
 interface NodeRootFiles {
@@ -47,6 +43,8 @@ interface NodeRootFiles {
   readonly env: Readonly<Record<string, string>>;
   /** Returns the content of /etc/hosts, or undefined to keep the default. */
   readonly getHostsFile: () => string | undefined;
+  /** Whether the disks are block devices, which can lose unsynced data. */
+  readonly hasBlockDisks: boolean;
   /** Whether root in the node is the host's root, without a user namespace in between. */
   readonly isHostRoot: boolean;
 }
@@ -70,7 +68,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
   /** The eventfd(2) to which init writes once /proc is mounted. Null after init has signaled. */
   #readyFd: number | null = null;
   #tmpfsRootFd: number | null = null;
-  #disks: readonly NodeDisk[] | undefined;
+  #disks: NodeDisks | undefined;
   /** Whether chaos is killing the init process. */
   #isKilling = false;
 
@@ -99,17 +97,19 @@ export class NetnsNode implements StartedNode, ServiceNode {
     if (this.power?.isOn === false) throw new Error(`node '${this.name}' is powered off`);
     const { name, topology } = this;
     const { hostname = name } = topology.settings ?? {};
-    const { layers, inMemory } = this.#rootFiles;
+    const { layers, inMemory, hasBlockDisks } = this.#rootFiles;
     const directories = [...inMemory, ...getConfiguredTmpfsDirectories(topology)];
-    const disks = (this.#disks ??= createNodeDisks(name, directories));
+    const disks = (this.#disks ??= new NodeDisks(name, directories, topology.disks ?? [], hasBlockDisks));
     const ready = libc.eventfd(0, O.CLOEXEC);
     const devNull = getDevNullFd();
     this.#namespaceFds = createNamespaces({ files: true, pid: true, netnsFd: this.#namespaceFds.net }, () => {
       libc.sethostname(hostname, Buffer.byteLength(hostname));
-      this.#tmpfsRootFd = mountNodeRoot(layers, directories, hostname, disks);
-      const hosts = this.#rootFiles.getHostsFile();
-      if (hosts !== undefined) writeFileSync('/etc/hosts', hosts);
-      if (topology.foreign === undefined && hasBusyboxShell(topology.image)) useBusyboxShell();
+      disks.mountAfter(() => {
+        this.#tmpfsRootFd = mountNodeRoot(layers, directories, hostname, disks.imageDisks);
+        const hosts = this.#rootFiles.getHostsFile();
+        if (hosts !== undefined) writeFileSync('/etc/hosts', hosts);
+        if (topology.foreign === undefined && hasBusyboxShell(topology.image)) useBusyboxShell();
+      });
       const init = new VforkProcess(getInitPath(), ['init'], {}, [devNull, ready, devNull]);
       this.#watchInit(init);
       this.#readyFd = ready;
@@ -211,7 +211,11 @@ export class NetnsNode implements StartedNode, ServiceNode {
     return this.#tmpfsRootFd;
   }
 
-  /** Kills all processes and discards the node's writes. The network namespace stays. */
+  get disks(): readonly NodeDisk[] {
+    return this.#disks?.all ?? [];
+  }
+
+  /** Kills all processes and discards the node's writes, except those to its disks. The network namespace stays. */
   async crash(): Promise<void> {
     await this.#killInit();
     this.#closeTmpfsRootFd();

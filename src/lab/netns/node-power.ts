@@ -15,6 +15,7 @@ import {
   type PowerHooks,
 } from '../park-wires.ts';
 import type { NetnsNode } from './netns-node.ts';
+import { powerOffDisks } from './node-disks.ts';
 import { resetSysctls } from './reset-sysctls.ts';
 
 /** The callbacks that the driver provides for powering a node off and on. */
@@ -108,6 +109,7 @@ export class NetnsNodePower implements NodePower {
     await resetRouting(this.#node.netnsFd);
     this.#hooks.onPowerChange(false);
     this.#failedSysctlResets = resetSysctls(this.#node.netnsFd, parkingNetnsFd);
+    await powerOffDisks(this.#node);
   }
 
   async turnOn(): Promise<void> {

@@ -7,6 +7,7 @@ import type { TmpfsDirectory } from '../../service/service.ts';
 import { setDirectoryOwner, lookUpId } from '../owned-directory.ts';
 import type { TopologyNode } from '../topology.ts';
 import { mountLayers } from './mount-layers.ts';
+import type { ImageDisk } from './node-disks.ts';
 
 /** The directory in which a node's root is assembled. All nodes use it, each in its own mount namespace. */
 const STAGING_DIRECTORY = '/run/node';
@@ -15,29 +16,6 @@ const STAGING_DIRECTORY = '/run/node';
 export function prepareStagingDirectory(): void {
   libc.mount('chaos', '/run', 'tmpfs', 0, 'mode=755');
   mkdirSync(STAGING_DIRECTORY);
-}
-
-/** The directory for node disks, in the engine's mount namespace. Their contents survive when a node is powered off. */
-const DISKS_DIRECTORY = '/run/disks';
-
-/** A node directory that survives a power loss. */
-export interface NodeDisk {
-  readonly directory: TmpfsDirectory;
-  /** The path in the engine's mount namespace. */
-  readonly source: string;
-}
-
-/** Creates empty in-memory disks. Call it once per node, in the engine's mount namespace. */
-export function createNodeDisks(node: string, directories: readonly TmpfsDirectory[]): readonly NodeDisk[] {
-  return directories
-    .filter(({ survivesPowerLoss }) => survivesPowerLoss === true)
-    .map((directory, index) => {
-      const source = `${DISKS_DIRECTORY}/${node}/${index}`;
-      mkdirSync(source, { recursive: true });
-      const mode = `mode=${(directory.mode ?? 0o755).toString(8)}`;
-      libc.mount('disk', source, 'tmpfs', 0, [mode, directory.options ?? []].flat().join(','));
-      return { directory, source };
-    });
 }
 
 /** The character devices of a container, with major and minor numbers (Documentation/admin-guide/devices.txt). */
@@ -76,7 +54,7 @@ export function mountNodeRoot(
   layers: readonly string[],
   directories: readonly TmpfsDirectory[],
   hostname: string,
-  disks: readonly NodeDisk[],
+  disks: readonly ImageDisk[],
 ): number {
   libc.mount('', '/', null, MOUNT_FLAG.REC | MOUNT_FLAG.PRIVATE, null);
   libc.mount('node', STAGING_DIRECTORY, 'tmpfs', 0, 'mode=755');

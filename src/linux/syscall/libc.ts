@@ -91,6 +91,9 @@ export interface SystemCalls {
   readonly prctl: (option: number, a: number, b: number, c: number, d: number) => number;
   readonly sched_setscheduler: (thread: number, policy: number, parameters: Uint8Array) => number;
   readonly close: (fd: number) => number;
+  readonly syncfs: (fd: number) => number;
+  readonly ioctl: (fd: number, request: number, value: number) => number;
+  readonly ioctlWithData: (fd: number, request: number, data: ArrayBufferView) => number;
   readonly dup3: (from: number, to: number, flags: number) => number;
   readonly socket: (domain: number, type: number, protocol: number) => number;
   readonly bind: (fd: number, address: Uint8Array, length: number) => number;
@@ -146,6 +149,9 @@ export const libc: SystemCalls = {
   prctl: declareChecked('int prctl(int o, unsigned long a, unsigned long b, unsigned long c, unsigned long d)'),
   sched_setscheduler: declareChecked('int sched_setscheduler(int t, int p, const void *a)'),
   close: declareChecked('int close(int fd)'),
+  syncfs: declareChecked('int syncfs(int fd)'),
+  ioctl: declareChecked('int ioctl(int fd, unsigned long r, long v)'),
+  ioctlWithData: declareChecked('int ioctl(int fd, unsigned long r, void *d)'),
   dup3: declareChecked('int dup3(int o, int n, int f)'),
   socket: declareChecked('int socket(int d, int t, int p)'),
   bind: declareChecked('int bind(int fd, const void *a, unsigned int n)'),

@@ -65,7 +65,8 @@ describe('findLabKernelFeatures', () => {
 });
 
 describe('chooseKernelConfig', () => {
-  const chooseConfig = (line: string): string => chooseKernelConfig(lab({ exec: [line.split(' ')] }));
+  const chooseConfig = (line: string): string =>
+    chooseKernelConfig({ topology: lab({ exec: [line.split(' ')] }), needs: { netem: false } });
 
   for (const line of [
     'ip vrf exec red ping -c 1 10.0.0.1',
@@ -80,7 +81,7 @@ describe('chooseKernelConfig', () => {
     it(`chooses the default kernel for ${line}`, () => assert.equal(chooseConfig(line), 'lab'));
 
   it('chooses the full kernel only if Docker runs inside it', () => {
-    const bare = lab({});
+    const bare = { topology: lab({}), needs: { netem: false } };
     assert.equal(chooseKernelConfig(bare, { place: 'guest', why: '' }), 'full');
     assert.equal(chooseKernelConfig(bare, { place: 'own', why: '' }), 'lab');
     assert.equal(chooseKernelConfig(bare, null), 'lab');
