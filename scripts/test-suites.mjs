@@ -19,6 +19,7 @@ const WARP = [
   'fault/bgp/bgp',
   'fault/crafted-frames',
   'fault/databases',
+  'fault/disks/disks',
   'fault/dns-ends/dns-ends',
   'fault/exit-after-restart',
   'fault/healing/healing',

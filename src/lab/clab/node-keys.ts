@@ -167,7 +167,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   config: ignored(
     nestedShapes.config,
     VENDOR_ONLY_NOTE,
-    '`vars.chaos.addresses` turns on [automatic addresses](lab-files.md#addresses-and-names). `vars.chaos.packages` adds packages to the image, but only with the netns driver',
+    '`vars.chaos.addresses` turns on [automatic addresses](lab-files.md#addresses-and-names). `vars.chaos.packages` adds packages to the image, but only with the netns driver. `vars.chaos.disks` declares [disks](disks.md), also only with the netns driver',
   ),
   extras: ignored(nestedShapes.extras, VENDOR_ONLY_NOTE),
   components: ignored(nestedShapes.components, VENDOR_ONLY_NOTE),

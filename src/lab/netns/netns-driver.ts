@@ -129,9 +129,10 @@ function createNode(
   return { node, image, files };
 }
 
-/** A node with a command needs its root file system at once, because the command is looked up there. */
+/** A node needs its root file system at once if its command is looked up there, or if faults may act on its disks. */
 function bootIfNeeded(node: NetnsNode, image: ImageDefinition): void {
-  if (image.isolation === 'pid' || node.topology.settings?.command !== undefined) node.boot();
+  const { settings, disks } = node.topology;
+  if (image.isolation === 'pid' || settings?.command !== undefined || disks !== undefined) node.boot();
 }
 
 function getNodeImage({ name }: TopologyNode, { images: available }: LabContext): ImageManifest {

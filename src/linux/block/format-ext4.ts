@@ -4,7 +4,8 @@ import { ftruncateSync, writeSync } from 'node:fs';
  * Writes an empty ext4 file system with a journal. The built-in images have no mke2fs, and the host's version would
  * make runs differ between machines. The layout is described in the kernel's Documentation/filesystems/ext4.
  * Each block group starts with its two bitmaps and its inode table. In group 0, the superblock and the group
- * descriptors come before them, and the root directory and the journal after them.
+ * descriptors come before them, and the root directory and the journal after them. There is no lost+found,
+ * because programs such as initdb need an empty directory.
  */
 
 export const EXT4_BLOCK_BYTES = 4096;

@@ -34,6 +34,27 @@ describe('chooseKernel', () => {
     });
   });
 
+  describe('for a run that only works in the embedded kernel', () => {
+    const needs: KernelRequirements = { netem: false, config: 'full', embeddedOnlyReason: 'it needs disks' };
+    const available = { host: capableHost, embedded: builtKernel };
+
+    it('does not fall back to the host kernel for real time', async () => {
+      const { kernel, clock } = await chooseKernel(needs, { kernel: 'auto', clock: 'real' }, available);
+      assert.deepEqual([kernel, clock], ['embedded', 'real']);
+    });
+
+    it('rejects the host kernel', async () => {
+      const expected = { message: 'it needs disks', hint: 'use --kernel embedded' };
+      await assert.rejects(chooseKernel(needs, { kernel: 'host', clock: 'auto' }, available), expected);
+    });
+
+    it('names the build command if the kernel is missing', async () => {
+      for (const embedded of [undefined, packagedKernel]) {
+        await assert.rejects(chooseKernel(needs, auto, { host: capableHost, embedded }), { hint: /build --full/ });
+      }
+    });
+  });
+
   const realTimeCases: readonly [string, Partial<KernelRequirements>, object, RegExp][] = [
     [
       'no embedded kernel is installed',
