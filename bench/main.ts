@@ -10,6 +10,7 @@ import { reportBenchmark } from './report.ts';
 import { observedRoutersBenchmark, routersBenchmark } from './routers.ts';
 import { startUpBenchmark } from './start-up.ts';
 import { throughputBenchmark } from './throughput.ts';
+import { valuesBenchmark } from './values.ts';
 
 /** `npm run bench -- [--json] [NAME...]` runs the named benchmarks, or all of them. */
 const benchmarks: readonly Benchmark[] = [
@@ -22,6 +23,7 @@ const benchmarks: readonly Benchmark[] = [
   clustersBenchmark,
   routersBenchmark,
   observedRoutersBenchmark,
+  valuesBenchmark,
   throughputBenchmark,
   faultTimingBenchmark,
   reportBenchmark,

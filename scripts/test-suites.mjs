@@ -39,6 +39,8 @@ const WARP = [
   'observe/rstp',
   'observe/tables',
   'observe/unknowns',
+  'observe/values',
+  'observe/values-etcd',
   'probe/dns-failover',
   'probe/https',
   'probe/local-client',

@@ -25,8 +25,8 @@ export async function execInContainer(
     AttachStdin: hasInput,
   });
   const stream = await exec.start({ hijack: hasInput, stdin: hasInput });
-  const stdout = new BoundedOutput();
-  const stderr = new BoundedOutput();
+  const stdout = new BoundedOutput(options.onOutput);
+  const stderr = new BoundedOutput(options.onOutput);
   demux(container, stream, toWritable(stdout), toWritable(stderr));
   if (hasInput) stream.end(options.input);
   const stopWaiting = killOnTimeoutOrAbort(() => {

@@ -161,6 +161,11 @@ export function processesSharingNetns(pid: number): ProcessInfo[] {
   return processesByNetnsInode(statSync(`/proc/${pid}/ns/net`).ino);
 }
 
+/** Returns false for a process that has exited, even if another process has its pid now. */
+export function isInNetns(pid: number, netnsFd: number): boolean {
+  return netnsInode(pid) === fstatSync(netnsFd).ino;
+}
+
 function processesByNetnsInode(ino: number): ProcessInfo[] {
   return listProcesses()
     .filter(({ pid }) => pid !== process.pid && netnsInode(pid) === ino)

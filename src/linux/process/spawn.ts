@@ -29,6 +29,8 @@ export interface NodeExecOptions {
   /** A user name in the node or a UID, optionally followed by a colon and a group. Defaults to root. */
   readonly user?: string;
   readonly env?: Readonly<Record<string, string>>;
+  /** Receives stdout and stderr as they arrive, including output beyond the limit. */
+  readonly onOutput?: (chunk: Buffer) => void;
   /** Receives the output of background processes after the command has exited. */
   readonly onBackgroundOutput?: (chunk: Buffer) => void;
 }
@@ -138,8 +140,8 @@ export function collectCommandResult(
   options: NodeExecOptions = {},
 ): Promise<CommandResult> {
   return new Promise((resolve, reject) => {
-    const stdoutBuffer = new BoundedOutput();
-    const stderrBuffer = new BoundedOutput();
+    const stdoutBuffer = new BoundedOutput(options.onOutput);
+    const stderrBuffer = new BoundedOutput(options.onOutput);
     child.stdout?.on('data', (chunk: Buffer) => {
       stdoutBuffer.add(chunk);
     });
@@ -188,9 +190,15 @@ export function collectCommandResult(
 /** Collects output up to a limit and drops the rest. */
 export class BoundedOutput {
   readonly #chunks: Buffer[] = [];
+  readonly #onOutput: NodeExecOptions['onOutput'];
   #length = 0;
 
+  constructor(onOutput?: NodeExecOptions['onOutput']) {
+    this.#onOutput = onOutput;
+  }
+
   add(chunk: Buffer): void {
+    this.#onOutput?.(chunk);
     if (this.#length >= OUTPUT_LIMIT_BYTES) return;
     this.#chunks.push(chunk);
     this.#length += chunk.length;

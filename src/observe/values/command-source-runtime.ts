@@ -1,13 +1,19 @@
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { diagnoseStartFailure } from '../../lab/diagnose-start-failure.ts';
-import { isPoweredOff, type CommandResult, type StartedNode } from '../../lab/lab.ts';
-import { collectCommandResult } from '../../linux/process/spawn.ts';
+import type { CommandResult, StartedNode } from '../../lab/lab.ts';
 import { evaluateCommand } from '../../probe/command/command-result.ts';
 import { failedPoll, invalidPoll, silentPoll, type Poll } from './poll.ts';
 import type { ResponseReader } from './read-response.ts';
-import { checkCode, waitUntilResumed, type CodeRules, type ValueSource } from './source-runtime.ts';
+import {
+  checkCode,
+  isNodeDown,
+  NODE_DOWN,
+  waitUntilResumed,
+  type CodeRules,
+  type ValueSource,
+} from './source-runtime.ts';
 
-/** `collectCommandResult` keeps this much of each stream. */
+/** `exec` keeps this much of each stream. */
 const MAX_OUTPUT_BYTES = 2 ** 20;
 
 /** Runs a command in the node for each poll, and reads its stdout. */
@@ -17,20 +23,22 @@ export function openCommandSource(
   rules: CodeRules,
   read: ResponseReader,
 ): ValueSource {
-  let isWaiting = false;
+  /** The result if the poll times out now. */
+  let onTimeout: Poll | undefined;
   return {
     async poll(signal) {
       // A new process would run even in a paused node, and would report the state from before the pause.
-      isWaiting = true;
+      onTimeout = PAUSED;
       if (!(await waitUntilResumed(node.initPid, signal))) return PAUSED;
-      isWaiting = false;
-      const poll = await runCommand(node, argv, signal).then(
+      onTimeout = undefined;
+      if (isNodeDown(node)) return silentPoll(NODE_DOWN);
+      const poll = await runCommand(node, argv, signal, () => (onTimeout = TOO_LARGE)).then(
         (result) => (result === undefined ? TOO_LARGE : evaluateResult(result, rules, read)),
         (error: unknown) => invalidPoll(diagnoseStartFailure(node.initPid, argv[0] ?? '') ?? errorMessage(error)),
       );
-      return isPoweredOff(node) ? silentPoll('the node is stopped') : poll;
+      return isNodeDown(node) ? silentPoll(NODE_DOWN) : poll;
     },
-    onTimeout: () => (isWaiting ? PAUSED : undefined),
+    onTimeout: () => onTimeout,
   };
 }
 
@@ -42,19 +50,19 @@ async function runCommand(
   node: StartedNode,
   argv: readonly string[],
   signal: AbortSignal,
+  onOverflow: () => void,
 ): Promise<CommandResult | undefined> {
-  const child = node.spawn(argv, { newSession: true });
   const controller = new AbortController();
   signal.addEventListener('abort', () => controller.abort());
-  const result = collectCommandResult(child, argv, { signal: controller.signal });
   let bytes = 0;
-  const countBytes = ({ length }: Buffer): void => {
+  const onOutput = ({ length }: Buffer): void => {
     bytes += length;
-    if (bytes > MAX_OUTPUT_BYTES) controller.abort();
+    if (bytes <= MAX_OUTPUT_BYTES) return;
+    onOverflow();
+    controller.abort();
   };
-  for (const stream of [child.stdout, child.stderr]) stream?.on('data', countBytes);
-  const finished = await result;
-  return bytes > MAX_OUTPUT_BYTES ? undefined : finished;
+  const result = await node.exec(argv, { signal: controller.signal, onOutput });
+  return bytes > MAX_OUTPUT_BYTES ? undefined : result;
 }
 
 function evaluateResult(result: CommandResult, rules: CodeRules, read: ResponseReader): Poll {

@@ -1,12 +1,12 @@
 import { errorMessage } from '../../errors/chaos-error.ts';
-import { isPoweredOff, type LabEvent, type StartedNode } from '../../lab/lab.ts';
+import type { LabEvent, StartedNode } from '../../lab/lab.ts';
 import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
 import { isAlive, processesInNetns, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { WatchContext } from '../watch.ts';
 import { LogTail } from './log-tail-runtime.ts';
 import type { LogValues } from './log-values.ts';
 import { failedPoll, invalidPoll, silentPoll, type Poll } from './poll.ts';
-import { waitUntilResumed, type ValueSource } from './source-runtime.ts';
+import { isNodeDown, NODE_DOWN, waitUntilResumed, type ValueSource } from './source-runtime.ts';
 import type { LogSourceParams } from './values-schema.ts';
 
 /** The kernel keeps this much of a process name (TASK_COMM_LEN). */
@@ -44,8 +44,8 @@ export class LogSource implements ValueSource {
     this.#process = current;
     if (current === undefined) {
       this.#endProgram();
-      const isOff = isPoweredOff(this.#node);
-      return this.#withCounts(isOff ? 'the node is stopped' : `no service or process '${program}' is running`);
+      const isOff = isNodeDown(this.#node);
+      return this.#withCounts(isOff ? NODE_DOWN : `no service or process '${program}' is running`);
     }
     const isReplaced = previous !== undefined && previous !== current;
     if (isReplaced) this.#values.reset();
@@ -106,12 +106,12 @@ export class LogSource implements ValueSource {
     if (file === undefined) {
       return (services.find(({ name }) => name === program) ?? services.find(({ name }) => name === 'cmd'))?.logPath;
     }
-    return initPid === null || isPoweredOff(this.#node) ? undefined : resolveInRoot(`/proc/${initPid}/root`, file);
+    return initPid === null || isNodeDown(this.#node) ? undefined : resolveInRoot(`/proc/${initPid}/root`, file);
   }
 
   /** Returns the same object for as long as the same process runs. */
   #findProcess(): ProcessInfo | undefined {
-    if (isPoweredOff(this.#node)) return undefined;
+    if (isNodeDown(this.#node)) return undefined;
     if (this.#process !== undefined && isAlive(this.#process)) return this.#process;
     const { program } = this.#params;
     const service = this.#node.services.find(({ name }) => name === program);

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { StartedNode } from '../../lab/lab.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import { toSocketAddress, type SocketEndpoints } from '../../linux/socket/socket-address.ts';
 import { connectTcpFrom } from '../../linux/socket/tcp-socket.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
@@ -12,7 +12,7 @@ import { MAX_RESPONSE_BYTES } from '../../probe/requests/match-response.ts';
 import { ResponseText } from '../../probe/requests/response-text.ts';
 import { invalidPoll, quote, silentPoll, type Poll } from './poll.ts';
 import type { ResponseReader } from './read-response.ts';
-import { checkCode, type CodeRules, type ValueSource } from './source-runtime.ts';
+import { checkCode, NODE_DOWN, type CodeRules, type ValueSource } from './source-runtime.ts';
 import { isIpAddress, type HttpSourceParams, type TcpSourceParams } from './values-schema.ts';
 
 const TOO_LARGE = `the response is larger than ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`;
@@ -54,10 +54,12 @@ export function openHttpSource(
     if (failure !== undefined) return failure;
     if (!('text' in body)) return invalidPoll(body.detail ?? body.problem);
     if (body.isTruncated) return invalidPoll(TOO_LARGE);
-    return body.hasKnownCharset ? read(text) : invalidPoll('the charset of the response is not supported');
+    if (!body.hasKnownCharset) return invalidPoll('the charset of the response is not supported');
+    return output === text ? read(text) : withMaskedReasons(read(text), read(output));
   };
   return {
     async poll(signal) {
+      if (isPoweredOff(node)) return silentPoll(NODE_DOWN);
       try {
         client ??= new LimitedHttpClient(node, addresses.resolve(node.name, params), params);
         return evaluate(await client.fetch(signal));
@@ -66,6 +68,17 @@ export function openHttpSource(
       }
     },
   };
+}
+
+/** A reason quotes the response, and a server may echo the credentials of the request. */
+function withMaskedReasons(poll: Poll, masked: Poll): Poll {
+  const readings = new Map(poll.readings);
+  for (const [name, reading] of readings) {
+    if ('value' in reading) continue;
+    const other = masked.readings?.get(name);
+    readings.set(name, { ...reading, reason: other && 'reason' in other ? other.reason : 'the value is not valid' });
+  }
+  return { ...poll, readings };
 }
 
 /** Ends a connection that delivers too much, because an endless response would otherwise look like a timeout. */
@@ -100,6 +113,7 @@ export function openTcpSource(
 ): ValueSource {
   return {
     async poll(signal) {
+      if (isPoweredOff(node)) return silentPoll(NODE_DOWN);
       try {
         const socket = connectTcpFrom(node, addresses.resolve(node.name, params));
         signal.addEventListener('abort', () => socket.destroy());

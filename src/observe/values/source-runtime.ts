@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isSuspended } from '../../linux/process/processes.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { isInNetns, isSuspended } from '../../linux/process/processes.ts';
 import { failedPoll, quote, silentPoll, type Poll } from './poll.ts';
 import type { ValuesParams } from './values-schema.ts';
 
@@ -14,6 +15,13 @@ export interface ValueSource {
 
 /** The meaning of exit codes or HTTP statuses. */
 export type CodeRules = Pick<ValuesParams, 'accept' | 'down'>;
+
+export const NODE_DOWN = 'the node is down';
+
+/** A container may also have died by itself. */
+export function isNodeDown(node: StartedNode): boolean {
+  return isPoweredOff(node) || (node.initPid !== null && !isInNetns(node.initPid, node.netnsFd));
+}
 
 /** A prime, so that the checks do not keep the same phase as a `cpu-pressure` fault. */
 const RESUME_CHECK_MS = 7;

@@ -1,4 +1,4 @@
-import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import type { StartedNode } from '../../lab/lab.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
 import { formatDuration, NS_PER_MS } from '../../scenario/units.ts';
 import { hasResponseData, type DaemonSession } from '../clients/daemon-session.ts';
@@ -66,15 +66,9 @@ function createSourceOpener(
   if (log !== undefined)
     return (node) => new LogSource(node, log, new LogValues(signals, compileLinearPattern), context);
   const read = createResponseReader(signals, compileLinearPattern);
-  const open = (node: StartedNode): ValueSource => {
-    if (run !== undefined) return openCommandSource(node, run, params, read);
-    if (tcp !== undefined) return openTcpSource(node, tcp, addresses, read);
-    return openHttpSource(node, (params.http ?? params.metrics)!, params, addresses, read);
-  };
-  return (node) => {
-    const source = open(node);
-    return { poll: async (signal) => (isPoweredOff(node) ? silentPoll('the node is stopped') : source.poll(signal)) };
-  };
+  if (run !== undefined) return (node) => openCommandSource(node, run, params, read);
+  if (tcp !== undefined) return (node) => openTcpSource(node, tcp, addresses, read);
+  return (node) => openHttpSource(node, (params.http ?? params.metrics)!, params, addresses, read);
 }
 
 /** Limits the time of each poll, and records when it started and ended. */

@@ -28,6 +28,7 @@ class Http(BaseHTTPRequestHandler):
         except OSError:
             return
         self.wfile.write({
+            '/echo': str(self.headers['Authorization']),
             '/status': json.dumps({'role': role, 'lag': 1.5}),
             '/metrics': 'leader %d\nqueue{name="a"} 2\nqueue{name="b"} 3\n' % (role == 'leader'),
         }.get(self.path, 'a' * 50 + '!').encode())
