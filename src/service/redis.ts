@@ -84,7 +84,7 @@ function startRedis(node: TopologyNode, files: BoundFileReader): ImageStartPlan 
     },
     setUp: [],
     services: [
-      ...(hasServer ? [createService('redis', [], SERVER_PORT)] : []),
+      ...(hasServer ? [createService('redis', [], SERVER_PORT, env['REDIS_SETTINGS'])] : []),
       ...(monitoredMaster === undefined ? [] : [createService('sentinel', ['--sentinel'], SENTINEL_PORT)]),
     ].map((service) => ({
       ...service,
@@ -94,14 +94,16 @@ function startRedis(node: TopologyNode, files: BoundFileReader): ImageStartPlan 
   };
 }
 
-function createService(name: string, options: readonly string[], readyPort: number): ServiceSpec {
+function createService(name: string, options: readonly string[], readyPort: number, settings = ''): ServiceSpec {
+  // Redis also reduces its default of 10,000 clients to fit the file limit, which is not worth a notice.
+  const warnings = /maxclients/i.test(settings) ? /has been reduced|is ignored|deprecated/ : /is ignored|deprecated/;
   return {
     name,
     argv: ['/bin/sh', SCRIPT_PATH, name, ...options],
     user: 'redis',
     warningPatterns: {
       stamp: /^\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ # /,
-      messages: [[/has been reduced|is ignored|deprecated/, 'notice']],
+      messages: [[warnings, 'notice']],
     },
     readyPath: null,
     readyPort,

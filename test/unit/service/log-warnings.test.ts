@@ -99,6 +99,17 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
       assert.deepEqual(classifyLog(image, image, line), expected === undefined ? [] : [expected]);
     });
 
+  it("reports Redis's reduced client limit only if the lab sets one", () => {
+    const log =
+      '2:M 20 Dec 2026 14:52:08.819 # Current maximum open files is 4096. maxclients has been reduced to 4064';
+    const countWarnings = (env) => {
+      const [{ warningPatterns }] = images['redis'].start({ ...node, env }, [], () => undefined).services;
+      return findLogWarnings(log, warningPatterns).length;
+    };
+    assert.equal(countWarnings({}), 0);
+    assert.equal(countWarnings({ REDIS_SETTINGS: 'maxclients 9000' }), 1);
+  });
+
   it('truncates the list and puts inconclusive warnings first', () => {
     const lines = Array.from({ length: 9 }, (_, n) => `a ${String(n)}`).join('\n');
     const messages = [
