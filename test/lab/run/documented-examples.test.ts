@@ -31,8 +31,9 @@ function assertOutputMatches(output: string, sample: string) {
 describe('examples in the documentation', () => {
   const home = useTempDirectory();
 
-  it('gives the documented output when the tutorial is pasted into a shell', () => {
-    const blocks = codeBlocks('docs/tutorial.md');
+  /** Pastes the commands of a page into a shell, and compares each run with the sample that follows it. */
+  function followPage(page: string, runs: number) {
+    const blocks = codeBlocks(page);
     const commands = blocks.filter(({ language }) => language === 'sh');
     const script = commands.map(({ code }) => `${code}echo "--- exit code $?"\n`).join('');
     const { stdout } = spawnSync('bash', ['-O', 'expand_aliases', '-c', `exec 2>&1\n${script}`], {
@@ -42,7 +43,7 @@ describe('examples in the documentation', () => {
         ...process.env,
         PATH: `${dirname(process.execPath)}:${process.env['PATH']}`,
         BROWSER: 'true',
-        // The tutorial works in the home directory. An ordinary user's caches must stay in place.
+        // The pages work in the home directory. An ordinary user's caches must stay in place.
         HOME: home.path(),
         ...(process.getuid() !== 0 && {
           XDG_CACHE_HOME: process.env['XDG_CACHE_HOME'] ?? join(process.env['HOME'], '.cache'),
@@ -61,7 +62,16 @@ describe('examples in the documentation', () => {
       assertOutputMatches(output, sample);
       if (sample !== '') samples += 1;
     }
-    assert.equal(samples, 3);
+    assert.equal(samples, runs);
+    return stdout;
+  }
+
+  it('finds the retry bug of the order service, and passes after the fix', () => {
+    followPage('docs/guides/test-your-service.md', 2);
+  });
+
+  it('gives the documented output when the tutorial is pasted into a shell', () => {
+    const stdout = followPage('docs/tutorial.md', 3);
     const outage = Number(/FAIL +The ping was down for ([\d.]+) s/u.exec(stdout)?.[1]);
     assert.ok(outage >= 6 && outage < 9.5, `the hold timer should cause the outage: ${outage} s`);
   });
