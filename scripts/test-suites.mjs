@@ -28,6 +28,7 @@ const WARP = [
   'fault/reboot/reboot',
   'fault/rejected-frr-command',
   'fault/two-tags/two-tags',
+  'observe/assertions/assertions',
   'observe/bird',
   'observe/frr-cross-check',
   'observe/frr',

@@ -2,6 +2,7 @@ import { inferMeasureDirection } from '../plan/measure-direction.ts';
 import { getProbeLags, getProbeTimeouts } from '../plan/signal-sources.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
+import { evaluateAssertions } from './assertions.ts';
 import type { CheckContext } from './check-context.ts';
 import { evaluateCheck } from './evaluate-check.ts';
 import { RoutingLog } from './convergence/routing-log.ts';
@@ -55,7 +56,9 @@ export function evaluateRun(
 ): RunResult {
   const context = existingContext ?? createCheckContext(run, events, explainUnloggedEnd(host, state));
   const { times } = context;
+  const assertionChecks = evaluateAssertions(run.plan, events, times);
   const observedChecks = [
+    ...assertionChecks,
     ...evaluateCrashes(run.plan, events, times),
     ...run.plan.checks.map((check) => evaluateCheck(check, context)),
     evaluateSettled(run, events, context),
@@ -70,9 +73,9 @@ export function evaluateRun(
   const missingEvidence = findMissingRunEvidence({ run, events, host, state });
   const isUnknown = missingEvidence.axes.has('host');
   const manualChangeReason = manualChanges.reason;
-  const observedVerdict = evaluateVerdict(observedChecks, events, times);
+  const observedVerdict = evaluateVerdict(observedChecks, events, times, assertionChecks);
   const isInconclusive = observedVerdict.outcome === 'inconclusive';
-  const verdict = isInconclusive ? observedVerdict : evaluateVerdict(checks, events, times);
+  const verdict = isInconclusive ? observedVerdict : evaluateVerdict(checks, events, times, assertionChecks);
   const inconclusiveReason =
     isInconclusive || verdict.outcome === 'fail'
       ? undefined

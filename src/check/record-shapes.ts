@@ -1,3 +1,4 @@
+import { ASSERTION_KINDS } from '../events/assertion-events.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import { isMap } from '../scenario/is-map.ts';
 
@@ -117,6 +118,20 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     code: number,
     signal: orNull(text),
     output: orNull(stringList),
+  },
+  assertion: {
+    node: text,
+    kind: oneOf(...ASSERTION_KINDS),
+    message: text,
+    state: oneOf('declared', 'satisfied', 'unsatisfied', 'violated'),
+    location: text,
+    details: optional(text),
+  },
+  'assertion-output': {
+    node: text,
+    status: oneOf('started', 'setup-complete', 'incomplete', 'closed'),
+    problem: optional(text),
+    line: optional(text),
   },
   notice: {
     node: optional(text),

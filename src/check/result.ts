@@ -56,6 +56,8 @@ export interface CheckResult {
   readonly margin: Margin | null;
   /** The reasons for an inconclusive outcome, and other remarks for the reader. */
   readonly notes: readonly string[];
+  /** Text that lab programs wrote. A report masks its secrets and adds it to the notes. */
+  readonly quotes?: readonly string[];
   /** The reason from `known:` if the check is marked as an expected failure. */
   readonly known: string | null;
   readonly window: TimeSpan | null;

@@ -8,29 +8,32 @@ import type { RunTimes } from './run-times.ts';
 import type { MissingRunEvidence } from './missing-evidence.ts';
 import { formatCount, formatList } from './format.ts';
 
-/** Combines the results of the checks. It ignores fault verification, host problems and cleanup. */
+/**
+ * Combines the results of the checks. It ignores fault verification, host problems and cleanup.
+ * @param invariants The checks that must pass in any lab, even if it is incomplete or never becomes ready.
+ */
 export function evaluateVerdict(
   checks: readonly CheckResult[],
   events: readonly RunEvent[],
   times: RunTimes,
+  invariants: readonly CheckResult[] = [],
 ): VerdictAxis {
   const [setupFailure] = findSetupFailures(events);
   const setupProblem = setupFailure === undefined ? '' : `the lab setup was incomplete: ${setupFailure}`;
   // A broken ledger client explains both a lab that never became ready and a failed check.
   const clientFailure = events.find((event) => event.type === 'store-problem' && event.scope === 'run');
-  if (clientFailure?.type === 'store-problem') return inconclusive(clientFailure.message);
-  if (!times.ready) {
-    return inconclusive([explainNeverReady(events, times), setupProblem].filter((text) => text !== '').join('; '));
-  }
+  const readyProblem = times.ready ? '' : explainNeverReady(events, times);
+  const labProblem = clientFailure?.type === 'store-problem' ? clientFailure.message : [readyProblem, setupProblem].filter((text) => text !== '').join('; ');
   // A check that fails in an incomplete lab may pass in the intended one.
-  if (setupProblem !== '') return inconclusive(setupProblem);
-  const failed = checks.filter((check) => check.outcome === 'fail');
+  const failed = (labProblem === '' ? checks : invariants).filter((check) => check.outcome === 'fail');
   const first = failed[0];
   if (first !== undefined) {
     const more = failed.length - 1;
     const rest = more === 0 ? '' : `. ${formatCount(more, 'more check')} failed`;
-    return { outcome: 'fail', reason: `${formatFailureSentence(first)}${rest}` };
+    const context = labProblem === '' ? '' : `. Also, ${labProblem}`;
+    return { outcome: 'fail', reason: `${formatFailureSentence(first)}${rest}${context}` };
   }
+  if (labProblem !== '') return inconclusive(labProblem);
   if (times.reason !== 'completed') return inconclusive(explainEarlyEnd(times));
   const unusable = events.find((event) => event.type === 'notice' && event.inconclusive === true);
   if (unusable?.type === 'notice') return inconclusive(unusable.message);

@@ -4,6 +4,8 @@ import { ChaosError, errorCode } from '../errors/chaos-error.ts';
 import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
+import { listAssertionObservers } from '../observe/assertions/assertions.ts';
+import type { AssertionCollector } from '../observe/assertions/collector-runtime.ts';
 import { listSignals } from '../observe/signals.ts';
 import type { LinkNamespace, LinkNamespaceOptions } from '../wire/link-namespace.ts';
 import { getConditionStates, waitForConditions } from './conditions.ts';
@@ -75,11 +77,13 @@ export async function executeRunInEngine(file: EngineFile, directory: string, ru
   });
   const run = createRun(file, resources, runner, log);
   const stopHeartbeat = startHeartbeat(run);
+  let assertions: AssertionCollector | undefined;
   let lab: StartedLab | undefined;
   let reason: RunEndReason = 'completed';
   let message: string | undefined;
   try {
-    lab = await setUp(run);
+    assertions = await createAssertionCollector(run);
+    lab = await setUp(run, assertions);
     reason = await runScenario(run, lab);
   } catch (error) {
     ({ reason, message } = getEndReason(error, run.abortController.signal));
@@ -88,6 +92,7 @@ export async function executeRunInEngine(file: EngineFile, directory: string, ru
   run.paceMonitor?.stop();
   await run.nodeFaults.undoAll();
   run.programWatch.stop();
+  assertions?.close();
   stopHeartbeat();
   run.abortController.abort(new ChaosError('interrupted', 'the run has ended'));
   const endNs = linkNamespace.now();
@@ -166,8 +171,19 @@ function createRun(file: EngineFile, resources: LabResources, runner: RunnerChan
   };
 }
 
+/** Returns undefined if the scenario reads no assertions. */
+async function createAssertionCollector(run: EngineRun): Promise<AssertionCollector | undefined> {
+  const nodes = listAssertionObservers(run.engineFile.plan).flatMap((observer) => observer.nodes);
+  if (nodes.length === 0) return undefined;
+  const { AssertionCollector: Collector } = await import('../observe/assertions/collector-runtime.ts');
+  return new Collector(nodes, (event) => {
+    run.eventLog.add(run.linkNamespace.now(), event);
+    run.watchManager.onLabEvent(event);
+  });
+}
+
 /** Starts the lab, the observers and the probes. The lab may not be ready yet. */
-async function setUp(run: EngineRun): Promise<StartedLab> {
+async function setUp(run: EngineRun, assertions: AssertionCollector | undefined): Promise<StartedLab> {
   const { engineFile, linkNamespace, eventLog, runner, abortController } = run;
   const { plan } = engineFile;
   const startedNs = linkNamespace.now();
@@ -192,12 +208,14 @@ async function setUp(run: EngineRun): Promise<StartedLab> {
       ...(otherLab && { otherLab }),
     });
   }
-  const lab = await startLabWithDriver(run, plan.topology, engineFile.driver, {
+  const topology = assertions?.addEnvironment(plan.topology) ?? plan.topology;
+  const lab = await startLabWithDriver(run, topology, engineFile.driver, {
     signal: abortController.signal,
     ...getFaultEnvironment(engineFile),
     blockDiskNodes: plan.needs.blockDiskNodes,
     ...locateImageLayers(engineFile.images, process.env['CHAOS_LAYERS']),
     isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
+    onNodeBoot: (node) => assertions?.onNodeBoot(node),
     onEvent: (event: LabEvent) => {
       eventLog.add(linkNamespace.now(), event);
       run.watchManager.onLabEvent(event);

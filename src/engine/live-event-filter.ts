@@ -48,6 +48,10 @@ export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean 
       case 'store-problem':
       case 'run-ended':
         return true;
+      case 'assertion':
+        return event.state === 'violated';
+      case 'assertion-output':
+        return event.status === 'incomplete';
       case 'store-content':
         return event.records === null;
       default:

@@ -38,6 +38,8 @@ export class WatchManager {
   readonly #watchesById = new Map<string, Watch>();
   readonly #beforeTimelineHooks: (() => void | Promise<void>)[] = [];
   readonly #labListeners: ((event: LabEvent) => void)[] = [];
+  /** The assertions that programs reported before the watches started. */
+  readonly #earlyAssertions: LabEvent[] = [];
   #bufferedReports: LinkNamespaceReport[] | null = [];
 
   constructor(context: WatchManagerContext) {
@@ -63,10 +65,13 @@ export class WatchManager {
     const buffered = this.#bufferedReports ?? [];
     this.#bufferedReports = null;
     for (const report of buffered) this.#deliver(report);
+    for (const event of this.#earlyAssertions.splice(0)) this.onLabEvent(event);
   }
 
   onLabEvent(event: LabEvent): void {
-    for (const listener of this.#labListeners) listener(event);
+    const isAssertion = event.type === 'assertion' || event.type === 'assertion-output';
+    if (isAssertion && this.#bufferedReports !== null) this.#earlyAssertions.push(event);
+    else for (const listener of this.#labListeners) listener(event);
   }
 
   /**

@@ -1,3 +1,4 @@
+import type { AnyAssertionEvent } from './assertion-events.ts';
 import type { ProgramExited } from './exit-events.ts';
 
 /** A lifecycle event that the lab's driver reports. It is stored in events.ndjson. */
@@ -24,6 +25,7 @@ export type LabEvent =
       readonly delayMs: number;
     }
   | ProgramExited
+  | AnyAssertionEvent
   /** A setting of the lab that was not applied as configured. */
   | {
       readonly type: 'notice';

@@ -25,6 +25,8 @@ export interface LabContext {
   readonly runDirectory: string;
   readonly signal: AbortSignal;
   onEvent(event: LabEvent): void;
+  /** Called each time a node has a new root file system, before chaos starts any program in it. */
+  readonly onNodeBoot?: (node: BootedNode) => void;
   /** Receives an `exec` line together with its output. The same text is also written to a log. */
   onExecOutput?(node: string, text: string): void;
   /**
@@ -40,6 +42,12 @@ export interface LabContext {
   readonly blockDiskNodes?: readonly string[] | undefined;
   /** Returns the additional environment variables that a daemon needs for one of the run's faults. */
   extraEnvironment?(node: string, service: string): Readonly<Record<string, string>>;
+}
+
+export interface BootedNode {
+  readonly name: string;
+  /** Runs `body` synchronously in all namespaces of the node. */
+  runInNamespaces<T>(body: () => T): T;
 }
 
 /** The images of a lab's nodes, and the location of their layers as the engine sees it. */

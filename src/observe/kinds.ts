@@ -1,6 +1,7 @@
 /** The list of all observer kinds. */
 export { address } from './address/address.ts';
 export { arp } from './arp/arp.ts';
+export { assertions } from './assertions/assertions.ts';
 export { bfd } from './bfd/bfd.ts';
 export { bgp } from './bgp/bgp.ts';
 export { conntrack } from './conntrack/conntrack.ts';

@@ -52,6 +52,8 @@ export interface WatchKind<P> {
 
 /** A kind that monitors a protocol without sending traffic. */
 export interface ObserverKind<P> extends WatchKind<P> {
+  /** Returns the reason why the observer cannot work with this lab driver, or undefined if it can. */
+  checkDriver?(params: P, topology: Topology, driver: string): string | undefined;
   /** Imports the code that runs the observer. Only the engine calls this. */
   load(): Promise<StartWatch<P>>;
 }

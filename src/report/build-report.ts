@@ -16,6 +16,7 @@ import { buildConvergenceReport } from './convergence.ts';
 import { toMs } from './format-values.ts';
 import type { FrameTransit } from './frame-transits.ts';
 import { toReportLedger } from './ledgers.ts';
+import { collectRunSecrets, createSecretMasker } from './mask-secrets.ts';
 import type { PageLine } from './html/page-data.ts';
 import {
   REPORT_SCHEMA,
@@ -26,6 +27,9 @@ import {
   type ReportSpan,
 } from './report.ts';
 import { describeSignals } from './signal-summary.ts';
+
+/** A quote is shortened after masking, because a secret that is cut off would not be recognized. */
+const MAX_QUOTE_CHARS = 500;
 
 /** The input of a report. All of it comes from the run directory. */
 export interface ReportSource {
@@ -153,6 +157,11 @@ function getWallDurationMs(host: readonly HostEvent[]): number | null {
 
 function toReportChecks(source: ReportSource): ReportCheck[] {
   const firstFailedCheck = source.result.checks.find((check) => check.outcome === 'fail');
+  let mask: ((text: string) => string) | undefined;
+  const formatQuote = (quote: string): string => {
+    const masked = (mask ??= createSecretMasker(collectRunSecrets(source.run)))(quote);
+    return masked.length > MAX_QUOTE_CHARS ? `${masked.slice(0, MAX_QUOTE_CHARS)}...` : masked;
+  };
   return source.result.checks.map((check) => ({
     name: check.name,
     ...(check.formerly !== undefined && { formerly: [...check.formerly] }),
@@ -161,7 +170,7 @@ function toReportChecks(source: ReportSource): ReportCheck[] {
     expected: check.expected,
     observed: check.observed,
     margin: toReportMargin(check.margin),
-    notes: [...check.notes],
+    notes: [...check.notes, ...(check.quotes ?? []).map(formatQuote)],
     known: check.known,
     window: toOptionalSpan(check.window),
     violations: check.violations.map(toReportSpan),

@@ -4,6 +4,7 @@ import type { EvaluatedRun } from '../report/render-reports.ts';
 import type { Report } from '../report/report.ts';
 import type { Caller, ProgressFactory, ClientContext } from './caller.ts';
 import { checkFaultRequirements } from './check-faults.ts';
+import { checkObserverDriver } from './check-observers.ts';
 import { prepareDocker } from './docker/docker-setup.ts';
 import type { PlacementRequest } from './driver.ts';
 import { runEngineInSandbox } from './engine/run-engine.ts';
@@ -122,6 +123,7 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   const { environment } = caller;
   const placement = await choosePlacement(plan, request.place, noFaults, environment);
   checkFaultRequirements(plan, placement);
+  checkObserverDriver(plan, placement.driver);
   const planWithDate = resolveLabDate(plan, placement, Date.now(), repeats);
   const images = await prepareLabImages(plan.topology, placement, caller, request);
   const provenance = await readProvenance({ ...placement, plan, images, client, repeats }, environment);

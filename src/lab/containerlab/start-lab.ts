@@ -73,6 +73,9 @@ async function deployLab(topology: Topology, labDocker: LabDocker, context: LabC
     const container = `${CONTAINER_PREFIX}-${name}-${node.name}`;
     const started = await ContainerNode.open(node, container, { ...labDocker, events });
     nodes.push(started);
+    context.onNodeBoot?.(started);
+    // A restarted container has new namespaces of all types.
+    started.onNetnsReplaced(() => context.onNodeBoot?.(started));
     await streamContainerLog(started.dockerContainer, containerLogPath(started, context));
     context.onEvent({ type: 'node-up', node: node.name, level: 'pid' });
   }

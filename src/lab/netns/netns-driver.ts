@@ -121,6 +121,7 @@ function createNode(
     hasBlockDisks: context.blockDiskNodes?.includes(topology.name) === true,
   };
   const node = new NetnsNode(topology, rootFiles, env);
+  node.onBoot = context.onNodeBoot;
   node.inNet(() => {
     setInitialSysctls(mergeSysctls(topology, image), toSysctlNode(topology, image), context);
   });

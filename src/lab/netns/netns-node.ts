@@ -17,6 +17,7 @@ import { hasBusyboxShell } from '../../service/busybox-shell.ts';
 import type {
   CommandResult,
   NodeDisk,
+  LabContext,
   NodeInitExit,
   NodeExecOptions,
   NodeLevel,
@@ -60,6 +61,8 @@ export class NetnsNode implements StartedNode, ServiceNode {
   /** The driver sets this once it has started the services. */
   services: readonly NodeService[] = [];
   power: NodePower | null = null;
+  /** See `LabContext.onNodeBoot`. */
+  onBoot: LabContext['onNodeBoot'];
   readonly #rootFiles: NodeRootFiles;
   readonly #env: TopologyNode['env'];
   readonly #initExitListeners: ((end: NodeInitExit | undefined) => void)[] = [];
@@ -125,6 +128,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
     waitForInit(this.#readyFd, this.name);
     this.#closeReadyFd();
     if (this.#rootFiles.isHostRoot) inNamespaces(this.#namespaceFds, protectHostSettings);
+    this.onBoot?.(this);
   }
 
   #closeReadyFd(): void {

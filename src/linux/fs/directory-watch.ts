@@ -10,11 +10,15 @@ export interface DirectoryEvent {
   readonly watchDescriptor: number;
   /** The name of the directory entry. */
   readonly name: string;
+  /** The bits of the events that happened, such as `DirectoryWatch.created`. */
+  readonly mask: number;
 }
 
 /** Watches directories for modified and created files. Its descriptor can be polled with epoll(7). */
 export class DirectoryWatch {
   static readonly modified = 0x2;
+  static readonly closedAfterWrite = 0x8;
+  static readonly opened = 0x20;
   static readonly created = 0x100;
 
   readonly fd: number = libc.inotify_init1(O.NONBLOCK | O.CLOEXEC);
@@ -32,10 +36,12 @@ export class DirectoryWatch {
       for (let offset = 0; offset < length;) {
         const nameBytes = this.#buffer.readUInt32LE(offset + 12);
         const name = this.#buffer.toString('utf8', offset + HEADER_BYTES, offset + HEADER_BYTES + nameBytes);
-        const isOverflow = (this.#buffer.readUInt32LE(offset + 4) & IN_Q_OVERFLOW) !== 0;
+        const mask = this.#buffer.readUInt32LE(offset + 4);
+        const isOverflow = (mask & IN_Q_OVERFLOW) !== 0;
         onEvent({
           watchDescriptor: isOverflow ? -1 : this.#buffer.readInt32LE(offset),
           name: name.replace(/\0+$/, ''),
+          mask,
         });
         offset += HEADER_BYTES + nameBytes;
       }

@@ -121,6 +121,8 @@ export interface SystemCalls {
     offset: number,
   ) => bigint;
   readonly munmap: (address: bigint, length: number) => number;
+  readonly open_tree: (call: number, at: number, path: string, flags: number) => number;
+  readonly move_mount: (call: number, fromAt: number, from: string, toAt: number, to: string, flags: number) => number;
   readonly fspick: (call: number, at: number, path: string, flags: number) => number;
   readonly fsconfig: (
     call: number,
@@ -171,6 +173,8 @@ export const libc: SystemCalls = {
   write: declareChecked('long write(int fd, const void *b, size_t n)'),
   mmap: library.func('void *mmap(intptr_t a, size_t n, int p, int f, int fd, long o)') as SystemCalls['mmap'],
   munmap: declareChecked('int munmap(void *a, size_t n)'),
+  open_tree: declareChecked('long syscall(long n, long at, const char *p, long fl)'),
+  move_mount: declareChecked('long syscall(long n, long fa, const char *f, long ta, const char *t, long fl)'),
   // The C library of Debian 12 has no wrappers for these two.
   fspick: declareChecked('long syscall(long n, long at, const char *p, long fl)'),
   fsconfig: declareChecked('long syscall(long n, long fd, long cmd, const char *key, const char *value, long aux)'),

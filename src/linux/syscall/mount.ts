@@ -1,5 +1,5 @@
-import { closeSync } from 'node:fs';
-import { libc } from './libc.ts';
+import { closeSync, constants, mkdirSync, openSync } from 'node:fs';
+import { libc, O } from './libc.ts';
 
 /** Flags of mount(2). */
 export const MOUNT_FLAG = {
@@ -20,8 +20,11 @@ export const MOUNT_FLAG = {
 export const MNT_DETACH = 2;
 
 /** System call numbers, which are the same on all architectures since Linux 5.2 (asm-generic/unistd.h). */
-const SYSCALL = { fsconfig: 431, fspick: 433 } as const;
+const SYSCALL = { openTree: 428, moveMount: 429, fsconfig: 431, fspick: 433 } as const;
 const AT_FDCWD = -100;
+const AT_SYMLINK_NOFOLLOW = 0x100;
+const OPEN_TREE_CLONE = 1;
+const MOVE_MOUNT_F_EMPTY_PATH = 4;
 const FSPICK_CLOEXEC = 1;
 const FSCONFIG = { SET_STRING: 1, RECONFIGURE: 7 } as const;
 
@@ -34,6 +37,24 @@ export function resizeTmpfs(mountPoint: string, bytes: number): void {
   try {
     libc.fsconfig(SYSCALL.fsconfig, fd, FSCONFIG.SET_STRING, 'size', String(bytes), 0);
     libc.fsconfig(SYSCALL.fsconfig, fd, FSCONFIG.RECONFIGURE, null, null, 0);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** Mounts an empty tmpfs(5) in which every user can create files. Returns a descriptor for its root. */
+export function mountScratchTmpfs(mountPoint: string, bytes: number): number {
+  mkdirSync(mountPoint, { recursive: true });
+  // With the sticky bit, the fs.protected_* settings would restrict links and pipes in the directory.
+  libc.mount('node', mountPoint, 'tmpfs', MOUNT_FLAG.NOSUID | MOUNT_FLAG.NODEV, `mode=777,size=${bytes}`);
+  return openSync(mountPoint, constants.O_DIRECTORY);
+}
+
+/** Mounts the symbolic link `link` itself over the file `target`. mount(2) would follow the link. */
+export function bindSymbolicLink(link: string, target: string): void {
+  const fd = libc.open_tree(SYSCALL.openTree, AT_FDCWD, link, OPEN_TREE_CLONE | AT_SYMLINK_NOFOLLOW | O.CLOEXEC);
+  try {
+    libc.move_mount(SYSCALL.moveMount, fd, '', AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH);
   } finally {
     closeSync(fd);
   }

@@ -53,7 +53,9 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
   const steps = collectStepEvents(span, source).map((event): TypedChainEvent => ({ ...event, type: 'step' }));
   // Events before the end of the previous violation belong to that violation.
   const previous = check.violations.findLast(({ toNs }) => toNs < outage.fromNs);
-  const observedSpan = { ...span, fromNs: Math.max(span.fromNs, (previous?.toNs ?? 0) + 1) };
+  // An assertion can be violated before the lab is ready.
+  const fromNs = violation.toNs < 0 ? -Infinity : Math.max(span.fromNs, (previous?.toNs ?? 0) + 1);
+  const observedSpan = { ...span, fromNs };
   // An observer that polls reports a cause up to one interval late, which may be after its effect.
   const getReportingDelayNs = (id: string): number =>
     origin === undefined || id === origin.by ? 0 : getCoarsestResolutionNs(id, source);

@@ -1,4 +1,5 @@
 import type { TimeSpan } from '../../check/value-intervals.ts';
+import { formatAssertion } from '../../events/assertion-events.ts';
 import type { ChainEvent } from '../../observe/chain.ts';
 import { formatStepSummary } from '../excerpt.ts';
 import type { ChainSource } from './chain-source.ts';
@@ -33,8 +34,8 @@ export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly
 }
 
 /**
- * Returns the chain events that the lab reports without an observer: daemon starts and exits, node shutdowns, and gaps
- * in the recorded data.
+ * Returns the chain events that the lab reports without an observer: daemon starts and exits, node shutdowns,
+ * violated assertions, and gaps in the recorded data.
  */
 export function collectLabEvents(span: TimeSpan, { events }: ChainSource): readonly ChainEvent[] {
   return events.flatMap((event) => {
@@ -49,6 +50,8 @@ export function collectLabEvents(span: TimeSpan, { events }: ChainSource): reado
         return [{ atNs, text: `${event.service} on ${event.node} started` }];
       case 'node-down':
         return [{ atNs, text: `${event.node} went down` }];
+      case 'assertion':
+        return event.state === 'violated' ? [{ atNs, text: formatAssertion(event) }] : [];
       case 'gap':
         return [{ atNs, text: `records from ${event.source} were lost, so events may be missing here` }];
       default:

@@ -1,6 +1,7 @@
 import { formatLinkDirection } from '../../check/format-verification.ts';
 import type { SignalHistories } from '../../check/signal-history.ts';
 import { formatCount } from '../../check/format.ts';
+import { formatAssertion } from '../../events/assertion-events.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatRequestFailure } from '../../probe/requests/failure.ts';
 import type { RunPhase, RunEndReason, RunEvent } from '../../events/events.ts';
@@ -156,6 +157,11 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
         kind: 'run',
         text: `${event.service} on ${event.node} restarted by its policy (restart ${event.count})`,
       };
+    case 'assertion':
+      if (event.state === 'declared') return undefined;
+      return { t, kind: event.state === 'violated' ? 'run' : 'detail', text: formatAssertion(event) };
+    case 'assertion-output':
+      return event.problem === undefined ? undefined : { t, kind: 'run', text: `${event.node}: ${event.problem}` };
     case 'not-back':
       return { t, kind: 'run', text: event.what.join('; ') };
     case 'gap':

@@ -1,3 +1,4 @@
+import { formatAssertion } from '../../../events/assertion-events.ts';
 import { isLogOnlyEvent } from '../../../events/log-only-event.ts';
 import { formatProgramExit } from '../../../events/exit-events.ts';
 import type { NodeInitExit } from '../../../events/lab-events.ts';
@@ -45,6 +46,10 @@ export function describeEvent(event: RunEvent, formattedValue?: string): string 
       return `${event.node}: ${event.service} restarted by its policy (restart ${event.count})`;
     case 'program-exited':
       return formatProgramExit(event);
+    case 'assertion':
+      return formatAssertion(event);
+    case 'assertion-output':
+      return event.problem === undefined ? undefined : `${event.node}: ${event.problem}`;
     case 'node-down':
       return `${event.node}: ${event.end === undefined ? 'stopped' : `died (${formatNodeExit(event.end)})`}`;
     case 'not-back':

@@ -134,6 +134,7 @@ export function formatUrgentMessage(message: EngineMessage): string | undefined 
     case 'guard':
     case 'storm-aborted':
     case 'program-exited':
+    case 'assertion':
     case 'not-back':
     case 'not-undone':
       return describeEvent(event);

@@ -1,0 +1,90 @@
+import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
+import type { AnyAssertionEvent } from '../../events/assertion-events.ts';
+import type { BootedNode } from '../../lab/lab.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { DirectoryWatch } from '../../linux/fs/directory-watch.ts';
+import { NodeOutput } from './node-output.ts';
+import { SDK_ENVIRONMENT } from './output-paths.ts';
+import { mountProcessDirectory, ProcessFiles } from './process-files-runtime.ts';
+import { mountSharedDirectory, SharedPipe } from './shared-pipe-runtime.ts';
+
+/** The readers for one boot of a node. */
+interface NodeReaders {
+  readonly files: ProcessFiles;
+  readonly pipe: SharedPipe;
+}
+
+/**
+ * Collects the assertions of the programs in some nodes. Programs run before the observers start and after they stop,
+ * so the engine keeps the collector for the whole run.
+ */
+export class AssertionCollector {
+  readonly #outputs: ReadonlyMap<string, NodeOutput>;
+  readonly #readers = new Map<string, NodeReaders>();
+  readonly #filesByWatch = new Map<number, ProcessFiles>();
+  /** All nodes share one instance, because a user may have only 128 by default. */
+  readonly #inotify = new DirectoryWatch();
+  #isClosed = false;
+
+  constructor(nodes: readonly string[], emit: (event: AnyAssertionEvent) => void) {
+    this.#outputs = new Map(nodes.map((node) => [node, new NodeOutput(node, emit)]));
+  }
+
+  /** Returns the topology with the SDKs' variables in the environment of the observed nodes. */
+  addEnvironment(topology: Topology): Topology {
+    const nodes = topology.nodes.map((node) =>
+      this.#outputs.has(node.name) ? { ...node, env: { ...node.env, ...SDK_ENVIRONMENT } } : node,
+    );
+    return { ...topology, nodes };
+  }
+
+  /** Creates the output files in a node that has not started any program yet. */
+  onNodeBoot(node: BootedNode): void {
+    const output = this.#outputs.get(node.name);
+    if (output === undefined || this.#isClosed) return;
+    this.#drain();
+    this.#closeReaders(node.name);
+    try {
+      const [processFd, sharedFd] = node.runInNamespaces(() => [mountProcessDirectory(), mountSharedDirectory()]);
+      const files = new ProcessFiles(processFd, output, this.#inotify, () => this.#drain());
+      this.#filesByWatch.set(files.watchDescriptor, files);
+      this.#readers.set(node.name, { files, pipe: new SharedPipe(sharedFd, output) });
+    } catch (error) {
+      const problem = `cannot create the files for assertions: ${errorMessage(error)}`;
+      output.reportProblem(problem);
+      throw new ChaosError('lab-failed', `node '${node.name}': ${problem}`);
+    }
+  }
+
+  /** Reads everything that the programs have written so far, and stops. */
+  close(): void {
+    this.#drain();
+    this.#isClosed = true;
+    for (const [node, output] of this.#outputs) {
+      this.#closeReaders(node);
+      output.close();
+    }
+    this.#inotify.close();
+  }
+
+  #drain(): void {
+    if (this.#isClosed) return;
+    this.#inotify.drainEvents((event) => {
+      if (event.watchDescriptor !== -1) this.#filesByWatch.get(event.watchDescriptor)?.onEvent(event);
+      else {
+        for (const output of this.#outputs.values()) {
+          output.reportProblem('programs wrote faster than chaos could follow (inotify queue overflow)');
+        }
+      }
+    });
+  }
+
+  #closeReaders(node: string): void {
+    const readers = this.#readers.get(node);
+    if (readers === undefined) return;
+    this.#readers.delete(node);
+    this.#filesByWatch.delete(readers.files.watchDescriptor);
+    readers.files.close();
+    readers.pipe.close();
+  }
+}

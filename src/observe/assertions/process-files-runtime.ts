@@ -1,0 +1,128 @@
+import { closeSync, constants, fstatSync, ftruncateSync, linkSync, mkdirSync, openSync } from 'node:fs';
+import { readSync, rmSync, unlinkSync, watch, writeFileSync, type FSWatcher } from 'node:fs';
+import { errorMessage } from '../../errors/chaos-error.ts';
+import { DirectoryWatch, type DirectoryEvent } from '../../linux/fs/directory-watch.ts';
+import { bindSymbolicLink, mountScratchTmpfs } from '../../linux/syscall/mount.ts';
+import { OUTPUT_LIMITS, type NodeOutput, type OutputStream } from './node-output.ts';
+import { OWN_FILE_LINK, PROCESS_DIRECTORY } from './output-paths.ts';
+
+/** chaos opens each file through a hard link in this subdirectory, so that its own accesses cause no inotify events. */
+const READER_DIRECTORY = '.reader';
+const { created, opened, modified, closedAfterWrite } = DirectoryWatch;
+const buffer = Buffer.alloc(64 * 1024);
+
+interface ProcessFile {
+  readonly fd: number;
+  readonly stream: OutputStream;
+}
+
+/**
+ * Creates the directory for the SDKs' files, and returns a descriptor that keeps it alive after the node has stopped.
+ * Call it inside the node.
+ *
+ * The Go SDK needs a regular file. It truncates the file and then writes from offset 0, so processes must not share
+ * one. The directory therefore contains a bind mount of the link /proc/self, whose target is the PID of the process
+ * that follows it. The kernel resolves that relative target in this directory, so each process creates its own file.
+ */
+export function mountProcessDirectory(): number {
+  // The SDKs may ignore write errors, so the file system must not fill up before a flood is detected.
+  const fd = mountScratchTmpfs(PROCESS_DIRECTORY, 4 * OUTPUT_LIMITS.totalMiB * 1024 * 1024);
+  mkdirSync(`${PROCESS_DIRECTORY}/${READER_DIRECTORY}`, { mode: 0o700 });
+  writeFileSync(`${PROCESS_DIRECTORY}/${OWN_FILE_LINK}`, '');
+  bindSymbolicLink('/proc/self', `${PROCESS_DIRECTORY}/${OWN_FILE_LINK}`);
+  return fd;
+}
+
+/**
+ * Reads the files in the directory from `mountProcessDirectory`. A file is deleted once its process has closed it, so
+ * that a later process with the same PID gets a new file. A second open before that could truncate unread lines, and is
+ * reported as a problem.
+ */
+export class ProcessFiles {
+  readonly watchDescriptor: number;
+  readonly #directoryFd: number;
+  readonly #path: string;
+  readonly #output: NodeOutput;
+  readonly #watcher: FSWatcher;
+  readonly #files = new Map<string, ProcessFile>();
+  /** The names that have been opened since they were last created. */
+  readonly #openedNames = new Set<string>();
+
+  /** @param onActivity Called when `inotify` may have events. `fs.watch` itself does not tell the event types apart. */
+  constructor(directoryFd: number, output: NodeOutput, inotify: DirectoryWatch, onActivity: () => void) {
+    this.#directoryFd = directoryFd;
+    this.#path = `/proc/self/fd/${directoryFd}`;
+    this.#output = output;
+    this.watchDescriptor = inotify.add(this.#path, created | opened | modified | closedAfterWrite);
+    this.#watcher = watch(this.#path, onActivity);
+  }
+
+  onEvent({ name, mask }: DirectoryEvent): void {
+    if (name === '' || name === READER_DIRECTORY) return;
+    try {
+      if ((mask & created) !== 0) this.#open(name);
+      if ((mask & opened) !== 0) this.#countOpen(name);
+      const file = this.#files.get(name);
+      if (file === undefined) return;
+      if ((mask & modified) !== 0) this.#read(file);
+      if ((mask & closedAfterWrite) !== 0) {
+        rmSync(`${this.#path}/${name}`, { force: true });
+        this.#finish(name);
+      }
+    } catch (error) {
+      this.#output.reportProblem(`cannot read ${PROCESS_DIRECTORY}/${name}: ${errorMessage(error)}`);
+    }
+  }
+
+  /** Reads the rest of each file. Deliver all pending events first. */
+  close(): void {
+    this.#watcher.close();
+    for (const name of this.#files.keys()) this.#finish(name);
+    closeSync(this.#directoryFd);
+  }
+
+  #open(name: string): void {
+    this.#finish(name);
+    this.#openedNames.delete(name);
+    const link = `${this.#path}/${READER_DIRECTORY}/file`;
+    linkSync(`${this.#path}/${name}`, link);
+    try {
+      const fd = openSync(link, constants.O_RDWR | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+      if (!fstatSync(fd).isFile()) {
+        closeSync(fd);
+        throw new Error('it is not a regular file');
+      }
+      this.#files.set(name, { fd, stream: this.#output.openStream(`the output of process ${name}`) });
+    } finally {
+      unlinkSync(link);
+    }
+  }
+
+  #countOpen(name: string): void {
+    if (this.#openedNames.has(name)) {
+      this.#output.reportProblem(
+        `the file of process ${name} was opened twice, which may have erased lines. Open $ANTITHESIS_SDK_LOCAL_OUTPUT once in each process, or append to $ANTITHESIS_OUTPUT_DIR/sdk.jsonl`,
+      );
+    }
+    this.#openedNames.add(name);
+  }
+
+  #read({ fd, stream }: ProcessFile): void {
+    while (!this.#output.isFlooded) {
+      const length = readSync(fd, buffer);
+      if (length === 0) return;
+      stream.write(buffer.subarray(0, length));
+    }
+    // Free the memory, so that the program's writes keep succeeding.
+    ftruncateSync(fd);
+  }
+
+  #finish(name: string): void {
+    const file = this.#files.get(name);
+    if (file === undefined) return;
+    this.#files.delete(name);
+    this.#read(file);
+    file.stream.end();
+    closeSync(file.fd);
+  }
+}

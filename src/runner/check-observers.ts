@@ -1,0 +1,15 @@
+import { ChaosError } from '../errors/chaos-error.ts';
+import { findObserverKind } from '../observe/registry.ts';
+import type { Plan } from '../plan/plan.ts';
+
+/**
+ * Checks that all observers work with the lab driver.
+ * @throws ChaosError 'cannot-run-here' with all reasons
+ */
+export function checkObserverDriver({ observers, topology }: Plan, driver: string): void {
+  const reasons = observers.flatMap(({ id, kind, params }) => {
+    const reason = findObserverKind(kind)?.checkDriver?.(params, topology, driver);
+    return reason === undefined ? [] : `observer '${id}': ${reason}`;
+  });
+  if (reasons.length > 0) throw new ChaosError('cannot-run-here', reasons.join('; '));
+}

@@ -1,0 +1,5 @@
+module bank
+
+go 1.26.0
+
+require github.com/antithesishq/antithesis-sdk-go v0.7.0
