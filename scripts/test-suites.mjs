@@ -85,7 +85,12 @@ const WARP = [
 ];
 
 /** Slow variants of features that shorter tests also cover. `.ci/run` leaves them to `npm run test:soak`. */
-const EXTENDED = ['containerlab/flaky-wan', 'containerlab/public-labs', 'run/flaky-wan-elsewhere'];
+const EXTENDED = [
+  'observe/assertions/drivers',
+  'containerlab/flaky-wan',
+  'containerlab/public-labs',
+  'run/flaky-wan-elsewhere',
+];
 
 /** These take minutes. They start first, so that no worker is left alone with one of them at the end. */
 const LONG = [

@@ -49,10 +49,15 @@ export function evaluateAssertions(
     const problems = findOutputProblems(observer, outputs, assertions.length > 0);
     const doubt = problems[0] ?? (times.reason === 'completed' ? undefined : 'the run ended early');
     const checks = [...groupBy(assertions, ({ kind, message }) => `${observer.id} ${kind}: ${message}`)]
-      .sort(([a], [b]) => compareText(a, b))
-      .map(([name, group]) => evaluateAssertion(name, group, observer, doubt));
+      .map(([name, group]) => evaluateAssertion(name, group, observer, doubt))
+      // The earliest violation becomes the headline of the run, because it may have caused the others.
+      .sort((a, b) => getViolationNs(a) - getViolationNs(b) || compareText(a.name, b.name));
     return [toOutputCheck(observer, outputs, problems, checks.length), ...checks];
   });
+}
+
+function getViolationNs({ violations }: CheckResult): number {
+  return violations[0]?.fromNs ?? Number.MAX_SAFE_INTEGER;
 }
 
 /** Returns the reasons why a violation could have gone unnoticed. */

@@ -53,9 +53,7 @@ export class SdkRun {
   }
 
   remove(): void {
-    if (process.env['KEEP']) console.log(this.#directory, this.output);
     else
-      //KEEP
       rmSync(this.#directory, { recursive: true, force: true });
   }
 
