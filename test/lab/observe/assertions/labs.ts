@@ -53,8 +53,7 @@ export class SdkRun {
   }
 
   remove(): void {
-    else
-      rmSync(this.#directory, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   #chaos(...args: readonly string[]): { status: number | null; output: string } {
