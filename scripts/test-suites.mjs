@@ -42,6 +42,8 @@ const WARP = [
   'observe/unknowns',
   'observe/values',
   'observe/values-etcd',
+  'probe/custom-clients/behaviors',
+  'probe/custom-clients/redis',
   'probe/dns-failover',
   'probe/https',
   'probe/local-client',

@@ -19,7 +19,7 @@ export function getLedgerSentences({ ledgers = [] }: Report): string[] {
 
 /** Describes the data loss, outages and stale reads of a database in sentences for non-experts. */
 export function describeLedger(stats: LedgerStats): string[] {
-  if (stats.problem?.scope === 'run') return [`The ${getRecordNoun(stats)} were not checked, because a client failed.`];
+  if (stats.problem?.scope === 'run') return [`The ledger ${stats.ledger} has no result, because a client failed.`];
   return [...describeLoss(stats), ...describeDuplicates(stats), ...describeOutages(stats), ...describeRegisters(stats)];
 }
 

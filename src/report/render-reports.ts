@@ -13,6 +13,7 @@ import { buildPageData } from './html/build-page-data.ts';
 import type { PageAssets } from './html/html-page.ts';
 import { renderReportHtml } from './html/report-html.ts';
 import { createJepsenRenderers } from './jepsen-files.ts';
+import { maskClientOutput } from './mask-client-output.ts';
 import { computeRunLedgerStats } from './ledgers.ts';
 import { renderRunJunit } from './junit.ts';
 import { buildReport, type ReportSource } from './build-report.ts';
@@ -76,7 +77,8 @@ export function renderReports({ run, events, host, page }: RunText): RenderedRep
 
 /** Evaluates a run from its logs and builds its report. */
 export function evaluateLogs(logs: RunLogs): EvaluatedRun {
-  const { events, digest, readError, daemonLines, isInProgress = false } = logs;
+  const { digest, readError, daemonLines, isInProgress = false } = logs;
+  const events = maskClientOutput(logs.events, logs.run);
   const run = withResolvedTargets(logs.run, events);
   const hostLog = readHostEvents(logs.host ?? '');
   const hostEvents = hostLog.records;

@@ -11,8 +11,7 @@ import { readEnvironment } from '../../../linux/process/process-details.ts';
 import { readProcess } from '../../../linux/process/processes.ts';
 import { programNotFoundMessage } from '../../../linux/process/spawn.ts';
 import type { WatchContext } from '../../../observe/watch.ts';
-import { getTrimmedTail } from '../../requests/failure.ts';
-import { MAX_OUTPUT_BYTES, MAX_OUTPUT_TEXT } from './custom-client.ts';
+import { formatStderr, MAX_OUTPUT_BYTES, MAX_OUTPUT_TEXT } from './custom-client.ts';
 
 const STDERR_TAIL_BYTES = 4096;
 
@@ -167,10 +166,4 @@ export class ClientLauncher {
       this.fail(`wrote to stderr, but its log could not be written: ${errorMessage(error)}`);
     }
   }
-}
-
-/** Formats the end of a process's stderr as the last clause of a one-line message. */
-export function formatStderr(stderr: string): string {
-  const tail = getTrimmedTail(stderr);
-  return tail === undefined ? '' : `; stderr: ${JSON.stringify(tail)}`;
 }

@@ -1,6 +1,7 @@
 import { evaluateCommand } from '../../command/command-result.ts';
-import { formatStderr, type ClientExit, type ClientLauncher } from './client-launcher-runtime.ts';
+import type { ClientExit, ClientLauncher } from './client-launcher-runtime.ts';
 import {
+  formatStderr,
   MAX_OUTPUT_BYTES,
   MAX_OUTPUT_TEXT,
   shorten,
@@ -40,7 +41,7 @@ export class CommandClient implements CustomClient {
       chunks.push(chunk);
       byteCount += chunk.length;
       if (byteCount <= MAX_OUTPUT_BYTES) return;
-      launcher.fail(`printed more than ${MAX_OUTPUT_TEXT} in '${name}': ${JSON.stringify(shorten(String(chunks[0])))}`);
+      launcher.fail(`printed more than ${MAX_OUTPUT_TEXT} in '${name}': ${shorten(String(chunks[0]))}`);
     });
     if (process === undefined) return { told: 'failed', problem: 'the client has stopped' };
     process.closeInput();

@@ -1,3 +1,5 @@
+import { getTrimmedTail } from '../../requests/failure.ts';
+
 /** The member that a request is for. */
 export interface RequestTarget {
   /** A node name or an address, as the scenario gives it. */
@@ -42,7 +44,23 @@ export const FINAL_TIMEOUT_NS = 30e9;
 
 const MAX_QUOTED_CHARACTERS = 200;
 
-/** Shortens text from the user's code for a message. */
+/** Returns the start of a client's output as one printable line. */
 export function shorten(text: string): string {
-  return text.length > MAX_QUOTED_CHARACTERS ? `${text.slice(0, MAX_QUOTED_CHARACTERS)}...` : text;
+  const start = toPrintableLine(text.slice(0, MAX_QUOTED_CHARACTERS));
+  return text.length > MAX_QUOTED_CHARACTERS ? `${start}...` : start;
+}
+
+/** Formats the end of a client's stderr as the last clause of a message. */
+export function formatStderr(stderr: string): string {
+  const tail = getTrimmedTail(stderr);
+  return tail === undefined ? '' : `; stderr: ${toPrintableLine(tail)}`;
+}
+
+/** Uses no escape sequences, because secrets would not be recognized and masked next to them. */
+function toPrintableLine(text: string): string {
+  return text
+    .split(/[\r\n]+/u)
+    .map((line) => line.trim().replaceAll('\t', ' '))
+    .join(' | ')
+    .replace(/\p{Cc}/gu, '\uFFFD');
 }

@@ -160,7 +160,7 @@ export class CustomLedgerStore implements LedgerStore {
     const { elements = [] } = reply;
     const resolved = this.#elements.resolve(elements);
     if ('records' in resolved) return { told: 'acked', records: resolved.records, isEmpty: elements.length === 0 };
-    const quoted = JSON.stringify(shorten(resolved.unexpected));
+    const quoted = `'${shorten(resolved.unexpected)}'`;
     launcher.fail(`read an unexpected record from ${member}, which chaos never sent: ${quoted}`);
     return { told: 'unknown', problem: `unexpected record ${quoted}` };
   }

@@ -33,7 +33,7 @@ const commandStoreSchema = z.strictObject({
   'final-read': finalReadSchema,
 });
 
-export type ProgramStore = Readonly<z.output<typeof programStoreSchema>>;
+type ProgramStore = Readonly<z.output<typeof programStoreSchema>>;
 export type CommandStore = Readonly<z.output<typeof commandStoreSchema>>;
 /** A store that is reached through the user's own client program or commands. */
 export type CustomStore = ProgramStore | CommandStore;

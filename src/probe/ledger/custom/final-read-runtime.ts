@@ -19,6 +19,7 @@ export interface FinalReadOptions {
   readonly context: Pick<WatchContext, 'id' | 'signal'> & { readonly linkNamespace: { now(): number } };
   /** Returns true if further reads are pointless, because a client has failed. */
   readonly isAbandoned: () => boolean;
+  /** Replaces the timer in tests. */
   readonly wait?: (ms: number) => Promise<unknown>;
 }
 

@@ -6,7 +6,7 @@ import { shorten, type ClientReply, type ClientRequest } from './custom-client.t
 
 export type MaelstromRequest = ClientRequest | { readonly type: 'init' };
 
-export type ParsedReply = { readonly id: number; readonly reply: ClientReply } | { readonly violation: string };
+type ParsedReply = { readonly id: number; readonly reply: ClientReply } | { readonly violation: string };
 
 /** The name of chaos in the `src` and `dest` fields. */
 const OWN_NAME = 'chaos';

@@ -1,7 +1,8 @@
 import { NS_PER_S } from '../../../scenario/units.ts';
-import { formatStderr, type ClientLauncher, type ClientProcess } from './client-launcher-runtime.ts';
+import type { ClientLauncher, ClientProcess } from './client-launcher-runtime.ts';
 import {
   FINAL_TIMEOUT_NS,
+  formatStderr,
   MAX_OUTPUT_BYTES,
   MAX_OUTPUT_TEXT,
   shorten,
@@ -14,9 +15,11 @@ import { LineReader } from './line-reader.ts';
 import { formatRequestLine, parseReplyLine, type MaelstromRequest } from './maelstrom.ts';
 
 const MAX_BLANK_LINES = 100;
+/** `init` is the first request of each process. */
+const INIT_ID = 1;
 
 /** The fields of the `init` request. */
-export type InitFields = Readonly<Record<string, unknown>>;
+type InitFields = Readonly<Record<string, unknown>>;
 
 /**
  * A client program that speaks Maelstrom's JSON lines. It runs for the whole run, and is only started again if a fault
@@ -111,29 +114,31 @@ class ProgramSession {
   }
 
   failAsHung(): void {
-    const type = this.#openRequests.get(this.#lastId)?.request.type;
+    const [oldest] = this.#openRequests;
+    if (oldest === undefined) return;
+    const [id, { request }] = oldest;
     const waited = `${FINAL_TIMEOUT_NS / NS_PER_S} s`;
     this.#fail(
-      `did not answer '${type}' (request ${this.#lastId}), even ${waited} after its timeout${this.#formatHint()}`,
+      `has not answered '${request.type}' (request ${id}), even after an extra ${waited}${this.#formatHint()}`,
     );
   }
 
   describeStartup(): string | undefined {
-    if (this.#openRequests.get(1) === undefined) return undefined;
+    if (!this.#openRequests.has(INIT_ID)) return undefined;
     return `has not answered 'init'${this.#formatHint()}${formatStderr(this.#process?.getStderrTail() ?? '')}`;
   }
 
   #formatHint(): string {
     const { rest } = this.#lines;
-    if (rest !== '') return ` (its output ends without a line break: ${JSON.stringify(shorten(rest))})`;
-    return this.#openRequests.has(1) ? ' (flush stdout after each line)' : ' (set timeouts in the client)';
+    if (rest !== '') return ` (its output ends without a line break: ${shorten(rest)})`;
+    return this.#openRequests.has(INIT_ID) ? ' (flush stdout after each line)' : ' (set timeouts in the client)';
   }
 
   #onOutput(chunk: Buffer): void {
     for (const line of this.#lines.read(chunk)) {
       const violation =
         line === null
-          ? `printed a line of more than ${MAX_OUTPUT_TEXT}: ${JSON.stringify(shorten(this.#lines.rest))}`
+          ? `printed a line of more than ${MAX_OUTPUT_TEXT}: ${shorten(this.#lines.rest)}`
           : this.#onLine(line);
       if (violation === undefined) continue;
       this.#fail(violation);
@@ -158,6 +163,8 @@ class ProgramSession {
 
   #fail(predicate: string): void {
     this.#launcher.fail(predicate, this.#process?.getStderrTail());
+    // A process that has exited may have left children behind.
+    this.#process?.kill();
     this.#end();
   }
 

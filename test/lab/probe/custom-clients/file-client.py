@@ -14,7 +14,7 @@ def add(element):
     elif mode == "late" and adds == 4:
         return {"type": "error", "code": 14}
     if mode == "hangs" and adds == 3: time.sleep(1e6)
-    if mode == "dies" and adds == 3: raise RuntimeError("the driver gave up")
+    if mode == "dies" and adds == 3: raise RuntimeError("cannot reach db://app:hunter2@db")
     copies = {2: 0, 3: 2}.get(adds, 1) if mode.endswith("queue") else 1
     with open(path, "a") as file: file.write(f"{element}\n" * copies)
     return {"type": "add_ok"}
