@@ -25,17 +25,24 @@ export function openCommandSource(
 ): ValueSource {
   /** The result if the poll times out now. */
   let onTimeout: Poll | undefined;
+  let lastRun: Promise<unknown> = Promise.resolve();
   return {
     async poll(signal) {
+      onTimeout = undefined;
+      // Docker may need a long time to end a command. Starting more commands meanwhile would overload it.
+      await lastRun;
+      if (signal.aborted) return silentPoll('the previous command has not ended');
       // A new process would run even in a paused node, and would report the state from before the pause.
       onTimeout = PAUSED;
       if (!(await waitUntilResumed(node.initPid, signal))) return PAUSED;
       onTimeout = undefined;
       if (isNodeDown(node)) return silentPoll(NODE_DOWN);
-      const poll = await runCommand(node, argv, signal, () => (onTimeout = TOO_LARGE)).then(
+      const run = runCommand(node, argv, signal, () => (onTimeout = TOO_LARGE)).then(
         (result) => (result === undefined ? TOO_LARGE : evaluateResult(result, rules, read)),
         (error: unknown) => invalidPoll(diagnoseStartFailure(node.initPid, argv[0] ?? '') ?? errorMessage(error)),
       );
+      lastRun = run;
+      const poll = await run;
       return isNodeDown(node) ? silentPoll(NODE_DOWN) : poll;
     },
     onTimeout: () => onTimeout,

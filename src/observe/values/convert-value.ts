@@ -46,8 +46,8 @@ function convertNumber(text: string, signal: DeclaredSignal): Reading {
   if (!DECIMAL.test(text)) return invalid(`${quote(text)} is not a number`);
   const type = getValueType(signal);
   const factor = getUnitFactor(signal);
-  // Division keeps 7% equal to the literal 7%, but 7 * 0.01 is not 0.07.
-  const scaled = factor < 1 ? Number((Number(text) / Math.round(1 / factor)).toPrecision(15)) : Number(text) * factor;
+  // Rounding keeps 7% equal to the literal 7%, because 7 * 0.01 is not 0.07.
+  const scaled = factor === 1 ? Number(text) : Number((Number(text) * factor).toPrecision(15));
   const value = type === 'duration' ? Math.round(scaled) : scaled;
   if (!Number.isFinite(value)) return invalid(`${text} is too large`);
   if (type === 'count' && !(Number.isSafeInteger(value) && value >= 0)) {

@@ -43,14 +43,16 @@ export class LogSource implements ValueSource {
     const current = this.#findProcess();
     this.#process = current;
     if (current === undefined) {
-      this.#endProgram();
-      const isOff = isNodeDown(this.#node);
-      return this.#withCounts(isOff ? NODE_DOWN : `no service or process '${program}' is running`);
+      // A program that is just starting may write its first lines before chaos knows its process.
+      if (previous === undefined) this.#readLines((line) => this.#values.addLine(line, true));
+      else this.#endProgram();
+      return this.#reportNotRunning();
     }
     const isReplaced = previous !== undefined && previous !== current;
     if (isReplaced) this.#values.reset();
     this.#readLines((line) => this.#values.addLine(line, isReplaced));
     if (!(await waitUntilResumed(current.pid, signal))) return silentPoll('the poll has timed out');
+    if (!isAlive(current)) return this.#reportNotRunning();
     if (this.#failure !== undefined) return invalidPoll(this.#failure);
     if (this.#tail.isOpen) return { responds: true, readings: this.#values.read(true) };
     return failedPoll(
@@ -81,6 +83,11 @@ export class LogSource implements ValueSource {
     this.#readLines(this.#addLine);
     this.#tail.endLine(this.#addLine);
     this.#values.reset();
+  }
+
+  #reportNotRunning(): Poll {
+    const { program } = this.#params;
+    return this.#withCounts(isNodeDown(this.#node) ? NODE_DOWN : `no service or process '${program}' is running`);
   }
 
   #withCounts(reason: string): Poll {

@@ -34,7 +34,7 @@ export class LogValues {
       entry.count += 1;
       const reading = entry.signal.match === undefined ? { value: true } : convertMatch(match, entry.signal);
       if ('isInvalid' in reading) entry.unreported ??= reading;
-      entry.last = isAmbiguous ? { reason: 'the last matching line may be from before the restart' } : reading;
+      entry.last = isAmbiguous ? { reason: 'the last matching line may be from an earlier process' } : reading;
     }
   }
 

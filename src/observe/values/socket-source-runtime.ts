@@ -10,7 +10,7 @@ import { classifyRequestError } from '../../probe/requests/classify-error-runtim
 import { FAILURE_PROBLEMS, RequestError } from '../../probe/requests/failure.ts';
 import { MAX_RESPONSE_BYTES } from '../../probe/requests/match-response.ts';
 import { ResponseText } from '../../probe/requests/response-text.ts';
-import { invalidPoll, quote, silentPoll, type Poll } from './poll.ts';
+import { failedPoll, invalidPoll, quote, silentPoll, type Poll } from './poll.ts';
 import type { ResponseReader } from './read-response.ts';
 import { checkCode, NODE_DOWN, type CodeRules, type ValueSource } from './source-runtime.ts';
 import { isIpAddress, type HttpSourceParams, type TcpSourceParams } from './values-schema.ts';
@@ -50,7 +50,10 @@ export function openHttpSource(
     const body = decodeHttpBody(response);
     const text = 'text' in body ? body.text : '';
     const output = maskHeaderSecrets(text, params);
-    const failure = checkCode({ noun: 'status', code: status, isSuccess: status < 300, output }, rules);
+    const failure = checkCode(
+      { noun: 'status', code: status, isSuccess: status >= 200 && status < 300, output },
+      rules,
+    );
     if (failure !== undefined) return failure;
     if (!('text' in body)) return invalidPoll(body.detail ?? body.problem);
     if (body.isTruncated) return invalidPoll(TOO_LARGE);
@@ -114,14 +117,20 @@ export function openTcpSource(
   return {
     async poll(signal) {
       if (isPoweredOff(node)) return silentPoll(NODE_DOWN);
+      let socket: Socket | undefined;
+      signal.addEventListener('abort', () => socket?.destroy());
       try {
-        const socket = connectTcpFrom(node, addresses.resolve(node.name, params));
-        signal.addEventListener('abort', () => socket.destroy());
+        socket = connectTcpFrom(node, addresses.resolve(node.name, params));
         const response = new ResponseText();
         response.add(await exchange(socket, params));
         return read(response.text);
       } catch (error) {
-        return classifyError(error, params.port);
+        const poll = classifyError(error, params.port);
+        // The server did respond, but the response may be incomplete.
+        const isCutOff = poll.responds === false && (socket?.bytesRead ?? 0) > 0;
+        return isCutOff
+          ? failedPoll("the connection was reset during the response; set 'until' to its last text")
+          : poll;
       }
     },
   };

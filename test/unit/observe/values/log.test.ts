@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import { appendFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { compileLinearPattern } from '../../../../src/observe/values/linear-pattern-runtime.ts';
+import { LogTail } from '../../../../src/observe/values/log-tail-runtime.ts';
+import { LogValues } from '../../../../src/observe/values/log-values.ts';
+
+describe('LogTail', () => {
+  let directory, path, tail;
+  const read = () => {
+    const lines = [];
+    tail.read(path, (line) => lines.push(line));
+    return lines;
+  };
+  const append = (text) => {
+    appendFileSync(path, text);
+    return read();
+  };
+
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), 'chaos-test-'));
+    path = join(directory, 'app.log');
+    tail = new LogTail();
+  });
+
+  afterEach(() => {
+    tail.close();
+    rmSync(directory, { recursive: true });
+  });
+
+  it('waits for the file and for the end of a line', () => {
+    assert.deepEqual(read(), []);
+    assert.deepEqual(append('\uFEFFone\r\n\x1b[1;31mtw'), ['one']);
+    assert.deepEqual(append('o\x1b[0m\n'), ['two']);
+    assert.deepEqual(read(), []);
+  });
+
+  it('starts again after a truncation, even if the file is already longer than before', () => {
+    append('one\n');
+    writeFileSync(path, 'two\nthree\n');
+    assert.deepEqual(read(), ['two', 'three']);
+  });
+
+  it('skips the hole that a writer without O_APPEND leaves after a truncation', () => {
+    append('one\n');
+    truncateSync(path, 0);
+    truncateSync(path, 100_000);
+    assert.deepEqual(append('two\n'), ['two']);
+  });
+
+  it('reads a rotated file until the program writes to the new file', () => {
+    append('one\n');
+    renameSync(path, `${path}.1`);
+    assert.deepEqual(append(''), []);
+    appendFileSync(`${path}.1`, 'two\n');
+    assert.deepEqual(append('one\n'), ['two', 'one']);
+  });
+
+  it('continues in a file that survived a reboot', () => {
+    append('one\n');
+    tail.close();
+    assert.deepEqual(append('two\n'), ['two']);
+  });
+
+  it('fails if a file lost its end in a reboot, instead of delivering old lines again', () => {
+    append('line\n'.repeat(100));
+    tail.close();
+    truncateSync(path, 300);
+    assert.throws(read, /lost its end/);
+  });
+
+  it('rejects a directory', () => {
+    mkdirSync(path);
+    assert.throws(read, /not a regular file/);
+  });
+
+  it('limits the length of a line', () => {
+    assert.equal(append(`${'x'.repeat(2 ** 16)}\n`).length, 1);
+    assert.throws(() => append('x'.repeat(2 ** 16 + 1)), /longer than 64 KiB/);
+  });
+
+  it('limits the growth per poll', () => {
+    assert.throws(() => append('\n'.repeat(8 * 2 ** 20 + 1)), /more than 8 MiB/);
+  });
+});
+
+describe('LogValues', () => {
+  let values;
+  const read = (isRunning = true) =>
+    [...values.read(isRunning)]
+      .map(([name, { value, isInvalid }]) => `${name}=${isInvalid ? 'invalid' : value}`)
+      .join(' ');
+
+  beforeEach(() => {
+    const signals = {
+      term: { match: 'term (\\w+)', type: 'count' },
+      peers: { match: 'peers (\\d+)', type: 'count', missing: '0' },
+      ready: { matches: 'ready' },
+      terms: { count: 'term' },
+    };
+    values = new LogValues(signals, compileLinearPattern);
+  });
+
+  it('has only explicit values before the first match', () => {
+    assert.equal(read(), 'term=undefined peers=0 ready=false terms=0');
+  });
+
+  it('takes the last match, and keeps only the counts after the program ends', () => {
+    for (const line of ['term 1', 'ready, peers 2', 'term 2', 'other']) values.addLine(line);
+    assert.equal(read(), 'term=2 peers=2 ready=true terms=2');
+    values.reset();
+    assert.equal(read(false), 'terms=2');
+    assert.equal(read(), 'term=undefined peers=0 ready=false terms=2');
+  });
+
+  it('reports an invalid value even if a valid one follows in the same poll', () => {
+    for (const line of ['term x', 'term 2']) values.addLine(line);
+    assert.match(read(), /^term=invalid/);
+    assert.match(read(), /^term=2/);
+  });
+
+  it('takes no value from a line that an earlier process may have written', () => {
+    values.addLine('ready, peers 2, term 1', true);
+    assert.equal(read(), 'term=undefined peers=undefined ready=undefined terms=1');
+  });
+});

@@ -1,0 +1,129 @@
+import assert from 'node:assert/strict';
+import { evaluateRun } from '../../../../src/check/evaluate-run.ts';
+import { invalid, invalidPoll, silentPoll } from '../../../../src/observe/values/poll.ts';
+import { ValueProblems } from '../../../../src/observe/values/value-problems.ts';
+import { ValuesReducer } from '../../../../src/observe/values/values-reducer.ts';
+import { values } from '../../../../src/observe/values/values.ts';
+import { always, healthyHostEvents, makeRun, S } from '../../check/make-run.ts';
+import { lab, SignalRecorder } from '../two-site-lab.ts';
+
+const params = values.schema.parse({ nodes: ['r1', 'r2'], run: ['x'], signals: { leads: { type: 'boolean' } } });
+const respond = (reading) => ({ responds: true, readings: new Map([['leads', reading]]) });
+const [yes, no] = [true, false].map((value) => respond({ value }));
+
+describe('ValuesReducer', () => {
+  let recorder, reducer, resolutions;
+  /** Plays a round that starts at `queriedS`. Each entry is [node, poll, latency in seconds]. */
+  const playRound = (queriedS, ...entries) => {
+    reducer.onQuery();
+    let endedNs;
+    for (const [node, poll, latencyS = 0] of entries) {
+      endedNs = Math.round((queriedS + latencyS) * S);
+      reducer.onPoll(node, { ...poll, queriedNs: queriedS * S, endedNs }, endedNs);
+    }
+    reducer.onRound(endedNs);
+  };
+  const history = (name) => recorder.history(`app.${name}`).map((step) => step.map(String).join('@'));
+
+  beforeEach(() => {
+    recorder = new SignalRecorder(values.signals('app', params, lab));
+    resolutions = [];
+    reducer = new ValuesReducer('app', params, recorder.set, (ns) => resolutions.push(ns / S));
+    reducer.onReady();
+    playRound(0, ['r1', yes], ['r2', no]);
+  });
+
+  it('changes the values of one round at the same time, so that two leaders do not overlap', () => {
+    playRound(1, ['r2', yes, 0.001], ['r1', no, 0.005]);
+    assert.deepEqual(history('r1.leads'), ['true@0', 'false@1.005']);
+    assert.deepEqual(history('r2.leads'), ['false@0', 'true@1.005']);
+    assert.deepEqual(resolutions, []);
+  });
+
+  it('dates a timeout by its query, and does not let it delay the other nodes', () => {
+    playRound(1, ['r2', yes, 0.001], ['r1', silentPoll('timeout'), 0.9]);
+    assert.deepEqual(history('r1.responds'), ['true@0', 'false@1']);
+    assert.deepEqual(history('r1.leads'), ['true@0', 'null@1']);
+    assert.deepEqual(history('r2.leads'), ['false@0', 'true@1.001']);
+  });
+
+  it('publishes a response that arrives after its round', () => {
+    playRound(1, ['r1', silentPoll('timeout'), 0.9]);
+    playRound(2, ['r2', no]);
+    reducer.onPoll('r1', { ...yes, queriedNs: 2 * S, endedNs: 2.5 * S }, 2.5 * S);
+    assert.deepEqual(history('r1.leads'), ['true@0', 'null@1', 'true@2.5']);
+  });
+
+  it('does not claim that a node with garbage is silent', () => {
+    playRound(1, ['r1', invalidPoll('garbage')], ['r2', respond(invalid('wrong type'))]);
+    assert.deepEqual([history('r1.responds'), history('r2.responds')], [['true@0', 'null@1'], ['true@0']]);
+    assert.deepEqual(history('r2.leads'), ['false@0', 'null@1']);
+  });
+
+  it('widens the resolution when a slow response brings a change', () => {
+    playRound(1, ['r1', yes, 0.8]);
+    assert.deepEqual(resolutions, []);
+    playRound(2, ['r1', no, 0.25]);
+    assert.deepEqual(resolutions, [1.3]);
+  });
+
+  it('has no value for the time in which polls were skipped', () => {
+    playRound(5, ['r1', yes]);
+    assert.deepEqual(history('r1.leads'), ['true@0', 'null@1', 'true@5']);
+  });
+});
+
+describe('ValueProblems', () => {
+  let notices, problems;
+  const getOutcome = (ok = true) => {
+    const more = notices.map((notice) => ({ t: S, ...notice }));
+    const { run, events } = makeRun({ signals: { 'x.ok': [[-1, ok]] }, checks: [always('x.ok')], more });
+    const { outcome, reason } = evaluateRun(run, events, healthyHostEvents).verdict;
+    return `${outcome}: ${reason}`;
+  };
+
+  beforeEach(() => {
+    notices = [];
+    problems = new ValueProblems('app', params, (notice) => notices.push(notice));
+    problems.onPoll('r1', yes);
+  });
+
+  it('allow a pass after garbage at start-up, a missing value and a timeout', () => {
+    problems.onPoll('r2', invalidPoll('garbage'));
+    problems.onPoll('r2', no);
+    problems.onReady();
+    problems.onPoll('r2', respond({ reason: 'no match' }));
+    problems.onPoll('r1', silentPoll('timeout'));
+    problems.onEnd();
+    assert.match(getOutcome(), /^pass/);
+    assert.deepEqual(notices, [{ type: 'notice', message: 'app.r2.leads is unknown: no match' }]);
+    assert.deepEqual(problems.explain('app.r1.responds'), ['r1: timeout']);
+  });
+
+  it('prevent a pass after one invalid value, but keep a failure', () => {
+    problems.onReady();
+    problems.onPoll('r2', respond(invalid('wrong type')));
+    problems.onPoll('r2', no);
+    assert.equal(getOutcome(), 'inconclusive: app.r2.leads cannot be read: wrong type');
+    assert.match(getOutcome(false), /^fail/);
+  });
+
+  it('prevent a pass if one node never responded', () => {
+    problems.onPoll('r2', silentPoll('refused'));
+    problems.onEnd();
+    assert.equal(getOutcome(), 'inconclusive: app: r2 never responded: refused');
+  });
+
+  it('prevent a pass if a signal never had a value on one node', () => {
+    problems.onPoll('r2', respond({ reason: 'no match' }));
+    problems.onPoll('r2', silentPoll('refused'));
+    problems.onEnd();
+    assert.equal(getOutcome(), 'inconclusive: app.r2.leads never had a value: no match');
+  });
+
+  it('are reported once, however often they occur', () => {
+    problems.onReady();
+    for (let i = 0; i < 100; i++) problems.onPoll('r2', invalidPoll(`garbage ${i}`));
+    assert.equal(notices.length, 1);
+  });
+});
