@@ -29,6 +29,8 @@ const WARP = [
   'fault/rejected-frr-command',
   'fault/two-tags/two-tags',
   'observe/assertions/assertions',
+  'observe/bonds/bonds',
+  'observe/derived-signals',
   'observe/bird',
   'observe/frr-cross-check',
   'observe/frr',

@@ -30,7 +30,7 @@ export function buildDerivedChain(log: ChainLog, signals: readonly DerivedSignal
     )
     .flatMap(({ path }) =>
       log.changes(getSignalName(path), ({ keys, from, to }) =>
-        keys[0] === '' ? `${path} changed from ${String(from)} to ${String(to)}` : undefined,
+        keys[0] === '' ? `${getSignalName(path)} changed from ${String(from)} to ${String(to)}` : undefined,
       ),
     );
 }

@@ -4,6 +4,7 @@ export { arp } from './arp/arp.ts';
 export { assertions } from './assertions/assertions.ts';
 export { bfd } from './bfd/bfd.ts';
 export { bgp } from './bgp/bgp.ts';
+export { bond } from './bond/bond.ts';
 export { conntrack } from './conntrack/conntrack.ts';
 export { isis } from './isis/isis.ts';
 export { link } from './link/link.ts';

@@ -4,7 +4,7 @@ import type { BondMember, BridgeVlan, NetworkDevice, DeviceType, IpSettings } fr
 import { NetlinkAttributes, repeatedAttribute } from '../netlink/attributes.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 import { decodeAddress, dumpAddressesRequest } from './address.ts';
-import { dumpLinks } from './link.ts';
+import { AD_INFO, BOND, IFF, IFLA, INFO, MEMBER, readRawLinks, type RawLink } from './raw-link.ts';
 import { AF } from '../socket/socket-options.ts';
 
 /**
@@ -13,18 +13,6 @@ import { AF } from '../socket/socket-options.ts';
 
 export const RTM_VLAN = { NEW: 112, DEL: 113, GET: 114 } as const;
 
-const IFLA = {
-  ADDRESS: 1,
-  IFNAME: 3,
-  LINK: 5,
-  MASTER: 10,
-  LINKINFO: 18,
-  AF_SPEC: 26,
-  LINK_NETNSID: 37,
-  XDP: 43,
-} as const;
-const INFO = { KIND: 1, DATA: 2, SLAVE_KIND: 4, SLAVE_DATA: 5 } as const;
-const IFF = { UP: 0x1, LOOPBACK: 0x8, NOARP: 0x80, LOWER_UP: 0x10000 } as const;
 const XDP_ATTACHED = 2;
 const VLAN = { ID: 1, PROTOCOL: 5 } as const;
 /** ETH_P_8021Q in network byte order. */
@@ -50,12 +38,9 @@ const PORT_DEFAULTS = [
   [34, 0, 'backup_port'],
   [39, 0, 'locked'],
 ] as const;
-const BOND = { MODE: 1, ACTIVE: 2, HASH_POLICY: 14, ALL_ACTIVE: 17, AD_INFO: 23 } as const;
 const BOND_MODE = { ROUND_ROBIN: 0, ACTIVE_BACKUP: 1, XOR: 2, BROADCAST: 3, LACP: 4 } as const;
 /** The hash policies layer2 and vlan+srcmac. */
 const MAC_HASH_POLICIES: readonly number[] = [0, 5];
-const AD_INFO_AGGREGATOR = 1;
-const MEMBER = { IS_BACKUP: 1, MII_STATUS: 2, AGGREGATOR: 6 } as const;
 const MII_UP = 0;
 /** Positions in the arrays IFLA_INET_CONF and IFLA_INET6_CONF. */
 const INET_CONF = { TYPE: 1, FORWARDING: 0, PROXY_ARP: 2, RP_FILTER: 7, ARP_FILTER: 12, ARP_IGNORE: 18 } as const;
@@ -64,21 +49,9 @@ const IFA_F = { OPTIMISTIC: 0x04, DADFAILED: 0x08, TENTATIVE: 0x40 } as const;
 const VLANDB = { HEADER_BYTES: 8, ENTRY: 1, INFO: 1, RANGE: 2, STATE: 3 } as const;
 const VLAN_FLAG = { PVID: 2, UNTAGGED: 4 } as const;
 
-interface RawLink {
-  readonly index: number;
-  readonly flags: number;
-  readonly attributes: NetlinkAttributes;
-  readonly info: NetlinkAttributes;
-}
-
 /** Reads the interfaces of the socket's namespace. */
 export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
-  const links = socket.dump(dumpLinks(), ({ body }): RawLink => {
-    // The message buffer is reused after this callback.
-    const attributes = new NetlinkAttributes(Buffer.from(body), 16);
-    const info = attributes.nested(IFLA.LINKINFO);
-    return { index: body.readInt32LE(4), flags: body.readUInt32LE(8), attributes, info };
-  });
+  const links = readRawLinks(socket);
   const addresses = groupBy(readAddresses(socket), ({ index }) => index);
   const filtersVlans = links.map(decodeDeviceType).some((type) => 'filtersVlans' in type && type.filtersVlans);
   const vlans = groupBy(filtersVlans ? readVlans(socket) : [], ({ index }) => index);
@@ -177,7 +150,7 @@ function decodeBondMember({ index, info }: RawLink, isUp: boolean, bond: Netlink
   if (mode === BOND_MODE.ACTIVE_BACKUP) return { sends: bond.number(BOND.ACTIVE) === index, receives };
   const isAggregated =
     mode !== BOND_MODE.LACP ||
-    member.number(MEMBER.AGGREGATOR) === bond.nested(BOND.AD_INFO).number(AD_INFO_AGGREGATOR);
+    member.number(MEMBER.AGGREGATOR) === bond.nested(BOND.AD_INFO).number(AD_INFO.AGGREGATOR);
   const isUsable = isUp && isActive && member.number(MEMBER.MII_STATUS) === MII_UP;
   return { sends: isUsable && isAggregated, receives };
 }
