@@ -1,6 +1,7 @@
 import type { TimeSpan } from '../collections/time-span.ts';
 import { maxOf, sumBy } from '../collections/lists.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { IncrementalEvaluator } from '../scenario/expression/incremental-evaluator.ts';
 import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
 import { findLastChangeIndex, getSignalValueAt, type SignalHistories, type SignalHistory } from './signal-history.ts';
 
@@ -26,10 +27,9 @@ export function getExpressionIntervals(
   const existingHistories = signalHistories.filter((history) => history !== undefined);
   const intervals: ValueInterval[] = [];
   const times = getChangeTimes(existingHistories, span.fromNs, observedToNs);
-  const cursor = new HistoryCursor(existingHistories);
+  const cursor = new HistoryCursor(existingHistories, expression);
   for (const [i, fromNs] of times.entries()) {
-    cursor.moveTo(fromNs);
-    const value = evaluate(expression, (path) => cursor.value(path));
+    const value = cursor.evaluateAt(fromNs);
     append(intervals, { fromNs, toNs: times[i + 1] ?? observedToNs, value });
   }
   if (span.toNs > observedToNs) {
@@ -114,21 +114,23 @@ function getChangeTimes(histories: readonly SignalHistory[], fromNs: number, toN
 
 /** Advances through all histories together, so that evaluation takes a single pass. */
 class HistoryCursor {
-  readonly #positions = new Map<string, { readonly history: SignalHistory; index: number }>();
+  readonly #positions: readonly { readonly history: SignalHistory; index: number; nextNs: number }[];
+  readonly #evaluator: IncrementalEvaluator;
 
-  constructor(histories: readonly SignalHistory[]) {
-    for (const history of histories) this.#positions.set(history.name, { history, index: -1 });
+  constructor(histories: readonly SignalHistory[], expression: Expression) {
+    this.#positions = histories.map((history) => ({ history, index: -1, nextNs: -Infinity }));
+    this.#evaluator = new IncrementalEvaluator(expression);
   }
 
-  moveTo(atNs: number): void {
-    for (const position of this.#positions.values()) {
-      const { fromNs } = position.history;
+  /** Returns the value of the expression. The time must not go back. */
+  evaluateAt(atNs: number): SignalValue {
+    for (const position of this.#positions) {
+      if (position.nextNs > atNs) continue;
+      const { name, fromNs, values } = position.history;
       while ((fromNs[position.index + 1] ?? Infinity) <= atNs) position.index += 1;
+      position.nextNs = fromNs[position.index + 1] ?? Infinity;
+      this.#evaluator.set(name, values[position.index] ?? null);
     }
-  }
-
-  value(path: string): SignalValue {
-    const position = this.#positions.get(path);
-    return position === undefined ? null : (position.history.values[position.index] ?? null);
+    return this.#evaluator.evaluate();
   }
 }

@@ -4,6 +4,7 @@ import { partitionPoint } from '../collections/partition-point.ts';
 import type { DerivedSignalSpec } from '../observe/derived-signals.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { IncrementalEvaluator } from '../scenario/expression/incremental-evaluator.ts';
 
 interface ValueChange {
   readonly value: SignalValue;
@@ -36,6 +37,10 @@ class ValueChanges {
 interface TrackedSignal extends Pick<DerivedSignalSpec, 'path' | 'definition'> {
   readonly inputs: ReadonlyMap<string, ValueChanges>;
   readonly logged: ValueChanges;
+  /** Has the latest value of each input. */
+  readonly latest: IncrementalEvaluator;
+  /** No input has changed after this time. */
+  latestNs: number;
 }
 
 /**
@@ -50,7 +55,14 @@ export class DerivedSignalTracker {
   constructor(specs: readonly DerivedSignalSpec[]) {
     for (const { path, definition } of specs) {
       const inputs = new Map<string, ValueChanges>();
-      const signal = { path, definition, inputs, logged: new ValueChanges() };
+      const signal = {
+        path,
+        definition,
+        inputs,
+        logged: new ValueChanges(),
+        latest: new IncrementalEvaluator(definition),
+        latestNs: -Infinity,
+      };
       for (const inputPath of getSignalPaths(definition)) {
         const input = getOrCreate(this.#inputs, inputPath, () => ({ changes: new ValueChanges(), readers: [] }));
         input.readers.push(signal);
@@ -64,6 +76,8 @@ export class DerivedSignalTracker {
     if (input === undefined) return;
     input.changes.set(value, fromNs);
     for (const signal of input.readers) {
+      signal.latest.set(path, value);
+      signal.latestNs = Math.max(signal.latestNs, fromNs);
       this.#outdatedFromNs.set(signal, Math.min(fromNs, this.#outdatedFromNs.get(signal) ?? Infinity));
     }
   }
@@ -78,11 +92,18 @@ export class DerivedSignalTracker {
   }
 }
 
-function recompute({ definition, inputs, logged }: TrackedSignal, outdatedFromNs: number): readonly ValueChange[] {
-  const laterTimes = [logged, ...inputs.values()].flatMap((changes) => changes.getTimesAfter(outdatedFromNs));
+function recompute(signal: TrackedSignal, outdatedFromNs: number): readonly ValueChange[] {
+  const { definition, inputs, logged, latest, latestNs } = signal;
+  const laterTimes =
+    outdatedFromNs >= latestNs
+      ? []
+      : [logged, ...inputs.values()].flatMap((changes) => changes.getTimesAfter(outdatedFromNs));
   const corrections: ValueChange[] = [];
   for (const fromNs of [outdatedFromNs, ...unique(laterTimes).sort((a, b) => a - b)]) {
-    const value = evaluate(definition, (path) => inputs.get(path)?.getValueAt(fromNs) ?? null);
+    const value =
+      fromNs >= latestNs
+        ? latest.evaluate()
+        : evaluate(definition, (path) => inputs.get(path)?.getValueAt(fromNs) ?? null);
     if (value === logged.getValueAt(fromNs)) continue;
     logged.set(value, fromNs);
     corrections.push({ value, fromNs });

@@ -87,7 +87,7 @@ function buildNodeSignals(id: string, node: string, ports: readonly string[], po
     signal.boolean(path('up'), `the bond on ${node} is up and has carrier`),
     signal.state(path('active'), [...ports, 'none', 'several'], `the member on which ${node} sends`),
     signal.count(path('usable'), 'members', `number of members on ${node} that are active or backup`),
-    signal.count(path('aggregator'), 'ID', `the ID of the active LACP aggregator on ${node}; 0 if there is none`),
+    signal.count(path('aggregator'), 'id', `the ID of the active LACP aggregator on ${node}; 0 if there is none`),
     {
       path: path('partner'),
       about: `the system MAC address of the LACP partner of ${node}`,
@@ -112,7 +112,7 @@ function buildNodeSignals(id: string, node: string, ports: readonly string[], po
           ['current', 'expired', 'defaulted', 'absent'],
           `the state of the LACP partner information on ${end}`,
         ),
-        signal.count(path('aggregator', port), 'ID', `the ID of the LACP aggregator of ${end}; 0 if there is none`),
+        signal.count(path('aggregator', port), 'id', `the ID of the LACP aggregator of ${end}; 0 if there is none`),
       ];
     }),
   ];

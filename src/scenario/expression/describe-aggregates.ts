@@ -2,7 +2,7 @@ import { unique } from '../../collections/lists.ts';
 import { formatSignalValue } from '../format-signal-value.ts';
 import { aggregate } from './aggregate.ts';
 import type { AggregateExpression, AggregateMember, Expression, SignalValue } from './ast.ts';
-import { evaluateMembers, getMemberPath, type SignalLookup } from './evaluate.ts';
+import { evaluateMembers, getSharedOperands, type SignalLookup } from './evaluate.ts';
 import { getOperands, type Operand } from './operands.ts';
 import { toBounds, toSignalValue, type PartialValue } from './partial-value.ts';
 
@@ -35,8 +35,10 @@ export function findNotableSignals(operand: Operand, lookup: SignalLookup): read
   if (operand.type === 'signal')
     return [operand.path, ...inAll(operand.definition ? getOperands(operand.definition) : [])];
   const { members, notable } = evaluateCall(operand, lookup);
-  const shared = getOperands(operand.of).filter((inner) => getMemberPath(inner, members[0]?.paths ?? {}) === undefined);
-  return [...(notable.length > 0 ? notable : members).flatMap(({ paths }) => Object.values(paths)), ...inAll(shared)];
+  return [
+    ...(notable.length > 0 ? notable : members).flatMap(({ paths }) => Object.values(paths)),
+    ...inAll(getSharedOperands(operand)),
+  ];
 }
 
 interface CallValue {

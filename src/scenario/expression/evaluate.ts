@@ -8,14 +8,19 @@ import type { PartialValue } from './partial-value.ts';
 /** Returns the current value of a signal, or null if it is unknown. */
 export type SignalLookup = (path: string) => SignalValue;
 
+type MemberLookup = (call: AggregateExpression, lookup: SignalLookup) => readonly PartialValue[];
 type OperandLookup = (operand: Operand) => PartialValue;
 
 /**
  * Evaluates an expression in three-valued (Kleene) logic. Null means unknown, but a result that does not depend on the
  * unknown part is still known: `false and null` is false. Parameters must have been resolved by `checkExpression`.
  */
-export function evaluate(expression: Expression, lookup: SignalLookup): SignalValue {
-  return toSignalValue(evaluateOperators(expression, (operand) => evaluateOperand(operand, lookup)));
+export function evaluate(
+  expression: Expression,
+  lookup: SignalLookup,
+  getMemberValues: MemberLookup = evaluateMembers,
+): SignalValue {
+  return toSignalValue(evaluateOperators(expression, (operand) => evaluateOperand(operand, lookup, getMemberValues)));
 }
 
 /** Returns the value of a call's argument for each of its members. */
@@ -26,7 +31,7 @@ export function evaluateMembers(call: AggregateExpression, lookup: SignalLookup)
     evaluateOperators(call.of, (operand) => {
       const path = getMemberPath(operand, paths);
       if (path !== undefined) return lookup(path);
-      if (!shared.has(operand)) shared.set(operand, evaluateOperand(operand, lookup));
+      if (!shared.has(operand)) shared.set(operand, evaluateOperand(operand, lookup, evaluateMembers));
       return shared.get(operand) ?? null;
     }),
   );
@@ -43,23 +48,27 @@ export function getSignalPaths(expression: Expression): readonly string[] {
 function getOperandPaths(operand: Operand): readonly string[] {
   if (operand.type === 'signal')
     return [operand.path, ...(operand.definition ? getSignalPaths(operand.definition) : [])];
-  const { of, members } = operand;
-  const shared = getOperands(of).filter((inner) => getMemberPath(inner, members[0]?.paths ?? {}) === undefined);
-  return [...members.flatMap(({ paths }) => Object.values(paths)), ...shared.flatMap(getOperandPaths)];
+  const memberPaths = operand.members.flatMap(({ paths }) => Object.values(paths));
+  return [...memberPaths, ...getSharedOperands(operand).flatMap(getOperandPaths)];
+}
+
+/** Returns the operands of a call's argument that have no wildcard, and so apply to all members. */
+export function getSharedOperands({ of, members }: AggregateExpression): readonly Operand[] {
+  return getOperands(of).filter((operand) => getMemberPath(operand, members[0]?.paths ?? {}) === undefined);
 }
 
 /** Returns a member's signal for an operand with a wildcard, and undefined for any other operand. */
-export function getMemberPath(operand: Operand, paths: Readonly<Record<string, string>>): string | undefined {
+function getMemberPath(operand: Operand, paths: Readonly<Record<string, string>>): string | undefined {
   return operand.type === 'signal' && Object.hasOwn(paths, operand.path) ? paths[operand.path] : undefined;
 }
 
-function evaluateOperand(operand: Operand, lookup: SignalLookup): PartialValue {
+function evaluateOperand(operand: Operand, lookup: SignalLookup, getMemberValues: MemberLookup): PartialValue {
   if (operand.type === 'aggregate') {
     if (operand.members.length === 0) throw new Error(`${operand.text} was not expanded before evaluation`);
-    return aggregate(operand, evaluateMembers(operand, lookup));
+    return aggregate(operand, getMemberValues(operand, lookup));
   }
   if (operand.definition === undefined) return lookup(operand.path);
-  return evaluateOperators(operand.definition, (inner) => evaluateOperand(inner, lookup));
+  return evaluateOperators(operand.definition, (inner) => evaluateOperand(inner, lookup, getMemberValues));
 }
 
 function evaluateOperators(expression: Expression, lookup: OperandLookup): PartialValue {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describeAggregates } from '../../../../src/scenario/expression/describe-aggregates.ts';
 import { evaluate, getSignalPaths } from '../../../../src/scenario/expression/evaluate.ts';
+import { IncrementalEvaluator } from '../../../../src/scenario/expression/incremental-evaluator.ts';
 import { parseExpression } from '../../../../src/scenario/expression/parse.ts';
 import { printExpression } from '../../../../src/scenario/expression/print.ts';
 import { checkExpression } from '../../../../src/scenario/expression/type-check.ts';
@@ -104,6 +105,28 @@ describe('aggregates in expressions', () => {
     );
     assert.equal(reads, 200);
     assert.ok(JSON.stringify(expression).length < 20_000);
+  });
+
+  it('gives the same result when it evaluates only the members that have changed', () => {
+    const expressions = [
+      'count(db.*.size > db.a.size)',
+      'which(db.*.size == max(db.*.size))',
+      'db.b.size > 1 and sum(db.*.size) > 6 or min(db.*.size) == 2',
+    ].map((text) => check(text));
+    const change = fc.tuple(fc.constantFrom(...NODES), fc.constantFrom(1, 2, 3, 1, 2, 3, null));
+    const batches = fc.array(fc.array(change, { maxLength: 4 }), { maxLength: 20, size: 'max' });
+    const property = fc.property(fc.constantFrom(...expressions), batches, (expression, allChanges) => {
+      const evaluator = new IncrementalEvaluator(expression);
+      const values = new Map();
+      for (const changes of allChanges) {
+        for (const [node, value] of changes) for (const each of [evaluator, values]) each.set(`db.${node}.size`, value);
+        assert.equal(
+          evaluator.evaluate(),
+          evaluate(expression, (path) => values.get(path) ?? null),
+        );
+      }
+    });
+    fc.assert(property, { seed, numRuns: 300 });
   });
 
   describe('compared with a model that tries every value for the unknown members', () => {
