@@ -46,6 +46,7 @@ const WARP = [
   'observe/values-etcd',
   'probe/custom-clients/behaviors',
   'probe/custom-clients/redis',
+  'probe/clusters',
   'probe/dns-failover',
   'probe/https',
   'probe/local-client',
@@ -91,6 +92,7 @@ const WARP = [
 /** Slow variants of features that shorter tests also cover. `.ci/run` leaves them to `npm run test:soak`. */
 const EXTENDED = [
   'observe/assertions/drivers',
+  'probe/clusters-seeds',
   'containerlab/flaky-wan',
   'containerlab/public-labs',
   'run/flaky-wan-elsewhere',

@@ -5,6 +5,8 @@ export interface DatabaseKind {
   readonly about: string;
   /** The default port. */
   readonly port: number;
+  /** A member can then count as unread although it answered, so reports give the reason. */
+  readonly isSharded?: boolean;
   /** Loads the client code. It is only loaded if a scenario uses this database. */
   load(): Promise<DatabaseAdapter>;
 }
@@ -20,6 +22,8 @@ export interface StoredRecord {
  * share. On failure, methods reject with the original error.
  */
 export interface DatabaseSession {
+  /** Called before each request of a client. If it fails or times out, the request counts as not sent. */
+  prepare?(request: RequestOrigin): Promise<void>;
   /** Resolves when the database has acknowledged the record. */
   append(record: StoredRecord): Promise<void>;
   write(register: string, value: string): Promise<void>;
@@ -32,6 +36,8 @@ export interface DatabaseSession {
   getLastRevision?(): number;
   /** Returns the records in this member's local data, in write order and including duplicates. */
   records(): Promise<readonly StoredRecord[]>;
+  /** Implement this if only some members store the ledger. `records` is then called only on those members. */
+  getShardView?(): Promise<ShardView>;
   /**
    * Removes the probe's records and registers, and drops their tables if nothing else uses them. Succeeds if there is
    * no data.
@@ -40,11 +46,42 @@ export interface DatabaseSession {
   close(): void;
 }
 
+export interface RequestOrigin {
+  readonly isReadOnlyClient: boolean;
+  /** Another member has redirected only this request. */
+  readonly isTemporaryRedirect: boolean;
+}
+
+/** What one member knows about the shard that contains all keys of the ledger. */
+export interface ShardView {
+  /** The name of the shard in messages, such as 'hash slot 42'. */
+  readonly shard: string;
+  /** The ID of this member in the cluster. */
+  readonly self: string;
+  /** The ID of the member that accepts writes for the shard, or null if there is none. */
+  readonly owner: string | null;
+  /** This member is the owner or one of its replicas. */
+  readonly hasCopy: boolean;
+  /** The shard is being moved to or from this member. */
+  readonly isMoving: boolean;
+}
+
+/** The member to which a client must send a rejected request. */
+export interface DatabaseRedirect {
+  /** An IP address or a host name. Empty for the host that sent the redirect. */
+  readonly host: string;
+  readonly port: number;
+  /** Later requests still go to the member that sent the redirect. */
+  readonly isTemporary: boolean;
+}
+
 /** The meaning of a database error code. */
 export interface DatabaseErrorInfo {
   /** The outcome for the client. 'failed' means that the request was definitely not applied. */
   readonly told: 'failed' | 'unknown';
   readonly problem: string;
+  /** Set only if the request was definitely not applied. */
+  readonly redirect?: DatabaseRedirect;
 }
 
 /** The client code for one type of database, as used by the `ledger` probe. */

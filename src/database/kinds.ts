@@ -9,9 +9,15 @@ export const etcd: DatabaseKind = {
 };
 
 export const mariadb: DatabaseKind = {
-  about: 'MariaDB or MySQL, as the user root',
+  about: 'MariaDB or MySQL, standalone or with Galera, as the user root',
   port: 3306,
   load: async () => (await import('./mariadb-runtime.ts')).mariadbAdapter,
+};
+
+export const mariadbReplication: DatabaseKind = {
+  about: 'a MariaDB primary with read-only replicas',
+  port: 3306,
+  load: async () => (await import('./mariadb-replication-runtime.ts')).mariadbReplicationAdapter,
 };
 
 export const postgres: DatabaseKind = {
@@ -24,4 +30,11 @@ export const redis: DatabaseKind = {
   about: 'Redis, without a password',
   port: 6379,
   load: async () => (await import('./redis-runtime.ts')).redisAdapter,
+};
+
+export const redisCluster: DatabaseKind = {
+  about: 'Redis Cluster, without a password',
+  port: 6379,
+  isSharded: true,
+  load: async () => (await import('./redis-cluster-runtime.ts')).redisClusterAdapter,
 };

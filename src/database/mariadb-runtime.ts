@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
 import { errorCode } from '../errors/chaos-error.ts';
 import type { DatabaseAdapter, StoredRecord, DatabaseSession } from './database.ts';
@@ -18,10 +19,7 @@ const CREATE_TABLES = [
 /** The MariaDB and MySQL client of the `ledger` probe. */
 export const mariadbAdapter: DatabaseAdapter = {
   async open(socket, ledger) {
-    const connection = await createConnection({ stream: socket, user: 'root' });
-    // Ignore connection errors here, because the pending query is rejected with the same error.
-    connection.on('error', () => undefined);
-    return new MariadbSession(connection, ledger);
+    return new MariadbSession(await connectMariadb(socket), ledger);
   },
   classifyError(error) {
     const { code, sqlState } = error as { readonly code?: string; readonly sqlState?: string };
@@ -31,7 +29,14 @@ export const mariadbAdapter: DatabaseAdapter = {
   },
 };
 
-class MariadbSession implements DatabaseSession {
+export async function connectMariadb(socket: Socket): Promise<Connection> {
+  const connection = await createConnection({ stream: socket, user: 'root' });
+  // Ignore connection errors here, because the pending query is rejected with the same error.
+  connection.on('error', () => undefined);
+  return connection;
+}
+
+export class MariadbSession implements DatabaseSession {
   readonly #connection: Connection;
   readonly #ledger: string;
 

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { AbstractConnector, Redis, ReplyError } from 'ioredis';
 import type { DatabaseAdapter, DatabaseSession } from './database.ts';
 
@@ -10,33 +11,7 @@ const MAYBE_APPLIED_CODES = ['UNBLOCKED'];
 /** The Redis client of the `ledger` probe. */
 export const redisAdapter: DatabaseAdapter = {
   async open(socket, ledger) {
-    /**
-     * Makes the Redis client use the given socket. A socket that the library opened itself would not be in the network
-     * namespace of the client's node.
-     */
-    class ExistingSocketConnector extends AbstractConnector {
-      constructor() {
-        super(0);
-      }
-      connect(): Promise<typeof socket> {
-        this.stream = socket;
-        return Promise.resolve(socket);
-      }
-    }
-    const client = new Redis({
-      Connector: ExistingSocketConnector,
-      lazyConnect: true,
-      protocol: 2,
-      enableReadyCheck: false,
-      enableOfflineQueue: false,
-      disableClientInfo: true,
-      maxRetriesPerRequest: 0,
-      retryStrategy: () => null,
-    });
-    // Ignore connection errors here, because the pending command is rejected too.
-    client.on('error', () => undefined);
-    await client.connect();
-    return createSession(client, `chaos:${ledger}`);
+    return createRedisSession(await connectRedis(socket), `chaos:${ledger}`);
   },
   classifyError(error) {
     if (!(error instanceof ReplyError)) return undefined;
@@ -45,7 +20,37 @@ export const redisAdapter: DatabaseAdapter = {
   },
 };
 
-function createSession(client: Redis, prefix: string): DatabaseSession {
+export async function connectRedis(socket: Socket): Promise<Redis> {
+  /**
+   * Makes the Redis client use the given socket. A socket that the library opened itself would not be in the network
+   * namespace of the client's node.
+   */
+  class ExistingSocketConnector extends AbstractConnector {
+    constructor() {
+      super(0);
+    }
+    connect(): Promise<Socket> {
+      this.stream = socket;
+      return Promise.resolve(socket);
+    }
+  }
+  const client = new Redis({
+    Connector: ExistingSocketConnector,
+    lazyConnect: true,
+    protocol: 2,
+    enableReadyCheck: false,
+    enableOfflineQueue: false,
+    disableClientInfo: true,
+    maxRetriesPerRequest: 0,
+    retryStrategy: () => null,
+  });
+  // Ignore connection errors here, because the pending command is rejected too.
+  client.on('error', () => undefined);
+  await client.connect();
+  return client;
+}
+
+export function createRedisSession(client: Redis, prefix: string): DatabaseSession {
   return {
     async append({ client: name, record }) {
       await client.rpush(`${prefix}:records`, `${name}/${record}`);

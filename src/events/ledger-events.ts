@@ -59,7 +59,7 @@ export interface DatabaseClosedEvent {
   readonly ledger: string;
 }
 
-/** A problem with a user's own client, which prevents a result. */
+/** A problem with a user's own client or with the final read of a shard, which prevents a result. */
 export interface DatabaseProblemEvent {
   readonly type: 'store-problem';
   readonly ledger: string;

@@ -19,7 +19,7 @@ export interface LedgerLog {
   readonly contents: readonly LedgerContentEvent[];
   /** The time at which the clients stopped. Null if the log ends earlier, in which case requests may be missing. */
   readonly closedNs: number | null;
-  /** The first problem of a user's own client, if there was one. */
+  /** The first problem that prevents a result, if there was one. */
   readonly problem?: DatabaseProblemEvent;
 }
 

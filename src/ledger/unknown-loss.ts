@@ -17,6 +17,11 @@ export function explainUnknownLoss(
     const cause = problem === undefined ? 'it got no request' : `last result: ${problem}`;
     return `the client of ${ledger} in ${unserved} acknowledged no record (${cause})`;
   }
+  return explainUnreadMember({ ledger, contents });
+}
+
+/** Returns undefined if all members were read at the end of the run. */
+export function explainUnreadMember({ ledger, contents }: Pick<LedgerLog, 'ledger' | 'contents'>): string | undefined {
   const unread = contents.find(({ records }) => records === null);
   return unread && `the records of ${ledger} could not be read from ${unread.member}: ${unread.problem ?? 'no answer'}`;
 }

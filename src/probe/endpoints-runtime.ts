@@ -58,6 +58,11 @@ export function resolveSocketPath(lab: StartedLab, endpoints: ProbeEndpoints, po
   return { target: resolveTargetAddress(lab, endpoints), source, port };
 }
 
+/** Returns the first of these nodes that has the IP address. */
+export function findNodeWithAddress(lab: StartedLab, nodes: readonly string[], address: string): string | undefined {
+  return nodes.find((node) => listNodeAddresses(lab, node).map(toHostAddress).includes(address));
+}
+
 function toNodeSocketAddress(lab: StartedLab, node: string, text: string): SocketAddress {
   const [address = '', zone] = text.split('%');
   if (zone === undefined) return toSocketAddress(address);

@@ -39,14 +39,17 @@ const RESERVED_HEADERS = new Map([
 const nodeFileSchema = z.string().regex(/^\/[^\0]+$/, 'expected an absolute path in the node, such as /tls/ca.pem');
 
 const tlsSchema = z.strictObject({
-  ca: nodeFileSchema.optional(),
+  ca: nodeFileSchema
+    .optional()
+    .describe('PEM file in the node with the certificates to trust (default `/etc/ssl/certs/ca-certificates.crt`)'),
   'server-name': z
     .string()
     .regex(/^[\w.:-]+$/, 'expected a name such as www.example.com')
-    .optional(),
-  verify: z.boolean().optional(),
-  cert: nodeFileSchema.optional(),
-  key: nodeFileSchema.optional(),
+    .optional()
+    .describe('name that the certificate must have (default: the name in `host`, or the address)'),
+  verify: z.boolean().optional().describe('`false` accepts any certificate (default `true`)'),
+  cert: nodeFileSchema.optional().describe('PEM file in the node with a client certificate (default: none)'),
+  key: nodeFileSchema.optional().describe('PEM file in the node with the private key (default: the file in `cert`)'),
 });
 
 /** The schema fields of `HttpRequestParams`. Also call `validateHttpRequest`. */
@@ -78,9 +81,8 @@ export const httpRequestShape = {
   tls: z
     .preprocess((input) => (input === true ? {} : input === false ? undefined : input), tlsSchema.optional())
     .optional()
-    .describe(
-      'use [HTTPS](http.md#tls): `true`, or a map with `ca`, `server-name`, `verify`, `cert` and `key` (default `false`)',
-    ),
+    .meta({ type: ['boolean', 'object'] })
+    .describe('use [HTTPS](http.md#tls): `true`, or a map with the keys below (default `false`)'),
 };
 
 export function getDefaultHttpPort({ tls }: Pick<HttpRequestParams, 'tls'>): number {

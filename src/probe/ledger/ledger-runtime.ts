@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { StartedLab, StartedNode } from '../../lab/lab.ts';
 import { computeLedgerStats } from '../../ledger/ledger-stats.ts';
 import type { LedgerContentEvent, LedgerRequestEvent } from '../../ledger/ledger-log.ts';
-import { explainUnknownLoss } from '../../ledger/unknown-loss.ts';
+import { explainUnknownLoss, explainUnreadMember } from '../../ledger/unknown-loss.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import type { WatchContext } from '../../observe/watch.ts';
 import type { DatabaseContentEvent, DatabaseRequestEvent } from '../../events/ledger-events.ts';
@@ -256,7 +256,9 @@ class LedgerRecorder {
     publish('acked', told.acked);
     const { store, from } = this.#params;
     const writers = from.filter((client) => !isReadOnlyClient(this.#params, client));
-    const message = typeof store === 'string' ? undefined : explainUnknownLoss(log, writers, lost !== null);
+    let message: string | undefined;
+    if (typeof store !== 'string') message = explainUnknownLoss(log, writers, lost !== null);
+    else if (databaseKinds[store].isSharded === true) message = explainUnreadMember(log);
     if (message !== undefined) {
       this.#context.emit(nowNs, { type: 'store-problem', ledger: id, scope: 'records', message });
       return;

@@ -4,6 +4,8 @@ import type { DatabaseContentEvent, DatabaseOperation, DatabaseRequestOutcome } 
 export interface ClientRequestOutcome {
   readonly told: DatabaseRequestOutcome;
   readonly problem?: string;
+  /** The member that got the request last, if the transport follows redirects. */
+  readonly member?: string;
   /** For a read, this includes the value that was returned. */
   readonly operation: DatabaseOperation;
 }

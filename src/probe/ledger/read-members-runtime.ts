@@ -9,6 +9,7 @@ import type { DatabaseContentEvent } from '../../events/ledger-events.ts';
 import type { DatabaseAdapter, StoredRecord } from '../../database/database.ts';
 import { resolveTargetAddress } from '../endpoints-runtime.ts';
 import { DatabaseConnection } from './database-connection-runtime.ts';
+import { selectShardMembers, type MemberReading } from './shard-members.ts';
 
 export interface ReadMembersOptions {
   readonly members: readonly string[];
@@ -34,7 +35,7 @@ export async function readMembers(options: ReadMembersOptions): Promise<readonly
   const { members, settleTimeoutNs, context } = options;
   const deadlineNs = context.linkNamespace.now() + settleTimeoutNs;
   for (;;) {
-    const contents = await Promise.all(members.map((member) => readMember(member, options)));
+    const contents = selectShardMembers(await Promise.all(members.map((member) => readMember(member, options))));
     const isTimeUp = context.linkNamespace.now() >= deadlineNs || context.signal.aborted;
     if (isTimeUp || haveSameRecords(contents)) return contents;
     await sleep(POLL_INTERVAL_MS);
@@ -51,19 +52,21 @@ export function haveSameRecords(contents: readonly DatabaseContentEvent[]): bool
   return serialized.size <= 1 && !serialized.has('null');
 }
 
-async function readMember(member: string, options: ReadMembersOptions): Promise<DatabaseContentEvent> {
+async function readMember(member: string, options: ReadMembersOptions): Promise<MemberReading> {
   const { port, adapter, ledgerKey, context } = options;
   const { id, lab, linkNamespace } = context;
   const node = lab.node(member);
   const base = { type: 'store-content', ledger: id, member, since: linkNamespace.now() } as const;
-  if (isPoweredOff(node)) return { ...base, records: null, problem: 'the node is powered off' };
+  if (isPoweredOff(node)) return { content: { ...base, records: null, problem: 'the node is powered off' } };
   let problem = '';
   for (const target of getMemberAddresses(lab, member)) {
     const connection = new DatabaseConnection(node, adapter, ledgerKey);
     const timer = setTimeout(() => connection.close(), READ_TIMEOUT_MS);
     try {
       const session = await connection.session([{ target, port }]);
-      return { ...base, records: formatRecordsByClient(await session.records()) };
+      const view = await session.getShardView?.();
+      const records = view?.hasCopy === false || view?.isMoving === true ? null : await session.records();
+      return { content: { ...base, records: records && formatRecordsByClient(records) }, view };
     } catch (error) {
       problem = connection.classifyError(error).problem;
     } finally {
@@ -71,7 +74,7 @@ async function readMember(member: string, options: ReadMembersOptions): Promise<
       connection.close();
     }
   }
-  return { ...base, records: null, problem };
+  return { content: { ...base, records: null, problem } };
 }
 
 export function formatRecordsByClient(records: readonly StoredRecord[]): Readonly<Record<string, string>> {
