@@ -56,6 +56,7 @@ function getSign(expression: Expression, sources: SignalSources): BetterSign {
 export function getSignalDirection(path: string, { observers, probes }: SignalSources): SignalPreference {
   const id = path.slice(0, path.indexOf('.'));
   const [observer, probe] = [observers, probes].map((all) => all.find((source) => source.id === id));
+  if (observer?.derived?.some((signal) => signal.path === path) === true) return 'depends';
   // A guard's signal is true once the guard has tripped.
   if (id === 'guard' && (observer ?? probe) === undefined) return 'lower';
   const kind = observer === undefined ? findProbeKind(probe?.kind ?? '') : findObserverKind(observer.kind);

@@ -39,7 +39,7 @@ export function planDerivedSignals(
       });
       return [];
     }
-    if (signals.has(path)) {
+    if (signals.has(path) || [...signals.keys()].some((known) => known.startsWith(`${path}[`))) {
       problems.addAtKey(yamlPath, `the signal '${path}' already exists`, { hint: 'choose another name' });
       return [];
     }

@@ -48,6 +48,7 @@ function evaluateCheck(check, ...columns) {
 describe('derived signals', () => {
   for (const [derived, message] of [
     [['¶masters: count(gw.*.holds)'], /'gw.masters' already exists/],
+    [['¶holds: any(gw.*.holds)'], /'gw.holds' already exists/],
     [['¶a.b: count(gw.*.holds)'], /not a valid signal name/],
     [['a: count(¶gw.*.hold)'], /matches no signal/],
     [['a: 1 + ¶gw.a'], /unknown signal 'gw.a'/],
