@@ -68,6 +68,7 @@ const WARP = [
   'run/live-targets',
   'run/batches',
   'run/lost-writes',
+  'run/managed-nodes/managed-nodes',
   'run/not-delivered',
   'run/other-cpu',
   'run/resync',
@@ -94,6 +95,7 @@ const EXTENDED = [
   'observe/assertions/drivers',
   'probe/clusters-seeds',
   'containerlab/flaky-wan',
+  'containerlab/managed-nodes',
   'containerlab/public-labs',
   'run/flaky-wan-elsewhere',
 ];

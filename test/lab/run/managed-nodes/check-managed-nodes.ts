@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import type { RunEvent } from '../../../../src/events/events.ts';
+import { assertRunPassed } from '../assert-run-passed.ts';
+import { chaosRun, onlyReport, type ChaosRunResult } from '../chaos-run.ts';
+
+/** Declares the tests of managed-nodes.yml, which must pass with every driver. */
+export function checkManagedNodes(...args: readonly string[]): void {
+  let run: ChaosRunResult;
+  let events: readonly RunEvent[];
+
+  const getLog = (path: string): readonly string[] => (run.serviceLogs[path] ?? '').trim().split('\n');
+  const listTimes = (
+    type: 'service-restarted' | 'service-exited' | 'program-exited',
+    node: string,
+  ): readonly number[] => events.flatMap((event) => (event.type === type && event.node === node ? event.t : []));
+  const getFault = (step: string, edge: 'on' | 'off'): { readonly from: number; readonly to: number } => {
+    const found = events.find((event) => event.type === 'node-fault' && event.step === step && event.edge === edge);
+    assert.ok(found?.type === 'node-fault', `${step} ${edge}`);
+    return found;
+  };
+  const countRestartsDuring = (node: string, step: string): number =>
+    listTimes('service-restarted', node).filter((t) => t > getFault(step, 'on').from && t < getFault(step, 'off').from)
+      .length;
+
+  before(async () => {
+    run = await chaosRun('test/lab/run/managed-nodes/managed-nodes.yml', ...args);
+    events = (run.logs[0] ?? '').split('\n').flatMap((line) => (line === '' ? [] : (JSON.parse(line) as RunEvent)));
+  });
+
+  it('passes, and a link fault hits the traffic to a name', () => {
+    // Only containers run in real time.
+    if (args.includes('containerlab')) assertRunPassed(onlyReport(run), run);
+    else assert.equal(run.code, 0, run.output);
+    assert.ok(getLog('b/cmd.log').some((line) => line.startsWith('no answer yet')));
+  });
+
+  it('sets addresses and names before every start, and leaves no old process', () => {
+    // The first start, and one for each of the five faults.
+    const line = 'start self=10.200.1.1 peer=10.200.1.3 on=10.200.1.1/24 old=0';
+    assert.deepEqual(getLog('a/cmd.log'), Array<string>(6).fill(line));
+  });
+
+  it("starts a node's command again after a power failure, with its link's addresses", () => {
+    const log = getLog('b/cmd.log');
+    assert.equal(log.filter((line) => line.includes('10.200.1.2/24 fd00::2/64')).length, 2, log.join('\n'));
+    assert.equal(log.filter((line) => /^10\.200\.1\.1 +a$/u.test(line)).length, 2);
+  });
+
+  it("prefers the lab's own /etc/hosts, and does not restart after a success with on-failure", () => {
+    assert.match(getLog('job/cmd.log').join('\n'), /^192\.0\.2\.9 +web$/u);
+  });
+
+  it('restarts a command and a daemon after a kill that leaves the restart to the policy', () => {
+    assert.equal(countRestartsDuring('a', 'left'), 1);
+    assert.equal(countRestartsDuring('a', 'rebooted'), 1);
+    assert.equal(countRestartsDuring('web', 'daemon'), 1);
+    assert.deepEqual([...listTimes('program-exited', 'a'), ...listTimes('program-exited', 'web')], []);
+  });
+
+  it('does not restart during kill, restart, node-stop and node-pause', () => {
+    assert.equal(listTimes('service-restarted', 'a').length, 2);
+    assert.deepEqual(listTimes('service-restarted', 'b'), []);
+    const [paused, resumed] = [getFault('paused', 'on').to, getFault('paused', 'off').from];
+    assert.deepEqual(
+      listTimes('service-restarted', 'loop').filter((t) => t > paused && t < resumed),
+      [],
+    );
+  });
+
+  it('backs off in a crash loop, logs every crash and reports the loop once', () => {
+    const delays = events.flatMap((each) =>
+      each.type === 'service-restarted' && each.node === 'loop' ? each.delayMs : [],
+    );
+    assert.deepEqual(delays.slice(0, 5), [100, 200, 400, 800, 1600]);
+    assert.equal(listTimes('program-exited', 'loop').length, listTimes('service-exited', 'loop').length);
+    assert.equal(events.filter((each) => each.type === 'notice' && each.message.includes('crash loop')).length, 1);
+  });
+}
