@@ -55,8 +55,8 @@ export class RestartScheduler {
     if (this.#policy === 'on-failure' && !hasFailed) return;
     const isShort = uptimeMs < RESET_UPTIME_MS;
     this.#delayMs = isShort && this.#delayMs > 0 ? Math.min(2 * this.#delayMs, MAX_DELAY_MS) : FIRST_DELAY_MS;
-    // An exit that a fault has caused is not part of a crash loop.
-    this.#shortRuns = isShort && !this.isHeld ? this.#shortRuns + 1 : 0;
+    // An exit while a fault holds the restart is not part of a crash loop.
+    if (!this.isHeld) this.#shortRuns = isShort ? this.#shortRuns + 1 : 0;
     this.#timer = setTimeout(() => {
       this.#timer = undefined;
       this.#isDue = true;
