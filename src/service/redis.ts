@@ -131,6 +131,8 @@ function renderSentinelConfig(env: TopologyNode['env'], monitoredMaster: string)
     `port ${SENTINEL_PORT}`,
     'protected-mode no',
     'dir /var/lib/redis',
+    // Sentinel rejects a name by default.
+    ...(/^[\d.]+(?::\d+)?$|:.*:/.test(monitoredMaster) ? [] : ['sentinel resolve-hostnames yes']),
     `sentinel monitor ${MASTER_NAME} ${formatHostAndPort(monitoredMaster)} ${quorum}`,
     ...splitVariableList(env['SENTINEL_SETTINGS'], ';').map((setting) => {
       const [name = '', ...values] = setting.split(/\s+/);
