@@ -8,7 +8,7 @@ import { isPoweredOff, type StartedNode } from '../../../lab/lab.ts';
 import { endedWithNode, killTree, wasKilled } from '../../../linux/process/kill-tree.ts';
 import { waitForOutput } from '../../../linux/process/pipes.ts';
 import { readEnvironment } from '../../../linux/process/process-details.ts';
-import { readProcess } from '../../../linux/process/processes.ts';
+import { isAlive, isExiting, readProcess } from '../../../linux/process/processes.ts';
 import { programNotFoundMessage } from '../../../linux/process/spawn.ts';
 import type { WatchContext } from '../../../observe/watch.ts';
 import { formatStderr, MAX_OUTPUT_BYTES, MAX_OUTPUT_TEXT } from './custom-client.ts';
@@ -59,7 +59,7 @@ export class ClientLauncher {
   /** Why no process can be started now, or undefined if one can. */
   get obstacle(): string | undefined {
     if (this.#isClosed) return 'the client has stopped';
-    return isPoweredOff(this.#node) ? `${this.name} is powered off` : undefined;
+    return isPoweredOff(this.#node) || hasContainerEnded(this.#node) ? `${this.name} is powered off` : undefined;
   }
 
   /**
@@ -106,6 +106,8 @@ export class ClientLauncher {
   }
 
   #failToStart([program = '']: readonly string[], error: unknown): void {
+    // The node may have gone down at the same moment.
+    if (this.obstacle !== undefined) return;
     const reason = errorCode(error) === 'ENOENT' ? programNotFoundMessage(program) : errorMessage(error);
     this.fail(`could not be started: ${diagnoseStartFailure(this.#node.initPid, program) ?? reason}`);
   }
@@ -166,4 +168,11 @@ export class ClientLauncher {
       this.fail(`wrote to stderr, but its log could not be written: ${errorMessage(error)}`);
     }
   }
+}
+
+/** Docker can report the end of a container seconds later. Until then, the node still seems to have power. */
+function hasContainerEnded({ container, initPid }: StartedNode): boolean {
+  if (container === undefined || initPid === null) return false;
+  const init = readProcess(initPid);
+  return init === undefined || !isAlive(init) || isExiting(init);
 }
