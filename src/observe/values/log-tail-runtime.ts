@@ -58,7 +58,8 @@ export class LogTail {
     const identity = getIdentity(fstatSync(this.#fd, { bigint: true }));
     if (identity !== this.#identity) this.#rewind();
     this.#identity = identity;
-    if (!this.#hasLastBytes() && this.#readAt(0, this.#firstBytes.length).equals(this.#firstBytes)) {
+    const start = this.#readAt(0, this.#firstBytes.length);
+    if (!this.#hasLastBytes() && start.length > 0 && start.equals(this.#firstBytes.subarray(0, start.length))) {
       throw new Error('the log lost its end when the node stopped, so old lines cannot be told from new lines');
     }
   }

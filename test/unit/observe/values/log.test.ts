@@ -66,7 +66,7 @@ describe('LogTail', () => {
   it('fails if a file lost its end in a reboot, instead of delivering old lines again', () => {
     append('line\n'.repeat(100));
     tail.close();
-    truncateSync(path, 300);
+    truncateSync(path, 10);
     assert.throws(read, /lost its end/);
   });
 
