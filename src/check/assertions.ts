@@ -2,7 +2,7 @@ import { groupBy } from '../collections/group-by.ts';
 import { compareText, unique } from '../collections/lists.ts';
 import type { AssertionEvent, AssertionKind, AssertionOutputEvent } from '../events/assertion-events.ts';
 import type { RunEvent } from '../events/events.ts';
-import { listAssertionObservers, type AssertionObserver } from '../observe/assertions/assertions.ts';
+import { listAssertionObservers, type AssertionObserver } from '../plan/assertion-observers.ts';
 import type { Plan } from '../plan/plan.ts';
 import { formatCount, formatNs } from './format.ts';
 import type { CheckResult } from './result.ts';
@@ -141,7 +141,7 @@ function describeHits(events: readonly Timed<AssertionEvent>[]): Pick<CheckResul
   const others = unique(events.map((event) => event.node)).slice(1);
   const rest = others.length === 0 ? '' : `, and later on ${formatNodes(others)}`;
   return {
-    observed: `${result} on ${node} ${time}${formatLocation(location)}${rest}`,
+    observed: `${state === 'violated' ? 'the assertion was ' : ''}${result} on ${node} ${time}${formatLocation(location)}${rest}`,
     quotes: events
       .slice(0, state === 'violated' ? MAX_LISTED_ITEMS : 1)
       .flatMap((event) => (event.details === undefined ? [] : `details on ${event.node}: ${event.details}`)),

@@ -4,7 +4,7 @@ import { ChaosError, errorCode } from '../errors/chaos-error.ts';
 import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
-import { listAssertionObservers } from '../observe/assertions/assertions.ts';
+import { listAssertionObservers } from '../plan/assertion-observers.ts';
 import type { AssertionCollector } from '../observe/assertions/collector-runtime.ts';
 import { listSignals } from '../observe/signals.ts';
 import type { LinkNamespace, LinkNamespaceOptions } from '../wire/link-namespace.ts';

@@ -1,5 +1,5 @@
 import { ChaosError } from '../errors/chaos-error.ts';
-import { findObserverKind } from '../observe/registry.ts';
+import { allKinds } from '../plan/kinds.ts';
 import type { Plan } from '../plan/plan.ts';
 
 /**
@@ -8,7 +8,7 @@ import type { Plan } from '../plan/plan.ts';
  */
 export function checkObserverDriver({ observers, topology }: Plan, driver: string): void {
   const reasons = observers.flatMap(({ id, kind, params }) => {
-    const reason = findObserverKind(kind)?.checkDriver?.(params, topology, driver);
+    const reason = allKinds.observers[kind]?.checkDriver?.(params, topology, driver);
     return reason === undefined ? [] : `observer '${id}': ${reason}`;
   });
   if (reasons.length > 0) throw new ChaosError('cannot-run-here', reasons.join('; '));

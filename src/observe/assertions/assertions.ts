@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import type { Plan } from '../../plan/plan.ts';
 import type { ObserverKind } from '../observer.ts';
 import { eventSignal } from '../signal-builder.ts';
 import { validateNodeNames } from '../topology-queries.ts';
@@ -45,13 +44,3 @@ export const assertions: ObserverKind<AssertionsParams> = {
   },
   load: async () => (await import('./assertions-runtime.ts')).startAssertions,
 };
-
-export interface AssertionObserver extends AssertionsParams {
-  readonly id: string;
-}
-
-export function listAssertionObservers({ observers }: Pick<Plan, 'observers'>): readonly AssertionObserver[] {
-  return observers.flatMap(({ id, kind, params }) =>
-    kind === assertions.name ? { id, ...(params as AssertionsParams) } : [],
-  );
-}

@@ -56,8 +56,8 @@ describe('assertion checks', () => {
         ({ name, observed }) => `${name}: ${observed}`,
       ),
       [
-        'app always: z: false on b before the lab was ready (x.py:3), and later on a',
-        'app always: m: false on a at 1 s (x.py:3)',
+        'app always: z: the assertion was false on b before the lab was ready (x.py:3), and later on a',
+        'app always: m: the assertion was false on a at 1 s (x.py:3)',
         'app always: a: true on a before the lab was ready (x.py:3)',
       ],
     );

@@ -66,7 +66,7 @@ describe('assertions from programs', () => {
 
     it('reports the node, time, location and details', () => {
       const { observed, notes, chain } = run.check('app always: go last-words');
-      assert.match(observed, /^false on py at [\d.]+ s \(bank\/main\.go:\d+ in main\)$/);
+      assert.match(observed, /^the assertion was false on py at [\d.]+ s \(bank\/main\.go:\d+ in main\)$/);
       assert.deepEqual(notes, ['details on py: {"id":"9223372036854775809"}']);
       assert.ok(chain?.events.some(({ text }) => text.startsWith('py: always "go last-words" was false')));
       assert.match(run.read('junit.xml'), /app always: go last-words/);
