@@ -17,13 +17,14 @@ ready: { within: 60s, that: [pg-on.ok, pg-off.ok, redis-always.ok, redis-no.ok] 
 # The kernel writes dirty data back after about 30 s. At other times, the servers that do not sync may not even start
 # again: PostgreSQL finds an empty lock file before the first writeback, and Redis finds zeros in its log after it.
 timeline:
-  - {
-      id: redis-outage,
-      at: 10s,
-      for: 2s,
-      node-stop: { node: [redis-always, redis-no], unsynced: lose },
-    }
-  - { id: postgres-outage, at: 45s, for: 2s, node-stop: { node: [pg-on, pg-off], unsynced: lose } }
+  - id: redis-outage
+    at: 10s
+    for: 2s
+    node-stop: { node: [redis-always, redis-no], unsynced: lose }
+  - id: postgres-outage
+    at: 45s
+    for: 2s
+    node-stop: { node: [pg-on, pg-off], unsynced: lose }
 
 recovery: { until: ready, at-most: 30s }
 
@@ -35,9 +36,9 @@ answer: >
   PostgreSQL with fsync=off lost {postgres-lost} acknowledged writes, and Redis with appendfsync no lost {redis-lost}
 
 expect:
-  - { name: PostgreSQL with fsync=on loses no write, that: pg-on.lost == 0, at: run.end }
-  - {
-      name: Redis with appendfsync always loses no write,
-      that: redis-always.lost == 0,
-      at: run.end,
-    }
+  - name: PostgreSQL with fsync=on loses no write
+    that: pg-on.lost == 0
+    at: run.end
+  - name: Redis with appendfsync always loses no write
+    that: redis-always.lost == 0
+    at: run.end

@@ -180,8 +180,11 @@ export interface NodeFaultKind<P> extends FaultKindBase<P> {
    * starts, for example to preload a library that the fault needs.
    */
   getServiceEnvironment?(params: P, service: string): Readonly<Record<string, string>>;
-  /** Returns the reason why the parameters do not suit a target node, or undefined if they do. */
-  validateNode?(params: P, node: TopologyNode): string | undefined;
+  /**
+   * Returns the reason why the parameters do not suit a target node, or undefined if they do.
+   * @param diskPaths the node's disks, including those of its image
+   */
+  validateNode?(params: P, node: TopologyNode, diskPaths: readonly string[]): string | undefined;
   /** Returns whether the disks of the target nodes must be block devices. They need the full embedded kernel. */
   needsBlockDisks?(params: P): boolean;
   /** Returns the programs and libraries that the fault requires. */

@@ -3,6 +3,7 @@ import { unique } from '../collections/lists.ts';
 import { ChaosError, type Problem } from '../errors/chaos-error.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
 import type { RequiredFile, NodeFaultKind, FaultRunTarget } from '../fault/fault.ts';
+import { getPossibleTargets } from '../fault/planned-fault.ts';
 import { faultKinds } from '../fault/registry.ts';
 import { COMMAND_SERVICE, runsCommand } from '../lab/node-command.ts';
 import type { Topology } from '../lab/topology.ts';
@@ -11,6 +12,7 @@ import type { FaultProgram } from '../kernel/doctor.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 import { createBoundFileReader } from './bound/bound-files.ts';
 import { getNodeImageDefinition } from '../service/added-daemons.ts';
+import { listDiskPaths } from '../service/disks.ts';
 
 /** A fault that acts on nodes, with its step, its parameters and the names of its target nodes. */
 interface NodeFaultInStep {
@@ -55,6 +57,28 @@ export function checkFaultServices(plan: Plan): void {
   );
   if (problems.length === 0) return;
   throw new ChaosError('invalid', `${formatCount(problems.length, 'problem')} in ${plan.file}`, { problems });
+}
+
+/**
+ * Checks that the parameters of each node fault suit all its possible target nodes.
+ * @throws ChaosError 'invalid' with all problems and their positions
+ */
+export function checkFaultNodes({ steps, topology, file }: Plan): void {
+  const problems = steps.flatMap((step) =>
+    step.faults.flatMap((fault): Problem[] => {
+      const kind = faultKinds[fault.kind];
+      if (kind?.scope !== 'node' || kind.validateNode === undefined) return [];
+      const names = new Set(getPossibleTargets(fault).flatMap(({ nodes = [] }) => nodes));
+      const reason = topology.nodes
+        .filter(({ name }) => names.has(name))
+        .map((node) => kind.validateNode?.(fault.params, node, listDiskPaths(node)))
+        .find((each) => each !== undefined);
+      if (reason === undefined) return [];
+      return [{ position: step.position, message: `step '${step.id}' (${kind.name}): ${reason}` }];
+    }),
+  );
+  if (problems.length === 0) return;
+  throw new ChaosError('invalid', `${formatCount(problems.length, 'problem')} in ${file}`, { problems });
 }
 
 /**

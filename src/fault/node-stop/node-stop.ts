@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { listDiskPaths } from '../../lab/disks.ts';
 import type { TopologyNode } from '../../lab/topology.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
@@ -43,12 +42,16 @@ export const nodeStop: NodeFaultKind<NodeStopParams> = {
   load: async () => (await import('./node-stop-runtime.ts')).injectNodeStop,
 };
 
-function validateNode({ unsynced }: NodeStopParams, node: TopologyNode): string | undefined {
+function validateNode(
+  { unsynced }: NodeStopParams,
+  node: TopologyNode,
+  diskPaths: readonly string[],
+): string | undefined {
   // A default of 'keep' would let a program that never syncs pass a test that was meant as a power failure.
   if (unsynced === undefined && node.disks !== undefined) {
     return `node '${node.name}' has disks, so add 'unsynced: lose' (a power failure) or 'unsynced: keep' (all written data survives)`;
   }
-  if (unsynced === 'lose' && listDiskPaths(node).length === 0) {
+  if (unsynced === 'lose' && diskPaths.length === 0) {
     return `node '${node.name}' has no disk, so it loses synced files too; declare one in the lab file with config: {vars: {chaos: {disks: [/data]}}}, or remove 'unsynced'`;
   }
   return undefined;

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { isMap } from '../../scenario/is-map.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import { DEFAULT_DISK_BYTES, isAtOrBelow } from '../disks.ts';
+import { DEFAULT_DISK_BYTES, isAtOrBelow } from '../../service/disks.ts';
 import type { DiskSettings } from '../topology.ts';
 import type { LabFile } from './lab-file.ts';
 import { parseByteSize } from './node-settings.ts';

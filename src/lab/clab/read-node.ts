@@ -4,7 +4,7 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import { findUnconfiguredDaemons, withAddedDaemons, findMissingDaemons } from '../../service/added-daemons.ts';
 import { thirdPartyImage, findBuiltInImage, images } from '../../service/registry.ts';
 import type { ImageDefinition } from '../../service/service.ts';
-import { listImageDiskPaths } from '../disks.ts';
+import { listImageDiskPaths } from '../../service/disks.ts';
 import type { DiskSettings, IgnoredSetting, NodeSettings, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
 import { resolveHostPath, readNodeBinds, type BindContext } from './binds.ts';
 import type { LocatedString } from './node-definition.ts';

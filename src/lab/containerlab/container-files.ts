@@ -4,7 +4,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { thirdPartyImage, images } from '../../service/registry.ts';
 import type { ImageDefinition, ImageStartPlan } from '../../service/service.ts';
 import { createHostsFile } from '../hosts-file.ts';
-import { listImageDiskPaths } from '../disks.ts';
+import { listImageDiskPaths } from '../../service/disks.ts';
 import type { LabContext } from '../lab.ts';
 import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import { makeOwnedDirectories } from '../owned-directory.ts';

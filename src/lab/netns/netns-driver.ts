@@ -3,7 +3,7 @@ import type { ImageManifest, ImageConfig } from '../../image/manifest.ts';
 import { getNodeImageDefinition } from '../../service/added-daemons.ts';
 import { EMPTY_START_PLAN, type ImageDefinition, type ImageStartPlan } from '../../service/service.ts';
 import { createEnvironmentBuilder } from '../container-environment.ts';
-import { isAtOrBelow } from '../disks.ts';
+import { isAtOrBelow } from '../../service/disks.ts';
 import { createHostsFile } from '../hosts-file.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
 import { mergeSysctls, toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';

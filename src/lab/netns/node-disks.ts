@@ -6,7 +6,7 @@ import { copyTree } from '../../linux/fs/copy-tree.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 import type { TmpfsDirectory } from '../../service/service.ts';
-import { DEFAULT_DISK_BYTES } from '../disks.ts';
+import { DEFAULT_DISK_BYTES } from '../../service/disks.ts';
 import type { NodeDisk } from '../lab.ts';
 import type { DiskSettings } from '../topology.ts';
 
@@ -72,6 +72,8 @@ export class NodeDisks {
    * through a symbolic link on a disk.
    */
   mountAfter(enterRoot: () => void): void {
+    const unrecovered = this.all.find(({ volume }) => volume?.isShutDown === true);
+    if (unrecovered !== undefined) throw new Error(`${this.#node}: disk ${unrecovered.path} has not been recovered`);
     const opened = this.#declaredDisks.map(({ path, source }) => ({ path, fd: openSync(source, 'r') }));
     try {
       enterRoot();

@@ -5,7 +5,6 @@ import type { StepData } from '../../scenario/schema-step.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { planAction, planGuard } from './actions-and-guards.ts';
 import { validateAttachedSteps } from './validate-attached.ts';
-import { validateTargetNodes } from './validate-target-nodes.ts';
 import { describeFault } from '../describe/describe-fault.ts';
 import { createFaultPlanner } from './plan-faults.ts';
 import { planActivePeriods } from './flap.ts';
@@ -42,7 +41,6 @@ export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
     });
   });
   validateAttachedSteps(context, steps);
-  validateTargetNodes(context, steps);
   return steps.sort(compareByStart);
 }
 

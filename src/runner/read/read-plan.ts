@@ -6,7 +6,7 @@ import { labEnvironment, resolveLabImages } from '../../scenario/lab-environment
 import { resolveParams, type ParamOverrides } from '../../scenario/params.ts';
 import { readScenario, type Scenario } from '../../scenario/read-scenario.ts';
 import { readLab, readUserFile, type TargetMachine, type LoadedLab } from './read-lab.ts';
-import { checkFaultServices } from '../check-faults.ts';
+import { checkFaultNodes, checkFaultServices } from '../check-faults.ts';
 import { getWarpCertificateNotices } from '../lab-date.ts';
 import { getHostProgramNotices } from '../bound/service-notices.ts';
 
@@ -59,6 +59,7 @@ export async function planScenario(scenario: Scenario, inputs: PlanInputs): Prom
     },
   });
   checkFaultServices(plan);
+  checkFaultNodes(plan);
   const notHonoured = [
     ...plan.topology.notHonoured,
     ...getHostProgramNotices(plan),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { ChaosError, type Problem } from '../../../../src/errors/chaos-error.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 import { makePlan } from '../../../../src/plan/make-plan.ts';
-import { findUnsupportedFaults } from '../../../../src/runner/check-faults.ts';
+import { checkFaultNodes, findUnsupportedFaults } from '../../../../src/runner/check-faults.ts';
 import { chooseKernelConfig } from '../../../../src/runner/kernel-needs.ts';
 import { readScenario } from '../../../../src/scenario/read-scenario.ts';
 
@@ -85,7 +85,9 @@ describe('node-stop on nodes with disks', () => {
   const lab = readLab([`app: {${withDisks('[/data]')}}`, 'pg: {image: postgres}', 'bare: {}']);
   function plan(params: string) {
     const text = `name: s\nlab: x.clab.yml\ntimeline: [{id: off, at: 1s, for: 1s, node-stop: {${params}}}]\n`;
-    return makePlan(readScenario(text, 's.yml'), lab, { seed: 1 });
+    const planned = makePlan(readScenario(text, 's.yml'), lab, { seed: 1 });
+    checkFaultNodes(planned);
+    return planned;
   }
 
   it('needs block devices and the full kernel only for the targets of a power failure', () => {
