@@ -17,6 +17,14 @@ function getRoleFromMetrics(events, node: string, seconds: number): unknown {
   return read('has-leader') === true ? 'follower' : 'no-leader';
 }
 
+/** While `quorum` waits for a member's timeout, it does not poll the other members, so it is no reference then. */
+function isQuorumStalled(events, ms: number): boolean {
+  return events.some(
+    ({ signal, value, since, t }) =>
+      signal.startsWith('db.role') && value === null && ms >= since / 1e6 && ms < t / 1e6,
+  );
+}
+
 describe("the values observer on etcd's metrics", function () {
   this.timeout(600_000);
 
@@ -37,7 +45,7 @@ describe("the values observer on etcd's metrics", function () {
           const expected = role === null || role === 'down' ? 'silent' : role;
           const actual = getRoleFromMetrics(events, node, ms / 1000);
           if (actual === expected) seen.add(actual);
-          disagreementMs = actual === expected ? 0 : disagreementMs + STEP_MS;
+          disagreementMs = actual === expected || isQuorumStalled(events, ms) ? 0 : disagreementMs + STEP_MS;
           longestMs = Math.max(longestMs, disagreementMs);
           assert.ok(disagreementMs <= MAX_DISAGREEMENT_MS, `${node} at ${ms} ms: ${actual}, but quorum says ${role}`);
         }
