@@ -127,6 +127,5 @@ function countLeadingZeros(data: Buffer): number {
 
 /** Removes a BOM, a carriage return, and the escape sequences that color a line. */
 function decodeLine(line: Buffer): string {
-  // eslint-disable-next-line no-control-regex -- A color sequence starts with ESC.
   return line.toString().replaceAll(/^\uFEFF|\r$|\x1b\[[\d;]*m/gu, '');
 }
