@@ -20,7 +20,10 @@ export interface AssignAddressesOptions {
   readonly usesContainers: boolean;
 }
 
-/** Returns the nodes with the addresses that chaos sets: those in the links' fields, and the automatic ones. */
+/**
+ * Returns the nodes with the addresses that chaos sets for `addresses: auto`: those in the links' fields, and automatic
+ * ones. As in containerlab, other nodes get none, because their scripts may add the addresses in the fields.
+ */
 export function assignAddresses(
   lab: LabFile,
   topology: Pick<Topology, 'nodes' | 'links'>,
@@ -28,7 +31,7 @@ export function assignAddresses(
 ): readonly TopologyNode[] {
   const { nodes } = topology;
   const autoNodes = new Set(nodes.filter((node) => readIsAuto(lab, node, usesContainers)).map(({ name }) => name));
-  if (autoNodes.size === 0 && linkAddresses.size === 0) return nodes;
+  if (autoNodes.size === 0) return nodes;
   // The ports of a switch have no addresses.
   const switches = new Set(nodes.filter(({ mappedImage }) => mappedImage === 'bridge').map(({ name }) => name));
   const endpoints = listEndpoints(topology).filter(({ node }) => !switches.has(node));
@@ -64,7 +67,7 @@ export function assignAddresses(
   }
 
   const addressesByNode = new Map<string, InterfaceAddress[]>([...autoNodes].map((name) => [name, []]));
-  for (const end of endpoints) {
+  for (const end of endpoints.filter(({ node }) => autoNodes.has(node))) {
     // An `exec` line fails if its address already exists.
     const fromLink = getLinkAddresses(end).filter((address) => !getExecAddresses(end).includes(address));
     for (const address of [automatic.get(end) ?? [], fromLink].flat()) {

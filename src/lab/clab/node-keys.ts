@@ -138,7 +138,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
       behavior:
         "[restarts](crashes.md#restart-policy) `cmd` or the image's daemons when they exit; the default is `no`",
     },
-    { behavior: 'same as netns for built-in images; for other images, only `no` is accepted' },
+    { behavior: 'same as netns for built-in images; ignored with a notice for other images' },
   ),
   'auto-remove': supported('flag', 'no effect: everything is removed when the run ends'),
   'link-apply-mode': supported('text', NO_EFFECT),

@@ -31,26 +31,14 @@ const WAITING_STAGES: readonly (readonly [stage: string, before: WaitFor['before
   ['configure', undefined],
 ];
 
-/**
- * Reads `restart-policy`. Unlike in containerlab, the default is `no`.
- * @param foreignContainerImage The image, if Docker itself runs the node's command.
- */
-export function readRestartPolicy(
-  file: LabFile,
-  node: InheritedNode,
-  foreignContainerImage: string | undefined,
-): RestartPolicy | undefined {
+/** Reads `restart-policy`. Unlike in containerlab, the default is `no`. */
+export function readRestartPolicy(file: LabFile, node: InheritedNode): RestartPolicy | undefined {
   const entry = node.getString('restart-policy');
-  if (entry === undefined || entry.text === 'no') return undefined;
-  const policy = RESTART_POLICIES.find((each) => each === entry.text);
+  if (entry === undefined || ['', 'no'].includes(entry.text.toLowerCase())) return undefined;
+  const policy = RESTART_POLICIES.find((each) => each === entry.text.toLowerCase());
   if (policy === undefined) {
     const expected = ['no', ...RESTART_POLICIES].join(', ');
     file.reportProblem(entry.path, { message: `unknown restart policy '${entry.text}'`, expected });
-  } else if (foreignContainerImage !== undefined) {
-    file.reportProblem(entry.path, {
-      message: `node '${node.name}' cannot have a restart policy: a container of '${foreignContainerImage}' would restart without its links`,
-      hint: "use --driver netns, or set restart-policy: 'no' on this node",
-    });
   }
   return policy;
 }

@@ -127,9 +127,12 @@ class NodeReader {
     const settings = readNodeSettings(this.#file, this.#node, isForeign);
     // In a running lab, Docker applies the policy.
     if (isRunning) return settings;
-    const containerImage = isForeign && allowsForeignImages ? this.#requestedImage()?.text : undefined;
-    const restartPolicy = readRestartPolicy(this.#file, this.#node, containerImage);
-    return restartPolicy === undefined ? settings : { ...settings, restartPolicy };
+    const restartPolicy = readRestartPolicy(this.#file, this.#node);
+    if (restartPolicy === undefined) return settings;
+    if (!isForeign || !allowsForeignImages) return { ...settings, restartPolicy };
+    const path = this.#node.getString('restart-policy')?.path ?? this.#path;
+    this.#reportIgnored('restart-policy', path, 'not applied, because the container would restart without its links');
+    return settings;
   }
 
   /** Returns the packages to add to the image, or undefined if there are none. */

@@ -89,11 +89,20 @@ describe('addresses on links', () => {
       "a:eth1 b:eth1 ipv4: [10.0.0.1/24, 10.0.0.2/24], ipv6: ['', 'FD00:0::2/64']",
       'a:eth3 b:eth3 }\n    - { type: veth, endpoints: [{ node: a, interface: eth2, ipv4: 10.1.0.0/31 }, { node: b, interface: eth2 }]',
     ];
-    assert.deepEqual(listAddresses(nodes, links, { defaults: '' }), [
+    assert.deepEqual(listAddresses(nodes, links), [
       'a:eth1 10.0.0.1/24',
+      'a:eth3 10.200.1.1/24',
       'a:eth2 10.1.0.0/31',
       'b:eth1 fd00::2/64',
+      'b:eth3 10.200.1.2/24',
+      'b:eth2 10.1.0.1/31',
     ]);
+  });
+
+  it('leaves them to the lab unless the node has automatic addresses', () => {
+    const links = ['a:eth1 b:eth1 ipv4: [10.0.0.1/24, 10.0.0.2/24]'];
+    assert.deepEqual(listAddresses('a: {}, b: {}', links, { defaults: '' }), []);
+    assert.deepEqual(listAddresses(`a: {}, b: { ${MANUAL} }`, links), ['a:eth1 10.0.0.1/24']);
   });
 
   it('rejects invalid addresses', () => {
@@ -164,10 +173,18 @@ describe('restart-policy', () => {
     );
   });
 
-  it('rejects an unknown policy and a foreign container', () => {
+  it('rejects an unknown policy, and ignores the policy of a foreign container with a notice', () => {
     const link = ['a:eth1 b:eth1'];
     assertRejected(/unknown restart policy 'sometimes'/u, 'a: { restart-policy: sometimes }, b: {}', link);
     const options = { defaults: 'restart-policy: always', foreignImages: true };
-    assertRejected(/cannot have a restart policy/u, 'a: { image: acme/web }, b: {}', link, options);
+    const { nodes, notHonoured } = read('a: { image: acme/web }, b: {}', link, options);
+    assert.deepEqual(
+      nodes.map(({ settings }) => settings?.restartPolicy),
+      [undefined, 'always'],
+    );
+    assert.deepEqual(
+      notHonoured.map(({ key }) => key),
+      ['restart-policy'],
+    );
   });
 });
