@@ -61,6 +61,7 @@ const WARP = [
   'run/convergence',
   'run/debug',
   'run/documented-examples',
+  'run/example-nats',
   'run/export',
   'run/flaps',
   'run/from-your-tests',
@@ -94,6 +95,7 @@ const WARP = [
 const EXTENDED = [
   'observe/assertions/drivers',
   'probe/clusters-seeds',
+  'run/example-clusters',
   'containerlab/flaky-wan',
   'containerlab/managed-nodes',
   'containerlab/public-labs',
