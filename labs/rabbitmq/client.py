@@ -1,5 +1,5 @@
 """A ledger client for a RabbitMQ quorum queue. It publishes with confirms, and drains the queue at the end."""
-import json, signal, sys
+import functools, json, signal, sys
 import pika
 
 channels = {}
@@ -7,12 +7,20 @@ channels = {}
 
 def connect(address):
     channel = pika.BlockingConnection(pika.ConnectionParameters(address, heartbeat=0)).channel()
-    channel.queue_declare("orders", durable=True, arguments={"x-queue-type": "quorum"})
     channel.confirm_delivery()
     return channel
 
 
+@functools.cache  # runs until it has succeeded once
+def declare_queue():
+    """A queue gets replicas only on the nodes that have already joined, so this fails until all nodes are up."""
+    for address in addresses:
+        channels[address] = channels.get(address) or connect(address)
+    channels.pop(addresses[0]).queue_declare("orders", durable=True, arguments={"x-queue-type": "quorum"})
+
+
 def handle(request):
+    declare_queue()
     # The channel is put back only after a success, so a late confirm cannot acknowledge another message.
     channel = channels.pop(request["address"], None) or connect(request["address"])
     if request["type"] == "add":
@@ -37,6 +45,7 @@ for line in sys.stdin:
     request = json.loads(line)["body"]
     if request["type"] == "init":
         timeout = request["timeout_ms"] / 1000
+        addresses = [member["address"] for member in request["members"]]
         reply = {"type": "init_ok"}
     else:
         try:
