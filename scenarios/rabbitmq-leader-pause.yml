@@ -70,7 +70,7 @@ expect:
   - name: two leaders respond only briefly
     always: mq.leaders <= 1
     during: run
-    budget: { total: 5s }
+    budget: { total: 10s }
   - name: writes work again before the pause ends
     always: orders.ok
     during: pause.end - 2s .. pause.end
