@@ -12,8 +12,7 @@ import { matchFrameTransits } from './frame-transits.ts';
 import { buildPageData } from './html/build-page-data.ts';
 import type { PageAssets } from './html/html-page.ts';
 import { renderReportHtml } from './html/report-html.ts';
-import { createJepsenRenderers } from './jepsen-files.ts';
-import { maskClientOutput } from './mask-client-output.ts';
+import { createClientOutputMasker } from './mask-client-output.ts';
 import { computeRunLedgerStats } from './ledgers.ts';
 import { renderRunJunit } from './junit.ts';
 import { buildReport, type ReportSource } from './build-report.ts';
@@ -78,7 +77,8 @@ export function renderReports({ run, events, host, page }: RunText): RenderedRep
 /** Evaluates a run from its logs and builds its report. */
 export function evaluateLogs(logs: RunLogs): EvaluatedRun {
   const { digest, readError, daemonLines, isInProgress = false } = logs;
-  const events = maskClientOutput(logs.events, logs.run);
+  const mask = createClientOutputMasker(logs.run);
+  const events = mask === undefined ? logs.events : logs.events.map(mask);
   const run = withResolvedTargets(logs.run, events);
   const hostLog = readHostEvents(logs.host ?? '');
   const hostEvents = hostLog.records;
@@ -115,6 +115,5 @@ export function createReportRenderers(
     ...(page !== undefined && {
       'report.html': () => renderReportHtml(sanitizeStrings(buildPageData(reportSource, report)), page),
     }),
-    ...createJepsenRenderers(reportSource.events),
   };
 }

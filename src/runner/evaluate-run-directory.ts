@@ -6,6 +6,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { makeDirectory } from '../linux/fs/make-directory.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
 import type { PageAssets } from '../report/html/html-page.ts';
+import { createJepsenRenderers } from '../report/jepsen-files.ts';
 import { createReportRenderers, evaluateLogs, type EvaluatedRun } from '../report/render-reports.ts';
 import { readDaemonLines } from './daemon-logs.ts';
 import { withDashboardLink } from './link-dashboard.ts';
@@ -63,7 +64,11 @@ function readText(path: string): string {
  * @returns their paths
  */
 export function writeReports(directory: string, evaluated: EvaluatedRun): readonly string[] {
-  return Object.entries(createReportRenderers(evaluated, readPageAssets())).map(([name, render]) => {
+  const renderers = {
+    ...createReportRenderers(evaluated, readPageAssets()),
+    ...createJepsenRenderers(evaluated.reportSource.events),
+  };
+  return Object.entries(renderers).map(([name, render]) => {
     const path = join(directory, name);
     const text = name === 'report.html' ? withDashboardLink(render(), directory) : render();
     try {

@@ -42,6 +42,13 @@ describe('Jepsen histories', () => {
     assert.deepEqual([...listJepsenHistories(failed, 0).keys()], ['set']);
   });
 
+  it('writes no file for a ledger with more than a million requests', () => {
+    const request = { ...append(1, 0), type: 'store-request', ledger: 'orders' };
+    const listFiles = (count: number) => Object.keys(createJepsenRenderers(new Array(count).fill(request)));
+    assert.deepEqual(listFiles(1_000_000), ['jepsen/orders.set.json']);
+    assert.deepEqual(listFiles(1_000_001), []);
+  });
+
   it('keeps operations that touch in the same nanosecond concurrent', () => {
     assert.deepEqual(summarize(toLedgerLog([write('x', 1), read('x', 1.1), write('y', 1.1)]), 'r0'), [
       ...['0 invoke write "x"', '1 invoke read null', '2 invoke write "y"'],
