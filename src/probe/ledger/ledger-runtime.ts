@@ -220,7 +220,10 @@ class LedgerRecorder {
     this.#context.emit(nowNs, { type: 'store-closed', ledger: id });
   }
 
-  /** Publishes the signals that are only known at the end. They apply to the whole run, and stay unknown if a custom client has failed. */
+  /**
+   * Publishes the signals that are only known at the end. They apply to the whole run, and stay unknown if a custom
+   * client has failed.
+   */
   publishFinalSignals(contents: readonly DatabaseContentEvent[], hasClientFailed: boolean): void {
     const { id, linkNamespace, set } = this.#context;
     const nowNs = linkNamespace.now();

@@ -57,6 +57,8 @@ export class CommandClient implements CustomClient {
       return { told: 'unknown', problem: 'timeout' };
     }
     const failure = this.#evaluateExit(name, exit, process.getStderrTail());
+    // A read that fails halfway may already have removed the records that it printed from a queue.
+    if (failure?.told === 'failed' && name === 'read' && byteCount > 0) return { ...failure, told: 'unknown' };
     if (failure !== undefined || name === 'append') return failure ?? { told: 'acked' };
     const lines = Buffer.concat(chunks).toString('utf8').split('\n');
     return { told: 'acked', elements: lines.map((line) => line.trim()).filter((line) => line !== '') };

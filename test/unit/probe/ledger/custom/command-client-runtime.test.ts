@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { CommandClient } from '../../../../../src/probe/ledger/custom/command-client-runtime.ts';
+
+/** Returns the outcome of a read whose command prints `stdout`, and exits with a code in `not-applied`. */
+async function readAndFail(stdout: string) {
+  const launcher = {
+    start(_argv, _env, onOutput: (chunk: Buffer) => void) {
+      if (stdout !== '') onOutput(Buffer.from(stdout));
+      const ended = Promise.resolve({ code: 7, signal: null, isInterrupted: false });
+      return { ended, closeInput: () => undefined, getStderrTail: () => '' };
+    },
+  };
+  const store = { append: ['push'], read: ['pop'], 'not-applied': [7], 'final-read': 'drain' } as const;
+  const client = new CommandClient(launcher as never, store as never, 'orders');
+  return (await client.request({ type: 'read' }, { member: 'db', address: '10.0.0.1' }, 1e9)).told;
+}
+
+describe('a ledger client made of commands', () => {
+  it('counts a failed read as unknown if it has printed records', async () => {
+    assert.equal(await readAndFail(''), 'failed');
+    assert.equal(await readAndFail('client-1\n'), 'unknown');
+  });
+});
