@@ -72,7 +72,6 @@ const WARP = [
   'run/managed-nodes/managed-nodes',
   'run/not-delivered',
   'run/other-cpu',
-  'run/resync',
   'run/rings',
   'run/routed-sites',
   'run/storms',
@@ -91,15 +90,20 @@ const WARP = [
   'service/redis',
 ];
 
-/** Slow variants of features that shorter tests also cover. `.ci/run` leaves them to `npm run test:soak`. */
+/** Slow tests of features that shorter tests cover at least in part. `.ci/run` leaves them to `npm run test:soak`. */
 const EXTENDED = [
-  'observe/assertions/drivers',
-  'probe/clusters-seeds',
-  'run/example-clusters',
   'containerlab/flaky-wan',
   'containerlab/managed-nodes',
   'containerlab/public-labs',
+  'machine/attached/ledger',
+  'machine/docker-location',
+  'machine/lab-commands',
+  'observe/assertions/drivers',
+  'probe/clusters-seeds',
+  'run/example-clusters',
   'run/flaky-wan-elsewhere',
+  'run/flap-and-black-hole',
+  'run/resync',
 ];
 
 /** These take minutes. They start first, so that no worker is left alone with one of them at the end. */
