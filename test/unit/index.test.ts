@@ -105,7 +105,7 @@ describe('the public API', () => {
     );
     assert.equal(
       listMembers(Object.values(chaos.observerKinds)),
-      'about better chain example load name refuse schema shows signals',
+      'about better chain checkDriver example getPreferences load name refuse schema selectsNodes shows signals',
     );
     assert.equal(
       listMembers(Object.values(chaos.probeKinds)),
