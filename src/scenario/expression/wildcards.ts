@@ -65,13 +65,14 @@ function splitPath(path: string): readonly string[] {
 
 /**
  * Splits a path into its name and its keys. `db.pg1.role` and `db.role["pg1"]` give the same result, so both spellings
- * of a wildcard find all nodes. An observer that uses the first form needs the second for a node name with a dot.
+ * of a wildcard find all nodes. A node name may contain dots, so all middle segments are one key.
  */
 function parsePath(path: string): { readonly name: string; readonly keys: readonly string[] } {
   const bracket = path.includes('[') ? path.indexOf('[') : path.length;
   const [source = '', ...segments] = path.slice(0, bracket).split('.');
   const name = `${source}.${segments.pop() ?? ''}`;
-  const segmentKeys = segments.map((segment) => (segment === '*' ? segment : `"${segment}"`));
+  const node = segments.join('.');
+  const segmentKeys = node === '' ? [] : [node === '*' ? node : `"${node}"`];
   return { name, keys: [...segmentKeys, ...splitPath(path.slice(bracket))] };
 }
 

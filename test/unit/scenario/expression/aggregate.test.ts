@@ -203,3 +203,16 @@ describe('aggregates in expressions', () => {
     });
   });
 });
+
+describe('a wildcard', () => {
+  it('includes a node whose name contains a dot', () => {
+    const signals = new Map(['db.a.up', 'db.b.east.up'].map((path) => [path, { path, valueType: 'boolean' }]));
+    for (const text of ['all(db.*.up)', 'all(db.up[*])']) {
+      const { expression } = checkExpression(parseExpression(text), { signals, params: {} });
+      assert.deepEqual(
+        expression.members.map(({ name }) => name),
+        ['a', 'b.east'],
+      );
+    }
+  });
+});
