@@ -1,6 +1,6 @@
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { diagnoseStartFailure } from '../../lab/diagnose-start-failure.ts';
-import type { CommandResult, StartedNode } from '../../lab/lab.ts';
+import { isPoweredOff, type CommandResult, type StartedNode } from '../../lab/lab.ts';
 import { evaluateCommand } from '../../probe/command/command-result.ts';
 import { failedPoll, invalidPoll, silentPoll, type Poll } from './poll.ts';
 import type { ResponseReader } from './read-response.ts';
@@ -36,7 +36,8 @@ export function openCommandSource(
       onTimeout = PAUSED;
       if (!(await waitUntilResumed(node.initPid, signal))) return PAUSED;
       onTimeout = undefined;
-      if (isNodeDown(node)) return silentPoll(NODE_DOWN);
+      // After a power-on, a node without programs of its own has no init until a command starts it.
+      if (node.container === undefined ? isPoweredOff(node) : isNodeDown(node)) return silentPoll(NODE_DOWN);
       const run = runCommand(node, argv, signal, () => (onTimeout = TOO_LARGE)).then(
         (result) => (result === undefined ? TOO_LARGE : evaluateResult(result, rules, read)),
         (error: unknown) => invalidPoll(diagnoseStartFailure(node.initPid, argv[0] ?? '') ?? errorMessage(error)),

@@ -1,5 +1,5 @@
 import { errorMessage } from '../../errors/chaos-error.ts';
-import type { LabEvent, StartedNode } from '../../lab/lab.ts';
+import type { LabEvent, NodeDisk, StartedNode } from '../../lab/lab.ts';
 import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
 import { isAlive, processesInNetns, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { WatchContext } from '../watch.ts';
@@ -22,6 +22,8 @@ export class LogSource implements ValueSource {
   #process: ProcessInfo | undefined;
   /** Why lines were skipped. This is permanent, because the counts and the last match are no longer known. */
   #failure: string | undefined;
+  /** Set if `file` is on a disk, which can also be read while the node is down. `path` starts at the disk's root. */
+  #onDisk: { readonly disk: NodeDisk; readonly path: string } | undefined;
   #hasFoundLog = false;
   #isClosed = false;
 
@@ -72,7 +74,9 @@ export class LogSource implements ValueSource {
   /** Reads the last lines of a program as soon as it ends, so that they are not taken for lines of its successor. */
   #onLabEvent(event: LabEvent): void {
     const hasExited = event.type === 'service-exited' && event.service === this.#params.program;
-    if (!(hasExited || event.type === 'node-down') || event.node !== this.#node.name) return;
+    // After a power failure, the last lines cannot be read until the disk has been recovered.
+    const isDiskBack = event.type === 'node-up' && this.#onDisk !== undefined;
+    if (!(hasExited || isDiskBack || event.type === 'node-down') || event.node !== this.#node.name) return;
     this.#endProgram();
     this.#process = undefined;
     // An open file would keep the node's file system mounted.
@@ -96,7 +100,7 @@ export class LogSource implements ValueSource {
   }
 
   #readLines(onLine: (line: string) => void): void {
-    if (this.#failure !== undefined || this.#isClosed) return;
+    if (this.#failure !== undefined || this.#isClosed || this.#onDisk?.disk.volume?.isShutDown === true) return;
     try {
       this.#tail.read(this.#findPath(), onLine);
       this.#hasFoundLog ||= this.#tail.isOpen;
@@ -108,12 +112,19 @@ export class LogSource implements ValueSource {
 
   /** A process that is not a service usually inherits the output of the node's `cmd`. */
   #findPath(): string | undefined {
-    const { initPid, services } = this.#node;
+    const { initPid, services, disks = [] } = this.#node;
     const { file, program } = this.#params;
     if (file === undefined) {
       return (services.find(({ name }) => name === program) ?? services.find(({ name }) => name === 'cmd'))?.logPath;
     }
-    return initPid === null || isNodeDown(this.#node) ? undefined : resolveInRoot(`/proc/${initPid}/root`, file);
+    if (initPid === null || isNodeDown(this.#node)) {
+      return this.#onDisk && resolveInRoot(this.#onDisk.disk.source, this.#onDisk.path);
+    }
+    const root = `/proc/${initPid}/root`;
+    const path = resolveInRoot(root, file);
+    const disk = disks.findLast((each) => path.startsWith(`${root}${each.path}/`));
+    this.#onDisk = disk && { disk, path: path.slice(root.length + disk.path.length) };
+    return path;
   }
 
   /** Returns the same object for as long as the same process runs. */

@@ -1,8 +1,19 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compileLinearPattern } from '../../../../src/observe/values/linear-pattern-runtime.ts';
+import { LogSource } from '../../../../src/observe/values/log-source-runtime.ts';
 import { LogTail } from '../../../../src/observe/values/log-tail-runtime.ts';
 import { LogValues } from '../../../../src/observe/values/log-values.ts';
 
@@ -123,5 +134,54 @@ describe('LogValues', () => {
   it('takes no value from a line that an earlier process may have written', () => {
     values.addLine('ready, peers 2, term 1', true);
     assert.equal(read(), 'term=undefined peers=undefined ready=undefined terms=1');
+  });
+});
+
+describe('LogSource', () => {
+  let directory, netnsFd;
+
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), 'chaos-test-'));
+    netnsFd = openSync('/proc/self/ns/net', 'r');
+  });
+
+  afterEach(() => {
+    closeSync(netnsFd);
+    rmSync(directory, { recursive: true });
+  });
+
+  it('reads the last lines on a disk after a power failure, and does not take them for lines of the next boot', async () => {
+    const file = join(directory, 'app.log');
+    const [volume, power] = [{ isShutDown: false }, { isOn: true }];
+    const services = [{ name: 'cmd', pid: process.pid }];
+    const disks = [{ path: directory, source: directory, volume }];
+    const node = { name: 'a', initPid: process.pid, netnsFd, power, services, disks };
+    const values = new LogValues(
+      { term: { match: 'term (.+)', type: 'count' }, terms: { count: 'term' } },
+      compileLinearPattern,
+    );
+    let emit;
+    const source = new LogSource(node, { file, program: 'cmd' }, values, {
+      onLabEvent: (listener) => (emit = listener),
+    });
+    const poll = async () => {
+      const { readings } = await source.poll(new AbortController().signal);
+      return [readings.get('term')?.value, readings.get('terms').value];
+    };
+    writeFileSync(file, 'term 1\n');
+    assert.deepEqual(await poll(), [1, 1]);
+
+    appendFileSync(file, 'term 2\n');
+    [volume.isShutDown, power.isOn, node.initPid] = [true, false, null];
+    emit({ type: 'node-down', node: 'a' });
+    assert.deepEqual(await poll(), [undefined, 1], 'a disk that is shut down fails every read');
+
+    [volume.isShutDown, power.isOn] = [false, true];
+    emit({ type: 'node-up', node: 'a' });
+    node.initPid = process.pid;
+    assert.deepEqual(await poll(), [undefined, 2]);
+    appendFileSync(file, 'term 3\n');
+    assert.deepEqual(await poll(), [3, 3]);
+    source.close();
   });
 });
