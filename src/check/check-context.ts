@@ -81,7 +81,9 @@ export function explainMissingData(expression: Expression, context: CheckContext
     (path) => !wasEverKnown(context.histories.get(path), span.fromNs, span.toNs),
   );
   if (missingSignals.length === 0 || isDecidedWithout(missingSignals, expression, context, span)) return undefined;
-  const names = formatUnknownSignals(missingSignals, context.histories, span.toNs);
+  const names = formatUnknownSignals(missingSignals, context.histories, span.toNs, (id) =>
+    context.lags.has(`${id}.ok`),
+  );
   return `${names} had no value in this window`;
 }
 
@@ -95,8 +97,10 @@ function isDecidedWithout(
   context: CheckContext,
   span: TimeSpan,
 ): boolean {
-  const isMissing = (part: Expression): boolean =>
-    part.type === 'signal' && part.definition === undefined && missingSignals.includes(part.path);
+  const isMissing = (part: Expression): boolean => {
+    if (part.type !== 'signal') return false;
+    return part.definition ? getOperands(part.definition).some(isMissing) : missingSignals.includes(part.path);
+  };
   if (getOperands(expression).some(isMissing)) return false;
   return getObservedIntervals(expression, context, span).some(({ value }) => value !== null);
 }

@@ -238,7 +238,8 @@ function measureConvergence(
   if (event === undefined || boundary.atNs === Infinity)
     return createUnknownValue(`no fault or action started or ended at ${window.text}`);
   const span = { fromNs: event.fromNs, toNs: event.toNs };
-  const computeConvergence = context.histories.has(`${id}.way`) ? computeFlowConvergence : computeTableConvergence;
+  const isObserver = context.routing().routeObservers.includes(id);
+  const computeConvergence = isObserver ? computeTableConvergence : computeFlowConvergence;
   const { outcome, fullNs, resolutionNs } = computeConvergence(id, event, context);
   if (fullNs === null) {
     const period = `the ${formatNs(span.toNs - span.fromNs)} from ${window.text} to the next event or the end of the run`;

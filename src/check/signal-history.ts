@@ -86,12 +86,18 @@ export function wasEverKnown(history: SignalHistory | undefined, fromNs: number,
 /**
  * Lists signals that had no value, for example 'web.latency (the last request of web failed: refused)'. A probe whose
  * requests all fail has no latency, but it reports the reason.
+ * @param isProbe Needed because an observer may have a derived signal named `problem`.
  */
-export function formatUnknownSignals(paths: readonly string[], histories: SignalHistories, toNs: number): string {
+export function formatUnknownSignals(
+  paths: readonly string[],
+  histories: SignalHistories,
+  toNs: number,
+  isProbe: (id: string) => boolean,
+): string {
   const texts = paths.map((path) => {
     const [source = ''] = path.split('.');
     const problem = getSignalValueAt(histories.get(`${source}.problem`), toNs);
-    const hasProblem = typeof problem === 'string' && problem !== 'none';
+    const hasProblem = isProbe(source) && typeof problem === 'string' && problem !== 'none';
     return hasProblem ? `${path} (the last request of ${source} ${formatRequestFailure({ problem })})` : path;
   });
   return formatList(texts);

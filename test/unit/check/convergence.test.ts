@@ -27,6 +27,10 @@ describe('convergence', () => {
     ]);
   });
 
+  it("does not take an observer with a derived signal named 'way' for a probe", () => {
+    assert.deepEqual(analyze({ signals: { 'fib.way': [[-1, 'core']] } }).values, [4, 2, 3.75, 1.5]);
+  });
+
   it("measures full convergence from the last loss, even after a long good period", () => {
     const { flow } = analyze({ signals: { 'users.answered': [[-1, true], [10, false], [14, true], [21, false], [22, true]] } });
     assert.deepEqual([flow.firstMs, flow.fullMs], [4000, 12_000]);

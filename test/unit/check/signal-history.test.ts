@@ -91,11 +91,13 @@ describe('formatUnknownSignals', () => {
     const events = [
       signalEvent(1, 'refused', undefined, 'web.problem'),
       signalEvent(1, 'none', undefined, 'db.problem'),
+      signalEvent(1, 'fw-a', undefined, 'gw.problem'),
     ];
     const text = formatUnknownSignals(
       ['web.latency', 'db.latency', 'gw.x'],
       buildSignalHistories(events, new Set()),
       9,
+      (id) => id !== 'gw',
     );
     const reason = 'the last request of web failed: refused';
     assert.equal(text, `web.latency (${reason}), db.latency and gw.x`);

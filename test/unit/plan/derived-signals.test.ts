@@ -14,7 +14,12 @@ import { getProblemAtMark, plan } from './fixture.ts';
 const options = { kinds: allKinds };
 const NODES = ['fw-a', 'fw-b', 'server'];
 const holds = (node) => `gw.holds["${node}"]`;
-const DERIVED = ['holders: count(gw.*.holds)', 'holder: which(gw.holds[*])', 'safe: gw.holders <= $limit'];
+const DERIVED = [
+  'holders: count(gw.*.holds)',
+  'holder: which(gw.holds[*])',
+  'safe: gw.holders <= $limit',
+  `either: ${holds('fw-a')} or ${holds('fw-b')}`,
+];
 
 const scenario = (rest = '', derived = DERIVED) => `name: x
 lab: lab.clab.yml
@@ -105,6 +110,13 @@ describe('derived signals', () => {
       }
     });
     await fc.assert(property, { seed: Number(process.env['CHAOS_TEST_SEED'] ?? 1), numRuns: 500 });
+  });
+
+  it('treats a signal without any value in a definition as it does in the check itself', () => {
+    const outcomes = ['gw.either', `${holds('fw-a')} or ${holds('fw-b')}`].map(
+      (text) => evaluateCheck(`always: ${text}`, [[0, true]], [], []).outcome,
+    );
+    assert.deepEqual(outcomes, ['inconclusive', 'inconclusive']);
   });
 
   it('explains an unmet condition with the members', async () => {
