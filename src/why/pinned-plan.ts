@@ -1,7 +1,8 @@
 import { groupBy } from '../collections/group-by.ts';
 import type { CheckResult } from '../check/result.ts';
 import type { RunTimes } from '../check/run-times.ts';
-import type { Plan, PlannedStep } from '../plan/plan.ts';
+import { listAssertionObservers } from '../plan/assertion-observers.ts';
+import type { Plan, PlannedObserver, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { StepBoundaryEvent } from '../events/step-events.ts';
 
@@ -33,6 +34,7 @@ export function toPinnedPlan(
   });
   return {
     ...plan,
+    observers: withOptionalAssertions(plan),
     steps: steps.sort((a, b) => a.startNs - b.startNs),
     recovery: { type: 'time', forNs: times.endNs - (times.recoveryFromNs ?? 0) },
     checks: plan.checks.filter(({ name }) => name === check.name).map((planned) => ({ ...planned, known: null })),
@@ -40,6 +42,14 @@ export function toPinnedPlan(
     measures: [],
     answers: [],
   };
+}
+
+/** Without a fault, a program may never reach its error handling. That must not make the trial inconclusive. */
+function withOptionalAssertions(plan: Plan): readonly PlannedObserver[] {
+  const ids = new Set(listAssertionObservers(plan).map(({ id }) => id));
+  return plan.observers.map((observer) =>
+    ids.has(observer.id) ? { ...observer, params: { ...(observer.params as object), optional: true } } : observer,
+  );
 }
 
 function toPinnedStep(step: PlannedStep, boundaries: readonly StepBoundaryEvent[], seed: number): PlannedStep {

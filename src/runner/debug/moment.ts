@@ -85,6 +85,8 @@ function momentInFirstViolation(run: RunToDebug): DebugMoment {
       .flatMap(({ name, violations }) => violations.map((span) => ({ name, ...span })))
       .sort((a, b) => a.fromMs - b.fromMs);
     if (first === undefined) continue;
+    // An assertion can be violated before the lab is ready, but a replay cannot stop that early.
+    if (first.toMs < 0) return { atNs: 0, description: `after the first violation of "${first.name}"` };
     const atNs = first.fromMs * 1e6 + marginFor((first.toMs - first.fromMs) * 1e6);
     return { atNs, description: `in the first violation of "${first.name}"` };
   }

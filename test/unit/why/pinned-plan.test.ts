@@ -15,8 +15,8 @@ const planned = {
 };
 
 /** Pins the plan of a 100 s run in which `cut` was active from 10 s to 30 s. */
-function pinPlan(steps) {
-  const { run, events } = makeRun({ steps: { cut: [10, 30] }, plan: { steps } });
+function pinPlan(steps, observers = []) {
+  const { run, events } = makeRun({ steps: { cut: [10, 30] }, plan: { steps, observers } });
   return toPinnedPlan(run.plan, events, computeRunTimes(run, events), {
     name: 'it',
     form: 'always',
@@ -30,6 +30,15 @@ describe('toPinnedPlan', () => {
     const active = [{ fromNs: 10 * S, toNs: 30 * S }];
     assert.deepEqual(steps, [{ ...planned, startNs: 10 * S, endNs: 30 * S, active }]);
     assert.deepEqual(recovery, { type: 'time', forNs: 70 * S });
+  });
+
+  it('lets assertions stay unreached, because only a removed fault may reach them', () => {
+    const app = { id: 'app', kind: 'assertions', params: { nodes: ['a'] } };
+    const other = { id: 'gw', kind: 'vrrp', params: { nodes: ['a'] } };
+    assert.deepEqual(pinPlan([planned], [app, other]).observers, [
+      { ...app, params: { nodes: ['a'], optional: true } },
+      other,
+    ]);
   });
 
   it('keeps the bursts of a fault when the seed changes and the preceding fault is removed', async () => {

@@ -76,6 +76,13 @@ describe('the moment of chaos debug', () => {
     assert.equal(chooseMs(undefined, { ...run, checks: checks.slice(0, 2) }), 2100);
   });
 
+  it('stops at ready if an assertion was violated before that', () => {
+    assert.deepEqual(chooseMoment({ ...run, checks: [check('early', 'fail', -500, -500)] }, undefined), {
+      atNs: 0,
+      description: 'after the first violation of "early"',
+    });
+  });
+
   for (const [moment, message] of [
     [undefined, /no violation/],
     ['22s', /after the end/],
