@@ -41,6 +41,8 @@ export function mountProcessDirectory(): number {
 export class ProcessFiles {
   readonly watchDescriptor: number;
   readonly #directoryFd: number;
+  /** Opened before any program runs, because a program could replace the directory with a link out of the node. */
+  readonly #readerFd: number;
   readonly #path: string;
   readonly #output: NodeOutput;
   readonly #watcher: FSWatcher;
@@ -52,6 +54,7 @@ export class ProcessFiles {
   constructor(directoryFd: number, output: NodeOutput, inotify: DirectoryWatch, onActivity: () => void) {
     this.#directoryFd = directoryFd;
     this.#path = `/proc/self/fd/${directoryFd}`;
+    this.#readerFd = openSync(`${this.#path}/${READER_DIRECTORY}`, 'r');
     this.#output = output;
     this.watchDescriptor = inotify.add(this.#path, created | opened | modified | closedAfterWrite);
     this.#watcher = watch(this.#path, onActivity);
@@ -78,13 +81,14 @@ export class ProcessFiles {
   close(): void {
     this.#watcher.close();
     for (const name of this.#files.keys()) this.#finish(name);
+    closeSync(this.#readerFd);
     closeSync(this.#directoryFd);
   }
 
   #open(name: string): void {
     this.#finish(name);
     this.#openedNames.delete(name);
-    const link = `${this.#path}/${READER_DIRECTORY}/file`;
+    const link = `/proc/self/fd/${this.#readerFd}/file`;
     linkSync(`${this.#path}/${name}`, link);
     try {
       const fd = openSync(link, constants.O_RDWR | constants.O_NOFOLLOW | constants.O_NONBLOCK);
