@@ -4,16 +4,21 @@ import { isMap } from '../scenario/is-map.ts';
 import { collectRunSecrets, createSecretMasker } from './mask-secrets.ts';
 
 /**
- * Returns a function that masks secrets in the events that quote a user's own ledger client, such as a connection URL
- * in a stack trace. Returns undefined if the run has no such client.
+ * Returns a function that masks secrets in the events that quote a user's own ledger client or a response to a
+ * `values` observer, such as a connection URL in a stack trace. Returns undefined if the run has neither.
  */
 export function createClientOutputMasker(run: RunFile): ((event: RunEvent) => RunEvent) | undefined {
   const hasCustomClient = run.plan.probes.some(
     ({ kind, params }) => kind === 'ledger' && isMap(params) && isMap(params['store']),
   );
-  if (!hasCustomClient) return undefined;
+  const valuesIds = new Set(run.plan.observers.filter(({ kind }) => kind === 'values').map(({ id }) => id));
+  if (!hasCustomClient && valuesIds.size === 0) return undefined;
   const mask = createSecretMasker(collectRunSecrets(run));
   return (event) => {
+    // Such a notice has the form '<observer>.<node>.<signal> is unknown: <reason>' or '<observer>: <reason>'.
+    if (event.type === 'notice' && valuesIds.has(event.message.split(/[.:]/u, 1)[0] ?? '')) {
+      return { ...event, message: event.message.replace(/: .*/su, (reason) => mask(reason)) };
+    }
     if (event.type === 'store-problem') return { ...event, message: mask(event.message) };
     if (event.type === 'store-content' && event.problem !== undefined) {
       return { ...event, problem: mask(event.problem) };
