@@ -16,6 +16,7 @@ import type { RunResult } from './result.ts';
 import { computeRunTimes, type RunTimes } from './run-times.ts';
 import { evaluateRestarts } from './restart-failures.ts';
 import { evaluateSettled } from './settled.ts';
+import { backdateFinalLoss } from './final-loss.ts';
 import { buildSignalHistories, type SignalGap } from './signal-history.ts';
 import { inferLogState, type LogState } from './log-state.ts';
 import { findMissingRunEvidence } from './missing-evidence.ts';
@@ -111,7 +112,11 @@ export function createCheckContext(run: RunFile, events: readonly RunEvent[], un
   const times = computeRunTimes(run, events, unloggedEnd);
   let routing: RoutingLog | undefined;
   return {
-    histories: buildSignalHistories(events, observers, findPendingResultGaps(run.plan.probes, events, times)),
+    histories: buildSignalHistories(
+      backdateFinalLoss(run.plan.probes, events, times.endNs),
+      observers,
+      findPendingResultGaps(run.plan.probes, events, times),
+    ),
     times,
     probes: buildProbeLog(events),
     routing: () => (routing ??= new RoutingLog(run.plan, events, times.endNs)),
