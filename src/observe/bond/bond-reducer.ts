@@ -109,7 +109,8 @@ function getMemberState(bond: BondStatus, member: BondMemberStatus): 'active' | 
   if (!bond.isAdminUp || !member.hasCarrier || member.link !== 'up') return 'down';
   if (bond.mode === 'active-backup') return member.name === bond.activeMember ? 'active' : 'backup';
   if (bond.mode !== '802.3ad') return 'active';
-  if (getPartnerState(member) !== 'current') return 'suspended';
+  // With fewer members than `min_links`, the bond has no carrier, although LACP keeps them collecting and distributing.
+  if (!bond.hasCarrier || getPartnerState(member) !== 'current') return 'suspended';
   if (member.aggregatorId !== bond.aggregator?.id) return 'backup';
   return hasLacpFlag(member, LACP_STATE.COLLECTING) && hasLacpFlag(member, LACP_STATE.DISTRIBUTING)
     ? 'active'

@@ -50,8 +50,11 @@ function convertNumber(text: string, signal: DeclaredSignal): Reading {
   const scaled = factor === 1 ? Number(text) : Number((Number(text) * factor).toPrecision(15));
   const value = type === 'duration' ? Math.round(scaled) : scaled;
   if (!Number.isFinite(value)) return invalid(`${text} is too large`);
-  if (type === 'count' && !(Number.isSafeInteger(value) && value >= 0)) {
-    return invalid(`${text} is not a whole number from 0 to 2^53; use the type number, or text for an ID`);
+  if (type === 'count' && value > Number.MAX_SAFE_INTEGER) {
+    return invalid(`${text} is too large for a count, which must be below 2^53; use the type text for an ID`);
+  }
+  if (type === 'count' && !(Number.isInteger(value) && value >= 0)) {
+    return invalid(`${text} is not a whole number from 0; use the type number`);
   }
   if (type !== 'number' && value < 0) return invalid(`${text} is negative; only the type number can be negative`);
   // The addition turns -0 into 0.

@@ -9,7 +9,7 @@ import { parseQuantity } from '../../scenario/units.ts';
 import type { SignalSpec } from '../observer.ts';
 import type { SignalPreference } from '../signal-preference.ts';
 import { findPatternProblem, countCaptureGroups } from './linear-pattern.ts';
-import { parseMetricSelector } from './prometheus.ts';
+import { findSelectorProblem } from './prometheus.ts';
 
 const VALUE_TYPES = [
   'boolean',
@@ -47,7 +47,9 @@ export const declaredSignalSchema = z.strictObject({
     .describe('JSON pointer to the value'),
   metric: z
     .string()
-    .refine((text) => parseMetricSelector(text) !== undefined, 'expected a metric such as requests_total{code="200"}')
+    .refine((text) => findSelectorProblem(text) === undefined, {
+      error: ({ input }) => findSelectorProblem(String(input)),
+    })
     .optional()
     .describe('Prometheus metric, with optional labels'),
   sum: z.boolean().optional().describe('add up all series that `metric` selects'),

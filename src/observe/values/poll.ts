@@ -8,7 +8,13 @@ export interface ValueProblem {
 }
 
 /** The result of reading one signal. */
-export type Reading = { readonly value: NonNullable<SignalValue> } | ValueProblem;
+export type Reading =
+  | {
+      readonly value: NonNullable<SignalValue>;
+      /** Set if the value comes from the signal's `missing` key. It says what the response lacks. */
+      readonly missingReason?: string;
+    }
+  | ValueProblem;
 
 /** The result of one poll of one node. */
 export interface Poll {

@@ -38,6 +38,27 @@ export function parseMetricSelector(text: string): MetricSelector | undefined {
   return series?.rest === '' ? series : undefined;
 }
 
+/** Returns why a text cannot select a series, or undefined if it can. */
+export function findSelectorProblem(text: string): string | undefined {
+  if (/[{,]\s*__name__\s*[!=]/u.test(text)) return "'__name__' is not supported; write the name before the braces";
+  if (parseMetricSelector(text) !== undefined) return undefined;
+  const operator = /[=!]~/u.exec(text)?.[0];
+  if (operator !== undefined) return `'${operator}' is not supported; compare labels with = or !=`;
+  return 'expected a metric such as requests_total{code="200"}';
+}
+
+/** Returns the names under which an exporter may write this metric, such as `e_total` for a counter `e`. */
+export function listRelatedNames(name: string): readonly string[] {
+  if (name.endsWith('_total')) return [name.slice(0, -'_total'.length)];
+  return ['_total', '_bucket', '_sum'].map((suffix) => name + suffix);
+}
+
+/** The format ends each line with a line feed. OpenMetrics may omit it after its end marker. */
+export function hasCompleteLastLine(text: string): boolean {
+  const lastLine = text.slice(text.lastIndexOf('\n') + 1).trim();
+  return lastLine === '# EOF' || (lastLine === '' && text.includes('\n'));
+}
+
 /** Validates every line, and returns the samples of the metrics in `names`. */
 export function parseMetrics(text: string, names: ReadonlySet<string>): ParsedMetrics {
   const samples = new Map<string, MetricSample[]>();
@@ -58,8 +79,14 @@ export function parseMetrics(text: string, names: ReadonlySet<string>): ParsedMe
 export function hasSelectedLabels(sample: MetricSample, selector: MetricSelector): boolean {
   return selector.labels.every(({ name, value, isNegated }) => {
     const actual = sample.labels.find((label) => label.name === name)?.value ?? '';
-    return (actual === value) !== isNegated;
+    return (normalizeLabel(name, actual) === normalizeLabel(name, value)) !== isNegated;
   });
+}
+
+/** The labels of buckets and quantiles are numbers, and exporters write 1 as "1" or "1.0". */
+function normalizeLabel(name: string, value: string): string {
+  const isNumber = (name === 'le' || name === 'quantile') && VALUE.test(value) && Number.isFinite(Number(value));
+  return isNumber ? String(Number(value)) : value;
 }
 
 export function formatSeries({ name, labels }: MetricSample): string {

@@ -46,19 +46,26 @@ export function openHttpSource(
 ): ValueSource {
   let client: HttpClient | undefined;
   const evaluate = (response: HttpResponse): Poll => {
-    const { status } = response;
+    const { status, headers } = response;
     const body = decodeHttpBody(response);
     const text = 'text' in body ? body.text : '';
     const output = maskHeaderSecrets(text, params);
+    const location = status >= 300 && status < 400 ? headers.location : undefined;
+    const advice =
+      location &&
+      `chaos does not follow the redirect to ${quote(maskHeaderSecrets(location, params))}, so change the request`;
     const failure = checkCode(
-      { noun: 'status', code: status, isSuccess: status >= 200 && status < 300, output },
+      { noun: 'status', code: status, isSuccess: status >= 200 && status < 300, output, advice },
       rules,
     );
     if (failure !== undefined) return failure;
     if (!('text' in body)) return invalidPoll(body.detail ?? body.problem);
     if (body.isTruncated) return invalidPoll(TOO_LARGE);
     if (!body.hasKnownCharset) return invalidPoll('the charset of the response is not supported');
-    return output === text ? read(text) : withMaskedReasons(read(text), read(output));
+    const mayBeCutOff =
+      headers['content-length'] === undefined && !/chunked/iu.test(headers['transfer-encoding'] ?? '');
+    const poll = read(text, mayBeCutOff);
+    return output === text ? poll : withMaskedReasons(poll, read(output, mayBeCutOff));
   };
   return {
     async poll(signal) {
@@ -77,9 +84,13 @@ export function openHttpSource(
 function withMaskedReasons(poll: Poll, masked: Poll): Poll {
   const readings = new Map(poll.readings);
   for (const [name, reading] of readings) {
-    if ('value' in reading) continue;
     const other = masked.readings?.get(name);
-    readings.set(name, { ...reading, reason: other && 'reason' in other ? other.reason : 'the value is not valid' });
+    if (!('value' in reading)) {
+      readings.set(name, { ...reading, reason: other && 'reason' in other ? other.reason : 'the value is not valid' });
+    } else if (reading.missingReason !== undefined) {
+      const missingReason = other && 'value' in other ? other.missingReason : undefined;
+      readings.set(name, { ...reading, missingReason: missingReason ?? 'the response has no value' });
+    }
   }
   return { ...poll, readings };
 }
@@ -123,7 +134,8 @@ export function openTcpSource(
         socket = connectTcpFrom(node, addresses.resolve(node.name, params));
         const response = new ResponseText();
         response.add(await exchange(socket, params));
-        return read(response.text);
+        response.end();
+        return read(response.text, params.until === undefined);
       } catch (error) {
         const poll = classifyError(error, params.port);
         // The server did respond, but the response may be incomplete.

@@ -16,6 +16,15 @@ export interface ValueSource {
 /** The meaning of exit codes or HTTP statuses. */
 export type CodeRules = Pick<ValuesParams, 'accept' | 'down'>;
 
+interface CodeResult {
+  readonly noun: string;
+  readonly code: number;
+  readonly isSuccess: boolean;
+  readonly output: string;
+  /** What to do if the code is unexpected. */
+  readonly advice?: string | undefined;
+}
+
 export const NODE_DOWN = 'the node is down';
 
 /** A container may also have died by itself. */
@@ -40,12 +49,12 @@ export async function waitUntilResumed(pid: number | null, signal: AbortSignal):
  * not make `responds` false, because checks would then skip a node whose status script is broken.
  */
 export function checkCode(
-  { noun, code, isSuccess, output }: { noun: string; code: number; isSuccess: boolean; output: string },
+  { noun, code, isSuccess, output, advice = "if this is expected, list it under 'down' or 'accept'" }: CodeResult,
   { accept = [], down = [] }: CodeRules,
 ): Poll | undefined {
   if (down.includes(code)) return silentPoll(`${noun} ${code}`);
   if (isSuccess || accept.includes(code)) return undefined;
   const lastLine = output.trim().split('\n').at(-1) ?? '';
   const detail = lastLine === '' ? '' : ` (${quote(lastLine)})`;
-  return failedPoll(`${noun} ${code}${detail}; if this is expected, list it under 'down' or 'accept'`);
+  return failedPoll(`${noun} ${code}${detail}; ${advice}`);
 }

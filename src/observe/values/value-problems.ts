@@ -17,6 +17,8 @@ export class ValueProblems {
   readonly #knownPaths = new Set<string>();
   /** Why a signal was last unknown although its node responded. */
   readonly #lastReasons = new Map<string, string>();
+  /** By signal name: what the responses lack, or null if one of them had a value. */
+  readonly #missingReasons = new Map<string, string | null>();
   readonly #announced = { invalid: new Set<string>(), unknown: new Set<string>() };
   #isReady = false;
 
@@ -39,8 +41,10 @@ export class ValueProblems {
     if (problem !== undefined && responds !== false) this.#announceUnknown(`${this.#id}.${node}.*`, problem);
     for (const [name, reading] of readings) {
       const path = getValuePath(this.#id, node, name);
-      if ('value' in reading) this.#knownPaths.add(path);
-      else {
+      if ('value' in reading) {
+        this.#knownPaths.add(path);
+        if (this.#missingReasons.get(name) !== null) this.#missingReasons.set(name, reading.missingReason ?? null);
+      } else {
         this.#lastReasons.set(path, reading.reason);
         this.#announceUnknown(path, reading);
       }
@@ -51,8 +55,10 @@ export class ValueProblems {
   onEnd(): void {
     for (const node of this.#params.nodes) {
       if (!this.#respondedNodes.has(node)) {
-        const reason = this.#lastPolls.get(node)?.problem?.reason ?? 'the run ended before the first poll';
-        this.#announce(`${this.#id}.${node}.*`, `${this.#id}: ${node} never responded: ${reason}`, true);
+        const poll = this.#lastPolls.get(node);
+        const reason = poll?.problem?.reason ?? 'the run ended before the first poll';
+        const outcome = poll?.responds === null ? 'never gave a usable response' : 'never responded';
+        this.#announce(`${this.#id}.${node}.*`, `${this.#id}: ${node} ${outcome}: ${reason}`, true);
         continue;
       }
       for (const name of Object.keys(this.#params.signals)) {
@@ -60,6 +66,10 @@ export class ValueProblems {
         if (this.#knownPaths.has(path)) continue;
         this.#announce(path, `${path} never had a value: ${this.#lastReasons.get(path) ?? ''}`, true);
       }
+    }
+    for (const [name, reason] of this.#missingReasons) {
+      const path = getValuePath(this.#id, '*', name);
+      if (reason !== null) this.#announce(path, `${path} only ever had its 'missing' value: ${reason}`, false);
     }
   }
 

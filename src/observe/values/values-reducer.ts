@@ -1,6 +1,8 @@
 import { maxOf } from '../../collections/lists.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
 import { withMonotonicTime, type SetSignal } from '../observations.ts';
+import { getValueType } from './declared-signal.ts';
 import type { Poll } from './poll.ts';
 import { getValuePath, RESPONDS, type ValuesParams } from './values-schema.ts';
 
@@ -25,22 +27,39 @@ const RESOLUTION_STEP_RATIO = 0.1;
 export class ValuesReducer {
   readonly #id: string;
   readonly #names: readonly string[];
+  /** The states and booleans that have no notice about a handover yet. */
+  readonly #stateNames: Set<string>;
   readonly #pollNs: number;
   readonly #set: SetSignal;
   readonly #limitResolution: (resolutionNs: number) => void;
+  readonly #notify: (message: string) => void;
+  /** The last node that changed to each state, by signal name and state. */
+  readonly #arrivals = new Map<string, { readonly node: string; readonly endedNs: number }>();
   readonly #round = new Map<string, TimedPoll>();
   readonly #previous = new Map<string, TimedPoll>();
   #isRoundOpen = false;
   #isReady = false;
   #resolutionNs: number;
 
-  constructor(id: string, params: ValuesParams, set: SetSignal, limitResolution: (resolutionNs: number) => void) {
+  constructor(
+    id: string,
+    params: ValuesParams,
+    set: SetSignal,
+    limitResolution: (resolutionNs: number) => void,
+    notify: (message: string) => void,
+  ) {
     this.#id = id;
     this.#names = [RESPONDS, ...Object.keys(params.signals)];
+    this.#stateNames = new Set(
+      Object.entries(params.signals).flatMap(([name, signal]) =>
+        ['state', 'boolean'].includes(getValueType(signal)) ? name : [],
+      ),
+    );
     this.#pollNs = params.poll;
     this.#resolutionNs = params.poll;
     this.#set = withMonotonicTime(set);
     this.#limitResolution = limitResolution;
+    this.#notify = notify;
   }
 
   /** Slow responses before this call do not affect the resolution, because programs are often slow while they start. */
@@ -79,9 +98,30 @@ export class ValuesReducer {
       const uncertaintyNs = sinceNs - previous.queriedNs;
       // The engine was too busy to poll.
       if (uncertaintyNs > 2 * this.#pollNs) this.#set(path, null, tNs, previous.queriedNs + this.#pollNs);
-      else if (value !== getValue(previous, name)) this.#coverUncertainty(uncertaintyNs);
+      else if (value !== getValue(previous, name)) {
+        this.#coverUncertainty(uncertaintyNs);
+        this.#checkHandover(node, name, previous, poll);
+      }
     }
     this.#set(path, value, tNs, sinceNs);
+  }
+
+  /**
+   * Explains an overlap that may not be real. If a node took a state in a slow response, another node may have left that
+   * state after its own, faster response of the same round.
+   */
+  #checkHandover(node: string, name: string, previous: TimedPoll, poll: TimedPoll): void {
+    const [before, after] = [getValue(previous, name), getValue(poll, name)];
+    if (!this.#isReady || !this.#stateNames.has(name) || after === null) return;
+    this.#arrivals.set(`${name}=${String(after)}`, { node, endedNs: poll.endedNs });
+    const arrival = this.#arrivals.get(`${name}=${String(before)}`);
+    if (arrival === undefined || arrival.endedNs > poll.queriedNs) return;
+    const skewNs = arrival.endedNs - previous.endedNs;
+    if (skewNs <= this.#pollNs * RESOLUTION_STEP_RATIO) return;
+    this.#stateNames.delete(name);
+    this.#notify(
+      `${getValuePath(this.#id, '*', name)} was ${String(before)} on both ${node} and ${arrival.node} in one poll, but this overlap may not be real: ${arrival.node} responded ${Math.round(skewNs / NS_PER_MS)} ms after ${node}`,
+    );
   }
 
   /** A change happened between the previous query and this response, so a slow response makes its time less precise. */

@@ -22,7 +22,13 @@ const TIMEOUT_RATIO = 0.9;
 /** Starts the `values` observer, which polls each node from inside. */
 export const startValues: StartWatch<ValuesParams> = (params, context) => {
   const { id, linkNamespace } = context;
-  const values = new ValuesReducer(id, params, context.set, (resolutionNs) => context.limitResolution(resolutionNs));
+  const values = new ValuesReducer(
+    id,
+    params,
+    context.set,
+    (resolutionNs) => context.limitResolution(resolutionNs),
+    (message) => context.emit(linkNamespace.now(), { type: 'notice', message }),
+  );
   const problems = new ValueProblems(id, params, (notice) => context.emit(linkNamespace.now(), notice));
   context.beforeTimeline(() => {
     values.onReady();

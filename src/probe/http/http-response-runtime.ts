@@ -1,8 +1,9 @@
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
 import { errorCode, errorMessage } from '../../errors/chaos-error.ts';
+import { classifyNetworkError } from '../../linux/socket/tcp-socket.ts';
 import { ResponseText } from '../requests/response-text.ts';
-import { getExactTail, getTrimmedTail, type RequestFailure } from '../requests/failure.ts';
+import { getExactTail, getTrimmedTail, RequestError, type RequestFailure } from '../requests/failure.ts';
 import { checkResponse, checkTruncatedResponse, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
 import { maskHeaderSecrets } from './http-request.ts';
 import type { HttpParams } from './http.ts';
@@ -56,9 +57,17 @@ export function receiveHttpResponse(request: ClientRequest, body?: string): Prom
 async function readResponse(response: IncomingMessage): Promise<HttpResponse> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    if (bytes <= MAX_RESPONSE_BYTES) chunks.push(chunk);
-    bytes += chunk.length;
+  try {
+    for await (const chunk of response as AsyncIterable<Buffer>) {
+      if (bytes <= MAX_RESPONSE_BYTES) chunks.push(chunk);
+      bytes += chunk.length;
+    }
+  } catch (error) {
+    // Node reports every early end of the body as a reset.
+    if (classifyNetworkError(error) !== 'reset') throw error;
+    const length = response.headers['content-length'];
+    const received = `${bytes + response.readableLength}${length === undefined ? '' : ` of ${length}`} bytes`;
+    throw new RequestError({ problem: 'reset', detail: `the response was cut off after ${received} of its body` });
   }
   return { status: response.statusCode ?? 0, headers: response.headers, received: Buffer.concat(chunks) };
 }
@@ -119,5 +128,6 @@ export function decodeHttpBody({ received, headers }: HttpResponse): DecodedBody
   }
   const responseText = new ResponseText(headers['content-type']);
   responseText.add(data);
+  if (!isTruncated) responseText.end();
   return { text: responseText.text, isTruncated, hasKnownCharset: responseText.hasKnownCharset };
 }

@@ -29,6 +29,15 @@ export class ResponseText {
       this.#decodedText = null;
     }
   }
+
+  /** Marks the end of the response. An incomplete last character is then invalid data. */
+  end(): void {
+    try {
+      if (this.#decodedText !== null) this.#decodedText += this.#decoder.decode();
+    } catch {
+      this.#decodedText = null;
+    }
+  }
 }
 
 function createDecoder(charset = 'utf-8'): InstanceType<typeof TextDecoder> | undefined {

@@ -62,7 +62,7 @@ describe('the values observer with bad input', function () {
       /^absent\.a\.\* cannot be read: .* was not found in the node/,
       /^chatty\.a\.\* cannot be read: the command wrote more than 1 MiB$/,
       /^denied: a never responded: status 401$/,
-      /^dying: a never responded: exit code 1 \("oops"\)/,
+      /^dying: a never gave a usable response: exit code 1 \("oops"\)/,
       /^echo\.a\.role cannot be read: the response is not JSON: "\*\*\*"$/,
       /^endless\.a\.\* cannot be read: the response is larger than 8 MiB$/,
       /^exponential\.a\.word never had a value: no match for/,

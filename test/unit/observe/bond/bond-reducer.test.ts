@@ -53,6 +53,16 @@ describe('BondReducer', () => {
     assert.deepEqual([get('state', FIRST), get('state', SECOND), get('active')], ['active', 'backup', FIRST]);
   });
 
+  it('counts no member of a bond that has fewer members than min_links', () => {
+    const members = [
+      member(FIRST, { aggregatorId: 1, lacpState: 0x07, hasCarrier: false, link: 'down' }),
+      member(SECOND, { aggregatorId: 1, lacpState: 0x3f }),
+    ];
+    const aggregator = { id: 1, partnerMac: '02:00:00:00:00:01' };
+    const { get } = observe([createBond('802.3ad', members, { aggregator, hasCarrier: false })]);
+    assert.deepEqual([get('state', SECOND), get('active'), get('usable')], ['suspended', 'none', 0]);
+  });
+
   it('does not name an active member that is not a lab link', () => {
     const { get, reason } = observe([createBond('active-backup', [member('vlan7')], { activeMember: 'vlan7' })]);
     assert.deepEqual([get('active'), get('usable')], [null, 1]);

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { declaredSignalSchema } from '../../../../src/observe/values/declared-signal.ts';
 import { compileLinearPattern } from '../../../../src/observe/values/linear-pattern-runtime.ts';
 import { createResponseReader } from '../../../../src/observe/values/read-response.ts';
 
 /** Returns the value, or the reason with its severity. */
-function read(signal, text) {
-  const reading = createResponseReader({ x: signal }, compileLinearPattern)(text).readings.get('x');
+function read(signal, text, mayBeCutOff = false) {
+  const reading = createResponseReader({ x: signal }, compileLinearPattern)(text, mayBeCutOff).readings.get('x');
   if ('value' in reading) return reading.value;
   return `${reading.isInvalid ? 'invalid' : 'unknown'}: ${reading.reason}`;
 }
@@ -73,7 +74,9 @@ describe('JSON pointers', () => {
     ['do not see properties of lists', { ...count, pointer: '/a~1b/~0/length' }, json, /^unknown/],
     ['do not see inherited properties', { type: 'text', pointer: '/constructor/name' }, json, /^unknown/],
     ['reject a map', { type: 'text', pointer: '/a~1b' }, json, /^invalid: .* is a map/],
-    ['reject an ID that lost digits', { type: 'text', pointer: '/id' }, json, /^invalid: .* too large/],
+    ['keep the digits of an ID', { type: 'text', pointer: '/id' }, json, '12345678901234567890'],
+    ['keep the digits of a version', { type: 'text', pointer: '/1' }, '["2\\"3\\\\",1.10,-1e+3,true]', '1.10'],
+    ['quote the digits of a large count', { ...count, pointer: '/0' }, '[9007199254740993]', /^invalid: 9007199254740993 is too large/],
     ['do not use missing for garbage', { ...count, pointer: '/a', missing: '0' }, '<html>', /^invalid: .* not JSON/],
   ]);
 });
@@ -98,6 +101,12 @@ describe('Prometheus metrics', () => {
     ['reject several series', metric('requests'), text, /^invalid: 2 series match/],
     ['add up series on request', metric('requests', { sum: true }), text, 13],
     ['do not give 0 for the sum of no series', metric('absent', { sum: true }), text, /^unknown: .* no series absent/],
+    ['compare bucket limits as numbers', metric('e_bucket{le="1"}', { missing: '0' }), 'e_bucket{le="1.0"} 4\ne_bucket{le="+Inf"} 5', 4],
+    ['compare other labels as text', metric('e{v="1.1"}'), 'e{v="1.10"} 4', /^unknown/],
+    ['do not use missing for a counter without its suffix', metric('e', { missing: '0' }), 'e_total 4', /^invalid: .* but it has e_total/],
+    ['do not use missing for a suffix too many', metric('e_total', { missing: '0' }), 'e 4', /^invalid: .* but it has e;/],
+    ['do not use missing for a histogram', metric('e', { missing: '0' }), 'e_bucket{le="1"} 4', /^invalid: .* but it has e_bucket/],
+    ['use missing for other labels', metric('requests{code="404"}', { missing: '0' }), text, 0],
     ['treat NaN as unknown', metric('latency', { missing: '0' }), text, 'unknown: the value is NaN'],
     ['treat Inf as unknown', metric('limit'), text, 'unknown: the value is +Inf'],
     ['have no sum with Inf', metric('a', { sum: true }), 'a{b="1"} 1\na{b="2"} +Inf', /^unknown/],
@@ -105,4 +114,16 @@ describe('Prometheus metrics', () => {
       `reject the line ${line.slice(0, 12)}`, metric('a'), `a 1\n${line}\n`, /^invalid: line 2 is not in the Prometheus/,
     ]),
   ]);
+
+  it('are unknown if the connection may have ended within a line', () => {
+    for (const cut of ['e 12', 'e 1\nf', ''])
+      assert.match(read(metric('e', { missing: '0' }), cut, true), /^unknown: .* cut off/);
+    for (const whole of ['e 12\r\n ', 'e 12\n# EOF']) assert.equal(read(metric('e'), whole, true), 12);
+  });
+
+  it('reject selectors that chaos cannot evaluate', () => {
+    const getError = (selector) => declaredSignalSchema.safeParse(metric(selector)).error.issues[0].message;
+    assert.match(getError('e{__name__="e"}'), /^'__name__' is not supported/);
+    assert.match(getError('e{a=~"5.."}'), /^'=~' is not supported/);
+  });
 });

@@ -12,7 +12,7 @@ const respond = (reading) => ({ responds: true, readings: new Map([['leads', rea
 const [yes, no] = [true, false].map((value) => respond({ value }));
 
 describe('ValuesReducer', () => {
-  let recorder, reducer, resolutions;
+  let recorder, reducer, resolutions, messages;
   /** Plays a round that starts at `queriedS`. Each entry is [node, poll, latency in seconds]. */
   const playRound = (queriedS, ...entries) => {
     reducer.onQuery();
@@ -28,7 +28,14 @@ describe('ValuesReducer', () => {
   beforeEach(() => {
     recorder = new SignalRecorder(values.signals('app', params, lab));
     resolutions = [];
-    reducer = new ValuesReducer('app', params, recorder.set, (ns) => resolutions.push(ns / S));
+    messages = [];
+    reducer = new ValuesReducer(
+      'app',
+      params,
+      recorder.set,
+      (ns) => resolutions.push(ns / S),
+      (text) => messages.push(text),
+    );
     reducer.onReady();
     playRound(0, ['r1', yes], ['r2', no]);
   });
@@ -38,6 +45,18 @@ describe('ValuesReducer', () => {
     assert.deepEqual(history('r1.leads'), ['true@0', 'false@1.005']);
     assert.deepEqual(history('r2.leads'), ['false@0', 'true@1.005']);
     assert.deepEqual(resolutions, []);
+  });
+
+  it('explains an overlap that a slow response may have caused', () => {
+    playRound(1, ['r1', yes], ['r2', yes, 0.6]);
+    playRound(2, ['r1', no], ['r2', yes, 0.6]);
+    assert.match(messages.join(), /^app.\*.leads was true on both r1 and r2 .* r2 responded 600 ms after r1$/);
+  });
+
+  it('does not doubt an overlap that lasts for two polls', () => {
+    for (const queriedS of [1, 2]) playRound(queriedS, ['r1', yes], ['r2', yes, 0.6]);
+    playRound(3, ['r1', no], ['r2', yes, 0.6]);
+    assert.deepEqual(messages, []);
   });
 
   it('dates a timeout by its query, and does not let it delay the other nodes', () => {
@@ -119,6 +138,13 @@ describe('ValueProblems', () => {
     problems.onPoll('r2', silentPoll('refused'));
     problems.onEnd();
     assert.equal(getOutcome(), 'inconclusive: app.r2.leads never had a value: no match');
+  });
+
+  it('include a signal that only ever had its missing value', () => {
+    problems = new ValueProblems('app', params, (notice) => notices.push(notice));
+    for (const node of params.nodes) problems.onPoll(node, respond({ value: false, missingReason: 'no match' }));
+    problems.onEnd();
+    assert.deepEqual(notices, [{ type: 'notice', message: "app.*.leads only ever had its 'missing' value: no match" }]);
   });
 
   it('are reported once, however often they occur', () => {
