@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { groupBy } from '../collections/group-by.ts';
 import { markKilled } from '../linux/process/kill-tree.ts';
 import { readProcFile } from '../linux/process/process-details.ts';
-import { descendants, processesInNetns, readProcess, sendSignal } from '../linux/process/processes.ts';
+import { processesInNetns, readProcess, sendSignal } from '../linux/process/processes.ts';
 import type { ProcessInfo } from '../linux/process/processes.ts';
 
 /** A service with a restart policy has its name in this variable. Its children inherit it, even if they detach. */
@@ -28,7 +29,11 @@ export function killLeftovers({ name, netnsFd, pid }: ExitedService): readonly P
   const session = pid !== null && readProcess(pid) === undefined ? pid : undefined;
   const isMember = (each: ProcessInfo): boolean =>
     each.sessionId === session || readProcFile(each.pid, 'environ').split('\0').includes(`${SERVICE_VARIABLE}=${name}`);
-  const leftovers = all.filter(isMember).flatMap((each) => descendants(each.pid, all));
+  const children = groupBy(all, ({ parent }) => parent);
+  const found = new Set(all.filter(isMember));
+  // The loop also visits the processes that it adds.
+  for (const each of found) for (const child of children.get(each.pid) ?? []) found.add(child);
+  const leftovers = [...found];
   markKilled(leftovers, 'SIGKILL');
   for (const leftover of leftovers) sendSignal(leftover, 'SIGKILL');
   return leftovers;
