@@ -275,6 +275,7 @@ async function waitUntilReady(run: EngineRun, lab: StartedLab): Promise<boolean>
   }
   eventLog.setOrigin(originNs);
   eventLog.add(originNs, { type: 'ready' });
+  lab.syncWatch?.start();
   run.timeline.startAt(originNs);
   run.labHold.scheduleDebugHold(lab, linkNamespace.now() - originNs);
   run.paceMonitor?.startAt(originNs);

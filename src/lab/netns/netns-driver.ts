@@ -14,6 +14,7 @@ import { NetnsNode } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import { createDnsFiles, restartNodeServices, StartupStageTracker, startNodeInStages } from '../start-node.ts';
+import { createSyncWatch } from './node-disks.ts';
 import { prepareStagingDirectory } from './node-root.ts';
 import { thirdPartyImage } from '../../service/registry.ts';
 import { splitCommand } from '../shlex.ts';
@@ -55,7 +56,9 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
     ),
   );
   for (const node of nodes) reportMissingInterfaces(node, context);
-  return toStartedLab(topology, nodes);
+  // In a lab with one node, a sync can only be the node's own.
+  const needsSyncWatch = context.blockDiskNodes !== undefined && nodes.length > 1;
+  return toStartedLab(topology, nodes, needsSyncWatch ? createSyncWatch() : undefined);
 }
 
 /**
@@ -174,16 +177,18 @@ function prepareFiles({ node, image, files, links }: CreatedNode, isFirstBoot: b
   return startPlan;
 }
 
-function toStartedLab(topology: Topology, nodes: readonly NetnsNode[]): StartedLab {
+function toStartedLab(topology: Topology, nodes: readonly NetnsNode[], syncWatch: StartedLab['syncWatch']): StartedLab {
   const nodesByName = new Map(nodes.map((node) => [node.name, node]));
   return {
     topology,
+    syncWatch,
     node(name: string): StartedNode {
       const node = nodesByName.get(name);
       if (node === undefined) throw new ChaosError('bug', `no node '${name}' in the lab`);
       return node;
     },
     async stop(): Promise<void> {
+      syncWatch?.stop();
       for (const { power } of nodes) if (power instanceof NetnsNodePower) power.release();
       await Promise.all(nodes.map((node) => node.stop()));
     },

@@ -49,6 +49,18 @@ describe('disks and power failures', function () {
     });
   });
 
+  it("is inconclusive if another node's sync has recently saved the data", () => {
+    const run = new RunEvents('disks/sync.yml');
+    assert.equal(run.exitCode, 2, run.output);
+    assert.match(run.output, /a program in the lab called sync/);
+    const failed = run.events.flatMap((event) =>
+      event.type === 'node-fault' && event.problems.length > 0 ? event.step : [],
+    );
+    assert.deepEqual(failed, ['after-all-disks']);
+    run.nodeFaultEvent('much-later');
+    run.assertAllUndone();
+  });
+
   describe('with databases', () => {
     let run: RunEvents;
     before(() => {

@@ -9,7 +9,15 @@ timeline:
   - id: edit
     at: 500ms
     act:
-      { as: a, argv: [sh, -c, 'echo edited | tee /data/seeded /tmp/app/file /var/tmp/file; sync'] }
+      {
+        as: a,
+        argv:
+          [
+            sh,
+            -c,
+            'echo edited | tee /data/seeded /tmp/app/file /var/tmp/file; sync -f /data /tmp/app',
+          ],
+      }
   - { id: write-a, at: 1s, act: { as: a, argv: [sh, /write-files.sh, first] } }
   - { id: write-b, at: 1s, act: { as: b, argv: [sh, /write-files.sh, first] } }
   - { id: write-plain, at: 1s, act: { as: plain, argv: [sh, /write-files.sh, first] } }
