@@ -23,7 +23,7 @@ export function createClientOutputMasker(run: RunFile): ((event: RunEvent) => Ru
     if (event.type === 'store-content' && event.problem !== undefined) {
       return { ...event, problem: mask(event.problem) };
     }
-    if (!('conditions' in event) || event.conditions === undefined) return event;
+    if (!('conditions' in event)) return event;
     const conditions = event.conditions.map((each) =>
       each.because ? { ...each, because: each.because.map(mask) } : each,
     );

@@ -1,7 +1,7 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { formatMac } from '../../net/mac-address.ts';
 import type { BondMember, BridgeVlan, NetworkDevice, DeviceType, IpSettings } from '../../net/node-network.ts';
-import { NetlinkAttributes, repeatedAttribute } from '../netlink/attributes.ts';
+import { repeatedAttribute, type NetlinkAttributes } from '../netlink/attributes.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 import { decodeAddress, dumpAddressesRequest } from './address.ts';
 import { AD_INFO, BOND, IFF, IFLA, INFO, MEMBER, readRawLinks, type RawLink } from './raw-link.ts';

@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../collections/lists.ts';
 import type { BinaryOperator, SignalValue } from './ast.ts';
 
 /** An unknown number that lies between two inclusive bounds, which may be infinite. */
@@ -97,5 +98,5 @@ function decide(isTrue: boolean, isFalse: boolean): boolean | null {
 }
 
 function enclose(values: readonly number[]): PartialValue {
-  return fromBounds(Math.min(...values), Math.max(...values));
+  return fromBounds(minOf(values), maxOf(values));
 }

@@ -25,7 +25,10 @@ export class LineReader {
       const end = newline < 0 ? chunk.length : newline;
       this.#parts.push(chunk.subarray(start, end));
       this.#byteCount += end - start;
-      if (this.#byteCount > this.#maxBytes) return yield null;
+      if (this.#byteCount > this.#maxBytes) {
+        yield null;
+        return;
+      }
       if (newline < 0) return;
       const line = this.rest.trim();
       [this.#parts, this.#byteCount, start] = [[], 0, end + 1];
