@@ -1,6 +1,6 @@
 import type { Connection, RowDataPacket } from 'mysql2/promise';
 import type { DatabaseAdapter, DatabaseSession } from './database.ts';
-import { connectMariadb, mariadbAdapter, MariadbSession } from './mariadb-runtime.ts';
+import { connectMariadb, enableAutocommit, mariadbAdapter, MariadbSession } from './mariadb-runtime.ts';
 
 /** Root may write despite `read_only`, so clients write as this user, whom the server itself stops. */
 const WRITER = 'chaos_ledger';
@@ -43,6 +43,8 @@ class ReplicationSession extends MariadbSession implements DatabaseSession {
     }
     try {
       await this.#connection.changeUser({ user: WRITER });
+      // Changing the user resets the session variables.
+      await enableAutocommit(this.#connection);
     } catch (error) {
       this.close();
       throw error;

@@ -33,7 +33,13 @@ export async function connectMariadb(socket: Socket): Promise<Connection> {
   const connection = await createConnection({ stream: socket, user: 'root' });
   // Ignore connection errors here, because the pending query is rejected with the same error.
   connection.on('error', () => undefined);
+  await enableAutocommit(connection);
   return connection;
+}
+
+/** With the server setting `autocommit=0`, writes would never be committed, and all reads would see one snapshot. */
+export async function enableAutocommit(connection: Connection): Promise<void> {
+  await connection.query('set autocommit = 1');
 }
 
 export class MariadbSession implements DatabaseSession {

@@ -1,4 +1,4 @@
-# A MariaDB primary and an asynchronous replica.
+# A MariaDB primary and an asynchronous replica. The ledger must not depend on the servers' `autocommit`.
 name: mariadb-replication
 topology:
   defaults: { kind: linux, image: chaos/linux }
@@ -6,11 +6,11 @@ topology:
     switch: { image: chaos/bridge }
     db-a:
       image: chaos/mariadb
-      env: { MARIADB_SETTINGS: server_id=1;log_bin=binlog }
+      env: { MARIADB_SETTINGS: server_id=1;log_bin=binlog;autocommit=0 }
       exec: [ip address add 10.0.0.1/24 dev eth1]
     db-b:
       image: chaos/mariadb
-      env: { MARIADB_SETTINGS: server_id=2;log_bin=binlog;read_only=1 }
+      env: { MARIADB_SETTINGS: server_id=2;log_bin=binlog;read_only=1;autocommit=0 }
       exec:
         - ip address add 10.0.0.2/24 dev eth1
         - mariadb -e "change master to master_host='10.0.0.1', master_user='root', master_use_gtid=slave_pos, master_connect_retry=1; start slave"
