@@ -41,10 +41,10 @@ const OUTPUT_GRACE_MS = 1000;
  * Waits until the output of an exited process has been read. Resolves to 'held' if its children still have the pipes
  * open. The caller must then keep reading, or those processes would block or die when they write.
  */
-export function waitForOutput(child: ChildProcess): Promise<'closed' | 'held'> {
+export function waitForOutput(child: ChildProcess, graceMs: number = OUTPUT_GRACE_MS): Promise<'closed' | 'held'> {
   return new Promise((resolve) => {
     // In a busy process the timer can fire late. The immediate runs only after the data now in the pipes has been read.
-    const grace = setTimeout(() => setImmediate(resolve, 'held'), OUTPUT_GRACE_MS);
+    const grace = setTimeout(() => setImmediate(resolve, 'held'), graceMs);
     void waitForOutputClose(child).then(() => {
       clearTimeout(grace);
       resolve('closed');

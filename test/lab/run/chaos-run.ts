@@ -27,6 +27,8 @@ export interface ChaosRunResult {
   readonly logs: readonly string[];
   /** The daemon logs of a single run, keyed by 'node/service.log'. */
   readonly serviceLogs: Readonly<Record<string, string>>;
+  /** The files in jepsen/ of a single run, keyed by file name. */
+  readonly jepsenFiles: Readonly<Record<string, string>>;
 }
 
 /** The seed of test runs. Tests must also pass with other values, such as CHAOS_TEST_SEED=2. */
@@ -45,7 +47,8 @@ export async function chaosRun(...args: readonly string[]): Promise<ChaosRunResu
       output,
       reports: readReports(out),
       logs: readLogs(out),
-      serviceLogs: readServiceLogs(out),
+      serviceLogs: readFiles(join(out, 'logs'), '*/*.log'),
+      jepsenFiles: readFiles(join(out, 'jepsen'), '*.json'),
     };
   } finally {
     rmSync(out, { recursive: true, force: true });
@@ -69,9 +72,8 @@ function readLogs(directory: string): readonly string[] {
   return readRunFiles(directory, 'events.ndjson');
 }
 
-function readServiceLogs(directory: string): Record<string, string> {
-  const cwd = join(directory, 'logs');
-  return Object.fromEntries(globSync('*/*.log', { cwd }).map((file) => [file, readFileSync(join(cwd, file), 'utf8')]));
+function readFiles(cwd: string, pattern: string): Record<string, string> {
+  return Object.fromEntries(globSync(pattern, { cwd }).map((file) => [file, readFileSync(join(cwd, file), 'utf8')]));
 }
 
 function readRunFiles(directory: string, name: string): readonly string[] {

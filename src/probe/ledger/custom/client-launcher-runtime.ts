@@ -16,6 +16,8 @@ import { formatStderr, MAX_OUTPUT_BYTES, MAX_OUTPUT_TEXT } from './custom-client
 const STDERR_TAIL_BYTES = 4096;
 
 export interface ClientProcess {
+  /** Like `ended`, but does not wait for background processes that keep the output open. */
+  readonly exited: Promise<ClientExit>;
   /** Resolves when the process has ended and its output has been delivered. */
   readonly ended: Promise<ClientExit>;
   write(text: string): void;
@@ -129,7 +131,7 @@ export class ClientLauncher {
       stderrTail = Buffer.concat([stderrTail, chunk.subarray(-STDERR_TAIL_BYTES)]).subarray(-STDERR_TAIL_BYTES);
       this.#log(chunk);
     });
-    const ended = new Promise<ClientExit>((resolve) => {
+    const exited = new Promise<ClientExit>((resolve) => {
       child.once('error', (error) => {
         closeStreams();
         this.#failToStart(argv, error);
@@ -138,14 +140,18 @@ export class ClientLauncher {
       child.once('exit', (code, signal) => {
         const status = { code, signal };
         const isFault = endedWithNode(init, status) || (self !== undefined && wasKilled(self, status));
-        void waitForOutput(child).then((output) => {
-          if (output === 'held' && pid !== undefined) killTree(pid);
-          closeStreams();
-          resolve({ ...status, isInterrupted: isFault || isKilled });
-        });
+        // The output of the process itself is already in the pipes.
+        void waitForOutput(child, 0).then(() => resolve({ ...status, isInterrupted: isFault || isKilled }));
       });
     });
+    const ended = exited.then(async (exit) => {
+      const output = await waitForOutput(child);
+      if (output === 'held' && pid !== undefined) killTree(pid);
+      closeStreams();
+      return { ...exit, isInterrupted: exit.isInterrupted || isKilled };
+    });
     return {
+      exited,
       ended,
       write: (text) => void stdin?.write(text),
       closeInput: () => void stdin?.end(),

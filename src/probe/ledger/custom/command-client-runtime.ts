@@ -50,7 +50,7 @@ export class CommandClient implements CustomClient {
     const expired = new Promise<undefined>(
       (resolve) => (timer = setTimeout(() => resolve(undefined), timeoutNs / 1e6)),
     );
-    const exit = await Promise.race([process.ended, expired]);
+    const exit = await Promise.race([name === 'append' ? process.exited : process.ended, expired]);
     clearTimeout(timer);
     if (exit === undefined) {
       process.kill();

@@ -33,6 +33,15 @@ describe('custom ledger clients', function () {
     assert.deepEqual([getValue('queue.lost'), getValue('queue.duplicated')], [1, 1]);
   });
 
+  it('writes the Jepsen history to the run directory', () => {
+    const history = JSON.parse(run.jepsenFiles['queue.set.json']!);
+    const getValues = (name: string) =>
+      history.filter(({ type, f }) => type === 'ok' && f === name).map(({ value }) => value);
+    const [stored] = getValues('read');
+    assert.equal(getValues('add').length, getValue('queue.acked'));
+    assert.equal(getValues('add').filter((element) => !stored.includes(element)).length, 1);
+  });
+
   it('does not take a late reply for the reply to the next request', () => {
     const told = getRequests('late').map((request) => request.told);
     assert.deepEqual(told.slice(told.indexOf('acked')).slice(0, 5), ['acked', 'acked', 'unknown', 'failed', 'acked']);
@@ -46,6 +55,7 @@ describe('custom ledger clients', function () {
       ['failed', 'exit code 7'],
       ['unknown', 'exit code 1'],
       ['unknown', 'timeout'],
+      // This command leaves a background process.
       ['acked', undefined],
     ]);
     assert.equal(getCheck('not-applied').outcome, 'pass');

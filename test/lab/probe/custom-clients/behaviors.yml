@@ -119,7 +119,7 @@ probes:
     ledger:
       store:
         {
-          append: 'case $$CHAOS_VALUE in c-1) exit 7;; c-2) exit 1;; c-3) sleep 9;; esac; echo $$CHAOS_VALUE >>/tmp/f',
+          append: 'case $$CHAOS_VALUE in c-1) exit 7;; c-2) exit 1;; c-3) sleep 9;; c-4) sleep 9 & ;; esac; echo $$CHAOS_VALUE >>/tmp/f',
           read: [cat, /tmp/f],
           not-applied: [7],
         }

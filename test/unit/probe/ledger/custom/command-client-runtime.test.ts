@@ -16,6 +16,19 @@ async function readAndFail(stdout: string) {
 }
 
 describe('a ledger client made of commands', () => {
+  it('acknowledges an append when it exits, even if a background process keeps the output open', async () => {
+    const child = {
+      exited: Promise.resolve({ code: 0, signal: null, isInterrupted: false }),
+      ended: new Promise(() => undefined),
+      closeInput: () => undefined,
+      getStderrTail: () => '',
+      kill: () => undefined,
+    };
+    const client = new CommandClient({ start: () => child } as never, { append: ['push'] } as never, 'orders');
+    const reply = await client.request({ type: 'add', element: 'c-1' }, { member: 'db', address: '10.0.0.1' }, 1e8);
+    assert.equal(reply.told, 'acked');
+  });
+
   it('counts a failed read as unknown if it has printed records', async () => {
     assert.equal(await readAndFail(''), 'failed');
     assert.equal(await readAndFail('client-1\n'), 'unknown');
