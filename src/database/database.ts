@@ -5,8 +5,8 @@ export interface DatabaseKind {
   readonly about: string;
   /** The default port. */
   readonly port: number;
-  /** A member can then count as unread although it answered, so reports give the reason. */
-  readonly isSharded?: boolean;
+  /** Advice for the user, by the `problem` of a request or of the final read. */
+  readonly hints?: Readonly<Record<string, string>>;
   /** Loads the client code. It is only loaded if a scenario uses this database. */
   load(): Promise<DatabaseAdapter>;
 }

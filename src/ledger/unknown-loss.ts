@@ -1,7 +1,8 @@
+import { groupBy } from '../collections/group-by.ts';
 import type { LedgerLog } from './ledger-log.ts';
 
 /**
- * Explains why the lost records of a custom store cannot be counted. Returns undefined if they can. A client without any
+ * Explains why the lost records of a store cannot be counted. Returns undefined if they can. A client without any
  * acknowledged record is probably broken, so only a loss that another client has proved is reported in that case.
  */
 export function explainUnknownLoss(
@@ -22,6 +23,12 @@ export function explainUnknownLoss(
 
 /** Returns undefined if all members were read at the end of the run. */
 export function explainUnreadMember({ ledger, contents }: Pick<LedgerLog, 'ledger' | 'contents'>): string | undefined {
-  const unread = contents.find(({ records }) => records === null);
-  return unread && `the records of ${ledger} could not be read from ${unread.member}: ${unread.problem ?? 'no answer'}`;
+  const unread = groupBy(
+    contents.filter(({ records }) => records === null),
+    ({ problem }) => problem ?? 'no answer',
+  );
+  const causes = [...unread].map(
+    ([problem, group]) => `from ${group.map(({ member }) => member).join(', ')}: ${problem}`,
+  );
+  return causes.length === 0 ? undefined : `the records of ${ledger} could not be read ${causes.join('; ')}`;
 }

@@ -11,6 +11,8 @@ export interface ChainEvent {
   readonly untilNs?: number;
   /** For example 'fw-b became master for VRID 51'. */
   readonly text: string;
+  /** Set if the event affects only these nodes. */
+  readonly nodes?: readonly string[];
 }
 
 /**
@@ -23,6 +25,8 @@ export interface SignalOrigin extends TimeSpan {
    * run may have contributed.
    */
   readonly causesUntilNs: number;
+  /** The nodes that are involved. The chain prefers their events to those of other nodes. */
+  readonly nodes?: readonly string[];
   /** A few events that the chain always shows. */
   readonly events: readonly ChainEvent[];
 }

@@ -11,9 +11,10 @@ const MIN_OUTAGE_NS = 1e9;
 
 /**
  * Returns the summary sentences of all ledgers in a run. A ledger is a probe that writes to a database and later checks
- * which writes survived.
+ * which writes survived. If there are several ledgers, each gets one text that starts with its name.
  */
 export function getLedgerSentences({ ledgers = [] }: Report): string[] {
+  if (ledgers.length > 1) return ledgers.map(({ name, sentences }) => `${name}: ${sentences.join(' ')}`);
   return ledgers.flatMap(({ sentences }) => sentences);
 }
 
@@ -26,7 +27,10 @@ export function describeLedger(stats: LedgerStats): string[] {
 function describeLoss(stats: LedgerStats): string[] {
   const { told: responses, classes, members, lost } = stats;
   const records = getRecordNoun(stats);
-  if (responses.acked === 0) return [`None of the ${records} was ever acknowledged.`];
+  if (responses.acked === 0) {
+    const reason = stats.problem === undefined ? '' : `: ${stats.problem.message}`;
+    return [`None of the ${records} was ever acknowledged${reason}.`];
+  }
   const total = formatThousands(responses.acked);
   const unreadMembers = members.filter(({ isRead }) => !isRead);
   if (lost === null) {
@@ -68,12 +72,15 @@ const MAX_ACCEPTED_PERIODS = 5;
  * Says which database members accepted the writes that were later lost. Example: ': db-2 accepted 135 of them (8 s to
  * 35 s), db-1 accepted 302 (45 s to 105 s)'.
  */
-function formatAcceptingMembers({ acknowledgedBy, splitBrain }: LostRecords): string {
-  const shown = acknowledgedBy.length > MAX_ACCEPTED_PERIODS ? sumByMember(acknowledgedBy) : acknowledgedBy;
+function formatAcceptingMembers({ count: total, acknowledgedBy, splitBrain }: LostRecords): string {
+  const repeatsMember = acknowledgedBy.some(({ member }, i) => member === acknowledgedBy[i + 1]?.member);
+  const pronoun = total === 1 ? 'it' : 'them';
+  const shown =
+    repeatsMember || acknowledgedBy.length > MAX_ACCEPTED_PERIODS ? sumByMember(acknowledgedBy) : acknowledgedBy;
   if (shown.length === 0) return '';
   const clauses = shown.map((period, i) => {
     const count = `${formatThousands(period.count)}${i === 0 ? ' of them' : ''}`;
-    return `${period.member} accepted ${shown.length === 1 ? 'them' : count} (${formatPeriods(period)})`;
+    return `${period.member} accepted ${shown.length === 1 ? pronoun : count} (${formatPeriods(period)})`;
   });
   const splitBrainClause =
     splitBrain === null
@@ -106,12 +113,25 @@ function formatSeconds(ns: number): string {
   return `${formatDecimal(ns / 1e9, 1)} s`;
 }
 
+/** A final 's' does not prove a plural, as in 'redis'. */
+const PLURAL_NAMES = new Set([
+  'events',
+  'items',
+  'jobs',
+  'messages',
+  'orders',
+  'payments',
+  'records',
+  'rows',
+  'writes',
+]);
+
 /**
- * Returns a plural noun for the records of a ledger: the ledger's name if it is already a plural ('orders'), and
+ * Returns a plural noun for the records of a ledger: the ledger's name if it is a known plural ('orders'), and
  * otherwise a phrase such as 'db records'.
  */
 function getRecordNoun({ ledger }: LedgerStats): string {
-  return /^[a-z]+s$/.test(ledger) ? ledger : `${ledger} records`;
+  return PLURAL_NAMES.has(ledger) ? ledger : `${ledger} records`;
 }
 
 function describeOutages({ clients, readers }: LedgerStats): string[] {

@@ -3,15 +3,23 @@ import { computeLedgerStats, type LedgerStats } from '../ledger/ledger-stats.ts'
 import { extractLedgerLogs } from '../ledger/ledger-log.ts';
 import { formatRegisterOperation } from '../ledger/register-operation.ts';
 import type { RunEvent } from '../events/events.ts';
+import type { PlannedProbe } from '../plan/plan.ts';
 import { describeLedger } from './format-ledger.ts';
 import type { ReportLedger } from './report.ts';
 
 /**
  * Computes the statistics of each ledger probe in a run. A ledger probe writes to a database and later checks which
- * writes survived. Outages are counted from the time at which the lab became ready.
+ * writes survived. Outages are counted from the time at which the lab became ready. The order is that of the scenario.
  */
-export function computeRunLedgerStats(events: readonly RunEvent[], { endNs }: RunTimes): readonly LedgerStats[] {
-  return extractLedgerLogs(events).map((log) => computeLedgerStats(log, { fromNs: 0, toNs: endNs }));
+export function computeRunLedgerStats(
+  events: readonly RunEvent[],
+  { endNs }: RunTimes,
+  probes: readonly PlannedProbe[],
+): readonly LedgerStats[] {
+  const getPosition = (ledger: string): number => probes.findIndex(({ id }) => id === ledger);
+  return extractLedgerLogs(events)
+    .toSorted((a, b) => getPosition(a.ledger) - getPosition(b.ledger))
+    .map((log) => computeLedgerStats(log, { fromNs: 0, toNs: endNs }));
 }
 
 export function toReportLedger(stats: LedgerStats): ReportLedger {

@@ -87,7 +87,7 @@ export function evaluateLogs(logs: RunLogs): EvaluatedRun {
   const context = createCheckContext(run, events, explainUnloggedEnd(hostEvents, state));
   const result = evaluateRun(run, events, hostEvents, context, state);
   const frames = matchFrameTransits(events);
-  const ledgers = computeRunLedgerStats(events, context.times);
+  const ledgers = computeRunLedgerStats(events, context.times, run.plan.probes);
   const source = {
     run,
     events,

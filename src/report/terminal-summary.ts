@@ -82,14 +82,20 @@ export function renderTerminalHeader(report: Report): string {
 }
 
 function formatHeaderLines(report: Report, paint: Paint): string[] {
-  const { outcome, details } = report.verdict;
+  const { outcome, details, answer } = report.verdict;
   // Show the database (ledger) findings even if the run neither passed nor failed, because they are still true.
-  const ledgerSentences = outcome === 'pass' || outcome === 'fail' ? [] : getLedgerSentences(report);
+  const isDecided = outcome === 'pass' || outcome === 'fail';
+  const isInHeadline = isDecided && (answer !== undefined || !hasSeveralLedgers(report));
+  const ledgerSentences = isInHeadline ? [] : getLedgerSentences(report);
   const label = paint(OUTCOME_STYLES[outcome], OUTCOME_LABELS[outcome].toUpperCase());
   return [
     `${label}  ${toPrintableLine(toSentence(formatRunHeadline(report)))}`,
     ...[...details, ...ledgerSentences].map((line) => `  ${toPrintableLine(line)}`),
   ];
+}
+
+function hasSeveralLedgers({ ledgers = [] }: Report): boolean {
+  return ledgers.length > 1;
 }
 
 /**
@@ -101,7 +107,7 @@ export function formatRunHeadline(report: Report): string {
   if (outcome !== 'pass' && outcome !== 'fail') return judgement;
   if (answer !== undefined) return answer;
   const ledgerSummary = getLedgerSentences(report).join(' ');
-  if (ledgerSummary !== '') return ledgerSummary;
+  if (ledgerSummary !== '' && !hasSeveralLedgers(report)) return ledgerSummary;
   if (outcome === 'pass') return formatPassReason(report);
   const failed = report.checks.filter((check) => check.outcome === 'fail').length;
   return `${failed} of ${formatCount(report.checks.length, 'check')} failed`;

@@ -1,3 +1,4 @@
+import { unique } from '../../collections/lists.ts';
 import { findReorderedRecords } from '../../ledger/ledger-stats.ts';
 import { extractLedgerLogs, type LedgerLog } from '../../ledger/ledger-log.ts';
 import { parseMemberContents, classifyRecords, type RecordOutcome } from '../../ledger/record-outcomes.ts';
@@ -18,6 +19,15 @@ export function findLedgerOrigin(
 ): SignalOrigin | undefined {
   const log = extractLedgerLogs(events).find(({ ledger }) => ledger === id);
   if (log === undefined) return undefined;
+  const origin = findSignalOrigin(log, signalName);
+  const nodes = unique([
+    ...log.requests.flatMap(({ client, member }) => [client, member]),
+    ...log.contents.map(({ member }) => member),
+  ]);
+  return origin && { ...origin, nodes };
+}
+
+function findSignalOrigin(log: LedgerLog, signalName: string): SignalOrigin | undefined {
   const recordsInClass = (recordClass: RecordOutcome['class']): readonly RecordOutcome[] =>
     classifyRecords(log).filter((outcome) => outcome.class === recordClass);
   switch (signalName) {

@@ -17,6 +17,7 @@ import { isReadOnlyClient, getLedgerMembers, type LedgerParams } from './ledger.
 import { DatabaseClient, type CompletedRequest } from './database-client-runtime.ts';
 import type { CustomStore } from './custom/custom-store.ts';
 import { DatabaseTransport } from './database-transport-runtime.ts';
+import { explainRequests, withStoreHint } from './explain-requests.ts';
 import type { LedgerStore } from './ledger-store.ts';
 import { getMemberAddresses, readMembers } from './read-members-runtime.ts';
 
@@ -46,7 +47,7 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
   }
   return {
     waitUntilKnown: (toNs) => recorder.waitUntilKnown(toNs),
-    explain: () => store.explain?.() ?? [],
+    explain: (path) => [...(store.explain?.() ?? []), ...recorder.explain(path)],
     async stop() {
       await stopClients();
       recorder.recordClientsStopped();
@@ -206,6 +207,11 @@ class LedgerRecorder {
     return ns >= Math.max(NS_PER_S, (2 * NS_PER_S) / this.#params.rate);
   }
 
+  explain(path: string): readonly string[] {
+    const { id } = this.#context;
+    return explainRequests(id, path.slice(id.length + 1), this.#params, this.#requests);
+  }
+
   waitUntilKnown(toNs: number): Promise<void> {
     return this.#tracker.waitUntilKnown(toNs);
   }
@@ -237,7 +243,7 @@ class LedgerRecorder {
       closedNs: this.#closedNs,
     };
     const stats = computeLedgerStats(log, { fromNs, toNs: nowNs });
-    const { classes, lost, reordered, registers, members, told } = stats;
+    const { classes, lost, reordered, registers, told } = stats;
     const publish = (name: string, value: SignalValue, sinceNs = fromNs): void => {
       if (value !== null) set(`${id}.${name}`, value, nowNs, sinceNs);
     };
@@ -259,15 +265,14 @@ class LedgerRecorder {
     publish('acked', told.acked);
     const { store, from } = this.#params;
     const writers = from.filter((client) => !isReadOnlyClient(this.#params, client));
-    let message: string | undefined;
-    if (typeof store !== 'string') message = explainUnknownLoss(log, writers, lost !== null);
-    else if (databaseKinds[store].isSharded === true) message = explainUnreadMember(log);
-    if (message !== undefined) {
+    // A built-in client is known to work, so it is enough that any client was served.
+    const isServed = typeof store === 'string' && told.acked > 0;
+    const reason = isServed ? explainUnreadMember(log) : explainUnknownLoss(log, writers, lost !== null);
+    if (reason !== undefined) {
+      const message = withStoreHint(reason, store, [...this.#requests, ...contents]);
       this.#context.emit(nowNs, { type: 'store-problem', ledger: id, scope: 'records', message });
       return;
     }
-    // The remaining signals stay unknown if a member could not be read or no write was acknowledged.
-    if (told.acked === 0 || members.some(({ isRead }) => !isRead)) return;
     publish('lost', 0);
     if (lost !== null) publish('lost', lost.count, lost.fromNs);
     publish('lost-span', lost === null ? 0 : lost.toNs - lost.fromNs);

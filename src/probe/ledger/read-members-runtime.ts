@@ -59,6 +59,7 @@ async function readMember(member: string, options: ReadMembersOptions): Promise<
   const base = { type: 'store-content', ledger: id, member, since: linkNamespace.now() } as const;
   if (isPoweredOff(node)) return { content: { ...base, records: null, problem: 'the node is powered off' } };
   let problem = '';
+  let serverProblem: string | undefined;
   for (const target of getMemberAddresses(lab, member)) {
     const connection = new DatabaseConnection(node, adapter, ledgerKey);
     const timer = setTimeout(() => connection.close(), READ_TIMEOUT_MS);
@@ -68,13 +69,15 @@ async function readMember(member: string, options: ReadMembersOptions): Promise<
       const records = view?.hasCopy === false || view?.isMoving === true ? null : await session.records();
       return { content: { ...base, records: records && formatRecordsByClient(records) }, view };
     } catch (error) {
-      problem = connection.classifyError(error).problem;
+      const info = connection.classifyError(error);
+      problem = info.problem;
+      if (info.isAnswer) serverProblem ??= problem;
     } finally {
       clearTimeout(timer);
       connection.close();
     }
   }
-  return { content: { ...base, records: null, problem } };
+  return { content: { ...base, records: null, problem: serverProblem ?? problem } };
 }
 
 export function formatRecordsByClient(records: readonly StoredRecord[]): Readonly<Record<string, string>> {

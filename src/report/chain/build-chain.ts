@@ -30,6 +30,7 @@ const MAX_OBSERVED_EVENTS = 7;
 const MAX_SIGNAL_VALUES_PER_EVENT = 3;
 
 type TypedChainEvent = ChainEvent & Pick<ReportChainEvent, 'type' | 'by'>;
+type Outage = TimeSpan & Pick<SignalOrigin, 'nodes'>;
 
 /**
  * Builds the chain of events for a failed check: a short chronological list that explains the failure. It starts at the
@@ -174,7 +175,7 @@ function findLeadInStartNs(atNs: number, source: ChainSource): number {
 function collectObservedEvents(
   span: TimeSpan,
   getReportingDelayNs: (id: string) => number,
-  outage: TimeSpan,
+  outage: Outage,
   blamedOwners: ReadonlySet<string>,
   source: ChainSource,
 ): readonly TypedChainEvent[] {
@@ -203,11 +204,16 @@ function collectObservedEvents(
   return [...new Map(interleaved.map(({ event }) => [`${event.atNs} ${event.text}`, event])).values()];
 }
 
-/** Sorts events by their distance to the start or the end of an outage. */
-function sortByDistance(events: readonly TypedChainEvent[], { fromNs, toNs }: TimeSpan): readonly TypedChainEvent[] {
+/** Sorts events by their distance to the start or the end of an outage. Events of uninvolved nodes come last. */
+function sortByDistance(
+  events: readonly TypedChainEvent[],
+  { fromNs, toNs, nodes }: Outage,
+): readonly TypedChainEvent[] {
   const distance = ({ atNs, untilNs = atNs }: TypedChainEvent): number =>
     minOf([fromNs, toNs].map((ns) => Math.max(0, atNs - ns, ns - untilNs)));
-  return events.toSorted((a, b) => distance(a) - distance(b));
+  const isUninvolved = (event: TypedChainEvent): boolean =>
+    nodes !== undefined && event.nodes?.some((node) => nodes.includes(node)) === false;
+  return events.toSorted((a, b) => Number(isUninvolved(a)) - Number(isUninvolved(b)) || distance(a) - distance(b));
 }
 
 /**

@@ -24,11 +24,14 @@ export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly
   return getActiveStepSpans(source).flatMap(({ id, fromNs, toNs }) => {
     const step = steps.get(id);
     if (step === undefined || toNs < span.fromNs || fromNs > span.toNs) return [];
-    if (step.act !== undefined) return [{ atNs: fromNs, text: `step ${id}: command on ${step.act.node}` }];
+    if (step.act !== undefined)
+      return [{ atNs: fromNs, text: `step ${id}: command on ${step.act.node}`, nodes: [step.act.node] }];
+    const hasOnlyNodeFaults = step.faults.every(({ target }) => target.nodes !== undefined && target.nodes.length > 0);
+    const scope = hasOnlyNodeFaults && { nodes: step.faults.flatMap(({ target }) => target.nodes ?? []) };
     const hasEnded = toNs <= span.toNs && toNs < context.times.endNs;
     return [
-      { atNs: fromNs, untilNs: toNs, text: `step ${formatStepSummary(step)}` },
-      ...(hasEnded ? [{ atNs: toNs, text: `step ${id}: cleared` }] : []),
+      { atNs: fromNs, untilNs: toNs, text: `step ${formatStepSummary(step)}`, ...scope },
+      ...(hasEnded ? [{ atNs: toNs, text: `step ${id}: cleared`, ...scope }] : []),
     ];
   });
 }
@@ -44,12 +47,12 @@ export function collectLabEvents(span: TimeSpan, { events }: ChainSource): reado
     switch (event.type) {
       case 'service-exited': {
         const cause = event.signal ?? `exit code ${String(event.code)}`;
-        return [{ atNs, text: `${event.service} on ${event.node} exited (${cause})` }];
+        return [{ atNs, text: `${event.service} on ${event.node} exited (${cause})`, nodes: [event.node] }];
       }
       case 'service-started':
-        return [{ atNs, text: `${event.service} on ${event.node} started` }];
+        return [{ atNs, text: `${event.service} on ${event.node} started`, nodes: [event.node] }];
       case 'node-down':
-        return [{ atNs, text: `${event.node} went down` }];
+        return [{ atNs, text: `${event.node} went down`, nodes: [event.node] }];
       case 'assertion':
         return event.state === 'violated' ? [{ atNs, text: formatAssertion(event) }] : [];
       case 'gap':

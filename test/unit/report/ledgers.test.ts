@@ -3,8 +3,10 @@ import { unpackPageData } from '../../../src/report/html/packed-data.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { reportSchema } from '../../../src/report/report.schema.ts';
 import { renderTerminalDetails } from '../../../src/report/terminal-details.ts';
+import { renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
 import type { RunEvent } from '../../../src/events/events.ts';
 import { makeRun } from '../check/make-run.ts';
+import { append, timedOut } from '../ledger/requests.ts';
 import { splitBrainEvents } from '../ledger/split-brain.ts';
 
 function renderWithEvents(more: readonly RunEvent[]) {
@@ -31,6 +33,21 @@ describe('the ledger report', () => {
     const terminal = renderTerminalDetails(reports.report, { color: false, reportPath: 'r' });
     assert.equal(terminal.split('\n')[1], lostSentence);
     assert.match(reports.files['summary.md'] ?? '', /500 of 1,700 acknowledged orders were lost/);
+  });
+
+  it('gives each of several ledgers a line that starts with its name', () => {
+    const second = splitBrainEvents().map((event) => ({ ...event, ledger: 'redis' }));
+    const { report } = renderWithEvents([...splitBrainEvents(), ...second]);
+    const terminal = renderTerminalSummary(report, { color: false, reportPath: 'r' });
+    assert.match(terminal, /^ {2}orders: 500 of 1,700 acknowledged orders were lost.* outage of client-b/m);
+    assert.match(terminal, /^ {2}redis: 500 of 1,700 acknowledged redis records were lost/m);
+  });
+
+  it('names a member once, and uses the singular for one record', () => {
+    const empty = { t: 99e9, since: 99e9, type: 'store-content', ledger: 'orders', member: 'db', records: {} } as const;
+    assert.match(ledgerSummary([append(1, 1), empty])[0] ?? '', /was lost: db accepted it \(at 1.1 s\)/);
+    const twice = ledgerSummary([append(1, 1), timedOut(append(2, 2)), append(3, 9), empty]);
+    assert.match(twice[0] ?? '', /were lost: db accepted them \(in 2 periods between 1.1 s and 9.1 s\)/);
   });
 
   it('matches the schema', () => {

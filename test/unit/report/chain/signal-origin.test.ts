@@ -5,7 +5,7 @@ import { edge, makeRun, S, that } from '../../check/make-run.ts';
 import { append, read, timedOut, write } from '../../ledger/requests.ts';
 
 /** The step `cut` lasts from 10 s to 30 s and `later` from 60 s to 70 s. The check fails at the end of the run. */
-function failedCheck(condition, value, requests, { records = '', electedS = 12 } = {}) {
+function failedCheck(condition, value, requests, { records = '', electedS = 12, more = [] } = {}) {
   const [signal] = condition.split(' ');
   const { run, events } = makeRun({
     steps: { cut: [10, 30], later: [60, 70] },
@@ -21,6 +21,7 @@ function failedCheck(condition, value, requests, { records = '', electedS = 12 }
     },
     more: [
       ...requests,
+      ...more,
       { t: 100 * S, type: 'store-closed', ledger: 'orders' },
       {
         t: 100 * S,
@@ -77,6 +78,13 @@ describe('the chain of events for a signal that is only known at the end of the 
   });
 
   const appends = [append(1, 11), append(2, 14), append(3, 15), timedOut(append(4, 16))];
+  it('prefers the events of the members to those of other nodes', () => {
+    const nodes = [...Array.from({ length: 10 }, (_, i) => `other-${i}`), 'db'];
+    const more = nodes.map((node, i) => ({ t: (15 + i) * S, type: 'node-down', node }));
+    const { chain } = failedCheck('orders.lost == 0', 1, appends, { records: '1', more });
+    assert.ok(chain.includes('25.000 s  db went down'), chain.join('\n'));
+  });
+
   const cases = [
     ['lost', '1', /14\.100 s {2}orders: record 2 from writer to db was acknowledged and later lost \(first of 2\)/],
     ['lost-span', '1', /15\.100 s {2}orders: record 3 .* lost \(last of 2\)/],
