@@ -172,9 +172,11 @@ function evaluateLimit(usage: BudgetUsage, worstCaseValue: number, stats: Violat
   return { usage, outcome: 'pass' };
 }
 
-function unknownNote({ unknownNs }: ViolationStats): string {
+function unknownNote({ unknown, unknownNs }: ViolationStats): string {
   const amount = Number.isFinite(unknownNs) ? formatNs(unknownNs) : 'the rest';
-  return `no data for ${amount} of the window`;
+  const isUnknownAtStart = unknown[0]?.fromNs === 0;
+  const advice = isUnknownAtStart ? "; to start the timeline after the first value, add a condition under 'ready'" : '';
+  return `no data for ${amount} of the window${advice}`;
 }
 
 /**

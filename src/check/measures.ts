@@ -2,6 +2,7 @@ import { sumBy } from '../collections/lists.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import type { PlannedMeasure } from '../plan/plan.ts';
 import type { ClockName } from '../events/run-file.ts';
+import { inlineDerivedSignals } from '../scenario/expression/operands.ts';
 import { explainMissingData, explainMissingValue, getObservedIntervals, type CheckContext } from './check-context.ts';
 import {
   computeFlowConvergence,
@@ -69,7 +70,7 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
   if (!window.found) return createUnknownValue(window.reason);
   const { endNs } = context.times;
   const span = { fromNs: window.fromNs, toNs: Math.min(window.toNs, endNs) };
-  const latency = measureLatency(planned, span, context);
+  const latency = measureLatency(withInlinedSignals(planned), span, context);
   const noDataReason = latency === undefined ? explainMissingData(planned.expression, context, span) : undefined;
   if (noDataReason !== undefined) return createUnknownValue(noDataReason, span);
   const notes: string[] = [];
@@ -100,6 +101,11 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
     unknownNs: uncertainNs,
     notes: [...notes, ...episodeValue.notes],
   };
+}
+
+/** A derived signal over a latency must be computed from individual packets, like the latency itself. */
+function withInlinedSignals(planned: PlannedMeasure): PlannedMeasure {
+  return { ...planned, expression: inlineDerivedSignals(planned.expression) };
 }
 
 /** Computes `time`, `longest` (both in seconds) and `count` over the periods in which the expression is true. */
@@ -150,7 +156,7 @@ function measureStatistic(
     resolution: null,
     n: numbers.length,
     window: null,
-    notes: [...getPerSecondNotes(planned, context), ...getWarpClockNotes(unit, clock)],
+    notes: [...getPerSecondNotes(withInlinedSignals(planned), context), ...getWarpClockNotes(unit, clock)],
   };
 }
 

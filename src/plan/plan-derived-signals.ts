@@ -31,7 +31,8 @@ export function planDerivedSignals(
   const derivedPath = ['observe', id, kind, 'derived'];
   const result = parseWithSchema(problems, derivedPath, derivedSchema, data);
   if (!result.success) return [];
-  return Object.entries(result.data).flatMap(([name, text]) => {
+  const paths = Object.keys(result.data).map((name) => `${id}.${name}`);
+  return Object.entries(result.data).flatMap(([name, text], index) => {
     const [path, yamlPath] = [`${id}.${name}`, [...derivedPath, name]];
     if (!NAME_PATTERN.test(name)) {
       problems.addAtKey(yamlPath, `'${name}' is not a valid signal name`, {
@@ -43,10 +44,24 @@ export function planDerivedSignals(
       problems.addAtKey(yamlPath, `the signal '${path}' already exists`, { hint: 'choose another name' });
       return [];
     }
-    const spec = problems.attempt(yamlPath, () => defineSignal(path, text, { signals, params }));
+    const spec = problems.attempt(yamlPath, () => {
+      rejectForwardReference(
+        text,
+        paths.slice(index).filter((later) => !signals.has(later)),
+      );
+      return defineSignal(path, text, { signals, params });
+    });
     if (spec !== undefined) signals.set(path, spec);
     return spec ?? [];
   });
+}
+
+/** @throws ExpressionError if the expression reads one of the derived signals that are not yet defined */
+function rejectForwardReference(text: string, laterPaths: readonly string[]): void {
+  const path = getSignalPaths(parseExpression(text)).find((input) => laterPaths.includes(input));
+  if (path === undefined) return;
+  const hint = 'a derived signal can only use the derived signals above it';
+  throw new ExpressionError(Math.max(0, text.indexOf(path)), `unknown signal '${path}'`, { hint });
 }
 
 /** @throws ExpressionError */

@@ -14,5 +14,7 @@ export function formatSignalValue(value: SignalValue, valueType: string | undefi
   const display = valueType === undefined ? undefined : DISPLAY_UNITS[valueType];
   const scaled = value * (display?.factor ?? 1);
   const text = String(Number(scaled.toFixed(Math.abs(scaled) >= 100 ? 1 : 3)));
+  if (valueType === 'size') return `${text} B`;
+  if (valueType === 'rate') return `${text}/s`;
   return display === undefined ? text : `${text} ${display.unit}`;
 }

@@ -191,7 +191,10 @@ function parseCompoundDuration(text: string): number | undefined {
 
 /** Durations, sizes and bit rates must be integers in their canonical unit. All values must be below 2^53. */
 function toQuantity(text: string, dimension: Dimension, value: number): Quantity {
-  if (value > Number.MAX_SAFE_INTEGER) throw invalidQuantityError(text, 'the value is too large');
+  if (value > Number.MAX_SAFE_INTEGER) {
+    const limit = dimension === 'duration' ? '; the limit is 104 days' : '';
+    throw invalidQuantityError(text, `the value is too large${limit}`);
+  }
   const mustBeInteger = dimension === 'duration' || dimension === 'size' || dimension === 'bit-rate';
   if (!mustBeInteger) return { dimension, value, text };
   const rounded = Math.round(value);

@@ -161,6 +161,7 @@ function requireOneKind(problems: ProblemCollector, path: YamlPath, keys: readon
     problems.addAtKey(
       [...path, second],
       `each ${noun} must have exactly one kind, but this one has '${keys[0] ?? ''}' and '${second}'`,
+      { hint: keys.includes('derived') ? "put 'derived' inside the kind, next to its parameters" : undefined },
     );
   }
 }

@@ -9,7 +9,7 @@ const schema = z.strictObject({
     .union([z.string().transform((text) => [text]), z.array(z.string()).min(1)])
     .describe('nodes whose programs write assertions: names, groups or selectors such as role=app'),
   optional: z
-    .union([z.literal(true), z.array(z.string())])
+    .union([z.array(z.string()), z.boolean().transform((isOptional): true | string[] => isOptional || [])])
     .optional()
     .describe('messages of the assertions that may stay unreached or never true, or true for all (default: none)'),
 });

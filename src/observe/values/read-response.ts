@@ -1,5 +1,6 @@
 import { getOwn } from '../../collections/maps.ts';
 import { sumBy } from '../../collections/lists.ts';
+import { roundSum } from '../../collections/round-sum.ts';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { convertMissing, convertValue } from './convert-value.ts';
@@ -158,7 +159,7 @@ function readMetric(metrics: ParsedMetrics, selector: MetricSelector, signal: De
     return signal.missing === undefined ? { reason: problem } : invalid(problem);
   }
   if (second === undefined) return convertValue(first.value, signal);
-  if (signal.sum === true) return convertValue(String(sumBy(samples, ({ value }) => Number(value))), signal);
+  if (signal.sum === true) return convertValue(String(roundSum(sumBy(samples, ({ value }) => Number(value)))), signal);
   const examples = `${quote(formatSeries(first))} and ${quote(formatSeries(second))}`;
   return invalid(`${samples.length} series match, such as ${examples}; add labels, or sum: true`);
 }

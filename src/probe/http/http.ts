@@ -16,9 +16,14 @@ const schema = z.strictObject({
   ...endpointsShape,
   port: portSchema.optional().describe('server port (default 80, or 443 with `tls`)'),
   ...httpRequestShape,
+  tls: httpRequestShape.tls.describe(
+    `${httpRequestShape.tls.description ?? ''}; adds the problems \`certificate\` and \`tls\``,
+  ),
   status: count({ min: 100, max: 599 }).optional().describe('expected status code (default: any status below 400)'),
   expect: regexSchema.optional().describe('regular expression that the response body must match'),
-  session: sessionSchema,
+  session: sessionSchema.describe(
+    `${sessionSchema.description ?? ''}; adds the signals \`session\` and \`lost\`, as for [\`tcp\`](#tcp)`,
+  ),
   ...requestShape({ rate: 10, timeout: 1e9 }),
 });
 

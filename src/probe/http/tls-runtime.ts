@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
-import { errorMessage } from '../../errors/chaos-error.ts';
+import { ChaosError, errorCode, errorMessage } from '../../errors/chaos-error.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
 import { readTextFile } from '../../linux/fs/text-file.ts';
@@ -26,8 +26,23 @@ export function loadTlsContext(node: TlsFileSource, { verify, ca, cert, key = ce
   try {
     return createSecureContext({ ca: trusted, ...identity });
   } catch (error) {
-    throw createFileError(`cannot use the client certificate ${cert} with the key ${key}: ${errorMessage(error)}`);
+    const reason = explainInvalidIdentity(identity, error);
+    throw createFileError(`cannot use the client certificate ${cert} with the key ${key}: ${reason}`);
   }
+}
+
+/** Explains the common mistakes, for which OpenSSL has only cryptic messages. */
+export function explainInvalidIdentity(
+  { cert, key }: Readonly<Record<'cert' | 'key', string>>,
+  error: unknown,
+): string {
+  if (!cert.includes('CERTIFICATE-----')) return 'the certificate file contains no PEM certificate';
+  if (!key.includes('PRIVATE KEY-----')) return "the file contains no PEM private key; set 'key' under 'tls'";
+  if (/BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED/u.test(key))
+    return 'the key has a passphrase; remove it with openssl pkey';
+  return errorCode(error) === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'
+    ? 'the key belongs to another certificate'
+    : errorMessage(error);
 }
 
 function readTrustedCertificates(node: TlsFileSource, ca: string | undefined): string[] {
@@ -48,7 +63,10 @@ function readPemFile(node: TlsFileSource, path: string, advice = ''): string {
   if (node.initPid === null) throw createFileError(`cannot read ${path}: ${node.name} has no separate file system`);
   try {
     return readTextFile(resolveInRoot(`/proc/${node.initPid}/root`, path), { maxBytes: MAX_PEM_BYTES });
-  } catch {
+  } catch (error) {
+    if (error instanceof ChaosError && error.problems.length > 0) {
+      throw createFileError(`${path} in ${node.name} is not a PEM file; convert a DER or PKCS #12 file with openssl`);
+    }
     throw createFileError(`${path} in ${node.name} is missing, or is not a text file of at most 1 MiB${advice}`);
   }
 }

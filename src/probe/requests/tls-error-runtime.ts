@@ -23,7 +23,11 @@ export function classifyTlsError(error: unknown): RequestFailure | undefined {
   if (/alert.*(?:certificate|unknown ca)/u.test(reason)) {
     return { problem: 'certificate', detail: `the server needs a valid client certificate (${reason})` };
   }
-  return { problem: 'tls', detail: `TLS error: ${reason}` };
+  // TLS 1.2 has no separate alert for a missing client certificate.
+  const advice = reason.includes('alert handshake failure')
+    ? "; if the server needs a client certificate, set 'cert' under 'tls'"
+    : '';
+  return { problem: 'tls', detail: `TLS error: ${reason}${advice}` };
 }
 
 function describeVerificationError(error: Error): string {

@@ -1,3 +1,4 @@
+import { roundSum } from '../../collections/round-sum.ts';
 import type { AggregateExpression } from './ast.ts';
 import { fromBounds, toBounds, type PartialValue } from './partial-value.ts';
 
@@ -19,7 +20,7 @@ export function aggregate(call: AggregateExpression, values: readonly PartialVal
     case 'max':
       return foldBounds(values, Math.max, -Infinity);
     case 'sum':
-      return foldBounds(values, (a, b) => a + b, 0);
+      return foldBounds(values, (a, b) => a + b, 0, roundSum);
     default:
       return call.function satisfies never;
   }
@@ -51,6 +52,7 @@ function foldBounds(
   values: readonly PartialValue[],
   combine: (a: number, b: number) => number,
   start: number,
+  round = (result: number): number => result,
 ): PartialValue {
   let [min, max] = [start, start];
   for (const value of values) {
@@ -58,5 +60,5 @@ function foldBounds(
     min = combine(min, bounds?.min ?? -Infinity);
     max = combine(max, bounds?.max ?? Infinity);
   }
-  return fromBounds(min, max);
+  return fromBounds(round(min), round(max));
 }

@@ -2,6 +2,7 @@ import type { Dimension } from '../quantity.ts';
 import { dimensionExamples } from '../quantity-format.ts';
 import type { BinaryExpression, BinaryOperator, Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
+import { printExpression } from './print.ts';
 import type { ExpressionType } from './scope.ts';
 
 /** A type-checked expression: parameters are substituted, all names exist, and the units match. */
@@ -46,8 +47,15 @@ export function assertSameType(
     `'${expression.operator}' needs the same type on both sides, but the left side is ${getShortTypeName(left.type)} and the right side is ${getShortTypeName(right.type)}`,
     {
       expected: getTypeName(left.type),
+      hint: suggestQuotes(left, right) ?? suggestQuotes(right, left),
     },
   );
+}
+
+/** A state or text such as `true` or `1` needs quotes, because it would otherwise be a boolean or a number. */
+function suggestQuotes(signal: TypedExpression, literal: TypedExpression): string | undefined {
+  if (signal.type !== 'state' || !['boolean', 'quantity'].includes(literal.expression.type)) return undefined;
+  return `to compare with a state or a text, put the value in quotes: "${printExpression(literal.expression)}"`;
 }
 
 type ArithmeticOperator = Extract<BinaryOperator, '+' | '-' | '*' | '/'>;

@@ -26,6 +26,16 @@ export function getOperands(expression: Expression): readonly Operand[] {
   }
 }
 
+/** Replaces each derived signal outside of calls with its definition. */
+export function inlineDerivedSignals(expression: Expression): Expression {
+  if (expression.type === 'signal')
+    return expression.definition ? inlineDerivedSignals(expression.definition) : expression;
+  if (expression.type === 'not' || expression.type === 'negative')
+    return { ...expression, of: inlineDerivedSignals(expression.of) };
+  if (expression.type !== 'binary') return expression;
+  return { ...expression, left: inlineDerivedSignals(expression.left), right: inlineDerivedSignals(expression.right) };
+}
+
 /** Returns the signals that an expression names outside of calls, without duplicates. */
 export function getWrittenSignalPaths(expression: Expression): readonly string[] {
   return unique(getOperands(expression).flatMap((operand) => (operand.type === 'signal' ? [operand.path] : [])));

@@ -113,7 +113,7 @@ function suggestAscii(rest: string): string | undefined {
   if ('“”„«»‘’‚'.includes(character)) return 'use straight quotes; a quantity needs no quotes';
   const decimal = /^\.\d+[\w%]*/u.exec(rest)?.[0];
   if (decimal !== undefined) return `write 0${decimal}`;
-  if (rest.startsWith('.*')) return "'*' replaces a whole node name, as in db.*.role or db.role[*]";
+  if (/^\.[*A-Za-z]/u.test(rest)) return "'*' replaces a whole node name, as in db.*.role or db.role[*]";
   if (character === ':') return CLOCK_FORMAT_HINT;
   const normalized = character.normalize('NFKC');
   return normalized !== character && /^[!-~]+$/u.test(normalized) ? `write ${normalized}` : undefined;

@@ -50,6 +50,13 @@ describe('latency measures', () => {
     assert.deepEqual([n, unit, resolution?.toFixed(2), notes], [100, 'ms', '0.80', []]);
   });
 
+  it('are computed over individual packets through a derived signal', () => {
+    const { run, events } = makeRun({ signals: { 'ping.rtt': [] }, types: { 'ping.rtt': 'duration' }, more: spikes });
+    const measure = makeMeasure('p99', 'ping.rtt');
+    const expression = { type: 'signal', path: 'l.rtt', offset: 0, definition: measure.expression };
+    assert.equal(evaluateMeasure({ ...measure, expression }, createCheckContext(run, events), 'real').value, 80);
+  });
+
   it('are plotted as round-trip time if every probe measures one', () => {
     const { run, events } = makeRun({
       plan: { probes: [{ id: 'ping', ok: { windowNs: 0 } }] },

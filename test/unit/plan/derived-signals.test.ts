@@ -65,6 +65,10 @@ describe('derived signals', () => {
     });
   }
 
+  it('explains the order of definitions', () => {
+    assert.match(getProblemAtMark(scenario('', ['a: ¶gw.b', 'b: gw.masters']), 'invalid', options).hint, /above it/);
+  });
+
   it('rejects a chain of definitions that grows exponentially', () => {
     const chain = Array.from({ length: 40 }, (_, i) => `a${i + 1}: gw.a${i} + gw.a${i}`);
     assert.throws(

@@ -107,6 +107,7 @@ describe('Prometheus metrics', () => {
     ['do not use missing for a suffix too many', metric('e_total', { missing: '0' }), 'e 4', /^invalid: .* but it has e;/],
     ['do not use missing for a histogram', metric('e', { missing: '0' }), 'e_bucket{le="1"} 4', /^invalid: .* but it has e_bucket/],
     ['use missing for other labels', metric('requests{code="404"}', { missing: '0' }), text, 0],
+    ['add up fractions exactly', { type: 'number', metric: 'a', sum: true }, 'a{b="1"} 0.1\na{b="2"} 0.2', 0.3],
     ['treat NaN as unknown', metric('latency', { missing: '0' }), text, 'unknown: the value is NaN'],
     ['treat Inf as unknown', metric('limit'), text, 'unknown: the value is +Inf'],
     ['have no sum with Inf', metric('a', { sum: true }), 'a{b="1"} 1\na{b="2"} +Inf', /^unknown/],

@@ -53,6 +53,15 @@ describe('HTTP response evaluation', () => {
     });
   }
 
+  it('says how much of a body arrived', async () => {
+    const { detail } = await evaluate(`${OK}\r\nContent-Length: 100`, 'le');
+    assert.equal(detail, 'the response was cut off after 2 of 100 bytes of its body');
+  });
+
+  it('keeps a last byte that is not UTF-8', async () => {
+    assert.equal((await evaluate(OK, Buffer.from('café', 'latin1'))).output, 'café');
+  });
+
   it('reports the status and the body of a failure', async () => {
     assert.deepEqual(await evaluate('HTTP/1.1 503 Unavailable', 'no leader\n'), {
       problem: 'answer',

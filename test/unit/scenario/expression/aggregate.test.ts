@@ -38,6 +38,10 @@ const lookupOf = (columns) => (path) => {
 };
 
 describe('aggregates in expressions', () => {
+  it('adds fractions without a rounding error', () => {
+    assert.equal(evaluate(check('sum(db.*.size)'), lookupOf({ size: [0.1, 0.1, 0.1, 0] })), 0.3);
+  });
+
   it('keeps the meaning of multiplication, and of signals and parameters that are named like functions', () => {
     const lookup = (path) => ({ count: 2, 'max.min': 5 })[path];
     assert.equal(evaluate(check('count*max.min*$max'), lookup), 30);

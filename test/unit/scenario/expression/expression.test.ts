@@ -150,6 +150,8 @@ describe('expressions', () => {
       ['gw.masters-1 == 0', 0, /unknown signal/, /gw.masters - 1/],
       ['$avdert < 1s', 0, /unknown parameter '\$avdert'/, /\$advert/],
       ['gw.gap < 5', 9, /left side is a duration.*right side is a plain number/, /a duration/],
+      ['tree.state["sw-a","eth3"] == true', 29, /right side is a condition/, /in quotes: "true"/],
+      ['tree.state["sw-a","eth3"] != 1', 29, /right side is a plain number/, /in quotes: "1"/],
       ['gw.masters < 1s', 13, /right side is a duration/],
       ['gw.gap + 1 > 2s', 9, /'\+' needs the same type/],
       ['gw.gap * gw.gap > 1s', 0, /cannot multiply a duration/],
