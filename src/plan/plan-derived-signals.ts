@@ -49,7 +49,11 @@ export function planDerivedSignals(
         text,
         paths.slice(index).filter((later) => !signals.has(later)),
       );
-      return defineSignal(path, text, { signals, params });
+      // An input that could not be defined has already been reported.
+      const hasInvalidInput = getSignalPaths(parseExpression(text)).some(
+        (input) => paths.includes(input) && !signals.has(input),
+      );
+      return hasInvalidInput ? undefined : defineSignal(path, text, { signals, params });
     });
     if (spec !== undefined) signals.set(path, spec);
     return spec ?? [];

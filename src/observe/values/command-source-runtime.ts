@@ -38,7 +38,7 @@ export function openCommandSource(
       onTimeout = undefined;
       // After a power-on, a node without programs of its own has no init until a command starts it.
       if (node.container === undefined ? isPoweredOff(node) : isNodeDown(node)) return silentPoll(NODE_DOWN);
-      const run = runCommand(node, argv, signal, () => (onTimeout = TOO_LARGE)).then(
+      const run = runCommand(node, argv, signal, (poll) => (onTimeout = poll)).then(
         (result) => (result === undefined ? TOO_LARGE : evaluateResult(result, rules, read)),
         (error: unknown) => invalidPoll(diagnoseStartFailure(node.initPid, argv[0] ?? '') ?? errorMessage(error)),
       );
@@ -51,6 +51,9 @@ export function openCommandSource(
 }
 
 const PAUSED = silentPoll('the node is paused');
+const OUTPUT_OPEN = silentPoll(
+  "the command wrote output, but did not end within 90% of 'poll'; if it starts a background process, add >/dev/null 2>&1 to that process",
+);
 const TOO_LARGE = invalidPoll(`the command wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
 
 /** Returns undefined if the output exceeds the limit. The command is then killed, because it may never end. */
@@ -58,16 +61,16 @@ async function runCommand(
   node: StartedNode,
   argv: readonly string[],
   signal: AbortSignal,
-  onOverflow: () => void,
+  setTimeoutResult: (poll: Poll) => void,
 ): Promise<CommandResult | undefined> {
   const controller = new AbortController();
   signal.addEventListener('abort', () => controller.abort());
   let bytes = 0;
   const onOutput = ({ length }: Buffer): void => {
     bytes += length;
-    if (bytes <= MAX_OUTPUT_BYTES) return;
-    onOverflow();
-    controller.abort();
+    const isTooLarge = bytes > MAX_OUTPUT_BYTES;
+    if (!signal.aborted) setTimeoutResult(isTooLarge ? TOO_LARGE : OUTPUT_OPEN);
+    if (isTooLarge) controller.abort();
   };
   const result = await node.exec(argv, { signal: controller.signal, onOutput });
   return bytes > MAX_OUTPUT_BYTES ? undefined : result;

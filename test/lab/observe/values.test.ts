@@ -69,8 +69,9 @@ describe('the values observer with bad input', function () {
       /^flood\.a\.\* cannot be read: the response is larger than 8 MiB$/,
       /^garbage\.a\.role cannot be read: the response is not JSON: "a+!"$/,
       /^hanging: a never responded: no complete response within 900 ?ms/,
+      /^held: a never responded: the command wrote output, .* background process/,
       /^sleeping: a never responded: no complete response within 900 ?ms/,
-      /^unwritten: a never responded: \/run\/no\.log does not exist$/,
+      /^unwritten: a never gave a usable response: \/run\/no\.log does not exist$/,
     ];
     assert.equal(messages.length, expected.length, messages.join('\n'));
     for (const [i, message] of messages.sort().entries()) assert.match(message, expected[i]);

@@ -73,7 +73,7 @@ describe('derived signals', () => {
     const chain = Array.from({ length: 40 }, (_, i) => `a${i + 1}: gw.a${i} + gw.a${i}`);
     assert.throws(
       () => plan(scenario('', ['a0: gw.masters', ...chain]), options),
-      ({ problems }) => /too large/.test(problems[0].message),
+      ({ problems }) => problems.length === 1 && /too large/.test(problems[0].message),
     );
   });
 

@@ -33,6 +33,8 @@ observe:
     values: { nodes: a, http: { port: 8080, path: /hang }, signals: { size: { type: count } } }
   sleeping:
     values: { nodes: a, run: [sleep, '3600'], signals: { size: { type: count } } }
+  held:
+    values: { nodes: a, run: [sh, -c, 'sleep 9 & echo 1'], signals: { size: { type: count } } }
   absent:
     values: { nodes: a, run: [/no-such-program], signals: { size: { type: count } } }
   dying:
