@@ -5,6 +5,7 @@ import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
+import { listNodesWithObservedOutput } from '../plan/observed-output.ts';
 import type { AssertionCollector } from '../observe/assertions/collector-runtime.ts';
 import { listSignals } from '../observe/signals.ts';
 import type { LinkNamespace, LinkNamespaceOptions } from '../wire/link-namespace.ts';
@@ -213,6 +214,7 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
     signal: abortController.signal,
     ...getFaultEnvironment(engineFile),
     blockDiskNodes: plan.needs.blockDiskNodes,
+    observedOutputNodes: listNodesWithObservedOutput(plan),
     ...locateImageLayers(engineFile.images, process.env['CHAOS_LAYERS']),
     isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
     onNodeBoot: (node) => assertions?.onNodeBoot(node),

@@ -40,12 +40,13 @@ export interface LabContext {
   readonly isHostRoot?: boolean;
   /** The nodes whose disks must be block devices, because a fault drops their unsynced data. */
   readonly blockDiskNodes?: readonly string[] | undefined;
+  /** The nodes whose daemons must not be able to truncate their logs, because an observer reads them. */
+  readonly observedOutputNodes?: readonly string[];
   /** Returns the additional environment variables that a daemon needs for one of the run's faults. */
   extraEnvironment?(node: string, service: string): Readonly<Record<string, string>>;
 }
 
-export interface BootedNode {
-  readonly name: string;
+export interface BootedNode extends Pick<StartedNode, 'name' | 'initPid'> {
   /** Runs `body` synchronously in all namespaces of the node. */
   runInNamespaces<T>(body: () => T): T;
 }

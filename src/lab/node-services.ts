@@ -41,6 +41,8 @@ export interface DaemonOptions {
   readonly env: Readonly<Record<string, string>>;
   /** The file to which the output is appended. */
   readonly logPath: string;
+  /** Whether the output must reach the file through a pipe. In a container it always does. */
+  readonly isPiped?: boolean;
   readonly user?: string;
   readonly cwd?: string;
   /** Whether the daemon must lead its own session. In a container it always does. */
@@ -192,6 +194,7 @@ class RunningService implements NodeService {
       {
         env,
         logPath,
+        ...(context.observedOutputNodes?.includes(this.#node.name) === true && { isPiped: true }),
         ...(user !== undefined && { user }),
         ...(cwd !== undefined && { cwd }),
         ...(supervisor && { newSession: true }),

@@ -31,6 +31,7 @@ import { createUnconnectedInterfaces } from '../loose-end.ts';
 import type { TopologyNode } from '../topology.ts';
 import { getInitPath } from './init-program.ts';
 import { NodeDisks } from './node-disks.ts';
+import { openOutputPipe, type DaemonOutput } from './output-pipe.ts';
 import { protectHostSettings } from './protect-host.ts';
 import { getConfiguredTmpfsDirectories, mountNodeRoot, useBusyboxShell } from './node-root.ts';
 
@@ -190,22 +191,23 @@ export class NetnsNode implements StartedNode, ServiceNode {
 
   startDaemon(
     argv: readonly string[],
-    { env, logPath, user, cwd, newSession = false }: DaemonOptions,
+    { env, logPath, user, cwd, isPiped = false, newSession = false }: DaemonOptions,
     onEnd: (end: DaemonExit) => void,
   ): DaemonProcess {
-    const log = openSync(logPath, 'a');
+    const output: DaemonOutput = isPiped ? openOutputPipe(logPath) : { fd: openSync(logPath, 'a') };
     const child = this.spawn(argv, {
-      stdio: ['ignore', log, log],
+      stdio: ['ignore', output.fd, output.fd],
       env,
       newSession,
       ...(user !== undefined && { user }),
       ...(cwd !== undefined && { cwd }),
     });
-    closeSync(log);
+    closeSync(output.fd);
     child.once('error', (error) => {
       onEnd({ error: error.message });
     });
     child.once('exit', (code, signal) => {
+      output.flush?.();
       onEnd({ code, signal });
     });
     return { pid: child.pid ?? null };

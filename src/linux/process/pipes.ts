@@ -28,7 +28,7 @@ export function createStdioPipes(): StdioPipes {
   };
 }
 
-function createPipe(): { readonly read: number; readonly write: number } {
+export function createPipe(): { readonly read: number; readonly write: number } {
   const fds = Buffer.alloc(8);
   libc.pipe2(fds, O.CLOEXEC);
   return { read: fds.readInt32LE(0), write: fds.readInt32LE(4) };
