@@ -32,16 +32,23 @@ export interface PollingOptions<T> {
  */
 export const TIMEOUT_POLLS = 3;
 
+export interface Polling extends Watch {
+  /** Polls each daemon one last time, unless a query is already in progress. Every query must time out by itself. */
+  finish(): Promise<void>;
+}
+
 /** Polls the daemons of several nodes at the same times, each from inside its node. */
 export function startPolling<T>(
   { nodes, pollNs, openSession, reducer }: PollingOptions<T>,
   context: WatchContext,
-): Watch {
+): Polling {
   const { id, lab, linkNamespace } = context;
   const unknownReasons = new UnknownReasons(context);
   const daemons = nodes.map((name) => new PolledDaemon(name, openSession(lab.node(name))));
   /** The daemons that the current round waits for. */
   const pending = new Set<PolledDaemon<T>>();
+  const queries = new Map<PolledDaemon<T>, Promise<void>>();
+  let isFinishing = false;
   let isStopped = false;
   let hasWarned = false;
   let queriedNs = linkNamespace.now();
@@ -62,20 +69,27 @@ export function startPolling<T>(
     unknownReasons.report(daemon.node, daemon.unsupportedReason && `${daemon.node} ${daemon.unsupportedReason}`);
     deliver(daemon, response);
   };
-  context.every(pollNs, () => {
-    if (isStopped) return;
-    for (const daemon of daemons) if (daemon.checkTimeout()) deliver(daemon, null);
-    if (pending.size > 0) return;
+  const startRound = (): void => {
     queriedNs = linkNamespace.now();
     const idle = daemons.filter(({ isPending }) => !isPending);
     // A round does not wait for a daemon that failed to respond last time.
     const usesRounds = reducer.onRound !== undefined;
     for (const daemon of idle) if (usesRounds && daemon.isResponsive) pending.add(daemon);
     // Do not await the queries. `every` waits for its callback, so a hanging daemon would never time out.
-    for (const daemon of idle) void pollDaemon(daemon);
+    for (const daemon of idle) queries.set(daemon, pollDaemon(daemon));
     if (pending.size === 0) endRound(queriedNs);
+  };
+  context.every(pollNs, () => {
+    if (isStopped || isFinishing) return;
+    for (const daemon of daemons) if (daemon.checkTimeout()) deliver(daemon, null);
+    if (pending.size === 0) startRound();
   });
   return {
+    async finish() {
+      isFinishing = true;
+      startRound();
+      await Promise.all(queries.values());
+    },
     explain() {
       if (reducer.groupingProblem !== undefined) return [reducer.groupingProblem];
       const unresponsive = daemons.filter(

@@ -19,6 +19,10 @@ export function findPatternProblem(pattern: string): ParamRejection | undefined 
   if (unsupported !== undefined) {
     return { message: `'${unsupported}' is not supported: a pattern cannot have lookarounds or backreferences` };
   }
+  if (pattern.includes('\b')) {
+    const hint = 'in double quotes, YAML turns \\b into a backspace; write the pattern in single quotes';
+    return { message: 'the pattern contains a backspace character', hint };
+  }
   const unicodeEscape = /\\[pPu]\{/u.exec(pattern.replaceAll('\\\\', ''))?.[0];
   if (unicodeEscape !== undefined) {
     return { message: `'${unicodeEscape}...}' is not supported`, hint: 'write the characters themselves' };
@@ -29,6 +33,18 @@ export function findPatternProblem(pattern: string): ParamRejection | undefined 
   }
   return new RegExp(pattern).test('')
     ? { message: 'the pattern matches an empty text', hint: 'use + instead of *' }
+    : undefined;
+}
+
+/** Returns why a pattern cannot match a single line. A line of a log also has no terminal codes. */
+export function findLinePatternProblem(pattern: string, isLog: boolean): ParamRejection | undefined {
+  const tokens = (pattern.match(TOKEN) ?? []).map((token) => (token.startsWith('[') || token === '\\\\' ? '.' : token));
+  const literals = tokens.join('');
+  if (/\n|\\(?:n|x0a|u000a|cj)/iu.test(literals)) {
+    return { message: 'the pattern contains a newline, but it is applied to one line at a time', hint: 'use ^ and $' };
+  }
+  return isLog && /\x1b|\\(?:x1b|u001b)/iu.test(literals)
+    ? { message: 'the pattern contains an escape character, but chaos removes terminal codes from a log' }
     : undefined;
 }
 

@@ -5,12 +5,14 @@ import { isAlive, processesInNetns, readProcess, type ProcessInfo } from '../../
 import type { WatchContext } from '../watch.ts';
 import { LogTail } from './log-tail-runtime.ts';
 import type { LogValues } from './log-values.ts';
-import { failedPoll, invalidPoll, silentPoll, type Poll } from './poll.ts';
+import { failedPoll, invalidPoll, silentPoll, type Poll, type Reading } from './poll.ts';
 import { isNodeDown, NODE_DOWN, waitUntilResumed, type ValueSource } from './source-runtime.ts';
 import type { LogSourceParams } from './values-schema.ts';
 
 /** The kernel keeps this much of a process name (TASK_COMM_LEN). */
 const MAX_PROCESS_NAME_LENGTH = 15;
+
+const LINK_TO_OUTPUT = "the file is a link to the program's output, such as /dev/stdout; write log: {} instead";
 
 /** Reads the new lines of a log for each poll. The values of a line are valid only while its program runs. */
 export class LogSource implements ValueSource {
@@ -25,6 +27,7 @@ export class LogSource implements ValueSource {
   /** Set if `file` is on a disk, which can also be read while the node is down. `path` starts at the disk's root. */
   #onDisk: { readonly disk: NodeDisk; readonly path: string } | undefined;
   #hasFoundLog = false;
+  #hasRunEnded = false;
   #isClosed = false;
 
   constructor(
@@ -56,7 +59,7 @@ export class LogSource implements ValueSource {
     if (!(await waitUntilResumed(current.pid, signal))) return silentPoll('the poll has timed out');
     if (!isAlive(current)) return this.#reportNotRunning();
     if (this.#failure !== undefined) return invalidPoll(this.#failure);
-    if (this.#tail.isOpen) return { responds: true, readings: this.#values.read(true) };
+    if (this.#tail.isOpen) return { responds: true, readings: this.#readValues(true) };
     return failedPoll(
       file === undefined ? `chaos does not record the output of '${program}'` : `${file} does not exist`,
     );
@@ -64,6 +67,10 @@ export class LogSource implements ValueSource {
 
   onTimeout(): Poll {
     return this.#withCounts(`'${this.#params.program}' is paused`);
+  }
+
+  onRunEnd(): void {
+    this.#hasRunEnded = true;
   }
 
   close(): void {
@@ -96,7 +103,11 @@ export class LogSource implements ValueSource {
 
   #withCounts(reason: string): Poll {
     if (this.#failure !== undefined) return invalidPoll(this.#failure);
-    return { ...silentPoll(reason), ...(this.#hasFoundLog && { readings: this.#values.read(false) }) };
+    return { ...silentPoll(reason), ...(this.#hasFoundLog && { readings: this.#readValues(false) }) };
+  }
+
+  #readValues(isRunning: boolean): ReadonlyMap<string, Reading> {
+    return this.#values.read(isRunning, { text: this.#tail.unfinishedLine, isFinal: this.#hasRunEnded });
   }
 
   #readLines(onLine: (line: string) => void): void {
@@ -105,7 +116,9 @@ export class LogSource implements ValueSource {
       this.#tail.read(this.#findPath(), onLine);
       this.#hasFoundLog ||= this.#tail.isOpen;
     } catch (error) {
-      this.#failure = errorMessage(error);
+      // /dev/stdout and /dev/stderr lead through /proc/self, which has no target for a process outside the node.
+      const isOwnOutput = (error as NodeJS.ErrnoException).path?.endsWith('/proc/self') === true;
+      this.#failure = isOwnOutput ? LINK_TO_OUTPUT : errorMessage(error);
       this.#tail.close();
     }
   }

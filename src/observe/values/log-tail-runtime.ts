@@ -5,8 +5,11 @@ const MAX_READ_BYTES = 8 * 2 ** 20;
 const MAX_LINE_BYTES = 2 ** 16;
 /** The length of the samples that show whether a file still has the content that was read. */
 const SAMPLE_BYTES = 256;
+const MAX_ROTATED_FILES = 8;
 const NEWLINE = 0x0a;
 const EMPTY: Buffer = Buffer.alloc(0);
+/** The control sequences, operating system commands and other escape sequences of ECMA-48, and "shift in". */
+const TERMINAL_CODES = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[ -/]*[0-~])|\x0f/gu;
 
 /** Follows a growing file through truncation, rotation and reboots, and delivers each complete line once. */
 export class LogTail {
@@ -17,6 +20,15 @@ export class LogTail {
   #firstBytes = EMPTY;
   #lastBytes = EMPTY;
   #partialLine = EMPTY;
+  /** Whether the writer has ended since the file last grew. */
+  #hasWriterEnded = false;
+  /** The earlier files at the same path, oldest first. A program may still write to them. */
+  readonly #rotated: LogTail[] = [];
+
+  /** The text after the last newline. It is delivered later, as part of its line. */
+  get unfinishedLine(): string {
+    return decodeLine(this.#partialLine);
+  }
 
   /** Whether the file has been found since the last `close`. */
   get isOpen(): boolean {
@@ -29,33 +41,58 @@ export class LogTail {
    */
   read(path: string | undefined, onLine: (line: string) => void): void {
     const stats = path === undefined ? undefined : statIfExists(path);
+    for (const tail of this.#rotated) tail.#readNewLines(onLine);
     this.#readNewLines(onLine);
     if (path === undefined || stats === undefined || (this.isOpen && getIdentity(stats) === this.#identity)) return;
     if (!stats.isFile()) throw new Error('the log is not a regular file');
     // After a rotation, the program writes to the old file until it opens the new one.
     if (this.isOpen && stats.size === 0n) return;
-    this.endLine(onLine);
-    this.close();
-    this.#open(path);
+    const wasDeleted = this.#fd !== undefined && fstatSync(this.#fd).nlink === 0;
+    this.#deliverPartialLine(onLine);
+    this.#keepRotatedFile(getIdentity(stats));
+    this.#open(path, wasDeleted && !this.#hasWriterEnded);
     this.#readNewLines(onLine);
   }
 
   /** Delivers the last line even though it has no newline, because its writer has ended. */
   endLine(onLine: (line: string) => void): void {
-    if (this.#partialLine.length > 0) onLine(decodeLine(this.#partialLine));
-    this.#partialLine = EMPTY;
+    for (const tail of [...this.#rotated, this]) tail.#deliverPartialLine(onLine);
+    this.#hasWriterEnded = true;
   }
 
   /** Releases the file, but remembers the position in case the file survives a reboot. */
   close(): void {
+    for (const tail of this.#rotated.splice(0)) tail.close();
     if (this.#fd !== undefined) closeSync(this.#fd);
     this.#fd = undefined;
   }
 
-  #open(path: string): void {
+  #deliverPartialLine(onLine: (line: string) => void): void {
+    if (this.#partialLine.length > 0) onLine(this.unfinishedLine);
+    this.#partialLine = EMPTY;
+  }
+
+  #keepRotatedFile(nextIdentity: string): void {
+    if (this.#fd === undefined) return;
+    if (this.#rotated.some((tail) => tail.#identity === nextIdentity)) {
+      throw new Error('an earlier file became the log again, so old lines cannot be told from new lines');
+    }
+    const tail = new LogTail();
+    [tail.#fd, tail.#identity, tail.#offset] = [this.#fd, this.#identity, this.#offset];
+    [tail.#firstBytes, tail.#lastBytes] = [this.#firstBytes, this.#lastBytes];
+    this.#fd = undefined;
+    if (this.#rotated.push(tail) > MAX_ROTATED_FILES) this.#rotated.shift()?.close();
+  }
+
+  #open(path: string, mayBeCopy: boolean): void {
     // The node may have replaced the file with a FIFO or a link since it was examined.
     this.#fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
     const identity = getIdentity(fstatSync(this.#fd, { bigint: true }));
+    if (mayBeCopy && this.#offset > 0 && this.#hasLastBytes()) {
+      throw new Error(
+        'the log was replaced by a file that starts with the same text, so old lines cannot be told from new lines',
+      );
+    }
     if (identity !== this.#identity) this.#rewind();
     this.#identity = identity;
     const start = this.#readAt(0, this.#firstBytes.length);
@@ -67,12 +104,19 @@ export class LogTail {
   #readNewLines(onLine: (line: string) => void): void {
     if (this.#fd === undefined) return;
     // A truncated file may already have grown beyond the old position.
-    if (!this.#hasLastBytes()) this.#rewind();
+    if (!this.#hasLastBytes()) {
+      this.#deliverPartialLine(onLine);
+      this.#rewind();
+    }
     const length = fstatSync(this.#fd).size - this.#offset;
     if (length <= 0) return;
     if (length > MAX_READ_BYTES)
       throw new Error(`the log grew by more than ${MAX_READ_BYTES / 2 ** 20} MiB in one poll`);
-    const added = this.#readAt(this.#offset, length);
+    const tail = this.#readAt(this.#offset, length);
+    // A preallocated file ends with zeros, which the program overwrites later.
+    const added = tail.subarray(0, tail.findLastIndex((byte) => byte !== 0) + 1);
+    if (added.length === 0) return;
+    this.#hasWriterEnded = false;
     this.#offset += added.length;
     this.#firstBytes = Buffer.concat([this.#firstBytes, added], Math.min(SAMPLE_BYTES, this.#offset));
     this.#lastBytes = Buffer.concat([this.#lastBytes, added.subarray(-SAMPLE_BYTES)]).subarray(-SAMPLE_BYTES);
@@ -125,7 +169,10 @@ function countLeadingZeros(data: Buffer): number {
   return index < 0 ? data.length : index;
 }
 
-/** Removes a BOM, a carriage return, and the escape sequences that color a line. */
+/** Removes a BOM, a carriage return, and terminal codes such as colors. */
 function decodeLine(line: Buffer): string {
-  return line.toString().replaceAll(/^\uFEFF|\r$|\x1b\[[\d;]*m/gu, '');
+  return line
+    .toString()
+    .replaceAll(TERMINAL_CODES, '')
+    .replaceAll(/^\uFEFF|\r$/gu, '');
 }

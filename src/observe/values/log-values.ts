@@ -11,9 +11,20 @@ interface LogSignal {
   count: number;
   /** From the last matching line of the running program. */
   last?: Reading | undefined;
-  /** An invalid value that a later line has replaced before it was reported. */
+  /** Whether `last` has been read since the running program first matched. */
+  isReported?: boolean;
+  /** An invalid value that a later line has replaced, or a match of a program that has ended, before it was reported. */
   unreported?: Reading | undefined;
 }
+
+/** The text after the last newline of a log. */
+interface UnfinishedLine {
+  readonly text: string;
+  /** Whether the rest of the line will never be read. */
+  readonly isFinal: boolean;
+}
+
+const NO_LINE: UnfinishedLine = { text: '', isFinal: false };
 
 /** Turns the lines of one node's log into values. */
 export class LogValues {
@@ -32,29 +43,43 @@ export class LogValues {
       const match = searchPattern(entry.pattern, line);
       if (match === null) continue;
       entry.count += 1;
+      if (entry.last === undefined) entry.isReported = false;
       const reading = entry.signal.match === undefined ? { value: true } : convertMatch(match, entry.signal);
       if ('isInvalid' in reading) entry.unreported ??= reading;
       entry.last = isAmbiguous ? { reason: 'the last matching line may be from an earlier process' } : reading;
     }
   }
 
-  /** Forgets the state of a program that has ended. The counts remain. */
+  /** Forgets the state of a program that has ended. The counts remain, and a new `matches` is still reported once. */
   reset(): void {
-    for (const entry of this.#signals) entry.last = undefined;
+    for (const entry of this.#signals) {
+      if (entry.signal.matches !== undefined && entry.isReported === false) entry.unreported ??= entry.last;
+      entry.last = undefined;
+    }
   }
 
   /** Returns the current values. While the program is not running, only the counts are known. */
-  read(isRunning: boolean): ReadonlyMap<string, Reading> {
+  read(isRunning: boolean, unfinished = NO_LINE): ReadonlyMap<string, Reading> {
     const readings = new Map<string, Reading>();
     for (const entry of this.#signals) {
       const { name, signal, pattern, count, last, unreported } = entry;
       entry.unreported = undefined;
+      entry.isReported ||= isRunning;
+      const isMatch = matchesUnfinishedLine(pattern, unfinished);
       if (unreported !== undefined) readings.set(name, unreported);
-      else if (signal.count !== undefined) readings.set(name, { value: count });
+      else if (signal.count !== undefined) readings.set(name, { value: count + Number(isMatch) });
       else if (!isRunning) continue;
-      else if (signal.matches !== undefined) readings.set(name, last ?? { value: false });
+      else if (signal.matches !== undefined) readings.set(name, last ?? { value: isMatch });
+      else if (isMatch && unfinished.isFinal)
+        readings.set(name, { reason: 'the last matching line has no newline, so it may be incomplete' });
       else readings.set(name, last ?? convertMissing(signal, `no line has matched /${pattern.source}/`));
     }
     return readings;
   }
+}
+
+/** Returns whether a line matches whatever its rest will be. */
+function matchesUnfinishedLine(pattern: RegExp, { text, isFinal }: UnfinishedLine): boolean {
+  if (searchPattern(pattern, text) === null) return false;
+  return isFinal || pattern.lastIndex < text.length || !/\$|\\[bB]/u.test(pattern.source);
 }

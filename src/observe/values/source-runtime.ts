@@ -10,6 +10,8 @@ export interface ValueSource {
   poll(signal: AbortSignal): Promise<Poll>;
   /** Returns the result of a poll that has timed out, if the source knows more than that. */
   onTimeout?(): Poll | undefined;
+  /** Announces that the next result is the last. */
+  onRunEnd?(): void;
   close?(): void;
 }
 

@@ -5,6 +5,7 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import { getNodeEndpoints, validateNodeNames } from '../topology-queries.ts';
 import { convertMissing } from './convert-value.ts';
 import { validateDeclaredSignal, type DeclaredSignal } from './declared-signal.ts';
+import { findLinePatternProblem } from './linear-pattern.ts';
 import { isIpAddress, RESPONDS, SOURCE_KEYS, type ValuesParams } from './values-schema.ts';
 
 const MAX_SIGNALS = 100;
@@ -64,7 +65,10 @@ function validateSignals(params: ValuesParams): ParamRejection | undefined {
     const rejection =
       name === RESPONDS
         ? { message: `'${RESPONDS}' is a built-in signal`, hint: 'choose another name' }
-        : (validateDeclaredSignal(signal) ?? validateMissing(signal) ?? validateSelectorSource(signal, params));
+        : (validateDeclaredSignal(signal) ??
+          validateMissing(signal) ??
+          validateSelectorSource(signal, params) ??
+          validateLinePattern(signal, params));
     if (rejection !== undefined) return below(['signals', name], rejection);
   }
   return undefined;
@@ -81,6 +85,12 @@ function validateSelectorSource(signal: DeclaredSignal, { log, metrics }: Values
   if (log !== undefined && !hasPattern) return { message: "a signal of a log needs 'match', 'matches' or 'count'" };
   if (metrics !== undefined && !hasPattern && signal.metric === undefined) return { message: "'metric' is missing" };
   return undefined;
+}
+
+function validateLinePattern(signal: DeclaredSignal, { log }: ValuesParams): ParamRejection | undefined {
+  const keys = log === undefined ? (['count'] as const) : (['match', 'matches', 'count'] as const);
+  const key = keys.find((name) => signal[name] !== undefined);
+  return key && below([key], findLinePatternProblem(signal[key] ?? '', log !== undefined));
 }
 
 function below(path: YamlPath, rejection: ParamRejection | undefined): ParamRejection | undefined {

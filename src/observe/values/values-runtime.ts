@@ -1,8 +1,10 @@
+import { once } from 'node:events';
 import type { StartedNode } from '../../lab/lab.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
 import { formatDuration, NS_PER_MS } from '../../scenario/units.ts';
 import { hasResponseData, type DaemonSession } from '../clients/daemon-session.ts';
 import { startPolling, type ResponseReducer } from '../clients/polling-runtime.ts';
+import type { SetSignal } from '../observations.ts';
 import type { StartWatch, WatchContext } from '../watch.ts';
 import { openCommandSource } from './command-source-runtime.ts';
 import { compileLinearPattern } from './linear-pattern-runtime.ts';
@@ -22,10 +24,13 @@ const TIMEOUT_RATIO = 0.9;
 /** Starts the `values` observer, which polls each node from inside. */
 export const startValues: StartWatch<ValuesParams> = (params, context) => {
   const { id, linkNamespace } = context;
+  let latestNs = Infinity;
+  const set: SetSignal = (path, value, atNs, sinceNs = atNs) =>
+    context.set(path, value, atNs, Math.min(sinceNs, latestNs));
   const values = new ValuesReducer(
     id,
     params,
-    context.set,
+    set,
     (resolutionNs) => context.limitResolution(resolutionNs),
     (message) => context.emit(linkNamespace.now(), { type: 'notice', message }),
   );
@@ -45,8 +50,12 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
   };
   const addresses = new InterfaceAddresses();
   const openSource = createSourceOpener(params, addresses, context);
-  const openSession = (node: StartedNode): DaemonSession<TimedPoll> =>
-    openTimedSession(openSource(node), params.poll * TIMEOUT_RATIO, () => values.onQuery(), context);
+  const sources: ValueSource[] = [];
+  const openSession = (node: StartedNode): DaemonSession<TimedPoll> => {
+    const source = openSource(node);
+    sources.push(source);
+    return openTimedSession(source, params.poll * TIMEOUT_RATIO, () => values.onQuery(), context);
+  };
   const polling = startPolling({ nodes: params.nodes, pollNs: params.poll, openSession, reducer }, context);
   return {
     onReport(report) {
@@ -55,6 +64,12 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
       }
     },
     explain: (path) => problems.explain(path),
+    async waitUntilKnown(toNs) {
+      // Checks ignore a value that starts at the end of the run or later, although its change happened before.
+      latestNs = toNs - 1;
+      for (const source of sources) source.onRunEnd?.();
+      await Promise.race([polling.finish(), once(context.signal, 'abort')]);
+    },
     async stop() {
       await polling.stop();
       values.onRound(linkNamespace.now());

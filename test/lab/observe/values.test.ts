@@ -47,6 +47,21 @@ describe('the values observer', function () {
   });
 });
 
+describe('the values observer with output that is easy to miss', function () {
+  this.timeout(600_000);
+
+  it('passes no check that the output contradicts', async () => {
+    const run = await runScenario('late-output');
+    const outcomes = Object.fromEntries(onlyReport(run).checks.map(({ name, outcome }) => [name, outcome]));
+    const { reopened, unfinished, crashed, always, end, command } = outcomes;
+    assert.deepEqual([reopened, unfinished, crashed], ['fail', 'fail', 'fail'], run.output);
+    // A change in the last interval is within the resolution of the end.
+    assert.deepEqual([always, end, command], ['inconclusive', 'inconclusive', 'inconclusive'], run.output);
+    assert.match(run.output, /"always", "command": the violation may lie outside the window/);
+    assert.match(run.output, /link\.late\.\* cannot be read: the file is a link to the program's output/);
+  });
+});
+
 describe('the values observer with bad input', function () {
   this.timeout(600_000);
 

@@ -68,6 +68,47 @@ describe('LogTail', () => {
     assert.deepEqual(append('one\n'), ['two', 'one']);
   });
 
+  it('reads a rotated file after the program has started to write to the new file', () => {
+    append('one\n');
+    renameSync(path, `${path}.1`);
+    assert.deepEqual(append('two\n'), ['two']);
+    appendFileSync(`${path}.1`, 'late\n');
+    assert.deepEqual(append('three\n'), ['late', 'three']);
+  });
+
+  it('fails if a running program replaces the log with a longer copy', () => {
+    append('one\n');
+    writeFileSync(`${path}.new`, 'one\ntwo\n');
+    renameSync(`${path}.new`, path);
+    assert.throws(read, /starts with the same text/);
+  });
+
+  it('reads the same text again if a restarted program has replaced the log', () => {
+    append('one\n');
+    tail.endLine(assert.fail);
+    rmSync(path);
+    assert.deepEqual(append('one\n'), ['one']);
+  });
+
+  it('reads a preallocated file that is filled in place', () => {
+    assert.deepEqual(append('one\n'.padEnd(4096, '\0')), ['one']);
+    writeFileSync(path, 'one\ntwo\n', { flag: 'r+' });
+    assert.deepEqual(read(), ['two']);
+  });
+
+  it('removes all kinds of terminal codes', () => {
+    const line =
+      '\x1b[01;31m\x1b[KERROR\x1b(B\x1b[m\x0f: \x1b[38:5:1m\x1b]8;;file:///a\x1b\\disk\x1b]8;;\x07\r\x1b[K\n';
+    assert.deepEqual(append(line), ['ERROR: disk']);
+  });
+
+  it('delivers an unfinished line that a truncation removes', () => {
+    append('one');
+    assert.equal(tail.unfinishedLine, 'one');
+    writeFileSync(path, 'two\n');
+    assert.deepEqual(read(), ['one', 'two']);
+  });
+
   it('continues in a file that survived a reboot', () => {
     append('one\n');
     tail.close();
@@ -98,8 +139,8 @@ describe('LogTail', () => {
 
 describe('LogValues', () => {
   let values;
-  const read = (isRunning = true) =>
-    [...values.read(isRunning)]
+  const read = (isRunning = true, unfinished = undefined) =>
+    [...values.read(isRunning, unfinished)]
       .map(([name, { value, isInvalid }]) => `${name}=${isInvalid ? 'invalid' : value}`)
       .join(' ');
 
@@ -123,6 +164,29 @@ describe('LogValues', () => {
     values.reset();
     assert.equal(read(false), 'terms=2');
     assert.equal(read(), 'term=undefined peers=0 ready=false terms=2');
+  });
+
+  it('reports a match once if its program ends before the next poll', () => {
+    for (const isRunning of [true, false]) {
+      values.addLine('ready');
+      values.reset();
+      assert.match(read(isRunning), /ready=true/);
+      assert.match(read(), /ready=false/);
+    }
+  });
+
+  it('counts a line without a newline once, and captures no value from it', () => {
+    values.addLine('term 1');
+    assert.equal(read(true, { text: 'ready, term 2', isFinal: false }), 'term=1 peers=0 ready=true terms=2');
+    assert.equal(read(true, { text: 'ready, term 2', isFinal: true }), 'term=undefined peers=0 ready=true terms=2');
+    values.addLine('ready, term 23');
+    assert.equal(read(), 'term=23 peers=0 ready=true terms=2');
+  });
+
+  it('waits for the end of a line if the match depends on it', () => {
+    values = new LogValues({ n: { count: 'code 1$' } }, compileLinearPattern);
+    assert.equal(read(true, { text: 'code 1', isFinal: false }), 'n=0');
+    assert.equal(read(true, { text: 'code 1', isFinal: true }), 'n=1');
   });
 
   it('reports an invalid value even if a valid one follows in the same poll', () => {

@@ -64,6 +64,10 @@ describe('the values observer in a scenario', () => {
     ['log: {}, signals: { s: ¶{ pointer: /a, type: text } }', /needs 'match', 'matches' or 'count'/],
     ['metrics: { port: 1 }, signals: { s: ¶{ type: count } }', /'metric' is missing/],
     ['run: [x], signals: { responds: ¶{ type: boolean } }', /built-in signal/],
+    [withSignal('{ count: ¶"\\berror\\b" }'), /backspace/],
+    [withSignal("{ count: ¶'a\\nb' }"), /one line at a time/],
+    ['log: {}, signals: { s: { matches: ¶"a\\n" } }', /one line at a time/],
+    ["log: {}, signals: { s: { count: ¶'\\x1b.31m' } }", /removes terminal codes/],
     [withSignal('¶{ pointer: /a }'), /'type' is missing/],
     [withSignal('¶{ type: duration }'), /needs 'unit'/],
     [withSignal('¶{ type: state }'), /at least two states/],
@@ -86,6 +90,11 @@ describe('the values observer in a scenario', () => {
       assert.match(getProblemAtMark(scenario(params), 'invalid', options).message, expected);
     });
   }
+
+  it('accepts a newline where it can match, or where it is excluded', () => {
+    for (const signal of ["{ matches: 'a\\nb' }", "{ count: '\\ba[^\\n]b\\\\n' }"])
+      plan(scenario(withSignal(signal)), options);
+  });
 
   it('rejects a comparison with an undeclared state', () => {
     const text = scenario(withSignal('{ states: [a, b] }'), 'expect: [{ name: x, never: app.fw-a.s == ¶c }]');
