@@ -18,6 +18,7 @@ export interface DirectoryEvent {
 export class DirectoryWatch {
   static readonly modified = 0x2;
   static readonly closedAfterWrite = 0x8;
+  static readonly closedAfterRead = 0x10;
   static readonly opened = 0x20;
   static readonly created = 0x100;
 

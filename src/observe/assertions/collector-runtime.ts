@@ -1,15 +1,20 @@
+import { existsSync, fstatSync, statSync } from 'node:fs';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import type { AnyAssertionEvent } from '../../events/assertion-events.ts';
 import type { BootedNode } from '../../lab/lab.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { DirectoryWatch } from '../../linux/fs/directory-watch.ts';
+import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
 import { NodeOutput } from './node-output.ts';
-import { SDK_ENVIRONMENT } from './output-paths.ts';
+import { PROCESS_DIRECTORY, SDK_ENVIRONMENT, SHARED_DIRECTORY } from './output-paths.ts';
 import { mountProcessDirectory, ProcessFiles } from './process-files-runtime.ts';
 import { mountSharedDirectory, SharedPipe } from './shared-pipe-runtime.ts';
 
 /** The readers for one boot of a node. */
 interface NodeReaders {
+  readonly node: BootedNode;
+  /** The device number of each output directory. */
+  readonly devices: ReadonlyMap<string, number>;
   readonly files: ProcessFiles;
   readonly pipe: SharedPipe;
 }
@@ -21,7 +26,7 @@ interface NodeReaders {
 export class AssertionCollector {
   readonly #outputs: ReadonlyMap<string, NodeOutput>;
   readonly #readers = new Map<string, NodeReaders>();
-  readonly #filesByWatch = new Map<number, ProcessFiles>();
+  readonly #readersByWatch = new Map<number, ProcessFiles | SharedPipe>();
   /** All nodes share one instance, because a user may have only 128 by default. */
   readonly #inotify = new DirectoryWatch();
   #isClosed = false;
@@ -47,8 +52,13 @@ export class AssertionCollector {
     try {
       const [processFd, sharedFd] = node.runInNamespaces(() => [mountProcessDirectory(), mountSharedDirectory()]);
       const files = new ProcessFiles(processFd, output, this.#inotify, () => this.#drain());
-      this.#filesByWatch.set(files.watchDescriptor, files);
-      this.#readers.set(node.name, { files, pipe: new SharedPipe(sharedFd, output) });
+      const pipe = new SharedPipe(sharedFd, output, this.#inotify);
+      for (const reader of [files, pipe]) this.#readersByWatch.set(reader.watchDescriptor, reader);
+      const devices = new Map([
+        [PROCESS_DIRECTORY, fstatSync(processFd).dev],
+        [SHARED_DIRECTORY, fstatSync(sharedFd).dev],
+      ]);
+      this.#readers.set(node.name, { node, devices, files, pipe });
     } catch (error) {
       const problem = `cannot create the files for assertions: ${errorMessage(error)}`;
       output.reportProblem(problem);
@@ -61,6 +71,11 @@ export class AssertionCollector {
     this.#drain();
     this.#isClosed = true;
     for (const [node, output] of this.#outputs) {
+      const readers = this.#readers.get(node);
+      const hidden = readers && findHiddenDirectory(readers);
+      if (hidden !== undefined) {
+        output.reportProblem(`a program unmounted ${hidden} or mounted over it, so later lines were not read`);
+      }
       this.#closeReaders(node);
       output.close();
     }
@@ -70,7 +85,7 @@ export class AssertionCollector {
   #drain(): void {
     if (this.#isClosed) return;
     this.#inotify.drainEvents((event) => {
-      if (event.watchDescriptor !== -1) this.#filesByWatch.get(event.watchDescriptor)?.onEvent(event);
+      if (event.watchDescriptor !== -1) this.#readersByWatch.get(event.watchDescriptor)?.onEvent(event);
       else {
         for (const output of this.#outputs.values()) {
           output.reportProblem('programs wrote faster than chaos could follow (inotify queue overflow)');
@@ -83,8 +98,22 @@ export class AssertionCollector {
     const readers = this.#readers.get(node);
     if (readers === undefined) return;
     this.#readers.delete(node);
-    this.#filesByWatch.delete(readers.files.watchDescriptor);
-    readers.files.close();
-    readers.pipe.close();
+    for (const reader of [readers.files, readers.pipe]) {
+      this.#readersByWatch.delete(reader.watchDescriptor);
+      reader.close();
+    }
   }
+}
+
+/** Returns an output directory whose path no longer leads to it in a running node. */
+function findHiddenDirectory({ node: { initPid }, devices }: NodeReaders): string | undefined {
+  const root = `/proc/${initPid}/root`;
+  const isReachable = (path: string): boolean => {
+    try {
+      return statSync(resolveInRoot(root, path)).dev === devices.get(path);
+    } catch {
+      return !existsSync(root);
+    }
+  };
+  return initPid === null ? undefined : [...devices.keys()].find((path) => !isReachable(path));
 }

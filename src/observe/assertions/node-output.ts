@@ -1,4 +1,6 @@
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 import type { AnyAssertionEvent, AssertionOutputEvent } from '../../events/assertion-events.ts';
+import { isMap } from '../../scenario/is-map.ts';
 import { MAX_QUOTED_CHARS, parseSdkLine, type SdkAssertion } from './sdk-line.ts';
 
 /** The limits for one node in one run. */
@@ -50,7 +52,6 @@ export class NodeOutput {
       const line = length <= OUTPUT_LIMITS.lineKiB * 1024 ? Buffer.concat(parts).toString().trim() : '';
       if (line !== '') this.#addLine(line, `line ${lineNumber} of ${name}`);
       [parts, length] = [[], 0];
-      lineNumber++;
     };
     return {
       write: (chunk) => {
@@ -59,7 +60,9 @@ export class NodeOutput {
           const part = chunk.subarray(start, end === -1 ? chunk.length : end);
           if (!this.#count(part.length, end === -1 ? 0 : 1)) return;
           append(part);
-          if (end !== -1) endLine();
+          // A whole object is handled before its newline arrives, so that it gets the right time.
+          if (end !== -1 || (length === part.length && isJsonObject(part))) endLine();
+          if (end !== -1) lineNumber++;
           start += part.length + 1;
         }
       },
@@ -125,4 +128,8 @@ export class NodeOutput {
     this.#statuses.add(status);
     this.#emit({ type: 'assertion-output', node: this.#node, status });
   }
+}
+
+function isJsonObject(data: Buffer): boolean {
+  return isMap(tryParseJson(data.toString()));
 }

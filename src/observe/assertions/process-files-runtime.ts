@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, ftruncateSync, linkSync, mkdirSync, openSync } from 'node:fs';
 import { readSync, rmSync, unlinkSync, watch, writeFileSync, type FSWatcher } from 'node:fs';
-import { errorMessage } from '../../errors/chaos-error.ts';
+import { errorCode, errorMessage } from '../../errors/chaos-error.ts';
 import { DirectoryWatch, type DirectoryEvent } from '../../linux/fs/directory-watch.ts';
 import { bindSymbolicLink, mountScratchTmpfs } from '../../linux/syscall/mount.ts';
 import { OUTPUT_LIMITS, type NodeOutput, type OutputStream } from './node-output.ts';
@@ -73,7 +73,9 @@ export class ProcessFiles {
         this.#finish(name);
       }
     } catch (error) {
-      this.#output.reportProblem(`cannot read ${PROCESS_DIRECTORY}/${name}: ${errorMessage(error)}`);
+      const reason =
+        errorCode(error) === 'ENOENT' ? `a program deleted files in ${PROCESS_DIRECTORY}` : errorMessage(error);
+      this.#output.reportProblem(`cannot read the output of process ${name}: ${reason}`);
     }
   }
 

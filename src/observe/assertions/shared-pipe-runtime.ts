@@ -1,5 +1,6 @@
 import { chmodSync, closeSync, constants, fstatSync, lstatSync, openSync } from 'node:fs';
 import { Socket, type SocketConstructorOpts } from 'node:net';
+import { DirectoryWatch, type DirectoryEvent } from '../../linux/fs/directory-watch.ts';
 import { libc, libcUnchecked } from '../../linux/syscall/libc.ts';
 import { mountScratchTmpfs } from '../../linux/syscall/mount.ts';
 import type { NodeOutput, OutputStream } from './node-output.ts';
@@ -10,6 +11,7 @@ const DIRECTORY_BYTES = 128 * 1024 * 1024;
 /** The lines of two writers can mix only while the pipe is full. This is the default limit for ordinary users. */
 const PIPE_BYTES = 1024 * 1024;
 const F_SETPIPE_SZ = 1031;
+const OTHER_READER = `a program opened ${SHARED_FILE} for reading. It is a named pipe, so that program may have taken lines away`;
 const buffer = Buffer.alloc(64 * 1024);
 
 /**
@@ -25,6 +27,7 @@ export function mountSharedDirectory(): number {
 
 /** Reads the named pipe in the directory from `mountSharedDirectory`. */
 export class SharedPipe {
+  readonly watchDescriptor: number;
   readonly #directoryFd: number;
   readonly #path: string;
   readonly #fd: number;
@@ -32,7 +35,7 @@ export class SharedPipe {
   readonly #stream: OutputStream;
   readonly #socket: Socket;
 
-  constructor(directoryFd: number, output: NodeOutput) {
+  constructor(directoryFd: number, output: NodeOutput, inotify: DirectoryWatch) {
     this.#directoryFd = directoryFd;
     this.#path = `/proc/self/fd/${directoryFd}/${SHARED_FILE}`;
     this.#output = output;
@@ -40,6 +43,7 @@ export class SharedPipe {
     // With write access, the pipe does not report an end of file between two writers.
     this.#fd = openSync(this.#path, constants.O_RDWR | constants.O_NONBLOCK);
     libcUnchecked.fcntl(this.#fd, F_SETPIPE_SZ, PIPE_BYTES);
+    this.watchDescriptor = inotify.add(this.#path, DirectoryWatch.closedAfterRead);
     const callback = (length: number): boolean => {
       this.#stream.write(buffer.subarray(0, length));
       return true;
@@ -47,6 +51,10 @@ export class SharedPipe {
     // With `onread`, the socket buffers nothing, so `close` can continue to read from the descriptor.
     this.#socket = new Socket({ fd: this.#fd, writable: false, onread: { buffer, callback } } as SocketConstructorOpts);
     this.#socket.on('error', (error) => output.reportProblem(`cannot read ${SHARED_FILE}: ${error.message}`));
+  }
+
+  onEvent({ mask }: DirectoryEvent): void {
+    if ((mask & DirectoryWatch.closedAfterRead) !== 0) this.#output.reportProblem(OTHER_READER);
   }
 
   /** Reads the rest of the pipe. */
@@ -63,6 +71,18 @@ export class SharedPipe {
     }
     this.#stream.end();
     this.#socket.destroy();
+    if (this.#hasReader()) this.#output.reportProblem(OTHER_READER);
     closeSync(this.#directoryFd);
+  }
+
+  /** A non-blocking open for writing fails if a pipe has no reader (fifo(7)). */
+  #hasReader(): boolean {
+    try {
+      if (!lstatSync(this.#path).isFIFO()) return false;
+      closeSync(openSync(this.#path, constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW));
+      return true;
+    } catch {
+      return false;
+    }
   }
 }

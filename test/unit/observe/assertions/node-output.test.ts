@@ -43,6 +43,13 @@ describe('assertion output', () => {
     });
   }
 
+  it('handles a whole object before its newline arrives', () => {
+    const events: AnyAssertionEvent[] = [];
+    new NodeOutput('a', (event) => events.push(event)).openStream('out').write(Buffer.from(line().trim()));
+    assert.ok(events.some((event) => event.type === 'assertion'));
+    assert.match(read(line().trim(), '\noops\n').problems.join(), /^line 2 of out is not a JSON object/);
+  });
+
   it('accepts a BOM, CRLF, blank lines, split characters and a last line without a newline', () => {
     const bytes = Buffer.from(`\uFEFF${line({ message: 'größe' }).trim()} \r\n\r\n${line().trim()}`);
     const { assertions, problems } = read(...[...bytes].map((byte) => Buffer.of(byte)));
