@@ -1,3 +1,5 @@
+import { groupBy } from '../collections/group-by.ts';
+import { sumBy } from '../collections/lists.ts';
 import { findStopSignal } from '../errors/exit-status.ts';
 import type { AllowedExit, Plan } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
@@ -48,7 +50,9 @@ export function evaluateCrashes(plan: CrashPlan, events: readonly RunEvent[], ti
       observed: outcome === 'pass' ? 'no unexpected exit' : formatExits([...crashes, ...inconclusiveExits]),
       margin: null,
       notes: [
-        ...inconclusiveExits.slice(0, MAX_LISTED_EXITS).map(explainInconclusiveExit),
+        ...groupRepeatedExits(inconclusiveExits)
+          .slice(0, MAX_LISTED_EXITS)
+          .map(({ first }) => explainInconclusiveExit(first)),
         ...unexpected.slice(0, 1).map(formatMayExitHint),
         ...(allowed.length > 0 ? [`allowed by may-exit: ${formatExits(allowed)}`] : []),
         ...probableCauseNotes.slice(0, MAX_LISTED_EXITS),
@@ -87,11 +91,21 @@ function isExitAllowed(rule: AllowedExit, exit: ProgramExit, times: RunTimes): b
   return window.found && window.fromNs <= exit.t && exit.t <= window.toNs;
 }
 
+/** Groups the exits of one program with the same status, because a restart policy repeats them. */
+function groupRepeatedExits(exits: readonly ProgramExit[]): readonly { first: ProgramExit; count: number }[] {
+  const groups = groupBy(exits, ({ node, program, code, signal, t }) =>
+    JSON.stringify([node, program, code, signal, t > 0]),
+  );
+  return [...groups.values()].map((group) => ({ first: group[0]!, count: group.length }));
+}
+
 function formatExits(exits: readonly ProgramExit[]): string {
-  const texts = exits
-    .slice(0, MAX_LISTED_EXITS)
-    .map((exit) => `${exit.t > 0 ? `at ${formatNs(exit.t)}` : 'during setup'}, ${formatProgramExit(exit)}`);
-  const more = exits.length - texts.length;
+  const groups = groupRepeatedExits(exits);
+  const texts = groups.slice(0, MAX_LISTED_EXITS).map(({ first, count }) => {
+    const when = first.t > 0 ? `at ${formatNs(first.t)}` : 'during setup';
+    return `${count > 1 ? `${count} times, first ` : ''}${when}, ${formatProgramExit(first)}`;
+  });
+  const more = sumBy(groups.slice(MAX_LISTED_EXITS), ({ count }) => count);
   return [...texts, ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
 }
 

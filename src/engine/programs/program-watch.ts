@@ -23,6 +23,8 @@ export class ProgramWatch {
   readonly #exitMonitor = new ExitMonitor<FoundProgram>();
   readonly #initByNode = new Map<string, ProcessInfo>();
   readonly #pendingReports = new Set<() => void>();
+  /** The programs that have exited with code 0. Each gets one notice, even if a restart policy repeats it. */
+  readonly #cleanExits = new Set<string>();
   #nodes: readonly StartedNode[] = [];
   #finder: ProgramFinder | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -128,7 +130,11 @@ export class ProgramWatch {
       const output = readLastOutputLines(sources);
       const exit = { type: 'program-exited', node, program, role, code, signal, output } as const;
       const message = formatProgramExit(exit).replace(`${node}: `, '');
-      this.#emit(code === 0 ? { type: 'notice', node, message } : exit);
+      if (code !== 0) this.#emit(exit);
+      else if (!this.#cleanExits.has(`${node} ${program}`)) {
+        this.#cleanExits.add(`${node} ${program}`);
+        this.#emit({ type: 'notice', node, message });
+      }
     };
     this.#pendingReports.add(send);
     if (container === undefined) send();

@@ -33,6 +33,15 @@ describe('the check "no crashes"', () => {
     assert.equal(reason, 'Failed: "no crashes". At 5 s, a: cmd exited with code 3. Last output: one | two');
   });
 
+  it('lists repeated exits of a program once, with their number', () => {
+    const { checks } = evaluate([exitEvent(5, 3), exitEvent(6, 3), exitEvent(7, 4), exitEvent(8, 3)]);
+    assert.equal(
+      checks[0].observed,
+      '3 times, first at 5 s, a: cmd exited with code 3. Last output: one | two; at 7 s, a: cmd exited with code 4. Last output: one | two',
+    );
+    assert.equal(checks[0].violations.length, 4);
+  });
+
   for (const [name, events, outcome] of [
     ['a crash signal', [exitEvent(5, 'SIGSEGV')], 'fail'],
     ['a SIGKILL that no step sent', [exitEvent(5, 'SIGKILL')], 'fail'],
