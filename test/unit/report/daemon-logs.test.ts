@@ -95,7 +95,7 @@ describe('daemon log lines', () => {
 
 describe('secrets in daemon logs', () => {
   const run = (env, labText = '') => ({
-    plan: { topology: { nodes: [{ name: 'db-1', kind: 'linux', image: 'postgres', env }] } },
+    plan: { probes: [], observers: [], topology: { nodes: [{ name: 'db-1', kind: 'linux', image: 'postgres', env }] } },
     labText,
     scenarioText: '',
   });

@@ -19,7 +19,7 @@ describe('findChangedInputs', () => {
     });
     for (const [path, content] of Object.entries(files)) writeFileSync(join(lab, path), content);
     const topology = { file: join(lab, 'lab.clab.yml'), nodes, links: [] };
-    const plan = { file: 'run.yml', topology, params, checks: [] };
+    const plan = { file: 'run.yml', topology, params, checks: [], probes: [], observers: [] };
     const runFields = {
       id: name,
       plan,
