@@ -105,6 +105,9 @@ export function validateHttpRequest({ headers = {}, tls }: HttpRequestParams): P
   if (tls?.key !== undefined && tls.cert === undefined) {
     return { message: "'key' needs 'cert', the client certificate", path: ['tls', 'key'] };
   }
+  if (/^[^:]+:\d+$/u.test(tls?.['server-name'] ?? '')) {
+    return { message: "'server-name' cannot have a port", hint: 'write only the name', path: ['tls', 'server-name'] };
+  }
   if (tls?.verify === false && tls.ca !== undefined) {
     return { message: "'ca' has no effect with 'verify: false'", hint: 'remove one of them', path: ['tls', 'ca'] };
   }

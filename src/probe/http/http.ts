@@ -42,6 +42,9 @@ export const http: ProbeKind<HttpParams> = {
     if (params.method === 'HEAD' && params.expect !== undefined) {
       return { message: "'expect' cannot match, because a response to HEAD has no body", path: ['expect'] };
     }
+    if (params.status !== undefined && params.status < 200 && params.status !== 101) {
+      return { message: `${params.status} is an interim status, and the probe checks the final one`, path: ['status'] };
+    }
     return validateHttpRequest(params) ?? validateEndpoints(params, topology);
   },
   buildChain: requestsChain,

@@ -92,6 +92,13 @@ describe('ValuesReducer', () => {
   });
 });
 
+describe('a check that starts before the first poll', () => {
+  it('suggests a ready condition', () => {
+    const { run, events } = makeRun({ signals: { 'x.ok': [[2, true]] }, checks: [always('x.ok')] });
+    assert.match(evaluateRun(run, events, healthyHostEvents).verdict.reason, /no data for 2 s .* under 'ready'/);
+  });
+});
+
 describe('ValueProblems', () => {
   let notices, problems;
   const getOutcome = (ok = true) => {

@@ -19,6 +19,7 @@ describe('HTTP request parameters', () => {
     'the same header twice': { headers: { accept: 'a', Accept: 'b' } },
     'a body over the limit': { body: 'x'.repeat(2 ** 20 + 1) },
     'a relative CA path': { tls: { ca: 'ca.pem' } },
+    'a port in the server name': { tls: { 'server-name': 'a:443' } },
     'an unknown TLS key': { tls: { insecure: true } },
     'a key without a certificate': { tls: { key: '/key.pem' } },
     'a CA without verification': { tls: { ca: '/ca.pem', verify: false } },
@@ -29,6 +30,20 @@ describe('HTTP request parameters', () => {
       assert.ok(data === undefined || validateHttpRequest(data) !== undefined);
     });
   }
+
+  it('rejects an interim status', () => {
+    assert.match(http.validate(parse({ status: 100 }).data).message, /interim status/);
+  });
+
+  it('names the cause of an invalid pattern', () => {
+    for (const [expect, cause] of [
+      ['(?i)ok', /flags such as/],
+      ['[[:digit:]]', /classes such as/],
+      ['(', /unterminated group/],
+    ]) {
+      assert.match(parse({ expect }).error.issues[0].message, cause);
+    }
+  });
 
   it('accepts a boolean for tls', () => {
     assert.deepEqual(parse({ tls: true }).data!.tls, {});
