@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { unique } from '../../collections/lists.ts';
+import { isManaged } from '../../linux/process/managed-processes.ts';
 import { listAncestors, listProcesses, sessionTree, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { NodeService, StartedNode } from '../../lab/lab.ts';
 import { COMM_CHARS } from '../../undo/programs.ts';
@@ -12,7 +13,7 @@ import { buildServiceRestartAction } from '../node/process-runtime.ts';
 /**
  * Returns the undo actions that restart processes after they are killed. The main process of a service is restarted as
  * that service. A process is skipped if one of its ancestors is also killed, because the restarted ancestor starts it
- * again.
+ * again. The client of a ledger is skipped too.
  */
 export function buildRestartActions(node: StartedNode, targets: readonly ProcessInfo[]): readonly UndoAction[] {
   const pids = new Set(targets.map(({ pid }) => pid));
@@ -20,7 +21,7 @@ export function buildRestartActions(node: StartedNode, targets: readonly Process
   const programs: SavedProgram[] = [];
   for (const target of targets) {
     const ancestors = listAncestors(target);
-    if (ancestors.some(({ pid }) => pids.has(pid))) continue;
+    if (ancestors.some(({ pid }) => pids.has(pid)) || [target, ...ancestors].some(isManaged)) continue;
     const targetService = findServiceAmong(node, [target]);
     if (targetService !== undefined) {
       actions.push(buildServiceRestartAction(node, targetService));

@@ -6,6 +6,7 @@ import type { ExitStatus } from '../../../errors/exit-status.ts';
 import { diagnoseStartFailure } from '../../../lab/diagnose-start-failure.ts';
 import { isPoweredOff, type StartedNode } from '../../../lab/lab.ts';
 import { endedWithNode, killTree, wasKilled } from '../../../linux/process/kill-tree.ts';
+import { markManaged } from '../../../linux/process/managed-processes.ts';
 import { waitForOutput } from '../../../linux/process/pipes.ts';
 import { readEnvironment } from '../../../linux/process/process-details.ts';
 import { isAlive, isExiting, readProcess } from '../../../linux/process/processes.ts';
@@ -97,6 +98,7 @@ export class ClientLauncher {
       // The environment of a container's image, such as its PATH, is only known from its init process.
       const imageEnv = container === undefined || initPid === null ? {} : readEnvironment(initPid);
       const child = this.#node.spawn(argv, { env: { ...imageEnv, ...env }, newSession: true });
+      markManaged(child);
       const process = this.#supervise(child, argv, onOutput);
       this.#running.add(process);
       void process.ended.then(() => this.#running.delete(process));

@@ -61,8 +61,9 @@ describe('custom ledger clients', function () {
     assert.equal(getCheck('not-applied').outcome, 'pass');
   });
 
-  it('starts the program again after node-stop, but not after node-pause, and logs its stderr', () => {
-    assert.equal(run.serviceLogs['rebooted/ledger-restarted.log'], 'started\nstarted\n');
+  it('starts the program again after node-stop and kill, but not after node-pause, and logs its stderr', () => {
+    assert.equal(run.serviceLogs['rebooted/ledger-restarted.log'], 'started\n'.repeat(3));
+    assert.doesNotMatch(JSON.stringify(onlyReport(run)), /python3 was restarted/);
     assert.ok(getRequests('restarted').some(({ told, t }) => told === 'unknown' && t > 3e9));
     // The node's files are lost with the node.
     const ackedBefore = getRequests('restarted').filter(({ told, t }) => told === 'acked' && t < 2e9);

@@ -148,6 +148,7 @@ ready: { that: [restarted.ok] }
 timeline:
   - { id: reboot, at: 1s, for: 1s, node-stop: { node: rebooted } }
   - { id: pause, at: 3s, for: 3s, node-pause: { node: rebooted } }
+  - { id: kill, at: 6500ms, for: 500ms, kill: { node: rebooted, process: python3 } }
 recovery: 1s
 expect:
   - { name: restarted, that: restarted.lost == 0, at: run.end }
