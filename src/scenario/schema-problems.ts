@@ -182,6 +182,8 @@ class IssueReporter {
   }
 
   #addMissingKey(path: YamlPath, expected: string): void {
+    // A value with an invalid parameter was removed, and has already been reported.
+    if (this.#problems.document.textOf(path)?.includes('$') === true) return;
     const key = String(path.at(-1));
     const about = getDescriptionAt(this.#schema, path.slice(this.#basePath.length));
     const hint = about === undefined ? undefined : `add '${key}': ${about}`;

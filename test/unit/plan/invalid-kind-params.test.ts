@@ -123,6 +123,7 @@ const probes: readonly Case[] = [
   ['ledger', '{ store: { run: [a], ¶final-raed: drain }, from: fw-a, to: db-1 }', /unknown key 'final-raed'/],
   ['ledger', '{ store: { run: [a], final-read: ¶once }, from: fw-a, to: db-1 }', /once/],
   ['ledger', '{ ¶store: { append: a }, from: fw-a, to: db-1 }', /'read'/],
+  ['ledger', '{ store: { append: echo ¶$V, read: b }, from: fw-a, to: db-1 }', /unknown parameter '\$V'/],
   ['ledger', '{ store: { append: a, read: b, not-applied: [¶0] }, from: fw-a, to: db-1 }', /1/],
   [
     'ledger',
