@@ -244,6 +244,8 @@ async function runScenario(run: EngineRun, lab: StartedLab): Promise<RunEndReaso
   run.eventLog.add(observationEndNs, { type: 'phase', phase: 'settled' });
   await run.watchManager.waitUntilKnown(observationEndNs);
   await run.watchManager.stop();
+  // Stopping includes a ledger's final read, which an interrupt cuts short.
+  run.abortController.signal.throwIfAborted();
   const conditions = getConditionStates(plan.settled, run.signalBoard, run.watchManager.explain);
   run.eventLog.add(run.linkNamespace.now(), {
     type: 'settled',

@@ -2,7 +2,7 @@ import type { TimeSpan } from '../collections/time-span.ts';
 import { unique } from '../collections/lists.ts';
 import type { DatabaseRequestOutcome } from '../events/ledger-events.ts';
 import type { LedgerLog } from './ledger-log.ts';
-import { hasOnlyReads, findLongestOutage, type ClientOutage } from './outages.ts';
+import { hasOnlyReads, findLongestOutage, getMinOutageNs, type ClientOutage } from './outages.ts';
 import {
   parseMemberContents,
   RECORD_CLASSES,
@@ -39,6 +39,8 @@ export interface LedgerStats {
   readonly problem?: LedgerLog['problem'];
   /** The time at which the clients stopped, or the end of the log. */
   readonly untilNs: number;
+  /** A shorter pause does not count as an outage. */
+  readonly minOutageNs: number;
 }
 
 export interface LedgerClientStats {
@@ -91,8 +93,9 @@ export interface SplitBrain {
 /**
  * Computes the statistics of one `ledger` probe.
  * @param window the period in which outages count, from when the lab was ready to the end of the run
+ * @param rate the requests per second of each client
  */
-export function computeLedgerStats(log: LedgerLog, window: TimeSpan): LedgerStats {
+export function computeLedgerStats(log: LedgerLog, window: TimeSpan, rate: number = Infinity): LedgerStats {
   const readContents = parseMemberContents(log);
   const outcomes = classifyRecords(log, readContents);
   const toNs = log.closedNs ?? window.toNs;
@@ -130,6 +133,7 @@ export function computeLedgerStats(log: LedgerLog, window: TimeSpan): LedgerStat
     registers: log.problem?.scope === 'run' ? null : computeRegisterStats(log),
     ...(log.problem !== undefined && { problem: log.problem }),
     untilNs: toNs,
+    minOutageNs: getMinOutageNs(rate),
   };
 }
 

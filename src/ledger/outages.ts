@@ -10,6 +10,11 @@ export interface ClientOutage extends TimeSpan {
   readonly isOngoing: boolean;
 }
 
+/** Shorter pauses are normal for a database, or for a client that sends `rate` requests per second. */
+export function getMinOutageNs(rate: number): number {
+  return Math.max(1e9, 2e9 / rate);
+}
+
 /** Returns whether the requests come from a read-only client. A writing client always starts by appending a record. */
 export function hasOnlyReads(requests: readonly LedgerRequestEvent[]): boolean {
   return requests.every(({ does }) => does === 'read');
@@ -17,9 +22,11 @@ export function hasOnlyReads(requests: readonly LedgerRequestEvent[]): boolean {
 
 /**
  * Returns the longest gap between two acknowledged writes of a client. The start and end of the window also bound a
- * gap, so an outage counts even if the client never recovers.
+ * gap, so an outage counts even if the client never recovers. The time before the first request does not count.
  */
-export function findLongestOutage(requests: readonly LedgerRequestEvent[], { fromNs, toNs }: TimeSpan): ClientOutage {
+export function findLongestOutage(requests: readonly LedgerRequestEvent[], window: TimeSpan): ClientOutage {
+  const { toNs } = window;
+  const fromNs = Math.min(toNs, Math.max(window.fromNs, requests[0]?.since ?? -Infinity));
   const relevantRequests = hasOnlyReads(requests) ? requests : requests.filter(({ does }) => does !== 'read');
   const ackTimesNs = relevantRequests
     .filter(({ told, t }) => told === 'acked' && t > fromNs && t <= toNs)

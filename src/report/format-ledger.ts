@@ -6,9 +6,6 @@ import { formatRegisterOperation } from '../ledger/register-operation.ts';
 import type { AcknowledgedRecords } from '../ledger/serving-periods.ts';
 import type { Report } from './report.ts';
 
-/** Shorter pauses between writes are normal for a database and do not count as outages. */
-const MIN_OUTAGE_NS = 1e9;
-
 /**
  * Returns the summary sentences of all ledgers in a run. A ledger is a probe that writes to a database and later checks
  * which writes survived. If there are several ledgers, each gets one text that starts with its name.
@@ -45,16 +42,21 @@ function describeLoss(stats: LedgerStats): string[] {
   }
   const prefix = unreadMembers.length === 0 ? '' : 'At least ';
   const verb = lost.count === 1 ? 'was' : 'were';
-  const sentences = [
+  return [
     `${prefix}${formatThousands(lost.count)} of ${total} acknowledged ${records} ${verb} lost${formatAcceptingMembers(lost)}.`,
+    ...describeRemainingCopies(lost, members),
   ];
-  if (lost.onOtherMembers > 0) {
-    const membersWithRecords = members.filter((member) => member.isRead && member.missing < lost.count);
-    sentences.push(
-      `${formatThousands(lost.onOtherMembers)} of them ${lost.onOtherMembers === 1 ? 'is' : 'are'} still on ${formatList(membersWithRecords.map(({ member }) => member))}.`,
-    );
-  }
-  return sentences;
+}
+
+/** Says which members still have some of the lost records. */
+function describeRemainingCopies({ count, onOtherMembers }: LostRecords, members: LedgerStats['members']): string[] {
+  if (onOtherMembers === 0) return [];
+  const holders = members.filter(({ isRead, missing }) => isRead && missing < count);
+  const haveSameRecords = holders.every(({ missing }) => count - missing === onOtherMembers);
+  const places = haveSameRecords
+    ? ` on ${formatList(holders.map(({ member }) => member))}`
+    : ` on a member: ${formatList(holders.map(({ member, missing }) => `${formatThousands(count - missing)} on ${member}`))}`;
+  return [`${formatThousands(onOtherMembers)} of them ${onOtherMembers === 1 ? 'is' : 'are'} still${places}.`];
 }
 
 function describeDuplicates(stats: LedgerStats): string[] {
@@ -134,9 +136,9 @@ function getRecordNoun({ ledger }: LedgerStats): string {
   return PLURAL_NAMES.has(ledger) ? ledger : `${ledger} records`;
 }
 
-function describeOutages({ clients, readers }: LedgerStats): string[] {
+function describeOutages({ clients, readers, minOutageNs }: LedgerStats): string[] {
   return [...clients.map((each) => ({ ...each, verb: 'write' })), ...readers.map((each) => ({ ...each, verb: 'read' }))]
-    .filter(({ outage }) => outage.toNs - outage.fromNs >= MIN_OUTAGE_NS)
+    .filter(({ outage }) => outage.toNs - outage.fromNs >= minOutageNs)
     .map(({ client, outage, verb }) => {
       const span = formatSeconds(outage.toNs - outage.fromNs);
       const ending = outage.isOngoing ? ' and lasted until the end' : '';

@@ -4,6 +4,7 @@ import { extractLedgerLogs } from '../ledger/ledger-log.ts';
 import { formatRegisterOperation } from '../ledger/register-operation.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { PlannedProbe } from '../plan/plan.ts';
+import { isMap } from '../scenario/is-map.ts';
 import { describeLedger } from './format-ledger.ts';
 import type { ReportLedger } from './report.ts';
 
@@ -19,7 +20,11 @@ export function computeRunLedgerStats(
   const getPosition = (ledger: string): number => probes.findIndex(({ id }) => id === ledger);
   return extractLedgerLogs(events)
     .toSorted((a, b) => getPosition(a.ledger) - getPosition(b.ledger))
-    .map((log) => computeLedgerStats(log, { fromNs: 0, toNs: endNs }));
+    .map((log) => {
+      const params = probes[getPosition(log.ledger)]?.params;
+      const rate = isMap(params) && typeof params['rate'] === 'number' ? params['rate'] : undefined;
+      return computeLedgerStats(log, { fromNs: 0, toNs: endNs }, rate);
+    });
 }
 
 export function toReportLedger(stats: LedgerStats): ReportLedger {

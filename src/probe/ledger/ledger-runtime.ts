@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { StartedLab, StartedNode } from '../../lab/lab.ts';
 import { computeLedgerStats } from '../../ledger/ledger-stats.ts';
 import type { LedgerContentEvent, LedgerRequestEvent } from '../../ledger/ledger-log.ts';
+import { getMinOutageNs } from '../../ledger/outages.ts';
 import { explainUnknownLoss, explainUnreadMember } from '../../ledger/unknown-loss.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import type { WatchContext } from '../../observe/watch.ts';
@@ -52,6 +53,8 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
       await stopClients();
       recorder.recordClientsStopped();
       const contents = await store.readRecords();
+      // An interrupted read may have ended before the members had all records.
+      if (context.signal.aborted) return;
       recorder.publishFinalSignals(contents, store.hasFailed === true);
     },
   };
@@ -204,7 +207,7 @@ class LedgerRecorder {
   }
 
   #isOutage(ns: number): boolean {
-    return ns >= Math.max(NS_PER_S, (2 * NS_PER_S) / this.#params.rate);
+    return ns >= getMinOutageNs(this.#params.rate);
   }
 
   explain(path: string): readonly string[] {

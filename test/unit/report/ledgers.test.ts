@@ -9,8 +9,8 @@ import { makeRun } from '../check/make-run.ts';
 import { append, timedOut } from '../ledger/requests.ts';
 import { splitBrainEvents } from '../ledger/split-brain.ts';
 
-function renderWithEvents(more: readonly RunEvent[]) {
-  const { run, events } = makeRun({ more });
+function renderWithEvents(more: readonly RunEvent[], plan = {}) {
+  const { run, events } = makeRun({ more, plan });
   const text = events.map((event) => `${JSON.stringify(event)}\n`).join('');
   return renderReports({ run, events: text, host: '', page: { script: '', style: '' } });
 }
@@ -48,6 +48,24 @@ describe('the ledger report', () => {
     assert.match(ledgerSummary([append(1, 1), empty])[0] ?? '', /was lost: db accepted it \(at 1.1 s\)/);
     const twice = ledgerSummary([append(1, 1), timedOut(append(2, 2)), append(3, 9), empty]);
     assert.match(twice[0] ?? '', /were lost: db accepted them \(in 2 periods between 1.1 s and 9.1 s\)/);
+  });
+
+  it('says how many of the lost records each member has', () => {
+    const contents = Object.entries({ a: '1', b: '2-3' }).map(
+      ([member, writer]) =>
+        ({ t: 99e9, since: 99e9, type: 'store-content', ledger: 'orders', member, records: { writer } }) as const,
+    );
+    const sentences = ledgerSummary([append(1, 1), append(2, 2), append(3, 3), ...contents]);
+    assert.equal(sentences[1], '3 of them are still on a member: 1 on a and 2 on b.');
+  });
+
+  it('does not count the request interval or the time before the first request as an outage', () => {
+    const events = [append(1, 9), append(2, 11), { t: 12e9, type: 'store-closed', ledger: 'orders' } as const];
+    const probes = [
+      { id: 'orders', kind: 'ledger', params: { from: [], rate: 0.5 }, ok: { lossBelow: 1, windowNs: 0 } },
+    ];
+    assert.doesNotMatch(renderWithEvents(events, { probes }).report.ledgers![0]!.sentences.join(), /outage/);
+    assert.match(ledgerSummary(events).join(), /outage of writer was 2 s/);
   });
 
   it('matches the schema', () => {
