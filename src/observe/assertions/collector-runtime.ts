@@ -10,6 +10,8 @@ import { PROCESS_DIRECTORY, SDK_ENVIRONMENT, SHARED_DIRECTORY } from './output-p
 import { mountProcessDirectory, ProcessFiles } from './process-files-runtime.ts';
 import { mountSharedDirectory, SharedPipe } from './shared-pipe-runtime.ts';
 
+const RETRY_DELAYS_MS = [1, 10, 100, 1000];
+
 /** The readers for one boot of a node. */
 interface NodeReaders {
   readonly node: BootedNode;
@@ -29,6 +31,7 @@ export class AssertionCollector {
   readonly #readersByWatch = new Map<number, ProcessFiles | SharedPipe>();
   /** All nodes share one instance, because a user may have only 128 by default. */
   readonly #inotify = new DirectoryWatch();
+  #retries: readonly NodeJS.Timeout[] = [];
   #isClosed = false;
 
   constructor(nodes: readonly string[], emit: (event: AnyAssertionEvent) => void) {
@@ -51,7 +54,7 @@ export class AssertionCollector {
     this.#closeReaders(node.name);
     try {
       const [processFd, sharedFd] = node.runInNamespaces(() => [mountProcessDirectory(), mountSharedDirectory()]);
-      const files = new ProcessFiles(processFd, output, this.#inotify, () => this.#drain());
+      const files = new ProcessFiles(processFd, output, this.#inotify, () => this.#onActivity());
       const pipe = new SharedPipe(sharedFd, output, this.#inotify);
       for (const reader of [files, pipe]) this.#readersByWatch.set(reader.watchDescriptor, reader);
       const devices = new Map([
@@ -70,6 +73,7 @@ export class AssertionCollector {
   close(): void {
     this.#drain();
     this.#isClosed = true;
+    for (const timer of this.#retries) clearTimeout(timer);
     for (const [node, output] of this.#outputs) {
       const readers = this.#readers.get(node);
       const hidden = readers && findHiddenDirectory(readers);
@@ -80,6 +84,16 @@ export class AssertionCollector {
       output.close();
     }
     this.#inotify.close();
+  }
+
+  /**
+   * The kernel queues an event for one inotify instance after the other. If the instance of `fs.watch` comes first, the
+   * engine can preempt the writer and find its own instance still empty. It therefore looks again later.
+   */
+  #onActivity(): void {
+    this.#drain();
+    for (const timer of this.#retries) clearTimeout(timer);
+    this.#retries = RETRY_DELAYS_MS.map((ms) => setTimeout(() => this.#drain(), ms).unref());
   }
 
   #drain(): void {

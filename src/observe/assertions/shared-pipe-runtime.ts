@@ -68,21 +68,28 @@ export class SharedPipe {
       if (lstatSync(this.#path, { throwIfNoEntry: false })?.ino !== fstatSync(this.#fd).ino) {
         this.#output.reportProblem(`a program deleted or replaced ${SHARED_FILE}, so later lines were not read`);
       }
+      if (this.#closeAndDetectReader()) this.#output.reportProblem(OTHER_READER);
     }
     this.#stream.end();
-    this.#socket.destroy();
-    if (this.#hasReader()) this.#output.reportProblem(OTHER_READER);
     closeSync(this.#directoryFd);
   }
 
-  /** A non-blocking open for writing fails if a pipe has no reader (fifo(7)). */
-  #hasReader(): boolean {
+  /** Returns whether the pipe still has a reader. Without one, a non-blocking open for writing fails (fifo(7)). */
+  #closeAndDetectReader(): boolean {
+    const openWriter = (fd: number): number =>
+      openSync(`/proc/self/fd/${fd}`, constants.O_WRONLY | constants.O_NONBLOCK);
+    let writer: number | undefined;
     try {
-      if (!lstatSync(this.#path).isFIFO()) return false;
-      closeSync(openSync(this.#path, constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW));
+      // A reader would see the end of the file and exit if the pipe had no writer.
+      writer = openWriter(this.#fd);
+      this.#socket.destroy();
+      closeSync(openWriter(writer));
       return true;
     } catch {
       return false;
+    } finally {
+      this.#socket.destroy();
+      if (writer !== undefined) closeSync(writer);
     }
   }
 }

@@ -20,7 +20,7 @@ const BAD_OUTPUT: Readonly<Record<string, readonly [string, RegExp]>> = {
   oversized: [`head -c 300000 /dev/zero >${SHARED}`, /is longer than 256 KiB/],
   flood: [`head -c 35000000 /dev/zero >${OWN}`, /wrote more than 32 MiB/],
   replaced: [`rm ${SHARED}; /say.sh always true false x >${SHARED}`, /deleted or replaced sdk.jsonl/],
-  reading: [`exec 3<${SHARED}; setsid sleep 999 >/dev/null 2>&1 &`, /opened sdk.jsonl for reading/],
+  reading: [`setsid cat ${SHARED} >/dev/null 2>&1 & sleep 0.1`, /opened sdk.jsonl for reading/],
   read: [`timeout 0.1 cat ${SHARED}; true`, /opened sdk.jsonl for reading/],
   hidden: [`echo {} >${SHARED}; mount -t tmpfs x /run`, /or mounted over it/],
   deleted: [`rm -rf /run/* 2>/dev/null; echo {} >${OWN}`, /a program deleted files in/],
