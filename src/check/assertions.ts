@@ -4,6 +4,7 @@ import type { AssertionEvent, AssertionKind, AssertionOutputEvent } from '../eve
 import type { RunEvent } from '../events/events.ts';
 import { listAssertionObservers, type AssertionObserver } from '../plan/assertion-observers.ts';
 import type { Plan } from '../plan/plan.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
 import { formatCount, formatNs } from './format.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
@@ -48,8 +49,11 @@ export function evaluateAssertions(
     const outputs = events.filter((event) => event.type === 'assertion-output').filter(({ node }) => nodes.has(node));
     const problems = findOutputProblems(observer, outputs, assertions.length > 0);
     const doubt = problems[0] ?? (times.reason === 'completed' ? undefined : 'the run ended early');
+    const messages = new Set(assertions.map(({ message }) => message));
+    const unusedOptional =
+      observer.optional === true ? [] : (observer.optional ?? []).filter((entry) => !messages.has(entry));
     const checks = [...groupBy(assertions, ({ kind, message }) => `${observer.id} ${kind}: ${message}`)]
-      .map(([name, group]) => evaluateAssertion(name, group, observer, doubt))
+      .map(([name, group]) => evaluateAssertion(name, group, observer, doubt, unusedOptional))
       // The earliest violation becomes the headline of the run, because it may have caused the others.
       .sort((a, b) => getViolationNs(a) - getViolationNs(b) || compareText(a.name, b.name));
     return [toOutputCheck(observer, outputs, problems, checks.length), ...checks];
@@ -103,12 +107,16 @@ function toOutputCheck(
   };
 }
 
-/** @param doubt The reason why a violation could have gone unnoticed, if there is one. */
+/**
+ * @param doubt The reason why a violation could have gone unnoticed, if there is one.
+ * @param unusedOptional The entries of `optional` that match no assertion.
+ */
 function evaluateAssertion(
   name: string,
   events: readonly Timed<AssertionEvent>[],
   { optional = [] }: AssertionObserver,
   doubt: string | undefined,
+  unusedOptional: readonly string[],
 ): CheckResult {
   const { kind, message, location } = events[0]!;
   const base = { ...BASE_RESULT, name, expected: EXPECTATIONS[kind] };
@@ -129,7 +137,12 @@ function evaluateAssertion(
   if (optional === true || optional.includes(message)) {
     return { ...base, observed: `${description.observed}, which 'optional' allows`, outcome: 'pass' };
   }
-  const note = `it was ${description.observed}. If a run may miss it, add its message to the observer's 'optional' list`;
+  const misspelled = suggestName(message, unusedOptional);
+  const hint =
+    misspelled === undefined
+      ? "If a run may miss it, add its message to the observer's 'optional' list"
+      : `'${misspelled}' in 'optional' matches no assertion; did you mean '${message}'?`;
+  const note = `it was ${description.observed}. ${hint}`;
   return { ...base, ...description, outcome: 'inconclusive', notes: [note] };
 }
 

@@ -161,6 +161,8 @@ function formatExceededLimit(limit: ReportCheck['budget'][number]): string {
   return `${label}${formatValueWithLimit(limit)}`;
 }
 
+const MAX_LISTED_CHECKS = 10;
+
 /**
  * Returns a block for each failed check, and for a single inconclusive check. Several inconclusive checks are grouped
  * by reason.
@@ -172,7 +174,8 @@ function formatProblemChecks(checks: readonly ReportCheck[], paint: Paint): stri
   const byReason = groupBy(inconclusive, (check) => check.notes[0] ?? check.observed);
   const isNoneEvaluated = byReason.size === 1 && inconclusive.length === checks.length;
   const lines = [...byReason].map(([reason, group]) => {
-    const names = group.map(({ name }) => `"${name}"`).join(', ');
+    const listed = group.slice(0, MAX_LISTED_CHECKS).map(({ name }) => `"${name}"`);
+    const names = listed.join(', ') + (group.length > listed.length ? ` and ${group.length - listed.length} more` : '');
     const subject = isNoneEvaluated
       ? `none of the ${formatCount(inconclusive.length, 'check')} could be evaluated`
       : `could not evaluate ${names}`;

@@ -60,9 +60,10 @@ export class LogSource implements ValueSource {
     if (!isAlive(current)) return this.#reportNotRunning();
     if (this.#failure !== undefined) return invalidPoll(this.#failure);
     if (this.#tail.isOpen) return { responds: true, readings: this.#readValues(true) };
-    return failedPoll(
-      file === undefined ? `chaos does not record the output of '${program}'` : `${file} does not exist`,
-    );
+    if (file !== undefined) return failedPoll(`${file} does not exist`);
+    const names = this.#node.services.map(({ name }) => name).join(', ');
+    const hint = names === '' ? "set 'file'" : `set 'file', or set 'program' to a service of the node: ${names}`;
+    return failedPoll(`'${program}' is not a service, so chaos cannot find its output; ${hint}`);
   }
 
   onTimeout(): Poll {

@@ -1,7 +1,7 @@
 import { convertMissing } from './convert-value.ts';
 import type { DeclaredSignal } from './declared-signal.ts';
 import type { CompilePattern } from './linear-pattern.ts';
-import type { Reading } from './poll.ts';
+import { invalid, quote, type Reading } from './poll.ts';
 import { convertMatch, searchPattern } from './read-response.ts';
 
 interface LogSignal {
@@ -44,7 +44,7 @@ export class LogValues {
       if (match === null) continue;
       entry.count += 1;
       if (entry.last === undefined) entry.isReported = false;
-      const reading = entry.signal.match === undefined ? { value: true } : convertMatch(match, entry.signal);
+      const reading = entry.signal.match === undefined ? { value: true } : convertOnlyMatch(match, entry);
       if ('isInvalid' in reading) entry.unreported ??= reading;
       entry.last = isAmbiguous ? { reason: 'the last matching line may be from an earlier process' } : reading;
     }
@@ -76,6 +76,13 @@ export class LogValues {
     }
     return readings;
   }
+}
+
+/** Converts the first match in a line, unless the next match captures another text. */
+function convertOnlyMatch(first: RegExpExecArray, { pattern, signal }: LogSignal): Reading {
+  const second = pattern.exec(first.input);
+  if (second === null || second[1] === first[1]) return convertMatch(first, signal);
+  return invalid(`/${pattern.source}/ matches more than once in a line: ${quote(first[0])} and ${quote(second[0])}`);
 }
 
 /** Returns whether a line matches whatever its rest will be. */

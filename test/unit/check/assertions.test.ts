@@ -45,6 +45,13 @@ describe('assertion checks', () => {
     });
   }
 
+  it("points out a misspelled entry of 'optional'", () => {
+    const observers = [{ id: 'app', kind: 'assertions', params: { nodes: ['a', 'b'], optional: ['raer'] } }];
+    const events = [...COMPLETE, hit('sometimes', 'declared', 'a', 0, 'rare')];
+    const [, check] = evaluateAssertions({ observers } as never, events, { reason: 'completed' });
+    assert.match(check?.notes[0] ?? '', /'raer' in 'optional' matches no assertion; did you mean 'rare'/);
+  });
+
   it('lists the earliest violation first, with its nodes', () => {
     const events = [
       hit('always', 'violated', 'b', -5, 'z'),

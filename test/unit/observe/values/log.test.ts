@@ -189,6 +189,11 @@ describe('LogValues', () => {
     assert.equal(read(true, { text: 'code 1', isFinal: true }), 'n=1');
   });
 
+  it('takes no value from a line with two different matches', () => {
+    values.addLine('term 1, then term 2, peers 3, peers 3');
+    assert.equal(read(), 'term=invalid peers=3 ready=false terms=1');
+  });
+
   it('reports an invalid value even if a valid one follows in the same poll', () => {
     for (const line of ['term x', 'term 2']) values.addLine(line);
     assert.match(read(), /^term=invalid/);
