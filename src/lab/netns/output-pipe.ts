@@ -1,5 +1,6 @@
 import { appendFileSync, closeSync, fchmodSync, openSync } from 'node:fs';
 import { Socket, type SocketConstructorOpts } from 'node:net';
+import { createOutputRecorder } from '../../linux/process/background-output.ts';
 import { createPipe } from '../../linux/process/pipes.ts';
 import { libcUnchecked } from '../../linux/syscall/libc.ts';
 
@@ -24,9 +25,13 @@ export function openOutputPipe(logPath: string): DaemonOutput {
   // A daemon may open /dev/stderr after it has changed its user.
   fchmodSync(write, 0o622);
   const buffer = Buffer.allocUnsafe(BUFFER_BYTES);
+  // The crash report of a child process quotes its last output.
+  const record = createOutputRecorder(read);
   const callback = (length: number): boolean => {
+    if (length <= 0) return true;
+    record(buffer.subarray(0, length));
     try {
-      if (length > 0) appendFileSync(log, buffer.subarray(0, length));
+      appendFileSync(log, buffer.subarray(0, length));
     } catch {
       // The run directory is full, which the event log reports.
     }

@@ -15,18 +15,21 @@ export function followBackgroundOutput(stream: Readable, earlier: string, onOutp
   // Node has no public accessor for the descriptor of a socket.
   const fd = (stream as { _handle?: { fd?: number } | null })._handle?.fd;
   if (fd === undefined || fd < 0) return;
-  const name = `pipe:[${fstatSync(fd).ino}]`;
-  const append = (chunk: Buffer): void => {
-    outputTailByPipe.set(
-      name,
-      Buffer.concat([outputTailByPipe.get(name) ?? Buffer.alloc(0), chunk]).subarray(-TAIL_BYTES),
-    );
-  };
+  const append = createOutputRecorder(fd);
   append(Buffer.from(earlier.slice(-TAIL_BYTES)));
   stream.on('data', (chunk: Buffer) => {
     append(chunk);
     onOutput?.(chunk);
   });
+}
+
+/** Returns a function that keeps the data read from this pipe for `getBackgroundOutput`. */
+export function createOutputRecorder(fd: number): (chunk: Buffer) => void {
+  const name = `pipe:[${fstatSync(fd).ino}]`;
+  return (chunk) => {
+    const earlier = outputTailByPipe.get(name) ?? Buffer.alloc(0);
+    outputTailByPipe.set(name, Buffer.concat([earlier, chunk.subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES));
+  };
 }
 
 /**
