@@ -23,7 +23,10 @@ export function evaluateVerdict(
   // A broken ledger client explains both a lab that never became ready and a failed check.
   const clientFailure = events.find((event) => event.type === 'store-problem' && event.scope === 'run');
   const readyProblem = times.ready ? '' : explainNeverReady(events, times);
-  const labProblem = clientFailure?.type === 'store-problem' ? clientFailure.message : [readyProblem, setupProblem].filter((text) => text !== '').join('; ');
+  const labProblem =
+    clientFailure?.type === 'store-problem'
+      ? clientFailure.message
+      : [readyProblem, setupProblem].filter((text) => text !== '').join('; ');
   // A check that fails in an incomplete lab may pass in the intended one.
   const failed = (labProblem === '' ? checks : invariants).filter((check) => check.outcome === 'fail');
   const first = failed[0];

@@ -19,7 +19,7 @@ export const command = defineCommand({
     },
     full: {
       type: 'boolean',
-      about: 'build the full kernel, which can also run Docker and BPF programs',
+      about: 'build the full kernel, which can also run Docker, BPF programs and power failures',
     },
     series: {
       type: 'string',

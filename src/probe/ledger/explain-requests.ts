@@ -1,8 +1,7 @@
-import { formatNs } from '../../check/format.ts';
 import { maxOf } from '../../collections/lists.ts';
 import { databaseKinds } from '../../database/registry.ts';
 import type { LedgerRequestEvent } from '../../ledger/ledger-log.ts';
-import { NS_PER_S } from '../../scenario/units.ts';
+import { formatDuration, NS_PER_S } from '../../scenario/units.ts';
 import type { LedgerParams } from './ledger.ts';
 
 /** The signals that follow the latest requests. The others cover the whole run. */
@@ -30,7 +29,8 @@ export function explainRequests(
     }
     const longestNs = maxOf(recent.map(({ t, since }) => t - since));
     if (longestNs <= intervalNs) return [];
-    return `${subject} needs ${formatNs(longestNs)} for a request, but one is due every ${formatNs(intervalNs)}; lower 'rate'`;
+    const [needed, interval] = [longestNs, intervalNs].map((ns) => formatDuration(Math.round(ns / 1e6) * 1e6));
+    return `${subject} needs ${needed} for a request, but one is due every ${interval}; lower 'rate'`;
   });
 }
 

@@ -53,7 +53,10 @@ describe('a guard whose condition was always unknown', () => {
     });
     const step = { id: 'cut', faults: [], active: [], describe: '', ...stepOverrides };
     const { outcome, reason } = evaluateRun(
-      { ...run, plan: { ...run.plan, steps: [step] } },
+      {
+        ...run,
+        plan: { ...run.plan, steps: [step], probes: [{ id: 'web', kind: 'http', params: {}, ok: { windowNs: 0 } }] },
+      },
       events,
       healthyHostEvents,
     );

@@ -9,7 +9,7 @@ function explain(signalName: string, request: object) {
 describe('the explanation of a ledger signal', () => {
   it('says that requests are slower than the rate', () => {
     assert.deepEqual(explain('ok', { t: 7e8 }), [
-      "the client of orders in c needs 700 ms for a request, but one is due every 500 ms; lower 'rate'",
+      "the client of orders in c needs 700ms for a request, but one is due every 500ms; lower 'rate'",
     ]);
   });
 
