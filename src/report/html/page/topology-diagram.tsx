@@ -141,7 +141,7 @@ function NodeCard({ node, currentStates }: Omit<CurrentStateProps, 'network'> & 
     currentStates.filter(({ overlay }) => overlay.target.type === 'node' && overlay.target.node === node.name),
   );
   const [mainState] = nodeStates;
-  const labels = nodeStates.map(({ label }) => label);
+  const labels = unique(nodeStates.map(({ label }) => label));
   const maxCharacters = Math.floor((node.width - 8) / 5.6);
   const text = mainState === undefined ? node.image : fitLabels(labels, maxCharacters);
   const flows = currentStates.filter(
