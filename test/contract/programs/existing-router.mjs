@@ -15,6 +15,7 @@ export async function wrapExistingRouter(dist, pid, services = []) {
   if (externalNode.absent) throw new Error('the router is gone');
   const node = {
     name: 'r1',
+    topology: { name: 'r1' },
     initPid: externalNode.initPid,
     level: 'pid',
     services,
