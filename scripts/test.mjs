@@ -77,10 +77,12 @@ async function runLabs(realTime, warp) {
   const hasPriority = await createPriorityGroup();
   // Without priority the two suites share the CPUs.
   const jobs = hasPriority ? CPUS : Math.ceil(CPUS / 2);
-  return Promise.all([
-    run(realTime, jobs, { require: hasPriority ? [PRIORITY_MODULE] : [] }),
-    run(warp, Math.max(jobs - 1, 1)),
-  ]);
+  const warpJobs = Math.max(jobs - 1, 1);
+  // A single warp worker takes longer than the real-time suite. The last quarter of its files then uses the free CPU.
+  const split = warpJobs === 1 ? Math.ceil(warp.length * 0.75) : warp.length;
+  const runRealTimeAndRest = async () =>
+    (await run(realTime, jobs, { require: hasPriority ? [PRIORITY_MODULE] : [] })) + (await run(warp.slice(split), 1));
+  return Promise.all([runRealTimeAndRest(), run(warp.slice(0, split), warpJobs)]);
 }
 
 /** @returns the number of failed tests */
