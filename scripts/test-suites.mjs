@@ -90,7 +90,10 @@ const WARP = [
   'service/redis',
 ];
 
-/** Slow tests of features that shorter tests cover at least in part. `.ci/run` leaves them to `npm run test:soak`. */
+/**
+ * Slow tests of features that shorter tests cover at least in part. `.ci/run` leaves them to `npm run test:soak`. The
+ * tests in test/lab/findings belong to this suite too.
+ */
 const EXTENDED = [
   'containerlab/flaky-wan',
   'containerlab/managed-nodes',
@@ -143,7 +146,7 @@ export function getSuite(file) {
     throw new SelectionError(`${file} is in no suite. Add its folder to scripts/test-suites.mjs.`);
   }
   if (QUICK.map(labFile).includes(file)) return 'quick';
-  if (EXTENDED.map(labFile).includes(file)) return 'extended';
+  if (file.startsWith('test/lab/findings/') || EXTENDED.map(labFile).includes(file)) return 'extended';
   return WARP.map(labFile).includes(file) ? 'warp' : 'real-time';
 }
 
