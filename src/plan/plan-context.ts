@@ -2,7 +2,7 @@ import type { Topology } from '../lab/topology.ts';
 import type { KnownSignal, ParamValue } from '../scenario/expression/scope.ts';
 import { evaluateDuration } from '../scenario/expression/time.ts';
 import { evaluateParamExpression } from '../scenario/expression/type-check.ts';
-import { parseExpression } from '../scenario/expression/parse.ts';
+import { parseExpression, type EvaluateCall } from '../scenario/expression/parse.ts';
 import type { Params } from '../scenario/params.ts';
 import type { ProblemCollector } from '../scenario/problem-collector.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
@@ -40,12 +40,16 @@ export function parseDurationAt(
   { problems, params }: PlanContext,
   path: YamlPath,
   text: string | undefined,
-  bounds: { readonly fallbackNs?: number | undefined; readonly positive?: boolean } = {},
+  options: {
+    readonly fallbackNs?: number | undefined;
+    readonly positive?: boolean;
+    readonly evaluateCall?: EvaluateCall;
+  } = {},
 ): number | undefined {
-  if (text === undefined) return bounds.fallbackNs;
-  const ns = problems.attempt(path, () => evaluateDuration(parseExpression(text), params));
+  if (text === undefined) return options.fallbackNs;
+  const ns = problems.attempt(path, () => evaluateDuration(parseExpression(text, options.evaluateCall), params));
   if (ns === undefined) return undefined;
-  if (ns < 0 || (ns === 0 && bounds.positive === true)) {
+  if (ns < 0 || (ns === 0 && options.positive === true)) {
     problems.add(path, ns < 0 ? `${text} is negative` : 'the duration is zero', {
       expected: 'a duration above 0s',
     });

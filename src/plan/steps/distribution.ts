@@ -1,10 +1,13 @@
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import { getOwn } from '../../collections/maps.ts';
 import { exponential, uniform } from '../../fault/random.ts';
+import type { Expression } from '../../scenario/expression/ast.ts';
 import { evaluateParamExpression } from '../../scenario/expression/type-check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
-import { parseExpression } from '../../scenario/expression/parse.ts';
+import { parseExpression, type EvaluateCall, type FunctionCall } from '../../scenario/expression/parse.ts';
+import { printExpression } from '../../scenario/expression/print.ts';
 import { evaluateDuration } from '../../scenario/expression/time.ts';
+import type { Params } from '../../scenario/params.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { PlanContext } from '../plan-context.ts';
 
@@ -72,30 +75,38 @@ export function parseDistributionAt(
   const [, name = '', argumentList] = /^\s*([a-z]+)\s*\((.*)\)\s*$/su.exec(text) ?? [];
   if (argumentList === undefined) return 'none';
   return context.problems.attempt(path, () => {
-    const definition = getOwn(distributions, name);
-    if (definition === undefined) {
-      const examples = Object.values(distributions).map(({ example }) => example.split(':')[0]);
-      throw new ExpressionError(0, `unknown distribution '${name}'`, {
-        expected: examples.join(', '),
-      });
-    }
-    const texts = argumentList.split(',');
-    if (texts.length !== definition.argumentTypes.length) {
-      throw new ExpressionError(0, `'${text}' has the wrong number of arguments`, {
-        expected: definition.example,
-      });
-    }
-    const values = definition.argumentTypes.map((type, i) => parseArgument(context, texts[i] ?? '', type));
-    const problem = definition.validate(values);
-    if (problem !== undefined) throw new ExpressionError(0, problem, { expected: definition.example });
-    return (random: RandomGenerator) => definition.draw(values, random);
+    const parameters = argumentList.split(',').map((argument) => parseExpression(argument));
+    return createDistribution(context.params, { name, parameters, text, offset: 0 });
   });
 }
 
+/** Returns a function that draws a whole number of milliseconds for each distribution in a time expression. */
+export function createDurationDrawer(params: Params, random: RandomGenerator): EvaluateCall {
+  return (call) => Math.max(1, Math.round(createDistribution(params, call)(random) / 1e6)) * 1e6;
+}
+
 /** @throws ExpressionError */
-function parseArgument({ params }: PlanContext, text: string, type: DistributionArgument): number {
-  if (type === 'duration') return evaluateDuration(parseExpression(text), params);
-  const value = evaluateParamExpression(parseExpression(text), params);
+function createDistribution(params: Params, { name, parameters, text, offset }: FunctionCall): DurationDistribution {
+  const definition = getOwn(distributions, name);
+  if (definition === undefined) {
+    const examples = Object.values(distributions).map(({ example }) => example.split(':')[0]);
+    throw new ExpressionError(offset, `unknown distribution '${name}'`, { expected: examples.join(', ') });
+  }
+  const { argumentTypes, example: expected } = definition;
+  if (parameters.length !== argumentTypes.length) {
+    throw new ExpressionError(offset, `'${text}' has the wrong number of arguments`, { expected });
+  }
+  const values = parameters.map((parameter, i) =>
+    argumentTypes[i] === 'duration' ? evaluateDuration(parameter, params) : evaluateNumber(parameter, params),
+  );
+  const problem = definition.validate(values);
+  if (problem !== undefined) throw new ExpressionError(offset, problem, { expected });
+  return (random) => definition.draw(values, random);
+}
+
+/** @throws ExpressionError */
+function evaluateNumber(expression: Expression, params: Params): number {
+  const value = evaluateParamExpression(expression, params);
   if (typeof value === 'object' && value.dimension === 'count') return value.value;
-  throw new ExpressionError(0, `'${text.trim()}' is not a number without a unit`);
+  throw new ExpressionError(expression.offset, `'${printExpression(expression)}' is not a number without a unit`);
 }

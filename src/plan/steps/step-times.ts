@@ -1,9 +1,11 @@
+import { createRandomStream } from '../../fault/random.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
-import { parseExpression } from '../../scenario/expression/parse.ts';
+import { parseExpression, type EvaluateCall } from '../../scenario/expression/parse.ts';
 import { evaluateTime, type TimeValue } from '../../scenario/expression/time.ts';
 import type { StepData, UntilData } from '../../scenario/schema-step.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { DEFAULT_ACTION_TIMEOUT_NS } from './actions-and-guards.ts';
+import { createDurationDrawer } from './distribution.ts';
 import type { PlannedEnd, PlannedStart } from '../plan.ts';
 import { parseDurationAt, type SignalPlanContext } from '../plan-context.ts';
 import { getRepetitionNames, expandRepetitions } from './repetitions.ts';
@@ -137,7 +139,7 @@ class StepTimeResolver {
 
   #computeFirstWindow(path: YamlPath, step: StepData): StepWindow | undefined {
     const context = this.#context;
-    const parseTimePoint: TimePointParser = (at, text) => this.#parseTimePoint(at, text, 'end');
+    const parseTimePoint: TimePointParser = (at, text) => this.#parseTimePoint(step, at, text, 'end');
     const start =
       step.when === undefined ? this.#resolveStart(path, step) : planStartTrigger(context, path, step, parseTimePoint);
     if (start === undefined) return undefined;
@@ -167,7 +169,7 @@ class StepTimeResolver {
 
   #resolveStart(path: YamlPath, step: StepData): number | PlannedStart | undefined {
     const key = step.at === undefined ? 'after' : 'at';
-    const at = this.#parseTimePoint([...path, key], step[key], key === 'after' ? 'end' : undefined);
+    const at = this.#parseTimePoint(step, [...path, key], step[key], key === 'after' ? 'end' : undefined);
     if (at === undefined) return undefined;
     if (typeof at === 'object') return { type: 'edge', ...at };
     if (at >= 0) return at;
@@ -191,13 +193,15 @@ class StepTimeResolver {
       return lengthNs === undefined ? undefined : { lengthNs, ends: { type: 'act' } };
     }
     if (step.for !== undefined) {
-      const lengthNs = parseDurationAt(this.#context, [...path, 'for'], step.for, {
+      const forPath = [...path, 'for'];
+      const lengthNs = parseDurationAt(this.#context, forPath, step.for, {
         positive: true,
+        evaluateCall: this.#createDrawer(step, forPath),
       });
       return lengthNs === undefined ? undefined : { lengthNs };
     }
     if (typeof step.until === 'object') return planEndCondition(this.#context, path, step.until);
-    const until = this.#parseTimePoint([...path, 'until'], step.until);
+    const until = this.#parseTimePoint(step, [...path, 'until'], step.until);
     if (until === undefined) return undefined;
     if (typeof until === 'number') {
       if (typeof start === 'number') return { lengthNs: until - start };
@@ -226,15 +230,26 @@ class StepTimeResolver {
   }
 
   /** Parses the point in time at `path`. A bare step name means its `defaultBoundary`. */
-  #parseTimePoint(path: YamlPath, text: string | undefined, defaultBoundary?: 'end'): PlannedTimePoint | undefined {
+  #parseTimePoint(
+    step: StepData,
+    path: YamlPath,
+    text: string | undefined,
+    defaultBoundary?: 'end',
+  ): PlannedTimePoint | undefined {
     if (text === undefined) return undefined;
     return this.#context.problems.attempt(path, () => {
-      const value = evaluateTime(parseExpression(text), {
+      const value = evaluateTime(parseExpression(text, this.#createDrawer(step, path)), {
         params: this.#context.params,
         spanNames: this.#getSpanNames(),
       });
       return this.#resolve(value, defaultBoundary, text);
     });
+  }
+
+  /** Each key of each step has its own random numbers, so that an edit elsewhere in the file does not change them. */
+  #createDrawer({ id }: StepData, path: YamlPath): EvaluateCall {
+    const { params, seed } = this.#context;
+    return createDurationDrawer(params, createRandomStream(seed, 'time', id, String(path.at(-1))));
   }
 
   #resolve(value: TimeValue, defaultBoundary: 'end' | undefined, text: string): PlannedTimePoint | undefined {

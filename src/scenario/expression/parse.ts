@@ -10,12 +10,27 @@ export type ParsedWindow =
   | { readonly type: 'range'; readonly from: Expression; readonly to: Expression }
   | { readonly type: 'single'; readonly of: Expression };
 
+/** A call such as `uniform(1s, 3s)`. `text` is the call as the user wrote it. */
+export interface FunctionCall {
+  readonly name: string;
+  readonly parameters: readonly Expression[];
+  readonly text: string;
+  readonly offset: number;
+}
+
 /**
- * Parses an expression such as `gw.masters <= 1 and not users-a.ok`, `4 * $advert` or `bursts.start + 20s`.
+ * Returns the value of a call as a duration in ns.
  * @throws ExpressionError
  */
-export function parseExpression(source: string): Expression {
-  const parser = new ExpressionParser(source);
+export type EvaluateCall = (call: FunctionCall) => number;
+
+/**
+ * Parses an expression such as `gw.masters <= 1 and not users-a.ok`, `4 * $advert` or `bursts.start + 20s`.
+ * @param evaluateCall replaces each call with a duration. Without it, calls are aggregates.
+ * @throws ExpressionError
+ */
+export function parseExpression(source: string, evaluateCall?: EvaluateCall): Expression {
+  const parser = new ExpressionParser(source, evaluateCall);
   const expression = parser.parseOr();
   parser.expectEnd();
   return expression;
@@ -73,11 +88,13 @@ function createUnary(type: 'not' | 'negative', of: Expression, offset: number = 
 class ExpressionParser {
   readonly #source: string;
   readonly #tokens: readonly ExpressionToken[];
+  readonly #evaluateCall: EvaluateCall | undefined;
   #tokenIndex = 0;
   #depth = 0;
 
-  constructor(source: string) {
+  constructor(source: string, evaluateCall?: EvaluateCall) {
     this.#source = source;
+    this.#evaluateCall = evaluateCall;
     this.#tokens = tokenize(source);
   }
 
@@ -275,6 +292,7 @@ class ExpressionParser {
 
   /** Parses the rest of a call after its opening parenthesis. */
   #parseCall(name: string, offset: number): Expression {
+    if (this.#evaluateCall !== undefined) return this.#parseDurationCall(name, offset, this.#evaluateCall);
     const aggregate = AGGREGATE_FUNCTIONS.find((known) => known === name);
     if (aggregate === undefined) {
       throw new ExpressionError(offset, `cannot call '${name}': there is no such function`, {
@@ -288,10 +306,24 @@ class ExpressionParser {
         expected: "one argument in which '*' stands for the node, as in max(db.*.lag)",
       });
     }
-    const end = this.#token.offset + 1;
-    if (!this.takeSymbol(')')) throw this.#diagnoseTypo() ?? new ExpressionError(end - 1, "expected ')'");
+    const end = this.#expectEndOfCall();
     const text = this.#source.slice(offset, end);
     return { type: 'aggregate', function: aggregate, text, of, members: [], offset, length: end - offset };
+  }
+
+  #parseDurationCall(name: string, offset: number, evaluateCall: EvaluateCall): Expression {
+    const parameters = [this.parseOr()];
+    while (this.takeSymbol(',')) parameters.push(this.parseOr());
+    const text = this.#source.slice(offset, this.#expectEndOfCall());
+    const value = evaluateCall({ name, parameters, text, offset });
+    return { type: 'quantity', dimension: 'duration', value, offset, length: text.length };
+  }
+
+  /** Returns the offset after the closing parenthesis. */
+  #expectEndOfCall(): number {
+    const { offset } = this.#token;
+    if (!this.takeSymbol(')')) throw this.#diagnoseTypo() ?? new ExpressionError(offset, "expected ')'");
+    return offset + 1;
   }
 
   #parseParenthesized(open: ExpressionToken): Expression {

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { getPlanError, plan, replaceInBase } from '../fixture.ts';
+
+const S = 1e9;
+const SEEDS = Array.from({ length: 100 }, (_, i) => i + 1);
+
+const withTimes = (times: string): string => replaceInBase('at: 20s, for: 5m', times);
+
+function planStep(text: string, seed: number, id = 'bursts') {
+  const step = plan(text, { seed }).steps.find((candidate) => candidate.id === id);
+  assert.ok(step);
+  return step;
+}
+
+describe('random step times', () => {
+  it('cover the range of the distribution in whole milliseconds', () => {
+    const starts = SEEDS.map((seed) => planStep(withTimes("at: 'uniform(5s, 10s)', for: 5m"), seed).startNs);
+    assert.ok(starts.every((ns) => ns >= 5 * S && ns <= 10 * S && ns % 1e6 === 0));
+    assert.ok(Math.min(...starts) < 5.5 * S && Math.max(...starts) > 9.5 * S);
+  });
+
+  it('can be added to a point in time, and can use parameters', () => {
+    const text = replaceInBase('after: bursts + 20s', "after: 'bursts + 20s + uniform(0s, 2 * $advert)'");
+    const gaps = SEEDS.map((seed) => planStep(text, seed, 'flapping').startNs - 340 * S);
+    assert.ok(gaps.every((ns) => ns > 0 && ns <= 2 * S));
+    assert.ok(Math.max(...gaps) > 1.8 * S);
+  });
+
+  it('move the steps that follow', () => {
+    const text = withTimes('at: exp(5s), for: 5m + exp(5s)');
+    assert.equal(planStep(text, 3, 'flapping').startNs, planStep(text, 3).endNs + 20 * S);
+  });
+
+  it('draw the start and the duration independently', () => {
+    const { startNs, endNs } = planStep(withTimes('at: exp(5m), for: exp(5m)'), 1);
+    assert.notEqual(endNs - startNs, startNs);
+  });
+
+  it('do not change when another step is added', () => {
+    const text = withTimes('at: exp(5s), for: 5m');
+    const earlier = '  - { id: earlier, at: 1h + exp(1s), for: 1s, black-hole: { link: dci } }\n';
+    const extended = text.replace('timeline:\n', `timeline:\n${earlier}`);
+    assert.notEqual(extended, text);
+    assert.equal(planStep(extended, 7).startNs, planStep(text, 7).startNs);
+  });
+
+  it('are never negative or zero', () => {
+    const starts = SEEDS.map((seed) => planStep(withTimes("at: 'normal(1ms, 1s)', for: 5m"), seed).startNs);
+    assert.equal(Math.min(...starts), 1e6);
+  });
+
+  for (const [times, message] of [
+    ['at: 1s + random(5s), for: 5m', /unknown distribution 'random'/],
+    ['at: 1s, for: uniform(5m)', /'uniform\(5m\)' has the wrong number of arguments/],
+    ["at: 'uniform(9s, 5s)', for: 5m", /the maximum must be above it/],
+    ['at: uniform(5s, 9s), for: 5m', /put the whole value in quotes/],
+  ] as const) {
+    it(`rejects ${times}`, () => {
+      const error = getPlanError(withTimes(times));
+      assert.match(JSON.stringify([error.message, error]), message);
+    });
+  }
+});
