@@ -119,6 +119,9 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
     return step.faults.map((fault, index) => {
       const measurements = allMeasurements.filter((event) => event.step === step.id && event.fault === index);
       const nodeEvents = allNodeEvents.filter((event) => event.step === step.id && event.fault === index);
+      const kind = faultKinds[fault.kind];
+      const isCounted = kind?.scope === 'wire' && measurements.length > 0;
+      const missingEffects = isCounted ? (kind.explainMissingEffect?.(fault.params, measurements) ?? []) : [];
       return {
         step: step.id,
         index,
@@ -129,10 +132,9 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
         doses: measurements.map((measurement) => verifyMeasurement(measurement, activeNs, measurements, run)),
         acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
         failures: nodeEvents.flatMap(({ problems }) => problems),
-        unheeded: findNoEffectReasons(nodeEvents),
+        unheeded: [...findNoEffectReasons(nodeEvents), ...missingEffects],
         needsFrames:
-          faultKinds[fault.kind]?.hasTrafficFilter?.(fault.params) === true &&
-          measurements.every(({ near = 0 }) => near === 0),
+          kind?.hasTrafficFilter?.(fault.params) === true && measurements.every(({ near = 0 }) => near === 0),
       };
     });
   });

@@ -84,6 +84,8 @@ function verifyCountedQuantity(measurement: FaultVerificationEvent, activeNs: nu
   if (quantity === 'carrier') return 'not-counted';
   // 'heeded' is the fraction of notified senders that reacted. Only a few are notified, so all of them must react.
   if (quantity === 'heeded') return measured === 1 ? 'as-asked' : 'off';
+  // A move sends only a few rounds of announcements, so none may be missing.
+  if (quantity === 'announced') return measured === 1 ? 'as-asked' : 'off';
   if (frameCount === 0) return 'nothing-met-it';
   if (configured === null || measured === null) return 'not-counted';
   const deviation = Math.abs(measured - configured);

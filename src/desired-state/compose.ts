@@ -9,6 +9,7 @@ import type {
   MirrorRule,
   LossModel,
   NetemSettings,
+  RedirectRule,
   SendRule,
 } from './direction-state.ts';
 import { frameClassKey } from './frame-class-key.ts';
@@ -20,6 +21,7 @@ import type { Impairment, DesiredEffect, FrameClass } from './desired-effect.ts'
  * - cut, carrier: the set of faults is kept, and the link recovers when the last one ends
  * - loss, drop: one rule with counters per fault, in sequence, so losses are independent
  * - send, join: applied separately
+ * - redirect: no other fault on the same link (see `findFaultConflict`)
  * - duplicate: decided independently, with at most one copy: 1 - (1-p1)(1-p2)
  * - delay: the sum
  * - jitter: the sum of independent random variables (delay-table.ts)
@@ -77,6 +79,7 @@ function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
     drops: sortRules(drops),
     duplicates: sortRules(duplicates),
     mirrorRules: sortRules(effects.filter((effect) => effect.kind === 'join').map(toMirrorRule)),
+    redirects: sortRules(effects.filter((effect) => effect.kind === 'redirect').map(toRedirectRule)),
     sendRules: sortRules(effects.filter((effect) => effect.kind === 'send').map(toSendRule)),
     impairRules: rules,
     rateBitPerSec: minPositive(wholeLinkImpairments.map((each) => each.rateBitPerSec)),
@@ -93,6 +96,10 @@ function toDropRule(effect: DesiredEffect & { readonly kind: 'drop' }): DropRule
 
 function toMirrorRule({ fault, to }: DesiredEffect & { readonly kind: 'join' }): MirrorRule {
   return { fault, to: { link: to.link, direction: to.direction } };
+}
+
+function toRedirectRule({ fault, to, movedNode }: DesiredEffect & { readonly kind: 'redirect' }): RedirectRule {
+  return { fault, to, ...(movedNode && { movedNode }) };
 }
 
 function toSendRule(effect: DesiredEffect & { readonly kind: 'send' }): SendRule {

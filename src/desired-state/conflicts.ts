@@ -39,6 +39,8 @@ const EXCLUSIVE_IMPAIRMENTS: readonly {
  * lab starts.
  */
 export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConflict | undefined {
+  const redirectConflict = findRedirectConflict(effects);
+  if (redirectConflict !== undefined) return redirectConflict;
   const byNetem = new Map<string, ImpairRule[]>();
   const classes = new Map<string, Map<string, string>>();
   for (const effect of effects) {
@@ -63,6 +65,16 @@ export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConfl
         faults: [faults[0] ?? '', faults[MAX_CLASSES] ?? ''],
       };
     }
+  }
+  return undefined;
+}
+
+/** A redirected frame passes the rules of one link and the queue of another, so a fault would apply only in part. */
+function findRedirectConflict(effects: readonly DesiredEffect[]): FaultConflict | undefined {
+  for (const { link, fault } of effects.filter(({ kind }) => kind === 'redirect')) {
+    const other = effects.find((effect) => effect.link === link && effect.fault !== fault);
+    if (other === undefined) continue;
+    return { message: `a move uses link ${link}, so no other fault or move can use it`, faults: [fault, other.fault] };
   }
   return undefined;
 }

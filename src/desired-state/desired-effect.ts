@@ -154,7 +154,18 @@ export type DesiredEffect = WireDirection & {
      * join, this acts as a cable between two ports.
      */
     | { readonly kind: 'join'; readonly to: WireDirection }
+    | ({ readonly kind: 'redirect' } & Redirection)
   );
+
+/**
+ * Frames that enter this direction are delivered only to the receiver of direction `to`. The sender and the original
+ * receiver no longer see each other's link state.
+ */
+export interface Redirection {
+  readonly to: WireDirection;
+  /** Set if the sender is a node that has moved. chaos sends its announcements when `announces` becomes true. */
+  readonly movedNode?: { readonly announces: boolean };
+}
 
 /** Frames that chaos sends to the receiver of a link direction. The direction's rate, queue and delay apply to them. */
 export interface SentFrames {
@@ -204,6 +215,12 @@ export type ExpectedEffect =
   | { readonly quantity: 'sent'; readonly perSecond: number }
   /** Every frame that enters the first port is also delivered at the second. */
   | { readonly quantity: 'joined' }
+  /** Every frame is dropped until a moved node arrives at its new port. */
+  | { readonly quantity: 'downtime' }
+  /** Every frame between a moved node and its new port is redirected. */
+  | { readonly quantity: 'moved' }
+  /** Every round of announcements for a moved node is sent. */
+  | { readonly quantity: 'announced' }
   /** The fraction of its frames that the netem drops, or null if it is not meant to drop any. */
   | { readonly quantity: 'impair'; readonly ratio: number | null; readonly dependence?: LossDependence };
 

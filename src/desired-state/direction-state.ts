@@ -5,6 +5,7 @@ import type {
   FrameClass,
   GilbertElliott,
   Impairment,
+  Redirection,
   RejectReply,
   SentFrames,
   WireDirection,
@@ -58,6 +59,10 @@ export interface MirrorRule {
   readonly to: WireDirection;
 }
 
+export interface RedirectRule extends Redirection {
+  readonly fault: string;
+}
+
 /** The combined effect of all active faults on one direction of a link. */
 export interface DirectionState extends WireDirection {
   /** The names of the faults that remove the carrier of the sending interface. */
@@ -67,6 +72,8 @@ export interface DirectionState extends WireDirection {
   readonly drops: readonly DropRule[];
   readonly duplicates: readonly DropRule[];
   readonly mirrorRules: readonly MirrorRule[];
+  /** At most one, because `findFaultConflict` rejects other faults on a redirected link. */
+  readonly redirects: readonly RedirectRule[];
   readonly sendRules: readonly SendRule[];
   /** The netem impairments of each fault, kept separately so that each fault's frames can be counted. */
   readonly impairRules: readonly ImpairRule[];
@@ -118,6 +125,7 @@ export function neutralState(link: string, direction: Direction): DirectionState
     drops: [],
     duplicates: [],
     mirrorRules: [],
+    redirects: [],
     sendRules: [],
     impairRules: [],
     rateBitPerSec: 0,

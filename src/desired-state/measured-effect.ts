@@ -45,6 +45,9 @@ function expectedValue(expected: ExpectedEffect): number | null {
   switch (expected.quantity) {
     case 'cut':
     case 'joined':
+    case 'downtime':
+    case 'moved':
+    case 'announced':
     case 'refused':
       return 1;
     case 'sent':

@@ -12,16 +12,21 @@ export interface Obstacle extends WireDirection {
   readonly mayBeLost: readonly FrameClass[];
   /** The link directions whose receivers also get a copy of each frame. */
   readonly copiedTo: readonly WireDirection[];
+  /** The link direction whose receiver gets the frames instead, because a node has moved. */
+  readonly redirectedTo?: WireDirection;
 }
 
 /** Returns one obstacle, or none if the direction carries every class of frames. */
 export function findObstacles(state: DirectionState): readonly Obstacle[] {
-  const { link, direction, cut, drops, impairRules, mirrorRules } = state;
+  const { link, direction, cut, drops, impairRules, mirrorRules, redirects } = state;
   const lost = cut.length > 0 ? [{}] : drops.filter(({ ratio }) => ratio === 1).map(({ match }) => match);
   const mayBeLost = impairRules.filter(({ impairment }) => mayDropAllFrames(impairment)).map(({ match }) => match);
   const copiedTo = mirrorRules.map(({ to }) => to);
-  const hasNoObstacle = lost.length + mayBeLost.length + copiedTo.length === 0;
-  return hasNoObstacle ? [] : [{ link, direction, lost, mayBeLost, copiedTo }];
+  const hasNoObstacle = lost.length + mayBeLost.length + copiedTo.length + redirects.length === 0;
+  const [redirect] = redirects;
+  return hasNoObstacle
+    ? []
+    : [{ link, direction, lost, mayBeLost, copiedTo, ...(redirect && { redirectedTo: redirect.to }) }];
 }
 
 function mayDropAllFrames({ corruptRatio, gemodel, fourState }: Impairment): boolean {

@@ -86,6 +86,7 @@ const COMBINED = [
   '| `duplicate`, `corrupt` | The probabilities combine independently. A packet is duplicated at most once. |',
   '| `rate`, `limit` | The smallest value applies. |',
   '| `loss: {gemodel}`, `loss: {state}`, `reorder`, `slot` | Only one loss model, one `reorder` and one `slot` can apply to the same packets at a time. Otherwise the scenario is rejected before the lab starts. |',
+  '| `move` | No other link fault or move can use the link of the node or the spare link at the same time. See [moving a node](moving-a-node.md). |',
   '| `match:` | A packet that matches several classes gets the impairments of all of them. The limit is four classes per direction. |',
 ];
 
@@ -133,6 +134,9 @@ const MEASUREMENT_DESCRIPTIONS: Readonly<Record<ExpectedEffect['quantity'], stri
   sent: 'the number of frames sent per second, and how many of them the link accepted',
   refused: 'the number of dropped packets that can be answered, and the number of replies sent',
   joined: 'the number of frames delivered to the second port',
+  downtime: 'the number of packets dropped during the downtime',
+  moved: 'the number of frames between the node and its new port',
+  announced: 'the rounds of announcements that were due, and how many of them were sent',
   impair:
     'the number of packets that passed netem, and how many its loss model dropped (other settings are read back from the kernel)',
 };

@@ -121,6 +121,11 @@ export interface WireFaultKind<P> extends FaultKindBase<P> {
    * link direction.
    */
   getExpectedEffects(params: P): readonly ExpectedEffect[];
+  /**
+   * Returns the reasons why the fault tested nothing, given its counts in all link directions at the end of its step.
+   * Any reason makes the run inconclusive.
+   */
+  explainMissingEffect?(params: P, counts: readonly FaultCount[]): readonly string[];
   /** The reaction check of a fault that sends protocol frames. It verifies that the receivers acted on the frames. */
   readonly reactionCheck?: FrameReactionCheck<P>;
   /**
@@ -140,6 +145,13 @@ export interface WireFaultKind<P> extends FaultKindBase<P> {
     span: FaultSpan,
     random: RandomGenerator,
   ): readonly FaultPhase[] | undefined;
+}
+
+/** A count in one link direction. `seen` frames reached the fault, and it affected `hit` of them. */
+export interface FaultCount {
+  readonly quantity: string;
+  readonly seen: number;
+  readonly hit: number;
 }
 
 /** Defines how to verify that nodes reacted to a fault's frames, and the messages to show if they did not. */

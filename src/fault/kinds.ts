@@ -17,6 +17,7 @@ export { kill } from './kill/kill.ts';
 export { loop } from './loop/loop.ts';
 export { macFlapping } from './mac-flapping/mac-flapping.ts';
 export { memoryPressure } from './memory-pressure/memory-pressure.ts';
+export { move } from './move/move.ts';
 export { nodePause } from './node-pause/node-pause.ts';
 export { nodeStop } from './node-stop/node-stop.ts';
 export { partition } from './partition/partition.ts';

@@ -18,6 +18,9 @@ const EFFECT_LABELS: Readonly<Record<string, string>> = {
   heeded: 'accepted by receivers',
   impair: 'loss',
   joined: 'looped packets',
+  downtime: 'loss during downtime',
+  moved: 'redirected packets',
+  announced: 'announcements sent',
   refused: 'rejections sent',
 };
 

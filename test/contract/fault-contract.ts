@@ -30,15 +30,18 @@ function parseExample(kind: FaultKind<unknown>): {
   };
 }
 
-/** The lab of the examples: two sites with one switch each, joined by the link `dci`. */
-const lab = createFaultTopology(['h1', 'sw-a', 'sw-b', 'h2'], ['h1 sw-a', 'sw-a sw-b', 'sw-b h2']);
+/** The lab of the examples: two sites with one switch each, joined by the link `dci`. sw-b has a spare port. */
+const lab = createFaultTopology(
+  ['h1', 'sw-a', 'sw-b', 'h2', 'sw-spare'],
+  ['h1 sw-a', 'sw-a sw-b', 'sw-b h2', 'sw-b sw-spare'],
+);
 const topology = {
   ...lab,
   links: lab.links.map((link) => (link.id === 'sw-a~sw-b' ? { ...link, id: 'dci' } : link)),
 };
 const groups: Readonly<Record<string, readonly string[]>> = {
   east: ['h1', 'sw-a'],
-  west: ['sw-b', 'h2'],
+  west: ['sw-b', 'h2', 'sw-spare'],
 };
 
 function resolveParams(kind: FaultKind<unknown>, params: unknown): ResolvedFaultParams<unknown> {

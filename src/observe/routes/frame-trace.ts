@@ -140,7 +140,8 @@ class FrameTrace {
       (match) => matchTracedFrames(match, frame) !== 'none',
     );
     const fault = isAffected ? `a fault on link ${wire.link} that stops only some kinds of packets` : undefined;
-    return withPossibleDrop(mergeFloodedPaths([this.#deliverToRemoteEnd(wire, frame), ...copies]), fault);
+    const exit = (linkFaults.redirectedTo && lab.getDirectedLink(linkFaults.redirectedTo)) ?? wire;
+    return withPossibleDrop(mergeFloodedPaths([this.#deliverToRemoteEnd(exit, frame), ...copies]), fault);
   }
 
   #deliverToRemoteEnd({ to }: DirectedLink, frame: TracedFrame): FrameDelivery {

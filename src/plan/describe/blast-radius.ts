@@ -10,7 +10,7 @@ import type { PlannedStep } from '../plan.ts';
 import { Reachability, type BlockedDirection, type DisconnectedGroup } from './reachability.ts';
 
 /** The effects that a fault can have on one direction of a link, most severe first. */
-const LINK_EFFECTS = ['cut', 'impaired', 'sent into', 'joined'] as const;
+const LINK_EFFECTS = ['cut', 'impaired', 'sent into', 'joined', 'moved'] as const;
 export type LinkEffect = (typeof LINK_EFFECTS)[number];
 
 export interface AffectedDirection extends WireDirection {
@@ -39,6 +39,8 @@ interface DirectionImpact extends WireDirection {
   readonly effect: LinkEffect;
   /** If set, only frames from these MAC addresses are cut. */
   readonly sources?: readonly string[];
+  /** For a move, the direction whose receiver gets the frames instead. */
+  readonly redirectedTo?: WireDirection;
 }
 
 /** Computes where the faults act, and which nodes are disconnected in the worst combination of concurrent steps. */
@@ -106,7 +108,7 @@ function findSevered(
 }
 
 function filterCuts(all: readonly DirectionImpact[]): readonly BlockedDirection[] {
-  return all.filter(({ effect }) => effect === 'cut');
+  return all.filter(({ effect }) => effect === 'cut' || effect === 'moved');
 }
 
 function findImpacts(
@@ -156,6 +158,8 @@ function toImpacts(desired: DesiredEffect): readonly DirectionImpact[] {
       return [{ ...wireDirection, effect: 'sent into' }];
     case 'join':
       return [{ ...wireDirection, effect: 'joined' }];
+    case 'redirect':
+      return [{ ...wireDirection, effect: 'moved', redirectedTo: desired.to }];
     default:
       return desired satisfies never;
   }

@@ -14,6 +14,7 @@ const EFFECT_LABELS: Readonly<Record<LinkEffect, string>> = {
   impaired: 'impaired',
   'sent into': 'packets injected',
   joined: 'joined to another link',
+  moved: 'redirected',
 };
 
 /**

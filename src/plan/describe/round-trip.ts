@@ -40,9 +40,12 @@ function getImpairment(
 ): PathImpairment | undefined {
   const kind = kinds.faults[fault.kind];
   if (kind?.scope !== 'wire') return undefined;
+  // No round trip uses the ports that a move leaves behind.
+  if (kind.getExpectedEffects(fault.params).some(({ quantity }) => quantity === 'moved')) return undefined;
   const impairment: PathImpairment = { delayNs: 0, jitterNs: 0, lossRatio: 0 };
   for (const desired of kind.getDesiredEffects(fault.params, direction, '')) {
-    if (desired.kind === 'carrier' || desired.kind === 'send' || desired.kind === 'join') return undefined;
+    if (desired.kind === 'carrier' || desired.kind === 'send' || desired.kind === 'join' || desired.kind === 'redirect')
+      return undefined;
     if (desired.kind === 'cut') impairment.lossRatio = 1;
     else if (Object.keys(desired.match).length > 0) return undefined;
     // A fault that replays a recorded trace has no single delay or loss value.

@@ -5,15 +5,20 @@ import { iterateActiveSteps, findConcurrentSets, type StepContainer } from './co
 import type { PlannedStep } from '../plan.ts';
 import type { PlanContext } from '../plan-context.ts';
 
-/** A step with its link impairments. Only impairments can conflict, because of the limits of netem. */
+/** A step with the effects that can conflict: impairments, because of the limits of netem, and all effects on the links of a move. */
 interface StepImpairments extends StepContainer {
   readonly impairments: readonly DesiredEffect[];
 }
 
 /** Reports incompatible faults that are active at the same time, whether they belong to one step or several. */
 export function reportFaultConflicts(context: PlanContext, steps: readonly PlannedStep[]): void {
-  const impairingSteps: StepImpairments[] = steps
-    .map((step) => ({ step, impairments: getStepImpairments(context, step) }))
+  const stepEffects = steps.map((step) => ({ step, effects: getStepEffects(context, step) }));
+  const redirectedLinks = new Set(
+    stepEffects.flatMap(({ effects }) => effects.filter(({ kind }) => kind === 'redirect').map(({ link }) => link)),
+  );
+  const canConflict = ({ kind, link }: DesiredEffect): boolean => kind === 'impair' || redirectedLinks.has(link);
+  const impairingSteps: StepImpairments[] = stepEffects
+    .map(({ step, effects }) => ({ step, impairments: effects.filter(canConflict) }))
     .filter(({ impairments }) => impairments.length > 0);
   const reported = new Set<string>();
   const visited = new Set<string>();
@@ -73,15 +78,19 @@ function reportConflict(
 }
 
 /** Returns the impairments that a step's faults request from netem or from equivalent rules. */
-export function getStepImpairments({ kinds }: PlanContext, step: PlannedStep): readonly DesiredEffect[] {
+export function getStepImpairments(context: PlanContext, step: PlannedStep): readonly DesiredEffect[] {
+  return getStepEffects(context, step).filter((desired) => desired.kind === 'impair');
+}
+
+function getStepEffects({ kinds }: PlanContext, step: PlannedStep): readonly DesiredEffect[] {
   return step.faults.flatMap((fault, index) => {
     const kind = kinds.faults[fault.kind];
     if (kind === undefined) return [];
     const name = formatFaultName(step, index);
     // A signal may select any of the choices.
     const liveDirections = Object.values(fault.live?.choices ?? {}).flatMap(({ directions }) => directions);
-    return [...fault.target.directions, ...liveDirections]
-      .flatMap((direction) => kind.getDesiredEffects?.(fault.params, direction, name) ?? [])
-      .filter((desired) => desired.kind === 'impair');
+    return [...fault.target.directions, ...liveDirections].flatMap(
+      (direction) => kind.getDesiredEffects?.(fault.params, direction, name) ?? [],
+    );
   });
 }

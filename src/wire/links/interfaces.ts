@@ -27,6 +27,10 @@ export class InterfaceTable {
     return this.#byNsid.get(nsid)?.get(index);
   }
 
+  list(nsid: number): readonly InterfaceState[] {
+    return [...(this.#byNsid.get(nsid)?.values() ?? [])];
+  }
+
   /** Applies a message. Returns the change, or undefined if nothing changed. */
   apply(nsid: number, message: LinkMessage): InterfaceChange | undefined {
     const interfaces = getOrCreate(this.#byNsid, nsid, () => new Map());
@@ -121,6 +125,13 @@ export class AddressTable {
   readonly #byNsid = new Map<number, Map<string, AddressState>>();
   /** The addresses that a running dump has not listed yet. */
   readonly #missingFromDump = new Map<number, Set<string>>();
+
+  /** Returns the addresses of an interface, without prefix lengths. */
+  list(nsid: number, index: number): readonly string[] {
+    return [...(this.#byNsid.get(nsid) ?? [])]
+      .filter(([key]) => key.startsWith(`${index}/`))
+      .map(([, { address }]) => address.replace(/\/\d+$/u, ''));
+  }
 
   /** Applies a message. Returns the added or removed address, or undefined if nothing changed. */
   apply(nsid: number, message: AddressMessage, name: string): AddressState | undefined {

@@ -25,8 +25,8 @@ export interface NetworkMonitorContext {
 export class NetworkMonitor implements RtnetlinkHandler {
   readonly nodes: WatchedNodes;
   readonly interfaces: InterfaceTable = new InterfaceTable();
+  readonly addresses: AddressTable = new AddressTable();
   readonly #context: NetworkMonitorContext;
-  readonly #addresses = new AddressTable();
   readonly #listener: RtnetlinkListener;
   /** When the messages were read from the socket. They have no kernel timestamps. */
   #receivedNs = 0;
@@ -110,21 +110,21 @@ export class NetworkMonitor implements RtnetlinkHandler {
     const node = this.nodes.byNsid(nsid);
     if (node !== undefined) this.#routeMonitor?.markStale(node);
     if (kind === 'links') this.interfaces.startDump(nsid);
-    else this.#addresses.startDump(nsid);
+    else this.addresses.startDump(nsid);
   }
 
   onDumpEnd(nsid: number, kind: DumpKind): void {
     if (kind === 'links') {
       for (const change of this.interfaces.endDump(nsid)) this.#reportInterface(nsid, change);
     } else {
-      for (const state of this.#addresses.endDump(nsid)) this.#reportAddress(nsid, state, false);
+      for (const state of this.addresses.endDump(nsid)) this.#reportAddress(nsid, state, false);
     }
   }
 
   onAddress(nsid: number, message: AddressMessage): void {
     if (this.nodes.byNsid(nsid) === undefined) return;
     const name = this.interfaces.get(nsid, message.index)?.name ?? `if${message.index}`;
-    const state = this.#addresses.apply(nsid, message, name);
+    const state = this.addresses.apply(nsid, message, name);
     if (state !== undefined) this.#reportAddress(nsid, state, message.present);
   }
 

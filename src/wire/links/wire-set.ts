@@ -27,7 +27,8 @@ export interface WireSetContext {
 /**
  * Manages all wires, which implement the lab's links, and makes each node see its peer's link state as carrier. A
  * wire's device in the link namespace is admin-up exactly when the peer node is alive, the peer's interface exists and
- * is admin-up, and no fault removes the carrier.
+ * is admin-up, and no fault removes the carrier. Both devices stay up while a move uses the wire, because a hypervisor
+ * hides the link states of a virtual machine and a switch from each other.
  * The carrier of the link namespace's own devices is ignored. Two ends that mirrored each other's carrier would stay
  * down forever.
  */
@@ -179,6 +180,7 @@ export class WireSet {
   }
 
   #shouldBeUp(wire: Wire, end: WireEnd): boolean {
+    if (bothEnds(wire).some(({ isRedirected }) => isRedirected)) return true;
     return !end.isCarrierLost && this.#isNodeInterfaceUp(wire.ends[otherSide(end.side)]);
   }
 

@@ -32,6 +32,8 @@ export interface WireEnd {
   isAdminUp: boolean;
   /** True while a fault removes this end's carrier. */
   isCarrierLost: boolean;
+  /** True while a move sends the frames of this end to another link. */
+  isRedirected: boolean;
 }
 
 /**
@@ -69,6 +71,7 @@ export function createWire(spec: WireSpec, number: number, getNetns: (end: WireE
     isBuilt: false,
     isAdminUp: false,
     isCarrierLost: false,
+    isRedirected: false,
   });
   const ends = { a: end('a', first + 1, first), b: end('b', first + 2, first + 3) };
   return { link: spec.link, number, name, spec, ends };

@@ -15,6 +15,7 @@ import { TimingMeter } from '../meter/timing-meter.ts';
 import { NetworkMonitor } from '../links/network-monitor.ts';
 import { Rejecter } from '../send/rejecter.ts';
 import { FrameInjector } from '../send/frame-injector.ts';
+import { MoveAnnouncer } from '../send/move-announcer.ts';
 import { NetnsHandles } from '../links/netns-handle.ts';
 import { NetlinkSubscriptions } from '../links/subscriptions.ts';
 import { TrafficCounter } from '../meter/traffic-counter.ts';
@@ -34,6 +35,7 @@ export interface LinkNamespaceComponents {
   readonly capture: ControlCapture;
   readonly streams: StreamScheduler;
   readonly injector: FrameInjector;
+  readonly announcer: MoveAnnouncer;
   readonly rejecter: Rejecter;
   readonly traffic: TrafficCounter;
   readonly meter: TimingMeter;
@@ -69,7 +71,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
       wires.onInterfaceChanged(nsid, change);
     },
   });
-  const { nodes, interfaces } = network;
+  const { nodes, interfaces, addresses } = network;
   const wires = new WireSet({
     socket,
     namespaces,
@@ -85,9 +87,10 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
   });
   const traffic = new TrafficCounter({ linkNamespace, wires, qdiscSupport });
   const injector = new FrameInjector({ wires, traffic, now, report });
+  const announcer = new MoveAnnouncer({ wires, interfaces, addresses });
   const rejecter = new Rejecter({ clock, epoll: context.epoll, wires, now });
   const meter = new TimingMeter({ clock, wires, now });
-  const applier = new StateApplier({ wires, qdiscSupport, now, injector, rejecter, meter });
+  const applier = new StateApplier({ wires, qdiscSupport, now, injector, announcer, rejecter, meter });
   const capture = new ControlCapture(clock, context.epoll);
   const { frames } = context.options;
   if (frames?.by === 'kernel') capture.exportToHost(context.originNs);
@@ -107,6 +110,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
     capture,
     streams,
     injector,
+    announcer,
     rejecter,
     traffic,
     meter,
@@ -118,6 +122,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
         streams,
         tracer,
         injector,
+        announcer,
         rejecter,
         meter,
         capture,

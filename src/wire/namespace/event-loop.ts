@@ -117,7 +117,7 @@ export class LinkNamespaceLoop {
   /** Runs all work whose deadline has passed. */
   readonly #runDueWork = (): void => {
     const { boundaries, applier, streams, capture, carrierWait, injector, traffic, meter } = this.#components;
-    const { logTimes, fullCapture, network } = this.#components;
+    const { announcer, logTimes, fullCapture, network } = this.#components;
     let nowNs = this.#now();
     for (;;) {
       const boundary = boundaries.takeDue(nowNs);
@@ -127,6 +127,7 @@ export class LinkNamespaceLoop {
     }
     if (network.dueNs <= nowNs) network.drain();
     if (injector.dueNs <= nowNs) injector.tick(nowNs);
+    if (announcer.dueNs <= nowNs) announcer.tick(nowNs);
     if (traffic.dueNs <= nowNs) traffic.tick(nowNs, this.#report);
     if (streams.isDue(nowNs)) streams.tick(nowNs, this.#report);
     if (applier.dueNs <= nowNs) applier.cleanUpDrained();
@@ -154,6 +155,7 @@ export class LinkNamespaceLoop {
       capture.dueNs,
       carrierWait.dueNs,
       injector.dueNs,
+      this.#components.announcer.dueNs,
       traffic.dueNs,
       meter.dueNs,
       logTimes.dueNs,

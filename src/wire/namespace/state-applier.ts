@@ -11,6 +11,7 @@ import { CounterVerification } from '../meter/counter-verification.ts';
 import { FaultRules } from '../rules/fault-rules.ts';
 import type { Rejecter } from '../send/rejecter.ts';
 import type { FrameInjector } from '../send/frame-injector.ts';
+import type { MoveAnnouncer } from '../send/move-announcer.ts';
 import type { TimingMeter } from '../meter/timing-meter.ts';
 import { rateLocation } from '../queue/qdisc-tree.ts';
 import type { WireSet } from '../links/wire-set.ts';
@@ -27,6 +28,7 @@ export interface StateApplierContext {
   readonly qdiscSupport: QdiscSupport;
   readonly now: () => number;
   readonly injector: FrameInjector;
+  readonly announcer: MoveAnnouncer;
   readonly rejecter: Rejecter;
   readonly meter: TimingMeter;
 }
@@ -105,6 +107,7 @@ export class StateApplier {
     const toNs = now();
     const before = this.#states;
     this.#states = transition.states;
+    this.#context.announcer.update(this.#states, before, toNs);
     this.#scheduleDrainPoll(toNs);
     this.#context.meter.update(transition.changedQueues, this.#states, fromNs, toNs);
     const readBacks = transition.changedQueues
@@ -140,8 +143,10 @@ export class StateApplier {
         reports.push(...this.#verification.getVerificationReports([old], (fault) => ended.includes(fault)));
         const isEnded = (fault: string, wireDirection: WireDirection): boolean =>
           ended.includes(fault) && key === directionKey(wireDirection);
-        const { injector, rejecter, meter } = this.#context;
-        for (const component of [injector, rejecter, meter]) reports.push(...component.getVerificationReports(isEnded));
+        const { injector, announcer, rejecter, meter } = this.#context;
+        for (const component of [injector, announcer, rejecter, meter]) {
+          reports.push(...component.getVerificationReports(isEnded));
+        }
       }
     }
     return reports;
@@ -210,7 +215,10 @@ export class StateApplier {
       const state = states.get(directionKey(queue));
       const end = getIngressEnd(wire, queue.direction);
       const lost = (state?.carrier.length ?? 0) > 0;
-      if (end.isCarrierLost === lost) return [];
+      const isRedirected = (state?.redirects.length ?? 0) > 0;
+      const wasRedirected = end.isRedirected;
+      end.isRedirected = isRedirected;
+      if (end.isCarrierLost === lost) return isRedirected === wasRedirected ? [] : [wire];
       end.isCarrierLost = lost;
       // The frames queued toward this end are discarded when it loses carrier.
       if (lost && state !== undefined) {
@@ -246,9 +254,9 @@ function sendRequests(all: readonly QueueRequest[]): void {
 /** Returns the names of all faults that contribute to a state. */
 function activeFaults(state: LinkDirectionState | undefined): ReadonlySet<string> {
   if (state === undefined) return new Set();
-  const { carrier, cut, drops, duplicates, impairRules, mirrorRules, sendRules } = state;
-  const rules = [...drops, ...duplicates, ...impairRules, ...mirrorRules, ...sendRules].map(({ fault }) => fault);
-  return new Set([...carrier, ...cut, ...rules]);
+  const { carrier, cut, drops, duplicates, impairRules, mirrorRules, redirects, sendRules } = state;
+  const rules = [...drops, ...duplicates, ...impairRules, ...mirrorRules, ...redirects, ...sendRules];
+  return new Set([...carrier, ...cut, ...rules.map(({ fault }) => fault)]);
 }
 
 /** Compares by value. Both states are plain data with a fixed key order. */

@@ -19,6 +19,8 @@ export type CounterKind =
   | 'impair-matched'
   /** Frames copied to another link by a `loop` fault with `join`. Their verification quantity is 'joined'. */
   | 'mirrored'
+  /** Frames sent to another link by a `move` fault. Their verification quantity is 'moved'. */
+  | 'redirected'
   /** Frames close to a `larger-than` size limit or above it. */
   | 'near-limit';
 
@@ -30,6 +32,7 @@ const COUNTER_PREFIX: Readonly<Record<CounterKind, string>> = {
   duplicated: 'u',
   'impair-matched': 'i',
   mirrored: 'j',
+  redirected: 'r',
   'near-limit': 'n',
 };
 
@@ -91,7 +94,10 @@ export function listFaultCounters(state: DirectionState, entryDevice: string): r
   const faultsOf = (rules: readonly { readonly fault: string }[]): string[] => unique(rules.map(({ fault }) => fault));
   const sized = faultsOf(sizeLimitedRules(state));
   const counters = [
-    ...countersFor(state.cut, 'cut', 'cut', 'cut'),
+    // A redirected direction is cut only during the downtime of its move.
+    ...countersFor(state.redirects.length > 0 ? [] : state.cut, 'cut', 'cut', 'cut'),
+    ...countersFor(faultsOf(state.redirects), 'downtime', 'cut', 'cut'),
+    ...countersFor(faultsOf(state.redirects), 'moved', 'redirected', 'redirected'),
     ...countersFor(faultsOf(state.drops), 'loss', 'drop-matched', 'dropped'),
     ...countersFor(faultsOf(state.duplicates), 'duplicate', 'duplicate-matched', 'duplicated'),
     ...countersFor(faultsOf(state.mirrorRules), 'joined', 'mirrored', 'mirrored'),

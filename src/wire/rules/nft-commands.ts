@@ -32,8 +32,8 @@ const FAULTS_TABLE = `netdev ${LINK_NAMESPACE_RULES.table}`;
  * Returns the permanent rules of the link namespace. Each device has a forwarding chain (priority 100) and initially
  * empty fault chains (priority 0). The first part is shared, and each further part is for one wire. The commands are
  * idempotent, so wires can be added later.
- * The order per device is drops, marks, band selection, duplicates, and copies for joined ports. A copy made before the
- * drops would escape them.
+ * The order per device is drops, marks, band selection, duplicates, copies for joined ports, and redirection. A copy
+ * made before the drops would escape them.
  */
 export function baseRuleset(wires: readonly { readonly name: string }[]): readonly string[] {
   return [
@@ -89,7 +89,11 @@ export function hookRules(state: LinkDirectionState, lookUpDevices: WireDevicesL
     { hook: `f_${devices.ingressDevice}`, rules: dropAndMarkRules(state, devices) },
     {
       hook: `d_${devices.ingressDevice}`,
-      rules: [...duplicateRules(state, devices), ...buildMirrorRules(state, devices, lookUpDevices)],
+      rules: [
+        ...duplicateRules(state, devices),
+        ...buildMirrorRules(state, devices, lookUpDevices),
+        ...buildRedirectRules(state, devices, lookUpDevices),
+      ],
     },
   ];
 }
@@ -128,6 +132,7 @@ export function hasSameRules(a: LinkDirectionState, b: LinkDirectionState): bool
     a.drops === b.drops &&
     a.duplicates === b.duplicates &&
     a.mirrorRules === b.mirrorRules &&
+    a.redirects === b.redirects &&
     a.impairRules === b.impairRules &&
     a.markedClasses.length === b.markedClasses.length &&
     a.markedClasses.every(({ key, bit }, i) => b.markedClasses[i]?.key === key && b.markedClasses[i].bit === bit)
@@ -204,6 +209,18 @@ function buildMirrorRules(
   return mirrorRules.map(({ fault, to }) => {
     const { egressDevice } = lookUpDevices(to.link, to.direction);
     return `${counterStatement('mirrored', fault, ingressDevice)} dup to ${egressDevice}`;
+  });
+}
+
+/** Returns the rule that forwards each frame to the egress device of another link instead of its own. */
+function buildRedirectRules(
+  { redirects }: DirectionState,
+  { ingressDevice }: WireDevices,
+  lookUpDevices: WireDevicesLookup,
+): readonly string[] {
+  return redirects.map(({ fault, to }) => {
+    const { egressDevice } = lookUpDevices(to.link, to.direction);
+    return `${counterStatement('redirected', fault, ingressDevice)} fwd to ${egressDevice}`;
   });
 }
 

@@ -227,7 +227,7 @@ export class FrameInjector {
   }
 }
 
-function paddedFrame(hex: string, bytes: number): Buffer {
+export function paddedFrame(hex: string, bytes: number): Buffer {
   const frame = Buffer.alloc(Math.max(bytes, hex.length / 2));
   frame.write(hex, 'hex');
   return frame;

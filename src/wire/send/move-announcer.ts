@@ -1,0 +1,149 @@
+import { minOf } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
+import { directionKey, type DirectionState } from '../../desired-state/direction-state.ts';
+import { ANNOUNCEMENT_TIMES_NS, buildAnnouncements, type AnnouncedInterface } from '../../fault/move/announcements.ts';
+import { openPacketSender } from '../../linux/packet/packet-sender.ts';
+import { DatagramSender } from '../../linux/socket/datagram-sender.ts';
+import { libc } from '../../linux/syscall/libc.ts';
+import type { FaultFilter, VerificationReport } from '../link-namespace.ts';
+import type { AddressTable, InterfaceState, InterfaceTable } from '../links/interfaces.ts';
+import type { WireSet } from '../links/wire-set.ts';
+import { getEgressEnd, getIngressEnd } from '../links/wire.ts';
+import { SEND_FLAGS } from '../stream/stream-state.ts';
+import { paddedFrame } from './frame-injector.ts';
+
+/** Enough for a neighbor advertisement with many VLAN tags. */
+const MAX_FRAME_BYTES = 256;
+
+/** The rounds of announcements that follow one arrival of a node at a switch port. */
+interface AnnouncementSeries {
+  /** The direction in which the node sends on its own link. */
+  readonly from: WireDirection;
+  /** The direction whose receiver gets the announcements. */
+  readonly to: WireDirection;
+  /** The move, or null for the return at its end. */
+  readonly fault: string | null;
+  readonly startNs: number;
+  round: number;
+}
+
+/** `seen` counts the rounds that were due, and `hit` the rounds that were sent completely. */
+type RoundTally = WireDirection & { readonly fault: string; seen: number; hit: number };
+
+export interface MoveAnnouncerContext {
+  readonly wires: WireSet;
+  readonly interfaces: InterfaceTable;
+  readonly addresses: AddressTable;
+}
+
+/**
+ * Announces the current addresses of a moved node to its new switch. When the node returns, it announces them to the
+ * old switch, so that the MAC tables are correct again after the fault.
+ */
+export class MoveAnnouncer {
+  readonly #context: MoveAnnouncerContext;
+  /** Keyed by the direction in which the node sends. */
+  readonly #series = new Map<string, AnnouncementSeries>();
+  readonly #tallies = new Map<string, RoundTally>();
+  readonly #sockets = new Map<number, number>();
+  #sender: DatagramSender | undefined;
+  /** When to call `tick` next, or Infinity if there is nothing to send. */
+  dueNs: number = Infinity;
+
+  constructor(context: MoveAnnouncerContext) {
+    this.#context = context;
+  }
+
+  /** Starts and stops the announcements after the link states have changed. */
+  update(
+    states: ReadonlyMap<string, DirectionState>,
+    before: ReadonlyMap<string, DirectionState>,
+    nowNs: number,
+  ): void {
+    for (const [key, { link, direction, redirects }] of before) {
+      if (!redirects.some(({ movedNode }) => movedNode !== undefined)) continue;
+      if ((states.get(key)?.redirects.length ?? 0) > 0) continue;
+      const from = { link, direction };
+      this.#series.set(key, { from, to: from, fault: null, startNs: nowNs, round: 0 });
+    }
+    for (const [key, { link, direction, redirects, cut, drops }] of states) {
+      const [redirect] = redirects;
+      if (redirect?.movedNode?.announces === true) {
+        const { fault, to } = redirect;
+        if (this.#series.get(key)?.fault === fault) continue;
+        this.#series.set(key, { from: { link, direction }, to, fault, startNs: nowNs, round: 0 });
+      } else if (redirects.length + cut.length + drops.length > 0) {
+        // Announcements bypass the rules of their link, so they would escape a fault that drops frames.
+        this.#series.delete(key);
+      }
+    }
+    this.#updateDueTime();
+  }
+
+  tick(nowNs: number): void {
+    for (const series of this.#series.values()) {
+      if (getNextRoundNs(series) > nowNs) continue;
+      series.round++;
+      const isSent = this.#sendRound(series);
+      const { from, fault } = series;
+      if (fault === null) continue;
+      const tally = getOrCreate(this.#tallies, `${directionKey(from)} ${fault}`, () => ({
+        ...from,
+        fault,
+        seen: 0,
+        hit: 0,
+      }));
+      tally.seen++;
+      if (isSent) tally.hit++;
+    }
+    this.#updateDueTime();
+  }
+
+  #updateDueTime(): void {
+    this.dueNs = minOf([...this.#series.values()].map(getNextRoundNs));
+  }
+
+  /** Returns true if the node has addresses, and the kernel accepted all their announcements. */
+  #sendRound({ from, to }: AnnouncementSeries): boolean {
+    const { wires, interfaces } = this.#context;
+    const { nsid, nodeIfindex } = getIngressEnd(wires.get(from.link), from.direction);
+    const frames = buildAnnouncements(this.#listInterfaces(nsid, interfaces.get(nsid, nodeIfindex), []));
+    const { deviceIfindex, isBuilt, isAdminUp } = getEgressEnd(wires.get(to.link), to.direction);
+    if (frames.length === 0 || !isBuilt || !isAdminUp) return false;
+    const fd = getOrCreate(this.#sockets, deviceIfindex, () => openPacketSender(deviceIfindex));
+    const sender = (this.#sender ??= new DatagramSender({ batchSize: 1, dataBytes: MAX_FRAME_BYTES }));
+    const accepted = frames.filter(({ hex, bytes }) => {
+      sender.setDatagram(0, paddedFrame(hex, bytes));
+      return sender.send(fd, 1, SEND_FLAGS, () => undefined) === 1;
+    });
+    return accepted.length === frames.length;
+  }
+
+  /** Returns an interface and all interfaces on top of it, as far as they are up. */
+  #listInterfaces(nsid: number, state: InterfaceState | undefined, vlans: readonly number[]): AnnouncedInterface[] {
+    if (state?.adminUp !== true) return [];
+    const { interfaces, addresses } = this.#context;
+    const uppers = interfaces.list(nsid).filter(({ stack }) => stack.lower === state.index);
+    return [
+      { mac: state.mac, vlans, addresses: addresses.list(nsid, state.index) },
+      ...uppers.flatMap((upper) =>
+        this.#listInterfaces(nsid, upper, upper.stack.vlan === null ? vlans : [...vlans, upper.stack.vlan]),
+      ),
+    ];
+  }
+
+  getVerificationReports(isSelected: FaultFilter): VerificationReport[] {
+    return [...this.#tallies.values()]
+      .filter((tally) => isSelected(tally.fault, tally))
+      .map((tally) => ({ type: 'verification', quantity: 'announced', ...tally }));
+  }
+
+  close(): void {
+    for (const fd of this.#sockets.values()) libc.close(fd);
+  }
+}
+
+function getNextRoundNs({ startNs, round }: AnnouncementSeries): number {
+  return startNs + (ANNOUNCEMENT_TIMES_NS[round] ?? Infinity);
+}
