@@ -64,7 +64,12 @@ export function startPolling<T>(
     if (pending.delete(daemon) && pending.size === 0) endRound(nowNs);
   };
   const pollDaemon = async (daemon: PolledDaemon<T>): Promise<void> => {
-    const response = await daemon.query(linkNamespace.now());
+    const response = await daemon.query(linkNamespace.now()).catch((error: unknown) => {
+      // A run that ends early tears down its lab without stopping the observers, so a pending query can fail in any way.
+      if (!context.signal.aborted) throw error;
+      isStopped = true;
+      return null;
+    });
     if (isStopped) return;
     unknownReasons.report(daemon.node, daemon.unsupportedReason && `${daemon.node} ${daemon.unsupportedReason}`);
     deliver(daemon, response);

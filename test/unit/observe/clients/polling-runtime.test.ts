@@ -66,6 +66,27 @@ async function simulatePolling({
 }
 
 describe('startPolling', () => {
+  it('ignores the error of a pending query only after the run has ended', async () => {
+    const pollOnce = (signal: AbortSignal) =>
+      startPolling(
+        {
+          nodes: ['a'],
+          pollNs: 1,
+          openSession: () => ({ query: () => Promise.reject(new Error('EBADF')), close: () => undefined }),
+          reducer: { onResponse: () => assert.fail('a failed query has no response') },
+        },
+        {
+          lab: { node: (name: string) => name },
+          linkNamespace: { now: () => 0 },
+          signal,
+          beforeTimeline: () => undefined,
+          every: () => undefined,
+        } as unknown as Parameters<typeof startPolling>[1],
+      ).finish();
+    await pollOnce(AbortSignal.abort());
+    await assert.rejects(pollOnce(new AbortController().signal), /EBADF/);
+  });
+
   it('reports since when a member has not responded, and explains the unknown signal', async () => {
     const { events, explanation } = await simulatePolling({
       hangsFromPoll: 3,
