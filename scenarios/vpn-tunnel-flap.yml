@@ -20,7 +20,7 @@ params:
     }
   proto: { default: udp, choices: [udp, tcp], about: 'transport protocol of the tunnels' }
   short: { default: 2s, min: 1s, max: 10s, about: 'length of the first flap' }
-  medium: { default: 20s, min: 1s, max: 45s, about: 'length of the second flap' }
+  medium: { default: 20s, min: 2s, max: 40s, about: 'length of the second flap' }
   long:
     {
       default: 90s,
