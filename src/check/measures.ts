@@ -91,7 +91,8 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
   const status = uncertainNs > 0 ? 'partial' : 'exact';
   const episodeValue = measureEpisodes(planned, intervals, resolutionNs);
   if (episodeValue === undefined) {
-    const measured = measureStatistic(planned, intervals, context, clock);
+    const measured =
+      planned.form === 'percent' ? measurePercent(intervals) : measureStatistic(planned, intervals, context, clock);
     return { status, ...measured, window: span, notes: [...notes, ...measured.notes] };
   }
   return {
@@ -129,6 +130,15 @@ function measureEpisodes(
     default:
       return undefined;
   }
+}
+
+/** Computes `percent` over the time in which the condition is known, so that missing data does not count as false. */
+function measurePercent(intervals: readonly ValueInterval[]): MeasuredValue {
+  const knownNs = totalNs(spansWhere(intervals, (value) => value !== null));
+  if (knownNs === 0) return createUnknownValue('the condition had no value in this window');
+  const spans = spansWhere(intervals, (value) => value === true);
+  const value = (100 * totalNs(spans)) / knownNs;
+  return { value, unit: '%', resolution: null, n: spans.length, window: null, notes: [] };
 }
 
 /** Counts how often a condition becomes true, or how often any other value changes. */
@@ -178,6 +188,7 @@ function computeStatistic(form: PlannedMeasure['form'], numbers: readonly TimeWe
     case 'p99':
       return quantile(sorted, 0.99);
     case 'time':
+    case 'percent':
     case 'count':
     case 'longest':
     case 'value':

@@ -78,6 +78,7 @@ function getMeasureType(
   if (form === 'time' || form === 'longest' || form === 'convergence') {
     return { valueType: 'duration', ...getDefaultRange('duration') };
   }
+  if (form === 'percent') return { valueType: 'ratio', ...getDefaultRange('ratio') };
   if (form === 'count') return { valueType: 'count', ...getDefaultRange('count') };
   const { expression, type } = checkExpression(parseExpression(text), context);
   const signal = findKnownSignal(expression, context.signals);

@@ -82,14 +82,15 @@ function resolveMeasureWindows(
   return boundary === undefined ? [] : [{ step: null, window: { text: measure.at, from: boundary, to: boundary } }];
 }
 
-/** `time` and `longest` need a condition, `count` and `value` accept any type, and the other forms need a number. */
+/** `time`, `percent` and `longest` need a condition, `count` and `value` accept any type, and the rest need a number. */
 function parseMeasureExpression(
   context: SignalPlanContext,
   path: YamlPath,
   form: MeasureForm,
   text: string,
 ): Expression | undefined {
-  if (form === 'time' || form === 'longest') return parseConditionAt(context, path, text)?.expression;
+  if (form === 'time' || form === 'percent' || form === 'longest')
+    return parseConditionAt(context, path, text)?.expression;
   const typed = context.problems.attempt(path, () => checkExpression(parseExpression(text), context));
   if (typed === undefined || form === 'count' || form === 'value') return typed?.expression;
   if (typed.type === 'boolean' || typed.type === 'state') {

@@ -10,7 +10,18 @@ import {
   windowField,
 } from './schema-fields.ts';
 
-export const measureForms = ['time', 'count', 'longest', 'value', 'p50', 'p99', 'min', 'max', 'convergence'] as const;
+export const measureForms = [
+  'time',
+  'percent',
+  'count',
+  'longest',
+  'value',
+  'p50',
+  'p99',
+  'min',
+  'max',
+  'convergence',
+] as const;
 export const expectForms = ['always', 'back', 'eventually', 'never', 'that'] as const;
 
 /** The direction in which a measure improves. `chaos gate` needs it if it cannot be derived from the measure. */
@@ -20,6 +31,7 @@ export type BetterDirection = (typeof betterDirections)[number];
 /** One entry of `measure` in a scenario file: a value to compute and report. `measureSchema` describes the keys. */
 export interface MeasureData {
   readonly time?: string | undefined;
+  readonly percent?: string | undefined;
   readonly count?: string | undefined;
   readonly longest?: string | undefined;
   readonly value?: string | undefined;
@@ -65,6 +77,7 @@ export interface ExpectData {
 export const measureSchema: z.ZodType<MeasureData> = z
   .strictObject({
     time: conditionField.optional().describe('the total time for which the condition was true'),
+    percent: conditionField.optional().describe('the percentage of the time for which the condition was true'),
     count: valueField.optional().describe('how often the condition became true, or how often the value changed'),
     longest: conditionField.optional().describe('the longest period for which the condition was true'),
     value: valueField.optional().describe("the value of the expression at the time given by 'at'"),
@@ -85,7 +98,7 @@ export const measureSchema: z.ZodType<MeasureData> = z
     about: z.string().optional(),
     only: onlyField.optional(),
   })
-  .describe('exactly one of time, count, longest, value, p50, p99, min, max, convergence');
+  .describe('exactly one of time, percent, count, longest, value, p50, p99, min, max, convergence');
 
 export const expectSchema: z.ZodType<ExpectData> = z
   .strictObject({

@@ -15,6 +15,7 @@ import { formatConditions } from '../conditions.ts';
 /** The label for each form of measure. The caller appends the time window or the point in time. */
 const MEASURE_LABELS: Readonly<Record<MeasureForm, (text: string) => string>> = {
   time: (text) => `total time with ${formatAsState(text)}, during`,
+  percent: (text) => `percentage of the time with ${formatAsState(text)}, during`,
   count: (text) => `how often ${text} becomes true or changes, during`,
   longest: (text) => `longest period with ${formatAsState(text)}, during`,
   value: (text) => `value of ${text}, at`,

@@ -26,6 +26,8 @@ const delayRun: RunSpec = {
 describe('evaluateMeasure', () => {
   const cases: readonly [string, PlannedMeasure, RunSpec, Partial<MeasureResult>][] = [
     ['sums the time in which a condition is true', makeMeasure('time', 'x > 1', during('cut')), countRun, { value: 5, unit: 's', n: 2, resolution: (0.01 * Math.sqrt(2)) }],
+    ['gives the percentage of the window in which a condition is true', makeMeasure('percent', 'x > 1', during('cut')), countRun, { value: 12.5, unit: '%', n: 2, status: 'exact' }],
+    ['leaves missing data out of a percentage', makeMeasure('percent', 'd > 15ms'), delayRun, { value: 4900 / 99, status: 'partial' }],
     ['finds the longest episode', makeMeasure('longest', 'x > 1'), countRun, { value: 3, unit: 's', n: 3, resolution: 0.01 }],
     ['counts the episodes of a condition', makeMeasure('count', 'x > 1'), countRun, { value: 3, unit: '', n: 3, resolution: 0 }],
     ['counts the changes of a value', makeMeasure('count', 'x'), countRun, { value: 6 }],
@@ -53,6 +55,7 @@ describe('evaluateMeasure', () => {
 
   const casesWithoutValue: readonly [string, PlannedMeasure, RunSpec, RegExp][] = [
     ['a signal that never had a value', makeMeasure('time', 'y > 1'), countRun, /y had no value in this window/],
+    ['the percentage of a signal that never had a value', makeMeasure('percent', 'y > 1'), countRun, /y had no value in this window/],
     ['a step that was not injected', makeMeasure('time', 'x > 1', during('other')), countRun, /not injected/],
     ['an empty window', makeMeasure('time', 'x > 1', { text: 'e', from: edge('cut', 'end'), to: edge('cut', 'end') }), countRun, /empty/],
     ['a signal that is unknown at the given time', makeMeasure('value', 'd'), delayRun, /d had no value at this time/],
