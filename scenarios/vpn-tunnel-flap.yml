@@ -12,21 +12,16 @@ params:
   sites: { default: 3, choices: [2, 3], about: 'number of data centers' }
   hello: { default: 10s, min: 1s, max: 10s, about: 'OSPF hello interval, in whole seconds' }
   dead:
-    {
-      default: 40s,
-      min: 2s,
-      max: 40s,
-      about: 'OSPF dead interval, in whole seconds; use four times the hello interval',
-    }
+    { default: 40s, min: 2s, max: 40s, about: 'OSPF dead interval, usually four hello intervals' }
   proto: { default: udp, choices: [udp, tcp], about: 'transport protocol of the tunnels' }
   short: { default: 2s, min: 1s, max: 10s, about: 'length of the first flap' }
   medium: { default: 20s, min: 2s, max: 40s, about: 'length of the second flap' }
   long:
     {
-      default: 90s,
+      default: 100s,
       min: 50s,
-      max: 5m,
-      about: 'length of the third flap; OpenVPN reconnects after 60 s of silence',
+      max: 3m,
+      about: 'length of the third flap; OpenVPN reconnects after 60 s',
     }
 
 observe:
@@ -39,7 +34,7 @@ observe:
 probes:
   a-b: { icmp: { from: host-a, to: host-b, rate: 5/s } }
   # With two sites, these pings get no answers, and no measure or check uses them.
-  c-b: { icmp: { from: host-c, to: host-b, rate: 2/s } }
+  c-b: { icmp: { from: host-c, to: host-b, rate: 1/s } }
   c-a: { icmp: { from: host-c, to: host-a, rate: 1/s } }
 
 ready:
@@ -94,9 +89,11 @@ expect:
     back: ospf.neighbors == 2 * $sites and not load.on-backup
     of: long.end
     within: 58s
-  - name: the return of the tunnel causes no outage
+  # Each router computes its routes once a second, so packets can loop until the last router has done so.
+  - name: the return of the tunnel causes at most a short outage
     always: a-b.answered
     during: long.end .. unused.start
+    budget: { total: 2s }
   - name: a flap of the unused tunnel causes no outage
     always: a-b.answered
     during: unused.start .. run.end

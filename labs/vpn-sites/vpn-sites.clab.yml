@@ -39,7 +39,7 @@ topology:
     gw-a:
       group: routers
       labels: { site: a }
-      exec: [sh /scripts/ospf.sh]
+      exec: [sh /scripts/stagger.sh, sh /scripts/ospf.sh]
     vpn-1:
       group: routers
       labels: { site: a }
@@ -47,6 +47,7 @@ topology:
         - sh /scripts/keep-arp.sh eth2 eth3
         - sh /scripts/certificates.sh gw-b gw-c
         - sh /scripts/server.sh tun1 --topology subnet --server 10.8.1.0 255.255.255.0 --client-config-dir /etc/openvpn/clients
+        - sh /scripts/stagger.sh
         - sh /scripts/ospf.sh
     vpn-2:
       group: routers
@@ -55,6 +56,7 @@ topology:
         - sh /scripts/keep-arp.sh eth2 eth3
         - sh /scripts/certificates.sh gw-b gw-c
         - sh /scripts/server.sh tun2 --topology subnet --server 10.8.2.0 255.255.255.0 --client-config-dir /etc/openvpn/clients
+        - sh /scripts/stagger.sh
         - sh /scripts/ospf.sh
 
     host-b:
@@ -67,6 +69,7 @@ topology:
         - sh /scripts/keep-arp.sh eth2 eth3
         - sh /scripts/client.sh tun1 198.51.100.1
         - sh /scripts/client.sh tun2 198.51.100.5
+        - sh /scripts/stagger.sh
         - sh /scripts/ospf.sh 10.8.1.1 10.8.2.1
 
     host-c:
@@ -79,6 +82,7 @@ topology:
         - sh /scripts/keep-arp.sh eth2 eth3
         - sh -c '[ "$$SITES" = 2 ] || sh /scripts/client.sh tun1 203.0.113.1'
         - sh -c '[ "$$SITES" = 2 ] || sh /scripts/client.sh tun2 203.0.113.5'
+        - sh /scripts/stagger.sh
         - sh /scripts/ospf.sh 10.8.1.1 10.8.2.1
 
   links:
