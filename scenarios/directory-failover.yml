@@ -89,21 +89,25 @@ measure:
   default-in-cut: { p50: default.latency, during: cut.start .. cut.start + 10s }
   default: { p50: default.latency, during: each step }
   default-slowest: { max: default.latency, during: each step }
-  default-failed: { count: default.failed, during: each step }
   short: { p50: short.latency, during: each step }
   short-slowest: { max: short.latency, during: each step }
-  short-failed: { count: short.failed, during: each step }
   retry: { p50: retry.latency, during: each step }
   retry-slowest: { max: retry.latency, during: each step }
-  retry-failed: { count: retry.failed, during: each step }
   local: { p50: local.latency, during: each step }
   local-slowest: { max: local.latency, during: each step }
-  local-failed: { count: local.failed, during: each step }
+  default-failed: { value: default.failed, at: run.end }
+  short-failed: { value: short.failed, at: run.end }
+  retry-failed: { value: retry.failed, at: run.end }
+  local-failed: { value: local.failed, at: run.end }
+  # A login is counted when it fails, which can be after the end of its step.
+  short-failed-light: { count: short.failed, during: light-loss + 10s }
+  short-failed-flapping: { count: short.failed, during: flapping + 20s }
+  short-failed-heavy: { count: short.failed, during: heavy-loss.start .. run.end }
 
 answer: >-
   At the start of the step "cut", a login took {default-in-cut} with the default timeouts. The median of that step was {short[cut]}
-  with short timeouts, and {local[cut]} with the replica first. In the whole run, {short-failed[distance]} logins failed with short
-  timeouts, and {retry-failed[distance]} with short timeouts and a retry
+  with short timeouts, and {local[cut]} with the replica first. In the whole run, {short-failed} logins failed with short
+  timeouts, and {retry-failed} with short timeouts and a retry
 
 expect:
   - { name: the application has no unexpected errors, that: log.app.exceptions == 0, at: run.end }

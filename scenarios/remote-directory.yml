@@ -55,14 +55,19 @@ measure:
   unpooled-slowest: { max: unpooled.latency, during: lossy }
   names-slowest: { max: names.latency, during: lossy }
   local-slowest: { max: local.latency, during: lossy }
+  names-failed: { value: names.failed, at: run.end }
 
 answer: >-
   A page with pooled connections took {pooled[rtt-1]} in the step "rtt-1" and {pooled[rtt-50]} in the step "rtt-50".
   In that step it took {unpooled[rtt-50]} with a new connection per lookup, and {local[rtt-50]} with a local replica
 
 expect:
-  - name: every page loads
-    always: pooled.answered and large.answered and unpooled.answered and names.answered and local.answered
+  - name: every page with LDAP lookups loads
+    always: pooled.answered and large.answered and unpooled.answered and local.answered
+  # With packet loss, the resolver can lose both of its attempts.
+  - name: the page with DNS lookups loads while no packets are lost
+    always: names.answered
+    during: rtt-1 .. rtt-50
   - name: the page that uses the local replica takes less than 100 ms
     always: local.latency-max < 100ms
   - name: the large page takes less than 1 s at a round-trip time of 20 ms
