@@ -12,9 +12,9 @@ export interface ActiveWireFaults {
   readonly sending: readonly string[];
 }
 
-const DROP_QUANTITIES: readonly string[] = ['cut', 'carrier', 'loss', 'refused', 'impair'];
+const DROP_QUANTITIES: readonly string[] = ['cut', 'carrier', 'loss', 'refused', 'impair', 'downtime'];
 const DELAY_QUANTITIES: readonly string[] = ['delay', 'jitter', 'rate', 'impair'];
-const INJECTION_QUANTITIES: readonly string[] = ['sent', 'joined'];
+const INJECTION_QUANTITIES: readonly string[] = ['sent', 'joined', 'announced'];
 const NO_FAULTS: ActiveWireFaults = { dropping: [], delaying: [], duplicating: [], corrupting: [], sending: [] };
 
 interface ActiveSpan {

@@ -144,13 +144,14 @@ function toPlannedTimes({ id, startNs, endNs }: PlannedStep, runEndNs: number): 
 
 /** Returns the first fault start or end after `afterNs`. Later observations may be caused by it. */
 export function findNextFaultBoundary(
-  { steps }: RunTimes,
+  { steps, endNs: runEndNs }: RunTimes,
   afterNs: number,
 ): { readonly atNs: number; readonly isEnd: boolean; readonly text: string } | undefined {
   const faultSteps = [...steps.values()].filter(({ active }) => active.length > 0);
-  const boundaries = faultSteps.flatMap(({ id, startNs, endNs }) => [
+  const boundaries = faultSteps.flatMap(({ id, startNs, endNs, active }) => [
     { atNs: startNs, isEnd: false, text: `step '${id}' started` },
-    { atNs: endNs ?? Infinity, isEnd: true, text: `step '${id}' ended` },
+    // A fault with `keep` outlasts its step.
+    { atNs: Math.max(endNs ?? Infinity, active.at(-1)?.toNs ?? 0), isEnd: true, text: `step '${id}' ended` },
   ]);
-  return boundaries.filter(({ atNs }) => atNs > afterNs && atNs !== Infinity).sort((a, b) => a.atNs - b.atNs)[0];
+  return boundaries.filter(({ atNs }) => atNs > afterNs && atNs <= runEndNs).sort((a, b) => a.atNs - b.atNs)[0];
 }

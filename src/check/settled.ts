@@ -72,7 +72,10 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
 }
 
 function getLastFaultEndNs({ steps }: RunTimes): number {
-  const ends = [...steps.values()].flatMap(({ active }) => active.map(({ toNs }) => toNs));
+  const ends = [...steps.values()].flatMap(({ active, endNs }) =>
+    // A fault with `keep` outlasts its step.
+    active.map(({ toNs }) => Math.min(toNs, endNs ?? Infinity)),
+  );
   return maxOf(ends);
 }
 

@@ -44,6 +44,7 @@ function getDelayNs({ scheduled, from }: StepBoundaryEvent): number {
 function hasFixedTime(step: PlannedStep | undefined, edge: StepBoundaryEvent['edge']): boolean {
   if (step === undefined || step.starts !== undefined) return false;
   if (edge === 'start' || edge === 'on') return true;
+  if (edge === 'off' && step.keep) return false;
   return edge !== 'row' && step.ends === undefined && step.guard === undefined;
 }
 

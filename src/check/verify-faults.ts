@@ -128,7 +128,10 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
         kind: fault.kind,
         describe: step.describeEach?.[index] ?? step.describe,
         target: formatTarget(fault, run.plan.topology),
-        window: stepTimes === undefined ? null : { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs },
+        window:
+          stepTimes === undefined
+            ? null
+            : { fromNs: stepTimes.startNs, toNs: (step.keep ? null : stepTimes.endNs) ?? times.endNs },
         doses: measurements.map((measurement) => verifyMeasurement(measurement, activeNs, measurements, run)),
         acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
         failures: nodeEvents.flatMap(({ problems }) => problems),

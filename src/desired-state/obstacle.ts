@@ -14,6 +14,8 @@ export interface Obstacle extends WireDirection {
   readonly copiedTo: readonly WireDirection[];
   /** The link direction whose receiver gets the frames instead, because a node has moved. */
   readonly redirectedTo?: WireDirection;
+  /** Set if the sender is the node that has moved. */
+  readonly isMovedNode?: true;
 }
 
 /** Returns one obstacle, or none if the direction carries every class of frames. */
@@ -24,9 +26,8 @@ export function findObstacles(state: DirectionState): readonly Obstacle[] {
   const copiedTo = mirrorRules.map(({ to }) => to);
   const hasNoObstacle = lost.length + mayBeLost.length + copiedTo.length + redirects.length === 0;
   const [redirect] = redirects;
-  return hasNoObstacle
-    ? []
-    : [{ link, direction, lost, mayBeLost, copiedTo, ...(redirect && { redirectedTo: redirect.to }) }];
+  const move = redirect && { redirectedTo: redirect.to, ...(redirect.movedNode && { isMovedNode: true as const }) };
+  return hasNoObstacle ? [] : [{ link, direction, lost, mayBeLost, copiedTo, ...move }];
 }
 
 function mayDropAllFrames({ corruptRatio, gemodel, fourState }: Impairment): boolean {

@@ -252,6 +252,7 @@ async function runScenario(run: EngineRun, lab: StartedLab): Promise<RunEndReaso
     holds: conditions.every((condition) => condition.value === true),
     conditions,
   });
+  await run.timeline.releaseKeptFaults(run.abortController.signal);
   return 'completed';
 }
 

@@ -133,6 +133,8 @@ export interface WireFaultKind<P> extends FaultKindBase<P> {
    * `fault`, the name of the fault. If the kind defines `phases`, these states apply whenever no phase is active.
    */
   getDesiredEffects(params: P, direction: WireDirection, fault: string): readonly DesiredEffect[];
+  /** Returns true if the number of phases depends on the duration. Such a fault cannot be used with `keep`. */
+  variesOverTime?(params: P): boolean;
   /**
    * Returns the phases of a fault that changes over time, such as loss bursts, or undefined if the fault is constant.
    * Phases are sorted by time, do not overlap, and lie within `span`, the fault's active period. Each combination of

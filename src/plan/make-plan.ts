@@ -19,6 +19,7 @@ import { allKinds, type PluginKinds } from './kinds.ts';
 import type { Plan } from './plan.ts';
 import { parseDurationAt, type PlanContext, type ScenarioFileReader, type SignalPlanContext } from './plan-context.ts';
 import { getIncludedSteps, planSteps } from './steps/plan-steps.ts';
+import { validateMoves } from './steps/validate-moves.ts';
 import { getObservationEndNs } from './observation-end.ts';
 import { planSignalSources } from './signal-sources.ts';
 import { getLastStepEndNs, WindowResolver } from './window-resolver.ts';
@@ -66,6 +67,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
   const allowedExits = planAllowedExits(context, windows);
   const answers = planAnswers(context, measures);
   reportFaultConflicts(context, steps);
+  validateMoves(context, steps, observers);
   const { data } = scenario;
   const wallLimitNs = parseDurationAt(context, ['wall-limit'], data['wall-limit'], {
     positive: true,

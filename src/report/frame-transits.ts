@@ -1,9 +1,10 @@
 import { formatLinkDirection } from '../check/format-verification.ts';
 import { formatNs } from '../check/format.ts';
+import { MoveHistory } from '../check/move-history.ts';
 import { appendTo, getOrCreate } from '../collections/maps.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { FrameEvent, RunEvent } from '../events/events.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { Plan, PlannedStep } from '../plan/plan.ts';
 
 /**
  * The passage of a control-plane frame, such as a BGP or VRRP packet, over one link. It has the time at which the frame
@@ -30,17 +31,21 @@ const MAX_UNDELAYED_TRANSIT_NS = 0.1e9;
  * The quantities in fault verification that involve no delay. Such a fault either drops a frame or forwards it
  * immediately.
  */
-export const NON_DELAYING_QUANTITIES: readonly string[] = ['cut', 'carrier', 'loss'];
+export const NON_DELAYING_QUANTITIES: readonly string[] = ['cut', 'carrier', 'loss', 'downtime', 'moved', 'announced'];
 
 /**
  * Pairs each frame captured when it entered a link with its capture when it left the link. Identical frames cannot be
  * distinguished, so a frame that leaves is paired with the most recent identical frame that entered.
  */
-export function matchFrameTransits(events: readonly RunEvent[]): readonly FrameTransit[] {
+export function matchFrameTransits(
+  events: readonly RunEvent[],
+  steps: readonly PlannedStep[] = [],
+): readonly FrameTransit[] {
   const transits: PendingFrameTransit[] = [];
   const inTransit = new Map<string, PendingFrameTransit[]>();
   const captureGaps: CaptureGapSpan[] = [];
   const faults = new LinkFaultHistory();
+  const moves = new MoveHistory(steps, events);
   let endNs = -Infinity;
   for (const event of events) {
     endNs = Math.max(endNs, event.t);
@@ -54,7 +59,8 @@ export function matchFrameTransits(events: readonly RunEvent[]): readonly FrameT
     }
     if (event.type !== 'frame') continue;
     const { t, protocol, link, direction, summary } = event;
-    const pendingTransits = getOrCreate(inTransit, `${link} ${direction} ${summary}`, () => []);
+    const entry = event.stage === 'out' ? moves.findEntry(event, t) : event;
+    const pendingTransits = getOrCreate(inTransit, `${entry.link} ${entry.direction} ${summary}`, () => []);
     const matchingTransit = event.stage === 'out' ? pendingTransits.pop() : undefined;
     if (matchingTransit !== undefined && t - matchingTransit.t <= MAX_TRANSIT_NS) {
       matchingTransit.deliveredNs = t;

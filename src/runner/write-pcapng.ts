@@ -9,6 +9,7 @@ import {
   encodeSectionBlock,
 } from '../capture/pcapng.ts';
 import { WireFaultTimeline } from '../capture/fault-timeline.ts';
+import { MoveHistory } from '../check/move-history.ts';
 import { errorCode, ChaosError } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
 import { FRAMES_FILE, readFrameFile, type StoredFrame } from '../linux/packet/frame-file.ts';
@@ -55,6 +56,7 @@ export function writePcapng(capturedRun: CapturedRun, request: PcapRequest, path
   const originNs = findOriginNs(directory, events);
   const linksById = new Map(topology.links.map((link) => [link.id, link]));
   const outcomes = new FrameOutcomes(new WireFaultTimeline(events), (id) => linksById.get(id)?.mtu ?? Infinity);
+  const moves = new MoveHistory(run.plan.steps, events);
   const names = new AddressNames(topology);
   const fromNs = request.fromNs ?? (events.some(({ type }) => type === 'ready') ? 0 : -Infinity);
   const source = join(directory, FRAMES_FILE);
@@ -69,7 +71,10 @@ export function writePcapng(capturedRun: CapturedRun, request: PcapRequest, path
     } else {
       const { wireNumber, direction, isLeaving, bytes } = record;
       const link = topology.links[wireNumber - 1]?.id;
-      if (link !== undefined) outcomes.add({ tNs, link, direction, isLeaving, bytes });
+      if (link !== undefined) {
+        const entry = isLeaving ? moves.findEntry({ link, direction }, tNs) : { link, direction };
+        outcomes.add({ tNs, ...entry, isLeaving, bytes });
+      }
       names.learn(record);
     }
   }

@@ -88,6 +88,15 @@ function checkStep(problems: ProblemCollector, path: YamlPath, rawStep: StepData
     const timingKeys = ['for', 'until', 'flap', 'times', 'every', 'guard'];
     forbidKeys(problems, path, step, timingKeys, "an 'act' step ends when its command exits");
   }
+  if (step.keep === true) {
+    forbidKeys(
+      problems,
+      path,
+      step,
+      ['act', 'flap', 'times', 'guard'],
+      "with 'keep', the faults start once and never end",
+    );
+  }
   if (step.times === undefined && step.every !== undefined) {
     problems.addAtKey([...path, 'every'], "'every' needs 'times'");
   }

@@ -55,6 +55,7 @@ export interface StepData {
   readonly when?: WhenData | undefined;
   readonly for?: string | undefined;
   readonly until?: string | UntilData | undefined;
+  readonly keep?: boolean | undefined;
   readonly flap?: FlapData | undefined;
   readonly times?: string | undefined;
   readonly every?: string | undefined;
@@ -126,6 +127,7 @@ const stepShape = {
     ])
     .optional()
     .describe('end the step at a point in time, or when a condition is true'),
+  keep: z.boolean().optional().describe("keep the step's link faults active after the step, until the run ends"),
   flap: z
     .strictObject({ on: durationField, off: durationField })
     .optional()

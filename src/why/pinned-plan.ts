@@ -30,7 +30,7 @@ export function toPinnedPlan(
   );
   const steps = plan.steps.flatMap((step) => {
     const stepBoundaries = boundaries.get(step.id);
-    return stepBoundaries === undefined ? [] : [toPinnedStep(step, stepBoundaries, plan.seed)];
+    return stepBoundaries === undefined ? [] : [pinKeptFaults(toPinnedStep(step, stepBoundaries, plan.seed), times)];
   });
   return {
     ...plan,
@@ -50,6 +50,15 @@ function withOptionalAssertions(plan: Plan): readonly PlannedObserver[] {
   return plan.observers.map((observer) =>
     ids.has(observer.id) ? { ...observer, params: { ...(observer.params as object), optional: true } } : observer,
   );
+}
+
+/** Kept faults stay active until the run ends, unless a guard cleared them earlier. That time is then pinned too. */
+function pinKeptFaults(step: PlannedStep, times: RunTimes): PlannedStep {
+  const { keep, ...rest } = step;
+  const [span] = step.active;
+  if (keep === undefined || span === undefined) return step;
+  if (span.toNs >= times.endNs) return { ...step, active: [{ ...span, toNs: step.endNs }] };
+  return span.toNs > step.endNs ? step : rest;
 }
 
 function toPinnedStep(step: PlannedStep, boundaries: readonly StepBoundaryEvent[], seed: number): PlannedStep {

@@ -19,6 +19,8 @@ export interface StepPlacementInputs {
    * starts or continues.
    */
   readonly stop: GuardStop | null;
+  /** When the faults of steps with `keep` are cleared. Absent until the run ends. */
+  readonly releaseNs?: number | undefined;
   /** Returns a step's faults with their current targets, or the reason why they have none. */
   faults(step: PlannedStep): Pick<PlacedStep, 'faults' | 'skipReason'>;
   /** The steps that have already started, ended or been skipped, by step ID. These entries never change. */
@@ -32,7 +34,7 @@ export interface PlacedStep {
   readonly id: string;
   readonly startNs: number;
   readonly endNs: number;
-  /** The periods in which its faults are active. They are sorted, disjoint and within the window. */
+  /** The periods in which its faults are active. They are sorted, disjoint and within the window. With `keep`, the period extends beyond it, at first to Infinity. */
   readonly active: readonly FaultSpan[];
   readonly faults: readonly PlannedFault[];
   /** The reason why there is nothing to inject. The step keeps its boundaries, but they have no effect. */
@@ -121,8 +123,13 @@ class StepPlacer {
     if (start.type !== 'at') return start;
     const endNs = this.#findEnd(step, start.ns);
     const shiftNs = start.ns - step.startNs;
+    const pinnedToNs = step.active.find(({ toNs }) => toNs > step.endNs)?.toNs;
+    const keptToNs = Math.max(endNs, pinnedToNs ?? stop?.atNs ?? this.#inputs.releaseNs ?? Infinity);
     const active = step.active
-      .map(({ fromNs, toNs }): FaultSpan => ({ fromNs: fromNs + shiftNs, toNs: Math.min(toNs + shiftNs, endNs) }))
+      .map(({ fromNs, toNs }): FaultSpan => ({
+        fromNs: fromNs + shiftNs,
+        toNs: step.keep ? keptToNs : Math.min(toNs + shiftNs, endNs),
+      }))
       .filter(({ fromNs }) => fromNs < endNs);
     const faults = this.#inputs.faults(step);
     return { type: 'placed', step: { id: step.id, startNs: start.ns, endNs, active, ...faults } };

@@ -75,6 +75,8 @@ export class StepTracker {
   #guardStop: GuardStop | null = null;
   readonly #liveTargetSteps: readonly PlannedStep[];
   #lastTargetValues = '';
+  /** When the faults of steps with `keep` are cleared. It is set at the end of the run. */
+  releaseNs: number | undefined;
 
   constructor(steps: readonly PlannedStep[], board: SignalBoard) {
     this.#steps = steps;
@@ -149,6 +151,11 @@ export class StepTracker {
     return { guard, sinceNs: watch.getHoldStartNs(atNs), conditionText: joinConditionTexts(conditions) };
   }
 
+  /** Returns whether a step's faults stay active after its end. */
+  isKept(step: string): boolean {
+    return this.#steps.some(({ id, keep }) => id === step && keep === true);
+  }
+
   isInjected(step: string): boolean {
     return this.#startTimesNs.has(step);
   }
@@ -189,6 +196,7 @@ export class StepTracker {
       },
       faults: (step) => this.#injectedFaults.get(step.id) ?? resolveFaults(step, this.#board),
       stop,
+      releaseNs: this.releaseNs,
       startTimesNs: this.#startTimesNs,
       endTimesNs: this.#endTimesNs,
       skipped: this.#skipped,

@@ -142,6 +142,14 @@ export class TimelinePlayer {
     await this.sleepUntil(this.#lastEndNs(), signal);
   }
 
+  /** Clears the faults of steps with `keep`, which also verifies them. Call this after the last observation. */
+  async releaseKeptFaults(signal: AbortSignal): Promise<void> {
+    if (!this.#steps.some(({ keep }) => keep)) return;
+    this.#tracker.releaseNs = toPlannedNs(Math.round(this.#nowNs()), this.#pause);
+    this.#refresh();
+    await this.#waitUntilAllApplied(signal);
+  }
+
   /** Stops starting and ending steps. Active faults stay active. */
   freeze(): void {
     this.#isFrozen = true;
@@ -239,7 +247,8 @@ export class TimelinePlayer {
       return each?.type === 'placed' ? [each.step] : [];
     });
     const boundaries = computeBoundaries(placed, this.#context.file.plan.seed).flatMap((boundary) =>
-      shiftByPause(boundary, this.#pause),
+      // The end of a kept fault has no time until the run ends.
+      boundary.atNs === Infinity ? [] : shiftByPause(boundary, this.#pause),
     );
     this.#sender?.replace(boundaries);
     this.#onChange?.();

@@ -39,7 +39,7 @@ export class TimelineRecorder {
       if (edge === 'start' || edge === 'end') this.#logTrigger(boundary.atNs, step, edge, fromNs);
       const rowFields = { ...(row !== undefined && { row }), ...(fault !== undefined && { fault }) };
       this.#log.add(fromNs, { type: 'edge', step, edge, ...rowFields, scheduled, from: fromNs, to: toNs });
-      if (edge !== 'end') continue;
+      if (edge !== (this.#tracker.isKept(step) ? 'off' : 'end')) continue;
       const active = getActivePeriods(step).map((span) => ({
         fromNs: this.originNs + span.fromNs,
         toNs: this.originNs + span.toNs,

@@ -3,8 +3,8 @@ import { normalizeMac } from '../../net/mac-address.ts';
 import { duration } from '../../scenario/units.ts';
 import type { CraftedFrame } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { buildArpFrame } from '../wire/frames/arp.ts';
-import { buildNeighborAdvert } from '../wire/frames/neighbor-advert.ts';
+import { buildArpFrame } from '../../desired-state/frames/arp.ts';
+import { buildNeighborAdvert } from '../../desired-state/frames/neighbor-advert.ts';
 import { formatSendInterval, ROGUE_MAC, senderMacSchema, sendEffect, expectedSendRate } from '../wire/sent-frames.ts';
 
 const schema = z

@@ -44,6 +44,7 @@ export const impair: WireFaultKind<ImpairParams> = {
     params.trace === undefined
       ? getUntracedEffects(params, direction, fault, 0)
       : traceDesiredStates(params, params.trace, direction, fault),
+  variesOverTime: ({ loss, trace }) => trace !== undefined || loss?.type === 'burst',
   phases(params, direction, fault, span, random) {
     const { loss, trace } = params;
     if (trace !== undefined) return tracePhases(params, trace, direction, fault, span);

@@ -5,7 +5,7 @@ import { endpointName, listEndpoints } from '../../lab/topology.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { BROADCAST_MAC, buildEthernetFrame } from '../wire/frames/ethernet.ts';
+import { BROADCAST_MAC, buildEthernetFrame } from '../../desired-state/frames/ethernet.ts';
 import { formatSendInterval, sendEffect, expectedSendRate } from '../wire/sent-frames.ts';
 
 export interface MacFlappingParams {

@@ -1,4 +1,5 @@
-import { oppositeDirection, type WireDirection } from '../../desired-state/desired-effect.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
+import { reverseDirection, type NodeMove } from '../../desired-state/node-move.ts';
 import { endpointName, isBridge, isEndpoint, listEndpoints } from '../../lab/topology.ts';
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
 import { formatChoices, rejectUnknownName, type ParamRejection } from '../../scenario/rejection.ts';
@@ -7,11 +8,9 @@ import { formatChoices, rejectUnknownName, type ParamRejection } from '../../sce
  * The four link directions of a move, named after their senders. The node's link connects `node` and `oldPort`. The
  * spare link connects `newPort` and `placeholder`, an unused switch whose place the node takes.
  */
-export interface MovePorts {
-  readonly node: WireDirection;
+export interface MovePorts extends NodeMove {
   readonly oldPort: WireDirection;
   readonly newPort: WireDirection;
-  readonly placeholder: WireDirection;
 }
 
 /** One end of a link, and the direction in which it sends. */
@@ -33,7 +32,12 @@ export function resolveMovePorts(
   if ('message' in own) return { ...own, path: ['node'] };
   const spare = findSparePort(names.to, topology);
   if ('message' in spare) return { ...spare, path: ['to'] };
-  return { node: own.sends, oldPort: reverse(own.sends), newPort: spare.sends, placeholder: reverse(spare.sends) };
+  return {
+    node: own.sends,
+    oldPort: reverseDirection(own.sends),
+    newPort: spare.sends,
+    placeholder: reverseDirection(spare.sends),
+  };
 }
 
 function findNodePort(name: string, topology: Topology): LinkPort | ParamRejection {
@@ -84,8 +88,4 @@ function findPorts(name: string, { nodes, links }: Topology): readonly LinkPort[
 
 function isSwitch(name: string, { nodes }: Topology): boolean {
   return nodes.some((node) => node.name === name && isBridge(node));
-}
-
-function reverse({ link, direction }: WireDirection): WireDirection {
-  return { link, direction: oppositeDirection(direction) };
 }

@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import { directionKey } from '../../desired-state/direction-state.ts';
 import type { DesiredEffect, WireDirection } from '../../desired-state/desired-effect.ts';
+import { isSameDirection } from '../../desired-state/node-move.ts';
 import { duration, formatDuration } from '../../scenario/units.ts';
 import type { FaultCount, WireFaultKind } from '../fault.ts';
+import type { PlannedFault } from '../planned-fault.ts';
 import { resolveMovePorts, type MovePorts } from './move-ports.ts';
 
 export interface MoveParams {
@@ -61,6 +62,11 @@ export const move: WireFaultKind<MoveParams> = {
   explainMissingEffect,
 };
 
+/** Returns undefined for a fault of another kind. */
+export function getMovePorts({ kind, params }: Pick<PlannedFault, 'kind' | 'params'>): MovePorts | undefined {
+  return kind === move.name ? (params as MoveParams).inLab : undefined;
+}
+
 function getEffects(
   { inLab, announce }: MoveParams,
   { link, direction }: WireDirection,
@@ -70,13 +76,12 @@ function getEffects(
   if (inLab === undefined) return [];
   const base = { link, direction, fault };
   const cut: DesiredEffect = { kind: 'cut', ...base };
-  const isFrom = (sender: WireDirection): boolean => directionKey(sender) === directionKey(base);
   const downtime = isDowntime ? [cut] : [];
-  if (isFrom(inLab.node)) {
+  if (isSameDirection(base, inLab.node)) {
     const movedNode = { announces: announce && !isDowntime };
     return [...downtime, { kind: 'redirect', ...base, to: inLab.placeholder, movedNode }];
   }
-  if (isFrom(inLab.newPort)) return [...downtime, { kind: 'redirect', ...base, to: inLab.oldPort }];
+  if (isSameDirection(base, inLab.newPort)) return [...downtime, { kind: 'redirect', ...base, to: inLab.oldPort }];
   return [cut];
 }
 
@@ -86,5 +91,5 @@ function explainMissingEffect({ node, to, announce }: MoveParams, counts: readon
   }
   const isAnnounced = counts.some(({ quantity, seen, hit }) => quantity === 'announced' && seen > 0 && hit === seen);
   if (isAnnounced || !announce) return [];
-  return [`${node} could not be announced: it had no IP address on the link, or the port of ${to} was down`];
+  return [`${node} could not be announced: its interface was down or had no IP address`];
 }

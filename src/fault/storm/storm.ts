@@ -3,8 +3,8 @@ import { ETHER_TYPE, ETHERNET_HEADER_BYTES, MIN_ETHERNET_FRAME_BYTES } from '../
 import { count, duration, formatQuantity, rate, size, formatSize } from '../../scenario/units.ts';
 import { STORM_MAC_PREFIX, type CraftedFrame } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { buildArpFrame } from '../wire/frames/arp.ts';
-import { BROADCAST_MAC, buildEthernetFrame, MAX_ETHERNET_FRAME_BYTES } from '../wire/frames/ethernet.ts';
+import { buildArpFrame } from '../../desired-state/frames/arp.ts';
+import { BROADCAST_MAC, buildEthernetFrame, MAX_ETHERNET_FRAME_BYTES } from '../../desired-state/frames/ethernet.ts';
 import { validateLoopRates, findRingLinks } from '../wire/switch-loops.ts';
 
 const FRAME_TYPES = ['broadcast', 'multicast', 'unknown-unicast', 'arp'] as const;

@@ -1,9 +1,11 @@
 import { unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import type { FaultKind } from '../../fault/fault.ts';
+import { getMovePorts } from '../../fault/move/move.ts';
 import { getPossibleTargets, type FaultTarget, type PlannedFault } from '../../fault/planned-fault.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
 import { oppositeDirection, type DesiredEffect, type WireDirection } from '../../desired-state/desired-effect.ts';
+import { applyMove } from '../../desired-state/node-move.ts';
 import { iterateActiveSteps, findConcurrentSets } from '../steps/concurrent-steps.ts';
 import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
@@ -39,8 +41,6 @@ interface DirectionImpact extends WireDirection {
   readonly effect: LinkEffect;
   /** If set, only frames from these MAC addresses are cut. */
   readonly sources?: readonly string[];
-  /** For a move, the direction whose receiver gets the frames instead. */
-  readonly redirectedTo?: WireDirection;
 }
 
 /** Computes where the faults act, and which nodes are disconnected in the worst combination of concurrent steps. */
@@ -54,7 +54,7 @@ export function computeBlastRadius(
   for (const activeSteps of iterateActiveSteps(withFaults)) {
     for (const together of findConcurrentSets(activeSteps)) {
       const set = together.map(({ step }) => step);
-      concurrentSets.set(getStepNames(set).join('\0'), set);
+      for (const each of [set, withoutEndedMoves(set)]) concurrentSets.set(getStepNames(each).join('\0'), each);
     }
   }
   const reachability = new Reachability(topology);
@@ -65,7 +65,7 @@ export function computeBlastRadius(
   for (const set of concurrentSets.values()) {
     const names = getStepNames(set);
     if (names.length > largestSet.length) largestSet = names;
-    const { pairs, severed } = findSevered(set, reachability, getImpacts);
+    const { pairs, severed } = findSevered(set, topology, reachability, faults);
     if (pairs <= maxDisconnectedPairs) continue;
     maxDisconnectedPairs = pairs;
     worst = { steps: names, severed };
@@ -78,6 +78,16 @@ export function computeBlastRadius(
   };
 }
 
+/** Leaves out the moves that may end before the other steps. A node that returns can get behind a cut link. */
+function withoutEndedMoves(steps: readonly PlannedStep[]): readonly PlannedStep[] {
+  const mayEndFirst = (step: PlannedStep): boolean =>
+    step.keep !== true &&
+    steps.some(
+      (other) => other.keep === true || (other.latest ?? step.latest) !== undefined || other.endNs > step.endNs,
+    );
+  return steps.filter((step) => !step.faults.some((fault) => getMovePorts(fault) !== undefined) || !mayEndFirst(step));
+}
+
 /** `cut[1]` and `cut[2]` are repetitions of one step in the scenario. */
 function getStepNames(steps: readonly PlannedStep[]): readonly string[] {
   return unique(steps.map(({ id }) => id.replace(/\[\d+\]$/u, '')));
@@ -87,10 +97,17 @@ type ImpactFinder = (fault: PlannedFault, target: FaultTarget) => readonly Direc
 
 function findSevered(
   steps: readonly PlannedStep[],
-  reachability: Reachability,
-  getImpacts: ImpactFinder,
+  labTopology: Topology,
+  labReachability: Reachability,
+  kinds: PluginKinds['faults'],
 ): ReturnType<Reachability['without']> {
-  const faults = steps.flatMap((step) => step.faults);
+  const allFaults = steps.flatMap((step) => step.faults);
+  // A move disconnects nothing, but the other faults act on the changed links.
+  const moves = allFaults.flatMap((fault) => getMovePorts(fault) ?? []);
+  const faults = allFaults.filter((fault) => getMovePorts(fault) === undefined);
+  const topology = { ...labTopology, links: moves.reduce(applyMove, labTopology.links) };
+  const reachability = moves.length === 0 ? labReachability : new Reachability(topology);
+  const getImpacts: ImpactFinder = (fault, target) => findImpacts(fault, target, kinds[fault.kind], topology);
   const fixedFaults = faults.filter(({ live }) => live === undefined);
   const blocked = fixedFaults.flatMap((fault) => filterCuts(getImpacts(fault, fault.target)));
   let worst = { blocked, result: reachability.without(blocked) };
@@ -108,7 +125,7 @@ function findSevered(
 }
 
 function filterCuts(all: readonly DirectionImpact[]): readonly BlockedDirection[] {
-  return all.filter(({ effect }) => effect === 'cut' || effect === 'moved');
+  return all.filter(({ effect }) => effect === 'cut');
 }
 
 function findImpacts(
@@ -159,7 +176,7 @@ function toImpacts(desired: DesiredEffect): readonly DirectionImpact[] {
     case 'join':
       return [{ ...wireDirection, effect: 'joined' }];
     case 'redirect':
-      return [{ ...wireDirection, effect: 'moved', redirectedTo: desired.to }];
+      return [{ ...wireDirection, effect: 'moved' }];
     default:
       return desired satisfies never;
   }

@@ -1,5 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
 import type { FaultKind } from '../../fault/fault.ts';
+import { getMovePorts } from '../../fault/move/move.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
 import { endpointName, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import { formatBitRate } from '../../scenario/units.ts';
@@ -55,6 +56,8 @@ export function describeTarget(
     const names = Object.keys(live.choices).join(' or ');
     return `${live.key} named by ${live.signal} (${names})`;
   }
+  const ports = getMovePorts({ kind, params });
+  if (ports !== undefined) return `from ${ports.node.link} to ${ports.newPort.link}`;
   if (target.nodes !== undefined) return target.nodes.join(', ');
   if (target.directions.length === 0) return target.endpoints.join(', ');
   const faultKind = kinds[kind];

@@ -107,7 +107,7 @@ function formatStepTime({ starts, ends, startNs, endNs }: PlannedStep): string {
   return `${from}, for ${formatDuration(endNs - startNs)}${limitSuffix}`;
 }
 
-function describeTriggers({ starts, ends, guard }: PlannedStep): readonly string[] {
+function describeTriggers({ starts, ends, guard, keep }: PlannedStep): readonly string[] {
   const lines: string[] = [];
   if (starts?.type === 'when') {
     const { conditions, holdNs, armed, atMostNs } = starts;
@@ -125,6 +125,7 @@ function describeTriggers({ starts, ends, guard }: PlannedStep): readonly string
     );
   }
   if (ends?.type === 'edge') lines.push(`ends at ${formatBoundary(ends)}`);
+  if (keep) lines.push('stays active until the run ends');
   return lines;
 }
 

@@ -2,14 +2,8 @@ import { sumBy } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
-/**
- * A blocked link direction. With `sources`, only frames from these MAC addresses are blocked. With
- * `redirectedTo`, the frames reach the receiver of that direction instead.
- */
-export type BlockedDirection = WireDirection & {
-  readonly sources?: readonly string[];
-  readonly redirectedTo?: WireDirection;
-};
+/** A blocked link direction. With `sources`, only frames from these MAC addresses are blocked. */
+export type BlockedDirection = WireDirection & { readonly sources?: readonly string[] };
 
 /** The nodes in `from` have no path left to the nodes in `to`. */
 export interface DisconnectedGroup {
@@ -37,16 +31,13 @@ interface LostReachability {
  * therefore certainly disconnected. Other pairs may still be disconnected by routing or a spanning tree.
  */
 export class Reachability {
-  readonly #topology: Topology;
   readonly #names: readonly string[];
   readonly #edges: readonly (readonly GraphEdge[])[];
   readonly #macs: readonly ReadonlySet<string>[];
   /** For each node, the sorted nodes that it reaches without faults, including itself. */
   readonly #initiallyConnected: readonly (readonly number[])[];
 
-  constructor(topology: Topology) {
-    const { nodes, links } = topology;
-    this.#topology = topology;
+  constructor({ nodes, links }: Topology) {
     this.#names = nodes.map(({ name }) => name);
     const indexByName = new Map(this.#names.map((name, index) => [name, index]));
     const edges: GraphEdge[][] = this.#names.map(() => []);
@@ -78,13 +69,6 @@ export class Reachability {
     readonly pairs: number;
     readonly severed: readonly DisconnectedGroup[];
   } {
-    const move = blocked.find(({ redirectedTo }) => redirectedTo !== undefined);
-    if (move?.redirectedTo !== undefined) {
-      // The links of a move have no other faults.
-      const movedLinks = [move.link, move.redirectedTo.link];
-      const moved = applyMove(this.#topology, move, move.redirectedTo);
-      return new Reachability(moved).without(blocked.filter(({ link }) => !movedLinks.includes(link)));
-    }
     const fullyBlocked = new Set<string>();
     const bySource = new Map<string, Set<string>>();
     for (const { link, direction, sources } of blocked) {
@@ -170,12 +154,4 @@ export class Reachability {
       return [{ from: names(from), to: names(to), isMutual }];
     });
   }
-}
-
-/** Replaces the two links of a move with one, from the sender of `from` to the receiver of `to`. */
-function applyMove(topology: Topology, from: WireDirection, to: WireDirection): Topology {
-  const [own, other] = [from, to].map(({ link }) => topology.links.find(({ id }) => id === link));
-  if (own === undefined || other === undefined) return topology;
-  const link = { ...own, a: from.direction === 'a>b' ? own.a : own.b, b: to.direction === 'a>b' ? other.b : other.a };
-  return { ...topology, links: [...topology.links.filter((each) => each !== own && each !== other), link] };
 }

@@ -41,7 +41,7 @@ function getImpairment(
   const kind = kinds.faults[fault.kind];
   if (kind?.scope !== 'wire') return undefined;
   // No round trip uses the ports that a move leaves behind.
-  if (kind.getExpectedEffects(fault.params).some(({ quantity }) => quantity === 'moved')) return undefined;
+  if (fault.kind === 'move') return undefined;
   const impairment: PathImpairment = { delayNs: 0, jitterNs: 0, lossRatio: 0 };
   for (const desired of kind.getDesiredEffects(fault.params, direction, '')) {
     if (desired.kind === 'carrier' || desired.kind === 'send' || desired.kind === 'join' || desired.kind === 'redirect')

@@ -13,7 +13,9 @@ export function* iterateActiveSteps<T extends StepContainer>(items: readonly T[]
   if (runtimeTimedItems.length > 0) yield runtimeTimedItems;
   const spans = items
     .filter(({ step }) => step.starts === undefined)
-    .flatMap((item) => item.step.active.map(({ fromNs, toNs }) => ({ item, fromNs, toNs })))
+    .flatMap((item) =>
+      item.step.active.map(({ fromNs, toNs }) => ({ item, fromNs, toNs: item.step.keep ? Infinity : toNs })),
+    )
     .filter(({ fromNs, toNs }) => toNs > fromNs)
     .sort((a, b) => a.fromNs - b.fromNs);
   const indexByItem = new Map(items.map((item, index) => [item, index]));
@@ -62,7 +64,7 @@ function mayOverlap(step: PlannedStep, other: PlannedStep): boolean {
 /** Returns whether `step` starts at or after the end of `before`. */
 function follows(step: PlannedStep, before: PlannedStep): boolean {
   const from = getStartAnchor(step);
-  if (from === undefined) return false;
+  if (from === undefined || before.keep) return false;
   if (from.of === before.id && from.edge === 'end') return true;
   // This is the step's maximum duration. Other events can only end it earlier.
   const lengthNs = before.endNs - before.startNs;

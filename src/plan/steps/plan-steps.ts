@@ -32,16 +32,47 @@ export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
       const faults = planFaults(window.id);
       const active = planActivePeriods(context, path, data, window);
       if (active === undefined || isTooLong(context, path, faults, active)) return [];
+      if (data.keep === true) reportUnkeepableFaults(context, path, faults);
       const position = scenario.document.positionOf([...path, 'id']);
       const descriptions = faults.map((fault) => describeFault(fault, topology, kinds.faults));
       const describe = descriptions.join('; ');
       if (act !== undefined) return [{ ...window, position, active: [], faults, act, describe: describeAction(act) }];
       const describeEach = descriptions.length > 1 && { describeEach: descriptions };
-      return [{ ...window, position, active, faults, ...(guard && { guard }), describe, ...describeEach }];
+      return [
+        {
+          ...window,
+          position,
+          active,
+          ...(data.keep === true && { keep: true }),
+          faults,
+          ...(guard && { guard }),
+          describe,
+          ...describeEach,
+        },
+      ];
     });
   });
   validateAttachedSteps(context, steps);
   return steps.sort(compareByStart);
+}
+
+/** Reports the faults that `keep` does not support, because they need to know their end in advance. */
+function reportUnkeepableFaults(
+  { problems, kinds }: PlanContext,
+  path: YamlPath,
+  faults: readonly PlannedFault[],
+): void {
+  for (const { kind: name, params } of faults) {
+    const kind = kinds.faults[name];
+    if (kind?.scope !== 'wire') {
+      problems.add([...path, 'keep'], `'keep' applies only to link faults, and ${name} acts inside a node`);
+    } else if (kind.variesOverTime?.(params) === true || (kind.getMaxDuration?.(params).ns ?? Infinity) < Infinity) {
+      problems.add(
+        [...path, 'keep'],
+        `this ${name} fault cannot be kept, because it varies over time or has a maximum duration`,
+      );
+    }
+  }
 }
 
 function describeAction({ node, argv, rc }: PlannedAction): string {

@@ -6,7 +6,7 @@ import type { PacketObservation } from '../../wire/link-namespace.ts';
 
 export interface JourneyContext {
   readonly sender: string;
-  readonly getLinkEndpoints: LinkEndsLookup;
+  readonly getLinkEndpoints: (sighting: PacketObservation) => ReturnType<LinkEndsLookup>;
   /** Returns whether a switch was dropping frames that arrived at this port. */
   readonly wasBlocked: (port: TopologyEndpoint, atNs: number) => boolean;
 }

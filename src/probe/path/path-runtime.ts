@@ -26,6 +26,7 @@ export const startPath: StartProbe<PathParams> = (params, ok, context) => {
     ...packetWatch,
     onReport(report) {
       if (report.type === 'link') tracker.addLinkEvent(report);
+      else if (report.type === 'boundary') tracker.addObstacles(report.obstacles, report.fromNs);
       else if (report.type === 'stream' && report.id === id) tracker.add(report);
       packetWatch.onReport?.(report);
     },

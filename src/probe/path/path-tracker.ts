@@ -1,11 +1,11 @@
-import { groupBy } from '../../collections/group-by.ts';
 import { getOrCreate } from '../../collections/maps.ts';
+import type { Obstacle } from '../../desired-state/obstacle.ts';
 import { endpointName, findLinksByName, type Topology } from '../../lab/topology.ts';
-import { createLinkEndsLookup } from '../../observe/topology-queries.ts';
 import type { LinkObservation, SetSignal } from '../../observe/observations.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import type { StreamReport } from '../../wire/link-namespace.ts';
+import { Cabling } from './cabling.ts';
 import { PacketJourney, type JourneyContext } from './packet-journey.ts';
 import { getReceivers, type PathParams } from './path.ts';
 import { formatLinkPath } from './path-format.ts';
@@ -30,7 +30,10 @@ export class PathTracker {
   readonly #timeoutNs: number;
   readonly #setSignal: SetSignal;
   readonly #receivers: readonly string[];
-  readonly #minHopsByNode: ReadonlyMap<string, number>;
+  readonly #topology: Topology;
+  readonly #initialCabling: Cabling;
+  /** The cabling after each start or end of a move, sorted by time. */
+  readonly #cablingChanges: { readonly tNs: number; readonly cabling: Cabling }[] = [];
   /** The IDs of the links in the `over` parameter, keyed by the names used there. */
   readonly #countedLinks: ReadonlyMap<string, string | undefined>;
   readonly #journeyContext: JourneyContext;
@@ -50,11 +53,12 @@ export class PathTracker {
     this.#timeoutNs = params.timeout;
     this.#setSignal = set;
     this.#receivers = getReceivers(params);
-    this.#minHopsByNode = computeMinHops(params.from, topology);
+    this.#topology = topology;
+    this.#initialCabling = new Cabling(topology, params.from, []);
     this.#countedLinks = new Map(params.over?.map((name) => [name, findLinksByName(name, topology)[0]?.id]));
     this.#journeyContext = {
       sender: params.from,
-      getLinkEndpoints: createLinkEndsLookup(topology),
+      getLinkEndpoints: (sighting) => this.#getCabling(sighting.tNs).getLinkEndpoints(sighting),
       wasBlocked: (port, atNs) =>
         this.#blockingChangesByPort.get(endpointName(port))?.findLast(({ tNs }) => tNs <= atNs)?.isBlocked ?? false,
     };
@@ -67,12 +71,26 @@ export class PathTracker {
     if (isBlocked !== wasBlocked) changes.push({ tNs: event.tNs, isBlocked });
   }
 
+  /** Records which nodes are moved from `tNs` on. */
+  addObstacles(obstacles: readonly Obstacle[], tNs: number): void {
+    const moves = obstacles.flatMap(({ link, direction, redirectedTo, isMovedNode }) =>
+      isMovedNode && redirectedTo ? [{ node: { link, direction }, placeholder: redirectedTo }] : [],
+    );
+    if (JSON.stringify(moves) === JSON.stringify(this.#getCabling(tNs).moves)) return;
+    this.#cablingChanges.push({ tNs, cabling: new Cabling(this.#topology, this.#journeyContext.sender, moves) });
+  }
+
+  #getCabling(atNs: number): Cabling {
+    return this.#cablingChanges.findLast(({ tNs }) => tNs <= atNs)?.cabling ?? this.#initialCabling;
+  }
+
   add(report: StreamReport): void {
     const { firstSequence, trace } = report;
     for (const [k, sentNs] of report.sentNs.entries()) this.#packets.set(firstSequence + k, { sentNs });
     this.#traceIncompleteUntilNs = trace?.incompleteUntilNs ?? Infinity;
     for (const sighting of trace?.sightings ?? []) {
-      if (sighting.sequence >= this.#firstPendingSequence) this.#getJourney(sighting.sequence).add(sighting);
+      if (sighting.sequence < this.#firstPendingSequence) continue;
+      this.#getJourney(sighting.sequence).add(this.#getCabling(sighting.tNs).relocate(sighting));
     }
     for (const [k, sequence] of report.receivedSequence.entries()) {
       this.#receive(sequence, this.#receivers[report.receiverIndexes[k]!]!, report.receivedNs[k]!);
@@ -143,24 +161,12 @@ export class PathTracker {
     if (this.#receivers.length > 1) set('receiver', node);
     set('way', path && formatLinkPath(path));
     set('hops', path && path.length);
-    set('detour', path && path.length - this.#minHopsByNode.get(node)!);
+    // The shortest path is unknown if a node moved while the packet was on its way.
+    const cabling = this.#getCabling(sentNs);
+    const minHops = cabling === this.#getCabling(received.atNs) ? cabling.minHopsByNode.get(node) : undefined;
+    set('detour', path === null || minHops === undefined ? null : path.length - minHops);
     for (const [name, id] of this.#countedLinks) {
       set(instancePath('over', name), path && path.filter((link) => link === id).length);
     }
   }
-}
-
-/** Returns the minimum hop count to each reachable node, by breadth-first search. */
-function computeMinHops(from: string, { links }: Topology): ReadonlyMap<string, number> {
-  const directedLinks = links.flatMap(({ a, b }) => [
-    { source: a.node, destination: b.node },
-    { source: b.node, destination: a.node },
-  ]);
-  const outgoing = groupBy(directedLinks, ({ source }) => source);
-  const hops = new Map([[from, 0]]);
-  for (const [node, count] of hops) {
-    for (const { destination } of outgoing.get(node) ?? [])
-      if (!hops.has(destination)) hops.set(destination, count + 1);
-  }
-  return hops;
 }

@@ -2,7 +2,11 @@ import { minOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import { directionKey, type DirectionState } from '../../desired-state/direction-state.ts';
-import { ANNOUNCEMENT_TIMES_NS, buildAnnouncements, type AnnouncedInterface } from '../../fault/move/announcements.ts';
+import {
+  ANNOUNCEMENT_TIMES_NS,
+  buildAnnouncements,
+  type AnnouncedInterface,
+} from '../../desired-state/frames/announcements.ts';
 import { openPacketSender } from '../../linux/packet/packet-sender.ts';
 import { DatagramSender } from '../../linux/socket/datagram-sender.ts';
 import { libc } from '../../linux/syscall/libc.ts';
@@ -15,6 +19,9 @@ import { paddedFrame } from './frame-injector.ts';
 
 /** Enough for a neighbor advertisement with many VLAN tags. */
 const MAX_FRAME_BYTES = 256;
+
+/** The value of IFLA_BRPORT_STATE for a bridge port that forwards frames. */
+const BR_STATE_FORWARDING = 3;
 
 /** The rounds of announcements that follow one arrival of a node at a switch port. */
 interface AnnouncementSeries {
@@ -124,7 +131,10 @@ export class MoveAnnouncer {
   #listInterfaces(nsid: number, state: InterfaceState | undefined, vlans: readonly number[]): AnnouncedInterface[] {
     if (state?.adminUp !== true) return [];
     const { interfaces, addresses } = this.#context;
-    const uppers = interfaces.list(nsid).filter(({ stack }) => stack.lower === state.index);
+    const bridgeIndex = state.portState === BR_STATE_FORWARDING ? state.masterIndex : 0;
+    const uppers = interfaces
+      .list(nsid)
+      .filter(({ index, stack }) => stack.lower === state.index || index === bridgeIndex);
     return [
       { mac: state.mac, vlans, addresses: addresses.list(nsid, state.index) },
       ...uppers.flatMap((upper) =>

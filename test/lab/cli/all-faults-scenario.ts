@@ -44,6 +44,7 @@ function createSteps(netem: boolean): readonly FaultStep[] {
     { at: 2.3, for: 3, loop: { deaf: 'sw-b:eth2' } },
     { at: 4.5, for: 1, 'node-pause': { node: 'r2' } },
     { at: 4.6, for: 1, 'node-stop': { node: 'h1' } },
+    { at: 4.7, for: 1, move: { node: 'r1', to: 'sw-b', downtime: '100ms' } },
   ]; // prettier-ignore
 }
 

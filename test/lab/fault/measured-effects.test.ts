@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import { faultKinds } from '../../../src/fault/registry.ts';
 import { PROTOCOL_CLASSES } from '../../../src/desired-state/desired-effect.ts';
 import { CLASS_CASES, frameClasses } from './frame-classes.ts';
+import { moves } from './move/move.ts';
 import { processFaults } from './processes.ts';
 import { PROTOCOL_WORDS, protocols } from './protocols/protocols.ts';
 import { RunEvents } from './run-events.ts';
 import { serviceFaults } from './services.ts';
 import { linkFaults } from './link-faults.ts';
 
-const scenarios = [linkFaults, frameClasses, protocols, processFaults, serviceFaults];
+const scenarios = [linkFaults, moves, frameClasses, protocols, processFaults, serviceFaults];
 
 /** Measures the real effects of faults in the embedded kernel with independent tools. */
 describe('fault effects measured by independent tools', function () {

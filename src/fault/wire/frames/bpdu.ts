@@ -1,6 +1,6 @@
 import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
 import { macToBytes } from '../../../net/mac-address.ts';
-import { buildEthernetFrame, encodeU16BE } from './ethernet.ts';
+import { buildEthernetFrame, encodeU16BE } from '../../../desired-state/frames/ethernet.ts';
 
 /** IEEE 802.1D-2004 table 7-10. */
 const BRIDGE_GROUP_ADDRESS = '01:80:c2:00:00:00';

@@ -3,7 +3,7 @@ import { ETHER_TYPE } from '../../../net/protocol-numbers.ts';
 import { internetChecksum } from '../../../net/internet-checksum.ts';
 import { addressBytes, getIpFamily } from '../../../net/ip-address.ts';
 import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
-import { buildEthernetFrame, encodeU16BE } from './ethernet.ts';
+import { buildEthernetFrame, encodeU16BE } from '../../../desired-state/frames/ethernet.ts';
 
 /** The IANA protocol number, followed by the multicast addresses of RFC 5798 5.1.1.2, 5.1.2.2 and 7.3. */
 const VRRP = 112;

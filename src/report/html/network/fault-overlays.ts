@@ -1,5 +1,6 @@
 import { getOwn } from '../../../collections/maps.ts';
 import type { RunTimes } from '../../../check/run-times.ts';
+import { getMovePorts, type MoveParams } from '../../../fault/move/move.ts';
 import type { FaultTarget } from '../../../fault/planned-fault.ts';
 import { faultKinds } from '../../../fault/registry.ts';
 import { endpointName, type Topology } from '../../../lab/topology.ts';
@@ -30,6 +31,11 @@ function toFaultLabel(kind: FaultKind<unknown>, params: unknown, description: st
   }
   const isShort = description.length <= MAX_LABEL_LENGTH;
   return { label: isShort ? description : kind.name.replaceAll('-', ' '), style };
+}
+
+/** The diagram keeps the layout of the lab file, so the two links of a move say where the node is. */
+function toMoveLabel(node: string, isOldLink: boolean): OverlayState {
+  return isOldLink ? { label: `${node} moved away`, style: 'bad' } : { label: `${node} is here`, style: 'wait' };
 }
 
 function formatEffect(effect: ExpectedEffect, isTotalOutage: boolean): string | readonly [] {
@@ -79,6 +85,17 @@ export function buildFaultOverlays(
       if (kind === undefined) return [];
       const description = describeEach?.[fault] ?? describe;
       const key = `${id}#${fault}`;
+      const ports = getMovePorts({ kind: name, params });
+      if (ports !== undefined) {
+        const { node } = params as MoveParams;
+        return target.directions.map(({ link, direction }) => ({
+          target: { type: 'direction', link, direction },
+          source: id,
+          stateTableIndex: internStates({ true: toMoveLabel(node, link === ports.node.link) }),
+          steps,
+          description,
+        }));
+      }
       const { label, style } = toFaultLabel(kind, params, description);
       // A trace fault applies a series of rows with changing values. Its label shows the average over all rows.
       const stateTableIndex = internStates({

@@ -19,6 +19,8 @@ topology:
         - ip address add 10.200.0.1/24 dev lo
         - ip address add 10.201.0.1/24 dev lo
     sw: { image: chaos/bridge }
+    new-sw: { image: chaos/bridge }
+    spare: { image: chaos/bridge }
   links:
     - endpoints: [router:eth1, peer:eth1]
       vars: { chaos: { name: trunk, rate: 10mbit } }
@@ -26,3 +28,4 @@ topology:
       vars: { chaos: { name: bonded, rate: 10mbit } }
     - endpoints: [router:eth3, sw:eth1]
       vars: { chaos: { name: bridged, rate: 10mbit } }
+    - endpoints: [new-sw:eth1, spare:eth1]

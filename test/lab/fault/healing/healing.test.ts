@@ -44,6 +44,7 @@ const CASES: readonly HealingCase[] = [
     { 'duplicate-ip': { ...fromPeer, address: '10.0.0.1' } },
     { 'mac-flapping': { ...fromPeer, of: 'router:eth2' } },
   ] },
+  { name: 'a move', faults: [{ move: { node: 'router:eth1', to: 'new-sw', downtime: '100ms' } }] },
   { name: 'withdrawn, leaked and discarded routes', nodes: BOTH_ROUTERS, faults: [
     ...['10.250.0.0/24', '10.3.0.0/16', '10.4.0.0/16', '10.7.0.0/16', 'FD03:0::/64'].map((withdraw) => ({ route: { ...router, withdraw } })),
     ...['10.200.0.0/24', '10.201.0.0/24'].map((withdraw) => ({ route: { ...peer, withdraw } })),

@@ -23,6 +23,7 @@ topology:
   nodes:
     sw-a: { group: switches, env: { BRIDGE_PRIORITY: 4096 } }
     sw-b: { group: switches, env: { BRIDGE_PRIORITY: 8192, PORT_COST_eth2: 100 } }
+    unused: { image: chaos/bridge } # gives sw-b a spare port for `move`
     r1:
       group: routers
       exec:
@@ -71,3 +72,6 @@ topology:
     - endpoints: [r2:eth1, sw-b:eth4]
       mtu: 1500
       vars: { chaos: { name: to-r2, rate: 10mbit } }
+    - endpoints: [unused:eth1, sw-b:eth5]
+      mtu: 1500
+      vars: { chaos: { name: to-unused, rate: 5mbit } }

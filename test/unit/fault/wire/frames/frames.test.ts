@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { buildArpFrame } from '../../../../../src/fault/wire/frames/arp.ts';
+import { buildArpFrame } from '../../../../../src/desired-state/frames/arp.ts';
 import { buildConfigBpdu, buildTopologyChangeBpdu } from '../../../../../src/fault/wire/frames/bpdu.ts';
 import { internetChecksum } from '../../../../../src/net/internet-checksum.ts';
 import { addressBytes } from '../../../../../src/net/ip-address.ts';
-import { buildNeighborAdvert } from '../../../../../src/fault/wire/frames/neighbor-advert.ts';
+import { buildNeighborAdvert } from '../../../../../src/desired-state/frames/neighbor-advert.ts';
 import { buildVrrpAdvert } from '../../../../../src/fault/wire/frames/vrrp.ts';
 import { decodeFrame } from '../../../../../src/observe/decode/decode.ts';
 import type { CraftedFrame } from '../../../../../src/desired-state/desired-effect.ts';

@@ -1,6 +1,6 @@
-import { MIN_ETHERNET_FRAME_BYTES } from '../../../net/protocol-numbers.ts';
-import { macToBytes } from '../../../net/mac-address.ts';
-import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
+import { MIN_ETHERNET_FRAME_BYTES } from '../../net/protocol-numbers.ts';
+import { macToBytes } from '../../net/mac-address.ts';
+import type { CraftedFrame } from '../desired-effect.ts';
 
 /** Helpers that build the frames that faults send. All fields are big-endian. */
 

@@ -1,7 +1,7 @@
-import { ETHER_TYPE } from '../../../net/protocol-numbers.ts';
-import { addressBytes } from '../../../net/ip-address.ts';
-import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
-import { macToBytes } from '../../../net/mac-address.ts';
+import { ETHER_TYPE } from '../../net/protocol-numbers.ts';
+import { addressBytes } from '../../net/ip-address.ts';
+import type { CraftedFrame } from '../desired-effect.ts';
+import { macToBytes } from '../../net/mac-address.ts';
 import { BROADCAST_MAC, buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
 /** RFC 826: Ethernet, IPv4, and address lengths 6 and 4. */

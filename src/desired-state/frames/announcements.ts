@@ -1,8 +1,8 @@
-import type { CraftedFrame } from '../../desired-state/desired-effect.ts';
+import type { CraftedFrame } from '../desired-effect.ts';
 import { ETHER_TYPE } from '../../net/protocol-numbers.ts';
-import { buildArpFrame } from '../wire/frames/arp.ts';
-import { encodeU16BE } from '../wire/frames/ethernet.ts';
-import { buildNeighborAdvert } from '../wire/frames/neighbor-advert.ts';
+import { buildArpFrame } from './arp.ts';
+import { encodeU16BE } from './ethernet.ts';
+import { buildNeighborAdvert } from './neighbor-advert.ts';
 
 /**
  * When each round of announcements is sent, counted from the arrival of the node. QEMU's defaults are five rounds, a
@@ -10,7 +10,7 @@ import { buildNeighborAdvert } from '../wire/frames/neighbor-advert.ts';
  */
 export const ANNOUNCEMENT_TIMES_NS: readonly number[] = [0, 50e6, 200e6, 450e6, 800e6];
 
-/** The interface that moves, or a VLAN or macvlan interface on top of it. */
+/** The interface that moves, or a VLAN, macvlan or bridge interface on top of it. */
 export interface AnnouncedInterface {
   readonly mac: string;
   /** The VLAN tags of its frames on the link, outermost first. */

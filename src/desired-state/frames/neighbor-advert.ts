@@ -1,8 +1,8 @@
-import { ETHER_TYPE } from '../../../net/protocol-numbers.ts';
-import { internetChecksum } from '../../../net/internet-checksum.ts';
-import { addressBytes } from '../../../net/ip-address.ts';
-import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
-import { macToBytes } from '../../../net/mac-address.ts';
+import { ETHER_TYPE } from '../../net/protocol-numbers.ts';
+import { internetChecksum } from '../../net/internet-checksum.ts';
+import { addressBytes } from '../../net/ip-address.ts';
+import type { CraftedFrame } from '../desired-effect.ts';
+import { macToBytes } from '../../net/mac-address.ts';
 import { buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
 const ICMPV6 = 58;

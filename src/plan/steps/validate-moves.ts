@@ -1,0 +1,84 @@
+import { getMovePorts } from '../../fault/move/move.ts';
+import { createLanLookup, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
+import type { SignalPlanContext } from '../plan-context.ts';
+import type { PlannedObserver, PlannedStep } from '../plan.ts';
+import { findConcurrentSets, iterateActiveSteps } from './concurrent-steps.ts';
+
+/** The observers that take the LAN of each interface from the lab file. */
+const LAN_OBSERVERS: readonly string[] = ['address', 'bfd', 'bgp', 'isis', 'ospf', 'vrrp'];
+
+/** Rejects the uses of `move` that would invalidate something that chaos derives from the lab file's topology. */
+export function validateMoves(
+  context: SignalPlanContext,
+  steps: readonly PlannedStep[],
+  observers: readonly PlannedObserver[],
+): void {
+  if (!steps.some((step) => hasFault(step, 'move'))) return;
+  const problems = [
+    ...findPartitionProblems(steps),
+    ...steps.flatMap((step) => findLanProblems(context, step, observers)),
+  ];
+  // Repetitions of a step have the same problems.
+  const distinct = new Map(problems.map((problem) => [problem.message, problem]));
+  for (const { step, message } of distinct.values()) context.problems.addAt(step.position, message);
+}
+
+interface MoveProblem {
+  readonly step: PlannedStep;
+  readonly message: string;
+}
+
+function findPartitionProblems(steps: readonly PlannedStep[]): readonly MoveProblem[] {
+  const items = steps.filter((step) => hasFault(step, 'move') || hasFault(step, 'partition')).map((step) => ({ step }));
+  return [...iterateActiveSteps(items)].flatMap(findConcurrentSets).flatMap((concurrent) => {
+    const [moving, splitting] = ['move', 'partition'].map((kind) =>
+      concurrent.find(({ step }) => hasFault(step, kind)),
+    );
+    if (moving === undefined || splitting === undefined) return [];
+    const message = `the partition of step '${getName(splitting.step)}' cannot be active during the move of step '${getName(moving.step)}', because the node may change sides; use black-hole on the links between the sides`;
+    return [{ step: splitting.step, message }];
+  });
+}
+
+function findLanProblems(
+  { topology, signals }: SignalPlanContext,
+  step: PlannedStep,
+  observers: readonly PlannedObserver[],
+): readonly MoveProblem[] {
+  return step.faults.flatMap((fault) => {
+    const ports = getMovePorts(fault);
+    if (ports === undefined) return [];
+    const [node, port] = [getSender(ports.node, topology), getSender(ports.newPort, topology)];
+    const getLan = createLanLookup(topology);
+    if (node === undefined || port === undefined || getLan(node) === getLan(port)) return [];
+    const nodeSignals = [...signals.values()].filter(
+      ({ path, states = [] }) =>
+        states.includes(node.node) ||
+        path
+          .split(/[.[\]",]/u)
+          .slice(1)
+          .includes(node.node),
+    );
+    return observers
+      .filter(
+        ({ id, kind }) => LAN_OBSERVERS.includes(kind) && nodeSignals.some(({ path }) => path.startsWith(`${id}.`)),
+      )
+      .map(({ id, kind }) => ({
+        step,
+        message: `step '${getName(step)}' moves ${node.node} to another LAN, where the ${kind} observer '${id}' cannot follow it; leave ${node.node} out of the observer's nodes`,
+      }));
+  });
+}
+
+function getSender({ link, direction }: WireDirection, { links }: Topology): TopologyEndpoint | undefined {
+  return links.find(({ id }) => id === link)?.[direction === 'a>b' ? 'a' : 'b'];
+}
+
+function hasFault({ faults }: PlannedStep, kind: string): boolean {
+  return faults.some((fault) => fault.kind === kind);
+}
+
+function getName({ id }: PlannedStep): string {
+  return id.replace(/\[\d+\]$/u, '');
+}
