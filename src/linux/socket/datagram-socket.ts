@@ -86,6 +86,8 @@ export function connectUdpFrom(node: SocketNamespace, endpoints: SocketEndpoints
   const fd = openClientSocket(node, DATAGRAM_SOCKET_TYPE, endpoints);
   setReceiveBuffer(fd, RECEIVE_BUFFER_BYTES);
   const socket = createSocket(endpoints.target.family === 'ipv4' ? 'udp4' : 'udp6').bind({ fd });
+  // Node.js has just set SO_REUSEADDR. With it, two sockets can get the same ephemeral port, and one gets both replies.
+  setSocketOption(fd, SO.REUSEADDR, 0);
   socket.connect(endpoints.port, endpoints.target.address);
   return socket;
 }
