@@ -72,6 +72,11 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
   const wallLimitNs = parseDurationAt(context, ['wall-limit'], data['wall-limit'], {
     positive: true,
   });
+  if (data.needs?.kernel !== undefined && topology.attached !== undefined) {
+    problems.add(['needs', 'kernel'], 'an existing lab cannot use the embedded kernel', {
+      hint: "remove 'kernel', or name a lab file in 'lab'",
+    });
+  }
   problems.throwIfAny();
   const blockDiskNodes = findBlockDiskNodes(context, steps);
   return {
@@ -97,6 +102,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
     ...(answers.length > 0 && { answers }),
     needs: {
       netem: data.needs?.netem === true || steps.some((step) => getStepImpairments(context, step).some(needsNetem)),
+      ...(data.needs?.kernel !== undefined && { kernel: data.needs.kernel }),
       ...(data.needs?.memory !== undefined && { memoryBytes: data.needs.memory }),
       ...(blockDiskNodes.length > 0 && { blockDiskNodes }),
     },

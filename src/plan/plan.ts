@@ -43,6 +43,8 @@ export interface Plan {
   readonly answers?: readonly PlannedAnswer[];
   readonly needs: {
     readonly netem: boolean;
+    /** Set if the scenario asks for the full embedded kernel. */
+    readonly kernel?: 'full';
     /** The total memory of all nodes, if the scenario specifies it. */
     readonly memoryBytes?: number;
     /** The nodes whose disks must be block devices. Never empty. */

@@ -14,6 +14,9 @@ const MAX_SCRIPT_BYTES = 1 << 18;
 
 const BLOCK_DISK_REASON = "a power failure ('unsynced: lose') needs the full embedded kernel";
 
+/** The Debian packages that control the kernel's NFS client, NFS server or NBD client. */
+const NETWORK_STORAGE_PACKAGES: readonly string[] = ['nbd-client', 'nfs-common', 'nfs-kernel-server'];
+
 /** Returns the kernel features that a run's faults and its lab's commands need. */
 export function findKernelRequirements(
   plan: Plan,
@@ -21,10 +24,12 @@ export function findKernelRequirements(
 ): KernelRequirements {
   const features = findLabKernelFeatures(plan.topology);
   const isNetem = ({ type, name }: KernelFeature): boolean => type === 'qdisc' && name === 'netem';
+  // A fault that needs block devices is rejected separately for the other drivers.
+  const hasBlockDisks = driver === 'netns' && plan.needs.blockDiskNodes !== undefined;
+  const embeddedOnlyReason = hasBlockDisks ? BLOCK_DISK_REASON : explainFullKernelOnly(plan);
   return {
     config: chooseKernelConfig(plan),
-    // A fault that needs block devices is rejected separately for the other drivers.
-    ...(driver === 'netns' && plan.needs.blockDiskNodes !== undefined && { embeddedOnlyReason: BLOCK_DISK_REASON }),
+    ...(embeddedOnlyReason !== undefined && { embeddedOnlyReason }),
     size: estimateLabSize(plan),
     netem: (plan.needs.netem && !noFaults) || features.some(isNetem),
     features: features.filter((feature) => !isNetem(feature)),
@@ -33,8 +38,8 @@ export function findKernelRequirements(
 }
 
 /**
- * Chooses the embedded kernel configuration. Docker needs the full one, and so do power failures and commands that load
- * BPF or create file systems.
+ * Chooses the embedded kernel configuration. Docker needs the full one, and so do power failures, NFS, NBD, and
+ * commands that load BPF or create file systems.
  */
 export function chooseKernelConfig(
   { topology, needs }: Pick<Plan, 'topology' | 'needs'>,
@@ -42,14 +47,36 @@ export function chooseKernelConfig(
 ): KernelConfig {
   const needsFullKernel =
     needs.blockDiskNodes !== undefined ||
+    explainFullKernelOnly({ topology, needs }) !== undefined ||
     topology.nodes.some((node) => listNodeCommands(node).some(usesBpfOrDiskTools));
   return docker?.place === 'guest' || needsFullKernel ? 'full' : 'lab';
+}
+
+/**
+ * Returns why the lab must run in the full embedded kernel, or undefined if it need not. On the host kernel, NBD devices
+ * belong to the whole machine, and a mount whose server is gone can block processes and sync(2) until the next reboot.
+ */
+function explainFullKernelOnly({ topology, needs }: Pick<Plan, 'topology' | 'needs'>): string | undefined {
+  if (needs.kernel === 'full') return "'needs: {kernel: full}' requires the full embedded kernel";
+  const node = topology.nodes.find(usesNetworkStorage);
+  return node && `node '${node.name}' uses NFS or NBD, so the lab needs the full embedded kernel`;
+}
+
+function usesNetworkStorage(node: TopologyNode): boolean {
+  if (node.packages?.some((name) => NETWORK_STORAGE_PACKAGES.includes(name)) === true) return true;
+  return listNodeCommands(node, [...node.exec, node.settings?.command ?? []])
+    .map((words) => words.join(' ').replace(/(?:^| )#.*/, ''))
+    .some(
+      (line) =>
+        /\b(?:exportfs|mount\.nfs4?|nbd-client|rpc\.nfsd)\b/.test(line) ||
+        /\bmount\b.* (?:-t ?|--types[ =])nfs[4d]?\b/.test(line),
+    );
 }
 
 function usesBpfOrDiskTools(words: readonly string[]): boolean {
   const line = words.join(' ');
   return (
-    /\b(?:bpftool|losetup|mke2fs|mkfs(?:\.\w+)?|nbd-client)\b/.test(line) ||
+    /\b(?:bpftool|losetup|mke2fs|mkfs(?:\.\w+)?)\b/.test(line) ||
     /\bip\b.* vrf e/.test(line) ||
     /\btc\b.* bpf\b/.test(line)
   );
@@ -62,11 +89,11 @@ export function findLabKernelFeatures(topology: Topology): readonly KernelFeatur
 }
 
 /**
- * Returns a node's startup commands, each split into words. Includes the `exec` lines, the commands in their shell
- * arguments, and the commands in mounted scripts that they run.
+ * Returns a node's startup commands, each split into words. Includes `lines`, the commands in their shell arguments,
+ * and the commands in mounted scripts that they run.
  */
-function listNodeCommands(node: TopologyNode): readonly (readonly string[])[] {
-  const texts = node.exec.flatMap((argv) => [argv.join(' '), ...argv.map((w) => readBoundScript(node, w))]);
+function listNodeCommands(node: TopologyNode, lines = node.exec): readonly (readonly string[])[] {
+  const texts = lines.flatMap((argv) => [argv.join(' '), ...argv.map((w) => readBoundScript(node, w))]);
   return texts.flatMap((text) => text.split(/[;&|\n]+/).map((line) => line.trim().split(/\s+/)));
 }
 

@@ -125,6 +125,7 @@ export interface VariantData {
 }
 
 export interface NeedsData {
+  readonly kernel?: 'full' | undefined;
   readonly netem?: boolean | undefined;
   /** In bytes. */
   readonly memory?: number | undefined;
@@ -259,6 +260,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   needs: z
     .strictObject({
       netem: z.boolean().optional(),
+      kernel: z.enum(['full']).optional().describe('run only in the full embedded kernel, never on the host kernel'),
       memory: size({ min: MEGABYTE, max: MAX_MEMORY_BYTES })
         .optional()
         .describe('the total memory that the nodes need, if it exceeds the estimate for their images'),

@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Topology, TopologyNode } from '../../../src/lab/topology.ts';
-import { chooseKernelConfig, findLabKernelFeatures } from '../../../src/runner/kernel-needs.ts';
+import type { Plan } from '../../../src/plan/plan.ts';
+import { chooseKernelConfig, findKernelRequirements, findLabKernelFeatures } from '../../../src/runner/kernel-needs.ts';
 
 const position = { file: 'x.clab.yml', line: 1, column: 1 };
 
@@ -85,5 +86,46 @@ describe('chooseKernelConfig', () => {
     assert.equal(chooseKernelConfig(bare, { place: 'guest', why: '' }), 'full');
     assert.equal(chooseKernelConfig(bare, { place: 'own', why: '' }), 'lab');
     assert.equal(chooseKernelConfig(bare, null), 'lab');
+  });
+});
+
+describe('findKernelRequirements', () => {
+  function findNeeds(node: Partial<TopologyNode>, needs: Partial<Plan['needs']> = {}, driver = 'netns'): unknown[] {
+    const plan = { topology: lab(node), needs: { netem: false, ...needs }, steps: [], probes: [], observers: [] };
+    const { config, embeddedOnlyReason } = findKernelRequirements(plan as unknown as Plan, { driver, noFaults: false });
+    return [config, embeddedOnlyReason];
+  }
+  const networkStorage = ['full', "node 'a' uses NFS or NBD, so the lab needs the full embedded kernel"];
+
+  for (const line of [
+    'mount -t nfs server:/ /mnt',
+    'mount -o soft -t nfs4 server:/ /mnt',
+    'mount --types=nfsd nfsd /proc/fs/nfsd',
+    '/sbin/mount.nfs server:/ /mnt',
+    'sh -c exportfs -a && rpc.nfsd 8',
+    'nbd-client server /dev/nbd0',
+  ])
+    it(`keeps ${line} off the host kernel, in exec and in cmd`, () => {
+      assert.deepEqual(findNeeds({ exec: [line.split(' ')] }), networkStorage);
+      assert.deepEqual(findNeeds({ settings: { command: line.split(' ') } }), networkStorage);
+    });
+
+  it('keeps a lab with an NFS or NBD package off the host kernel', () => {
+    for (const name of ['nfs-common', 'nfs-kernel-server', 'nbd-client'])
+      assert.deepEqual(findNeeds({ packages: [name] }), networkStorage);
+  });
+
+  it('keeps NFS in containers off the host kernel', () => {
+    assert.deepEqual(findNeeds({ exec: [['rpc.nfsd']] }, {}, 'containerlab'), networkStorage);
+  });
+
+  for (const line of ['mount -t tmpfs nfs /srv/nfs', 'nbd-server', 'sh -c true # no exportfs here'])
+    it(`allows any kernel for ${line}`, () => {
+      assert.deepEqual(findNeeds({ exec: [line.split(' ')] }), ['lab', undefined]);
+    });
+
+  it('uses only the full kernel if the scenario asks for it', () => {
+    const reason = "'needs: {kernel: full}' requires the full embedded kernel";
+    assert.deepEqual(findNeeds({}, { kernel: 'full' }), ['full', reason]);
   });
 });
