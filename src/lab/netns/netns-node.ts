@@ -11,7 +11,7 @@ import {
 } from '../../linux/syscall/namespaces.ts';
 import { withNetlink } from '../../linux/netlink/socket.ts';
 import { setLinkUp } from '../../linux/rtnetlink/link.ts';
-import { VforkProcess, type ProcessExitStatus } from '../../linux/process/vfork.ts';
+import { VforkProcess } from '../../linux/process/vfork.ts';
 import type { TmpfsDirectory } from '../../service/service.ts';
 import { hasBusyboxShell } from '../../service/busybox-shell.ts';
 import type {
@@ -223,14 +223,19 @@ export class NetnsNode implements StartedNode, ServiceNode {
 
   /** Kills all processes and discards the node's writes, except those to its disks. The network namespace stays. */
   async crash(): Promise<void> {
-    await this.#killInit();
+    if (!(await this.#killInit())) {
+      throw new Error(
+        `the processes of node '${this.name}' did not exit within ${EXIT_TIMEOUT_MS / 1000} s. ` +
+          'They may be blocked on an NFS or NBD mount. Unmount it before the node stops',
+      );
+    }
     this.#closeTmpfsRootFd();
     const { net, ...others } = this.#namespaceFds;
     closeNamespaces(others);
     this.#namespaceFds = { net };
   }
 
-  /** Kills all processes and closes the node's namespaces. */
+  /** Kills all processes and closes the node's namespaces. Processes that cannot exit end with the sandbox. */
   async stop(): Promise<void> {
     const exited = this.#killInit();
     this.#closeTmpfsRootFd();
@@ -245,18 +250,26 @@ export class NetnsNode implements StartedNode, ServiceNode {
     this.#tmpfsRootFd = null;
   }
 
-  async #killInit(): Promise<void> {
+  /** Returns false if init has not exited in time. */
+  async #killInit(): Promise<boolean> {
     const init = this.#init;
     this.#closeReadyFd();
-    if (init === null || init.exitStatus !== null) return;
-    const exited = new Promise<ProcessExitStatus>((resolve) => {
-      init.onExit(resolve);
+    if (init === null || init.exitStatus !== null) return true;
+    const exited = new Promise<boolean>((resolve) => {
+      const timer = setTimeout(resolve, EXIT_TIMEOUT_MS, false);
+      init.onExit(() => {
+        clearTimeout(timer);
+        resolve(true);
+      });
     });
     this.#isKilling = true;
     init.kill('SIGKILL');
-    await exited;
+    return exited;
   }
 }
+
+/** SIGKILL does not end a process that is writing back data to an NFS or NBD server that is gone. */
+const EXIT_TIMEOUT_MS = 10_000;
 
 let cachedNullFd: number | undefined;
 
