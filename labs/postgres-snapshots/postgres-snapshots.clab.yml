@@ -17,7 +17,8 @@ topology:
     servers:
       image: chaos/postgres
       # Autovacuum would start a process for each database every minute, which costs CPU time in a long run.
-      env: { POSTGRES_SETTINGS: autovacuum=off }
+      # A parallel index build can wait for its worker in a loop without system calls, which stalls the warp clock.
+      env: { POSTGRES_SETTINGS: autovacuum=off; max_parallel_maintenance_workers=0 }
 
   nodes:
     pg-a:
