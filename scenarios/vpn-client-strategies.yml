@@ -10,35 +10,29 @@ lab:
 
 params:
   down:
-    {
-      default: 10s,
-      min: 200ms,
-      about: 'mean length of a flap; each flap is up to 50% shorter or longer',
-    }
+    default: 10s
+    min: 200ms
+    about: 'mean length of a flap; each flap is up to 50% shorter or longer'
   up: { default: 15s, min: 1s, about: 'mean time between two flaps; it varies in the same way' }
   loss: { default: 100%, min: 1%, max: 100%, about: 'packet loss in each direction during a flap' }
   duration: { default: 60s, min: 10s, about: 'how long the path keeps flapping' }
   deadline: { default: 2s, min: 1s, max: 30s, about: 'how long a user waits for an answer' }
   ttl:
-    {
-      default: 30s,
-      min: 2s,
-      max: 1h,
-      about: 'lifetime of an entry for the cache strategy, in whole seconds',
-    }
+    default: 30s
+    min: 2s
+    max: 1h
+    about: 'lifetime of an entry for the cache strategy, in whole seconds'
 
 # One probe for each tunnel and strategy. labs/vpn-sites/app/front-end.py describes the strategies.
 probes:
   udp-plain:
-    http:
-      &user {
-        from: users,
-        to: front-end,
-        address: 10.1.0.10,
-        path: /udp/plain,
-        rate: 1/s,
-        timeout: $deadline,
-      }
+    http: &user
+      from: users
+      to: front-end
+      address: 10.1.0.10
+      path: /udp/plain
+      rate: 1/s
+      timeout: $deadline
   udp-short: { http: { <<: *user, path: /udp/short } }
   udp-retry: { http: { <<: *user, path: /udp/retry } }
   udp-heartbeat: { http: { <<: *user, path: /udp/heartbeat } }
