@@ -95,10 +95,10 @@ measure:
   retry-slowest: { max: retry.latency, during: each step }
   local: { p50: local.latency, during: each step }
   local-slowest: { max: local.latency, during: each step }
-  default-failed: { value: default.failed, at: run.end }
-  short-failed: { value: short.failed, at: run.end }
-  retry-failed: { value: retry.failed, at: run.end }
-  local-failed: { value: local.failed, at: run.end }
+  default-failed: { count: default.failed }
+  short-failed: { count: short.failed }
+  retry-failed: { count: retry.failed }
+  local-failed: { count: local.failed }
   # A login is counted when it fails, which can be after the end of its step.
   short-failed-light: { count: short.failed, during: light-loss + 10s }
   short-failed-flapping: { count: short.failed, during: flapping + 20s }

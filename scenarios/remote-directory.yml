@@ -55,7 +55,7 @@ measure:
   unpooled-slowest: { max: unpooled.latency, during: lossy }
   names-slowest: { max: names.latency, during: lossy }
   local-slowest: { max: local.latency, during: lossy }
-  names-failed: { value: names.failed, at: run.end }
+  names-failed: { count: names.failed, during: lossy.start .. run.end }
 
 answer: >-
   A page with pooled connections took {pooled[rtt-1]} in the step "rtt-1" and {pooled[rtt-50]} in the step "rtt-50".
