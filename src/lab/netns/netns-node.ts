@@ -144,8 +144,8 @@ export class NetnsNode implements StartedNode, ServiceNode {
   }
 
   /**
-   * Calls `listener` when init exits, which ends all processes in the node. The node's namespaces are still open at
-   * that time. The listener gets the exit status, or undefined if chaos killed init.
+   * Calls `listener` when init exits, which ends all processes in the node. The
+   * listener gets the exit status, or undefined if chaos killed init.
    */
   onInitExit(listener: (end: NodeInitExit | undefined) => void): void {
     this.#initExitListeners.push(listener);
@@ -223,26 +223,27 @@ export class NetnsNode implements StartedNode, ServiceNode {
 
   /** Kills all processes and discards the node's writes, except those to its disks. The network namespace stays. */
   async crash(): Promise<void> {
-    if (!(await this.#killInit())) {
-      throw new Error(
-        `the processes of node '${this.name}' did not exit within ${EXIT_TIMEOUT_MS / 1000} s. ` +
-          'They may be blocked on an NFS or NBD mount. Unmount it before the node stops',
-      );
-    }
-    this.#closeTmpfsRootFd();
     const { net, ...others } = this.#namespaceFds;
-    closeNamespaces(others);
     this.#namespaceFds = { net };
+    if (await this.#closeAndKill(others)) return;
+    throw new Error(
+      `the processes of node '${this.name}' did not exit within ${EXIT_TIMEOUT_MS / 1000} s. ` +
+        'They may be blocked on an NFS or NBD mount. Unmount it before the node stops',
+    );
   }
 
   /** Kills all processes and closes the node's namespaces. Processes that cannot exit end with the sandbox. */
   async stop(): Promise<void> {
-    const exited = this.#killInit();
+    await this.#closeAndKill(this.#namespaceFds);
+  }
+
+  /** Returns false if the node's processes have not exited in time. */
+  #closeAndKill(namespaces: Partial<NamespaceFds>): Promise<boolean> {
     this.#closeTmpfsRootFd();
     // Close the namespaces before init exits. The process that drops the last reference to the mounts blocks until they
     // are torn down, and that should not be the engine.
-    closeNamespaces(this.#namespaceFds);
-    await exited;
+    closeNamespaces(namespaces);
+    return this.#killInit();
   }
 
   #closeTmpfsRootFd(): void {

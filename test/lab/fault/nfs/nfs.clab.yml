@@ -5,13 +5,10 @@ topology:
     image: chaos/linux
     # The same packages as in labs/wan-storage, so that both labs use one image.
     config:
-      {
-        vars:
-          {
-            chaos:
-              { addresses: auto, packages: [e2fsprogs, nbd-client, nbd-server, nfs-kernel-server] },
-          },
-      }
+      vars:
+        chaos:
+          addresses: auto
+          packages: [e2fsprogs, nbd-client, nbd-server, nfs-kernel-server]
   nodes:
     server:
       config: { vars: { chaos: { disks: [/srv] } } }
