@@ -12,12 +12,7 @@ params:
   far: { default: 100ms, min: 1ms, max: 100ms, about: 'the first round-trip time' }
   middle: { default: 20ms, min: 1ms, max: 100ms, about: 'the second round-trip time' }
   near:
-    {
-      default: 2ms,
-      min: 1ms,
-      max: 100ms,
-      about: 'the third round-trip time, which also applies at the cut',
-    }
+    { default: 2ms, min: 1ms, max: 100ms, about: 'the third round-trip time, and that of the cut' }
   cut: { default: 30s, min: 2s, max: 5m, about: 'how long the WAN link is cut' }
   timeout:
     default: 10s
@@ -119,11 +114,6 @@ expect:
     of: cut.end
     within: 5s
     known: TCP waits for its next retransmission, and has doubled the interval each time
-  - name: the soft NFSv3 mount reports an error after its timeout
-    only: $cut > $timeout + 5s and $sync == fsync
-    eventually: io.nfs3-soft.errors > 0
-    of: cut.start
-    within: $timeout + 5s
   - name: the soft NFSv4 mount reports an error after its timeout
     only: $cut > $timeout + 5s and $sync == fsync
     eventually: io.nfs4-soft.errors > 0

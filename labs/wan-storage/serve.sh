@@ -2,6 +2,9 @@
 # Exports /srv/nfs with NFS, and two ext4 images with NBD. LEASE is the NFSv4 lease time in seconds.
 set -e
 
+# Without NFSv4 delegations, read-volume.sh never has to wait for a client to return one.
+sysctl -q fs.leases-enable=0
+
 mkdir /srv/nfs
 mount -t nfsd nfsd /proc/fs/nfsd
 exportfs -o rw,sync,no_root_squash,no_subtree_check,fsid=0 '*:/srv/nfs'
