@@ -19,7 +19,7 @@ export const command = defineCommand({
     },
     full: {
       type: 'boolean',
-      about: 'build the full kernel, which can also run Docker, BPF programs and power failures',
+      about: 'build the full kernel, which can also run Docker, BPF programs, NFS, NBD and power failures',
     },
     series: {
       type: 'string',
