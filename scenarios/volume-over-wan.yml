@@ -54,12 +54,10 @@ timeline:
   - { id: middle, after: far, for: 6s, impair: { link: wan, delay: $middle / 2 } }
   - { id: near, after: middle, for: $cut + 12s, impair: { link: wan, delay: $near / 2 } }
   # As in a failure inside the carrier's network, packets vanish but ARP still works.
-  - {
-      id: cut,
-      at: 'near.start + uniform(10s, 11s)',
-      for: $cut,
-      drop: { link: wan, protocol: ipv4 },
-    }
+  - id: cut
+    at: near.start + uniform(10s, 11s)
+    for: $cut
+    drop: { link: wan, protocol: ipv4 }
 
 # nbd-timeout never recovers after it has timed out.
 recovery: { until: &recovered [nfs4-hard.ok, nfs4-soft.ok, nfs3-soft.ok, nbd.ok], at-most: 3m }
