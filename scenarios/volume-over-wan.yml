@@ -11,8 +11,7 @@ lab:
 params:
   far: { default: 100ms, min: 1ms, max: 100ms, about: 'the first round-trip time' }
   middle: { default: 20ms, min: 1ms, max: 100ms, about: 'the second round-trip time' }
-  near:
-    { default: 2ms, min: 1ms, max: 100ms, about: 'the third round-trip time, and that of the cut' }
+  near: { default: 2ms, min: 1ms, max: 100ms, about: 'the round-trip time at the cut' }
   cut: { default: 30s, min: 2s, max: 5m, about: 'how long the WAN link is cut' }
   timeout:
     default: 10s
