@@ -12,35 +12,32 @@ lab:
 params:
   ttl: { default: 30s, min: 1s, max: 10m, about: 'TTL of the DNS records, in whole seconds' }
   pin:
-    {
-      default: 2m,
-      min: 1s,
-      max: 10m,
-      about: 'how long a pinning caller keeps an address, in whole seconds',
-    }
+    default: 2m
+    min: 1s
+    max: 10m
+    about: 'how long a pinning caller keeps an address, in whole seconds'
   restart:
-    {
-      default: 20s,
-      min: 1s,
-      max: 10m,
-      about: 'cold migration: time from the stop at site A to the start at site B',
-    }
+    default: 20s
+    min: 1s
+    max: 10m
+    about: 'cold migration: time from the stop at site A to the start at site B'
   downtime:
-    { default: 300ms, min: 1ms, max: 10s, about: 'live migration: how long the server is cut off' }
+    default: 300ms
+    min: 1ms
+    max: 10s
+    about: 'live migration: how long the server is cut off'
   distance: { default: 10ms, min: 1ms, max: 100ms, about: 'one-way delay between the sites' }
 
 probes:
   cold-ttl:
-    http:
-      &call {
-        from: callers,
-        to: 127.0.0.1,
-        port: 8080,
-        path: /cold/ttl,
-        expect: served by,
-        rate: 1/s,
-        timeout: 5s,
-      }
+    http: &call
+      from: callers
+      to: 127.0.0.1
+      port: 8080
+      path: /cold/ttl
+      expect: served by
+      rate: 1/s
+      timeout: 5s
   cold-pin: { http: { <<: *call, path: /cold/pin } }
   cold-once: { http: { <<: *call, path: /cold/once } }
   # The live copy gets only the least flexible caller. At this rate, a request always falls into the default downtime.
@@ -61,12 +58,10 @@ timeline:
   - id: new-record
     after: not-started + 1s
     act: { as: ns, argv: [sh, /set-record.sh, cold.example.com, 10.2.0.20] }
-  - {
-      id: live,
-      at: cold.start,
-      until: cold.end,
-      move: { node: live, to: sw-b, downtime: $downtime },
-    }
+  - id: live
+    at: cold.start
+    until: cold.end
+    move: { node: live, to: sw-b, downtime: $downtime }
 
 recovery: { until: ready, at-most: 30s }
 

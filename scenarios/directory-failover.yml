@@ -10,24 +10,26 @@ lab:
 
 params:
   connect-timeout:
-    { default: 1s, min: 500ms, max: 30s, about: NETWORK_TIMEOUT of the clients with short timeouts }
+    default: 1s
+    min: 500ms
+    max: 30s
+    about: NETWORK_TIMEOUT of the clients with short timeouts
   response-timeout:
-    { default: 2s, min: 500ms, max: 30s, about: TIMEOUT of the clients with short timeouts }
+    default: 2s
+    min: 500ms
+    max: 30s
+    about: TIMEOUT of the clients with short timeouts
   delay: { default: 10ms, min: 1ms, max: 100ms, about: one-way delay to the primary }
   light:
-    {
-      default: 10%,
-      min: 1%,
-      max: 50%,
-      about: 'packet loss in each direction, in the step light-loss',
-    }
+    default: 10%
+    min: 1%
+    max: 50%
+    about: 'packet loss in each direction, in the step light-loss'
   heavy:
-    {
-      default: 30%,
-      min: 1%,
-      max: 50%,
-      about: 'packet loss in each direction, in the step heavy-loss',
-    }
+    default: 30%
+    min: 1%
+    max: 50%
+    about: 'packet loss in each direction, in the step heavy-loss'
 
 observe:
   log:

@@ -8,7 +8,10 @@ tags: [l2]
 lab:
   file: ../labs/moving-servers/moving-servers.clab.yml
   env:
-    { AGING: $aging in s, ROUTER_ARP_MS: $router-arp in ms, INTERVAL: $interval in s, PEER: $peer }
+    AGING: $aging in s
+    ROUTER_ARP_MS: $router-arp in ms
+    INTERVAL: $interval in s
+    PEER: $peer
 
 params:
   garp:
@@ -16,28 +19,22 @@ params:
     choices: [lost, delivered]
     about: 'what happens to the gratuitous ARP of the servers idle, talker and routed'
   downtime:
-    {
-      default: 300ms,
-      min: 1ms,
-      max: 10s,
-      about: 'how long a server is connected to neither switch',
-    }
+    default: 300ms
+    min: 1ms
+    max: 10s
+    about: 'how long a server is connected to neither switch'
   distance: { default: 10ms, min: 1ms, max: 100ms, about: 'one-way delay between the sites' }
   aging: { default: 5m, min: 30s, max: 30m, about: 'how long a switch keeps an unused MAC address' }
   router-arp:
-    {
-      default: 4h,
-      min: 30s,
-      max: 4h,
-      about: "mean lifetime of the router's ARP entries (Linux uses 30s)",
-    }
+    default: 4h
+    min: 30s
+    max: 4h
+    about: "mean lifetime of the router's ARP entries (Linux uses 30s)"
   interval:
-    {
-      default: 10s,
-      min: 1s,
-      max: 1m,
-      about: 'how often the server talker sends a packet by itself',
-    }
+    default: 10s
+    min: 1s
+    max: 1m
+    about: 'how often the server talker sends a packet by itself'
   peer:
     default: 10.0.20.10
     choices: [10.0.20.10, 10.0.10.12]
@@ -92,7 +89,8 @@ recovery: { until: ready, at-most: 30s }
 
 measure:
   announced-a-outage:
-    { time: not announced-a.answered, during: &moved moved.start .. moved.end - 2s }
+    time: not announced-a.answered
+    during: &moved moved.start .. moved.end - 2s
   announced-b-outage: { time: not announced-b.answered, during: *moved }
   announced-far-outage: { time: not announced-far.answered, during: *moved }
   talker-a-outage: { time: not talker-a.answered, during: *moved }

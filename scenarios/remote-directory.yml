@@ -12,7 +12,10 @@ params:
   lookups: { default: 20, min: 1, max: 100, about: lookups per page }
   many: { default: 100, min: 1, max: 300, about: lookups of the large page }
   loss:
-    { default: 1%, min: 0.1%, max: 2%, about: 'packet loss in each direction, in the last step' }
+    default: 1%
+    min: 0.1%
+    max: 2%
+    about: 'packet loss in each direction, in the last step'
 
 # Each page is requested every 20 s. An error in a lookup fails the request.
 probes:

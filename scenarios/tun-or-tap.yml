@@ -10,11 +10,9 @@ lab:
 
 params:
   tap:
-    {
-      default: bridged,
-      choices: [bridged, routed],
-      about: 'whether the tap device is in a bridge with the LAN',
-    }
+    default: bridged
+    choices: [bridged, routed]
+    about: 'whether the tap device is in a bridge with the LAN'
   point-to-point:
     default: 'yes'
     choices: ['yes', 'no']
@@ -75,10 +73,14 @@ measure:
   # The number of nodes in the pair that resolved the other node's name
   tun-lan-mdns: { value: replies.tun-a.mdns + replies.tun-b.mdns, at: cut.start, better: higher }
   tun-ends-mdns:
-    { value: replies.tun-server.mdns + replies.tun-client.mdns, at: cut.start, better: higher }
+    value: replies.tun-server.mdns + replies.tun-client.mdns
+    at: cut.start
+    better: higher
   tap-lan-mdns: { value: replies.tap-a.mdns + replies.tap-b.mdns, at: cut.start, better: higher }
   tap-ends-mdns:
-    { value: replies.tap-server.mdns + replies.tap-client.mdns, at: cut.start, better: higher }
+    value: replies.tap-server.mdns + replies.tap-client.mdns
+    at: cut.start
+    better: higher
   # The number of replies from the peer. Each node has sent one request per second since the tunnel came up.
   tun-a-broadcast: { value: replies.tun-a.broadcast, at: cut.start, better: higher }
   tun-b-broadcast: { value: replies.tun-b.broadcast, at: cut.start, better: higher }

@@ -12,17 +12,18 @@ params:
   sites: { default: 3, choices: [2, 3], about: 'number of data centers' }
   hello: { default: 10s, min: 1s, max: 10s, about: 'OSPF hello interval, in whole seconds' }
   dead:
-    { default: 40s, min: 2s, max: 40s, about: 'OSPF dead interval, usually four hello intervals' }
+    default: 40s
+    min: 2s
+    max: 40s
+    about: 'OSPF dead interval, usually four hello intervals'
   proto: { default: udp, choices: [udp, tcp], about: 'transport protocol of the tunnels' }
   short: { default: 2s, min: 1s, max: 10s, about: 'length of the first flap' }
   medium: { default: 20s, min: 2s, max: 40s, about: 'length of the second flap' }
   long:
-    {
-      default: 100s,
-      min: 50s,
-      max: 3m,
-      about: 'length of the third flap; OpenVPN reconnects after 60 s',
-    }
+    default: 100s
+    min: 50s
+    max: 3m
+    about: 'length of the third flap; OpenVPN reconnects after 60 s'
 
 observe:
   ospf: { ospf: { poll: 10s } }
