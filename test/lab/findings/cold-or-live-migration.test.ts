@@ -1,17 +1,7 @@
 import assert from 'node:assert/strict';
-import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
+import { assertBetween, getMeasure, scenarioRunner } from '../run/chaos-run.ts';
 
-async function runScenario(...args: readonly string[]): Promise<TestReport> {
-  const run = await chaosRun('scenarios/cold-or-live-migration.yml', '--kernel', 'embedded', ...args);
-  const report = onlyReport(run);
-  assert.equal(report.verdict.outcome, 'pass', run.output);
-  return report;
-}
-
-function assertBetween(report: TestReport, name: string, min: number, max: number): void {
-  const value = getMeasure(report, name);
-  assert.ok(value >= min && value <= max, `${name} is ${value}, expected ${min} to ${max}`);
-}
+const runScenario = scenarioRunner('scenarios/cold-or-live-migration.yml');
 
 describe('cold migration with DNS against live migration', function () {
   this.timeout(600_000);

@@ -1,17 +1,7 @@
 import assert from 'node:assert/strict';
-import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
+import { assertBetween, getMeasure, scenarioRunner } from '../run/chaos-run.ts';
 
-async function runScenario(...args: string[]): Promise<TestReport> {
-  const run = await chaosRun('scenarios/directory-failover.yml', '--kernel', 'embedded', ...args);
-  const report = onlyReport(run);
-  assert.equal(report.verdict.outcome, 'pass', run.output);
-  return report;
-}
-
-function assertBetween(report: TestReport, name: string, min: number, max: number): void {
-  const value = getMeasure(report, name);
-  assert.ok(value >= min && value <= max, `${name}: ${value}, expected ${min} to ${max}`);
-}
+const runScenario = scenarioRunner('scenarios/directory-failover.yml');
 
 describe('LDAP failover to a replica', function () {
   this.timeout(600_000);

@@ -1,23 +1,15 @@
 import assert from 'node:assert/strict';
-import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
+import { assertBetween, getMeasure, scenarioRunner } from '../run/chaos-run.ts';
 
-async function runScenario(outcome: string, ...args: readonly string[]): Promise<TestReport> {
-  const run = await chaosRun('scenarios/global-load-balancing.yml', '--kernel', 'embedded', ...args);
-  const report = onlyReport(run);
-  assert.equal(report.verdict.outcome, outcome, run.output);
-  return report;
-}
-
-function assertBetween(report: TestReport, name: string, min: number, max: number): void {
-  const value = getMeasure(report, name);
-  assert.ok(value >= min && value <= max, `${name} is ${value}, expected ${min} to ${max}`);
-}
+const SCENARIO = 'scenarios/global-load-balancing.yml';
+const runScenario = scenarioRunner(SCENARIO);
+const runFailingScenario = scenarioRunner(SCENARIO, 'fail');
 
 describe('global load balancing with gdnsd', function () {
   this.timeout(600_000);
 
   it('leaves a failed site after the threshold, and a slow site only by round-trip time', async () => {
-    const report = await runScenario('pass');
+    const report = await runScenario();
     // The third failed check ends 12 to 17 s into the 60 s step. gdnsd then takes up to 1 s, and the next query up to 2 s.
     for (const method of ['failover', 'topology', 'rtt', 'cautious']) {
       assertBetween(report, `${method}-dead[failed]`, 18, 34);
@@ -38,7 +30,7 @@ describe('global load balancing with gdnsd', function () {
 
   it('gives stable answers and no dead answer without faults', async () => {
     // The checks that expect the methods to leave site A fail.
-    const report = await runScenario('fail', '--no-faults');
+    const report = await runFailingScenario('--no-faults');
     for (const step of ['slow', 'failed', 'flapping', 'check-flapping']) {
       for (const method of ['failover', 'topology', 'rtt', 'eager', 'cautious']) {
         assert.equal(getMeasure(report, `${method}-changes[${step}]`), 0, `${method} in ${step}`);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
+import { getMeasure, scenarioRunner } from '../run/chaos-run.ts';
 
 /** The number of round trips to the other site that each page needs. */
 const ROUND_TRIPS = { pooled: 20, large: 100, unpooled: 60, names: 20, local: 0 };
@@ -7,12 +7,7 @@ const RTTS_MS = [1, 5, 20, 50];
 /** An upper bound for the time that the five simultaneous pages spend in the nodes. */
 const OVERHEAD_MS = 50;
 
-async function runScenario(...args: string[]): Promise<TestReport> {
-  const run = await chaosRun('scenarios/remote-directory.yml', '--kernel', 'embedded', ...args);
-  const report = onlyReport(run);
-  assert.equal(report.verdict.outcome, 'pass', run.output);
-  return report;
-}
+const runScenario = scenarioRunner('scenarios/remote-directory.yml');
 
 describe('an application far from its directory', function () {
   this.timeout(600_000);

@@ -1,12 +1,7 @@
 import assert from 'node:assert/strict';
-import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
+import { getMeasure, scenarioRunner, type TestReport } from '../run/chaos-run.ts';
 
-async function runScenario(...args: string[]) {
-  const run = await chaosRun('scenarios/tun-or-tap.yml', '--kernel', 'embedded', ...args);
-  const report = onlyReport(run);
-  assert.equal(report.verdict.outcome, 'pass', run.output);
-  return report;
-}
+const runScenario = scenarioRunner('scenarios/tun-or-tap.yml');
 
 /** Each node has sent at least 20 requests, so a path that works has at least that many replies. */
 function crosses(report: TestReport, measure: string) {

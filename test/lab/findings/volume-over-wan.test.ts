@@ -1,23 +1,13 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
+import { assertBetween, getMeasure, scenarioRunner } from '../run/chaos-run.ts';
 
 const SCENARIO = fileURLToPath(new URL('../../../scenarios/volume-over-wan.yml', import.meta.url));
 const RECOVERING_CLIENTS = ['nfs4-hard', 'nfs4-soft', 'nfs3-soft', 'nbd'];
 const CLIENTS = [...RECOVERING_CLIENTS, 'nbd-timeout'];
 const ROUND_TRIPS_MS = { near: 2, middle: 20, far: 100 };
 
-async function runScenario(...args: readonly string[]): Promise<TestReport> {
-  const run = await chaosRun(SCENARIO, '--kernel', 'embedded', ...args);
-  const report = onlyReport(run);
-  assert.equal(report.verdict.outcome, 'pass', run.output);
-  return report;
-}
-
-function assertBetween(report: TestReport, name: string, min: number, max: number): void {
-  const value = getMeasure(report, name);
-  assert.ok(value >= min && value <= max, `${name} is ${value}, expected ${min} to ${max}`);
-}
+const runScenario = scenarioRunner(SCENARIO);
 
 describe('a volume mounted over the WAN', function () {
   this.timeout(600_000);

@@ -1,17 +1,14 @@
 import assert from 'node:assert/strict';
-import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
+import { assertBetween, chaosRun, getMeasure, onlyReport, scenarioRunner } from '../run/chaos-run.ts';
 
-async function runScenario(...args: string[]) {
-  const run = await chaosRun('scenarios/vpn-tunnel-flap.yml', '--kernel', 'embedded', ...args);
-  return { run, report: onlyReport(run) };
-}
+const SCENARIO = 'scenarios/vpn-tunnel-flap.yml';
+const runScenario = scenarioRunner(SCENARIO);
 
 describe('flapping OpenVPN tunnels with OSPF', function () {
   this.timeout(600_000);
 
   it('loses traffic for the whole flap, or until the dead interval has passed', async () => {
-    const { run, report } = await runScenario();
-    assert.equal(report.verdict.outcome, 'pass', run.output);
+    const report = await runScenario();
     // The last hello came up to 10 s before the flap, and the dead interval is 40 s. Announcing the change and computing
     // the routes each take up to 1 s.
     for (const [name, minS, maxS] of [
@@ -25,13 +22,12 @@ describe('flapping OpenVPN tunnels with OSPF', function () {
       // OpenVPN's next connection attempt comes about 21 s after the flap. OSPF then needs up to two hello intervals.
       ['failback', 18, 48],
     ] as const) {
-      const valueS = getMeasure(report, name);
-      assert.ok(valueS >= minS && valueS <= maxS, `${name}: ${valueS}`);
+      assertBetween(report, name, minS, maxS);
     }
   });
 
   it('loses no traffic without faults', async () => {
-    const { report } = await runScenario('--no-faults');
+    const report = onlyReport(await chaosRun(SCENARIO, '--kernel', 'embedded', '--no-faults'));
     for (const name of ['outage-short', 'outage-medium', 'outage-long', 'outage-return', 'outage-unused']) {
       assert.equal(getMeasure(report, name), 0, name);
     }

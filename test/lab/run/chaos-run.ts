@@ -100,3 +100,22 @@ export function onlyReport(run: ChaosRunResult): TestReport {
   assert.equal(run.reports.length, 1, run.output);
   return run.reports[0] as TestReport;
 }
+
+/** Asserts that a measure is between `min` and `max`, inclusive. */
+export function assertBetween(report: TestReport, name: string, min: number, max: number): void {
+  const value = getMeasure(report, name);
+  assert.ok(value >= min && value <= max, `${name} is ${value}, expected ${min} to ${max}`);
+}
+
+/** Returns a function that runs the scenario in the bundled kernel, asserts its outcome, and returns the report. */
+export function scenarioRunner(
+  scenario: string,
+  outcome = 'pass',
+): (...args: readonly string[]) => Promise<TestReport> {
+  return async (...args) => {
+    const run = await chaosRun(scenario, '--kernel', 'embedded', ...args);
+    const report = onlyReport(run);
+    assert.equal(report.verdict.outcome, outcome, run.output);
+    return report;
+  };
+}
