@@ -10,7 +10,9 @@ lab:
 
 params:
   layout:
-    { default: one-file, choices: [one-file, file-per-rule], about: 'how the rules are stored' }
+    default: one-file
+    choices: [one-file, file-per-rule]
+    about: 'how the rules are stored'
   conflicts:
     default: younger
     choices: [younger, left, none]
@@ -91,12 +93,10 @@ answer: >-
 
 expect:
   - { name: both firewalls become master, eventually: gw.masters == 2, of: split.start, within: 5s }
-  - {
-      name: one master remains after the link returns,
-      back: gw.masters == 1,
-      of: split.end,
-      within: 5s,
-    }
+  - name: one master remains after the link returns
+    back: gw.masters == 1
+    of: split.end
+    within: 5s
   - name: both firewalls load the same rules again
     eventually: fw.same
     of: split.end

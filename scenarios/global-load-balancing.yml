@@ -11,19 +11,15 @@ lab:
 
 params:
   down-after:
-    {
-      default: 3,
-      min: 1,
-      max: 9,
-      about: 'failed health checks until a site is down (one check every 5 s)',
-    }
+    default: 3
+    min: 1
+    max: 9
+    about: 'failed health checks until a site is down (one check every 5 s)'
   up-after:
-    {
-      default: 3,
-      min: 1,
-      max: 20,
-      about: 'successful health checks in a row until a site is up again',
-    }
+    default: 3
+    min: 1
+    max: 20
+    about: 'successful health checks in a row until a site is up again'
   down-for: { default: 10s, min: 2s, max: 1m, about: 'mean length of an outage while flapping' }
   up-for: { default: 20s, min: 2s, max: 1m, about: 'mean time between two outages while flapping' }
 
@@ -59,11 +55,9 @@ timeline:
   - id: flapping
     after: failed + $up-after * 5s + 50s
     for: 3m
-    flap:
-      &flap {
-        on: 'uniform(0.2 * $down-for, 1.8 * $down-for)',
-        off: 'uniform(0.2 * $up-for, 1.8 * $up-for)',
-      }
+    flap: &flap
+      on: 'uniform(0.2 * $down-for, 1.8 * $down-for)'
+      off: 'uniform(0.2 * $up-for, 1.8 * $up-for)'
     black-hole: { link: uplink-a }
   # Users can reach site A, but the name server's health checks cannot.
   - id: check-flapping
@@ -79,63 +73,57 @@ measure:
   site-down: { percent: not site-a.answered, during: each step }
   # Answers that point to site A.
   round-robin-to-a:
-    { percent: round-robin.answer == "10.1.0.10", during: each step, better: neither }
+    percent: round-robin.answer == "10.1.0.10"
+    during: each step
+    better: neither
   ratio-to-a: { percent: ratio.answer == "10.1.0.10", during: each step, better: neither }
   default-ratio-to-a:
-    { percent: default-ratio.answer == "10.1.0.10", during: each step, better: neither }
+    percent: default-ratio.answer == "10.1.0.10"
+    during: each step
+    better: neither
   failover-to-a: { percent: failover.answer == "10.1.0.10", during: each step, better: neither }
   topology-to-a: { percent: topology.answer == "10.1.0.10", during: each step, better: neither }
   rtt-to-a: { percent: rtt.answer == "10.1.0.10", during: each step, better: neither }
   eager-to-a: { percent: eager.answer == "10.1.0.10", during: each step, better: neither }
   cautious-to-a: { percent: cautious.answer == "10.1.0.10", during: each step, better: neither }
   topology-west-to-a:
-    { percent: topology-west.answer == "10.1.0.10", during: each step, better: neither }
+    percent: topology-west.answer == "10.1.0.10"
+    during: each step
+    better: neither
   rtt-west-to-a: { percent: rtt-west.answer == "10.1.0.10", during: each step, better: neither }
   # Answers that point to site A while it is down.
   round-robin-dead:
-    {
-      percent: round-robin.answer == "10.1.0.10" and not site-a.answered,
-      during: each step,
-      better: lower,
-    }
+    percent: round-robin.answer == "10.1.0.10" and not site-a.answered
+    during: each step
+    better: lower
   ratio-dead:
-    {
-      percent: ratio.answer == "10.1.0.10" and not site-a.answered,
-      during: each step,
-      better: lower,
-    }
+    percent: ratio.answer == "10.1.0.10" and not site-a.answered
+    during: each step
+    better: lower
   default-ratio-dead:
-    {
-      percent: default-ratio.answer == "10.1.0.10" and not site-a.answered,
-      during: each step,
-      better: lower,
-    }
+    percent: default-ratio.answer == "10.1.0.10" and not site-a.answered
+    during: each step
+    better: lower
   failover-dead:
-    {
-      percent: failover.answer == "10.1.0.10" and not site-a.answered,
-      during: each step,
-      better: lower,
-    }
+    percent: failover.answer == "10.1.0.10" and not site-a.answered
+    during: each step
+    better: lower
   topology-dead:
-    {
-      percent: topology.answer == "10.1.0.10" and not site-a.answered,
-      during: each step,
-      better: lower,
-    }
+    percent: topology.answer == "10.1.0.10" and not site-a.answered
+    during: each step
+    better: lower
   rtt-dead:
-    { percent: rtt.answer == "10.1.0.10" and not site-a.answered, during: each step, better: lower }
+    percent: rtt.answer == "10.1.0.10" and not site-a.answered
+    during: each step
+    better: lower
   eager-dead:
-    {
-      percent: eager.answer == "10.1.0.10" and not site-a.answered,
-      during: each step,
-      better: lower,
-    }
+    percent: eager.answer == "10.1.0.10" and not site-a.answered
+    during: each step
+    better: lower
   cautious-dead:
-    {
-      percent: cautious.answer == "10.1.0.10" and not site-a.answered,
-      during: each step,
-      better: lower,
-    }
+    percent: cautious.answer == "10.1.0.10" and not site-a.answered
+    during: each step
+    better: lower
   # Answers that differ from the previous answer. Round robin and ratio also change their answers without a fault.
   round-robin-changes: { count: round-robin.answer, during: each step, better: neither }
   ratio-changes: { count: ratio.answer, during: each step, better: neither }

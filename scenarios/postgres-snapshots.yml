@@ -10,33 +10,25 @@ lab:
 
 params:
   interval:
-    {
-      default: 5m,
-      min: 10s,
-      max: 1h,
-      about: 'time from the start of one snapshot to the start of the next',
-    }
+    default: 5m
+    min: 10s
+    max: 1h
+    about: 'time from the start of one snapshot to the start of the next'
   rate: { default: 1mbit, min: 100kbit, max: 1gbit, about: 'bandwidth of the WAN link' }
   size:
-    {
-      default: 10MB,
-      min: 100kB,
-      max: 100MB,
-      about: 'size of a snapshot, without the records of the users',
-    }
+    default: 10MB
+    min: 100kB
+    max: 100MB
+    about: 'size of a snapshot, without the records of the users'
   decision:
-    {
-      default: 1m,
-      min: 1s,
-      max: 1h,
-      about: 'time from the failure until the operator starts the restore',
-    }
+    default: 1m
+    min: 1s
+    max: 1h
+    about: 'time from the failure until the operator starts the restore'
   earliest:
-    {
-      default: 0%,
-      min: 0%,
-      about: 'earliest failure after the first snapshot has arrived, as a part of the interval',
-    }
+    default: 0%
+    min: 0%
+    about: 'earliest failure after the first snapshot has arrived, as a part of the interval'
   latest: { default: 100%, min: 0%, about: 'latest failure, in the same way' }
 
 observe:
@@ -51,7 +43,11 @@ observe:
         incomplete: { match: 'ignoring (\d+) bytes', type: size, missing: 0 }
         restored: { matches: '^restored' }
         restore:
-          { match: 'restored in (\d+) ms', type: duration, unit: ms, missing: 0, better: lower }
+          match: 'restored in (\d+) ms'
+          type: duration
+          unit: ms
+          missing: 0
+          better: lower
         age: { match: 'was (\d+) ms old', type: duration, unit: ms, missing: 0, better: lower }
 probes:
   # At the end, the ledger reads through the proxy, so it sees the same database as the users.
@@ -66,11 +62,9 @@ timeline:
     for: $decision + 1m
     node-stop: { node: pg-a }
   # The warp clock does not count the CPU and disk time of the restore. Use --clock real to include the CPU time.
-  - {
-      id: restore,
-      at: disaster.start + $decision,
-      act: { as: pg-b, argv: [sh, /restore.sh], within: 50s },
-    }
+  - id: restore
+    at: disaster.start + $decision
+    act: { as: pg-b, argv: [sh, /restore.sh], within: 50s }
   - { id: switch, after: restore, act: { as: proxy, argv: [sh, /switch.sh] } }
 
 recovery: 5s
