@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { fileURLToPath } from 'node:url';
+import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
+
+const SCENARIO = fileURLToPath(new URL('../../../scenarios/postgres-snapshots.yml', import.meta.url));
+
+async function runScenario(...args: readonly string[]): Promise<TestReport> {
+  const run = await chaosRun(SCENARIO, '--kernel', 'embedded', ...args);
+  const report = onlyReport(run);
+  assert.equal(report.verdict.outcome, 'pass', run.output);
+  return report;
+}
+
+function assertBetween(report: TestReport, name: string, min: number, max: number): void {
+  const value = getMeasure(report, name);
+  assert.ok(value >= min && value <= max, `${name} is ${value}, expected ${min} to ${max}`);
+}
+
+describe('PostgreSQL snapshots shipped over a WAN link', function () {
+  this.timeout(600_000);
+
+  it('loses more than one interval of writes when site A fails during a transfer', async () => {
+    // Site A fails 240 to 285 s after the first snapshot has arrived, and the second transfer starts after about 205 s.
+    const report = await runScenario('--set', 'earliest=80%', '--set', 'latest=95%');
+    // 10 MB take 80 s at 1 Mbit/s, plus the protocol overhead.
+    assertBetween(report, 'transfer', 80_000, 100_000);
+    assertBetween(report, 'incomplete', 1e6, 10e6);
+    // The restored snapshot is one transfer old when it arrives. The timeline starts up to 3 s later.
+    assertBetween(report, 'lost-span', 240_000 + 80_000, 285_000 + 100_000 + 3000);
+    // The client writes once a second.
+    assert.equal(getMeasure(report, 'lost'), Math.round(getMeasure(report, 'lost-span') / 1000) + 1);
+    // The operator waits for 60 s, and the restore takes almost no lab time.
+    assertBetween(report, 'outage', 60_000, 63_000);
+  });
+
+  it('loses no write and has no outage when site A does not fail', async () => {
+    const report = await runScenario('--no-faults');
+    assert.ok(getMeasure(report, 'acknowledged') > 200);
+    assert.equal(getMeasure(report, 'lost'), 0);
+    assert.equal(getMeasure(report, 'outage'), 0);
+  });
+});
