@@ -30,7 +30,7 @@ export function resolveMovePorts(
   }
   const own = findNodePort(names.node, topology);
   if ('message' in own) return { ...own, path: ['node'] };
-  const spare = findSparePort(names.to, topology);
+  const spare = findSparePort(names.to, own, topology);
   if ('message' in spare) return { ...spare, path: ['to'] };
   return {
     node: own.sends,
@@ -53,7 +53,7 @@ function findNodePort(name: string, topology: Topology): LinkPort | ParamRejecti
   return { message: `${name} has ${ports.length} links; name the interface that moves`, expected };
 }
 
-function findSparePort(name: string, topology: Topology): LinkPort | ParamRejection {
+function findSparePort(name: string, own: LinkPort, topology: Topology): LinkPort | ParamRejection {
   const ports = findPorts(name, topology);
   if ('message' in ports) return ports;
   const [node = ''] = name.split(':');
@@ -63,12 +63,25 @@ function findSparePort(name: string, topology: Topology): LinkPort | ParamReject
     isSwitch(peer, topology) && ends.filter((end) => end.node === peer).length === 1;
   const spare = ports.find(({ peer }) => isPlaceholder(peer));
   if (spare !== undefined) return spare;
+  const returnHint = `${own.end.node} returns to ${endpointName(own.peer)} when its move ends, so remove 'keep: true' from that step`;
+  if (isEndpoint(name, own.peer)) {
+    return { message: `${name} is the original port of ${own.end.node}, not a spare port`, hint: returnHint };
+  }
+  const [port] = ports;
+  if (port !== undefined && isPlaceholder(port.end) && isSwitch(port.peer.node, topology)) {
+    return {
+      message: `${node} is the placeholder behind a spare port of ${port.peer.node}`,
+      near: endpointName(port.peer),
+    };
+  }
   let number = 1;
   while (ends.some((end) => endpointName(end) === `${node}:eth${number}`)) number++;
+  const addHint = `in ${topology.file}, add the node 'spare-${node}: { kind: linux, image: chaos/bridge }' and the link '- endpoints: [${node}:eth${number}, spare-${node}:eth1]'`;
   return {
     message: name === node ? `${node} has no spare port` : `${name} is not a spare port`,
     expected: 'a port with a link to a switch that has no other link',
-    hint: `in ${topology.file}, add the node 'spare-${node}: { kind: linux, image: chaos/bridge }' and the link '- endpoints: [${node}:eth${number}, spare-${node}:eth1]'`,
+    hint:
+      name === own.peer.node ? `${addHint}. To undo an earlier move, you need no second move: ${returnHint}` : addHint,
   };
 }
 

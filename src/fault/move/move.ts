@@ -67,6 +67,11 @@ export function getMovePorts({ kind, params }: Pick<PlannedFault, 'kind' | 'para
   return kind === move.name ? (params as MoveParams).inLab : undefined;
 }
 
+/** Returns 0 for a fault of another kind. */
+export function getMoveDowntimeNs({ kind, params }: Pick<PlannedFault, 'kind' | 'params'>): number {
+  return kind === move.name ? (params as MoveParams).downtimeNs : 0;
+}
+
 function getEffects(
   { inLab, announce }: MoveParams,
   { link, direction }: WireDirection,

@@ -1,7 +1,7 @@
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import { getOwn } from '../../collections/maps.ts';
 import { exponential, uniform } from '../../fault/random.ts';
-import type { Expression } from '../../scenario/expression/ast.ts';
+import type { DISTRIBUTION_NAMES, Expression } from '../../scenario/expression/ast.ts';
 import { evaluateParamExpression } from '../../scenario/expression/type-check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression, type EvaluateCall, type FunctionCall } from '../../scenario/expression/parse.ts';
@@ -55,7 +55,7 @@ const distributions: Readonly<Record<string, DistributionDefinition>> = {
       requirePositive([shortest]) ?? (shape > 1 ? undefined : 'the shape must be above 1, or the mean is infinite'),
     draw: ([shortest = 0, shape = 1], random) => shortest / (1 - uniform(random)) ** (1 / shape),
   },
-};
+} satisfies Record<(typeof DISTRIBUTION_NAMES)[number], DistributionDefinition>;
 
 /** Uses the Box-Muller transform (1958). */
 function standardNormal(random: RandomGenerator): number {

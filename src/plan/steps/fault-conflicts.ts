@@ -4,6 +4,7 @@ import { findFaultConflict } from '../../desired-state/conflicts.ts';
 import { iterateActiveSteps, findConcurrentSets, type StepContainer } from './concurrent-steps.ts';
 import type { PlannedStep } from '../plan.ts';
 import type { PlanContext } from '../plan-context.ts';
+import { getOverlapHint } from './step-hints.ts';
 
 /** A step with the effects that can conflict: impairments, because of the limits of netem, and all effects on the links of a move. */
 interface StepImpairments extends StepContainer {
@@ -57,11 +58,8 @@ function getConflictReason(concurrent: readonly StepImpairments[]): string | und
   return findFaultConflict(concurrent.flatMap(({ impairments }) => impairments))?.message;
 }
 
-function reportConflict(
-  { problems, scenario }: PlanContext,
-  reported: Set<string>,
-  subset: readonly StepImpairments[],
-): void {
+function reportConflict(context: PlanContext, reported: Set<string>, subset: readonly StepImpairments[]): void {
+  const { problems, scenario } = context;
   // Repetitions of a step share one position in the file, so they get one message.
   const key = subset.map(({ step }) => step.id.split('[')[0]).join(' ');
   const steps = subset.map(({ step }) => step);
@@ -74,7 +72,9 @@ function reportConflict(
   const subject =
     others.length === 0 ? `the faults of step '${last.id}'` : `steps ${others.join(', ')} and '${last.id}'`;
   const reason = getConflictReason(subset) ?? '';
-  problems.addAt(last.position, `${subject} cannot be active at the same time: ${reason}`);
+  problems.addAt(last.position, `${subject} cannot be active at the same time: ${reason}`, {
+    hint: getOverlapHint(context, steps),
+  });
 }
 
 /** Returns the impairments that a step's faults request from netem or from equivalent rules. */

@@ -2,9 +2,11 @@ import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import type { FaultSpan } from '../../fault/fault.ts';
 import { createRandomStream } from '../../fault/random.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
+import { formatDuration } from '../../scenario/units.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { parseDistributionAt, type DurationDistribution } from './distribution.ts';
 import { parseDurationAt, type PlanContext } from '../plan-context.ts';
+import { getSeedHint } from './step-hints.ts';
 import type { StepWindow } from './timed-step.ts';
 
 /** More changes than this in one window indicate a wrong unit. */
@@ -28,7 +30,9 @@ export function planActivePeriods(
   const offDuration = parsePeriod(context, [...flapPath, 'off'], step.flap.off);
   if (onDuration === undefined || offDuration === undefined) return undefined;
   if (typeof onDuration === 'number' && onDuration >= endNs - startNs) {
-    context.problems.add([...flapPath, 'on'], `the fault would not flap: the step ends before the first 'off' period`);
+    context.problems.add([...flapPath, 'on'], `the fault would not flap: the step ends before the first 'off' period`, {
+      hint: getSeedHint(context, [id], `the step lasts ${formatDuration(endNs - startNs)}`),
+    });
     return undefined;
   }
   const random = createRandomStream(context.seed, 'flap', id);

@@ -3,8 +3,10 @@ import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';
 import type { Params } from '../../scenario/params.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
+import { formatDuration } from '../../scenario/units.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { parseDurationAt, type PlanContext } from '../plan-context.ts';
+import { getSeedHint } from './step-hints.ts';
 import type { StepWindow } from './timed-step.ts';
 
 const MAX_REPETITIONS = 10_000;
@@ -24,7 +26,9 @@ export function expandRepetitions(
   const n = problems.attempt([...path, 'times'], () => parseRepetitionCount(times, params));
   if (n === undefined || everyNs === undefined) return [];
   if (everyNs < first.endNs - first.startNs) {
-    problems.add([...path, 'every'], `step '${id}' would start again before it has ended`);
+    problems.add([...path, 'every'], `step '${id}' would start again before it has ended`, {
+      hint: getSeedHint(context, [id], `the step lasts ${formatDuration(first.endNs - first.startNs)}`),
+    });
     return [];
   }
   return Array.from({ length: n }, (_, i) => createRepetition(first, i, i * everyNs));

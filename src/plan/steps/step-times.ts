@@ -3,12 +3,14 @@ import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression, type EvaluateCall } from '../../scenario/expression/parse.ts';
 import { evaluateTime, type TimeValue } from '../../scenario/expression/time.ts';
 import type { StepData, UntilData } from '../../scenario/schema-step.ts';
+import { formatDuration } from '../../scenario/units.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { DEFAULT_ACTION_TIMEOUT_NS } from './actions-and-guards.ts';
 import { createDurationDrawer } from './distribution.ts';
 import type { PlannedEnd, PlannedStart } from '../plan.ts';
 import { parseDurationAt, type SignalPlanContext } from '../plan-context.ts';
 import { getRepetitionNames, expandRepetitions } from './repetitions.ts';
+import { getSeedHint } from './step-hints.ts';
 import {
   ambiguousBoundaryError,
   findStepSpan,
@@ -149,7 +151,13 @@ class StepTimeResolver {
     const latestStartNs = typeof start === 'number' ? start : this.#latestStartNs(start);
     if (end.lengthNs <= 0) {
       const key = step.for === undefined ? 'until' : 'for';
-      context.problems.add([...path, key], `step '${step.id}' would end at or before its start`);
+      const drawn =
+        end.lengthNs === 0
+          ? 'the step ends when it starts'
+          : `the step ends ${formatDuration(-end.lengthNs)} before it starts`;
+      context.problems.add([...path, key], `step '${step.id}' would end at or before its start`, {
+        hint: getSeedHint(context, [step.id], drawn),
+      });
       return undefined;
     }
     const guardEnd = step.guard === undefined ? undefined : ({ type: 'guard' } as const);
@@ -175,6 +183,7 @@ class StepTimeResolver {
     if (at >= 0) return at;
     this.#context.problems.add([...path, key], 'this time is before the lab is ready', {
       expected: 'a time of 0s or later',
+      hint: getSeedHint(this.#context, [step.id], `the step starts ${formatDuration(-at)} too early`),
     });
     return undefined;
   }

@@ -1,14 +1,17 @@
-import { getMovePorts } from '../../fault/move/move.ts';
+import { maxOf } from '../../collections/lists.ts';
+import { getMoveDowntimeNs, getMovePorts } from '../../fault/move/move.ts';
 import { createLanLookup, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
-import type { SignalPlanContext } from '../plan-context.ts';
+import { formatDuration } from '../../scenario/units.ts';
+import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
 import type { PlannedObserver, PlannedStep } from '../plan.ts';
 import { findConcurrentSets, iterateActiveSteps } from './concurrent-steps.ts';
+import { getOverlapHint, getSeedHint, getStepName } from './step-hints.ts';
 
 /** The observers that take the LAN of each interface from the lab file. */
 const LAN_OBSERVERS: readonly string[] = ['address', 'bfd', 'bgp', 'isis', 'ospf', 'vrrp'];
 
-/** Rejects the uses of `move` that would invalidate something that chaos derives from the lab file's topology. */
+/** Rejects a `move` that never completes, or that would invalidate something that chaos derives from the lab file's topology. */
 export function validateMoves(
   context: SignalPlanContext,
   steps: readonly PlannedStep[],
@@ -16,20 +19,38 @@ export function validateMoves(
 ): void {
   if (!steps.some((step) => hasFault(step, 'move'))) return;
   const problems = [
-    ...findPartitionProblems(steps),
+    ...findDowntimeProblems(context, steps),
+    ...findPartitionProblems(context, steps),
     ...steps.flatMap((step) => findLanProblems(context, step, observers)),
   ];
   // Repetitions of a step have the same problems.
   const distinct = new Map(problems.map((problem) => [problem.message, problem]));
-  for (const { step, message } of distinct.values()) context.problems.addAt(step.position, message);
+  for (const { step, message, hint } of distinct.values()) context.problems.addAt(step.position, message, { hint });
 }
 
 interface MoveProblem {
   readonly step: PlannedStep;
   readonly message: string;
+  readonly hint?: string | undefined;
 }
 
-function findPartitionProblems(steps: readonly PlannedStep[]): readonly MoveProblem[] {
+/** A kept move outlasts its step, so its downtime may be longer than the step. */
+function findDowntimeProblems(context: PlanContext, steps: readonly PlannedStep[]): readonly MoveProblem[] {
+  return steps.flatMap((step) => {
+    if (step.keep || !hasFault(step, 'move')) return [];
+    const downtimeNs = maxOf(step.faults.map(getMoveDowntimeNs));
+    const activeNs = maxOf(step.active.map(({ fromNs, toNs }) => toNs - fromNs));
+    if (downtimeNs < activeNs) return [];
+    const message = `the move of step '${getName(step)}' would end before the node reaches the new switch, because the downtime is ${formatDuration(downtimeNs)}`;
+    const length = `the move lasts at most ${formatDuration(activeNs)}`;
+    const hint =
+      getSeedHint(context, [step.id], length) ??
+      `${length}; shorten 'downtime', or make the step longer (with 'flap', its 'on' period)`;
+    return [{ step, message, hint }];
+  });
+}
+
+function findPartitionProblems(context: PlanContext, steps: readonly PlannedStep[]): readonly MoveProblem[] {
   const items = steps.filter((step) => hasFault(step, 'move') || hasFault(step, 'partition')).map((step) => ({ step }));
   return [...iterateActiveSteps(items)].flatMap(findConcurrentSets).flatMap((concurrent) => {
     const [moving, splitting] = ['move', 'partition'].map((kind) =>
@@ -37,7 +58,7 @@ function findPartitionProblems(steps: readonly PlannedStep[]): readonly MoveProb
     );
     if (moving === undefined || splitting === undefined) return [];
     const message = `the partition of step '${getName(splitting.step)}' cannot be active during the move of step '${getName(moving.step)}', because the node may change sides; use black-hole on the links between the sides`;
-    return [{ step: splitting.step, message }];
+    return [{ step: splitting.step, message, hint: getOverlapHint(context, [moving.step, splitting.step]) }];
   });
 }
 
@@ -80,5 +101,5 @@ function hasFault({ faults }: PlannedStep, kind: string): boolean {
 }
 
 function getName({ id }: PlannedStep): string {
-  return id.replace(/\[\d+\]$/u, '');
+  return getStepName(id);
 }

@@ -57,3 +57,6 @@ export type BinaryExpression = Extract<Expression, { type: 'binary' }>;
 
 /** The value of a signal or an expression at one time. Null means unknown. Durations are in ns. */
 export type SignalValue = number | boolean | string | null;
+
+/** The functions that draw a random duration. */
+export const DISTRIBUTION_NAMES = ['exp', 'uniform', 'normal', 'pareto'] as const;

@@ -1,6 +1,6 @@
 import { findCanonicalUnit, getDecimalCommaHint } from '../quantity-format.ts';
 import { suggestName } from '../suggest-name.ts';
-import { AGGREGATE_FUNCTIONS, type BinaryOperator, type Expression } from './ast.ts';
+import { AGGREGATE_FUNCTIONS, DISTRIBUTION_NAMES, type BinaryOperator, type Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
 import { tokenize, type ExpressionToken, type Punctuation } from './tokenize.ts';
 
@@ -293,6 +293,11 @@ class ExpressionParser {
   /** Parses the rest of a call after its opening parenthesis. */
   #parseCall(name: string, offset: number): Expression {
     if (this.#evaluateCall !== undefined) return this.#parseDurationCall(name, offset, this.#evaluateCall);
+    if (DISTRIBUTION_NAMES.some((known) => known === name)) {
+      throw new ExpressionError(offset, `cannot use the distribution '${name}' here`, {
+        hint: "random times are allowed only in a step's 'at', 'after', 'for', 'until' and 'when.after', and as the whole value of 'flap.on' or 'flap.off'",
+      });
+    }
     const aggregate = AGGREGATE_FUNCTIONS.find((known) => known === name);
     if (aggregate === undefined) {
       throw new ExpressionError(offset, `cannot call '${name}': there is no such function`, {

@@ -51,6 +51,39 @@ describe('move', () => {
       assert.match(hint ?? '', /spare-sw-a: .*chaos\/bridge.*\[sw-a:eth4, spare-sw-a:eth1\]/);
     });
 
+    it('suggests the spare port if the target is its placeholder', () => {
+      assert.equal(getProblem(['id: m, at: 1s, for: 1s, move: { node: vm, to: sw-y }']).near, 'sw-b:eth3');
+    });
+
+    it('explains how a node returns to its original port', () => {
+      for (const to of ['"sw-a:eth1"', 'sw-a']) {
+        const { hint } = getProblem([
+          `${MOVE}, keep: true`,
+          `id: back, at: 9s, for: 1s, move: { node: vm, to: ${to} }`,
+        ]);
+        assert.match(hint ?? '', /vm returns to sw-a:eth1 when its move ends, so remove 'keep: true'/);
+      }
+    });
+
+    it('rejects a move that ends during its downtime', () => {
+      const step = (times: string): string => `id: m, at: 1s, ${times}, move: { node: vm, to: sw-b, downtime: 2s }`;
+      for (const times of ['for: 1s', 'for: 2s', 'for: 9s, flap: { on: 2s, off: 1s }']) {
+        assert.match(getProblem([step(times)]).message, /would end before the node reaches the new switch/);
+      }
+      // The last period of this flap is cut short by the end of the step.
+      for (const times of ['for: 2001ms', 'for: 1s, keep: true', 'for: 5s, flap: { on: 3s, off: 1s }']) {
+        assert.equal(planSteps(step(times)).length, 1);
+      }
+    });
+
+    it('names keep as the cause of a conflict with a later step', () => {
+      for (const fault of ['black-hole: { node: vm }', 'partition: { groups: [sw-a, sw-b] }']) {
+        const { hint } = getProblem([`${MOVE}, keep: true`, `id: later, at: 9s, for: 1s, ${fault}`]);
+        assert.equal(hint, "step 'migrate' has 'keep: true', so its faults stay active until the run ends");
+        assert.equal(getProblem([MOVE, `id: during, at: 2s, for: 1s, ${fault}`]).hint, undefined);
+      }
+    });
+
     it('rejects an existing lab', () => {
       const attached = { lab: 'lab', socket: '', nodes: [], limits: [] };
       assert.match(getProblem([MOVE], '', { ...topology, attached }).message, /not supported in an existing lab/);

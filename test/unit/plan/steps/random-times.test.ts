@@ -49,7 +49,29 @@ describe('random step times', () => {
     assert.equal(Math.min(...starts), 1e6);
   });
 
+  // These distributions are so narrow that every seed draws the same whole number of milliseconds.
+  for (const [times, drawn] of [
+    ["at: 'normal(5s, 1us)', until: 2s", 'the step ends 3s before it starts'],
+    ["at: '1s - normal(5s, 1us)', for: 1s", 'the step starts 4s too early'],
+    ["at: 1s, for: 'normal(5s, 1us)', times: 2, every: 2s", 'the step lasts 5s'],
+  ] as const) {
+    it(`name the seed in the error for ${times}`, () => {
+      const { hint } = getPlanError(withTimes(times), { seed: 3 }).problems[0]!;
+      assert.equal(hint, `with seed 3, ${drawn}; random times must be valid for every seed that you run`);
+    });
+  }
+
+  it('name the seed only if the invalid step depends on a random time', () => {
+    const getHint = (at: string): string | undefined => {
+      const text = withTimes(`at: ${at}, for: 5m`).replace('bursts + 20s, for: 1m', 'bursts + 20s, until: 1s');
+      return getPlanError(text, { seed: 3 }).problems[0]!.hint;
+    };
+    assert.match(getHint('exp(5s)') ?? '', /^with seed 3,/);
+    assert.equal(getHint('5s'), undefined);
+  });
+
   for (const [times, message] of [
+    ['at: 1s, for: 1s, times: 2, every: exp(5s)', /cannot use the distribution 'exp' here.*'at', 'after', 'for'/],
     ['at: 1s + random(5s), for: 5m', /unknown distribution 'random'/],
     ['at: 1s, for: uniform(5m)', /'uniform\(5m\)' has the wrong number of arguments/],
     ["at: 'uniform(9s, 5s)', for: 5m", /the maximum must be above it/],
