@@ -14,6 +14,8 @@ import { getExpressionIntervals, getResolutionNs, type TimeSpan, type ValueInter
 export interface CheckContext {
   readonly histories: SignalHistories;
   readonly times: RunTimes;
+  /** Whether this is a control run (`--no-faults`). */
+  readonly noFaults: boolean;
   readonly probes: ProbeLog;
   /**
    * For each signal that summarizes a trailing window, the length of that window in ns. The signal lags by this much.

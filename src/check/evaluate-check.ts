@@ -27,7 +27,8 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
   const notes = unique(finding.notes);
   const failedAsExpected = expectedFailureReason !== null && finding.outcome === 'fail';
   if (failedAsExpected) notes.push(`expected failure: ${expectedFailureReason}`);
-  if (expectedFailureReason !== null && finding.outcome === 'pass') {
+  // The expected failure usually needs the faults, so a pass in a control run does not show that it is fixed.
+  if (expectedFailureReason !== null && finding.outcome === 'pass' && !context.noFaults) {
     notes.push(
       `this check now passes but is marked as an expected failure ("${expectedFailureReason}"): remove its 'known' key`,
     );

@@ -118,6 +118,7 @@ export function createCheckContext(run: RunFile, events: readonly RunEvent[], un
       findPendingResultGaps(run.plan.probes, events, times),
     ),
     times,
+    noFaults: run.noFaults,
     probes: buildProbeLog(events),
     routing: () => (routing ??= new RoutingLog(run.plan, events, times.endNs)),
     lags: getProbeLags(run.plan.probes),

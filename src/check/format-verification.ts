@@ -1,6 +1,6 @@
 import { endpointName, type Topology } from '../lab/topology.ts';
 import { formatBitRate } from '../scenario/quantity-format.ts';
-import type { Direction } from '../desired-state/desired-effect.ts';
+import type { Direction, WireDirection } from '../desired-state/desired-effect.ts';
 import { formatPercent, formatDecimal } from './format.ts';
 
 /** Formats a configured or measured fault effect in its unit: ratios in %, delays in ms. */
@@ -14,8 +14,14 @@ export function formatVerificationValue(quantity: string, value: number | null):
 
 /** Formats one direction of a link, for example 'fw-a:eth1 -> fw-b:eth1'. */
 export function formatLinkDirection(link: string, direction: Direction, topology: Topology): string {
-  const found = topology.links.find(({ id }) => id === link);
-  if (found === undefined) return `${link} ${direction}`;
-  const [a, b] = [endpointName(found.a), endpointName(found.b)];
-  return direction === 'a>b' ? `${a} -> ${b}` : `${b} -> ${a}`;
+  return formatFramePath({ link, direction }, { link, direction }, topology);
+}
+
+/** Formats the sender of `entry` and the receiver of `exit`. They are on different links if a node has moved. */
+export function formatFramePath(entry: WireDirection, exit: WireDirection, topology: Topology): string {
+  const [entryLink, exitLink] = [entry, exit].map(({ link }) => topology.links.find(({ id }) => id === link));
+  if (entryLink === undefined || exitLink === undefined) return `${entry.link} ${entry.direction}`;
+  const sender = entry.direction === 'a>b' ? entryLink.a : entryLink.b;
+  const receiver = exit.direction === 'a>b' ? exitLink.b : exitLink.a;
+  return `${endpointName(sender)} -> ${endpointName(receiver)}`;
 }

@@ -27,9 +27,27 @@ export class MoveHistory {
     for (const { step, node, placeholder } of this.#moves) {
       const isFromNode = isSameDirection(exit, placeholder);
       if (!isFromNode && !isSameDirection(exit, reverseDirection(node))) continue;
-      const isActive = this.#spansByStep.get(step)?.some(({ fromNs, toNs }) => tNs >= fromNs && tNs < toNs);
-      if (isActive === true) return isFromNode ? node : reverseDirection(placeholder);
+      if (this.#isActive(step, tNs)) return isFromNode ? node : reverseDirection(placeholder);
     }
     return exit;
   }
+
+  /** Returns the direction through which a frame leaves, if it entered direction `entry` at this time. */
+  findExit(entry: WireDirection, tNs: number): WireDirection {
+    for (const move of this.#moves) {
+      const exit = findMovedExit(move, entry);
+      if (exit !== undefined && this.#isActive(move.step, tNs)) return exit;
+    }
+    return entry;
+  }
+
+  #isActive(step: string, tNs: number): boolean {
+    return this.#spansByStep.get(step)?.some(({ fromNs, toNs }) => tNs >= fromNs && tNs < toNs) ?? false;
+  }
+}
+
+/** Returns the direction to which a move redirects the frames that enter `entry`, or undefined if it does not. */
+export function findMovedExit({ node, placeholder }: NodeMove, entry: WireDirection): WireDirection | undefined {
+  if (isSameDirection(entry, node)) return placeholder;
+  return isSameDirection(entry, reverseDirection(placeholder)) ? reverseDirection(node) : undefined;
 }

@@ -12,7 +12,10 @@ export interface StepTimes {
   readonly startNs: number;
   /** Null if the run ended before the step did. */
   readonly endNs: number | null;
-  /** The periods in which the step's faults were active. A period that was never closed ends with the run. */
+  /**
+   * The periods in which the step's faults were active. A period that was never closed ends with the run. With `keep`,
+   * the period outlasts the step.
+   */
   readonly active: readonly TimeSpan[];
 }
 
@@ -73,7 +76,7 @@ export function computeRunTimes(
     reason: ended?.reason ?? unloggedEnd.reason,
     message: ended === null ? unloggedEnd.message : (ended.message ?? null),
     skipped: run.noFaults ? findTriggeredSteps(run) : findSkippedSteps(events),
-    steps: run.noFaults ? getPlannedStepTimes(run, endNs, ready) : getActualStepTimes(events, endNs),
+    steps: run.noFaults ? getPlannedStepTimes(run, endNs, ready) : getActualStepTimes(run, events, endNs),
   };
 }
 
@@ -88,7 +91,8 @@ interface MutableStepTimes {
  * Reads the step times from the step boundary ('edge') events. A step covers all the time in which its faults may have
  * acted: from just before the first was applied until just after the last was removed.
  */
-function getActualStepTimes(events: readonly RunEvent[], endNs: number): ReadonlyMap<string, StepTimes> {
+function getActualStepTimes(run: RunFile, events: readonly RunEvent[], endNs: number): ReadonlyMap<string, StepTimes> {
+  const keptSteps = new Set(run.plan.steps.filter(({ keep }) => keep).map(({ id }) => id));
   const inProgress = new Map<string, MutableStepTimes>();
   for (const event of events) {
     if (event.type !== 'edge' || event.edge === 'row') continue;
@@ -100,7 +104,7 @@ function getActualStepTimes(events: readonly RunEvent[], endNs: number): Readonl
     }));
     if (event.edge === 'start') step.startNs = event.from;
     else if (event.edge === 'on') step.activeSinceNs ??= event.from;
-    else closeActivePeriod(step, event.to);
+    else if (event.edge === 'off' || !keptSteps.has(event.step)) closeActivePeriod(step, event.to);
     if (event.edge === 'end') step.endNs = event.to;
   }
   const steps = new Map<string, StepTimes>();
@@ -148,10 +152,14 @@ export function findNextFaultBoundary(
   afterNs: number,
 ): { readonly atNs: number; readonly isEnd: boolean; readonly text: string } | undefined {
   const faultSteps = [...steps.values()].filter(({ active }) => active.length > 0);
-  const boundaries = faultSteps.flatMap(({ id, startNs, endNs, active }) => [
-    { atNs: startNs, isEnd: false, text: `step '${id}' started` },
+  const boundaries = faultSteps.flatMap(({ id, startNs, endNs, active }) => {
     // A fault with `keep` outlasts its step.
-    { atNs: Math.max(endNs ?? Infinity, active.at(-1)?.toNs ?? 0), isEnd: true, text: `step '${id}' ended` },
-  ]);
+    const atNs = Math.max(endNs ?? Infinity, active.at(-1)?.toNs ?? 0);
+    const keptText = atNs < runEndNs ? `the fault of step '${id}' was cleared` : 'the run ended';
+    return [
+      { atNs: startNs, isEnd: false, text: `step '${id}' started` },
+      { atNs, isEnd: true, text: atNs === endNs ? `step '${id}' ended` : keptText },
+    ];
+  });
   return boundaries.filter(({ atNs }) => atNs > afterNs && atNs <= runEndNs).sort((a, b) => a.atNs - b.atNs)[0];
 }

@@ -14,8 +14,8 @@ import { findInterferences } from './interference.ts';
 import { findMissingStepRecords } from './missing-step-records.ts';
 import { labOutlivesRun } from './restart-failures.ts';
 import { verifyMeasurement, isTimedQuantity } from './verify-measurement.ts';
-import type { RunTimes } from './run-times.ts';
-import { totalNs } from './value-intervals.ts';
+import type { RunTimes, StepTimes } from './run-times.ts';
+import { totalNs, type TimeSpan } from './value-intervals.ts';
 
 /** Reports the guards and end conditions whose value was unknown for the whole duration of their step. */
 function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): readonly string[] {
@@ -128,10 +128,7 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
         kind: fault.kind,
         describe: step.describeEach?.[index] ?? step.describe,
         target: formatTarget(fault, run.plan.topology),
-        window:
-          stepTimes === undefined
-            ? null
-            : { fromNs: stepTimes.startNs, toNs: (step.keep ? null : stepTimes.endNs) ?? times.endNs },
+        window: stepTimes === undefined ? null : getFaultWindow(step, stepTimes, times.endNs),
         doses: measurements.map((measurement) => verifyMeasurement(measurement, activeNs, measurements, run)),
         acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
         failures: nodeEvents.flatMap(({ problems }) => problems),
@@ -141,6 +138,12 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
       };
     });
   });
+}
+
+/** A kept fault outlasts its step. It ends with the run, or when a guard stops the timeline. */
+function getFaultWindow({ keep }: PlannedStep, { startNs, endNs, active }: StepTimes, runEndNs: number): TimeSpan {
+  const toNs = keep ? Math.min(active.at(-1)?.toNs ?? runEndNs, runEndNs) : (endNs ?? runEndNs);
+  return { fromNs: startNs, toNs };
 }
 
 function findFaultProblems(

@@ -1,7 +1,9 @@
 import type { FaultVerificationEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { effectiveSampleSize } from '../desired-state/measured-effect.ts';
-import { formatLinkDirection } from './format-verification.ts';
+import { getMovePorts } from '../fault/move/move.ts';
+import { formatFramePath } from './format-verification.ts';
+import { findMovedExit } from './move-history.ts';
 import type { VerificationResult } from './result.ts';
 
 /**
@@ -12,7 +14,7 @@ export function verifyMeasurement(
   measurement: FaultVerificationEvent,
   activeNs: number,
   allMeasurements: readonly FaultVerificationEvent[],
-  { plan: { topology }, clock }: RunFile,
+  { plan, clock }: RunFile,
 ): VerificationResult {
   const { link, direction, quantity, asked, measured, interval = null, seen, hit } = measurement;
   const isSilentDrop =
@@ -22,8 +24,15 @@ export function verifyMeasurement(
       ? verifyTimedQuantity(measurement, allMeasurements, clock)
       : verifyCountedQuantity(measurement, activeNs);
   const judged = isSilentDrop ? 'off' : verify();
-  const way = formatLinkDirection(link, direction, topology);
+  const way = formatMeasuredPath(measurement, plan);
   return { link, direction, way, quantity, asked, measured, interval, seen, hit, judged };
+}
+
+/** Names the sender and the receiver of the measured frames. A move gives them another receiver than the topology. */
+function formatMeasuredPath(measurement: FaultVerificationEvent, { steps, topology }: RunFile['plan']): string {
+  const fault = steps.find(({ id }) => id === measurement.step)?.faults[measurement.fault];
+  const move = fault && getMovePorts(fault);
+  return formatFramePath(measurement, (move && findMovedExit(move, measurement)) ?? measurement, topology);
 }
 
 /**

@@ -92,7 +92,10 @@ function describePrecedingFaults({ violation, plan, times }: ExcerptSource): rea
   const violationNs = violation.fromNs;
   const startedFaults = plan.steps.flatMap((step) => {
     const span = times.steps.get(step.id)?.active.findLast(({ fromNs }) => fromNs <= violationNs);
-    return span === undefined ? [] : [{ step, ...span }];
+    if (span === undefined) return [];
+    // chaos clears a kept fault after the last observation, so the fault is still active for a check at `run.end`.
+    const isKeptToEnd = step.keep === true && span.toNs >= times.endNs;
+    return [{ step, fromNs: span.fromNs, toNs: isKeptToEnd ? Infinity : span.toNs }];
   });
   const active = startedFaults.filter(({ toNs }) => toNs > violationNs);
   const lastEndNs = maxOf(startedFaults.map(({ toNs }) => toNs));

@@ -1,7 +1,8 @@
-import { formatLinkDirection } from '../check/format-verification.ts';
+import { formatFramePath } from '../check/format-verification.ts';
 import { formatNs } from '../check/format.ts';
 import { MoveHistory } from '../check/move-history.ts';
 import { appendTo, getOrCreate } from '../collections/maps.ts';
+import type { WireDirection } from '../desired-state/desired-effect.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { FrameEvent, RunEvent } from '../events/events.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
@@ -15,6 +16,8 @@ export interface FrameTransit {
   readonly protocol: string;
   readonly link: string;
   readonly direction: FrameEvent['direction'];
+  /** For a frame from or to a moved node: the direction that leads to its receiver, which is on another link. */
+  readonly exit?: WireDirection;
   readonly summary: string;
   readonly deliveredNs: number | 'never' | 'not-known';
 }
@@ -58,15 +61,18 @@ export function matchFrameTransits(
       captureGaps.push({ directionKey, fromNs: event.since - MAX_TRANSIT_NS, toNs: event.t });
     }
     if (event.type !== 'frame') continue;
-    const { t, protocol, link, direction, summary } = event;
+    const { t, protocol, summary } = event;
     const entry = event.stage === 'out' ? moves.findEntry(event, t) : event;
-    const pendingTransits = getOrCreate(inTransit, `${entry.link} ${entry.direction} ${summary}`, () => []);
+    const { link, direction } = entry;
+    const pendingTransits = getOrCreate(inTransit, `${link} ${direction} ${summary}`, () => []);
     const matchingTransit = event.stage === 'out' ? pendingTransits.pop() : undefined;
     if (matchingTransit !== undefined && t - matchingTransit.t <= MAX_TRANSIT_NS) {
       matchingTransit.deliveredNs = t;
       continue;
     }
-    const transit = { t, protocol, link, direction, summary, deliveredNs: event.stage === 'out' ? t : null };
+    const exit = moves.findExit(entry, t);
+    const path = { link, direction, ...(exit.link !== link && { exit }) };
+    const transit = { t, protocol, ...path, summary, deliveredNs: event.stage === 'out' ? t : null };
     transits.push(transit);
     if (event.stage === 'in') pendingTransits.push(transit);
   }
@@ -145,8 +151,8 @@ export function formatFrameOutcome({ t, deliveredNs }: FrameTransit): string {
 }
 
 /** Formats a frame, for example 'sw-a:eth3 -> sw-b:eth3 VRRPv2 vrid 51 prio 150 from 10.0.0.2'. */
-export function formatFrame({ link, direction, summary }: FrameTransit, topology: Topology): string {
-  return `${formatLinkDirection(link, direction, topology)}  ${summary}`;
+export function formatFrame(frame: FrameTransit, topology: Topology): string {
+  return `${formatFramePath(frame, frame.exit ?? frame, topology)}  ${frame.summary}`;
 }
 
 /** Returns the IDs of the links that any fault of the plan targets. */

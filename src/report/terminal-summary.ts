@@ -49,7 +49,7 @@ export function renderTerminalSummary(rawReport: Report, options: TerminalOption
   return joinLineBlocks([
     formatHeaderLines(report, paint),
     ...formatProblemChecks(report.checks, paint),
-    [...formatPassedCheckLines(report), ...formatExpectedFailureLines(report.checks, paint)],
+    [...formatPassedCheckLines(report), ...formatExpectedFailureLines(report, paint)],
     [...formatProblemLines(report, paint), ...getImportantNotes(report).map((note) => `note: ${note}`)],
     [
       formatLabeledLine('report', paint('bold', toPrintableLine(options.reportPath))),
@@ -136,10 +136,10 @@ function formatPassedCheckLines(report: Report): string[] {
   return [`${formatCount(passed, passed < checks.length ? 'other check' : 'check')} passed.`];
 }
 
-function formatExpectedFailureLines(checks: readonly ReportCheck[], paint: Paint): string[] {
+function formatExpectedFailureLines({ run, checks }: Report, paint: Paint): string[] {
   return checks.flatMap(({ name, outcome, known, budget, notes, chain }) => {
     if (known === null) return [];
-    if (outcome === 'pass') {
+    if (outcome === 'pass' && !run.noFaults) {
       return [paint('unsure', `!  ${toPrintableLine(`${name}: ${notes.at(-1) ?? 'this check now passes'}`)}`)];
     }
     if (outcome !== 'known') return [];

@@ -34,14 +34,18 @@ export function findLostFrames(
     const [vlan] = /^VLAN [\d.]+/u.exec(frame.summary) ?? [];
     return [{ ...frame, plural: vlan === undefined ? plural : `${plural} in ${vlan}` }];
   });
-  const framesByStream = groupBy(labeledFrames, ({ link, direction, plural }) => `${link} ${direction} ${plural}`);
+  const framesByStream = groupBy(
+    labeledFrames,
+    ({ link, direction, exit, plural }) => `${link} ${direction} ${exit?.link ?? link} ${plural}`,
+  );
   const getLinkEnds = createLinkEndsLookup(source.run.plan.topology);
   const gaps = source.events.filter(isCaptureGap);
   return [...framesByStream.values()].flatMap((frames) =>
     findLossStreaks(frames, gaps).map((streak) => {
-      const { count, link, fromNs, toNs } = streak;
+      const { count, fromNs, toNs } = streak;
+      const exit = frames[0]!.exit ?? streak;
       const outcome = mayBeDelayed(streak, source) ? 'lost or delayed' : 'lost';
-      const location = `${link} toward ${getLinkEnds(streak)?.to.node ?? 'its other end'}`;
+      const location = `${exit.link} toward ${getLinkEnds(exit)?.to.node ?? 'its other end'}`;
       const text = `${count} consecutive ${frames[0]!.plural} ${outcome} on ${location}, until ${formatNs(toNs)}`;
       return { atNs: fromNs, untilNs: toNs, text };
     }),

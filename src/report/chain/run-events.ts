@@ -29,8 +29,11 @@ export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly
     const hasOnlyNodeFaults = step.faults.every(({ target }) => target.nodes !== undefined && target.nodes.length > 0);
     const scope = hasOnlyNodeFaults && { nodes: step.faults.flatMap(({ target }) => target.nodes ?? []) };
     const hasEnded = toNs <= span.toNs && toNs < context.times.endNs;
+    const stepEndNs = context.times.steps.get(id)?.endNs ?? Infinity;
+    const outlastsStep = step.keep === true && stepEndNs < toNs && stepEndNs <= span.toNs;
     return [
       { atNs: fromNs, untilNs: toNs, text: `step ${formatStepSummary(step)}`, ...scope },
+      ...(outlastsStep ? [{ atNs: stepEndNs, text: `step ${id}: ended, fault stays active`, ...scope }] : []),
       ...(hasEnded ? [{ atNs: toNs, text: `step ${id}: cleared`, ...scope }] : []),
     ];
   });

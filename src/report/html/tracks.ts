@@ -17,7 +17,7 @@ export function buildFrameTracks(frames: readonly FrameTransit[], plan: Plan, fr
   const faultedLinks = findFaultedLinks(plan);
   const tracks = groupBy(
     frames.filter(({ t, link }) => t >= fromNs && faultedLinks.has(link)),
-    ({ protocol, link, direction }) => `${protocol} ${link} ${direction}`,
+    ({ protocol, link, direction, exit }) => `${protocol} ${link} ${direction} ${exit?.link ?? link}`,
   );
   return [...tracks.values()]
     .map((trackFrames) => buildTrack(trackFrames, plan.topology))
@@ -33,9 +33,9 @@ function isArpTrack({ name }: PageTrack): boolean {
 }
 
 function buildTrack(frames: readonly FrameTransit[], topology: Topology): PageTrack {
-  const { protocol, link, direction } = frames[0]!;
-  const topologyLink = topology.links.find(({ id }) => id === link);
-  const [from, to] = direction === 'a>b' ? [topologyLink?.a, topologyLink?.b] : [topologyLink?.b, topologyLink?.a];
+  const { protocol, link, direction, exit = { link, direction } } = frames[0]!;
+  const from = topology.links.find(({ id }) => id === link)?.[direction === 'a>b' ? 'a' : 'b'];
+  const to = topology.links.find(({ id }) => id === exit.link)?.[exit.direction === 'a>b' ? 'b' : 'a'];
   const timesMs = (predicate: (frame: FrameTransit) => boolean): number[] =>
     frames.filter(predicate).map(({ t }) => toRoundedMs(t));
   const lostMs = timesMs(({ deliveredNs }) => deliveredNs === 'never');

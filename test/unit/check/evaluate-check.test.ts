@@ -278,6 +278,13 @@ describe('evaluateCheck', () => {
     assert.match(result.notes.join(), /now passes.*"bug 7"/);
   });
 
+  it('does not advise removing `known` in a control run', () => {
+    const { run, events } = makeRun(runWithX([[-1, 1]]));
+    const check = always('x <= 1', {}, during('run'), 'bug 7');
+    const { outcome, notes } = evaluateCheck(check, createCheckContext({ ...run, noFaults: true }, events));
+    assert.deepEqual([outcome, notes], ['pass', []]);
+  });
+
   it('does not turn inconclusive into known', () => {
     assert.equal(runCheck(always('x <= 1', {}, during('run'), 'bug 7'), runWithX([])).outcome, 'inconclusive');
   });

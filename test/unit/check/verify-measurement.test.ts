@@ -10,7 +10,7 @@ function verifyLoss(ratio, [hit, seen], dependence) {
   const measurement = computeMeasuredEffect(configured, { seen, hit }, 40 * S);
   const linkDirection = { link: 'dci', direction: 'a>b' };
   const event = { type: 'dose', ...linkDirection, ...configured, ...measurement, seen, hit };
-  const run = { plan: { topology: { links: [] } }, clock: 'warp' };
+  const run = { plan: { steps: [], topology: { links: [] } }, clock: 'warp' };
   return verifyMeasurement(event, 40 * S, [event], run).judged;
 }
 

@@ -66,6 +66,8 @@ describe('the terminal summary', () => {
     const note = 'this check now passes but is marked as an expected failure ("x")';
     const checks = passed.checks.map((check) => ({ ...check, outcome: 'pass', known: 'x', notes: [note] }) as const);
     assert.match(renderTerminalSummary({ ...passed, checks }, plain), /^! {2}settled: this check now passes/m);
+    const control = { ...passed, run: { ...passed.run, noFaults: true }, checks };
+    assert.doesNotMatch(renderTerminalSummary(control, plain), /now passes/);
   });
 
   it('always lists problems with the faults and the host', () => {

@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
+import { verifyMeasurement } from '../../../../src/check/verify-measurement.ts';
 import { composeStates } from '../../../../src/desired-state/compose.ts';
 import { buildAnnouncements } from '../../../../src/desired-state/frames/announcements.ts';
 import { findObstacles } from '../../../../src/desired-state/obstacle.ts';
 import { computeBoundaries } from '../../../../src/engine/timeline/boundaries.ts';
 import type { RunEvent } from '../../../../src/events/events.ts';
+import type { RunFile } from '../../../../src/events/run-file.ts';
 import { move } from '../../../../src/fault/move/move.ts';
 import type { Topology } from '../../../../src/lab/topology.ts';
 import { computeBlastRadius } from '../../../../src/plan/describe/blast-radius.ts';
 import { allKinds } from '../../../../src/plan/kinds.ts';
-import { formatFrameOutcome, matchFrameTransits } from '../../../../src/report/frame-transits.ts';
+import { formatFrame, formatFrameOutcome, matchFrameTransits } from '../../../../src/report/frame-transits.ts';
 import { getPlanError, plan } from '../../plan/fixture.ts';
 import { createFaultTopology } from '../fault-lab.ts';
 
@@ -169,6 +171,41 @@ describe('move', () => {
       { t: 100e9, type: 'phase', phase: 'tear-down' },
     ];
     assert.deepEqual(matchFrameTransits(events, planSteps(MOVE)).map(formatFrameOutcome), ['lost', 'delivered']);
+  });
+
+  it('names the new port in packet lists only while the node is moved', () => {
+    const frame = (t: number, stage: 'in' | 'out', link: string, direction: 'a>b' | 'b>a'): RunEvent => {
+      return { t, type: 'frame', protocol: 'arp', link, direction, stage, summary: `at ${t / 1e9}` };
+    };
+    const events: RunEvent[] = [
+      { t: 1e9, type: 'edge', step: 'migrate', edge: 'on', scheduled: 1e9, from: 1e9, to: 1e9 },
+      frame(2e9, 'out', 'sw-b~sw-x', 'b>a'),
+      frame(3e9, 'in', 'vm~sw-a', 'a>b'),
+      frame(4e9, 'in', 'sw-b~sw-x', 'a>b'),
+      frame(5e9, 'in', 'vm~sw-a', 'b>a'),
+      { t: 6e9, type: 'edge', step: 'migrate', edge: 'off', scheduled: 6e9, from: 6e9, to: 6e9 },
+      frame(7e9, 'in', 'vm~sw-a', 'a>b'),
+    ];
+    assert.deepEqual(
+      matchFrameTransits(events, planSteps(MOVE)).map((transit) => formatFrame(transit, topology)),
+      [
+        'vm:eth1 -> sw-b:eth2  at 2',
+        'vm:eth1 -> sw-b:eth2  at 3',
+        'sw-b:eth2 -> vm:eth1  at 4',
+        'sw-a:eth1 -> vm:eth1  at 5',
+        'vm:eth1 -> sw-a:eth1  at 7',
+      ],
+    );
+  });
+
+  it('names the new port in the fault verification', () => {
+    const run = { plan: { steps: planSteps(MOVE), topology }, clock: 'warp' } as RunFile;
+    const counts = { quantity: 'moved', asked: 1, measured: 1, seen: 9, hit: 9 };
+    const ways = ['vm~sw-a', 'sw-b~sw-x'].map((link) => {
+      const event = { t: 6e9, type: 'dose', step: 'migrate', fault: 0, link, direction: 'a>b', ...counts } as const;
+      return verifyMeasurement(event, 5e9, [event], run).way;
+    });
+    assert.deepEqual(ways, ['vm:eth1 -> sw-b:eth2', 'sw-b:eth2 -> vm:eth1']);
   });
 
   it('explains a move without frames or without announcements', () => {
