@@ -41,7 +41,7 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
   }
   const window = { fromNs: settledEvent.t, toNs: settledEvent.t };
   if (settledEvent.holds) {
-    const afterNs = settledEvent.t - getLastFaultEndNs(times);
+    const afterNs = Math.min(settledEvent.t - getLastFaultEndNs(times), getKeptFaultObservedNs(run, events, times));
     const neededNs = maxOf(settled.map((condition) => getStalenessNs(condition.expression, context)));
     const isStale = afterNs < neededNs;
     const note = `evaluated only ${formatNs(afterNs)} after the last fault, but its signals lag by up to ${formatNs(neededNs)}: make 'recovery' longer`;
@@ -77,6 +77,17 @@ function getLastFaultEndNs({ steps }: RunTimes): number {
     active.map(({ toNs }) => Math.min(toNs, endNs ?? Infinity)),
   );
   return maxOf(ends);
+}
+
+/**
+ * Returns for how long the newest fault with `keep` was observed, or Infinity if there is none. The wait for the last
+ * probe results does not count, because packets sent during it are not evaluated.
+ */
+function getKeptFaultObservedNs({ plan }: RunFile, events: readonly RunEvent[], { steps }: RunTimes): number {
+  const keptPeriods = plan.steps.filter(({ keep }) => keep).flatMap(({ id }) => steps.get(id)?.active ?? []);
+  const observationEnd = events.findLast((event) => event.type === 'phase' && event.phase === 'settled');
+  if (keptPeriods.length === 0 || observationEnd === undefined) return Infinity;
+  return observationEnd.t - maxOf(keptPeriods.map(({ fromNs }) => fromNs));
 }
 
 function describeSteadyState({ recoveredSinceNs, recoveryFromNs }: RunTimes): string {

@@ -21,7 +21,7 @@ export function selectAnswer(
   { outcome, measures }: Pick<RunResult, 'outcome' | 'measures'>,
 ): string | undefined {
   if (outcome !== 'pass' && outcome !== 'fail') return undefined;
-  const byPath = new Map(measures.map((measure) => [toMeasurePath(measure.name), measure]));
+  const byPath = new Map(measures.map((measure) => [toMeasurePath(measure.name), withoutPartialPercent(measure)]));
   for (const answer of answers) {
     const applies = evaluateAnswerCondition(answer, byPath);
     if (applies === null) return undefined;
@@ -29,6 +29,11 @@ export function selectAnswer(
     if (text !== undefined) return text;
   }
   return undefined;
+}
+
+/** A percentage of only part of its window is not a lower bound, so a sentence cannot use it. */
+function withoutPartialPercent(measure: AnswerMeasure): AnswerMeasure {
+  return measure.form === 'percent' && measure.status === 'partial' ? { ...measure, value: null } : measure;
 }
 
 /**

@@ -54,6 +54,19 @@ describe('the answer of a scenario', () => {
     assert.equal(answerWithUnknownTime(5), 'One master, 6 % lost.');
   });
 
+  it('does not use a percentage that covers only part of its window', () => {
+    const withPercent = plan(
+      replaceInBase('measure:', "answer: 'Up for {up}.'\nmeasure:\n  up: { percent: users-a.ok }"),
+    );
+    const answerWith = (status: string) =>
+      selectAnswer(withPercent, {
+        outcome: 'pass',
+        measures: [{ name: 'up', form: 'percent', value: 100, unit: '%', unknownNs: 0, status }],
+      });
+    assert.equal(answerWith('exact'), 'Up for 100 %.');
+    assert.equal(answerWith('partial'), undefined);
+  });
+
   it('is absent unless the run passed or failed', () => {
     const values = { 'dual-master[deaf]': 42, lost: 1 };
     assert.equal(selectAnswer(planned, resultWith(values, 'inconclusive')), undefined);
