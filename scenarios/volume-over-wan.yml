@@ -8,6 +8,8 @@ lab:
   file: ../labs/wan-storage/wan-storage.clab.yml
   env: { TIMEOUT: $timeout in s, LEASE: $lease in s }
 
+needs: { kernel: full }
+
 params:
   far: { default: 100ms, min: 1ms, max: 100ms, about: 'the first round-trip time' }
   middle: { default: 20ms, min: 1ms, max: 100ms, about: 'the second round-trip time' }

@@ -1,5 +1,5 @@
 import type { KernelFeature } from '../kernel/host-features.ts';
-import type { KernelRequirements } from '../kernel/choose-kernel.ts';
+import type { KernelRequest, KernelRequirements } from '../kernel/choose-kernel.ts';
 import type { KernelConfig } from '../kernel/recipe.ts';
 import type { Topology, TopologyNode } from '../lab/topology.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -14,19 +14,23 @@ const MAX_SCRIPT_BYTES = 1 << 18;
 
 const BLOCK_DISK_REASON = "a power failure ('unsynced: lose') needs the full embedded kernel";
 
-/** The Debian packages that control the kernel's NFS client, NFS server or NBD client. */
-const NETWORK_STORAGE_PACKAGES: readonly string[] = ['nbd-client', 'nfs-common', 'nfs-kernel-server'];
-
 /** Returns the kernel features that a run's faults and its lab's commands need. */
 export function findKernelRequirements(
   plan: Plan,
-  { driver, noFaults }: { readonly driver: string; readonly noFaults: boolean },
+  {
+    driver,
+    noFaults,
+    kernel,
+  }: { readonly driver: string; readonly noFaults: boolean; readonly kernel?: KernelRequest['kernel'] },
 ): KernelRequirements {
   const features = findLabKernelFeatures(plan.topology);
   const isNetem = ({ type, name }: KernelFeature): boolean => type === 'qdisc' && name === 'netem';
   // A fault that needs block devices is rejected separately for the other drivers.
   const hasBlockDisks = driver === 'netns' && plan.needs.blockDiskNodes !== undefined;
-  const embeddedOnlyReason = hasBlockDisks ? BLOCK_DISK_REASON : explainFullKernelOnly(plan);
+  // Users can still run NFS and NBD on the host kernel, with `--kernel host` or in containers.
+  const mayUseHost = plan.needs.kernel === undefined && (kernel === 'host' || driver !== 'netns');
+  const fullKernelReason = mayUseHost ? undefined : explainFullKernelOnly(plan);
+  const embeddedOnlyReason = hasBlockDisks ? BLOCK_DISK_REASON : fullKernelReason;
   return {
     config: chooseKernelConfig(plan),
     ...(embeddedOnlyReason !== undefined && { embeddedOnlyReason }),
@@ -63,7 +67,6 @@ function explainFullKernelOnly({ topology, needs }: Pick<Plan, 'topology' | 'nee
 }
 
 function usesNetworkStorage(node: TopologyNode): boolean {
-  if (node.packages?.some((name) => NETWORK_STORAGE_PACKAGES.includes(name)) === true) return true;
   return listNodeCommands(node, [...node.exec, node.settings?.command ?? []])
     .map((words) => words.join(' ').replace(/(?:^| )#.*/, ''))
     .some(

@@ -25,7 +25,7 @@ export async function choosePlacement(
   environment: Environment,
 ): Promise<RunPlacement> {
   const driver = resolveDriver(plan.topology, request);
-  const requirements = findKernelRequirements(plan, { driver, noFaults });
+  const requirements = findKernelRequirements(plan, { driver, noFaults, kernel: request.kernel });
   if (driver === 'attach') {
     const hostKernel = await chooseKernel({ netem: requirements.netem }, { kernel: 'host', clock: 'real' });
     return { ...hostKernel, why: 'the existing lab runs on this kernel', driver, docker: null };

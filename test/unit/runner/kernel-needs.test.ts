@@ -90,9 +90,13 @@ describe('chooseKernelConfig', () => {
 });
 
 describe('findKernelRequirements', () => {
-  function findNeeds(node: Partial<TopologyNode>, needs: Partial<Plan['needs']> = {}, driver = 'netns'): unknown[] {
+  function findNeeds(node: Partial<TopologyNode>, needs: Partial<Plan['needs']> = {}, request = {}): unknown[] {
     const plan = { topology: lab(node), needs: { netem: false, ...needs }, steps: [], probes: [], observers: [] };
-    const { config, embeddedOnlyReason } = findKernelRequirements(plan as unknown as Plan, { driver, noFaults: false });
+    const { config, embeddedOnlyReason } = findKernelRequirements(plan as unknown as Plan, {
+      driver: 'netns',
+      noFaults: false,
+      ...request,
+    });
     return [config, embeddedOnlyReason];
   }
   const networkStorage = ['full', "node 'a' uses NFS or NBD, so the lab needs the full embedded kernel"];
@@ -110,13 +114,15 @@ describe('findKernelRequirements', () => {
       assert.deepEqual(findNeeds({ settings: { command: line.split(' ') } }), networkStorage);
     });
 
-  it('keeps a lab with an NFS or NBD package off the host kernel', () => {
-    for (const name of ['nfs-common', 'nfs-kernel-server', 'nbd-client'])
-      assert.deepEqual(findNeeds({ packages: [name] }), networkStorage);
+  it('allows any kernel for a lab that only installs an NFS package', () => {
+    assert.deepEqual(findNeeds({ packages: ['nfs-common'] }), ['lab', undefined]);
   });
 
-  it('keeps NFS in containers off the host kernel', () => {
-    assert.deepEqual(findNeeds({ exec: [['rpc.nfsd']] }, {}, 'containerlab'), networkStorage);
+  it('allows NFS on the host kernel in containers and on request, unless the scenario forbids it', () => {
+    const node = { exec: [['rpc.nfsd']] };
+    assert.equal(findNeeds(node, {}, { driver: 'containerlab' })[1], undefined);
+    assert.equal(findNeeds(node, {}, { kernel: 'host' })[1], undefined);
+    assert.match(String(findNeeds(node, { kernel: 'full' }, { kernel: 'host' })[1]), /requires the full/);
   });
 
   for (const line of ['mount -t tmpfs nfs /srv/nfs', 'nbd-server', 'sh -c true # no exportfs here'])

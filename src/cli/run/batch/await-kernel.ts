@@ -42,7 +42,7 @@ async function findBuildToAwait(
     const driver = resolveDriver(plan.topology, place);
     // The kernel for containers is chosen separately (see `choosePlacement`).
     if (driver !== 'netns') continue;
-    const needs = findKernelRequirements(plan, { driver, noFaults });
+    const needs = findKernelRequirements(plan, { driver, noFaults, kernel: place.kernel });
     const build = listBuiltKernels(needs.config).length > 0 ? undefined : findRunningBuild(needs.config);
     if (build && (await shouldWaitForKernelBuild(needs, place, totalLabTimeNs / 1e6 / jobs))) return build;
   }
