@@ -1,35 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync, readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { readTopology } from '../../../src/lab/clab/read-topology.ts';
+import { readdirSync } from 'node:fs';
 import { describePlan } from '../../../src/plan/describe/describe-plan.ts';
-import { makePlan } from '../../../src/plan/make-plan.ts';
-import type { Plan } from '../../../src/plan/plan.ts';
 import { selectAnswer } from '../../../src/report/answer.ts';
 import { extractQuestion } from '../../../src/report/question.ts';
-import { labEnvironment } from '../../../src/scenario/lab-environment.ts';
-import { readScenario, type Scenario } from '../../../src/scenario/read-scenario.ts';
+import { planBundledScenario, planScenarioText, scenarioDirectory } from './plan-bundled-scenario.ts';
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
-const directory = join(root, 'scenarios');
-
-function planScenario(text: string, file: string, set: Record<string, string> = {}): Plan {
-  const scenario = readScenario(text, file);
-  const path = join(directory, getLabFile(scenario));
-  const environment = { HOME: '/root', ...labEnvironment(scenario, set) };
-  const lab = readTopology(readFileSync(path, 'utf8'), path, { environment });
-  const files = (name: string): { path: string; text: string } => {
-    const path = join(directory, name);
-    return { path, text: readFileSync(path, 'utf8') };
-  };
-  return makePlan(scenario, lab, { seed: 1, set, files });
-}
-
-function getLabFile({ lab }: Scenario): string {
-  assert.ok(lab.type === 'file');
-  return lab.file;
-}
+const scenarioFiles = readdirSync(scenarioDirectory).filter((file) => file.endsWith('.yml'));
 
 /** The reference example of the scenario language. */
 const example = `name: fw-pair-lossy-dci
@@ -56,7 +32,7 @@ expect:
 
 describe('bundled scenarios', () => {
   it('plans the reference example with the real kinds', () => {
-    const plan = planScenario(example, 'example.yml', { advert: '2s' });
+    const plan = planScenarioText(example, 'example.yml', { advert: '2s' });
     assert.deepEqual(
       plan.steps.map(({ describe }) => describe),
       [
@@ -71,9 +47,9 @@ describe('bundled scenarios', () => {
     assert.equal(plan.measures.length, 6);
   });
 
-  for (const name of readdirSync(directory).filter((file) => file.endsWith('.yml'))) {
+  for (const name of scenarioFiles) {
     it(`plans ${name}`, () => {
-      const plan = planScenario(readFileSync(join(directory, name), 'utf8'), `scenarios/${name}`);
+      const plan = planBundledScenario(`scenarios/${name}`);
       assert.ok(plan.steps.length > 0 && plan.checks.length > 0);
       assert.ok(describePlan(plan).startsWith(plan.name));
     });
@@ -81,8 +57,8 @@ describe('bundled scenarios', () => {
 });
 
 describe('the answers of bundled scenarios', () => {
-  for (const file of readdirSync(directory).filter((name) => name.endsWith('.yml'))) {
-    const plan = planScenario(readFileSync(join(directory, file), 'utf8'), file);
+  for (const file of scenarioFiles) {
+    const plan = planBundledScenario(`scenarios/${file}`);
     const answerFor = (value: (form: string) => number | boolean): ReturnType<typeof selectAnswer> => {
       const measures = plan.measures.map(({ name, form, text, expression }) => {
         const isState = expression.type === 'binary' && ['==', '!='].includes(expression.operator);

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { planBundledScenario } from '../plan/plan-bundled-scenario.ts';
+
+const directory = fileURLToPath(new URL('../../../docs/findings', import.meta.url));
+const readPage = (name: string): string => readFileSync(join(directory, name), 'utf8');
+const pages = readdirSync(directory).filter((name) => name !== 'README.md');
+
+/** Returns the arguments of each chaos command on a page. A shell expands the loops, with a `chaos` that only prints. */
+function listCommands(page: string): string[][] {
+  const blocks = [...page.matchAll(/^```sh\n(.*?)^```/gmsu)].map(([, block]) => block);
+  const script = ['chaos() { printf "%s\\t" "$@"; echo; }', ...blocks].join('\n');
+  const output = execFileSync('bash', ['-euc', script], { encoding: 'utf8' });
+  return output.split('\n').map((line) => line.split('\t'));
+}
+
+describe('docs/findings', () => {
+  it('lists the questions 1 to 26, each with an answer and a link', () => {
+    const rows = [...readPage('README.md').matchAll(/^\| (\d+) +\|[^|]*\w[^|]*\|[^|]*\w[^|]*\|.*\.md\)/gmu)];
+    assert.deepEqual(
+      rows.map(([, number]) => Number(number)).sort((a, b) => a - b),
+      Array.from({ length: 26 }, (_, i) => i + 1),
+    );
+  });
+
+  for (const page of pages) {
+    it(`${page} is listed, and its commands use existing scenarios and valid parameters`, () => {
+      assert.ok(readPage('README.md').includes(`(${page})`));
+      const runs = listCommands(readPage(page)).filter(([command]) => command === 'run');
+      assert.ok(runs.length > 0);
+      for (const words of runs) {
+        const assignments = words.filter((_, i) => words[i - 1] === '--set').map((word) => word.split('='));
+        const file = words.find((word) => word.startsWith('scenarios/'));
+        assert.ok(file, words.join(' '));
+        planBundledScenario(file, Object.fromEntries(assignments));
+      }
+    });
+  }
+});
