@@ -173,13 +173,16 @@ export interface UnfinishedStep {
   readonly row?: number;
 }
 
-/** Returns the steps that are still running after these events, in the order in which they started. */
+/** Returns the steps that still run or keep a fault after these events, in the order in which they started. */
 export function findUnfinishedSteps(events: readonly RunEvent[]): readonly UnfinishedStep[] {
   const unfinished = new Map<string, UnfinishedStep>();
+  const ended = new Set<string>();
   for (const event of events) {
     if (event.type !== 'edge') continue;
     const { step: id, edge, row } = event;
-    if (edge === 'end') unfinished.delete(id);
+    if (edge === 'end') ended.add(id);
+    if (edge === 'end' && unfinished.get(id)?.isActive === true) continue;
+    if (ended.has(id)) unfinished.delete(id);
     else if (edge !== 'row') unfinished.set(id, { id, isActive: edge === 'on' });
     else if (row !== undefined && unfinished.has(id)) unfinished.set(id, { id, isActive: true, row });
   }

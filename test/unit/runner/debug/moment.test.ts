@@ -123,3 +123,12 @@ describe('the moment of chaos debug', () => {
     assert.deepEqual(unfinishedStepsAt(11.5), [{ id: 'flap', isActive: false }]);
   });
 });
+
+describe('a step with keep', () => {
+  const after = (...edges: string[]) => findUnfinishedSteps(edges.map((edge) => ({ type: 'edge', step: 'cut', edge })));
+
+  it('is unfinished until its fault is cleared', () => {
+    assert.deepEqual(after('start', 'on', 'end'), [{ id: 'cut', isActive: true }]);
+    assert.deepEqual(after('start', 'on', 'end', 'off'), []);
+  });
+});
