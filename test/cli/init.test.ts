@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+  statSync,
+} from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { writeTemplate } from '../../src/cli/init/template.ts';
 import { packageRoot } from '../../src/kernel/package-paths.ts';
@@ -42,7 +51,11 @@ describe('chaos init', () => {
       assert.deepEqual(plan, original);
       for (const { source } of plan.topology.nodes.flatMap(({ binds }) => binds)) {
         assert.match(source, /^labs\//);
-        assert.deepEqual(readFileSync(join(copy, source)), readFileSync(join(packageRoot, source)));
+        const readTree = (path) =>
+          statSync(path).isDirectory()
+            ? readdirSync(path).map((entry) => [entry, readTree(join(path, entry))])
+            : readFileSync(path);
+        assert.deepEqual(readTree(join(copy, source)), readTree(join(packageRoot, source)));
       }
       const { lab, text } = readScenarioFile(join(copy, `${name}.yml`));
       const listLabFiles = (root) =>

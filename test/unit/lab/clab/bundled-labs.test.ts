@@ -18,8 +18,10 @@ describe('bundled labs', () => {
         exists: existsSync,
       });
       assert.deepEqual(topology.notHonoured, []);
-      assert.equal(file, `labs/${topology.name}/${topology.name}.clab.yml`);
-      for (const node of topology.nodes) assert.equal(findBuiltInImage(node.image)?.isExact, true, node.name);
+      // Labs that share scripts are in one folder.
+      assert.ok(file.endsWith(`/${topology.name}.clab.yml`));
+      for (const node of topology.nodes.filter(({ kind }) => kind !== 'bridge'))
+        assert.equal(findBuiltInImage(node.image)?.isExact, true, node.name);
     });
   }
 });
