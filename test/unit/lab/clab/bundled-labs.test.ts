@@ -18,8 +18,9 @@ describe('bundled labs', () => {
         exists: existsSync,
       });
       assert.deepEqual(topology.notHonoured, []);
-      // Labs that share scripts are in one folder.
-      assert.ok(file.endsWith(`/${topology.name}.clab.yml`));
+      // These two labs share the scripts of vpn-sites.
+      const folder = ['tun-and-tap', 'vpn-clients'].includes(topology.name) ? 'vpn-sites' : topology.name;
+      assert.equal(file, `labs/${folder}/${topology.name}.clab.yml`);
       for (const node of topology.nodes.filter(({ kind }) => kind !== 'bridge'))
         assert.equal(findBuiltInImage(node.image)?.isExact, true, node.name);
     });
