@@ -112,7 +112,9 @@ export class QuorumReducer {
     const publish = (name: string, value: SignalValue): void => {
       this.#setSignal(`${this.#id}.${name}`, value, tNs, value === null ? sinceNs : tNs);
     };
-    this.#groupingProblem = this.#unobservedReason ?? describeClusterMismatch([...this.#memberships.values()]);
+    // List the members in the scenario's order, because the order of their responses varies.
+    const memberships = [...this.#responses.keys()].flatMap((node) => this.#memberships.get(node) ?? []);
+    this.#groupingProblem = this.#unobservedReason ?? describeClusterMismatch(memberships);
     if (this.#groupingProblem !== undefined) {
       const leaderSignals = this.#hasLeader ? ['leaders', 'leader', 'changes'] : [];
       for (const name of ['quorate', 'majorities', 'term', ...leaderSignals]) publish(name, null);

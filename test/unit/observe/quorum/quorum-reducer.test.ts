@@ -143,8 +143,9 @@ describe('QuorumReducer', () => {
       term: 2,
       clusterKeys: [cluster],
     });
-    reducer.onResponse('db-1', createLeader('1', 'x'), S);
+    // The order of the responses must not affect the message.
     reducer.onResponse('db-2', createLeader('2', 'y'), S);
+    reducer.onResponse('db-1', createLeader('1', 'x'), S);
     reducer.onResponse('db-3', 'down', S);
     reducer.onRound(S);
     assert.match(reducer.groupingProblem ?? '', /^db-1 and db-2 are different clusters/);
