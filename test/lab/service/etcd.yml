@@ -21,19 +21,16 @@ measure:
   elections: { value: db.changes, at: run.end }
   leaderless: { longest: db.leader == none, during: cut }
 expect:
-  - {
-      name: the isolated member loses quorum,
-      eventually: db.quorate == 2,
-      of: cut.start,
-      within: 3s,
-    }
-  - {
-      name: the other members elect a new leader,
-      eventually: db.leader != none,
-      of: cut.start + 1s,
-      within: 3s,
-      hold: 5s,
-    }
+  # An election starts after a random 1 to 2 s. These limits allow for one split vote, which needs a second election.
+  - name: only the two connected members have quorum
+    eventually: db.quorate == 2
+    of: cut.start
+    within: 5s
+  - name: the other members elect a new leader
+    eventually: db.leader != none
+    of: cut.start + 1s
+    within: 4s
+    hold: 5s
   - { name: the killed member is down, eventually: db.quorate == 2, of: killed.start, within: 4s }
   - { name: the killed member rejoins, eventually: db.quorate == 3, of: killed.end, within: 5s }
   - {
