@@ -64,7 +64,8 @@ function startPostgres(node: TopologyNode, files: BoundFileReader): ImageStartPl
       [SERVER_SCRIPT_PATH]: SERVER_SCRIPT,
       '/usr/local/bin/pg-node': OPERATOR_SCRIPT,
     },
-    setUp: [],
+    // After a power failure, the old file would say that the server is ready.
+    setUp: [['rm', '-f', POSTMASTER_FILE]],
     services: [
       {
         name: 'postgres',

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('postgres.yml', import.meta.url));
+const rebootScenario = fileURLToPath(new URL('postgres-reboot/postgres-reboot.yml', import.meta.url));
 
 describe('PostgreSQL across two sites with the warp clock', function () {
   this.timeout(900_000);
@@ -18,5 +19,10 @@ describe('PostgreSQL across two sites with the warp clock', function () {
 
   it('measures the writes that only the old primary has', () => {
     assert.ok(getMeasure(onlyReport(run), 'unreplicated') > 10_000);
+  });
+
+  it('runs the exec lines after a power failure only when the server accepts connections', async () => {
+    const reboot = await chaosRun(rebootScenario, '--kernel', 'embedded');
+    assert.equal(onlyReport(reboot).verdict.outcome, 'pass', reboot.output);
   });
 });
