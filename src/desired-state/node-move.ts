@@ -14,12 +14,22 @@ export function isSameDirection(one: WireDirection, other: WireDirection): boole
   return one.link === other.link && one.direction === other.direction;
 }
 
+type LinkWithEnds = Readonly<{ id: string; a: unknown; b: unknown }>;
+
+/** Returns the end of a link that sends in this direction. */
+export function findSender<Link extends LinkWithEnds>(
+  links: readonly Link[],
+  direction: WireDirection,
+): Link['a' | 'b'] | undefined {
+  return links.find(({ id }) => id === direction.link)?.[getSenderSide(direction)];
+}
+
 /** Returns the links during a move. The node's own link is gone, and the node is on the placeholder's link. */
-export function applyMove<Link extends Readonly<{ id: string; a: unknown; b: unknown }>>(
+export function applyMove<Link extends LinkWithEnds>(
   links: readonly Link[],
   { node, placeholder }: NodeMove,
 ): readonly Link[] {
-  const end = links.find(({ id }) => id === node.link)?.[getSenderSide(node)];
+  const end = findSender(links, node);
   if (end === undefined) return links;
   return links
     .filter(({ id }) => id !== node.link)

@@ -147,6 +147,27 @@ recovery: 1s
     assert.equal(code, 0, stderr);
   });
 
+  it('validate checks the random times of every seed', async () => {
+    await runInProcess(['init'], directory.path());
+    const validate = (timeline, ...options) => {
+      writeFileSync(join(directory.path(), 'random.yml'), `name: random\nlab: two-nodes.clab.yml\n${timeline}`);
+      return runInProcess(['validate', 'random.yml', ...options], directory.path());
+    };
+    const endsEarly = "timeline: [{ id: cut, at: 5s, until: 'uniform(4s, 10s)', black-hole: { link: wire } }]\n";
+    const stormsTooLong =
+      'timeline: [{ id: storm, at: 1s, for: 9m, flap: { on: exp(20s), off: 5m }, storm: { link: wire, rate: 10/s, at-most: 50s } }]\n';
+    for (const timeline of [endsEarly, stormsTooLong]) {
+      assert.equal((await validate(timeline)).code, 0, timeline);
+      for (const result of [
+        await validate(timeline, '--seeds', '1..50'),
+        await validate(`${timeline}sweep: { seeds: 1..50 }\n`),
+      ]) {
+        assert.equal(result.code, 64);
+        assert.match(result.stderr, /with seed \d+, /);
+      }
+    }
+  });
+
   it('init writes a scenario that is valid, plans, and names its signals', async () => {
     assert.equal((await runInProcess(['init'], directory.path())).code, 0);
     assert.deepEqual(await runInProcess(['validate', 'two-nodes.yml'], directory.path()), {

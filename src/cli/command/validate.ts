@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { unique } from '../../collections/lists.ts';
 import { defineCommand } from '../command.ts';
 import { driverOption, imageOption, parseAssignments, setOption } from '../common-arguments.ts';
 import { combineExitCodes, EXIT } from '../exit-code.ts';
@@ -8,11 +9,12 @@ import { readLab } from '../../runner/read/read-lab.ts';
 import { mergeEqualNotices, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findPitfalls } from '../../plan/pitfalls.ts';
+import { hasRandomTimes } from '../../plan/steps/step-hints.ts';
 import type { Scenario } from '../../scenario/read-scenario.ts';
-import { expandSweep, type SweepOptions } from '../../scenario/sweep.ts';
+import { expandSweep, type SweepCell, type SweepOptions } from '../../scenario/sweep.ts';
 import { checkFaultRequirements } from '../../runner/check-faults.ts';
 import { findScenarios } from '../run/batch/find-scenarios.ts';
-import { planScenario, type LabInputs } from '../../runner/read/read-plan.ts';
+import { planScenario } from '../../runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../runner/driver.ts';
 import { printError } from '../print-error.ts';
 
@@ -29,13 +31,14 @@ export const command = defineCommand({
     },
   ],
   options: {
+    seeds: { type: 'string', value: 'A..B', about: 'check the random times and targets of each seed, such as 1..20' },
     set: setOption,
     image: imageOption,
     driver: driverOption,
   },
   examples: [['chaos validate scenarios/', 'validate all scenarios in a directory']],
   labHostMode: 'pass-connection',
-  async run({ file, set, image, driver }, io, host) {
+  async run({ file, seeds, set, image, driver }, io, host) {
     await checkDriver({ driver });
     const values = parseAssignments(set);
     const images = parseAssignments(image, '--image');
@@ -51,13 +54,12 @@ export const command = defineCommand({
     const exitCodes = [...(await Promise.all(labExitCodes)), ...rejected.map(({ code }) => code)];
     for (const scenario of scenarios) {
       const code = await runAndReportError(io, async () => {
-        const plans = await planVariants(scenario, { set: values, images, driver, host });
-        const [firstPlan] = plans;
-        if (firstPlan !== undefined) {
-          printLabNotes(firstPlan.topology, io);
-          printScenarioWarnings(firstPlan, io);
-        }
-        for (const plan of plans) {
+        for (const [index, cell] of selectCells(scenario, { set: values, seeds }).entries()) {
+          const { plan } = await planScenario(scenario, { images, driver, host, set: cell.values, seed: cell.seed });
+          if (index === 0) {
+            printLabNotes(plan.topology, io);
+            printScenarioWarnings(plan, io);
+          }
           resolveDriver(plan.topology, { driver });
           checkFaultRequirements(plan);
         }
@@ -73,19 +75,15 @@ export const command = defineCommand({
 const MAX_PLANS = 500;
 
 /**
- * Returns one plan per parameter combination that `chaos run` would use. Seeds are ignored, because they only affect
- * random choices.
+ * Returns the runs to plan: all of them with `--seeds`, and otherwise one per parameter combination. The other seeds of
+ * the file follow if the timeline has random times.
  */
-async function planVariants(
-  scenario: Scenario,
-  { set, ...inputs }: Pick<SweepOptions, 'set'> & LabInputs,
-): Promise<Plan[]> {
-  const variants = new Map(expandSweep(scenario, { set }).map((variant) => [JSON.stringify(variant.params), variant]));
-  const plans: Plan[] = [];
-  for (const { values, seed } of [...variants.values()].slice(0, MAX_PLANS)) {
-    plans.push((await planScenario(scenario, { ...inputs, set: values, seed })).plan);
-  }
-  return plans;
+function selectCells(scenario: Scenario, options: Pick<SweepOptions, 'set' | 'seeds'>): readonly SweepCell[] {
+  const cells = expandSweep(scenario, options);
+  if (options.seeds !== undefined) return cells;
+  const onePerCombination = new Map(cells.map((cell) => [JSON.stringify(cell.params), cell])).values();
+  const otherSeeds = scenario.data.timeline?.some(hasRandomTimes) === true ? cells : [];
+  return unique([...onePerCombination, ...otherSeeds]).slice(0, MAX_PLANS);
 }
 
 function printLabNotes({ file, notHonoured, drawing }: Topology, io: Io): void {

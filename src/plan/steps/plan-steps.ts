@@ -10,6 +10,7 @@ import { createFaultPlanner } from './plan-faults.ts';
 import { planActivePeriods } from './flap.ts';
 import type { PlannedAction, PlannedStep } from '../plan.ts';
 import { isIncluded, type PlanContext, type SignalPlanContext } from '../plan-context.ts';
+import { getActivePeriodHint } from './step-hints.ts';
 import { resolveStepTimes } from './step-times.ts';
 
 /** Returns the steps that `only:` does not exclude. */
@@ -31,7 +32,7 @@ export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
     return windows.flatMap((window): PlannedStep[] => {
       const faults = planFaults(window.id);
       const active = planActivePeriods(context, path, data, window);
-      if (active === undefined || isTooLong(context, path, faults, active)) return [];
+      if (active === undefined || isTooLong(context, path, { id: window.id, faults, active })) return [];
       if (data.keep === true) reportUnkeepableFaults(context, path, faults);
       const position = scenario.document.positionOf([...path, 'id']);
       const descriptions = faults.map((fault) => describeFault(fault, topology, kinds.faults));
@@ -92,18 +93,20 @@ function compareByStart(a: PlannedStep, b: PlannedStep): number {
  * safety limit or because they end by themselves.
  */
 function isTooLong(
-  { problems, kinds }: PlanContext,
+  context: PlanContext,
   path: YamlPath,
-  faults: readonly PlannedFault[],
-  active: PlannedStep['active'],
+  { id, faults, active }: Pick<PlannedStep, 'id' | 'faults' | 'active'>,
 ): boolean {
+  const { problems, kinds } = context;
   const activeNs = maxOf(active.map(({ fromNs, toNs }) => toNs - fromNs));
   for (const { kind, params } of faults) {
     const maxDuration = kinds.faults[kind]?.getMaxDuration?.(params);
     if (maxDuration === undefined || activeNs <= maxDuration.ns) continue;
-    problems.add([...path, 'id'], `${kind} would be active for ${formatDuration(activeNs)}, which is too long`, {
+    const length = formatDuration(activeNs);
+    const hints = [maxDuration.hint(length), getActivePeriodHint(context, [id], `the fault lasts ${length}`)];
+    problems.add([...path, 'id'], `${kind} would be active for ${length}, which is too long`, {
       expected: `at most ${formatDuration(maxDuration.ns)}`,
-      hint: maxDuration.hint(formatDuration(activeNs)),
+      hint: hints.filter((hint) => hint !== undefined).join('; '),
     });
     return true;
   }

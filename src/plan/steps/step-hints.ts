@@ -1,9 +1,19 @@
 import { unique } from '../../collections/lists.ts';
 import { DISTRIBUTION_NAMES } from '../../scenario/expression/ast.ts';
+import type { StepData } from '../../scenario/schema-step.ts';
 import type { PlanContext } from '../plan-context.ts';
 import type { PlannedStep } from '../plan.ts';
 
 const DISTRIBUTION_CALL = new RegExp(`\\b(?:${DISTRIBUTION_NAMES.join('|')})\\s*\\(`, 'u');
+
+/** Returns whether a step's start, end or flap periods are drawn from a distribution. */
+export function hasRandomTimes(step: StepData): boolean {
+  return DISTRIBUTION_CALL.test([joinTimes(step), step.flap?.on, step.flap?.off].join(' '));
+}
+
+function joinTimes({ at, after, for: length, until, when }: StepData): string {
+  return [at, after, length, when?.after, typeof until === 'string' ? until : ''].join(' ');
+}
 
 /**
  * Returns a hint that names the seed if the times of these steps are random, or depend on a step with random times.
@@ -18,14 +28,24 @@ export function getSeedHint(
   // The loop also visits the names that it adds to the set.
   const names = new Set(ids.map(getStepName));
   for (const name of names) {
-    const { at, after, for: length, until, when } = stepById.get(name) ?? {};
-    const text = [at, after, length, when?.after, typeof until === 'string' ? until : ''].join(' ');
-    if (DISTRIBUTION_CALL.test(text)) {
-      return `with seed ${seed}, ${drawn}; random times must be valid for every seed that you run`;
-    }
+    const step = stepById.get(name);
+    if (step === undefined) continue;
+    const text = joinTimes(step);
+    if (DISTRIBUTION_CALL.test(text)) return formatSeedHint(seed, drawn);
     for (const other of text.match(/[A-Za-z_][\w-]*/gu) ?? []) names.add(other);
   }
   return undefined;
+}
+
+/** Like `getSeedHint`, for a problem with the periods in which faults are active. These also depend on `flap`. */
+export function getActivePeriodHint(context: PlanContext, ids: readonly string[], drawn: string): string | undefined {
+  const names = ids.map(getStepName);
+  const isRandom = context.scenario.data.timeline?.some((step) => names.includes(step.id) && hasRandomTimes(step));
+  return isRandom === true ? formatSeedHint(context.seed, drawn) : getSeedHint(context, ids, drawn);
+}
+
+function formatSeedHint(seed: number, drawn: string): string {
+  return `with seed ${seed}, ${drawn}; random times must be valid for every seed that you run`;
 }
 
 /** Explains an overlap that the times in the file do not show, because a step has `keep` or random times. */
@@ -35,7 +55,7 @@ export function getOverlapHint(context: PlanContext, steps: readonly PlannedStep
   const keptNames = unique(steps.filter(({ keep }) => keep).map(({ id }) => getStepName(id)));
   const hints = [
     ...keptNames.map((name) => `step '${name}' has 'keep: true', so its faults stay active until the run ends`),
-    getSeedHint(context, ids, 'these steps overlap'),
+    getActivePeriodHint(context, ids, 'these steps overlap'),
   ].filter((hint) => hint !== undefined);
   return hints.length > 0 ? hints.join('; ') : undefined;
 }

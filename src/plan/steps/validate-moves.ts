@@ -1,17 +1,17 @@
 import { maxOf } from '../../collections/lists.ts';
 import { getMoveDowntimeNs, getMovePorts } from '../../fault/move/move.ts';
-import { createLanLookup, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
-import type { WireDirection } from '../../desired-state/desired-effect.ts';
+import { createLanLookup } from '../../lab/topology.ts';
+import { findSender } from '../../desired-state/node-move.ts';
 import { formatDuration } from '../../scenario/units.ts';
 import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
 import type { PlannedObserver, PlannedStep } from '../plan.ts';
 import { findConcurrentSets, iterateActiveSteps } from './concurrent-steps.ts';
-import { getOverlapHint, getSeedHint, getStepName } from './step-hints.ts';
+import { getActivePeriodHint, getOverlapHint, getStepName } from './step-hints.ts';
 
 /** The observers that take the LAN of each interface from the lab file. */
 const LAN_OBSERVERS: readonly string[] = ['address', 'bfd', 'bgp', 'isis', 'ospf', 'vrrp'];
 
-/** Rejects a `move` that never completes, or that would invalidate something that chaos derives from the lab file's topology. */
+/** Rejects a `move` that never completes, or that would invalidate what chaos derives from the lab's topology. */
 export function validateMoves(
   context: SignalPlanContext,
   steps: readonly PlannedStep[],
@@ -41,10 +41,10 @@ function findDowntimeProblems(context: PlanContext, steps: readonly PlannedStep[
     const downtimeNs = maxOf(step.faults.map(getMoveDowntimeNs));
     const activeNs = maxOf(step.active.map(({ fromNs, toNs }) => toNs - fromNs));
     if (downtimeNs < activeNs) return [];
-    const message = `the move of step '${getName(step)}' would end before the node reaches the new switch, because the downtime is ${formatDuration(downtimeNs)}`;
+    const message = `the move of step '${getStepName(step.id)}' would end before the node reaches the new switch, because the downtime is ${formatDuration(downtimeNs)}`;
     const length = `the move lasts at most ${formatDuration(activeNs)}`;
     const hint =
-      getSeedHint(context, [step.id], length) ??
+      getActivePeriodHint(context, [step.id], length) ??
       `${length}; shorten 'downtime', or make the step longer (with 'flap', its 'on' period)`;
     return [{ step, message, hint }];
   });
@@ -57,7 +57,7 @@ function findPartitionProblems(context: PlanContext, steps: readonly PlannedStep
       concurrent.find(({ step }) => hasFault(step, kind)),
     );
     if (moving === undefined || splitting === undefined) return [];
-    const message = `the partition of step '${getName(splitting.step)}' cannot be active during the move of step '${getName(moving.step)}', because the node may change sides; use black-hole on the links between the sides`;
+    const message = `the partition of step '${getStepName(splitting.step.id)}' cannot be active during the move of step '${getStepName(moving.step.id)}', because the node may change sides; use black-hole on the links between the sides`;
     return [{ step: splitting.step, message, hint: getOverlapHint(context, [moving.step, splitting.step]) }];
   });
 }
@@ -70,7 +70,7 @@ function findLanProblems(
   return step.faults.flatMap((fault) => {
     const ports = getMovePorts(fault);
     if (ports === undefined) return [];
-    const [node, port] = [getSender(ports.node, topology), getSender(ports.newPort, topology)];
+    const [node, port] = [ports.node, ports.newPort].map((direction) => findSender(topology.links, direction));
     const getLan = createLanLookup(topology);
     if (node === undefined || port === undefined || getLan(node) === getLan(port)) return [];
     const nodeSignals = [...signals.values()].filter(
@@ -87,19 +87,11 @@ function findLanProblems(
       )
       .map(({ id, kind }) => ({
         step,
-        message: `step '${getName(step)}' moves ${node.node} to another LAN, where the ${kind} observer '${id}' cannot follow it; leave ${node.node} out of the observer's nodes`,
+        message: `step '${getStepName(step.id)}' moves ${node.node} to another LAN, where the ${kind} observer '${id}' cannot follow it; leave ${node.node} out of the observer's nodes`,
       }));
   });
 }
 
-function getSender({ link, direction }: WireDirection, { links }: Topology): TopologyEndpoint | undefined {
-  return links.find(({ id }) => id === link)?.[direction === 'a>b' ? 'a' : 'b'];
-}
-
 function hasFault({ faults }: PlannedStep, kind: string): boolean {
   return faults.some((fault) => fault.kind === kind);
-}
-
-function getName({ id }: PlannedStep): string {
-  return getStepName(id);
 }
