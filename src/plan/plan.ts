@@ -112,7 +112,10 @@ export interface PlannedStep {
   readonly endNs: number;
   /** The periods in which the faults are active: the whole window, or the `on` periods of a flap. */
   readonly active: readonly TimeSpan[];
-  /** Set if the faults stay active after the window, until the run ends. `active` covers only the window, unless `chaos why` has pinned an earlier end than that of the run. */
+  /**
+   * Set if the faults stay active after the window, until the run ends. `active` then covers only the window, unless
+   * `chaos why` has fixed the time at which the faults are cleared.
+   */
   readonly keep?: true;
   readonly faults: readonly PlannedFault[];
   /** An action that runs instead of faults. The step ends when the command exits. */

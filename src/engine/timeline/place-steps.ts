@@ -34,7 +34,10 @@ export interface PlacedStep {
   readonly id: string;
   readonly startNs: number;
   readonly endNs: number;
-  /** The periods in which its faults are active. They are sorted, disjoint and within the window. With `keep`, the period extends beyond it, at first to Infinity. */
+  /**
+   * The periods in which its faults are active. They are sorted, disjoint and within the window. With `keep`, the
+   * period extends beyond the window, and its end is Infinity until the run ends.
+   */
   readonly active: readonly FaultSpan[];
   readonly faults: readonly PlannedFault[];
   /** The reason why there is nothing to inject. The step keeps its boundaries, but they have no effect. */

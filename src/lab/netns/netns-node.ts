@@ -144,8 +144,8 @@ export class NetnsNode implements StartedNode, ServiceNode {
   }
 
   /**
-   * Calls `listener` when init exits, which ends all processes in the node. The
-   * listener gets the exit status, or undefined if chaos killed init.
+   * Calls `listener` when init exits, which ends all processes in the node. The listener gets the exit status, or
+   * undefined if chaos killed init.
    */
   onInitExit(listener: (end: NodeInitExit | undefined) => void): void {
     this.#initExitListeners.push(listener);

@@ -7,6 +7,7 @@ import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/to
 import { oppositeDirection, type DesiredEffect, type WireDirection } from '../../desired-state/desired-effect.ts';
 import { applyMove } from '../../desired-state/node-move.ts';
 import { iterateActiveSteps, findConcurrentSets } from '../steps/concurrent-steps.ts';
+import { getStepName } from '../steps/step-hints.ts';
 import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
 import { Reachability, type BlockedDirection, type DisconnectedGroup } from './reachability.ts';
@@ -90,7 +91,7 @@ function withoutEndedMoves(steps: readonly PlannedStep[]): readonly PlannedStep[
 
 /** `cut[1]` and `cut[2]` are repetitions of one step in the scenario. */
 function getStepNames(steps: readonly PlannedStep[]): readonly string[] {
-  return unique(steps.map(({ id }) => id.replace(/\[\d+\]$/u, '')));
+  return unique(steps.map(({ id }) => getStepName(id)));
 }
 
 type ImpactFinder = (fault: PlannedFault, target: FaultTarget) => readonly DirectionImpact[];

@@ -4,9 +4,9 @@ import { findFaultConflict } from '../../desired-state/conflicts.ts';
 import { iterateActiveSteps, findConcurrentSets, type StepContainer } from './concurrent-steps.ts';
 import type { PlannedStep } from '../plan.ts';
 import type { PlanContext } from '../plan-context.ts';
-import { getOverlapHint } from './step-hints.ts';
+import { getOverlapHint, getStepName } from './step-hints.ts';
 
-/** A step with the effects that can conflict: impairments, because of the limits of netem, and all effects on the links of a move. */
+/** A step with the effects that can conflict: impairments (netem has limits) and all effects on the links of a move. */
 interface StepImpairments extends StepContainer {
   readonly impairments: readonly DesiredEffect[];
 }
@@ -61,7 +61,7 @@ function getConflictReason(concurrent: readonly StepImpairments[]): string | und
 function reportConflict(context: PlanContext, reported: Set<string>, subset: readonly StepImpairments[]): void {
   const { problems, scenario } = context;
   // Repetitions of a step share one position in the file, so they get one message.
-  const key = subset.map(({ step }) => step.id.split('[')[0]).join(' ');
+  const key = subset.map(({ step }) => getStepName(step.id)).join(' ');
   const steps = subset.map(({ step }) => step);
   const last = steps.at(-1);
   if (reported.has(key) || last === undefined) return;

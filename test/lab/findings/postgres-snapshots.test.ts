@@ -1,20 +1,7 @@
 import assert from 'node:assert/strict';
-import { fileURLToPath } from 'node:url';
-import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
+import { assertBetween, getMeasure, scenarioRunner } from '../run/chaos-run.ts';
 
-const SCENARIO = fileURLToPath(new URL('../../../scenarios/postgres-snapshots.yml', import.meta.url));
-
-async function runScenario(...args: readonly string[]): Promise<TestReport> {
-  const run = await chaosRun(SCENARIO, '--kernel', 'embedded', ...args);
-  const report = onlyReport(run);
-  assert.equal(report.verdict.outcome, 'pass', run.output);
-  return report;
-}
-
-function assertBetween(report: TestReport, name: string, min: number, max: number): void {
-  const value = getMeasure(report, name);
-  assert.ok(value >= min && value <= max, `${name} is ${value}, expected ${min} to ${max}`);
-}
+const runScenario = scenarioRunner('scenarios/postgres-snapshots.yml');
 
 describe('PostgreSQL snapshots shipped over a WAN link', function () {
   this.timeout(600_000);

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { assertBetween, chaosRun, getMeasure, onlyReport, scenarioRunner } from '../run/chaos-run.ts';
+import { assertBetween, getMeasure, scenarioRunner } from '../run/chaos-run.ts';
 
-const SCENARIO = 'scenarios/vpn-tunnel-flap.yml';
-const runScenario = scenarioRunner(SCENARIO);
+const runScenario = scenarioRunner('scenarios/vpn-tunnel-flap.yml');
 
 describe('flapping OpenVPN tunnels with OSPF', function () {
   this.timeout(600_000);
@@ -27,7 +26,7 @@ describe('flapping OpenVPN tunnels with OSPF', function () {
   });
 
   it('loses no traffic without faults', async () => {
-    const report = onlyReport(await chaosRun(SCENARIO, '--kernel', 'embedded', '--no-faults'));
+    const report = await runScenario('--no-faults');
     for (const name of ['outage-short', 'outage-medium', 'outage-long', 'outage-return', 'outage-unused']) {
       assert.equal(getMeasure(report, name), 0, name);
     }
