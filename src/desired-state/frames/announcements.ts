@@ -1,5 +1,4 @@
 import type { CraftedFrame } from '../desired-effect.ts';
-import { ETHER_TYPE } from '../../net/protocol-numbers.ts';
 import { buildArpFrame } from './arp.ts';
 import { encodeU16BE } from './ethernet.ts';
 import { buildNeighborAdvert } from './neighbor-advert.ts';
@@ -10,11 +9,17 @@ import { buildNeighborAdvert } from './neighbor-advert.ts';
  */
 export const ANNOUNCEMENT_TIMES_NS: readonly number[] = [0, 50e6, 200e6, 450e6, 800e6];
 
+export interface VlanTag {
+  readonly id: number;
+  /** The EtherType of the tag. */
+  readonly protocol: number;
+}
+
 /** The interface that moves, or a VLAN, macvlan or bridge interface on top of it. */
 export interface AnnouncedInterface {
   readonly mac: string;
   /** The VLAN tags of its frames on the link, outermost first. */
-  readonly vlans: readonly number[];
+  readonly vlans: readonly VlanTag[];
   /** Without prefix lengths. */
   readonly addresses: readonly string[];
 }
@@ -45,8 +50,8 @@ function buildFrames({ mac, vlans, addresses }: AnnouncedInterface): readonly Cr
 /** The length of the two MAC addresses, after which the tags follow. */
 const TAG_OFFSET_DIGITS = 24;
 
-function addVlanTags({ hex, bytes }: CraftedFrame, vlans: readonly number[]): CraftedFrame {
-  const tags = Buffer.concat(vlans.flatMap((id) => [encodeU16BE(ETHER_TYPE.vlan), encodeU16BE(id)]));
+function addVlanTags({ hex, bytes }: CraftedFrame, vlans: readonly VlanTag[]): CraftedFrame {
+  const tags = Buffer.concat(vlans.flatMap(({ id, protocol }) => [encodeU16BE(protocol), encodeU16BE(id)]));
   return {
     hex: hex.slice(0, TAG_OFFSET_DIGITS) + tags.toString('hex') + hex.slice(TAG_OFFSET_DIGITS),
     bytes: bytes + tags.length,

@@ -38,7 +38,7 @@ const IFLA = {
 } as const;
 const IFLA_INFO = { KIND: 1, DATA: 2, SLAVE_KIND: 4, SLAVE_DATA: 5 } as const;
 const VETH_INFO_PEER = 1;
-const IFLA_VLAN_ID = 1;
+const IFLA_VLAN = { ID: 1, PROTOCOL: 5 } as const;
 /** The link kinds whose IFLA_LINK is the lower interface that carries their frames. */
 const STACKED_KINDS = ['vlan', 'macvlan', 'macvtap', 'ipvlan'];
 const IFLA_BRPORT_STATE = 1;
@@ -220,6 +220,8 @@ export interface LinkStack {
   readonly lower: number;
   /** The VLAN tag of its frames on the lower interface, or null if they are untagged. */
   readonly vlan: number | null;
+  /** The EtherType of that tag, which differs between 802.1Q and 802.1ad. */
+  readonly vlanProtocol?: number;
 }
 
 /** Decodes RTM_NEWLINK or RTM_DELLINK. The family is AF_UNSPEC, or AF.BRIDGE in a bridge's message about its port. */
@@ -249,7 +251,9 @@ function decodeLinkStack(attributes: Map<number, Buffer>): LinkStack {
   const lower = attributes.get(IFLA.LINK)?.readUInt32LE(0) ?? 0;
   if (kind !== 'vlan') return { lower, vlan: null };
   const data = decodeAttributes(info.get(IFLA_INFO.DATA));
-  return { lower, vlan: data.get(IFLA_VLAN_ID)?.readUInt16LE(0) ?? null };
+  const vlan = data.get(IFLA_VLAN.ID)?.readUInt16LE(0) ?? null;
+  const vlanProtocol = data.get(IFLA_VLAN.PROTOCOL)?.readUInt16BE(0);
+  return { lower, vlan, ...(vlanProtocol !== undefined && { vlanProtocol }) };
 }
 
 /** The properties of a link that matter for an end of a veth pair. */

@@ -83,7 +83,8 @@ export class InterfaceTable {
       mac: state.mac,
       bridge: state.masterIndex === 0 ? null : (this.get(nsid, state.masterIndex)?.name ?? null),
       portState: state.portState,
-      ...state.stack,
+      lower: state.stack.lower,
+      vlan: state.stack.vlan,
     };
   }
 

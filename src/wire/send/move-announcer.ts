@@ -6,10 +6,12 @@ import {
   ANNOUNCEMENT_TIMES_NS,
   buildAnnouncements,
   type AnnouncedInterface,
+  type VlanTag,
 } from '../../desired-state/frames/announcements.ts';
 import { openPacketSender } from '../../linux/packet/packet-sender.ts';
 import { DatagramSender } from '../../linux/socket/datagram-sender.ts';
 import { libc } from '../../linux/syscall/libc.ts';
+import { ETHER_TYPE } from '../../net/protocol-numbers.ts';
 import type { FaultFilter, VerificationReport } from '../link-namespace.ts';
 import type { AddressTable, InterfaceState, InterfaceTable } from '../links/interfaces.ts';
 import type { WireSet } from '../links/wire-set.ts';
@@ -128,7 +130,7 @@ export class MoveAnnouncer {
   }
 
   /** Returns an interface and all interfaces on top of it, as far as they are up. */
-  #listInterfaces(nsid: number, state: InterfaceState | undefined, vlans: readonly number[]): AnnouncedInterface[] {
+  #listInterfaces(nsid: number, state: InterfaceState | undefined, vlans: readonly VlanTag[]): AnnouncedInterface[] {
     if (state?.adminUp !== true) return [];
     const { interfaces, addresses } = this.#context;
     const bridgeIndex = state.portState === BR_STATE_FORWARDING ? state.masterIndex : 0;
@@ -137,9 +139,10 @@ export class MoveAnnouncer {
       .filter(({ index, stack }) => stack.lower === state.index || index === bridgeIndex);
     return [
       { mac: state.mac, vlans, addresses: addresses.list(nsid, state.index) },
-      ...uppers.flatMap((upper) =>
-        this.#listInterfaces(nsid, upper, upper.stack.vlan === null ? vlans : [...vlans, upper.stack.vlan]),
-      ),
+      ...uppers.flatMap((upper) => {
+        const { vlan: id, vlanProtocol: protocol = ETHER_TYPE.vlan } = upper.stack;
+        return this.#listInterfaces(nsid, upper, id === null ? vlans : [...vlans, { id, protocol }]);
+      }),
     ];
   }
 

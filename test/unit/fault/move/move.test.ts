@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { verifyMeasurement } from '../../../../src/check/verify-measurement.ts';
 import { composeStates } from '../../../../src/desired-state/compose.ts';
-import { buildAnnouncements } from '../../../../src/desired-state/frames/announcements.ts';
+import { buildAnnouncements, type VlanTag } from '../../../../src/desired-state/frames/announcements.ts';
 import { findObstacles } from '../../../../src/desired-state/obstacle.ts';
 import { computeBoundaries } from '../../../../src/engine/timeline/boundaries.ts';
 import type { RunEvent } from '../../../../src/events/events.ts';
@@ -224,10 +224,10 @@ describe('move', () => {
 
   describe('announcements', () => {
     /** Returns the tags and the EtherType of each frame. */
-    function announce(...interfaces: (readonly [number[], string[]])[]): readonly string[] {
+    function announce(...interfaces: (readonly [VlanTag[], string[]])[]): readonly string[] {
       const mac = '02:00:00:00:00:01';
       const frames = buildAnnouncements(interfaces.map(([vlans, addresses]) => ({ mac, vlans, addresses })));
-      return frames.map(({ hex }) => /^(?:8100....)*..../.exec(hex.slice(24))![0]);
+      return frames.map(({ hex }) => /^(?:(?:8100|88a8)....)*..../.exec(hex.slice(24))![0]);
     }
 
     it('are only ARP for a dual-stack interface', () => {
@@ -235,8 +235,12 @@ describe('move', () => {
     });
 
     it('are tagged for VLAN interfaces, and omit the link-local address of the trunk', () => {
-      const frames = announce([[], ['fe80::1']], [[7], ['10.0.0.1']], [[7, 8], ['fd00::1']]);
-      assert.deepEqual(frames, ['810000070806', '810000078100000886dd']);
+      const [dot1q, dot1ad] = [
+        { id: 7, protocol: 0x8100 },
+        { id: 8, protocol: 0x88a8 },
+      ];
+      const frames = announce([[], ['fe80::1']], [[dot1q], ['10.0.0.1']], [[dot1ad, dot1q], ['fd00::1']]);
+      assert.deepEqual(frames, ['810000070806', '88a800088100000786dd']);
     });
 
     it('use a link-local address if there is no other', () => {
