@@ -1,7 +1,9 @@
+import { maxOf, unique } from '../collections/lists.ts';
 import { appendTo, getOrCreate } from '../collections/maps.ts';
 import { partitionPoint } from '../collections/partition-point.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
+import { ANNOUNCEMENT_TIMES_NS } from '../desired-state/frames/announcements.ts';
 
 /** The IDs of the steps that were active in one direction of a link at one time, grouped by their effect on frames. */
 export interface ActiveWireFaults {
@@ -15,11 +17,20 @@ export interface ActiveWireFaults {
 const DROP_QUANTITIES: readonly string[] = ['cut', 'carrier', 'loss', 'refused', 'impair', 'downtime'];
 const DELAY_QUANTITIES: readonly string[] = ['delay', 'jitter', 'rate', 'impair'];
 const INJECTION_QUANTITIES: readonly string[] = ['sent', 'joined', 'announced'];
+/** The time in which all rounds of announcements are sent, with a margin for a late timer. */
+const ANNOUNCEMENT_PERIOD_NS = maxOf(ANNOUNCEMENT_TIMES_NS) + 0.2e9;
 const NO_FAULTS: ActiveWireFaults = { dropping: [], delaying: [], duplicating: [], corrupting: [], sending: [] };
 
 interface ActiveSpan {
   readonly fromNs: number;
   toNs: number;
+}
+
+/** What a step does to one direction of a link, and when. */
+interface StepEffect {
+  readonly step: string;
+  readonly quantities: ReadonlySet<string>;
+  readonly spans: readonly ActiveSpan[];
 }
 
 interface DirectionTimeline {
@@ -53,7 +64,14 @@ export class WireFaultTimeline {
         else if (/\bcorrupt \d/u.test(event.readBack)) quantities.add('corrupt').add('impair');
       }
     }
-    for (const [key, steps] of stepsByDirection) this.#timelines.set(key, buildTimeline(steps, spansByStep));
+    for (const [key, steps] of stepsByDirection) {
+      const effects = [...steps].map(([step, quantities]) => ({
+        step,
+        quantities,
+        spans: spansByStep.get(step) ?? [],
+      }));
+      this.#timelines.set(key, buildTimeline([...effects, ...effects.flatMap(getReturnAnnouncements)]));
+    }
   }
 
   getActiveFaults(link: string, direction: Direction, tNs: number): ActiveWireFaults {
@@ -63,30 +81,41 @@ export class WireFaultTimeline {
   }
 }
 
-function buildTimeline(
-  steps: ReadonlyMap<string, ReadonlySet<string>>,
-  spansByStep: ReadonlyMap<string, readonly ActiveSpan[]>,
-): DirectionTimeline {
-  const boundaries = [...steps.keys()].flatMap((step) =>
-    (spansByStep.get(step) ?? []).flatMap(({ fromNs, toNs }) => [
-      { step, atNs: fromNs, countChange: 1 },
-      { step, atNs: toNs, countChange: -1 },
+/** When a move ends, chaos announces the node on its old port. */
+function getReturnAnnouncements({ step, quantities, spans }: StepEffect): readonly StepEffect[] {
+  if (!quantities.has('moved')) return [];
+  const returns = spans.filter(({ toNs }) => toNs < Infinity);
+  return [
+    {
+      step,
+      quantities: new Set(['announced']),
+      spans: returns.map(({ toNs }) => ({ fromNs: toNs, toNs: toNs + ANNOUNCEMENT_PERIOD_NS })),
+    },
+  ];
+}
+
+function buildTimeline(effects: readonly StepEffect[]): DirectionTimeline {
+  const boundaries = effects.flatMap((effect) =>
+    effect.spans.flatMap(({ fromNs, toNs }) => [
+      { effect, atNs: fromNs, countChange: 1 },
+      { effect, atNs: toNs, countChange: -1 },
     ]),
   );
   boundaries.sort((a, b) => a.atNs - b.atNs);
   // Count the activations of each step. Turning a fault off takes time, so a step's next active period can begin before
   // the recorded end of the previous one.
-  const activeCounts = new Map<string, number>();
+  const activeCounts = new Map<StepEffect, number>();
   const stepsWith = (selected: readonly string[]): readonly string[] =>
-    [...activeCounts.keys()].filter((step) => {
-      const quantities = steps.get(step) ?? new Set();
-      // A run that ended early has no `dose` events. Any effect is then possible.
-      return quantities.size === 0 || selected.some((quantity) => quantities.has(quantity));
-    });
-  const faults = boundaries.map(({ step, countChange }): ActiveWireFaults => {
-    const count = (activeCounts.get(step) ?? 0) + countChange;
-    if (count === 0) activeCounts.delete(step);
-    else activeCounts.set(step, count);
+    unique(
+      [...activeCounts.keys()]
+        // A run that ended early has no `dose` events. Any effect is then possible.
+        .filter(({ quantities }) => quantities.size === 0 || selected.some((quantity) => quantities.has(quantity)))
+        .map(({ step }) => step),
+    );
+  const faults = boundaries.map(({ effect, countChange }): ActiveWireFaults => {
+    const count = (activeCounts.get(effect) ?? 0) + countChange;
+    if (count === 0) activeCounts.delete(effect);
+    else activeCounts.set(effect, count);
     return {
       dropping: stepsWith(DROP_QUANTITIES),
       delaying: stepsWith(DELAY_QUANTITIES),

@@ -64,6 +64,15 @@ describe('FrameOutcomes', () => {
     ]);
   });
 
+  it('annotates the announcements that follow the end of a move', () => {
+    const events = [...activePeriod('move', 0, 100), verification('move', 'moved'), verification('move', 'downtime')];
+    assert.deepEqual(comments(events, ['in 150 x', 'out 900 arp', 'out 2000 other']), [
+      'not delivered, although no fault was active on this link',
+      'injected by move',
+      undefined,
+    ]);
+  });
+
   it('annotates injected and duplicated frames', () => {
     const events = [
       ...activePeriod('storm', 0, 100),
