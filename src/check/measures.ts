@@ -12,6 +12,7 @@ import {
 import { computeTableConvergence } from './convergence/table-convergence.ts';
 import { getAnsweredRatio, measureLatency, getPerSecondNotes } from './latency-measures.ts';
 import { getInconclusiveRequestNotes } from './request-failures.ts';
+import { findStaleLatencies } from './stale-latency.ts';
 import { getExpressionUnit, type DisplayUnit } from './display-unit.ts';
 import {
   evaluateExpressionAt,
@@ -81,7 +82,8 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
     const status = window.toNs > endNs && latency.value !== null ? 'partial' : latency.status;
     return { ...latency, status, window: span, notes: [...notes, ...latency.notes, ...warp] };
   }
-  const intervals = getObservedIntervals(planned.expression, context, span);
+  const observed = planned.form === 'percent' ? withoutStaleLatencies(planned, span, context) : context;
+  const intervals = getObservedIntervals(planned.expression, observed, span);
   const unknownNs = totalNs(spansWhere(intervals, (value) => value === null));
   const resolutionNs = getResolutionNs(planned.expression, context.histories);
   if (unknownNs > resolutionNs) {
@@ -92,7 +94,9 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
   const episodeValue = measureEpisodes(planned, intervals, resolutionNs);
   if (episodeValue === undefined) {
     const measured =
-      planned.form === 'percent' ? measurePercent(intervals) : measureStatistic(planned, intervals, context, clock);
+      planned.form === 'percent'
+        ? measurePercent(intervals, resolutionNs)
+        : measureStatistic(planned, intervals, context, clock);
     return { status, ...measured, window: span, notes: [...notes, ...measured.notes] };
   }
   return {
@@ -120,7 +124,7 @@ function measureEpisodes(
   const base = { notes: [], window: null, n };
   switch (form) {
     case 'time': {
-      const resolution = (resolutionNs * Math.sqrt(Math.max(1, n))) / 1e9;
+      const resolution = getTotalTimeResolutionNs(resolutionNs, n) / 1e9;
       return { ...base, value: totalNs(spans) / 1e9, unit: 's', resolution };
     }
     case 'longest':
@@ -133,12 +137,25 @@ function measureEpisodes(
 }
 
 /** Computes `percent` over the time in which the condition is known, so that missing data does not count as false. */
-function measurePercent(intervals: readonly ValueInterval[]): MeasuredValue {
+function measurePercent(intervals: readonly ValueInterval[], resolutionNs: number): MeasuredValue {
   const knownNs = totalNs(spansWhere(intervals, (value) => value !== null));
   if (knownNs === 0) return createUnknownValue('the condition had no value in this window');
   const spans = spansWhere(intervals, (value) => value === true);
   const value = (100 * totalNs(spans)) / knownNs;
-  return { value, unit: '%', resolution: null, n: spans.length, window: null, notes: [] };
+  const resolution = Math.min(100, (100 * getTotalTimeResolutionNs(resolutionNs, spans.length)) / knownNs);
+  return { value, unit: '%', resolution, n: spans.length, window: null, notes: [] };
+}
+
+/** A latency keeps its old value at the start of a total outage. That value must not stand for the whole outage. */
+function withoutStaleLatencies(planned: PlannedMeasure, span: TimeSpan, context: CheckContext): CheckContext {
+  const stale = findStaleLatencies(withInlinedSignals(planned), span, context);
+  if (stale.length === 0) return context;
+  return { ...context, histories: new Map([...context.histories].filter(([path]) => !stale.includes(path))) };
+}
+
+/** The timing errors of separate episodes are independent. */
+function getTotalTimeResolutionNs(resolutionNs: number, episodeCount: number): number {
+  return resolutionNs * Math.sqrt(Math.max(1, episodeCount));
 }
 
 /** Counts how often a condition becomes true, or how often any other value changes. */

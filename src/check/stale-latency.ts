@@ -31,9 +31,7 @@ export function rejectStaleLatencyPass(
   if (outcome !== 'pass' || window === null) return finding;
   const isPointInTime = check.form === 'that';
   const span = isPointInTime ? { ...window, fromNs: window.fromNs - NS_PER_S } : window;
-  const staleSignals = findLatencySignals(check, context)
-    .map(({ path }) => path)
-    .filter((path) => wasNeverAnswered(getSignalOwner(path), span, context.histories));
+  const staleSignals = findStaleLatencies(check, span, context);
   if (staleSignals.length === 0) return finding;
   // The other signals may decide the condition, as in `not ping.answered or ping.rtt < 1ms`.
   const otherHistories = new Map([...context.histories].filter(([path]) => !staleSignals.includes(path)));
@@ -44,6 +42,17 @@ export function rejectStaleLatencyPass(
     `${formatList(staleSignals)} could not be measured: no packet or request sent ${when} succeeded`,
     window,
   );
+}
+
+/** Returns the latency signals of an expression whose probe got no answer in this time span. */
+export function findStaleLatencies(
+  source: Pick<PlannedCheck, 'expression'>,
+  span: TimeSpan,
+  context: CheckContext,
+): readonly string[] {
+  return findLatencySignals(source, context)
+    .map(({ path }) => path)
+    .filter((path) => wasNeverAnswered(getSignalOwner(path), span, context.histories));
 }
 
 /**

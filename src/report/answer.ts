@@ -65,10 +65,20 @@ function formatAnswerValue(measure: AnswerMeasure): string {
   const { value, unit } = measure;
   const prefix = isLowerBound(measure) ? 'at least ' : '';
   if (unit === 'ms' && typeof value === 'number') return prefix + formatNs(value * 1e6);
+  if (measure.form === 'percent' && typeof value === 'number') return formatPercentage(value, measure.resolution ?? 0);
   if (typeof value === 'number' && !isPhysicalUnit(unit)) {
     return prefix + formatDecimal(value, Math.abs(value) >= 100 ? 0 : 2);
   }
   return prefix + formatMeasure(measure);
+}
+
+/** A percentage of a short window or a slow signal can be very rough. From this error on, the sentence shows it. */
+const ROUGH_PERCENTAGE_POINTS = 10;
+
+function formatPercentage(value: number, resolution: number): string {
+  const error = resolution >= ROUGH_PERCENTAGE_POINTS ? ` (± ${formatDecimal(resolution, 0)} %)` : '';
+  // An availability such as 99.995 % needs its decimals.
+  return `${formatDecimal(value, value > 1 && value < 99 ? 1 : 3)} %${error}`;
 }
 
 function isPhysicalUnit(unit: string): boolean {

@@ -27,6 +27,7 @@ describe('evaluateMeasure', () => {
   const cases: readonly [string, PlannedMeasure, RunSpec, Partial<MeasureResult>][] = [
     ['sums the time in which a condition is true', makeMeasure('time', 'x > 1', during('cut')), countRun, { value: 5, unit: 's', n: 2, resolution: (0.01 * Math.sqrt(2)) }],
     ['gives the percentage of the window in which a condition is true', makeMeasure('percent', 'x > 1', during('cut')), countRun, { value: 12.5, unit: '%', n: 2, status: 'exact' }],
+    ['gives the resolution of a percentage', makeMeasure('percent', 'x > 5'), countRun, { value: 0, resolution: 0.01 }],
     ['leaves missing data out of a percentage', makeMeasure('percent', 'd > 15ms'), delayRun, { value: 4900 / 99, status: 'partial' }],
     ['finds the longest episode', makeMeasure('longest', 'x > 1'), countRun, { value: 3, unit: 's', n: 3, resolution: 0.01 }],
     ['counts the episodes of a condition', makeMeasure('count', 'x > 1'), countRun, { value: 3, unit: '', n: 3, resolution: 0 }],

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
+import { evaluateMeasure } from '../../../src/check/measures.ts';
 import type { CheckResult } from '../../../src/check/result.ts';
 import type { PlannedCheck } from '../../../src/plan/plan.ts';
 import type { RunEvent } from '../../../src/events/events.ts';
-import { always, back, during, edge, eventually, makeRun, never, S, that } from './make-run.ts';
+import { always, back, during, edge, eventually, makeMeasure, makeRun, never, S, that } from './make-run.ts';
 
 /** A ping loses every packet from 1.01 s to `outageEndS`, in a step from 1 s to 3 s. Its `rtt` keeps a value until 2.41 s. */
-function evaluate(check: PlannedCheck, outageEndS = 3.01): CheckResult {
+function createContext(outageEndS = 3.01) {
   const { run, events } = makeRun({
 signals: {
 'ping.answered': [[-1, true], [1.01, false], [outageEndS, true]],
@@ -22,8 +23,30 @@ more: [{ t: S, type: 'probe', probe: 'ping', since: 0 } as RunEvent],
   const withCoarseRtt = events.map((event) =>
     event.type === 'signal-declared' && event.signal === 'ping.rtt' ? { ...event, resolutionNs: S } : event,
   );
-  return evaluateCheck(check, createCheckContext(run, withCoarseRtt));
+  return createCheckContext(run, withCoarseRtt);
 }
+
+function evaluate(check: PlannedCheck, outageEndS?: number): CheckResult {
+  return evaluateCheck(check, createContext(outageEndS));
+}
+
+describe('a percentage of a latency', () => {
+  const measure = (text: string, outageEndS?: number) =>
+    evaluateMeasure(makeMeasure('percent', text, during('cut')), createContext(outageEndS), 'real');
+
+  it('is unknown if no packet was answered', () => {
+    assert.equal(measure('ping.rtt < 1ms').value, null);
+  });
+
+  it('has a value if another signal decides the condition', () => {
+    assert.equal(measure('not ping.answered or ping.rtt > 1ms').value, 100);
+  });
+
+  it('has the resolution of the latency signal if some packets were answered', () => {
+    const { value, resolution } = measure('ping.rtt < 1ms', 1.3);
+    assert.deepEqual([value, Math.round(resolution)], [100, 71]);
+  });
+});
 
 describe('a latency check', () => {
   const start = edge('cut', 'start');

@@ -67,6 +67,19 @@ describe('the answer of a scenario', () => {
     assert.equal(answerWith('partial'), undefined);
   });
 
+  it('rounds a percentage, and shows its error if that is large', () => {
+    const withPercent = plan(replaceInBase('measure:', "answer: '{up}'\nmeasure:\n  up: { percent: users-a.ok }"));
+    const format = (value: number, resolution: number) =>
+      selectAnswer(withPercent, {
+        outcome: 'pass',
+        measures: [{ name: 'up', form: 'percent', value, resolution, unit: '%', unknownNs: 0, status: 'exact' }],
+      });
+    assert.deepEqual(
+      [format(48.889, 2), format(99.995, 0.001), format(20.497, 70.7)],
+      ['48.9 %', '99.995 %', '20.5 % (± 71 %)'],
+    );
+  });
+
   it('is absent unless the run passed or failed', () => {
     const values = { 'dual-master[deaf]': 42, lost: 1 };
     assert.equal(selectAnswer(planned, resultWith(values, 'inconclusive')), undefined);
