@@ -97,7 +97,9 @@ function decideOutcome(
   const deadlineNs = boundaryNs + check.withinNs;
   const lastOutage = outages.at(-1);
   if (lastOutage !== undefined && observed === null) {
-    const outage = `${text} had been ${valueWhenUnmet} for ${formatNs(toNs - lastOutage.fromNs)} when ${endDescription}`;
+    // The outage may have begun before the observation.
+    const length = `${lastOutage.fromNs === boundaryNs ? 'at least ' : ''}${formatNs(toNs - lastOutage.fromNs)}`;
+    const outage = `${text} had been ${valueWhenUnmet} for ${length} when ${endDescription}`;
     // The outage was still open when the observation ended, but the deadline had not passed yet.
     if (toNs <= deadlineNs) {
       return {

@@ -30,7 +30,7 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
   // The expected failure usually needs the faults, so a pass in a control run does not show that it is fixed.
   if (expectedFailureReason !== null && finding.outcome === 'pass' && !context.noFaults) {
     notes.push(
-      `this check now passes but is marked as an expected failure ("${expectedFailureReason}"): remove its 'known' key`,
+      `this check now passes but is marked as an expected failure ("${expectedFailureReason}"): remove its 'known' key, or add 'only' if the failure depends on a parameter`,
     );
   }
   return {

@@ -187,13 +187,16 @@ function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[]
     const [first] = repetitions;
     if (first === undefined) return [];
     const { step } = first;
+    const kind = faultKinds[first.kind];
     const noEffect = first.unheeded.filter((reason) => repetitions.every(({ unheeded }) => unheeded.includes(reason)));
+    // A link fault that lacks one of its effects may still have had the others.
+    const problem = kind?.scope === 'wire' && kind.explainMissingEffect ? 'could not be verified' : 'had no effect';
     return [
       // No frame matched the fault's filter.
       ...(repetitions.every((fault) => fault.needsFrames && sawNoTraffic(fault))
         ? [`no packet matched the filter of step '${step}' (${formatFilter(first)})`]
         : []),
-      ...noEffect.map((reason) => `step '${step}' had no effect: ${reason}`),
+      ...noEffect.map((reason) => `step '${step}' ${problem}: ${reason}`),
     ];
   });
 }

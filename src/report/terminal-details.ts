@@ -1,5 +1,7 @@
 import { formatVerificationValue } from '../check/format-verification.ts';
 import { formatCount, toSentence } from '../check/format.ts';
+import { WARP_CLOCK_NOTE } from '../check/measures.ts';
+import { groupBy } from '../collections/group-by.ts';
 import {
   formatBudget,
   formatShellCommand,
@@ -138,8 +140,15 @@ function formatMeasureLines(report: Report): string[] {
   const otherLines = alignColumns(
     ungroupedMeasures.map((measure) => [measure.name, formatMeasureCell(measure), measure.window]),
   );
-  const notes = new Set(report.measures.flatMap((measure) => measure.notes));
-  return [...(rows.length > 0 ? grid : []), ...otherLines, ...notes];
+  return [...(rows.length > 0 ? grid : []), ...otherLines, ...formatMeasureNotes(report)];
+}
+
+/** Prints each note once, after the names of its measures. The note about the warp clock applies to all latencies. */
+function formatMeasureNotes({ measures }: Report): string[] {
+  const pairs = measures.flatMap(({ name, notes }) => notes.map((note) => ({ name, note })));
+  return [...groupBy(pairs, ({ note }) => note)].map(([note, group]) =>
+    note === WARP_CLOCK_NOTE ? note : `${group.map(({ name }) => name).join(', ')}: ${note}`,
+  );
 }
 
 /** Formats the convergence table. Phases are too long for a column, so they go below their row. */
