@@ -10,12 +10,18 @@ lab:
   env: { TTL: $ttl in s, PIN: $pin in s }
 
 params:
-  ttl: { default: 30s, min: 1s, max: 10m, about: 'TTL of the DNS records, in whole seconds' }
+  ttl:
+    default: 30s
+    min: 1s
+    max: 10m
+    multiple-of: 1s
+    about: 'TTL of the DNS records'
   pin:
     default: 2m
     min: 1s
     max: 10m
-    about: 'how long a pinning caller keeps an address, in whole seconds'
+    multiple-of: 1s
+    about: 'how long a pinning caller keeps an address'
   restart:
     default: 20s
     min: 1s

@@ -18,7 +18,7 @@ params:
     choices: [younger, left, none]
     about: "csync2's auto setting: the newer file wins, fw-a wins, or conflicts stay unresolved"
   # The initial policy has 30 rules for each administrator to remove, which limits the length of a run.
-  split: { default: 40s, min: 20s, max: 3m, about: 'how long the link is down' }
+  split: { default: 40s, min: 20s, max: 2m, about: 'how long the link is down' }
 
 observe:
   gw: { vrrp: { group: 51 } }
@@ -74,7 +74,8 @@ ready:
 timeline:
   - { id: split, at: 'uniform(1s, 11s)', for: $split, black-hole: { link: dci } }
 
-recovery: 30s
+# With one file per rule, csync2 needs more time after a longer split.
+recovery: 10s + $split / 2
 settled: [gw.master == fw-a, added-a.ok, removed-a.ok, added-b.ok, removed-b.ok]
 
 measure:
@@ -89,7 +90,7 @@ measure:
 
 answer: >-
   The master lacks {lost-a} rules that site A added and {lost-b} that site B added. It still has {restored-a} rules that site A
-  removed and {restored-b} that site B removed. In the last 30 s, the two rulesets differed for up to {different}
+  removed and {restored-b} that site B removed. After the split, the two rulesets differed for up to {different}
 
 expect:
   - { name: both firewalls become master, eventually: gw.masters == 2, of: split.start, within: 5s }
@@ -100,12 +101,18 @@ expect:
   - name: both firewalls load the same rules again
     eventually: fw.same
     of: split.end
-    within: 25s
+    within: 5s + $split / 2
+  - name: no change is lost
+    only: $layout == file-per-rule
+    that: added-a.lost + added-b.lost + removed-a.lost + removed-b.lost == 0
+    at: run.end
   - name: every added rule is loaded
+    only: $layout == one-file
     that: added-a.lost + added-b.lost == 0
     at: run.end
     known: csync2 copies whole files and does not merge them
   - name: no removed rule is loaded
+    only: $layout == one-file
     that: removed-a.lost + removed-b.lost == 0
     at: run.end
     known: the file that wins still has the rules that the other site removed

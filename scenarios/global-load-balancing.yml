@@ -14,11 +14,13 @@ params:
     default: 3
     min: 1
     max: 9
+    multiple-of: 1
     about: 'failed health checks until a site is down (one check every 5 s)'
   up-after:
     default: 3
     min: 1
     max: 20
+    multiple-of: 1
     about: 'successful health checks in a row until a site is up again'
   down-for: { default: 10s, min: 2s, max: 1m, about: 'mean length of an outage while flapping' }
   up-for: { default: 20s, min: 2s, max: 1m, about: 'mean time between two outages while flapping' }

@@ -24,16 +24,23 @@ params:
     max: 10s
     about: 'how long a server is connected to neither switch'
   distance: { default: 10ms, min: 1ms, max: 100ms, about: 'one-way delay between the sites' }
-  aging: { default: 5m, min: 30s, max: 30m, about: 'how long a switch keeps an unused MAC address' }
+  aging:
+    default: 5m
+    min: 30s
+    max: 30m
+    multiple-of: 1s
+    about: 'how long a switch keeps an unused MAC address'
   router-arp:
     default: 4h
     min: 30s
     max: 4h
+    multiple-of: 1s
     about: "mean lifetime of the router's ARP entries (Linux uses 30s)"
   interval:
     default: 10s
     min: 1s
     max: 1m
+    multiple-of: 1s
     about: 'how often the server talker sends a packet by itself'
   peer:
     default: 10.0.20.10

@@ -13,6 +13,7 @@ params:
     default: 5m
     min: 10s
     max: 1h
+    multiple-of: 1s
     about: 'time from the start of one snapshot to the start of the next'
   rate: { default: 1mbit, min: 100kbit, max: 1gbit, about: 'bandwidth of the WAN link' }
   size:

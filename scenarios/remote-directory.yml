@@ -9,8 +9,18 @@ lab:
   env: { LOOKUPS: $lookups, MANY: $many }
 
 params:
-  lookups: { default: 20, min: 1, max: 100, about: lookups per page }
-  many: { default: 100, min: 1, max: 300, about: lookups of the large page }
+  lookups:
+    default: 20
+    min: 1
+    max: 100
+    multiple-of: 1
+    about: lookups per page
+  many:
+    default: 100
+    min: 1
+    max: 300
+    multiple-of: 1
+    about: lookups of the large page
   loss:
     default: 1%
     min: 0.1%

@@ -21,7 +21,8 @@ params:
     default: 30s
     min: 2s
     max: 1h
-    about: 'lifetime of an entry for the cache strategy, in whole seconds'
+    multiple-of: 1s
+    about: 'lifetime of an entry for the cache strategy'
 
 # One probe for each tunnel and strategy. labs/vpn-sites/app/front-end.py describes the strategies.
 probes:

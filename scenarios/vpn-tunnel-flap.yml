@@ -6,16 +6,14 @@ tags: [vpn, routing]
 
 lab:
   file: ../labs/vpn-sites/vpn-sites.clab.yml
-  env: { SITES: $sites, HELLO: $hello in s, DEAD: $dead in s, PROTO: $proto }
+  env: { SITES: $sites, HELLO: $dead / 4 in s, DEAD: $dead in s, PROTO: $proto }
 
 params:
   sites: { default: 3, choices: [2, 3], about: 'number of data centers' }
-  hello: { default: 10s, min: 1s, max: 10s, about: 'OSPF hello interval, in whole seconds' }
   dead:
     default: 40s
-    min: 2s
-    max: 40s
-    about: 'OSPF dead interval, usually four hello intervals'
+    choices: [4s, 8s, 12s, 20s, 40s]
+    about: 'OSPF dead interval; the hello interval is a quarter of it'
   proto: { default: udp, choices: [udp, tcp], about: 'transport protocol of the tunnels' }
   short: { default: 2s, min: 1s, max: 10s, about: 'length of the first flap' }
   medium: { default: 20s, min: 2s, max: 40s, about: 'length of the second flap' }

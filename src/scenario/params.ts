@@ -145,7 +145,7 @@ function parseDefault(problems: ProblemCollector, path: YamlPath, data: ParamDat
     parseValue(getSourceText(problems.document, valuePath, data.default)),
   );
   if (value === undefined) return undefined;
-  for (const bound of ['min', 'max'] as const) {
+  for (const bound of ['min', 'max', 'multiple-of'] as const) {
     const text = data[bound];
     if (text === undefined) continue;
     const limit = problems.attempt([...path, bound], () => parseValue(text));
@@ -163,6 +163,10 @@ function parseDefault(problems: ProblemCollector, path: YamlPath, data: ParamDat
       problems.add([...path, bound], `'${bound}' must have the same type as the default`, {
         expected,
       });
+      return undefined;
+    }
+    if (bound === 'multiple-of' && limit.value === 0) {
+      problems.add([...path, bound], `'${bound}' must be above 0`);
       return undefined;
     }
   }
@@ -197,10 +201,19 @@ function validateParam(data: ParamData, value: ParamValue): string | undefined {
     return typeof defaultValue === 'boolean' ? 'expected true or false' : 'expected a string';
   }
   if (defaultValue.dimension !== value.dimension) return `expected ${dimensionExamples[defaultValue.dimension]}`;
-  const [min, max] = [data.min, data.max].map((text) => (text === undefined ? undefined : parseValue(text)));
+  const [min, max, unit] = [data.min, data.max, data['multiple-of']].map((text) =>
+    text === undefined ? undefined : parseValue(text),
+  );
   if (typeof min === 'object' && value.value < min.value) return `must be at least ${formatQuantity(min)}`;
   if (typeof max === 'object' && value.value > max.value) return `must be at most ${formatQuantity(max)}`;
+  if (typeof unit === 'object' && !isMultipleOf(value.value, unit.value)) return `must be a multiple of ${unit.text}`;
   return undefined;
+}
+
+/** Allows for the rounding error of decimals, as in 0.3 / 0.1. */
+function isMultipleOf(value: number, unit: number): boolean {
+  const ratio = value / unit;
+  return Math.abs(ratio - Math.round(ratio)) <= 4 * Number.EPSILON * ratio;
 }
 
 function unknownParamError(name: string, known: readonly string[]): ChaosError {

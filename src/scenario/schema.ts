@@ -88,6 +88,7 @@ export interface ParamData {
   readonly default: string;
   readonly min?: string | undefined;
   readonly max?: string | undefined;
+  readonly 'multiple-of'?: string | undefined;
   readonly choices?: readonly string[] | undefined;
   readonly about?: string | undefined;
 }
@@ -136,6 +137,7 @@ const paramMapSchema: z.ZodType<ParamData> = z.strictObject({
   default: paramValueField,
   min: paramValueField.optional(),
   max: paramValueField.optional(),
+  'multiple-of': paramValueField.optional(),
   choices: z.array(paramValueField).min(1).optional(),
   about: z.string().optional(),
 });
@@ -144,7 +146,7 @@ const paramSchema: z.ZodType<ParamData> = z
   .unknown()
   .meta({
     anyOf: [{ type: ['string', 'number', 'boolean'] }, toJsonSchema(paramMapSchema)],
-    description: 'a value (30%, 5, fast), or {default, min, max, choices, about}',
+    description: 'a value (30%, 5, fast), or {default, min, max, multiple-of, choices, about}',
   })
   .transform((input): unknown => (isMap(input) ? input : { default: input }))
   .pipe(paramMapSchema);

@@ -8,6 +8,7 @@ import { parseExpression, type EvaluateCall, type FunctionCall } from '../../sce
 import { printExpression } from '../../scenario/expression/print.ts';
 import { evaluateDuration } from '../../scenario/expression/time.ts';
 import type { Params } from '../../scenario/params.ts';
+import { formatDuration } from '../../scenario/units.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { PlanContext } from '../plan-context.ts';
 
@@ -100,7 +101,11 @@ function createDistribution(params: Params, { name, parameters, text, offset }: 
     argumentTypes[i] === 'duration' ? evaluateDuration(parameter, params) : evaluateNumber(parameter, params),
   );
   const problem = definition.validate(values);
-  if (problem !== undefined) throw new ExpressionError(offset, problem, { expected });
+  if (problem !== undefined) {
+    const shown = values.map((value, i) => (argumentTypes[i] === 'duration' ? formatDuration(value) : value));
+    const hint = text.includes('$') ? `with these parameters, ${text} is ${name}(${shown.join(', ')})` : undefined;
+    throw new ExpressionError(offset, problem, { expected, hint });
+  }
   return (random) => definition.draw(values, random);
 }
 

@@ -51,3 +51,33 @@ describe('strings with a $', () => {
     assert.equal(substitute('$m'), "unknown parameter '$m'; ");
   });
 });
+
+describe('a parameter with multiple-of', () => {
+  const resolve = (declaration: string, value?: string) =>
+    resolveParams(
+      readScenario(`name: s\nlab: x\nparams: { p: { ${declaration} } }\n`, 's.yml'),
+      value ? { p: value } : {},
+    );
+
+  it('accepts multiples in any unit, including decimals', () => {
+    assert.equal(resolve('default: 2s, multiple-of: 1s', '1.5m').get('p').value, 90e9);
+    assert.equal(resolve('default: 0.1, multiple-of: 0.1', '0.3').get('p').value, 0.3);
+    assert.equal(resolve('default: 2, multiple-of: 1', '0').get('p').value, 0);
+  });
+
+  for (const [declaration, value, message] of [
+    ['default: 2s, multiple-of: 1s', '1500ms', /p=1500ms: must be a multiple of 1s/],
+    ['default: 20, multiple-of: 1', '2.5', /p=2\.5: must be a multiple of 1/],
+    ['default: 1500ms, multiple-of: 1s', undefined, /invalid default 1500ms: must be a multiple of 1s/],
+    ['default: 2s, multiple-of: 1', undefined, /'multiple-of' must have the same type as the default/],
+    ['default: fast, multiple-of: 1', undefined, /'multiple-of' must have the same type as the default/],
+    ['default: 2s, multiple-of: 0s', undefined, /'multiple-of' must be above 0/],
+  ]) {
+    it(`rejects ${value ?? declaration}`, () => {
+      assert.throws(
+        () => resolve(declaration, value),
+        (error) => message.test(JSON.stringify([error.message, error.problems])),
+      );
+    });
+  }
+});

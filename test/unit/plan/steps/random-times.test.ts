@@ -75,6 +75,7 @@ describe('random step times', () => {
     ['at: 1s + random(5s), for: 5m', /unknown distribution 'random'/],
     ['at: 1s, for: uniform(5m)', /'uniform\(5m\)' has the wrong number of arguments/],
     ["at: 'uniform(9s, 5s)', for: 5m", /the maximum must be above it/],
+    ["at: 'uniform(9 * $advert, 5s)', for: 5m", /uniform\(9 \* \$advert, 5s\) is uniform\(9s, 5s\)/],
     ['at: uniform(5s, 9s), for: 5m', /put the whole value in quotes/],
   ] as const) {
     it(`rejects ${times}`, () => {
