@@ -1,4 +1,4 @@
-# Two switches. vm has an IPv4 address, and an IPv6-only VLAN interface with its own MAC address.
+# Two switches. vm has an IPv4 address, and an IPv6-only 802.1ad interface with its own MAC address.
 #
 #   near -- sw-a ==(dci)== sw-b -- far
 #   vm -----'                '---- spare
@@ -13,7 +13,7 @@ topology:
     vm:
       exec:
         - ip address add 10.0.0.12/24 dev eth1
-        - ip link add link eth1 name eth1.7 address 02:00:00:00:00:07 up type vlan id 7
+        - ip link add link eth1 name eth1.7 address 02:00:00:00:00:07 up type vlan protocol 802.1ad id 7
         - ip address add fd00::12/64 dev eth1.7 nodad
         - iperf3 --server --daemon
     near: { exec: [ip address add 10.0.0.1/24 dev eth1] }

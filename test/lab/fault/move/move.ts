@@ -37,7 +37,7 @@ export const moves: MeasuredScenario = {
       about: 'tcpdump sees five gratuitous ARP requests, and five tagged neighbor advertisements',
       check: (run) => {
         const arp = /who-has 10\.0\.0\.12 tell 10\.0\.0\.12/;
-        const advertisement = /02:00:00:00:00:07 > .*vlan 7.*neighbor advertisement, tgt is fd00::12/;
+        const advertisement = /02:00:00:00:00:07 > .*0x88a8.*vlan 7.*neighbor advertisement, tgt is fd00::12/;
         assert.deepEqual(getCaptureTimesMs(run, 'announced-arp', arp), [0, 50, 200, 450, 800]);
         assert.deepEqual(getCaptureTimesMs(run, 'announced-ndp', advertisement), [0, 50, 200, 450, 800]);
       },
