@@ -24,6 +24,8 @@ export class BoundarySender {
   readonly #sentById = new Map<string, KeyedBoundary>();
   /** The keys of the current list that have not been applied. */
   #pendingKeys = new Set<string>();
+  /** The pending keys whose boundaries have step changes. */
+  #pendingStepKeys = new Set<string>();
   #unsent: readonly KeyedBoundary[] = [];
   #lastId = 0;
 
@@ -32,9 +34,12 @@ export class BoundarySender {
     this.#originNs = originNs;
   }
 
-  /** Whether the whole current list has been applied. */
+  /**
+   * Whether all step changes of the current list have been applied. A fault with `keep` may still change after that,
+   * for example at the end of a move's downtime.
+   */
   get isDone(): boolean {
-    return this.#pendingKeys.size === 0;
+    return this.#pendingStepKeys.size === 0;
   }
 
   /** Replaces the list of boundaries, which must be sorted by time. */
@@ -43,6 +48,9 @@ export class BoundarySender {
     const lastAppliedIndex = keyed.findLastIndex(({ key }) => this.#appliedKeys.has(key));
     const pending = keyed.filter(({ key }) => !this.#appliedKeys.has(key));
     this.#pendingKeys = new Set(pending.map(({ key }) => key));
+    this.#pendingStepKeys = new Set(
+      pending.filter(({ boundary }) => boundary.stepChanges.length > 0).map(({ key }) => key),
+    );
     // Resend the last applied boundary as it appears in the new list. It defines the current desired state, which may
     // now include new faults.
     const last = lastAppliedIndex < 0 ? [] : keyed.slice(lastAppliedIndex, lastAppliedIndex + 1);
@@ -65,6 +73,7 @@ export class BoundarySender {
     this.#sentById.delete(report.id);
     this.#appliedKeys.add(found.key);
     const isExpected = this.#pendingKeys.delete(found.key);
+    this.#pendingStepKeys.delete(found.key);
     this.#sendMore();
     return { boundary: found.boundary, isExpected };
   }

@@ -264,7 +264,7 @@ export class TimelinePlayer {
   }
 
   /**
-   * Waits until all boundaries are applied and no trigger is pending. Refreshes the placement when a trigger times out.
+   * Waits until all step changes are applied and no trigger is pending. Refreshes the placement when a trigger times out.
    */
   async #waitUntilAllApplied(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => this.#onChange?.(), { once: true });

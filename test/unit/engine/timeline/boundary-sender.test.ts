@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { TimelineBoundary } from '../../../../src/engine/timeline/boundaries.ts';
-import { warmUpDesiredStates } from '../../../../src/engine/timeline/boundary-sender.ts';
+import { BoundarySender, warmUpDesiredStates } from '../../../../src/engine/timeline/boundary-sender.ts';
 import type { LinkNamespace } from '../../../../src/wire/link-namespace.ts';
 import type { DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
 
@@ -22,5 +22,19 @@ describe('warmUpDesiredStates', () => {
     }));
     warmUpDesiredStates(linkNamespace as LinkNamespace, boundaries);
     assert.deepEqual(prepared, [[cut], [cut, delay], [delay]]);
+  });
+});
+
+describe('BoundarySender', () => {
+  it('is done when the last step has ended, although a kept fault changes later', () => {
+    let scheduled = [];
+    const sender = new BoundarySender({ replaceBoundaries: (list) => (scheduled = list) }, 0);
+    const changes = [[{ step: 'move', edge: 'on' }], [{ step: 'move', edge: 'end' }], []];
+    sender.replace(changes.map((stepChanges, atNs) => ({ atNs, effects: [], stepChanges, nodeChanges: [] })));
+    const states = scheduled.map(({ id }) => {
+      assert.equal(sender.markApplied({ id }).isExpected, true);
+      return sender.isDone;
+    });
+    assert.deepEqual(states, [false, true, true]);
   });
 });
