@@ -22,6 +22,8 @@ export interface AnnouncedInterface {
   readonly vlans: readonly VlanTag[];
   /** Without prefix lengths. */
   readonly addresses: readonly string[];
+  /** Whether the interface forwards IPv6. */
+  readonly isRouter: boolean;
 }
 
 /**
@@ -38,12 +40,12 @@ export function buildAnnouncements(interfaces: readonly AnnouncedInterface[]): r
   return frames.length > 0 ? frames : interfaces.flatMap(buildFrames);
 }
 
-function buildFrames({ mac, vlans, addresses }: AnnouncedInterface): readonly CraftedFrame[] {
+function buildFrames({ mac, vlans, addresses, isRouter }: AnnouncedInterface): readonly CraftedFrame[] {
   const ipv4 = addresses.filter((address) => !address.includes(':'));
   const frames =
     ipv4.length > 0
       ? ipv4.map((ip) => buildArpFrame({ operation: 'request', senderMac: mac, senderIp: ip, targetIp: ip }))
-      : addresses.map((address) => buildNeighborAdvert({ mac, address }));
+      : addresses.map((address) => buildNeighborAdvert({ mac, address, isRouter }));
   return frames.map((frame) => addVlanTags(frame, vlans));
 }
 

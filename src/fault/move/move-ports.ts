@@ -45,7 +45,7 @@ function findNodePort(name: string, topology: Topology): LinkPort | ParamRejecti
   if ('message' in ports) return ports;
   const [port, other] = ports;
   if (port === undefined) return { message: `${name} has no link` };
-  if (isSwitch(port.end.node, topology)) {
+  if (isSwitch(port.end.node, topology) && !isHostWithBridge(port.end.node, topology)) {
     return { message: `${port.end.node} is a switch; only a host or a router can move` };
   }
   if (other === undefined) return port;
@@ -97,6 +97,12 @@ function findPorts(name: string, { nodes, links }: Topology): readonly LinkPort[
   }
   const names = nodes.map((node) => node.name);
   return names.includes(name) ? ports.filter(({ end }) => end.node === name) : rejectUnknownName('node', name, names);
+}
+
+/** A node with one link may put that link into a bridge of its own, as a hypervisor does. */
+function isHostWithBridge(name: string, topology: Topology): boolean {
+  const hasOneLink = listEndpoints(topology).filter(({ node }) => node === name).length === 1;
+  return hasOneLink && topology.nodes.some((node) => node.name === name && !isBridge({ ...node, exec: [] }));
 }
 
 function isSwitch(name: string, { nodes }: Topology): boolean {

@@ -6,24 +6,20 @@ import {
   ANNOUNCEMENT_TIMES_NS,
   buildAnnouncements,
   type AnnouncedInterface,
-  type VlanTag,
 } from '../../desired-state/frames/announcements.ts';
 import { openPacketSender } from '../../linux/packet/packet-sender.ts';
 import { DatagramSender } from '../../linux/socket/datagram-sender.ts';
 import { libc } from '../../linux/syscall/libc.ts';
-import { ETHER_TYPE } from '../../net/protocol-numbers.ts';
 import type { FaultFilter, VerificationReport } from '../link-namespace.ts';
-import type { AddressTable, InterfaceState, InterfaceTable } from '../links/interfaces.ts';
+import type { AddressTable, InterfaceTable } from '../links/interfaces.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import { getEgressEnd, getIngressEnd } from '../links/wire.ts';
 import { SEND_FLAGS } from '../stream/stream-state.ts';
+import { createSettingsReader, listAnnouncedInterfaces, type MovedNode } from './announced-interfaces.ts';
 import { paddedFrame } from './frame-injector.ts';
 
 /** Enough for a neighbor advertisement with many VLAN tags. */
 const MAX_FRAME_BYTES = 256;
-
-/** The value of IFLA_BRPORT_STATE for a bridge port that forwards frames. */
-const BR_STATE_FORWARDING = 3;
 
 /** The rounds of announcements that follow one arrival of a node at a switch port. */
 interface AnnouncementSeries {
@@ -115,10 +111,8 @@ export class MoveAnnouncer {
 
   /** Returns true if the node has addresses, and the kernel accepted all their announcements. */
   #sendRound({ from, to }: AnnouncementSeries): boolean {
-    const { wires, interfaces } = this.#context;
-    const { nsid, nodeIfindex } = getIngressEnd(wires.get(from.link), from.direction);
-    const frames = buildAnnouncements(this.#listInterfaces(nsid, interfaces.get(nsid, nodeIfindex), []));
-    const { deviceIfindex, isBuilt, isAdminUp } = getEgressEnd(wires.get(to.link), to.direction);
+    const frames = buildAnnouncements(this.#listInterfaces(from));
+    const { deviceIfindex, isBuilt, isAdminUp } = getEgressEnd(this.#context.wires.get(to.link), to.direction);
     if (frames.length === 0 || !isBuilt || !isAdminUp) return false;
     const fd = getOrCreate(this.#sockets, deviceIfindex, () => openPacketSender(deviceIfindex));
     const sender = (this.#sender ??= new DatagramSender({ batchSize: 1, dataBytes: MAX_FRAME_BYTES }));
@@ -129,21 +123,15 @@ export class MoveAnnouncer {
     return accepted.length === frames.length;
   }
 
-  /** Returns an interface and all interfaces on top of it, as far as they are up. */
-  #listInterfaces(nsid: number, state: InterfaceState | undefined, vlans: readonly VlanTag[]): AnnouncedInterface[] {
-    if (state?.adminUp !== true) return [];
-    const { interfaces, addresses } = this.#context;
-    const bridgeIndex = state.portState === BR_STATE_FORWARDING ? state.masterIndex : 0;
-    const uppers = interfaces
-      .list(nsid)
-      .filter(({ index, stack }) => stack.lower === state.index || index === bridgeIndex);
-    return [
-      { mac: state.mac, vlans, addresses: addresses.list(nsid, state.index) },
-      ...uppers.flatMap((upper) => {
-        const { vlan: id, vlanProtocol: protocol = ETHER_TYPE.vlan } = upper.stack;
-        return this.#listInterfaces(nsid, upper, id === null ? vlans : [...vlans, { id, protocol }]);
-      }),
-    ];
+  #listInterfaces({ link, direction }: WireDirection): readonly AnnouncedInterface[] {
+    const { wires, interfaces, addresses } = this.#context;
+    const { nsid, nodeIfindex, spec } = getIngressEnd(wires.get(link), direction);
+    const node: MovedNode = {
+      interfaces: interfaces.list(nsid),
+      getAddresses: (index) => addresses.list(nsid, index),
+      ...createSettingsReader(spec.netnsFd),
+    };
+    return listAnnouncedInterfaces(node, nodeIfindex);
   }
 
   getVerificationReports(isSelected: FaultFilter): VerificationReport[] {

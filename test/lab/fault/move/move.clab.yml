@@ -1,4 +1,4 @@
-# Two switches. vm has an IPv4 address, and an IPv6-only 802.1ad interface with its own MAC address.
+# Two switches. vm has an IPv4 address, and an 802.1ad interface that routes IPv6, with its own MAC address.
 #
 #   near -- sw-a ==(dci)== sw-b -- far
 #   vm -----'                '---- spare
@@ -15,6 +15,7 @@ topology:
         - ip address add 10.0.0.12/24 dev eth1
         - ip link add link eth1 name eth1.7 address 02:00:00:00:00:07 up type vlan protocol 802.1ad id 7
         - ip address add fd00::12/64 dev eth1.7 nodad
+        - sysctl net/ipv6/conf/eth1.7/forwarding=1
         - iperf3 --server --daemon
     near: { exec: [ip address add 10.0.0.1/24 dev eth1] }
     far: { exec: [ip address add 10.0.0.2/24 dev eth1] }

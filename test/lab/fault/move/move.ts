@@ -40,6 +40,7 @@ export const moves: MeasuredScenario = {
         const advertisement = /02:00:00:00:00:07 > .*0x88a8.*vlan 7.*neighbor advertisement, tgt is fd00::12/;
         assert.deepEqual(getCaptureTimesMs(run, 'announced-arp', arp), [0, 50, 200, 450, 800]);
         assert.deepEqual(getCaptureTimesMs(run, 'announced-ndp', advertisement), [0, 50, 200, 450, 800]);
+        assert.match(run.actionOutput('announced-flags'), /tgt is fd00::12, Flags \[router, override\]/);
       },
     },
     {

@@ -25,6 +25,9 @@ timeline:
         argv: [tcpdump, --immediate-mode, -c, '5', -enttli, eth1, vlan 7 and ip6 dst ff02::1],
         within: 3s,
       }
+  - id: announced-flags
+    at: 1500ms
+    act: { as: near, argv: [tcpdump, -c, '1', -vni, eth1, vlan 7 and ip6 dst ff02::1], within: 3s }
   - { id: announced-fdb, at: 5s, act: { as: sw-b, argv: [bridge, fdb, show, br, br0, dynamic] } }
   - { id: returned-fdb, at: 8s, act: { as: sw-b, argv: [bridge, fdb, show, br, br0, dynamic] } }
 

@@ -48,6 +48,14 @@ describe('move', () => {
       });
     }
 
+    it('accepts a host with a bridge on its only link, but not with a bridge between two links', () => {
+      const exec = [['ip', 'link', 'add', 'br0', 'type', 'bridge']];
+      const lab = { ...topology, nodes: topology.nodes.map((node) => ({ ...node, exec })) };
+      assert.equal(plan(toScenario([MOVE]), { topology: lab, kinds: allKinds }).steps.length, 1);
+      const step = 'id: m, at: 1s, for: 1s, move: { node: "router:eth1", to: sw-b }';
+      assert.match(getProblem([step], '', lab).message, /router is a switch/);
+    });
+
     it('shows the lines that add a spare port', () => {
       const { hint } = getProblem(['id: m, at: 1s, for: 1s, move: { node: vm, to: sw-a }']);
       assert.match(hint ?? '', /spare-sw-a: .*chaos\/bridge.*\[sw-a:eth4, spare-sw-a:eth1\]/);
