@@ -64,12 +64,18 @@ measure:
   outage-return: { time: not a-b.answered, during: long.end .. unused.start }
   outage-unused: { time: not a-b.answered, during: unused.start .. run.end }
   failback: { time: load.on-backup, during: long.end .. unused.start }
+  late-failback: { time: load.on-backup, during: unused.start - 1s .. unused.start }
   c-b-long: { time: not c-b.answered, during: long.start .. unused.start, only: $sites == 3 }
   c-a-total: { time: not c-a.answered, only: $sites == 3 }
 
-answer: >-
-  Site B was unreachable for {outage-short} in the short flap, {outage-medium} in the medium flap and {outage-long} in the long
-  flap. It was unreachable for {outage-return} after the long flap, and for {outage-unused} when the unused tunnel flapped
+answer:
+  - when: late-failback > 0s
+    say: >-
+      Site B was unreachable for {outage-short} in the short flap, {outage-medium} in the medium flap and {outage-long} in the
+      long flap. Its traffic was still on the second tunnel when that tunnel flapped
+  - >-
+    Site B was unreachable for {outage-short} in the short flap, {outage-medium} in the medium flap and {outage-long} in the long
+    flap. It was unreachable for {outage-return} after the long flap, and for {outage-unused} when the unused tunnel flapped
 
 expect:
   - name: the second tunnel hides a flap

@@ -131,10 +131,17 @@ function findSkippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, stri
   );
 }
 
-/** Returns the skip reason for each step that starts on a condition. With `--no-faults`, these steps never start. */
+/** Returns the skip reason for each step without a fixed start. With `--no-faults`, these steps never start. */
 function findTriggeredSteps(run: RunFile): ReadonlyMap<string, string> {
   const triggered = run.plan.steps.filter(({ starts }) => starts !== undefined);
-  return new Map(triggered.map(({ id }) => [id, 'triggers do not fire with --no-faults'] as const));
+  return new Map(
+    triggered.map(({ id, starts }) => [
+      id,
+      starts?.type === 'edge'
+        ? `it depends on the timing of step '${starts.of}', which does not run with --no-faults`
+        : 'triggers do not fire with --no-faults',
+    ]),
+  );
 }
 
 function getPlannedStepTimes(run: RunFile, endNs: number, ready: boolean): ReadonlyMap<string, StepTimes> {

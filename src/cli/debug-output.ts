@@ -1,5 +1,8 @@
 import { formatCount, formatNs } from '../check/format.ts';
+import { maxOf } from '../collections/lists.ts';
 import type { RunEvent } from '../events/events.ts';
+import { getMoveDowntimeNs } from '../fault/move/move.ts';
+import type { PlannedStep } from '../plan/plan.ts';
 import { describeBuildDifferences } from '../runner/compare-logs.ts';
 import type { DebugTarget, PausedReplay } from '../runner/debug/debug-run.ts';
 
@@ -15,7 +18,7 @@ export function formatDebugMoment({ moment: { atNs, description, isBeforeReady }
 
 /** Returns the lines that `chaos debug` prints before the shell opens. */
 export function formatDebugSummary(target: DebugTarget, replay: PausedReplay): readonly string[] {
-  return [formatStopLine(target, replay), ...formatActiveFaults(replay), ...formatComparison(target, replay)];
+  return [formatStopLine(target, replay), ...formatActiveFaults(target, replay), ...formatComparison(target, replay)];
 }
 
 function formatStopLine(target: DebugTarget, { isReady }: PausedReplay): string {
@@ -26,7 +29,7 @@ function formatStopLine(target: DebugTarget, { isReady }: PausedReplay): string 
   return `${stopMessage} The lab keeps running in real time, and no step starts or ends.`;
 }
 
-function formatActiveFaults({ unfinishedSteps, run }: PausedReplay): readonly string[] {
+function formatActiveFaults(target: DebugTarget, { unfinishedSteps, run }: PausedReplay): readonly string[] {
   if (unfinishedSteps.length === 0) return ['No fault is active.'];
   return unfinishedSteps.map(({ id, isActive, row }) => {
     const step = run.plan.steps.find((planned) => planned.id === id);
@@ -34,8 +37,19 @@ function formatActiveFaults({ unfinishedSteps, run }: PausedReplay): readonly st
     const flaps = (step?.active.length ?? 0) > 1;
     const state = flaps ? ` (flapping has stopped, and it stays ${isActive ? 'on' : 'off'})` : '';
     const trace = row === undefined ? '' : ` (the trace has stopped at row ${row})`;
-    return `${isActive ? 'Active' : 'Inactive'} fault "${id}": ${step?.describe ?? ''}${state}${trace}`;
+    const isDisconnected = isActive && step !== undefined && isInDowntime(target, step);
+    const downtime = isDisconnected ? ' (stopped in the downtime, so the node stays disconnected)' : '';
+    return `${isActive ? 'Active' : 'Inactive'} fault "${id}": ${step?.describe ?? ''}${state}${trace}${downtime}`;
   });
+}
+
+function isInDowntime({ events, moment }: DebugTarget, { id, faults }: PlannedStep): boolean {
+  const downtimeNs = maxOf(faults.map(getMoveDowntimeNs));
+  if (downtimeNs <= 0) return false;
+  const start = events.findLast(
+    (event) => event.type === 'edge' && event.step === id && event.edge === 'on' && event.t <= moment.atNs,
+  );
+  return start !== undefined && moment.atNs < start.t + downtimeNs;
 }
 
 function formatComparison(target: DebugTarget, replay: PausedReplay): readonly string[] {

@@ -46,11 +46,23 @@ describe('the messages of chaos debug', () => {
   it('names the row at which a trace has stopped', () => {
     const edges = [{ edge: 'start' }, { edge: 'on' }, { edge: 'row', row: 2 }, { edge: 'row', row: 3 }];
     const steps = findUnfinishedSteps(edges.map((edge) => ({ type: 'edge', step: 'lte', ...edge })));
-    const plan = { steps: [{ id: 'lte', describe: 'delay 40ms to 100ms', active: [{}] }] };
+    const plan = { steps: [{ id: 'lte', describe: 'delay 40ms to 100ms', active: [{}], faults: [] }] };
     assert.equal(
       formatDebugSummary(makeTarget(at4s), makeReplay({ unfinishedSteps: steps, run: { ...buildInfo, plan } }))[1],
       'Active fault "lte": delay 40ms to 100ms (the trace has stopped at row 3)',
     );
+  });
+
+  it('says whether a move has stopped in its downtime', () => {
+    const events = [{ t: 1e9, type: 'edge', step: 'm', edge: 'on' }];
+    const describeMove = (downtimeNs) => {
+      const faults = [{ kind: 'move', params: { downtimeNs } }];
+      const run = { ...buildInfo, plan: { steps: [{ id: 'm', describe: 'vm moves', active: [{}], faults }] } };
+      const replay = makeReplay({ unfinishedSteps: findUnfinishedSteps(events), run });
+      return formatDebugSummary({ ...makeTarget(at4s), events }, replay)[1];
+    };
+    assert.match(describeMove(6e9), /vm moves \(stopped in the downtime/);
+    assert.equal(describeMove(2e9), 'Active fault "m": vm moves');
   });
 
   it('does not compare the events of a run on the real clock', () => {
