@@ -34,10 +34,10 @@ interface MoveProblem {
   readonly hint?: string | undefined;
 }
 
-/** A kept move outlasts its step, so its downtime may be longer than the step. */
+/** This also applies to a kept move, because the run could otherwise end before the node arrives. */
 function findDowntimeProblems(context: PlanContext, steps: readonly PlannedStep[]): readonly MoveProblem[] {
   return steps.flatMap((step) => {
-    if (step.keep || !hasFault(step, 'move')) return [];
+    if (!hasFault(step, 'move')) return [];
     const downtimeNs = maxOf(step.faults.map(getMoveDowntimeNs));
     const activeNs = maxOf(step.active.map(({ fromNs, toNs }) => toNs - fromNs));
     if (downtimeNs < activeNs) return [];

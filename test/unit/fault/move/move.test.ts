@@ -77,11 +77,11 @@ describe('move', () => {
 
     it('rejects a move that ends during its downtime', () => {
       const step = (times: string): string => `id: m, at: 1s, ${times}, move: { node: vm, to: sw-b, downtime: 2s }`;
-      for (const times of ['for: 1s', 'for: 2s', 'for: 9s, flap: { on: 2s, off: 1s }']) {
+      for (const times of ['for: 1s', 'for: 1s, keep: true', 'for: 2s', 'for: 9s, flap: { on: 2s, off: 1s }']) {
         assert.match(getProblem([step(times)]).message, /would end before the node reaches the new switch/);
       }
       // The last period of this flap is cut short by the end of the step.
-      for (const times of ['for: 2001ms', 'for: 1s, keep: true', 'for: 5s, flap: { on: 3s, off: 1s }']) {
+      for (const times of ['for: 2001ms', 'for: 3s, keep: true', 'for: 5s, flap: { on: 3s, off: 1s }']) {
         assert.equal(planSteps(step(times)).length, 1);
       }
     });
