@@ -17,11 +17,14 @@ interface StepRecords {
 
 /** Reports steps that ran but lack a mandatory log record, so that their effect is unknown. */
 export function findMissingStepRecords(run: RunFile, events: readonly RunEvent[], times: RunTimes): readonly string[] {
+  // An interrupt can come before the records of any step are written. The result already reports the interrupt.
+  if (times.reason === 'interrupted') return [];
   const records = groupRecordsByStep(events);
   return run.plan.steps.flatMap((step) => {
     const stepTimes = times.steps.get(step.id);
-    // A run that ended early may have ended during this step.
-    if (stepTimes === undefined || (stepTimes.endNs === null && times.reason !== 'completed')) return [];
+    if (stepTimes === undefined) return [];
+    // A run that ended early may have ended during this step, or before it cleared a kept fault.
+    if (times.reason !== 'completed' && (stepTimes.endNs === null || step.keep)) return [];
     return listMissingRecords(step, records.get(step.id) ?? emptyRecords()).map((record) => {
       return `the log does not record ${record} of step '${step.id}'`;
     });
