@@ -141,7 +141,7 @@ function explainNeverReady(events: readonly RunEvent[], times: RunTimes): string
   return `the lab never became ready: ${detail}`;
 }
 
-function explainEarlyEnd({ reason, message, hasEnd, ready }: RunTimes): string {
+export function explainEarlyEnd({ reason, message, hasEnd, ready }: RunTimes): string {
   if (!hasEnd && message !== null) return message;
   const detail = message === null || message === reason ? '' : `: ${message.split('\n')[0] ?? ''}`;
   switch (reason) {

@@ -5,9 +5,8 @@ import { getMoveDowntimeNs } from '../fault/move/move.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import { describeBuildDifferences } from '../runner/compare-logs.ts';
 import type { DebugTarget, PausedReplay } from '../runner/debug/debug-run.ts';
+import { formatEarlyEnd, MAX_EVENT_DELAY_NS } from '../runner/early-end.ts';
 
-/** The engine may record an event up to this long after the time at which it happened. */
-const MAX_EVENT_DELAY_NS = 500e6;
 const MAX_EVENT_LENGTH = 300;
 
 /** Formats the moment at which the replay stops: '41 s, near the end of step "deaf"'. */
@@ -18,7 +17,12 @@ export function formatDebugMoment({ moment: { atNs, description, isBeforeReady }
 
 /** Returns the lines that `chaos debug` prints before the shell opens. */
 export function formatDebugSummary(target: DebugTarget, replay: PausedReplay): readonly string[] {
-  return [formatStopLine(target, replay), ...formatActiveFaults(target, replay), ...formatComparison(target, replay)];
+  return [
+    formatStopLine(target, replay),
+    ...formatActiveFaults(target, replay),
+    ...(target.earlyEnd === undefined ? [] : [`Note: ${formatEarlyEnd(target.earlyEnd)}.`]),
+    ...formatComparison(target, replay),
+  ];
 }
 
 function formatStopLine(target: DebugTarget, { isReady }: PausedReplay): string {
@@ -77,6 +81,9 @@ function explainDifference(target: DebugTarget, replay: PausedReplay, atNs: numb
   const remainingNs = target.moment.atNs - atNs;
   if (remainingNs > 0 && remainingNs < MAX_EVENT_DELAY_NS && atNs >= 0) {
     return ['This event is just before the stop, and may depend on what happened after the stop.'];
+  }
+  if (target.earlyEnd !== undefined && atNs >= target.earlyEnd.unaffectedUntilNs) {
+    return ['The interruption may have caused this difference.'];
   }
   return ['The build is the same. Either the run directory was edited, or this is a bug in chaos.'];
 }

@@ -127,7 +127,7 @@ export function writePcapng(capturedRun: CapturedRun, request: PcapRequest, path
  * Returns the moment when the lab became ready, on the engine's clock. Frame timestamps use that clock, but event times
  * count from ready. The `run-started` event is known on both scales.
  */
-function findOriginNs(directory: string, events: readonly RunEvent[]): number {
+export function findOriginNs(directory: string, events: readonly RunEvent[]): number {
   const started = events.find(({ type }) => type === 'run-started');
   const startedNs = readStartedNs(directory);
   if (started === undefined || startedNs === undefined) {

@@ -38,7 +38,10 @@ describe('chaos why', () => {
   it('rejects runs that cannot be repeated', async () => {
     assert.match(await errorFor([failedCheck], { driver: 'attach' }), /it used an existing lab/);
     assert.match(await errorFor([failedCheck], { pauseAt: 'deaf' }), /changed manually/);
-    assert.match(await errorFor([failedCheck], { events: stored.events.slice(0, 50_000) }), /did not complete/);
+    assert.match(
+      await errorFor([failedCheck], { events: stored.events.slice(0, 50_000) }),
+      /did not complete \(the log is truncated: .*; its last event is at [\d.]+ m?s\)/,
+    );
   });
 
   it('rejects a check that reads a guard', async () => {

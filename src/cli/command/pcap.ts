@@ -4,6 +4,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { FRAMES_FILE } from '../../linux/packet/frame-file.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { formatEarlyEnd } from '../../runner/early-end.ts';
 import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
 import { replayForFrames } from '../../runner/replay-for-frames.ts';
 import { readRunFile } from '../../runner/run-directory.ts';
@@ -149,7 +150,7 @@ function writeCapture(directory: string, request: PcapRequest, path: string, io:
  */
 async function captureByReplay({ run: directory, out: path, quiet }: PcapArgs, io: Io): Promise<number> {
   using signals = new ProcessSignals();
-  const differences = await replayForFrames(directory, createCaller(io, signals), (prepared) => {
+  const { differences, earlyEnd } = await replayForFrames(directory, createCaller(io, signals), (prepared) => {
     if (!quiet) io.err(`replaying ${directory} to capture its packets\n`);
     // Standard output may carry the pcapng data.
     return startProgress(prepared, io, { quiet: quiet || path === '-', verbose: false });
@@ -161,6 +162,8 @@ async function captureByReplay({ run: directory, out: path, quiet }: PcapArgs, i
     io.err(`  hint: create a run with this build (chaos replay ${directory}), then use chaos pcap on the new run\n`);
     return EXIT.fail;
   }
-  if (!quiet) io.err('the replay is identical, so these are the packets of the original run\n');
+  if (earlyEnd !== undefined) {
+    io.err(`${formatEarlyEnd(earlyEnd)}\nthe replay is identical up to there, and the capture ends at that time\n`);
+  } else if (!quiet) io.err('the replay is identical, so these are the packets of the original run\n');
   return EXIT.pass;
 }

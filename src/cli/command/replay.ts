@@ -4,7 +4,9 @@ import { exists } from '../../linux/fs/read-or-default.ts';
 import { isFile } from '../../runner/archive-signature.ts';
 import type { ProgressFactory } from '../../runner/caller.ts';
 import { describeReplayDifferences } from '../../runner/compare-logs.ts';
+import { formatEarlyEnd, readEarlyEnd } from '../../runner/early-end.ts';
 import { readReplayRequest } from '../../runner/read/rerun-request.ts';
+import { isRunDirectoryLocked } from '../../runner/run-directory.ts';
 import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption } from '../common-arguments.ts';
@@ -61,9 +63,15 @@ export const command = defineCommand({
     const replay = await (host ?? localRunner).run(request, createCaller(io, signals), out, createProgress);
     updateDashboard({ out, isBatch: false }, [], io);
     if (signals.exitCode !== undefined) return signals.exitCode;
-    const differences = await describeReplayDifferences(directory, replay.directory);
+    const earlyEnd = isRunDirectoryLocked(directory) ? undefined : await readEarlyEnd(directory);
+    const differences = await describeReplayDifferences(directory, replay.directory, earlyEnd);
+    if (earlyEnd !== undefined && differences.length === 0) {
+      io.out(`${formatEarlyEnd(earlyEnd)}\nidentical up to there: ${directory} and ${replay.directory}\n`);
+      return EXIT.pass;
+    }
     const exitCode = printReplayResult(directory, replay.directory, differences, io);
-    if (exitCode === EXIT.fail) {
+    // An interrupted or killed run cannot be exported.
+    if (exitCode === EXIT.fail && earlyEnd === undefined) {
       io.out('To repeat a run after an upgrade or on another machine, save it first with "chaos export RUN".\n');
     }
     return exitCode;

@@ -130,6 +130,23 @@ export function* readFrameFile(path: string): Generator<FrameFileRecord> {
   }
 }
 
+/** Copies the records up to `endNs` to a new file, whose capture ends at that time. */
+export function copyFramesUntil(source: string, target: string, endNs: number): void {
+  const writer = new FrameFileWriter(target, MAX_FRAMES_BYTES);
+  let lastNs = 0;
+  try {
+    for (const record of readFrameFile(source)) {
+      if (record.type === 'lost') {
+        // The frames were lost at some time after the previous record, so they may belong to the copied period.
+        if (lastNs <= endNs) writer.writeLost(Math.min(record.tNs, endNs), record.frames);
+      } else if (record.type === 'frame' && record.tNs <= endNs) writer.writeFrame(record);
+      lastNs = record.tNs;
+    }
+  } finally {
+    writer.close(Math.min(lastNs, endNs));
+  }
+}
+
 function isValidHeader(chunk: Buffer, offset: number): boolean {
   const bytes = chunk.readUInt32LE(offset + 8);
   const flags = chunk.readUInt16LE(offset + 14);

@@ -4,6 +4,7 @@ import type { EngineMessage } from '../../events/engine-message.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import { silentProgress, type Caller, type ProgressFactory } from '../caller.ts';
+import { readEarlyEnd, type EarlyEnd } from '../early-end.ts';
 import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
 import { findEventsFile, readEventsFile } from '../read-log-file.ts';
 import { readRerunRequest, type RerunRequest } from '../read/rerun-request.ts';
@@ -20,6 +21,8 @@ export interface DebugTarget {
   readonly rerun: RerunRequest;
   readonly events: readonly RunEvent[];
   readonly moment: DebugMoment;
+  /** Set if the stored run was interrupted or killed. */
+  readonly earlyEnd?: EarlyEnd | undefined;
 }
 
 /** A replay whose timeline is paused while its lab keeps running. */
@@ -64,7 +67,8 @@ export async function readDebugTarget(directory: string, at: string | undefined)
   const { checks } = evaluateRunDirectory(directory).report;
   const events = readRunEvents(directory);
   const stepIds = rerun.plan.steps.map(({ id }) => id);
-  return { rerun, events, moment: chooseMoment({ events, checks, stepIds }, at) };
+  const moment = chooseMoment({ events, checks, stepIds }, at);
+  return { rerun, events, moment, earlyEnd: await readEarlyEnd(directory) };
 }
 
 /**

@@ -1,4 +1,6 @@
+import { formatNs } from '../../check/format.ts';
 import { labOutlivesRun } from '../../check/restart-failures.ts';
+import { explainEarlyEnd } from '../../check/verdict.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findFailedCheck } from '../../why/failed-check.ts';
@@ -39,7 +41,10 @@ export function readFailure(directory: string, name: string | undefined): Stored
     throw rerunError('it was paused, so its lab may have been changed manually', 'run it without --pause-at');
   }
   if (result.endReason !== 'completed') {
-    throw rerunError(`it did not complete (${result.endReason})`, 'run it again; the command is in run.json');
+    const { times } = context;
+    const cause = times.reason === 'never-ready' ? 'the lab never became ready' : explainEarlyEnd(times);
+    const logEnd = times.ready ? `; its last event is at ${formatNs(events.at(-1)?.t ?? 0)}` : '';
+    throw rerunError(`it did not complete (${cause}${logEnd})`, 'run it again; the command is in run.json');
   }
   const check = findFailedCheck(result, name);
   const guard = check.signals.find((path) => path.startsWith('guard.'));

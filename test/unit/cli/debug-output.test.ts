@@ -43,6 +43,16 @@ describe('the messages of chaos debug', () => {
     ]);
   });
 
+  it('does not call a difference a bug if an interruption may have caused it', () => {
+    const summarize = (unaffectedUntilNs) => {
+      const earlyEnd = { cause: 'interrupted', atNs: 5e9, unaffectedUntilNs };
+      return formatDebugSummary({ ...makeTarget(at4s), earlyEnd }, makeReplay({ comparison }));
+    };
+    assert.equal(summarize(1e9)[2], 'Note: the original run was interrupted at 5 s.');
+    assert.equal(summarize(1e9).at(-1), '  The interruption may have caused this difference.');
+    assert.match(summarize(3e9).at(-1), /bug in chaos/);
+  });
+
   it('names the row at which a trace has stopped', () => {
     const edges = [{ edge: 'start' }, { edge: 'on' }, { edge: 'row', row: 2 }, { edge: 'row', row: 3 }];
     const steps = findUnfinishedSteps(edges.map((edge) => ({ type: 'edge', step: 'lte', ...edge })));
