@@ -23,6 +23,7 @@ const WARP = [
   'fault/dns-ends/dns-ends',
   'fault/exit-after-restart',
   'fault/healing/healing',
+  'fault/move/kept',
   'fault/nfs/nfs',
   'fault/no-effect',
   'fault/programs',

@@ -190,6 +190,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     seen: number,
     hit: number,
     near: optional(number),
+    atStepEnd: optional(objectWith({ seen: number, hit: number, near: number })),
     dependence: optional(objectWith({ per: oneOf('time', 'frame') })),
   },
   'node-fault': {

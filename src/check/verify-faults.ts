@@ -1,6 +1,7 @@
 import { groupBy } from '../collections/group-by.ts';
 import { unique } from '../collections/lists.ts';
 import type { PlannedStep, PlannedCondition } from '../plan/plan.ts';
+import { getStepName } from '../plan/steps/step-hints.ts';
 import { faultKinds } from '../fault/registry.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { NodeFaultEvent, RunEvent } from '../events/events.ts';
@@ -11,6 +12,7 @@ import { formatFaultFailure } from './format-fault-failure.ts';
 import { formatVerificationValue, formatLinkDirection } from './format-verification.ts';
 import { findWrongDurations } from './step-timing.ts';
 import { findInterferences } from './interference.ts';
+import { findMissingEffects } from './missing-effects.ts';
 import { findMissingStepRecords } from './missing-step-records.ts';
 import { labOutlivesRun } from './restart-failures.ts';
 import { verifyMeasurement, isTimedQuantity } from './verify-measurement.ts';
@@ -120,8 +122,6 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
       const measurements = allMeasurements.filter((event) => event.step === step.id && event.fault === index);
       const nodeEvents = allNodeEvents.filter((event) => event.step === step.id && event.fault === index);
       const kind = faultKinds[fault.kind];
-      const isCounted = kind?.scope === 'wire' && measurements.length > 0;
-      const missingEffects = isCounted ? (kind.explainMissingEffect?.(fault.params, measurements) ?? []) : [];
       return {
         step: step.id,
         index,
@@ -132,7 +132,7 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
         doses: measurements.map((measurement) => verifyMeasurement(measurement, activeNs, measurements, run)),
         acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
         failures: nodeEvents.flatMap(({ problems }) => problems),
-        unheeded: [...findNoEffectReasons(nodeEvents), ...missingEffects],
+        unheeded: [...findNoEffectReasons(nodeEvents), ...findMissingEffects(step, fault, measurements)],
         needsFrames:
           kind?.hasTrafficFilter?.(fault.params) === true && measurements.every(({ near = 0 }) => near === 0),
       };
@@ -181,8 +181,7 @@ function findFaultProblems(
 /** Reports the steps whose faults had no effect in any repetition. The checks were not tested against these faults. */
 function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[] {
   const injected = faults.filter(({ window }) => window !== null);
-  // The repetitions of a step have IDs such as 'cut[2]'.
-  const byStep = groupBy(injected, ({ step, index }) => `${step.replace(/\[\d+\]$/, '')} ${index}`);
+  const byStep = groupBy(injected, ({ step, index }) => `${getStepName(step)} ${index}`);
   return [...byStep.values()].flatMap((repetitions) => {
     const [first] = repetitions;
     if (first === undefined) return [];

@@ -161,6 +161,8 @@ export interface FaultVerificationEvent extends WireDirection {
    * within the limit.
    */
   readonly near?: number;
+  /** For a fault with `keep`: the packet counts when its step ended. Absent if nothing was counted by then. */
+  readonly atStepEnd?: { readonly seen: number; readonly hit: number; readonly near: number };
   /**
    * The correlation between consecutive frames, as in burst loss. It makes a measured ratio vary more than it would
    * with independent frames.

@@ -137,6 +137,8 @@ export interface ScheduledBoundary {
   readonly key?: string;
   readonly atNs: number;
   readonly effects: readonly DesiredEffect[];
+  /** The kept faults whose step ends here. Their counts so far are reported with `isAtStepEnd`. */
+  readonly keptFaults?: readonly string[];
 }
 
 /**
@@ -361,6 +363,8 @@ export interface VerificationReport extends WireDirection {
   readonly hit: number;
   /** For a `larger-than` fault, the number of frames that were close to the size limit or above it. */
   readonly near?: number;
+  /** True for the interim counts of a kept fault, taken when its step ends. */
+  readonly isAtStepEnd?: true;
   /** For a fault that varies while active, the configured value averaged over these frames. */
   readonly asked?: number;
   /**

@@ -20,6 +20,8 @@ export interface TimelineBoundary {
   readonly stepChanges: readonly StepChange[];
   /** The node faults to revert or inject. Reverts come first. */
   readonly nodeChanges: readonly NodeChange[];
+  /** The names of the faults with `keep` whose step ends at this time. */
+  readonly keptFaults?: readonly string[];
 }
 
 export interface StepChange {
@@ -60,6 +62,7 @@ export function computeBoundaries(steps: readonly PlacedStep[], seed: number): r
     if (step.skipReason !== undefined) continue;
     for (const [index, fault] of step.faults.entries()) {
       addFault(builder, step, fault, index, seed);
+      if (step.keep) builder.addKeptFault(step.endNs, formatFaultName(step, index));
     }
   }
   return builder.build();
@@ -136,6 +139,7 @@ function fillGaps(
 interface BoundaryDraft {
   readonly stepChanges: StepChange[];
   readonly nodeChanges: NodeChange[];
+  readonly keptFaults: string[];
   /** The phases that start and end at this time. */
   readonly startingPhases: FaultPhase[];
   readonly endingPhases: FaultPhase[];
@@ -162,6 +166,10 @@ class BoundaryBuilder {
     this.#getDraft(ns).nodeChanges.push(change);
   }
 
+  addKeptFault(ns: number, faultName: string): void {
+    this.#getDraft(ns).keptFaults.push(faultName);
+  }
+
   addPhase(phase: FaultPhase): void {
     this.#getDraft(phase.fromNs).startingPhases.push(phase);
     this.#getDraft(phase.toNs).endingPhases.push(phase);
@@ -171,7 +179,7 @@ class BoundaryBuilder {
     const activePhases = new Set<FaultPhase>();
     const boundaries: TimelineBoundary[] = [];
     for (const atNs of [...this.#draftsByTime.keys()].sort((a, b) => a - b)) {
-      const { stepChanges, nodeChanges, startingPhases, endingPhases } = this.#getDraft(atNs);
+      const { stepChanges, nodeChanges, keptFaults, startingPhases, endingPhases } = this.#getDraft(atNs);
       for (const phase of endingPhases) activePhases.delete(phase);
       for (const phase of startingPhases) activePhases.add(phase);
       boundaries.push({
@@ -179,6 +187,7 @@ class BoundaryBuilder {
         effects: [...activePhases].flatMap((phase) => phase.wants),
         stepChanges: stepChanges.sort((a, b) => CHANGE_ORDER.indexOf(a.edge) - CHANGE_ORDER.indexOf(b.edge)),
         nodeChanges: nodeChanges.sort((a, b) => Number(a.isInjection) - Number(b.isInjection)),
+        ...(keptFaults.length > 0 && { keptFaults }),
       });
     }
     return boundaries;
@@ -188,6 +197,7 @@ class BoundaryBuilder {
     return getOrCreate(this.#draftsByTime, ns, () => ({
       stepChanges: [],
       nodeChanges: [],
+      keptFaults: [],
       startingPhases: [],
       endingPhases: [],
     }));

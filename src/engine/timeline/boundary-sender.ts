@@ -89,7 +89,8 @@ export class BoundarySender {
   #toScheduledBoundary({ boundary, key }: KeyedBoundary): ScheduledBoundary {
     const id = String(++this.#lastId);
     this.#sentById.set(id, { boundary, key });
-    return { id, key, atNs: this.#originNs + boundary.atNs, effects: boundary.effects };
+    const { atNs, effects, keptFaults } = boundary;
+    return { id, key, atNs: this.#originNs + atNs, effects, ...(keptFaults && { keptFaults }) };
   }
 }
 

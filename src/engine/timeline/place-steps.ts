@@ -40,6 +40,7 @@ export interface PlacedStep {
    */
   readonly active: readonly FaultSpan[];
   readonly faults: readonly PlannedFault[];
+  readonly keep?: true;
   /** The reason why there is nothing to inject. The step keeps its boundaries, but they have no effect. */
   readonly skipReason?: string;
 }
@@ -135,7 +136,8 @@ class StepPlacer {
       }))
       .filter(({ fromNs }) => fromNs < endNs);
     const faults = this.#inputs.faults(step);
-    return { type: 'placed', step: { id: step.id, startNs: start.ns, endNs, active, ...faults } };
+    const keep = step.keep && { keep: step.keep };
+    return { type: 'placed', step: { id: step.id, startNs: start.ns, endNs, active, ...faults, ...keep } };
   }
 
   #findStart(step: PlannedStep): ResolvedStepTime {

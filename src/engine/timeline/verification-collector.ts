@@ -14,6 +14,7 @@ import type { ReactionMonitor } from './reaction-monitor.ts';
  */
 export class VerificationCollector {
   readonly #reports = new Map<string, VerificationReport>();
+  readonly #reportsAtStepEnd = new Map<string, VerificationReport>();
   readonly #expectedEffects = new Map<string, readonly ExpectedEffect[]>();
   readonly #reactions: ReactionMonitor;
 
@@ -29,8 +30,7 @@ export class VerificationCollector {
 
   /** Stores a report. Counters are cumulative within a step, so it replaces earlier reports. */
   add(report: VerificationReport): void {
-    const { fault, link, direction, quantity } = report;
-    this.#reports.set(`${fault} ${quantity} ${link} ${direction}`, report);
+    (report.isAtStepEnd ? this.#reportsAtStepEnd : this.#reports).set(getReportKey(report), report);
   }
 
   /**
@@ -70,6 +70,7 @@ export class VerificationCollector {
     const estimate = computeMeasuredEffect(expectedEffect, { seen: seenCount, hit: affectedCount }, activeNs);
     const measured = report.measured === undefined ? estimate.measured : report.measured;
     const interval = report.interval ?? estimate.interval;
+    const interim = this.#reportsAtStepEnd.get(getReportKey(report));
     return {
       type: 'dose',
       step,
@@ -83,7 +84,12 @@ export class VerificationCollector {
       seen: seenCount,
       hit: affectedCount,
       ...(nearLimitCount !== undefined && { near: nearLimitCount }),
+      ...(interim && { atStepEnd: { seen: interim.seen, hit: interim.hit, near: interim.near ?? 0 } }),
       ...(expectedEffect !== undefined && 'dependence' in expectedEffect && { dependence: expectedEffect.dependence }),
     };
   }
+}
+
+function getReportKey({ fault, quantity, link, direction }: VerificationReport): string {
+  return `${fault} ${quantity} ${link} ${direction}`;
 }

@@ -34,7 +34,7 @@ interface MoveProblem {
   readonly hint?: string | undefined;
 }
 
-/** This also applies to a kept move, because the run could otherwise end before the node arrives. */
+/** This also applies to a kept move, because the node must arrive before the step ends. */
 function findDowntimeProblems(context: PlanContext, steps: readonly PlannedStep[]): readonly MoveProblem[] {
   return steps.flatMap((step) => {
     if (!hasFault(step, 'move')) return [];

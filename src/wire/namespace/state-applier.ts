@@ -122,9 +122,24 @@ export class StateApplier {
     const obstacles = [...this.#states.values()].flatMap(findObstacles);
     const { id, atNs: scheduledNs } = boundary;
     return [
+      ...this.#reportKeptFaults(before, boundary),
       ...this.#reportEndedFaults(before, transition),
       { type: 'boundary', id, scheduledNs, fromNs, toNs, obstacles, readBacks },
     ];
+  }
+
+  /** Reads only counters. The timing meter is left out, because a report would close its current window. */
+  #reportKeptFaults(
+    states: ReadonlyMap<string, LinkDirectionState>,
+    { keptFaults }: ScheduledBoundary,
+  ): VerificationReport[] {
+    if (keptFaults === undefined) return [];
+    const isKept = (fault: string): boolean => keptFaults.includes(fault);
+    const keptStates = [...states.values()].filter((state) => [...activeFaults(state)].some(isKept));
+    return [
+      ...this.#verification.getVerificationReports(keptStates, isKept),
+      ...this.#context.announcer.getVerificationReports(isKept),
+    ].map((report) => ({ ...report, isAtStepEnd: true }));
   }
 
   #reportEndedFaults(

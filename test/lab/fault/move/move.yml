@@ -34,6 +34,7 @@ timeline:
   # sw-a never hears of this move, and the node stays at sw-b.
   - { id: silent, at: 9s, for: 1s, keep: true, move: { node: vm, to: sw-b } }
   - { id: no-arp, at: 9s, for: 3s, drop: { link: dci, protocol: arp } }
+  - { id: silent-traffic, at: 9500ms, act: { as: far, argv: [fping, -q, 10.0.0.12] } }
   - id: silent-far
     at: 10500ms
     act: { as: far, argv: [fping, -q, -c, '5', -p, '50', 10.0.0.12] }
