@@ -13,3 +13,6 @@ export const ETHER_TYPE = {
 } as const;
 
 export const IP_PROTOCOL = { icmp: 1, tcp: 6, udp: 17, ah: 51, icmpv6: 58, ospf: 89, vrrp: 112 } as const;
+
+/** The state of a Linux bridge port that forwards frames (IFLA_BRPORT_STATE). */
+export const BR_STATE_FORWARDING = 3;

@@ -1,9 +1,7 @@
+import { BR_STATE_FORWARDING } from '../../net/protocol-numbers.ts';
 import type { StartReactionCheck } from '../reaction.ts';
 import { SwitchTracker } from '../wire/switch-tracker-runtime.ts';
 import type { StormParams } from './storm.ts';
-
-/** The value of IFLA_BRPORT_STATE for a forwarding bridge port (BR_STATE_FORWARDING). */
-const FORWARDING = 3;
 
 /**
  * Verifies the `storm` fault. Reports that the storm had no effect if spanning tree blocked the ingress port for the
@@ -13,7 +11,7 @@ export const verifyStorm: StartReactionCheck<StormParams> = (_, direction, getLi
   const switches = getListener(SwitchTracker);
   return ({ fromNs }) => {
     const { portState = null, sinceNs = 0 } = switches.findIngressPort(direction) ?? {};
-    const isBlocked = portState !== null && portState !== FORWARDING && sinceNs <= fromNs;
+    const isBlocked = portState !== null && portState !== BR_STATE_FORWARDING && sinceNs <= fromNs;
     return isBlocked ? { seen: 1, hit: 0 } : null;
   };
 };

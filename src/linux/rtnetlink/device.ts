@@ -1,6 +1,7 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { formatMac } from '../../net/mac-address.ts';
 import type { BondMember, BridgeVlan, NetworkDevice, DeviceType, IpSettings } from '../../net/node-network.ts';
+import { BR_STATE_FORWARDING } from '../../net/protocol-numbers.ts';
 import { repeatedAttribute, type NetlinkAttributes } from '../netlink/attributes.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 import { decodeAddress, dumpAddressesRequest } from './address.ts';
@@ -23,7 +24,8 @@ const MACVLAN = { MODE: 1, PRIVATE: 1, VEPA: 2, BRIDGE: 4 } as const;
 const VRF_TABLE = 1;
 const BRIDGE = { VLAN_FILTERING: 7, VLAN_PROTOCOL: 8 } as const;
 const PORT = { STATE: 1, HAIRPIN: 4, ISOLATED: 33 } as const;
-const STATE_FORWARDING = 3;
+/** The `unsupported` text of a bridge that filters service VLANs. Its ports still report their VLANs. */
+export const DOT1AD_BRIDGE = '802.1ad VLAN filtering';
 /**
  * Bridge port options that chaos supports only at their default value. Each entry has the attribute, the default, and
  * the name in bridge(8).
@@ -53,7 +55,11 @@ const VLAN_FLAG = { PVID: 2, UNTAGGED: 4 } as const;
 export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
   const links = readRawLinks(socket);
   const addresses = groupBy(readAddresses(socket), ({ index }) => index);
-  const filtersVlans = links.map(decodeDeviceType).some((type) => 'filtersVlans' in type && type.filtersVlans);
+  const filtersVlans = links
+    .map(decodeDeviceType)
+    .some((type) =>
+      'unsupported' in type ? type.unsupported === DOT1AD_BRIDGE : type.kind === 'bridge' && type.filtersVlans,
+    );
   const vlans = groupBy(filtersVlans ? readVlans(socket) : [], ({ index }) => index);
   return links.map((link): NetworkDevice => {
     const { index, flags, attributes, info } = link;
@@ -77,7 +83,7 @@ export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
       ip: decodeIpSettings(attributes.nested(IFLA.AF_SPEC)),
       ...(role === 'bridge' && {
         bridgePort: {
-          forwards: port.number(PORT.STATE) === STATE_FORWARDING,
+          forwards: port.number(PORT.STATE) === BR_STATE_FORWARDING,
           isIsolated: port.number(PORT.ISOLATED) !== 0,
           hairpin: port.number(PORT.HAIRPIN) !== 0,
         },
@@ -115,7 +121,7 @@ function decodeDeviceType({ flags, attributes, info }: RawLink): DeviceType | { 
     case 'bridge': {
       const filtersVlans = data.number(BRIDGE.VLAN_FILTERING) !== 0;
       const isDot1ad = filtersVlans && data.number(BRIDGE.VLAN_PROTOCOL) !== DOT1Q;
-      return isDot1ad ? { unsupported: '802.1ad VLAN filtering' } : { kind, filtersVlans };
+      return isDot1ad ? { unsupported: DOT1AD_BRIDGE } : { kind, filtersVlans };
     }
     case 'bond': {
       const mode = data.number(BOND.MODE);
@@ -200,7 +206,7 @@ function readVlans(socket: NetlinkSocket): readonly { index: number; vlan: Bridg
           last: Math.max(first, entry.number(VLANDB.RANGE)),
           isPvid: (flags & VLAN_FLAG.PVID) !== 0,
           isUntagged: (flags & VLAN_FLAG.UNTAGGED) !== 0,
-          forwards: entry.number(VLANDB.STATE) === STATE_FORWARDING,
+          forwards: entry.number(VLANDB.STATE) === BR_STATE_FORWARDING,
         };
         return { index: body.readInt32LE(4), vlan };
       }),

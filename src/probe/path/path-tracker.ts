@@ -1,6 +1,7 @@
 import { getOrCreate } from '../../collections/maps.ts';
 import type { Obstacle } from '../../desired-state/obstacle.ts';
 import { endpointName, findLinksByName, type Topology } from '../../lab/topology.ts';
+import { BR_STATE_FORWARDING } from '../../net/protocol-numbers.ts';
 import type { LinkObservation, SetSignal } from '../../observe/observations.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
@@ -9,9 +10,6 @@ import { Cabling } from './cabling.ts';
 import { PacketJourney, type JourneyContext } from './packet-journey.ts';
 import { getReceivers, type PathParams } from './path.ts';
 import { formatLinkPath } from './path-format.ts';
-
-/** The value of IFLA_BRPORT_STATE for a bridge port that forwards frames. */
-const BR_STATE_FORWARDING = 3;
 
 interface TracedPacket {
   readonly sentNs: number;

@@ -2,14 +2,11 @@ import { readFileSync } from 'node:fs';
 import type { AnnouncedInterface, VlanTag } from '../../desired-state/frames/announcements.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { withNetlink } from '../../linux/netlink/socket.ts';
-import { readDevices } from '../../linux/rtnetlink/device.ts';
+import { DOT1AD_BRIDGE, readDevices } from '../../linux/rtnetlink/device.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
 import type { BridgeVlan, NetworkDevice } from '../../net/node-network.ts';
-import { ETHER_TYPE } from '../../net/protocol-numbers.ts';
+import { BR_STATE_FORWARDING, ETHER_TYPE } from '../../net/protocol-numbers.ts';
 import type { InterfaceState } from '../links/interfaces.ts';
-
-/** The value of IFLA_BRPORT_STATE for a bridge port that forwards frames. */
-const BR_STATE_FORWARDING = 3;
 
 /** The current network configuration of a node that has moved. */
 export interface MovedNode {
@@ -21,6 +18,8 @@ export interface MovedNode {
 }
 
 interface BridgeVlans {
+  /** The EtherType of the tags that the bridge filters. It treats frames with other tags as untagged. */
+  readonly protocol: number;
   readonly bridge: readonly BridgeVlan[];
   readonly port: readonly BridgeVlan[];
 }
@@ -36,8 +35,10 @@ export function createSettingsReader(netnsFd: number): Pick<MovedNode, 'forwards
       const devices = inNetns(netnsFd, () => withNetlink(readDevices));
       const find = (index: number): NetworkDevice | undefined => devices.find((device) => device.index === index);
       const bridge = find(bridgeIndex);
-      if (bridge?.type.kind !== 'bridge' || !bridge.type.filtersVlans) return undefined;
-      return { bridge: bridge.vlans, port: find(portIndex)?.vlans ?? [] };
+      const isDot1ad = bridge?.unsupported === DOT1AD_BRIDGE;
+      if (!isDot1ad && (bridge?.type.kind !== 'bridge' || !bridge.type.filtersVlans)) return undefined;
+      const protocol = isDot1ad ? ETHER_TYPE.qinq : ETHER_TYPE.vlan;
+      return { protocol, bridge: bridge.vlans, port: find(portIndex)?.vlans ?? [] };
     },
   };
 }
@@ -77,14 +78,17 @@ function listBridged(node: MovedNode, port: InterfaceState): readonly AnnouncedI
 }
 
 /** Returns the tags with which a frame of the bridge's own host leaves the port, or undefined if it does not. */
-function getEgressTags(tags: readonly VlanTag[], { bridge, port }: BridgeVlans): readonly VlanTag[] | undefined {
+function getEgressTags(
+  tags: readonly VlanTag[],
+  { protocol, bridge, port }: BridgeVlans,
+): readonly VlanTag[] | undefined {
   const [outer] = tags;
-  const isTagged = outer?.protocol === ETHER_TYPE.vlan;
+  const isTagged = outer?.protocol === protocol;
   const id = isTagged ? outer.id : bridge.find(({ isPvid }) => isPvid)?.first;
   if (id === undefined) return undefined;
   const hasId = ({ first, last }: BridgeVlan): boolean => first <= id && id <= last;
   const egress = port.find(hasId);
   if (egress?.forwards !== true || !bridge.some(hasId)) return undefined;
   const inner = isTagged ? tags.slice(1) : tags;
-  return egress.isUntagged ? inner : [{ id, protocol: ETHER_TYPE.vlan }, ...inner];
+  return egress.isUntagged ? inner : [{ id, protocol }, ...inner];
 }

@@ -23,7 +23,12 @@ const vlan = (id, fields = {}) => ({
 
 /** Returns each announced interface as its name, followed by its VLAN IDs. Interface 1 moves. */
 function list(interfaces, bridgeVlans = undefined) {
-  const node = { interfaces, getAddresses: () => [], forwardsIpv6: () => false, getBridgeVlans: () => bridgeVlans };
+  const node = {
+    interfaces,
+    getAddresses: () => [],
+    forwardsIpv6: () => false,
+    getBridgeVlans: () => bridgeVlans && { protocol: 0x8100, ...bridgeVlans },
+  };
   return listAnnouncedInterfaces(node, 1).map(({ mac, vlans }) => [mac, ...vlans.map(({ id }) => id)].join('.'));
 }
 
@@ -55,6 +60,10 @@ describe('the announced interfaces of a moved node', () => {
       'if2.1',
       'if3',
     ]);
+  });
+
+  it('get an outer tag from an 802.1ad bridge, which treats 802.1Q frames as untagged', () => {
+    assert.deepEqual(list(bridged, { protocol: 0x88a8, bridge, port: [vlan(1)] }), ['if1', 'if2.1', 'if3.1.10']);
   });
 
   it('do not include a VLAN that the port does not carry', () => {
