@@ -188,7 +188,8 @@ export class OspfReducer {
         const [a, b] = [this.#announcedParams.get(name), this.#announcedParams.get(other)];
         if (a !== undefined && b !== undefined) return describeMismatch(a, b);
         const silentEnds = [a === undefined ? name : '', b === undefined ? other : ''].filter(Boolean);
-        return `no hellos were seen from ${silentEnds.join(' and ')}`;
+        const hint = silentEnds.length > 1 ? ' (chaos cannot see hellos inside a tunnel)' : '';
+        return `no hellos were seen from ${silentEnds.join(' and ')}${hint}`;
       }
     }
     return '';

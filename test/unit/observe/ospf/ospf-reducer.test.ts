@@ -81,6 +81,7 @@ describe('OspfReducer', () => {
     };
     reducer.onResponse('r1', [], 1 * S);
     reducer.onResponse('r2', [rowOnR2('init')], 1 * S);
+    assert.match(reducer.describeMissing()[0], /from r1:eth2 and r2:eth2 \(chaos cannot see hellos inside a tunnel\)$/);
     reducer.onFrame(createFrame(1, ['core', 'a>b', 'in'], helloBody({ 'hello interval': '1 s' }, '0.0.0.0')));
     assert.deepEqual(reducer.describeMissing(), [
       'r1 and r2 are not adjacent (none, init): no hellos were seen from r2:eth2',
