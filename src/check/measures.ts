@@ -12,6 +12,7 @@ import {
 import { computeTableConvergence } from './convergence/table-convergence.ts';
 import { getAnsweredRatio, measureLatency, getPerSecondNotes } from './latency-measures.ts';
 import { getInconclusiveRequestNotes } from './request-failures.ts';
+import { omitSignals } from './signal-history.ts';
 import { findStaleLatencies } from './stale-latency.ts';
 import { getExpressionUnit, type DisplayUnit } from './display-unit.ts';
 import {
@@ -149,8 +150,7 @@ function measurePercent(intervals: readonly ValueInterval[], resolutionNs: numbe
 /** A latency keeps its old value at the start of a total outage. That value must not stand for the whole outage. */
 function withoutStaleLatencies(planned: PlannedMeasure, span: TimeSpan, context: CheckContext): CheckContext {
   const stale = findStaleLatencies(withInlinedSignals(planned), span, context);
-  if (stale.length === 0) return context;
-  return { ...context, histories: new Map([...context.histories].filter(([path]) => !stale.includes(path))) };
+  return stale.length === 0 ? context : { ...context, histories: omitSignals(context.histories, stale) };
 }
 
 /** The timing errors of separate episodes are independent. */

@@ -156,3 +156,8 @@ function markUnknown(history: MutableSignalHistory, gap: SignalGap): void {
     if (atNs > gap.toNs) appendValue(history, atNs, oldValues[i] ?? null);
   });
 }
+
+/** Returns the histories without these signals, so that expressions treat them as unknown. */
+export function omitSignals(histories: SignalHistories, paths: readonly string[]): SignalHistories {
+  return new Map([...histories].filter(([path]) => !paths.includes(path)));
+}

@@ -3,7 +3,7 @@ import type { PlannedCheck } from '../plan/plan.ts';
 import { NS_PER_S } from '../scenario/units.ts';
 import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
 import { findLatencySignals } from './latency-measures.ts';
-import { getSignalOwner, getSignalResolutionNs, type SignalHistories } from './signal-history.ts';
+import { getSignalOwner, getSignalResolutionNs, omitSignals, type SignalHistories } from './signal-history.ts';
 import {
   evaluateExpressionAt,
   spansWhere,
@@ -34,7 +34,7 @@ export function rejectStaleLatencyPass(
   const staleSignals = findStaleLatencies(check, span, context);
   if (staleSignals.length === 0) return finding;
   // The other signals may decide the condition, as in `not ping.answered or ping.rtt < 1ms`.
-  const otherHistories = new Map([...context.histories].filter(([path]) => !staleSignals.includes(path)));
+  const otherHistories = omitSignals(context.histories, staleSignals);
   const intervalNs = maxOf(staleSignals.map((path) => getProbeIntervalNs(getSignalOwner(path), context.histories)));
   if (passesWithSignals(otherHistories, check, window, intervalNs)) return finding;
   const when = isPointInTime ? 'in the second before this time' : 'in this window';
