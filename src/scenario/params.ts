@@ -148,6 +148,10 @@ function parseDefault(problems: ProblemCollector, path: YamlPath, data: ParamDat
   for (const bound of ['min', 'max', 'multiple-of'] as const) {
     const text = data[bound];
     if (text === undefined) continue;
+    if (/^-[\d.]/.test(text)) {
+      problems.add([...path, bound], `'${bound}' must not be negative`);
+      return undefined;
+    }
     const limit = problems.attempt([...path, bound], () => parseValue(text));
     if (limit === undefined) return undefined;
     const hasNoUnit = typeof value === 'object' && value.dimension === 'count';

@@ -107,9 +107,9 @@ function parseAxis(
     problems.addAtKey(path, `cannot sweep the unknown parameter '${name}'`, { near });
     return [];
   }
-  const read = (text: string, valuePath: YamlPath): ParamValue | undefined => {
+  const read = (text: string, valuePath: YamlPath, declaration = data): ParamValue | undefined => {
     try {
-      return readParam(name, data, text);
+      return readParam(name, declaration, text);
     } catch (error) {
       if (!(error instanceof ChaosError)) throw error;
       problems.add(valuePath, error.message);
@@ -129,11 +129,17 @@ function parseAxis(
   }
   const range = readRange(problems, path, input);
   if (range === undefined) return [];
-  const rangeValues = [range.from, range.to, range.step].map((text) => read(text, path));
-  const [from, to, step] = rangeValues.map((end) => (typeof end === 'object' ? end : undefined));
-  if (from === undefined || to === undefined || step === undefined) {
-    if (rangeValues.every((end) => end !== undefined))
-      problems.add(path, `'${name}' is not numeric, so it needs a list instead of a range`);
+  const from = read(range.from, path);
+  if (from === undefined) return [];
+  if (typeof from !== 'object') {
+    problems.add(path, `'${name}' is not numeric, so it needs a list instead of a range`);
+    return [];
+  }
+  // The step and the upper end need only the parameter's type. Each resulting value is checked below.
+  const [to, step] = [range.to, range.step].map((text) => read(text, path, { default: range.from }));
+  if (to === undefined || step === undefined) return [];
+  if (typeof to !== 'object' || typeof step !== 'object') {
+    problems.add(path, `a range of '${name}' needs numbers; use a list for versions`);
     return [];
   }
   const n = Math.floor((to.value - from.value) / step.value + 1e-9) + 1;
@@ -144,11 +150,15 @@ function parseAxis(
     );
     return [];
   }
-  return Array.from({ length: n }, (_, i) => {
+  const values: ParamValue[] = [];
+  for (let i = 0; i < n; i++) {
     // In floating point, 10% + 2 * 10% is 0.30000000000000004.
     const value = Number((from.value + i * step.value).toPrecision(14));
-    return read(formatQuantity({ dimension: from.dimension, value }), path) ?? [];
-  }).flat();
+    const checked = read(formatQuantity({ dimension: from.dimension, value }), path);
+    if (checked === undefined) return [];
+    values.push(checked);
+  }
+  return values;
 }
 
 interface SweepRange {

@@ -342,6 +342,17 @@ describe('expandSweep', () => {
     ]); // prettier-ignore
   });
 
+  it("checks a range's values against the parameter's bounds, but not its step", () => {
+    const sweep = 'sweep: { n: { from: 4, to: 6, step: 1 } }\n';
+    const expandWith = (bounds: string): unknown =>
+      expandSweep(readScenario(baseScenario.replace('default: 3 }', `${bounds} }`) + sweep, 's.yml'), {}).length;
+    assert.equal(expandWith('default: 3, min: 2'), 3);
+    assert.throws(
+      () => expandWith('default: 3, max: 5'),
+      (error) => error.problems[0].message === 'n=6: must be at most 5',
+    );
+  });
+
   it('prefers seeds and parameters from the command line', () => {
     assert.deepEqual(expand('{ loss: [10%, 30%], seeds: 1..9 }', { set: { loss: '5%' }, seeds: '7' }), ['5% 7']);
   });
@@ -358,7 +369,7 @@ describe('expandSweep', () => {
       /invalid range from 50% to 10%: it must ascend with a positive step and have at most 100000 values/,
     ],
     ['{ loss: { from: 5%, to: 10%, ¶stp: 1% } }', /unknown key 'stp'/],
-    ['{ mode: ¶{ from: fast, to: slow, step: 1 } }', /one of fast, slow/],
+    ['{ mode: ¶{ from: fast, to: slow, step: 1 } }', /'mode' is not numeric, so it needs a list/],
     ['{ loss: ¶{ from: 1%, to: 5%, step: 1ms } }', /expected a percentage/],
     ['{ seeds: ¶5..1 }', /invalid seeds '5\.\.1'; expected 1\.\.20, 1,5,9 or 7, with each seed below 2\^53/],
     ['{ seeds: ¶9007199254740992 }', /below 2\^53/],

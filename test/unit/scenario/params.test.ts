@@ -72,6 +72,7 @@ describe('a parameter with multiple-of', () => {
     ['default: 2s, multiple-of: 1', undefined, /'multiple-of' must have the same type as the default/],
     ['default: fast, multiple-of: 1', undefined, /'multiple-of' must have the same type as the default/],
     ['default: 2s, multiple-of: 0s', undefined, /'multiple-of' must be above 0/],
+    ['default: 3, multiple-of: -1', undefined, /'multiple-of' must not be negative/],
   ]) {
     it(`rejects ${value ?? declaration}`, () => {
       assert.throws(
