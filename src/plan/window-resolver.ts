@@ -6,6 +6,7 @@ import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedStep, PlannedWindow, WindowBoundary } from './plan.ts';
 import type { PlanContext } from './plan-context.ts';
 import { ambiguousBoundaryError, findStepSpan } from './steps/timed-step.ts';
+import { getSeedHint } from './steps/step-hints.ts';
 
 /** A window, with its step if it was expanded from `each step`. */
 export interface ExpandedWindow {
@@ -39,9 +40,10 @@ export class WindowResolver {
     const { problems } = this.#context;
     const found = problems.attempt(path, () => this.#parse(text)) ?? [];
     return found.filter(({ window }) => {
-      const empty = this.#getLengthNs(window) <= 0;
-      if (empty) problems.add(path, `the window '${text}' is empty: it must end after it starts`);
-      return !empty;
+      if (this.#getLengthNs(window) > 0) return true;
+      const hint = getSeedHint(this.#context, [window.from.of, window.to.of], 'it is empty');
+      problems.add(path, `the window '${text}' is empty: it must end after it starts`, { hint });
+      return false;
     });
   }
 
