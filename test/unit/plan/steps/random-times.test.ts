@@ -61,6 +61,18 @@ describe('random step times', () => {
     });
   }
 
+  it('name the seed if they leave a window empty', () => {
+    const text = [
+      'name: s',
+      'lab: lab.clab.yml',
+      "timeline: [{ id: cut, at: 'normal(5s, 1us)', for: 1s, black-hole: { link: dci } }]",
+      'observe: { gw: { vrrp: { group: 51 } } }',
+      'expect: [{ name: up, always: gw.masters == 1, during: 6s .. cut.start }]',
+    ].join('\n');
+    const [problem] = getPlanError(text, { seed: 3 }).problems;
+    assert.match(problem?.hint ?? '', /^with seed 3, it is empty/, problem?.message);
+  });
+
   it('name the seed only if the invalid step depends on a random time', () => {
     const getHint = (at: string): string | undefined => {
       const text = withTimes(`at: ${at}, for: 5m`).replace('bursts + 20s, for: 1m', 'bursts + 20s, until: 1s');
