@@ -37,6 +37,15 @@ function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): read
   });
 }
 
+/** Reports the kept faults that a guard cleared. The checks would take the lab's recovery as a result despite them. */
+function findClearedKeptFaults(run: RunFile, events: readonly RunEvent[], times: RunTimes): readonly string[] {
+  const stop = events.filter((event) => event.type === 'guard').find(({ then }) => then === 'stop');
+  if (stop === undefined) return [];
+  return run.plan.steps
+    .filter(({ id, keep }) => keep && times.steps.has(id))
+    .map(({ id }) => `the fault of step '${id}' was not kept, because guard '${stop.guard}' stopped the timeline`);
+}
+
 interface StepEndCondition {
   readonly label: string;
   readonly conditions: readonly PlannedCondition[];
@@ -78,7 +87,12 @@ export function verifyFaults(run: RunFile, events: readonly RunEvent[], context:
     return { outcome: 'not-delivered', problems: [...problems, ...noEffect], idle, faults };
   }
   const uncertainties = times.hasEnd
-    ? [...findMissingStepRecords(run, events, times), ...findUnevaluatedEndConditions(run, context), ...noEffect]
+    ? [
+        ...findMissingStepRecords(run, events, times),
+        ...findUnevaluatedEndConditions(run, context),
+        ...findClearedKeptFaults(run, events, times),
+        ...noEffect,
+      ]
     : [];
   if (uncertainties.length > 0) return { outcome: 'unknown', problems: uncertainties, idle, faults };
   if (faults.length === 0) return { outcome: 'not-asked', problems, idle, faults };
