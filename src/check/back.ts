@@ -36,6 +36,11 @@ interface RecoveryObservation {
    * this close to the end may have been answered only because the fault was cleared.
    */
   readonly lateAnswerNs: number;
+  /**
+   * The probe timeout if the observed period ends with the start of a fault, and otherwise 0. Requests that were sent
+   * this close to the end may have been lost only because of that fault.
+   */
+  readonly inFlightNs: number;
 }
 
 /**
@@ -56,6 +61,7 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
   if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, window);
 
   const intervals = getObservedIntervals(check.expression, context, window);
+  const timeoutNs = toNs === nextBoundary?.atNs ? getProbeTimeoutNs(check.expression, context) : 0;
   const observation: RecoveryObservation = {
     boundaryNs: boundary.atNs,
     toNs,
@@ -63,7 +69,8 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
     outages: spansWhere(intervals, (value) => value === false),
     unknownSpans: spansWhere(intervals, (value) => value === null),
     minStableNs: Math.max(check.holdNs, getStalenessNs(check.expression, context)),
-    lateAnswerNs: toNs === nextBoundary?.atNs && nextBoundary.isEnd ? getProbeTimeoutNs(check.expression, context) : 0,
+    lateAnswerNs: nextBoundary?.isEnd === true ? timeoutNs : 0,
+    inFlightNs: nextBoundary?.isEnd === false ? timeoutNs : 0,
   };
   const lastOutage = observation.outages.at(-1);
   const isStillDown = lastOutage?.toNs === toNs;
@@ -91,7 +98,16 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
 function decideOutcome(
   check: BackCheck,
   { observed, resolution }: BudgetUsage,
-  { boundaryNs, toNs, endDescription, outages, unknownSpans, minStableNs, lateAnswerNs }: RecoveryObservation,
+  {
+    boundaryNs,
+    toNs,
+    endDescription,
+    outages,
+    unknownSpans,
+    minStableNs,
+    lateAnswerNs,
+    inFlightNs,
+  }: RecoveryObservation,
 ): Pick<CheckFinding, 'outcome' | 'observed' | 'notes'> {
   const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
   const deadlineNs = boundaryNs + check.withinNs;
@@ -107,6 +123,12 @@ function decideOutcome(
         observed: outage,
         notes: ['the run ended before the time limit, so recovery was not observed'],
       };
+    }
+    const wasInFlight = lastOutage.fromNs > Math.max(deadlineNs, toNs - inFlightNs);
+    if (wasInFlight && (outages.at(-2)?.toNs ?? boundaryNs) <= deadlineNs) {
+      const note =
+        'the next fault may have dropped requests that were still in flight. Test the two faults in separate runs';
+      return { outcome: 'inconclusive', observed: outage, notes: [note] };
     }
     return { outcome: 'fail', observed: `did not recover: ${outage}`, notes: [] };
   }

@@ -29,6 +29,30 @@ describe('a recovery check on a probe', () => {
     assert.match(notes[0]!, /^the answers may have arrived only after step 'cut' ended, .* up to 1 s /);
   });
 
+  for (const [recoveredS, downAgainS, expected] of [
+    [3, 9.9, 'inconclusive'],
+    [3, 8.9, 'fail'],
+    [6, 9.9, 'fail'],
+  ] as const) {
+    it(`is '${expected}' if it recovers at ${recoveredS} s and is down ${downAgainS} s into the run, before the next fault`, () => {
+      const { run, events } = makeRun({
+        signals: {
+          'ping.answered': [
+            [-1, true],
+            [2, false],
+            [recoveredS, true],
+            [downAgainS, false],
+          ],
+        },
+        types: { 'ping.answered': 'boolean' },
+        steps: { cut: [2, 3], next: [10, 11] },
+        checks: [back('ping.answered', edge('cut', 'end'), 2, 0.5)],
+        plan: { probes: [{ id: 'ping', kind: 'icmp', params: { timeout: S }, ok: { lossBelow: 0, windowNs: 0 } }] },
+      });
+      assert.equal(evaluateRun(run, events, []).checks.find(({ name }) => name === 'it')!.outcome, expected);
+    });
+  }
+
   it('is inconclusive if the timeout is longer than the fault', () => {
     assert.equal(evaluateFailover(5, 2.1).outcome, 'inconclusive');
   });
