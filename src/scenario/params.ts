@@ -51,7 +51,9 @@ export function readParam(name: string, data: ParamData, text: string): ParamVal
   const value = parseValue(text);
   const problem = validateParam(data, value);
   if (problem !== undefined) throw new ChaosError('usage', `${name}=${text}: ${problem}`);
-  return value;
+  // A lab may depend on the spelling of a choice.
+  const choice = data.choices?.find((each) => isChoice(value, each));
+  return choice === undefined || choice === formatParamValue(value) ? value : parseValue(choice);
 }
 
 /** Restores the source text of a decimal, because YAML reads 10.10 as 10.1, which is a different version. */
@@ -195,7 +197,7 @@ function mayBeVersion(value: ParamValue): boolean {
 }
 
 function validateParam(data: ParamData, value: ParamValue): string | undefined {
-  if (data.choices !== undefined && !data.choices.includes(formatParamValue(value))) {
+  if (data.choices !== undefined && !data.choices.some((choice) => isChoice(value, choice))) {
     return `expected one of ${data.choices.join(', ')}`;
   }
   const defaultValue = parseValue(data.default);
@@ -212,6 +214,19 @@ function validateParam(data: ParamData, value: ParamValue): string | undefined {
   if (typeof max === 'object' && value.value > max.value) return `must be at most ${formatQuantity(max)}`;
   if (typeof unit === 'object' && !isMultipleOf(value.value, unit.value)) return `must be a multiple of ${unit.text}`;
   return undefined;
+}
+
+/** Compares quantities with units by value, so `1m` is the choice `60s`. A plain number may be a version, such as 10.10. */
+function isChoice(value: ParamValue, choice: string): boolean {
+  if (choice === formatParamValue(value)) return true;
+  if (typeof value !== 'object' || value.dimension === 'count') return false;
+  try {
+    const parsed = parseQuantity(choice);
+    return parsed.dimension === value.dimension && parsed.value === value.value;
+  } catch (error) {
+    if (error instanceof ChaosError) return false;
+    throw error;
+  }
 }
 
 /** Allows for the rounding error of decimals, as in 0.3 / 0.1. */

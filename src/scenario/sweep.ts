@@ -107,9 +107,9 @@ function parseAxis(
     problems.addAtKey(path, `cannot sweep the unknown parameter '${name}'`, { near });
     return [];
   }
-  const read = (text: string, valuePath: YamlPath, declaration = data): ParamValue | undefined => {
+  const read = (text: string, valuePath: YamlPath, declaration = data, label = name): ParamValue | undefined => {
     try {
-      return readParam(name, declaration, text);
+      return readParam(label, declaration, text);
     } catch (error) {
       if (!(error instanceof ChaosError)) throw error;
       problems.add(valuePath, error.message);
@@ -136,7 +136,7 @@ function parseAxis(
     return [];
   }
   // The step and the upper end need only the parameter's type. Each resulting value is checked below.
-  const [to, step] = [range.to, range.step].map((text) => read(text, path, { default: range.from }));
+  const [to, step] = (['to', 'step'] as const).map((key) => read(range[key], path, { default: range.from }, key));
   if (to === undefined || step === undefined) return [];
   if (typeof to !== 'object' || typeof step !== 'object') {
     problems.add(path, `a range of '${name}' needs numbers; use a list for versions`);

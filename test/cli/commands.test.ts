@@ -168,6 +168,21 @@ recovery: 1s
     }
   });
 
+  it('validate names the sweep values that make a scenario invalid', async () => {
+    await runInProcess(['init'], directory.path());
+    const scenario = [
+      'name: swept',
+      'lab: two-nodes.clab.yml',
+      'params: { end: 5s }',
+      'timeline: [{ id: cut, at: 2s, until: $end, black-hole: { link: wire } }]',
+      'sweep: { end: [5s, 1s] }',
+    ];
+    writeFileSync(join(directory.path(), 'swept.yml'), scenario.join('\n'));
+    const { code, stderr } = await runInProcess(['validate', 'swept.yml'], directory.path());
+    assert.equal(code, 64);
+    assert.match(stderr, /found with the sweep values end=1s\n$/);
+  });
+
   it('init writes a scenario that is valid, plans, and names its signals', async () => {
     assert.equal((await runInProcess(['init'], directory.path())).code, 0);
     assert.deepEqual(await runInProcess(['validate', 'two-nodes.yml'], directory.path()), {

@@ -52,12 +52,18 @@ describe('strings with a $', () => {
   });
 });
 
-describe('a parameter with multiple-of', () => {
+describe('a parameter with choices or multiple-of', () => {
   const resolve = (declaration: string, value?: string) =>
     resolveParams(
       readScenario(`name: s\nlab: x\nparams: { p: { ${declaration} } }\n`, 's.yml'),
       value ? { p: value } : {},
     );
+
+  it('accepts a choice in another unit, but not another version with the same number', () => {
+    assert.equal(resolve('default: 30s, choices: [30s, 60s, 5x]', '1m').get('p').text, '60s');
+    assert.throws(() => resolve('default: 30s, choices: [30s, 60s, 5x]', '2m'), /expected one of/);
+    assert.throws(() => resolve("default: '8.1', choices: ['8.1', '8.4']", '8.10'), /expected one of/);
+  });
 
   it('accepts multiples in any unit, including decimals', () => {
     assert.equal(resolve('default: 2s, multiple-of: 1s', '1.5m').get('p').value, 90e9);
