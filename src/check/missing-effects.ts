@@ -22,7 +22,9 @@ export function findMissingEffects(
   const isLate =
     (kind.explainMissingEffect?.(params, stepCounts) ?? []).length > 0 ||
     (kind.hasTrafficFilter?.(params) === true && hasPackets(measurements) && !hasPackets(stepCounts));
-  return isLate ? ['the kept fault met packets only after the step had ended; make the step longer'] : [];
+  return isLate
+    ? ['the packets that verify the kept fault came only after the step had ended; make the step longer']
+    : [];
 }
 
 function hasPackets(counts: readonly Pick<FaultVerificationEvent, 'seen' | 'near'>[]): boolean {

@@ -21,7 +21,7 @@ export type CounterKind =
   | 'mirrored'
   /** Frames sent to another link by a `move` fault. Their verification quantity is 'moved'. */
   | 'redirected'
-  /** Frames close to a `larger-than` size limit or above it. */
+  /** Frames close to a `larger-than` size limit or above it, which no rule dropped. */
   | 'near-limit';
 
 const COUNTER_PREFIX: Readonly<Record<CounterKind, string>> = {

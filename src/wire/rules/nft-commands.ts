@@ -154,10 +154,11 @@ function dropAndMarkRules(state: LinkDirectionState, { ingressDevice, location }
     ...(hasGarp ? GARP_PRELUDE : []),
     ...state.cut.map((fault) => counterStatement('cut', fault, ingressDevice)),
     ...(state.cut.length > 0 ? [drop] : []),
+    ...state.drops.flatMap((rule) => ratioRules(rule, 'drop', ingressDevice, drop, hook)),
+    // These counters show that large frames got through, so they must come after all drops.
     ...sizeLimitedRules(state).flatMap(({ fault, match }) =>
       rulesFor(getNearLimitFilter(match) ?? match, counterStatement('near-limit', fault, ingressDevice)),
     ),
-    ...state.drops.flatMap((rule) => ratioRules(rule, 'drop', ingressDevice, drop, hook)),
     ...state.impairRules.flatMap(({ fault, match }) =>
       rulesFor(match, counterStatement('impair-matched', fault, ingressDevice)),
     ),

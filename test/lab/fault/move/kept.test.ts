@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { RunEvents } from '../run-events.ts';
 
 const lab = fileURLToPath(new URL('move.clab.yml', import.meta.url));
-const LATE = 'the kept fault met packets only after the step had ended';
+const LATE = 'the packets that verify the kept fault came only after the step had ended';
 
 function run(timeline: readonly object[], expect?: readonly object[]): RunEvents {
   return new RunEvents({
@@ -44,6 +44,17 @@ describe('the verification of kept faults', function () {
     const text = output.replaceAll(/\s+/g, ' ');
     assert.ok(text.includes(`step 'filter' had no effect: ${LATE}`), output);
     assert.ok(text.includes(`step 'migrate' could not be verified: ${LATE}`), output);
+  });
+
+  it('is inconclusive if another fault drops the only packets near a size limit', () => {
+    const ping = ['fping', '-q', '-r', '0', '-b', '1300', '10.0.0.2'];
+    const { exitCode, output } = run([
+      { id: 'all-icmp', at: '1s', for: '2s', drop: { link: 'near:eth1', protocol: 'icmp' } },
+      { id: 'mtu', at: '1s', for: '2s', keep: true, drop: { link: 'near:eth1', 'larger-than': '1400B' } },
+      { id: 'send', at: '1500ms', act: { as: 'near', argv: ping, rc: 1 } },
+    ]);
+    assert.equal(exitCode, 2, output);
+    assert.match(output, /no packet matched the filter of step 'mtu'/);
   });
 
   it('is inconclusive if a guard clears a kept fault', () => {

@@ -75,10 +75,10 @@ describe('fault rules', () => {
         .filter((rule) => rule.includes(NOT_DOUBLE_TAGGED_MATCH));
     };
     assert.deepEqual(rulesFor(1460), [
-      `${NOT_DOUBLE_TAGGED_MATCH} meta length > 1095 counter name "n_w1a_hole"`,
       `${NOT_DOUBLE_TAGGED_MATCH} meta length > 1460 counter name "s_w1a_hole" counter name "h_w1a_hole" drop`,
+      `${NOT_DOUBLE_TAGGED_MATCH} meta length > 1095 counter name "n_w1a_hole"`,
     ]);
-    assert.match(rulesFor(8000)[0] ?? '', /length > 1279 /);
+    assert.match(rulesFor(8000)[1] ?? '', /length > 1279 /);
   });
 
   it('use two counters per drop fault, with names that nft accepts', () => {
