@@ -64,7 +64,11 @@ export class WireFaultTimeline {
         else if (/\bcorrupt \d/u.test(event.readBack)) quantities.add('corrupt').add('impair');
       }
     }
+    const isUnfinished = (step: string): boolean => spansByStep.get(step)?.at(-1)?.toNs === Infinity;
     for (const [key, steps] of stepsByDirection) {
+      // One `in-force` event names all steps that changed at its time. An unfinished step has no other record.
+      const unfinished = [...steps.keys()].flatMap((names) => names.split(' ')).filter(isUnfinished);
+      for (const step of unfinished) getOrCreate(steps, step, () => new Set());
       const effects = [...steps].map(([step, quantities]) => ({
         step,
         quantities,

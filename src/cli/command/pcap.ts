@@ -138,7 +138,12 @@ function writeCapture(directory: string, request: PcapRequest, path: string, io:
   const print = path === '-' ? io.err : io.out;
   if (lost > 0)
     print(`${lost} packets are missing: the capture buffer overflowed, or the capture reached its size limit\n`);
-  if (!isComplete) print('the last packets are missing: the run was killed, or the disk was full\n');
+  if (!isComplete) {
+    print('the last packets are missing: the run was killed, or the disk was full\n');
+    const framesPath = join(directory, FRAMES_FILE);
+    if (reportSource.run.clock === 'warp')
+      print(`  hint: to capture them by a replay, move ${framesPath} away and run this command again\n`);
+  }
   for (const [label, count] of countsByEffect) print(`${String(count).padStart(9)}  ${label}\n`);
   print(`${String(frameCount).padStart(9)}  packets in ${path === '-' ? 'total' : path}\n`);
   return EXIT.pass;

@@ -33,6 +33,16 @@ describe('FrameOutcomes', () => {
     assert.deepEqual(comments(events, ['in 10 x', 'out 10 x', 'in 150 y', 'out 150 y']), [...Array(4)]);
   });
 
+  it('names an unfinished step that started when another step ended', () => {
+    const events = [
+      ...activePeriod('first', 100, 200),
+      verification('first', 'loss'),
+      activePeriod('cut', 200, 300)[0],
+      { type: 'in-force', step: 'first cut', readBack: 'drop', ...linkDirection },
+    ];
+    assert.deepEqual(comments(events, ['in 250 x']), ['dropped by cut']);
+  });
+
   it('annotates a lost frame where it entered, with the active step', () => {
     const events = [
       ...activePeriod('lossy', 100, 200),
