@@ -87,7 +87,7 @@ export function parseSeeds(text: string, code: 'invalid' | 'usage' = 'invalid'):
 
 function toSeedText(value: unknown): string {
   if (Array.isArray(value)) return value.map(String).join(',');
-  return typeof value === 'string' || typeof value === 'number' ? String(value) : 'this';
+  return typeof value === 'string' || typeof value === 'number' ? String(value) : JSON.stringify(value);
 }
 
 /**

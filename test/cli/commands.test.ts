@@ -180,7 +180,7 @@ recovery: 1s
     writeFileSync(join(directory.path(), 'swept.yml'), scenario.join('\n'));
     const { code, stderr } = await runInProcess(['validate', 'swept.yml'], directory.path());
     assert.equal(code, 64);
-    assert.match(stderr, /found with the sweep values end=1s\n$/);
+    assert.match(stderr, /found with end=1s, seed 1\n$/);
   });
 
   it('init writes a scenario that is valid, plans, and names its signals', async () => {

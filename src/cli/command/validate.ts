@@ -53,12 +53,14 @@ export const command = defineCommand({
     const { scenarios, rejected } = findScenarios(scenarioPaths, [], io);
     const exitCodes = [...(await Promise.all(labExitCodes)), ...rejected.map(({ code }) => code)];
     for (const scenario of scenarios) {
-      let sweptValues: readonly string[] = [];
+      let runSettings: readonly string[] = [];
       const code = await runAndReportError(io, async () => {
         for (const [index, cell] of selectCells(scenario, { set: values, seeds }).entries()) {
-          sweptValues = Object.entries(cell.params)
-            .filter(([name]) => !Object.hasOwn(values, name))
-            .map(([name, text]) => `${name}=${text}`);
+          const swept = Object.entries(cell.params).filter(([name]) => !Object.hasOwn(values, name));
+          runSettings = [
+            ...swept.map(([name, text]) => `${name}=${text}`),
+            ...(index > 0 ? [`seed ${cell.seed}`] : []),
+          ];
           const { plan } = await planScenario(scenario, { images, driver, host, set: cell.values, seed: cell.seed });
           if (index === 0) {
             printLabNotes(plan.topology, io);
@@ -69,8 +71,7 @@ export const command = defineCommand({
         }
         io.out(`${scenario.file}: valid\n`);
       });
-      if (code !== EXIT.pass && sweptValues.length > 0)
-        io.err(`  found with the sweep values ${sweptValues.join(', ')}\n`);
+      if (code !== EXIT.pass && runSettings.length > 0) io.err(`  found with ${runSettings.join(', ')}\n`);
       exitCodes.push(code);
     }
     return combineExitCodes(exitCodes);
