@@ -4,13 +4,19 @@ import { back, edge, makeRun, S, type RunSpec } from './make-run.ts';
 
 describe('a recovery check on a probe', () => {
   /** Evaluates a check that the ping recovers within 1.5 s after step "cut" starts at 2 s. */
-  function evaluateFailover(timeoutS: number, recoveredS: number, steps: RunSpec['steps'] = { cut: [2, 4] }) {
+  function evaluateFailover(
+    timeoutS: number,
+    recoveredS: number,
+    steps: RunSpec['steps'] = { cut: [2, 4] },
+    downAgainS?: number,
+  ) {
     const { run, events } = makeRun({
       signals: {
         'ping.answered': [
           [-1, true],
           [2, false],
           [recoveredS, true],
+          ...(downAgainS === undefined ? [] : [[downAgainS, false] as const]),
         ],
       },
       types: { 'ping.answered': 'boolean' },
@@ -35,21 +41,8 @@ describe('a recovery check on a probe', () => {
     [6, 9.9, 'fail'],
   ] as const) {
     it(`is '${expected}' if it recovers at ${recoveredS} s and is down ${downAgainS} s into the run, before the next fault`, () => {
-      const { run, events } = makeRun({
-        signals: {
-          'ping.answered': [
-            [-1, true],
-            [2, false],
-            [recoveredS, true],
-            [downAgainS, false],
-          ],
-        },
-        types: { 'ping.answered': 'boolean' },
-        steps: { cut: [2, 3], next: [10, 11] },
-        checks: [back('ping.answered', edge('cut', 'end'), 2, 0.5)],
-        plan: { probes: [{ id: 'ping', kind: 'icmp', params: { timeout: S }, ok: { lossBelow: 0, windowNs: 0 } }] },
-      });
-      assert.equal(evaluateRun(run, events, []).checks.find(({ name }) => name === 'it')!.outcome, expected);
+      const steps = { cut: [2, 3], next: [10, 11] } as const;
+      assert.equal(evaluateFailover(1, recoveredS, steps, downAgainS).outcome, expected);
     });
   }
 
