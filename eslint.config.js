@@ -51,6 +51,7 @@ export default tseslint.config(
   },
   {
     files: [
+      'src/api/**',
       'src/cli/**',
       'src/remote/**',
       'src/runner/**',

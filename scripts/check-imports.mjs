@@ -18,7 +18,7 @@ const CORE = 'scenario desired-state topology event-types';
  * pure layer lists no built-in module that does I/O.
  */
 const LAYERS = [
-  { name: 'index', files: /^(index\.ts$|api\/)/, may: '*' },
+  { name: 'index', files: /^(index\.ts$|api\/)/, may: '*', packages: 'zod', node: 'path url' },
   // Errors, collections and addresses, which every layer may import.
   { name: 'base', files: /^((collections|errors|net)\/|linux\/process\/environment\.ts$)/ },
 
@@ -156,11 +156,19 @@ const LAYERS = [
     packages: `${PURE} diff tinyglobby`,
     node: '*',
   },
+  // Schedules many runs.
+  {
+    name: 'batch',
+    files: /^batch\//,
+    may: 'scenario topology events plan check report linux runner',
+    packages: 'zod',
+    node: '*',
+  },
   // Runs on a lab host.
   {
     name: 'remote',
     files: /^remote\//,
-    may: 'scenario topology events report clab image kernel linux runner',
+    may: 'scenario topology events report clab image kernel linux runner batch',
     packages: 'ssh2 tar-stream',
     node: '*',
   },

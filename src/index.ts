@@ -1,8 +1,13 @@
 /**
- * The library API. `run` runs a scenario like `chaos run`. The other functions read and plan scenarios, evaluate runs and
- * render reports. They are pure (text and JSON in, values out), so they need no kernel, no root privileges and no lab.
+ * The library API. `run` runs a scenario like `chaos run`, and `openBatch` schedules many runs from `planRequests`. The
+ * other functions read and plan scenarios, evaluate runs and render reports.
+ * They are pure (text and JSON in, values out), so they need no kernel, no root privileges and no lab.
  */
-export { run, type RunOptions } from './runner/run-scenario.ts';
+export { run, type RunOptions } from './api/run-scenario.ts';
+export { openBatch, type OpenBatch, type OpenBatchOptions } from './api/open-batch.ts';
+export { planRequests, type PlanRequestsOptions } from './api/plan-requests.ts';
+export type { BatchEvent, BatchResult, FinishedResult, MissingResult } from './batch/events.ts';
+export type { BatchRequest, KeepPolicy, RequestFile } from './batch/request.ts';
 export type { ScenarioRun } from './runner/scenario-run.ts';
 export { ChaosError, formatProblem } from './errors/chaos-error.ts';
 export type { ErrorCode, Problem, SourcePosition } from './errors/chaos-error.ts';

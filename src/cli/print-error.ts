@@ -28,12 +28,29 @@ export function printError(error: unknown, io: Io): number {
 }
 
 function printChaosError(error: ChaosError, io: Io): void {
-  const printedProblems = error.problems.slice(0, MAX_PROBLEMS);
-  for (const problem of printedProblems) io.err(`${formatProblem(problem)}\n`);
-  const omittedCount = error.problems.length - printedProblems.length;
-  if (omittedCount > 0) io.err(`... and ${omittedCount} more\n`);
-  io.err(`chaos: ${error.message}\n`);
-  if (error.hint !== undefined) io.err(`  hint: ${error.hint}\n`);
+  io.err(`${formatError(error)}\n`);
+}
+
+type ErrorText = Pick<ChaosError, 'code' | 'message' | 'hint' | 'problems'>;
+
+/**
+ * Formats an error with its problems and its hint.
+ * @param prefix the text before the message
+ */
+export function formatError({ code, message, hint, problems }: ErrorText, prefix = 'chaos: '): string {
+  if (code === 'bug') return `${prefix}internal error: ${message.split('\n')[0] ?? ''}`;
+  const omittedCount = problems.length - MAX_PROBLEMS;
+  return [
+    ...problems.slice(0, MAX_PROBLEMS).map(formatProblem),
+    ...(omittedCount > 0 ? [`... and ${omittedCount} more`] : []),
+    `${prefix}${message}`,
+    ...(hint === undefined ? [] : [`  hint: ${hint}`]),
+  ].join('\n');
+}
+
+/** Returns one line: the first problem of an error, or its message. */
+export function summarizeError(error: ErrorText): string {
+  return formatError(error, '').split('\n')[0] ?? '';
 }
 
 function printInternalError(error: unknown, io: Io): void {

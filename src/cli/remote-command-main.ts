@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { json } from 'node:stream/consumers';
 import type { RemoteCommandUpdate } from '../remote/calls.ts';
-import { serializeError } from '../remote/serialized-error.ts';
+import { serializeError } from '../runner/serialized-error.ts';
 import { commands } from './commands.ts';
 import type { RemoteCommandRequest } from './remote-command.ts';
 import type { Io } from './io.ts';

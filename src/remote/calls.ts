@@ -6,9 +6,9 @@ import type { InterruptSignal } from '../runner/interrupts.ts';
 import type { RunPlacement } from '../runner/placement.ts';
 import type { LoadedLab } from '../runner/read/read-lab.ts';
 import type { RunRequest, RunSetup } from '../runner/run.ts';
-import type { MachineCapacity } from '../runner/scheduler.ts';
+import type { MachineCapacity } from '../runner/machine-capacity.ts';
 import type { ArchiveChunk } from './tar-stream.ts';
-import type { SerializedError } from './serialized-error.ts';
+import type { SerializedError } from '../runner/serialized-error.ts';
 
 /**
  * The client opens a channel with a `request`. The server then sends `response` messages, and the client may send `followUp` messages.
@@ -53,6 +53,8 @@ export interface RemoteCalls {
   readonly detach: RemoteCall<JobSpec, string, JobRunSpec>;
   /** Returns a detached job, and then each of its runs. If the ID is null, there must be exactly one job. */
   readonly attach: RemoteCall<string | null, JobSpec | JobRunSpec>;
+  /** Returns one run of a detached job. */
+  readonly jobRun: RemoteCall<{ readonly id: string; readonly run: number }, JobRunSpec>;
   readonly follow: RemoteCall<
     { readonly id: string; readonly run: number; readonly attempt: number },
     RunUpdate,

@@ -2,7 +2,7 @@ import { EventEmitter, once } from 'node:events';
 import type { Writable } from 'node:stream';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { splitStreamLines } from './lines.ts';
-import { deserializeError, serializeError, type SerializedError } from './serialized-error.ts';
+import { deserializeError, serializeError, type SerializedError } from '../runner/serialized-error.ts';
 
 /**
  * The maximum amount of data, in JSON characters, that may be sent but not yet read by the other side. Above this,

@@ -1,15 +1,20 @@
 import { formatCount, formatList } from '../check/format.ts';
 import { OUTCOME_COUNT_LABELS } from './format-values.ts';
 import { renderCodeBlock, joinBlocks, renderMarkdownTable, escapeParagraph, type MarkdownBlock } from './markdown.ts';
-import type { Report } from './report.ts';
+import type { Report, ReportCheck } from './report.ts';
 import { OUTCOME_ICONS, MAX_SUMMARY_BYTES } from './summary-markdown.ts';
+
+/** The parts of a report that the summary uses. Of the checks, it uses only those that failed. */
+export interface SummarizedReport extends Pick<Report, 'verdict'> {
+  readonly checks: readonly Pick<ReportCheck, 'name' | 'outcome'>[];
+}
 
 /** One run of a batch, with its report or its error. A batch is all the runs that one command requested. */
 export interface BatchSummaryEntry {
   /** For example `flaky-wan[loss=30%] seed 3`, or the name of a file that is not a valid scenario. */
   readonly label: string;
   /** The run's report and the path to it. Both are absent if the run could not start. */
-  readonly report?: Report | undefined;
+  readonly report?: SummarizedReport | undefined;
   readonly path?: string | undefined;
   /** The error message that was printed if the run did not take place. */
   readonly message?: string | undefined;

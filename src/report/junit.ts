@@ -1,6 +1,5 @@
 import { formatFailureSentence } from '../check/failure-sentence.ts';
 import { toSentence } from '../check/format.ts';
-import { sumBy } from '../collections/lists.ts';
 import { escapeMarkup } from './escape-text.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { formatShellCommand, formatMargin, formatViolationTimes } from './format-values.ts';
@@ -83,19 +82,30 @@ export function renderRunJunit(report: Report): string {
  * is assigned to the case `run`, because CI systems add up the cases.
  */
 export function renderJunit(entries: readonly JunitEntry[]): string {
-  const suites = sanitizeStrings(entries).map((entry) =>
-    'report' in entry ? toSuite(entry) : toSuiteWithoutReport(entry),
-  );
-  const allCases = suites.flatMap(({ cases }) => cases);
-  const seconds = sumBy(suites, (suite) => suite.seconds);
+  return [...renderJunitParts(() => entries)].join('');
+}
+
+/**
+ * Renders the same document one run at a time, so that a large batch does not need all its reports in memory.
+ * @param listEntries called twice, because the document starts with the totals
+ */
+export function* renderJunitParts(listEntries: () => Iterable<JunitEntry>): Generator<string, void> {
+  const toSanitizedSuite = (entry: JunitEntry): JunitSuite => {
+    const sanitized = sanitizeStrings(entry);
+    return 'report' in sanitized ? toSuite(sanitized) : toSuiteWithoutReport(sanitized);
+  };
+  const results: JunitCase['result'][] = [];
+  let seconds = 0;
+  for (const entry of listEntries()) {
+    const suite = toSanitizedSuite(entry);
+    for (const { result } of suite.cases) results.push(result);
+    seconds += suite.seconds;
+  }
+  yield '<?xml version="1.0" encoding="UTF-8"?>\n';
+  yield `<testsuites name="chaos" ${formatCounts(results)} time="${seconds.toFixed(3)}">\n`;
   const uniqueNames = new UniqueCaseNames();
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="chaos" ${formatCounts(allCases)} time="${seconds.toFixed(3)}">`,
-    ...suites.flatMap((suite) => renderSuiteLines(suite, uniqueNames)),
-    '</testsuites>',
-    '',
-  ].join('\n');
+  for (const entry of listEntries()) yield `${renderSuiteLines(toSanitizedSuite(entry), uniqueNames).join('\n')}\n`;
+  yield '</testsuites>\n';
 }
 
 function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
@@ -177,9 +187,9 @@ class UniqueCaseNames {
   }
 }
 
-function formatCounts(cases: readonly JunitCase[]): string {
-  const count = (result: JunitCase['result']): string => String(cases.filter((each) => each.result === result).length);
-  return `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"`;
+function formatCounts(results: readonly JunitCase['result'][]): string {
+  const count = (result: JunitCase['result']): string => String(results.filter((each) => each === result).length);
+  return `tests="${results.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"`;
 }
 
 function renderSuiteLines(suite: JunitSuite, uniqueNames: UniqueCaseNames): readonly string[] {
@@ -191,7 +201,7 @@ function renderSuiteLines(suite: JunitSuite, uniqueNames: UniqueCaseNames): read
     ([key, value]) => `      <property name="${key}" value="${escapeAttribute(value)}"/>`,
   );
   return [
-    `  <testsuite name="${classname}" ${formatCounts(cases)} time="${suite.seconds.toFixed(3)}"${extraAttributes.join('')}>`,
+    `  <testsuite name="${classname}" ${formatCounts(cases.map(({ result }) => result))} time="${suite.seconds.toFixed(3)}"${extraAttributes.join('')}>`,
     ...(propertyLines.length === 0 ? [] : ['    <properties>', ...propertyLines, '    </properties>']),
     ...cases.map(({ name: caseName, seconds, body }) => {
       const uniqueName = escapeAttribute(uniqueNames.reserve(name, caseName));

@@ -52,21 +52,26 @@ export interface RunTableSpread {
  * Builds the table for several runs.
  * @param links the path of each run's report.html, relative to the table
  */
-export function buildRunTable(reports: readonly Report[], links: readonly string[] = []): RunTable {
+export function buildRunTable(reports: Iterable<Report>, links: readonly string[] = []): RunTable {
   const unitsByName = new Map<string, string>();
-  for (const { name, unit } of reports.flatMap((report) => report.measures)) {
-    if ((unitsByName.get(name) ?? '') === '') unitsByName.set(name, unit);
+  const partialRows: RunTableRow[] = [];
+  let scenario: string | undefined;
+  for (const report of reports) {
+    scenario ??= report.run.scenario;
+    for (const { name, unit } of report.measures) if ((unitsByName.get(name) ?? '') === '') unitsByName.set(name, unit);
+    partialRows.push(toRow(report, links[partialRows.length] ?? null, [...unitsByName.keys()]));
   }
   const measures = [...unitsByName].map(([name, unit]) => ({ name, unit }));
-  const rows = reports.map((report, i) => toRow(report, links[i] ?? null, measures));
+  // A later run can have measures that the earlier runs lack.
+  const rows = partialRows.map((row) => ({ ...row, values: measures.map((_, i) => row.values[i] ?? null) }));
   const spread = measures.flatMap(({ name, unit }, i) => {
     const numbers = rows.map((row) => row.values[i]).filter((value) => typeof value === 'number');
     return numbers.length === 0 ? [] : [computeStatistics(name, unit, numbers)];
   });
-  return { schema: 'chaos.table/1', scenario: reports[0]?.run.scenario ?? '', measures, rows, spread };
+  return { schema: 'chaos.table/1', scenario: scenario ?? '', measures, rows, spread };
 }
 
-function toRow(report: Report, link: string | null, measures: RunTable['measures']): RunTableRow {
+function toRow(report: Report, link: string | null, measureNames: readonly string[]): RunTableRow {
   const { run, verdict } = report;
   return {
     label: [`seed ${run.seed}`, ...run.variant].join(', '),
@@ -78,7 +83,7 @@ function toRow(report: Report, link: string | null, measures: RunTable['measures
     reason: verdict.reason,
     digest: report.digest,
     report: link,
-    values: measures.map(({ name }) => {
+    values: measureNames.map((name) => {
       const found = report.measures.find((m) => m.name === name);
       return ranAsConfigured(report) ? (found?.value ?? null) : null;
     }),

@@ -6,7 +6,7 @@ import { selectLatestResults } from '../history/latest-results.ts';
 import { groupIntoBatches } from '../history/batches.ts';
 import type { RunEntry } from '../history/run-entry.ts';
 import type { Environment } from '../linux/process/environment.ts';
-import { isRunDirectory } from './bound/bound-entries.ts';
+import { holdsRun } from './bound/bound-entries.ts';
 import { findHistory, toLiveHistory } from './read-history.ts';
 import { isRunDirectoryLocked, removeIfEmpty, removeRun, listPendingUndoDirectories } from './run-directory.ts';
 import { retainInHistory } from './write-dashboard.ts';
@@ -33,7 +33,7 @@ export function pruneBatches(
   const history = toLiveHistory(findHistory(root));
   // Runs that were removed earlier exist only in the history, and a newer run may use their directory.
   const runs = history.runs.filter(({ directory, isGone }) => {
-    return isGone !== true && directory !== '' && isRunDirectory(join(root, directory));
+    return isGone !== true && directory !== '' && holdsRun(join(root, directory));
   });
   const runsByInvocation = groupBy(runs, ({ invokedAt }) => invokedAt);
   const expiredRuns = groupIntoBatches(history.runs, history.notRun)

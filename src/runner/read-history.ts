@@ -10,12 +10,11 @@ import { toFileError } from '../linux/fs/file-error.ts';
 import { readTextFile } from '../linux/fs/text-file.ts';
 import type { Plan } from '../plan/plan.ts';
 import { REPORT_SCHEMA, type Report } from '../report/report.ts';
-import { isRunDirectory } from './bound/bound-entries.ts';
+import { holdsRun, isSummaryDirectory } from './bound/bound-entries.ts';
 import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './history-file.ts';
-import { isRunDirectoryLocked, readRunFile } from './run-directory.ts';
+import { findReportJson, findReportPath, isRunDirectoryLocked, readRunFile } from './run-directory.ts';
+import { MAX_REPORT_BYTES } from './run-summary.ts';
 
-/** This limit is enough for any report, because reports do not contain the logs. */
-const MAX_REPORT_BYTES = 256 * 2 ** 20;
 /** Enough for reports/<batch>/previous/<run>, plus a level for users who group their runs. */
 const MAX_DEPTH = 5;
 
@@ -127,7 +126,7 @@ function readRun(
   cachedLine: HistoryRunLine | undefined,
 ): HistoryRunLine | undefined {
   const directory = join(root, relativePath);
-  const report = join(directory, 'report.json');
+  const report = findReportJson(directory);
   const stamp = fileStamp(report) ?? fileStamp(join(directory, 'run.json')) ?? '';
   if (cachedLine?.stamp === stamp && stamp !== '') return cachedLine;
   let failure = 'the run was killed, or its reports could not be written';
@@ -165,8 +164,7 @@ function readReport(path: string, relativePath: string): RunEntry {
   if (schema !== REPORT_SCHEMA) {
     throw new Error(`it was written by another version of chaos (schema ${report.schema})`);
   }
-  // There is no HTML page when chaos runs from source.
-  const page = exists(join(dirname(path), 'report.html')) ? 'report.html' : 'report.json';
+  const page = basename(findReportPath(dirname(path)));
   return toRunEntry(withMeasureDirections(report, dirname(path)), relativePath, page);
 }
 
@@ -211,7 +209,9 @@ function scanDirectory(
   const tables: string[] = [];
   const visit = (relativePath: string, depth: number): void => {
     const path = join(root, relativePath);
-    const isRun = cachedByDirectory.has(relativePath) ? exists(join(path, 'run.json')) : isRunDirectory(path);
+    const isRun = cachedByDirectory.has(relativePath)
+      ? exists(join(path, 'run.json')) || isSummaryDirectory(path)
+      : holdsRun(path);
     if (isRun) runs.push(relativePath);
     else if (depth <= MAX_DEPTH) {
       for (const entry of readEntries(root, relativePath)) {

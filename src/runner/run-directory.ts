@@ -19,6 +19,7 @@ import type { Environment } from '../linux/process/environment.ts';
 import { formatShellCommand } from '../report/format-values.ts';
 import { ActiveRunRegistry } from '../undo/active-runs.ts';
 import { ARCHIVE_ROOT, detectArchiveEncoding, isFile } from './archive-signature.ts';
+import { isSummaryDirectory, RUN_SUMMARY_FILE } from './bound/bound-entries.ts';
 
 /**
  * The size limit for run.json. Its plan contains the resolved lab and trace data, which are many times larger than
@@ -78,6 +79,7 @@ export const RUN_REPORT_FILES: readonly string[] = [
 const RUN_FILES = [
   'run.json',
   'engine.json',
+  RUN_SUMMARY_FILE,
   ...RUN_REPORT_FILES,
   ...RECORD_FILES,
   'events.ndjson.gz.new',
@@ -112,6 +114,11 @@ export function createUniqueDirectory(parent: string, name: string): string {
       if (code !== 'EEXIST') throw error;
     }
   }
+}
+
+/** Returns the parent for the run directories of a batch: `out`, or a new directory under reports/. */
+export function createBatchDirectory(out: string | undefined): string {
+  return out ?? createUniqueDirectory(DEFAULT_REPORTS_DIRECTORY, formatDirectoryTimestamp(new Date()));
 }
 
 function notWritableError(parent: string, cause: unknown): ChaosError {
@@ -213,13 +220,21 @@ export function prepareRunDirectory(path: string): string {
   const absolute = resolve(path);
   makeRunDirectory(path);
   const existing = readdirSync(absolute);
-  if (existing.length > 0 && !existing.includes('run.json')) {
+  if (existing.length > 0 && !existing.includes('run.json') && !existing.includes(RUN_SUMMARY_FILE)) {
     throw new ChaosError('usage', `${path} is not empty and is not a run directory`, {
       hint: 'choose a new or empty directory',
     });
   }
-  for (const name of RUN_FILES) removeTree(join(absolute, name));
+  removeRunFiles(absolute);
   return absolute;
+}
+
+/** Removes the files that identify a run last, so that an interrupted removal can be repeated. */
+function removeRunFiles(path: string): void {
+  const markerFiles = ['engine.json', 'run.json', RUN_SUMMARY_FILE];
+  for (const name of [...RUN_FILES.filter((file) => !markerFiles.includes(file)), ...markerFiles]) {
+    removeTree(join(path, name));
+  }
 }
 
 export function writeRunFile(runDirectory: string, run: RunFile): void {
@@ -237,16 +252,12 @@ export function writeRunFile(runDirectory: string, run: RunFile): void {
 }
 
 /**
- * Removes a run's files, and its directory if nothing else is in it. The files that identify a run are removed last, so
- * an interrupted removal can be repeated.
+ * Removes a run's files, and its directory if nothing else is in it.
  * @throws ChaosError 'usage' if another process is writing to the directory
  */
 export function removeRun(path: string): void {
   using _lock = lockRunDirectory(path);
-  const markerFiles = ['engine.json', 'run.json'];
-  for (const name of [...RUN_FILES.filter((file) => !markerFiles.includes(file)), ...markerFiles]) {
-    removeTree(join(path, name));
-  }
+  removeRunFiles(path);
   removeIfEmpty(path);
 }
 
@@ -283,7 +294,15 @@ function missingFieldError(path: string, field: string): ChaosError {
   );
 }
 
+/** The error for a command that needs the files of a run that has only its summary. */
+export function summaryOnlyError(path: string): ChaosError {
+  return new ChaosError('not-found', `only the summary of the run in ${path} was kept`, {
+    hint: `to get its logs and reports, repeat the run with the command in ${join(path, RUN_SUMMARY_FILE)} (run.command)`,
+  });
+}
+
 function missingRunError(path: string): ChaosError {
+  if (isSummaryDirectory(path)) return summaryOnlyError(path);
   if (isFile(path)) {
     return new ChaosError('not-found', `${path} is a file, not a run directory`, {
       hint: /\.ya?ml$/iu.test(path)
@@ -333,10 +352,18 @@ function parseJson(path: string): unknown {
   }
 }
 
-/** Returns the path of report.html, or of report.json if there is no page because chaos runs from source. */
+/**
+ * Returns the path of report.html. Returns the report in JSON if there is no page, because only the summary was kept or
+ * chaos runs from source.
+ */
 export function findReportPath(runDirectory: string): string {
   const page = join(runDirectory, 'report.html');
-  return exists(page) ? page : join(runDirectory, 'report.json');
+  return exists(page) ? page : findReportJson(runDirectory);
+}
+
+/** Returns the path of a run's report.json, or of its summary if only that was kept. */
+export function findReportJson(runDirectory: string): string {
+  return join(runDirectory, isSummaryDirectory(runDirectory) ? RUN_SUMMARY_FILE : 'report.json');
 }
 
 /** Returns the path relative to `cwd`, unless that goes up more than one level. */

@@ -18,7 +18,7 @@ import { startLeftoverCheck } from './machine/leftover-check.ts';
 import { choosePlacement, type RunPlacement } from './placement.ts';
 import { readProvenance } from './provenance.ts';
 import { requestFrameCapture, acquireRunDirectory, formatDirectoryTimestamp } from './run-directory.ts';
-import { readMachineCapacity, type MachineCapacity } from './scheduler.ts';
+import { readMachineCapacity, type MachineCapacity } from './machine-capacity.ts';
 
 /** A request to run a plan, or to repeat an earlier run. */
 export interface RunRequest extends Pick<
@@ -39,6 +39,8 @@ export interface RunRequest extends Pick<
   readonly isTrial?: boolean;
   /** Whether to capture every packet (`--frames`). */
   readonly keepsFrames?: boolean;
+  /** Skips the report files, for a caller that is going to discard the run directory. */
+  readonly omitsReports?: 'always' | 'if-passed' | undefined;
   /** Whether to keep the lab running if the run fails or never becomes ready (`--keep-on-failure`). */
   readonly keepsLab?: boolean;
   /** The start time of the command that requested the run, in ISO 8601. Default: the start of the run. */
@@ -60,6 +62,8 @@ export interface FinishedRun {
 
 /** Executes the runs of a command: on this machine, on a lab host, or in a detached job there. */
 export interface Runner {
+  /** The name in messages. */
+  readonly name: string;
   getMachineCapacity(): MachineCapacity;
   run(
     request: RunRequest,
@@ -79,6 +83,7 @@ export interface Runner {
 }
 
 export const localRunner: Runner = {
+  name: 'this machine',
   getMachineCapacity: readMachineCapacity,
   run: executeRun,
   resolveSetup: resolveRunSetup,
@@ -114,7 +119,14 @@ export async function executeRun(
   await checkLeftovers(engineResult.processTracker);
   hostLog.end(engineResult.eventsChecksum);
   const evaluated = evaluateRunDirectory(directory, { host: hostLog.readText(), isFinished: true });
-  return { ...finishWithReports(directory, evaluated), internalErrorLog: engineResult.internalErrorLog };
+  const { report, result } = evaluated;
+  const { internalErrorLog } = engineResult;
+  const hasPassed = result.outcome === 'pass' && internalErrorLog === null;
+  const omitsReports = request.omitsReports === 'always' || (request.omitsReports === 'if-passed' && hasPassed);
+  return {
+    ...(omitsReports ? { directory, report, result } : finishWithReports(directory, evaluated)),
+    internalErrorLog,
+  };
 }
 
 /** Chooses where a run executes, prepares its images, and records its build. `chaos lab up` also uses these steps. */
@@ -155,11 +167,6 @@ function buildReproduceCommand(
     ...(docker === null ? [] : ['--docker', docker.place === 'host' ? 'host' : 'own']),
     ...(noFaults ? ['--no-faults'] : []),
   ];
-}
-
-/** Returns true if a run is inconclusive only because of a problem on the host. */
-export function isInvalidatedByHost({ result: { outcome, host } }: FinishedRun): boolean {
-  return outcome === 'inconclusive' && host.outcome === 'spoiled';
 }
 
 /** Writes the reports. A write error is returned instead of thrown. */

@@ -5,7 +5,7 @@ import { makeDirectory } from '../linux/fs/make-directory.ts';
 import { removeTree } from '../linux/fs/remove-tree.ts';
 import type { Plan } from '../plan/plan.ts';
 import { removeFaults } from '../why/remove-faults.ts';
-import { silentProgress, type Caller } from './caller.ts';
+import type { Caller } from './caller.ts';
 import type { StoredFailure } from './read/stored-failure.ts';
 import {
   isRunDirectoryLocked,
@@ -13,7 +13,9 @@ import {
   TRIALS_DIRECTORY,
   listPendingUndoDirectories,
 } from './run-directory.ts';
-import type { FinishedRun, Runner } from './run.ts';
+import type { FinishedRun, RunRequest } from './run.ts';
+
+type ExecuteTrial = (request: RunRequest, directory: string) => Promise<FinishedRun>;
 
 /** Thrown if a trial run left changes on the host, which would affect later trials. */
 export class TrialCleanupError extends Error {}
@@ -25,7 +27,7 @@ export class TrialCleanupError extends Error {}
 export class TrialRuns implements Disposable {
   readonly directory: string;
   readonly #failure: StoredFailure;
-  readonly #runner: Runner;
+  readonly #execute: ExecuteTrial;
   readonly #caller: Caller;
   readonly #lock: Disposable;
   #trialCount = 0;
@@ -34,9 +36,9 @@ export class TrialRuns implements Disposable {
    * Removes the trials of an earlier `chaos why`.
    * @throws ChaosError 'usage'
    */
-  constructor(failure: StoredFailure, runner: Runner, caller: Caller) {
+  constructor(failure: StoredFailure, execute: ExecuteTrial, caller: Caller) {
     this.#failure = failure;
-    this.#runner = runner;
+    this.#execute = execute;
     this.#caller = caller;
     const directory = join(failure.directory, TRIALS_DIRECTORY);
     this.directory = directory;
@@ -83,7 +85,7 @@ export class TrialRuns implements Disposable {
       isTrial: true,
     };
     const out = join(this.directory, String(++this.#trialCount));
-    const finished = await this.#runner.run(request, this.#caller, out, () => Promise.resolve(silentProgress));
+    const finished = await this.#execute(request, out);
     // A CI job that collects every junit.xml below reports/ would treat this one as a result.
     rmSync(join(out, 'junit.xml'), { force: true });
     this.#caller.interrupts.signal.throwIfAborted();

@@ -49,7 +49,8 @@ export function retainInHistory(directory: string, runs: readonly string[]): voi
   using _lock = lockHistory(directory);
   const { expectedLines, storedLines } = findHistory(directory);
   const sharedRecordIds = new Set(storedLines.sharedRecordIds);
-  const removed = expectedLines.filter(({ run }) => run.isGone !== true && runs.includes(run.directory));
+  const directories = new Set(runs);
+  const removed = expectedLines.filter(({ run }) => run.isGone !== true && directories.has(run.directory));
   appendHistoryLines(
     directory,
     removed.flatMap((line) => serializeRun({ ...line, isKept: true }, sharedRecordIds)),

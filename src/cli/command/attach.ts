@@ -4,20 +4,19 @@ import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/run-directory.ts';
 import { formatCount } from '../../check/format.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
-import type { JobRunSpec } from '../../remote/calls.ts';
+import { createRunnerExecutor } from '../../batch/runner-executor.ts';
 import type { LabHostConnection } from '../../remote/client/connection.ts';
 import { DetachedJob } from '../../remote/client/detached-job.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
-import type { PlannedRun } from '../../runner/read/planned-runs.ts';
 import type { OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import { readOptionValues } from '../parse-argv.ts';
-import { RESULT_OPTIONS, type PlannedRunMetadata, type StoredRejectedScenario } from '../run/batch/detach.ts';
-import { removeStaleJunit, runBatch } from '../run/batch/run-batch.ts';
+import { RESULT_OPTIONS, readJobNote, readRunNote } from '../run/batch/detach.ts';
+import { runBatch } from '../run/batch/run-batch.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/output/markdown-summary.ts';
-import { prepareJunit } from '../run/output/report-outcomes.ts';
+import { prepareJunit, removeStaleJunit } from '../run/output/report-outcomes.ts';
 
 const OPTION_NAMES = [...RESULT_OPTIONS, 'quiet'] as const;
 const options = Object.fromEntries(OPTION_NAMES.map((name) => [name, runOptions[name]])) as Pick<
@@ -65,29 +64,24 @@ async function attach(
   options: RunSettings,
   io: Io,
 ): Promise<number> {
-  // `atOnce` is the number of parallel runs, and `note` holds the scenarios that `chaos run --detach` rejected.
-  const { id, atOnce, retries, note } = detachedJob.job;
-  const plannedRuns = detachedJob.runs.map(toPlannedRun);
-  const rejected = (note as readonly StoredRejectedScenario[]).map(({ said, ...rest }) => ({
-    ...rest,
-    errorOutput: said,
-  }));
+  const { id, order, atOnce, retries, note } = detachedJob.job;
+  const runs = detachedJob.runs.map((run) => ({ ...run, ...readRunNote(run.note) }));
+  const executors = [createRunnerExecutor(detachedJob, atOnce)];
   // The default directory depends only on the job ID, so a second download does not duplicate the runs.
   const settings = {
     ...options,
     out: options.out ?? join(DEFAULT_REPORTS_DIRECTORY, id),
-    jobs: atOnce,
     'retry-stalled': retries,
   };
   const reconnectCommand = `chaos attach ${id}${connection.commandSuffix}`;
   using _signalHandlers = installSignalHandlers(connection, id);
   if (!settings.quiet) {
     io.err(
-      `${id}: ${formatCount(plannedRuns.length, 'run')} on ${connection.name}. Ctrl-C stops the job, Ctrl-\\ detaches again\n`,
+      `${id}: ${formatCount(runs.length, 'run')} on ${connection.name}. Ctrl-C stops the job, Ctrl-\\ detaches again\n`,
     );
   }
   try {
-    const exitCode = await runBatch({ plannedRuns, rejected, settings }, detachedJob, io);
+    const exitCode = await runBatch({ runs, order, rejected: readJobNote(note), executors }, settings, io);
     // A connection failure at this point must not change the result.
     const isJobRemoved = await connection.call('removeJob', id).catch(() => false);
     if (!isJobRemoved) io.err(`some results were not downloaded. To get them: ${reconnectCommand}\n`);
@@ -124,9 +118,4 @@ function installSignalHandlers(connection: LabHostConnection, id: string): Dispo
       for (const [signal, handler] of handlers) process.off(signal, handler);
     },
   };
-}
-
-function toPlannedRun({ asked: { name, plan, scenarioText, labText }, note }: JobRunSpec): PlannedRun {
-  const scenario = { file: plan.file, text: scenarioText };
-  return { ...(note as PlannedRunMetadata), name, inputs: { plan, labText, scenario } };
 }

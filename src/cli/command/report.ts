@@ -7,9 +7,11 @@ import { isFile } from '../../runner/archive-signature.ts';
 import { evaluateRunDirectory, writeReports } from '../../runner/evaluate-run-directory.ts';
 import { readHistory } from '../../runner/read-history.ts';
 import { writeDashboard } from '../../runner/write-dashboard.ts';
+import { isSummaryDirectory } from '../../runner/bound/bound-entries.ts';
 
 function isDirectoryOfRuns(directory: string): boolean {
-  return !exists(join(directory, 'run.json')) && exists(directory) && readHistory(directory).length > 0;
+  const isOneRun = exists(join(directory, 'run.json')) || isSummaryDirectory(directory);
+  return !isOneRun && exists(directory) && readHistory(directory).length > 0;
 }
 
 function dashboardOutError(directory: string): ChaosError {

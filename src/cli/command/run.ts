@@ -1,5 +1,7 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { LabHost } from '../../remote/client/lab-host.ts';
+import { createRunnerExecutor } from '../../batch/runner-executor.ts';
+import { sumBy } from '../../collections/lists.ts';
 import { checkDriver } from '../../runner/driver.ts';
 import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
@@ -13,6 +15,8 @@ import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/output/markdown-summary.ts';
 import { prepareJunit } from '../run/output/report-outcomes.ts';
 import { printError } from '../print-error.ts';
+import { waitForKernelBuild } from '../run/batch/await-kernel.ts';
+import { chooseJobs, chooseStartOrder, countParallelRuns } from '../run/batch/concurrency.ts';
 
 export const command = defineCommand({
   name: 'run',
@@ -56,15 +60,26 @@ async function prepare(settings: RunSettings, io: Io): Promise<void> {
   prepareSummary(settings, io);
 }
 
-async function runScenarios(settings: RunSettings, io: Io, host?: LabHost): Promise<number> {
-  checkHoldOptions(settings, host !== undefined);
-  const batch = settings['last-failed']
-    ? await planLastFailed(settings, io, host)
-    : { ...(await planBatch(settings, io, host)), settings };
+async function runScenarios(given: RunSettings, io: Io, host?: LabHost): Promise<number> {
+  checkHoldOptions(given, host !== undefined);
+  const { settings, ...batch } = given['last-failed']
+    ? await planLastFailed(given, io, host)
+    : { ...(await planBatch(given, io, host)), settings: given };
+  const { runs, rejected } = batch;
   // Normally a run reports a lost connection, but no run was planned. Print the error here, because it may explain the
   // rejections: without the connection, the lab host's images are unknown.
-  if (host?.connectionLost.aborted === true && batch.plannedRuns.length === 0)
-    printError(host.connectionLost.reason, io);
-  if (host !== undefined && settings.detach) return await submitDetachedJob(batch, host, io);
-  return await runBatch(batch, host ?? localRunner, io);
+  if (host?.connectionLost.aborted === true && runs.length === 0) printError(host.connectionLost.reason, io);
+  if (host !== undefined && settings.detach) return await submitDetachedJob(batch, settings, host, io);
+  const executors = [createRunnerExecutor(host ?? localRunner, chooseJobs(settings))];
+  const jobs = countParallelRuns(batch, executors);
+  if (host === undefined) await waitForKernelBuild(batch, settings, jobs, io);
+  const onStart = (directory: string): void => {
+    if (settings.quiet || host?.connectionLost.aborted === true) return;
+    const minutes = sumBy(runs, ({ estimate }) => estimate.longestNs) / 60e9;
+    io.err(
+      `${runs.length} runs, ${jobs} at a time, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
+        `in ${directory}\n(to resume after an interrupt, repeat the command with --out ${directory})\n`,
+    );
+  };
+  return await runBatch({ runs, rejected, order: chooseStartOrder(runs, jobs > 1), executors, onStart }, settings, io);
 }

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { unique } from '../../collections/lists.ts';
 import { defineCommand } from '../command.ts';
 import { driverOption, imageOption, parseAssignments, setOption } from '../common-arguments.ts';
-import { combineExitCodes, EXIT } from '../exit-code.ts';
+import { combineExitCodes, EXIT, exitCodeForError } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { isLabFile } from '../lab/lab-or-scenario.ts';
 import { readLab } from '../../runner/read/read-lab.ts';
@@ -51,7 +51,10 @@ export const command = defineCommand({
     );
     const scenarioPaths = file.filter((path) => !labPaths.includes(path));
     const { scenarios, rejected } = findScenarios(scenarioPaths, [], io);
-    const exitCodes = [...(await Promise.all(labExitCodes)), ...rejected.map(({ code }) => code)];
+    const exitCodes = [
+      ...(await Promise.all(labExitCodes)),
+      ...rejected.map(({ error }) => exitCodeForError(error.code)),
+    ];
     for (const scenario of scenarios) {
       let runSettings: readonly string[] = [];
       const code = await runAndReportError(io, async () => {

@@ -1,5 +1,8 @@
 import { basename } from 'node:path';
 import { z } from 'zod';
+import { Batch } from '../../batch/batch.ts';
+import { runOne } from '../../batch/run-one.ts';
+import { createRunnerExecutor } from '../../batch/runner-executor.ts';
 import { toSafeJson } from '../../errors/chaos-error.ts';
 import { alignColumns } from '../../report/columns.ts';
 import { toPrintableLine } from '../../report/paint.ts';
@@ -64,7 +67,9 @@ export const command = defineCommand({
   async run({ run, check, tries, json, quiet }, io, host) {
     const failure = readFailure(run, check);
     using signals = new ProcessSignals();
-    using runs = new TrialRuns(failure, host ?? localRunner, createCaller(io, signals));
+    const caller = createCaller(io, signals);
+    const batch = new Batch({ executors: [createRunnerExecutor(host ?? localRunner)], caller });
+    using runs = new TrialRuns(failure, (request, directory) => runOne(batch, request, { directory }), caller);
     const print = (line: string): void => {
       if (!quiet) io.err(`${toPrintableLine(line)}\n`);
     };

@@ -4,9 +4,9 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import type { RunEntry } from '../../history/run-entry.ts';
 import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
-import { isRunDirectory } from '../../runner/bound/bound-entries.ts';
+import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../runner/bound/bound-entries.ts';
 import { findHistory } from '../../runner/read-history.ts';
-import { DEFAULT_REPORTS_DIRECTORY, isRunDirectoryLocked } from '../../runner/run-directory.ts';
+import { DEFAULT_REPORTS_DIRECTORY, isRunDirectoryLocked, summaryOnlyError } from '../../runner/run-directory.ts';
 
 const REPORT_FILE = 'report.html';
 
@@ -39,11 +39,11 @@ export function findReport(target: string | undefined): FoundReport {
   }
   if (statSync(target).isDirectory()) {
     // `chaos report --out` writes a report into a directory that holds no run.
-    const isOneRun = isRunDirectory(target) || exists(join(target, REPORT_FILE));
+    const isOneRun = holdsRun(target) || exists(join(target, REPORT_FILE));
     return isOneRun ? { path: requireReport(target) } : findLatestReport([target], target);
   }
   if (/\.html$/iu.test(target) && statSync(target).isFile()) return { path: target };
-  if (isRunDirectory(dirname(target))) return { path: requireReport(dirname(target)) };
+  if (holdsRun(dirname(target))) return { path: requireReport(dirname(target)) };
   throw new ChaosError('not-found', `${target} is not a report or a run directory`, {
     hint: 'chaos open takes a run directory, a directory of runs, or an HTML report',
   });
@@ -54,7 +54,7 @@ export function findReport(target: string | undefined): FoundReport {
  * selects the latest run. Any other path is returned unchanged.
  */
 export function findRun(target: string | undefined): string {
-  if (target !== undefined && (!exists(target) || isRunDirectory(target))) return target;
+  if (target !== undefined && (!exists(target) || holdsRun(target))) return target;
   if (target === undefined || statSync(target).isDirectory()) return dirname(findReport(target).path);
   return basename(target) === REPORT_FILE ? dirname(target) : target;
 }
@@ -90,6 +90,10 @@ function requireReport(run: string, previous?: string): string {
   if (exists(path)) return path;
   const alternative =
     previous === undefined ? '' : `. To open an earlier run: ${formatShellCommand(['chaos', 'open', previous])}`;
+  if (isSummaryDirectory(run)) {
+    const { message, hint = '' } = summaryOnlyError(run);
+    throw new ChaosError('not-found', message, { hint: `${hint}${alternative}` });
+  }
   if (isRunDirectoryLocked(run)) {
     throw new ChaosError('not-found', `the run in ${run} is still in progress and has no report yet`, {
       hint: `to watch it: ${formatShellCommand(['chaos', 'serve', run])}${alternative}`,

@@ -57,6 +57,13 @@ export const runOptions = {
       'delete all runs except the newest N batches (commands less than an hour apart form one batch; running the same scenario, parameters and seed again starts a new batch)',
     schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1')),
   },
+  'keep-runs': {
+    type: 'string',
+    value: 'WHICH',
+    about:
+      'the runs of a batch that keep their logs and reports; with "failed", a run that passes keeps only a summary',
+    choices: ['all', 'failed'],
+  },
   'last-failed': {
     type: 'boolean',
     about: 'rerun every seed and parameter combination whose latest run did not pass',
@@ -93,3 +100,6 @@ export const runOptions = {
 
 /** The parsed arguments of `chaos run`. */
 export type RunSettings = OptionValues<typeof runOptions> & { readonly file: readonly string[] };
+
+/** The options that say where the results of a batch go. */
+export type OutputSettings = Pick<RunSettings, 'out' | 'junit' | 'summary' | 'keep' | 'json'>;

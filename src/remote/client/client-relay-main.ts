@@ -1,6 +1,6 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { relayWithHeartbeat } from '../heartbeat.ts';
-import { serializeError, type SerializedError } from '../serialized-error.ts';
+import { serializeError, type SerializedError } from '../../runner/serialized-error.ts';
 import { startRemoteServer, type ConnectOptions } from './start-server.ts';
 
 /**

@@ -8,7 +8,7 @@ import { formatShellCommand } from '../../report/format-values.ts';
 import type { Interrupts } from '../../runner/interrupts.ts';
 import type { RemoteCalls, ControlCommand } from '../calls.ts';
 import { ChannelMultiplexer, type Channel } from '../channel.ts';
-import { deserializeError, type SerializedError } from '../serialized-error.ts';
+import { deserializeError, type SerializedError } from '../../runner/serialized-error.ts';
 import type { RelayEvent } from './client-relay-main.ts';
 import type { ConnectOptions } from './start-server.ts';
 

@@ -9,7 +9,7 @@ import type { LabConnection } from '../../runner/held-lab/lab-client.ts';
 import type { TargetMachine, LoadedLab } from '../../runner/read/read-lab.ts';
 import { readRunFile } from '../../runner/run-directory.ts';
 import type { RunRequest, FinishedRun, Runner, RunSetup } from '../../runner/run.ts';
-import type { MachineCapacity } from '../../runner/scheduler.ts';
+import type { MachineCapacity } from '../../runner/machine-capacity.ts';
 import type { LabHostInfo, RemoteReportsDirectory } from '../calls.ts';
 import { LabHostConnection } from './connection.ts';
 import { followRemoteRun } from './follow-run.ts';
@@ -23,6 +23,7 @@ export interface LabHostOptions extends ConnectOptions {
 
 /** A remote machine that runs the labs of a command. Reading files, evaluating runs and printing output stay local. */
 export class LabHost implements TargetMachine, Runner, AsyncDisposable {
+  readonly name: string;
   readonly connection: LabHostConnection;
   readonly connectionLost: AbortSignal;
   readonly reports: RemoteReportsDirectory;
@@ -50,6 +51,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   }
 
   private constructor(connection: LabHostConnection, hostInfo: LabHostInfo, { install, reports }: LabHostOptions) {
+    this.name = connection.name;
     this.connection = connection;
     this.connectionLost = connection.disconnectSignal;
     this.reports = reports;
@@ -91,6 +93,8 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
       place: { driver, docker, kernel, clock },
       command: [...request.command, ...this.connection.argv],
       home,
+      // The lab host keeps its own copy of the run.
+      omitsReports: undefined,
     };
     if (this.#installer)
       await this.installImages(topology, await this.connection.call('placement', remoteRequest), caller);

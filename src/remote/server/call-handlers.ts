@@ -12,7 +12,7 @@ import { findBackgroundLab } from '../../runner/held-lab/lab-directory.ts';
 import { choosePlacement } from '../../runner/placement.ts';
 import { RECORD_FILES } from '../../runner/run-directory.ts';
 import { resolveRunSetup } from '../../runner/run.ts';
-import { readMachineCapacity } from '../../runner/scheduler.ts';
+import { readMachineCapacity } from '../../runner/machine-capacity.ts';
 import { listArchiveMembers, receiveArchive, sendArchive } from '../tar-stream.ts';
 import type { RemoteCalls, RunUpdate } from '../calls.ts';
 import type { Channel } from '../channel.ts';
@@ -112,6 +112,8 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
         await channel.drained();
       }
     },
+
+    jobRun: ({ id, run }, channel) => channel.send(findJob(id).readRun(run)),
 
     async follow({ id, run, attempt }, channel) {
       for await (const update of findJob(id).followUpdates(run, attempt, () => channel.isOpen)) {

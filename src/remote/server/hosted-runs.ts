@@ -11,7 +11,7 @@ import { createUniqueDirectory, formatDirectoryTimestamp } from '../../runner/ru
 import { executeRun, type RunRequest, type FinishedRun } from '../../runner/run.ts';
 import { writeDashboard } from '../../runner/write-dashboard.ts';
 import type { RemoteReportsDirectory, RemoteRunEnd, RunUpdate } from '../calls.ts';
-import { serializeError } from '../serialized-error.ts';
+import { serializeError } from '../../runner/serialized-error.ts';
 import type { ControlCommandReceiver } from './control-commands.ts';
 
 /** Receives the updates of a run, and supplies its interrupts and control commands. */

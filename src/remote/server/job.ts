@@ -13,7 +13,7 @@ import { didYouMean } from '../../scenario/suggest-name.ts';
 import type { JobSpec, JobRunSpec, RemoteRunEnd, RunUpdate } from '../calls.ts';
 import { splitStreamLines } from '../lines.ts';
 import { JOB_FILE, scratchLockPath, listScratchDirectories, type ScratchDirectory } from '../scratch.ts';
-import { deserializeError, type SerializedError } from '../serialized-error.ts';
+import { deserializeError, type SerializedError } from '../../runner/serialized-error.ts';
 
 const POLL_INTERVAL_MS = 100;
 /** The disk space that is reserved for the outcome of an attempt. */

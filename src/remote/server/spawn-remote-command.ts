@@ -8,7 +8,7 @@ import { distDirectory } from '../../kernel/package-paths.ts';
 import type { RemoteCommandUpdate, ControlCommand } from '../calls.ts';
 import type { Channel } from '../channel.ts';
 import { splitStreamLines } from '../lines.ts';
-import { deserializeError } from '../serialized-error.ts';
+import { deserializeError } from '../../runner/serialized-error.ts';
 import { ControlCommandReceiver } from './control-commands.ts';
 
 /** Runs the server part of a CLI command in a new process group, which receives signals as it would from a terminal. */

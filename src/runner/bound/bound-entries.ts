@@ -52,7 +52,7 @@ export function* walkBoundEntries(
     yield { path, relativePath, type: stats.isFile() ? 'file' : 'other', stats };
     return;
   }
-  if (isRunDirectory(path)) return;
+  if (holdsRun(path)) return;
   yield { path, relativePath, type: 'directory', stats };
   for (const name of readdirSync(path).sort()) {
     yield* walkBoundEntries(source, join(relativePath, name), [...ancestors, inodeKey(stats)]);
@@ -85,6 +85,18 @@ function inodeKey({ dev, ino }: Stats): string {
 
 export function isRunDirectory(path: string): boolean {
   return ['run.json', 'engine.json'].every((name) => existsSync(join(path, name)));
+}
+
+/** The only file of a run whose directory was not kept. It has the content of report.json. */
+export const RUN_SUMMARY_FILE = 'run-summary.json';
+
+export function isSummaryDirectory(path: string): boolean {
+  return existsSync(join(path, RUN_SUMMARY_FILE));
+}
+
+/** Returns true for the directory of a run, even if only its summary was kept. */
+export function holdsRun(path: string): boolean {
+  return isRunDirectory(path) || isSummaryDirectory(path);
 }
 
 /** Returns the topology without binds whose source is a socket, pipe or device. */

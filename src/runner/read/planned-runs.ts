@@ -1,74 +1,94 @@
 import type { Scenario } from '../../scenario/read-scenario.ts';
 import { expandSweep, type SweepCell, type SweepOptions } from '../../scenario/sweep.ts';
-import type { PlacementRequest } from '../driver.ts';
 import type { RunRequest } from '../run.ts';
-import { planScenario, type PlanFromFiles, type LabInputs } from './read-plan.ts';
+import { InputCache } from './input-cache.ts';
+import { planScenario, type LabInputs } from './read-plan.ts';
 
-/** One run of a batch: a scenario with a seed and parameters. */
-export interface PlannedRun {
-  /** For example, `flaky-wan[loss=30%] seed 3`. */
-  readonly label: string;
+/** Identifies one run of a batch in messages and reports: a scenario with a seed and parameters. */
+export interface RunIdentity {
   /** The name of the run directory, such as `flaky-wan-loss=30%-3`. */
   readonly name: string;
-  readonly inputs: Omit<PlanFromFiles, 'scenario'> & {
-    readonly scenario: Pick<Scenario, 'file' | 'text'>;
-  };
-  /** The parameters of this run, from `--set` and the sweep. */
-  readonly set: Readonly<Record<string, string>>;
-  /** The image replacements from `--image`. */
-  readonly images: Readonly<Record<string, string>>;
-  /** For a rerun: the settings of the original run, which override those of the command. */
-  readonly originalSettings?:
-    (Pick<PlacementRequest, 'driver' | 'kernel' | 'clock'> & Pick<RunRequest, 'noFaults'>) | undefined;
+  /** For example, `flaky-wan[loss=30%] seed 3`. */
+  readonly label: string;
+  readonly scenario: string;
+  /** The scenario file. */
+  readonly file: string;
+  readonly seed: number;
+  /** The parameters from `--set` and the sweep, as NAME=VALUE. */
+  readonly variant: readonly string[];
 }
 
-/** Plans all requested runs of a scenario. Every run is planned before the first one starts. */
-export async function planRuns(
+/** A run that is planned on demand. A plan is a hundred times larger than this object. */
+export interface ListedRun extends RunIdentity {
+  readonly plan: () => Promise<RunRequest>;
+}
+
+/** The parts of a run request that do not come from the scenario. */
+export type RequestSettings = Pick<RunRequest, 'place' | 'noFaults' | 'pauseAt' | 'keepsFrames' | 'keepsLab'>;
+
+/** Lists all requested runs of a scenario, without planning them. */
+export function listRuns(
   scenario: Scenario,
-  { driver, images, host, ...sweep }: SweepOptions & LabInputs,
-): Promise<PlannedRun[]> {
-  const plannedRuns: PlannedRun[] = [];
-  for (const combination of expandSweep(scenario, sweep)) {
-    plannedRuns.push(await planRun(scenario, combination, { driver, images, host }));
-  }
-  return plannedRuns;
+  { images, host, ...sweep }: SweepOptions & Omit<LabInputs, 'driver'>,
+  settings: RequestSettings,
+): ListedRun[] {
+  const labInputs = { images, host, cache: new InputCache() };
+  return expandSweep(scenario, sweep).map((cell) => ({
+    ...identifyRun(scenario, cell),
+    plan: () => planRun(scenario, cell, labInputs, settings),
+  }));
 }
 
 /** Gives each run a unique directory name. Two scenario files can have the same name, for example after copying. */
-export function withUniqueNames(plannedRuns: readonly PlannedRun[]): readonly PlannedRun[] {
-  const reservedNames = new Set(plannedRuns.map(({ name }) => name));
+export function withUniqueNames<Run extends ListedRun>(runs: readonly Run[]): readonly Run[] {
+  const reservedNames = new Set(runs.map(({ name }) => name));
   const usedNames = new Set<string>();
-  return plannedRuns.map((plannedRun) => {
-    if (!usedNames.has(plannedRun.name)) {
-      usedNames.add(plannedRun.name);
-      return plannedRun;
+  return runs.map((run) => {
+    if (!usedNames.has(run.name)) {
+      usedNames.add(run.name);
+      return run;
     }
     let suffix = 2;
-    while (reservedNames.has(`${plannedRun.name}-${suffix}`)) suffix += 1;
-    const name = `${plannedRun.name}-${suffix}`;
+    while (reservedNames.has(`${run.name}-${suffix}`)) suffix += 1;
+    const name = `${run.name}-${suffix}`;
     reservedNames.add(name);
-    return {
-      ...plannedRun,
-      name,
-      label: `${plannedRun.label} (${plannedRun.inputs.scenario.file})`,
-    };
+    return { ...run, name, label: `${run.label} (${run.file})`, plan: async () => ({ ...(await run.plan()), name }) };
   });
+}
+
+export function identifyRun({ data, file }: Scenario, { params, seed }: SweepCell): RunIdentity {
+  const variant = formatAssignments(params);
+  return {
+    name: [data.name, ...variant.map(toFileName), seed].join('-'),
+    label: `${data.name}${variant.length === 0 ? '' : `[${variant.join(',')}]`} seed ${seed}`,
+    scenario: data.name,
+    file,
+    seed,
+    variant,
+  };
 }
 
 /** Plans a single run of a scenario, regardless of its sweep. */
 export async function planRun(
   scenario: Scenario,
-  { params: set, values, seed }: SweepCell,
-  { driver, images = {}, host }: LabInputs,
-): Promise<PlannedRun> {
-  const assignments = formatAssignments(set);
-  const variant = assignments.length === 0 ? '' : `[${assignments.join(',')}]`;
+  cell: SweepCell,
+  labInputs: Omit<LabInputs, 'driver'>,
+  settings: RequestSettings,
+): Promise<RunRequest> {
+  const { name, variant, seed } = identifyRun(scenario, cell);
+  const { driver } = settings.place;
+  const { plan, labText } = await planScenario(scenario, { ...labInputs, driver, set: cell.values, seed });
   return {
-    label: `${scenario.data.name}${variant} seed ${seed}`,
-    name: [scenario.data.name, ...assignments.map(toFileName), seed].join('-'),
-    inputs: await planScenario(scenario, { driver, images, host, set: values, seed }),
-    set,
-    images,
+    name,
+    plan,
+    scenarioText: scenario.text,
+    labText,
+    ...settings,
+    command: [
+      ...['chaos', 'run', plan.file, '--seed', plan.seed.toString()],
+      ...variant.flatMap((assignment) => ['--set', assignment]),
+      ...formatAssignments(labInputs.images ?? {}).flatMap((assignment) => ['--image', assignment]),
+    ],
   };
 }
 
@@ -79,26 +99,4 @@ export function formatAssignments(values: Readonly<Record<string, string>>): str
 
 function toFileName(text: string): string {
   return text.replaceAll(/[^A-Za-z0-9=%._+-]/g, '_');
-}
-
-export function createRunRequest(
-  { name, inputs, set, images }: PlannedRun,
-  placement: PlacementRequest,
-  { noFaults, pauseAt }: Pick<RunRequest, 'noFaults' | 'pauseAt'>,
-): RunRequest {
-  const { plan, scenario, labText } = inputs;
-  return {
-    name,
-    plan,
-    scenarioText: scenario.text,
-    labText,
-    place: placement,
-    noFaults,
-    pauseAt,
-    command: [
-      ...['chaos', 'run', plan.file, '--seed', plan.seed.toString()],
-      ...formatAssignments(set).flatMap((assignment) => ['--set', assignment]),
-      ...formatAssignments(images).flatMap((assignment) => ['--image', assignment]),
-    ],
-  };
 }

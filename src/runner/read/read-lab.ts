@@ -78,8 +78,9 @@ export function readLab(
   driver = 'netns',
   images: Readonly<Record<string, string>> = {},
   host?: TargetMachine,
+  readText = readUserFile,
 ): LoadedLab {
-  const text = readUserFile(path, 'the lab file');
+  const text = readText(path, 'the lab file');
   const imageMap = new ImageMap(images);
   const topology = readTopology(text, path, {
     environment: getLabVariables(environment),

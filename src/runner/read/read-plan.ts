@@ -9,6 +9,7 @@ import { readLab, readUserFile, type TargetMachine, type LoadedLab } from './rea
 import { checkFaultNodes, checkFaultServices } from '../check-faults.ts';
 import { getWarpCertificateNotices } from '../lab-date.ts';
 import { getHostProgramNotices } from '../bound/service-notices.ts';
+import type { InputCache } from './input-cache.ts';
 
 export const DEFAULT_SEED = 1;
 
@@ -25,6 +26,8 @@ export interface LabInputs {
   readonly driver?: string | undefined;
   /** The image replacements from `--image`, which override those of the scenario. */
   readonly images?: Readonly<Record<string, string>> | undefined;
+  /** Shares the files that were read between the runs of a scenario. */
+  readonly cache?: InputCache | undefined;
 }
 
 /** A plan with its source texts. */
@@ -49,13 +52,16 @@ export function readPlan(file: string, inputs: PlanInputs): Promise<PlanFromFile
 
 export async function planScenario(scenario: Scenario, inputs: PlanInputs): Promise<PlanFromFiles> {
   const set = resolveParams(scenario, inputs.set ?? {});
-  const { text, topology } = await readScenarioLab(scenario, { ...inputs, set });
+  const { cache } = inputs;
+  const readCurrentLab = (): Promise<LoadedLab> => readScenarioLab(scenario, { ...inputs, set });
+  const labVariables = [labEnvironment(scenario, set), resolveLabImages(scenario, set)];
+  const { text, topology } = await (cache?.readLab(labVariables, readCurrentLab) ?? readCurrentLab());
   const plan = makePlan(scenario, topology, {
     seed: inputs.seed ?? DEFAULT_SEED,
     set,
     files(name) {
       const path = resolveFromScenario(scenario, name);
-      return { path, text: readUserFile(path, 'the file') };
+      return { path, text: (cache?.readText ?? readUserFile)(path, 'the file') };
     },
   });
   checkFaultServices(plan);
@@ -80,7 +86,7 @@ function resolveFromScenario({ file }: Scenario, path: string): string {
 /** Reads a scenario's lab. A missing lab file is reported at its position in the scenario. */
 export async function readScenarioLab(
   scenario: Scenario,
-  { set = {}, driver, images, host }: PlanInputs,
+  { set = {}, driver, images, host, cache }: PlanInputs,
 ): Promise<LoadedLab> {
   const environment = labEnvironment(scenario, set);
   const { lab } = scenario;
@@ -92,7 +98,7 @@ export async function readScenarioLab(
   }
   const path = resolveFromScenario(scenario, lab.file);
   try {
-    return readLab(path, environment, driver, { ...resolveLabImages(scenario, set), ...images }, host);
+    return readLab(path, environment, driver, { ...resolveLabImages(scenario, set), ...images }, host, cache?.readText);
   } catch (error) {
     if (!(error instanceof ChaosError && error.code === 'not-found')) throw error;
     const keyPath = typeof scenario.data.lab === 'string' ? ['lab'] : ['lab', 'file'];

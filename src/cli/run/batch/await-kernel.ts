@@ -4,20 +4,19 @@ import { listBuiltKernels } from '../../../kernel/find-kernel.ts';
 import { shouldWaitForKernelBuild } from '../../../kernel/worth-waiting.ts';
 import { resolveDriver } from '../../../runner/driver.ts';
 import { findKernelRequirements } from '../../../runner/kernel-needs.ts';
-import type { PlannedRun } from '../../../runner/read/planned-runs.ts';
 import { createBuildProgress } from '../../build-progress.ts';
 import type { Io } from '../../io.ts';
-import { toRunRequest } from './run-with-retries.ts';
+import type { PlannedBatch } from './check-runs.ts';
 import type { RunSettings } from '../run-settings.ts';
 
 /** Waits for an embedded kernel build in progress, unless the runs would finish sooner without that kernel. */
 export async function waitForKernelBuild(
-  plannedRuns: readonly PlannedRun[],
+  batch: PlannedBatch,
   settings: RunSettings,
   jobs: number,
   io: Io,
 ): Promise<void> {
-  const build = await findBuildToAwait(plannedRuns, settings, jobs);
+  const build = await findBuildToAwait(batch, jobs);
   if (build === undefined) return;
   if (settings.quiet) {
     await waitForBuild(build.cache, { onStep: () => undefined });
@@ -31,14 +30,9 @@ export async function waitForKernelBuild(
   );
 }
 
-async function findBuildToAwait(
-  plannedRuns: readonly PlannedRun[],
-  settings: RunSettings,
-  jobs: number,
-): Promise<RunningBuild | undefined> {
-  const totalLabTimeNs = sumBy(plannedRuns, ({ inputs: { plan } }) => plan.ready.holdNs + plan.longestNs);
-  for (const plannedRun of plannedRuns) {
-    const { plan, place, noFaults } = toRunRequest(plannedRun, settings);
+async function findBuildToAwait({ runs, samples }: PlannedBatch, jobs: number): Promise<RunningBuild | undefined> {
+  const totalLabTimeNs = sumBy(runs, ({ estimate }) => estimate.labTimeNs);
+  for (const { plan, place, noFaults } of samples) {
     const driver = resolveDriver(plan.topology, place);
     // The kernel for containers is chosen separately (see `choosePlacement`).
     if (driver !== 'netns') continue;

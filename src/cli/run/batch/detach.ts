@@ -1,35 +1,57 @@
 import { formatCount } from '../../../check/format.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
-import { groupBy } from '../../../collections/group-by.ts';
+import { createRunnerExecutor } from '../../../batch/runner-executor.ts';
 import type { LabHost } from '../../../remote/client/lab-host.ts';
 import type { Caller } from '../../../runner/caller.ts';
-import { withUniqueNames, type PlannedRun } from '../../../runner/read/planned-runs.ts';
+import { formatAssignments, type RunIdentity } from '../../../runner/read/planned-runs.ts';
 import { formatDirectoryTimestamp } from '../../../runner/run-directory.ts';
-import { combineExitCodes, EXIT } from '../../exit-code.ts';
+import { combineExitCodes, EXIT, exitCodeForError } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import { createCaller, ProcessSignals } from '../../process-signals.ts';
-import type { PlannedBatch, BatchRequest } from './plan-batch.ts';
-import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
-import { toRunRequest } from './run-with-retries.ts';
+import type { PlannedBatch } from './check-runs.ts';
+import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
-import { chooseConcurrency, chooseStartOrder } from './concurrency.ts';
+import { chooseJobs, chooseStartOrder, countParallelRuns } from './concurrency.ts';
+import { serializeError } from '../../../runner/serialized-error.ts';
+import { groupBy } from '../../../collections/group-by.ts';
 
 /**
  * Options that control how results are printed and stored. For a detached job they are passed to `chaos attach`,
  * because a lab host must not decide which local files are written or removed.
  */
-export const RESULT_OPTIONS = ['out', 'junit', 'summary', 'keep', 'json', 'verbose', 'allow-inconclusive'] as const;
+export const RESULT_OPTIONS = [
+  'out',
+  'junit',
+  'summary',
+  'keep',
+  'keep-runs',
+  'json',
+  'verbose',
+  'allow-inconclusive',
+] as const;
 
-/**
- * The fields of a planned run that are missing from its run request. The lab host stores them with the job for
- * `chaos attach`.
- */
-export type PlannedRunMetadata = Pick<PlannedRun, 'label' | 'set' | 'images'>;
+/** The fields of a run that are missing from its request. The lab host stores them with the job for `chaos attach`. */
+type StoredRunNote = Pick<RunIdentity, 'label'> &
+  // Jobs of older versions have `set`.
+  (Pick<RunIdentity, 'variant'> | { readonly set: Readonly<Record<string, string>> });
 
-/** A rejected scenario in the format of the job file on the lab host. `said` is its error output. */
-export type StoredRejectedScenario = Omit<RejectedScenario, 'errorOutput'> & {
-  readonly said: string;
-};
+/** Jobs of older versions have the exit code and the printed text of the error. */
+type StoredRejection = RejectedScenario | (Omit<RejectedScenario, 'error'> & { code: number; said: string });
+
+export function readRunNote(note: unknown): Pick<RunIdentity, 'label' | 'variant'> {
+  const stored = note as StoredRunNote;
+  return { label: stored.label, variant: 'set' in stored ? formatAssignments(stored.set) : stored.variant };
+}
+
+/** Returns the scenarios that `chaos run --detach` rejected. */
+export function readJobNote(note: unknown): readonly RejectedScenario[] {
+  return (note as readonly StoredRejection[]).map((stored) => {
+    if ('error' in stored) return stored;
+    const code = stored.code === EXIT.usage ? 'invalid' : 'cannot-run-here';
+    const error = new ChaosError(code, stored.said.replace(/^chaos: /u, ''));
+    return { scenario: stored.scenario, file: stored.file, error: serializeError(error) };
+  });
+}
 
 export function checkDetachOptions(settings: RunSettings): void {
   if (settings['pause-at'] !== undefined) {
@@ -43,62 +65,60 @@ export function checkDetachOptions(settings: RunSettings): void {
 }
 
 /** Submits the runs to the lab host, and prints the job ID for `chaos attach`. */
-export async function submitDetachedJob(batch: BatchRequest, host: LabHost, io: Io): Promise<number> {
-  const { settings } = batch;
+export async function submitDetachedJob(
+  planned: PlannedBatch,
+  settings: RunSettings,
+  host: LabHost,
+  io: Io,
+): Promise<number> {
   using signals = new ProcessSignals();
   const caller = createCaller(io, signals);
-  const { plannedRuns, rejected } = await filterRunnable(batch, host, caller, io);
-  const code = combineExitCodes([EXIT.pass, ...rejected.map((rejection) => rejection.code)]);
-  if (plannedRuns.length === 0) return code;
+  const batch = await filterRunnable(planned, host, caller, io);
+  const { runs, rejected } = batch;
+  const code = combineExitCodes([EXIT.pass, ...rejected.map(({ error }) => exitCodeForError(error.code))]);
+  if (runs.length === 0) return code;
   const { connection, reports } = host;
   const now = new Date();
-  const concurrency = chooseConcurrency(plannedRuns, settings, host.getMachineCapacity());
+  const atOnce = countParallelRuns(batch, [createRunnerExecutor(host, chooseJobs(settings))]);
   const timestamp = formatDirectoryTimestamp(now);
   using channel = connection.open('detach', {
-    id: plannedRuns.length === 1 ? `${timestamp}-${plannedRuns[0]!.name}` : timestamp,
+    id: runs.length === 1 ? `${timestamp}-${runs[0]!.name}` : timestamp,
     reports,
-    order: chooseStartOrder(plannedRuns, concurrency),
-    atOnce: concurrency,
+    order: chooseStartOrder(runs, atOnce > 1),
+    atOnce,
     retries: settings['retry-stalled'],
-    note: rejected.map(({ errorOutput, ...rest }): StoredRejectedScenario => ({
-      ...rest,
-      said: errorOutput,
-    })),
+    note: rejected satisfies readonly StoredRejection[],
   });
-  for (const plannedRun of plannedRuns) {
-    const { label, set, images } = plannedRun;
-    const run = await host.uploadRunFiles(
-      { ...toRunRequest(plannedRun, settings), invokedAt: now.toISOString() },
-      caller,
-    );
+  for (const { plan, label, variant } of runs) {
+    const run = await host.uploadRunFiles({ ...(await plan()), invokedAt: now.toISOString() }, caller);
     signals.signal.throwIfAborted();
-    channel.send({ asked: run, note: { label, set, images } satisfies PlannedRunMetadata });
+    channel.send({ asked: run, note: { label, variant } satisfies StoredRunNote });
     await channel.drained();
   }
   const id = await channel.next();
   io.out(`${id}\n`);
   if (!settings.quiet) {
     io.err(
-      `${formatCount(plannedRuns.length, 'run')} submitted to ${connection.name}. To see the progress and results:\n  chaos attach ${id}${connection.commandSuffix}\n`,
+      `${formatCount(runs.length, 'run')} submitted to ${connection.name}. To see the progress and results:\n  chaos attach ${id}${connection.commandSuffix}\n`,
     );
   }
   return code;
 }
 
 /** Rejects the scenarios that the lab host cannot run, so that the user finds out before disconnecting. */
-async function filterRunnable(batch: BatchRequest, host: LabHost, caller: Caller, io: Io): Promise<PlannedBatch> {
-  const plannedRuns: PlannedRun[] = [];
+async function filterRunnable(batch: PlannedBatch, host: LabHost, caller: Caller, io: Io): Promise<PlannedBatch> {
   const rejected = [...batch.rejected];
-  for (const [file, scenarioRuns] of groupBy(batch.plannedRuns, ({ inputs }) => inputs.scenario.file)) {
-    const firstRequest = toRunRequest(scenarioRuns[0]!, batch.settings);
+  const runnableFiles = new Set<string>();
+  for (const [file, [request]] of groupBy(batch.samples, ({ plan }) => plan.file)) {
     try {
-      await host.connection.call('placement', await host.uploadRunFiles(firstRequest, caller));
-      plannedRuns.push(...scenarioRuns);
+      await host.connection.call('placement', await host.uploadRunFiles(request!, caller));
+      runnableFiles.add(file);
     } catch (error) {
       if (host.connectionLost.aborted || caller.interrupts.receivedSignal !== undefined) throw error;
       io.err(`${file}:\n`);
-      rejected.push({ scenario: firstRequest.plan.name, file, ...printAndCaptureError(error, io) });
+      rejected.push(rejectScenario(request!.plan.name, file, error, io));
     }
   }
-  return { plannedRuns: withUniqueNames(plannedRuns), rejected };
+  const runs = batch.runs.filter(({ file }) => runnableFiles.has(file));
+  return { runs, samples: batch.samples.filter(({ plan }) => runnableFiles.has(plan.file)), rejected };
 }

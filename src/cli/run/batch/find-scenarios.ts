@@ -7,7 +7,7 @@ import type { Io } from '../../io.ts';
 import { resolveScenario } from '../../resolve-scenario.ts';
 import { findScenariosUnder } from '../../../runner/read/scenarios-under.ts';
 import { readScenarioFile } from '../../../runner/read/read-plan.ts';
-import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
+import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
 
 export interface FoundScenarios {
   readonly scenarios: readonly Scenario[];
@@ -33,8 +33,7 @@ export function findScenarios(paths: readonly string[], tags: readonly string[],
       const scenarioTags = scenario.data.tags ?? [];
       if (tags.every((tag) => scenarioTags.includes(tag))) scenarios.push(scenario);
     } catch (error) {
-      const scenario = stripYamlExtension(basename(file));
-      rejected.push({ scenario, file, ...printAndCaptureError(error, io) });
+      rejected.push(rejectScenario(stripYamlExtension(basename(file)), file, error, io));
     }
   }
   return { scenarios, rejected };

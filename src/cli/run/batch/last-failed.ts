@@ -6,18 +6,21 @@ import type { RunEntry } from '../../../history/run-entry.ts';
 import { exists } from '../../../linux/fs/read-or-default.ts';
 import type { RunFile } from '../../../events/run-file.ts';
 import { getOptionValues } from '../../../report/build-report.ts';
-import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
-import { formatAssignments, type PlannedRun } from '../../../runner/read/planned-runs.ts';
+import { isRunDirectory, isSummaryDirectory } from '../../../runner/bound/bound-entries.ts';
+import type { ListedRun } from '../../../runner/read/planned-runs.ts';
 import type { TargetMachine } from '../../../runner/read/read-lab.ts';
 import { findHistory, toLiveHistory } from '../../../runner/read-history.ts';
 import { readRunFile } from '../../../runner/run-directory.ts';
 import { hasYamlExtension } from '../../../runner/read/named-scenarios.ts';
 import type { Io } from '../../io.ts';
-import { planBatch, type PlannedBatch, type BatchRequest } from './plan-batch.ts';
+import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts';
+import { listBatch } from './plan-batch.ts';
 import { findScenarios } from './find-scenarios.ts';
 import { findReportsRoot } from '../output/update-dashboard.ts';
-import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
+import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
+import { readStoredReport } from '../../../runner/run-summary.ts';
+import { appendTo } from '../../../collections/maps.ts';
 
 /** The inputs that are needed to repeat a run that did not pass. */
 interface Rerun {
@@ -26,8 +29,11 @@ interface Rerun {
   readonly seed: number | null;
   readonly set: readonly string[];
   readonly images: readonly string[];
-  readonly originalSettings?: PlannedRun['originalSettings'];
+  readonly originalSettings?: OriginalSettings;
 }
+
+/** The settings of the original run, which override those of the command. */
+type OriginalSettings = Pick<RunSettings, 'driver' | 'kernel' | 'clock' | 'no-faults'>;
 
 interface SelectedRuns {
   readonly reruns: readonly Rerun[];
@@ -39,7 +45,11 @@ interface SelectedRuns {
  * Plans the runs for `--last-failed`. If the latest result of a run is not a pass, the run is repeated with its
  * original seed and parameters, but with the current scenario file. FILE arguments narrow the selection.
  */
-export async function planLastFailed(settings: RunSettings, io: Io, host?: TargetMachine): Promise<BatchRequest> {
+export async function planLastFailed(
+  settings: RunSettings,
+  io: Io,
+  host?: TargetMachine,
+): Promise<PlannedBatch & { readonly settings: RunSettings }> {
   rejectConflictingOptions(settings);
   const root = findReportsRoot(settings.out, true, io.cwd) ?? io.cwd;
   const history = exists(root) ? toLiveHistory(findHistory(root)) : { runs: [] };
@@ -64,7 +74,7 @@ export async function planLastFailed(settings: RunSettings, io: Io, host?: Targe
       })),
   ];
   const { reruns: selectedReruns, unreadable } = selectReruns(reruns, settings, io);
-  if (settings['no-faults'] && selectedReruns.some((rerun) => rerun.originalSettings?.noFaults === false)) {
+  if (settings['no-faults'] && selectedReruns.some((rerun) => rerun.originalSettings?.['no-faults'] === false)) {
     throw new ChaosError('usage', '--no-faults cannot be used with --last-failed, which repeats the original faults', {
       hint: 'for a control run, use chaos run FILE --seed N --no-faults',
     });
@@ -76,25 +86,25 @@ export async function planLastFailed(settings: RunSettings, io: Io, host?: Targe
         : `Rerunning ${formatCount(selectedReruns.length, 'run')} that did not pass.\n`,
     );
   }
-  const planned = await planReruns(selectedReruns, settings, io, host);
-  const [firstRun, ...otherRuns] = planned.plannedRuns;
+  const planned = await checkRuns(listReruns(selectedReruns, settings, io, host), settings, io);
+  const [firstRun, ...otherRuns] = planned.runs;
   // A single run would otherwise use the batch directory as its run directory.
   const out =
     firstRun === undefined || otherRuns.length > 0 || settings.out === undefined || isRunDirectory(settings.out)
       ? settings.out
       : join(settings.out, firstRun.name);
   const rejected = [...unreadable, ...planned.rejected];
-  return { plannedRuns: planned.plannedRuns, rejected, settings: { ...settings, out } };
+  return { ...planned, rejected, settings: { ...settings, out } };
 }
 
 function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
   const { scenario, seed, variant } = entry;
   const directory = join(root, entry.directory);
-  if (entry.isGone !== true && isRunDirectory(directory)) {
-    const run = readRunFile(directory);
+  const run = entry.isGone === true ? undefined : readOriginalRun(directory);
+  if (run !== undefined) {
     return {
       scenario,
-      file: run.plan.file,
+      file: run.file,
       seed,
       set: getOptionValues(run.command, '--set'),
       images: getOptionValues(run.command, '--image'),
@@ -110,8 +120,17 @@ function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
     seed,
     images: [],
     set: variant.filter((entry) => !entry.startsWith('--')),
-    originalSettings: { driver, kernel, clock, noFaults: variant.includes('--no-faults') },
+    originalSettings: { driver, kernel, clock, 'no-faults': variant.includes('--no-faults') },
   };
+}
+
+type OriginalRun = Pick<RunFile, 'command' | 'driver' | 'kernel' | 'clock' | 'noFaults'> & { readonly file: string };
+
+function readOriginalRun(directory: string): OriginalRun | undefined {
+  if (isSummaryDirectory(directory)) return readStoredReport(directory).run;
+  if (!isRunDirectory(directory)) return undefined;
+  const run = readRunFile(directory);
+  return { ...run, file: run.plan.file };
 }
 
 function rejectConflictingOptions(settings: RunSettings): void {
@@ -146,22 +165,23 @@ function selectReruns(reruns: readonly Rerun[], settings: RunSettings, io: Io): 
 }
 
 /** Returns the settings of the original run. An explicit `--kernel` or `--clock` takes precedence. */
-function toOriginalSettings(run: RunFile, { kernel, clock }: RunSettings): PlannedRun['originalSettings'] {
+function toOriginalSettings(run: OriginalRun, { kernel, clock }: RunSettings): OriginalSettings {
   return {
     driver: run.driver,
-    noFaults: run.noFaults,
+    'no-faults': run.noFaults,
     kernel: kernel === 'auto' ? run.kernel : kernel,
     clock: clock === 'auto' ? run.clock : clock,
   };
 }
 
-async function planReruns(
+function listReruns(
   reruns: readonly Rerun[],
   settings: RunSettings,
   io: Io,
   host: TargetMachine | undefined,
-): Promise<PlannedBatch> {
-  const plannedRuns: PlannedRun[] = [];
+): ListedBatch {
+  const groups = new Map<string, ListedRun[]>();
+  const listedKeys = new Set<string>();
   const rejected: RejectedScenario[] = [];
   for (const { scenario, file, seed, set, images, originalSettings } of reruns) {
     // If the recorded file no longer exists, do not fall back to a bundled scenario with the same name. That scenario
@@ -170,29 +190,20 @@ async function planReruns(
       const error = new ChaosError('not-found', `the scenario ${file} does not exist`, {
         hint: 'if it has moved, give its new path: chaos run --last-failed FILE',
       });
-      rejected.push({ scenario, file, ...printAndCaptureError(error, io) });
+      rejected.push(rejectScenario(scenario, file, error, io));
       continue;
     }
-    const { driver } = originalSettings ?? settings;
-    const overrides = {
-      file: [file],
-      tag: [],
-      seed: seed ?? undefined,
-      set,
-      image: images,
-      driver,
-    };
-    const planned = await planBatch({ ...settings, ...overrides }, io, host);
-    // A scenario that could not run is planned with all of its seeds. Skip the seeds that are already planned because
-    // they failed.
-    const existingKeys = new Set(plannedRuns.map(plannedRunKey));
-    const added = planned.plannedRuns.map((plannedRun) => ({ ...plannedRun, originalSettings }));
-    plannedRuns.push(...added.filter((plannedRun) => !existingKeys.has(plannedRunKey(plannedRun))));
-    rejected.push(...planned.rejected);
+    const overrides = { ...originalSettings, file: [file], tag: [], seed: seed ?? undefined, set, image: images };
+    const listed = listBatch({ ...settings, ...overrides }, io, host);
+    for (const run of listed.groups.flat()) {
+      // A scenario that could not run is listed with all of its seeds. Skip the seeds that are already listed because
+      // they failed.
+      const isControlRun = originalSettings?.['no-faults'] === true;
+      const key = JSON.stringify([run.scenario, run.seed, run.variant.toSorted(), isControlRun]);
+      if (!listedKeys.has(key)) appendTo(groups, JSON.stringify([file, set, images, originalSettings]), run);
+      listedKeys.add(key);
+    }
+    rejected.push(...listed.rejected);
   }
-  return { plannedRuns, rejected };
-}
-
-function plannedRunKey({ inputs: { plan }, set, originalSettings }: PlannedRun): string {
-  return JSON.stringify([plan.name, plan.seed, formatAssignments(set).sort(), originalSettings?.noFaults === true]);
+  return { groups: [...groups.values()], rejected };
 }

@@ -6,13 +6,15 @@ import { MAX_SUMMARY_BYTES } from '../../../report/summary-markdown.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
 import type { Io } from '../../io.ts';
-import { firstErrorLine } from '../batch/rejected-scenario.ts';
-import type { BatchResults } from './format-outcomes.ts';
-import type { RunSettings } from '../run-settings.ts';
+import { formatError } from '../../print-error.ts';
+import { MISSING_RESULT_NOTES } from './not-run.ts';
+import type { BatchResults } from './outcomes.ts';
+import type { OutputSettings } from '../run-settings.ts';
+import type { SerializedError } from '../../../runner/serialized-error.ts';
 import { checkWritable } from './check-writable.ts';
 
 /** Checks that `--summary FILE` is writable before the first run starts. */
-export function prepareSummary({ summary: path, junit }: RunSettings, io: Io): void {
+export function prepareSummary({ summary: path, junit }: OutputSettings, io: Io): void {
   if (path === undefined) return;
   const stats = checkWritable('--summary', path, 'summary.md');
   // Both reports can go to one device, such as /dev/stdout, but in a file the second would replace the first.
@@ -24,7 +26,7 @@ export function prepareSummary({ summary: path, junit }: RunSettings, io: Io): v
 }
 
 /** Writes the summary of a batch. Appends to GitHub's step summary, because other programs also write to that file. */
-export function writeSummary(results: BatchResults, { summary: path }: RunSettings, io: Io): void {
+export function writeSummary(results: BatchResults, { summary: path }: OutputSettings, io: Io): void {
   if (path === undefined) return;
   const entries = sanitizeStrings(toSummaryEntries(results, io.cwd));
   if (!isGithubStepSummary(path, io)) {
@@ -40,17 +42,17 @@ function isGithubStepSummary(path: string, { env }: Io): boolean {
 }
 
 function toSummaryEntries({ outcomes, rejected }: BatchResults, cwd: string): readonly BatchSummaryEntry[] {
-  const stripProgramName = (errorOutput: string): string =>
-    [firstErrorLine(errorOutput), ...errorOutput.split('\n').slice(1)].map(replaceControlCharacters).join('\n');
+  const toMessage = (error: SerializedError): string => replaceControlCharacters(formatError(error, ''));
   return [
-    ...rejected.map(({ file, errorOutput }) => ({
-      label: file,
-      message: stripProgramName(errorOutput),
-    })),
-    ...outcomes.map(({ plannedRun: { label }, finished, note, errorOutput = '' }) => {
-      if (finished === undefined) return { label, message: errorOutput === '' ? note : stripProgramName(errorOutput) };
-      const { report, directory } = finished;
-      return { label, report, path: shortenPath(findReportPath(directory), cwd) };
+    ...rejected.map(({ file, error }) => ({ label: file, message: toMessage(error) })),
+    ...outcomes.map((outcome) => {
+      const { label } = outcome.run;
+      if (outcome.type === 'cancelled') return { label, message: MISSING_RESULT_NOTES.cancelled };
+      if (outcome.type !== 'finished') return { label, message: toMessage(outcome.error) };
+      const { verdict, checks } = outcome.readReport();
+      const failedChecks = checks.flatMap(({ name, outcome }) => (outcome === 'fail' ? [{ name, outcome }] : []));
+      const path = shortenPath(findReportPath(outcome.directory), cwd);
+      return { label, report: { verdict, checks: failedChecks }, path };
     }),
   ];
 }

@@ -1,17 +1,28 @@
-import { formatAssignments } from '../../../runner/read/planned-runs.ts';
-import { firstErrorLine, type RejectedScenario } from '../batch/rejected-scenario.ts';
-import type { PlannedRunOutcome } from '../batch/run-queue.ts';
 import type { NotRun } from '../../../history/history-data.ts';
+import { summarizeError } from '../../print-error.ts';
+import type { RejectedScenario } from '../batch/rejected-scenario.ts';
+import type { MissingOutcome } from './outcomes.ts';
 
 /** Identifies a run without a result, and gives the reason. The JUnit file and the run history both list such runs. */
 type NotRunDescription = Required<Omit<NotRun, 'invokedAt'>>;
 
-export function describeRejected({ scenario, file, errorOutput }: RejectedScenario): NotRunDescription {
-  return { scenario, file, variant: [], seed: null, reason: firstErrorLine(errorOutput) };
+export const MISSING_RESULT_NOTES: Readonly<Record<MissingOutcome['type'], string>> = {
+  rejected: 'did not run',
+  lost: 'no result',
+  cancelled: 'not started: interrupted',
+};
+
+export function describeRejected({ scenario, file, error }: RejectedScenario): NotRunDescription {
+  return { scenario, file, variant: [], seed: null, reason: summarizeError(error) };
 }
 
-export function describeNotRun({ plannedRun, note, errorOutput = '' }: PlannedRunOutcome): NotRunDescription {
-  const { name: scenario, file, seed } = plannedRun.inputs.plan;
-  const reason = errorOutput === '' ? note : firstErrorLine(errorOutput);
-  return { scenario, file, variant: formatAssignments(plannedRun.set), seed, reason };
+export function describeNotRun({ type, run, error }: MissingOutcome): NotRunDescription {
+  const { scenario, file, variant, seed } = run;
+  return {
+    scenario,
+    file,
+    variant,
+    seed,
+    reason: type === 'cancelled' ? MISSING_RESULT_NOTES[type] : summarizeError(error),
+  };
 }

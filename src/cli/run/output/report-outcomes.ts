@@ -1,4 +1,4 @@
-import { realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { toSafeJson } from '../../../errors/chaos-error.ts';
 import { groupBy } from '../../../collections/group-by.ts';
@@ -13,12 +13,15 @@ import {
 } from '../../../report/run-table.ts';
 import type { Io } from '../../io.ts';
 import { readPageAssets } from '../../../runner/evaluate-run-directory.ts';
-import { shortenPath } from '../../../runner/run-directory.ts';
-import type { FinishedRun } from '../../../runner/run.ts';
+import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
+import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
+import type { Report } from '../../../report/report.ts';
+import { tableFileNames } from '../../../report/table-files.ts';
+import { isRunDirectory, isSummaryDirectory } from '../../../runner/bound/bound-entries.ts';
 import { formatBatchJunit } from './batch-junit.ts';
-import { formatProblemRuns, formatPassedSummary, type BatchResults } from './format-outcomes.ts';
-import type { RunSettings } from '../run-settings.ts';
-import { tableFileNames } from './table-files.ts';
+import { formatProblemRuns, formatPassedSummary } from './format-outcomes.ts';
+import { listFinished, type BatchResults, type FinishedOutcome } from './outcomes.ts';
+import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
 
 /**
@@ -38,60 +41,88 @@ export function prepareJunit(path: string): void {
   }
 }
 
-/**
- * Reports the results of one or more runs as terminal tables, JSON and JUnit. The batch directory is undefined for a
- * single run.
- */
-export function reportOutcomes(
-  { outcomes, rejected }: BatchResults,
-  settings: RunSettings,
-  batchDirectory: string | undefined,
-  io: Io,
-): void {
-  const finished = outcomes.flatMap((outcome) => outcome.finished ?? []);
-  const isEmptyBatch = outcomes.length + rejected.length === 0;
-  if (settings.json && (outcomes.length > 1 || finished.length > 0 || isEmptyBatch)) {
-    const reports = finished.map((item) => item.report);
-    io.out(toSafeJson(outcomes.length === 1 ? reports[0] : reports));
-  }
-  if (settings.junit !== undefined) {
-    writeFileSync(settings.junit, formatBatchJunit(outcomes, rejected, io.cwd));
-  }
+/** Removes the junit.xml of an old run. If the new run is rejected, a CI job would treat the old file as its result. */
+export function removeStaleJunit(directory: string): void {
+  if (!isRunDirectory(directory)) return;
+  readOrDefault(undefined, () => rmSync(join(directory, 'junit.xml'), { force: true }));
+}
+
+/** Reports the results of one or more runs as terminal tables, JSON and JUnit. */
+export function reportOutcomes(results: BatchResults, settings: OutputSettings, io: Io): void {
+  const { outcomes, rejected, batchDirectory } = results;
+  const finished = listFinished(outcomes);
+  if (settings.json) printJson(results, io);
+  if (settings.junit !== undefined) writeParts(settings.junit, formatBatchJunit(results, io.cwd));
   const tables = batchDirectory === undefined ? [] : buildTables(finished, batchDirectory);
   if (batchDirectory !== undefined) writeTables(batchDirectory, tables);
   if (settings.json) return;
-  if (outcomes.length + rejected.length < 2) {
+  if (batchDirectory === undefined && outcomes.length + rejected.length < 2) {
     printOpenHint(finished[0], io);
     return;
   }
   const columns = io.outIsTty ? process.stdout.columns : undefined;
   const blocks = [
-    formatProblemRuns({ outcomes, rejected }, io),
+    formatProblemRuns(results, io),
     ...tables.map((item) => renderRunTableText(item, columns).trimEnd()),
-    formatPassedSummary({ outcomes, rejected }),
+    formatPassedSummary(results),
     batchDirectory === undefined ? '' : formatLabeledLine('runs', batchDirectory),
   ];
   io.out(`${blocks.filter((block) => block !== '').join('\n\n')}\n`);
 }
 
+/** Prints the report of a single run, or an array for a batch. */
+function printJson({ outcomes, rejected, batchDirectory }: BatchResults, io: Io): void {
+  const finished = listFinished(outcomes);
+  if (batchDirectory === undefined && outcomes.length + rejected.length > 0) {
+    for (const report of readReports(finished)) io.out(toSafeJson(report));
+    return;
+  }
+  let separator = '[';
+  for (const report of readReports(finished)) {
+    io.out(`${separator}${toSafeJson([report]).slice('['.length, -'\n]\n'.length)}`);
+    separator = ',';
+  }
+  io.out(finished.length === 0 ? '[]\n' : '\n]\n');
+}
+
+function* readReports(runs: readonly FinishedOutcome[]): Generator<Report, void> {
+  for (const { readReport } of runs) yield readReport();
+}
+
+function writeParts(path: string, parts: Iterable<string>): void {
+  const fd = openSync(path, 'w');
+  try {
+    for (const part of parts) writeFileSync(fd, part);
+  } catch (error) {
+    // An error from an open file descriptor does not include the path.
+    throw error instanceof Error ? Object.assign(error, { path }) : error;
+  } finally {
+    closeSync(fd);
+  }
+}
+
 /** Prints the `chaos open` command, but only in a terminal. It is useless in a CI log. */
-function printOpenHint(run: FinishedRun | undefined, io: Io): void {
+function printOpenHint(run: FinishedOutcome | undefined, io: Io): void {
   if (run === undefined || !io.outIsTty) return;
   const command = formatShellCommand(['chaos', 'open', shortenPath(run.directory, io.cwd)]);
   io.out(`${formatLabeledLine('open', command)}\n`);
 }
 
 /** Builds a table for each scenario that ran more than once. */
-function buildTables(finished: readonly FinishedRun[], batchDirectory: string): readonly RunTable[] {
-  return [...groupBy(finished, ({ report }) => report.run.scenario).values()]
+function buildTables(finished: readonly FinishedOutcome[], batchDirectory: string): readonly RunTable[] {
+  return [...groupBy(finished, ({ run }) => run.scenario).values()]
     .filter((group) => group.length > 1)
     .map((group) => buildTable(group, batchDirectory));
 }
 
-function buildTable(runs: readonly FinishedRun[], batchDirectory: string): RunTable {
-  const reports = runs.map(({ report }) => report);
-  const links = runs.map(({ directory }) => relative(batchDirectory, join(directory, 'report.html')));
-  return buildRunTable(reports, links);
+function buildTable(runs: readonly FinishedOutcome[], batchDirectory: string): RunTable {
+  const links = runs.map(({ directory }) =>
+    relative(
+      batchDirectory,
+      isSummaryDirectory(directory) ? findReportPath(directory) : join(directory, 'report.html'),
+    ),
+  );
+  return buildRunTable(readReports(runs), links);
 }
 
 /** Writes the tables next to the run directories. */

@@ -10,17 +10,18 @@ import { addDashboardLink } from '../../../runner/link-dashboard.ts';
 import { DEFAULT_REPORTS_DIRECTORY, shortenPath } from '../../../runner/run-directory.ts';
 import { writeDashboard } from '../../../runner/write-dashboard.ts';
 import type { Io } from '../../io.ts';
-import type { RunSettings } from '../run-settings.ts';
-import type { BatchResults } from './format-outcomes.ts';
+import type { OutputSettings } from '../run-settings.ts';
+import { listFinished, listMissing, type BatchResults } from './outcomes.ts';
 
 /**
  * Updates the dashboard after a batch. A failure to write it is printed, and does not affect the result of the runs.
  * @returns the shortest form of its path, or undefined if there is no dashboard
  */
-export function updateDashboardAfterBatch(results: BatchResults, settings: RunSettings, io: Io): string | undefined {
-  const isBatch = results.outcomes.length > 1;
-  const hasFinishedRun = results.outcomes.some(({ finished }) => finished !== undefined);
-  const wasStoppedBeforeAnyRun = !hasFinishedRun && results.outcomes.some(({ errorOutput = '' }) => errorOutput === '');
+export function updateDashboardAfterBatch(results: BatchResults, settings: OutputSettings, io: Io): string | undefined {
+  const isBatch = results.batchDirectory !== undefined;
+  const finished = listFinished(results.outcomes);
+  const hasFinishedRun = finished.length > 0;
+  const wasStoppedBeforeAnyRun = !hasFinishedRun && results.outcomes.some(({ type }) => type === 'cancelled');
   // Runs that never started are recorded in the history, with two exceptions: a single new scenario that was rejected
   // (probably a typo), and a command that was interrupted immediately. A scenario that has run before is always
   // recorded, so that its old result does not count as the latest.
@@ -32,21 +33,21 @@ export function updateDashboardAfterBatch(results: BatchResults, settings: RunSe
   const holdsSeveralRuns = isBatch || (!hasFinishedRun && hasHistory(settings, io));
   const dashboardPath = updateDashboard({ out: settings.out, isBatch: holdsSeveralRuns }, notRun, io);
   // The first reports in a directory are written before the dashboard exists, so add their dashboard links now.
-  for (const { finished } of results.outcomes) {
-    if (dashboardPath !== undefined && finished !== undefined) addDashboardLink(finished.directory);
-  }
+  if (dashboardPath !== undefined) for (const { directory } of finished) addDashboardLink(directory);
   return dashboardPath;
 }
 
 function hasRunBefore(notRun: readonly NotRun[], root: string | undefined): boolean {
   if (notRun.length === 0 || root === undefined) return false;
-  return [...readHistoryLines(root).runs.values()].some(({ run }) =>
-    notRun.some(({ scenario, file }) => run.scenario === scenario || run.file === file),
+  const scenarios = new Set(notRun.map(({ scenario }) => scenario));
+  const files = new Set(notRun.map(({ file }) => file));
+  return [...readHistoryLines(root).runs.values()].some(
+    ({ run }) => scenarios.has(run.scenario) || files.has(run.file),
   );
 }
 
 /** Returns true if `--out` is a directory of runs from an earlier command. */
-function hasHistory({ out }: RunSettings, io: Io): boolean {
+function hasHistory({ out }: OutputSettings, io: Io): boolean {
   return out !== undefined && exists(resolve(io.cwd, out, HISTORY_FILE));
 }
 
@@ -83,9 +84,7 @@ export function findReportsRoot(out: string | undefined, isBatch: boolean, cwd: 
 }
 
 function listNotRun({ outcomes, rejected }: BatchResults): readonly NotRun[] {
-  const invocationTimes = outcomes.flatMap(({ finished }) => finished?.report.run.invokedAt ?? []);
-  const invokedAt = invocationTimes[0] ?? new Date().toISOString();
-  const outcomesWithoutResult = outcomes.filter(({ finished }) => finished === undefined);
-  const descriptions = [...rejected.map(describeRejected), ...outcomesWithoutResult.map(describeNotRun)];
+  const invokedAt = listFinished(outcomes)[0]?.readReport().run.invokedAt ?? new Date().toISOString();
+  const descriptions = [...rejected.map(describeRejected), ...listMissing(outcomes).map(describeNotRun)];
   return descriptions.map(({ reason, ...run }) => ({ ...run, invokedAt, reason }));
 }

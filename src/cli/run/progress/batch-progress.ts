@@ -13,8 +13,8 @@ export interface BatchProgress extends Disposable {
   readonly io: Io;
   /** Returns the progress listener for a run. */
   trackRun(label: string, run: RunFile): RunProgress;
-  /** Reports a run that has finished or will not start. */
-  reportFinished(line: string): void;
+  /** Reports a run that has finished or will not start. A reused run does not count for the estimate of the time left. */
+  reportFinished(line?: string, isReused?: boolean): void;
 }
 
 export async function openBatchProgress(totalRuns: number, io: Io, quiet: boolean): Promise<BatchProgress> {
@@ -34,12 +34,13 @@ function createBatchProgress(totalRuns: number, screen: Screen, io: Io): BatchPr
   const activeRuns = new Map<string, RunTracker>();
   const printedKernelChoices = new Set<string>();
   let finishedCount = 0;
+  let executedCount = 0;
   const formatTotals = (): string => {
     const elapsedMs = performance.now() - startMs;
     const remaining =
-      finishedCount === 0
+      executedCount === 0
         ? ''
-        : `, about ${formatClockDuration((elapsedMs / finishedCount) * (totalRuns - finishedCount))} left`;
+        : `, about ${formatClockDuration((elapsedMs / executedCount) * (totalRuns - finishedCount))} left`;
     return `${finishedCount} of ${totalRuns} runs done; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
   };
   const formatRunLine = ([label, tracker]: readonly [string, RunTracker]): string => {
@@ -79,8 +80,10 @@ function createBatchProgress(totalRuns: number, screen: Screen, io: Io): BatchPr
         [Symbol.dispose]: () => void activeRuns.delete(label),
       };
     },
-    reportFinished(line) {
+    reportFinished(line, isReused = false) {
       finishedCount += 1;
+      if (!isReused) executedCount += 1;
+      if (line === undefined) return;
       // Truncate the line only in a terminal. A log file gets the full line.
       updates.print(screen.isLive ? truncateLine(line, screen.columns) : line);
     },

@@ -3,7 +3,7 @@ import { withUniqueNames } from '../../../../src/runner/read/planned-runs.ts';
 
 describe('withUniqueNames', () => {
   it('gives runs with the same name separate directories', () => {
-    const plannedRun = (name, file) => ({ name, label: name, inputs: { scenario: { file } } });
+    const plannedRun = (name, file) => ({ name, label: name, file });
     const plannedRuns = [
       plannedRun('wan-1', 'a.yml'),
       plannedRun('wan-1', 'copy of a.yml'),

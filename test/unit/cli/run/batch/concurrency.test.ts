@@ -1,14 +1,19 @@
 import assert from 'node:assert/strict';
-import { chooseConcurrency, chooseStartOrder } from '../../../../../src/cli/run/batch/concurrency.ts';
+import { createRunnerExecutor } from '../../../../../src/batch/runner-executor.ts';
+import { chooseJobs, chooseStartOrder, countParallelRuns } from '../../../../../src/cli/run/batch/concurrency.ts';
 
 const plannedRun = (attached?: object, routers = 2) => {
   const nodes = Array.from({ length: routers }, () => ({ mappedImage: 'frr' }));
-  return { inputs: { plan: { needs: { netem: false }, topology: { attached, nodes } } } };
+  return { plan: { needs: { netem: false }, topology: { attached, nodes } } };
 };
+const chooseConcurrency = (runs, settings, capacity) =>
+  countParallelRuns({ runs, samples: runs }, [
+    createRunnerExecutor({ getMachineCapacity: () => capacity }, chooseJobs(settings)),
+  ]);
 const fourRuns = Array.from({ length: 4 }, () => plannedRun());
 const machine = { cores: 3, freeMb: 2 ** 15 };
 
-describe('chooseConcurrency', () => {
+describe('countParallelRuns', () => {
   // Each row has a title, the planned runs, the options, the machine's capacity and the expected concurrency.
   const cases = [
     ['starts one run per core', fourRuns, {}, machine, 3],
@@ -31,15 +36,11 @@ describe('chooseConcurrency', () => {
 });
 
 describe('chooseStartOrder', () => {
-  const run = (longestNs, nodes) => ({
-    inputs: {
-      plan: { longestNs, ready: { holdNs: 0 }, topology: { nodes: Array.from({ length: nodes }) } },
-    },
-  });
+  const run = (labTimeNs, nodeCount) => ({ estimate: { labTimeNs, nodeCount } });
   const plannedRuns = [run(10, 2), run(10, 9), run(50, 2), run(10, 2)];
 
   it('starts the longest parallel run first, and keeps the order of equal runs', () =>
-    assert.deepEqual(chooseStartOrder(plannedRuns, 2), [2, 1, 0, 3]));
+    assert.deepEqual(chooseStartOrder(plannedRuns, true), [2, 1, 0, 3]));
 
-  it('keeps the order of sequential runs', () => assert.deepEqual(chooseStartOrder(plannedRuns, 1), [0, 1, 2, 3]));
+  it('keeps the order of sequential runs', () => assert.deepEqual(chooseStartOrder(plannedRuns, false), [0, 1, 2, 3]));
 });

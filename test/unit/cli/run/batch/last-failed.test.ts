@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { planLastFailed } from '../../../../../src/cli/run/batch/last-failed.ts';
-import { toRunRequest } from '../../../../../src/cli/run/batch/run-with-retries.ts';
 import { renderReports } from '../../../../../src/report/render-reports.ts';
 import { writeDashboard } from '../../../../../src/runner/write-dashboard.ts';
 import { useTempDirectory } from '../../../../scratch.ts';
@@ -62,9 +61,9 @@ describe('--last-failed', () => {
     const file = 'scenarios/missing.yml';
     const notRun = { scenario: 'missing', file, variant: [], seed: null, invokedAt: batchStart(2), reason: 'r' };
     writeDashboard(directory.path(), [notRun]);
-    const { plannedRuns, rejected } = await planLastFailed(settings(), io);
+    const { runs, rejected } = await planLastFailed(settings(), io);
     assert.deepEqual(
-      plannedRuns.map(({ inputs }) => [inputs.plan.name, inputs.plan.seed]),
+      runs.map(({ scenario, seed }) => [scenario, seed]),
       [
         ['two-nodes', 9],
         ['two-nodes', 3],
@@ -82,11 +81,14 @@ describe('--last-failed', () => {
     writeRun('a', 1, { outcome: 'fail', place: { kernel: 'host', clock: 'real', noFaults: true } });
     writeRun('b', 1, { outcome: 'fail', seed: 2, minute: 5 });
     writeRun('c', 1, { outcome: 'pass', seed: 3, minute: 10 });
-    const { plannedRuns, settings: rerunSettings } = await planLastFailed(settings(), io);
+    const { runs } = await planLastFailed(settings(), io);
     assert.deepEqual(
-      plannedRuns
-        .map((plannedRun) => toRunRequest(plannedRun, rerunSettings))
-        .map(({ plan, place, noFaults }) => [plan.seed, place.kernel, place.clock, noFaults]),
+      (await Promise.all(runs.map((rerun) => rerun.plan()))).map(({ plan, place, noFaults }) => [
+        plan.seed,
+        place.kernel,
+        place.clock,
+        noFaults,
+      ]),
       [
         [1, 'host', 'real', true],
         [2, 'embedded', 'warp', false],
@@ -98,11 +100,11 @@ describe('--last-failed', () => {
     await assert.rejects(planLastFailed(settings(), io), /there are no runs in /);
     writeRun('a', 1, { outcome: 'fail' });
     writeRun('b', 2, { outcome: 'pass' });
-    assert.deepEqual((await planLastFailed(settings(), io)).plannedRuns, []);
+    assert.deepEqual((await planLastFailed(settings(), io)).runs, []);
     assert.match(messages.join(''), /Nothing to rerun/u);
   });
 
-  const names = ({ plannedRuns }) => plannedRuns.map(({ inputs: { plan } }) => `${plan.name} ${plan.seed}`);
+  const names = ({ runs }) => runs.map(({ scenario, seed }) => `${scenario} ${seed}`);
 
   it('still selects a failure after another scenario was rerun', async () => {
     writeRun('a', 1, { outcome: 'fail' });
@@ -118,7 +120,7 @@ describe('--last-failed', () => {
     writeRun('a', 2, { outcome: 'pass', seed: 8 });
     const selected = await planLastFailed(settings(), io);
     assert.deepEqual(names(selected), ['two-nodes 7']);
-    assert.equal(toRunRequest(selected.plannedRuns[0], selected.settings).noFaults, true);
+    assert.equal((await selected.runs[0].plan()).noFaults, true);
   });
 
   it('reports a FILE that does not exist instead of finding nothing to rerun', async () => {
@@ -129,11 +131,11 @@ describe('--last-failed', () => {
 
   it('does not repeat a deleted scenario with the bundled scenario of the same name', async () => {
     writeRun('a', 1, { outcome: 'fail' });
-    const { plannedRuns, rejected } = await planLastFailed(settings(), {
+    const { runs, rejected } = await planLastFailed(settings(), {
       ...io,
       cwd: directory.path(),
     });
-    assert.deepEqual(plannedRuns, []);
+    assert.deepEqual(runs, []);
     assert.deepEqual(
       rejected.map((entry) => entry.file),
       ['scenarios/two-nodes.yml'],
@@ -142,7 +144,7 @@ describe('--last-failed', () => {
 
   it('rejects --no-faults unless the failed runs were control runs', async () => {
     writeRun('a', 1, { outcome: 'fail', place: { noFaults: true } });
-    assert.equal((await planLastFailed(settings({ 'no-faults': true }), io)).plannedRuns.length, 1);
+    assert.equal((await planLastFailed(settings({ 'no-faults': true }), io)).runs.length, 1);
     writeRun('b', 2, { outcome: 'fail', seed: 2, place: { noFaults: false } });
     await assert.rejects(planLastFailed(settings({ 'no-faults': true }), io), /--no-faults cannot be used/u);
   });
@@ -155,9 +157,9 @@ describe('--last-failed', () => {
   it('narrows the selection to the given files, and rejects --seeds', async () => {
     writeRun('a', 1, { outcome: 'fail' });
     const otherFile = await planLastFailed(settings({ file: ['scenarios/flaky-wan.yml'] }), io);
-    assert.deepEqual(otherFile.plannedRuns, []);
+    assert.deepEqual(otherFile.runs, []);
     const sameFile = await planLastFailed(settings({ file: ['./scenarios/two-nodes.yml'] }), io);
-    assert.equal(sameFile.plannedRuns.length, 1);
+    assert.equal(sameFile.runs.length, 1);
     assert.equal(sameFile.settings.out, join(directory.path(), 'two-nodes-1'));
     await assert.rejects(planLastFailed(settings({ seeds: '1..3' }), io), /--seeds cannot be used with --last-failed/u);
   });

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { planBatch } from '../../../../../src/cli/run/batch/plan-batch.ts';
+import { useTempDirectory } from '../../../../scratch.ts';
 import { createFakeIo } from '../fake-io.ts';
 
 describe('planBatch', () => {
@@ -13,4 +16,30 @@ describe('planBatch', () => {
       await assert.rejects(planBatch(settings, createFakeIo().io), { code: 'usage', message });
     });
   }
+
+  describe('with a large sweep', () => {
+    const { path } = useTempDirectory();
+    const plan = (sweep: string) => {
+      const file = join(path(), 'sweep.yml');
+      writeFileSync(join(path(), 'lab.yml'), readFileSync('labs/two-nodes/two-nodes.clab.yml'));
+      const timeline = 'timeline: [{ id: a, at: 10s - $early, for: 1s, black-hole: { link: wire } }]';
+      writeFileSync(file, `name: sweep\nlab: lab.yml\nparams: { early: 0s }\nsweep: ${sweep}\n${timeline}\n`);
+      return planBatch({ file: [file], tag: [], set: [], image: [], driver: 'netns' }, createFakeIo().io);
+    };
+
+    it('plans a sample in advance, and the others from the files that it read first', async () => {
+      const { runs, samples, rejected } = await plan('{ seeds: 1..10000 }');
+      assert.deepEqual(rejected, []);
+      assert.equal(runs.length, 10_000);
+      assert.ok(samples.length <= 24);
+      writeFileSync(join(path(), 'lab.yml'), 'edited in the meantime');
+      const request = await runs[4].plan();
+      assert.deepEqual([request.plan.seed, request.labText], [5, samples[0].labText]);
+    });
+
+    it('rejects the scenario if the end of a range is invalid', async () => {
+      const { runs, rejected } = await plan('{ early: { from: 0s, to: 10010ms, step: 10ms } }');
+      assert.deepEqual([runs.length, rejected[0].error.code], [0, 'invalid']);
+    });
+  });
 });

@@ -1,26 +1,20 @@
 import assert from 'node:assert/strict';
 import { XMLParser } from 'fast-xml-parser';
 import { formatBatchJunit } from '../../../../../src/cli/run/output/batch-junit.ts';
-import type { RejectedScenario } from '../../../../../src/cli/run/batch/rejected-scenario.ts';
-import type { PlannedRunOutcome } from '../../../../../src/cli/run/batch/run-queue.ts';
+import { ChaosError } from '../../../../../src/errors/chaos-error.ts';
 import { renderReports } from '../../../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
 
-function makeOutcome(seed: number, overrides: Partial<PlannedRunOutcome> = {}): PlannedRunOutcome {
-  const plan = { name: 'flaky-wan', file: 'scenarios/flaky-wan.yml', seed };
-  const plannedRun = {
-    label: '',
-    name: '',
-    set: {},
-    inputs: { plan },
-  } as unknown as PlannedRunOutcome['plannedRun'];
-  return { plannedRun, code: 0, finished: undefined, note: '', ...overrides };
+const makeOutcome = (seed: number, fields) => ({
+  run: { scenario: 'flaky-wan', file: 'scenarios/flaky-wan.yml', seed, variant: [] },
+  ...fields,
+});
+
+function finished(seed: number, report = renderReports(flakyWanRun(seed)).report) {
+  return { type: 'finished', readReport: () => report, directory: `/ci/out/${seed}` };
 }
 
-const finished = (seed: number): Partial<PlannedRunOutcome> =>
-  ({
-    finished: { report: renderReports(flakyWanRun(seed)).report, directory: `/ci/out/${seed}` },
-  }) as Partial<PlannedRunOutcome>;
+const formatJunit = (outcomes, rejected) => [...formatBatchJunit({ outcomes, rejected }, '/ci')].join('');
 
 interface ParsedTestCase {
   readonly '@name': string;
@@ -32,14 +26,14 @@ interface ParsedTestCase {
   };
 }
 
-function parseJunit(outcomes: readonly PlannedRunOutcome[], rejected: readonly RejectedScenario[] = []) {
+function parseJunit(outcomes, rejected = []) {
   const parser = new XMLParser({
     ignoreAttributes: false,
     attributeNamePrefix: '@',
     parseAttributeValue: false,
     isArray: (name) => name === 'testcase' || name === 'testsuite',
   });
-  const { testsuites } = parser.parse(formatBatchJunit(outcomes, rejected, '/ci'), true) as {
+  const { testsuites } = parser.parse(formatJunit(outcomes, rejected), true) as {
     testsuites: Record<string, string> & { testsuite?: { testcase: ParsedTestCase[] }[] };
   };
   const cases = (testsuites.testsuite ?? []).flatMap(({ testcase }) => testcase);
@@ -57,13 +51,16 @@ describe('formatBatchJunit', () => {
   });
 
   it('reports an error with the reason for each requested run that did not run', () => {
-    const errorOutput = 'bad.yml:3:4: expected a duration\nchaos: a problem in bad.yml';
+    const problems = [{ position: { file: 'bad.yml', line: 3, column: 4 }, message: 'expected a duration' }];
     const { root, cases } = parseJunit(
       [
-        makeOutcome(1, { note: 'did not run', errorOutput: 'chaos: nft is missing\n  hint: ./setup' }),
-        makeOutcome(2, { note: 'not started: interrupted' }),
+        makeOutcome(1, {
+          type: 'rejected',
+          error: new ChaosError('cannot-run-here', 'nft is missing', { hint: './setup' }),
+        }),
+        makeOutcome(2, { type: 'cancelled' }),
       ],
-      [{ scenario: 'bad', file: 'bad.yml', code: 64, errorOutput }],
+      [{ scenario: 'bad', file: 'bad.yml', error: new ChaosError('invalid', 'a problem in bad.yml', { problems }) }],
     );
     assert.deepEqual(
       cases.map((testCase) => [
@@ -87,18 +84,11 @@ describe('formatBatchJunit', () => {
     const [check] = report.checks;
     assert.ok(check !== undefined);
     const withBidiControl = { ...report, checks: [{ ...check, name: 'served \u202Eton' }] };
-    const [, checkCase] = parseJunit([
-      makeOutcome(1, { finished: { report: withBidiControl, directory: '/ci/out/1' } } as never),
-    ]).cases;
+    const [, checkCase] = parseJunit([makeOutcome(1, finished(1, withBidiControl))]).cases;
     assert.equal(checkCase?.['@name'], 'served \uFFFDton');
-    const errorOutput = 'bad \u202E.yml is not a scenario';
-    const rejected: RejectedScenario = {
-      scenario: 'bad \u202E',
-      file: 'bad \u202E.yml',
-      code: 64,
-      errorOutput,
-    };
-    assert.doesNotMatch(formatBatchJunit([], [rejected], '/ci'), /\u202E/u);
+    const error = new ChaosError('invalid', 'bad \u202E.yml is not a scenario');
+    const rejected = { scenario: 'bad \u202E', file: 'bad \u202E.yml', error };
+    assert.doesNotMatch(formatJunit([], [rejected]), /\u202E/u);
   });
 
   it('includes the run directory in each test case, and marks reused runs', () => {
@@ -114,6 +104,6 @@ describe('formatBatchJunit', () => {
   });
 
   it('returns an empty document for no runs', () => {
-    assert.match(formatBatchJunit([], [], '/ci'), /<testsuites name="chaos" tests="0"/);
+    assert.match(formatJunit([], []), /<testsuites name="chaos" tests="0"/);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { formatProblemRuns, formatPassedSummary } from '../../../../../src/cli/run/output/format-outcomes.ts';
-import type { PlannedRunOutcome } from '../../../../../src/cli/run/batch/run-queue.ts';
+import { ChaosError } from '../../../../../src/errors/chaos-error.ts';
 import { renderReports } from '../../../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
 import { createFakeIo } from '../fake-io.ts';
@@ -8,19 +8,21 @@ import { createFakeIo } from '../fake-io.ts';
 const { report } = renderReports(flakyWanRun(1));
 const { io } = createFakeIo();
 
-function finishedRun(seed: number, outcome = 'fail', overrides: Partial<PlannedRunOutcome> = {}): PlannedRunOutcome {
+function finishedRun(seed: number, outcome = 'fail', overrides = {}) {
   const verdict = { ...report.verdict, outcome, answer: `Recovered after ${String(seed)} s` };
-  const finished = { report: { ...report, verdict }, directory: `/out/x-${String(seed)}`, internalErrorLog: null };
   return {
-    plannedRun: { label: `x seed ${String(seed)}` },
+    type: 'finished',
+    run: { label: `x seed ${String(seed)}` },
     code: 0,
-    finished,
-    note: '',
+    outcome,
+    directory: `/out/x-${String(seed)}`,
+    readReport: () => ({ ...report, verdict }),
+    isBug: false,
     ...overrides,
-  } as unknown as PlannedRunOutcome;
+  };
 }
 
-const toResults = (outcomes: readonly PlannedRunOutcome[]) => ({ outcomes, rejected: [] });
+const toResults = (outcomes) => ({ outcomes, rejected: [] });
 
 describe('the summary of a batch', () => {
   it('lists failed runs with their answer, failed checks and report path', () => {
@@ -41,8 +43,15 @@ describe('the summary of a batch', () => {
     assert.equal(formatPassedSummary(results), '');
   });
 
+  it('lists the first 100 runs that did not pass, and counts the others', () => {
+    const lines = formatProblemRuns(toResults(Array.from({ length: 130 }, (_, seed) => finishedRun(seed))), io).split(
+      '\n',
+    );
+    assert.deepEqual([lines.length, lines.at(-1)], [201, 'and 30 more runs that did not pass']);
+  });
+
   it('prints a shared reason for not running once, and does not count those runs as passed', () => {
-    const notStarted = { finished: undefined, note: 'not started: interrupted' };
+    const notStarted = { type: 'cancelled' };
     const results = toResults([
       finishedRun(1, 'pass'),
       finishedRun(2, 'pass', notStarted),
@@ -50,21 +59,21 @@ describe('the summary of a batch', () => {
     ]);
     assert.equal(formatProblemRuns(results, io), 'NOT RUN  2 runs  not started: interrupted');
     assert.equal(formatPassedSummary(results), '1 of 3 runs passed.');
-    const unwritten = toResults([finishedRun(1, 'pass', { note: 'reports not written' })]);
+    const unwritten = toResults([finishedRun(1, 'pass', { problem: 'reports not written' })]);
     assert.match(formatProblemRuns(unwritten, io), /^pass {2}x seed 1 .*\(reports not written\)/);
   });
 
   it('does not nest parentheses in a note', () => {
     const note = 'kept from an interrupted batch (started 2026)';
-    const failed = toResults([{ ...finishedRun(1), note, reuseNote: note }]);
+    const failed = toResults([{ ...finishedRun(1), reuseNote: note }]);
     assert.match(formatProblemRuns(failed, io), / \(kept from an interrupted batch, started 2026\)\n/);
   });
 
   it('lists an unreadable scenario and a reused run', () => {
-    const rejected = [{ scenario: 'bad', file: 'bad.yml', code: 64, errorOutput: 'chaos: bad.yml:1:1: invalid' }];
+    const rejected = [{ scenario: 'bad', file: 'bad.yml', error: new ChaosError('invalid', 'bad.yml:1:1: invalid') }];
     assert.equal(formatProblemRuns({ outcomes: [], rejected }, io), 'NOT RUN  bad.yml  bad.yml:1:1: invalid');
     const note = 'kept from an interrupted batch (started 2026)';
-    const reused = toResults([finishedRun(1, 'pass', { note, reuseNote: note }), finishedRun(2, 'pass')]);
+    const reused = toResults([finishedRun(1, 'pass', { reuseNote: note }), finishedRun(2, 'pass')]);
     assert.equal(formatProblemRuns(reused, io), '');
     assert.equal(formatPassedSummary(reused), `Both runs passed.\nx seed 1  ${note}`);
   });

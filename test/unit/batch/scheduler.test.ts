@@ -1,19 +1,23 @@
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Interrupts } from '../../../src/runner/interrupts.ts';
-import { Scheduler } from '../../../src/runner/scheduler.ts';
+import { createRunnerExecutor } from '../../../src/batch/runner-executor.ts';
+import { Scheduler } from '../../../src/batch/scheduler.ts';
+import { estimateDemand } from '../../../src/runner/machine-capacity.ts';
 
 const nodes = Array.from({ length: 2 }, () => ({ mappedImage: 'frr' }));
-const plan = { needs: {}, topology: { nodes } } as never;
-const onExistingLab = { needs: {}, topology: { nodes, attached: { lab: 'x' } } } as never;
+const plan = estimateDemand({ needs: {}, topology: { nodes } });
+const onExistingLab = estimateDemand({ needs: {}, topology: { nodes, attached: { lab: 'x' } } });
+const schedulerFor = (machine) => new Scheduler([createRunnerExecutor({ getMachineCapacity: () => machine })]);
+const none = new Set();
 
 describe('Scheduler', () => {
   /** Ends the runs one by one, and returns the active runs before each one ends. */
   const traceActiveRuns = async (plans: readonly never[], machine) => {
-    const scheduler = new Scheduler(() => machine);
+    const scheduler = schedulerFor(machine);
     const running = new Map<number, Disposable>();
     plans.forEach((runPlan, index) => {
-      void scheduler.acquire(runPlan, new Interrupts()).then((slot) => running.set(index, slot));
+      void scheduler.acquire(runPlan, none, new Interrupts()).then((slot) => running.set(index, slot));
     });
     const trace: string[] = [];
     for (;;) {
@@ -37,14 +41,14 @@ describe('Scheduler', () => {
     it(title, async () => assert.deepEqual(await traceActiveRuns(plans, machine), expected));
 
   it('removes an interrupted run from the queue and starts the next one', async () => {
-    const scheduler = new Scheduler(() => ({ cores: 1, freeMb: 2 ** 15 }));
-    const first = await scheduler.acquire(plan, new Interrupts());
+    const scheduler = schedulerFor({ cores: 1, freeMb: 2 ** 15 });
+    const first = await scheduler.acquire(plan, none, new Interrupts());
     const interrupts = new Interrupts();
-    const second = scheduler.acquire(plan, interrupts);
-    const third = scheduler.acquire(plan, new Interrupts());
+    const second = scheduler.acquire(plan, none, interrupts);
+    const third = scheduler.acquire(plan, none, new Interrupts());
     interrupts.interrupt('SIGINT');
-    await assert.rejects(second, { code: 'interrupted' });
-    await assert.rejects(scheduler.acquire(plan, interrupts), { code: 'interrupted' });
+    assert.equal(await second, undefined);
+    assert.equal(await scheduler.acquire(plan, none, interrupts), undefined);
     first[Symbol.dispose]();
     (await third)[Symbol.dispose]();
   });

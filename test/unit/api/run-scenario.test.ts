@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { run } from '../../../src/runner/run-scenario.ts';
+import { run } from '../../../src/api/run-scenario.ts';
 
 describe('run() rejects with a complete message', () => {
   const invalidCalls: readonly [string, string, object, string, RegExp][] = [

@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import type { BatchEvent, FinishedResult, MissingResult } from '../../../batch/events.ts';
+import type { Report } from '../../../report/report.ts';
+import type { RunIdentity } from '../../../runner/read/planned-runs.ts';
+import { serializeError, type SerializedError } from '../../../runner/serialized-error.ts';
+import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
+import type { RejectedScenario } from '../batch/rejected-scenario.ts';
+import type { RunSettings } from '../run-settings.ts';
+import { ReportStore } from './report-store.ts';
+
+/** The input of the terminal summary, the JUnit file, the Markdown summary and the dashboard. */
+export interface BatchResults {
+  readonly outcomes: readonly RunOutcome[];
+  readonly rejected: readonly RejectedScenario[];
+  /** The parent of the run directories. Undefined for a single run. */
+  readonly batchDirectory?: string | undefined;
+}
+
+export type RunOutcome = FinishedOutcome | MissingOutcome;
+
+export interface FinishedOutcome {
+  readonly type: 'finished';
+  readonly run: RunIdentity;
+  readonly code: number;
+  readonly outcome: Report['verdict']['outcome'];
+  readonly directory: string;
+  readonly readReport: () => Report;
+  /** True if the engine had an internal error. */
+  readonly isBug: boolean;
+  /** A problem with the result that is not in its report, such as 'reports not written'. */
+  readonly problem?: string | undefined;
+  /** Set if the result was reused from an interrupted batch. */
+  readonly reuseNote?: string | undefined;
+}
+
+export interface MissingOutcome {
+  readonly type: MissingResult['type'];
+  readonly run: RunIdentity;
+  readonly code: number;
+  readonly error: SerializedError;
+}
+
+export function listFinished(outcomes: readonly RunOutcome[]): readonly FinishedOutcome[] {
+  return outcomes.filter((outcome) => outcome.type === 'finished');
+}
+
+export function listMissing(outcomes: readonly RunOutcome[]): readonly MissingOutcome[] {
+  return outcomes.filter((outcome) => outcome.type !== 'finished');
+}
+
+export function formatReuseNote({ run }: Report): string {
+  return `kept from an interrupted batch (started ${run.startedAt})`;
+}
+
+interface ExitCodeContext {
+  readonly settings: Pick<RunSettings, 'allow-inconclusive' | 'keep-on-failure'>;
+  /** `exitCode` is set after an interrupt. */
+  readonly interrupts: { readonly exitCode: number | undefined };
+}
+
+/** Turns the events of a batch into one outcome for each run. */
+export class OutcomeCollector<Run extends RunIdentity> {
+  readonly #runs: ReadonlyMap<string, Run>;
+  readonly #context: ExitCodeContext;
+  readonly #outcomes = new Map<string, RunOutcome>();
+  readonly #reports = new ReportStore();
+
+  constructor(runs: readonly Run[], context: ExitCodeContext) {
+    this.#runs = new Map(runs.map((run) => [run.name, run]));
+    this.#context = context;
+  }
+
+  handleEvent(event: BatchEvent): void {
+    if (event.type !== 'result') return;
+    const { result } = event;
+    const run = this.#runs.get(result.name);
+    assert(run !== undefined && !this.#outcomes.has(run.name), `unexpected result for ${result.label}`);
+    this.#outcomes.set(
+      run.name,
+      result.type === 'finished' ? this.#toFinished(run, result) : this.#toMissing(run, result),
+    );
+  }
+
+  listPending(): readonly Run[] {
+    return [...this.#runs.values()].filter(({ name }) => !this.#outcomes.has(name));
+  }
+
+  /** Returns the outcomes in the order of the runs. Every run must have one. */
+  getOutcomes(): readonly RunOutcome[] {
+    return [...this.#runs.keys()].map((name) => this.#outcomes.get(name) ?? assert.fail(`${name} has no result`));
+  }
+
+  #toMissing(run: Run, { type, error: cause }: MissingResult): MissingOutcome {
+    const error = serializeError(cause);
+    const stopCode = this.#context.interrupts.exitCode ?? EXIT.interrupted;
+    const codes = { rejected: exitCodeForError(error.code), lost: EXIT.cannotRunHere, cancelled: stopCode };
+    return { type, run, code: codes[type], error };
+  }
+
+  #toFinished(run: Run, result: FinishedResult): FinishedOutcome {
+    const { report, directory, writeError } = result;
+    assert(directory !== undefined);
+    const writeCodes = writeError === undefined ? [] : [exitCodeForError(serializeError(writeError).code)];
+    return {
+      type: 'finished',
+      run,
+      code: combineExitCodes([this.#getExitCode(result), ...writeCodes]),
+      outcome: report.verdict.outcome,
+      directory,
+      readReport: this.#reports.add(report),
+      isBug: result.internalErrorLog !== null,
+      problem: writeError === undefined ? undefined : 'reports not written',
+      reuseNote: result.isReused ? formatReuseNote(report) : undefined,
+    };
+  }
+
+  #getExitCode({ report, internalErrorLog }: FinishedResult): number {
+    if (internalErrorLog !== null) return EXIT.bug;
+    const { settings, interrupts } = this.#context;
+    const { endReason } = report.run;
+    // With `--keep-on-failure`, the user presses Ctrl-C to stop the lab after the run. That must not change the exit
+    // code.
+    const wasLabKept = settings['keep-on-failure'] && ['never-ready', 'lab-failed'].includes(endReason);
+    if (endReason !== 'completed' && !wasLabKept && interrupts.exitCode !== undefined) return interrupts.exitCode;
+    return exitCodeForOutcome(report.verdict.outcome, { allowInconclusive: settings['allow-inconclusive'] });
+  }
+}
