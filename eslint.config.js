@@ -54,6 +54,7 @@ export default tseslint.config(
       'src/api/**',
       'src/cli/**',
       'src/remote/**',
+      'src/queue/worker/job-main.ts',
       'src/runner/**',
       'src/kernel/**',
       'src/engine/{engine-main,lab-main,trial-main,engine,runner-channel}.ts',

@@ -162,7 +162,7 @@ async function bundleCommands(directory, names) {
     minifyWhitespace: true,
     minifySyntax: true,
     metafile: true,
-    external: ['koffi', 'dockerode', 'execa', 'yargs', 'log-update'],
+    external: ['koffi', 'dockerode', 'execa', 'yargs', 'log-update', 'bullmq', 'ioredis'],
     plugins: [
       externalRuntimeParts(directory),
       transformPlugin((text, path) => rewriteImportMetaUrl(makeZodTreeShakeable(text), path, directory)),
@@ -294,6 +294,7 @@ const programs = await bundlePrograms();
 const commands = [
   ...(await bundleCommands('cli', ['dispatch', 'remote-command-main'])),
   ...(await bundleCommands('remote/server', ['agent-main', 'job-main'])),
+  ...(await bundleCommands('queue/worker', ['job-main'])),
   ...(await bundleCommands('serve', ['reader-main'])),
 ];
 const bundled = await bundlePages();

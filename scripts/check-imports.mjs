@@ -169,7 +169,15 @@ const LAYERS = [
     name: 'remote',
     files: /^remote\//,
     may: 'scenario topology events report clab image kernel linux runner batch',
-    packages: 'ssh2 tar-stream',
+    packages: 'ssh2 tar-stream zod',
+    node: '*',
+  },
+  // Sends runs through a BullMQ queue.
+  {
+    name: 'queue',
+    files: /^queue\//,
+    may: 'scenario topology check report image kernel linux runner batch remote',
+    packages: 'zod bullmq ioredis',
     node: '*',
   },
   // Exported runs.

@@ -12,6 +12,7 @@ import {
   SignalInterrupts,
   toLibraryError,
 } from './call-arguments.ts';
+import { hostNameSchema } from '../remote/client/host-options.ts';
 
 /** Options for {@link openBatch}. */
 export interface OpenBatchOptions {
@@ -19,6 +20,10 @@ export interface OpenBatchOptions {
   readonly out?: string | undefined;
   /** The number of parallel runs. Default: one per core, as far as memory allows. */
   readonly jobs?: number | undefined;
+  /** Lab hosts that share the runs, as for `--on`. `jobs` then applies to each host. */
+  readonly hosts?: readonly string[] | undefined;
+  /** The URL of a queue, as for `--queue`. */
+  readonly queue?: string | undefined;
   /** How often to repeat a run that a problem on the host made invalid. Default: 0. */
   readonly retries?: number | undefined;
   /** Stops the active runs, and cancels the others. */
@@ -46,6 +51,8 @@ export interface OpenBatch {
 const optionsSchema = z.strictObject({
   ...callerOptionsShape,
   jobs: z.int().min(1).optional(),
+  hosts: z.array(hostNameSchema).default([]),
+  queue: z.string().optional(),
   retries: z.int().min(0).default(0),
   onEvent: callbackSchema<BatchEvent>().optional(),
 });
@@ -70,10 +77,15 @@ export async function openBatch(options: OpenBatchOptions = {}): Promise<OpenBat
 }
 
 async function open(options: z.output<typeof optionsSchema>): Promise<OpenBatch> {
-  const { out, jobs, retries, signal, onEvent, log = () => undefined } = options;
-  const { Batch, createRunnerExecutor, localRunner } = await import('./batch-parts.ts');
-  const executors = [createRunnerExecutor(localRunner, jobs)];
+  const { out, retries, signal, onEvent, log = () => undefined } = options;
+  const { Batch, openExecutors } = await import('./batch-parts.ts');
   const directory = resolve(createBatchDirectory(out));
+  const removeUnusedDirectory = (): void => (out === undefined ? removeIfEmpty(directory) : undefined);
+  const targets = await openExecutors({ ...options, log }).catch((error: unknown) => {
+    removeUnusedDirectory();
+    throw error;
+  });
+  const { executors } = targets;
   const interrupts = new SignalInterrupts(signal);
   const caller = { environment: process.env, interrupts, log };
   const batch = new Batch({ executors, caller, directory, retries, onEvent, invokedAt: new Date().toISOString() });
@@ -84,8 +96,9 @@ async function open(options: z.output<typeof optionsSchema>): Promise<OpenBatch>
   };
   const close = async (): Promise<void> => {
     using _interrupts = interrupts;
+    await using _targets = targets;
     await batch.finish();
-    if (out === undefined) removeIfEmpty(directory);
+    removeUnusedDirectory();
   };
   return {
     directory,

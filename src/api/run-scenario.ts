@@ -105,7 +105,7 @@ async function runOnce(scenario: Scenario, options: z.output<typeof optionsSchem
 }
 
 async function openSharedBatch(): Promise<Batch> {
-  const { Batch, createRunnerExecutor, localRunner } = await import('./batch-parts.ts');
+  const { Batch, openExecutors } = await import('./batch-parts.ts');
   const caller = { environment: process.env, interrupts: new Interrupts(), log: () => undefined };
-  return new Batch({ executors: [createRunnerExecutor(localRunner)], caller });
+  return new Batch({ executors: (await openExecutors({})).executors, caller });
 }

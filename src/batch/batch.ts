@@ -7,7 +7,7 @@ import { Interrupts } from '../runner/interrupts.ts';
 import { estimateDemand } from '../runner/machine-capacity.ts';
 import { BatchDirectory, type ExpectedRun } from './batch-directory.ts';
 import type { BatchEvent, BatchResult, MissingResult } from './events.ts';
-import type { ExecutedRun, Executor } from './executor.ts';
+import type { BatchLink, ExecutedRun, Executor } from './executor.ts';
 import type { BatchRequest } from './request.ts';
 import { applyKeepPolicy, setInvalidRunAside } from './run-storage.ts';
 import { Scheduler } from './scheduler.ts';
@@ -19,6 +19,8 @@ export interface BatchOptions {
   readonly directory?: string | undefined;
   /** For a batch of one run: its run directory. */
   readonly singleRunDirectory?: string | undefined;
+  /** The number of runs, if it is known in advance. A queue shows it as the batch's progress. */
+  readonly runCount?: number | undefined;
   /** How often to repeat a run that a problem on the host made invalid. Default: 0. */
   readonly retries?: number | undefined;
   /** The start time that all runs record as the time of their command. Default: the start of each run. */
@@ -60,6 +62,12 @@ export class Batch {
     this.#options = options;
     this.#scheduler = new Scheduler(executors);
     this.#directory = directory === undefined ? undefined : new BatchDirectory(directory, executors, caller);
+    const link: BatchLink = {
+      runCount: options.runCount,
+      onCapacityChange: () => this.#scheduler.startWaiting(),
+      emit: (event) => this.#emit(event),
+    };
+    for (const executor of executors) executor.join?.(link);
   }
 
   /** The reason why no further run can start, if there is one. */
@@ -262,6 +270,7 @@ export class Batch {
   }
 
   #emit(event: BatchEvent): void {
+    for (const executor of this.#options.executors) executor.handleEvent?.(event);
     this.#options.onEvent?.(event);
   }
 }

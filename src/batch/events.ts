@@ -60,4 +60,8 @@ export type BatchEvent =
   /** An executor is gone. Its runs go to the other executors. */
   | { readonly type: 'executor-lost'; readonly executor: string; readonly error: unknown }
   /** An executor lacks something that a run needs. The run goes to another executor. */
-  | { readonly type: 'declined'; readonly executor: string; readonly label: string; readonly error: unknown };
+  | { readonly type: 'declined'; readonly executor: string; readonly label: string; readonly error: unknown }
+  /** Two machines gave different checksums for one run. This event can come after the run's result. */
+  | { readonly type: 'mismatch'; readonly name: string; readonly label: string; readonly description: string }
+  /** A message from an executor for the user. */
+  | { readonly type: 'notice'; readonly text: string };

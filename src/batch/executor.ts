@@ -2,7 +2,7 @@ import type { RunFile } from '../events/run-file.ts';
 import type { Report } from '../report/report.ts';
 import type { Caller, ProgressFactory } from '../runner/caller.ts';
 import type { RunDemand } from '../runner/machine-capacity.ts';
-import type { FinishedResult } from './events.ts';
+import type { BatchEvent, FinishedResult } from './events.ts';
 import type { BatchRequest } from './request.ts';
 
 /** Executes runs for a batch: on this machine, on a lab host, in a detached job, or through a queue. */
@@ -18,12 +18,24 @@ export interface Executor {
    * runs are never reused.
    */
   hasSameSetup?(request: BatchRequest, stored: StoredSetup, caller: Caller): Promise<boolean>;
+  /** Called once, when the batch is created. */
+  join?(batch: BatchLink): void;
+  handleEvent?(event: BatchEvent): void;
   /** Aborts with the reason when the executor is gone. */
   readonly lost?: AbortSignal | undefined;
   /** True if the runs are already under way without this batch. An interrupt then does not cancel them. */
   readonly isDetached?: boolean | undefined;
   /** True if the executor chooses the run directories itself, so that the batch must not move or remove them. */
   readonly ownsDirectories?: boolean;
+}
+
+/** Connects an executor to its batch. */
+export interface BatchLink {
+  /** The number of runs, if it is known in advance. */
+  readonly runCount: number | undefined;
+  /** Call this when `canStart` may have a new answer, although no run has ended. */
+  readonly onCapacityChange: () => void;
+  readonly emit: (event: BatchEvent) => void;
 }
 
 export interface Execution {

@@ -1,6 +1,6 @@
 import { existsSync, renameSync } from 'node:fs';
 import { removeTree } from '../linux/fs/remove-tree.ts';
-import { removeRun } from '../runner/run-directory.ts';
+import { createBatchDirectory, removeRun } from '../runner/run-directory.ts';
 import { writeRunSummary } from '../runner/run-summary.ts';
 import type { ExecutedRun } from './executor.ts';
 import { keepsDirectory, type KeepPolicy } from './request.ts';
@@ -13,11 +13,11 @@ export function applyKeepPolicy(run: ExecutedRun, keep: KeepPolicy, requestedDir
   const { report, internalErrorLog } = run;
   const isComplete = run.directory !== undefined;
   if (isComplete && (internalErrorLog !== null || keepsDirectory(keep, report, false))) return run;
-  const directory = run.directory ?? requestedDirectory;
-  if (keep === 'none' || directory === undefined) {
+  if (keep === 'none') {
     if (run.directory !== undefined) removeRun(run.directory);
     return { ...run, directory: undefined };
   }
+  const directory = run.directory ?? requestedDirectory ?? createBatchDirectory(undefined);
   try {
     return { ...run, directory: writeRunSummary(directory, report) };
   } catch (writeError) {

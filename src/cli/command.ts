@@ -2,6 +2,7 @@ import type { LabHost } from '../remote/client/lab-host.ts';
 import type { CommandSyntax, OptionSpecs, OptionValues, PositionalSpec, PositionalValues } from './arguments.ts';
 import type { Io } from './io.ts';
 import { labHostOptionSpecs, type LabHostSupport } from './lab-host-options.ts';
+import type { LabHosts } from '../remote/client/lab-hosts.ts';
 
 /** A `chaos` command. Each command has its own file, which is loaded only when the command is called. */
 export interface Command<A = unknown> extends CommandSyntax, LabHostSupport {
@@ -15,8 +16,11 @@ export interface Command<A = unknown> extends CommandSyntax, LabHostSupport {
   prepare?(args: A, io: Io): void | Promise<void>;
   /** Called if the lab host is unreachable, before the error is reported. */
   onUnreachable?(args: A): void;
-  /** Returns the exit code. */
-  run(args: A, io: Io, host?: LabHost): number | Promise<number>;
+  /**
+   * Returns the exit code.
+   * @param host the first of the lab hosts
+   */
+  run(args: A, io: Io, host?: LabHost, hosts?: LabHosts): number | Promise<number>;
 }
 
 /**

@@ -60,6 +60,18 @@ const IMAGE_COMMANDS: CommandEntry = {
   ],
 };
 
+const QUEUE_COMMANDS: CommandEntry = {
+  name: 'queue',
+  about: 'inspect a queue of runs: status',
+  commands: [
+    lazyCommand(
+      'status',
+      'show the workers of a queue, and the progress of its batches',
+      () => import('./command/queue-status.ts'),
+    ),
+  ],
+};
+
 /** All commands, in the order of the help text. */
 export const commands: readonly CommandEntry[] = [
   lazyCommand('run', 'run scenarios and write their reports', () => import('./command/run.ts')),
@@ -68,6 +80,8 @@ export const commands: readonly CommandEntry[] = [
     'reconnect to detached runs on a lab host and download their results',
     () => import('./command/attach.ts'),
   ),
+  lazyCommand('worker', 'take runs from a queue until stopped', () => import('./command/worker.ts')),
+  QUEUE_COMMANDS,
   lazyCommand(
     'validate',
     'check scenarios and their labs without starting anything',

@@ -72,14 +72,15 @@ async function runCommand(path: string, command: Command, argv: readonly string[
     io.out(formatCommandHelp(path, command));
     return EXIT.pass;
   }
-  const { args, labHost } = splitLabHostOptions(command, parseArgv(command, argv));
+  const { args, labHosts } = splitLabHostOptions(command, parseArgv(command, argv));
   await command.prepare?.(args, io);
-  if (labHost === undefined) return command.run(args, io);
-  const { LabHost } = await import('../remote/client/lab-host.ts');
-  await using host = await LabHost.connect(labHost, (line) => io.err(`${line}\n`));
+  if (labHosts.length === 0) return command.run(args, io);
+  const { LabHosts } = await import('../remote/client/lab-hosts.ts');
+  await using hosts = await LabHosts.connect(labHosts, (line) => io.err(`${line}\n`));
+  const host = hosts.all[0]!;
   if (host.connectionLost.aborted) command.onUnreachable?.(args);
   if (command.labHostMode !== 'start-runs') host.connectionLost.throwIfAborted();
   return command.labHostMode === 'forward-command'
     ? await runRemoteCommand(host, { type: 'command', path, args }, io)
-    : await command.run(args, io, host);
+    : await command.run(args, io, host, hosts);
 }

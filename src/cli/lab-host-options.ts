@@ -1,8 +1,8 @@
-import { z } from 'zod';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { LabHostOptions } from '../remote/client/lab-host.ts';
 import { duration, NS_PER_S } from '../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from './arguments.ts';
+import { DEFAULT_HEARTBEAT_NS, hostNameSchema } from '../remote/client/host-options.ts';
 
 /** Describes how a command works with a lab host, a remote machine that runs labs and is reached over SSH (`--on`). */
 export interface LabHostSupport {
@@ -15,18 +15,16 @@ export interface LabHostSupport {
    */
   readonly labHostMode?: 'forward-command' | 'pass-connection' | 'start-runs';
   readonly requiresLabHost?: true;
+  /** Set if `--on` may be given several times. */
+  readonly acceptsSeveralHosts?: true;
 }
-
-const DEFAULT_HEARTBEAT_NS = 30 * NS_PER_S;
 
 const CONNECTION_OPTIONS = {
   on: {
     type: 'string',
     value: 'HOST',
     about: 'use a lab host over SSH: [USER@]HOST[:PORT], or an SSH alias',
-    // Only safe characters are allowed. ssh could treat other text as an option, or pass it to the shell of a
-    // ProxyCommand.
-    schema: z.string().regex(/^(?!-|.*@-)[\p{L}\d_.@:%+/\\[\]-]+$/u, 'expected [USER@]HOST[:PORT]'),
+    schema: hostNameSchema,
   },
   install: {
     type: 'boolean',
@@ -55,39 +53,50 @@ const ALL_OPTIONS = {
 } as const satisfies OptionSpecs;
 
 /** Returns the declarations of `--on` and the related options that a command accepts. */
-export function labHostOptionSpecs({ labHostMode }: LabHostSupport): OptionSpecs {
+export function labHostOptionSpecs({ labHostMode, acceptsSeveralHosts }: LabHostSupport): OptionSpecs {
   if (labHostMode === undefined) return {};
+  const { on } = ALL_OPTIONS;
+  if (acceptsSeveralHosts)
+    return { ...ALL_OPTIONS, on: { ...on, type: 'list', about: `${on.about}; repeat it to share the runs` } };
   return labHostMode === 'start-runs' ? ALL_OPTIONS : CONNECTION_OPTIONS;
 }
 
-type ParsedArguments = Partial<OptionValues<typeof ALL_OPTIONS>> & { readonly detach?: boolean };
+type ParsedArguments = Partial<Omit<OptionValues<typeof ALL_OPTIONS>, 'on'>> & {
+  readonly on?: string | readonly string[];
+  readonly detach?: boolean;
+  readonly queue?: string;
+};
 
-/** Separates the lab host options from the command's own arguments. `labHost` is undefined without `--on`. */
+/** Separates the lab host options from the command's own arguments. `labHosts` is empty without `--on`. */
 export function splitLabHostOptions(
   command: LabHostSupport,
   parsed: ParsedArguments,
-): { readonly args: object; readonly labHost: LabHostOptions | undefined } {
+): { readonly args: object; readonly labHosts: readonly LabHostOptions[] } {
   const {
-    on: name,
+    on = [],
     install = false,
     heartbeat = DEFAULT_HEARTBEAT_NS,
     'ssh-config': configFile,
     'remote-reports': reports = 'reports',
     ...args
   } = parsed;
-  if (name === undefined) {
+  const names = [on].flat();
+  if (names.length === 0) {
     if (command.requiresLabHost) throw new ChaosError('usage', '--on: a lab host is required');
     const option = (['install', 'detach', 'ssh-config', 'heartbeat', 'remote-reports'] as const).find(
       (key) => parsed[key] !== undefined && parsed[key] !== false,
     );
-    if (option === undefined) return { args, labHost: undefined };
+    if (option === undefined) return { args, labHosts: [] };
     throw new ChaosError('usage', `--${option} requires a lab host`, {
       hint: 'add --on USER@HOST',
     });
   }
-  const timeoutMs = heartbeat / 1e6;
-  return {
-    args,
-    labHost: { name, install, configFile, timeoutMs, reports: reports === 'none' ? null : reports },
-  };
+  if (args.queue !== undefined) throw new ChaosError('usage', '--on and --queue cannot be used together');
+  if (args.detach === true && names.length > 1) {
+    throw new ChaosError('usage', '--detach works with only one lab host', {
+      hint: 'run one command for each host, with different --seeds',
+    });
+  }
+  const options = { install, configFile, timeoutMs: heartbeat / 1e6, reports: reports === 'none' ? null : reports };
+  return { args, labHosts: names.map((name) => ({ name, ...options })) };
 }

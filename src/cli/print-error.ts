@@ -40,12 +40,18 @@ type ErrorText = Pick<ChaosError, 'code' | 'message' | 'hint' | 'problems'>;
 export function formatError({ code, message, hint, problems }: ErrorText, prefix = 'chaos: '): string {
   if (code === 'bug') return `${prefix}internal error: ${message.split('\n')[0] ?? ''}`;
   const omittedCount = problems.length - MAX_PROBLEMS;
-  return [
+  const lines = [
     ...problems.slice(0, MAX_PROBLEMS).map(formatProblem),
     ...(omittedCount > 0 ? [`... and ${omittedCount} more`] : []),
     `${prefix}${message}`,
     ...(hint === undefined ? [] : [`  hint: ${hint}`]),
-  ].join('\n');
+  ];
+  return maskQueuePasswords(lines.join('\n'));
+}
+
+/** A queue URL in the wrong place on a command line is quoted as a file name, a host or an unknown argument. */
+export function maskQueuePasswords(text: string): string {
+  return text.replaceAll(/\b((?:redis|valkey)s?:\/+)(?!:PASSWORD@).*@/giu, '$1***@');
 }
 
 /** Returns one line: the first problem of an error, or its message. */

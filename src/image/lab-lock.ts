@@ -24,24 +24,23 @@ export interface LabLock {
 
 const FORMAT = 'chaos.packages/1';
 
-const schema = z.strictObject({
-  format: z.literal(FORMAT),
-  packages: z.record(
-    z.string(),
-    z.record(
-      z.string().regex(/^[a-z\d][a-z\d+.-]+$/, 'expected a Debian package name'),
-      z.strictObject({
-        // See deb-version(7).
-        version: z.string().regex(/^[A-Za-z\d.+:~-]+$/, 'expected a Debian package version'),
-        sha256: z.string().regex(/^[\da-f]{64}$/, 'expected a SHA-256 digest of 64 hexadecimal digits'),
-        lockedAt: z
-          .string()
-          .refine((time) => !Number.isNaN(parseSnapshotTime(time)), 'expected a time such as 20261201T000000Z')
-          .exactOptional(),
-      }),
-    ),
+export const lockedPackagesSchema = z.record(
+  z.string(),
+  z.record(
+    z.string().regex(/^[a-z\d][a-z\d+.-]+$/, 'expected a Debian package name'),
+    z.strictObject({
+      // See deb-version(7).
+      version: z.string().regex(/^[A-Za-z\d.+:~-]+$/, 'expected a Debian package version'),
+      sha256: z.string().regex(/^[\da-f]{64}$/, 'expected a SHA-256 digest of 64 hexadecimal digits'),
+      lockedAt: z
+        .string()
+        .refine((time) => !Number.isNaN(parseSnapshotTime(time)), 'expected a time such as 20261201T000000Z')
+        .exactOptional(),
+    }),
   ),
-});
+);
+
+const schema = z.strictObject({ format: z.literal(FORMAT), packages: lockedPackagesSchema });
 
 /** Returns 'pair.clab.lock.json' for 'pair.clab.yml', or undefined if the lab is not in a file. */
 export function packageLockPathFor(labFile: string): string | undefined {

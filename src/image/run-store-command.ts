@@ -16,6 +16,8 @@ export interface StoreOptions {
   readonly progress: (line: string) => void;
   /** The kernel on which the images will run. Default: any. */
   readonly kernel?: ImageKernel;
+  /** If true, an operation that would change the store is an error. */
+  readonly isReadOnly?: boolean | undefined;
   /** Aborts the operation and discards its changes. */
   readonly signal?: AbortSignal | undefined;
 }

@@ -21,7 +21,7 @@ import type { StoreWorkspace } from './store-workspace.ts';
 import { findLegacyLayers } from './convert-layers.ts';
 import { runStoreCommand, imageInterruptedError, type StoreOptions } from './run-store-command.ts';
 import { storeSandboxArgv } from './store-sandbox.ts';
-import { userStorePath } from './store.ts';
+import { formatImageName, userStorePath } from './store.ts';
 
 export type { StoreOptions };
 
@@ -41,6 +41,7 @@ export async function updateStore(
   chooseCommand: () => StoreCommand | undefined,
   isDone = (): boolean => false,
 ): Promise<void> {
+  if (options.isReadOnly === true) return rejectChange(chooseCommand());
   const store = userStorePath(options.environment);
   for (const name of ['layers', 'images']) makeCacheDirectory(join(store, name));
   const lock = await lockStore(store, options, isDone);
@@ -55,6 +56,17 @@ export async function updateStore(
   } finally {
     closeSync(lock);
   }
+}
+
+function rejectChange(command: StoreCommand | undefined): void {
+  if (command === undefined) return;
+  const images =
+    command.action === 'build'
+      ? `the images ${command.names.map((name) => formatImageName({ name, release: command.release })).join(', ')} are`
+      : `an image${command.action === 'packages' ? ` with the packages ${command.packages.join(', ')}` : ''} is`;
+  throw new ChaosError('cannot-run-here', `${images} not installed`, {
+    hint: 'on the worker, run chaos doctor --fix SCENARIO, or start the worker with --allow-image-builds',
+  });
 }
 
 /** Returns the error for an image that another process removed between its build and its use. */

@@ -12,15 +12,18 @@ import { openUndoRegistry, OWNER_ONLY_MODE } from '../runner/run-directory.ts';
 /** A directory with this file belongs to a detached job, and is kept even if no process locks it. */
 export const JOB_FILE = 'job.json';
 
-/** 'remote' is for transfers to or from a lab host. 'archives' is for exported runs that are being replayed. */
-type ScratchPurpose = 'remote' | 'archives';
+/**
+ * 'remote' is for transfers to or from a lab host, 'archives' is for exported runs that are being replayed, and 'worker'
+ * is for the jobs of a queue worker. A worker can also have a parent directory of its own.
+ */
+type ScratchPurpose = 'remote' | 'archives' | 'worker' | { readonly root: string };
 
 /**
  * Returns the parent of the scratch directories. It is not in /tmp, which may be a tmpfs and may be emptied before a
  * job's results are downloaded.
  */
 function scratchRoot(purpose: ScratchPurpose): string {
-  return join(stateDirectory(process.env), purpose);
+  return typeof purpose === 'string' ? join(stateDirectory(process.env), purpose) : purpose.root;
 }
 
 export function scratchLockPath(directory: string): string {

@@ -95,27 +95,43 @@ export async function sendArchive(
   channel.send(null);
 }
 
+const BLOCK_BYTES = 4096;
+
 export interface UnpackOptions {
   /** An entry that fails this test makes the archive invalid. */
   readonly isExpected?: (name: string, isLink: boolean) => boolean;
   /** The mode bits to keep. */
   readonly modeMask?: number;
+  /** The limit for the unpacked size. Each entry counts as at least one disk block. */
+  readonly maxBytes?: number | undefined;
+}
+
+/** Unpacks an archive sent by `sendArchive`. */
+export function receiveArchive(
+  channel: Pick<Channel<never, ArchiveChunk>, 'next'>,
+  directory: string,
+  options?: UnpackOptions,
+): Promise<void> {
+  return unpackArchive(decodeChunks(channel), directory, options);
 }
 
 /**
- * Unpacks an archive sent by `sendArchive`. It never replaces a file, and only writes into directories that the archive
- * itself created. A malicious archive therefore cannot write elsewhere or through a link.
+ * Unpacks an archive from `packArchiveMembers`. It never replaces a file, and only writes into directories that the
+ * archive itself created. A malicious archive therefore cannot write elsewhere or through a link.
  */
-export async function receiveArchive(
-  channel: Pick<Channel<never, ArchiveChunk>, 'next'>,
+export async function unpackArchive(
+  chunks: Iterable<Buffer> | AsyncIterable<Buffer>,
   directory: string,
-  { isExpected = () => true, modeMask = 0o7777 }: UnpackOptions = {},
+  { isExpected = () => true, modeMask = 0o7777, maxBytes = Infinity }: UnpackOptions = {},
 ): Promise<void> {
+  let bytes = 0;
   const directories = new Map<string, number>();
   const unpack = async (header: Headers, content: Readable): Promise<void> => {
     const { name, type, linkname } = header;
     const isInside = isPlainRelativePath(name) && (dirname(name) === '.' || directories.has(dirname(name)));
     if (!isInside || !isExpected(name, type === 'symlink')) throw new Error(`unexpected entry ${name}`);
+    bytes += Math.max(header.size ?? 0, BLOCK_BYTES);
+    if (bytes > maxBytes) throw new Error('they are too large');
     const path = join(directory, name);
     const mode = (header.mode ?? 0) & modeMask;
     if (type === 'directory') {
@@ -137,7 +153,7 @@ export async function receiveArchive(
     });
   });
   try {
-    await pipeline(Readable.from(decodeChunks(channel)), createGunzip(), archive);
+    await pipeline(Readable.from(chunks), createGunzip(), archive);
   } catch (cause) {
     // Finish writing before the caller cleans up.
     await unpacking;
@@ -151,7 +167,7 @@ export async function receiveArchive(
   for (const [name, mode] of [...directories].reverse()) chmodSync(join(directory, name), mode);
 }
 
-async function* decodeChunks(channel: Pick<Channel<never, ArchiveChunk>, 'next'>): AsyncGenerator<Buffer, void> {
+export async function* decodeChunks(channel: Pick<Channel<never, ArchiveChunk>, 'next'>): AsyncGenerator<Buffer, void> {
   for (let chunk = await channel.next(); chunk !== null; chunk = await channel.next()) {
     yield Buffer.from(chunk, 'base64');
   }

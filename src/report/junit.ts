@@ -18,6 +18,8 @@ export type JunitEntry =
        * Set if the result comes from an earlier run that was not executed again. The text explains why it is included.
        */
       readonly reuseNote?: string | undefined;
+      /** Describes the difference if two machines gave different results for this run. */
+      readonly mismatch?: string | undefined;
     }
   | {
       /** The scenario name, or the file name if the file could not be read. */
@@ -109,7 +111,7 @@ export function* renderJunitParts(listEntries: () => Iterable<JunitEntry>): Gene
 }
 
 function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
-  const { report, includeSeedInName = false, location, reuseNote } = entry;
+  const { report, includeSeedInName = false, location, reuseNote, mismatch } = entry;
   const { run } = report;
   const { answer } = report.verdict;
   const context: JunitCaseContext = {
@@ -124,6 +126,10 @@ function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
   const suffix = includeSeedInName ? formatSeedSuffix(run.seed) : '';
   const seconds = (run.wallMs ?? 0) / 1e3;
   const cases = [toRunCase(report, seconds, context), ...report.checks.map((check) => toCheckCase(check, context))];
+  if (mismatch !== undefined) {
+    const body = renderResultElement('error', 'not repeatable', mismatch, context.locationLines.join('\n'));
+    cases.push({ name: 'repeatable', seconds: 0, result: 'error', body });
+  }
   return {
     name: formatClassName(run.scenario, run.variant),
     seconds,

@@ -10,6 +10,8 @@ export interface Caller {
   readonly interrupts: Interrupts;
   /** Prints a progress line about slow work before the run, such as an image build. */
   readonly log: (line: string) => void;
+  /** If true, a missing image is an error, and is not built. */
+  readonly isImageStoreReadOnly?: boolean;
 }
 
 /**

@@ -1,9 +1,8 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { LabHost } from '../../remote/client/lab-host.ts';
-import { createRunnerExecutor } from '../../batch/runner-executor.ts';
+import type { LabHosts } from '../../remote/client/lab-hosts.ts';
 import { sumBy } from '../../collections/lists.ts';
 import { checkDriver } from '../../runner/driver.ts';
-import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import { planBatch } from '../run/batch/plan-batch.ts';
@@ -15,8 +14,10 @@ import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/output/markdown-summary.ts';
 import { prepareJunit } from '../run/output/report-outcomes.ts';
 import { printError } from '../print-error.ts';
-import { waitForKernelBuild } from '../run/batch/await-kernel.ts';
-import { chooseJobs, chooseStartOrder, countParallelRuns } from '../run/batch/concurrency.ts';
+import { checkQueueOptions, openTargets } from '../run/batch/run-targets.ts';
+import { chooseStartOrder } from '../run/batch/concurrency.ts';
+import { formatCount } from '../../check/format.ts';
+import { getQueueTarget } from '../../queue/client/queue-target.ts';
 
 export const command = defineCommand({
   name: 'run',
@@ -37,8 +38,10 @@ export const command = defineCommand({
     ['chaos run scenarios/flaky-wan.yml --seeds 1..10', 'run it with ten seeds and print a table'],
     ['chaos run --tag nightly scenarios/ --junit out.xml', 'run all scenarios with a tag, for CI'],
     ['chaos run flaky-wan.yml --on user@labhost', 'run on a lab host and download the report'],
+    ['chaos run flaky-wan.yml --seeds 1..1000 --queue redis://queue.example.net', 'share the runs among workers'],
   ],
   labHostMode: 'start-runs',
+  acceptsSeveralHosts: true,
   prepare,
   run: runScenarios,
 });
@@ -47,6 +50,7 @@ async function prepare(settings: RunSettings, io: Io): Promise<void> {
   if (settings.file.length === 0 && !settings['last-failed']) {
     throw new ChaosError('usage', 'missing argument FILE: give a scenario file or a directory of scenarios');
   }
+  checkQueueOptions(settings, io);
   await checkDriver(settings);
   if (settings.seed !== undefined && settings.seeds !== undefined) {
     throw new ChaosError('usage', '--seed and --seeds cannot be used together');
@@ -60,26 +64,32 @@ async function prepare(settings: RunSettings, io: Io): Promise<void> {
   prepareSummary(settings, io);
 }
 
-async function runScenarios(given: RunSettings, io: Io, host?: LabHost): Promise<number> {
+async function runScenarios(given: RunSettings, io: Io, host?: LabHost, hosts?: LabHosts): Promise<number> {
   checkHoldOptions(given, host !== undefined);
+  const machine = given.queue === undefined ? hosts?.target : getQueueTarget(io.env);
   const { settings, ...batch } = given['last-failed']
-    ? await planLastFailed(given, io, host)
-    : { ...(await planBatch(given, io, host)), settings: given };
+    ? await planLastFailed(given, io, machine)
+    : { ...(await planBatch(given, io, machine)), settings: given };
   const { runs, rejected } = batch;
   // Normally a run reports a lost connection, but no run was planned. Print the error here, because it may explain the
   // rejections: without the connection, the lab host's images are unknown.
-  if (host?.connectionLost.aborted === true && runs.length === 0) printError(host.connectionLost.reason, io);
+  for (const { connectionLost } of runs.length === 0 ? (hosts?.all ?? []) : []) {
+    if (connectionLost.aborted) printError(connectionLost.reason, io);
+  }
   if (host !== undefined && settings.detach) return await submitDetachedJob(batch, settings, host, io);
-  const executors = [createRunnerExecutor(host ?? localRunner, chooseJobs(settings))];
-  const jobs = countParallelRuns(batch, executors);
-  if (host === undefined) await waitForKernelBuild(batch, settings, jobs, io);
+  await using targets = await openTargets(batch, settings, hosts?.all ?? [], io);
+  const { executors, description, isParallel } = targets;
   const onStart = (directory: string): void => {
-    if (settings.quiet || host?.connectionLost.aborted === true) return;
+    if (settings.quiet || executors.every(({ lost }) => lost?.aborted === true)) return;
     const minutes = sumBy(runs, ({ estimate }) => estimate.longestNs) / 60e9;
     io.err(
-      `${runs.length} runs, ${jobs} at a time, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
+      `${formatCount(runs.length, 'run')}, ${description}, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
         `in ${directory}\n(to resume after an interrupt, repeat the command with --out ${directory})\n`,
     );
   };
-  return await runBatch({ runs, rejected, order: chooseStartOrder(runs, jobs > 1), executors, onStart }, settings, io);
+  return await runBatch(
+    { runs, rejected, order: chooseStartOrder(runs, isParallel), executors, onStart },
+    settings,
+    io,
+  );
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { duration, NS_PER_S, ratio } from '../../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
 import {
   allowInconclusiveOption,
@@ -61,7 +62,7 @@ export const runOptions = {
     type: 'string',
     value: 'WHICH',
     about:
-      'the runs of a batch that keep their logs and reports; with "failed", a run that passes keeps only a summary',
+      'the runs of a batch that keep their logs and reports; with "failed", a run that passes keeps only a summary (default: all, or failed with --queue)',
     choices: ['all', 'failed'],
   },
   'last-failed': {
@@ -91,6 +92,23 @@ export const runOptions = {
     value: 'N',
     about: 'number of parallel runs (default: one per core)',
     schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1').max(64, 'must be at most 64')),
+  },
+  queue: {
+    type: 'string',
+    value: 'URL',
+    about: 'send the runs to the workers of a queue: redis://HOST[:PORT], or rediss:// for TLS',
+  },
+  'queue-timeout': {
+    type: 'string',
+    value: 'DURATION',
+    about: 'with --queue: give up if the server or all workers are gone for this long (default: 10m)',
+    schema: duration({ min: 3 * NS_PER_S }),
+  },
+  'cross-check': {
+    type: 'string',
+    value: 'PERCENT',
+    about: 'with --queue: repeat this percentage of the runs on a second worker, and compare the checksums',
+    schema: ratio(),
   },
   detach: {
     type: 'boolean',

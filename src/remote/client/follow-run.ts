@@ -4,7 +4,7 @@ import type { Caller, ProgressFactory } from '../../runner/caller.ts';
 import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
 import { prepareRunDirectory, RECORD_FILES, acquireRunDirectory, writeRunFile } from '../../runner/run-directory.ts';
 import { finishWithReports, type FinishedRun } from '../../runner/run.ts';
-import { receiveArchive } from '../tar-stream.ts';
+import { decodeChunks, unpackArchive } from '../tar-stream.ts';
 import type { ControlCommand, RemoteRunEnd, RunUpdate } from '../calls.ts';
 import type { Channel } from '../channel.ts';
 import type { LabHostConnection } from './connection.ts';
@@ -77,13 +77,7 @@ async function showProgress(
 
 async function fetchRun(connection: LabHostConnection, end: RemoteRunEnd, directory: string): Promise<FinishedRun> {
   using channel = connection.open('fetch', end.directory);
-  await receiveArchive(channel, directory, {
-    // Allow symbolic links only under lab/. If a log file were a link, the report could include a file from this
-    // machine.
-    isExpected: (name, isLink) => (isLink ? name.startsWith('lab/') : RECORD_FILES.includes(name.split('/')[0] ?? '')),
-    // Drop setuid and setgid, so that no program from the lab host gets this user's privileges.
-    modeMask: 0o1777,
-  });
+  await receiveRunRecords(decodeChunks(channel), directory);
   const evaluated = evaluateRunDirectory(directory, { isFinished: true });
   if (evaluated.report.digest !== end.digest) {
     throw new ChaosError(
@@ -96,4 +90,21 @@ async function fetchRun(connection: LabHostConnection, end: RemoteRunEnd, direct
     ...finishWithReports(directory, evaluated),
     internalErrorLog: end.isBug ? join(directory, 'engine-output.log') : null,
   };
+}
+
+/** Unpacks the logs and mounted files of a run that took place on another machine. */
+export function receiveRunRecords(
+  chunks: Iterable<Buffer> | AsyncIterable<Buffer>,
+  directory: string,
+  { extraFiles = [], maxBytes }: { readonly extraFiles?: readonly string[]; readonly maxBytes?: number } = {},
+): Promise<void> {
+  const expected = [...RECORD_FILES, ...extraFiles];
+  return unpackArchive(chunks, directory, {
+    // Allow symbolic links only under lab/. If a log file were a link, the report could include a file from this
+    // machine.
+    isExpected: (name, isLink) => (isLink ? name.startsWith('lab/') : expected.includes(name.split('/')[0] ?? '')),
+    // Drop setuid and setgid, so that no program from the other machine gets this user's privileges.
+    modeMask: 0o1777,
+    maxBytes,
+  });
 }

@@ -1,13 +1,11 @@
 import { readlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { getOrCreate } from '../../collections/maps.ts';
-import { readLabLock } from '../../image/lab-lock.ts';
-import { listDefaultKernels } from '../../kernel/find-kernel.ts';
 import { planCopies, mapBindSources } from '../../lab/plan-copies.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { walkBoundEntries, withoutSpecialFiles } from '../../runner/bound/bound-entries.ts';
 import type { ClientContext } from '../../runner/caller.ts';
-import { readGitState } from '../../runner/provenance.ts';
+import { ClientContextReader } from './client-context.ts';
 import type { LabHostConnection } from './connection.ts';
 import { uploadFiles } from './upload-files.ts';
 
@@ -35,19 +33,14 @@ const MAX_CONCURRENT_UPLOADS = 8;
 export class LabUploader {
   readonly #connection: LabHostConnection;
   readonly #sources = new Map<string, Promise<UploadedSource>>();
-  #git: Promise<ClientContext['git']> | undefined;
+  readonly #clientContext = new ClientContextReader();
 
   constructor(connection: LabHostConnection) {
     this.#connection = connection;
   }
 
   async upload(lab: Topology, signal: AbortSignal): Promise<UploadedLab> {
-    const clientContext: ClientContext = {
-      git: await (this.#git ??= readGitState(process.cwd())),
-      kernels: listDefaultKernels().map(({ digest }) => digest),
-      packages: {},
-      links: [],
-    };
+    const clientContext = await this.#clientContext.read(lab);
     // The files of an existing lab are already on the lab host.
     if (lab.attached !== undefined) return { topology: lab, home: clientContext };
     const topology = withoutSpecialFiles(lab);
@@ -63,11 +56,9 @@ export class LabUploader {
     const links = copies.flatMap(({ from, to }) =>
       uploaded.get(from)!.links.map(({ name, target }) => ({ name: join(dirname(to), name), target })),
     );
-    const hasPackages = topology.nodes.some(({ packages }) => packages !== undefined);
-    const { packages } = hasPackages ? readLabLock(topology.file) : clientContext;
     return {
       topology: mapBindSources(topology, (source) => uploaded.get(source)!.path),
-      home: { ...clientContext, packages, links },
+      home: { ...clientContext, links },
     };
   }
 

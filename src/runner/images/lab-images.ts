@@ -32,7 +32,7 @@ export const ENGINE_RELEASE = 'bookworm';
 export async function prepareLabImages(
   topology: Topology,
   { driver, kernel }: Pick<RunFile, 'driver' | 'kernel'>,
-  { environment, interrupts, log }: Caller,
+  { environment, interrupts, log, isImageStoreReadOnly }: Caller,
   { repeats: storedRun, home: client }: { readonly repeats?: RunFile; readonly home?: ClientContext | undefined },
 ): Promise<LabImages | undefined> {
   if (driver === 'containerlab' || driver === 'attach') return undefined;
@@ -40,7 +40,7 @@ export async function prepareLabImages(
   const isInstalled = (layer: string): boolean => layerDirectory(layer, environment, kernel) !== undefined;
   if (storedRun?.images && manifests.every(({ layers }) => layers.every(isInstalled))) return storedRun.images;
   const progress = (line: string): void => log(`images: ${line}`);
-  const options = { environment, progress, signal: interrupts.signal, kernel };
+  const options = { environment, progress, signal: interrupts.signal, kernel, isReadOnly: isImageStoreReadOnly };
   const lock = storedRun ? lockFromManifests(manifests) : client && { file: undefined, packages: client.packages };
   return ensureLabImages(topology, options, lock);
 }

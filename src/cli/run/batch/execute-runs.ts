@@ -38,13 +38,15 @@ export async function executeRuns(
     caller: createCaller(printer.io, interrupts),
     directory: batchDirectory,
     singleRunDirectory: settings.out,
+    runCount: runs.length,
     retries: settings['retry-stalled'],
     invokedAt: new Date().toISOString(),
     createProgress: ({ label }, run, nowMs) => printer.trackRun(label, run, nowMs),
     onEvent,
   });
+  const keep = settings['keep-runs'] ?? (settings.queue === undefined ? 'all' : 'failed');
   const createRequest = async ({ plan, label }: ListedRun): Promise<BatchRequest> =>
-    createBatchRequest(await plan(), label, batchDirectory === undefined ? 'all' : settings['keep-runs']);
+    createBatchRequest(await plan(), label, batchDirectory === undefined ? 'all' : keep);
   const reportMissing = ({ name, label }: ListedRun, stop: Pick<MissingResult, 'type' | 'error'>): void =>
     onEvent({ type: 'result', result: { key: '', name, label, ...stop } });
 

@@ -29,6 +29,8 @@ export interface FinishedOutcome {
   readonly isBug: boolean;
   /** A problem with the result that is not in its report, such as 'reports not written'. */
   readonly problem?: string | undefined;
+  /** Describes the difference if two workers gave different checksums for this run. */
+  readonly mismatch?: string | undefined;
   /** Set if the result was reused from an interrupted batch. */
   readonly reuseNote?: string | undefined;
 }
@@ -52,6 +54,12 @@ export function formatReuseNote({ run }: Report): string {
   return `kept from an interrupted batch (started ${run.startedAt})`;
 }
 
+/** A run that two workers disagree about never counts as a pass, even with `--allow-inconclusive`. */
+export function withMismatch(outcome: RunOutcome, mismatch: string | undefined): RunOutcome {
+  if (mismatch === undefined || outcome.type !== 'finished') return outcome;
+  return { ...outcome, mismatch, code: combineExitCodes([outcome.code, EXIT.inconclusive]) };
+}
+
 interface ExitCodeContext {
   readonly settings: Pick<RunSettings, 'allow-inconclusive' | 'keep-on-failure'>;
   /** `exitCode` is set after an interrupt. */
@@ -63,6 +71,7 @@ export class OutcomeCollector<Run extends RunIdentity> {
   readonly #runs: ReadonlyMap<string, Run>;
   readonly #context: ExitCodeContext;
   readonly #outcomes = new Map<string, RunOutcome>();
+  readonly #mismatches = new Map<string, string>();
   readonly #reports = new ReportStore();
 
   constructor(runs: readonly Run[], context: ExitCodeContext) {
@@ -71,6 +80,7 @@ export class OutcomeCollector<Run extends RunIdentity> {
   }
 
   handleEvent(event: BatchEvent): void {
+    if (event.type === 'mismatch') this.#mismatches.set(event.name, event.description);
     if (event.type !== 'result') return;
     const { result } = event;
     const run = this.#runs.get(result.name);
@@ -87,7 +97,10 @@ export class OutcomeCollector<Run extends RunIdentity> {
 
   /** Returns the outcomes in the order of the runs. Every run must have one. */
   getOutcomes(): readonly RunOutcome[] {
-    return [...this.#runs.keys()].map((name) => this.#outcomes.get(name) ?? assert.fail(`${name} has no result`));
+    return [...this.#runs.keys()].map((name) => {
+      const outcome = this.#outcomes.get(name) ?? assert.fail(`${name} has no result`);
+      return withMismatch(outcome, this.#mismatches.get(name));
+    });
   }
 
   #toMissing(run: Run, { type, error: cause }: MissingResult): MissingOutcome {

@@ -80,6 +80,10 @@ export class BatchPrinter implements Disposable {
         this.#printedDeclines.add(message);
         return io.err(`${event.label} goes to another machine: ${message}\n`);
       }
+      case 'mismatch':
+        return io.err(`NOT REPEATABLE  ${event.label}  ${event.description}\n`);
+      case 'notice':
+        return io.err(`${event.text}\n`);
       default:
         return event satisfies never;
     }

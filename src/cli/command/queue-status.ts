@@ -1,0 +1,72 @@
+import { formatCount } from '../../check/format.ts';
+import { sumBy } from '../../collections/lists.ts';
+import { toSafeJson } from '../../errors/chaos-error.ts';
+import { formatBuild, type BatchRecord, type WorkerRecord } from '../../queue/registry.ts';
+import { readQueueStatus, type QueueStatus } from '../../queue/status.ts';
+import { alignColumns } from '../../report/columns.ts';
+import { toPrintableLine } from '../../report/paint.ts';
+import { defineCommand } from '../command.ts';
+import { EXIT } from '../exit-code.ts';
+import { formatElapsedMs } from '../format-time.ts';
+import { queueArgument, readQueueUrl } from '../queue-options.ts';
+
+export const command = defineCommand({
+  name: 'status',
+  about: 'show the workers of a queue, and the progress of its batches',
+  positionals: [queueArgument],
+  options: { json: { type: 'boolean', about: 'print the status as JSON' } },
+  examples: [['chaos queue status redis://queue.example.net', 'show workers, progress and the time left']],
+  async run({ url, json }, io) {
+    const status = await readQueueStatus(readQueueUrl(url, io));
+    io.out(json ? toSafeJson(status) : formatStatus(status));
+    return EXIT.pass;
+  },
+});
+
+function formatStatus({ queue, workers, batches }: QueueStatus): string {
+  const busyCount = sumBy(workers, ({ running }) => running.length);
+  const slots =
+    workers.length === 0
+      ? ''
+      : ` (${busyCount} of ${formatCount(
+          sumBy(workers, ({ jobs }) => jobs),
+          'slot',
+        )} busy)`;
+  const batchCount = `${batches.length} ${batches.length === 1 ? 'batch' : 'batches'}`;
+  const blocks = [
+    [`${queue}: ${formatCount(workers.length, 'worker')}${slots}, ${batchCount}`],
+    formatTable(['worker', 'busy', 'runs made', 'chaos', 'state'], workers.map(toWorkerRow)),
+    formatTable(
+      ['batch from', 'done', 'not passed', 'runs/h', 'elapsed', 'time left'],
+      batches.map((batch) => toBatchRow(batch, workers)),
+    ),
+  ];
+  return `${blocks
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n')}\n`;
+}
+
+function formatTable(header: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
+  return rows.length === 0 ? [] : alignColumns([header, ...rows.map((cells) => cells.map(toPrintableLine))]);
+}
+
+function toWorkerRow(worker: WorkerRecord): readonly string[] {
+  const { name, jobs, running, finished, isStopping } = worker;
+  const [first = 'idle', ...others] = running;
+  const state = `${isStopping ? 'stopping; ' : ''}${first}${others.length === 0 ? '' : ` and ${others.length} more`}`;
+  return [name, `${running.length} of ${jobs}`, String(finished), formatBuild(worker), state];
+}
+
+function toBatchRow(batch: BatchRecord, workers: readonly WorkerRecord[]): readonly string[] {
+  const { name, total, done, notPassed, runsPerHour, elapsedMs, remainingMs } = batch;
+  const timeLeft = remainingMs === null ? 'unknown' : `about ${formatElapsedMs(remainingMs)}`;
+  return [
+    name,
+    total === null ? String(done) : `${done} of ${total}`,
+    String(notPassed),
+    String(runsPerHour ?? '-'),
+    formatElapsedMs(elapsedMs),
+    workers.some(({ build }) => build === batch.build) ? timeLeft : `no worker has chaos ${formatBuild(batch)}`,
+  ];
+}

@@ -1,0 +1,69 @@
+import type { Executor } from '../../../batch/executor.ts';
+import { createRunnerExecutor } from '../../../batch/runner-executor.ts';
+import { formatCount } from '../../../check/format.ts';
+import { ChaosError } from '../../../errors/chaos-error.ts';
+import { isQueueUrl } from '../../../queue/queue-url.ts';
+import type { LabHost } from '../../../remote/client/lab-host.ts';
+import { localRunner } from '../../../runner/run.ts';
+import { NS_PER_MS } from '../../../scenario/units.ts';
+import type { Io } from '../../io.ts';
+import { readQueueUrl } from '../../queue-options.ts';
+import { mayPauseOrKeepLab } from '../hold-options.ts';
+import type { RunSettings } from '../run-settings.ts';
+import { waitForKernelBuild } from './await-kernel.ts';
+import type { PlannedBatch } from './check-runs.ts';
+import { chooseJobs, countParallelRuns } from './concurrency.ts';
+
+/** The machines that make the runs of a command. */
+export interface RunTargets extends AsyncDisposable {
+  readonly executors: readonly Executor[];
+  readonly isParallel: boolean;
+  /** For example, '4 at a time on 2 lab hosts'. */
+  readonly description: string;
+}
+
+/** @throws ChaosError 'usage' for an invalid queue URL, or for options that do not work with or without a queue */
+export function checkQueueOptions(settings: RunSettings, io: Io): void {
+  if (settings.file.some(isQueueUrl)) {
+    throw new ChaosError('usage', 'a queue URL is not a scenario', { hint: 'write --queue before the URL' });
+  }
+  if (settings.queue === undefined) {
+    const option = (['queue-timeout', 'cross-check'] as const).find((name) => settings[name] !== undefined);
+    if (option !== undefined) throw new ChaosError('usage', `--${option} requires --queue`);
+    return;
+  }
+  readQueueUrl(settings.queue, io);
+  if (mayPauseOrKeepLab(settings)) {
+    throw new ChaosError('usage', '--pause-at and --keep-on-failure cannot be used with --queue');
+  }
+}
+
+export async function openTargets(
+  batch: PlannedBatch,
+  settings: RunSettings,
+  hosts: readonly LabHost[],
+  io: Io,
+): Promise<RunTargets> {
+  if (settings.queue !== undefined && batch.runs.length > 0) return await openQueue(settings.queue, settings, io);
+  const runners = hosts.length === 0 ? [localRunner] : hosts;
+  const executors = runners.map((runner) => createRunnerExecutor(runner, chooseJobs(settings)));
+  const jobs = countParallelRuns(batch, executors);
+  if (hosts.length === 0) await waitForKernelBuild(batch, settings, jobs, io);
+  const hostCount = executors.filter(({ lost }) => lost?.aborted !== true).length;
+  const description = `${jobs} at a time${hosts.length > 1 ? ` on ${formatCount(hostCount, 'lab host')}` : ''}`;
+  return { executors, isParallel: jobs > 1, description, [Symbol.asyncDispose]: () => Promise.resolve() };
+}
+
+async function openQueue(url: string, settings: RunSettings, io: Io): Promise<RunTargets> {
+  const { QueueExecutor } = await import('../../../queue/client/queue-executor.ts');
+  const { jobs, 'queue-timeout': timeoutNs, 'cross-check': crossCheckRatio } = settings;
+  const timeoutMs = timeoutNs === undefined ? undefined : timeoutNs / NS_PER_MS;
+  const queue = await QueueExecutor.connect(readQueueUrl(url, io), { jobs, timeoutMs, crossCheckRatio });
+  const slots = Math.min(queue.slotCount, jobs ?? Infinity);
+  return {
+    executors: [queue],
+    isParallel: jobs !== 1,
+    description: `${slots === 0 ? '' : `${slots} at a time `}through ${queue.name}`,
+    [Symbol.asyncDispose]: () => queue[Symbol.asyncDispose](),
+  };
+}
