@@ -129,6 +129,11 @@ export const commands: readonly CommandEntry[] = [
     'compare two sets of runs and report significant changes',
     () => import('./command/compare.ts'),
   ),
+  lazyCommand(
+    'merge',
+    'combine the shards of a batch into one dashboard, JUnit file and exit code',
+    () => import('./command/merge.ts'),
+  ),
   lazyCommand('gate', 'check runs for regressions against a baseline, for CI', () => import('./command/gate.ts')),
   lazyCommand(
     'metrics',

@@ -72,6 +72,7 @@ export function splitLabHostOptions(
   command: LabHostSupport,
   parsed: ParsedArguments,
 ): { readonly args: object; readonly labHosts: readonly LabHostOptions[] } {
+  if (command.labHostMode === undefined) return { args: parsed, labHosts: [] };
   const {
     on = [],
     install = false,

@@ -5,8 +5,11 @@ import type { RunSet } from '../history/gate.ts';
 import { selectLatestResults, withoutReplays } from '../history/latest-results.ts';
 import { groupIntoBatches, type RunBatch } from '../history/batches.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
-import { HISTORY_FILE } from '../runner/history-file.ts';
+import { HISTORY_FILE, readHistoryLines } from '../runner/history-file.ts';
 import { findHistory, type FoundHistory } from '../runner/read-history.ts';
+import type { NotRun } from '../history/history-data.ts';
+import { holdsRun } from '../runner/bound/bound-entries.ts';
+import { findDashboardAbove } from '../runner/link-dashboard.ts';
 
 /**
  * Loads the runs that a selector names. `reports` selects all runs in the directory. `reports@last`, `reports@previous`
@@ -17,7 +20,7 @@ import { findHistory, type FoundHistory } from '../runner/read-history.ts';
 export function selectRuns(selector: string): RunSet {
   const { directory, batch } = parseRunSelector(selector);
   const history = findHistory(directory);
-  const { notRun = [] } = history.data;
+  const notRun = [...(history.data.notRun ?? []), ...findNotRunAbove(directory, history)];
   const runs = withoutReplays(history.data.runs);
   const batches = groupIntoBatches(runs, notRun);
   if (batches.length === 0) throw noRunsError(directory);
@@ -37,6 +40,18 @@ export function selectRuns(selector: string): RunSet {
     notRun: selectLatestResults({ runs: selectedRuns, notRun: notRun.filter(isSelected) }).notRun,
     unreadable: newestBatch === undefined ? [] : describeUnreadableRecords(directory, history, newestBatch),
   };
+}
+
+/**
+ * Returns the runs that the commands in a batch directory could not make. They are recorded only in the history file of
+ * the dashboard, which may be in a directory further up.
+ */
+function findNotRunAbove(directory: string, { data }: FoundHistory): readonly NotRun[] {
+  if (holdsRun(directory) || exists(join(directory, HISTORY_FILE))) return [];
+  const root = findDashboardAbove(directory);
+  if (root === undefined) return [];
+  const commands = new Set(data.runs.map(({ invokedAt }) => invokedAt));
+  return readHistoryLines(root).notRun.filter(({ invokedAt }) => commands.has(invokedAt));
 }
 
 export function noRunsError(directory: string): ChaosError {

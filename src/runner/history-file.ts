@@ -259,10 +259,10 @@ export function replaceHistoryLines(directory: string, lines: readonly string[])
 }
 
 /** Replaces a file atomically. Readers see either the old or the new content. */
-export function replaceFile(path: string, text: string): void {
+export function replaceFile(path: string, text: string, mode = 0o666): void {
   const temporary = `${path}.${process.pid}.new`;
   try {
-    writeFileWithPathInError(temporary, text);
+    writeFileWithPathInError(temporary, text, { mode });
     renameSync(temporary, path);
   } catch (error) {
     rmSync(temporary, { force: true });

@@ -78,7 +78,7 @@ export function pruneBatches(
   return { removed: removed.map(({ directory }) => directory), retained };
 }
 
-/** Removes the tables and the directory of each batch that has no runs left. */
+/** Removes the tables, the shard files and the directory of each batch that has no runs left. */
 function removeTables(
   root: string,
   removed: readonly RunEntry[],
@@ -87,7 +87,8 @@ function removeTables(
   for (const [batchDirectory, runs] of groupBy(removed, ({ directory }) => dirname(directory))) {
     const entries = readdirSync(join(root, batchDirectory), { withFileTypes: true });
     if (batchDirectory === '.' || entries.some((entry) => entry.isDirectory())) continue;
-    for (const name of runs.flatMap(({ scenario }) => getTableFiles(scenario))) {
+    const shardFiles = entries.map(({ name }) => name).filter((name) => /^shard-\d+-of-\d+\.json$/u.test(name));
+    for (const name of new Set([...runs.flatMap(({ scenario }) => getTableFiles(scenario)), ...shardFiles])) {
       rmSync(join(root, batchDirectory, name), { force: true });
     }
     removeIfEmpty(join(root, batchDirectory));

@@ -18,6 +18,8 @@ import { checkQueueOptions, openTargets } from '../run/batch/run-targets.ts';
 import { chooseStartOrder } from '../run/batch/concurrency.ts';
 import { formatCount } from '../../check/format.ts';
 import { getQueueTarget } from '../../queue/client/queue-target.ts';
+import { prepareShard } from '../run/shards/select-shard.ts';
+import { formatShard } from '../run/shards/shard.ts';
 
 export const command = defineCommand({
   name: 'run',
@@ -59,6 +61,7 @@ async function prepare(settings: RunSettings, io: Io): Promise<void> {
     throw new ChaosError('usage', '--pause-at waits for Enter, but standard input is not a terminal');
   }
   checkHoldOptions(settings, settings.detach);
+  prepareShard(settings);
   if (settings.detach) checkDetachOptions(settings);
   if (settings.junit !== undefined) prepareJunit(settings.junit);
   prepareSummary(settings, io);
@@ -70,7 +73,7 @@ async function runScenarios(given: RunSettings, io: Io, host?: LabHost, hosts?: 
   const { settings, ...batch } = given['last-failed']
     ? await planLastFailed(given, io, machine)
     : { ...(await planBatch(given, io, machine)), settings: given };
-  const { runs, rejected } = batch;
+  const { runs } = batch;
   // Normally a run reports a lost connection, but no run was planned. Print the error here, because it may explain the
   // rejections: without the connection, the lab host's images are unknown.
   for (const { connectionLost } of runs.length === 0 ? (hosts?.all ?? []) : []) {
@@ -81,15 +84,13 @@ async function runScenarios(given: RunSettings, io: Io, host?: LabHost, hosts?: 
   const { executors, description, isParallel } = targets;
   const onStart = (directory: string): void => {
     if (settings.quiet || executors.every(({ lost }) => lost?.aborted === true)) return;
+    const part = settings.shard === undefined ? '' : `shard ${formatShard(settings.shard)}: `;
+    if (runs.length === 0) return io.err(`${part}no runs\n`);
     const minutes = sumBy(runs, ({ estimate }) => estimate.longestNs) / 60e9;
     io.err(
-      `${formatCount(runs.length, 'run')}, ${description}, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
+      `${part}${formatCount(runs.length, 'run')}, ${description}, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
         `in ${directory}\n(to resume after an interrupt, repeat the command with --out ${directory})\n`,
     );
   };
-  return await runBatch(
-    { runs, rejected, order: chooseStartOrder(runs, isParallel), executors, onStart },
-    settings,
-    io,
-  );
+  return await runBatch({ ...batch, order: chooseStartOrder(runs, isParallel), executors, onStart }, settings, io);
 }

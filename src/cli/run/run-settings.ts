@@ -12,6 +12,7 @@ import {
   setOption,
   wholeNumber,
 } from '../common-arguments.ts';
+import { shardSchema } from './shards/shard.ts';
 
 export const runOptions = {
   seed: seedOption,
@@ -92,6 +93,12 @@ export const runOptions = {
     value: 'N',
     about: 'number of parallel runs (default: one per core)',
     schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1').max(64, 'must be at most 64')),
+  },
+  shard: {
+    type: 'string',
+    value: 'K/N',
+    about: 'make only the K-th of N equal parts of the runs, such as 3/8; combine the parts with chaos merge',
+    schema: shardSchema,
   },
   queue: {
     type: 'string',

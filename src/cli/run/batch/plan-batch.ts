@@ -8,10 +8,19 @@ import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts'
 import { findScenarios } from './find-scenarios.ts';
 import { rejectScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
+import { selectShard } from '../shards/select-shard.ts';
+import type { ShardedBatch } from '../shards/shard-file.ts';
 
 /** Lists the runs for the given files, seeds and parameters, and checks that they can be planned. */
-export async function planBatch(settings: RunSettings, io: Io, host?: TargetMachine): Promise<PlannedBatch> {
-  return await checkRuns(listBatch(settings, io, host), settings, io);
+export async function planBatch(
+  settings: RunSettings,
+  io: Io,
+  host?: TargetMachine,
+): Promise<PlannedBatch & { readonly shardedBatch?: ShardedBatch }> {
+  const all = listBatch(settings, io, host);
+  if (settings.shard === undefined) return await checkRuns(all, settings, io);
+  const { listed, batch } = selectShard(all, settings.shard, settings);
+  return { ...(await checkRuns(listed, settings, io)), shardedBatch: batch };
 }
 
 export function listBatch(settings: RunSettings, io: Io, host?: TargetMachine): ListedBatch {

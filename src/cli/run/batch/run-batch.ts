@@ -6,24 +6,37 @@ import { removeStaleJunit } from '../output/report-outcomes.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { executeRuns, type OrderedRuns } from './execute-runs.ts';
 import type { RejectedScenario } from './rejected-scenario.ts';
+import { writeShardFile, type ShardedBatch } from '../shards/shard-file.ts';
+import type { BatchResults } from '../output/outcomes.ts';
 
 export interface CommandBatch extends OrderedRuns {
   readonly rejected: readonly RejectedScenario[];
+  /** For `--shard`: the whole batch, of which the runs are a part. */
+  readonly shardedBatch?: ShardedBatch | undefined;
   /** Called with the parent of the run directories before the first run starts, if there are several runs. */
   readonly onStart?: (batchDirectory: string) => void;
 }
 
 /** Executes the runs of a command, and prints and writes their combined results. Returns the exit code. */
 export async function runBatch(batch: CommandBatch, settings: RunSettings, io: Io): Promise<number> {
-  const { runs, rejected } = batch;
-  const { out } = settings;
+  const { runs, rejected, shardedBatch } = batch;
+  const { out, shard } = settings;
   using interrupts = new ProcessSignals();
-  if (runs.length === 1 && out !== undefined) removeStaleJunit(out);
-  const batchDirectory = runs.length > 1 ? createBatchDirectory(out) : undefined;
+  // The directory of a shard has the same layout for any number of runs.
+  const batchDirectory = runs.length > 1 || shard !== undefined ? createBatchDirectory(out) : undefined;
+  if (batchDirectory === undefined && runs.length === 1 && out !== undefined) removeStaleJunit(out);
+  const startedAt = new Date().toISOString();
+  const recordShard = (results?: BatchResults): void => {
+    if (batchDirectory === undefined || shard === undefined || shardedBatch === undefined) return;
+    writeShardFile(batchDirectory, { shard, batch: shardedBatch, startedAt }, results);
+  };
   try {
+    recordShard();
     if (batchDirectory !== undefined) batch.onStart?.(batchDirectory);
     const outcomes = await executeRuns(batch, { settings, io, interrupts, batchDirectory });
-    return reportBatch({ outcomes, rejected, batchDirectory }, settings, io);
+    const results = { outcomes, rejected, batchDirectory };
+    recordShard(results);
+    return reportBatch(results, settings, io);
   } finally {
     if (batchDirectory !== undefined && out === undefined) removeIfEmpty(batchDirectory);
   }

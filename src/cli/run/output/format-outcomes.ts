@@ -95,5 +95,6 @@ export function formatPassedSummary({ outcomes, rejected }: BatchResults): strin
 
 function formatPassedCount(passedCount: number, totalCount: number): string {
   if (passedCount < totalCount) return `${passedCount} of ${formatCount(totalCount, 'run')} passed.`;
+  if (passedCount === 1) return 'The run passed.';
   return passedCount === 2 ? 'Both runs passed.' : `All ${passedCount} runs passed.`;
 }

@@ -14,7 +14,7 @@ import type { SerializedError } from '../../../runner/serialized-error.ts';
 import { checkWritable } from './check-writable.ts';
 
 /** Checks that `--summary FILE` is writable before the first run starts. */
-export function prepareSummary({ summary: path, junit }: OutputSettings, io: Io): void {
+export function prepareSummary({ summary: path, junit }: Pick<OutputSettings, 'summary' | 'junit'>, io: Io): void {
   if (path === undefined) return;
   const stats = checkWritable('--summary', path, 'summary.md');
   // Both reports can go to one device, such as /dev/stdout, but in a file the second would replace the first.

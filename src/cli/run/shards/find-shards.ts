@@ -1,0 +1,74 @@
+import { realpathSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { globSync } from 'tinyglobby';
+import { formatCount } from '../../../check/format.ts';
+import { ChaosError } from '../../../errors/chaos-error.ts';
+import { readShardFile, type ShardFile } from './shard-file.ts';
+import { formatShard } from './shard.ts';
+
+export interface FoundShard extends ShardFile {
+  readonly path: string;
+  /** The parent of the shard's run directories. */
+  readonly directory: string;
+}
+
+const SEARCH_DEPTH = 6;
+
+/**
+ * Reads the shard files at or below the given paths. There is at least one, and all belong to the same batch.
+ * @throws ChaosError 'not-found' | 'invalid' | 'usage'
+ */
+export function findShards(paths: readonly string[]): readonly [FoundShard, ...FoundShard[]] {
+  const files = new Map(paths.flatMap(listShardFiles).map((path) => [realpathSync(path), path]));
+  const shards = new Map<number, FoundShard>();
+  let first: FoundShard | undefined;
+  for (const path of files.values()) {
+    const found = { ...readShardFile(path), path, directory: dirname(path) };
+    first ??= found;
+    const problem = describeDifference(first, found);
+    if (problem !== undefined) {
+      throw new ChaosError('usage', `${first.path} and ${path} belong to different batches: ${problem}`, {
+        hint: 'every shard needs the same command, apart from the number in --shard, and the same build of chaos',
+      });
+    }
+    const twin = shards.get(found.shard.number);
+    if (twin !== undefined) {
+      throw new ChaosError('usage', `shard ${formatShard(found.shard)} occurs twice: ${twin.path} and ${path}`, {
+        hint: 'name only the directories of one batch',
+      });
+    }
+    // The list of all runs is large, and is the same in every file.
+    shards.set(found.shard.number, { ...found, batch: first.batch });
+  }
+  if (first !== undefined) return [...shards.values()] as [FoundShard, ...FoundShard[]];
+  throw new ChaosError('not-found', `there are no shards in ${paths.join(', ')}`, {
+    hint: 'chaos run --shard 3/8 writes shard-3-of-8.json next to its run directories; keep that file with them',
+  });
+}
+
+function listShardFiles(path: string): readonly string[] {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) return [];
+  if (!stats.isDirectory()) return [path];
+  // A run directory can contain copies of any files under lab/.
+  const ignore = ['**/node_modules/**', '**/lab/[0-9]*/**'];
+  const names = globSync('**/shard-*-of-*.json', { cwd: path, deep: SEARCH_DEPTH, ignore });
+  return names.sort().map((name) => join(path, name));
+}
+
+function describeDifference(a: ShardFile, b: ShardFile): string | undefined {
+  if (a.shard.count !== b.shard.count)
+    return `one has ${formatCount(a.shard.count, 'shard')}, and the other ${b.shard.count}`;
+  if (a.batch.build !== b.batch.build) return `the builds of chaos are ${a.batch.build} and ${b.batch.build}`;
+  const option = findOnlyInOne(a.batch.options, b.batch.options);
+  if (option !== undefined) return `only one has the option ${option}`;
+  const [namesA, namesB] = [a.batch.runs.map(({ name }) => name), b.batch.runs.map(({ name }) => name)];
+  const name = findOnlyInOne(namesA, namesB);
+  if (name !== undefined) return `only one has the run ${name}`;
+  return namesA.every((each, index) => each === namesB[index]) ? undefined : 'their runs are in a different order';
+}
+
+function findOnlyInOne(a: readonly string[], b: readonly string[]): string | undefined {
+  const [inA, inB] = [new Set(a), new Set(b)];
+  return b.find((item) => !inA.has(item)) ?? a.find((item) => !inB.has(item));
+}

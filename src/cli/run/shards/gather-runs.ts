@@ -1,0 +1,92 @@
+import { cpSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { movePreviousRuns, removePreviousRuns } from '../../../batch/previous-runs.ts';
+import { toSafeJson } from '../../../errors/chaos-error.ts';
+import { exists } from '../../../linux/fs/read-or-default.ts';
+import type { Report } from '../../../report/report.ts';
+import { isRunDirectory, RUN_SUMMARY_FILE } from '../../../runner/bound/bound-entries.ts';
+import { replaceFile } from '../../../runner/history-file.ts';
+import { readHistory } from '../../../runner/read-history.ts';
+import {
+  acquireRunDirectory,
+  OWNER_ONLY_MODE,
+  prepareRunDirectory,
+  readRunFile,
+  RECORD_FILES,
+  RUN_REPORT_FILES,
+} from '../../../runner/run-directory.ts';
+import type { Io } from '../../io.ts';
+import type { FinishedOutcome, RunOutcome } from '../output/outcomes.ts';
+
+interface Destination {
+  readonly batchDirectory: string;
+  /** The directory of the dashboard, which contains the batch directory or is the same. */
+  readonly root: string;
+  /** All runs get this time, which makes them one batch in the history, however far apart their shards started. */
+  readonly invokedAt: string;
+}
+
+/**
+ * Copies the runs of the shards into one batch directory. A run that the dashboard already includes stays where it is,
+ * because a copy would count twice.
+ */
+export function gatherRuns(outcomes: readonly RunOutcome[], destination: Destination, io: Io): readonly RunOutcome[] {
+  const { batchDirectory, root, invokedAt } = destination;
+  const known = new Map(
+    (exists(root) ? readHistory(root) : [])
+      .filter(({ isGone, directory }) => isGone !== true && basename(dirname(directory)) !== 'previous')
+      .map((entry) => [identify(entry), resolve(root, entry.directory)]),
+  );
+  const placed = outcomes.map((outcome) => {
+    const target = resolve(batchDirectory, outcome.run.name);
+    if (outcome.type !== 'finished') return { outcome, existing: undefined };
+    // A directory with only a report is not in the history yet.
+    const isAtTarget = resolve(outcome.directory) === target;
+    return { outcome, existing: isAtTarget ? target : known.get(identify(outcome.readReport().run)) };
+  });
+  const replaced = placed.flatMap(({ outcome, existing }) => (existing === undefined ? [outcome] : []));
+  movePreviousRuns(
+    batchDirectory,
+    replaced.map(({ run }) => run),
+    io.env,
+  );
+  const gathered = placed.map(({ outcome, existing }): RunOutcome => {
+    if (outcome.type !== 'finished') return outcome;
+    const directory = existing ?? copyRun(outcome, join(batchDirectory, outcome.run.name), io);
+    const readReport = (): Report => {
+      const report = outcome.readReport();
+      return { ...report, run: { ...report.run, invokedAt } };
+    };
+    storeBatchTime(directory, readReport(), invokedAt);
+    return { ...outcome, directory, readReport };
+  });
+  removePreviousRuns(
+    batchDirectory,
+    replaced.flatMap(({ type, run }) => (type === 'finished' ? [run] : [])),
+  );
+  return gathered;
+}
+
+function identify({ id, startedAt, seed }: Pick<Report['run'], 'id' | 'startedAt' | 'seed'>): string {
+  return JSON.stringify([id, startedAt, seed]);
+}
+
+/** Copies the whole run, or only its page if the CI job has kept only the reports. */
+function copyRun({ directory: source, run }: FinishedOutcome, target: string, io: Io): string {
+  using _lock = acquireRunDirectory(target, run.name, io.env);
+  const directory = prepareRunDirectory(target);
+  const names = isRunDirectory(source)
+    ? ['run.json', 'engine.json', ...RECORD_FILES, ...RUN_REPORT_FILES]
+    : ['report.html'];
+  for (const name of names.filter((each) => exists(join(source, each)))) {
+    cpSync(join(source, name), join(directory, name), { recursive: true, verbatimSymlinks: true });
+  }
+  return directory;
+}
+
+function storeBatchTime(directory: string, report: Report, invokedAt: string): void {
+  if (!isRunDirectory(directory)) return replaceFile(join(directory, RUN_SUMMARY_FILE), `${JSON.stringify(report)}\n`);
+  const run = `${JSON.stringify({ ...readRunFile(directory), invokedAt }, null, 2)}\n`;
+  replaceFile(join(directory, 'run.json'), run, OWNER_ONLY_MODE.file);
+  replaceFile(join(directory, 'report.json'), toSafeJson(report));
+}

@@ -1,0 +1,42 @@
+import { rmSync } from 'node:fs';
+import { groupBy } from '../../../collections/group-by.ts';
+import { compareText } from '../../../collections/lists.ts';
+import { ChaosError } from '../../../errors/chaos-error.ts';
+import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
+import { buildId } from '../../../runner/provenance.ts';
+import { withUniqueNames } from '../../../runner/read/planned-runs.ts';
+import type { ListedBatch } from '../batch/check-runs.ts';
+import type { RunSettings } from '../run-settings.ts';
+import { getShardFilePath, type ShardedBatch } from './shard-file.ts';
+import { getShardNumber, type Shard } from './shard.ts';
+
+/** Rejects conflicting options, and removes the shard's old record, which could be mistaken for the new one. */
+export function prepareShard(settings: RunSettings): void {
+  const { shard, out } = settings;
+  if (shard === undefined) return;
+  const conflict = (['last-failed', 'detach'] as const).find((name) => settings[name]);
+  if (conflict !== undefined) throw new ChaosError('usage', `--shard and --${conflict} cannot be used together`);
+  if (out !== undefined) readOrDefault(undefined, () => rmSync(getShardFilePath(out, shard), { force: true }));
+}
+
+/** Returns the runs of one shard. The selection depends only on the names of all runs, not on their order or paths. */
+export function selectShard(
+  { groups, rejected }: ListedBatch,
+  shard: Shard,
+  settings: RunSettings,
+): { readonly listed: ListedBatch; readonly batch: ShardedBatch } {
+  const sortedGroups = groups.toSorted(
+    ([a], [b]) => compareText(a?.scenario ?? '', b?.scenario ?? '') || compareText(a?.file ?? '', b?.file ?? ''),
+  );
+  const all = withUniqueNames(sortedGroups.flat());
+  const own = all.filter((_, index) => getShardNumber(index, shard.count) === shard.number);
+  const options = [
+    ...(['driver', 'docker', 'kernel', 'clock'] as const).map((name) => `--${name} ${settings[name]}`),
+    ...settings.image.map((assignment) => `--image ${assignment}`).sort(),
+    ...(settings['no-faults'] ? ['--no-faults'] : []),
+  ];
+  return {
+    listed: { groups: [...groupBy(own, ({ file }) => file).values()], rejected },
+    batch: { build: buildId(), options, runs: all.map(({ plan: _plan, ...identity }) => identity) },
+  };
+}
