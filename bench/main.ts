@@ -6,6 +6,8 @@ import { faultTimingBenchmark } from './fault-timing.ts';
 import { labHostBenchmark } from './lab-host.ts';
 import { mininetBenchmark } from './mininet.ts';
 import { clustersBenchmark, warpSpeedBenchmark } from './warp-speed.ts';
+import { largeSweepBenchmark } from './large-sweep.ts';
+import { queueBenchmark, workersBenchmark } from './queue.ts';
 import { reportBenchmark } from './report.ts';
 import { observedRoutersBenchmark, routersBenchmark } from './routers.ts';
 import { startUpBenchmark } from './start-up.ts';
@@ -28,6 +30,9 @@ const benchmarks: readonly Benchmark[] = [
   faultTimingBenchmark,
   reportBenchmark,
   labHostBenchmark,
+  queueBenchmark,
+  workersBenchmark,
+  largeSweepBenchmark,
 ];
 
 const argv = process.argv.slice(2);

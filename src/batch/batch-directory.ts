@@ -29,6 +29,7 @@ export class BatchDirectory {
   /** For each run whose earlier run was examined: whether that run is reusable. */
   readonly #isReusable = new Map<string, boolean>();
   readonly #setupMatches = new Map<string, Promise<boolean>>();
+  readonly #disputedNames = new Set<string>();
   readonly #completedRuns: RunLocation[] = [];
 
   constructor(path: string, executors: readonly Executor[], caller: Caller) {
@@ -86,17 +87,26 @@ export class BatchDirectory {
     if (directory === undefined) return;
     if (ranToCompletion(report)) {
       this.#completedRuns.push({ name: request.run.name, scenario: request.run.plan.name });
-      if (internalErrorLog === null && writeError === undefined) markAsReusable(directory, request);
+      const isSound = internalErrorLog === null && writeError === undefined;
+      if (isSound && !this.#disputedNames.has(request.run.name)) markAsReusable(directory, request);
     }
     await compressEvents(directory);
   }
 
+  /** Makes a resumed batch repeat a run, because two machines disagree about it. */
+  dispute(name: string): void {
+    this.#disputedNames.add(name);
+    this.#unmark(name);
+  }
+
   /** Ends the batch. Its runs are no longer reusable, and the runs that they replace are removed. */
   complete(): void {
-    for (const { name } of this.#completedRuns) {
-      rmSync(join(this.getRunPath(name), UNFINISHED_BATCH_MARKER), { force: true });
-    }
+    for (const { name } of this.#completedRuns) this.#unmark(name);
     removePreviousRuns(this.#path, this.#completedRuns);
+  }
+
+  #unmark(name: string): void {
+    rmSync(join(this.getRunPath(name), UNFINISHED_BATCH_MARKER), { force: true });
   }
 
   async #checkReusable({ name, createRequest }: ExpectedRun): Promise<boolean> {

@@ -154,6 +154,7 @@ export class Batch {
   async finish(): Promise<void> {
     while (this.#pending.size > 0) await Promise.allSettled(this.#pending);
     const { executors, caller } = this.#options;
+    for (const executor of executors) executor.finish?.();
     for (const { isDetached, lost } of executors) if (isDetached === true) lost?.throwIfAborted();
     const wasStopped = this.stop !== undefined || caller.interrupts.receivedSignal !== undefined;
     if (!this.#isIncomplete && !wasStopped) this.#directory?.complete();
@@ -270,6 +271,7 @@ export class Batch {
   }
 
   #emit(event: BatchEvent): void {
+    if (event.type === 'mismatch') this.#directory?.dispute(event.name);
     for (const executor of this.#options.executors) executor.handleEvent?.(event);
     this.#options.onEvent?.(event);
   }

@@ -21,6 +21,8 @@ export interface Executor {
   /** Called once, when the batch is created. */
   join?(batch: BatchLink): void;
   handleEvent?(event: BatchEvent): void;
+  /** Called when all runs have ended. The executor may still emit events. */
+  finish?(): void;
   /** Aborts with the reason when the executor is gone. */
   readonly lost?: AbortSignal | undefined;
   /** True if the runs are already under way without this batch. An interrupt then does not cancel them. */

@@ -8,8 +8,9 @@ import { removeTree } from '../linux/fs/remove-tree.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import { tableFileNames } from '../report/table-files.ts';
 import { holdsRun } from '../runner/bound/bound-entries.ts';
-import { isRunDirectoryLocked, listPendingUndoDirectories, removeIfEmpty } from '../runner/run-directory.ts';
+import { isRunDirectoryLocked, listPendingUndoDirectories, removeIfEmpty, removeRun } from '../runner/run-directory.ts';
 import { isMarkedAsReusable } from './reusable-run.ts';
+import { listDirectory } from '../linux/fs/list-directory.ts';
 
 const PREVIOUS_DIRECTORY = 'previous';
 
@@ -50,9 +51,18 @@ export function removePreviousRuns(batchDirectory: string, runs: readonly RunLoc
   const previous = join(batchDirectory, PREVIOUS_DIRECTORY);
   const replaced = runs.filter(({ name }) => holdsRun(join(previous, name)));
   if (replaced.length === 0) return;
-  for (const { name } of replaced) removeTree(join(previous, name));
+  for (const { name } of replaced) removeReplacedRun(join(previous, name), join(batchDirectory, name));
   for (const name of listTableFiles(replaced)) rmSync(join(previous, name), { force: true });
   removeIfEmpty(previous);
+}
+
+/** Files that the user has added to the old run go to the new one. */
+function removeReplacedRun(directory: string, replacement: string): void {
+  removeRun(directory);
+  for (const name of listDirectory(directory).filter((entry) => !exists(join(replacement, entry)))) {
+    renameSync(join(directory, name), join(replacement, name));
+  }
+  removeIfEmpty(directory);
 }
 
 function listTableFiles(runs: readonly RunLocation[]): readonly string[] {

@@ -51,7 +51,7 @@ export function formatError({ code, message, hint, problems }: ErrorText, prefix
 
 /** A queue URL in the wrong place on a command line is quoted as a file name, a host or an unknown argument. */
 export function maskQueuePasswords(text: string): string {
-  return text.replaceAll(/\b((?:redis|valkey)s?:\/+)(?!:PASSWORD@).*@/giu, '$1***@');
+  return text.replaceAll(/\b((?:redis|valkey)s?:\/+)(?!\/|:PASSWORD@).*@/giu, '$1***@');
 }
 
 /** Returns one line: the first problem of an error, or its message. */

@@ -46,7 +46,7 @@ export function selectLatestResults(history: LiveHistory): LatestResults {
     if (lastRuns.get(getSeedKey(run)) !== run) return false;
     if (run.outcome !== 'pass') return true;
     const isRejectedSince = (rejection: NotRun): boolean =>
-      isSameScenario(run, rejection) && run.startedAt < rejection.invokedAt;
+      isSameScenario(run, rejection) && getReportTime(run) < rejection.invokedAt;
     return isInNewestBatch(run) && !rejections.some(isRejectedSince);
   };
   const currentNotRun = new Set([
@@ -122,9 +122,15 @@ function getAttemptTime(attempt: RunAttempt): string {
   return 'startedAt' in attempt ? attempt.startedAt : attempt.invokedAt;
 }
 
+/** Returns the time since which an attempt has been known. For a run from `chaos merge`, that is after its start. */
+function getReportTime(attempt: RunAttempt): string {
+  const startedAt = getAttemptTime(attempt);
+  return startedAt < attempt.invokedAt ? attempt.invokedAt : startedAt;
+}
+
 /** Returns true if the attempt shows that a scenario that was rejected as invalid has been accepted since then. */
 function supersedesRejection(attempt: RunAttempt, rejection: NotRun): boolean {
-  if (getAttemptTime(attempt) < rejection.invokedAt) return false;
+  if (getReportTime(attempt) < rejection.invokedAt) return false;
   // Within one command, another file may have the same scenario name.
   return attempt.invokedAt === rejection.invokedAt
     ? isSameFile(attempt, rejection)

@@ -1,6 +1,7 @@
 import { Redis } from 'ioredis';
 import { ChaosError, errorCode, errorMessage } from '../errors/chaos-error.ts';
 import { PASSWORD_VARIABLE, type QueueServer } from './queue-url.ts';
+import { KEY_PREFIX } from './protocol.ts';
 
 const CONNECT_TIMEOUT_MS = 10_000;
 const RECONNECT_DELAY_MS = 500;
@@ -19,6 +20,8 @@ export async function connectToQueue(server: QueueServer, signal?: AbortSignal):
   const redis = new Redis({
     ...server.options,
     lazyConnect: true,
+    // This check prints a warning of its own if INFO is not allowed, so it is enabled after `checkPermissions`.
+    enableReadyCheck: false,
     // BullMQ requires this.
     maxRetriesPerRequest: null,
     retryStrategy: () => RECONNECT_DELAY_MS,
@@ -36,9 +39,10 @@ export async function connectToQueue(server: QueueServer, signal?: AbortSignal):
       timer = setTimeout(() => reject(new Error(`no answer within ${CONNECT_TIMEOUT_MS / 1e3} s`)), CONNECT_TIMEOUT_MS);
       redis
         .connect()
-        .then(() => redis.ping())
+        .then(() => checkPermissions(redis))
         .then(() => resolve(), reject);
     });
+    redis.options.enableReadyCheck = true;
     return redis;
   } catch (error) {
     redis.disconnect();
@@ -48,6 +52,12 @@ export async function connectToQueue(server: QueueServer, signal?: AbortSignal):
     clearTimeout(timer);
     signal?.removeEventListener('abort', onAbort);
   }
+}
+
+/** Tries the commands that an ACL most often denies. BullMQ needs INFO, and does all its work in scripts. */
+async function checkPermissions(redis: Redis): Promise<void> {
+  await redis.info('server');
+  await redis.eval("return redis.call('exists', KEYS[1])", 1, `${KEY_PREFIX}:workers`);
 }
 
 /** Explains an error of the server or the connection. The cause is left out, because it can contain the password. */
@@ -62,7 +72,10 @@ export function toQueueError({ name, options }: QueueServer, error: unknown): Ch
   if (reason.startsWith('NOAUTH'))
     return fail('needs a password', `set ${PASSWORD_VARIABLE}, or add ?password-file=FILE`);
   if (reason.startsWith('WRONGPASS')) return fail('rejected the user name or the password');
-  if (/^(?:ERR|NOPERM|OOM|READONLY|MISCONF|DENIED|MOVED|CROSSSLOT|WRONGTYPE|EXECABORT)\b/u.test(reason)) {
+  if (reason.startsWith('NOPERM')) {
+    return fail(`denied access: ${reason}`, `the user needs these ACL rules: ~${KEY_PREFIX}:* +@all -@dangerous +info`);
+  }
+  if (/^(?:ERR|OOM|READONLY|MISCONF|DENIED|MOVED|CROSSSLOT|WRONGTYPE|EXECABORT)\b/u.test(reason)) {
     return fail(`reported an error: ${reason}`);
   }
   if (/CERT|SSL|TLS|SIGNATURE|ISSUER/u.test(code)) {

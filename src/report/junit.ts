@@ -18,8 +18,6 @@ export type JunitEntry =
        * Set if the result comes from an earlier run that was not executed again. The text explains why it is included.
        */
       readonly reuseNote?: string | undefined;
-      /** Describes the difference if two machines gave different results for this run. */
-      readonly mismatch?: string | undefined;
     }
   | {
       /** The scenario name, or the file name if the file could not be read. */
@@ -92,26 +90,25 @@ export function renderJunit(entries: readonly JunitEntry[]): string {
  * @param listEntries called twice, because the document starts with the totals
  */
 export function* renderJunitParts(listEntries: () => Iterable<JunitEntry>): Generator<string, void> {
-  const toSanitizedSuite = (entry: JunitEntry): JunitSuite => {
-    const sanitized = sanitizeStrings(entry);
-    return 'report' in sanitized ? toSuite(sanitized) : toSuiteWithoutReport(sanitized);
-  };
+  const toAnySuite = (entry: JunitEntry): JunitSuite =>
+    'report' in entry ? toSuite(entry) : toSuiteWithoutReport(entry);
   const results: JunitCase['result'][] = [];
   let seconds = 0;
   for (const entry of listEntries()) {
-    const suite = toSanitizedSuite(entry);
+    const suite = toAnySuite(entry);
     for (const { result } of suite.cases) results.push(result);
     seconds += suite.seconds;
   }
   yield '<?xml version="1.0" encoding="UTF-8"?>\n';
   yield `<testsuites name="chaos" ${formatCounts(results)} time="${seconds.toFixed(3)}">\n`;
   const uniqueNames = new UniqueCaseNames();
-  for (const entry of listEntries()) yield `${renderSuiteLines(toSanitizedSuite(entry), uniqueNames).join('\n')}\n`;
+  for (const entry of listEntries())
+    yield `${renderSuiteLines(toAnySuite(sanitizeStrings(entry)), uniqueNames).join('\n')}\n`;
   yield '</testsuites>\n';
 }
 
 function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
-  const { report, includeSeedInName = false, location, reuseNote, mismatch } = entry;
+  const { report, includeSeedInName = false, location, reuseNote } = entry;
   const { run } = report;
   const { answer } = report.verdict;
   const context: JunitCaseContext = {
@@ -126,10 +123,6 @@ function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
   const suffix = includeSeedInName ? formatSeedSuffix(run.seed) : '';
   const seconds = (run.wallMs ?? 0) / 1e3;
   const cases = [toRunCase(report, seconds, context), ...report.checks.map((check) => toCheckCase(check, context))];
-  if (mismatch !== undefined) {
-    const body = renderResultElement('error', 'not repeatable', mismatch, context.locationLines.join('\n'));
-    cases.push({ name: 'repeatable', seconds: 0, result: 'error', body });
-  }
   return {
     name: formatClassName(run.scenario, run.variant),
     seconds,

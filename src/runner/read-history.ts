@@ -14,6 +14,7 @@ import { holdsRun, isSummaryDirectory } from './bound/bound-entries.ts';
 import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './history-file.ts';
 import { findReportJson, findReportPath, isRunDirectoryLocked, readRunFile } from './run-directory.ts';
 import { MAX_REPORT_BYTES } from './run-summary.ts';
+import { createEntrySharer } from '../history/share-fields.ts';
 
 /** Enough for reports/<batch>/previous/<run>, plus a level for users who group their runs. */
 const MAX_DEPTH = 5;
@@ -51,9 +52,12 @@ export function findHistory(
   for (const line of [...storedLines.runs.values(), ...cachedLines])
     if (line.run.isGone !== true && line.isKept !== true) cachedByDirectory.set(line.run.directory, line);
   const { runs, tables } = scanDirectory(directory, cachedByDirectory);
-  const foundLines = runs.flatMap(
-    (relativePath) => readRun(directory, relativePath, cachedByDirectory.get(relativePath)) ?? [],
-  );
+  const shareFields = createEntrySharer();
+  const foundLines = runs.flatMap((relativePath) => {
+    const cachedLine = cachedByDirectory.get(relativePath);
+    const line = readRun(directory, relativePath, cachedLine);
+    return line === undefined || line === cachedLine ? (line ?? []) : { ...line, run: shareFields(line.run) };
+  });
   const lines = [...foundLines, ...findRetainedLines(directory, storedLines, foundLines)].sort(byStart);
   const data = { runs: lines.map(({ run }) => run), notRun: storedLines.notRun, tables };
   const readDirectories = new Set(foundLines.map(({ run }) => run.directory));

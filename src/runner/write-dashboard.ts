@@ -64,7 +64,9 @@ function updateHistoryFile(
   notRun: readonly NotRun[],
 ): void {
   const added = expectedLines.filter((line) => !isAlreadyStored(line, storedLines.runs.get(historyKey(line.run))));
-  const notRunLines = notRun.map(serializeNotRun);
+  // A batch that is resumed and interrupted again reports the same runs as not started.
+  const storedNotRunLines = new Set(storedLines.notRun.map(serializeNotRun));
+  const notRunLines = notRun.map(serializeNotRun).filter((line) => !storedNotRunLines.has(line));
   const currentLineCount = expectedLines.length + storedLines.notRun.length + storedLines.otherVersionLines.length;
   const isMostlyOutdated = storedLines.lineCount + added.length > 3 * currentLineCount + 20;
   const keys = new Set(expectedLines.map(({ run }) => historyKey(run)));
@@ -74,7 +76,6 @@ function updateHistoryFile(
     appendHistoryLines(directory, [...added.flatMap((line) => serializeRun(line, sharedRecordIds)), ...notRunLines]);
     return;
   }
-  const storedNotRunLines = storedLines.notRun.map(serializeNotRun);
   const sharedRecordIds = new Set<string>();
   const otherVersionLines = storedLines.otherVersionLines.map((line) => `${line}\n`);
   replaceHistoryLines(directory, [

@@ -79,7 +79,7 @@ export function parseSeeds(text: string, code: 'invalid' | 'usage' = 'invalid'):
     if (match === null || !Number.isSafeInteger(from) || !Number.isSafeInteger(to) || to < from) {
       throw new ChaosError(code, `invalid seeds '${text}'; expected 1..20, 1,5,9 or 7, with each seed below 2^53`);
     }
-    if (to - from >= MAX_SWEEP_RUNS) throw new ChaosError(code, `'${part}': too many seeds`);
+    if (to - from >= MAX_SWEEP_RUNS) throw new ChaosError(code, `'${part}': too many seeds (limit ${MAX_SWEEP_RUNS})`);
     return Array.from({ length: to - from + 1 }, (_, i) => from + i);
   });
   return unique(seeds);

@@ -12,6 +12,12 @@ import { runOptions } from '../run/run-settings.ts';
 import { findShards } from '../run/shards/find-shards.ts';
 import { gatherRuns } from '../run/shards/gather-runs.ts';
 import { describeAbsentShards, readShardResults } from '../run/shards/read-results.ts';
+import { getNewestBatchRuns } from '../../history/batches.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { readHistory } from '../../runner/read-history.ts';
+import { serializeError } from '../../runner/serialized-error.ts';
+import type { RejectedScenario } from '../run/batch/rejected-scenario.ts';
+import type { BatchResults } from '../run/output/outcomes.ts';
 
 const { junit, summary, keep, json } = runOptions;
 
@@ -43,18 +49,27 @@ export const command = defineCommand({
     prepareSummary(settings, io);
   },
   run(settings, io) {
-    const shards = findShards(settings.directory);
-    const { outcomes, rejected } = readShardResults(shards, settings['allow-inconclusive']);
-    const [invokedAt = '', ...laterStarts] = shards.map(({ startedAt }) => startedAt).sort();
+    const root = findReportsRoot(settings.out, true, io.cwd) ?? io.cwd;
+    let shards: ReturnType<typeof findShards>;
+    let results: BatchResults;
+    try {
+      shards = findShards(settings.directory);
+      results = readShardResults(shards, settings['allow-inconclusive']);
+    } catch (error) {
+      printError(error, io);
+      const rejected = listExpectedScenarios(root).map((each) => ({ ...each, error: serializeError(error) }));
+      return reportBatch({ outcomes: [], rejected }, { ...settings, keep: undefined }, io);
+    }
+    const [firstStart = '', ...laterStarts] = shards.map(({ startedAt }) => startedAt).sort();
     const starts =
-      laterStarts.length === 0 ? `at ${invokedAt}` : `between ${invokedAt} and ${laterStarts.at(-1) ?? ''}`;
+      laterStarts.length === 0 ? `at ${firstStart}` : `between ${firstStart} and ${laterStarts.at(-1) ?? ''}`;
     io.err(`merging ${shards.length} of ${formatCount(shards[0].shard.count, 'shard')}, started ${starts}\n`);
     const batchDirectory = createBatchDirectory(settings.out);
     try {
       makeDirectory(batchDirectory);
-      const root = findReportsRoot(settings.out, true, io.cwd) ?? batchDirectory;
-      const gathered = gatherRuns(outcomes, { batchDirectory, root, invokedAt }, io);
-      const code = reportBatch({ outcomes: gathered, rejected, batchDirectory }, settings, io);
+      const invokedAt = new Date().toISOString();
+      const outcomes = gatherRuns(results.outcomes, { batchDirectory, root, invokedAt }, io);
+      const code = reportBatch({ ...results, outcomes, batchDirectory }, settings, io);
       const absent = describeAbsentShards(shards);
       return absent === undefined ? code : combineExitCodes([code, printError(absent, io)]);
     } finally {
@@ -62,3 +77,13 @@ export const command = defineCommand({
     }
   },
 });
+
+/**
+ * Returns the scenarios that a failed merge is recorded for: those of the latest batch. Without such a record, the gate
+ * would take that batch for the new one.
+ */
+function listExpectedScenarios(root: string): readonly Omit<RejectedScenario, 'error'>[] {
+  const latest = exists(root) ? getNewestBatchRuns(readHistory(root)) : [];
+  const scenarios = new Map(latest.map(({ scenario, file = scenario }) => [scenario, { scenario, file }]));
+  return scenarios.size > 0 ? [...scenarios.values()] : [{ scenario: 'shards', file: 'shards' }];
+}

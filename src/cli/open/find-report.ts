@@ -6,7 +6,13 @@ import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../runner/bound/bound-entries.ts';
 import { findHistory } from '../../runner/read-history.ts';
-import { DEFAULT_REPORTS_DIRECTORY, isRunDirectoryLocked, summaryOnlyError } from '../../runner/run-directory.ts';
+import {
+  DEFAULT_REPORTS_DIRECTORY,
+  isRunDirectoryLocked,
+  shortenPath,
+  summaryOnlyError,
+} from '../../runner/run-directory.ts';
+import { findDashboardAbove } from '../../runner/link-dashboard.ts';
 
 const REPORT_FILE = 'report.html';
 
@@ -92,7 +98,10 @@ function requireReport(run: string, previous?: string): string {
     previous === undefined ? '' : `. To open an earlier run: ${formatShellCommand(['chaos', 'open', previous])}`;
   if (isSummaryDirectory(run)) {
     const { message, hint = '' } = summaryOnlyError(run);
-    throw new ChaosError('not-found', message, { hint: `${hint}${alternative}` });
+    const root = findDashboardAbove(run);
+    const page = root && formatShellCommand(['chaos', 'open', shortenPath(join(root, 'index.html'), process.cwd())]);
+    const dashboard = page === undefined ? '' : `. To open the dashboard: ${page}`;
+    throw new ChaosError('not-found', message, { hint: `${hint}${dashboard}${alternative}` });
   }
   if (isRunDirectoryLocked(run)) {
     throw new ChaosError('not-found', `the run in ${run} is still in progress and has no report yet`, {

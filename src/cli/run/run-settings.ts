@@ -100,6 +100,11 @@ export const runOptions = {
     about: 'make only the K-th of N equal parts of the runs, such as 3/8; combine the parts with chaos merge',
     schema: shardSchema,
   },
+  'batch-id': {
+    type: 'string',
+    value: 'ID',
+    about: 'with --shard: a text that all shards of this batch share (default: $GITHUB_RUN_ID or $CI_PIPELINE_ID)',
+  },
   queue: {
     type: 'string',
     value: 'URL',

@@ -29,7 +29,12 @@ export function stateDirectory(environment: Environment): string {
 }
 
 function homeDirectory(): string {
-  return belongsToOtherUser(homedir()) ? userInfo().homedir : homedir();
+  try {
+    return belongsToOtherUser(homedir()) ? userInfo().homedir : homedir();
+  } catch {
+    // In a container, a user may have neither HOME nor an entry in /etc/passwd. Debian uses this path for such users.
+    return '/nonexistent';
+  }
 }
 
 function usablePath(path: string | undefined): string | undefined {

@@ -15,6 +15,7 @@ import { JobBuilder } from './job-builder.ts';
 import { ProgressCounter } from './progress-counter.ts';
 import { receiveRun } from './receive-run.ts';
 import { Submitter, type Delivery, type Submission } from './submitter.ts';
+import { CrossChecks } from './cross-checks.ts';
 
 export interface QueueOptions {
   /** The batch gives up if the server is unreachable, or no worker is available, for this long. */
@@ -37,12 +38,11 @@ export class QueueExecutor implements Executor, AsyncDisposable {
   readonly #builder = new JobBuilder();
   readonly #progress = new ProgressCounter();
   readonly #build = getLocalBuild();
-  readonly #printedNotices = new Set<string>();
+  readonly #crossChecks: CrossChecks;
   #submitter: Submitter | undefined;
   #batch: BatchLink | undefined;
   /** Events from before the batch has joined. */
   readonly #earlyEvents: BatchEvent[] = [];
-  #crossCheckDebt = 0;
 
   /** If the server is unreachable, this returns a lost executor, so that each run is reported as having no result. */
   static async connect(server: QueueServer, options: QueueOptions): Promise<QueueExecutor> {
@@ -54,6 +54,7 @@ export class QueueExecutor implements Executor, AsyncDisposable {
   private constructor(name: string, options: QueueOptions) {
     this.name = name;
     this.#options = options;
+    this.#crossChecks = new CrossChecks(options.crossCheckRatio ?? 0);
   }
 
   get lost(): AbortSignal {
@@ -73,6 +74,11 @@ export class QueueExecutor implements Executor, AsyncDisposable {
 
   handleEvent(event: BatchEvent): void {
     if (event.type === 'result') this.#progress.add(event.result);
+  }
+
+  finish(): void {
+    const text = this.#crossChecks.summarize();
+    if (text !== undefined) this.#emit({ type: 'notice', text });
   }
 
   /** Keeps some jobs waiting, so that a worker finds its next job at once. */
@@ -100,7 +106,7 @@ export class QueueExecutor implements Executor, AsyncDisposable {
       throw new ChaosError('cannot-run-here', `worker ${worker.name} sent the result of another run`);
     }
     compare(delivery);
-    if (this.#isCrossCheckDue()) await this.#crossCheck(job, delivery, interrupts);
+    if (this.#crossChecks.takeTurn()) await this.#crossCheck(job, delivery, interrupts);
     if (archive !== undefined) return await receiveRun(run.name, delivery, archive, execution);
     if (isBug) throw new ChaosError('bug', `the engine failed on worker ${worker.name}: ${report.verdict.reason}`);
     if (keepsDirectory(keep, report, isBug)) {
@@ -147,33 +153,21 @@ export class QueueExecutor implements Executor, AsyncDisposable {
     };
   }
 
-  /** Spreads the cross-checks evenly over the batch, starting with its first run. */
-  #isCrossCheckDue(): boolean {
-    this.#crossCheckDebt += this.#options.crossCheckRatio ?? 0;
-    if (this.#crossCheckDebt < 1e-9) return false;
-    this.#crossCheckDebt -= 1;
-    return true;
-  }
-
+  /** @throws after an interrupt, so that a resumed batch makes the run and its cross-check again */
   async #crossCheck(job: Submission, { worker, report }: Delivery, interrupts: Interrupts): Promise<void> {
-    const skip = (reason: string): void => this.#noticeOnce(`some runs were not cross-checked: ${reason}`);
     const { content } = job;
     if (content.run.plan.date === LAB_DATE_NOW || toFingerprint(worker.name, report) === undefined) {
-      return skip('only complete runs on the warp clock with a fixed date repeat exactly');
+      return this.#crossChecks.addSkipped('only complete runs on the warp clock with a fixed date repeat exactly');
     }
     try {
       job.onDuplicate(
         await this.#submitter!.submit({ ...job, content: { ...content, keep: 'none' }, excluded: [worker.id] }),
       );
+      this.#crossChecks.addMade();
     } catch (error) {
-      // The first result is valid in any case.
-      if (!interrupts.signal.aborted) skip(errorMessage(error));
+      interrupts.signal.throwIfAborted();
+      this.#crossChecks.addSkipped(errorMessage(error));
     }
-  }
-
-  #noticeOnce(text: string): void {
-    if (!this.#printedNotices.has(text)) this.#emit({ type: 'notice', text });
-    this.#printedNotices.add(text);
   }
 
   #emit(event: BatchEvent): void {

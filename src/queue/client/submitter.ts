@@ -17,6 +17,7 @@ const SYNC_INTERVAL_MS = 1000;
 /** A job that vanishes this often is given up, because the server is probably evicting keys. */
 const MAX_ADDITIONS = 20;
 const CLOSE_TIMEOUT_MS = 3000;
+const INTERRUPT_NOTICE = 'interrupted: waiting for the runs that have started (press Ctrl-C again to stop them)';
 
 /** The first result of a job. */
 export interface Delivery extends FinishedJob {
@@ -68,7 +69,7 @@ export class Submitter {
   readonly #tasks = new Map<number, Task>();
   /** The listener for duplicates of each task, by task number. */
   readonly #duplicateListeners: Submission['onDuplicate'][] = [];
-  readonly #noticedWorkers = new Set<string>();
+  readonly #noticedTopics = new Set<string>();
   /** The workers that take the jobs of this batch. */
   #workers: readonly WorkerRecord[] = [];
   readonly #rejectedJobIds: string[] = [];
@@ -121,6 +122,7 @@ export class Submitter {
     const abandon = (): void => this.#reject(number, interrupts.signal.reason);
     // The next synchronization rejects the job, or tries again.
     const withdraw = (): void => {
+      this.#noticeOnce('interrupt', INTERRUPT_NOTICE);
       const task = this.#tasks.get(number);
       if (task !== undefined) this.#board.removeJob(this.#getJobId(task)).catch(() => undefined);
     };
@@ -273,9 +275,9 @@ export class Submitter {
     this.#options.onWorkersChanged();
   }
 
-  #noticeOnce(workerId: string, text: string): void {
-    if (!this.#noticedWorkers.has(workerId)) this.#options.onNotice(text);
-    this.#noticedWorkers.add(workerId);
+  #noticeOnce(topic: string, text: string): void {
+    if (!this.#noticedTopics.has(topic)) this.#options.onNotice(text);
+    this.#noticedTopics.add(topic);
   }
 
   #findObstacle(): ChaosError | undefined {

@@ -78,6 +78,18 @@ async function waitForServer({ server, interrupts: { signal }, log }: WorkerOpti
   return undefined;
 }
 
+/** BullMQ asks again without a pause if the server answers with an error, for example while it is read-only. */
+class PatientWorker extends Worker {
+  protected override async moveToActive(token: string, name?: string): Promise<Job> {
+    try {
+      return await super.moveToActive(token, name);
+    } catch (error) {
+      await sleep(RETRY_DELAY_MS);
+      throw error;
+    }
+  }
+}
+
 interface ActiveRun {
   readonly job: QueueJob;
   readonly stop: AbortController;
@@ -105,9 +117,10 @@ class QueueWorker {
   async serve(): Promise<void> {
     const { server, name, jobs, heartbeatMs, interrupts, log } = this.#options;
     await this.#announce().catch((error: unknown) => Promise.reject(toQueueError(server, error)));
-    const worker = new Worker(queueName(this.#identity.build), (job, token) => this.#process(job, token), {
+    const worker = new PatientWorker(queueName(this.#identity.build), (job, token) => this.#process(job, token), {
       connection: this.#redis,
       prefix: KEY_PREFIX,
+      autorun: false,
       concurrency: jobs,
       lockDuration: heartbeatMs,
       lockRenewTime: Math.ceil(heartbeatMs / 3),
@@ -117,6 +130,8 @@ class QueueWorker {
     });
     // BullMQ reports a lock that was lost with the server's data. The submitter repairs that.
     worker.on('error', () => undefined);
+    await worker.waitUntilReady().catch((error: unknown) => Promise.reject(toQueueError(server, error)));
+    worker.run().catch((error: unknown) => this.#logProblem(error));
     this.#redis.on('error', (error) => this.#logProblem(error));
     using _heartbeat = this.#startHeartbeat();
     log(`worker ${name} takes ${jobs} at a time from ${server.name}, with chaos ${formatBuild(this.#identity)}`);

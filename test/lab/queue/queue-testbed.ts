@@ -66,8 +66,11 @@ export class QueueTestbed {
   port = 0;
   server;
 
-  static async start(): Promise<QueueTestbed> {
-    const testbed = new QueueTestbed();
+  /** Can change each command line, for example to run it in a cgroup. */
+  wrapCommand = (argv: readonly string[]) => argv;
+
+  static async start(overrides = {}): Promise<QueueTestbed> {
+    const testbed = Object.assign(new QueueTestbed(), overrides);
     writeScenario(testbed.directory);
     testbed.port = await findFreePort();
     await testbed.startServer();
@@ -102,18 +105,22 @@ export class QueueTestbed {
     }
   }
 
-  start([program, ...argv]: readonly string[], environment = {}) {
+  start(command: readonly string[], environment = {}) {
+    const [program, ...argv] = this.wrapCommand(command);
     const child = spawn(program, argv, { cwd: this.directory, env: { ...process.env, ...environment } });
     const started = {
       child,
       output: '',
       ended: once(child, 'close').then(([code]) => ({ code, output: started.output })),
       waitForOutput: (pattern: RegExp) =>
-        waitFor(() => {
-          const matches = pattern.test(started.output);
-          assert.ok(matches || child.stderr.readable, `ended without ${pattern}:\n${started.output}`);
-          return matches;
-        }, `${pattern} from ${argv[1]}`),
+        waitFor(
+          () => {
+            const matches = pattern.test(started.output);
+            assert.ok(matches || child.stderr.readable, `ended without ${pattern}:\n${started.output}`);
+            return matches;
+          },
+          `${pattern} from ${command.join(' ')}`,
+        ),
       async kill(signal = 'SIGKILL') {
         child.kill(signal);
         return await started.ended;

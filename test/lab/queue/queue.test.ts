@@ -136,13 +136,13 @@ describe('a queue', () => {
     const bed = testbed();
     await bed.startWorker('a');
     const other = await bed.startWorker('b');
-    assert.doesNotMatch(await bed.chaos('run pair.yml --queue URL --cross-check 100%'), /cross-check|REPEATABLE/);
+    assert.match(await bed.chaos('run pair.yml --queue URL --cross-check 100%'), /^1 run cross-checked$/m);
     assert.equal(bed.allOutput.match(/^pass {2}pair seed 1 /gm).length, 2);
     await other.kill('SIGTERM');
 
     // The second result of seed 1 has the checksum of seed 2, as if its worker had a faulty kernel.
     const sweep = bed.startChaos(
-      'run pair.yml --seeds 1..5 --queue URL --out out --junit out.xml --allow-inconclusive',
+      'run pair.yml --seeds 1..5 --queue URL --out out --junit out.xml --allow-inconclusive --cross-check 1%',
     );
     await sweep.waitForOutput(/seed 2 /);
     const [first, second] = [1, 2].map((seed) => JSON.parse(bed.read(`out/pair-${seed}/run-summary.json`)));
@@ -161,7 +161,11 @@ describe('a queue', () => {
       output,
       /NOT REPEATABLE {2}pair seed 1 {2}the run checksum is \w+ on a \(pass\), but \w+ on b[^]*4 of 5 runs passed/,
     );
-    assert.match(bed.read('out.xml'), /<error type="not repeatable"/);
+    assert.match(
+      output,
+      /^0 runs cross-checked, 1 skipped: there is no other worker\n[^]*^pair: 5 runs, 1 inconclusive, 4 passed/m,
+    );
+    assert.match(bed.read('out.xml'), /<error type="inconclusive" message="not repeatable: /);
   });
 
   it('rejects a job that was changed in the queue to mount a file of the worker', async () => {
@@ -208,6 +212,19 @@ describe('a queue', () => {
       /failed the TLS handshake: self.signed/,
     );
     assert.match(await bed.chaos('queue status URL', 69), /start the URL with rediss:/);
+  });
+
+  it('works with the documented ACL rules, and names them if a rule is missing', async () => {
+    const bed = testbed();
+    const url = `redis://ci:secret@127.0.0.1:${bed.port}`;
+    const addRules = (rules: string) =>
+      bed.withRedis((redis) => redis.call('ACL', 'SETUSER', 'ci', ...rules.split(' ')));
+    await addRules('on >secret ~chaos:* +@all -@dangerous');
+    const output = await bed.chaos(`worker ${url}`, 69);
+    assert.match(output, /^chaos: the queue \S+ denied access: .*'info'.*\n {2}hint: .* \+info\n$/);
+    await addRules('+info');
+    bed.startChaos(`worker ${url} --dir work`);
+    await bed.chaos(`run pair.yml --queue ${url}`);
   });
 
   it('runs the requests of a program that uses the library', async () => {

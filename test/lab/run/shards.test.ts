@@ -80,12 +80,26 @@ describe('chaos run --shard and chaos merge', () => {
     run('gate reports@last --baseline baseline');
   });
 
+  it('makes each merge the latest batch, so that the gate sees its failure even after a complete merge', () => {
+    run('merge shards --out baseline');
+    run('merge shards');
+    for (const incomplete of ['shards/1', 'nowhere']) {
+      run(`merge ${incomplete} --junit junit.xml`, 64);
+      assert.match(read('junit.xml'), /<error /);
+      run('gate reports@last --baseline baseline', 2);
+      assert.match(run('merge shards --keep 1'), /4 of 4 runs were merged before/);
+      assert.match(run('gate reports@last --baseline baseline'), /tested +4 runs/);
+      assert.doesNotMatch(run('metrics reports'), /not-run"\} [1-9]/);
+    }
+  });
+
   const damages = [
     ['was killed', () => editJson('shards/2/shard-2-of-3.json', (file) => ({ ...file, results: null })), /2\/3 has not finished/],
     ['lacks a run directory', () => rmSync(at('shards/1/pair-4'), { recursive: true }), /NOT RUN {2}pair seed 4 .*does not exist/],
     ['has another run in a directory', () => cpSync(at('shards/1/pair-1'), at('shards/1/pair-4'), { recursive: true }), /holds another run/],
     ['has a truncated file', () => writeFileSync(at('shards/2/shard-2-of-3.json'), '{"sch'), /is not valid JSON/],
     ['occurs twice', () => cpSync(at('shards/2'), at('shards/again'), { recursive: true }), /shard 2\/3 occurs twice/],
+    ['is from another night', () => run('run pair.yml --seeds 1..4 --shard 3/3 --out shards/3 --batch-id 7'), /batch IDs are empty and 7/],
     ['had other seeds', () => run('run pair.yml --seeds 1..2 --shard 3/3 --out shards/3'), /only one has the run pair-3/],
     [
       'had another mounted file',

@@ -225,6 +225,26 @@ describe('Batch', () => {
       assert.deepEqual(list(), ['run-1', 'run-2', 'run-3']);
     });
 
+    it('does not reuse a run that two machines disagree about, even if that turns out later', async () => {
+      let link;
+      const { batch, interrupts } = openBatch([{ ...createExecutor('a'), join: (each) => (link = each) }], {
+        directory: path(),
+      });
+      link.emit({ type: 'mismatch', name: 'run-1' });
+      for (const each of requests(3, 'failed')) await batch.submit(each);
+      link.emit({ type: 'mismatch', name: 'run-3' });
+      interrupts.interrupt('SIGINT');
+      await batch.finish();
+      assert.deepEqual(await listExecutedSeeds(requests(3, 'failed')), [1, 3]);
+    });
+
+    it("keeps the user's files in the directory of a run that it replaces", async () => {
+      await listExecutedSeeds(requests(1, 'failed'));
+      writeFileSync(join(path(), 'run-1/notes.txt'), 'mine');
+      await listExecutedSeeds(requests(1, 'failed'));
+      assert.deepEqual([list(), list('run-1')], [['run-1'], ['notes.txt', 'run-summary.json']]);
+    });
+
     const changes = [
       ['the request has changed', () => listExecutedSeeds([{ ...request(1, 'failed'), key: 'other' }])],
       ['the whole directory is requested', () => listExecutedSeeds([request(1)])],

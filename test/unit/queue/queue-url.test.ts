@@ -36,6 +36,12 @@ describe('parseQueueUrl', () => {
       ));
   }
 
+  it('explains where a password belongs', () =>
+    assert.throws(
+      () => parseQueueUrl('redis://secret@queue', {}),
+      (error) => formatError(error).endsWith('redis://:PASSWORD@HOST'),
+    ));
+
   it('has its password masked in any error that quotes it', () =>
     assert.equal(
       formatError(new ChaosError('usage', 'unexpected argument: redis://me:a b@c@queue:1')),

@@ -45,7 +45,14 @@ describe('the content security policy', () => {
 
 describe('served files', () => {
   it('include the reports and no private files', () => {
-    for (const name of ['report.html', 'report.json', 'summary.md', 'junit.xml', 'table-a b.html']) {
+    for (const name of [
+      'report.html',
+      'report.json',
+      'run-summary.json',
+      'summary.md',
+      'junit.xml',
+      'table-a b.html',
+    ]) {
       assert.notEqual(getServedContentType(name), undefined, name);
     }
     for (const name of [

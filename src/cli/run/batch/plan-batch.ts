@@ -19,7 +19,7 @@ export async function planBatch(
 ): Promise<PlannedBatch & { readonly shardedBatch?: ShardedBatch }> {
   const all = listBatch(settings, io, host);
   if (settings.shard === undefined) return await checkRuns(all, settings, io);
-  const { listed, batch } = selectShard(all, settings.shard, settings);
+  const { listed, batch } = selectShard(all, settings.shard, settings, io.env);
   return { ...(await checkRuns(listed, settings, io)), shardedBatch: batch };
 }
 

@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { createBatchDirectory, removeIfEmpty } from '../../../runner/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { ProcessSignals } from '../../process-signals.ts';
@@ -17,10 +18,21 @@ export interface CommandBatch extends OrderedRuns {
   readonly onStart?: (batchDirectory: string) => void;
 }
 
+const LARGE_BATCH_RUNS = 1000;
+
+/**
+ * Makes V8 collect garbage earlier. By default, it lets the heap grow to four times its live size, which would be most of
+ * the memory that a long command uses.
+ */
+function limitHeapGrowth(): void {
+  setFlagsFromString('--heap-growing-percent=15');
+}
+
 /** Executes the runs of a command, and prints and writes their combined results. Returns the exit code. */
 export async function runBatch(batch: CommandBatch, settings: RunSettings, io: Io): Promise<number> {
   const { runs, rejected, shardedBatch } = batch;
   const { out, shard } = settings;
+  if (runs.length >= LARGE_BATCH_RUNS) limitHeapGrowth();
   using interrupts = new ProcessSignals();
   // The directory of a shard has the same layout for any number of runs.
   const batchDirectory = runs.length > 1 || shard !== undefined ? createBatchDirectory(out) : undefined;

@@ -44,7 +44,16 @@ export async function openTargets(
   hosts: readonly LabHost[],
   io: Io,
 ): Promise<RunTargets> {
-  if (settings.queue !== undefined && batch.runs.length > 0) return await openQueue(settings.queue, settings, io);
+  const { queue, quiet, shard } = settings;
+  if (queue !== undefined && batch.runs.length > 0) {
+    const targets = await openQueue(queue, settings, io);
+    // A single run has no other progress output.
+    const isAlone = batch.runs.length === 1 && shard === undefined;
+    for (const { name, lost } of targets.executors) {
+      if (isAlone && !quiet && lost?.aborted !== true) io.err(`waiting for a worker of ${name} to make the run\n`);
+    }
+    return targets;
+  }
   const runners = hosts.length === 0 ? [localRunner] : hosts;
   const executors = runners.map((runner) => createRunnerExecutor(runner, chooseJobs(settings)));
   const jobs = countParallelRuns(batch, executors);

@@ -33,5 +33,5 @@ function toEntry(outcome: RunOutcome, cwd: string): JunitEntry {
   const path = shortenPath(findReportPath(directory), cwd);
   const isInsideCwd = !isAbsolute(path) && !path.startsWith('..');
   const location = { directory: shortenPath(directory, cwd), report: path, artifact: isInsideCwd ? path : undefined };
-  return { report: outcome.readReport(), location, reuseNote, mismatch: outcome.mismatch };
+  return { report: outcome.readReport(), location, reuseNote };
 }

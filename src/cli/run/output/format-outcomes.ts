@@ -42,8 +42,8 @@ function formatFirstRuns(
   return [...runs.slice(0, MAX_LISTED_RUNS).flatMap(format), ...rest];
 }
 
-function isPass({ outcome, isBug, problem, mismatch }: FinishedOutcome): boolean {
-  return outcome === 'pass' && !isBug && problem === undefined && mismatch === undefined;
+function isPass({ outcome, isBug, problem }: FinishedOutcome): boolean {
+  return outcome === 'pass' && !isBug && problem === undefined;
 }
 
 /** Formats the runs that have no result. Runs with the same reason share one line. */
@@ -63,7 +63,7 @@ function formatNote(note: string): string {
 }
 
 function formatFinishedRun(
-  { run: { label }, directory, readReport, problem, reuseNote, mismatch }: FinishedOutcome,
+  { run: { label }, directory, readReport, problem, reuseNote }: FinishedOutcome,
   isShort: boolean,
   io: Io,
 ): readonly string[] {
@@ -72,9 +72,7 @@ function formatFinishedRun(
   const failed = report.checks.filter(({ outcome }) => outcome === 'fail');
   const omittedCount = failed.length - MAX_LISTED_CHECKS;
   return [
-    mismatch === undefined
-      ? `${formatOutcomeWord(report)}  ${label}  ${formatRunHeadline(report)}${formatNote(note)}`
-      : `NOT REPEATABLE  ${label}  ${mismatch}`,
+    `${formatOutcomeWord(report)}  ${label}  ${formatRunHeadline(report)}${formatNote(note)}`,
     ...(isShort ? [] : failed.slice(0, MAX_LISTED_CHECKS)).map(({ name, observed }) => `      ✗  ${name}: ${observed}`),
     ...(isShort || omittedCount <= 0 ? [] : [`      and ${formatCount(omittedCount, 'more check')}`]),
     `      ${shortenPath(findReportPath(directory), io.cwd)}`,

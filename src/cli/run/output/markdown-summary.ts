@@ -52,15 +52,6 @@ function toSummaryEntries({ outcomes, rejected }: BatchResults, cwd: string): re
       const { verdict, checks } = outcome.readReport();
       const failedChecks = checks.flatMap(({ name, outcome }) => (outcome === 'fail' ? [{ name, outcome }] : []));
       const path = shortenPath(findReportPath(outcome.directory), cwd);
-      if (outcome.mismatch !== undefined) {
-        const reason = `not repeatable: ${outcome.mismatch}`;
-        const result = verdict.outcome === 'pass' ? 'inconclusive' : verdict.outcome;
-        return {
-          label,
-          report: { verdict: { ...verdict, outcome: result, reason, answer: undefined }, checks: failedChecks },
-          path,
-        };
-      }
       return { label, report: { verdict, checks: failedChecks }, path };
     }),
   ];

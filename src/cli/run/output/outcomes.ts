@@ -54,10 +54,24 @@ export function formatReuseNote({ run }: Report): string {
   return `kept from an interrupted batch (started ${run.startedAt})`;
 }
 
-/** A run that two workers disagree about never counts as a pass, even with `--allow-inconclusive`. */
-export function withMismatch(outcome: RunOutcome, mismatch: string | undefined): RunOutcome {
-  if (mismatch === undefined || outcome.type !== 'finished') return outcome;
-  return { ...outcome, mismatch, code: combineExitCodes([outcome.code, EXIT.inconclusive]) };
+/**
+ * Makes a passing run inconclusive if two workers disagree about it, even with `--allow-inconclusive`. The stored report
+ * is not changed, because it is a function of the run's own logs.
+ */
+export function applyMismatch(outcome: RunOutcome): RunOutcome {
+  if (outcome.type !== 'finished' || outcome.mismatch === undefined) return outcome;
+  const problem = `not repeatable: ${outcome.mismatch}`;
+  const result = outcome.outcome === 'pass' ? 'inconclusive' : outcome.outcome;
+  const readReport = (): Report => {
+    const report = outcome.readReport();
+    const changes = outcome.outcome === 'pass' && { reason: problem, judgement: problem, answer: undefined };
+    return {
+      ...report,
+      verdict: { ...report.verdict, ...changes, outcome: result },
+      notes: [...report.notes, problem],
+    };
+  };
+  return { ...outcome, outcome: result, readReport, code: combineExitCodes([outcome.code, EXIT.inconclusive]) };
 }
 
 interface ExitCodeContext {
@@ -99,7 +113,8 @@ export class OutcomeCollector<Run extends RunIdentity> {
   getOutcomes(): readonly RunOutcome[] {
     return [...this.#runs.keys()].map((name) => {
       const outcome = this.#outcomes.get(name) ?? assert.fail(`${name} has no result`);
-      return withMismatch(outcome, this.#mismatches.get(name));
+      const mismatch = this.#mismatches.get(name);
+      return mismatch === undefined ? outcome : { ...outcome, mismatch };
     });
   }
 

@@ -10,12 +10,13 @@ import { combineExitCodes, EXIT, exitCodeForError } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { writeSummary } from './markdown-summary.ts';
-import type { BatchResults } from './outcomes.ts';
+import { applyMismatch, type BatchResults } from './outcomes.ts';
 import { reportOutcomes } from './report-outcomes.ts';
 import { findReportsRoot, updateDashboardAfterBatch } from './update-dashboard.ts';
 
 /** Prints the combined results of a batch, and writes them to all requested files. Returns the exit code. */
-export function reportBatch(results: BatchResults, settings: OutputSettings, io: Io): number {
+export function reportBatch(collected: BatchResults, settings: OutputSettings, io: Io): number {
+  const results = { ...collected, outcomes: collected.outcomes.map(applyMismatch) };
   reportOutcomes(results, settings, io);
   writeSummary(results, settings, io);
   removeOldBatches(results, settings, io);

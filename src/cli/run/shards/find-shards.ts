@@ -5,6 +5,7 @@ import { formatCount } from '../../../check/format.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import { readShardFile, type ShardFile } from './shard-file.ts';
 import { formatShard } from './shard.ts';
+import { summarizeError } from '../../print-error.ts';
 
 export interface FoundShard extends ShardFile {
   readonly path: string;
@@ -28,7 +29,7 @@ export function findShards(paths: readonly string[]): readonly [FoundShard, ...F
     const problem = describeDifference(first, found);
     if (problem !== undefined) {
       throw new ChaosError('usage', `${first.path} and ${path} belong to different batches: ${problem}`, {
-        hint: 'every shard needs the same command, apart from the number in --shard, and the same build of chaos',
+        hint: getDifferenceHint([first, found]),
       });
     }
     const twin = shards.get(found.shard.number);
@@ -42,7 +43,7 @@ export function findShards(paths: readonly string[]): readonly [FoundShard, ...F
   }
   if (first !== undefined) return [...shards.values()] as [FoundShard, ...FoundShard[]];
   throw new ChaosError('not-found', `there are no shards in ${paths.join(', ')}`, {
-    hint: 'chaos run --shard 3/8 writes shard-3-of-8.json next to its run directories; keep that file with them',
+    hint: 'chaos run --shard 3/8 writes shard-3-of-8.json next to its run directories; keep that file with them, and extract zip or tar files first',
   });
 }
 
@@ -56,9 +57,19 @@ function listShardFiles(path: string): readonly string[] {
   return names.sort().map((name) => join(path, name));
 }
 
+function getDifferenceHint(shards: readonly FoundShard[]): string {
+  for (const { shard, rejected } of shards) {
+    const [first] = rejected;
+    if (first !== undefined)
+      return `shard ${formatShard(shard)} could not read ${first.file}: ${summarizeError(first.error)}`;
+  }
+  return 'every shard needs the same command and the same build of chaos; delete a shard file that is left over from an earlier batch';
+}
+
 function describeDifference(a: ShardFile, b: ShardFile): string | undefined {
   if (a.shard.count !== b.shard.count)
     return `one has ${formatCount(a.shard.count, 'shard')}, and the other ${b.shard.count}`;
+  if (a.batch.id !== b.batch.id) return `their batch IDs are ${a.batch.id ?? 'empty'} and ${b.batch.id ?? 'empty'}`;
   if (a.batch.build !== b.batch.build) return `the builds of chaos are ${a.batch.build} and ${b.batch.build}`;
   const option = findOnlyInOne(a.batch.options, b.batch.options);
   if (option !== undefined) return `only one has the option ${option}`;

@@ -17,12 +17,13 @@ import {
 } from '../../../runner/run-directory.ts';
 import type { Io } from '../../io.ts';
 import type { FinishedOutcome, RunOutcome } from '../output/outcomes.ts';
+import { formatCount } from '../../../check/format.ts';
 
 interface Destination {
   readonly batchDirectory: string;
   /** The directory of the dashboard, which contains the batch directory or is the same. */
   readonly root: string;
-  /** All runs get this time, which makes them one batch in the history, however far apart their shards started. */
+  /** The time of the merge. All runs get it, which makes them the latest batch, whenever their shards ran. */
   readonly invokedAt: string;
 }
 
@@ -44,6 +45,12 @@ export function gatherRuns(outcomes: readonly RunOutcome[], destination: Destina
     const isAtTarget = resolve(outcome.directory) === target;
     return { outcome, existing: isAtTarget ? target : known.get(identify(outcome.readReport().run)) };
   });
+  const reusedCount = placed.filter(({ outcome, existing }) => isEarlierCopy(outcome, existing)).length;
+  if (reusedCount > 0) {
+    io.err(
+      `${reusedCount} of ${formatCount(outcomes.length, 'run')} were merged before; check that no shard is left over from an earlier batch\n`,
+    );
+  }
   const replaced = placed.flatMap(({ outcome, existing }) => (existing === undefined ? [outcome] : []));
   movePreviousRuns(
     batchDirectory,
@@ -65,6 +72,10 @@ export function gatherRuns(outcomes: readonly RunOutcome[], destination: Destina
     replaced.flatMap(({ type, run }) => (type === 'finished' ? [run] : [])),
   );
   return gathered;
+}
+
+function isEarlierCopy(outcome: RunOutcome, existing: string | undefined): boolean {
+  return outcome.type === 'finished' && existing !== undefined && existing !== resolve(outcome.directory);
 }
 
 function identify({ id, startedAt, seed }: Pick<Report['run'], 'id' | 'startedAt' | 'seed'>): string {

@@ -7,7 +7,7 @@ import type { RunIdentity } from '../../../runner/read/planned-runs.ts';
 import { readStoredReport } from '../../../runner/run-summary.ts';
 import { serializeError, type SerializedError } from '../../../runner/serialized-error.ts';
 import { EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
-import { withMismatch, type BatchResults, type MissingOutcome, type RunOutcome } from '../output/outcomes.ts';
+import type { BatchResults, MissingOutcome, RunOutcome } from '../output/outcomes.ts';
 import { ReportStore } from '../output/report-store.ts';
 import type { FoundShard } from './find-shards.ts';
 import type { ShardResult } from './shard-file.ts';
@@ -61,15 +61,12 @@ export function readShardResults(
       return toLost(run, `${directory} holds another run than the one that ${found.path} lists`);
     }
     checkInputs(report, run, found);
-    const { isBug, problem, reuseNote } = result;
+    const { isBug, problem, reuseNote, mismatch } = result;
     const { outcome } = report.verdict;
     const isTolerated = allowInconclusive && report.run.endReason !== 'interrupted';
     const code = isBug ? EXIT.bug : exitCodeForOutcome(outcome, { allowInconclusive: isTolerated });
     const readReport = reports.add(report);
-    return withMismatch(
-      { type: 'finished', run, code, outcome, directory, readReport, isBug, problem, reuseNote },
-      result.mismatch,
-    );
+    return { type: 'finished', run, code, outcome, directory, readReport, isBug, problem, reuseNote, mismatch };
   };
 
   const outcomes = batch.runs.map((run, index): RunOutcome => {

@@ -9,11 +9,15 @@ import type { ListedBatch } from '../batch/check-runs.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { getShardFilePath, type ShardedBatch } from './shard-file.ts';
 import { getShardNumber, type Shard } from './shard.ts';
+import type { Environment } from '../../../linux/process/environment.ts';
 
 /** Rejects conflicting options, and removes the shard's old record, which could be mistaken for the new one. */
 export function prepareShard(settings: RunSettings): void {
   const { shard, out } = settings;
-  if (shard === undefined) return;
+  if (shard === undefined) {
+    if (settings['batch-id'] !== undefined) throw new ChaosError('usage', '--batch-id requires --shard');
+    return;
+  }
   const conflict = (['last-failed', 'detach'] as const).find((name) => settings[name]);
   if (conflict !== undefined) throw new ChaosError('usage', `--shard and --${conflict} cannot be used together`);
   if (out !== undefined) readOrDefault(undefined, () => rmSync(getShardFilePath(out, shard), { force: true }));
@@ -24,6 +28,7 @@ export function selectShard(
   { groups, rejected }: ListedBatch,
   shard: Shard,
   settings: RunSettings,
+  environment: Environment,
 ): { readonly listed: ListedBatch; readonly batch: ShardedBatch } {
   const sortedGroups = groups.toSorted(
     ([a], [b]) => compareText(a?.scenario ?? '', b?.scenario ?? '') || compareText(a?.file ?? '', b?.file ?? ''),
@@ -35,8 +40,10 @@ export function selectShard(
     ...settings.image.map((assignment) => `--image ${assignment}`).sort(),
     ...(settings['no-faults'] ? ['--no-faults'] : []),
   ];
+  // Both variables keep their value when a single job is repeated.
+  const id = settings['batch-id'] ?? environment['GITHUB_RUN_ID'] ?? environment['CI_PIPELINE_ID'] ?? null;
   return {
     listed: { groups: [...groupBy(own, ({ file }) => file).values()], rejected },
-    batch: { build: buildId(), options, runs: all.map(({ plan: _plan, ...identity }) => identity) },
+    batch: { id, build: buildId(), options, runs: all.map(({ plan: _plan, ...identity }) => identity) },
   };
 }

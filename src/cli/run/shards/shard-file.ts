@@ -17,6 +17,8 @@ const MAX_FILE_BYTES = 256 * 2 ** 20;
 
 /** The same in all shards of a batch. */
 export interface ShardedBatch {
+  /** Tells the batch from an earlier one with the same command. Null if neither the user nor the CI system gave one. */
+  readonly id: string | null;
   readonly build: string;
   /** The options that change the runs, and are not part of their names. */
   readonly options: readonly string[];
@@ -52,6 +54,7 @@ const fileSchema = z.object({
     .object({ number: z.int().min(1), count: z.int().max(MAX_SHARDS) })
     .refine(({ number, count }) => number <= count, 'the number is larger than the count'),
   batch: z.object({
+    id: text.nullable(),
     build: text,
     options: z.array(text),
     runs: z.array(
