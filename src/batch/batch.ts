@@ -53,6 +53,8 @@ export class Batch {
   /** Emits 'change' when a run has started or ended. */
   readonly #changes = new EventEmitter().setMaxListeners(0);
   readonly #reportedLosses = new Set<Executor>();
+  /** The latest digest of each mounted file. */
+  readonly #fileDigests = new Map<string, string>();
   /** The number of runs that were submitted and have not asked for a slot yet. */
   #arrivingCount = 0;
   #isIncomplete = false;
@@ -162,6 +164,7 @@ export class Batch {
 
   async #submit(request: BatchRequest, options: SubmitOptions): Promise<BatchResult> {
     const { key, label } = request;
+    this.#reportChangedFiles(request);
     const name = this.#directory?.reserveName(request.run.name) ?? request.run.name;
     const namedRequest = { ...request, run: { ...request.run, name } };
     const end = await this.#runOrReuse(namedRequest, options).catch((error: unknown): RunEnd => {
@@ -227,6 +230,13 @@ export class Batch {
       const keptAs =
         isStoredHere && kept.directory !== undefined ? setInvalidRunAside(kept.directory, retry) : undefined;
       this.#emit({ type: 'retry', label: request.label, problems: host.problems, directory: keptAs, retry });
+    }
+  }
+
+  #reportChangedFiles({ files, label }: BatchRequest): void {
+    for (const { path, digest } of files) {
+      if ((this.#fileDigests.get(path) ?? digest) !== digest) this.#emit({ type: 'file-changed', path, label });
+      this.#fileDigests.set(path, digest);
     }
   }
 

@@ -57,6 +57,8 @@ export type BatchEvent =
       /** Starts at 1. */
       readonly retry: number;
     }
+  /** A mounted file differs from the one that earlier runs of this batch used. `label` is the first run to see that. */
+  | { readonly type: 'file-changed'; readonly path: string; readonly label: string }
   /** An executor is gone. Its runs go to the other executors. */
   | { readonly type: 'executor-lost'; readonly executor: string; readonly error: unknown }
   /** An executor lacks something that a run needs. The run goes to another executor. */

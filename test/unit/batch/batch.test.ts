@@ -157,6 +157,14 @@ describe('Batch', () => {
     assert.equal((await openBatch([broken]).batch.submit(request(2))).error.message, 'no kernel');
   });
 
+  it('reports a mounted file that changes between two runs', async () => {
+    const { batch, eventsOf } = openBatch([createExecutor('a')]);
+    await batch.runAll(
+      ['old', 'old', 'new', 'new'].map((digest, i) => ({ ...request(i), files: [{ path: '/f', digest }] })),
+    );
+    assert.deepEqual(eventsOf('file-changed'), [{ type: 'file-changed', path: '/f', label: 'seed 2' }]);
+  });
+
   it('cancels the waiting runs after an interrupt', async () => {
     const executor = createExecutor('a');
     const { batch, interrupts } = openBatch([executor]);

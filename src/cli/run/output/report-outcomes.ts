@@ -17,7 +17,7 @@ import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
 import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
 import type { Report } from '../../../report/report.ts';
 import { tableFileNames } from '../../../report/table-files.ts';
-import { isRunDirectory, isSummaryDirectory } from '../../../runner/bound/bound-entries.ts';
+import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
 import { formatBatchJunit } from './batch-junit.ts';
 import { formatProblemRuns, formatPassedSummary } from './format-outcomes.ts';
 import { listFinished, type BatchResults, type FinishedOutcome } from './outcomes.ts';
@@ -116,12 +116,7 @@ function buildTables(finished: readonly FinishedOutcome[], batchDirectory: strin
 }
 
 function buildTable(runs: readonly FinishedOutcome[], batchDirectory: string): RunTable {
-  const links = runs.map(({ directory }) =>
-    relative(
-      batchDirectory,
-      isSummaryDirectory(directory) ? findReportPath(directory) : join(directory, 'report.html'),
-    ),
-  );
+  const links = runs.map(({ directory }) => relative(batchDirectory, findReportPath(directory)));
   return buildRunTable(readReports(runs), links);
 }
 

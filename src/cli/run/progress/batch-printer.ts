@@ -28,7 +28,7 @@ export class BatchPrinter implements Disposable {
   readonly #context: PrinterContext;
   readonly #runCount: number;
   readonly #progress: BatchProgress | undefined;
-  readonly #printedDeclines = new Set<string>();
+  readonly #printedTopics = new Set<string>();
   #loss: { readonly error: unknown } | undefined;
 
   static async open(runCount: number, context: PrinterContext): Promise<BatchPrinter> {
@@ -76,9 +76,14 @@ export class BatchPrinter implements Disposable {
       case 'declined': {
         // A machine that lacks something usually declines every run for the same reason.
         const message = errorMessage(event.error);
-        if (this.#printedDeclines.has(message)) return;
-        this.#printedDeclines.add(message);
-        return io.err(`${event.label} goes to another machine: ${message}\n`);
+        return this.#printOnce(message, `${event.label} goes to another machine: ${message}`);
+      }
+      case 'file-changed': {
+        const path = shortenPath(event.path, io.cwd);
+        return this.#printOnce(
+          path,
+          `warning: ${path} has changed during this batch, so its runs may use different content`,
+        );
       }
       case 'mismatch':
         return io.err(`NOT REPEATABLE  ${event.label}  ${event.description}\n`);
@@ -96,6 +101,11 @@ export class BatchPrinter implements Disposable {
 
   [Symbol.dispose](): void {
     this.#progress?.[Symbol.dispose]();
+  }
+
+  #printOnce(topic: string, line: string): void {
+    if (!this.#printedTopics.has(topic)) this.io.err(`${line}\n`);
+    this.#printedTopics.add(topic);
   }
 
   #printMissing({ type, label, error }: MissingResult): void {
