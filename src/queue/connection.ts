@@ -75,7 +75,9 @@ export function toQueueError({ name, options }: QueueServer, error: unknown): Ch
   if (reason.startsWith('NOPERM')) {
     return fail(`denied access: ${reason}`, `the user needs these ACL rules: ~${KEY_PREFIX}:* +@all -@dangerous +info`);
   }
-  if (/^(?:ERR|OOM|READONLY|MISCONF|DENIED|MOVED|CROSSSLOT|WRONGTYPE|EXECABORT)\b/u.test(reason)) {
+  if (/^(?:CLUSTERDOWN|MOVED|CROSSSLOT)\b/u.test(reason)) return fail('is a Redis Cluster, which is not supported');
+  if (reason.startsWith('OOM')) return fail('is out of memory', 'raise maxmemory on the server');
+  if (/^(?:ERR|READONLY|MISCONF|DENIED|WRONGTYPE)\b/u.test(reason)) {
     return fail(`reported an error: ${reason}`);
   }
   if (/CERT|SSL|TLS|SIGNATURE|ISSUER/u.test(code)) {
@@ -88,7 +90,7 @@ export function toQueueError({ name, options }: QueueServer, error: unknown): Ch
   const schemeHint =
     options.tls === undefined
       ? 'if the server uses TLS, start the URL with rediss://'
-      : 'if the server does not use TLS, start the URL with redis://';
+      : 'if the server requires a client certificate, add ?cert=FILE&key=FILE; if it does not use TLS, start the URL with redis://';
   const isOffline = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'].includes(code);
   return new UnreachableError('cannot-run-here', `cannot reach the queue ${name}: ${reason}`, {
     hint: isOffline ? 'check that the server is running, and that it listens on this address' : schemeHint,

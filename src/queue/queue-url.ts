@@ -87,10 +87,16 @@ function readTlsOptions({ protocol, searchParams }: URL, host: string): RedisOpt
   try {
     createSecureContext(files);
   } catch (error) {
-    throw new ChaosError('usage', `cannot use the TLS files of the queue URL: ${errorMessage(error)}`);
+    throw new ChaosError(
+      'usage',
+      `cannot use ${names.map((name) => `${name}=${searchParams.get(name) ?? ''}`).join(', ')}: ${errorMessage(error)}`,
+      {
+        hint: 'cert must be a certificate, and key its private key without a passphrase',
+      },
+    );
   }
-  // RFC 6066 does not allow an IP address as the server name.
-  return { ...files, ...(isIP(host) === 0 && { servername: host }) };
+  // NODE_TLS_REJECT_UNAUTHORIZED must not turn off the verification. RFC 6066 does not allow an IP address as the server name.
+  return { ...files, rejectUnauthorized: true, ...(isIP(host) === 0 && { servername: host }) };
 }
 
 function readPemFile(name: string, path: string): string {

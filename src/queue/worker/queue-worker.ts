@@ -216,16 +216,26 @@ class QueueWorker {
    * lock is lost. The submitter must see every result of a run to compare them.
    */
   async #reply({ batch, task }: JobAddress, label: string, reply: JobReply, startMs: number): Promise<void> {
-    const { outcome, archive } = reply;
     const { id, name } = this.#identity;
-    const keys = batchKeys(batch);
-    const archiveId = createId();
-    const result: JobResult = { task, worker: { id, name }, outcome, archive: archive && archiveId };
-    const transaction = this.#redis.multi();
-    if (archive !== undefined) transaction.set(keys.archive(archiveId), archive, 'PX', DATA_LIFETIME_MS);
-    await execute(transaction.rpush(keys.results, JSON.stringify(result)).pexpire(keys.results, DATA_LIFETIME_MS));
+    const { results } = batchKeys(batch);
+    const result: JobResult = { task, worker: { id, name }, ...(await this.#storeArchive(batch, reply)) };
+    const { outcome } = result;
+    await execute(this.#redis.pipeline().rpush(results, JSON.stringify(result)).pexpire(results, DATA_LIFETIME_MS));
     if (outcome.type === 'finished') this.#finishedCount += 1;
     this.#options.onJobEnd(label, outcome, performance.now() - startMs);
+  }
+
+  /** If the server has no memory for the run directory, the result goes without it. */
+  async #storeArchive(batch: string, { outcome, archive }: JobReply): Promise<Pick<JobResult, 'outcome' | 'archive'>> {
+    if (archive === undefined || outcome.type !== 'finished') return { outcome };
+    const id = createId();
+    try {
+      await this.#redis.set(batchKeys(batch).archive(id), archive, 'PX', DATA_LIFETIME_MS);
+      return { outcome, archive: id };
+    } catch (error) {
+      if (!errorMessage(error).startsWith('OOM')) throw error;
+      return { outcome: { ...outcome, archiveProblem: 'the server has no memory for its directory; raise maxmemory' } };
+    }
   }
 
   #startHeartbeat(): Disposable {

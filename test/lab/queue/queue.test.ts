@@ -214,6 +214,17 @@ describe('a queue', () => {
     assert.match(await bed.chaos('queue status URL', 69), /start the URL with rediss:/);
   });
 
+  it('sends only the summary of a run whose directory does not fit into the memory of the server', async () => {
+    const bed = testbed();
+    await bed.startWorker('w');
+    await bed.withRedis((redis) => redis.config('SET', 'maxmemory', '8mb'));
+    const lab = bed.read('pair.clab.yml').replace("exec: ['sh", "cmd: 'head -c 9000000 /dev/urandom', exec: ['sh");
+    writeFileSync(bed.path('pair.clab.yml'), lab);
+    const output = await bed.chaos('run pair.yml --queue URL --out out');
+    assert.match(output, /only its summary was kept: the server has no memory for its directory/);
+    assert.deepEqual(bed.list('out'), ['run-summary.json']);
+  });
+
   it('works with the documented ACL rules, and names them if a rule is missing', async () => {
     const bed = testbed();
     const url = `redis://ci:secret@127.0.0.1:${bed.port}`;

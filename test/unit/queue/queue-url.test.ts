@@ -7,7 +7,7 @@ describe('parseQueueUrl', () => {
   const valid = [
     ['redis://queue', 'redis://queue:6379', { host: 'queue', port: 6379, db: 0, password: 'from-env' }],
     ['REDIS://ci:a%40b@[::1]:7000/2', 'redis://[::1]:7000/2', { host: '::1', port: 7000, db: 2, username: 'ci', password: 'a@b' }],
-    ['valkeys://:a@b@queue/', 'valkeys://queue:6379', { host: 'queue', port: 6379, db: 0, password: 'a@b', tls: { servername: 'queue' } }],
+    ['valkeys://:a@b@queue/', 'valkeys://queue:6379', { host: 'queue', port: 6379, db: 0, password: 'a@b', tls: { rejectUnauthorized: true, servername: 'queue' } }],
   ]; // prettier-ignore
   for (const [url, name, options] of valid) {
     it(`reads ${url}`, () =>
